@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "support/rename.h"
 #include "support/report.h"
 
 namespace {
@@ -350,7 +351,7 @@ void WorkingDirectory() {
 
 int main() {
   OnePath();
-  TwoPaths("rename", rename);
+  TwoPaths("rename", Rename);
   TwoPaths("link", link);
   TwoPaths("link following", LinkFollowing);
   Degenerate();

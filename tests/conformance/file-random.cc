@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "support/rename.h"
 #include "support/report.h"
 
 namespace {
@@ -285,7 +286,7 @@ class Workload {
       Note("unlink " + path, Outcome(unlink(at)));
     } else if (choice < 82) {
       const std::string to = Path();
-      Note("rename " + path + " " + to, Outcome(rename(at, to.c_str())));
+      Note("rename " + path + " " + to, Outcome(Rename(at, to.c_str())));
     } else if (choice < 86) {
       const std::string to = Path();
       Note("link " + path + " " + to, Outcome(link(at, to.c_str())));

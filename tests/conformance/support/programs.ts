@@ -1,5 +1,5 @@
 /** Runs the conformance programs: natively, and as components in Node with the shim under them. */
-import { execFile } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,12 +26,27 @@ export function programs(): string[] {
     .sort();
 }
 
+const ownNetwork = ['--map-root-user', '--net', 'sh', '-c', 'ip link set lo up && exec "$0" "$@"'];
+let allowsNamespaces: boolean | undefined;
+
+/**
+ * What gives a program about sockets a network of its own, as it has in the shim. On the machine's, a port
+ * that it got for UDP or IPv6 may be another process's for TCP or IPv4.
+ */
+function launcherOf(program: string): readonly string[] {
+  // Without a name server, Linux cannot say that a name does not exist.
+  if (!program.startsWith('net-') || program === 'net-names') return [];
+  allowsNamespaces ??= spawnSync('unshare', [...ownNetwork, 'true']).status === 0;
+  return allowsNamespaces ? ['unshare', ...ownNetwork] : [];
+}
+
 /** Runs the native form in a directory of its own, which is removed afterwards. */
 export function runNatively(program: string, args: readonly string[] = []): Promise<Run> {
   const directory = mkdtempSync(join(tmpdir(), 'backtab-conformance-'));
   const path = join(root, 'build/native/tests/conformance', program);
+  const [command = path, ...rest] = [...launcherOf(program), path, ...args];
   return new Promise((resolve) => {
-    execFile(path, args, { cwd: directory, maxBuffer: 1 << 28 }, (error, stdout, stderr) => {
+    execFile(command, rest, { cwd: directory, maxBuffer: 1 << 28 }, (error, stdout, stderr) => {
       rmSync(directory, { recursive: true });
       resolve({
         stdout,

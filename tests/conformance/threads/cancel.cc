@@ -122,7 +122,8 @@ void Disabled() {
   thread.join();
 
   pthread_t cancelling;
-  POSIX(pthread_create(
+  // Nothing is printed while the thread may print.
+  const int created = pthread_create(
       &cancelling, nullptr,
       [](void*) -> void* {
         pthread_cancel(pthread_self());
@@ -130,10 +131,11 @@ void Disabled() {
         pthread_testcancel();
         return nullptr;
       },
-      nullptr));
+      nullptr);
   void* result = nullptr;
   POSIX(pthread_join(cancelling, &result));
   Print("result", result == PTHREAD_CANCELED ? "PTHREAD_CANCELED" : "another");
+  POSIX(created);
 }
 
 }  // namespace

@@ -20,8 +20,10 @@ long long ToNumber(void* value) {
 long long Run(void* (*function)(void*), const pthread_attr_t* attributes = nullptr) {
   pthread_t thread;
   void* result = Number(-1);
-  POSIX(pthread_create(&thread, attributes, function, nullptr));
+  // Nothing is printed while the thread may print.
+  const int created = pthread_create(&thread, attributes, function, nullptr);
   POSIX(pthread_join(thread, &result));
+  POSIX(created);
   return ToNumber(result);
 }
 
