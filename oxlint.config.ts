@@ -1,4 +1,5 @@
 import { defineConfig, type OxlintOverride } from 'oxlint';
+import manifest from './package.json' with { type: 'json' };
 
 /** The layers of the shim, node → wasi → abi, disk, net, and what each must not import. */
 const layers = {
@@ -8,22 +9,10 @@ const layers = {
   wasi: ['node'],
 };
 
-/**
- * What whoever uses the runtime, the tool and the demo included, imports of it. Those from the third on
- * are not in the npm package: what nodes and faults are as values, for whoever passes these on; and what
- * a gateway has in common with its clients.
- */
-const publicEntries = [
-  'node/index.ts',
-  'wasi/adapt.ts',
-  'node/description.ts',
-  'node/fault-list.ts',
-  'node/native.ts',
-  'json.ts',
-  'net/address.ts',
-  'net/outside/destinations.ts',
-  'net/outside/wisp.ts',
-];
+/** The sources of what the package exports: the tool and the demo get no more than any other user. */
+const publicEntries = Object.values(manifest.exports).flatMap((entry) =>
+  typeof entry === 'string' ? [] : entry.types.replace(/^.*\/types\/(.*)\.d\.ts$/, '$1.ts'),
+);
 
 /** Top-level constants of the shim: whatever is written out as a number, a text or a pattern. */
 const constant = ':matches(Program, ExportNamedDeclaration) > VariableDeclaration[kind="const"] >';

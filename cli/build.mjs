@@ -3,6 +3,7 @@
  *
  *     backtab.mjs       the tool, for Node 20
  *     host.mjs          the process that owns a profile's browser
+ *     NAME.mjs          the package's entries for other tools, which share their chunks with this one
  *     link/             sdk/link with the packages that it uses, for where these are not installed
  *     page/             what that process serves: the page of a tab and the worker of a node
  *
@@ -97,6 +98,9 @@ if (!upToDate()) {
       entryPoints: {
         backtab: 'cli/src/main.ts',
         host: 'cli/src/host/main.ts',
+        description: 'shim/src/node/tooling/description.ts',
+        gateway: 'shim/src/node/tooling/gateway.ts',
+        native: 'shim/src/node/tooling/native.ts',
         ...Object.fromEntries(
           readdirSync(linkSteps).map((name) => [
             `link/${basename(name, '.mjs')}`,

@@ -9,29 +9,28 @@ import {
   type Node,
   type ParseError,
 } from 'jsonc-parser';
+import { DEFAULT_NETWORK } from '../../shim/src/node/index.ts';
 import {
   boolean,
+  faultFields,
   integer,
+  isName,
   JsonError,
   JsonValue,
   list,
-  object,
-  optional,
-  string,
-  without,
-  type JsonPath,
-  type Reader,
-} from '../../shim/src/json.ts';
-import {
-  DEFAULT_NETWORK,
-  isName,
   name,
   nodeFields,
   nodeFieldsOf,
+  object,
+  optional,
   readNode,
+  string,
+  without,
+  type FaultList,
+  type JsonPath,
   type NodeDescription,
-} from '../../shim/src/node/description.ts';
-import { faultFields, type FaultList } from '../../shim/src/node/fault-list.ts';
+  type Reader,
+} from '../../shim/src/node/tooling/description.ts';
 import { ToolError } from './errors.ts';
 import {
   parseMount,

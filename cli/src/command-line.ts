@@ -14,7 +14,7 @@ import {
   nativeNatsServer,
   nodeFields,
   type NodeDescription,
-} from '../../shim/src/node/description.ts';
+} from '../../shim/src/node/tooling/description.ts';
 import {
   parseAs,
   parseDiskFaults,

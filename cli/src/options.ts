@@ -1,9 +1,17 @@
 /** The values of the command line's options, checked: each error names the option and its value. */
 import { isIPv4, isIPv6 } from 'node:net';
-import { JsonError, JsonValue, type Reader } from '../../shim/src/json.ts';
-import { isName, name, nodeFields, type NodeDescription } from '../../shim/src/node/description.ts';
-import { faultFields, type FaultList } from '../../shim/src/node/fault-list.ts';
 import { tracePackages } from '../../shim/src/node/index.ts';
+import {
+  faultFields,
+  isName,
+  JsonError,
+  JsonValue,
+  name,
+  nodeFields,
+  type FaultList,
+  type NodeDescription,
+  type Reader,
+} from '../../shim/src/node/tooling/description.ts';
 import { ToolError } from './errors.ts';
 
 /** A path in the program's file tree and one on this machine. */

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { JsonError, JsonValue } from '../../shim/src/json.ts';
-import { nodeFieldsOf, readNode } from '../../shim/src/node/description.ts';
+import {
+  JsonError,
+  JsonValue,
+  nodeFieldsOf,
+  readNode,
+} from '../../shim/src/node/tooling/description.ts';
 import {
   readPageMessage,
   readToolMessage,

@@ -8,19 +8,19 @@
  */
 import {
   boolean,
+  faultFields,
   integer,
   JsonValue,
   list,
   message,
+  nodeFields,
   object,
   oneOf,
   optional,
   string,
   type Message,
   type Reader,
-} from '../../shim/src/json.ts';
-import { nodeFields } from '../../shim/src/node/description.ts';
-import { faultFields } from '../../shim/src/node/fault-list.ts';
+} from '../../shim/src/node/tooling/description.ts';
 
 /** Raised with every incompatible change of this file or ./multiplexer.ts. */
 export const protocolVersion = 1;

@@ -1,7 +1,9 @@
 import type { WebSocket } from 'ws';
-import { JsonError } from '../../../shim/src/json.ts';
-import type { NodeDescription } from '../../../shim/src/node/description.ts';
-import type { FaultList } from '../../../shim/src/node/fault-list.ts';
+import {
+  JsonError,
+  type FaultList,
+  type NodeDescription,
+} from '../../../shim/src/node/tooling/description.ts';
 import { deferred, type Deferred } from '../deferred.ts';
 import { messageOf, ToolError, toolStatus } from '../errors.ts';
 import { Multiplexer, ProtocolError, readSized, writeAll } from '../multiplexer.ts';

@@ -9,7 +9,7 @@ import {
   optional,
   string,
   type Reader,
-} from '../../../shim/src/json.ts';
+} from '../../../shim/src/node/tooling/description.ts';
 import type { DiskMessage } from '../protocol.ts';
 import type { DiskRequest, PageConnection } from './page-connection.ts';
 

@@ -1,5 +1,5 @@
 import { DEFAULT_NETWORK } from '../../../shim/src/node/index.ts';
-import type { FaultList } from '../../../shim/src/node/fault-list.ts';
+import type { FaultList } from '../../../shim/src/node/tooling/description.ts';
 import { ToolError } from '../errors.ts';
 import { withPage, type DiskOptions } from './disk.ts';
 import { report } from './report.ts';

@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { hostname } from 'node:os';
-import { DEFAULT_NETWORK } from '../../../shim/src/node/description.ts';
-import type { NatsOptions } from '../../../shim/src/node/index.ts';
-import type { NativeNode } from '../../../shim/src/node/native.ts';
+import { DEFAULT_NETWORK, type NatsOptions } from '../../../shim/src/node/index.ts';
+import type { NativeNode } from '../../../shim/src/node/tooling/native.ts';
 import { Bridges } from '../client/bridges.ts';
 import { PublishedPort } from '../client/publish.ts';
 import { deferred } from '../deferred.ts';
@@ -74,10 +73,7 @@ export async function join(options: JoinOptions): Promise<number> {
       }),
     );
     // The other commands do without the packages for it.
-    const [{ joinNatively }, { connectToNats }] = await Promise.all([
-      import('../../../shim/src/node/native.ts'),
-      import('../client/nats-connection.ts'),
-    ]);
+    const { joinNatively } = await import('../../../shim/src/node/tooling/native.ts');
     const log = (message: string): void => {
       report(message.replace(/^backtab: /, ''));
       lost.resolve(125);
@@ -88,7 +84,7 @@ export async function join(options: JoinOptions): Promise<number> {
       );
     }, SILENCE_MS);
     const secret = name === undefined ? undefined : secretOf(name);
-    const joining = joinNatively({ network, name, ip, log, secret }, nats, connectToNats);
+    const joining = joinNatively({ network, name, ip, log, secret }, nats);
     const joined = await Promise.race([joining, interrupted]).finally(() => clearTimeout(slow));
     if (typeof joined === 'number') return joined;
     node = joined;

@@ -1,11 +1,12 @@
 import { isatty } from 'node:tty';
-import { JsonError, JsonValue } from '../../../shim/src/json.ts';
 import {
+  JsonError,
+  JsonValue,
   namedDisksOf,
   nodeFieldsOf,
   readNode,
   type NodeDescription,
-} from '../../../shim/src/node/description.ts';
+} from '../../../shim/src/node/tooling/description.ts';
 import type { BrowserName } from '../browsers.ts';
 import type { NodeExit, RemoteNode } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';

@@ -1,4 +1,4 @@
-import { namedDisksOf, type NodeDescription } from '../../../shim/src/node/description.ts';
+import { namedDisksOf, type NodeDescription } from '../../../shim/src/node/tooling/description.ts';
 import type { BrowserName } from '../browsers.ts';
 import { LinePrefixer } from '../client/line-prefixer.ts';
 import type { NodeExit, PageConnection, RemoteNode } from '../client/page-connection.ts';

@@ -1,4 +1,4 @@
-import { FLOW_WINDOW } from '../../../shim/src/net/outside/wisp.ts';
+import { FLOW_WINDOW } from '../../../shim/src/node/tooling/gateway.ts';
 
 /** Counts what a client may have under way to the server in one stream, as its protocol counts it. */
 export interface Credits {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { WebSocketServer } from 'ws';
-import { VERSION_2 } from '../../../shim/src/net/outside/wisp.ts';
+import { VERSION_2 } from '../../../shim/src/node/tooling/gateway.ts';
 import { refuseUpgrade } from '../refuse-upgrade.ts';
 import { WispSession, type Connector } from './wisp-server.ts';
 

@@ -2,9 +2,12 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import ipaddr from 'ipaddr.js';
-import { formatAddress, parseAddress } from '../../../shim/src/net/address.ts';
-import { Destinations } from '../../../shim/src/net/outside/destinations.ts';
-import { closeReason } from '../../../shim/src/net/outside/wisp.ts';
+import {
+  closeReason,
+  Destinations,
+  formatAddress,
+  parseAddress,
+} from '../../../shim/src/node/tooling/gateway.ts';
 import { errorCode } from '../errors.ts';
 
 /** A client does not get what it has asked for: why, in Wisp's numbers. */

@@ -14,7 +14,7 @@ import {
   streamType,
   UDP,
   type Packet,
-} from '../../../shim/src/net/outside/wisp.ts';
+} from '../../../shim/src/node/tooling/gateway.ts';
 import { PacketCredits } from './credits.ts';
 import { TcpStream } from './tcp-stream.ts';
 import { UdpStream } from './udp-stream.ts';

@@ -6,7 +6,7 @@ import {
   message,
   string,
   type Message,
-} from '../../../shim/src/json.ts';
+} from '../../../shim/src/node/tooling/description.ts';
 
 /** Raised with every incompatible change, so that a host that still runs is not misunderstood. */
 export const hostVersion = 1;

@@ -32,7 +32,7 @@ import {
   optional,
   string,
   type Reader,
-} from '../../../shim/src/json.ts';
+} from '../../../shim/src/node/tooling/description.ts';
 
 const stateFile = 'backtab.json';
 

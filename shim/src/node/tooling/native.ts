@@ -1,13 +1,17 @@
-/** A place in a network across machines for a process that is no browser. */
-import { formatAddress } from '../net/address.ts';
-import { MemoryCarrier } from '../net/carrier/memory.ts';
-import type { Connect } from '../net/carrier/nats/engine.ts';
-import { reachByNats } from '../net/carrier/nats/index.ts';
-import type { NatsOptions } from '../net/carrier/nats/options.ts';
-import { randomId } from '../net/frame.ts';
-import { MemoryLocks } from '../net/locks.ts';
-import { Stack, type StackOptions } from '../net/stack.ts';
-import { type ByteConnection, type ByteListener, connect, listen } from '../net/streams.ts';
+/**
+ * `backtab/native`: a place in a network across machines for a process of Node.js.
+ *
+ * @packageDocumentation
+ */
+import { formatAddress } from '../../net/address.ts';
+import { MemoryCarrier } from '../../net/carrier/memory.ts';
+import { reachByNats } from '../../net/carrier/nats/index.ts';
+import type { NatsOptions } from '../../net/carrier/nats/options.ts';
+import { randomId } from '../../net/frame.ts';
+import { MemoryLocks } from '../../net/locks.ts';
+import { Stack, type StackOptions } from '../../net/stack.ts';
+import { type ByteConnection, type ByteListener, connect, listen } from '../../net/streams.ts';
+import { connectToNats } from './nats-connection.ts';
 
 /** A process that takes part in a network. */
 export interface NativeNode {
@@ -35,20 +39,18 @@ export interface NativeNodeOptions extends Pick<StackOptions, 'network' | 'name'
  * Joins a network.
  *
  * @param server - how to reach it
- * @param connectTo - makes the connection to it
  * @throws Error with one sentence
  */
 export async function joinNatively(
   { secret, ...node }: NativeNodeOptions,
   server: NatsOptions,
-  connectTo: Connect,
 ): Promise<NativeNode> {
   const machine = {
     ...{ id: randomId(), secret },
     carrier: new MemoryCarrier(),
     locks: new MemoryLocks().holder(),
   };
-  const reach = await reachByNats(node.network, machine, server, connectTo);
+  const reach = await reachByNats(node.network, machine, server, connectToNats);
   const { carrier, locks } = reach;
   const stack = await Stack.create({ ...node, carrier, locks }).catch(async (error: unknown) => {
     await reach.close();
