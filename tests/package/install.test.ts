@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { drivers, lean, root, runOk } from '../../sdk/tests/support.ts';
+import { isLong } from '../support/settings.ts';
 import { Project } from './project.ts';
 
 /**
@@ -40,6 +41,15 @@ const compile = [
   '-D_LIBCPP_HARDENING_MODE=_LIBCPP_HARDENING_MODE_DEBUG',
 ];
 
+const tool = `
+import { JsonValue, readNode } from 'backtab/description';
+import { Destinations } from 'backtab/gateway';
+import { joinNatively } from 'backtab/native';
+
+const node = readNode(new JsonValue({ name: 'db', connect: ['*.example:443'] }));
+console.log(node.name, new Destinations(node.connect ?? []).allowsName('a.example', 443), typeof joinNatively);
+`;
+
 const cmakeProject = `
 cmake_minimum_required(VERSION 3.25)
 project(nothing CXX)
@@ -47,39 +57,20 @@ find_package(backtab REQUIRED)
 add_executable(nothing nothing.cc)
 `;
 
-/** What the package is built of, beside the packages of tools/package.json. */
-const builders = ['@types/node', '@types/ws', 'typescript'];
-
 /** A repository of one commit: the checkout as it is, also what has not been committed. */
 async function commitCheckout(repository: string): Promise<void> {
   const identity = ['-c', 'user.name=test', '-c', 'user.email=test@localhost'];
-  const git = async (args: string[], stdin?: string): Promise<string> => {
-    const trees = [`--git-dir=${repository}`, `--work-tree=${root}`];
-    return (await runOk('git', [...trees, ...identity, ...args], stdin ? { stdin } : {})).stdout;
-  };
+  const trees = [`--git-dir=${repository}`, `--work-tree=${root}`];
+  const git = (args: string[]) => runOk('git', [...trees, ...identity, ...args]);
   await git(['init', '--quiet']);
   // npm clones it several times, and each time git would look anew for what files have in common.
   await git(['config', 'pack.window', '0']);
   await git(['add', '--all']);
-  // npm installs all of these for each user, which takes it longer than everything else here: the
-  // set-up of this checkout has shown that it can.
-  const manifest = readFileSync(join(root, 'package.json'), 'utf8');
-  const lines = manifest.replace(/(?<="devDependencies": )\{[^}]*\}/, (all) => {
-    // cast: names of packages with their versions.
-    const packages = Object.entries(JSON.parse(all) as Record<string, string>);
-    return JSON.stringify(Object.fromEntries(packages.filter(([name]) => builders.includes(name))));
-  });
-  assert.notEqual(lines, manifest);
-  const blob = (await git(['hash-object', '-w', '--stdin'], lines)).trim();
-  await git(['update-index', '--cacheinfo', `100644,${blob},package.json`]);
   await git(['commit', '--quiet', '--message=The checkout as it is']);
 }
 
-/**
- * Gives a toolchain the libraries of the checkout's, and a compiler for its driver that takes the
- * checkout's when all of the sources are there.
- */
-function shareToolchain(project: Project, toolchain: string): void {
+/** Gives a toolchain the C and C++ libraries that the same script has made for the checkout. */
+function shareLibraries(toolchain: string): void {
   const ours = join(root, '.toolchain');
   mkdirSync(join(toolchain, 'stamps'), { recursive: true });
   symlinkSync(join(ours, 'sysroot'), join(toolchain, 'sysroot'));
@@ -88,10 +79,6 @@ function shareToolchain(project: Project, toolchain: string): void {
   symlinkSync(readlinkSync(join(ours, 'llvm')), join(toolchain, 'llvm'));
   const stamp = readFileSync(join(ours, 'stamps/sysroot'), 'utf8');
   writeFileSync(join(toolchain, 'stamps/sysroot'), stamp.replaceAll(ours, toolchain));
-  const compiler = join(project.directory, 'compiler');
-  const script = `#!/bin/sh\nfor output; do :; done\nc++ "$@" -E && install '${drivers.cxx}' "$output"\n`;
-  writeFileSync(compiler, script, { mode: 0o755 });
-  project.env['CXX_FOR_BUILD'] = compiler;
 }
 
 suite('a project that has installed the repository’s URL', () => {
@@ -107,7 +94,7 @@ suite('a project that has installed the repository’s URL', () => {
     const repository = join(cwd, 'repository.git');
     await commitCheckout(repository);
     installed = await project.install(`git+${pathToFileURL(repository).href}`);
-    shareToolchain(project, toolchain);
+    if (!isLong()) shareLibraries(toolchain);
     await runOk('npx', ['--no', '--', 'backtab', 'setup'], { cwd, env });
     writeFileSync(join(cwd, 'lines.cc'), program);
     await project.run('backtab', 'c++', ...compile, 'lines.cc', '-o', 'lines.wasm');
@@ -121,18 +108,27 @@ suite('a project that has installed the repository’s URL', () => {
     const resolved = await runOk(process.execPath, ['--input-type=module', '-e', entries], { cwd });
     for (const entry of resolved.stdout.trim().split('\n'))
       assert.ok(existsSync(new URL(entry)), entry);
-    // Those that the stand-in for the compiler has not seen.
-    const sources = (directory: string): string[] =>
-      globSync('sdk/driver/*.cc', { cwd: directory })
-        .filter((name) => !name.endsWith('_test.cc'))
-        .sort();
-    assert.deepEqual(sources(join(cwd, 'node_modules/backtab')), sources(root));
   });
 
   test('runs what it has compiled', async () => {
     const { stdout } = await project.run('backtab', 'run', '--disk', 'mine', 'lines.wasm', 'one');
     assert.equal(stdout, 'one\n');
     assert.equal((await project.run('backtab', 'disk', 'ls')).stdout, 'mine\n');
+    const nodes = [{ name: 'n1', program: 'lines.wasm', args: ['two'], disk: 'mine' }];
+    writeFileSync(join(cwd, 'cluster.json'), JSON.stringify({ nodes }));
+    assert.equal(
+      (await project.run('backtab', 'up', 'cluster.json')).stdout,
+      'n1 | one\nn1 | two\n',
+    );
+  });
+
+  test('the entries for tools load, and their types need no other package', async () => {
+    writeFileSync(join(cwd, 'tool.mjs'), tool);
+    assert.equal((await runOk('node', ['tool.mjs'], { cwd })).stdout, 'db true function\n');
+    const options = ['--checkJs', '--strict', '--noEmit', '--module', 'nodenext', 'tool.mjs'];
+    await runOk(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), ...options], {
+      cwd,
+    });
   });
 
   test('a packed package has the same files, and its programs find what they have kept', async (t) => {
@@ -146,9 +142,7 @@ suite('a project that has installed the repository’s URL', () => {
       globSync('**/*.*', { cwd: join(directory, 'node_modules/backtab') })
         .map((path) => path.replace(/-[A-Z0-9]{8}\.mjs$/, '.mjs'))
         .sort();
-    // This comes with a package that the build of the URL is not given here (see `builders`).
-    const adapter = 'build/cli/wasi_snapshot_preview1.command.wasm';
-    assert.deepEqual(filesOf(packed.directory), [...filesOf(cwd), adapter].sort());
+    assert.deepEqual(filesOf(packed.directory), filesOf(cwd));
     const lines = async (line: string): Promise<string> => {
       const run = ['run', '--disk', 'lines', join(cwd, 'lines.wasm'), line];
       return (await packed.run('backtab', ...run)).stdout;
