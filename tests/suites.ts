@@ -12,7 +12,7 @@ export type Suite = {
   long?: boolean;
   /** What has to be built before (default: the TypeScript, and the programs natively and for tabs). */
   needs?: readonly Build[];
-  /** Whether no other suite may run beside it, because it measures what the machine can do. */
+  /** Whether no other suite may run beside it, because it measures the machine or builds what they use. */
   alone?: boolean;
 } & (
   | {
@@ -195,7 +195,12 @@ export const suites: Suite[] = [
     env: wholeChromium,
   },
   { name: 'sqlite', kind: 'node', files: ['tests/load/sqlite/programs.test.ts'] },
-  { name: 'docs', kind: 'node', files: ['tests/docs/**/*.test.ts'] },
+  {
+    name: 'docs',
+    kind: 'node',
+    needs: ['typescript', isLong() ? 'native' : 'native-programs', 'wasm'],
+    files: ['tests/docs/**/*.test.ts'],
+  },
   { name: 'redis', kind: 'node', files: ['tests/redis/*.test.ts'] },
   { name: 'raftd', kind: 'node', needs: ['native-programs'], files: ['raft-wasm/**/*.test.ts'] },
   { name: 'raft', kind: 'node', files: ['raft-sim/**/*.test.ts'] },
@@ -207,6 +212,12 @@ export const suites: Suite[] = [
     needs: ['sanitized'],
     // With the same inputs each time: what is new is found by longer runs.
     commands: [['make', '--silent', 'fuzz', `SECONDS=${isLong() ? 30 : 10}`, 'SEED=1']],
+  },
+  {
+    name: 'first-run',
+    kind: 'commands',
+    alone: true,
+    commands: [['make', '--silent', 'demo', 'HEADLESS=1']],
   },
   {
     name: 'background',

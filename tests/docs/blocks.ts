@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 
 /** A fenced block of a Markdown page. */
@@ -26,4 +27,11 @@ export function blocksOf(page: string): Block[] {
       text,
     }),
   );
+}
+
+/** The one block of a page that begins so. */
+export function blockOf(page: string, beginning: string): Block {
+  const [block, ...more] = blocksOf(page).filter(({ text }) => text.startsWith(beginning));
+  assert(block && more.length === 0, `${page} has one block that begins with ${beginning}`);
+  return block;
 }

@@ -55,12 +55,11 @@ export async function checkTypes(blocks: readonly Block[]): Promise<void> {
   }
 }
 
-/** A site whose pages run blocks of JavaScript, with the programs of examples/ at its top. */
+/** A site on Vite's port whose pages run blocks of JavaScript, with the programs of examples/ at its top. */
 export class Site {
   readonly #directory: string;
   readonly #server: PageServer;
   readonly #fresh: FreshBrowser;
-  #last: Promise<unknown> = Promise.resolve();
 
   private constructor(directory: string, server: PageServer, fresh: FreshBrowser) {
     this.#directory = directory;
@@ -77,27 +76,20 @@ export class Site {
     writeFileSync(join(directory, 'watched.js'), watchedPackage);
     return new Site(
       directory,
-      await PageServer.start({ directory }),
+      await PageServer.start({ directory, port: 5173 }),
       await startFreshBrowser('chromium'),
     );
   }
 
   /**
-   * Runs a block as a module of a new page, and ends the nodes that it has left running. One after
-   * the other, since blocks use the same names.
+   * Runs a block as a module of a new page, and ends the nodes that it has left running.
    *
    * @throws what the module throws, and why a program did not start or failed
    */
-  run(block: Block): Promise<void> {
-    const done = this.#last.then(() => this.#run(block));
-    this.#last = done.catch(() => undefined);
-    return done;
-  }
-
-  async #run({ text }: Block): Promise<void> {
+  async run({ text }: Block): Promise<void> {
     const page = await openTab(this.#fresh.browser);
     try {
-      await page.goto(`${this.#server.origin}/`);
+      await page.goto(this.#server.origin.replace('127.0.0.1', 'localhost'));
       const failures = await page.evaluate(async (module) => {
         const map = document.createElement('script');
         map.type = 'importmap';

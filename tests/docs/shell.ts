@@ -1,113 +1,124 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { EventEmitter, once } from 'node:events';
+import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { choosePort } from '../../cli/src/host/profile.ts';
+import { findBrowser } from '../../cli/src/browsers.ts';
 
 const root = resolve(import.meta.dirname, '../..');
+const bin = join(import.meta.dirname, 'bin');
 
-/** Where the examples publish their server, which other programs of this machine may have taken. */
-const publishedPort = '6379:6379';
+/** Commands in a terminal of their own, with all that they leave running in the background. */
+class Job {
+  /** The shell's exit status; null after a signal. */
+  readonly exited: Promise<number | null>;
+  readonly #group: number;
+  readonly #changes = new EventEmitter();
+  #printed = '';
+  #isOver = false;
 
-/**
- * Talks to the server on the test's own port, and only once it answers: people see when it does
- * before they type.
- */
-const redisClient = (port: number): string => `#!/bin/sh
-PATH=\${PATH#*:}
-until [ "$(redis-cli -p ${port} PING 2>&1)" = PONG ]; do sleep 0.1; done
-exec redis-cli -p ${port} "$@"
-`;
-
-interface Ended {
-  /** Null when a signal ended the shell itself. */
-  readonly status: number | null;
-  readonly printed: string;
-}
-
-function check({ status, printed }: Ended, expected: number): void {
-  if (status !== expected) throw new Error(`exit status ${String(status)}:\n${printed}`);
-}
-
-/** A terminal in something like a checkout of its own, with what `make` has built. */
-export class Shell {
-  readonly #directory: string;
-  readonly #port: number;
-  #server: { readonly process: ChildProcess; readonly ended: Promise<Ended> } | undefined;
-
-  private constructor(directory: string, port: number) {
-    this.#directory = directory;
-    this.#port = port;
+  constructor(commands: string, cwd: string, env: NodeJS.ProcessEnv) {
+    console.log(commands.trimEnd().replaceAll(/^/gm, '$ '));
+    const shell = spawn('bash', ['-euo', 'pipefail', '-c', commands], {
+      cwd,
+      env,
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    assert(shell.pid !== undefined, 'bash starts');
+    this.#group = shell.pid;
+    this.exited = once(shell, 'exit').then(() => shell.exitCode);
+    for (const stream of [shell.stdout, shell.stderr]) {
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        process.stdout.write(text);
+        this.#printed += text;
+        this.#changes.emit('change');
+      });
+    }
+    shell.on('close', () => {
+      this.#isOver = true;
+      this.#changes.emit('change');
+    });
   }
 
-  /** Those with the same home see the same disks, and share a browser for them. */
-  static async open(home: string): Promise<Shell> {
-    const directory = mkdtempSync(join(home, 'checkout-'));
-    // What is built there must not come into the real one.
-    mkdirSync(join(directory, 'build'));
-    for (const parent of ['.', 'build']) {
-      for (const name of readdirSync(join(root, parent))) {
-        if (name !== 'build') symlinkSync(join(root, parent, name), join(directory, parent, name));
-      }
+  /** Waits until it has printed that. @throws AssertionError when it ends without */
+  async prints(pattern: RegExp): Promise<void> {
+    while (!this.#isOver && !pattern.test(this.#printed)) await once(this.#changes, 'change');
+    assert.match(this.#printed, pattern);
+  }
+
+  async end(): Promise<void> {
+    try {
+      // What a script has put into the background ignores Ctrl-C.
+      if (!this.#isOver) process.kill(-this.#group, 'SIGTERM');
+    } catch {
+      // It has ended meanwhile.
     }
-    const port = await choosePort();
-    mkdirSync(join(directory, '.bin'));
-    writeFileSync(join(directory, '.bin/redis-cli'), redisClient(port), { mode: 0o755 });
-    return new Shell(directory, port);
+    while (!this.#isOver) await once(this.#changes, 'change');
+  }
+}
+
+/** Terminals in something like a checkout of its own, with what `make` has built. They show all. */
+export class Shell {
+  readonly #home: string;
+  readonly #directory: string;
+  readonly #jobs: Job[] = [];
+
+  constructor(home: string) {
+    this.#home = home;
+    this.#directory = join(home, 'checkout');
+    mkdirSync(join(this.#directory, 'build'), { recursive: true });
+    // What pages make must not come into the real one, where somebody may have followed them, too.
+    const sources = readdirSync(root, { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && !['build', 'copy'].includes(entry.name))
+      .map(({ name }) => name);
+    const files = ['backtab', 'package.json', 'package-lock.json', 'README.md'];
+    for (const path of [...sources, ...files, 'build/cli', 'build/native', 'build/wasm']) {
+      symlinkSync(join(root, path), join(this.#directory, path));
+    }
   }
 
   /** Makes a file that a page shows. */
   write(file: string, text: string): void {
-    writeFileSync(join(this.#directory, file), this.#withPort(text));
+    writeFileSync(join(this.#directory, file), text);
   }
 
-  /** @throws Error with what the commands printed, when one of them fails */
-  async run(commands: string): Promise<void> {
-    const { process: shell, ended } = this.#start(commands);
-    // What waits for the server would wait for ever.
-    void this.#server?.ended.then(() => shell.kill());
-    check(await ended, 0);
+  /** @throws AssertionError when a command fails, or they do not print what is expected */
+  async run(commands: string, expected = /^/): Promise<void> {
+    const job = this.#start(commands);
+    const status = await job.exited;
+    assert(status === 0, `exit status ${String(status)}`);
+    await job.prints(expected);
   }
 
-  /** Starts a command that serves until the next one, or {@link close}. */
-  async serve(command: string): Promise<void> {
-    await this.close();
-    this.#server = this.#start(command);
-  }
-
-  /**
-   * Ends the server as Ctrl-C does.
-   *
-   * @throws Error with what it printed when it had ended before
-   */
-  async close(): Promise<void> {
-    this.#server?.process.kill('SIGINT');
-    const ended = await this.#server?.ended;
-    if (ended) check(ended, 130);
-    this.#server = undefined;
-  }
-
-  #start(commands: string): { process: ChildProcess; ended: Promise<Ended> } {
-    const child = spawn('bash', ['-euo', 'pipefail', '-c', this.#withPort(commands)], {
-      cwd: this.#directory,
-      env: {
-        ...process.env,
-        // Otherwise tests that are started here would run none.
-        NODE_TEST_CONTEXT: undefined,
-        PATH: `${join(this.#directory, '.bin')}:${process.env['PATH'] ?? ''}`,
-        XDG_DATA_HOME: join(this.#directory, '..'),
-      },
-      stdio: ['ignore', 'pipe', 'pipe'],
+  /** Starts commands that have to go on until {@link endAll}, and waits until they say they are ready. */
+  async serve(commands: string, ready = /^/): Promise<void> {
+    const job = this.#start(commands);
+    // Ends this process: whatever waits for the server would wait for ever.
+    void job.exited.then((status) => {
+      assert(!this.#jobs.includes(job), `${commands} has ended with status ${String(status)}`);
     });
-    let printed = '';
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (data: Buffer) => (printed += data.toString()));
-    }
-    const ended = once(child, 'close').then(() => ({ status: child.exitCode, printed }));
-    return { process: child, ended };
+    await job.prints(ready);
   }
 
-  #withPort(text: string): string {
-    return text.replaceAll(publishedPort, `${this.#port}:6379`);
+  /** Ends all that still runs, the last one first. */
+  async endAll(): Promise<void> {
+    for (const job of this.#jobs.splice(0).reverse()) await job.end();
+  }
+
+  #start(commands: string): Job {
+    const authority = join(this.#directory, 'ca.pem');
+    const job = new Job(commands, this.#directory, {
+      ...process.env,
+      // Otherwise tests that are started here would run none.
+      NODE_TEST_CONTEXT: undefined,
+      PATH: `${bin}:${process.env['PATH'] ?? ''}`,
+      XDG_DATA_HOME: this.#home,
+      NODE_EXTRA_CA_CERTS: existsSync(authority) ? authority : undefined,
+      BACKTAB_CHROMIUM: join(bin, 'trusting-browser'),
+      BACKTAB_DOCS_BROWSER: findBrowser('chromium', process.env),
+    });
+    this.#jobs.push(job);
+    return job;
   }
 }

@@ -17,17 +17,14 @@ import {
 } from '@nats-io/jwt';
 import { findBrowser } from '../../cli/src/browsers.ts';
 import { NatsServer } from '../../shim/src/net/testing/nats-server.ts';
-import { blocksOf } from '../docs/blocks.ts';
+import { blockOf } from '../docs/blocks.ts';
 import { echoing, freePort } from './ports.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-const blocks = blocksOf(join(root, 'docs/machines.md'));
 
 /** The block of the page that begins so, with other words for some of its own. */
 function block(beginning: string, ...changes: readonly (readonly [string, string])[]): string {
-  const found = blocks.find(({ text }) => text.startsWith(beginning));
-  assert(found !== undefined, `docs/machines.md has a block that begins with ${beginning}`);
-  let { text } = found;
+  let { text } = blockOf(join(root, 'docs/machines.md'), beginning);
   for (const [from, to] of changes) {
     assert(text.includes(from), `the block has ${from}`);
     text = text.replaceAll(from, to);

@@ -32,6 +32,7 @@ export class PageServer {
    */
   static async start({
     isolated = false,
+    port = 0,
     directory = resolve(import.meta.dirname, '../..'),
   } = {}): Promise<PageServer> {
     const files = sirv(directory, { dev: true });
@@ -59,7 +60,7 @@ export class PageServer {
       }
       files(request, response);
     });
-    await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
+    await new Promise<void>((listening) => server.listen(port, '127.0.0.1', listening));
     return new PageServer(server, receivers);
   }
 
