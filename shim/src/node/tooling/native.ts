@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
+import { JsonValue } from '../../json.ts';
 import { formatAddress } from '../../net/address.ts';
 import { MemoryCarrier } from '../../net/carrier/memory.ts';
 import { reachByNats } from '../../net/carrier/nats/index.ts';
@@ -11,6 +12,7 @@ import { randomId } from '../../net/frame.ts';
 import { MemoryLocks } from '../../net/locks.ts';
 import { Stack, type StackOptions } from '../../net/stack.ts';
 import { type ByteConnection, type ByteListener, connect, listen } from '../../net/streams.ts';
+import { checkName, DEFAULT_NETWORK, nativeNatsServer, nodeFields } from '../description.ts';
 import { connectToNats } from './nats-connection.ts';
 
 /** A process that takes part in a network. */
@@ -27,7 +29,11 @@ export interface NativeNode {
 }
 
 /** What a process is in its network. */
-export interface NativeNodeOptions extends Pick<StackOptions, 'network' | 'name' | 'ip' | 'log'> {
+export interface NativeNodeOptions extends Pick<StackOptions, 'log'> {
+  /** As for `spawn`, and so are `name` and `ip`. */
+  readonly network?: string | undefined;
+  readonly name?: string | undefined;
+  readonly ip?: string | undefined;
   /**
    * What this process knows again when it is started anew, and no other: with it, it takes back at once
    * what it held when it was killed.
@@ -39,23 +45,30 @@ export interface NativeNodeOptions extends Pick<StackOptions, 'network' | 'name'
  * Joins a network.
  *
  * @param server - how to reach it
- * @throws Error with one sentence
+ * @throws Error with one sentence; a TypeError for a value of the wrong form
  */
 export async function joinNatively(
-  { secret, ...node }: NativeNodeOptions,
+  { secret, network = DEFAULT_NETWORK, ...node }: NativeNodeOptions,
   server: NatsOptions,
 ): Promise<NativeNode> {
+  checkName('network', network);
+  checkName('name', node.name);
+  nodeFields.ip(new JsonValue(node.ip, ['ip']));
+  // The address may begin with who this is.
+  const access = { ...server, ...nativeNatsServer(new JsonValue(server.nats, ['nats'])) };
   const machine = {
     ...{ id: randomId(), secret },
     carrier: new MemoryCarrier(),
     locks: new MemoryLocks().holder(),
   };
-  const reach = await reachByNats(node.network, machine, server, connectToNats);
+  const reach = await reachByNats(network, machine, access, connectToNats);
   const { carrier, locks } = reach;
-  const stack = await Stack.create({ ...node, carrier, locks }).catch(async (error: unknown) => {
-    await reach.close();
-    throw error;
-  });
+  const stack = await Stack.create({ ...node, network, carrier, locks }).catch(
+    async (error: unknown) => {
+      await reach.close();
+      throw error;
+    },
+  );
   const address = stack.address('ipv4');
   return {
     name: stack.name ?? '',

@@ -5,8 +5,12 @@ import { WebSocket } from 'ws';
 /** Connects to a NATS server from Node: over TCP, or WebSocket where the address says so. */
 export function connectToNats(options: ConnectionOptions): Promise<NatsConnection> {
   const { servers = [] } = options;
-  const [first = ''] = typeof servers === 'string' ? [servers] : servers;
-  if (!/^wss?:/.test(first)) return connect(options);
+  const addresses = [servers].flat();
+  if (!/^wss?:/.test(addresses[0] ?? '')) {
+    // The client ignores the scheme, and would talk in the clear to a server that offers nothing else.
+    const wantsTls = addresses.some((address) => address.startsWith('tls:'));
+    return connect(wantsTls ? { ...options, tls: {} } : options);
+  }
   return wsconnect({
     ...options,
     // Node 20 has no WebSocket of its own.

@@ -8,6 +8,9 @@ export function refusal(servers: string, error: unknown): string {
   if (error instanceof errors.AuthorizationError || /credentials/.test(why)) {
     return `the NATS server ${servers} does not let this user in (${why}): check the password, token or credentials`;
   }
+  if (why.includes("does not support 'tls'")) {
+    return `the NATS server ${servers} has no TLS: give it a certificate, or connect without encryption by nats://`;
+  }
   if (/altnames|has expired|not yet valid/.test(why)) {
     return `the certificate of the NATS server ${servers} is not valid (${why}): use an address that it names, or renew it`;
   }
