@@ -20,6 +20,7 @@
 .PHONY: all setup setup-tests build test check crash jepsen machines soak sim fuzz lint format bench demo site clean
 
 node := node_modules/.bin/node
+toolchain := $(or $(BACKTAB_TOOLCHAIN),$(CURDIR)/.toolchain)
 
 all: build
 
@@ -47,18 +48,21 @@ typescript: $(generated)
 .PHONY: native sanitized wasm
 native: cmake_options := -DCMAKE_BUILD_TYPE=RelWithDebInfo
 native: targets := --target all unit-tests benchmarks
-sanitized: cmake_options := -DCMAKE_BUILD_TYPE=RelWithDebInfo -DCMAKE_CXX_COMPILER=$(CURDIR)/.toolchain/llvm/bin/clang++ -DBACKTAB_SANITIZE=ON
-wasm: cmake_options := -DCMAKE_BUILD_TYPE=Release -DCMAKE_TOOLCHAIN_FILE=$(CURDIR)/sdk/cmake/backtab.cmake
+sanitized: cmake_options := -DCMAKE_BUILD_TYPE=RelWithDebInfo -DCMAKE_CXX_COMPILER="$(toolchain)/llvm/bin/clang++" -DBACKTAB_SANITIZE=ON
+wasm: cmake_options := -DCMAKE_BUILD_TYPE=Release -DCMAKE_TOOLCHAIN_FILE="$(CURDIR)/sdk/cmake/backtab.cmake"
 native sanitized: | setup-tests
 native sanitized wasm: | setup
 	@mkdir -p build/$@
-	@if [ "$$(cat build/$@/options 2>/dev/null)" != '$(cmake_options)' ]; then \
+	@# CMake can take neither other options nor a directory that was moved.
+	@options=$$(echo "$(CURDIR)" $(cmake_options)); \
+	if [ "$$(cat build/$@/options 2>/dev/null)" != "$$options" ]; then \
 	  rm -rf build/$@/*; \
 	  tools/step.sh build/$@.log "configuring build/$@" \
 	    cmake -S . -B build/$@ $(cmake_options) --log-level=WARNING || exit; \
-	  echo '$(cmake_options)' > build/$@/options; fi
+	  echo "$$options" > build/$@/options; fi
 	@# It may name targets that are newer than what was configured.
-	@$(if $(targets),cmake --build build/$@ --target cmake_check_build_system > build/$@.log 2>&1,:)
+	@$(if $(targets),tools/step.sh build/$@.log "configuring build/$@" \
+	  cmake --build build/$@ --target cmake_check_build_system,:)
 	@tools/step.sh build/$@.log "compiling C++ in build/$@ ($(or $(duration),some minutes the first time))" \
 	  cmake --build build/$@ $(targets) -j 2 -- --quiet
 
@@ -71,7 +75,7 @@ native-programs:
 wasm: relink
 .PHONY: relink
 relink: | setup
-	@if [ -e build/wasm/Makefile ] && [ .toolchain/stamps/runtime -nt build/wasm/Makefile ]; then \
+	@if [ -e build/wasm/Makefile ] && [ "$(toolchain)/stamps/runtime" -nt build/wasm/Makefile ]; then \
 	  find build/wasm -name '*.wasm' -delete; touch build/wasm/Makefile; fi
 
 build: typescript native wasm

@@ -115,12 +115,14 @@ END
 cpp_flags+=("-I$build")
 
 # `new` and `delete` are those of libc++abi.
-library libc++ "$build/atomic.cpp" \
-  $(ls "$sources"/libcxx/src/{,filesystem/,ryu/}*.cpp | grep -vE '/(atomic|new)\.cpp$')
-library libc++experimental $(ls "$sources"/libcxx/src/experimental/{keep,log_hardening_failure}.cpp)
+mapfile -t files < <(ls "$sources"/libcxx/src/{,filesystem/,ryu/}*.cpp | grep -vE '/(atomic|new)\.cpp$')
+library libc++ "$build/atomic.cpp" "${files[@]}"
+mapfile -t files < <(ls "$sources"/libcxx/src/experimental/{keep,log_hardening_failure}.cpp)
+library libc++experimental "${files[@]}"
 # Destructors of thread_local objects are run by sdk/compat.
-library libc++abi $(ls "$sources"/libcxxabi/src/*.cpp |
+mapfile -t files < <(ls "$sources"/libcxxabi/src/*.cpp |
   grep -vE '/cxa_(noexception|exception_emscripten|exception_js_utils|thread_atexit)\.cpp$')
+library libc++abi "${files[@]}"
 "$bin/clang$suffix" "${flags[@]}" "-I$sources/libunwind/include" -D_LIBUNWIND_HIDE_SYMBOLS \
   -D_LIBUNWIND_HAS_NO_THREADS -c "$sources/libunwind/src/Unwind-wasm.c" -o "$build/Unwind-wasm.o"
 "$bin/llvm-ar$suffix" rcs "$libraries/libunwind.a" "$build/Unwind-wasm.o"

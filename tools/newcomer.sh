@@ -75,10 +75,16 @@ else
     fail "apt-get could not install Node.js: $(tail -n 1 "$directory/install.log")"
 fi
 
-git clone --quiet "file://$root" "$directory/srv/backtab"
+# People's directories have spaces in their names.
+checkout='/srv/my projects/backtab'
+git clone --quiet "file://$root" "$directory$checkout"
+as_newcomer() {
+  chroot "$directory" /usr/bin/env -i "--chdir=$checkout" HOME=/root LANG=C.UTF-8 \
+    PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt \
+    NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt "npm_config_registry=$(npm config get registry)" "$@"
+}
 echo "newcomer: running make demo at $(git -C "$root" log -1 --format=%h)"
 TIMEFORMAT='newcomer: that took %R s and %U + %S s of processor time'
-time chroot "$directory" /usr/bin/env -i --chdir=/srv/backtab HOME=/root PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
-  LANG=C.UTF-8 SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt \
-  NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt "npm_config_registry=$(npm config get registry)" \
-  HEADLESS=1 make demo
+time as_newcomer make demo HEADLESS=1
+echo "newcomer: building the programs of the demo's other pages"
+as_newcomer make site

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
@@ -71,5 +71,10 @@ async function adapted(
 /** jco's adapter, which the build puts beside the tool. */
 function loadPreview1Adapter(): Promise<Uint8Array> {
   const file = new URL('./wasi_snapshot_preview1.command.wasm', import.meta.url);
+  if (!existsSync(file)) {
+    throw new ProgramError(
+      'a preview 1 program needs an adapter that the demo does not install; run make',
+    );
+  }
   return Promise.resolve(read(fileURLToPath(file)));
 }

@@ -18,6 +18,6 @@ endif
 $(programs): %: build/gallery/%/built
 	@echo "$@: $$(tr '\n' ' ' <$<)"
 
-build/gallery/%/built: examples/gallery/%/build.sh examples/gallery/build.sh .toolchain/stamps/runtime
+build/gallery/%/built: examples/gallery/%/build.sh examples/gallery/build.sh $(or $(BACKTAB_TOOLCHAIN),.toolchain)/stamps/runtime
 	@mkdir -p $(@D)
 	@tools/step.sh $(@D)/log "building $*" examples/gallery/build.sh $*

@@ -53,8 +53,8 @@ test('the project’s tools run in the Node.js of this machine, of conda-forge, 
   const tools = join(checkout, 'tools');
   const link = join(checkout, 'node_modules/.bin/node');
   for (const path of [tools, join(link, '..')]) mkdirSync(path, { recursive: true });
-  for (const file of ['setup.sh', 'runtime.sh']) {
-    cpSync(join(root, 'sdk', file), join(checkout, 'sdk', file));
+  for (const file of ['setup.sh', 'setup']) {
+    cpSync(join(root, 'sdk', file), join(checkout, 'sdk', file), { recursive: true });
   }
   for (const file of ['package-lock.json', 'node_modules/.package-lock.json']) {
     writeFileSync(join(checkout, file), '');
@@ -83,7 +83,10 @@ test('the project’s tools run in the Node.js of this machine, of conda-forge, 
   assert.match(await setUp(), /^backtab: installing Node\.js \S+ from conda-forge .*\n$/);
   assert.equal(realpathSync(link), join(realpathSync(checkout), '.toolchain/node/bin/node'));
 
-  rmSync(join(checkout, '.toolchain/node'), { recursive: true });
+  assert.equal(await setUp(), '');
+
+  // As after an installer that was interrupted.
+  rmSync(join(checkout, '.toolchain/stamps/node'));
   tool('micromamba', 'echo "error: no such package" >&2; exit 1');
   assert.match(
     await setUp(),
@@ -135,7 +138,7 @@ esac
     { mode: 0o755 },
   );
   writeFileSync(join(tools, 'apt-cache'), '#!/bin/sh\necho Version: 1\n', { mode: 0o755 });
-  const toolchain = join(directory, 'toolchain');
+  const toolchain = join(directory, 'my toolchain');
   copyDriver(toolchain);
   const env = {
     BACKTAB_TOOLCHAIN: toolchain,
@@ -150,6 +153,37 @@ esac
     assert.equal(asked.match(/download wasi-libc emscripten$/gm)?.length, attempt);
     assert.ok((asked.match(/source .*llvm-toolchain-\d+=1$/gm)?.length ?? 0) >= attempt);
   }
+});
+
+test('a download is tried again with new package lists, and its failure has a cause', async (t) => {
+  if (process.getuid?.() !== 0) {
+    t.skip('only root reads new package lists');
+    return;
+  }
+  const directory = temporaryDirectory(t);
+  const mirror = join(directory, 'nats-server_1_all.deb');
+  writeFileSync(
+    join(directory, 'apt-get'),
+    `#!/bin/sh
+case "$*" in
+  *update) [ ! -e ${mirror} ] || touch ${directory}/lists ;;
+  *) [ -e ${directory}/lists ] && cp ${mirror} . || { echo "E: 404 Not Found" >&2; exit 100; } ;;
+esac
+`,
+    { mode: 0o755 },
+  );
+  const toolchain = join(directory, 'toolchain');
+  const env = {
+    BACKTAB_TOOLCHAIN: toolchain,
+    PATH: `${directory}${delimiter}${process.env['PATH'] ?? ''}`,
+  };
+  const { status, stderr } = await run(setup, ['nats'], { env });
+  assert.equal(status, 1);
+  assert.match(stderr, /nats-server could not be downloaded .* try again: 404 Not Found/);
+  // Any package will do.
+  cpSync(await packWasiLibc(directory), mirror);
+  await runOk(setup, ['nats'], { env });
+  assert.ok(existsSync(join(toolchain, 'nats/usr')));
 });
 
 /** The output of a program that the toolchain of `env` makes of a source. */
@@ -180,7 +214,7 @@ async function compileMembers(directory: string, ...names: string[]): Promise<st
 test('a wasi-sdk takes the place of compiler and libraries, and its C library changes no program', async (t) => {
   const directory = temporaryDirectory(t);
   const sdk = join(directory, 'wasi-sdk');
-  const toolchain = join(directory, 'toolchain');
+  const toolchain = join(directory, 'my toolchain');
   // Its C library knows duplicates of descriptors, as newer ones do, and has functions that do otherwise.
   const members = ['duplicates.c', 'otherwise.c', 'caller.c'];
   await makeWasiSdk(sdk, '33.0', await compileMembers(directory, ...members));
@@ -214,13 +248,17 @@ test('a wasi-sdk takes the place of compiler and libraries, and its C library ch
   assert.equal(mismatch.status, 1);
   assert.match(mismatch.stderr, /WASI_SDK_PATH is set, .* run \.\/backtab setup/);
 
-  // A newer one is tried.
+  // A newer one in the same place is tried, until that goes well.
   writeFileSync(join(sdk, 'VERSION'), '99.0\n');
-  rmSync(join(toolchain, 'stamps/tried'));
+  const news = 'backtab: wasi-sdk 99 is newer than the newest that was tested, 33';
+  const badHost = `case $1 in */jco) echo pipe does not work ;; *) exec ${process.execPath} "$@" ;; esac`;
+  writeFileSync(join(directory, 'node'), `#!/bin/sh\n${badHost}\n`, { mode: 0o755 });
+  const PATH = `${directory}${delimiter}${process.env['PATH'] ?? ''}`;
   assert.equal(
-    (await runOk(setup, [], { env })).stderr,
-    'backtab: wasi-sdk 99 is newer than the newest that was tested, 33: a short trial went well\n',
+    (await runOk(setup, [], { env: { ...env, PATH } })).stderr,
+    `backtab: building the runtime library\n${news}: pipe does not work; set WASI_SDK_PATH to a wasi-sdk 33\n`,
   );
+  assert.equal((await runOk(setup, [], { env })).stderr, `${news}: a short trial went well\n`);
   assert.equal((await runOk(setup, [], { env })).stderr, '');
 });
 

@@ -3,6 +3,8 @@
 
 # The newest that the tests have run with: of Debian's wasi-libc the date, of wasi-sdk the number.
 readonly newest_wasi_libc=20260423 newest_wasi_sdk=33
+# The host that newer ones are tried in.
+readonly jco_version=1.35.0
 
 # Checks that sockets are there and that nothing of preview 1 is needed for them.
 probe_wasi_libc() {
@@ -67,7 +69,7 @@ give_way() {
 # The objects and the library that every program is linked with.
 set_up_runtime() {
   local stamp=$stamps/runtime runtime flags part paths symbols
-  up_to_date "$stamp" "$sdk/runtime" "$sdk/compat" "$link" "$sdk/runtime.sh" "$stamps/sysroot" && return
+  up_to_date "$stamp" "$sdk/runtime" "$sdk/compat" "$link" "$sdk/setup/runtime.sh" "$stamps/sysroot" && return
   say "building the runtime library"
   open_work
   runtime=$work/runtime
@@ -117,19 +119,29 @@ set_up_runtime() {
   touch -r "$work/begun" "$stamp"
 }
 
+# Sets $jco. The demo and an installed package come without it, and get it only for this.
+find_jco() {
+  jco=$root/node_modules/.bin/jco
+  [ -e "$jco" ] || jco=$toolchain/jco/node_modules/.bin/jco
+  [ ! -e "$jco" ] || return 0
+  say "installing jco, to try a program with this wasi-libc"
+  quietly npm install --prefix "$work/jco" --ignore-scripts --no-audit --no-fund \
+    "@bytecodealliance/jco@$jco_version" && mv "$work/jco" "$toolchain/jco"
+}
+
 # try_in_jco PROGRAM : the first line that a program prints, with a directory for its root.
 try_in_jco() {
   # jco gives programs no files unless a module says which, and links itself beside that module.
   mkdir "$work/host"
   printf '%s\n' "import { _addPreopen } from '@bytecodealliance/preview2-shim/filesystem';" \
     "_addPreopen('/', import.meta.dirname);" >"$work/host/files.mjs"
-  (node "$root/node_modules/.bin/jco" run --jco-dir "$work/host" \
+  (node "$jco" run --jco-dir "$work/host" \
     --jco-import "$work/host/files.mjs" "$1" 2>&1 || true) | head -n 1
 }
 
 # Says when wasi-libc is newer than the tested ones, after trying with it what programs rely on.
 try_newer_wasi_libc() {
-  local stamp=$stamps/tried name=wasi-libc newest=$newest_wasi_libc version result
+  local stamp=$stamps/tried name=wasi-libc newest=$newest_wasi_libc version result news
   up_to_date "$stamp" "$stamps/runtime" "$stamps/driver" && return
   if [ -n "$wasi_sdk" ]; then
     name=wasi-sdk newest=$newest_wasi_sdk
@@ -141,13 +153,18 @@ try_newer_wasi_libc() {
     open_work
     "$toolchain/bin/backtab-cc" -O2 "$sdk/compat/probe.c" -o "$work/probe.wasm" ||
       fail "programs do not link with $name $version; the newest that was tested is $newest"
-    # An installed package has no other host to try it in.
-    result=
-    if [ -e "$root/node_modules/.bin/jco" ]; then
-      result=": $(try_in_jco "$work/probe.wasm")"
-      [ "$result" != ": works" ] || result=": a short trial went well"
+    news="$name $version is newer than the newest that was tested, $newest"
+    # Without the stamp it is tried, and said, again the next time.
+    if ! find_jco; then
+      warn "$news, and could not be tried: $reason"
+      return
     fi
-    warn "$name $version is newer than the newest that was tested, $newest$result"
+    result=$(try_in_jco "$work/probe.wasm")
+    if [ "$result" != works ]; then
+      warn "$news: $result; set WASI_SDK_PATH to a wasi-sdk $newest_wasi_sdk"
+      return
+    fi
+    warn "$news: a short trial went well"
   fi
   touch "$stamp"
 }
