@@ -5,6 +5,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { suites } from '../suites.ts';
+import { isLong } from '../support/settings.ts';
 import { blockOf, blocksOf } from './blocks.ts';
 import { deadLinks } from './links.ts';
 import { checkTypes } from './modules.ts';
@@ -32,7 +33,9 @@ function follow(page: string, home: string): Promise<void> {
 suite('pages', { concurrency: 2 }, () => {
   const namespaces = ['--map-root-user', '--net', '--pid', '--fork', '--mount-proc', 'true'];
   const skip = spawnSync('unshare', namespaces).status !== 0 && 'this machine allows no namespaces';
-  for (const page of pages) {
+  // They compile again what `make` has compiled.
+  const examples = isLong() ? globSync('examples/*/README.md') : [];
+  for (const page of [...pages, ...examples]) {
     if (blocksOf(page).every(({ language }) => language === '')) continue;
     test(page, { skip }, (t) => follow(page, temporaryDirectory(t)));
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findBrowser } from '../../cli/src/browsers.ts';
 
@@ -69,11 +69,17 @@ export class Shell {
     this.#directory = join(home, 'checkout');
     mkdirSync(join(this.#directory, 'build'), { recursive: true });
     // What pages make must not come into the real one, where somebody may have followed them, too.
-    const sources = readdirSync(root, { withFileTypes: true })
-      .filter((entry) => entry.isDirectory() && !['build', 'copy'].includes(entry.name))
-      .map(({ name }) => name);
-    const files = ['backtab', 'package.json', 'package-lock.json', 'README.md'];
-    for (const path of [...sources, ...files, 'build/cli', 'build/native', 'build/wasm']) {
+    const sources = [
+      'backtab',
+      'package.json',
+      'package-lock.json',
+      'README.md',
+      'docs',
+      'examples',
+    ];
+    const libraries = ['sdk', 'shim', 'raft-core', 'raft-storage', 'raft-wasm'];
+    const made = ['.toolchain', 'node_modules', 'build/cli', 'build/native', 'build/wasm'];
+    for (const path of [...sources, ...libraries, ...made]) {
       symlinkSync(join(root, path), join(this.#directory, path));
     }
   }

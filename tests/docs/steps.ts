@@ -19,6 +19,15 @@ const servesAlone =
     await shell.serve(text, ready);
   };
 
+/** The same in the first line, and in the others its clients. */
+const servesTheRest =
+  (ready?: RegExp, expected?: RegExp): Step =>
+  async (shell, text) => {
+    const [server = '', ...clients] = text.split('\n');
+    await servesAlone(ready)(shell, server);
+    await shell.run(clients.join('\n'), expected);
+  };
+
 const kvReady = /ready to accept connections/;
 const joined = /is in the network/;
 const hello = /^hello$/m;
@@ -43,11 +52,7 @@ export const steps: Readonly<Record<string, Readonly<Record<string, Step>>>> = {
   'README.md': {
     // The suite `first-run` is its first command, and all this is the second.
     'make demo': () => Promise.resolve(),
-    './backtab up': async (shell, text) => {
-      const [server = '', ...clients] = text.split('\n');
-      await shell.serve(server);
-      await shell.run(clients.join('\n'), hello);
-    },
+    './backtab up': servesTheRest(undefined, hello),
   },
   'docs/cli.md': {
     './backtab run --disk kv': servesAlone(kvReady),
@@ -121,4 +126,12 @@ export const steps: Readonly<Record<string, Readonly<Record<string, Step>>>> = {
       await shell.run('exec 3<>/dev/tcp/127.0.0.1/7; echo hello >&3; head -n 1 <&3', hello);
     },
   },
+  'examples/http/README.md': {
+    cmake: servesAlone(/is at port 8080/),
+    './backtab run': async (shell, text) => {
+      await servesTheRest(/is at port 80/)(shell, text);
+      await shell.run('curl --silent localhost:8080/readme.txt | cmp - README.md');
+    },
+  },
+  'examples/kv/README.md': { './backtab run': servesTheRest(kvReady, /^OK$/m) },
 };
