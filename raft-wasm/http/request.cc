@@ -75,6 +75,11 @@ HttpRequestReader::HttpRequestReader() : parser_(std::make_unique<Parser>()) {
     return 0;
   };
   llhttp_init(&parser_->state, HTTP_REQUEST, &settings);
+#if LLHTTP_VERSION_MAJOR >= 9
+  // As version 8 does by itself: for requests that are typed into netcat, or end with too much.
+  llhttp_set_lenient_optional_cr_before_lf(&parser_->state, 1);
+  llhttp_set_lenient_data_after_close(&parser_->state, 1);
+#endif
   parser_->state.data = parser_.get();
 }
 

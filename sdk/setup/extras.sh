@@ -29,12 +29,31 @@ set_up_libcxx_tests() {
   mv "$work/libcxx-tests/libcxx/test" "$toolchain/libcxx-tests"
 }
 
-# The parser of HTTP that raftd is built with: C sources, in a package for Node.js.
+download_llhttp() (
+  . "$sdk/debian.sh"
+  cd "$work" && debian_open sid && apt-get "${debian_apt[@]}" download libllhttp-source
+)
+
+# The parser of HTTP that raftd is built with. Its C sources are a package of sid, and part of one for
+# Node.js in Debian 12; Debian 13 has none.
 set_up_llhttp() {
+  local files why
   # An interrupted make removes some of them.
   [ "$(ls "$toolchain"/llhttp/{api,http,llhttp}.c 2>/dev/null | wc -l)" != 3 ] || return 0
-  unpack_package node-llhttp
-  cp "$work"/node-llhttp/usr/share/include/llhttp/llhttp.h "$work"/node-llhttp/usr/share/llhttp/
+  say "downloading llhttp"
+  open_work
+  has_package_lists || read_package_lists
+  if quietly download_llhttp; then
+    dpkg-deb --extract "$work"/libllhttp-source_*.deb "$work/libllhttp-source"
+  else
+    why=$reason
+    unpack_package node-llhttp
+  fi
+  mapfile -t files < <(find "$work"/*llhttp*/ -type f -regextype egrep -regex '.*/(api\.c|http\.c|llhttp\.[ch])')
+  [ ${#files[@]} = 4 ] ||
+    fail "the sources of llhttp could not be downloaded from Debian, try again later: ${why:-its package lacks them}"
+  mkdir "$work/llhttp"
+  cp "${files[@]}" "$work/llhttp"
   rm -rf "$toolchain/llhttp"
-  mv "$work/node-llhttp/usr/share/llhttp" "$toolchain/llhttp"
+  mv "$work/llhttp" "$toolchain/llhttp"
 }
