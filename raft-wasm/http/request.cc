@@ -29,6 +29,8 @@ struct HttpRequestReader::Parser {
   HttpRequest request;
   std::string header;
   size_t head_bytes = 0;
+  bool in_body = false;
+  char last_byte = 0;
   std::deque<HttpRequest>* requests = nullptr;
 
   static Parser* Of(llhttp_t* state) { return static_cast<Parser*>(state->data); }
@@ -38,6 +40,20 @@ struct HttpRequestReader::Parser {
     if (head_bytes > kMaxHeadBytes) return HPE_USER;
     if (text != nullptr) text->append(at, size);
     return HPE_OK;
+  }
+
+  // Returns whether all is well.
+  bool Parse(std::string_view bytes) {
+    const char* const end = bytes.data() + bytes.size();
+    last_byte = bytes.back();
+    llhttp_errno_t error = llhttp_execute(&state, bytes.data(), bytes.size());
+    // Whoever offers another protocol, as Java does with HTTP/2, is answered in this one and stays.
+    while (error == HPE_PAUSED_UPGRADE) {
+      const char* const rest = llhttp_get_error_pos(&state);
+      llhttp_resume_after_upgrade(&state);
+      error = llhttp_execute(&state, rest, static_cast<size_t>(end - rest));
+    }
+    return error == HPE_OK;
   }
 };
 
@@ -67,8 +83,13 @@ HttpRequestReader::HttpRequestReader() : parser_(std::make_unique<Parser>()) {
     Parser::Of(state)->header.clear();
     return 0;
   };
+  settings.on_headers_complete = [](llhttp_t* state) {
+    Parser::Of(state)->in_body = true;
+    return 0;
+  };
   settings.on_message_complete = [](llhttp_t* state) {
     Parser* const parser = Parser::Of(state);
+    parser->in_body = false;
     parser->request.method = llhttp_method_name(static_cast<llhttp_method_t>(state->method));
     parser->request.keep_alive = llhttp_should_keep_alive(state) != 0;
     parser->requests->push_back(std::move(parser->request));
@@ -76,8 +97,7 @@ HttpRequestReader::HttpRequestReader() : parser_(std::make_unique<Parser>()) {
   };
   llhttp_init(&parser_->state, HTTP_REQUEST, &settings);
 #if LLHTTP_VERSION_MAJOR >= 9
-  // As version 8 does by itself: for requests that are typed into netcat, or end with too much.
-  llhttp_set_lenient_optional_cr_before_lf(&parser_->state, 1);
+  // What follows the last request must not cost it its answer; version 8 ignores it by itself.
   llhttp_set_lenient_data_after_close(&parser_->state, 1);
 #endif
   parser_->state.data = parser_.get();
@@ -87,16 +107,17 @@ HttpRequestReader::~HttpRequestReader() = default;
 
 int HttpRequestReader::Receive(std::string_view bytes, std::deque<HttpRequest>* requests) {
   parser_->requests = requests;
-  const char* const end = bytes.data() + bytes.size();
-  llhttp_errno_t error = llhttp_execute(&parser_->state, bytes.data(), bytes.size());
-  // Whoever offers another protocol, as Java does with HTTP/2, is answered in this one and stays.
-  while (error == HPE_PAUSED_UPGRADE) {
-    const char* const rest = llhttp_get_error_pos(&parser_->state);
-    llhttp_resume_after_upgrade(&parser_->state);
-    error = llhttp_execute(&parser_->state, rest, static_cast<size_t>(end - rest));
+  while (!bytes.empty()) {
+    // A line's end, or all that comes before the next one.
+    const std::string_view piece = bytes.substr(0, std::max<size_t>(bytes.find('\n'), 1));
+    bytes.remove_prefix(piece.size());
+    // Lines that are typed into netcat have no CR, which each version of llhttp takes otherwise.
+    const bool is_bare = piece == "\n" && parser_->last_byte != '\r' && !parser_->in_body;
+    if (!parser_->Parse(is_bare ? "\r\n" : piece)) {
+      return parser_->head_bytes > kMaxHeadBytes ? kHeadTooLarge : kBadRequest;
+    }
   }
-  if (error == HPE_OK) return 0;
-  return parser_->head_bytes > kMaxHeadBytes ? kHeadTooLarge : kBadRequest;
+  return 0;
 }
 
 }  // namespace raftd

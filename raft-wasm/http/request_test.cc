@@ -33,6 +33,15 @@ TEST(HttpRequestReader, FindsRequestsHoweverTheyArrive) {
   }
 }
 
+TEST(HttpRequestReader, TakesLinesWithoutCarriageReturnAndIgnoresWhatFollowsTheLastRequest) {
+  std::deque<HttpRequest> requests;
+  constexpr std::string_view kTyped =
+      "POST / HTTP/1.1\nContent-Length: 3\n\n\n\nxGET /last HTTP/1.0\n\nmore";
+  ASSERT_EQ(HttpRequestReader().Receive(kTyped, &requests), 0);
+  ASSERT_EQ(requests.size(), 2u);
+  EXPECT_EQ(requests[1].target, "/last");
+}
+
 TEST(HttpRequestReader, RefusesWhatIsNoRequestOrTooLarge) {
   std::deque<HttpRequest> requests;
   EXPECT_EQ(HttpRequestReader().Receive("*1\r\n$4\r\nPING\r\n", &requests), 400);
