@@ -363,6 +363,8 @@ testOnce(
     };
     const nodes = (count: number): Promise<unknown> =>
       page.waitForFunction((n) => document.querySelectorAll('#ring .node').length === n, {}, count);
+    // The new tab has put it into the background, where it draws nothing.
+    await use(first);
     const id = await leader();
     await press('#first', 'Kill the leader');
     await isNode(id, 'down');
