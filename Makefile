@@ -143,18 +143,21 @@ bench: setup-tests build
 	@$(MAKE) --no-print-directory wasm targets='--target benchmarks'
 	@$(node) bench/main.ts $(SUITE)
 
+# Each version formats otherwise; Debian 12 and 13 both have this one.
+clang_format := clang-format-19
 cpp_files = $(shell git ls-files '*.cc' '*.h' '*.c')
+lint format: | setup-tests
 lint: $(generated)
 	@$(node) node_modules/typescript/bin/tsc
 	@# This format is one line a fault, with what to do.
 	@$(node) node_modules/oxlint/bin/oxlint --format agent
 	@$(node) node_modules/oxfmt/bin/oxfmt --list-different || \
 	  { echo 'These files are not formatted; make format does it.' >&2; exit 1; }
-	@clang-format --dry-run --Werror $(cpp_files)
+	@$(clang_format) --dry-run --Werror $(cpp_files)
 
 format:
 	@$(node) node_modules/oxfmt/bin/oxfmt
-	@clang-format -i $(cpp_files)
+	@$(clang_format) -i $(cpp_files)
 
 clean:
 	@rm -rf build shim/dist shim/src/generated

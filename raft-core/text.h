@@ -28,8 +28,8 @@ void AppendNumber(std::string* out, T value, int base) {
 }
 
 template <std::integral T>
-requires(!std::same_as<T, bool> && !std::same_as<T, char>) void AppendText(std::string* out,
-                                                                           T value) {
+  requires(!std::same_as<T, bool> && !std::same_as<T, char>)
+void AppendText(std::string* out, T value) {
   AppendNumber(out, value, 10);
 }
 

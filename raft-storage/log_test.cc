@@ -231,7 +231,9 @@ TEST(Log, WritesNothingAfterAFailedSync) {
 // A full disk at any operation: the step is refused as a whole, and succeeds later.
 TEST(Log, WaitsForSpace) {
   SimulatedDisk whole;
-  { const Process process(&whole); }
+  {
+    const Process process(&whole);
+  }
   const uint64_t first = whole.operations();
   RunWorkload(&whole);
   for (uint64_t operation = first; operation < whole.operations(); ++operation) {

@@ -136,7 +136,7 @@ if wants browsers; then need firefox-esr=/usr/bin/firefox-esr; fi
 if wants tests; then
   find_llvm
   need redis-tools=/usr/bin/redis-cli xvfb=/usr/bin/Xvfb iproute2=/usr/sbin/ip \
-    clang-format=/usr/bin/clang-format libgtest-dev=/usr/include/gtest/gtest.h \
+    clang-format-19=/usr/bin/clang-format-19 libgtest-dev=/usr/include/gtest/gtest.h \
     cmake=/usr/bin/cmake make=/usr/bin/make g++=/usr/bin/g++ tcl=/usr/bin/tclsh \
     curl=/usr/bin/curl openssl=/usr/bin/openssl \
     "clang-$llvm=/usr/bin/clang-$llvm" \

@@ -283,7 +283,7 @@ class Cluster {
     return {};
   }
 
-  Error Tick(const Arguments& arguments, int Config::*ticks) {
+  Error Tick(const Arguments& arguments, int Config::* ticks) {
     Member* member = nullptr;
     if (Error error = FirstMember(arguments, &member); !error.empty()) return error;
     for (int i = 0; i < member->config.*ticks; ++i) member->node->Tick();

@@ -702,8 +702,8 @@ TEST_F(MemberTest, LeadershipIsNotHandedToWhoIsGone) {
   gone->Kill();
   ASSERT_TRUE(RunUntil([&] { return !leader->member()->transport().IsConnected(id); }));
   const redis::Arguments command = {"RAFT.TRANSFER", std::to_string(id.value())};
-  const std::string reply = Administer(
-      command, redis::Protocol::kResp2, 1, [] { return Facts(); }, leader->member());
+  const std::string reply =
+      Administer(command, redis::Protocol::kResp2, 1, [] { return Facts(); }, leader->member());
   EXPECT_EQ(reply, "");
   for (int round = 0; round < 20; ++round) {
     Round();

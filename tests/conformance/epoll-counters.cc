@@ -36,7 +36,7 @@ void Counter() {
   VALUE(write(counter, &byte, 1));
   char long_buffer[16] = {};
   VALUE(read(counter, long_buffer, sizeof long_buffer));
-  struct stat status {};
+  struct stat status{};
   TRY(fstat(counter, &status));
   Print("type", S_ISREG(status.st_mode) || S_ISSOCK(status.st_mode) ? "some" : "none");
   const int duplicate = Must("dup", dup(counter));

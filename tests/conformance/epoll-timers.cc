@@ -150,7 +150,7 @@ void Signals() {
   close(receiver);
 
   Section("interrupted");
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) { handled = handled + 1; };
   action.sa_flags = SA_RESTART;
   sigaction(SIGALRM, &action, nullptr);

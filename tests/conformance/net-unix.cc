@@ -101,7 +101,7 @@ void Files() {
   const int socket = Socket(SOCK_STREAM);
   Name name = Named("kind");
   TRY(bind(socket, name.get(), name.length));
-  struct stat status {};
+  struct stat status{};
   TRY(stat("kind", &status));
   Print("kind", S_ISSOCK(status.st_mode) ? "socket" : "another");
   TRY(open("kind", O_RDONLY));
@@ -182,7 +182,7 @@ void Handler() {
   int ends[2];
   Must("socketpair", socketpair(AF_UNIX, SOCK_DGRAM, 0, ends));
   answering = ends[0];
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) { send(answering, "here", 4, 0); };
   action.sa_flags = SA_RESTART;
   sigaction(SIGALRM, &action, nullptr);

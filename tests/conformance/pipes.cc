@@ -57,7 +57,7 @@ void Kinds() {
   Section("what they are");
   int ends[2];
   Must("pipe", pipe(ends));
-  struct stat status {};
+  struct stat status{};
   TRY(fstat(ends[0], &status));
   Print("kind", S_ISFIFO(status.st_mode) ? "pipe" : "another");
   Print("reader", (fcntl(ends[0], F_GETFL) & O_ACCMODE) == O_RDONLY ? "O_RDONLY" : "another");

@@ -101,18 +101,10 @@ static struct group *static_group(const struct account *account) {
   return result;
 }
 
-struct passwd *getpwnam(const char *name) {
-  return static_user(account_by_name(name));
-}
-struct passwd *getpwuid(uid_t id) {
-  return static_user(account_by_id(id));
-}
-struct group *getgrnam(const char *name) {
-  return static_group(account_by_name(name));
-}
-struct group *getgrgid(gid_t id) {
-  return static_group(account_by_id(id));
-}
+struct passwd *getpwnam(const char *name) { return static_user(account_by_name(name)); }
+struct passwd *getpwuid(uid_t id) { return static_user(account_by_id(id)); }
+struct group *getgrnam(const char *name) { return static_group(account_by_name(name)); }
+struct group *getgrgid(gid_t id) { return static_group(account_by_id(id)); }
 
 int getpwnam_r(const char *name, struct passwd *user, char *buffer, size_t size,
                struct passwd **result) {

@@ -131,9 +131,7 @@ struct hostent *gethostbyname2(const char *name, int family) {
 }
 
 // wasi-libc has these two, which always fail; the driver puts ours in their place.
-struct hostent *__wrap_gethostbyname(const char *name) {
-  return gethostbyname2(name, AF_INET);
-}
+struct hostent *__wrap_gethostbyname(const char *name) { return gethostbyname2(name, AF_INET); }
 
 struct hostent *__wrap_gethostbyaddr(const void *address, socklen_t length, int family) {
   struct hostent *result;
@@ -169,9 +167,7 @@ void herror(const char *prefix) {
 // There is no list of hosts to walk through.
 void sethostent(int stay_open) { (void)stay_open; }
 void endhostent(void) {}
-struct hostent *gethostent(void) {
-  return NULL;
-}
+struct hostent *gethostent(void) { return NULL; }
 
 // wasi-libc's <netinet/in.h> leaves this one out.
 enum { kProtocolIcmpV6 = 58 };

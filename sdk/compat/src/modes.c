@@ -113,7 +113,7 @@ static struct remembered {
   ino_t inode;
   mode_t mode;
   struct remembered *next;
-} * modes;
+} *modes;
 // As recall, once there is something to recall.
 static struct remembered *(*volatile recall_if_any)(const struct stat *status);
 

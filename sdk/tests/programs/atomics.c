@@ -6,14 +6,14 @@
 
 #define TRY(type, format)                                                \
   do {                                                                   \
-    static _Atomic type value = (type)-5;                                \
+    static _Atomic type value = (type) - 5;                              \
     printf("%s", #type);                                                 \
     printf(" %" format, (type)atomic_fetch_add(&value, 7));              \
     printf(" %" format, (type)atomic_fetch_sub(&value, 3));              \
     printf(" %" format, (type)atomic_fetch_or(&value, 0x55));            \
     printf(" %" format, (type)atomic_fetch_and(&value, 0x7c));           \
     printf(" %" format, (type)atomic_fetch_xor(&value, 0xff));           \
-    printf(" %" format, (type)atomic_exchange(&value, (type)-1));        \
+    printf(" %" format, (type)atomic_exchange(&value, (type) - 1));      \
     type expected = 3;                                                   \
     bool changed = atomic_compare_exchange_strong(&value, &expected, 9); \
     printf(" %d %" format, changed, expected);                           \

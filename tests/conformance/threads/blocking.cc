@@ -46,8 +46,7 @@ void Waits() {
   Section("others go on");
   int ends[2];
   Must("pipe", pipe(ends));
-  While(
-      "read of a pipe", [&] { return ReadFrom(ends[0]); }, [&] { Put(ends[1], "text"); });
+  While("read of a pipe", [&] { return ReadFrom(ends[0]); }, [&] { Put(ends[1], "text"); });
   While(
       "poll of a pipe", [&] { return std::to_string(WaitFor(ends[0], POLLIN) & POLLIN); },
       [&] { Put(ends[1], "more"); });
@@ -68,8 +67,7 @@ void Waits() {
         }
         Print("read", static_cast<long long>(count));
       });
-  While(
-      "read until the end", [&] { return ReadFrom(ends[0]); }, [&] { TRY(close(ends[1])); });
+  While("read until the end", [&] { return ReadFrom(ends[0]); }, [&] { TRY(close(ends[1])); });
   TRY(close(ends[0]));
 
   const int listener = Listen(AF_INET);
@@ -85,8 +83,7 @@ void Waits() {
         pair.client = socket(AF_INET, SOCK_STREAM, 0);
         TRY(connect(pair.client, address.get(), address.length));
       });
-  While(
-      "recv", [&] { return Receive(pair.server); }, [&] { Send(pair.client, "there"); });
+  While("recv", [&] { return Receive(pair.server); }, [&] { Send(pair.client, "there"); });
   While(
       "recv the other way", [&] { return Receive(pair.client); },
       [&] { Send(pair.server, "back"); });

@@ -107,7 +107,6 @@ int main() {
   const timespec short_time{0, 1'000'000};
   Print("thrd_sleep", thrd_sleep(&short_time, nullptr));
   thrd_yield();
-  thrd_create(
-      &thread, [](void*) { return 0; }, nullptr);
+  thrd_create(&thread, [](void*) { return 0; }, nullptr);
   C11(thrd_detach(thread));
 }

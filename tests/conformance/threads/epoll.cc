@@ -124,7 +124,7 @@ void Polls() {
 
 void Signals() {
   Section("signals");
-  struct sigaction action {};
+  struct sigaction action{};
   action.sa_handler = [](int) {};
   sigaction(SIGUSR1, &action, nullptr);
   Epoll epoll;

@@ -108,7 +108,7 @@ struct cmsghdr {
   int cmsg_level;
   int cmsg_type;
 };
-#define CMSG_ALIGN(length) (((length) + sizeof(size_t) - 1) & (size_t) ~(sizeof(size_t) - 1))
+#define CMSG_ALIGN(length) (((length) + sizeof(size_t) - 1) & (size_t)~(sizeof(size_t) - 1))
 #define CMSG_SPACE(length) (CMSG_ALIGN(length) + CMSG_ALIGN(sizeof(struct cmsghdr)))
 #define CMSG_LEN(length) (CMSG_ALIGN(sizeof(struct cmsghdr)) + (length))
 #define CMSG_DATA(header) ((unsigned char *)((struct cmsghdr *)(header) + 1))

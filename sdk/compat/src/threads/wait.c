@@ -5,7 +5,9 @@
 
 // Those that wait, in the order in which they came, by address.
 enum { QUEUES = 64 };
-static struct { pthread_t first, last; } queues[QUEUES];
+static struct {
+  pthread_t first, last;
+} queues[QUEUES];
 
 static unsigned queue_of(const volatile void *address) {
   const uintptr_t bits = (uintptr_t)address >> 2;
