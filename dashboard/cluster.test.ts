@@ -382,6 +382,11 @@ testOnce(
     await page.waitForSelector('#elsewhere:not([hidden])');
     await use(first);
     await renew(() => press('#run', 'Delete all and start over'), '');
+    // The new nodes refuse a client that is there before they listen.
+    await shows('#writes', /none lost: the last [1-9]\d* were just read back/);
+    for (const each of [1, 2, 3]) await isNode(each, '(follower|leader)');
+    await press('#terminal [data-part="nodes"]', '3');
+    await shows('#terminal .xterm-rows', /node3:6379>/);
     await press('#terminal', 'GET greeting');
     await shows('#terminal .xterm-rows', /GET greeting[^]*\(nil\)/);
     await use(second);
