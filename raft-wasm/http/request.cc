@@ -3,6 +3,7 @@
 #include <llhttp.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <utility>
 
 namespace raftd {
@@ -20,6 +21,15 @@ bool IsOrigin(std::string_view header) {
   });
 }
 
+bool IsAscii(char byte) { return static_cast<unsigned char>(byte) < 0x80; }
+
+// A byte that may have to be spelled otherwise for llhttp, or all that comes before the next one.
+std::string_view FirstPiece(std::string_view bytes) {
+  const auto end = std::find_if(bytes.begin(), bytes.end(),
+                                [](char byte) { return byte == '\n' || !IsAscii(byte); });
+  return bytes.substr(0, std::max<size_t>(static_cast<size_t>(end - bytes.begin()), 1));
+}
+
 }  // namespace
 
 struct HttpRequestReader::Parser {
@@ -29,6 +39,7 @@ struct HttpRequestReader::Parser {
   HttpRequest request;
   std::string header;
   size_t head_bytes = 0;
+  bool in_target = false;
   bool in_body = false;
   char last_byte = 0;
   std::deque<HttpRequest>* requests = nullptr;
@@ -42,7 +53,16 @@ struct HttpRequestReader::Parser {
     return HPE_OK;
   }
 
-  // Returns whether all is well.
+  // What people type has lines without CR and targets that are not ASCII, which each version of
+  // llhttp takes otherwise. Returns whether all is well.
+  bool ParseTyped(std::string_view piece) {
+    if (piece == "\n" && last_byte != '\r' && !in_body) return Parse("\r\n");
+    if (IsAscii(piece.front()) || !in_target) return Parse(piece);
+    char escaped[sizeof "%FF"];
+    std::snprintf(escaped, sizeof escaped, "%%%02X", static_cast<unsigned char>(piece.front()));
+    return Parse(escaped);
+  }
+
   bool Parse(std::string_view bytes) {
     const char* const end = bytes.data() + bytes.size();
     last_byte = bytes.back();
@@ -69,7 +89,12 @@ HttpRequestReader::HttpRequestReader() : parser_(std::make_unique<Parser>()) {
   };
   settings.on_url = [](llhttp_t* state, const char* at, size_t size) {
     Parser* const parser = Parser::Of(state);
+    parser->in_target = true;
     return parser->Take(at, size, &parser->request.target);
+  };
+  settings.on_url_complete = [](llhttp_t* state) {
+    Parser::Of(state)->in_target = false;
+    return 0;
   };
   settings.on_header_field = [](llhttp_t* state, const char* at, size_t size) {
     Parser* const parser = Parser::Of(state);
@@ -97,8 +122,10 @@ HttpRequestReader::HttpRequestReader() : parser_(std::make_unique<Parser>()) {
   };
   llhttp_init(&parser_->state, HTTP_REQUEST, &settings);
 #if LLHTTP_VERSION_MAJOR >= 9
-  // What follows the last request must not cost it its answer; version 8 ignores it by itself.
+  // As version 8 does by itself: what follows the last request must not cost it its answer, and a
+  // header may go on in the next line.
   llhttp_set_lenient_data_after_close(&parser_->state, 1);
+  llhttp_set_lenient_headers(&parser_->state, 1);
 #endif
   parser_->state.data = parser_.get();
 }
@@ -108,12 +135,9 @@ HttpRequestReader::~HttpRequestReader() = default;
 int HttpRequestReader::Receive(std::string_view bytes, std::deque<HttpRequest>* requests) {
   parser_->requests = requests;
   while (!bytes.empty()) {
-    // A line's end, or all that comes before the next one.
-    const std::string_view piece = bytes.substr(0, std::max<size_t>(bytes.find('\n'), 1));
+    const std::string_view piece = FirstPiece(bytes);
     bytes.remove_prefix(piece.size());
-    // Lines that are typed into netcat have no CR, which each version of llhttp takes otherwise.
-    const bool is_bare = piece == "\n" && parser_->last_byte != '\r' && !parser_->in_body;
-    if (!parser_->Parse(is_bare ? "\r\n" : piece)) {
+    if (!parser_->ParseTyped(piece)) {
       return parser_->head_bytes > kMaxHeadBytes ? kHeadTooLarge : kBadRequest;
     }
   }

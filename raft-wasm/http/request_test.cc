@@ -42,6 +42,22 @@ TEST(HttpRequestReader, TakesLinesWithoutCarriageReturnAndIgnoresWhatFollowsTheL
   EXPECT_EQ(requests[1].target, "/last");
 }
 
+TEST(HttpRequestReader, TakesFoldedHeadersAndTargetsThatAreNotAscii) {
+  constexpr std::string_view kTyped =
+      "POST / HTTP/1.1\r\nAccept: a,\r\n b\r\nX: \xC3\xA9\r\nContent-Length: 2\r\n\r\n\xC3\xA9"
+      "GET /status?by=Ren\xC3\xA9 HTTP/1.1\r\nOrigin: null\r\n\r\n";
+  for (size_t piece = 1; piece <= kTyped.size(); ++piece) {
+    HttpRequestReader reader;
+    std::deque<HttpRequest> requests;
+    for (size_t i = 0; i < kTyped.size(); i += piece) {
+      ASSERT_EQ(reader.Receive(kTyped.substr(i, piece), &requests), 0);
+    }
+    ASSERT_EQ(requests.size(), 2u);
+    EXPECT_EQ(requests[1].target, "/status?by=Ren%C3%A9");
+    EXPECT_EQ(requests[1].origin, "null");
+  }
+}
+
 TEST(HttpRequestReader, RefusesWhatIsNoRequestOrTooLarge) {
   std::deque<HttpRequest> requests;
   EXPECT_EQ(HttpRequestReader().Receive("*1\r\n$4\r\nPING\r\n", &requests), 400);
