@@ -33,8 +33,8 @@ interface Run {
   process: ChildProcess;
   /** Resolves when the tool has ended. */
   result: Promise<{ status: number | null; signal: string | null; out: string; err: string }>;
-  /** Resolves when the tool's stdout has contained the text, or matched. */
-  said: (wanted: string | RegExp) => Promise<void>;
+  /** Resolves when the tool's stdout, or its stderr, has contained the text, or matched. */
+  said: (wanted: string | RegExp, stream?: 'out' | 'err') => Promise<void>;
 }
 
 function start(args: string[], env: NodeJS.ProcessEnv = {}): Run {
@@ -42,22 +42,26 @@ function start(args: string[], env: NodeJS.ProcessEnv = {}): Run {
     env: { ...process.env, XDG_CACHE_HOME: join(scratch, 'cache'), TMPDIR: scratch, ...env },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  let out = '';
-  const said = (wanted: string | RegExp) =>
+  const streams = { out: child.stdout, err: child.stderr };
+  const printed = { out: '', err: '' };
+  for (const name of ['out', 'err'] as const) {
+    streams[name].setEncoding('utf8').on('data', (data: string) => (printed[name] += data));
+  }
+  const said: Run['said'] = (wanted, name = 'out') =>
     new Promise<void>((resolve, reject) => {
       const check = () => {
-        if (typeof wanted === 'string' ? out.includes(wanted) : wanted.test(out)) resolve();
+        const all = printed[name];
+        if (typeof wanted === 'string' ? all.includes(wanted) : wanted.test(all)) resolve();
       };
       check();
-      child.stdout.on('data', check);
+      streams[name].on('data', check);
       child.on('exit', () => reject(new Error(`the tool ended without saying ${String(wanted)}`)));
     });
-  child.stdout.on('data', (data: Buffer) => (out += data.toString()));
-  const exited = once(child, 'close');
-  const result = (async () => {
-    const [err] = await Promise.all([text(child.stderr), exited]);
-    return { status: child.exitCode, signal: child.signalCode, out, err };
-  })();
+  const result = once(child, 'close').then(() => ({
+    status: child.exitCode,
+    signal: child.signalCode,
+    ...printed,
+  }));
   return { process: child, result, said };
 }
 
@@ -399,6 +403,26 @@ suite('the command line', { concurrency: false }, () => {
     assert.match(err, /^b \| \w+: No space left on device$/m);
     // Its last changes cannot be written either.
     assert.equal(status, 125);
+  });
+
+  test('faults, and nodes that wait for others, end with the host and name the cause', async () => {
+    const profile = newProfile();
+    const file = join(scratch, 'waiting.json');
+    const nodes = [
+      { name: 'early', program: wasm('ends'), args: ['sleep'] },
+      { name: 'late', program: wasm('ends'), waitFor: ['nobody:1'] },
+    ];
+    writeFileSync(file, JSON.stringify({ nodes, faults: {} }));
+    const waiting = start(['up', '--profile', profile, file]);
+    await waiting.said('asleep');
+    const faults = start(['faults', '--profile', profile, '--freeze', 'early', '--for', '3600']);
+    await faults.said('has these faults', 'err');
+    process.kill(processesOf(profile).host, 'SIGKILL');
+    const { status, err } = await faults.result;
+    assert.equal(status, 125);
+    // Only the tool that has started the host learns of the signal.
+    assert.match(err, /has these faults .*\nbacktab: the browser's host process has ended /);
+    assert.match((await waiting.result).err, /^late \| .* host process was ended by SIGKILL/m);
   });
 
   test('faults: a disk is full until the command ends', async () => {

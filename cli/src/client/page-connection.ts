@@ -97,6 +97,7 @@ export class PageConnection {
   /** Take what is to be known of a request, by its number. */
   readonly #notices = new Map<number, (message: string) => void>();
   readonly #ready = deferred<undefined>();
+  readonly #ended = deferred<never>();
   #nextNumber = 1;
   #lost: string | undefined;
 
@@ -104,6 +105,7 @@ export class PageConnection {
   constructor(socket: WebSocket) {
     this.#socket = socket;
     this.#ready.promise.catch(() => undefined);
+    this.#ended.promise.catch(() => undefined);
     this.#multiplexer = new Multiplexer(
       (frame) => socket.send(frame),
       (message) => this.#handle(readPageMessage(message)),
@@ -139,6 +141,11 @@ export class PageConnection {
     return this.#ready.promise;
   }
 
+  /** Never resolves. @throws ToolError with the reason when the connection has ended */
+  get ended(): Promise<never> {
+    return this.#ended.promise;
+  }
+
   /** Ends the connection and everything on it, for the given reason. */
   end(reason: string): void {
     if (this.#lost !== undefined) return;
@@ -146,6 +153,7 @@ export class PageConnection {
     const lost = new ToolError(reason);
     this.#multiplexer.close(lost);
     this.#ready.reject(lost);
+    this.#ended.reject(lost);
     for (const node of [...this.#nodes.values()]) node.lost(reason);
     for (const waiting of [...this.#connects.values(), ...this.#requests.values()]) {
       waiting.reject(lost);
@@ -208,13 +216,18 @@ export class PageConnection {
     }
   }
 
-  /** Resolves once a node of the network listens on `host:port`; never when none ever does. */
+  /**
+   * Resolves once a node of the network listens on `host:port`; never when none ever does.
+   *
+   * @throws ToolError when the page is lost
+   */
   watchListener(network: string, host: string, port: number): Promise<void> {
     const watch = this.#nextNumber++;
-    return new Promise((resolve) => {
+    const listening = new Promise<void>((resolve) => {
       this.#watches.set(watch, resolve);
       this.#send({ type: 'watch-listener', watch, network, host, port });
     });
+    return Promise.race([listening, this.ended]);
   }
 
   /**

@@ -40,8 +40,9 @@ export function makeFaults(options: FaultOptions): Promise<number> {
   return withPage(options, true, async (page) => {
     await page.makeFaults(network, faults, report);
     report(`the network "${network}" has these faults until this command ends`);
-    return new Promise((resolve) => {
+    const over = new Promise<number>((resolve) => {
       if (options.for !== undefined) setTimeout(() => resolve(0), options.for);
     });
+    return Promise.race([over, page.ended]);
   });
 }
