@@ -305,6 +305,8 @@ test('a full disk takes the leadership from its node, and a damaged one is repla
   await press('#inspector', 'Heal everything');
   await leader();
   await press('#inspector', 'Damage its disk');
+  // It must not start before the page is done with its disk.
+  await press('#inspector', 'Heal everything');
   await shows('#failure', new RegExp(`Node ${first} read its disk, found it damaged`));
   await press('#inspector', 'Wipe its disk');
   const news = await shows('#failure', /a new one takes its place: node \d+/);

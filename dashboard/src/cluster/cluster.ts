@@ -40,6 +40,8 @@ export class Cluster {
   readonly own: OwnNodes;
   readonly #removed: Removed;
   readonly #members = new Map<number, Member>();
+  /** Nodes that must not start, since the page changes their disks. */
+  readonly #keptDown = new Set<number>();
   /** The highest number that a node in another tab was given: it may take a while to join. */
   #given = 0;
   readonly #faults: Faults;
@@ -131,7 +133,7 @@ export class Cluster {
    * @param learns - whether one that has no vote yet waits until somebody gives it one
    */
   startNode(id: number, learns = true): void {
-    if (this.#removed.has(id)) return;
+    if (this.#removed.has(id) || this.#keptDown.has(id)) return;
     const member = this.#memberOf(id);
     if (this.own.has(id) || member.up) return;
     // It may have been frozen when it was killed.
@@ -150,6 +152,22 @@ export class Cluster {
     this.#setUp(member, false);
     await ended;
     return true;
+  }
+
+  /** Kills a node, does something with its disk, and starts it again. Undefined if it runs in another tab. */
+  async whileDown<T>(id: number, work: () => Promise<T>): Promise<T | undefined> {
+    this.#keptDown.add(id);
+    try {
+      return (await this.kill(id)) ? await work() : undefined;
+    } finally {
+      this.#keptDown.delete(id);
+      this.startNode(id);
+    }
+  }
+
+  /** The nodes that run nowhere, and are not starting here either. */
+  get down(): number[] {
+    return this.ids.filter((id) => !this.own.has(id) && !this.#memberOf(id).up);
   }
 
   /** Lets a node neither send nor receive, or go on. */

@@ -37,12 +37,14 @@ export function listenToControls(cluster: Cluster, view: View, say: (text: strin
   });
   on('heal', async () => {
     get('delay', HTMLSelectElement).value = '0';
+    // One that is killed while this takes its time has to stay down.
+    const { down } = cluster;
     await Promise.all([
       links.slow(cluster.ids, 0),
       links.mend(),
       ...cluster.ids.flatMap((id) => [cluster.freeze(id, false), cluster.setDisk(id, {})]),
     ]);
-    for (const id of cluster.ids) cluster.startNode(id);
+    for (const id of down) cluster.startNode(id);
   });
   const delay = get('delay', HTMLSelectElement);
   delay.onchange = () => void links.slow(cluster.ids, Number(delay.value));

@@ -73,7 +73,10 @@ export async function act(cluster: Cluster, action: NodeAction, node: NodeState)
       await cluster.setDisk(id, { capacity: 0 });
       return `The disk of node ${id} is full: it refuses to write, and leaves leading to others. Heal everything to give it space.`;
     case 'damage':
-      return await once(`damage ${id}`, () => damage(cluster, id));
+      return await once(
+        `damage ${id}`,
+        async () => (await cluster.whileDown(id, () => damage(cluster, id))) ?? runsElsewhere(id),
+      );
     case 'replace':
       return await once(`replace ${id}`, () => replace(cluster, node));
   }
@@ -140,9 +143,8 @@ async function replace(cluster: Cluster, node: NodeState): Promise<string> {
     : problem;
 }
 
-/** Changes one byte in the midst of a node's log, and starts the node again. */
+/** Changes one byte in the midst of the log of a node that is down. */
 async function damage(cluster: Cluster, id: number): Promise<string> {
-  if (!(await cluster.kill(id))) return runsElsewhere(id);
   const disk = openDisk(hostOf(id), { network: cluster.name });
   const logs = (await disk.list('/raft')).filter(({ path }) => path.includes('/log-'));
   // The newest may have just been begun.
@@ -154,6 +156,5 @@ async function damage(cluster: Cluster, id: number): Promise<string> {
   bytes[place] = (bytes[place] ?? 0) ^ 1;
   await disk.write(log.path, bytes);
   await disk.close();
-  cluster.startNode(id);
   return `One bit of ${log.path} on the disk of node ${id} is wrong now.`;
 }

@@ -74,7 +74,7 @@ export class View {
     this.#inspector = new Inspector(get('inspector'), {
       act: (action, node) => {
         say('');
-        void act(cluster, action, node).then(say);
+        act(cluster, action, node).then(say, (error: unknown) => say(String(error)));
       },
       isPossible,
       toggleLink,
