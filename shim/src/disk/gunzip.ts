@@ -16,7 +16,12 @@ import { streamOf } from './streams.ts';
 const foreignFormats = [
   ['\xfd7zXZ', 'is compressed by xz: decompress it first, with xz -d'],
   ['\x28\xb5\x2f\xfd', 'is compressed by zstd: decompress it first, with zstd -d'],
-  ['BZh91AY&SY', 'is compressed by bzip2: decompress it first, with bzip2 -d'],
+  // The digit is the size of its blocks.
+  ...Array.from(
+    '123456789',
+    (digit) =>
+      [`BZh${digit}1AY&SY`, 'is compressed by bzip2: decompress it first, with bzip2 -d'] as const,
+  ),
   ['PK\x03\x04', 'is a zip file: unpack it, and pack what was in it with tar'],
 ] as const;
 

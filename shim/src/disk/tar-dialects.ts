@@ -96,13 +96,14 @@ export async function* plainTar(
         describe(described, type, contents.subarray(0, size));
         continue;
       }
-      const found = namesOf(header, described, decode);
+      const isSkipped = SKIPPED_TYPES.includes(type);
+      // A label is nobody's name, so it may be in any encoding.
+      const found = namesOf(header, described, isSkipped ? latin1 : decode);
       if (type === 'S' || described.sparse === true) throw partOf(found.name, 'sparse');
       if (type === 'M') throw partOf(found.name, 'continued');
       size = TYPES_WITHOUT_DATA.includes(type) ? 0 : (described.size ?? size);
       const isListed = type === 'D';
       if (isListed) setType(header, '5');
-      const isSkipped = SKIPPED_TYPES.includes(type);
       if (!isSkipped) {
         names.push(found);
         yield* headers;
@@ -289,7 +290,7 @@ export function nameDecoder(encoding?: string): (bytes: Uint8Array) => string {
     );
     const remedy =
       encoding === undefined
-        ? 'UTF-8: say what it is with the option "encoding", for example windows-1252'
+        ? 'UTF-8: say what it is with the option "encoding" (--encoding), for example windows-1252'
         : `in the encoding ${encoding}, nor UTF-8`;
     throw new DiskError('EINVAL', `the name "${shown}" is not ${remedy}; nothing was imported`);
   };

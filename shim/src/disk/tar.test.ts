@@ -339,6 +339,9 @@ suite('archives made of several', () => {
   test("GNU's labels and lists are no files", async () => {
     assert.deepEqual(await imported(archiveOf('a', '--label=backup')), ['a']);
     assert.deepEqual(await imported(archiveOf('a', '--label=backup', '--format=pax')), ['a']);
+    const inLatin1 = String.raw`tar -c -V "$(printf 'M\344rz')" -T /dev/null`;
+    const label = execFileSync('sh', ['-c', inLatin1]);
+    assert.deepEqual(await imported(Buffer.concat([label, archiveOf('a')])), ['a']);
     const directory = newDirectory();
     mkdirSync(join(directory, 'd'));
     writeFileSync(join(directory, 'd/a'), 'contents');
@@ -462,6 +465,7 @@ suite('archives that are refused change nothing', () => {
     await refused(magic(0xfd, 0x37, 0x7a, 0x58, 0x5a, 0), 'EINVAL', /compressed by xz: .* xz -d;/);
     await refused(magic(0x28, 0xb5, 0x2f, 0xfd), 'EINVAL', /compressed by zstd: /);
     await refused(magic(...text('BZh91AY&SY')), 'EINVAL', /compressed by bzip2: /);
+    await refused(magic(...text('BZh11AY&SY')), 'EINVAL', /compressed by bzip2: /);
     await refused(magic(0x50, 0x4b, 3, 4), 'EINVAL', /is a zip file: unpack it/);
   });
 
