@@ -14,9 +14,10 @@ const USAGE: &str =
 
 /// Serves one connection until the client has sent everything; returns how many lines that were.
 fn serve_connection(stream: TcpStream) -> io::Result<usize> {
-    let mut replies = stream.try_clone()?;
+    // Both directions share one socket: WASI cannot duplicate it, as `try_clone` would.
+    let mut replies = &stream;
     let mut lines = 0;
-    for line in BufReader::new(stream).lines() {
+    for line in BufReader::new(&stream).lines() {
         writeln!(replies, "{}", line?.to_uppercase())?;
         lines += 1;
     }
@@ -38,8 +39,8 @@ fn serve(address: &str, connections: usize) -> io::Result<()> {
 }
 
 fn ask(address: &str, lines: &[String]) -> io::Result<()> {
-    let mut stream = TcpStream::connect(address)?;
-    let mut replies = BufReader::new(stream.try_clone()?);
+    let mut stream = &TcpStream::connect(address)?;
+    let mut replies = BufReader::new(stream);
     for line in lines {
         writeln!(stream, "{line}")?;
         let mut reply = String::new();
