@@ -5,7 +5,8 @@
  *
  * After `npm install` in a checkout there is nothing to do: there `make` builds.
  */
-import { mkdirSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { pathToFileURL } from 'node:url';
@@ -13,8 +14,18 @@ import { pathToFileURL } from 'node:url';
 // npm says where the package comes from only when it makes one.
 const { npm_command: command = '', npm_package_resolved: resolved } = process.env;
 const isMere = ['ci', 'install'].includes(command) && resolved === undefined;
+// npm 10 runs this before it packs even when it is told to run no scripts.
+const isUnwanted = command === 'pack' && process.env['npm_config_ignore_scripts'] === 'true';
 
-if (!isMere) {
+if (!isMere && !isUnwanted) {
+  // The package of the runtime alone runs this from its own directory.
+  process.chdir(join(import.meta.dirname, '..'));
+  // A fresh clone has no packages, and one that has shown the demo only some.
+  if (!existsSync('node_modules/typescript')) {
+    const options = ['--no-save', '--no-dry-run', '--include=dev', '--ignore-scripts'];
+    // Standard output is for the name of the package's file.
+    execFileSync('npm', ['install', ...options], { stdio: ['ignore', 2, 2] });
+  }
   // Not there after `npm ci --omit=dev`, which must not fail.
   const { build } = await import('esbuild');
   for (const script of ['shim/generate/main.ts', 'tools/build-package.ts']) {

@@ -17,7 +17,8 @@ const bundlers = ['vite@8.4.4', 'webpack@5.113.0'];
 const page = `
 import { network, spawn } from 'backtab';
 const workerUrl = new URLSearchParams(location.search).get('worker');
-const node = spawn({ program: '/echo.wasm', ...(workerUrl ? { workerUrl } : {}) });
+const nats = new URLSearchParams(location.search).get('nats');
+const node = spawn({ program: '/echo.wasm', ...(workerUrl && { workerUrl }), ...(nats && { carrier: { nats } }) });
 const input = new Response('hello').body.pipeTo(node.stdin).catch(() => undefined);
 const [printed, { message }] = await Promise.all([new Response(node.stdout).text(), node.exited]);
 // Finds the service worker, or says why not.
@@ -50,6 +51,11 @@ suite('a page from a bundler', () => {
     await tab.close();
     return title;
   }
+
+  /** The same with a NATS server that is none: only its client, once loaded, can find that out. */
+  const loadWithNats = (directory: string): Promise<string> =>
+    load(`${origin}/${directory}/?nats=${origin.replace('http', 'ws')}`);
+  const noNatsServer = /^the NATS server ws:\S+ cannot be reached .* connect-src /;
 
   const esbuild = (...args: string[]) =>
     runOk(join(root, 'node_modules/.bin/esbuild'), args, { cwd: project.directory });
@@ -89,6 +95,7 @@ suite('a page from a bundler', () => {
   test('Vite needs no configuration', async () => {
     await project.run('vite', 'build', '--outDir', 'vite', '--base', './');
     assert.equal(await load(`${origin}/vite/`), 'hello');
+    assert.match(await loadWithNats('vite'), noNatsServer);
   });
 
   test('nor does its development server', async () => {
@@ -123,6 +130,7 @@ suite('a page from a bundler', () => {
     write('webpack.js', webpackScript);
     await runOk(process.execPath, ['webpack.js'], { cwd: project.directory });
     assert.equal(await load(`${origin}/webpack/`), 'hello');
+    assert.match(await loadWithNats('webpack'), noNatsServer);
   });
 
   test('esbuild takes the workers as entries of their own', async () => {
@@ -130,6 +138,12 @@ suite('a page from a bundler', () => {
     const options = ['--bundle', '--format=esm', '--outdir=esbuild'];
     await esbuild('main.js', ...workers, ...options);
     assert.equal(await load(`${origin}/esbuild/`), 'hello');
+    assert.match(
+      await loadWithNats('esbuild'),
+      /esbuild\/nats\.js: serve .* backtab\/nats to a bundler$/,
+    );
+    await esbuild('nats=backtab/nats', ...options);
+    assert.match(await loadWithNats('esbuild'), noNatsServer);
   });
 
   test('a page without the worker says so, and workerUrl mends it', async () => {

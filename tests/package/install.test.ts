@@ -14,7 +14,7 @@ import {
 import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { drivers, lean, root, runOk } from '../../sdk/tests/support.ts';
+import { drivers, lean, root, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
 import { isLong } from '../support/settings.ts';
 import { Project } from './project.ts';
 
@@ -150,6 +150,19 @@ suite('a project that has installed the repository’s URL', () => {
     assert.equal(await lines('one'), 'one\n');
     assert.equal(await lines('two'), 'one\ntwo\n');
   });
+
+  // Each installs all that builds it once more.
+  for (const directory of isLong() ? ['.', 'shim'] : []) {
+    test(`npm pack ${directory} works in a fresh clone`, async (t) => {
+      const clone = join(temporaryDirectory(t), 'clone');
+      await runOk('git', ['clone', '--quiet', join(cwd, 'repository.git'), clone]);
+      const { stdout } = await runOk('npm', ['pack', '--silent', `./${directory}`], { cwd: clone });
+      const { stdout: files } = await runOk('tar', ['-tzf', stdout.trim()], { cwd: clone });
+      for (const file of ['index.js', 'worker.js', 'types/node/index.d.ts']) {
+        assert.ok(files.includes(`dist/${file}\n`), file);
+      }
+    });
+  }
 
   test('a program is the same wherever it and its toolchain were built', async () => {
     const elsewhere = join(cwd, 'elsewhere');

@@ -28,10 +28,14 @@ test('the packed npm package holds its modules and its types, and nothing else',
   const directory = mkdtempSync(join(tmpdir(), 'backtab-package-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const packed: unknown = JSON.parse(
-    execFileSync('npm', ['pack', '--json', '--silent', '--pack-destination', directory], {
-      cwd: join(root, 'shim'),
-      encoding: 'utf8',
-    }),
+    execFileSync(
+      'npm',
+      ['pack', '--json', '--silent', '--ignore-scripts', '--pack-destination', directory],
+      {
+        cwd: join(root, 'shim'),
+        encoding: 'utf8',
+      },
+    ),
   );
   assert.ok(Array.isArray(packed));
   // cast: what \`npm pack --json\` prints, by its documentation.

@@ -20,9 +20,18 @@ export interface ReachOptions {
 /** How long a killed node may wait for others to know of it, in milliseconds. */
 const FAREWELL_MS = 2000;
 
-function loadNats(url: string): Promise<typeof import('../net/carrier/nats/index.ts')> {
-  // cast: the module at this address is that one.
-  return import(/* webpackIgnore: true */ /* @vite-ignore */ url) as ReturnType<typeof loadNats>;
+type NatsModule = typeof import('../net/carrier/nats/index.ts');
+
+async function loadNats(url: string): Promise<NatsModule> {
+  try {
+    // cast: the module at this address is that one.
+    return (await import(/* webpackIgnore: true */ /* @vite-ignore */ url)) as NatsModule;
+  } catch (cause) {
+    throw new Error(
+      `the client of NATS cannot be loaded from ${url}: serve the package's nats.js there, which is backtab/nats to a bundler`,
+      { cause },
+    );
+  }
 }
 
 async function thisMachine(locks: LockHolder): Promise<Machine> {

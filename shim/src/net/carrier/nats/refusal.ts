@@ -22,5 +22,6 @@ export function refusal(servers: string, error: unknown): string {
     why === '' && servers.startsWith('wss:')
       ? `, and whether this browser trusts its certificate, which ${servers.replace(/^wss/, 'https')} shows in a tab`
       : '';
-  return `the NATS server ${servers} cannot be reached (${why || 'no answer'}): check its address and its websocket settings${trust}`;
+  const policy = why === '' ? ", the connect-src of this page's Content-Security-Policy" : '';
+  return `the NATS server ${servers} cannot be reached (${why || 'no answer'}): check its address${policy} and its websocket settings${trust}`;
 }
