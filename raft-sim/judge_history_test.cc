@@ -34,7 +34,7 @@ class JudgeHistoryTest : public testing::Test {
   // What judge_history prints when it is started in the directory, behind its exit status.
   std::string Run(const std::string& arguments) {
     const std::string command =
-        "cd " + directory_.string() + " && " JUDGE_HISTORY " " + arguments + " 2>&1";
+        "cd '" + directory_.string() + "' && '" JUDGE_HISTORY "' " + arguments + " 2>&1";
     FILE* const output = popen(command.c_str(), "r");
     std::string text;
     for (int c; (c = std::fgetc(output)) != EOF;) text.push_back(static_cast<char>(c));

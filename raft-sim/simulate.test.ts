@@ -99,8 +99,8 @@ test('nothing is run, and called well, that was not asked for', () => {
 
 test('when the program breaks down, what it did last has been printed', () => {
   const program = join(root, 'build/native/raft-sim/simulate');
-  const command = `ulimit -c 0 -v 20000; exec ${program} --nodes 100 --scenario calm`;
-  const { stdout, signal } = spawnSync('bash', ['-c', command], {
+  const command = 'ulimit -c 0 -v 20000; exec "$0" --nodes 100 --scenario calm';
+  const { stdout, signal } = spawnSync('bash', ['-c', command, program], {
     encoding: 'utf8',
     maxBuffer: 1 << 28,
   });

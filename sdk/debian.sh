@@ -3,11 +3,14 @@
 # Everything happens in a private apt state directory, and the mirror is the one that the system's
 # apt is already configured for, so no host is named here and proxies keep working.
 
+# The release whose programs the gallery ports and the tests compare with, on whichever they run.
+debian_ported=bookworm
+
 # debian_open SUITE... : prepares $debian_state (removed again when the shell exits) and reads the
-# package lists. SUITE is `sid` for the packages of that, `sid-sources` for their sources, or
-# `installed` for the sources of the releases the system uses.
+# package lists. SUITE is a release such as `sid` for its packages, or `installed` for those of the
+# releases that the system uses; with `-sources` behind it for their sources.
 debian_open() {
-  local keyring=/usr/share/keyrings/debian-archive-keyring.gpg suite mirror
+  local keyring=/usr/share/keyrings/debian-archive-keyring.gpg suite mirror type
   if ! command -v apt-get >/dev/null || [ ! -e $keyring ]; then
     echo "backtab: this needs Debian's apt-get and its archive keyring" >&2
     return 1
@@ -19,31 +22,44 @@ debian_open() {
     -o "Dir::Etc::sourcelist=$debian_state/sources.list"
     -o "Dir::Etc::sourceparts=$debian_state/parts"
     -o "Dir::State::lists=$debian_state/lists"
+    # What is installed here may be newer than what is asked for.
+    -o Dir::State::status=/dev/null
     -o "Dir::Cache=$debian_state/cache"
     -o "APT::Sandbox::User=$(id -un)"
     -o Acquire::Retries=3
     -o Acquire::Languages=none
     -qq
   )
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' \
+    'Origin: Debian' 'Label: Debian' | sort -u | head -n 1)
+  if [ -z "$mirror" ]; then
+    echo "backtab: apt has no package lists; run apt-get update as root" >&2
+    return 1
+  fi
   for suite; do
-    case $suite in
-      sid | sid-sources)
-        mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' \
-          'Origin: Debian' 'Label: Debian' | sort -u | head -n 1)
-        if [ -z "$mirror" ]; then
-          echo "backtab: apt has no package lists; run apt-get update as root" >&2
-          return 1
-        fi
-        printf '%s [signed-by=%s] %s sid main\n' \
-          "$([ "$suite" = sid ] && echo deb || echo deb-src)" "$keyring" "$mirror"
-        ;;
-      installed)
-        apt-get indextargets --format "deb-src [signed-by=$keyring] \$(REPO_URI) \$(CODENAME) \$(COMPONENT)" \
-          'Created-By: Packages' 'Origin: Debian' | sort -u
-        ;;
-    esac
+    type=deb
+    [[ $suite != *-sources ]] || type=deb-src
+    suite=${suite%-sources}
+    if [ "$suite" = installed ]; then
+      apt-get indextargets --format "$type [signed-by=$keyring] \$(REPO_URI) \$(CODENAME) \$(COMPONENT)" \
+        'Created-By: Packages' 'Origin: Debian' | sort -u
+    else
+      echo "$type [signed-by=$keyring] $mirror $suite main"
+    fi
   done >"$debian_state/sources.list"
-  apt-get "${debian_apt[@]}" update
+  LC_ALL=C apt-get "${debian_apt[@]}" update 2>"$debian_state/errors" && return
+  cat "$debian_state/errors" >&2
+  return 1
+}
+
+# debian_open_ported [-sources] : opens $debian_ported or, once the mirror no longer has that, what the
+# system uses. Any other failure may pass, and must not leave other versions behind.
+debian_open_ported() {
+  debian_open "$debian_ported${1-}" && return
+  [ -n "${debian_state-}" ] && grep -qs 'does not have a Release file' "$debian_state/errors" || return 1
+  echo "backtab: the mirror no longer has Debian $debian_ported; taking this system's version, which is not tested" >&2
+  rm -rf "$debian_state"
+  debian_open "installed${1-}"
 }
 
 # debian_upstream_tarball SOURCE DIRECTORY : fetches only the upstream tarball of a source package

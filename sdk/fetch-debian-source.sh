@@ -1,14 +1,30 @@
 #!/usr/bin/env bash
-# fetch-debian-source.sh PACKAGE DIRECTORY
+# fetch-debian-source.sh [--binary] PACKAGE DIRECTORY
 #
-# Unpacks the upstream source of a Debian package of this system's release into DIRECTORY, without
-# the packager's own changes: what the project's authors wrote is what has to compile. Does nothing
-# when DIRECTORY is there already.
+# Unpacks the upstream source of a package of Debian 12 into DIRECTORY, without the packager's own
+# changes: what the project's authors wrote is what has to compile, and it is the same on every system.
+# With --binary, the files that the package would install. Does nothing when DIRECTORY is there already.
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/debian.sh"
 
+unpack_source() {
+  local tarball
+  debian_open_ported -sources && tarball=$(debian_upstream_tarball "$package" "$part") &&
+    tar -xf "$tarball" -C "$part/files" --strip-components=1
+}
+
+unpack_binary() {
+  debian_open_ported && (cd "$part" && apt-get "${debian_apt[@]}" download "$package") &&
+    dpkg-deb --extract "$part"/*.deb "$part/files"
+}
+
+form=source
+if [ "${1-}" = --binary ]; then
+  form=binary
+  shift
+fi
 if [ $# -ne 2 ]; then
-  echo "usage: fetch-debian-source.sh PACKAGE DIRECTORY" >&2
+  echo "usage: fetch-debian-source.sh [--binary] PACKAGE DIRECTORY" >&2
   exit 2
 fi
 package=$1 directory=$2
@@ -20,13 +36,12 @@ exec 8>"$directory.lock"
 flock 8
 [ ! -d "$directory" ] || exit 0
 
-debian_open installed
 part=$(mktemp -d "$directory.XXXXXX")
-trap 'rm -rf "$part" "$debian_state"' EXIT
-tarball=$(debian_upstream_tarball "$package" "$part") || {
-  echo "backtab: the source of Debian package $package could not be fetched" >&2
+trap 'rm -rf "$part"' EXIT
+mkdir "$part/files"
+# In a shell of its own, which removes apt's state when it exits.
+("unpack_$form") || {
+  echo "backtab: the $form of Debian package $package could not be fetched" >&2
   exit 1
 }
-mkdir "$part/source"
-tar -xf "$tarball" -C "$part/source" --strip-components=1
-mv -T "$part/source" "$directory"
+mv -T "$part/files" "$directory"

@@ -137,7 +137,7 @@ if wants tests; then
   find_llvm
   need redis-tools=/usr/bin/redis-cli xvfb=/usr/bin/Xvfb iproute2=/usr/sbin/ip \
     clang-format-19=/usr/bin/clang-format-19 libgtest-dev=/usr/include/gtest/gtest.h \
-    cmake=/usr/bin/cmake make=/usr/bin/make g++=/usr/bin/g++ tcl=/usr/bin/tclsh \
+    cmake=/usr/bin/cmake make=/usr/bin/make g++=/usr/bin/g++ tcl=/usr/bin/tclsh tzdata=/usr/share/zoneinfo/Europe/Berlin \
     curl=/usr/bin/curl openssl=/usr/bin/openssl \
     "clang-$llvm=/usr/bin/clang-$llvm" \
     chromium-headless-shell=/usr/lib/chromium/chromium-headless-shell \

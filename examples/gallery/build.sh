@@ -5,7 +5,7 @@
 # PROGRAM/build.sh, which runs in the program's own build directory and has:
 #
 #   $CC, $CXX        the SDK's compilers
-#   fetch PACKAGE    unpacks the sources of Debian's PACKAGE into $sources/PACKAGE
+#   fetch PACKAGE    unpacks the sources of Debian 12's PACKAGE into $sources/PACKAGE
 #   copy PACKAGE     does that and makes a copy here, for programs that build among their sources
 #   configure PACKAGE OPTION…
 #                    fetches it and runs its configure in the directory PACKAGE here
@@ -20,7 +20,8 @@ built=$root/build/gallery
 optimization=-O1
 [ -z "${QUICK-}" ] || optimization=-O0
 export CFLAGS=$optimization CXXFLAGS=$optimization
-export CC="$root/backtab cc" CXX="$root/backtab c++"
+# Build systems take no spaces in paths, which the checkout's may have: they get names and relative ones.
+export PATH=$root:$gallery:$PATH CC='backtab cc' CXX='backtab c++'
 # What make was called with here is not for the programs' own Makefiles.
 unset MAKEFLAGS MFLAGS MAKELEVEL
 
@@ -33,13 +34,13 @@ copy() {
   [ -d "$1" ] || cp -a "$sources/$1" .
 }
 
-# Its hundred little programs have to link, not to run, and what one package has found out serves all.
+# Its hundred little programs have to link, not to run.
 configure() {
   [ ! -e "$1/Makefile" ] || return 0
   fetch "$1"
   mkdir -p "$1"
-  (cd "$1" && CC="$CC --no-component" "$sources/$1/configure" --host=wasm32-unknown-none \
-    --cache-file="$built/configure$optimization.cache" --disable-dependency-tracking --disable-shared "${@:2}")
+  (cd "$1" && CC="$CC --no-component" "../../../sources/$1/configure" --host=wasm32-unknown-none \
+    --disable-dependency-tracking --disable-shared "${@:2}")
 }
 
 finish() {

@@ -24,7 +24,7 @@ export function buildProgram(name: string): string | undefined {
   );
   if (status === 0) return undefined;
   const output = stdout + stderr;
-  const missing = /^backtab: (the source of .* could not be fetched)$/m.exec(output)?.[1];
+  const missing = /^backtab: (the \w+ of .* could not be fetched)$/m.exec(output)?.[1];
   if (missing === undefined) throw new Error(output);
   return missing;
 }

@@ -31,11 +31,12 @@ set_up_libcxx_tests() {
 
 download_llhttp() (
   . "$sdk/debian.sh"
-  cd "$work" && debian_open sid && apt-get "${debian_apt[@]}" download libllhttp-source
+  cd "$work" && debian_open sid && apt-get "${debian_apt[@]}" download libllhttp-source &&
+    dpkg-deb --extract libllhttp-source_*.deb libllhttp-source
 )
 
 # The parser of HTTP that raftd is built with. Its C sources are a package of sid, and part of one for
-# Node.js in Debian 12; Debian 13 has none.
+# Node.js in Debian 12.
 set_up_llhttp() {
   local files why
   # An interrupted make removes some of them.
@@ -43,13 +44,11 @@ set_up_llhttp() {
   say "downloading llhttp"
   open_work
   has_package_lists || read_package_lists
-  if quietly download_llhttp; then
-    dpkg-deb --extract "$work"/libllhttp-source_*.deb "$work/libllhttp-source"
-  else
+  if ! quietly download_llhttp; then
     why=$reason
-    unpack_package node-llhttp
+    quietly "$sdk/fetch-debian-source.sh" --binary node-llhttp "$work/node-llhttp" || why=$reason
   fi
-  mapfile -t files < <(find "$work"/*llhttp*/ -type f -regextype egrep -regex '.*/(api\.c|http\.c|llhttp\.[ch])')
+  mapfile -t files < <(find "$work"/*llhttp*/ -type f -regextype egrep -regex '.*/(api\.c|http\.c|llhttp\.[ch])' 2>/dev/null)
   [ ${#files[@]} = 4 ] ||
     fail "the sources of llhttp could not be downloaded from Debian, try again later: ${why:-its package lacks them}"
   mkdir "$work/llhttp"

@@ -84,7 +84,7 @@ build_libcxx_of() {
 # next if Debian has dropped them.
 download_llvm() (
   . "$sdk/debian.sh"
-  debian_open sid-sources installed || exit 1
+  debian_open sid-sources installed-sources || exit 1
   tarball=$(debian_upstream_tarball "llvm-toolchain-$llvm" "$work") ||
     tarball=$(debian_upstream_tarball "llvm-toolchain-$((llvm + 1))" "$work") || exit 1
   mkdir "$1"

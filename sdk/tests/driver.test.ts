@@ -86,7 +86,7 @@ test('main may be in a library', async (t) => {
 test('make builds with its implicit rules', async (t) => {
   const directory = temporaryDirectory(t);
   writeFileSync(join(directory, 'hello.c'), hello);
-  const env = { CC: `${root}/backtab cc` };
+  const env = { CC: `'${root}/backtab' cc` };
   await runOk('make', ['--environment-overrides', 'hello'], { cwd: directory, env });
   assert.equal((await runProgram(join(directory, 'hello'))).stdout, 'hello\n');
 });

@@ -52,6 +52,13 @@ for (const source of portable) {
   });
 }
 
+// Linux cannot say: glibc 2.36 does the same, and 2.41 waits for the lock.
+test('a program ends although a thread holds its output, which is not lost', async (t) => {
+  const { stdout, outcome } = await runProgram(await build(t, 'held_stream.c'));
+  assert.equal(stdout, 'the end\n');
+  assert.deepEqual(outcome, { kind: 'exit', status: 0 });
+});
+
 test('atomic operations are right however they are compiled', async (t) => {
   const { stdout } = await runProgram(await build(t, 'atomics.c'));
   // Operands are in other places, and code with debug information keeps its own.

@@ -70,7 +70,7 @@ test('the project’s tools run in the Node.js of this machine, of conda-forge, 
     return stderr;
   };
 
-  tool('node', `exec ${process.execPath} "$@"`);
+  tool('node', `exec '${process.execPath}' "$@"`);
   assert.equal(await setUp(), '');
   assert.equal(realpathSync(link), realpathSync(process.execPath));
 
@@ -251,7 +251,7 @@ test('a wasi-sdk takes the place of compiler and libraries, and its C library ch
   // A newer one in the same place is tried, until that goes well.
   writeFileSync(join(sdk, 'VERSION'), '99.0\n');
   const news = 'backtab: wasi-sdk 99 is newer than the newest that was tested, 33';
-  const badHost = `case $1 in */jco) echo pipe does not work ;; *) exec ${process.execPath} "$@" ;; esac`;
+  const badHost = `case $1 in */jco) echo pipe does not work ;; *) exec '${process.execPath}' "$@" ;; esac`;
   writeFileSync(join(directory, 'node'), `#!/bin/sh\n${badHost}\n`, { mode: 0o755 });
   const PATH = `${directory}${delimiter}${process.env['PATH'] ?? ''}`;
   assert.equal(

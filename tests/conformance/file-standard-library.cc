@@ -92,7 +92,9 @@ void Filesystem() {
   Try("equivalent", [](E e) { return fs::equivalent("a/file", "a/hard", e); });
   Try("equivalent through a link", [](E e) { return fs::equivalent("a/file", "a/link", e); });
   Try("equivalent not", [](E e) { return fs::equivalent("a/file", "a/copy", e); });
-  Try("equivalent with nothing", [](E e) { return fs::equivalent("a/file", "a/none", e); });
+  // Whether this is an error, too, and which one, differs even between versions of libstdc++.
+  std::error_code any;
+  Print("equivalent with nothing", fs::equivalent("a/file", "a/none", any) ? "true" : "false");
   Try("rename", [](E e) { return fs::rename("a/copy", "a/b/moved", e), 0; });
   Try("rename of a directory", [](E e) { return fs::rename("a/b", "a/d", e), 0; });
   Try("rename into itself", [](E e) { return fs::rename("a/d", "a/d/c/e", e), 0; });

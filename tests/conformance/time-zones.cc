@@ -8,18 +8,23 @@
 
 namespace {
 
+// glibc calls the zone of an empty TZ so where the system lacks the file of that name.
+std::string Name(const std::string& zone) { return zone == "Universal" ? "UTC" : zone; }
+
 std::string Local(time_t time) {
   const tm* const local = localtime(&time);
   char text[64];
-  strftime(text, sizeof text, "%F %T %Z %z", local);
-  return text + std::string(local->tm_isdst != 0 ? " summer" : "");
+  strftime(text, sizeof text, "%F %T %z ", local);
+  char zone[16];
+  strftime(zone, sizeof zone, "%Z", local);
+  return text + Name(zone) + (local->tm_isdst != 0 ? " summer" : "");
 }
 
 void Show(const char* zone) {
   Section(*zone == '\0' ? "empty" : zone);
   setenv("TZ", zone, 1);
   tzset();
-  Print("standard", tzname[0]);
+  Print("standard", Name(tzname[0]));
   Print("seconds west", timezone);
   // Each hour around the changes of 2026 in the north and the south, and then each 40 days.
   for (const time_t start : {1772930000, 1774745000, 1775310000, 1790430000, 1792880000}) {

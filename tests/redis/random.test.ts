@@ -159,7 +159,9 @@ suite('random commands, as Redis answers them', () => {
   let redis: Server;
   let ours: Server;
   before(async () => {
-    [redis, ours] = await Promise.all([startRedis(), startOurs()]);
+    // If it cannot be had, no other server must keep this process alive.
+    redis = await startRedis();
+    ours = await startOurs();
   });
   after(async () => {
     await Promise.all([redis.stop(), ours.stop()]);

@@ -1,5 +1,5 @@
 /**
- * Redis's own tests, from the source of Debian's package, against our protocol and state machine.
+ * Redis's own tests, from the source of Debian 12's package, against our protocol and state machine.
  * Every case passes, or needs a command that is not served.
  */
 import assert from 'node:assert/strict';
@@ -8,7 +8,7 @@ import { before, suite, test } from 'node:test';
 import { promisify } from 'node:util';
 import { startOurs } from './support/servers.ts';
 
-const source = 'build/redis';
+const source = 'build/sources/redis';
 const units = [
   'expire',
   'keyspace',

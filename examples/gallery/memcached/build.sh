@@ -1,6 +1,7 @@
 configure libevent --disable-openssl --disable-samples --disable-libevent-regress
-make -C libevent -j 2 install prefix="$PWD/installed"
-configure memcached --disable-coverage --disable-docs --with-libevent="$PWD/installed"
+make -C libevent -j 2
+configure memcached --disable-coverage --disable-docs LDFLAGS=-L../libevent/.libs \
+  CPPFLAGS='-I../libevent/include -I../../../sources/libevent/include'
 make -C memcached -j 2 CC="$CC" memcached
 mv memcached/memcached memcached.wasm
 finish memcached.wasm

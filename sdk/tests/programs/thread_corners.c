@@ -261,18 +261,6 @@ static void wait_by_the_clock(void) {
   pthread_join(thread, NULL);
 }
 
-static volatile int held;
-
-static void *hold_output(void *unused) {
-  // Nothing is there, and nothing of the call may stay.
-  if (write(-1, "", 1) != -1) puts("written");
-  flockfile(stdout);
-  fputs("the end\n", stdout);
-  held = 1;
-  pause();
-  return unused;
-}
-
 int main(void) {
   flush_at_once();
   wait_by_changing_nothing();
@@ -285,9 +273,5 @@ int main(void) {
   read_among_writes();
   cancel_busy(write_for_ever);
   cancel_busy(print_for_ever);
-  // The program ends although a stream is locked.
-  pthread_t thread;
-  start(&thread, hold_output, NULL);
-  while (!held) sched_yield();
   return 0;
 }

@@ -20,7 +20,8 @@ threadsafe := 0
 # WASI 0.2 has nothing to load extensions with.
 settings = $(optimize) -DSQLITE_THREADSAFE=$(threadsafe) -DSQLITE_OMIT_LOAD_EXTENSION -I$(out) \
   -include sqlite_cfg.h
-backtab := $(CURDIR)/backtab
+# SQLite's build takes no spaces in paths, which the checkout's may have: it gets names and relative ones.
+export PATH := $(CURDIR):$(PATH)
 
 wasm := $(patsubst %,$(programs)/%.wasm,sqlite3 speedtest1 script transactions threads)
 
@@ -42,11 +43,11 @@ $(source):
 
 $(out)/Makefile: | $(source)
 	mkdir -p $(out)
-	cd $(out) && CC="$(backtab) cc" $(CURDIR)/$(source)/configure --host=wasm32-unknown-none \
+	cd $(out) && CC="backtab cc" ../../$(source)/configure --host=wasm32-unknown-none \
 	  --disable-tcl --disable-readline --disable-shared --disable-threadsafe --disable-load-extension
 
 $(out)/sqlite3.c: $(out)/Makefile
-	$(MAKE) -C $(out) sqlite3.c shell.c
+	$(MAKE) -C $(out) TOP=../../$(source) sqlite3.c shell.c
 
 $(out)/shell.c $(source)/test/speedtest1.c: | $(out)/sqlite3.c ;
 
@@ -61,16 +62,16 @@ $(programs)/script: $(here)/script.c $(programs)/ordered.o
 $(programs)/transactions.wasm: $(here)/transactions.cc $(programs)/library.wasm.o $(programs)/ordered.wasm.o
 $(programs)/threads.wasm: $(here)/threads.cc $(programs)/library.wasm.o
 $(programs)/transactions.wasm $(programs)/threads.wasm:
-	$(backtab) c++ -std=c++20 -O2 -Wall -Wextra -Werror -I$(out) $(parts) -o $@
+	./backtab c++ -std=c++20 -O2 -Wall -Wextra -Werror -I$(out) $(parts) -o $@
 
 $(programs)/%.wasm.o:
-	$(backtab) cc $(settings) -c $^ -o $@
+	./backtab cc $(settings) -c $^ -o $@
 
 $(programs)/%.o:
 	$(CC) $(settings) -c $^ -o $@
 
 $(programs)/%.wasm: $(programs)/library.wasm.o
-	$(backtab) cc $(settings) $(parts) -o $@
+	./backtab cc $(settings) $(parts) -o $@
 
 $(programs)/%: $(programs)/library.o
 	$(CC) $(settings) $^ -lm -o $@

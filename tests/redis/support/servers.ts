@@ -1,10 +1,11 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync } from 'node:fs';
 import { connect, type NetConnectOpts, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
 
 /** A server that runs until `stop`. */
 export interface Server {
@@ -43,12 +44,14 @@ export async function startOurs(): Promise<Server & { port: number }> {
 }
 
 /**
- * Starts Debian's redis-server on a socket file. The program is in the package of the tools, where
- * it has another name: installing the server's own package would start it as a service.
+ * Starts Redis 7.0, which is what the store answers as, on a socket file. The program is in Debian 12's
+ * package of the tools, where it has another name.
  *
  * @param port - of 127.0.0.1, to listen there, too
  */
 export async function startRedis(port = 0): Promise<Server> {
+  const tools = 'build/redis-tools';
+  await promisify(execFile)('sdk/fetch-debian-source.sh', ['--binary', 'redis-tools', tools]);
   const path = join(mkdtempSync(join(tmpdir(), 'redis-')), 'socket');
   const settings = {
     databases: '1',
@@ -60,7 +63,7 @@ export async function startRedis(port = 0): Promise<Server> {
     dir: tmpdir(),
   };
   const child = spawn(
-    'redis-check-rdb',
+    join(tools, 'usr/bin/redis-check-rdb'),
     Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]),
     { argv0: 'redis-server', stdio: ['ignore', 'pipe', 'inherit'] },
   );
