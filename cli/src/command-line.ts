@@ -504,8 +504,10 @@ export function commandLine(ended: (status: number) => void): Command {
     .addCommand(
       launcherCommand(
         'setup',
-        'set up the C++ toolchain and the browsers',
-        'Sets up the C++ toolchain in .toolchain/, or uses the wasi-sdk in WASI_SDK_PATH.',
+        'set up the C++ toolchain',
+        "Sets up the C++ toolchain: in .toolchain/ of a checkout, or else in the user's cache.\n" +
+          "It uses the wasi-sdk in WASI_SDK_PATH, or else Debian's packages, which root installs.\n" +
+          '`setup browsers` installs Chromium and Firefox.',
       ),
     );
   for (const [name, language] of [
@@ -517,7 +519,9 @@ export function commandLine(ended: (status: number) => void): Command {
         name,
         `compile ${language} to a program for run`,
         `A ${language} compiler driver that takes clang's arguments, as CC and CXX of make,\n` +
-          'autoconf and CMake do; linking makes a WASI 0.2 component.',
+          'autoconf and CMake do; linking makes a WASI 0.2 component. Its own options:\n\n' +
+          '  --no-component  link only the core module, which is faster: for checks of configure\n' +
+          '  --plain-exit    exit with status 0 or 1 only, which hosts before WASI 0.2.12 need',
       ),
     );
   }

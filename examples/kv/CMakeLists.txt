@@ -3,7 +3,7 @@
 #
 #   cmake -S examples/kv -B build/kv && cmake --build build/kv && ctest --test-dir build/kv
 #
-# and for the browser with -DCMAKE_TOOLCHAIN_FILE=$PWD/sdk/cmake/backtab.cmake (without unit tests).
+# and for the browser with -DCMAKE_TOOLCHAIN_FILE="$PWD/sdk/cmake/backtab.cmake" (without unit tests).
 cmake_minimum_required(VERSION 3.20)
 project(kv CXX)
 

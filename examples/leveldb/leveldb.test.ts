@@ -11,6 +11,7 @@ import { FaultyStore, MemoryMedium, MemoryStore, openDisk } from '../../shim/src
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
 import { createFilesystem } from '../../shim/src/wasi/filesystem.ts';
 import { runGuest } from '../../shim/src/wasi/testing/run-guest.ts';
+import { testPage } from '../../tests/docs/page.ts';
 import {
   KillableBrowser,
   type TabProgram,
@@ -27,11 +28,17 @@ const ROUNDS = isLong() ? 3 : 1;
 /** Other suites kill programs in Firefox. */
 const BROWSERS = isLong() ? (['chromium', 'firefox'] as const) : (['chromium'] as const);
 
+/** Why the source of a package cannot be had, or undefined when it is there. */
+async function fetchSource(name: string): Promise<string | undefined> {
+  const directory = join(root, 'build/sources', name);
+  const fetched = await run(join(root, 'sdk/fetch-debian-source.sh'), [name, directory]);
+  return fetched.status === 0 ? undefined : fetched.stderr.trim();
+}
+
 /** The reason why LevelDB cannot be built here, or undefined when it is built. */
 async function buildLevelDb(): Promise<string | undefined> {
-  const directory = join(root, 'build/sources/leveldb');
-  const fetched = await run(join(root, 'sdk/fetch-debian-source.sh'), ['leveldb', directory]);
-  if (fetched.status !== 0) return fetched.stderr.trim();
+  const reason = await fetchSource('leveldb');
+  if (reason !== undefined) return reason;
   const configure = ['-S', 'examples/leveldb', '-B', BUILD, '-DCMAKE_BUILD_TYPE=Release'];
   const settings = [
     `-DCMAKE_TOOLCHAIN_FILE=${root}/sdk/cmake/backtab.cmake`,
@@ -51,6 +58,9 @@ function assertBenchmarks(stdout: string, benchmarks: readonly string[]): void {
 }
 
 const missing = await buildLevelDb();
+
+// It compiles all of LevelDB again.
+if (isLong()) testPage('examples/leveldb/README.md', missing ?? (await fetchSource('googletest')));
 
 describe('LevelDB', { skip: missing ?? false }, () => {
   const writing = ['fillseq', 'fillsync', 'fillrandom', 'overwrite', 'readrandom', 'readseq'];

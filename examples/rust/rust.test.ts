@@ -11,6 +11,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { after, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { testPage } from '../../tests/docs/page.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const TARGET_DIRECTORY = join(ROOT, 'build/rust');
@@ -138,3 +139,5 @@ describe('in a browser tab', () => {
     assert.deepEqual(await server.rest(), ['answered 2 lines']);
   });
 });
+
+testPage('examples/rust/README.md', missing(TARGET));

@@ -1,43 +1,23 @@
 /** Runs what README.md and the pages below docs/ tell their readers to run, each page in order. */
 import assert from 'node:assert/strict';
-import { execFile, spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
-import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { suites } from '../suites.ts';
 import { isLong } from '../support/settings.ts';
 import { blockOf, blocksOf } from './blocks.ts';
 import { deadLinks } from './links.ts';
 import { checkTypes } from './modules.ts';
+import { testPage } from './page.ts';
 import { steps } from './steps.ts';
 
 const pages = ['README.md', ...globSync('docs/*.md').sort()];
 const blocks = pages.flatMap((page) => blocksOf(page));
 
-/** Follows a page on a machine of its own. @throws Error with the block that failed, and all it showed */
-function follow(page: string, home: string): Promise<void> {
-  const command = [process.execPath, 'tests/docs/follow.ts', page];
-  // Sooner than the runner gives up, which would not say where a page hangs.
-  const limit = { timeout: 600_000, killSignal: 'SIGKILL', maxBuffer: Infinity } as const;
-  return new Promise((resolve, reject) => {
-    execFile('tests/docs/machine.sh', [home, ...command], limit, (error, shown, said) => {
-      // The end of a run repeats only the first lines of a message.
-      const last = shown.slice(Math.max(shown.lastIndexOf(`# ${page}:`), 0));
-      const why = error?.killed ? 'it hangs' : (/^\w*Error.*/m.exec(said)?.[0] ?? said);
-      if (error) reject(new Error(`${why}\n${last}`, { cause: shown + said }));
-      else resolve();
-    });
-  });
-}
-
 suite('pages', { concurrency: 2 }, () => {
-  const namespaces = ['--map-root-user', '--net', '--pid', '--fork', '--mount-proc', 'true'];
-  const skip = spawnSync('unshare', namespaces).status !== 0 && 'this machine allows no namespaces';
-  // They compile again what `make` has compiled.
-  const examples = isLong() ? globSync('examples/*/README.md') : [];
+  // They compile again what `make` has compiled. The other examples need more, and their own tests follow them.
+  const examples = isLong() ? ['examples/http/README.md', 'examples/kv/README.md'] : [];
   for (const page of [...pages, ...examples]) {
-    if (blocksOf(page).every(({ language }) => language === '')) continue;
-    test(page, { skip }, (t) => follow(page, temporaryDirectory(t)));
+    if (blocksOf(page).some(({ language }) => language !== '')) testPage(page);
   }
 });
 
@@ -49,6 +29,12 @@ test('no command hides in a block without a language', () => {
     /^(\w+=\S+ )*(> |\$ )?(\.\/|npx )?(backtab|make|redis-cli|RAFT\.\w+|build\/\S+) /m;
   assert.deepEqual(
     blocks.filter(({ language, text }) => language === '' && command.test(text)),
+    [],
+  );
+  const indented = /\n\n {4}(\.\/|sdk\/|make |cmake |cargo )/;
+  const all = [...pages, ...globSync('examples/*/README.md')];
+  assert.deepEqual(
+    all.filter((page) => indented.test(readFileSync(page, 'utf8'))),
     [],
   );
 });

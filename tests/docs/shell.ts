@@ -69,24 +69,27 @@ export class Shell {
     this.#directory = join(home, 'checkout');
     mkdirSync(join(this.#directory, 'build'), { recursive: true });
     // What pages make must not come into the real one, where somebody may have followed them, too.
-    const sources = [
-      'backtab',
-      'package.json',
-      'package-lock.json',
-      'README.md',
-      'docs',
-      'examples',
-    ];
-    const libraries = ['sdk', 'shim', 'raft-core', 'raft-storage', 'raft-wasm'];
-    const made = ['.toolchain', 'node_modules', 'build/cli', 'build/native', 'build/wasm'];
-    for (const path of [...sources, ...libraries, ...made]) {
+    const sources = ['backtab', 'Makefile', 'package.json', 'package-lock.json', 'README.md'];
+    const folders = ['cli', 'dashboard', 'docs', 'examples', 'sdk', 'shim', 'tests', 'tools'];
+    const libraries = ['raft-core', 'raft-storage', 'raft-wasm'];
+    const built = ['cli', 'native', 'wasm', 'gallery', 'sources', 'sqlite'].map(
+      (name) => `build/${name}`,
+    );
+    for (const path of [
+      ...sources,
+      ...folders,
+      ...libraries,
+      ...built,
+      '.toolchain',
+      'node_modules',
+    ]) {
       symlinkSync(join(root, path), join(this.#directory, path));
     }
   }
 
-  /** Makes a file that a page shows. */
-  write(file: string, text: string): void {
-    writeFileSync(join(this.#directory, file), text);
+  /** Makes a file that a page shows, or takes for granted. */
+  write(file: string, contents: string | Uint8Array): void {
+    writeFileSync(join(this.#directory, file), contents);
   }
 
   /** @throws AssertionError when a command fails, or they do not print what is expected */
@@ -95,6 +98,11 @@ export class Shell {
     const status = await job.exited;
     assert(status === 0, `exit status ${String(status)}`);
     await job.prints(expected);
+  }
+
+  /** Starts commands that may end by themselves, and waits until they say they are ready. */
+  start(commands: string, ready: RegExp): Promise<void> {
+    return this.#start(commands).prints(ready);
   }
 
   /** Starts commands that have to go on until {@link endAll}, and waits until they say they are ready. */

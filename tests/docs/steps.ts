@@ -1,4 +1,5 @@
 /** What pages leave to their readers: what has to be there for a block, and what they then see. */
+import { preview1Command } from '../../shim/src/wasi/testing/programs.ts';
 import { isLong } from '../support/settings.ts';
 import { blockOf } from './blocks.ts';
 import type { Shell } from './shell.ts';
@@ -89,6 +90,12 @@ export const steps: Readonly<Record<string, Readonly<Record<string, Step>>>> = {
     },
     BACKTAB_GATEWAY_TOKEN: (shell, text) => shell.serve(text, /^ws:/),
   },
+  'docs/page-api.md': {
+    'npx jco': async (shell, text) => {
+      shell.write('old.wasm', await preview1Command('hello'));
+      await shell.run(`${text}./backtab run component.wasm`, hello);
+    },
+  },
   'docs/raftd.md': {
     'peers=1=127.0.0.1': prints(hello),
     './backtab up': async (shell, text) => {
@@ -126,6 +133,14 @@ export const steps: Readonly<Record<string, Readonly<Record<string, Step>>>> = {
       await shell.run('exec 3<>/dev/tcp/127.0.0.1/7; echo hello >&3; head -n 1 <&3', hello);
     },
   },
+  'examples/gallery/README.md': {
+    'make gallery': async (shell, text) => {
+      const [build = '', start = ''] = text.split('\n');
+      await shell.run(build, /^redis: .*redis-server\.wasm/m);
+      await shell.serve(start, /Ready to accept connections/);
+      await replicates(shell, 6379, 6379);
+    },
+  },
   'examples/http/README.md': {
     cmake: servesAlone(/is at port 8080/),
     './backtab run': async (shell, text) => {
@@ -134,4 +149,11 @@ export const steps: Readonly<Record<string, Readonly<Record<string, Step>>>> = {
     },
   },
   'examples/kv/README.md': { './backtab run': servesTheRest(kvReady, /^OK$/m) },
+  'examples/leveldb/README.md': { './backtab run': prints(/^found 100$[^]*^readseq +:/m) },
+  'examples/rust/README.md': {
+    './backtab run --disk': prints(/^entries: 1$[^]*^entries: 2$/m),
+    './backtab run --profile build/talk --name': (shell, text) => shell.start(text, /listening/),
+    './backtab run --profile build/talk \\': prints(/^HELLO$/m),
+  },
+  'examples/sqlite/README.md': { 'make gallery': prints(/^\d{4}-\d\d-\d\d [\d:]{8}$/m) },
 };
