@@ -7,12 +7,12 @@
 # make lint     formatting and static checks; make format: apply the formatting
 # make gallery  build well-known programs for the tab; PROGRAM=redis: one; TEST=1: test them, too
 # make soak     programs in tabs that nobody looks at, for 15 minutes: SECONDS=900
-# make sim      run simulated Raft clusters until one goes wrong: SEEDS=100000
+# make sim      run simulated Raft clusters until one goes wrong: SEEDS=100000, from SEED=1 on
 # make jepsen   stop, kill, part and change clusters of raftd while clients write: ROUNDS=100 SEED=1; in tabs: BROWSER=chromium|firefox
 # make machines do that to tabs and native nodes on machines of their own, joined by NATS: ROUNDS=20 SEED=1
 # make crash    kill a browser at work, again and again: ROUNDS=100 SEED=1 BROWSER=chromium|firefox
 # make fuzz     give the Raft library all kinds of messages and files, for 10 minutes: SECONDS=600; SEED=1: the same inputs each time
-# make newcomer run the demo from nothing on a fresh Debian, as root: RELEASE=trixie
+# make newcomer run the demo from nothing on a fresh Debian, as root: RELEASE=trixie; TEST=1: the tests, too
 # make bench    measure; make bench SUITE=calls: one suite
 
 .SUFFIXES:
@@ -113,7 +113,7 @@ gallery: $(if $(TEST),setup-tests build,typescript)
 	@$(MAKE) --no-print-directory -f examples/gallery/Makefile $(PROGRAM)
 	@$(if $(TEST),sdk/setup.sh postgres)
 	$(if $(TEST),@$(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 \
-	  'examples/gallery/$(or $(PROGRAM),*)/*.test.ts')
+	  'examples/gallery/$(or $(PROGRAM),**)/*.test.ts')
 
 crash: setup-tests build
 	@for work in kills raft-storage; do \
@@ -137,7 +137,7 @@ newcomer:
 	@tools/newcomer.sh $(RELEASE)
 
 sim: native-programs
-	@build/native/raft-sim/explore --seeds $(or $(SEEDS),10000)
+	@build/native/raft-sim/explore --seeds $(or $(SEEDS),10000) $(if $(SEED),--first-seed $(SEED))
 
 bench: setup-tests build
 	@$(MAKE) --no-print-directory wasm targets='--target benchmarks'

@@ -5,6 +5,9 @@
 # RELEASE) with git, make and Node.js in a directory, clones the last commit there and runs the demo
 # without a display. Takes root, 6 GB of disk and a quarter of an hour, and leaves nothing behind.
 #
+#   TEST=1      runs the tests there, too
+#   ARCH=arm64  for another processor, which Debian's qemu-user-static has to emulate
+#
 # Mounts and processes live in namespaces of their own, so they end with the script whatever ends it.
 set -euo pipefail
 release=${1:-trixie}
@@ -42,7 +45,7 @@ echo "newcomer: installing Debian $release (150 MB)"
 # Nobody needs this system after a power loss, and waiting for the disk takes half of the time.
 mkdir -p "$directory/etc/dpkg/dpkg.cfg.d"
 echo force-unsafe-io >"$directory/etc/dpkg/dpkg.cfg.d/unsafe-io"
-if ! debootstrap --variant=minbase --include=ca-certificates,git,make "$release" "$directory" \
+if ! debootstrap ${ARCH:+"--arch=$ARCH"} --variant=minbase --include=ca-certificates,git,make "$release" "$directory" \
   "$mirror" >"$directory/install.log" 2>&1; then
   fail "debootstrap could not install $release: $(tail -n 1 "$directory/install.log")"
 fi
@@ -52,6 +55,8 @@ fi
   [ "$release" = sid ] || [ -z "$security" ] || echo "deb $security $release-security main"
 } >"$directory/etc/apt/sources.list"
 
+# Only a mount can become the root.
+mount --bind "$directory" "$directory"
 mount -t proc proc "$directory/proc"
 mount --rbind /dev "$directory/dev"
 mount --rbind /sys "$directory/sys"
@@ -62,7 +67,7 @@ cp -L /etc/ssl/certs/ca-certificates.crt "$directory/etc/ssl/certs/"
 apt-config dump | grep -iE '^Acquire::.*(proxy|valid)' >"$directory/etc/apt/apt.conf.d/90machine" || true
 
 # The oldest Node.js that the project supports, or else Debian's, which is too old in Debian 12.
-if command -v micromamba >/dev/null; then
+if [ -z "${ARCH-}" ] && command -v micromamba >/dev/null; then
   echo "newcomer: installing Node.js 20"
   micromamba create --yes --quiet --prefix "$directory/opt/node" --override-channels \
     --channel conda-forge nodejs=20 >"$directory/install.log" 2>&1 ||
@@ -78,8 +83,10 @@ fi
 # People's directories have spaces in their names.
 checkout='/srv/my projects/backtab'
 git clone --quiet "file://$root" "$directory$checkout"
+# Not by chroot, in which the tests could make no namespaces.
 as_newcomer() {
-  chroot "$directory" /usr/bin/env -i "--chdir=$checkout" HOME=/root LANG=C.UTF-8 \
+  unshare --mount sh -ec 'cd "$0"; pivot_root . mnt; exec "$@"' "$directory" \
+    /usr/bin/env -i "--chdir=$checkout" HOME=/root LANG=C.UTF-8 \
     PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt \
     NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt "npm_config_registry=$(npm config get registry)" "$@"
 }
@@ -88,3 +95,9 @@ TIMEFORMAT='newcomer: that took %R s and %U + %S s of processor time'
 time as_newcomer make demo HEADLESS=1
 echo "newcomer: building the programs of the demo's other pages"
 as_newcomer make site
+if [ -n "${TEST-}" ]; then
+  echo "newcomer: running make test"
+  # What tests look for beside the checkout.
+  [ ! -d "$root/../shared" ] || cp -R "$root/../shared" "$directory$checkout/.."
+  time as_newcomer make test
+fi
