@@ -100,6 +100,10 @@ HttpRequestReader::HttpRequestReader() : parser_(std::make_unique<Parser>()) {
     Parser* const parser = Parser::Of(state);
     return parser->Take(at, size, &parser->header);
   };
+  // Lenient, llhttp would take a space before the colon, which a proxy may read otherwise.
+  settings.on_header_field_complete = [](llhttp_t* state) {
+    return Parser::Of(state)->header.ends_with(' ') ? -1 : 0;
+  };
   settings.on_header_value = [](llhttp_t* state, const char* at, size_t size) {
     Parser* const parser = Parser::Of(state);
     return parser->Take(at, size, IsOrigin(parser->header) ? &parser->request.origin : nullptr);

@@ -61,6 +61,8 @@ TEST(HttpRequestReader, TakesFoldedHeadersAndTargetsThatAreNotAscii) {
 TEST(HttpRequestReader, RefusesWhatIsNoRequestOrTooLarge) {
   std::deque<HttpRequest> requests;
   EXPECT_EQ(HttpRequestReader().Receive("*1\r\n$4\r\nPING\r\n", &requests), 400);
+  EXPECT_EQ(HttpRequestReader().Receive("PUT / HTTP/1.1\r\nContent-Length : 0\r\n\r\n", &requests),
+            400);
   const std::string large = "GET / HTTP/1.1\r\nX: " + std::string(20'000, 'x');
   EXPECT_EQ(HttpRequestReader().Receive(large, &requests), 431);
   EXPECT_TRUE(requests.empty());
