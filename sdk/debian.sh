@@ -10,12 +10,12 @@ debian_ported=bookworm
 # package lists. SUITE is a release such as `sid` for its packages, or `installed` for those of the
 # releases that the system uses; with `-sources` behind it for their sources.
 debian_open() {
-  local keyring=/usr/share/keyrings/debian-archive-keyring.gpg suite mirror type
+  local keyring=/usr/share/keyrings/debian-archive-keyring.gpg suite mirror type status=0
   if ! command -v apt-get >/dev/null || [ ! -e $keyring ]; then
     echo "backtab: this needs Debian's apt-get and its archive keyring" >&2
     return 1
   fi
-  debian_state=$(mktemp -d)
+  debian_state=$(mktemp -d) || return
   trap 'rm -rf "$debian_state"' EXIT
   mkdir -p "$debian_state"/{lists/partial,cache/archives/partial,parts}
   debian_apt=(
@@ -47,9 +47,10 @@ debian_open() {
       echo "$type [signed-by=$keyring] $mirror $suite main"
     fi
   done >"$debian_state/sources.list"
-  LC_ALL=C apt-get "${debian_apt[@]}" update 2>"$debian_state/errors" && return
+  LC_ALL=C apt-get "${debian_apt[@]}" update 2>"$debian_state/errors" || status=$?
+  # Of a mirror that does not answer, apt only warns.
   cat "$debian_state/errors" >&2
-  return 1
+  return $status
 }
 
 # debian_open_ported [-sources] : opens $debian_ported or, once the mirror no longer has that, what the

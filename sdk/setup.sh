@@ -13,6 +13,7 @@
 #   llhttp     the parser of HTTP that raftd is built with
 #   etcd       Go and the source of etcd's Raft library, for the suite `raft` of `make bench`
 #   etcd-server  etcd itself, for the suite `cluster`
+#   gallery    what unpacks the gallery's sources
 #   postgres   PostgreSQL's server, for the gallery's tests
 #   newcomer   what `make newcomer` needs
 #
@@ -81,13 +82,16 @@ up_to_date() {
   [ -e "$1" ] && [ -z "$(find "${@:2}" -newer "$1" -print -quit)" ]
 }
 
+case ${1-} in
+  -h | --help) exec sed -n '1d; /^#/!q; s/^# \?//p' "$0" ;;
+esac
 components=" ${*:-toolchain} "
 for component in $components; do
   case $component in
-    toolchain | demo | npm | browsers | tests | nats | libcxx-tests | llhttp | etcd | etcd-server | postgres | newcomer) ;;
+    toolchain | demo | npm | browsers | tests | nats | libcxx-tests | llhttp | etcd | etcd-server | gallery | postgres | newcomer) ;;
     *)
       fail "setup knows no component '$component'; there are toolchain, demo, npm, browsers, tests, nats," \
-        "libcxx-tests, llhttp, etcd, etcd-server, postgres, newcomer"
+        "libcxx-tests, llhttp, etcd, etcd-server, gallery, postgres, newcomer"
       ;;
   esac
 done
@@ -148,11 +152,8 @@ if wants etcd; then
   need golang-go=/usr/bin/go golang-github-gogo-protobuf-dev=$go/gogo/protobuf/proto \
     golang-github-golang-protobuf-1-3-dev=$go/golang/protobuf/proto
 fi
-if wants postgres; then
-  # The libraries of its programs that no other package here brings along.
-  libraries=/usr/lib/$(uname -m)-linux-gnu
-  need libpq5="$libraries/libpq.so.5" libxml2="$libraries/libxml2.so.2"
-fi
+if wants gallery; then need bzip2=/bin/bzip2; fi
+if wants postgres; then need_postgres_libraries; fi
 if wants newcomer; then need debootstrap=/usr/sbin/debootstrap; fi
 
 if [ ${#missing[@]} -gt 0 ]; then read_package_lists; fi
@@ -189,4 +190,4 @@ if wants llhttp; then set_up_llhttp; fi
 if wants etcd; then set_up_unpacked etcd golang-etcd-server-dev; fi
 if wants etcd-server; then set_up_unpacked etcd-server etcd-server; fi
 if wants nats; then set_up_unpacked nats nats-server; fi
-if wants postgres; then set_up_postgres; fi
+if wants postgres; then set_up_unpacked postgresql "$(postgres_package)"; fi

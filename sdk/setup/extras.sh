@@ -10,11 +10,19 @@ set_up_unpacked() {
   mv "$work/$2" "$toolchain/$1"
 }
 
-set_up_postgres() {
-  [ ! -e "$toolchain/postgresql" ] || return 0
+# The package of this system's PostgreSQL, which is called after its version.
+postgres_package() {
+  apt-cache depends postgresql | sed -nE 's/.*Depends: (postgresql-[0-9]+)$/\1/p'
+}
+
+# Notes the missing libraries of its programs, but for LLVM, which only compiles queries.
+need_postgres_libraries() {
+  local library
   has_package_lists || read_package_lists
-  set_up_unpacked postgresql \
-    "$(apt-cache depends postgresql | sed -nE 's/.*Depends: (postgresql-[0-9]+)$/\1/p')"
+  for library in $(apt-cache depends "$(postgres_package)" | sed -nE '/libllvm/d; s/^ *Depends: (lib.*)/\1/p'); do
+    dpkg-query --show --showformat '${db:Status-Status}\n' "$library" 2>/dev/null | grep -qx installed ||
+      missing+=("$library")
+  done
 }
 
 # Those of the libc++ that is tested, which may be older than the compiler.

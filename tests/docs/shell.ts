@@ -7,6 +7,7 @@ import { findBrowser } from '../../cli/src/browsers.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const bin = join(import.meta.dirname, 'bin');
+const ofMake = ['MAKEFLAGS', 'MAKELEVEL', 'MFLAGS', 'TEST', 'PROGRAM'];
 
 /** Commands in a terminal of their own, with all that they leave running in the background. */
 class Job {
@@ -126,6 +127,8 @@ export class Shell {
       ...process.env,
       // Otherwise tests that are started here would run none.
       NODE_TEST_CONTEXT: undefined,
+      // What the make that has started the tests was told is not for a page's own.
+      ...Object.fromEntries(ofMake.map((name) => [name, undefined])),
       PATH: `${bin}:${process.env['PATH'] ?? ''}`,
       XDG_DATA_HOME: this.#home,
       NODE_EXTRA_CA_CERTS: existsSync(authority) ? authority : undefined,

@@ -1,5 +1,6 @@
 package=postgresql-15
 # Among its sources, since from elsewhere it finds them by their absolute path.
+[ -e $package/configure ] || rm -rf $package
 copy $package
 if [ ! -e $package/config.status ]; then
   (cd $package && CC="$CC --no-component" ./configure --host=wasm32-unknown-none --with-template=linux \

@@ -51,7 +51,9 @@ export async function startOurs(): Promise<Server & { port: number }> {
  */
 export async function startRedis(port = 0): Promise<Server> {
   const tools = 'build/redis-tools';
-  await promisify(execFile)('sdk/fetch-debian-source.sh', ['--binary', 'redis-tools', tools]);
+  const fetch = ['--binary', 'redis-tools', tools];
+  // It warns when it can only get another version.
+  process.stderr.write((await promisify(execFile)('sdk/fetch-debian-source.sh', fetch)).stderr);
   const path = join(mkdtempSync(join(tmpdir(), 'redis-')), 'socket');
   const settings = {
     databases: '1',
