@@ -304,9 +304,14 @@ test('a full disk takes the leadership from its node, and a damaged one is repla
   await isNode(first, 'follower');
   await press('#inspector', 'Heal everything');
   await leader();
-  await press('#inspector', 'Damage its disk');
-  // It must not start before the page is done with its disk.
-  await press('#inspector', 'Heal everything');
+  // In one turn: the node must not start before the page is done with its disk.
+  await page.waitForFunction(() => {
+    const damage = document.querySelector<HTMLElement>('#inspector [data-action=damage]:enabled');
+    if (damage === null) return false;
+    damage.click();
+    document.querySelector<HTMLElement>('#heal')?.click();
+    return true;
+  });
   await shows('#failure', new RegExp(`Node ${first} read its disk, found it damaged`));
   await press('#inspector', 'Wipe its disk');
   const news = await shows('#failure', /a new one takes its place: node \d+/);

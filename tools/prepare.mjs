@@ -23,6 +23,8 @@ if (!isMere && !isUnwanted) {
   // A fresh clone has no packages, and one that has shown the demo only some.
   if (!existsSync('node_modules/typescript')) {
     const options = ['--no-save', '--no-dry-run', '--include=dev', '--ignore-scripts'];
+    // Whatever the npm that runs this was told: here, and not among the global packages.
+    options.push('--no-global', '--location=project');
     // Standard output is for the name of the package's file.
     execFileSync('npm', ['install', ...options], { stdio: ['ignore', 2, 2] });
   }
