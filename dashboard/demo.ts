@@ -90,8 +90,7 @@ if (values.headless) {
       ...(values.screenshot === undefined ? {} : { screenshot: values.screenshot }),
     });
   } catch (error) {
-    console.error(`demo: FAILED: ${error instanceof Error ? error.message : String(error)}`);
-    process.exitCode = 1;
+    fail(`FAILED: ${error instanceof Error ? error.message : String(error)}`);
   }
   server.close();
 } else {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'puppeteer-core';
 import { findBrowser, type BrowserName } from '../cli/src/browsers.ts';
-import { launchBrowser } from '../cli/src/host/browser.ts';
+import { launchBrowser, unlessEnded } from '../cli/src/host/browser.ts';
 import { DemoPage } from './demo-page.ts';
 import { killTree } from './process-tree.ts';
 
@@ -17,7 +17,15 @@ export interface HeadlessOptions {
   readonly say: (step: string) => void;
 }
 
-/** Starts the browser on a profile and opens the page in it, ready for use. */
+/** Opens the page, ready for use. */
+async function open(browser: Browser, options: HeadlessOptions): Promise<DemoPage> {
+  const page = await DemoPage.open(browser, options.url);
+  page.page.on('pageerror', (error) => options.say(`the page reports: ${String(error)}`));
+  await page.ready();
+  return page;
+}
+
+/** Starts the browser on a profile and opens the page in it. */
 async function start(options: HeadlessOptions, profile: string): Promise<[Browser, DemoPage]> {
   const browser = await launchBrowser({
     browser: options.browser,
@@ -25,10 +33,7 @@ async function start(options: HeadlessOptions, profile: string): Promise<[Browse
     directory: profile,
     headful: false,
   });
-  const page = await DemoPage.open(browser, options.url);
-  page.page.on('pageerror', (error) => options.say(`the page reports: ${String(error)}`));
-  await page.ready();
-  return [browser, page];
+  return [browser, await unlessEnded(browser, open(browser, options))];
 }
 
 /**

@@ -1,4 +1,4 @@
-import { launch, type Browser, type Page } from 'puppeteer-core';
+import { launch, TargetType, type Browser, type Page } from 'puppeteer-core';
 import type { BrowserName } from '../browsers.ts';
 import { messageOf } from '../errors.ts';
 
@@ -69,13 +69,38 @@ export async function launchBrowser(options: LaunchOptions): Promise<Browser> {
   }
   // Chromium refuses to run its sandbox as root.
   const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-  return launch({
+  const browser = await launch({
     ...common,
+    waitForInitialPage: false,
     browser: 'chrome',
     pipe: true,
     ignoreDefaultArgs: options.throttled === true ? unthrottledFlags : [],
     args: [...chromiumFlags, ...sandbox],
   });
+  const firstTab = browser.waitForTarget((target) => target.type() === TargetType.PAGE, {
+    timeout: patience,
+  });
+  try {
+    await unlessEnded(browser, firstTab);
+  } catch (error) {
+    await browser.close();
+    throw error;
+  }
+  return browser;
+}
+
+/**
+ * Waits for something of a browser. Puppeteer waits for one that has crashed as long as for a slow one.
+ *
+ * @throws Error when the browser ends first
+ */
+export function unlessEnded<T>(browser: Browser, work: Promise<T>): Promise<T> {
+  const ended = new Promise<never>((_resolve, reject) => {
+    const fail = () => reject(new Error('the browser has crashed; start it by hand to see why'));
+    if (browser.connected) browser.once('disconnected', fail);
+    else fail();
+  });
+  return Promise.race([work, ended]);
 }
 
 /** Opens an empty tab. */
