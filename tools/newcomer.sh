@@ -4,9 +4,7 @@
 # Does what somebody does who has just heard of backtab: installs Debian (bookworm, trixie or another
 # RELEASE) with git, make and Node.js in a directory, clones the last commit there and runs the demo
 # without a display. Takes root, 6 GB of disk and a quarter of an hour, and leaves nothing behind.
-#
-#   TEST=1      runs the tests there, too
-#   ARCH=arm64  for another processor, which Debian's qemu-user-static has to emulate
+# With TEST=1 it runs the tests there, too.
 #
 # Mounts and processes live in namespaces of their own, so they end with the script whatever ends it.
 set -euo pipefail
@@ -45,7 +43,7 @@ echo "newcomer: installing Debian $release (150 MB)"
 # Nobody needs this system after a power loss, and waiting for the disk takes half of the time.
 mkdir -p "$directory/etc/dpkg/dpkg.cfg.d"
 echo force-unsafe-io >"$directory/etc/dpkg/dpkg.cfg.d/unsafe-io"
-if ! debootstrap ${ARCH:+"--arch=$ARCH"} --variant=minbase --include=ca-certificates,git,make "$release" "$directory" \
+if ! debootstrap --variant=minbase --include=ca-certificates,git,make "$release" "$directory" \
   "$mirror" >"$directory/install.log" 2>&1; then
   fail "debootstrap could not install $release: $(tail -n 1 "$directory/install.log")"
 fi
@@ -67,7 +65,7 @@ cp -L /etc/ssl/certs/ca-certificates.crt "$directory/etc/ssl/certs/"
 apt-config dump | grep -iE '^Acquire::.*(proxy|valid)' >"$directory/etc/apt/apt.conf.d/90machine" || true
 
 # The oldest Node.js that the project supports, or else Debian's, which is too old in Debian 12.
-if [ -z "${ARCH-}" ] && command -v micromamba >/dev/null; then
+if command -v micromamba >/dev/null; then
   echo "newcomer: installing Node.js 20"
   micromamba create --yes --quiet --prefix "$directory/opt/node" --override-channels \
     --channel conda-forge nodejs=20 >"$directory/install.log" 2>&1 ||
