@@ -297,6 +297,30 @@ test('the page shows the program, the frames and the files that are really there
   await shows('#evidence tbody', /established/);
 });
 
+/** Does something to the chosen node while "Heal everything" is still at work. */
+const healAnd = (action: string): Promise<unknown> =>
+  page.waitForFunction(
+    (selector) => {
+      const button = document.querySelector<HTMLElement>(selector);
+      if (button === null) return false;
+      document.querySelector<HTMLElement>('#heal')?.click();
+      button.click();
+      return true;
+    },
+    {},
+    `#inspector [data-action=${action}]:enabled`,
+  );
+
+testOnce('healing starts no node that is killed after it was asked for', async () => {
+  const first = await leader();
+  await choose(first);
+  await healAnd('kill');
+  await shows('#caption', new RegExp(`^Node (?!${first} )\\d+ leads`));
+  await isNode(first, 'down');
+  await press('#inspector', 'Heal everything');
+  await isNode(first, 'follower');
+});
+
 test('a full disk takes the leadership from its node, and a damaged one is replaced', async () => {
   const first = await leader();
   await choose(first);
@@ -304,14 +328,7 @@ test('a full disk takes the leadership from its node, and a damaged one is repla
   await isNode(first, 'follower');
   await press('#inspector', 'Heal everything');
   await leader();
-  // In one turn: the node must not start before the page is done with its disk.
-  await page.waitForFunction(() => {
-    const damage = document.querySelector<HTMLElement>('#inspector [data-action=damage]:enabled');
-    if (damage === null) return false;
-    damage.click();
-    document.querySelector<HTMLElement>('#heal')?.click();
-    return true;
-  });
+  await healAnd('damage');
   await shows('#failure', new RegExp(`Node ${first} read its disk, found it damaged`));
   await press('#inspector', 'Wipe its disk');
   const news = await shows('#failure', /a new one takes its place: node \d+/);
