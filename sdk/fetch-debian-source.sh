@@ -3,13 +3,21 @@
 #
 # Unpacks the upstream source of a package of Debian 12 into DIRECTORY, without the packager's own
 # changes: what the project's authors wrote is what has to compile, and it is the same on every system.
-# With --binary, the files that the package would install. Does nothing when DIRECTORY is there already.
+# A package that Debian 12 lacks is this system's. With --binary, the files that Debian 12's package would
+# install. Does nothing when DIRECTORY is there already.
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/debian.sh"
 
 unpack_source() {
   local tarball
-  debian_open_ported -sources && tarball=$(debian_upstream_tarball "$package" "$part") &&
+  debian_open_ported -sources || return
+  # A package that is younger than that release. Without its list, nobody knows whether it is.
+  if compgen -G "$debian_state/lists/*_Sources*" >/dev/null &&
+    [ -z "$(apt-cache "${debian_apt[@]}" showsrc "$package" 2>/dev/null)" ]; then
+    rm -rf "$debian_state"
+    debian_open installed-sources || return
+  fi
+  tarball=$(debian_upstream_tarball "$package" "$part") &&
     tar -xf "$tarball" -C "$part/files" --strip-components=1
 }
 
