@@ -14,13 +14,18 @@ constexpr std::string_view kRequests =
     "POST / HTTP/1.1\r\nHost: node\r\nContent-Length: 4\r\n\r\nbody"
     "GET /last HTTP/1.0\r\n\r\n";
 
+std::deque<HttpRequest> ReadInPieces(std::string_view bytes, size_t piece) {
+  HttpRequestReader reader;
+  std::deque<HttpRequest> requests;
+  for (size_t i = 0; i < bytes.size(); i += piece) {
+    EXPECT_EQ(reader.Receive(bytes.substr(i, piece), &requests), 0);
+  }
+  return requests;
+}
+
 TEST(HttpRequestReader, FindsRequestsHoweverTheyArrive) {
   for (size_t piece = 1; piece <= kRequests.size(); ++piece) {
-    HttpRequestReader reader;
-    std::deque<HttpRequest> requests;
-    for (size_t i = 0; i < kRequests.size(); i += piece) {
-      ASSERT_EQ(reader.Receive(kRequests.substr(i, piece), &requests), 0);
-    }
+    const std::deque<HttpRequest> requests = ReadInPieces(kRequests, piece);
     ASSERT_EQ(requests.size(), 4u);
     EXPECT_EQ(requests[0].target, "/status?a=b");
     EXPECT_EQ(requests[0].origin, "https://example.org");
@@ -47,11 +52,7 @@ TEST(HttpRequestReader, TakesFoldedHeadersAndTargetsThatAreNotAscii) {
       "POST / HTTP/1.1\r\nAccept: a,\r\n b\r\nX: \xC3\xA9\r\nContent-Length: 2\r\n\r\n\xC3\xA9"
       "GET /status?by=Ren\xC3\xA9 HTTP/1.1\r\nOrigin: null\r\n\r\n";
   for (size_t piece = 1; piece <= kTyped.size(); ++piece) {
-    HttpRequestReader reader;
-    std::deque<HttpRequest> requests;
-    for (size_t i = 0; i < kTyped.size(); i += piece) {
-      ASSERT_EQ(reader.Receive(kTyped.substr(i, piece), &requests), 0);
-    }
+    const std::deque<HttpRequest> requests = ReadInPieces(kTyped, piece);
     ASSERT_EQ(requests.size(), 2u);
     EXPECT_EQ(requests[1].target, "/status?by=Ren%C3%A9");
     EXPECT_EQ(requests[1].origin, "null");
