@@ -13,7 +13,7 @@
 #   llhttp     the parser of HTTP that raftd is built with
 #   etcd       Go and the source of etcd's Raft library, for the suite `raft` of `make bench`
 #   etcd-server  etcd itself, for the suite `cluster`
-#   gallery    what unpacks the gallery's sources
+#   gallery    what unpacks the source of PostgreSQL, for the gallery
 #   postgres   PostgreSQL's server, for the gallery's tests
 #   newcomer   what `make newcomer` needs
 #
