@@ -20,13 +20,17 @@ choose_compiler() {
   fi
   clang=$bin/clang$suffix linker=$bin/wasm-ld$suffix archiver=$bin/llvm-ar$suffix
   sysroot=$toolchain/sysroot
-  sysroot_key="$sysroot_version $(readlink -m "$clang") $(cd "$sdk" &&
+}
+
+# What the sysroot is made with. The compiler's real path is known only after it is installed.
+sysroot_key() {
+  echo "$sysroot_version $(readlink -m "$clang") $(cd "$sdk" &&
     find libc/arch libc/omitted.txt setup/target.flags -type f | LC_ALL=C sort | xargs cat | cksum)"
 }
 
 # Whether $sysroot is there, made with this compiler and these sources.
 sysroot_is_ready() {
-  [ "$(cat "$stamps/sysroot" 2>/dev/null)" = "$sysroot_key" ] && [ -e "$sysroot/src/musl.a" ]
+  [ "$(cat "$stamps/sysroot" 2>/dev/null)" = "$(sysroot_key)" ] && [ -e "$sysroot/src/musl.a" ]
 }
 
 # Downloads into $work/packages musl's source, Linux's headers, wasi-libc for its description of WASI,
@@ -160,6 +164,6 @@ set_up_sysroot() {
       echo "wasi-libc: $(package_version wasi-libc), for its bindings"
       echo "libc++: $libcxx_version"
     } >"$toolchain/versions"
-    echo "$sysroot_key" >"$stamps/sysroot"
+    sysroot_key >"$stamps/sysroot"
   fi
 }
