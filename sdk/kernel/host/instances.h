@@ -1,0 +1,55 @@
+// The host's instances of programs, in which the processes of a shared kernel run
+// (docs/internals/processes.md). shim/src/wasi/processes is the other end.
+//
+// Only LoadImage lets another thread run.
+
+#ifndef BACKTAB_KERNEL_HOST_INSTANCES_H_
+#define BACKTAB_KERNEL_HOST_INSTANCES_H_
+
+#include <cstddef>
+#include <cstdint>
+
+#include "base/containers.h"
+
+namespace kernel::host {
+
+// A compiled program.
+using ImageId = int;
+// An instance of an image, with a linear memory of its own.
+using InstanceId = int;
+
+// The program that the node was started with.
+inline constexpr ImageId kFirstImage = 0;
+// Stands for the kernel's own memory in a Location.
+inline constexpr InstanceId kKernelInstance = 0;
+
+struct Location {
+  InstanceId instance;
+  uintptr_t address;
+};
+
+// Compiles the contents of a file. Returns -1 if it is not a program that can run as a process.
+ImageId LoadImage(ConstBytes file);
+// For an image that has no instances.
+void DropImage(ImageId image);
+
+// Returns -1 if the engine has no memory left. The new memory has the image's initial contents.
+InstanceId Instantiate(ImageId image);
+// For an instance in which no thread runs. Its memory is freed at some later garbage collection.
+void DropInstance(InstanceId instance);
+
+// Where the instance's memory has its ImageLayout (gate/interface.h).
+uintptr_t LayoutAddress(InstanceId instance);
+
+// The size of the instance's memory in units of kMemoryUnit, which only grows. The program may also
+// grow it by itself.
+size_t InstanceUnits(InstanceId instance);
+bool GrowInstance(InstanceId instance, size_t units);
+
+// The ranges must exist, and may overlap.
+void Copy(Location to, Location from, size_t size);
+void Zero(Location to, size_t size);
+
+}  // namespace kernel::host
+
+#endif  // BACKTAB_KERNEL_HOST_INSTANCES_H_
