@@ -19,7 +19,8 @@ while [ $# -gt 0 ]; do
 done
 
 case $links,${BACKTAB_PROBES-} in
-  yes,link) exec "${command[@]}" --no-component ;;
+  # Autoconf declares every function as `char f()`. Only WebAssembly's linker warns of the wrong type.
+  yes,link) exec "${command[@]}" --no-component -Wl,--no-fatal-warnings ;;
   yes,run) "${command[@]}" || exit ;;
   *) exec "${command[@]}" ;;
 esac

@@ -83,6 +83,8 @@ AC_PROG_CC
 AC_FUNC_MALLOC
 AC_CHECK_LIB([answer], [answer])
 AC_CHECK_LIB([lmdb], [mdb_version])
+LDFLAGS=-Wl,--fatal-warnings
+AC_CHECK_FUNC([killpg], [], [AC_MSG_ERROR([killpg is missing])])
 AC_CONFIG_FILES([Makefile])
 AC_OUTPUT
 `,
