@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { listTree, MemoryStore, openDisk, readFile, type Disk } from '../../disk/index.ts';
+import {
+  findInode,
+  listTree,
+  MemoryStore,
+  openDisk,
+  readFile,
+  type Disk,
+} from '../../disk/index.ts';
 import { Mounts } from './mounts.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -38,6 +45,16 @@ test('files go to the disk that is mounted deepest above them, and come back fro
     ],
   );
   await mounts.close();
+});
+
+test('programs and scripts become executable', async () => {
+  const disk = await openDisk(new MemoryStore());
+  const files = { '/program': bytes('\0asm\r'), '/script': bytes('#!sh'), '/text': bytes('# a') };
+  await new Mounts([{ path: '/', disk, readOnly: false }]).write(files);
+  assert.deepEqual(
+    Object.keys(files).map((path) => findInode(disk, path).mode),
+    [0o755, 0o755, 0o644],
+  );
 });
 
 test('nothing is made on a read-only disk', async () => {

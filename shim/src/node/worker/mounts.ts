@@ -10,6 +10,12 @@ import {
 /** Symbolic links followed in one path, as on Linux. */
 const MAX_LINKS_FOLLOWED = 40;
 
+/** Whether a file is WebAssembly or a script. */
+function isExecutable(bytes: Uint8Array): boolean {
+  const start = String.fromCharCode(...bytes.subarray(0, 4));
+  return start === '\0asm' || start.startsWith('#!');
+}
+
 /** A disk in the program's file tree. */
 export interface MountedDisk {
   /** Absolute, without a trailing slash but for `/` itself. */
@@ -39,11 +45,17 @@ export class Mounts {
     }
   }
 
-  /** Writes files by absolute guest path, each on the disk it belongs to. */
+  /**
+   * Writes files by absolute guest path, each on the disk it belongs to. They come without modes, so
+   * their contents decide which become executable.
+   */
   async write(files: Readonly<Record<string, Uint8Array>>): Promise<void> {
     for (const [path, bytes] of Object.entries(files)) {
       const { disk, below } = this.#find(this.#follow(path));
       await writeFiles(disk, { [below]: bytes });
+      if (!isExecutable(bytes)) continue;
+      const inode = findInode(disk, below);
+      disk.setPermissions(inode, inode.mode | 0o111, inode.uid, inode.gid);
     }
   }
 
