@@ -4,7 +4,7 @@ add_library(driver-parts STATIC EXCLUDE_FROM_ALL
   atomic_access.cc atomics.cc clang_arguments.cc command_line.cc component.cc configuration.cc
   earlier_objects.cc exceptions.cc failing_calls.cc link_map.cc link_step.cc module_reader.cc
   response_file.cc
-  cast_adapters.cc function_casts.cc loop_finder.cc loops.cc
+  cast_adapters.cc dynamic_calls.cc function_casts.cc loop_finder.cc loops.cc
   module_editor.cc passes.cc preemption.cc symbols.cc threads.cc)
 target_compile_options(driver-parts PRIVATE -fno-exceptions -fno-rtti)
 set_target_properties(driver-parts PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "atomics.h"
+#include "dynamic_calls.h"
 #include "exceptions.h"
 #include "function_casts.h"
 #include "loops.h"
@@ -38,6 +39,8 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
     return changed.has_value();
   };
   const Symbols symbols(module, link_map);
+  // First, since the other passes have to see the calls that it adds.
+  apply(WithDynamicCalls(module, symbols));
   const bool has_threads = HasThreads(link_map);
   // A thread ends by unwinding its stack.
   if (!has_threads) apply(WithoutExceptions(module, link_map, options.libraries));

@@ -1,0 +1,112 @@
+// libffi's back end for clang's calling convention on wasm32:
+//
+// - A scalar is one parameter, except that a long double is two.
+// - A structure with a single scalar in it is treated as that scalar. Any other structure, and a
+//   complex number, is passed as a pointer to a copy.
+// - Those, and a long double, are returned through a pointer that is the first parameter.
+// - Variable arguments are in a buffer, whose address is the last parameter.
+
+#include <alloca.h>
+#include <ffi.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+int __backtab_dynamic_call(void (*function)(void), const uint64_t* arguments, uint64_t* result);
+
+// The value of ffi_cif's `flags`.
+enum { kFixed, kVariadic };
+
+static const ffi_type* Unwrapped(const ffi_type* type) {
+  const ffi_type* inner = type;
+  while (inner->type == FFI_TYPE_STRUCT && inner->elements[0] && !inner->elements[1]) {
+    inner = inner->elements[0];
+  }
+  return inner->size == type->size ? inner : type;
+}
+
+static bool IsAggregate(const ffi_type* type) {
+  return type->type == FFI_TYPE_STRUCT || type->type == FFI_TYPE_COMPLEX;
+}
+
+static size_t RoundUp(size_t size, size_t alignment) {
+  return (size + alignment - 1) & ~(alignment - 1);
+}
+
+// Copies a scalar, and extends a small integer to 32 bits.
+static void StoreScalar(void* to, const ffi_type* type, const void* value) {
+  if (type->size >= sizeof(ffi_arg)) {
+    memcpy(to, value, type->size);
+    return;
+  }
+  const ffi_sarg extended = type->type == FFI_TYPE_SINT8    ? *(const int8_t*)value
+                            : type->type == FFI_TYPE_SINT16 ? *(const int16_t*)value
+                            : type->type == FFI_TYPE_UINT8  ? *(const uint8_t*)value
+                                                            : *(const uint16_t*)value;
+  memcpy(to, &extended, sizeof extended);
+}
+
+ffi_status ffi_prep_cif_machdep(ffi_cif* cif) {
+  cif->fixed_arguments = cif->nargs;
+  // Room for all arguments, which is enough both for the copies and for the variable ones.
+  cif->bytes = 0;
+  for (unsigned i = 0; i < cif->nargs; i++) {
+    cif->bytes += RoundUp(cif->arg_types[i]->size, sizeof(long double));
+  }
+  return FFI_OK;
+}
+
+ffi_status ffi_prep_cif_machdep_var(ffi_cif* cif, unsigned fixed, unsigned total) {
+  ffi_prep_cif_machdep(cif);
+  cif->flags = kVariadic;
+  cif->fixed_arguments = fixed;
+  return FFI_OK;
+}
+
+void ffi_call(ffi_cif* cif, void (*function)(void), void* result, void** values) {
+  const ffi_type* result_type = Unwrapped(cif->rtype);
+  const bool result_in_memory =
+      IsAggregate(result_type) || result_type->type == FFI_TYPE_LONGDOUBLE;
+  uint64_t parameters[2 * cif->nargs + 2];
+  uint64_t* next = parameters;
+  if (result_in_memory) *next++ = (uintptr_t)(result ? result : alloca(result_type->size));
+
+  char* copy = alloca(cif->bytes);
+  char* const variable = alloca(cif->bytes);
+  size_t variable_size = 0;
+  for (unsigned i = 0; i < cif->nargs; i++) {
+    const ffi_type* type = Unwrapped(cif->arg_types[i]);
+    const void* value = values[i];
+    void* address = copy;
+    if (IsAggregate(type)) {
+      memcpy(copy, value, type->size);
+      copy += RoundUp(type->size, sizeof(long double));
+      type = &ffi_type_pointer;
+      value = (const void*)&address;
+    }
+    if (i < cif->fixed_arguments) {
+      StoreScalar(next, type, value);
+      next += type->type == FFI_TYPE_LONGDOUBLE ? 2 : 1;
+    } else {
+      variable_size = RoundUp(variable_size, type->alignment);
+      StoreScalar(variable + variable_size, type, value);
+      variable_size += RoundUp(type->size, sizeof(ffi_arg));
+    }
+  }
+  if (cif->flags == kVariadic) *next = (uintptr_t)variable;
+
+  uint64_t returned = 0;
+  if (!__backtab_dynamic_call(function, parameters, &returned)) {
+    fprintf(stderr, "ffi_call: %p is not a function that was linked into the program\n", function);
+    abort();
+  }
+  if (!result || result_in_memory || result_type->type == FFI_TYPE_VOID) return;
+  if (cif->rtype->type == FFI_TYPE_STRUCT) {
+    memcpy(result, &returned, result_type->size);
+  } else {
+    StoreScalar(result, result_type, &returned);
+  }
+}
