@@ -198,6 +198,55 @@ test('every header and function of earlier releases compiles and links', async (
   await runOk(drivers.cc, ['-D_GNU_SOURCE', '-Werror', source, '-o', `${source}.wasm`]);
 });
 
+test('headers supply the names that they supplied in earlier releases', async () => {
+  const lines = readFileSync(join(programs, 'released_headers.txt'), 'utf8').trim().split('\n');
+  for (const line of lines.filter((each) => !each.startsWith('#'))) {
+    const [mode = '', header, ...expressions] = line.split(' ');
+    const stdin = `#include <${header}>\nvoid use(void) { (void)(${expressions.join(' ')}); }\n`;
+    const flags = [mode, '-Werror', '-Wno-unused-value', '-fsyntax-only', '-xc', '-'];
+    await runOk(drivers.cc, flags, { stdin });
+  }
+});
+
+test('a program in ISO C may define the structures of POSIX', async () => {
+  const stdin = '#include <stdio.h>\nstruct iovec { int own; };\nstruct timeval { int own; };\n';
+  await runOk(drivers.cc, ['-std=c11', '-fsyntax-only', '-xc', '-'], { stdin });
+});
+
+test("wasi-libc's functions for the environment and for paths work", async (t) => {
+  const { stdout } = await runProgram(await build(t, 'wasi_libc.c'), { env: { KEPT: 'first' } });
+  assert.deepEqual(stdout.trim().split('\n'), [
+    'KEPT=first',
+    '/: [] . 0',
+    'one: [] one 0',
+    'two: [] one/two 0',
+    'two: ERANGE',
+    '/one/none: [] one/none -1',
+  ]);
+});
+
+test('timer_create and getaddrinfo link neither threads nor UDP', async (t) => {
+  const source = join(temporaryDirectory(t), 'timer.c');
+  writeFileSync(
+    source,
+    `#include <netdb.h>
+    #include <signal.h>
+    #include <time.h>
+    int main(void) {
+      struct addrinfo hints = {.ai_flags = AI_ADDRCONFIG}, *found;
+      struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGUSR1};
+      timer_t timer;
+      return timer_create(CLOCK_MONOTONIC, &event, &timer) || getaddrinfo("::1", 0, &hints, &found);
+    }`,
+  );
+  await runOk(drivers.cc, ['-O1', '--no-component', source, '-o', `${source}.wasm`]);
+  assert.equal(
+    /pthread_create|UdpSocket/.exec(readFileSync(`${source}.wasm`, 'latin1'))?.[0],
+    undefined,
+  );
+  assert.deepEqual((await runProgram(`${source}.wasm`)).outcome, { kind: 'exit', status: 0 });
+});
+
 /** An output that gets room for `size` bytes whenever a program waits for it; closed without a size. */
 function slowOutput(size: number | undefined, writes: string[]): OutputSink {
   let room = size;

@@ -1,11 +1,14 @@
 // Small functions of glibc that musl lacks. They are weak, because portable programs bring their
 // own versions of some.
 #define _GNU_SOURCE
+#include <errno.h>
+#include <pthread.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "syscall.h"
@@ -31,4 +34,40 @@ weak void *rawmemchr(const void *bytes, int wanted) {
   const unsigned char *next = bytes;
   while (*next != (unsigned char)wanted) ++next;
   return (void *)next;
+}
+
+weak char *basename(const char *path) {
+  const char *const slash = strrchr(path, '/');
+  return (char *)(slash != NULL ? slash + 1 : path);
+}
+
+weak int rpmatch(const char *answer) {
+  return *answer == 'y' || *answer == 'Y' ? 1 : *answer == 'n' || *answer == 'N' ? 0 : -1;
+}
+
+weak long long strtoq(const char *text, char **end, int base) { return strtoll(text, end, base); }
+
+weak unsigned long long strtouq(const char *text, char **end, int base) {
+  return strtoull(text, end, base);
+}
+
+weak time_t timelocal(struct tm *time) { return mktime(time); }
+
+weak int timespec_getres(struct timespec *resolution, int base) {
+  return base == TIME_UTC && clock_getres(CLOCK_REALTIME, resolution) == 0 ? base : 0;
+}
+
+// There is one processor, so a valid set changes nothing. glibc refuses others in pthread_create.
+weak int pthread_attr_setaffinity_np(pthread_attr_t *attributes, size_t size,
+                                     const cpu_set_t *set) {
+  (void)attributes;
+  return set == NULL || size == 0 || CPU_ISSET_S(0, size, set) ? 0 : EINVAL;
+}
+
+weak int pthread_attr_getaffinity_np(const pthread_attr_t *attributes, size_t size,
+                                     cpu_set_t *set) {
+  (void)attributes;
+  CPU_ZERO_S(size, set);
+  CPU_SET_S(0, size, set);
+  return 0;
 }

@@ -30,7 +30,7 @@ static int Unmap(void *address, size_t size);
 #define INSECURE 1
 #define ABORT __builtin_trap()
 #define LACKS_TIME_H
-#define NO_MALLINFO 1
+#define STRUCT_MALLINFO_DECLARED 1
 #define NO_MALLOC_STATS 1
 #include "dlmalloc.c"  // NOLINT(bugprone-suspicious-include)
 
@@ -85,6 +85,19 @@ static void *AllocateAligned(size_t alignment, size_t size) {
   return dlmemalign(alignment, size);
 }
 
+// dlmalloc counts separately mapped blocks as in use, too, and glibc does not.
+static struct mallinfo Usage(void) {
+  struct mallinfo usage = dlmallinfo();
+  usage.uordblks = (int)((size_t)usage.uordblks - (size_t)usage.hblkhd);
+  usage.usmblks = 0;
+  return usage;
+}
+
+// The fields of both structures have 32 bits.
+static struct mallinfo2 UnsignedUsage(void) {
+  return __builtin_bit_cast(struct mallinfo2, Usage());
+}
+
 // A program may define the public functions itself. musl uses the others for memory that it never
 // hands to the program.
 weak_alias(dlmalloc, malloc);
@@ -95,6 +108,9 @@ weak_alias(AllocateAligned, aligned_alloc);
 weak_alias(dlmemalign, memalign);
 weak_alias(dlposix_memalign, posix_memalign);
 weak_alias(dlmalloc_usable_size, malloc_usable_size);
+weak_alias(Usage, mallinfo);
+weak_alias(UnsignedUsage, mallinfo2);
+weak_alias(dlmalloc_trim, malloc_trim);
 weak_alias(dlmalloc, __libc_malloc);
 weak_alias(dlfree, __libc_free);
 weak_alias(AllocateZeros, __libc_calloc);

@@ -3,7 +3,9 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
+#include <malloc.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -71,7 +73,35 @@ static void Descriptors(void) {
   printf(" %d %d %d\n", fcntl(20, F_GETFD), fcntl(21, F_GETFD), fcntl(22, F_GETFD));
 }
 
+static void Names(void) {
+  for (int error = -1; error < 134; ++error) {
+    const char *const name = strerrorname_np(error);
+    printf("%s %d ", name ? name : "-", strerrordesc_np(error) != NULL);
+  }
+  for (int number = 0; number < 36; ++number) {
+    const char *const name = sigabbrev_np(number);
+    printf("%s %d ", name ? name : "-", sigdescr_np(number) != NULL);
+  }
+  printf("\n[%s] [%s] [%s]", basename("a/b"), basename("a/"), strndupa("abc", 2));
+  printf(" %d %d %d\n", rpmatch("yes"), rpmatch("No"), rpmatch(""));
+}
+
+static void Heap(void) {
+  const struct mallinfo2 before = mallinfo2();
+  void *volatile small = malloc(50000);
+  void *volatile large = malloc(40 << 20);
+  const struct mallinfo2 after = mallinfo2();
+  printf("in use %zu, mapped %zu\n", (after.uordblks - before.uordblks) / 1000,
+         (after.hblkhd - before.hblkhd) >> 20);
+  free(small);
+  free(large);
+  malloc_trim(0);
+  printf("freed %d\n", mallinfo2().uordblks < before.uordblks + 1000);
+}
+
 int main(void) {
+  Names();
+  Heap();
   Trees();
   Descriptors();
 

@@ -4,10 +4,7 @@
 #ifndef BACKTAB_FCNTL_H
 #define BACKTAB_FCNTL_H
 
-#if defined(_GNU_SOURCE) || defined(_BSD_SOURCE)
-#define __NEED_size_t
 #define __NEED_ssize_t
-#define __NEED_time_t
 #define __NEED_struct_timespec
 #include <bits/alltypes.h>
 
@@ -27,7 +24,6 @@
 #define S_ISFIFO(mode) (((mode) & S_IFMT) == S_IFIFO)
 #define S_ISLNK(mode) (((mode) & S_IFMT) == S_IFLNK)
 #define S_ISSOCK(mode) (((mode) & S_IFMT) == S_IFSOCK)
-#endif
 
 #ifdef __cplusplus
 extern "C" {

@@ -8,4 +8,8 @@
 #define _LARGEFILE64_SOURCE 1
 #endif
 
+#if defined(__GNUC__) && !defined(__GNUC_PREREQ)
+#define __GNUC_PREREQ(major, minor) (__GNUC__ * 1000 + __GNUC_MINOR__ >= (major) * 1000 + (minor))
+#endif
+
 #endif

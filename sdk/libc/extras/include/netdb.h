@@ -1,4 +1,11 @@
-/* Needs no feature-test macro. */
+/* Adds to musl's <netdb.h> what glibc's has. It needs no feature-test macro. */
 #include <bits/whole_header.h>
 #include_next <netdb.h>
 #pragma pop_macro("_BSD_SOURCE")
+
+#if defined(_GNU_SOURCE) || defined(_BSD_SOURCE)
+#ifndef NETDB_INTERNAL
+#define NETDB_INTERNAL (-1)
+#define NETDB_SUCCESS 0
+#endif
+#endif

@@ -6,6 +6,9 @@
 
 #ifdef _GNU_SOURCE
 #define PTHREAD_MUTEX_TIMED_NP PTHREAD_MUTEX_NORMAL
+/* Spinning cannot help on one processor. */
+#define PTHREAD_MUTEX_ADAPTIVE_NP PTHREAD_MUTEX_NORMAL
+#define PTHREAD_ADAPTIVE_MUTEX_INITIALIZER_NP PTHREAD_MUTEX_INITIALIZER
 #define PTHREAD_MUTEX_RECURSIVE_NP PTHREAD_MUTEX_RECURSIVE
 #define PTHREAD_MUTEX_ERRORCHECK_NP PTHREAD_MUTEX_ERRORCHECK
 /* The first member of musl's mutex is its type. */
@@ -41,6 +44,10 @@ int pthread_rwlock_clockwrlock(pthread_rwlock_t *__restrict, clockid_t,
                                const struct timespec *__restrict);
 int pthread_clockjoin_np(pthread_t, void **, clockid_t, const struct timespec *);
 int pthread_yield(void);
+#ifdef _GNU_SOURCE
+int pthread_attr_getaffinity_np(const pthread_attr_t *, size_t, cpu_set_t *);
+int pthread_attr_setaffinity_np(pthread_attr_t *, size_t, const cpu_set_t *);
+#endif
 
 #ifdef __cplusplus
 }

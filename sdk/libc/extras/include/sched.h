@@ -4,9 +4,6 @@
 #ifndef BACKTAB_SCHED_H
 #define BACKTAB_SCHED_H
 
-#define __NEED_size_t
-#include <bits/alltypes.h>
-
 #ifdef __cplusplus
 extern "C" {
 #endif

@@ -6,6 +6,13 @@
 #ifndef BACKTAB_SIGNAL_H
 #define BACKTAB_SIGNAL_H
 
+#define SIGCLD SIGCHLD
+#define SA_INTERRUPT 0x20000000
+
+typedef void (*__sighandler_t)(int);
+typedef struct sigevent sigevent_t;
+typedef union sigval sigval_t;
+
 #ifdef __cplusplus
 extern "C" {
 #endif

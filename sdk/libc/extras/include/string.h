@@ -10,6 +10,26 @@ extern "C" {
 
 #ifdef _GNU_SOURCE
 void *rawmemchr(const void *, int);
+const char *sigabbrev_np(int);
+const char *sigdescr_np(int);
+const char *strerrordesc_np(int);
+const char *strerrorname_np(int);
+
+/* This one leaves its argument alone. <libgen.h> has POSIX's. */
+#ifndef basename
+char *basename(const char *) __asm__("__gnu_basename");
+#endif
+
+#ifndef strndupa
+#define strndupa(text, limit)                                  \
+  (__extension__({                                             \
+    const char *__text = (text);                               \
+    const size_t __size = strnlen(__text, limit);              \
+    char *const __copy = (char *)__builtin_alloca(__size + 1); \
+    __copy[__size] = '\0';                                     \
+    (char *)memcpy(__copy, __text, __size);                    \
+  }))
+#endif
 #endif
 
 #ifdef __cplusplus

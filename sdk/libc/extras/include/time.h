@@ -1,4 +1,4 @@
-/* Adds to musl's <time.h> what needs no feature-test macro here. */
+/* Adds to musl's <time.h> what glibc's has, and what needs no feature-test macro here. */
 #include_next <time.h>
 
 #ifndef BACKTAB_TIME_H
@@ -19,6 +19,43 @@ int clock_settime(clockid_t, const struct timespec *);
 void tzset(void);
 extern int daylight;
 extern long timezone;
+extern char *tzname[2];
+#endif
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+#if defined(_GNU_SOURCE) || defined(_BSD_SOURCE)
+time_t timelocal(struct tm *);
+#endif
+int timespec_getres(struct timespec *, int);
+
+#ifdef __cplusplus
+}
+#endif
+
+/* Links threads only if the timer may be of the kind SIGEV_THREAD, which is 2. The kind is the
+   third int of a struct sigevent. */
+#if defined(__OPTIMIZE__) && defined(CLOCK_PROCESS_CPUTIME_ID)
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+int __timer_create_any(clockid_t, struct sigevent *, timer_t *);
+int __timer_create_signal(clockid_t, struct sigevent *, timer_t *);
+
+extern __inline__ __attribute__((__gnu_inline__, __always_inline__, __nodebug__)) int timer_create(
+    clockid_t __clock, struct sigevent *__restrict __event, timer_t *__restrict __timer) {
+  const int __kind = __event ? ((const int *)__event)[2] : 0;
+  return __builtin_constant_p(__kind) && __kind != 2
+             ? __timer_create_signal(__clock, __event, __timer)
+             : __timer_create_any(__clock, __event, __timer);
+}
+
+#ifdef __cplusplus
+}
+#endif
 #endif
 
 #endif

@@ -1,5 +1,7 @@
-// clang transforms only calls of the function named setjmp, so its variants are macros.
+/* clang transforms only calls of the function named setjmp, so its variants are macros. */
+#include <bits/whole_header.h>
 #include_next <setjmp.h>
+#pragma pop_macro("_BSD_SOURCE")
 
 #ifndef sigsetjmp
 #ifdef __cplusplus

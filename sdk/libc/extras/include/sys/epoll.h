@@ -4,7 +4,6 @@
 #ifndef BACKTAB_SYS_EPOLL_H
 #define BACKTAB_SYS_EPOLL_H
 
-#define __NEED_time_t
 #define __NEED_struct_timespec
 #include <bits/alltypes.h>
 #include <poll.h>

@@ -7,6 +7,7 @@
 #include <sys/random.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <wasi/libc-busywait.h>
 #include <wasi/version.h>
 
 #define __wasilibc_access(path, mode, flags) faccessat(AT_FDCWD, path, mode, flags)
@@ -15,6 +16,7 @@
 #define __wasilibc_link_oldat(at, from, to, flags) linkat(at, from, AT_FDCWD, to, flags)
 #define __wasilibc_open_nomode(path, flags) open(path, flags, 0666)
 #define __wasilibc_openat_nomode(at, path, flags) openat(at, path, flags, 0666)
+#define __wasilibc_populate_preopens() ((void)0)
 #define __wasilibc_random(buffer, size) (getrandom(buffer, size, 0) < 0 ? -1 : 0)
 #define __wasilibc_rename_newat(from, at, to) renameat(AT_FDCWD, from, at, to)
 #define __wasilibc_rename_oldat(at, from, to) renameat(at, from, AT_FDCWD, to)

@@ -1,0 +1,15 @@
+/* Adds to musl's <limits.h> what needs no feature-test macro here. */
+#include_next <limits.h>
+
+#ifndef BACKTAB_LIMITS_H
+#define BACKTAB_LIMITS_H
+
+#ifndef PIPE_BUF
+#define PIPE_BUF 4096
+#endif
+#ifndef SEM_VALUE_MAX
+#define SEM_VALUE_MAX 0x7fffffff
+#define SEM_NSEMS_MAX 256
+#endif
+
+#endif
