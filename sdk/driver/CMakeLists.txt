@@ -5,6 +5,8 @@ add_library(driver-parts STATIC EXCLUDE_FROM_ALL
   earlier_objects.cc exceptions.cc failing_calls.cc link_map.cc link_step.cc module_reader.cc
   response_file.cc
   cast_adapters.cc dynamic_calls.cc function_casts.cc loop_finder.cc loops.cc
+  continuations.cc function_code.cc liveness.cc resumable_function.cc resume_plan.cc
+  stack_effects.cc unwind_helpers.cc unwinding_calls.cc
   module_editor.cc passes.cc preemption.cc symbols.cc threads.cc)
 target_compile_options(driver-parts PRIVATE -fno-exceptions -fno-rtti)
 set_target_properties(driver-parts PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)

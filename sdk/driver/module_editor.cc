@@ -115,19 +115,23 @@ void ModuleEditor::AddElement(SectionId section, std::string_view element) {
   additions.bytes += element;
 }
 
-std::uint64_t ModuleEditor::AddFunction(std::string_view name, const Signature& signature,
-                                        std::string_view body) {
+std::uint64_t ModuleEditor::AddType(const Signature& signature) {
   const auto type =
       static_cast<std::uint64_t>(std::ranges::find(types_, signature) - types_.begin());
-  std::string bytes;
   if (type == types_.size()) {
-    bytes = {0x60};
+    std::string bytes = {0x60};
     AppendText(bytes, signature.parameters);
     AppendText(bytes, signature.results);
     AddElement(kTypes, bytes);
     types_.push_back(signature);
   }
-  bytes.clear();
+  return type;
+}
+
+std::uint64_t ModuleEditor::AddFunction(std::string_view name, const Signature& signature,
+                                        std::string_view body) {
+  const std::uint64_t type = AddType(signature);
+  std::string bytes;
   AppendNumber(bytes, type);
   AddElement(kFunctions, bytes);
   bytes.clear();

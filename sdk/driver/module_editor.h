@@ -67,6 +67,8 @@ class ModuleEditor : protected ModuleReader {
   std::uint64_t AddFunction(std::string_view name, const Signature& signature,
                             std::string_view body);
   std::uint64_t AddGlobal(std::int32_t value);
+  // Returns the index of an equal type if there is one.
+  std::uint64_t AddType(const Signature& signature);
   // Does nothing if the name is exported already.
   void AddExport(std::string_view name, ExportKind kind, std::uint64_t index);
   // Appends an element to a section that is a list.

@@ -33,6 +33,8 @@ enum ValueType : std::uint8_t {
   kI64 = 0x7e,
   kF32 = 0x7d,
   kF64 = 0x7c,
+  kV128 = 0x7b,
+  kFunctionReference = 0x70,
   kExceptionReference = 0x69,
   kNoResult = 0x40,  // of a block
 };
@@ -42,6 +44,7 @@ enum Opcode : std::uint8_t {
   kBlock = 0x02,
   kLoop = 0x03,
   kIf = 0x04,
+  kElse = 0x05,
   kThrow = 0x08,
   kThrowReference = 0x0a,
   kEnd = 0x0b,
@@ -54,6 +57,8 @@ enum Opcode : std::uint8_t {
   kReturnCall = 0x12,
   kReturnCallIndirect = 0x13,
   kDrop = 0x1a,
+  kSelect = 0x1b,
+  kTypedSelect = 0x1c,
   kTryTable = 0x1f,
   kLocalGet = 0x20,
   kLocalSet = 0x21,
@@ -66,6 +71,9 @@ enum Opcode : std::uint8_t {
   kLastStoreOpcode = 0x3e,
   kI32Constant = 0x41,
   kI64Constant = 0x42,
+  kF32Constant = 0x43,
+  kF64Constant = 0x44,
+  kI32IsZero = 0x45,
   kI32Equal = 0x46,
   kI32Less = 0x48,
   kI32LessUnsigned = 0x49,
@@ -75,6 +83,10 @@ enum Opcode : std::uint8_t {
   kI32And = 0x71,
   kI32ShiftRight = 0x76,
   kNullReference = 0xd0,
+  kIsNullReference = 0xd1,
+  kReferencePrefix = 0xfb,
+  kBulkPrefix = 0xfc,
+  kVectorPrefix = 0xfd,
   kAtomicPrefix = 0xfe,
 };
 

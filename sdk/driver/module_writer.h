@@ -32,12 +32,16 @@ inline void AppendInstruction(std::string& module, std::uint8_t opcode, std::uin
   AppendNumber(module, operand, size);
 }
 
+inline void AppendSignedNumber(std::string& module, std::int64_t value) {
+  for (; value < -0x40 || value >= 0x40; value >>= 7) module += static_cast<char>(value | 0x80);
+  module += static_cast<char>(value & 0x7f);
+}
+
 // Appends i32.const, whose operand is a signed LEB128 number.
 inline void AppendConstant(std::string& module, std::int32_t value) {
   constexpr char kI32Constant = 0x41;
   module += kI32Constant;
-  for (; value < -0x40 || value >= 0x40; value >>= 7) module += static_cast<char>(value | 0x80);
-  module += static_cast<char>(value & 0x7f);
+  AppendSignedNumber(module, value);
 }
 
 // Appends a name or another vector of bytes, behind its length.

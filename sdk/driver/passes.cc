@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "atomics.h"
+#include "continuations.h"
 #include "dynamic_calls.h"
 #include "exceptions.h"
 #include "function_casts.h"
@@ -74,6 +75,13 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
                              options.switches.loops == PreemptedLoops::kAll));
   }
   if (options.switches.function_casts) apply(WithFunctionCasts(module, symbols));
+  // This comes last, because the functions that the other passes add are on the stack, too.
+  if (symbols.FindFunction("__with_continuation") && !apply(WithContinuations(module, symbols))) {
+    problem =
+        "cannot add fork to a module with unknown instructions or imports other than functions; "
+        "remove the -m or -Wl, option that causes them, or link with -fno-processes";
+    return std::nullopt;
+  }
   return module;
 }
 

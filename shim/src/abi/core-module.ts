@@ -45,10 +45,16 @@ export class CoreModule {
 
   /** The index of the function whose code is at an offset in the module. */
   functionAt(offset: number): number | undefined {
+    const body = this.bodyAt(offset);
+    return body && this.#imports.length + body.position;
+  }
+
+  /** The body at an offset in the module: its position in the code section, and where it begins. */
+  bodyAt(offset: number): { position: number; begin: number } | undefined {
     return this.#find(section.code, (reader, i) => {
       const body = reader.take(reader.unsigned());
       const begin = body.byteOffset - this.#bytes.byteOffset;
-      return begin <= offset && offset < begin + body.length ? this.#imports.length + i : undefined;
+      return begin <= offset && offset < begin + body.length ? { position: i, begin } : undefined;
     });
   }
 

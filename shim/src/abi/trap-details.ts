@@ -1,5 +1,6 @@
 /** What a program's binary tells about a trap: source positions, and why an indirect call failed. */
 import { CoreModule } from './core-module.ts';
+import { originOf, ORIGINS_SECTION } from './dwarf/origins.ts';
 import { Symbolizer } from './dwarf/symbolizer.ts';
 import type { WasmFrame } from './wasm-stack.ts';
 
@@ -16,6 +17,14 @@ interface Located {
   readonly module: CoreModule;
   readonly exports: WebAssembly.Exports;
   symbolizer?: Symbolizer;
+}
+
+/** The address that debug information has for an offset in the module. */
+function debugAddress(module: CoreModule, offset: number): number | undefined {
+  const origins = module.customSection(ORIGINS_SECTION);
+  if (origins.length === 0) return offset - module.codeOffset;
+  const body = module.bodyAt(offset);
+  return body && originOf(origins, body.position, offset - body.begin);
 }
 
 /** Answers `undefined` where the binary tells nothing. */
@@ -35,7 +44,8 @@ export class TrapDetails {
     if (instance === undefined || frame.offset === undefined) return undefined;
     const { module } = instance;
     instance.symbolizer ??= new Symbolizer((name) => module.customSection(`.debug_${name}`));
-    const sources = instance.symbolizer.locate(frame.offset - module.codeOffset);
+    const address = debugAddress(module, frame.offset);
+    const sources = address === undefined ? [] : instance.symbolizer.locate(address);
     const lines = sources.map(({ name, file, line, column }, i) => {
       const position = [file, ...(line === 0 ? [] : column === 0 ? [line] : [line, column])];
       const isInlined = i < sources.length - 1;

@@ -1,0 +1,113 @@
+#include "continuations.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include "function_code.h"
+#include "module_writer.h"
+#include "resumable_function.h"
+#include "unwind_helpers.h"
+#include "unwinding_calls.h"
+
+namespace backtab {
+namespace {
+
+// Functions below which the stack cannot be captured.
+constexpr const char* kBarriers[] = {
+    // No base is below these.
+    "__run_action", "__kernel_begin_thread",
+    // These call signal handlers, and nearly every function calls one of them.
+    "__kernel_preempt", "__kernel_preempt_now", "__kernel_check_stack", "abort", "__assert_fail"};
+
+class ContinuationRewriter : UnwindHelpers {
+ public:
+  ContinuationRewriter(std::string_view module, const Symbols& symbols, std::uint64_t unwind_stack,
+                       const UnwindingCalls& calls)
+      : UnwindHelpers(module),
+        unwind_stack_(unwind_stack),
+        take_frames_(symbols.FindFunction("__take_frames")),
+        rewind_stack_(symbols.FindFunction("__rewind_stack")),
+        context_{module, types(), function_types(), {}, calls, false} {}
+
+  std::optional<std::string> Run() {
+    if (!Open() || !Seek(kCode)) return std::nullopt;
+    code_begin_ = position_;
+    context_.keeps_frames = keeps_offsets();
+    for (const Global& global : globals()) context_.globals += module_[global.mutability - 1];
+    AddGlobals();
+    if (!ReadFunctions()) return std::nullopt;
+    Splice(unwind_stack_begin_, unwind_stack_end_, BodyOfUnwindStack(unwind_stack_));
+    AddHelpers();
+    std::string module = Write();
+    if (keeps_offsets()) {
+      std::string section;
+      AppendText(section, "backtab:origins");
+      AppendBytes(module, {kCustom});
+      AppendText(module, section + origins_);
+    }
+    return module;
+  }
+
+ private:
+  void ReadFunction(std::size_t /*place*/, std::size_t end) override {
+    const std::size_t begin = std::exchange(position_, end);
+    const UnwindRole role = context_.calls.functions[function_];
+    RewrittenFunction rewritten;
+    if (function_ == unwind_stack_) {
+      unwind_stack_begin_ = begin;
+      unwind_stack_end_ = end;
+    } else if (function_ == take_frames_) {
+      rewritten.body = BodyOfTakeFrames();
+    } else if (function_ == rewind_stack_) {
+      rewritten.body = BodyOfRewindStack();
+    } else if (role == UnwindRole::kUnwinds || role == UnwindRole::kBarrier) {
+      FunctionCode code = ReadFunctionCode(context_, function_, begin, end);
+      if (!code.is_resumable || code.labels[0].has_resume_point) {
+        rewritten = WriteResumable(std::move(code), function_, keeps_offsets(), *this);
+      }
+    }
+    if (!rewritten.body.empty()) Splice(begin, end, std::move(rewritten.body));
+    if (keeps_offsets()) AddOrigins(begin, rewritten.origins);
+  }
+
+  void AddOrigins(std::size_t begin, const std::vector<CodeOrigin>& origins) {
+    std::string steps;
+    CodeOrigin last = {0, static_cast<std::uint32_t>(code_begin_)};
+    const auto add = [&](const CodeOrigin& next) {
+      AppendNumber(steps, next.offset - last.offset);
+      AppendSignedNumber(steps, std::int64_t{next.origin} - last.origin);
+      last = next;
+    };
+    add({0, static_cast<std::uint32_t>(begin)});
+    for (const CodeOrigin& origin : origins) add(origin);
+    AppendText(origins_, steps);
+  }
+
+  const std::uint64_t unwind_stack_;
+  const std::optional<std::uint64_t> take_frames_;
+  const std::optional<std::uint64_t> rewind_stack_;
+  CodeContext context_;
+  std::size_t code_begin_ = 0;
+  std::size_t unwind_stack_begin_ = 0;
+  std::size_t unwind_stack_end_ = 0;
+  std::string origins_;
+};
+
+}  // namespace
+
+std::optional<std::string> WithContinuations(std::string_view module, const Symbols& symbols) {
+  const std::optional<std::uint64_t> unwind_stack = symbols.FindFunction("__unwind_stack");
+  if (!unwind_stack) return std::nullopt;
+  UnwindBounds bounds = {*unwind_stack, {}, {}};
+  for (const char* name : kBarriers) {
+    if (const auto function = symbols.FindFunction(name)) bounds.barriers.push_back(*function);
+  }
+  if (const auto base = symbols.FindFunction("__run_forkable")) bounds.bases.push_back(*base);
+  const std::optional<UnwindingCalls> calls = FindUnwindingCalls(module, bounds);
+  if (!calls) return std::nullopt;
+  return ContinuationRewriter(module, symbols, *unwind_stack, *calls).Run();
+}
+
+}  // namespace backtab

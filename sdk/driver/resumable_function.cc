@@ -1,0 +1,297 @@
+#include "resumable_function.h"
+
+#include <cstddef>
+#include <utility>
+
+#include "module_writer.h"
+#include "resume_plan.h"
+
+namespace backtab {
+namespace {
+
+class ResumableWriter {
+ public:
+  ResumableWriter(FunctionCode code, std::uint64_t function, bool has_origins,
+                  UnwindHelpers& helpers)
+      : code_(std::move(code)),
+        function_(function),
+        has_origins_(has_origins),
+        helpers_(helpers),
+        index_local_(static_cast<std::uint32_t>(code_.locals.size())),
+        levels_(code_.labels.size()) {}
+
+  RewrittenFunction Run() {
+    if (code_.is_resumable) {
+      plan_ = PlanResuming(code_, has_origins_);
+      save_levels_.resize(plan_.scopes.size());
+      code_.locals += static_cast<char>(kI32);
+    }
+    WriteLocals();
+    if (code_.is_resumable) BeginScope();
+    for (const Instruction& instruction : code_.instructions) Write(instruction);
+    return {std::move(out_), std::move(origins_)};
+  }
+
+ private:
+  // Locals of one type, which one call saves or restores.
+  using Batch = std::vector<std::uint32_t>;
+
+  void WriteLocals() {
+    std::string runs;
+    std::size_t count = 0;
+    for (std::size_t i = code_.parameters; i < code_.locals.size(); ++count) {
+      const char type = code_.locals[i];
+      const std::size_t first = i;
+      while (i < code_.locals.size() && code_.locals[i] == type) ++i;
+      AppendNumber(runs, i - first);
+      runs += type;
+    }
+    AppendNumber(out_, count);
+    out_ += runs;
+  }
+
+  void Write(const Instruction& instruction) {
+    const std::uint8_t opcode = instruction.opcode;
+    const std::uint32_t operand = instruction.operand;
+    NoteOrigin(instruction.origin);
+    switch (opcode) {
+      case kLocalGet:
+      case kLocalSet:
+      case kLocalTee:
+        return AppendInstruction(out_, opcode, operand);
+      case kBlock:
+      case kLoop:
+      case kIf:
+      case kTryTable:
+        if (!code_.labels[operand].has_resume_point) return BeginOriginal(operand);
+        if (opcode == kBlock) return;
+        End();
+        return BeginScope();
+      case kElse:
+        return AppendBytes(out_, {kElse});
+      case kEnd:
+        return code_.is_resumable && operand == plan_.scopes[scope_].label ? EndScope() : End();
+      case kBranch:
+      case kBranchIf:
+        return Branch(opcode, levels_[operand]);
+      case kBranchTable:
+        return BranchTable(code_.labels[operand].targets);
+      case kResumePoint:
+        return WriteResumePoint(operand);
+      default:
+        out_.append(code_.bytes, instruction.begin, instruction.end - instruction.begin);
+    }
+  }
+
+  void WriteResumePoint(std::uint32_t label) {
+    if (!code_.is_resumable) {
+      return AppendInstruction(out_, kCall, helpers_.Refuse(code_.labels[label].signature.results));
+    }
+    End();
+    const std::uint32_t scope = PushIndex(label);
+    AppendInstruction(out_, kGlobalGet, helpers_.cursor());
+    Branch(kBranchIf, save_levels_[scope]);
+    if (plan_.scopes[scope].has_index()) AppendBytes(out_, {kDrop});
+  }
+
+  // Returns the first scope around a target that saves anything, and pushes the index for it.
+  std::uint32_t PushIndex(std::uint32_t label) {
+    ResumePlan::Target target = plan_.targets[label];
+    while (!plan_.scopes[target.scope].saves()) {
+      target = plan_.targets[plan_.scopes[target.scope].label];
+    }
+    if (plan_.scopes[target.scope].has_index()) Constant(target.index);
+    return target.scope;
+  }
+
+  void BeginScope() {
+    scope_ = scopes_begun_++;
+    const ResumeScope& scope = plan_.scopes[scope_];
+    if (scope.saves()) {
+      if (scope.label != 0) Begin(kBlock, code_.labels[scope.label].signature);
+      save_levels_[scope_] = Begin(kBlock, scope.has_index() ? Signature{{}, {kI32}} : Signature{});
+    }
+    if (scope.label != 0) BeginOriginal(scope.label);
+    for (const std::uint32_t local : scope.cleared) {
+      UnwindHelpers::AppendZero(out_, code_.locals[local]);
+      AppendInstruction(out_, kLocalSet, local);
+    }
+    for (std::size_t i = scope.blocks.size(); i > 0; --i) {
+      const Label& label = code_.labels[scope.blocks[i - 1]];
+      const bool is_scope = label.opcode == kLoop || label.opcode == kTryTable;
+      levels_[scope.blocks[i - 1]] = Begin(kBlock, is_scope ? Signature{} : label.signature);
+    }
+    AppendInstruction(out_, kGlobalGet, helpers_.cursor());
+    Begin(kIf, {});
+    Restore(scope);
+    Dispatch(scope);
+    End();
+  }
+
+  void EndScope() {
+    const ResumeScope& scope = plan_.scopes[scope_];
+    const std::uint32_t around = save_levels_[scope_] - 1;
+    scope_ = plan_.targets[scope.label].scope;
+    if (scope.label != 0) End();
+    if (!scope.saves()) return;
+    Branch(kBranch, around);
+    End();
+    Save(scope);
+    if (scope.label != 0) {
+      Branch(kBranch, save_levels_[PushIndex(scope.label)]);
+    } else {
+      AppendConstant(out_, helpers_.Register(function_, FrameSize()));
+      AppendInstruction(out_, kReturnCall, helpers_.Leave(code_.labels[0].signature.results));
+    }
+    End();
+  }
+
+  // The index comes first, since it is on the operand stack when saving starts.
+  std::vector<Batch> Batches(const ResumeScope& scope) const {
+    std::vector<Batch> batches;
+    for (const char type : {kI32, kI64, kF32, kF64, kV128, kExceptionReference}) {
+      Batch batch;
+      if (type == kI32 && scope.has_index()) batch.push_back(index_local_);
+      for (const std::uint32_t local : scope.saved) {
+        if (code_.locals[local] != type) continue;
+        if (batch.size() == UnwindHelpers::MostValues(type)) {
+          batches.push_back(std::exchange(batch, {}));
+        }
+        batch.push_back(local);
+      }
+      if (!batch.empty()) batches.push_back(std::move(batch));
+    }
+    return batches;
+  }
+
+  void Save(const ResumeScope& scope) {
+    for (const Batch& batch : Batches(scope)) {
+      for (const std::uint32_t local : batch) {
+        if (local != index_local_) AppendInstruction(out_, kLocalGet, local);
+      }
+      AppendInstruction(out_, kCall, helpers_.Save(code_.locals[batch[0]], batch.size()));
+    }
+  }
+
+  void Restore(const ResumeScope& scope) {
+    for (std::vector<Batch> batches = Batches(scope); !batches.empty(); batches.pop_back()) {
+      const Batch& batch = batches.back();
+      AppendInstruction(out_, kCall, helpers_.Restore(code_.locals[batch[0]], batch.size()));
+      for (std::size_t i = batch.size(); i > 0; --i) AppendInstruction(out_, kLocalSet, batch[i - 1]);
+    }
+  }
+
+  // The most bytes that the function saves, from any scope.
+  std::size_t FrameSize() const {
+    std::vector<std::uint64_t> sizes(plan_.scopes.size());
+    std::size_t largest = 0;
+    for (std::size_t i = 0; i < sizes.size(); ++i) {
+      const ResumeScope& scope = plan_.scopes[i];
+      sizes[i] = sizes[plan_.targets[scope.label].scope] + UnwindHelpers::SavedSize(kI32);
+      for (const std::uint32_t local : scope.saved) {
+        sizes[i] += UnwindHelpers::SavedSize(code_.locals[local]);
+      }
+      if (sizes[i] > largest) largest = sizes[i];
+    }
+    return largest;
+  }
+
+  // The callee is resumed from here, where the same handlers are active as at its call.
+  void Dispatch(const ResumeScope& scope) {
+    std::size_t first = 0;
+    for (const auto& [labels, origin] : scope.groups) {
+      const bool is_last = first + labels.size() == scope.targets;
+      if (!is_last) {
+        AppendInstruction(out_, kLocalGet, index_local_);
+        Constant(first + labels.size());
+        AppendBytes(out_, {kI32LessUnsigned});
+        Begin(kIf, {});
+      }
+      if (const Label& label = code_.labels[labels[0]]; label.opcode == kResumePoint) {
+        NoteOrigin(origin);
+        AppendInstruction(out_, kCall, helpers_.Resume(label.signature.results));
+      }
+      BranchByIndex(labels, first);
+      if (!is_last) End();
+      first += labels.size();
+    }
+  }
+
+  void BranchByIndex(const std::vector<std::uint32_t>& labels, std::size_t first) {
+    if (labels.size() == 1) return Branch(kBranch, levels_[labels[0]]);
+    AppendInstruction(out_, kLocalGet, index_local_);
+    if (first > 0) {
+      Constant(first);
+      AppendBytes(out_, {kI32Subtract});
+    }
+    BranchTable(labels);
+  }
+
+  // Returns the level of the new block.
+  std::uint32_t Begin(std::uint8_t opcode, const Signature& signature) {
+    AppendBytes(out_, {opcode});
+    helpers_.AppendBlockType(out_, signature);
+    return ++level_;
+  }
+
+  void BeginOriginal(std::uint32_t index) {
+    const Label& label = code_.labels[index];
+    levels_[index] = Begin(label.opcode, label.signature);
+    if (label.opcode != kTryTable) return;
+    AppendNumber(out_, label.handlers.size());
+    for (std::size_t i = 0; i < label.handlers.size(); ++i) {
+      out_ += label.handlers[i];
+      AppendNumber(out_, level_ - 1 - levels_[label.targets[i]]);
+    }
+  }
+
+  void End() {
+    AppendBytes(out_, {kEnd});
+    --level_;
+  }
+
+  void Branch(std::uint8_t opcode, std::uint32_t level) {
+    AppendInstruction(out_, opcode, level_ - level);
+  }
+
+  void BranchTable(const std::vector<std::uint32_t>& labels) {
+    AppendInstruction(out_, kBranchTable, labels.size() - 1);
+    for (const std::uint32_t label : labels) AppendNumber(out_, level_ - levels_[label]);
+  }
+
+  void Constant(std::size_t value) { AppendConstant(out_, static_cast<std::int32_t>(value)); }
+
+  void NoteOrigin(std::uint32_t origin) {
+    if (!has_origins_) return;
+    const auto offset = static_cast<std::uint32_t>(out_.size());
+    if (!origins_.empty() && origins_.back().offset == offset) origins_.pop_back();
+    if (origins_.empty() || origins_.back().origin - origins_.back().offset != origin - offset) {
+      origins_.push_back({offset, origin});
+    }
+  }
+
+  FunctionCode code_;
+  const std::uint64_t function_;
+  const bool has_origins_;
+  UnwindHelpers& helpers_;
+  const std::uint32_t index_local_;  // the target to resume, within the present scope
+  ResumePlan plan_;
+
+  std::string out_;
+  std::vector<CodeOrigin> origins_;
+  // A level is the number of blocks that are open within the function.
+  std::uint32_t level_ = 0;
+  std::vector<std::uint32_t> levels_;       // by label
+  std::vector<std::uint32_t> save_levels_;  // by scope
+  std::uint32_t scope_ = 0;                 // the innermost that is open
+  std::uint32_t scopes_begun_ = 0;
+};
+
+}  // namespace
+
+RewrittenFunction WriteResumable(FunctionCode code, std::uint64_t function, bool has_origins,
+                                 UnwindHelpers& helpers) {
+  return ResumableWriter(std::move(code), function, has_origins, helpers).Run();
+}
+
+}  // namespace backtab

@@ -1,0 +1,41 @@
+/** The rewrite that fork is built on: capturing and resuming a stack. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { drivers, programs, runOk, runProgram, temporaryDirectory } from './support.ts';
+
+const source = join(programs, 'continuations.cc');
+
+async function compile(t: TestContext, flags: readonly string[]): Promise<string> {
+  const output = join(temporaryDirectory(t), 'continuations.wasm');
+  const common = ['-std=c++20', '-Wall', '-Wextra', '-Werror', '-msimd128', '-mtail-call'];
+  const inputs = [source, join(programs, 'continuations_operands.S'), '-Wl,--wrap=malloc'];
+  await runOk(drivers.cxx, [...common, ...flags, ...inputs, '-o', output]);
+  return output;
+}
+
+function lineOf(text: string): number {
+  const lines = readFileSync(source, 'utf8').split('\n');
+  return lines.findIndex((line) => line.includes(text)) + 1;
+}
+
+for (const flags of [['-O0'], ['-O3', '-flto'], ['-O2', '-g']]) {
+  test(`capturing and resuming the stack changes no result, with ${flags.join(' ')}`, async (t) => {
+    const path = await compile(t, flags);
+    const seed = process.env['SEED'] ?? String(Math.floor(Math.random() * 2 ** 31));
+    t.diagnostic(`SEED=${seed}`);
+    const { stdout, outcome } = await runProgram(path, { args: [seed] });
+    assert.equal(stdout, 'done\n');
+    assert.deepEqual(outcome, { kind: 'exit', status: 0 });
+
+    if (!flags.includes('-g')) return;
+    await t.test('a trap in a resumed stack has source lines', async () => {
+      const { outcome: trap } = await runProgram(path, { args: ['trap'] });
+      assert.ok(trap.kind === 'trap');
+      const lines = [...trap.stack.matchAll(/continuations\.cc:(\d+)/g)].map(([, line]) => line);
+      const expected = ['// the trap', '// the caller', '__run_forkable(Run'].map(lineOf);
+      assert.deepEqual(lines.map(Number), expected, trap.stack);
+    });
+  });
+}
