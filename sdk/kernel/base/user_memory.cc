@@ -1,48 +1,52 @@
+// User memory where the kernel is linked into the program. shared/mm/user_memory.cc replaces it.
+
 #include "base/user_memory.h"
 
-#include <algorithm>
 #include <cstring>
 
-#include "mm/pages.h"
-
 namespace kernel {
+namespace {
+
+uint8_t* PointerTo(UserAddress address) {
+  return reinterpret_cast<uint8_t*>(address);  // NOLINT(performance-no-int-to-ptr)
+}
+
+// A copy of unknown size is a call to the engine, which takes longer than copying a few words.
+void Copy(uint8_t* to, const uint8_t* from, size_t size) {
+  constexpr size_t kWord = sizeof(uint32_t);
+  if (size > 16 * kWord || size % kWord != 0) {
+    std::memcpy(to, from, size);
+    return;
+  }
+  for (size_t at = 0; at < size; at += kWord) std::memcpy(to + at, from + at, kWord);
+}
+
+}  // namespace
+
+const size_t kLargestWindow = SIZE_MAX;
 
 long CopyIn(void* to, UserAddress from, size_t size) {
   if (!IsUserRange(from, size)) return -EFAULT;
-  if (size > 0)
-    WithUserBytes(from, size, [&](Bytes bytes) { std::memcpy(to, bytes.data(), size); });
+  Copy(static_cast<uint8_t*>(to), PointerTo(from), size);
   return 0;
 }
 
 long CopyOut(UserAddress to, const void* from, size_t size) {
   if (!IsUserRange(to, size)) return -EFAULT;
-  if (size > 0)
-    WithUserBytes(to, size, [&](Bytes bytes) { std::memcpy(bytes.data(), from, size); });
+  Copy(PointerTo(to), static_cast<const uint8_t*>(from), size);
   return 0;
 }
 
 long ZeroUser(UserAddress to, size_t size) {
   if (!IsUserRange(to, size)) return -EFAULT;
-  if (size > 0) WithUserBytes(to, size, [&](Bytes bytes) { std::memset(bytes.data(), 0, size); });
+  if (size > 0) std::memset(PointerTo(to), 0, size);
   return 0;
 }
 
-long CopyStringIn(String& to, UserAddress from, size_t limit) {
-  to.clear();
-  // Page by page, since the string may end just before the memory does.
-  while (to.size() < limit) {
-    const size_t size = std::min(limit - to.size(), kPageSize - from % kPageSize);
-    if (!IsUserRange(from, size)) return -EFAULT;
-    const bool ended = WithUserBytes(from, size, [&](Bytes bytes) {
-      const auto* const text = reinterpret_cast<const char*>(bytes.data());
-      const auto* const end = static_cast<const char*>(std::memchr(text, 0, size));
-      to.append(text, end != nullptr ? end - text : size);
-      return end != nullptr;
-    });
-    if (ended) return 0;
-    from += size;
-  }
-  return -ENAMETOOLONG;
+uint8_t* OpenWindow(UserAddress address, size_t /*size*/, WindowUse /*use*/) {
+  return PointerTo(address);
 }
+
+void CloseWindow(uint8_t* /*window*/, UserAddress /*address*/, size_t /*filled*/) {}
 
 }  // namespace kernel

@@ -26,13 +26,19 @@ long ZeroUser(UserAddress to, size_t size);
 // Reads a string of fewer than `limit` bytes. Returns 0, -EFAULT or -ENAMETOOLONG.
 long CopyStringIn(String& to, UserAddress from, size_t limit);
 
-// Copies a valid range in, lets `use` read and change it as `Bytes`, and copies it out again. Where
-// the kernel is linked into the program, no copy is needed. The bytes are valid only during `use`.
-template <typename Use>
-auto WithUserBytes(UserAddress address, size_t size, Use use) {
-  // NOLINTNEXTLINE(performance-no-int-to-ptr)
-  return use(Bytes(reinterpret_cast<uint8_t*>(address), size));
-}
+// Whether the kernel reads the bytes of a window, or stores into it without reading.
+enum class WindowUse : bool { kRead, kFill };
+
+// The most bytes that one window can have.
+extern const size_t kLargestWindow;
+
+// A window gives the kernel a valid range as `Bytes`, for a call to the host. Where the kernel is
+// linked into the program it is the range itself; otherwise it is a bounce buffer. The thread may
+// block while it is open. Returns null when there is no memory.
+uint8_t* OpenWindow(UserAddress address, size_t size, WindowUse use);
+
+// Passes the first `filled` bytes on to the program.
+void CloseWindow(uint8_t* window, UserAddress address, size_t filled);
 
 // The address of a T, or of an array of them, in the program's memory.
 template <typename T>
@@ -45,20 +51,9 @@ class User {
   UserAddress address() const { return address_; }
   User operator+(size_t count) const { return User(address_ + count * sizeof(T)); }
 
-  // These return 0 or -EFAULT. They are inline, since a copy of unknown size is a call to the
-  // engine.
-  [[nodiscard]] long Read(T& value) const {
-    if (!IsUserRange(address_, sizeof(T))) return -EFAULT;
-    WithUserBytes(address_, sizeof(T),
-                  [&](Bytes from) { std::memcpy(&value, from.data(), sizeof(T)); });
-    return 0;
-  }
-  [[nodiscard]] long Write(const T& value) const {
-    if (!IsUserRange(address_, sizeof(T))) return -EFAULT;
-    WithUserBytes(address_, sizeof(T),
-                  [&](Bytes to) { std::memcpy(to.data(), &value, sizeof(T)); });
-    return 0;
-  }
+  // These return 0 or -EFAULT.
+  [[nodiscard]] long Read(T& value) const { return CopyIn(&value, address_, sizeof(T)); }
+  [[nodiscard]] long Write(const T& value) const { return CopyOut(address_, &value, sizeof(T)); }
 
  private:
   UserAddress address_ = 0;

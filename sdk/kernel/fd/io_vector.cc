@@ -10,10 +10,15 @@ namespace {
 
 constexpr size_t kMostSegments = 1024;  // IOV_MAX
 
+uint8_t* KernelPointer(UserAddress address) {
+  return reinterpret_cast<uint8_t*>(address);  // NOLINT(performance-no-int-to-ptr)
+}
+
 }  // namespace
 
 IoVector::IoVector(Bytes kernel_buffer)
-    : current_{reinterpret_cast<UserAddress>(kernel_buffer.data()), kernel_buffer.size()},
+    : in_kernel_(true),
+      current_{reinterpret_cast<UserAddress>(kernel_buffer.data()), kernel_buffer.size()},
       remaining_(kernel_buffer.size()) {}
 
 long IoVector::Import(UserAddress address, size_t size) {
@@ -48,14 +53,21 @@ long IoVector::Import(User<Segment> segments, size_t count) {
   return 0;
 }
 
+size_t IoVector::contiguous() const {
+  return std::min(std::min(current_.size, remaining_), kLargestWindow);
+}
+
+// A copy fails only if another thread has unmapped the buffer since it was checked.
 size_t IoVector::CopyOut(ConstBytes from) {
   const size_t total = std::min(from.size(), remaining_);
   for (size_t moved = 0; moved < total;) {
-    moved += Transfer([&](Bytes to) {
-      const size_t size = std::min(to.size(), total - moved);
-      std::memcpy(to.data(), from.data() + moved, size);
-      return static_cast<long>(size);
-    });
+    const size_t size = std::min(current_.size, total - moved);
+    if (in_kernel_) {
+      std::memcpy(KernelPointer(current_.address), &from[moved], size);
+    } else {
+      kernel::CopyOut(current_.address, &from[moved], size);
+    }
+    moved += Skip(size);
   }
   return total;
 }
@@ -63,13 +75,26 @@ size_t IoVector::CopyOut(ConstBytes from) {
 size_t IoVector::CopyIn(Bytes to) {
   const size_t total = std::min(to.size(), remaining_);
   for (size_t moved = 0; moved < total;) {
-    moved += Transfer([&](Bytes from) {
-      const size_t size = std::min(from.size(), total - moved);
-      std::memcpy(to.data() + moved, from.data(), size);
-      return static_cast<long>(size);
-    });
+    const size_t size = std::min(current_.size, total - moved);
+    if (in_kernel_) {
+      std::memcpy(&to[moved], KernelPointer(current_.address), size);
+    } else {
+      kernel::CopyIn(&to[moved], current_.address, size);
+    }
+    moved += Skip(size);
   }
   return total;
+}
+
+uint8_t* IoVector::Open(size_t size, WindowUse use) const {
+  return in_kernel_ ? KernelPointer(current_.address) : OpenWindow(current_.address, size, use);
+}
+
+long IoVector::Close(uint8_t* window, WindowUse use, long moved) {
+  const size_t size = moved > 0 ? static_cast<size_t>(moved) : 0;
+  if (!in_kernel_) CloseWindow(window, current_.address, use == WindowUse::kFill ? size : 0);
+  Skip(size);
+  return moved;
 }
 
 size_t IoVector::Skip(size_t size) {

@@ -33,8 +33,8 @@ class IoVector {
   size_t remaining() const { return remaining_; }
   size_t done() const { return done_; }
 
-  // The bytes from the cursor to the end of its segment; 0 only if none remain.
-  size_t contiguous() const { return std::min(current_.size, remaining_); }
+  // The bytes from the cursor on that one Fill or Drain can move; 0 only if none remain.
+  size_t contiguous() const;
 
   // Shortens the vector to at most this many remaining bytes.
   void Truncate(size_t size) { remaining_ = std::min(remaining_, size); }
@@ -47,20 +47,34 @@ class IoVector {
   // Moves the cursor back over bytes that were copied in but could not be written.
   void Rewind(size_t size);
 
-  // Lets `move` fill or drain the contiguous() bytes at the cursor, without a copy. It takes
-  // `Bytes` and returns how many it moved, or a negative errno. Advances the cursor and returns the
-  // same.
-  template <typename Move>
-  long Transfer(Move move) {
-    const long moved = WithUserBytes(current_.address, contiguous(), move);
-    if (moved > 0) Skip(static_cast<size_t>(moved));
-    return moved;
+  // Lets `fill` store into the contiguous() bytes at the cursor, for a read. It takes `Bytes`, may
+  // block, and returns how many it stored, or a negative errno. Advances the cursor and returns the
+  // same, or -ENOMEM.
+  template <typename Function>
+  long Fill(Function fill) {
+    const size_t size = contiguous();
+    uint8_t* const window = Open(size, WindowUse::kFill);
+    return Close(window, WindowUse::kFill,
+                 window != nullptr || size == 0 ? fill(Bytes(window, size)) : -ENOMEM);
+  }
+
+  // The same for a write: `drain` takes `ConstBytes`, at most `most` of them.
+  template <typename Function>
+  long Drain(Function drain, size_t most = SIZE_MAX) {
+    const size_t size = std::min(contiguous(), most);
+    uint8_t* const window = Open(size, WindowUse::kRead);
+    return Close(window, WindowUse::kRead,
+                 window != nullptr || size == 0 ? drain(ConstBytes(window, size)) : -ENOMEM);
   }
 
   // The result of a call that stops with `error`: what was moved before it takes precedence.
   long DoneOr(long error) const { return done_ > 0 ? static_cast<long>(done_) : error; }
 
  private:
+  uint8_t* Open(size_t size, WindowUse use) const;
+  long Close(uint8_t* window, WindowUse use, long moved);
+
+  bool in_kernel_ = false;
   Segment current_{};         // what is left of the segment at the cursor
   Vector<Segment> segments_;  // empty for a single buffer
   size_t next_ = 0;           // the segment after the current one

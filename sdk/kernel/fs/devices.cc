@@ -30,7 +30,7 @@ class DeviceFile final : public PathFile {
 
   long Read(IoVector& vector) override {
     while (device_ != Device::kNull && vector.remaining() > 0) {
-      vector.Transfer([this](Bytes to) {
+      const long result = vector.Fill([this](Bytes to) {
         if (device_ >= Device::kRandom) {
           host::FillRandom(to);
         } else {
@@ -38,6 +38,7 @@ class DeviceFile final : public PathFile {
         }
         return static_cast<long>(to.size());
       });
+      if (result < 0) return vector.DoneOr(result);
     }
     return vector.DoneOr(0);
   }

@@ -58,7 +58,7 @@ class RegularFile final : public PathFile {
     while (vector.remaining() > 0 && offset < kLargestFile) {
       const auto wanted = static_cast<long>(vector.contiguous());
       const long count =
-          vector.Transfer([&](Bytes to) { return inode().Read(to, offset, MayUnlock::kYes); });
+          vector.Fill([&](Bytes to) { return inode().Read(to, offset, MayUnlock::kYes); });
       if (count < 0) return vector.DoneOr(count);
       if (count < wanted) break;
       offset += count;
@@ -121,7 +121,8 @@ class RegularFile final : public PathFile {
     long count = 0;
     do {
       const int64_t offset = start + static_cast<int64_t>(vector.done());
-      count = vector.Transfer([&](Bytes from) { return inode().Write(from, offset, may_unlock); });
+      count =
+          vector.Drain([&](ConstBytes from) { return inode().Write(from, offset, may_unlock); });
     } while (count > 0 && vector.remaining() > 0);
     if (vector.done() == 0) return count;
 

@@ -1,13 +1,10 @@
 #include "host/memory.h"
 
-#include "base/user_memory.h"
-
 // Defined by the linker.
 extern "C" char __heap_base;
 extern "C" char __heap_end;
 
-namespace kernel {
-namespace host {
+namespace kernel::host {
 
 uintptr_t MemoryStart() { return 0; }
 
@@ -24,11 +21,4 @@ bool GrowMemory(size_t size) {
   return __builtin_wasm_memory_grow(0, size / kMemoryUnit) != SIZE_MAX;
 }
 
-}  // namespace host
-
-bool IsUserRange(UserAddress address, size_t size) {
-  const size_t end = host::MemorySize();
-  return size == 0 || (address != 0 && address < end && size <= end - address);
-}
-
-}  // namespace kernel
+}  // namespace kernel::host

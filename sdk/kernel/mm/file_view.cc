@@ -38,8 +38,8 @@ long MappedFile::Flush(int64_t begin, int64_t end) {
   return 0;
 }
 
-FileView::FileView(MappedFile& file, Source source, UserAddress address, size_t size)
-    : file_(&file), source_(std::move(source)), address_(address), size_(size) {
+FileView::FileView(MappedFile& file, Source source, PageHandle pages, size_t size)
+    : file_(&file), source_(std::move(source)), pages_(pages), size_(size) {
   file.views.PushBack(*this);
 }
 
@@ -48,7 +48,7 @@ FileView::~FileView() {
   FreeCopy(clean_);
 }
 
-long FileView::Create(const Source& source, UserAddress address, size_t size, bool writable,
+long FileView::Create(const Source& source, PageHandle pages, size_t size, bool writable,
                       Ref<Backing>& backing) {
   Ref<MappedFile> file = MappedFile::Find(*source.inode);
   if (!file) {
@@ -58,7 +58,7 @@ long FileView::Create(const Source& source, UserAddress address, size_t size, bo
   }
   file->size = source.inode->Size();
   RETURN_IF_ERROR(file->size);
-  const Ref<FileView> view = new FileView(*file, source, address, size);
+  const Ref<FileView> view = new FileView(*file, source, pages, size);
   RETURN_IF_ERROR(file->Flush(view->begin_offset(), view->end_offset()));
   RETURN_IF_ERROR(view->ShowSize());
   RETURN_IF_ERROR(view->Load(0, view->backed_));
@@ -69,8 +69,8 @@ long FileView::Create(const Source& source, UserAddress address, size_t size, bo
 }
 
 Ref<Backing> FileView::Split(UserAddress address) {
-  const size_t at = address - address_;
-  const Ref<FileView> upper = new FileView(*file_, source_, address, size_ - at);
+  const size_t at = address - pages_.start;
+  const Ref<FileView> upper = new FileView(*file_, source_, {pages_.segment, address}, size_ - at);
   upper->source_.offset += static_cast<int64_t>(at);
   upper->writable_ = writable_;
   upper->backed_ = backed_ - std::min(at, backed_);
@@ -88,8 +88,22 @@ bool FileView::IsContinuedBy(const Backing& next) const {
 
 long FileView::MapAgain(UserAddress from, UserAddress to, size_t size, Ref<Backing>& backing) {
   Source source = source_;
-  source.offset += static_cast<int64_t>(from - address_);
-  return Create(source, to, size, writable_, backing);
+  source.offset += static_cast<int64_t>(from - pages_.start);
+  return Create(source, PageHandle::At(to), size, writable_, backing);
+}
+
+UserAddress FileView::AddressOf(const MappedFile& file, int64_t offset) const {
+  const bool has_it = &file == file_.get() && offset >= begin_offset() && offset < end_offset();
+  return has_it ? pages_.start + PlaceOf(offset, size_) : 0;
+}
+
+Ref<Backing> FileView::Duplicate(PageHandle copy, size_t size) const {
+  const size_t at = copy.start - pages_.start;
+  const Ref<FileView> view = new FileView(*file_, source_, copy, size);
+  view->source_.offset += static_cast<int64_t>(at);
+  view->writable_ = writable_;
+  view->backed_ = std::min(size, backed_ - std::min(at, backed_));
+  return view;
 }
 
 void FileView::GrantWriting(Inode& inode) {
@@ -101,7 +115,9 @@ long FileView::AllowWrites() {
   if (source_.shared && !writable_) {
     if (!source_.may_write) return -EACCES;
     RETURN_IF_ERROR(ReserveClean(backed_));
-    CopySparsely(clean_.data(), Memory(0, backed_));
+    for (size_t at = 0; at < backed_; at += kPageSize) {
+      CopySparsely(&clean_[at], pages_.Peek(at, std::min(kPageSize, backed_ - at)));
+    }
     WatchViews();
   }
   writable_ = true;
@@ -109,7 +125,7 @@ long FileView::AllowWrites() {
 }
 
 long FileView::Flush(UserAddress begin, UserAddress end) {
-  return Store(begin - address_, std::min(end - address_, backed_));
+  return Store(begin - pages_.start, std::min(end - pages_.start, backed_));
 }
 
 long FileView::Sync() {
@@ -119,15 +135,15 @@ long FileView::Sync() {
 }
 
 long FileView::Reload(UserAddress begin, UserAddress end) {
-  const size_t from = begin - address_;
-  const size_t to = std::min(end - address_, WholePages(backed_));
+  const size_t from = begin - pages_.start;
+  const size_t to = std::min(end - pages_.start, WholePages(backed_));
   if (from >= to) return 0;
   RETURN_IF_ERROR(file_->Flush(begin_offset(), end_offset()));
-  if (to > backed_) ZeroSparsely(Memory(backed_, to));
+  if (to > backed_) pages_.Zero(backed_, to - backed_);
   return Load(from, std::min(to, backed_));
 }
 
-UserAddress FileView::BackedEnd() const { return address_ + WholePages(backed_); }
+UserAddress FileView::BackedEnd() const { return pages_.start + WholePages(backed_); }
 
 long FileView::FlushRange(int64_t begin, int64_t end) {
   return Store(PlaceOf(begin, backed_), PlaceOf(end, backed_));
@@ -143,13 +159,13 @@ long FileView::ShowSize() {
   const size_t backed = PlaceOf(file_->size, size_);
   const size_t committed = WholePages(backed_);
   if (backed < backed_) {
-    ZeroSparsely(Memory(backed, committed));
+    pages_.Zero(backed, committed - backed);
     if (tracks_stores()) ZeroSparsely(clean_.subspan(backed, backed_ - backed));
   } else if (backed > backed_) {
     if (tracks_stores()) RETURN_IF_ERROR(ReserveClean(backed));
     // Stores beyond the end of the file never become part of it.
-    if (follows_file()) ZeroSparsely(Memory(backed_, committed));
-    CommitPages(address_ + committed, WholePages(backed) - committed, Contents::kZeros);
+    if (follows_file()) pages_.Zero(backed_, committed - backed_);
+    pages_.Commit(committed, WholePages(backed) - committed);
   }
   backed_ = backed;
   return 0;
@@ -158,10 +174,6 @@ long FileView::ShowSize() {
 size_t FileView::PlaceOf(int64_t offset, size_t limit) const {
   return static_cast<size_t>(
       std::clamp<int64_t>(offset - source_.offset, 0, static_cast<int64_t>(limit)));
-}
-
-Bytes FileView::Memory(size_t from, size_t to) const {
-  return WithUserBytes(address_ + from, to - from, [](Bytes bytes) { return bytes; });
 }
 
 long FileView::ReserveClean(size_t size) {
@@ -186,7 +198,7 @@ long FileView::Load(size_t from, size_t to) {
     // In other hosts, another process may have truncated the file.
     if (count <= 0) return count < 0 ? count : -EIO;
     const ConstBytes piece = buffer.bytes().first(static_cast<size_t>(count));
-    CopySparsely(Memory(from, to).data(), piece);
+    pages_.Write(from, piece);
     if (tracks_stores()) CopySparsely(&clean_[from], piece);
     from += piece.size();
   }
@@ -196,20 +208,21 @@ long FileView::Load(size_t from, size_t to) {
 long FileView::Store(size_t from, size_t to) {
   while (tracks_stores() && from < to) {
     const size_t end = from + std::min(kPageSize - from % kPageSize, to - from);
-    if (!AreEqual(Memory(from, end), &clean_[from])) RETURN_IF_ERROR(StorePage(from, end));
+    if (!AreEqual(pages_.Peek(from, end - from), &clean_[from]))
+      RETURN_IF_ERROR(StorePage(from, end));
     from = end;
   }
   return 0;
 }
 
 long FileView::StorePage(size_t from, size_t to) {
-  const Bytes contents = Memory(0, backed_);
-  while (contents[from] == clean_[from]) ++from;
-  while (contents[to - 1] == clean_[to - 1]) --to;
+  ConstBytes changed = pages_.Peek(from, to - from);
+  for (; changed.front() == clean_[from]; ++from) changed = changed.subspan(1);
+  for (; changed.back() == clean_[to - 1]; --to) changed = changed.first(changed.size() - 1);
   // Other threads may store more while the host writes.
   static constinit uint8_t snapshot[kPageSize] = {};
-  const ConstBytes now(snapshot, to - from);
-  std::memcpy(snapshot, &contents[from], now.size());
+  const ConstBytes now(snapshot, changed.size());
+  std::memcpy(snapshot, changed.data(), now.size());
   const int64_t offset = source_.offset + static_cast<int64_t>(from);
   for (size_t done = 0; done < now.size();) {
     const long count = source_.inode->Write(now.subspan(done), offset + static_cast<int64_t>(done),
@@ -226,15 +239,19 @@ long FileView::StorePage(size_t from, size_t to) {
 
 // Byte by byte, because this view may have stores of its own between the other's.
 void FileView::ShowStores(int64_t offset, ConstBytes now, const uint8_t* before) {
-  const Bytes contents = Memory(0, backed_);
+  const size_t begin = PlaceOf(offset, backed_);
   const size_t end = PlaceOf(offset + static_cast<int64_t>(now.size()), backed_);
-  for (size_t at = PlaceOf(offset, backed_); at < end; ++at) {
+  if (begin == end) return;
+  static constinit uint8_t contents[kPageSize] = {};
+  std::memcpy(contents, pages_.Peek(begin, end - begin).data(), end - begin);
+  for (size_t at = begin; at < end; ++at) {
     const auto i = static_cast<size_t>(source_.offset + static_cast<int64_t>(at) - offset);
     if (now[i] == before[i]) continue;
     // Its own store to the same byte is still to be written, and may be the newer one.
-    if (!tracks_stores() || contents[at] == clean_[at]) contents[at] = now[i];
+    if (!tracks_stores() || contents[at - begin] == clean_[at]) contents[at - begin] = now[i];
     if (tracks_stores()) clean_[at] = now[i];
   }
+  pages_.Write(begin, {contents, end - begin});
 }
 
 }  // namespace kernel

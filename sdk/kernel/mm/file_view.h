@@ -13,6 +13,7 @@
 #include "base/ref.h"
 #include "fs/inode.h"
 #include "mm/mappings.h"
+#include "mm/page_handle.h"
 
 namespace kernel {
 
@@ -43,21 +44,27 @@ class FileView final : public Backing, public ListNode<> {
     bool may_write = false;
   };
 
-  // Fills reserved pages from a file.
-  static long Create(const Source& source, UserAddress address, size_t size, bool writable,
+  // Fills reserved pages from a file. The view's addresses count from `pages.start`.
+  static long Create(const Source& source, PageHandle pages, size_t size, bool writable,
                      Ref<Backing>& backing);
   ~FileView() override;
 
   Ref<Backing> Split(UserAddress address) override;
   bool IsContinuedBy(const Backing& next) const override;
   long MapAgain(UserAddress from, UserAddress to, size_t size, Ref<Backing>& backing) override;
+  UserAddress AddressOf(const MappedFile& file, int64_t offset) const override;
+  void GrantWriting(Inode& inode) override;
   long AllowWrites() override;
   long Flush(UserAddress begin, UserAddress end) override;
   long Sync() override;
   long Reload(UserAddress begin, UserAddress end) override;
   UserAddress BackedEnd() const override;
 
-  UserAddress address() const { return address_; }
+  // For fork: a view like a part of this private one, of pages that are a copy of that part.
+  Ref<Backing> Duplicate(PageHandle copy, size_t size) const;
+
+  PageHandle pages() const { return pages_; }
+  const MappedFile& file() const { return *file_; }
   const Source& source() const { return source_; }
   int64_t begin_offset() const { return source_.offset; }
   int64_t end_offset() const { return source_.offset + static_cast<int64_t>(size_); }
@@ -65,9 +72,6 @@ class FileView final : public Backing, public ListNode<> {
   // The bytes in which it looks for stores, and whether it does.
   size_t backed() const { return backed_; }
   bool tracks_stores() const { return source_.shared && writable_; }
-
-  // Lets a view that several mappings use write through another open file.
-  void GrantWriting(Inode& inode);
 
   // These take a range of the file, of which they use their part.
   long FlushRange(int64_t begin, int64_t end);
@@ -77,14 +81,13 @@ class FileView final : public Backing, public ListNode<> {
   long ShowSize();
 
  private:
-  FileView(MappedFile& file, Source source, UserAddress address, size_t size);
+  FileView(MappedFile& file, Source source, PageHandle pages, size_t size);
 
   // Nothing tells which pages of a private view the program has changed.
   bool follows_file() const { return source_.shared || !writable_; }
 
   // The place of a file offset in the view, at most `limit`.
   size_t PlaceOf(int64_t offset, size_t limit) const;
-  Bytes Memory(size_t from, size_t to) const;
 
   long ReserveClean(size_t size);
   long Load(size_t from, size_t to);
@@ -94,7 +97,7 @@ class FileView final : public Backing, public ListNode<> {
 
   Ref<MappedFile> file_;
   Source source_;
-  UserAddress address_;
+  PageHandle pages_;
   size_t size_;
   bool writable_ = false;
   // The bytes that the file covers. Pages after them are not committed, and so cost nothing.

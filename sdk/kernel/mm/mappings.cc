@@ -11,19 +11,18 @@
 namespace kernel {
 namespace {
 
-constinit Vector<Region> regions;
-
 // The first region that ends after the address.
 Vector<Region>::iterator FirstAfter(UserAddress address) {
+  Vector<Region>& regions = RegionTable();
   return std::partition_point(regions.begin(), regions.end(),
                               [&](const Region& region) { return region.end <= address; });
 }
 
-void Insert(Region region) { regions.insert(FirstAfter(region.begin), std::move(region)); }
+void Insert(Region region) { RegionTable().insert(FirstAfter(region.begin), std::move(region)); }
 
 void SplitAt(UserAddress address) {
   const auto lower = FirstAfter(address);
-  if (lower == regions.end() || lower->begin >= address) return;
+  if (lower == RegionTable().end() || lower->begin >= address) return;
   Region upper = *lower;
   upper.begin = lower->end = address;
   if (lower->backing) upper.backing = lower->backing->Split(address);
@@ -34,8 +33,8 @@ void SplitAt(UserAddress address) {
 void RemoveUnused(UserAddress begin, UserAddress end) {
   const auto first = FirstAfter(begin);
   const auto last = first + static_cast<ptrdiff_t>(RegionsIn(begin, end).size());
-  regions.erase(std::remove_if(first, last, [](const Region& each) { return each.users == 0; }),
-                last);
+  RegionTable().erase(
+      std::remove_if(first, last, [](const Region& each) { return each.users == 0; }), last);
 }
 
 bool Continues(const Region& lower, const Region& upper) {
@@ -46,7 +45,7 @@ bool Continues(const Region& lower, const Region& upper) {
 
 size_t NonDataBytes() {
   size_t bytes = 0;
-  for (const Region& region : regions) bytes += region.is_data() ? 0 : region.size();
+  for (const Region& region : Regions()) bytes += region.is_data() ? 0 : region.size();
   return bytes;
 }
 
@@ -68,12 +67,12 @@ size_t CountBytes(UserAddress address, size_t size, PageOwner owner) {
 
 }  // namespace
 
-std::span<const Region> Regions() { return regions; }
+std::span<const Region> Regions() { return RegionTable(); }
 
 std::span<Region> RegionsIn(UserAddress begin, UserAddress end) {
   const auto first = FirstAfter(begin);
   auto last = first;
-  while (last != regions.end() && last->begin < end) ++last;
+  while (last != RegionTable().end() && last->begin < end) ++last;
   return {first, last};
 }
 
@@ -141,10 +140,13 @@ long ReplaceRegions(UserAddress address, size_t size) {
   if (const UserAddress last = end - kPageSize; !IsMapped(last, kPageSize)) {
     if (!ReservePagesAt(last, kPageSize)) return -ENOMEM;
   }
+  for (Region& region : replaced) {
+    region.users = 0;
+    ReleasePages(region.begin, region.size());
+  }
   ForEachPageRun(address, size, [](UserAddress at, PageRun run) {
     if (run.owner == PageOwner::kNone) ReservePagesAt(at, run.size);
   });
-  for (Region& region : replaced) region.users = 0;
   RemoveUnused(address, end);
   return 0;
 }

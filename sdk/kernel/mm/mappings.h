@@ -18,8 +18,12 @@
 
 namespace kernel {
 
-// The file behind one region. Only mmap2 links the implementation (mm/file_view.h). Addresses lie
-// in the region, and functions that return `long` return 0 or a negative errno.
+class Inode;
+struct MappedFile;
+
+// The file behind one region (mm/file_view.h), or memory that processes share
+// (shared/mm/shared_mapping.h). Only mmap2 links the implementation. Addresses lie in the region,
+// and functions that return `long` return 0 or a negative errno.
 class Backing : public RefCounted {
  public:
   // Gives up the pages from `address` on, and returns their backing.
@@ -31,6 +35,12 @@ class Backing : public RefCounted {
   // Maps the file in the same way into the reserved pages at `to`. They begin with the offset that
   // corresponds to `from`, which may also be the region's end.
   virtual long MapAgain(UserAddress from, UserAddress to, size_t size, Ref<Backing>& backing) = 0;
+
+  // The address at which it has this offset of the file, or 0.
+  virtual UserAddress AddressOf(const MappedFile& file, int64_t offset) const = 0;
+
+  // Lets pages that several mappings use be written through another open file.
+  virtual void GrantWriting(Inode& inode) = 0;
 
   virtual long AllowWrites() = 0;
 
@@ -57,13 +67,16 @@ struct Region {
   // How many calls of mmap have returned these pages. Shared mappings of one range of a file are
   // the same memory.
   uint32_t users = 1;
-  // Null for anonymous memory.
+  // Null for anonymous memory that no other process can see.
   Ref<Backing> backing{};
 
   size_t size() const { return end - begin; }
   // Whether RLIMIT_DATA counts it.
   bool is_data() const { return !shared && (protection & PROT_WRITE) != 0; }
 };
+
+// The table of the calling process, for the functions below.
+Vector<Region>& RegionTable();
 
 // All regions, in the order of their addresses.
 std::span<const Region> Regions();

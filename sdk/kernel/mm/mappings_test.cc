@@ -6,6 +6,7 @@
 #include <array>
 #include <random>
 
+#include "mm/page_allocator.h"
 #include "mm/pages.h"
 #include "testing/calls.h"
 
@@ -94,7 +95,7 @@ class MappingsModel {
   };
 
   uint8_t& ByteOf(size_t page) const {
-    return *WithUserBytes(base_ + page * kPageSize, 1, [](Bytes bytes) { return bytes.data(); });
+    return *page_allocator::PointerTo(base_ + page * kPageSize);
   }
 
   // Moves pages elsewhere in the window, and adds one.

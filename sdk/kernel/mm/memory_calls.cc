@@ -6,6 +6,7 @@
 
 #include "mm/heap_pages.h"
 #include "mm/mappings.h"
+#include "mm/page_handle.h"
 #include "mm/pages.h"
 #include "mm/sparse.h"
 #include "process/limits.h"
@@ -30,7 +31,7 @@ long CheckRange(UserAddress address, size_t& size) {
 }
 
 void Zero(UserAddress begin, UserAddress end) {
-  if (begin < end) WithUserBytes(begin, end - begin, ZeroSparsely);
+  if (begin < end) ZeroPages(begin, end - begin);
 }
 
 long Protect(Region& region, int protection) {
@@ -89,7 +90,7 @@ bool IsResident(UserAddress page) {
     if (region.backing) return page < region.backing->BackedEnd();
     if (region.needs_zeroing) return false;
   }
-  return !WithUserBytes(page, kPageSize, IsZero);
+  return !IsZero(PageHandle::At(page).Peek(0, kPageSize));
 }
 
 // Memory is never paged out by this kernel, so locking only checks its arguments.
@@ -141,8 +142,17 @@ SYSTEM_CALL(madvise, (UserAddress address, size_t size, int advice)) {
     case MADV_REMOVE:
       return Remove(address, end);
     case MADV_FREE:
-    case MADV_WIPEONFORK:
       return IsPrivateAndAnonymous(address, end) ? 0 : -EINVAL;
+    case MADV_WIPEONFORK:
+      if (!IsPrivateAndAnonymous(address, end)) return -EINVAL;
+      [[fallthrough]];
+    case MADV_KEEPONFORK:
+      SetForkAdvice(address, size, kWipeOnFork, advice == MADV_WIPEONFORK);
+      return 0;
+    case MADV_DONTFORK:
+    case MADV_DOFORK:
+      SetForkAdvice(address, size, kOmitOnFork, advice == MADV_DONTFORK);
+      return 0;
     case kPopulateRead:
     case kPopulateWrite:
       for (const Region& region : RegionsIn(address, end)) {

@@ -12,6 +12,7 @@
 #include "mm/heap_pages.h"
 #include "mm/mappings.h"
 #include "mm/pages.h"
+#include "mm/sharing.h"
 #include "system_call.h"
 
 namespace kernel {
@@ -55,13 +56,10 @@ UserAddress FindSharedCopy(const FileView::Source& source, size_t size) {
   MappedFile* const file =
       source.inode && source.shared ? MappedFile::Find(*source.inode) : nullptr;
   if (file == nullptr) return 0;
-  for (const FileView& view : file->views) {
-    if (!view.source().shared || source.offset < view.begin_offset() ||
-        source.offset >= view.end_offset()) {
-      continue;
-    }
-    const UserAddress address =
-        view.address() + static_cast<size_t>(source.offset - view.begin_offset());
+  for (const Region& region : Regions()) {
+    if (!region.shared || !region.backing) continue;
+    const UserAddress address = region.backing->AddressOf(*file, source.offset);
+    if (address == 0) continue;
     if (address + size > address && IsOneMapping(address, address + size)) return address;
   }
   return 0;
@@ -72,9 +70,8 @@ long Share(UserAddress address, size_t size, int protection, const FileView::Sou
   const std::span<Region> regions = IsolateRegions(address, address + size);
   for (const Region& region : regions) {
     if (region.users == kMostMappings) return -ENOMEM;
-    auto& view = static_cast<FileView&>(*region.backing);
-    if (source.may_write) view.GrantWriting(*source.inode);
-    if ((protection & PROT_WRITE) != 0) RETURN_IF_ERROR(view.AllowWrites());
+    if (source.may_write) region.backing->GrantWriting(*source.inode);
+    if ((protection & PROT_WRITE) != 0) RETURN_IF_ERROR(region.backing->AllowWrites());
   }
   for (Region& region : regions) {
     ++region.users;
@@ -112,8 +109,12 @@ long Place(UserAddress& address, size_t size, int flags) {
 }
 
 long Fill(Region& region, const FileView::Source& source) {
+  if (region.shared) {
+    RETURN_IF_ERROR(ShareWithProcesses(region, source));
+    if (region.backing) return 0;
+  }
   if (source.inode) {
-    return FileView::Create(source, region.begin, region.size(),
+    return FileView::Create(source, PageHandle::At(region.begin), region.size(),
                             (region.protection & PROT_WRITE) != 0, region.backing);
   }
   region.needs_zeroing = region.protection == PROT_NONE;
@@ -155,6 +156,7 @@ SYSTEM_CALL(mmap2, (UserAddress address, size_t length, int protection, int flag
   if (region.is_data() && !MayGrow(0, size - (fixed ? DataBytes(address, address + size) : 0))) {
     return -ENOMEM;
   }
+  if (address == 0 && region.shared) address = AddressInOtherProcesses(source);
   RETURN_IF_ERROR(Place(address, size, flags));
   region.begin = address;
   region.end = address + size;

@@ -7,7 +7,6 @@
 #include "mm/heap_pages.h"
 #include "mm/mappings.h"
 #include "mm/pages.h"
-#include "mm/sparse.h"
 #include "system_call.h"
 
 namespace kernel {
@@ -20,6 +19,7 @@ constexpr int kKeepOld = 4;
 // `from`.
 long Prepare(const Region& model, UserAddress from, UserAddress to, size_t size, Region& region) {
   region = {.begin = to, .end = to + size, .protection = model.protection, .shared = model.shared};
+  SetForkAdvice(to, size, ForkAdviceAt(std::min(from, model.end - kPageSize)), true);
   if (!model.backing) {
     CommitPages(to, size, Contents::kZeros);
     return 0;
@@ -36,10 +36,7 @@ void CopyContents(UserAddress from, UserAddress to, size_t size) {
     const UserAddress begin = std::max(from, region.begin);
     const UserAddress end =
         std::min(from + size, region.backing ? region.backing->BackedEnd() : region.end);
-    if (begin >= end) continue;
-    WithUserBytes(to + (begin - from), end - begin, [&](Bytes target) {
-      WithUserBytes(begin, end - begin, [&](Bytes source) { CopySparsely(target.data(), source); });
-    });
+    if (begin < end) CopyPages(to + (begin - from), begin, end - begin);
   }
 }
 
@@ -49,7 +46,10 @@ long Move(UserAddress from, size_t old_size, UserAddress to, size_t new_size, bo
   CopyContents(from, to, std::min(old_size, new_size));
   AddRegion(std::move(region));
   if (keep_old) {
-    WithUserBytes(from, old_size, ZeroSparsely);
+    for (const Region& old : RegionsIn(from, from + old_size)) {
+      const UserAddress begin = std::max(from, old.begin);
+      if (!old.needs_zeroing) ZeroPages(begin, std::min(from + old_size, old.end) - begin);
+    }
   } else if (const long result = Unmap(from, old_size); result < 0) {
     Unmap(to, new_size);
     return result;
@@ -90,7 +90,8 @@ SYSTEM_CALL(mremap, (UserAddress address, size_t old_size, size_t new_size, int 
     RETURN_IF_ERROR(ReplaceRegions(target, new_size));
     return Move(address, old_size, target, new_size, keep_old);
   }
-  if (!keep_old && ReservePagesAt(end, more)) {
+  if (!keep_old &&
+      ReservePagesAt(end, more, may_move ? Placement::kPreferred : Placement::kRequired)) {
     Region region;
     RETURN_IF_ERROR(Prepare(last, end, end, more, region));
     AddRegion(std::move(region));

@@ -1,154 +1,53 @@
+// The program's pages where the kernel is linked into it. shared/mm/pages.cc replaces this file.
+
 #include "mm/pages.h"
 
-#include <algorithm>
-
-#include "base/user_memory.h"
 #include "host/memory.h"
-#include "mm/page_set.h"
+#include "mm/mappings.h"
+#include "mm/page_allocator.h"
 #include "mm/sparse.h"
 
 namespace kernel {
-namespace {
 
-constexpr size_t kMostPages = host::kMostMemory / kPageSize;
-
-// Each growth makes the host replace its views of the memory, so small steps are avoided.
-constexpr size_t kSmallestGrowth = size_t{1} << 20;
-constexpr size_t kLargestSpareGrowth = size_t{64} << 20;
-
-// The heaps should rather reuse pages than make the memory grow by much more than this.
-constexpr size_t kMostKept = size_t{4} << 20;
-
-constinit PageSet free_pages;
-constinit PageSet kernel_pages;
-// Pages that have been committed at some time. All other pages of the allocator are zero.
-constinit PageSet used_pages;
-// No page below this one is free. 0 before the first use.
-constinit size_t lowest_free = 0;
-constinit size_t reserved_bytes = 0;
-// The pages of KeepForMappings.
-constinit size_t kept_begin = 0;
-constinit size_t kept_end = 0;
-
-size_t PageOf(uintptr_t address) { return (address - host::MemoryStart()) / kPageSize; }
-uintptr_t AddressOf(size_t page) { return host::MemoryStart() + page * kPageSize; }
-size_t EndOfMemory() { return host::MemorySize() / kPageSize; }
-
-void Initialize() {
-  if (lowest_free != 0) return;
-  lowest_free = WholePages(host::SpareMemoryBegin()) / kPageSize;
-  free_pages.Assign(lowest_free, host::SpareMemoryEnd() / kPageSize, true);
-}
-
-// Makes the memory reach at least to page `end`.
-bool GrowTo(size_t end) {
-  const size_t size = host::MemorySize();
-  if (end <= size / kPageSize) return true;
-  if (end > kMostPages) return false;
-  const auto whole_units = [](size_t bytes) {
-    return (bytes + host::kMemoryUnit - 1) & ~(host::kMemoryUnit - 1);
-  };
-  const size_t needed = whole_units(end * kPageSize - size);
-  const size_t step = whole_units(std::clamp(size / 8, kSmallestGrowth, kLargestSpareGrowth));
-  const size_t wanted = std::min(std::max(needed, step), host::kMostMemory - size);
-  if (!host::GrowMemory(wanted) && !host::GrowMemory(needed)) return false;
-  free_pages.Assign(size / kPageSize, EndOfMemory(), true);
-  return true;
-}
-
-// The first of `count` free pages in a row, of which the last may lie beyond the end of memory.
-size_t FirstFit(size_t count, size_t from) {
-  const size_t end = EndOfMemory();
-  for (size_t begin = free_pages.Find(from, end, true);;) {
-    const size_t limit = std::min(begin + count, end);
-    const size_t taken = free_pages.Find(begin, limit, false);
-    if (taken == limit) return begin;
-    begin = free_pages.Find(taken, end, true);
-  }
-}
-
-}  // namespace
-
-void* AllocatePages(size_t size, Contents contents) {
-  const uintptr_t address = ReservePages(size, Purpose::kHeap);
-  if (address == 0) return nullptr;
-  reserved_bytes -= size;
-  CommitPages(address, size, contents);
-  kernel_pages.Assign(PageOf(address), PageOf(address + size), true);
-  return reinterpret_cast<void*>(address);  // NOLINT(performance-no-int-to-ptr)
-}
-
-void FreePages(void* pages, size_t size) {
-  const auto address = reinterpret_cast<uintptr_t>(pages);
-  kernel_pages.Assign(PageOf(address), PageOf(address + size), false);
-  reserved_bytes += size;
-  ReleasePages(address, size);
-}
+using page_allocator::PointerTo;
 
 uintptr_t ReservePages(size_t size, Purpose purpose) {
-  if (size == 0 || size > host::kMostMemory) return 0;
-  Initialize();
-  lowest_free = free_pages.Find(lowest_free, EndOfMemory(), true);
-  const size_t count = size / kPageSize;
-  const size_t first = FirstFit(count, lowest_free);
-  if (purpose == Purpose::kHeap && first < kept_end && kept_begin < first + count) {
-    const uintptr_t later = AddressOf(FirstFit(count, kept_end));
-    if (ReservePagesAt(later, size)) return later;
-  }
-  return ReservePagesAt(AddressOf(first), size) ? AddressOf(first) : 0;
+  return page_allocator::Reserve(size, purpose);
 }
 
-bool ReservePagesAt(uintptr_t address, size_t size) {
-  Initialize();
-  const size_t begin = PageOf(address);
-  const size_t end = begin + size / kPageSize;
-  const size_t present_end = std::min(end, EndOfMemory());
-  if (free_pages.Find(begin, present_end, false) != present_end || !GrowTo(end)) return false;
-  free_pages.Assign(begin, end, false);
-  reserved_bytes += size;
-  return true;
+bool ReservePagesAt(uintptr_t address, size_t size, Placement /*placement*/) {
+  return page_allocator::ReserveAt(address, size);
 }
 
 void CommitPages(uintptr_t address, size_t size, Contents contents) {
-  const size_t begin = PageOf(address);
-  const size_t end = PageOf(address + size);
-  for (size_t page = begin; contents == Contents::kZeros && page < end;) {
-    const size_t first = used_pages.Find(page, end, true);
-    page = used_pages.Find(first, end, false);
-    WithUserBytes(AddressOf(first), (page - first) * kPageSize, ZeroSparsely);
-  }
-  used_pages.Assign(begin, end, true);
+  page_allocator::Commit(address, size, contents);
 }
 
-void ReleasePages(uintptr_t address, size_t size) {
-  free_pages.Assign(PageOf(address), PageOf(address + size), true);
-  lowest_free = std::min(lowest_free, PageOf(address));
-  reserved_bytes -= size;
+void ReleasePages(uintptr_t address, size_t size) { page_allocator::Release(address, size); }
+
+void ZeroPages(uintptr_t address, size_t size) { ZeroSparsely({PointerTo(address), size}); }
+
+void CopyPages(uintptr_t to, uintptr_t from, size_t size) {
+  CopySparsely(PointerTo(to), {PointerTo(from), size});
 }
 
-void KeepForMappings(uintptr_t address, size_t size) {
-  kept_begin = PageOf(address);
-  kept_end = PageOf(address + std::min(size, kMostKept));
-}
+unsigned ForkAdviceAt(uintptr_t /*address*/) { return 0; }
 
-PageRun PageRunAt(uintptr_t address, size_t most) {
-  Initialize();
-  const size_t begin = PageOf(address);
-  const size_t end = std::min(begin + most / kPageSize, EndOfMemory());
-  if (begin >= end) return {PageOwner::kNone, most};
-  const auto run_to = [&](PageOwner owner, size_t page) {
-    return PageRun{owner, (page - begin) * kPageSize};
-  };
-  if (const size_t page = free_pages.Find(begin, end, false); page != begin) {
-    return run_to(PageOwner::kNone, page);
-  }
-  if (const size_t page = kernel_pages.Find(begin, end, false); page != begin) {
-    return run_to(PageOwner::kKernel, page);
-  }
-  return run_to(PageOwner::kProgram,
-                kernel_pages.Find(begin, free_pages.Find(begin, end, true), true));
-}
+void SetForkAdvice(uintptr_t /*address*/, size_t /*size*/, unsigned /*bits*/, bool /*set*/) {}
 
-size_t ReservedBytes() { return reserved_bytes; }
+void KeepForMappings(uintptr_t address, size_t size) { page_allocator::Keep(address, size); }
+
+PageRun PageRunAt(uintptr_t address, size_t most) { return page_allocator::RunAt(address, most); }
+
+size_t ReservedBytes() { return page_allocator::Reserved(); }
+
+size_t StaticBytes() { return host::SpareMemoryBegin(); }
+
+size_t ProgramMemorySize() { return host::MemorySize(); }
+
+Vector<Region>& RegionTable() {
+  static constinit Vector<Region> regions;
+  return regions;
+}
 
 }  // namespace kernel

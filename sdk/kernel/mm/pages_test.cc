@@ -7,12 +7,13 @@
 
 #include "base/user_memory.h"
 #include "host/memory.h"
+#include "mm/page_allocator.h"
 
 namespace kernel {
 namespace {
 
 uint8_t& LastByteOfPage(uintptr_t address) {
-  return *WithUserBytes(address, kPageSize, [](Bytes page) { return &page.back(); });
+  return page_allocator::PointerTo(address)[kPageSize - 1];
 }
 
 PageOwner OwnerOf(uintptr_t address) { return PageRunAt(address, kPageSize).owner; }

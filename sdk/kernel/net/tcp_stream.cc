@@ -80,7 +80,7 @@ void TcpSocket::TakeInput(IoVector& vector, bool discard) {
   while (vector.remaining() > 0 && !input_ended_ && !discard) {
     host_has_input_ = false;
     const size_t asked = vector.contiguous();
-    const long count = vector.Transfer([this](Bytes bytes) { return host_.Read(bytes); });
+    const long count = vector.Fill([this](Bytes bytes) { return host_.Read(bytes); });
     if (count < 0) waiters().Notify(InputEnded(count));
     if (count < static_cast<long>(asked)) break;
   }
@@ -132,8 +132,7 @@ long TcpSocket::WriteSome(IoVector& vector, size_t room) {
       return result;
     }
   }
-  return vector.Transfer(
-      [&](Bytes bytes) { return host_.Write(bytes.first(std::min(bytes.size(), size))); });
+  return vector.Drain([this](ConstBytes bytes) { return host_.Write(bytes); }, size);
 }
 
 long TcpSocket::SendError(int flags) {

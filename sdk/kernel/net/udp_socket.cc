@@ -253,7 +253,7 @@ long UdpSocket::Send(IoVector& vector, const OutgoingMessage& message) {
   if (output_shut_) return -EPIPE;
   const bool continues = (message.flags & MSG_MORE) != 0;
   if (!continues && corked_.empty() && vector.contiguous() == vector.remaining()) {
-    return vector.Transfer([&](Bytes bytes) { return Transmit(bytes, destination, message); });
+    return vector.Drain([&](ConstBytes bytes) { return Transmit(bytes, destination, message); });
   }
   // The datagram has several parts. It goes where the first call said.
   const size_t size = vector.remaining();

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <climits>
 
+#include "fd/io_vector.h"
 #include "host/clock.h"
 #include "host/memory.h"
 #include "host/random.h"
@@ -64,10 +65,16 @@ SYSTEM_CALL(getrandom, (UserAddress to, size_t size, unsigned flags)) {
       (flags & ~kNonblock) != kInsecure) {
     return -EINVAL;
   }
-  size = std::min<size_t>(size, INT_MAX);
-  if (!IsUserRange(to, size)) return -EFAULT;
-  WithUserBytes(to, size, host::FillRandom);
-  return static_cast<long>(size);
+  IoVector vector;
+  RETURN_IF_ERROR(vector.Import(to, std::min<size_t>(size, INT_MAX)));
+  long result = 0;
+  while (result >= 0 && vector.remaining() > 0) {
+    result = vector.Fill([](Bytes bytes) {
+      host::FillRandom(bytes);
+      return static_cast<long>(bytes.size());
+    });
+  }
+  return vector.DoneOr(result);
 }
 
 // These need privileges.

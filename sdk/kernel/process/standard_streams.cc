@@ -44,7 +44,7 @@ long FillAhead() {
 
 long ReadSome(IoVector& vector) {
   if (ahead.unread.empty() && vector.contiguous() == vector.remaining()) {
-    return vector.Transfer(host::ReadInput);
+    return vector.Fill(host::ReadInput);
   }
   RETURN_IF_ERROR(FillAhead());
   const size_t size = vector.CopyOut(ahead.unread);
@@ -65,8 +65,7 @@ long WriteSome(Stream stream, IoVector& vector) {
       return written;
     }
   }
-  return vector.Transfer(
-      [&](Bytes bytes) { return host::Write(stream, bytes.first(std::min(size, bytes.size()))); });
+  return vector.Drain([&](ConstBytes bytes) { return host::Write(stream, bytes); }, size);
 }
 
 }  // namespace

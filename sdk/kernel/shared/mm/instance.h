@@ -1,0 +1,76 @@
+// The kernel's record of one instance of a program: who uses its addresses, and whose bytes lie
+// there at present.
+
+#ifndef BACKTAB_KERNEL_SHARED_MM_INSTANCE_H_
+#define BACKTAB_KERNEL_SHARED_MM_INSTANCE_H_
+
+#include <cstddef>
+#include <cstdint>
+
+#include "base/containers.h"
+#include "base/list.h"
+#include "host/instances.h"
+#include "shared/mm/range_map.h"
+
+namespace kernel {
+
+class AddressSpace;
+class Image;
+struct Piece;
+
+class Instance : public Allocated, public ListNode<> {
+ public:
+  Instance(Image& image, host::InstanceId id);
+  // Swaps out the shared memory that is still in it.
+  ~Instance();
+
+  Image& image() const { return image_; }
+  host::InstanceId id() const { return id_; }
+
+  // The size of the memory when the kernel last looked.
+  size_t size() const { return size_; }
+
+  // Looks again, and returns what the program has grown the memory by.
+  Range Measure();
+
+  bool GrowTo(uintptr_t end);
+
+  // The first piece that lies in the range, at least in part; or null.
+  Piece* FirstPieceIn(Range range) const;
+
+  size_t CountOccupied(Range range) const;
+
+  // Pieces do not overlap. They may shrink and grow at their ends while they are in the instance.
+  void AddPiece(Piece& piece);
+  void RemovePiece(Piece& piece);
+
+  // Swaps out what lies in the range.
+  void Vacate(Range range);
+
+  // How many address spaces live in it.
+  size_t spaces = 0;
+
+  // The address space that was activated last.
+  AddressSpace* running = nullptr;
+
+  // How many address spaces have reserved each page.
+  RangeMap claims;
+
+  // For addresses without a piece: the serial number of the segment that has left its bytes there,
+  // or 0 if they are still zero.
+  RangeMap leftovers;
+
+ private:
+  // The index of the first piece that ends after the address.
+  size_t IndexAfter(uintptr_t address) const;
+
+  Image& image_;
+  const host::InstanceId id_;
+  size_t size_ = 0;
+  // In the order of their addresses.
+  Vector<Piece*> pieces_;
+};
+
+}  // namespace kernel
+
+#endif  // BACKTAB_KERNEL_SHARED_MM_INSTANCE_H_
