@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# fetch-debian-source.sh [--binary] PACKAGE DIRECTORY
+# fetch-debian-source.sh [--binary] PACKAGE[/RELEASE] DIRECTORY
 #
 # Unpacks the upstream source of a package of Debian 12 into DIRECTORY, without the packager's own
 # changes: what the project's authors wrote is what has to compile, and it is the same on every system.
 # A package that Debian 12 lacks is this system's. With --binary, the files that Debian 12's package would
-# install. Does nothing when DIRECTORY is there already.
+# install. RELEASE names another release, as for apt-get. Does nothing when DIRECTORY is there already.
 set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/debian.sh"
 
@@ -32,10 +32,11 @@ if [ "${1-}" = --binary ]; then
   shift
 fi
 if [ $# -ne 2 ]; then
-  echo "usage: fetch-debian-source.sh [--binary] PACKAGE DIRECTORY" >&2
+  echo "usage: fetch-debian-source.sh [--binary] PACKAGE[/RELEASE] DIRECTORY" >&2
   exit 2
 fi
-package=$1 directory=$2
+package=${1%/*} directory=$2
+[[ $1 != */* ]] || debian_ported=${1#*/}
 [ ! -d "$directory" ] || exit 0
 
 # Whoever wants the same at the same time waits for it.

@@ -1,4 +1,4 @@
-import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { parseCluster, type ClusterNode } from '../cli/src/cluster.ts';
 import type { GalleryEntry } from './src/gallery/entry.ts';
@@ -38,7 +38,7 @@ export class Gallery {
     const cluster = parseCluster(readFileSync(path, 'utf8'), path);
     const { title = id, about = '', open = null, network } = cluster;
     const isBuilt = cluster.nodes
-      .flatMap((node) => [node.path, ...node.file.map(({ host }) => host)])
+      .flatMap((node) => [node.path, ...[...node.file, ...node.dir].map(({ host }) => host)])
       .every((needed) => existsSync(needed));
     const build = file.startsWith('examples/gallery/') ? `make gallery PROGRAM=${id}` : 'make';
     const nodes = isBuilt ? cluster.nodes.map((node) => this.#of(node)) : [];
@@ -48,10 +48,16 @@ export class Gallery {
   #of(node: ClusterNode): GalleryEntry['nodes'][number] {
     const files: Record<string, string> = {};
     for (const { guest, host } of node.file) files[guest] = this.#address(host);
+    // Hard links share an address, so the page downloads the 250 applets of BusyBox once.
+    const addresses = new Map<string, string>();
     for (const { guest, host } of node.dir) {
       for (const entry of readdirSync(host, { recursive: true, withFileTypes: true })) {
         const path = join(entry.parentPath, entry.name);
-        if (entry.isFile()) files[join(guest, relative(host, path))] = this.#address(path);
+        if (!entry.isFile()) continue;
+        const { dev, ino } = statSync(path, { bigint: true });
+        const address = addresses.get(`${dev}:${ino}`) ?? this.#address(path);
+        addresses.set(`${dev}:${ino}`, address);
+        files[join(guest, relative(host, path))] = address;
       }
     }
     const { name, waitFor } = node;

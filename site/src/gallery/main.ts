@@ -21,11 +21,12 @@ async function download(address: string): Promise<Response> {
 }
 
 async function contentsOf(files: GalleryNode['files']): Promise<Record<string, Uint8Array>> {
-  const contents = Object.entries(files).map(async ([path, address]) => {
-    const response = await download(address);
-    return [path, new Uint8Array(await response.arrayBuffer())] as const;
+  const pathsByAddress = Map.groupBy(Object.entries(files), ([, address]) => address);
+  const contents = [...pathsByAddress].map(async ([address, entries]) => {
+    const bytes = new Uint8Array(await (await download(address)).arrayBuffer());
+    return entries.map(([path]) => [path, bytes] as const);
   });
-  return Object.fromEntries(await Promise.all(contents));
+  return Object.fromEntries((await Promise.all(contents)).flat());
 }
 
 async function run(entry: GalleryEntry, signal: AbortSignal): Promise<void> {
