@@ -11,6 +11,7 @@
 #include "function_casts.h"
 #include "loops.h"
 #include "preemption.h"
+#include "short_names.h"
 #include "symbols.h"
 #include "threads.h"
 
@@ -82,6 +83,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
         "remove the -m or -Wl, option that causes them, or link with -fno-processes";
     return std::nullopt;
   }
+  apply(WithShortNames(module));
   return module;
 }
 
