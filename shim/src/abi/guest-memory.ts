@@ -1,6 +1,7 @@
 import { Trap } from './errors.ts';
 import { GuestSink } from './guest-sink.ts';
 import type { StringEncoding } from './link.ts';
+import { ShortStrings } from './short-strings.ts';
 import { decodeString, encodeString } from './strings.ts';
 
 /** `cabi_realloc(oldPointer, oldSize, alignment, newSize)`, as the canonical ABI defines it. */
@@ -28,6 +29,7 @@ export class GuestMemory {
 
   readonly #decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   readonly #encoder = new TextEncoder();
+  readonly #shortStrings = new ShortStrings();
   readonly #loaded = new LastView();
   readonly #allocated = new LastView();
   /** For the next call that needs one: most calls are over before another can begin. */
@@ -128,6 +130,8 @@ export class GuestMemory {
     if (this.#encoding !== 'utf8') {
       return decodeString(this, this.#encoding, pointer >>> 0, length >>> 0);
     }
+    const short = this.#shortStrings.load(this.bytes, pointer >>> 0, length >>> 0);
+    if (short !== undefined) return short;
     const encoded = this.loadBytes(pointer, length);
     try {
       return this.#decoder.decode(encoded);

@@ -235,8 +235,10 @@ export abstract class FileData {
   }
 
   protected touchModified(inode: Inode, now: number): void {
-    inode.modified.setMilliseconds(now);
-    this.touchChanged(inode, now);
+    const { modified } = inode;
+    modified.setMilliseconds(now);
+    inode.changed.set(modified.seconds, modified.nanoseconds);
+    this.committer.inodeChanged(inode);
   }
 
   /**
