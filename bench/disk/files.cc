@@ -14,7 +14,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstdint>
@@ -24,18 +23,17 @@
 #include <string>
 #include <vector>
 
+#include "../support/measure.h"
+
 namespace {
 
-using Clock = std::chrono::steady_clock;
-using Milliseconds = std::chrono::duration<double, std::milli>;
+using bench::Clock;
+using bench::Measure;
+using bench::Milliseconds;
 
-constexpr Milliseconds kRun(2);  // clocks step by 5 to 20 µs in a page that is isolated
-constexpr Milliseconds kLongEnough(500);
 constexpr size_t kFileSize = 1 << 20;
 constexpr size_t kPieceSize = 64 << 10;
 constexpr int kDirectorySize = 100;
-
-std::string only;  // measure calls whose name begins so
 
 void Require(bool success, const char* what) {
   if (success) return;
@@ -60,30 +58,6 @@ std::vector<char> RandomBytes(size_t size) {
     byte = static_cast<char>(state);
   }
   return bytes;
-}
-
-template <typename Call>
-Milliseconds Time(uint64_t count, Call call) {
-  const Clock::time_point start = Clock::now();
-  for (uint64_t i = 0; i < count; i++) call(i);
-  return Clock::now() - start;
-}
-
-// Prints the ns that a call takes: the median of many short runs, since a longer one would mostly
-// tell how often the system has given the processor to someone else.
-template <typename Call>
-void Measure(const std::string& name, Call call) {
-  if (!name.starts_with(only)) return;
-  uint64_t count = 16;
-  // One long run may be the system's doing, three are not.
-  while (std::min({Time(count, call), Time(count, call), Time(count, call)}) < kRun) count *= 2;
-  std::vector<double> runs;
-  const Clock::time_point start = Clock::now();
-  while (runs.size() < 100 && Clock::now() - start < kLongEnough) {
-    runs.push_back(Time(count, call).count() * 1e6 / static_cast<double>(count));
-  }
-  std::sort(runs.begin(), runs.end());
-  std::printf("%s %.1f\n", name.c_str(), runs[runs.size() / 2]);
 }
 
 void MeasureTransfers(int file, size_t size) {
@@ -214,7 +188,7 @@ int main(int argc, char** argv) {
   const std::string mode = argc > 1 ? argv[1] : "";
   const auto number = [=](int index) { return argc > index ? std::atoi(argv[index]) : 0; };
   if (mode == "calls") {
-    only = argc > 2 ? argv[2] : "";
+    bench::only = argc > 2 ? argv[2] : "";
     MeasureCalls();
   } else if (mode == "appends") {
     MeasureAppends(static_cast<size_t>(number(2)), Milliseconds(number(3)));

@@ -1,94 +1,121 @@
 /**
- * The suite `kernel`: system calls that do not wait, in a tab and on Linux. With BASELINE set to the
- * folder of another checkout, the same program is also compiled by that one and measured in turn with
- * this one's. Prints a table and writes build/bench/kernel.json.
+ * The suite `kernel`: system calls that do not wait, in a tab and on Linux. Prints a table for each
+ * browser and writes build/bench/kernel.json.
+ *
+ * With BASELINE set to the folder of another checkout that is built, that one compiles the same
+ * programs and runs them with its own shim, in turn with this one. The calls on files and threads of the suites `disk` and `threads` are then
+ * measured, too.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { browserNames } from '../../cli/src/browsers.ts';
 import { Pages } from '../../tests/e2e/support/pages.ts';
-import { run } from '../../tests/e2e/support/spawned.ts';
+import { PACKAGE, run } from '../../tests/e2e/support/spawned.ts';
 import { median, output, save, table } from '../support/report.ts';
 
+const root = join(import.meta.dirname, '../..');
 const directory = join(output, 'kernel');
-const native = join(directory, 'linux');
 const rounds = 3;
 
-/** The rows, by the program's argument. */
-const operations = {
-  clock: 'clock_gettime',
-  malloc: 'malloc + free',
-  pread: 'pread of 16 bytes',
-  pwrite: 'pwrite of 16 bytes',
-  open: 'open + close',
-  stat: 'stat',
-  pipe: 'write + read, pipe',
-  unix: 'write + read, AF_UNIX',
-  tcp: 'write + read, TCP on loopback',
-  poll: 'poll, 2 sockets',
-  'epoll-10': 'epoll_wait, 10 idle sockets',
-  'epoll-10000': 'epoll_wait, 10,000 idle sockets',
-};
-
 const baseline = process.env['BASELINE'];
-const checkouts = {
-  backtab: join(import.meta.dirname, '../..'),
-  ...(baseline === undefined ? {} : { baseline }),
+const checkouts = { backtab: root, ...(baseline === undefined ? {} : { baseline }) };
+
+/** Sources in bench/, without `.cc`, and the arguments of each of their runs. */
+const programs: Record<string, string[][]> = {
+  'kernel/calls': [[]],
+  ...(baseline === undefined
+    ? {}
+    : { 'disk/files': [['calls']], 'threads/threads': [['switch'], ['create'], ['lock']] }),
 };
 
-mkdirSync(directory, { recursive: true });
-const flags = ['-std=c++20', '-O2', '-Wall', '-Wextra', '-Werror'];
-flags.push(join(import.meta.dirname, 'calls.cc'), '-o');
-execFileSync('c++', [...flags, native]);
-for (const [name, checkout] of Object.entries(checkouts)) {
-  execFileSync(join(checkout, 'backtab'), ['c++', ...flags, join(directory, `${name}.wasm`)]);
-}
+const built = (source: string, side: string): string => `${source.replace('/', '-')}.${side}`;
 
-/** Nanoseconds, by column and operation. */
-const times = new Map<string, Map<string, number[]>>();
-function record(column: string, operation: string, nanoseconds: number): void {
-  const rows = times.get(column) ?? new Map<string, number[]>();
-  times.set(column, rows.set(operation, [...(rows.get(operation) ?? []), nanoseconds]));
-}
-
-async function measureInTab(pages: Pages, name: string, operation: string): Promise<number> {
-  const page = await pages.open();
-  const program = `/build/bench/kernel/${name}.wasm`;
-  const { status, stdout, message } = await run(page, { program, args: [operation] });
-  await page.close();
-  if (status === 0) return Number(stdout);
-  // An earlier release may have lower limits.
-  if (name === 'baseline') return NaN;
-  throw new Error(`${operation}: ${message}`);
-}
-
-for (const browser of browserNames) {
-  const pages = await Pages.start(browser);
-  try {
-    for (const operation of Object.keys(operations)) {
-      // In turn, so that whatever else the machine does affects all alike.
-      for (let round = 0; round < rounds; round++) {
-        const printed = execFileSync(native, [operation], { cwd: directory, encoding: 'utf8' });
-        record('linux', operation, Number(printed));
-        for (const name of Object.keys(checkouts)) {
-          record(`${browser} ${name}`, operation, await measureInTab(pages, name, operation));
-        }
-      }
+function buildPrograms(): void {
+  mkdirSync(directory, { recursive: true });
+  if (baseline !== undefined) {
+    cpSync(join(baseline, 'shim/dist'), join(directory, 'baseline'), { recursive: true });
+  }
+  for (const source of Object.keys(programs)) {
+    const flags = ['-std=c++20', '-O2', '-Wall', '-Wextra', '-Werror'];
+    flags.push(join(root, 'bench', `${source}.cc`), '-o');
+    execFileSync('c++', [...flags, join(directory, built(source, 'linux'))]);
+    for (const [side, checkout] of Object.entries(checkouts)) {
+      const result = join(directory, `${built(source, side)}.wasm`);
+      execFileSync(join(checkout, 'backtab'), ['c++', ...flags, result]);
     }
-  } finally {
-    await pages.stop();
   }
 }
 
-const rows = Object.entries(operations).map(([operation, what]) => ({
-  what,
-  nanoseconds: Array.from(times.values(), (column) => median(column.get(operation) ?? [])),
-}));
-save('kernel', { columns: [...times.keys()], rows });
-console.log(
-  table([
-    ['ns', ...times.keys()],
-    ...rows.map(({ what, nanoseconds }) => [what, ...nanoseconds.map((time) => time.toFixed(0))]),
-  ]),
-);
+/** Runs a program on Linux, on a file system in memory. */
+function runNatively(source: string, args: string[]): string {
+  const cwd = mkdtempSync('/dev/shm/backtab-bench-');
+  try {
+    return execFileSync(join(directory, built(source, 'linux')), args, { cwd, encoding: 'utf8' });
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+async function runInTab(pages: Pages, source: string, side: string, args: string[]) {
+  const page = await pages.open();
+  const program = `/build/bench/kernel/${built(source, side)}.wasm`;
+  const shim = side === 'baseline' ? '/build/bench/kernel/baseline/index.js' : PACKAGE;
+  const options = { program, args, disk: crypto.randomUUID() };
+  const { status, stdout, message } = await run(page, options, shim);
+  await page.close();
+  // An earlier release may have lower limits, and so lack the last rows.
+  if (status !== 0 && side !== 'baseline') throw new Error(`${source}: ${message}`);
+  return stdout;
+}
+
+/** Nanoseconds, by row and side. */
+type Times = Map<string, Map<string, number[]>>;
+
+/** Adds lines of `NAME NANOSECONDS`. A line without a name is named by the program's arguments. */
+function record(times: Times, side: string, args: string[], printed: string): void {
+  for (const line of printed.split('\n').filter(Boolean)) {
+    const [nanoseconds, name = args.join(' ')] = line.split(' ').reverse();
+    const row = times.get(name) ?? new Map<string, number[]>();
+    times.set(name, row.set(side, [...(row.get(side) ?? []), Number(nanoseconds)]));
+  }
+}
+
+async function measureIn(pages: Pages): Promise<Times> {
+  const times: Times = new Map();
+  for (const [source, runs] of Object.entries(programs)) {
+    for (const args of runs) {
+      record(times, 'linux', args, runNatively(source, args));
+      // In turn, so that whatever else the machine does affects both alike.
+      for (let round = 0; round < rounds; round++) {
+        for (const side of Object.keys(checkouts)) {
+          record(times, side, args, await runInTab(pages, source, side, args));
+        }
+      }
+    }
+  }
+  return times;
+}
+
+buildPrograms();
+const sides = ['linux', ...Object.keys(checkouts)];
+const figures: Record<string, { what: string; nanoseconds: number[] }[]> = {};
+for (const browser of browserNames) {
+  const pages = await Pages.start(browser);
+  const times = await measureIn(pages).finally(() => pages.stop());
+  const rows = Array.from(times, ([what, row]) => ({
+    what,
+    nanoseconds: sides.map((side) => median(row.get(side) ?? [NaN])),
+  }));
+  figures[browser] = rows;
+  console.log(
+    `${table([
+      [`${browser}: ns`, ...sides, `backtab ÷ ${baseline === undefined ? 'linux' : 'baseline'}`],
+      ...rows.map(({ what, nanoseconds }) => {
+        const [linux = NaN, own = NaN, other = linux] = nanoseconds;
+        return [what, ...nanoseconds.map((time) => time.toFixed(0)), (own / other).toFixed(2)];
+      }),
+    ])}\n`,
+  );
+}
+save('kernel', { sides, figures });

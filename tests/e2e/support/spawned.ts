@@ -15,8 +15,8 @@ export interface Ended {
   message: string;
 }
 
-/** Runs a program in the page to its end. */
-export function run(page: Page, options: backtab.SpawnOptions): Promise<Ended> {
+/** Runs a program in the page to its end, with the package at the address `from`. */
+export function run(page: Page, options: backtab.SpawnOptions, from = PACKAGE): Promise<Ended> {
   return page.evaluate(
     async (url, spawnOptions) => {
       // cast: the package that the page serves is the one whose types are imported above.
@@ -28,7 +28,7 @@ export function run(page: Page, options: backtab.SpawnOptions): Promise<Ended> {
       const { status, reason, message = '' } = await started.exited;
       return { status, reason, stdout: await stdout, message: message + (await stderr) };
     },
-    PACKAGE,
+    from,
     options,
   );
 }
