@@ -19,7 +19,7 @@ constexpr const char* kBarriers[] = {
     // No base is below these.
     "__run_action", "__kernel_begin_thread",
     // These call signal handlers, and nearly every function calls one of them.
-    "__kernel_preempt", "__kernel_preempt_now", "__kernel_check_stack", "abort", "__assert_fail"};
+    "__kernel_preempt", "__kernel_preempt_now", "__kernel_move_stack", "abort", "__assert_fail"};
 
 class ContinuationRewriter : UnwindHelpers {
  public:
