@@ -65,10 +65,14 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
   }
   if (!command.default_libraries && !command.names_libc) return;
   Append(list, {runtime + (command.exit_codes ? "exit.o" : "plain_exit.o"), runtime + "libc.a",
-                runtime + "libkernel.a", runtime + "libmissing.a", runtime + "libwasi.a",
+                runtime + "libkernel.a", runtime + "libprocesses.a", runtime + "libmissing.a", runtime + "libwasi.a",
                 configuration.builtins});
   // Only the host calls it.
   list.push_back("-Wl,--undefined=cabi_realloc");
+  // A process starts in crt1.o, and its kernel is a component.
+  if (command.processes != Processes::kNever && command.start_files && command.component) {
+    list.push_back("-Wl," + LinkStepArgument(command.processes));
+  }
 }
 
 }  // namespace

@@ -253,6 +253,10 @@ class Parser {
       result_.component = false;
     } else if (argument == "--plain-exit") {
       result_.exit_codes = false;
+    } else if (argument == "-fprocesses") {
+      result_.processes = Processes::kAlways;
+    } else if (argument == "-fno-processes") {
+      result_.processes = Processes::kNever;
     } else {
       return ParsePassSwitch(argument, result_.passes);
     }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "passes.h"
+#include "placement.h"
 
 namespace backtab {
 
@@ -58,6 +59,7 @@ struct CommandLine {
   bool standard_headers = true;
   // False after -nostdlib++.
   bool cpp_library = true;
+  Processes processes = Processes::kIfUsed;
   PassSwitches passes;
 };
 

@@ -9,7 +9,7 @@
 namespace backtab {
 namespace {
 
-// These need a second process. The kernel's clone makes threads only.
+// These need a second process.
 constexpr std::string_view kProcessFunctions[] = {
     "_Fork",       "clone",        "daemon", "fork",  "forkpty", "popen",
     "posix_spawn", "posix_spawnp", "system", "vfork", "wordexp",
@@ -47,7 +47,9 @@ std::string_view TakeUntil(std::string_view& text, char separator) {
 }
 
 bool AlwaysFails(std::string_view function, const std::set<std::string_view>& missing) {
-  if (std::ranges::count(kProcessFunctions, function) > 0) return true;
+  if (std::ranges::count(kProcessFunctions, function) > 0) {
+    return missing.contains("__kernel_clone") || missing.contains("__kernel_clone_process");
+  }
   std::string call = "__kernel_" + std::string(function);
   for (const auto& [name, system_call] : kSystemCalls) {
     if (name == function) call = "__kernel_" + std::string(system_call);
@@ -61,7 +63,8 @@ bool AlwaysFails(std::string_view function, const std::set<std::string_view>& mi
 std::set<std::string> FailingCalls(std::string_view link_map, std::string_view references,
                                    const std::vector<std::string>& libraries) {
   const std::set<std::string_view> linked = SymbolsOfArchive(link_map, "libc.a");
-  const std::set<std::string_view> missing = SymbolsOfArchive(link_map, "libmissing.a");
+  std::set<std::string_view> missing = SymbolsOfArchive(link_map, "libmissing.a");
+  missing.merge(SymbolsOfArchive(link_map, "libprocesses.a"));
   std::set<std::string> found;
   while (!references.empty()) {
     // The file that refers to a symbol, the member that defines it, and the symbol.

@@ -26,6 +26,7 @@
 #include "failing_calls.h"
 #include "link_step.h"
 #include "passes.h"
+#include "placement.h"
 #include "process.h"
 #include "response_file.h"
 
@@ -178,13 +179,43 @@ class Driver {
     const std::string link_map = ReadFile(map).value_or("");
     status = Complete(core, link_map, command.passes);
     if (status != 0) return status;
-    if (encode) status = Encode(core, command.output);
+    if (IsLinkedWithStubs(link_map)) {
+      status = AddSharedKernel(core, command.output);
+    } else if (encode) {
+      status = Encode(core, command.output);
+    }
     if (status != 0) return status;
     for (const std::string& function :
          FailingCalls(link_map, ReadFile(references).value_or(""), Libraries())) {
       std::fprintf(stderr, "%s: note: %s\n", program_.c_str(), FailingCallNote(function).c_str());
     }
     return 0;
+  }
+
+  // Makes the component of a program with processes. Its kernel is linked once for all of them.
+  int AddSharedKernel(const std::string& core, const std::string& output) {
+    const fs::path kept = kept_components_ / "kernel";
+    std::optional<std::string> kernel = ReadFile(kept);
+    if (!kernel) {
+      const std::string module = (temporary_ / "kernel.core").string();
+      const std::string map = (temporary_ / "kernel.map").string();
+      const std::string component = (temporary_ / "kernel").string();
+      if (Run(SharedKernelCommand(configuration_, module, map)) == 0) {
+        kernel = FinishSharedKernel(ReadFile(module).value_or(""), ReadFile(map).value_or(""));
+      }
+      if (!kernel || !WriteFile(module, *kernel) || Encode(module, component) != 0) {
+        return Fail("cannot link the kernel for processes; run ./backtab setup");
+      }
+      kernel = ReadFile(component).value_or("");
+      Keep(kept, *kernel);
+    }
+    return WriteProgram(output, WithProgram(*kernel, ReadFile(core).value_or("")));
+  }
+
+  int WriteProgram(const std::string& output, std::string_view program) const {
+    // Programs can be executed, for all who may read them.
+    close(open(output.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0777));
+    return WriteFile(output, program) ? 0 : Fail("cannot write " + output);
   }
 
   // Makes the component of a core module.
@@ -210,10 +241,7 @@ class Driver {
       Keep(kept, *interface + component);
     }
     const std::optional<std::string> program = WithModule(component, module);
-    if (!program) return RunEncoder(core, output);
-    // Programs can be executed, for all who may read them.
-    close(open(output.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0777));
-    return WriteFile(output, *program) ? 0 : Fail("cannot write " + output);
+    return program ? WriteProgram(output, *program) : RunEncoder(core, output);
   }
 
   int RunEncoder(const std::string& core, const std::string& output) const {
@@ -232,7 +260,8 @@ class Driver {
   }
 
   // The linker, as clang sees it.
-  int LinkModule(const std::vector<std::string>& arguments) {
+  int LinkModule(std::vector<std::string> arguments) {
+    const Processes processes = TakeLinkStepArgument(arguments);
     const std::string earlier = FindEarlierObject(InputFiles(arguments, Libraries()), ReadFile);
     if (!earlier.empty()) {
       return Fail(earlier +
@@ -240,17 +269,29 @@ class Driver {
                   "recompile it");
     }
     if (!MakeTemporary()) return Fail("cannot make a temporary directory");
-    const std::string path = (temporary_ / "messages").string();
-    std::vector<std::string> command = arguments;
-    command.insert(command.begin(), configuration_.linker);
-    int status = Run(Shorten(command), path);
-    if (status == 127) return CannotStart(command[0]);
-    if (status != 0 && OnlyReplacesLibraryFunctions(ReadFile(path).value_or(""), Libraries())) {
-      command.emplace_back("--allow-multiple-definition");
-      status = Run(Shorten(command), path);
+    const std::string messages = (temporary_ / "messages").string();
+    int status = RunLinker(arguments, messages);
+    if (status == 0 && processes != Processes::kNever &&
+        (processes == Processes::kAlways ||
+         UsesProcesses(ReadFile(LinkerOption(arguments, "-Map")).value_or("")))) {
+      status = RunLinker(WithStubs(arguments, configuration_.runtime), messages);
+      if (status == 0 && HasImports(ReadFile(LinkerOption(arguments, "-o")).value_or(""))) {
+        status = RunLinker(arguments, messages);
+      }
     }
-    std::fputs(ReadFile(path).value_or("").c_str(), stderr);
+    if (status == 127) return CannotStart(configuration_.linker);
+    std::fputs(ReadFile(messages).value_or("").c_str(), stderr);
     return status;
+  }
+
+  int RunLinker(std::vector<std::string> command, const std::string& messages) {
+    command.insert(command.begin(), configuration_.linker);
+    const int status = Run(Shorten(command), messages);
+    if (status == 0 || !OnlyReplacesLibraryFunctions(ReadFile(messages).value_or(""), Libraries())) {
+      return status;
+    }
+    command.emplace_back("--allow-multiple-definition");
+    return Run(Shorten(command), messages);
   }
 
   // llvm-strip cannot read components, and they have debug information only if linked with -g.
@@ -276,9 +317,7 @@ class Driver {
       }
     }
     if (!component || has_other) return Become(command);
-    if (output.empty()) return 0;
-    close(open(output.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0777));
-    return WriteFile(output, *component) ? 0 : Fail("cannot write " + output);
+    return output.empty() ? 0 : WriteProgram(output, *component);
   }
 
   // Where the files are that do not belong to the program itself.

@@ -22,16 +22,18 @@ class StorageCompleter : ModuleEditor {
       const std::size_t mutability = globals()[*base].mutability;
       Splice(mutability, mutability + 1, {1});
     }
+    // A shared kernel reaches the program through it.
+    if (Seek(kTables)) AddExport("__indirect_function_table", kTableExport, 0);
     if (Seek(kData)) List([&] { ReadSegment(); });
     if (!understood_) return std::nullopt;
     return Write();
   }
 
  private:
-  // The C library reserves two numbers behind a mark in its data.
+  // The C library reserves four numbers behind a mark in its data.
   void ReadSegment() {
     constexpr std::string_view kMark("backtab:storage\0", 16);
-    constexpr std::size_t kNumbersSize = 8;
+    constexpr std::size_t kNumbersSize = 16;
     if (Number() == 0) ReadExpression();
     const std::string_view data = Text();
     const std::size_t mark = data.find(kMark);
@@ -42,8 +44,9 @@ class StorageCompleter : ModuleEditor {
     const Segment block = SegmentInMap(symbols_.link_map(), ".tdata");
     const std::size_t alignment =
         block.size == 0 ? 1 : std::min(block.address & (~block.address + 1), kLargestAlignment);
+    const Segment constants = SegmentInMap(symbols_.link_map(), ".rodata");
     std::string numbers;
-    for (const std::size_t number : {block.size, alignment}) {
+    for (const std::size_t number : {block.size, alignment, constants.address, constants.size}) {
       for (int shift = 0; shift < 32; shift += 8) numbers += static_cast<char>(number >> shift);
     }
     const std::size_t place = position_ - data.size() + mark + kMark.size();
@@ -67,7 +70,6 @@ class ThreadCompleter : ModuleEditor {
     if (!stack_pointer_ || !storage_base_ || !Open() || !ReadFunctions()) return std::nullopt;
     AddExport("__stack_pointer", kGlobalExport, *stack_pointer_);
     AddExport("__tls_base", kGlobalExport, *storage_base_);
-    if (Seek(kTables)) AddExport("__indirect_function_table", kTableExport, 0);
     return Write();
   }
 

@@ -4,7 +4,7 @@ file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS
 set(tests ${sources})
 list(FILTER tests INCLUDE REGEX "_test\\.cc$|^testing/")
 # The tests' heap is malloc, so that AddressSanitizer sees each block.
-list(FILTER sources EXCLUDE REGEX "_test\\.cc$|^(gate|host|shared|testing)/|^base/heap\\.cc$")
+list(FILTER sources EXCLUDE REGEX "_test\\.cc$|^(host|shared|testing)/|^gate/[^fp]|^gate/proc|^base/heap\\.cc$")
 
 add_library(kernel STATIC EXCLUDE_FROM_ALL ${sources})
 target_include_directories(kernel PUBLIC .)

@@ -5,7 +5,10 @@
 // defines `long __kernel_read(long, long, long, long, long, long)`, which the C library calls.
 // Names and arguments are those of 32-bit RISC-V Linux. A call returns its result or a negative
 // errno. It runs with the kernel lock held (wait/scheduler.h). Signal handlers run after it has
-// returned.
+// returned. Every function whose name begins with `__kernel_` has this type.
+//
+// DIRECT_CALL defines a call for the C library or the gate that takes no lock, is not traced and
+// runs no signal handlers.
 
 #ifndef BACKTAB_KERNEL_SYSTEM_CALL_H_
 #define BACKTAB_KERNEL_SYSTEM_CALL_H_
@@ -16,6 +19,7 @@
 #include <utility>
 
 #include "base/user_memory.h"
+#include "gate/forward.h"
 
 // Returns from the function if the expression is a negative errno.
 #define RETURN_IF_ERROR(expression)                     \
@@ -35,11 +39,17 @@
   }                                                                                 \
   static long Call_##name parameters
 
-namespace kernel {
+#define DIRECT_CALL(name, parameters)                                               \
+  static long Call_##name parameters;                                               \
+  extern "C" long __kernel_##name(long a, long b, long c, long d, long e, long f) { \
+    constexpr uint32_t kNumber = ::kernel::gate::CallNumber(#name);                 \
+    if (::kernel::gate::IsOpen()) return ::kernel::gate::Forward(a, b, c, d, e, f, kNumber); \
+    const long arguments[] = {a, b, c, d, e, f};                                    \
+    return ::kernel::Handle<Call_##name>(arguments);                                \
+  }                                                                                 \
+  static long Call_##name parameters
 
-// The result of a call that a signal has interrupted. It starts again after the handler if that has
-// SA_RESTART, and is EINTR otherwise. Programs never see this value.
-inline constexpr long kRestart = -512;
+namespace kernel {
 
 // For calls that fail with EINTR whatever SA_RESTART says.
 inline long NeverRestart(long result) { return result == kRestart ? -EINTR : result; }
@@ -53,14 +63,12 @@ inline int64_t Join(uint32_t low, uint32_t high) {
 struct CallHooks {
   // Runs before each call, with the kernel lock.
   void (*before_call)();
-  // Runs signal handlers, without the kernel lock, after a call of a task that is interrupted or
-  // needs attention.
-  // Gets the call's result, and returns whether a call that returned kRestart should start again.
-  bool (*deliver_signals)(long result);
+  // Runs after a call of a task that needs attention, with the kernel lock. Gets the call's result.
+  void (*after_call)(long result);
 };
 extern constinit CallHooks call_hooks;
 
-// A call without a name is not traced.
+// The name selects the call in a shared kernel. A call without one is not traced.
 using Handler = long (*)(const long* arguments);
 long Dispatch(long a, long b, long c, long d, long e, long f, Handler handler, const char* name);
 

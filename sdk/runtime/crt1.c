@@ -1,27 +1,40 @@
-// The entry point of a program: wasi:cli/run.
+// The entry points of a program: wasi:cli/run, and the layout by which a shared kernel starts it.
 //
 // musl learns of thread_local variables and of the size of threads' stacks from ELF's program
 // headers, so two of them are made up here.
 #include <elf.h>
 #include <stdlib.h>
 
+#include "../kernel/gate/interface.h"
 #include "libc.h"
 
 enum { kThreadStackSize = 1 << 20 };
 
-// The driver finds the mark and fills in the rest, which wasm-ld tells only where memory is shared.
+// The driver finds the mark and fills in the rest, which wasm-ld has no symbols for.
 static const volatile struct {
   char mark[16];
   size_t size;
   size_t alignment;
+  uint32_t constants_address;
+  uint32_t constants_size;
 } storage = {.mark = "backtab:storage"};
 
-long *__kernel_start(const long *auxv);
+// Defined by the linker.
+extern char __stack_low[], __heap_base[];
+
+// In sdk/kernel/gate.
+uint64_t backtab_gate_slot(long, long, long, long, long, long, long, long);
+uint32_t backtab_stack_pointer(void);
+
+long __kernel_start(long, long, long, long, long, long);
 void __wasm_call_ctors(void);
 int __main_void(void);
 
 // In programs with the C++ library: calls std::terminate for an exception that `run` lets escape.
 weak void *backtab_run_terminating(void *(*run)(void *), void *argument);
+
+// In programs that fork: the base of a stack (libc/process/continuation.h).
+weak void __run_forkable(void (*function)(void *), void *argument);
 
 // The arguments for main, as Linux lays them out on the stack.
 hidden long *__initial_stack;
@@ -32,19 +45,43 @@ static void *Run(void *unused) {
   exit(__main_void());
 }
 
-__attribute__((export_name("wasi:cli/run@0.2.0#run"))) int _start(void) {
+static void Start(void *unused) {
   static Elf32_Phdr headers[] = {{.p_type = PT_TLS},
                                  {.p_type = PT_GNU_STACK, .p_memsz = kThreadStackSize}};
-  static const long auxv[] = {AT_PHDR, (long)headers, AT_PHENT, sizeof *headers, AT_PHNUM,
-                              2,       AT_NULL,       0};
+  static const long auxv[] = {AT_PHDR, (long)headers, AT_PHENT, sizeof *headers, AT_PHNUM, 2};
   headers[0].p_vaddr = (Elf32_Addr)__builtin_wasm_tls_base();
   headers[0].p_filesz = headers[0].p_memsz = storage.size;
   headers[0].p_align = storage.alignment;
 
-  __initial_stack = __kernel_start(auxv);
+  // NOLINTNEXTLINE(performance-no-int-to-ptr)
+  __initial_stack = (long *)__kernel_start((long)auxv, 0, 0, 0, 0, 0);
+  if (!__initial_stack) __builtin_trap();
   char **arguments = (char **)__initial_stack + 1;
   __init_libc(arguments + __initial_stack[0] + 1, arguments[0]);
-  if (backtab_run_terminating) backtab_run_terminating(Run, NULL);
-  Run(NULL);
+  if (backtab_run_terminating) backtab_run_terminating(Run, unused);
+  Run(unused);
+}
+
+static void Begin(void *unused) {
+  if (__run_forkable) __run_forkable(Start, unused);
+  Start(unused);
+}
+
+__attribute__((export_name("wasi:cli/run@0.2.0#run"))) int _start(void) {
+  Begin(NULL);
   return 1;
+}
+
+// The host calls this on a new instance, before anything else.
+__attribute__((export_name("backtab:layout"))) const struct ImageLayout *backtab_layout(void) {
+  static struct ImageLayout layout;
+  layout.call_slot = (uint32_t)backtab_gate_slot;
+  layout.main_function = (uint32_t)Begin;
+  layout.stack_pointer = backtab_stack_pointer();
+  layout.thread_pointer = (uint32_t)__builtin_wasm_tls_base();
+  layout.stack_low = (uint32_t)__stack_low;
+  layout.constants_begin = storage.constants_address;
+  layout.constants_end = storage.constants_address + storage.constants_size;
+  layout.heap_begin = (uint32_t)__heap_base;
+  return &layout;
 }

@@ -4,7 +4,7 @@
 __attribute__((import_module("wasi:cli/exit@0.2.0"), import_name("exit"))) void backtab_exit(
     int failed);
 
-_Noreturn void __kernel_host_exit(int status) {
+_Noreturn void backtab_host_exit(int status) {
   backtab_exit((unsigned char)status != 0);
   __builtin_unreachable();
 }

@@ -27,7 +27,7 @@ libc_flags := $(target) $(warnings) -std=gnu17 -O2 -ffreestanding -fno-strict-al
     $(musl)/src/internal $(musl) sysroot/include sysroot/src/dlmalloc)
 cpp_flags := $(target) $(warnings) -std=c++20 -stdlib++-isystem sysroot/include/c++/v1
 kernel_flags := $(cpp_flags) -Os -DNDEBUG -fno-exceptions -fno-rtti -fno-threadsafe-statics \
-  -fno-c++-static-destructors -fvisibility=hidden -mgc -Isdk/kernel \
+  -fno-c++-static-destructors -fvisibility=hidden -mgc -Isdk/kernel -I. \
   '-D_LIBCPP_VERBOSE_ABORT(...)=__builtin_trap()' -D_LIBCPP_REMOVE_TRANSITIVE_INCLUDES
 
 libc_sources := $(sort $(wildcard sdk/libc/*/*.c sdk/libc/*/*.S))
@@ -51,9 +51,10 @@ endef
 $(eval $(call remember,libc,$(libc_sources)))
 $(eval $(call remember,kernel,$(kernel_sources)))
 $(eval $(call remember,headers,$(headers)))
-$(shell mkdir -p libc kernel $(out))
+$(shell mkdir -p libc kernel $(out)/gate $(out)/shared)
 
 ../stamps/runtime: headers.copied $(addprefix $(out)/,libc.a libkernel.a libmissing.a libwasi.a \
+    gate/libkernel.a shared/libkernel.a libprocesses.a processes_type.o \
     crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc)
 	rm -rf ../components
 	touch $@
@@ -70,7 +71,7 @@ all_headers := $(wildcard sdk/kernel/*.h sdk/kernel/*/*.h sdk/kernel/*/*/*.h sdk
 
 .PHONY: first
 first: kernel.pch
-	$(call compile_together,$(filter %.cc,$(kernel_sources)),$(kernel_flags) -include-pch kernel.pch)
+	$(call compile_together,$(filter-out %/shared/entry.cc,$(filter %.cc,$(kernel_sources))),$(kernel_flags) -include-pch kernel.pch)
 	$(call compile_together,$(filter-out %.S %/syscall.c,$(libc_sources)),$(libc_flags) -mgc)
 
 # ---- The kernel ----
@@ -81,30 +82,64 @@ $(kernel_objects): kernel.pch
 	$(launcher) $(clang) $(kernel_flags) $(if $(filter %.cc,$(source)),-include-pch kernel.pch) \
 	  -MMD -MP -c $(source) -o $@
 
-$(out)/libkernel.a: $(kernel_objects) kernel.list
-	rm -f libkernel.a
-	$(ar) rcs libkernel.a $(kernel_objects)
-	mv libkernel.a $@
+define archive
+rm -f $@.new
+$(ar) rcs $@.new $(filter %.o,$^)
+mv $@.new $@
+endef
 
-# The rows of system_calls.def that the kernel defines. It keeps its time while they are the same.
-kernel_calls.def: kernel_calls.checked ;
-kernel_calls.checked: $(out)/libkernel.a
-	$(nm) --defined-only --extern-only --format=just-symbols --quiet $< | \
-	  sed -n 's/^__kernel_\(.*\)/(\1,/p' | grep -Ff - sysroot/src/arch/system_calls.def >$@ || :
-	cmp -s $@ kernel_calls.def || cp $@ kernel_calls.def
+# names_of_calls FILES: prints the names of the calls that the files define.
+names_of_calls = $(nm) --defined-only --extern-only --format=just-symbols --quiet $1 | \
+  sed -n 's/^__kernel_//p' | sort -u
+# failing_calls NAME: makes an archive of calls that return ENOSYS, of the names on standard input.
+failing_calls = sed 's/.*/long __kernel_&(long, long, long, long, long, long) { return -ENOSYS; }/' | \
+  $(clang) $(target) -std=c23 -O1 -include errno.h -x c -c - -o $1.o && rm -f $@ && $(ar) rcs $@ $1.o
 
-# The other calls return ENOSYS. The driver looks for them in the linker's map.
-$(out)/libmissing.a: kernel_calls.def
-	grep -vFf $< sysroot/src/arch/system_calls.def | sed 's/^SYSTEM_CALL(\(.*\),.*/\1/' | \
-	  sed 's/.*/long __kernel_&(long, long, long, long, long, long) { return -ENOSYS; }/' >missing.c
-	$(clang) $(target) -std=c23 -O1 -include errno.h -c missing.c -o missing.o
-	rm -f $@
-	$(ar) rcs $@ missing.o
+# The linked kernel; what a shared kernel has beside it, or in place of its files; and what runs in
+# the instance of a program.
+linked_objects := $(filter-out kernel/shared.% kernel/gate.processes.%,$(kernel_objects))
+shared_objects := $(filter kernel/shared.%,$(kernel_objects))
+gate_objects := $(filter kernel/gate.%,$(kernel_objects))
+entry_object := kernel/shared.entry.o
+
+$(out)/libkernel.a: $(linked_objects) kernel.list
+	$(archive)
+
+$(out)/shared/libkernel.a: $(shared_objects) kernel.list
+	$(archive)
+
+$(out)/gate/libkernel.a: $(gate_objects) stubs.o kernel.list
+	$(archive)
+
+# The lists of calls.
+calls.checked: $(filter-out $(entry_object),$(kernel_objects)) kernel.list
+	$(call names_of_calls,$(linked_objects)) >linked.calls
+	$(call names_of_calls,$(filter-out $(entry_object),$(kernel_objects))) >all.calls
+	$(call names_of_calls,$(filter-out $(entry_object) $(gate_objects),$(kernel_objects))) | \
+	  sed 's/.*/CALL(&)/' >shared_calls.def
+	sed 's/.*/(&,/' linked.calls | grep -Ff - sysroot/src/arch/system_calls.def >kernel_calls.def
+	touch $@
+$(entry_object): calls.checked
+
+stubs.o: sdk/runtime/stubs.cc calls.checked sdk/kernel/gate/forward.h
+	$(launcher) $(clang) $(kernel_flags) -c $< -o $@
+
+# The driver looks for these two in the linker's map: the calls that no kernel has, and those that
+# only a shared kernel has.
+$(out)/libmissing.a: calls.checked
+	sed 's/^SYSTEM_CALL(\(.*\),.*/\1/' sysroot/src/arch/system_calls.def | grep -vxFf all.calls | \
+	  $(call failing_calls,missing)
+
+$(out)/libprocesses.a: calls.checked
+	grep -vxFf linked.calls all.calls | $(call failing_calls,processes)
+
+$(out)/processes_type.o: sdk/kernel/shared/host/instances.wit $(rules)
+	node "$(component_type)" $< processes | $(clang) $(target) -w -x assembler -c - -o $@
 
 # ---- The C library ----
 $(libc_objects): $(rules) headers.list
 	$(launcher) $(clang) $(libc_flags) -mgc -MD -MP -c $(source) -o $@
-libc/misc.syscall.o: kernel_calls.def
+libc/misc.syscall.o: calls.checked
 
 # A source replaces musl's of the same base name.
 $(out)/libc.a: $(libc_objects) libc.list

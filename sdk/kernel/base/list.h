@@ -21,7 +21,7 @@ class ListNode {
   bool linked() const { return next_ != nullptr; }
 
   // Does nothing if the element is in no list.
-  void Unlink() {
+  constexpr void Unlink() {
     if (next_ == nullptr) return;
     previous_->next_ = next_;
     next_->previous_ = previous_;
@@ -68,7 +68,7 @@ class List {
   T* back() { return empty() ? nullptr : static_cast<T*>(head_.previous_); }
 
   // These move an element that is in a list already.
-  void PushBack(T& element) { InsertBefore(&head_, element); }
+  constexpr void PushBack(T& element) { InsertBefore(&head_, element); }
   void PushFront(T& element) {
     if (front() != &element) InsertBefore(head_.next_, element);
   }
@@ -80,7 +80,7 @@ class List {
   }
 
  private:
-  static void InsertBefore(Node* successor, Node& node) {
+  static constexpr void InsertBefore(Node* successor, Node& node) {
     node.Unlink();
     node.next_ = successor;
     node.previous_ = successor->previous_;

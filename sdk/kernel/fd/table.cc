@@ -3,12 +3,9 @@
 #include <cerrno>
 #include <utility>
 
+#include "process/process.h"
+
 namespace kernel {
-namespace {
-
-constinit DescriptorTable table;
-
-}  // namespace
 
 int DescriptorTable::LowestFree(int lowest) const {
   while (Find(all_used_below_) != nullptr) ++all_used_below_;
@@ -38,10 +35,10 @@ long DescriptorTable::Close(int descriptor) {
   return 0;
 }
 
-DescriptorTable& Descriptors() { return table; }
+DescriptorTable& Descriptors() { return CurrentProcess().descriptors; }
 
 Ref<File> GetFile(int descriptor) {
-  File* const file = table.Find(descriptor);
+  File* const file = Descriptors().Find(descriptor);
   return file != nullptr && (file->flags() & O_PATH) == 0 ? file : nullptr;
 }
 

@@ -10,9 +10,6 @@ namespace kernel {
 
 class DescriptorTable {
  public:
-  // The hard limit of RLIMIT_NOFILE.
-  static constexpr int kMostDescriptors = 1 << 20;
-
   constexpr DescriptorTable() = default;
 
   // Null if the number is not open. Hold a Ref across anything that blocks.

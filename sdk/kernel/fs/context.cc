@@ -6,17 +6,12 @@
 #include "fs/host_inode.h"
 #include "fs/synthetic.h"
 #include "host/filesystem.h"
+#include "process/process.h"
 
 namespace kernel {
 namespace {
 
-struct Context {
-  Ref<Entry> root;
-  Ref<Entry> working_directory;
-  uint32_t creation_mask = 022;
-};
-
-constinit Context context;
+constinit Ref<Entry> root;
 constinit Vector<Ref<Entry>> disks;
 
 // What the root has unless its disk has the name.
@@ -37,7 +32,7 @@ Ref<Inode> EmptyDirectory(std::string_view path) {
 
 // Relative paths, such as ".", start at the root. Missing directories on the way are generated.
 Ref<Entry> MountPoint(std::string_view path) {
-  Ref<Entry> directory = context.root;
+  Ref<Entry> directory = root;
   for (size_t start = 0, end = 0; start < path.size(); start = end + 1) {
     end = std::min(path.find('/', start), path.size());
     const std::string_view name(path.data() + start, end - start);
@@ -54,9 +49,8 @@ Ref<Entry> MountPoint(std::string_view path) {
 }
 
 void MountAll() {
-  context.root = MakeRef<Entry>(nullptr, "", EmptyDirectory("/"));
-  context.root->set_defaults(MakeRef<RootDefaults>());
-  context.working_directory = context.root;
+  root = MakeRef<Entry>(nullptr, "", EmptyDirectory("/"));
+  root->set_defaults(MakeRef<RootDefaults>());
   MountPoint("dev")->Mount(NewDeviceDirectory());
 
   const Vector<host::Preopen> preopens = host::GetPreopens();
@@ -73,23 +67,24 @@ void MountAll() {
   }
 }
 
-Context& Mounted() {
-  if (!context.root) MountAll();
-  return context;
-}
-
 }  // namespace
 
-Entry& RootDirectory() { return *Mounted().root; }
+Entry& RootDirectory() {
+  if (!root) MountAll();
+  return *root;
+}
 
-Entry& WorkingDirectory() { return *Mounted().working_directory; }
+Entry& WorkingDirectory() {
+  const Ref<Entry>& directory = CurrentProcess().working_directory;
+  return directory ? *directory : RootDirectory();
+}
 
-void SetWorkingDirectory(Entry& directory) { Mounted().working_directory = &directory; }
+void SetWorkingDirectory(Entry& directory) { CurrentProcess().working_directory = &directory; }
 
-uint32_t& CreationMask() { return context.creation_mask; }
+uint32_t& CreationMask() { return CurrentProcess().creation_mask; }
 
 const Vector<Ref<Entry>>& Disks() {
-  Mounted();
+  RootDirectory();
   return disks;
 }
 

@@ -6,8 +6,7 @@
 
 #include <algorithm>
 
-#include "fd/table.h"
-#include "process/identity.h"
+#include "process/process.h"
 #include "system_call.h"
 
 namespace kernel {
@@ -15,8 +14,10 @@ namespace {
 
 struct Range {
   FileId file;
-  // A PathFile, or the process's descriptor table.
+  // A PathFile or a Process.
   const void* owner = nullptr;
+  // The id of the latter.
+  int process = -1;
   // Locks of flock do not interact with the others.
   bool is_flock = false;
   int16_t type = F_UNLCK;
@@ -38,6 +39,7 @@ struct HeldLock : Range, ListNode<>, Allocated {
 
 // An owner's locks on a file never overlap, and those that touch have different types.
 constinit List<HeldLock> held_locks;
+constinit List<HeldLock> awaited_locks;
 constinit WaitQueue lock_waiters;
 
 // The conflicting lock that starts first.
@@ -75,9 +77,27 @@ void Apply(Range wanted) {
   lock_waiters.Notify();
 }
 
+// Whether the process that holds the lock waits, perhaps through others, for the calling one. As on
+// Linux, the search is bounded and knows only record locks.
+bool WouldDeadlock(const Range& wanted) {
+  constexpr int kLongestCycle = 10;
+  const Range* blocker = FindConflict(wanted);
+  for (int step = 0; step < kLongestCycle && blocker != nullptr && blocker->process > 0; ++step) {
+    if (blocker->owner == wanted.owner) return true;
+    const void* const holder = std::exchange(blocker, nullptr)->owner;
+    for (const HeldLock& awaited : awaited_locks) {
+      if (awaited.owner == holder) blocker = FindConflict(awaited);
+    }
+  }
+  return false;
+}
+
 long Acquire(const Range& wanted, bool waits) {
   while (wanted.type != F_UNLCK && FindConflict(wanted) != nullptr) {
     if (!waits) return -EAGAIN;
+    if (WouldDeadlock(wanted)) return -EDEADLK;
+    HeldLock awaited(wanted);
+    awaited_locks.PushBack(awaited);
     RETURN_IF_ERROR(lock_waiters.Wait(kAllEvents, kNever, "a file lock"));
   }
   Apply(wanted);
@@ -117,7 +137,7 @@ void DescribeConflict(const Range& wanted, struct flock& answer) {
   answer.l_whence = SEEK_SET;
   answer.l_start = found->first;
   answer.l_len = found->last == INT64_MAX ? 0 : found->last - found->first + 1;
-  answer.l_pid = found->owner == &Descriptors() ? ProcessId() : -1;
+  answer.l_pid = found->process;
 }
 
 }  // namespace
@@ -129,7 +149,8 @@ long ControlLocks(PathFile& file, int command, UserAddress argument) {
   struct flock request;
   RETURN_IF_ERROR(address.Read(request));
   Range wanted;
-  wanted.owner = of_file ? static_cast<const void*>(&file) : &Descriptors();
+  wanted.owner = of_file ? static_cast<const void*>(&file) : &CurrentProcess();
+  if (!of_file) wanted.process = ProcessId();
   RETURN_IF_ERROR(ReadRange(file, request, wanted));
   if (of_file && request.l_pid != 0) return -EINVAL;
   if (command == F_GETLK || command == F_OFD_GETLK) {
@@ -144,7 +165,7 @@ long ControlLocks(PathFile& file, int command, UserAddress argument) {
 
 void ReleaseProcessLocks(PathFile& file) {
   for (HeldLock& held : held_locks) {
-    if (held.owner != &Descriptors() || held.file != file.inode().id()) continue;
+    if (held.owner != &CurrentProcess() || held.file != file.inode().id()) continue;
     delete &held;
     lock_waiters.Notify();
   }

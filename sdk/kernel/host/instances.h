@@ -1,7 +1,7 @@
 // The host's instances of programs, in which the processes of a shared kernel run
 // (docs/internals/processes.md). shim/src/wasi/processes is the other end.
 //
-// Only LoadImage lets another thread run.
+// Only LoadImage, Enter and DescribeTrap let another thread run.
 
 #ifndef BACKTAB_KERNEL_HOST_INSTANCES_H_
 #define BACKTAB_KERNEL_HOST_INSTANCES_H_
@@ -49,6 +49,22 @@ bool GrowInstance(InstanceId instance, size_t units);
 // The ranges must exist, and may overlap.
 void Copy(Location to, Location from, size_t size);
 void Zero(Location to, size_t size);
+
+// Calls a function of the instance, with these values of its stack pointer and thread pointer.
+void Enter(InstanceId instance, uint32_t function, uint32_t argument, uint32_t stack_pointer,
+           uint32_t thread_pointer);
+
+// Makes the calling thread's next trap start the thread again instead of ending the node.
+void CatchNextTrap();
+
+// These are about the trap that has started the calling thread again. The first returns the signal
+// that the same fault has on Linux, the second the cause and the stack.
+int SignalOfTrap();
+String DescribeTrap();
+
+// Remembers the calling thread's trap, and ends the node with it.
+void KeepTrap();
+[[noreturn]] void EndWithKeptTrap();
 
 }  // namespace kernel::host
 

@@ -25,7 +25,7 @@ void wasi_get_environment(WasiList<WasiVariable>*);
 WASI_IMPORT("cli/environment", "initial-cwd") void wasi_initial_cwd(WasiOptionalString*);
 
 // The C library has two versions of this, one of them for hosts without exit-with-code.
-extern "C" [[noreturn]] void __kernel_host_exit(int status);
+extern "C" [[noreturn]] void backtab_host_exit(int status);
 
 // Defined by the linker.
 extern "C" char __stack_low[], __stack_high[];
@@ -81,6 +81,6 @@ String InitialDirectory() {
 uintptr_t MainStackBegin() { return reinterpret_cast<uintptr_t>(__stack_low); }
 size_t MainStackSize() { return reinterpret_cast<uintptr_t>(__stack_high) - MainStackBegin(); }
 
-void Exit(int status) { __kernel_host_exit(status); }
+void Exit(int status) { backtab_host_exit(status); }
 
 }  // namespace kernel::host

@@ -11,7 +11,7 @@ BUILT_IN("[thread-resume-later]") void thread_resume_later(int thread);
 BUILT_IN("[thread-yield]") int thread_yield();
 
 // In threads_start.S.
-extern "C" void __kernel_begin_thread(void* start);
+extern "C" void backtab_begin_thread(void* start);
 
 namespace kernel::host {
 
@@ -19,7 +19,7 @@ static_assert(offsetof(ThreadStart, stack_top) == 0 && offsetof(ThreadStart, tls
                   offsetof(ThreadStart, run) == 8,
               "threads_start.S reads these members");
 
-int CreateThread(ThreadStart* start) { return thread_new(__kernel_begin_thread, start); }
+int CreateThread(ThreadStart* start) { return thread_new(backtab_begin_thread, start); }
 int CurrentThread() { return thread_index(); }
 void SuspendThread() { thread_suspend(); }
 void ResumeThread(int thread) { thread_resume_later(thread); }

@@ -12,9 +12,6 @@
 #define HOST_EXPORT(name) extern "C"
 #endif
 
-// Calls the function with the stack pointer at `top`, which is aligned to 16 bytes.
-extern "C" void __kernel_call_on_stack(void (*function)(void*), void* argument, uintptr_t top);
-
 namespace kernel::host {
 
 // What a new thread starts with. It must stay valid until `run` is called.

@@ -5,6 +5,7 @@
 #include "host/memory.h"
 #include "mm/pages.h"
 #include "process/limits.h"
+#include "system_call.h"
 
 namespace kernel {
 
@@ -21,16 +22,20 @@ bool MayGrow(size_t address_space, size_t data) {
          (non_data_bytes != nullptr && reserved - non_data_bytes() + data <= limit);
 }
 
-extern "C" uintptr_t __kernel_heap_map(size_t size, int zeroed) {
+// Returns 0 when there is no memory.
+DIRECT_CALL(heap_map, (size_t size, int zeroed)) {
   const uintptr_t address = MayGrow(size, size) ? ReservePages(size, Purpose::kHeap) : 0;
   if (address != 0) CommitPages(address, size, zeroed != 0 ? Contents::kZeros : Contents::kAny);
-  return address;
+  return static_cast<long>(address);
 }
 
-extern "C" void __kernel_heap_unmap(uintptr_t address, size_t size) { ReleasePages(address, size); }
+DIRECT_CALL(heap_unmap, (UserAddress address, size_t size)) {
+  ReleasePages(address, size);
+  return 0;
+}
 
-extern "C" int __kernel_heap_resize(uintptr_t address, size_t old_size, size_t new_size,
-                                    int zeroed) {
+// Shrinks a block, or extends it in place. Returns whether it could.
+DIRECT_CALL(heap_resize, (UserAddress address, size_t old_size, size_t new_size, int zeroed)) {
   if (new_size <= old_size) {
     ReleasePages(address + new_size, old_size - new_size);
     return 1;
@@ -41,10 +46,10 @@ extern "C" int __kernel_heap_resize(uintptr_t address, size_t old_size, size_t n
   return 1;
 }
 
-extern "C" long __kernel_mmap_anonymous(long /*address*/, long size, long /*protection*/,
-                                        long /*flags*/, long /*descriptor*/, long /*offset*/) {
-  const uintptr_t address = __kernel_heap_map(WholePages(static_cast<size_t>(size)), 1);
-  return address != 0 ? static_cast<long>(address) : -ENOMEM;
+// Takes the arguments of mmap2, of which only the size matters.
+DIRECT_CALL(mmap_anonymous, (UserAddress /*address*/, size_t size)) {
+  const long address = Call_heap_map(WholePages(size), 1);
+  return address != 0 ? address : -ENOMEM;
 }
 
 }  // namespace kernel

@@ -1,49 +1,57 @@
 #include "process/arguments.h"
 
+#include "base/user_memory.h"
 #include "host/process.h"
+#include "process/process.h"
 
 namespace kernel {
 namespace {
 
-// The arguments, the environment, and a copy of argv[0].
-constinit String* block = nullptr;
-constinit size_t environment_start = 0;
-constinit size_t path_start = 0;
+constinit Arguments* first = nullptr;
 
-std::string_view Part(size_t start, size_t end) {
-  return block != nullptr ? std::string_view(block->data() + start, end - start) : "";
+void AppendBlock(String& text, size_t begin, size_t end) {
+  const Process& process = CurrentProcess();
+  if (process.thread_count == 0) return;
+  const size_t start = text.size();
+  text.append(process.arguments->strings.data() + begin, end - begin);
+  if (process.arguments_address == 0) return;
+  CopyIn(text.data() + start, process.arguments_address + begin, end - begin);
 }
-
-struct AllocatedString : Allocated {
-  String text;
-};
 
 }  // namespace
 
-ArgumentCounts LoadArguments() {
-  block = &(new AllocatedString)->text;
-  size_t arguments = host::AppendArguments(*block);
+Arguments& LoadArguments() {
+  first = new Arguments;
+  first->Retain();
+  first->argument_count = host::AppendArguments(first->strings);
   // Linux, too, gives a program without arguments an empty one.
-  if (arguments == 0) block->append("", ++arguments);
-  environment_start = block->size();
-  const size_t variables = host::AppendEnvironment(*block);
-  path_start = block->size();
-  block->append(block->data(), std::string_view(block->data()).size());
-  return {arguments, variables};
+  if (first->argument_count == 0) first->strings.append("", ++first->argument_count);
+  first->environment_start = first->strings.size();
+  first->variable_count = host::AppendEnvironment(first->strings);
+  first->path.append(first->strings.data(), std::string_view(first->strings.data()).size());
+  return *first;
 }
 
-std::string_view ArgumentBlock() { return Part(0, environment_start); }
-std::string_view EnvironmentBlock() { return Part(environment_start, path_start); }
-std::string_view ProgramPath() { return Part(path_start, block != nullptr ? block->size() : 0); }
+const Arguments& FirstArguments() { return *first; }
 
-std::string_view ProgramName() {
-  std::string_view name = ProgramPath();
+std::string_view ProgramName(const Arguments& arguments) {
+  std::string_view name = arguments.path;
   name.remove_prefix(name.rfind('/') + 1);
   return name;
 }
 
+void AppendArgumentBlock(String& text) {
+  AppendBlock(text, 0, CurrentProcess().arguments->environment_start);
+}
+
+void AppendEnvironmentBlock(String& text) {
+  const Arguments& arguments = *CurrentProcess().arguments;
+  AppendBlock(text, arguments.environment_start, arguments.strings.size());
+}
+
 std::string_view InitialVariable(std::string_view name) {
-  const std::string_view all = EnvironmentBlock();
+  std::string_view all = FirstArguments().strings;
+  all.remove_prefix(FirstArguments().environment_start);
   for (size_t start = 0; start < all.size();) {
     std::string_view variable(all.data() + start);
     start += variable.size() + 1;

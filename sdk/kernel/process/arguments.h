@@ -1,4 +1,4 @@
-// What the process was started with.
+// What a process was started with.
 
 #ifndef BACKTAB_KERNEL_PROCESS_ARGUMENTS_H_
 #define BACKTAB_KERNEL_PROCESS_ARGUMENTS_H_
@@ -7,28 +7,41 @@
 #include <string_view>
 
 #include "base/containers.h"
+#include "base/ref.h"
 
 namespace kernel {
 
-struct ArgumentCounts {
-  size_t arguments;
-  size_t variables;
+// Where the first program seems to be.
+inline constexpr std::string_view kFirstProgramDirectory = "/.program/";
+
+// They never change, and a child shares them with its parent.
+struct Arguments : RefCounted {
+  // The arguments and then the environment, each string with its null byte. They lie next to each
+  // other, as on Linux, where programs overwrite both with their process title.
+  String strings;
+  size_t environment_start = 0;
+  size_t argument_count = 0;
+  size_t variable_count = 0;
+  // The name by which the program was started.
+  String path;
+  // The absolute path of its file; empty for the node's first program, which has none.
+  String executable;
 };
 
-// Gets the arguments and the environment from the host. They lie next to each other, as on Linux,
-// where programs overwrite both with their process title.
-ArgumentCounts LoadArguments();
+// Gets those of the node's first program from the host.
+Arguments& LoadArguments();
 
-// Strings that each end with a null byte. They lie in the program's memory, and it may change them.
-std::string_view ArgumentBlock();
-std::string_view EnvironmentBlock();
+// The same again.
+const Arguments& FirstArguments();
 
-// argv[0] as it was at the start, followed by a null byte, and its last component, which is the
-// first name of the main thread.
-std::string_view ProgramPath();
-std::string_view ProgramName();
+// The last component of the path, which is the first name of the main thread.
+std::string_view ProgramName(const Arguments& arguments);
 
-// The value of a variable in the initial environment; empty if there is none.
+// The calling process's arguments or environment, as they are now in its memory.
+void AppendArgumentBlock(String& text);
+void AppendEnvironmentBlock(String& text);
+
+// The value of a variable in the first program's environment; empty if there is none.
 std::string_view InitialVariable(std::string_view name);
 
 // Asks the host for the absolute path of the directory that the program starts in.

@@ -4,10 +4,8 @@
 #include <csignal>
 
 #include "host/clock.h"
-#include "process/limits.h"
-#include "signal/pending.h"
-#include "time/clocks.h"
-#include "wait/timer.h"
+#include "process/placement.h"
+#include "process/process.h"
 
 namespace kernel {
 namespace {
@@ -18,7 +16,8 @@ Nanoseconds TimeLeft(uint64_t limit) {
   return std::max<Nanoseconds>(static_cast<Nanoseconds>(limit) * kSecond - ProcessCpuTime(), 0);
 }
 
-void Check(Timer&) {
+void Check(Timer& timer) {
+  const ActingAs owner(static_cast<CpuLimitTimer&>(timer).process);
   const Limit limit = GetLimit(RLIMIT_CPU);
   if (TimeLeft(limit.hard) == 0) {
     SendSignal(nullptr, {.number = SIGKILL, .code = SI_KERNEL});
@@ -30,10 +29,16 @@ void Check(Timer&) {
   EnforceCpuLimit();
 }
 
-constinit Timer timer(Check, Timer::Urgency::kPrompt);
-
 }  // namespace
 
-void EnforceCpuLimit() { timer.Start(AddTimes(host::Now(), TimeLeft(SoftLimit(RLIMIT_CPU)))); }
+CpuLimitTimer::CpuLimitTimer(Process& owner) : Timer(Check, Urgency::kPrompt), process(owner) {}
+
+void EnforceCpuLimit() {
+  CpuLimitTimer*& timer = CurrentProcess().cpu_limit_timer;
+  if (timer == nullptr) timer = new CpuLimitTimer(CurrentProcess());
+  // Other processes may use the time meanwhile, which must not become a busy wait.
+  const Nanoseconds left = TimeLeft(SoftLimit(RLIMIT_CPU));
+  timer->Start(AddTimes(host::Now(), left > 0 ? std::max(left, 10 * kMillisecond) : 0));
+}
 
 }  // namespace kernel

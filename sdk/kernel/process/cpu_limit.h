@@ -1,11 +1,21 @@
-// RLIMIT_CPU: SIGXCPU once a second from the soft limit on, and SIGKILL at the hard limit.
+// RLIMIT_CPU.
 
 #ifndef BACKTAB_KERNEL_PROCESS_CPU_LIMIT_H_
 #define BACKTAB_KERNEL_PROCESS_CPU_LIMIT_H_
 
+#include "base/heap.h"
+#include "wait/timer.h"
+
 namespace kernel {
 
-// Call this after the limit has changed.
+struct Process;
+
+struct CpuLimitTimer : Timer, Allocated {
+  explicit CpuLimitTimer(Process& owner);
+  Process& process;
+};
+
+// Call this when the calling process's limit has changed.
 void EnforceCpuLimit();
 
 }  // namespace kernel

@@ -2,8 +2,7 @@
 
 #include <utility>
 
-#include "host/process.h"
-#include "system_call.h"
+#include "process/process.h"
 
 namespace kernel {
 namespace {
@@ -20,14 +19,8 @@ void AddExitHook(ExitHook& hook) {
 }
 
 void RunExitHooks() {
-  while (hooks != nullptr) std::exchange(hooks, hooks->next)->run();
+  if (std::exchange(CurrentProcess().has_run_exit_hooks, true)) return;
+  for (const ExitHook* hook = hooks; hook != nullptr; hook = hook->next) hook->run();
 }
-
-void ExitProcess(int status) {
-  RunExitHooks();
-  host::Exit(status & 0xff);
-}
-
-SYSTEM_CALL(exit_group, (int status)) { ExitProcess(status); }
 
 }  // namespace kernel

@@ -5,8 +5,8 @@
 
 namespace kernel {
 
-// Work that must be done before the process ends, such as writing back shared mappings. Hooks are
-// `constinit` globals.
+// Work that must be done before a process ends, such as writing back shared mappings. Hooks are
+// `constinit` globals, and run for every process that ends, which is then the calling one.
 struct ExitHook {
   void (*run)();
   ExitHook* next = nullptr;
@@ -15,10 +15,10 @@ struct ExitHook {
 // Adding a hook again does nothing.
 void AddExitHook(ExitHook& hook);
 
-// Runs each hook once, the latest first. For endings that do not go through ExitProcess.
+// Runs the hooks, the latest first, unless they have run for this process.
 void RunExitHooks();
 
-// Runs the hooks and ends all threads. Call it with the kernel lock held.
+// In a linked kernel: runs the hooks and ends all threads. Call it with the kernel lock held.
 [[noreturn]] void ExitProcess(int status);
 
 }  // namespace kernel

@@ -1,5 +1,5 @@
 // Who the program is. It runs as an ordinary user, because servers refuse to run as root or try to
-// become another user. It is alone in its session and process group.
+// become another user.
 
 #ifndef BACKTAB_KERNEL_PROCESS_IDENTITY_H_
 #define BACKTAB_KERNEL_PROCESS_IDENTITY_H_
@@ -11,10 +11,14 @@ namespace kernel {
 inline constexpr uint32_t kUserId = 1000;
 inline constexpr uint32_t kGroupId = 1000;
 
-inline constexpr int kParentProcessId = 1;
+// The parent of the first process, and of orphans.
+inline constexpr int kInitProcessId = 1;
 
-// Also the id of the main thread, the process group and the session.
-constexpr int ProcessId() { return 42; }
+// The first process leads a session and a process group.
+inline constexpr int kFirstProcessId = 42;
+
+// The calling process's, which is also the id of its main thread.
+int ProcessId();
 
 }  // namespace kernel
 

@@ -15,7 +15,6 @@
 #include "process/arguments.h"
 #include "system_call.h"
 #include "thread/thread.h"
-#include "time/clocks.h"
 
 namespace kernel {
 
@@ -25,6 +24,7 @@ std::string_view Hostname() {
 }
 
 MemoryUse MeasureMemory() {
+  if (ThreadCount() == 0) return {host::kMostMemory / kPageSize, 0, 0, 0};
   const size_t mapped = (host::SpareMemoryBegin() + ReservedBytes()) / kPageSize;
   size_t resident = mapped;
   for (const Region& region : Regions()) {
@@ -34,7 +34,7 @@ MemoryUse MeasureMemory() {
 }
 
 unsigned LoadAverage(unsigned scale) {
-  const Nanoseconds busy = ProcessCpuTime() / kMillisecond;
+  const Nanoseconds busy = (host::Now() - IdleTime()) / kMillisecond;
   return static_cast<unsigned>(busy * scale / (busy + IdleTime() / kMillisecond + 1));
 }
 

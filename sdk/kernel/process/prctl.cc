@@ -1,30 +1,17 @@
-// prctl. There are no core dumps, no privileges and no parent that could end, so most settings are
-// only remembered.
+// prctl. There are no core dumps and no privileges, so most settings are only remembered.
 
 #include <sys/prctl.h>
 
 #include <csignal>
 #include <string_view>
 
+#include "process/process.h"
 #include "system_call.h"
-#include "thread/thread.h"
 
 namespace kernel {
 namespace {
 
-constexpr unsigned long kDefaultTimerSlack = 50'000;
 constexpr unsigned long kLastCapability = 40;
-
-struct Settings {
-  int death_signal = 0;
-  unsigned long timer_slack = kDefaultTimerSlack;
-  bool dumpable = true;
-  bool keeps_capabilities = false;
-  bool no_new_privileges = false;
-  bool subreaper = false;
-  bool huge_pages_disabled = false;
-};
-constinit Settings settings;
 
 long SetFlag(bool& flag, unsigned long value) {
   if (value > 1) return -EINVAL;
@@ -54,6 +41,7 @@ long GetName(UserAddress to) {
 // Unlike Linux, this does not require unused arguments to be zero: a caller that leaves them out
 // passes whatever lies on its stack.
 SYSTEM_CALL(prctl, (int option, unsigned long value)) {
+  ProcessSettings& settings = CurrentProcess().settings;
   switch (option) {
     case PR_SET_NAME:
       return SetName(User<char>(value));
@@ -86,7 +74,7 @@ SYSTEM_CALL(prctl, (int option, unsigned long value)) {
     case PR_GET_THP_DISABLE:
       return settings.huge_pages_disabled;
     case PR_SET_TIMERSLACK:
-      settings.timer_slack = value != 0 ? value : kDefaultTimerSlack;
+      settings.timer_slack = value != 0 ? value : ProcessSettings::kDefaultTimerSlack;
       return 0;
     case PR_GET_TIMERSLACK:
       return static_cast<long>(settings.timer_slack);

@@ -1,60 +1,75 @@
-// The calls on process ids, groups, sessions, children and priorities, for a process that is alone.
+// The calls on process ids, groups, sessions and priorities.
 
 #include <sys/resource.h>
-#include <sys/wait.h>
 
 #include <algorithm>
 
-#include "process/identity.h"
+#include "process/placement.h"
+#include "process/process.h"
 #include "system_call.h"
-#include "thread/thread.h"
 
 namespace kernel {
 namespace {
 
-long GroupOf(int process) { return FindThread(process) != nullptr ? ProcessId() : -ESRCH; }
+// The id of any thread stands for its process.
+Process* ProcessOf(int id) {
+  const Thread* const thread = FindThread(id);
+  return thread != nullptr ? &thread->process : FindProcess(id);
+}
 
-// Whether the first two arguments of getpriority or setpriority name the thread.
-bool Selects(int kind, int id, const Thread& thread) {
-  if (kind == PRIO_PROCESS) return &thread == FindThread(id);
-  return id == 0 || id == (kind == PRIO_PGRP ? ProcessId() : static_cast<int>(kUserId));
+// Calls `visit` for the threads that the first two arguments of getpriority or setpriority name.
+template <typename Visit>
+void ForSelected(int kind, int id, Visit visit) {
+  for (Process* const process : Processes()) {
+    for (Thread& thread : process->threads) {
+      const int own = kind == PRIO_PROCESS ? thread.id
+                      : kind == PRIO_PGRP  ? process->group
+                                           : static_cast<int>(kUserId);
+      const int callers = kind == PRIO_PROCESS ? CurrentThread().id
+                          : kind == PRIO_PGRP  ? CurrentProcess().group
+                                               : own;
+      if (own == (id == 0 ? callers : id)) visit(thread);
+    }
+  }
 }
 
 }  // namespace
 
 SYSTEM_CALL(getpid, ()) { return ProcessId(); }
-SYSTEM_CALL(getppid, ()) { return kParentProcessId; }
-SYSTEM_CALL(getpgid, (int process)) { return GroupOf(process); }
-SYSTEM_CALL(getsid, (int process)) { return GroupOf(process); }
+SYSTEM_CALL(getppid, ()) { return CurrentProcess().parent_id; }
 
-// Linux refuses these two to the leader of a session. Daemons expect them to work, and the result
-// that they ask for holds already.
-SYSTEM_CALL(setsid, ()) { return ProcessId(); }
-
-SYSTEM_CALL(setpgid, (int process, int group)) {
-  if (group < 0) return -EINVAL;
-  if (process != 0 && process != ProcessId()) return -ESRCH;
-  return group == 0 || group == ProcessId() ? 0 : -EPERM;
+SYSTEM_CALL(getpgid, (int id)) {
+  const Process* const process = ProcessOf(id);
+  return process != nullptr ? process->group : -ESRCH;
 }
 
-SYSTEM_CALL(waitid, (int kind, int id, UserAddress, unsigned options)) {
-  constexpr unsigned kStates = WEXITED | WSTOPPED | WCONTINUED;
-  constexpr unsigned kThreadOptions = 0xe000'0000;
-  if ((options & kStates) == 0 ||
-      (options & ~(kStates | WNOHANG | WNOWAIT | kThreadOptions)) != 0) {
-    return -EINVAL;
-  }
-  const bool valid = kind == P_ALL || (kind == P_PID && id > 0) || (kind == P_PGID && id >= 0);
-  return valid ? -ECHILD : -EINVAL;
+SYSTEM_CALL(getsid, (int id)) {
+  const Process* const process = ProcessOf(id);
+  return process != nullptr ? process->session : -ESRCH;
+}
+
+SYSTEM_CALL(setsid, ()) {
+  Process& process = CurrentProcess();
+  RETURN_IF_ERROR(CheckGroupChange(process, 0));
+  return process.session = process.group = process.id;
+}
+
+SYSTEM_CALL(setpgid, (int id, int group)) {
+  if (group < 0) return -EINVAL;
+  Process* const process = FindProcess(id);
+  if (process == nullptr) return -ESRCH;
+  if (group == 0) group = process->id;
+  RETURN_IF_ERROR(CheckGroupChange(*process, group));
+  process->group = group;
+  return 0;
 }
 
 // The result is 20 minus the lowest niceness, so that it is never negative.
 SYSTEM_CALL(getpriority, (int kind, int id)) {
   if (kind < PRIO_PROCESS || kind > PRIO_USER) return -EINVAL;
   long result = -ESRCH;
-  for (const Thread& thread : Threads()) {
-    if (Selects(kind, id, thread)) result = std::max<long>(result, 20 - thread.niceness);
-  }
+  ForSelected(kind, id,
+              [&](const Thread& thread) { result = std::max<long>(result, 20 - thread.niceness); });
   return result;
 }
 
@@ -62,15 +77,14 @@ SYSTEM_CALL(getpriority, (int kind, int id)) {
 SYSTEM_CALL(setpriority, (int kind, int id, int wanted)) {
   if (kind < PRIO_PROCESS || kind > PRIO_USER) return -EINVAL;
   long result = -ESRCH;
-  for (Thread& thread : Threads()) {
-    if (!Selects(kind, id, thread)) continue;
+  ForSelected(kind, id, [&](Thread& thread) {
     if (wanted < thread.niceness) {
       result = -EACCES;
     } else {
       thread.niceness = static_cast<uint8_t>(std::min(wanted, 19));
       if (result == -ESRCH) result = 0;
     }
-  }
+  });
   return result;
 }
 

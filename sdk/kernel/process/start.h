@@ -3,9 +3,11 @@
 #ifndef BACKTAB_KERNEL_PROCESS_START_H_
 #define BACKTAB_KERNEL_PROCESS_START_H_
 
-// Sets up the process and returns what Linux puts on a new program's stack: argc, the arguments,
-// the environment and the auxiliary vector, which begins with the pairs in `auxiliary` up to
-// AT_NULL.
-extern "C" long* __kernel_start(const long* auxiliary);
+namespace kernel {
+
+// Gives the calling process the host's standard streams, arguments and environment.
+void PrepareFirstProcess();
+
+}  // namespace kernel
 
 #endif  // BACKTAB_KERNEL_PROCESS_START_H_

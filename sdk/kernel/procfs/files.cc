@@ -6,11 +6,11 @@ namespace kernel {
 namespace {
 
 constexpr char kStat[] =
-    "$t ($n) $s 1 $p $p 0 -1 0 0 0 0 0 $c 0 0 0 $P $N $T 0 0 $b $r 4294967295"
+    "$t ($n) $s $q $j $J 0 -1 0 0 0 0 0 $c 0 0 0 $P $N $T 0 0 $b $r 4294967295"
     " 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n";
 
 constexpr char kStatus[] =
-    "Name:\t$n\nUmask:\t$u\nState:\t$S\nTgid:\t$p\nPid:\t$t\nPPid:\t1\nTracerPid:\t0\n"
+    "Name:\t$n\nUmask:\t$u\nState:\t$S\nTgid:\t$p\nPid:\t$t\nPPid:\t$q\nTracerPid:\t0\n"
     "Uid:\t1000\t1000\t1000\t1000\nGid:\t1000\t1000\t1000\t1000\nGroups:\t1000 \n"
     "VmPeak:\t$K\nVmSize:\t$V\nVmHWM:\t$K\nVmRSS:\t$R\nVmData:\t$R\nVmSwap:\t0 kB\n"
     "Threads:\t$T\nCapEff:\t0000000000000000\nCpus_allowed:\t1\nCpus_allowed_list:\t0\n";
@@ -46,7 +46,7 @@ constexpr GeneratedFile kFiles[] = {
     {"/proc/#/comm", "$n\n"},
     {"/proc/#/cwd", ">$w"},
     {"/proc/#/environ", "$e"},
-    {"/proc/#/exe", ">/.program/$x"},
+    {"/proc/#/exe", ">$x"},
     {"/proc/#/fd/*", ">$d"},
     {"/proc/#/limits", "$l"},
     {"/proc/#/maps", "$m"},

@@ -10,16 +10,12 @@
 #include "fs/path_file.h"
 #include "host/clock.h"
 #include "host/memory.h"
-#include "host/process.h"
 #include "host/random.h"
 #include "mm/mappings.h"
 #include "mm/pages.h"
-#include "process/arguments.h"
-#include "process/identity.h"
-#include "process/limits.h"
 #include "process/machine.h"
-#include "thread/thread.h"
-#include "time/clocks.h"
+#include "process/placement.h"
+#include "process/process.h"
 
 namespace kernel {
 namespace {
@@ -127,8 +123,10 @@ void AppendMapping(String& text, const Region& region, const char* name, bool wi
 
 // What mmap has not returned is the main stack, the program's data, or its heap.
 void AppendMappings(String& text, bool with_sizes) {
-  const uintptr_t stack = host::MainStackBegin() & ~(kPageSize - 1);
-  const uintptr_t stack_end = WholePages(host::MainStackBegin() + host::MainStackSize());
+  if (ThreadCount() == 0) return;
+  const StackRange main_stack = CurrentProcess().main_stack;
+  const uintptr_t stack = main_stack.low & ~(kPageSize - 1);
+  const uintptr_t stack_end = WholePages(main_stack.low + main_stack.size);
   const uintptr_t memory_end = host::MemoryStart() + host::MemorySize();
   std::span<const Region> regions = Regions();
   for (uintptr_t address = host::MemoryStart(); address < memory_end;) {
@@ -153,10 +151,29 @@ void AppendMappings(String& text, bool with_sizes) {
   }
 }
 
+void AppendExecutable(String& text) {
+  const String& path = CurrentProcess().arguments->executable;
+  if (!path.empty()) return Append(text, path);
+  Append(text, kFirstProgramDirectory);
+  Append(text, ProgramName(FirstArguments()));
+}
+
+std::string_view StateName(const Thread& thread) {
+  const char state = StateOf(thread.process);
+  if (state != 0) return state == 'Z' ? "Z (zombie)" : "T (stopped)";
+  return thread.task.blocked ? "S (sleeping)" : "R (running)";
+}
+
 uint64_t NumberOf(char variable, const Thread& thread, Subject subject) {
   switch (variable) {
     case 'p':
       return ProcessId();
+    case 'q':
+      return CurrentProcess().parent_id;
+    case 'j':
+      return CurrentProcess().group;
+    case 'J':
+      return CurrentProcess().session;
     case 'T':
       return ThreadCount();
     case 'o':
@@ -182,10 +199,9 @@ uint64_t NumberOf(char variable, const Thread& thread, Subject subject) {
     case 'P':
       return 20 + thread.niceness;
     case 'c':
-      if (subject.thread != 0) return CpuTime(thread.task) / kTick;
-      [[fallthrough]];
+      return (subject.thread != 0 ? CpuTime(thread.task) : ProcessCpuTime()) / kTick;
     case 'C':
-      return ProcessCpuTime() / kTick;
+      return (host::Now() - IdleTime()) / kTick;
     case 'i':
     case 'I':
       return IdleTime() / kTick;
@@ -207,11 +223,11 @@ void AppendVariable(String& text, char variable, const Thread& thread, Subject s
     case 'w':
       return Append(text, WorkingDirectory().Path());
     case 'a':
-      return Append(text, ArgumentBlock());
+      return AppendArgumentBlock(text);
     case 'e':
-      return Append(text, EnvironmentBlock());
+      return AppendEnvironmentBlock(text);
     case 'x':
-      return Append(text, ProgramName());
+      return AppendExecutable(text);
     case 'l':
       return AppendLimits(text);
     case 'm':
@@ -220,9 +236,9 @@ void AppendVariable(String& text, char variable, const Thread& thread, Subject s
     case 'n':
       return Append(text, ThreadName(thread));
     case 's':
-      return Append(text, thread.task.blocked ? "S" : "R");
+      return Append(text, StateName(thread).substr(0, 1));
     case 'S':
-      return Append(text, thread.task.blocked ? "S (sleeping)" : "R (running)");
+      return Append(text, StateName(thread));
     case 'd':
       if (File* const file = Descriptors().Find(subject.descriptor)) AppendTarget(text, *file);
       return;
@@ -261,8 +277,15 @@ void AppendNumber(String& text, uint64_t number, unsigned base, int digits) {
 }
 
 void Expand(String& text, const char* pattern, Subject subject) {
-  const Thread* const thread = subject.thread != 0 ? FindThread(subject.thread) : &main_thread;
-  if (thread == nullptr) return;
+  Process* const process = FindProcess(subject.process);
+  if (process == nullptr) return;
+  const ActingAs owner(*process);
+  // A zombie has no threads.
+  Task idle;
+  const Thread ended(*process, idle, process->id);
+  const Thread* thread = FindOwnThread(subject.thread != 0 ? subject.thread : process->id);
+  if (thread == nullptr && subject.thread != 0) return;
+  if (thread == nullptr) thread = &ended;
   for (; *pattern != '\0'; ++pattern) {
     if (*pattern == '$') {
       AppendVariable(text, *++pattern, *thread, subject);

@@ -1,7 +1,8 @@
 // The texts of generated files: templates in which `$` and a letter stand for a value.
 //
 //   the process     p id              T threads         u umask         w working directory
-//                   a arguments       e environment     x program name  l limits
+//                   a arguments       e environment     x its file      l limits
+//                   q parent          j group           J session
 //                   m mappings        M mappings with their sizes       o the calling thread's id
 //   its memory      v mapped pages    r resident pages  b mapped bytes
 //                   V mapped, R resident and K peak size in kB
@@ -23,11 +24,12 @@ namespace kernel {
 
 // The numbers in a file's path.
 struct Subject {
+  int process = 0;  // 0 outside of /proc/PID
   int thread = 0;  // 0 outside of /proc/PID/task
   int descriptor = -1;
 };
 
-// Appends nothing if the thread or the descriptor is gone.
+// Appends nothing if the process, the thread or the descriptor is gone.
 void Expand(String& text, const char* pattern, Subject subject);
 
 // Pads to `digits` with zeros.

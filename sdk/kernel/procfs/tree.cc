@@ -5,8 +5,7 @@
 
 #include "fd/table.h"
 #include "fs/synthetic.h"
-#include "process/arguments.h"
-#include "process/identity.h"
+#include "process/process.h"
 #include "process/standard_streams.h"
 #include "process/terminal.h"
 #include "procfs/files.h"
@@ -15,6 +14,12 @@
 
 namespace kernel {
 namespace {
+
+// Null if the process or its descriptor is gone.
+File* FileOf(Subject subject) {
+  const Process* const process = FindProcess(subject.process);
+  return process != nullptr ? process->descriptors.Find(subject.descriptor) : nullptr;
+}
 
 class Text final : public TextInode {
  public:
@@ -25,7 +30,7 @@ class Text final : public TextInode {
 
   // Only a thread's name can be written.
   long Write(ConstBytes from, int64_t, MayUnlock) override {
-    Thread* const thread = subject_.thread != 0 ? FindThread(subject_.thread) : &main_thread;
+    Thread* const thread = FindThread(subject_.thread != 0 ? subject_.thread : subject_.process);
     if (thread == nullptr) return -ESRCH;
     SetThreadName(*thread, {reinterpret_cast<const char*>(from.data()), from.size()});
     return static_cast<long>(from.size());
@@ -51,7 +56,7 @@ class SymbolicLink final : public SyntheticInode {
     return target.empty() ? -ENOENT : 0;
   }
 
-  Ref<File> LinkedFile() override { return Descriptors().Find(subject_.descriptor); }
+  Ref<File> LinkedFile() override { return FileOf(subject_); }
 
  private:
   const char* pattern_;
@@ -101,7 +106,7 @@ int ParseNumber(std::string_view name) {
 }
 
 std::string_view NameOf(std::string_view component) {
-  return component == kProgramComponent ? ProgramName() : component;
+  return component == kProgramComponent ? ProgramName(FirstArguments()) : component;
 }
 
 class Directory final : public SyntheticInode {
@@ -143,6 +148,9 @@ class Directory final : public SyntheticInode {
   }
 
   long List(Vector<DirectoryEntry>& entries) override {
+    Process* const process = FindProcess(subject_.process);
+    if (process == nullptr) return -ENOENT;
+    const ActingAs owner(*process);
     std::string_view previous;
     for (const GeneratedFile& file : GeneratedFiles()) {
       const std::string_view component = ComponentOf(file);
@@ -163,8 +171,10 @@ class Directory final : public SyntheticInode {
         for (int descriptor = 0; descriptor < Descriptors().size(); ++descriptor) {
           if (Descriptors().Find(descriptor) != nullptr) add(descriptor);
         }
+      } else if (component[0] == kProcessComponent) {
+        for (const Process* const listed : Processes()) add(listed->id);
       } else {
-        add(component[0] == kProcessComponent ? ProcessId() : -1);
+        add(-1);
       }
     }
     return 0;
@@ -190,13 +200,16 @@ class Directory final : public SyntheticInode {
     const int number = ParseNumber(name);
     switch (component[0]) {
       case kProcessComponent:
-        return number == ProcessId();
-      case kThreadComponent:
+        subject.process = number;
+        return number > 0 && FindProcess(number) != nullptr;
+      case kThreadComponent: {
         subject.thread = number;
-        return number > 0 && FindThread(number) != nullptr;
+        const Thread* const thread = number > 0 ? FindThread(number) : nullptr;
+        return thread != nullptr && thread->process.id == subject.process;
+      }
       case kDescriptorComponent:
         subject.descriptor = number;
-        return Descriptors().Find(number) != nullptr;
+        return FileOf(subject) != nullptr;
       default:
         return name == NameOf(component);
     }

@@ -1,18 +1,18 @@
-// The two steps of `abort`. It then traps by itself, so that the stack trace begins there.
+// The two steps of `abort`, before it traps.
 
-#include "process/exit.h"
+#include "process/placement.h"
 #include "signal/pending.h"
 #include "system_call.h"
 
 namespace kernel {
 
 SYSTEM_CALL(raise_abort, ()) {
-  if (Signals().raise_abort != nullptr) Signals().raise_abort();
+  if (raise_abort != nullptr) raise_abort();
   return 0;
 }
 
-SYSTEM_CALL(run_exit_hooks, ()) {
-  RunExitHooks();
+SYSTEM_CALL(prepare_abort, ()) {
+  PrepareTrap(SIGABRT);
   return 0;
 }
 

@@ -1,13 +1,12 @@
-// Installing and running signal handlers. A handler is an ordinary call at the end of a system call
-// or at a preemption point. It may leave by longjmp or by an exception, so no object with a
-// destructor is alive here while it runs, and the kernel lock is released.
+// Installing signal handlers, and choosing the next one to run. gate/signals.cc runs it.
 
 #include <csignal>
 #include <cstdint>
 #include <cstring>
 
 #include "base/user_memory.h"
-#include "host/threads.h"
+#include "gate/interface.h"
+#include "process/placement.h"
 #include "signal/pending.h"
 #include "system_call.h"
 #include "thread/thread.h"
@@ -16,17 +15,6 @@
 namespace kernel {
 namespace {
 
-// musl's struct k_sigaction.
-struct Action {
-  UserAddress handler;
-  unsigned long flags;
-  UserAddress restorer;
-  uint32_t mask[2];
-};
-
-constexpr int kCancelSignal = 33;
-constexpr UserAddress kDefault = 0;
-constexpr UserAddress kIgnore = 1;
 constexpr unsigned long kKnownFlags =
     SA_NOCLDSTOP | SA_NOCLDWAIT | SA_SIGINFO | SA_ONSTACK | SA_RESTART | SA_NODEFER | SA_RESETHAND;
 
@@ -40,27 +28,28 @@ struct AlternateStack {
 constexpr uint32_t kAutoDisarm = 1U << 31;
 constexpr size_t kSmallestStack = 2048;
 
-constinit Action actions[kLastSignal] = {};
+SignalAction& ActionOf(int number) {
+  Vector<SignalAction>& actions = Signals().actions;
+  if (actions.empty()) actions = Vector<SignalAction>(kLastSignal);
+  return actions[number - 1];
+}
 
-Action& ActionOf(int number) { return actions[number - 1]; }
-
-void SetAction(int number, const Action& action) {
+void SetAction(int number, const SignalAction& action) {
   ActionOf(number) = action;
   ProcessSignals& process = Signals();
   const SignalSet signal = SetOf(number);
   process.handled &= ~signal;
   process.ignored &= ~signal;
-  if (action.handler == kDefault) {
+  if (action.handler == SignalAction::kDefault) {
     process.ignored |= signal & kIgnoredByDefault;
   } else {
-    (action.handler == kIgnore ? process.ignored : process.handled) |= signal;
+    (action.handler == SignalAction::kIgnore ? process.ignored : process.handled) |= signal;
   }
 }
 
 bool IsOnAlternateStack(const ThreadSignals& signals) {
   return !signals.disarms_alternate_stack &&
-         signals.alternate_stack.Contains(
-             reinterpret_cast<UserAddress>(__builtin_frame_address(0)));
+         signals.alternate_stack.Contains(UserStackPointer());
 }
 
 AlternateStack DescribeAlternateStack(const ThreadSignals& signals) {
@@ -70,97 +59,46 @@ AlternateStack DescribeAlternateStack(const ThreadSignals& signals) {
   return {signals.alternate_stack.low, flags, signals.alternate_stack.size};
 }
 
-struct Frame {
-  Action action;
-  alignas(8) PaddedSignalInfo signal;
-  // Its registers are all zero.
-  ucontext_t context;
-};
-
-enum class Handled : uint8_t { kNothing, kInterrupting, kRestarting };
-
-Handled RunNextHandler(Thread& thread);
-
-void RunFrame(void* argument) {
-  Frame& frame = *static_cast<Frame*>(argument);
-  // Linux sets up the frames of all signals that it can deliver, so the last one's runs first.
-  while (RunNextHandler(CurrentThread()) != Handled::kNothing) {
-  }
-  const int number = frame.signal.info.number;
-  LeaveKernel();
-  if ((frame.action.flags & SA_SIGINFO) != 0) {
-    reinterpret_cast<void (*)(int, void*, void*)>(frame.action.handler)(number, &frame.signal,
-                                                                        &frame.context);
-  } else {
-    reinterpret_cast<void (*)(int)>(frame.action.handler)(number);
-  }
-  EnterKernel();
+SignalSet ToSet(const uint32_t (&halves)[2]) {
+  return static_cast<SignalSet>(Join(halves[0], halves[1]));
 }
 
-void RunOnItsStack(ThreadSignals& signals, Frame& frame) {
-  const StackRange stack = signals.alternate_stack;
-  if ((frame.action.flags & SA_ONSTACK) == 0 || stack.size == 0 || IsOnAlternateStack(signals)) {
-    RunFrame(&frame);
-    return;
-  }
-  const bool disarms = std::exchange(signals.disarms_alternate_stack, false);
-  if (disarms) signals.alternate_stack = {};
-  signals.handler_stack = stack;
-  __kernel_call_on_stack(RunFrame, &frame, (stack.low + stack.size) & ~UserAddress{15});
-  signals.handler_stack = signals.alternate_stack = stack;
-  signals.disarms_alternate_stack = disarms;
-}
-
-// Not inlined, so that looking for a further signal takes no room for a frame.
-[[gnu::noinline]] Handled RunHandler(Thread& thread, const SignalInfo& info) {
+// Changes the thread's mask and alternate stack for the handler of a signal.
+SignalFrame EnterHandler(Thread& thread, int number) {
   ThreadSignals& signals = thread.signals;
-  Frame frame{.action = ActionOf(info.number), .signal = {info}, .context = {}};
-  const Action& action = frame.action;
-  if (info.number == kCancelSignal) ++signals.cancellations;
+  const SignalAction action = ActionOf(number);
   if ((action.flags & SA_RESETHAND) != 0) {
-    Action reset = action;
-    reset.handler = kDefault;
-    SetAction(info.number, reset);
+    SignalAction reset = action;
+    reset.handler = SignalAction::kDefault;
+    SetAction(number, reset);
   }
 
-  SignalSet after = std::exchange(signals.restores_mask, false) ? signals.saved_mask : signals.mask;
-  std::memcpy(&frame.context.uc_sigmask, &after, sizeof after);
+  SignalFrame frame{};
+  frame.handler = static_cast<uint32_t>(action.handler);
+  frame.flags = static_cast<uint32_t>(action.flags);
+  const bool has_saved_mask = std::exchange(thread.task.needs_attention, false);
+  std::memcpy(frame.mask, has_saved_mask ? &signals.saved_mask : &signals.mask, sizeof frame.mask);
   const AlternateStack stack = DescribeAlternateStack(signals);
-  std::memcpy(&frame.context.uc_stack, &stack, sizeof stack);
-
-  SignalSet during = signals.mask | static_cast<SignalSet>(Join(action.mask[0], action.mask[1]));
-  if ((action.flags & SA_NODEFER) == 0) during |= SetOf(info.number);
-  SetSignalMask(thread, during);
-  RunOnItsStack(signals, frame);
-  std::memcpy(&after, &frame.context.uc_sigmask, sizeof after);
-  SetSignalMask(thread, after);
-  return (action.flags & SA_RESTART) != 0 ? Handled::kRestarting : Handled::kInterrupting;
-}
-
-Handled RunNextHandler(Thread& thread) {
-  SignalInfo info;
-  while (TakeSignal(thread, ~thread.signals.mask, info)) {
-    if ((Signals().handled & SetOf(info.number)) != 0) return RunHandler(thread, info);
-    if ((Signals().ignored & SetOf(info.number)) == 0) EndBySignal(info.number);
+  std::memcpy(frame.alternate_stack, &stack, sizeof frame.alternate_stack);
+  if ((action.flags & SA_ONSTACK) != 0 && (stack.flags & (SS_DISABLE | SS_ONSTACK)) == 0) {
+    frame.stack_low = static_cast<uint32_t>(stack.low);
+    frame.stack_size = static_cast<uint32_t>(stack.size);
+    frame.disarmed_stack = std::exchange(signals.disarms_alternate_stack, false) ? 1 : 0;
+    if (frame.disarmed_stack != 0) signals.alternate_stack = {};
   }
-  thread.task.interrupted = false;
-  return Handled::kNothing;
+
+  const SignalSet itself = (action.flags & SA_NODEFER) == 0 ? SetOf(number) : 0;
+  SetSignalMask(thread, signals.mask | ToSet(action.mask) | itself);
+  return frame;
 }
 
-bool DeliverSignals(long result) {
-  EnterKernel();
-  Thread& thread = CurrentThread();
-  thread.task.needs_attention = false;
-  const unsigned cancellations = thread.signals.cancellations;
-  // The mask of a call such as ppoll lets signals through only if they have interrupted it.
-  if (result != kRestart && result != -EINTR) RestoreSignalMask(thread);
-  const Handled first = thread.task.interrupted ? RunNextHandler(thread) : Handled::kNothing;
-  RestoreSignalMask(thread);
-  while (thread.task.interrupted) RunNextHandler(thread);
-  LeaveKernel();
-  // The C library acts on a cancellation, so the call must return to it, even if the request came
-  // during a handler with SA_RESTART.
-  return first != Handled::kInterrupting && thread.signals.cancellations == cancellations;
+bool TakeHandledSignal(Thread& thread, SignalInfo& info) {
+  while (TakeSignal(thread, ~thread.signals.mask, info)) {
+    if ((Signals().handled & SetOf(info.number)) != 0) return true;
+    if ((Signals().ignored & SetOf(info.number)) == 0) TakeDefaultAction(info.number);
+  }
+  UpdateInterruption(thread);
+  return false;
 }
 
 void RaiseAbort() {
@@ -168,20 +106,17 @@ void RaiseAbort() {
   SendSignal(&CurrentThread(), OwnSignal(SIGABRT, SI_TKILL));
 }
 
-}  // namespace
-
-SYSTEM_CALL(rt_sigaction, (int number, User<Action> change, User<Action> old, size_t size)) {
+long ChangeAction(int number, User<SignalAction> change, User<SignalAction> old, size_t size) {
   if (size != sizeof(SignalSet) || !IsSignal(number)) return -EINVAL;
-  const Action before = ActionOf(number);
+  const SignalAction before = ActionOf(number);
   if (change) {
     const SignalSet signal = SetOf(number);
     if ((signal & kUnblockable) != 0) return -EINVAL;
-    Action action{};
+    SignalAction action{};
     RETURN_IF_ERROR(change.Read(action));
     action.flags &= kKnownFlags;
     action.mask[0] &= ~static_cast<uint32_t>(kUnblockable);
-    call_hooks.deliver_signals = DeliverSignals;
-    Signals().raise_abort = RaiseAbort;
+    raise_abort = RaiseAbort;
     SetAction(number, action);
     if ((Signals().ignored & signal) != 0) {
       Signals().queue.Discard(signal);
@@ -192,6 +127,52 @@ SYSTEM_CALL(rt_sigaction, (int number, User<Action> change, User<Action> old, si
     }
   }
   return old ? old.Write(before) : 0;
+}
+
+}  // namespace
+
+// rt_sigaction, which the gate wraps.
+extern "C" long __kernel_set_signal_action(long number, long change, long old, long size, long,
+                                           long) {
+  constexpr uint32_t kNumber = gate::CallNumber("set_signal_action");
+  if (gate::IsOpen()) return gate::Forward(number, change, old, size, 0, 0, kNumber);
+  return Dispatch(number, change, old, size, 0, 0, Handle<ChangeAction>, "rt_sigaction");
+}
+
+// Whether next_signal may find something.
+DIRECT_CALL(has_signal, ()) {
+  Thread& thread = CurrentThread();
+  if (!thread.task.interrupted && thread.task.needs_attention) {
+    EnterKernel();
+    RestoreSignalMask(thread);
+    LeaveKernel();
+  }
+  return thread.task.interrupted;
+}
+
+// Returns whether there is a handler to run.
+DIRECT_CALL(next_signal, (User<SignalFrame> frame, User<SignalInfo> address)) {
+  EnterKernel();
+  Thread& thread = CurrentThread();
+  SignalInfo info;
+  const bool found = TakeHandledSignal(thread, info) &&
+                     frame.Write(EnterHandler(thread, info.number)) == 0 && address.Write(info) == 0;
+  LeaveKernel();
+  return found;
+}
+
+DIRECT_CALL(end_signal, (User<SignalFrame> address)) {
+  SignalFrame frame{};
+  RETURN_IF_ERROR(address.Read(frame));
+  EnterKernel();
+  Thread& thread = CurrentThread();
+  if (frame.stack_size != 0) {
+    thread.signals.alternate_stack = {frame.stack_low, frame.stack_size};
+    thread.signals.disarms_alternate_stack = frame.disarmed_stack != 0;
+  }
+  SetSignalMask(thread, ToSet(frame.mask));
+  LeaveKernel();
+  return 0;
 }
 
 SYSTEM_CALL(sigaltstack, (User<AlternateStack> change, User<AlternateStack> old)) {

@@ -9,6 +9,7 @@
 #include <ctime>
 
 #include "base/time.h"
+#include "process/process.h"
 #include "signal/signal_timer.h"
 #include "system_call.h"
 
@@ -28,12 +29,10 @@ struct OldSetting {
   OldTimeval left;
 };
 
-constinit SignalTimer* interval_timers[3] = {};
-
 SignalTimer* IntervalTimer(int which) {
   constexpr int kSignals[] = {SIGALRM, SIGVTALRM, SIGPROF};
   if (which < ITIMER_REAL || which > ITIMER_PROF) return nullptr;
-  SignalTimer*& timer = interval_timers[which];
+  SignalTimer*& timer = CurrentProcess().interval_timers[which];
   if (timer == nullptr) {
     timer = new SignalTimer(which == ITIMER_REAL ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID,
                             {.number = kSignals[which], .code = SI_KERNEL}, 0);

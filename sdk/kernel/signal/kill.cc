@@ -1,19 +1,20 @@
-// The calls that send signals. The only process that a program may signal is its own.
+// The calls that send signals.
+
+#include <climits>
 
 #include "base/user_memory.h"
-#include "process/identity.h"
-#include "process/limits.h"
-#include "signal/pending.h"
+#include "process/process.h"
+#include "signal/send.h"
 #include "system_call.h"
-#include "thread/thread.h"
 
 namespace kernel {
 namespace {
 
 // Signal 0 only asks whether the target exists.
-long Send(Thread* target, const SignalInfo& info) {
+long Send(Process& process, Thread* target, const SignalInfo& info) {
   if (info.number == 0) return 0;
   if (!IsSignal(info.number)) return -EINVAL;
+  const ActingAs receiver(process);
   if (info.number >= kFirstRealTimeSignal && SignalQueue::total() >= SoftLimit(RLIMIT_SIGPENDING)) {
     if (info.code != SI_USER) return -EAGAIN;
     // kill does not fail for this reason, but queues no more than one.
@@ -25,15 +26,27 @@ long Send(Thread* target, const SignalInfo& info) {
 
 // The id of any thread stands for its process.
 long SendToProcess(int id, const SignalInfo& info) {
-  if (id == ProcessId() || (id > 0 && FindThread(id) != nullptr)) return Send(nullptr, info);
-  if (id != kParentProcessId) return -ESRCH;
+  if (id <= 0) return -ESRCH;
+  if (Process* const process = FindProcess(id)) return Send(*process, nullptr, info);
+  if (const Thread* const thread = FindThread(id)) return Send(thread->process, nullptr, info);
+  if (id != kInitProcessId) return -ESRCH;
   return info.number == 0 || IsSignal(info.number) ? -EPERM : -EINVAL;
 }
 
 long SendToThread(int process, int id, const SignalInfo& info) {
   if (process <= 0 || id <= 0) return -EINVAL;
   Thread* const thread = FindThread(id);
-  return process == ProcessId() && thread != nullptr ? Send(thread, info) : -ESRCH;
+  if (thread == nullptr || thread->process.id != process) return -ESRCH;
+  return Send(thread->process, thread, info);
+}
+
+template <typename Select>
+long SendToAll(const SignalInfo& info, Select selects) {
+  long result = -ESRCH;
+  for (Process* const process : Processes()) {
+    if (selects(*process)) result = Send(*process, nullptr, info);
+  }
+  return result;
 }
 
 long ReadInfo(User<SignalInfo> address, int target, int number, SignalInfo& info) {
@@ -45,13 +58,21 @@ long ReadInfo(User<SignalInfo> address, int target, int number, SignalInfo& info
 
 }  // namespace
 
+long SignalGroup(int group, const SignalInfo& info) {
+  return SendToAll(info, [group](const Process& process) { return process.group == group; });
+}
+
 SYSTEM_CALL(kill, (int id, int number)) {
-  const bool is_own_group = id == 0 || id == -ProcessId();
-  return SendToProcess(is_own_group ? ProcessId() : id, OwnSignal(number, SI_USER));
+  const SignalInfo info = OwnSignal(number, SI_USER);
+  if (id > 0 || id == INT_MIN) return SendToProcess(id, info);
+  if (id != -1) return SignalGroup(id == 0 ? CurrentProcess().group : -id, info);
+  return SendToAll(info, [&](const Process& process) { return process.id != info.sender; });
 }
 
 SYSTEM_CALL(tkill, (int id, int number)) {
-  return SendToThread(ProcessId(), id, OwnSignal(number, SI_TKILL));
+  const Thread* const thread = FindThread(id);
+  const int process = thread != nullptr ? thread->process.id : ProcessId();
+  return SendToThread(process, id, OwnSignal(number, SI_TKILL));
 }
 
 SYSTEM_CALL(tgkill, (int process, int id, int number)) {

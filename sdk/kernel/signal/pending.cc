@@ -1,7 +1,7 @@
 #include "signal/pending.h"
 
-#include "process/exit.h"
-#include "process/identity.h"
+#include "process/placement.h"
+#include "process/process.h"
 #include "signal/send.h"
 #include "system_call.h"
 #include "thread/short_path.h"
@@ -10,26 +10,21 @@
 namespace kernel {
 namespace {
 
-constexpr SignalSet kDumpsCore =
-    SetOf(SIGQUIT, SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV, SIGXCPU, SIGXFSZ, SIGSYS);
-
-constinit ProcessSignals process_signals;
-
 // Has the thread act on a pending signal. Returns false if it neither accepts nor awaits it.
 bool Offer(Thread& thread, int number) {
   const SignalSet signal = SetOf(number);
   const bool blocked = (thread.signals.mask & signal) != 0;
   const bool awaited = (thread.signals.awaited & signal) != 0;
   if (blocked && !awaited) return false;
-  if (!blocked && ((Signals().handled | Signals().ignored) & signal) == 0) EndBySignal(number);
-  if (!awaited) {
-    if ((Signals().ignored & signal) != 0) {
-      thread.signals.queue.Discard(signal);
-      Signals().queue.Discard(signal);
-      return true;
-    }
-    thread.task.interrupted = true;
+  // A blocked signal waits for its thread; a fatal one acts even if it is awaited.
+  const bool is_default = ((Signals().handled | Signals().ignored) & signal) == 0;
+  if (is_default ? !blocked : !awaited && (Signals().ignored & signal) != 0) {
+    thread.signals.queue.Discard(signal);
+    Signals().queue.Discard(signal);
+    if (is_default) TakeDefaultAction(number);
+    return true;
   }
+  if (!awaited) thread.task.interrupted = true;
   Wake(thread.task);
   return true;
 }
@@ -43,6 +38,8 @@ void OfferToAny(int number) {
 
 // Null if the signal is to be dropped. A blocked one is kept, since its action may yet change.
 SignalQueue* QueueFor(Thread* target, int number) {
+  if (Threads().empty()) return nullptr;
+  NoteSignal(number);
   const ThreadSignals& first = (target != nullptr ? *target : *Threads().front()).signals;
   if ((Signals().ignored & ~first.mask & SetOf(number)) != 0) return nullptr;
   return target != nullptr ? &target->signals.queue : &Signals().queue;
@@ -54,16 +51,13 @@ void Announce(Thread* target, int number) {
   } else {
     OfferToAny(number);
   }
-  Signals().arrivals.Notify();
+  signal_arrivals.Notify();
 }
 
-// CallHooks::deliver_signals for a program that has no handlers.
-bool RestoreMaskAfterCall(long) {
-  EnterKernel();
-  current_task->needs_attention = false;
-  RestoreSignalMask(CurrentThread());
-  LeaveKernel();
-  return true;
+// The mask of a call such as ppoll lets signals through only if they have interrupted it.
+void RestoreMaskAfterCall(long result) {
+  const bool interrupted = current_task->interrupted && (result == kRestart || result == -EINTR);
+  if (!interrupted) RestoreSignalMask(CurrentThread());
 }
 
 long ChangeMask(int how, User<SignalSet> change, User<SignalSet> old, size_t size) {
@@ -87,7 +81,9 @@ long ChangeMask(int how, User<SignalSet> change, User<SignalSet> old, size_t siz
 
 }  // namespace
 
-ProcessSignals& Signals() { return process_signals; }
+constinit WaitQueue signal_arrivals;
+
+ProcessSignals& Signals() { return CurrentProcess().signals; }
 
 void SendSignal(Thread* target, const SignalInfo& info) {
   SignalQueue* const queue = QueueFor(target, info.number);
@@ -143,23 +139,24 @@ long SetMaskForCall(User<uint64_t> mask, size_t size) {
   if (!mask) return 0;
   SignalSet set = 0;
   RETURN_IF_ERROR(ReadSignalSet(mask, size, set));
-  if (call_hooks.deliver_signals == nullptr) call_hooks.deliver_signals = RestoreMaskAfterCall;
+  call_hooks.after_call = RestoreMaskAfterCall;
   Thread& thread = CurrentThread();
   thread.signals.saved_mask = thread.signals.mask;
-  thread.signals.restores_mask = true;
   thread.task.needs_attention = true;
   SetSignalMask(thread, set);
   return 0;
 }
 
 void RestoreSignalMask(Thread& thread) {
-  if (std::exchange(thread.signals.restores_mask, false)) {
+  if (std::exchange(thread.task.needs_attention, false)) {
     SetSignalMask(thread, thread.signals.saved_mask);
   }
 }
 
 void UpdateInterruption(Thread& thread) {
-  if ((PendingSignals(thread) & ~thread.signals.mask) == 0) thread.task.interrupted = false;
+  if ((PendingSignals(thread) & ~thread.signals.mask) == 0) {
+    thread.task.interrupted = thread.task.killed;
+  }
 }
 
 long ReadSignalSet(User<SignalSet> address, size_t size, SignalSet& set) {
@@ -167,17 +164,6 @@ long ReadSignalSet(User<SignalSet> address, size_t size, SignalSet& set) {
   RETURN_IF_ERROR(address.Read(set));
   set &= ~kUnblockable;
   return 0;
-}
-
-void EndBySignal(int number) {
-  if ((kDumpsCore & SetOf(number)) != 0) DumpCore();
-  // As a shell reports it.
-  ExitProcess(128 + number);
-}
-
-void DumpCore() {
-  RunExitHooks();
-  __builtin_trap();
 }
 
 // musl makes this call four times in the life of each thread.

@@ -1,7 +1,7 @@
 // Signals from their sending until a thread takes them: masks, the choice of a thread, and default
 // actions. Handlers are in handlers.cc, which only programs that install one link.
 //
-// A thread's Task::interrupted is set only while it has a handler to run, so that no call fails
+// A thread's Task::interrupted is set only while it has a handler to run or must end, so that no call fails
 // with EINTR without one.
 
 #ifndef BACKTAB_KERNEL_SIGNAL_PENDING_H_
@@ -19,27 +19,44 @@ namespace kernel {
 
 inline constexpr SignalSet kUnblockable = SetOf(SIGKILL, SIGSTOP);
 
-// A process cannot be stopped here, since nothing could continue it.
-inline constexpr SignalSet kIgnoredByDefault =
-    SetOf(SIGCHLD, SIGURG, SIGWINCH, SIGCONT, SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU);
+inline constexpr SignalSet kIgnoredByDefault = SetOf(SIGCHLD, SIGURG, SIGWINCH, SIGCONT);
+inline constexpr SignalSet kStopSignals = SetOf(SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU);
+inline constexpr SignalSet kDumpsCore =
+    SetOf(SIGQUIT, SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV, SIGXCPU, SIGXFSZ, SIGSYS);
+
+// musl's struct k_sigaction.
+struct SignalAction {
+  static constexpr UserAddress kDefault = 0;
+  static constexpr UserAddress kIgnore = 1;
+
+  UserAddress handler;
+  unsigned long flags;
+  UserAddress restorer;
+  uint32_t mask[2];
+};
 
 struct ProcessSignals {
-  // A signal that is in neither set ends the process.
+  // A signal that is in neither set stops or ends the process.
   SignalSet handled = 0;
   SignalSet ignored = kIgnoredByDefault;
   // The signals that were sent to the process as a whole.
   SignalQueue queue;
-  // Notified whenever a signal is added to any queue.
-  WaitQueue arrivals;
-  // Sends SIGABRT to the calling thread. It is set with the first handler, so that `abort` alone
-  // does not link the sending of signals.
-  void (*raise_abort)() = nullptr;
+  // Signal n has entry n - 1. Empty while all actions are the default.
+  Vector<SignalAction> actions;
 };
+
+// Notified whenever a signal is added to any queue of any process.
+extern constinit WaitQueue signal_arrivals;
+
+// Sends SIGABRT to the calling thread if it has a handler. It is set with the first handler, so that
+// `abort` alone does not link the sending of signals.
+inline constinit void (*raise_abort)() = nullptr;
 
 // The calling process's.
 ProcessSignals& Signals();
 
-// Sends a signal to a thread, or with null to the process.
+// Sends a signal to a thread of the calling process, or with null to that process. Use ActingAs for
+// another one.
 void SendSignal(Thread* target, const SignalInfo& info);
 
 // The same for an entry that has an owner and is in no queue. Returns the queue that it was added
@@ -68,12 +85,6 @@ void UpdateInterruption(Thread& thread);
 
 // Returns 0, -EFAULT or -EINVAL.
 long ReadSignalSet(User<SignalSet> address, size_t size, SignalSet& set);
-
-// The default action of a signal that is not ignored.
-[[noreturn]] void EndBySignal(int number);
-
-// Ends the process with a trap, for which the host prints the stack.
-[[noreturn]] void DumpCore();
 
 }  // namespace kernel
 

@@ -7,7 +7,7 @@
 
 #include "base/containers.h"
 #include "base/time.h"
-#include "process/limits.h"
+#include "process/process.h"
 #include "signal/signal_timer.h"
 #include "system_call.h"
 #include "thread/thread.h"
@@ -29,10 +29,10 @@ struct Itimerspec {
   Timespec left;
 };
 
-// By id; null where the id is free.
-constinit Vector<SignalTimer*> posix_timers;
-
-SignalTimer* FindTimer(size_t id) { return id < posix_timers.size() ? posix_timers[id] : nullptr; }
+SignalTimer* FindTimer(size_t id) {
+  const Vector<SignalTimer*>& timers = CurrentProcess().posix_timers;
+  return id < timers.size() ? timers[id] : nullptr;
+}
 
 // A timer is checked on any thread, so its clock must name its thread.
 int BindClock(int clock) {
@@ -46,7 +46,7 @@ long Check(const Notification& notification) {
     case SIGEV_NONE:
       return 0;
     case SIGEV_THREAD_ID:
-      if (notification.thread_id <= 0 || FindThread(notification.thread_id) == nullptr) {
+      if (notification.thread_id <= 0 || FindOwnThread(notification.thread_id) == nullptr) {
         return -EINVAL;
       }
       [[fallthrough]];
@@ -65,6 +65,7 @@ long WriteSetting(User<Itimerspec> address, TimerSetting setting) {
 }  // namespace
 
 SYSTEM_CALL(timer_create, (int clock, User<Notification> address, User<int> result)) {
+  Vector<SignalTimer*>& posix_timers = CurrentProcess().posix_timers;
   const auto id = static_cast<int>(std::find(posix_timers.begin(), posix_timers.end(), nullptr) -
                                    posix_timers.begin());
   Notification notification{static_cast<uint32_t>(id), SIGALRM, SIGEV_SIGNAL, 0};
@@ -86,7 +87,7 @@ SYSTEM_CALL(timer_create, (int clock, User<Notification> address, User<int> resu
 
 SYSTEM_CALL(timer_delete, (size_t id)) {
   if (FindTimer(id) == nullptr) return -EINVAL;
-  delete std::exchange(posix_timers[id], nullptr);
+  delete std::exchange(CurrentProcess().posix_timers[id], nullptr);
   return 0;
 }
 

@@ -7,11 +7,15 @@
 #include <cstdint>
 
 #include "base/user_memory.h"
+#include "signal/queue.h"
 
 namespace kernel {
 
 // Sends a signal that the present call causes, such as SIGPIPE, to the calling thread.
 void RaiseSignal(int number);
+
+// Sends a signal to every process of a group. Returns 0, or -ESRCH if there is none.
+long SignalGroup(int group, const SignalInfo& info);
 
 // Replaces the calling thread's mask until the present call has returned and its handlers have run,
 // as ppoll does. Does nothing for a null mask. Returns 0, -EFAULT or -EINVAL.

@@ -4,15 +4,14 @@
 #include <climits>
 
 #include "host/clock.h"
-#include "signal/pending.h"
+#include "process/process.h"
 #include "thread/preemption.h"
-#include "thread/thread.h"
 #include "time/clocks.h"
 
 namespace kernel {
 
 SignalTimer::SignalTimer(int clock, const SignalInfo& signal, int thread_id)
-    : Timer(Expire, Urgency::kPrompt), clock_(clock), thread_id_(thread_id) {
+    : Timer(Expire, Urgency::kPrompt), process_(CurrentProcess()), clock_(clock), thread_id_(thread_id) {
   LinkPreemption();
   info = signal;
   dequeued = Dequeued;
@@ -61,8 +60,9 @@ int64_t SignalTimer::Advance() {
 
 void SignalTimer::Expire(Timer& timer) {
   auto& self = static_cast<SignalTimer&>(timer);
+  const ActingAs owner(self.process_);
   const Nanoseconds now = ReadClock(self.clock_);
-  Thread* const target = self.thread_id_ == 0 ? nullptr : FindThread(self.thread_id_);
+  Thread* const target = self.thread_id_ == 0 ? nullptr : FindOwnThread(self.thread_id_);
   // The thread of the clock, or the target, has exited.
   if (now < 0 || (self.thread_id_ != 0 && target == nullptr)) return;
   if (now < self.expiry_) {

@@ -11,6 +11,8 @@
 
 namespace kernel {
 
+struct Process;
+
 struct TimerSetting {
   Nanoseconds interval = 0;
   // The time until it expires; 0 if it is stopped.
@@ -41,6 +43,7 @@ class SignalTimer : public QueuedSignal, private Timer {
   // Moves an expiry that has passed into the future. Returns how many periods it skipped.
   int64_t Advance();
 
+  Process& process_;
   const int clock_;
   const int thread_id_;
   // On `clock_`.

@@ -27,6 +27,11 @@ signalfd_siginfo ToRecord(const SignalInfo& info) {
     record.ssi_pid = info.sender;
     record.ssi_uid = info.user;
   }
+  if (info.number == SIGCHLD && info.code > 0) {
+    record.ssi_status = static_cast<int32_t>(info.value);
+    record.ssi_utime = info.rest[0];
+    return record;
+  }
   record.ssi_int = static_cast<int32_t>(info.value);
   record.ssi_ptr = info.value;
   return record;
@@ -36,7 +41,7 @@ class SignalFd final : public File, private Waiter {
  public:
   SignalFd(SignalSet set, int flags)
       : File(Kind::kSignalFd, O_RDWR | flags), Waiter(Arrived, kAllEvents), set_(set) {
-    Signals().arrivals.Add(*this);
+    signal_arrivals.Add(*this);
   }
 
   void Change(SignalSet set) {

@@ -7,11 +7,9 @@
 #include <type_traits>
 #include <utility>
 
+#include "gate/forward.h"
 #include "host/threads.h"
 #include "wait/threading.h"
-
-// As in: DECLARE_CALL(close); ... Call(__kernel_close, descriptor)
-#define DECLARE_CALL(name) extern "C" long __kernel_##name(long, long, long, long, long, long)
 
 namespace kernel {
 
@@ -24,6 +22,7 @@ long ToWord(Argument argument) {
   }
 }
 
+// As in: DECLARE_CALL(close); ... Call(__kernel_close, descriptor)
 template <typename... Arguments>
 long Call(long (*call)(long, long, long, long, long, long), Arguments... arguments) {
   const long words[6] = {ToWord(arguments)...};

@@ -122,7 +122,7 @@ TEST(Futex, HandsAnInheritingLockToItsWaiter) {
     EXPECT_EQ(Futex(word, FUTEX_TRYLOCK_PI), -EAGAIN);
     EXPECT_EQ(Futex(word, FUTEX_LOCK_PI), 0);
   });
-  EXPECT_EQ(word, main_thread.id | kFutexHasWaiters);
+  EXPECT_EQ(word, CurrentThread().id | kFutexHasWaiters);
   EXPECT_EQ(Futex(word, FUTEX_UNLOCK_PI), 0);
   EXPECT_EQ(word & kFutexOwner, 1000U);
 }
@@ -132,14 +132,14 @@ TEST(RobustList, MarksOnlyTheThreadsOwnFutexesAndSurvivesACycle) {
     robust_list link;
     uint32_t word;
   };
-  const auto self = static_cast<uint32_t>(main_thread.id);
+  const auto self = static_cast<uint32_t>(CurrentThread().id);
   Entry foreign{{nullptr}, self + 1};
   Entry own{{&foreign.link}, self | kFutexHasWaiters};
   foreign.link.next = &own.link;
   const robust_list_head head{{&own.link}, offsetof(Entry, word), nullptr};
   EXPECT_EQ(Call(__kernel_set_robust_list, &head, sizeof head), 0);
-  ReleaseRobustFutexes(main_thread);
-  main_thread.robust_list = 0;
+  ReleaseRobustFutexes(CurrentThread());
+  CurrentThread().robust_list = 0;
   EXPECT_EQ(own.word, kFutexHasWaiters | kFutexOwnerDied);
   EXPECT_EQ(foreign.word, self + 1);
 }

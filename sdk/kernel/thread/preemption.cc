@@ -8,39 +8,22 @@
 namespace kernel {
 namespace {
 
-constexpr int kPollsPerTurn = 1000;
-
-constinit int polls_left = kPollsPerTurn;
 constinit Nanoseconds slice_end = 0;
-
-long TakeTurns(const long*) {
-  Yield();
-  return 0;
-}
-
-void EndTurn() { Dispatch(0, 0, 0, 0, 0, 0, TakeTurns, nullptr); }
 
 }  // namespace
 
-// Before an atomic load. A thread that makes many probably waits for another.
-extern "C" [[gnu::noinline]] void __kernel_preempt() {
-  if (--polls_left > 0) return;
-  polls_left = kPollsPerTurn;
-  if (!InKernel()) EndTurn();
-}
-
-// In a loop, which has a counter of its own.
-extern "C" [[gnu::noinline]] void __kernel_preempt_now() {
-  if (InKernel()) return;
+DIRECT_CALL(is_turn_over, (int is_polling)) {
+  if (InKernel()) return 0;
+  if (is_polling != 0) return 1;
   const Nanoseconds now = host::Now();
-  if (now < slice_end && now < EarliestDeadline() && !current_task->interrupted) return;
+  if (now < slice_end && now < EarliestDeadline() && !current_task->interrupted) return 0;
   slice_end = now + kTimeSlice;
-  EndTurn();
+  return 1;
 }
 
-void LinkPreemption() {
-  [[maybe_unused]] void (*volatile entry)() = __kernel_preempt;
-  entry = __kernel_preempt_now;
+SYSTEM_CALL(end_turn, ()) {
+  Yield();
+  return 0;
 }
 
 }  // namespace kernel

@@ -1,5 +1,5 @@
 // Preemption of a thread that only computes. The driver inserts calls of __kernel_preempt and
-// __kernel_preempt_now into programs that link them.
+// __kernel_preempt_now (gate/preemption.cc) into programs that link them.
 
 #ifndef BACKTAB_KERNEL_THREAD_PREEMPTION_H_
 #define BACKTAB_KERNEL_THREAD_PREEMPTION_H_

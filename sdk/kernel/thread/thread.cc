@@ -2,42 +2,67 @@
 
 #include <algorithm>
 
-#include "process/arguments.h"
-#include "process/exit.h"
-#include "process/identity.h"
-#include "signal/pending.h"
+#include "process/process.h"
 #include "system_call.h"
 #include "thread/futex.h"
 
 namespace kernel {
 namespace {
 
-constinit List<Thread, Thread> threads;
-constinit int thread_count = 1;
+// Linux's default for kernel.pid_max.
+constexpr int kIdLimit = 1 << 22;
 
-}  // namespace
-
-constinit Thread main_thread(main_task, ProcessId());
-constinit thread_local Thread* current_thread = &main_thread;
-
-List<Thread, Thread>& Threads() {
-  // The list is empty only at the start, since the process ends with its last thread.
-  if (threads.empty()) threads.PushBack(main_thread);
-  return threads;
-}
-
-int ThreadCount() { return thread_count; }
-
-Thread* FindThread(int id) {
-  if (id == 0 || id == CurrentThread().id) return &CurrentThread();
-  for (Thread& thread : Threads()) {
+Thread* FindIn(Process& process, int id) {
+  for (Thread& thread : process.threads) {
     if (thread.id == id) return &thread;
   }
   return nullptr;
 }
 
+bool IsIdInUse(int id) {
+  for (Process* const process : Processes()) {
+    if (process->id == id || process->group == id || process->session == id) return true;
+  }
+  return FindThread(id) != nullptr;
+}
+
+}  // namespace
+
+List<Thread, Thread>& Threads() { return CurrentProcess().threads; }
+
+int ThreadCount() { return CurrentProcess().thread_count; }
+
+Thread* FindOwnThread(int id) { return id == 0 ? &CurrentThread() : FindIn(CurrentProcess(), id); }
+
+Thread* FindThread(int id) {
+  if (id == 0) return &CurrentThread();
+  for (Process* const process : Processes()) {
+    if (Thread* const thread = FindIn(*process, id)) return thread;
+  }
+  return nullptr;
+}
+
+int NewThreadId() {
+  static constinit int last = kFirstProcessId;
+  static constinit bool wrapped = false;
+  do {
+    if (++last == kIdLimit) {
+      last = kFirstProcessId + 1;
+      wrapped = true;
+    }
+  } while (wrapped && IsIdInUse(last));
+  return last;
+}
+
+void Become(Thread& thread) {
+  current_task = &thread.task;
+  current_thread = &thread;
+  current_process = &thread.process;
+}
+
 std::string_view ThreadName(const Thread& thread) {
-  return thread.named ? thread.name : ProgramName().substr(0, Thread::kNameSize - 1);
+  if (thread.named) return thread.name;
+  return ProgramName(*thread.process.arguments).substr(0, Thread::kNameSize - 1);
 }
 
 void SetThreadName(Thread& thread, std::string_view name) {
@@ -48,14 +73,18 @@ void SetThreadName(Thread& thread, std::string_view name) {
 }
 
 void AddThread(Thread& thread) {
-  Threads().PushBack(thread);
-  ++thread_count;
+  const Thread& creator = CurrentThread();
+  if (creator.named) SetThreadName(thread, creator.name);
+  thread.policy = creator.policy;
+  thread.niceness = creator.niceness;
+  thread.signals.mask = creator.signals.mask;
+  thread.process.threads.PushBack(thread);
+  ++thread.process.thread_count;
 }
 
-void RetireThread(int status) {
-  if (thread_count == 1) ExitProcess(status);
+void RetireThread() {
   Thread& thread = CurrentThread();
-  --thread_count;
+  --thread.process.thread_count;
   thread.Unlink();
   SetSignalMask(thread, ~SignalSet{0});
   thread.signals.queue.Discard(~SignalSet{0});
@@ -70,15 +99,21 @@ SYSTEM_CALL(set_tid_address, (UserAddress word)) {
   return CurrentThread().id;
 }
 
-// Threads of pthread_create end by returning instead, which frees the host's stack, too.
-SYSTEM_CALL(exit, (int status)) {
-  RetireThread(status);
-  for (;;) Block(kNever, "the other threads to end", Interruptible::kNo);
+// Gives the calling thread's thread_local variables their initial values, except those of a linked
+// kernel.
+SYSTEM_CALL(reset_tls, (UserAddress block, UserAddress image, size_t size)) {
+  Thread& thread = CurrentThread();
+  const Buffer initial(size);
+  if (!initial) return -ENOMEM;
+  RETURN_IF_ERROR(CopyIn(initial.data(), image, size));
+  const long result = CopyOut(block, initial.data(), size);
+  Become(thread);
+  return result;
 }
 
 // For pthread_setname_np and pthread_getname_np, which would otherwise link the file system.
 SYSTEM_CALL(set_thread_name, (int id, UserAddress address)) {
-  Thread* const thread = FindThread(id);
+  Thread* const thread = FindOwnThread(id);
   if (thread == nullptr) return -ESRCH;
   String name;
   const long error = CopyStringIn(name, address, Thread::kNameSize);
@@ -88,7 +123,7 @@ SYSTEM_CALL(set_thread_name, (int id, UserAddress address)) {
 }
 
 SYSTEM_CALL(get_thread_name, (int id, UserAddress address)) {
-  const Thread* const thread = FindThread(id);
+  const Thread* const thread = FindOwnThread(id);
   if (thread == nullptr) return -ESRCH;
   const std::string_view name = ThreadName(*thread);
   RETURN_IF_ERROR(ZeroUser(address, Thread::kNameSize));

@@ -1,4 +1,4 @@
-// The threads of the process. A thread is in the list from its creation until it exits; the main
+// The threads of a process. A thread is in the list from its creation until it exits; the main
 // thread may exit before the others.
 
 #ifndef BACKTAB_KERNEL_THREAD_THREAD_H_
@@ -9,59 +9,47 @@
 #include <string_view>
 
 #include "base/list.h"
+#include "base/stack_range.h"
 #include "base/user_memory.h"
 #include "signal/queue.h"
 #include "wait/scheduler.h"
 
 namespace kernel {
 
-// 8,192 and the main thread. Hosts crash with some more.
-inline constexpr int kMostThreads = 8192 + 1;
-
-struct StackRange {
-  UserAddress low = 0;
-  size_t size = 0;
-
-  bool Contains(UserAddress pointer) const { return pointer > low && pointer - low <= size; }
-};
+struct Process;
 
 struct ThreadSignals {
   SignalSet mask = 0;
   SignalQueue queue;
   // The signals that it waits for in rt_sigtimedwait.
   SignalSet awaited = 0;
-  // The mask that the present call has replaced, if `restores_mask`.
+  // The mask that the present call has replaced, if Task::needs_attention.
   SignalSet saved_mask = 0;
-  bool restores_mask = false;
   StackRange alternate_stack;
   bool disarms_alternate_stack = false;
-  // The alternate stack that a handler last ran on, which may have been disarmed since.
-  StackRange handler_stack;
-  // How often the handler of musl's SIGCANCEL has run.
-  unsigned cancellations = 0;
 };
 
 struct Thread : ListNode<Thread> {
   static constexpr size_t kNameSize = 16;
 
-  constexpr Thread(Task& own_task, int thread_id) : task(own_task), id(thread_id) {}
+  constexpr Thread(Process& owner, Task& own_task, int thread_id)
+      : process(owner), task(own_task), id(thread_id) {}
 
+  Process& process;
   Task& task;
-  const int id;
+  // A thread that calls exec takes the id of its process.
+  int id;
   // Use ThreadName and SetThreadName.
   char name[kNameSize] = {};
   bool named = false;
   uint8_t policy = 0;
   uint8_t niceness = 0;
-  // Empty for the main thread, whose stack the linker places.
-  StackRange stack;
   // The word that is cleared, and woken as a futex, when the thread exits.
   UserAddress exit_word = 0;
   UserAddress robust_list = 0;
   ThreadSignals signals;
 };
 
-extern constinit Thread main_thread;
 extern constinit thread_local Thread* current_thread;
 
 // Meaningless in the callbacks of timers and host events.
@@ -78,12 +66,20 @@ inline void LeaveKernel() {
   current_task->in_kernel = false;
 }
 
-// The oldest first.
+// Those of the calling process, the oldest first.
 List<Thread, Thread>& Threads();
 int ThreadCount();
 
 // Null if there is no such thread. 0 is the calling thread.
 Thread* FindThread(int id);
+// The same among the threads of the calling process.
+Thread* FindOwnThread(int id);
+
+// An id that no thread, process, process group or session has.
+int NewThreadId();
+
+// Makes the host's calling thread this one.
+void Become(Thread& thread);
 
 // The program's name, unless the thread or one that created it was given another.
 std::string_view ThreadName(const Thread& thread);
@@ -91,11 +87,12 @@ std::string_view ThreadName(const Thread& thread);
 // Keeps the first 15 bytes.
 void SetThreadName(Thread& thread, std::string_view name);
 
+// Adds a new thread to its process. It inherits its settings from the calling thread.
 void AddThread(Thread& thread);
 
 // Does all that ends the calling thread except to stop it: releases its robust futexes, passes its
-// signals on and wakes the thread that joins it. Ends the process if no other thread is left.
-void RetireThread(int status);
+// signals on and wakes the thread that joins it.
+void RetireThread();
 
 }  // namespace kernel
 

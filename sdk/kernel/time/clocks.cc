@@ -5,7 +5,8 @@
 #include <algorithm>
 
 #include "host/clock.h"
-#include "process/identity.h"
+#include "process/placement.h"
+#include "process/process.h"
 #include "system_call.h"
 #include "thread/thread.h"
 #include "wait/scheduler.h"
@@ -30,9 +31,14 @@ bool IsMonotonicClock(int clock) {
 
 Nanoseconds ReadCpuClock(int clock) {
   const int id = clock < 0 ? ~(clock >> 3) : 0;
-  if (!IsThreadCpuClock(clock)) return id == 0 || id == ProcessId() ? ProcessCpuTime() : -EINVAL;
-  const Thread* const thread = FindThread(id);
-  return thread != nullptr ? CpuTime(thread->task) : -EINVAL;
+  if (IsThreadCpuClock(clock)) {
+    const Thread* const thread = FindOwnThread(id);
+    return thread != nullptr ? CpuTime(thread->task) : -EINVAL;
+  }
+  Process* const process = FindProcess(id);
+  if (process == nullptr) return -EINVAL;
+  const ActingAs owner(*process);
+  return ProcessCpuTime();
 }
 
 }  // namespace
@@ -78,8 +84,6 @@ Nanoseconds ToDeadline(int clock, Nanoseconds time) {
   const Nanoseconds rest = time - std::max<Nanoseconds>(ReadClock(clock), 0);
   return rest < 0 ? host::Now() + rest : AddTimes(host::Now(), rest);
 }
-
-Nanoseconds ProcessCpuTime() { return host::Now() - IdleTime(); }
 
 SYSTEM_CALL(clock_gettime64, (int clock, User<Timespec> result)) {
   const Nanoseconds time = ReadClock(clock);

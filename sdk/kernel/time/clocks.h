@@ -24,9 +24,6 @@ long CheckTimerClock(int clock);
 // earliest, so check it again at that instant.
 Nanoseconds ToDeadline(int clock, Nanoseconds time);
 
-// The time in which any thread of the process has been running.
-Nanoseconds ProcessCpuTime();
-
 }  // namespace kernel
 
 #endif  // BACKTAB_KERNEL_TIME_CLOCKS_H_

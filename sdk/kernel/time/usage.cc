@@ -1,10 +1,14 @@
-// times and getrusage. All CPU time counts as user time.
+// times and getrusage.
+
+#include "time/usage.h"
 
 #include <sys/resource.h>
 #include <time.h>
 
 #include "host/clock.h"
 #include "host/memory.h"
+#include "process/placement.h"
+#include "process/process.h"
 #include "system_call.h"
 #include "time/clocks.h"
 
@@ -19,34 +23,23 @@ struct Times {
   long children_system;
 };
 
-// Linux's struct rusage, whose times have the width of a long.
-struct Usage {
-  long user_seconds;
-  long user_microseconds;
-  long system_seconds;
-  long system_microseconds;
-  long peak_kibibytes;
-  long counters[13];
-};
-
 constexpr Nanoseconds kTick = kSecond / 100;
 
 }  // namespace
 
 SYSTEM_CALL(times, (User<Times> result)) {
-  if (result) RETURN_IF_ERROR(result.Write({static_cast<long>(ProcessCpuTime() / kTick), 0, 0, 0}));
+  const Times times = {static_cast<long>(ProcessCpuTime() / kTick), 0,
+                       static_cast<long>(CurrentProcess().children_cpu_time / kTick), 0};
+  if (result) RETURN_IF_ERROR(result.Write(times));
   // The count wraps around before it could look like an errno.
   return static_cast<long>(host::Now() / kTick & INT32_MAX);
 }
 
 SYSTEM_CALL(getrusage, (int who, User<Usage> result)) {
-  Usage usage{};
-  if (who == RUSAGE_CHILDREN) return result.Write(usage);
+  if (who == RUSAGE_CHILDREN) return result.Write(UsageOf(CurrentProcess().children_cpu_time));
   if (who != RUSAGE_SELF && who != RUSAGE_THREAD) return -EINVAL;
-  const Nanoseconds time =
-      ReadClock(who == RUSAGE_SELF ? CLOCK_PROCESS_CPUTIME_ID : CLOCK_THREAD_CPUTIME_ID);
-  usage.user_seconds = static_cast<long>(time / kSecond);
-  usage.user_microseconds = static_cast<long>(time % kSecond / 1000);
+  Usage usage =
+      UsageOf(ReadClock(who == RUSAGE_SELF ? CLOCK_PROCESS_CPUTIME_ID : CLOCK_THREAD_CPUTIME_ID));
   usage.peak_kibibytes = static_cast<long>(host::MemorySize() / 1024);
   return result.Write(usage);
 }

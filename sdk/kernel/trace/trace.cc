@@ -24,7 +24,7 @@ long RunTraced(Handler handler, const char* name, const long* arguments) {
 }
 
 #ifdef __wasm__
-extern "C" __attribute__((export_name("backtab:trace"))) TraceRecord* __kernel_start_trace() {
+extern "C" __attribute__((export_name("backtab:trace"))) TraceRecord* backtab_start_trace() {
   is_traced = true;
   return &trace_record;
 }

@@ -59,13 +59,15 @@ long Block(Nanoseconds deadline, const char* purpose, Interruptible interruptibl
   if (heeds_signals && task.interrupted) return kRestart;
   Timeout timeout(task);
   timeout.Start(deadline);
-  task.blocked = true;
   task.purpose = purpose;
-  if (thread_hooks != nullptr) {
-    thread_hooks->sleep(task);
-  } else {
-    WaitForHost(task);
-  }
+  do {
+    task.blocked = true;
+    if (thread_hooks != nullptr) {
+      thread_hooks->sleep(task);
+    } else {
+      WaitForHost(task);
+    }
+  } while (task.stopped && heeds_signals);
   if (timeout.expired()) return -ETIMEDOUT;
   return heeds_signals && task.interrupted ? kRestart : 0;
 }

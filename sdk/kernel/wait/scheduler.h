@@ -24,10 +24,14 @@ struct Task {
   // Whether it is blocked and the host has suspended it.
   bool suspended = false;
   // Whether a signal or a cancellation is waiting for it. Interruptible waits then end with
-  // kRestart. Whoever sets this calls Wake, and CallHooks::deliver_signals clears it.
+  // kRestart. Whoever sets this calls Wake.
   bool interrupted = false;
-  // Whether CallHooks::deliver_signals must run after the present call anyway. It clears this, too.
+  // Whether CallHooks::after_call must run after the present call.
   bool needs_attention = false;
+  // In a shared kernel: whether it must end when it leaves the kernel, and stays interrupted until
+  // then; and whether its process is stopped, so that no interruptible wait ends.
+  bool killed = false;
+  bool stopped = false;
   // Whether it is in a system call; not while it runs a signal handler.
   bool in_kernel = false;
   // See CpuTime.

@@ -39,7 +39,7 @@ static int wants_zeros;
 
 // Differences of pointers into a larger block would overflow.
 static void *Map(size_t size, int zeroed) {
-  void *const pages = size <= PTRDIFF_MAX ? __kernel_heap_map(size, zeroed) : NULL;
+  void *const pages = size <= PTRDIFF_MAX ? MapHeapPages(size, zeroed) : NULL;
   return pages ? pages : MFAIL;
 }
 
@@ -56,7 +56,7 @@ static void *MapBlock(size_t size) { return Map(size, wants_zeros); }
 
 static void *Resize(void *address, size_t old_size, size_t new_size) {
   if (new_size > PTRDIFF_MAX) return MFAIL;
-  return __kernel_heap_resize(address, old_size, new_size, 0) ? address : MFAIL;
+  return ResizeHeapPages(address, old_size, new_size, 0) ? address : MFAIL;
 }
 
 static int Unmap(void *address, size_t size) {
@@ -66,7 +66,7 @@ static int Unmap(void *address, size_t size) {
     mparams.mmap_threshold = size;
     mparams.trim_threshold = 2 * largest_threshold;
   }
-  __kernel_heap_unmap(address, size);
+  UnmapHeapPages(address, size);
   return 0;
 }
 

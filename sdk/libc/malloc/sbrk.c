@@ -23,11 +23,11 @@ static int MakeRoom(size_t more) {
   if (area && more <= capacity - used) return 1;
   if (more > SIZE_MAX - kStep - capacity) return 0;
   const size_t size = (more / kStep + 1) * kStep;
-  if (area && __kernel_heap_resize(area, capacity, capacity + size, 1)) {
+  if (area && ResizeHeapPages(area, capacity, capacity + size, 1)) {
     capacity += size;
     return 1;
   }
-  char *const fresh = __kernel_heap_map(size, 1);
+  char *const fresh = MapHeapPages(size, 1);
   if (!fresh) return 0;
   area = fresh;
   capacity = size;

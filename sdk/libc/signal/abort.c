@@ -3,10 +3,10 @@
 
 #include "syscall.h"
 
-__kernel_call __kernel_raise_abort, __kernel_run_exit_hooks;
+__kernel_call __kernel_raise_abort, __kernel_prepare_abort;
 
 _Noreturn void abort(void) {
   __kernel_raise_abort(0, 0, 0, 0, 0, 0);
-  __kernel_run_exit_hooks(0, 0, 0, 0, 0, 0);
+  __kernel_prepare_abort(0, 0, 0, 0, 0, 0);
   __builtin_trap();
 }

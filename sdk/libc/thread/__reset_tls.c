@@ -2,11 +2,15 @@
 // a new thread. The variables that tie the thread to the kernel must survive.
 #include "cooperation.h"
 
-void __kernel_reset_tls(void *block, const void *image, size_t size);
+__kernel_call __kernel_reset_tls;
+extern _Thread_local uintptr_t backtab_stack_limit;
 
 void __reset_tls(void) {
   DestroyThreadLocals();
   jmp_buf *const start = __thread_start;
-  __kernel_reset_tls((void *)__get_tp(), libc.tls_head->image, libc.tls_head->len);
+  const uintptr_t limit = backtab_stack_limit;
+  __kernel_reset_tls((long)__get_tp(), (long)libc.tls_head->image, (long)libc.tls_head->len, 0, 0,
+                     0);
+  backtab_stack_limit = limit;
   __thread_start = start;
 }

@@ -18,6 +18,12 @@ __kernel_call __kernel_clone_thread, __kernel_mmap_stack;
 // In programs with C++ exceptions: calls std::terminate if `run` throws.
 weak void *backtab_run_terminating(void *(*run)(void *), void *argument);
 
+// In programs that fork: the base of a stack (process/continuation.h).
+weak void __run_forkable(void (*function)(void *), void *argument);
+
+// In sdk/kernel/gate.
+void backtab_guard_stack(char *low);
+
 // The room below a stack for the kernel's frames, which are not checked.
 enum { kReserve = 16 << 10 };
 
@@ -86,6 +92,7 @@ static void UnmapStack(void *stack, size_t size) {
 struct Entry {
   int (*function)(void *);
   void *argument;
+  char *stack_low;
 };
 
 static void *CallEntry(void *argument) {
@@ -95,6 +102,7 @@ static void *CallEntry(void *argument) {
 }
 
 static void RunThread(void *entry) {
+  backtab_guard_stack(((const struct Entry *)entry)->stack_low);
   jmp_buf start;
   __thread_start = &start;
   if (setjmp(start) != 0) {
@@ -110,13 +118,19 @@ static void RunThread(void *entry) {
   if (self->map_base && self->map_base == detached.base) self->detach_state = DT_DETACHED;
 }
 
+static void BeginThread(void *entry) {
+  if (__run_forkable) {
+    __run_forkable(RunThread, entry);
+  } else {
+    RunThread(entry);
+  }
+}
+
 static int StartThread(int (*function)(void *), void *stack, int flags, void *argument, int *id,
                        void *thread_pointer, volatile int *exit_word) {
   (void)flags;
   const pthread_t thread = (pthread_t)thread_pointer - 1;
   struct Entry *const entry = (struct Entry *)(((uintptr_t)stack - sizeof *entry) & -16UL);
-  *entry = (struct Entry){function, argument};
-
   char *low = (char *)thread->stack - thread->stack_size;
   // A stack that the program provides has to contain the reserve.
   if (!thread->map_base || low != (char *)thread->map_base + thread->guard_size) {
@@ -126,7 +140,8 @@ static int StartThread(int (*function)(void *), void *stack, int flags, void *ar
     thread->map_base -= kReserve;
     thread->map_size += kReserve;
   }
-  const struct CloneArguments arguments = {.function = RunThread,
+  *entry = (struct Entry){function, argument, low};
+  const struct CloneArguments arguments = {.function = BeginThread,
                                            .argument = entry,
                                            .stack_low = (uintptr_t)low,
                                            .stack_top = (uintptr_t)entry,

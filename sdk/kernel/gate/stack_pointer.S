@@ -1,7 +1,7 @@
-# The check that the driver inserts where a function allocates its frame (thread/clone.cc).
+# The check that the driver inserts where a function allocates its frame (stack_check.h).
     .globaltype __stack_pointer, i32
     .globaltype __tls_base, i32
-    .functype __kernel_check_stack (i32) -> ()
+    .functype backtab_check_stack (i32) -> ()
 
     .section .text.__kernel_move_stack,"",@
     .globl __kernel_move_stack
@@ -10,13 +10,13 @@ __kernel_move_stack:
     .functype __kernel_move_stack (i32) -> ()
     local.get 0
     global.get __tls_base
-    i32.const __kernel_stack_limit@TLSREL
+    i32.const backtab_stack_limit@TLSREL
     i32.add
     i32.load 0
     i32.lt_u
     if
     local.get 0
-    call __kernel_check_stack
+    call backtab_check_stack
     end_if
     local.get 0
     global.set __stack_pointer

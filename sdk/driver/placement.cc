@@ -1,0 +1,118 @@
+#include "placement.h"
+
+#include <algorithm>
+
+#include "link_map.h"
+#include "module_reader.h"
+#include "module_writer.h"
+#include "symbols.h"
+#include "threads.h"
+
+namespace backtab {
+namespace {
+
+constexpr std::string_view kIfUsedArgument = "--processes=if-used";
+constexpr std::string_view kAlwaysArgument = "--processes=always";
+
+// Finds the imports, and copies a module without its function names.
+class SectionFilter : ModuleReader {
+ public:
+  explicit SectionFilter(std::string_view module) : ModuleReader(module) { ReadModule(); }
+
+  bool has_imports() const { return has_imports_; }
+
+  std::string WithoutNames() const {
+    return std::string(module_.substr(0, names_.start)).append(module_.substr(names_.end));
+  }
+
+ private:
+  void ReadSection(const Section& section) override {
+    if (section.id == kImports) has_imports_ = Number() > 0;
+    if (section.id == kCustom && Text() == "name") names_ = section;
+  }
+
+  bool has_imports_ = false;
+  Section names_{};
+};
+
+}  // namespace
+
+std::string LinkStepArgument(Processes processes) {
+  return std::string(processes == Processes::kAlways ? kAlwaysArgument : kIfUsedArgument);
+}
+
+Processes TakeLinkStepArgument(std::vector<std::string>& arguments) {
+  if (std::erase(arguments, kAlwaysArgument) > 0) return Processes::kAlways;
+  return std::erase(arguments, kIfUsedArgument) > 0 ? Processes::kIfUsed : Processes::kNever;
+}
+
+std::string LinkerOption(const std::vector<std::string>& arguments, std::string_view name) {
+  const auto option = std::find(arguments.begin(), arguments.end(), name);
+  return arguments.end() - option >= 2 ? option[1] : "";
+}
+
+bool UsesProcesses(std::string_view link_map) {
+  return !SymbolsOfArchive(link_map, "libprocesses.a").empty();
+}
+
+std::vector<std::string> WithStubs(std::vector<std::string> arguments, const std::string& runtime) {
+  for (const char* file : {"/command_type.o", "/exit.o", "/plain_exit.o", "/libprocesses.a"}) {
+    std::erase(arguments, runtime + file);
+  }
+  std::erase(arguments, "--undefined=cabi_realloc");
+  std::replace(arguments.begin(), arguments.end(), runtime + "/libkernel.a",
+               runtime + "/gate/libkernel.a");
+  return arguments;
+}
+
+bool HasImports(std::string_view module) { return SectionFilter(module).has_imports(); }
+
+bool IsLinkedWithStubs(std::string_view link_map) {
+  return link_map.find("/gate/libkernel.a(") != std::string_view::npos;
+}
+
+std::vector<std::string> SharedKernelCommand(const Configuration& configuration,
+                                             const std::string& output, const std::string& map) {
+  const std::string runtime = configuration.runtime + "/";
+  return {configuration.linker,
+          "--no-entry",
+          "--strip-debug",
+          "--compress-relocations",
+          "--fatal-warnings",
+          // The host adds the entries of instances.
+          "--growable-table",
+          "--undefined=cabi_realloc",
+          "-Map",
+          map,
+          "-o",
+          output,
+          "--whole-archive",
+          runtime + "shared/libkernel.a",
+          "--no-whole-archive",
+          runtime + "command_type.o",
+          runtime + "processes_type.o",
+          runtime + "exit.o",
+          runtime + "libkernel.a",
+          runtime + "libc.a",
+          configuration.builtins};
+}
+
+std::optional<std::string> FinishSharedKernel(std::string_view module, std::string_view link_map) {
+  const Symbols symbols(module, link_map);
+  std::optional<std::string> result = WithThreadLocalStorage(module, symbols);
+  if (result) result = WithThreads(*result, symbols, {});
+  // Stack traces of programs end above the kernel's frames.
+  if (result) result = SectionFilter(*result).WithoutNames();
+  return result;
+}
+
+std::string WithProgram(std::string_view kernel, std::string_view module) {
+  std::string name;
+  AppendText(name, "backtab:program");
+  std::string component(kernel);
+  component += static_cast<char>(kCustom);
+  AppendNumber(component, name.size() + module.size());
+  return component.append(name).append(module);
+}
+
+}  // namespace backtab

@@ -1,0 +1,157 @@
+#include "shared/process/ending.h"
+
+#include <algorithm>
+
+#include "process/cpu_limit.h"
+#include "process/exit.h"
+#include "shared/process/init.h"
+#include "shared/process/wait.h"
+#include "signal/send.h"
+#include "signal/signal_timer.h"
+#include "system_call.h"
+
+namespace kernel {
+namespace {
+
+using State = SharedProcess::State;
+
+SignalAction ChildAction(const SharedProcess& parent) {
+  const Vector<SignalAction>& actions = parent.signals.actions;
+  return actions.empty() ? SignalAction{} : actions[SIGCHLD - 1];
+}
+
+// Nothing could continue the stopped processes of a group that has become an orphan.
+void HangUpIfOrphaned(int group) {
+  const bool has_stopped = std::ranges::any_of(Processes(), [group](const Process* member) {
+    return member->group == group && Shared(*member).state == State::kStopped;
+  });
+  if (!has_stopped || !IsOrphanedGroup(group)) return;
+  SignalGroup(group, {.number = SIGHUP, .code = SI_KERNEL});
+  SignalGroup(group, {.number = SIGCONT, .code = SI_KERNEL});
+}
+
+// Whether the child keeps its group from being an orphan.
+bool TiesGroup(const SharedProcess& parent, const SharedProcess& child) {
+  return parent.group != child.group && parent.session == child.session;
+}
+
+// Deletes the zombie unless its parent may wait for it.
+void AnnounceEnd(SharedProcess& zombie) {
+  if (zombie.parent == nullptr) {
+    NoteEndOfChild(zombie);
+    return DeleteProcess(zombie);
+  }
+  NotifyParent(zombie);
+  const SignalAction action = ChildAction(*zombie.parent);
+  if (zombie.exit_signal == SIGCHLD &&
+      (action.handler == SignalAction::kIgnore || (action.flags & SA_NOCLDWAIT) != 0)) {
+    DeleteProcess(zombie);
+  }
+}
+
+void GiveUpChildren(SharedProcess& process) {
+  SharedProcess* reaper = process.parent;
+  while (reaper != nullptr && !reaper->settings.subreaper) reaper = reaper->parent;
+  while (SharedProcess* const child = process.children.front()) {
+    SetParent(*child, reaper);
+    child->exit_signal = SIGCHLD;
+    if (const int number = child->settings.death_signal; number != 0) {
+      const SignalInfo info = OwnSignal(number, SI_USER);
+      const ActingAs receiver(*child);
+      SendSignal(nullptr, info);
+    }
+    if (TiesGroup(process, *child)) HangUpIfOrphaned(child->group);
+    if (child->state == State::kZombie) AnnounceEnd(*child);
+  }
+}
+
+// These steps may block, and need the process's memory and a thread.
+void ReleaseResources(SharedProcess& process) {
+  Thread& thread = CurrentThread();
+  SetSignalMask(thread, ~SignalSet{0});
+  thread.task.killed = thread.task.interrupted = false;
+  for (SignalTimer*& timer : process.interval_timers) delete std::exchange(timer, nullptr);
+  DeletePosixTimers(process);
+  delete std::exchange(process.cpu_limit_timer, nullptr);
+  RunExitHooks();
+  for (int descriptor = 0; descriptor < process.descriptors.size(); ++descriptor) {
+    process.descriptors.Close(descriptor);
+  }
+  process.working_directory = nullptr;
+}
+
+void BecomeZombie(SharedProcess& process) {
+  process.first_stack = nullptr;
+  process.memory = nullptr;
+  process.signals.queue.Discard(~SignalSet{0});
+  ReleaseVforkParent(process);
+  process.state = State::kZombie;
+  GiveUpChildren(process);
+  if (process.parent != nullptr && TiesGroup(*process.parent, process)) {
+    HangUpIfOrphaned(process.group);
+  }
+  AnnounceEnd(process);
+}
+
+}  // namespace
+
+void KillThread(Thread& thread) {
+  thread.task.killed = thread.task.interrupted = true;
+  thread.task.stopped = false;
+  Wake(thread.task);
+}
+
+void EndProcess(ChildEvent how) {
+  SharedProcess& process = Self();
+  if (process.state >= State::kEnding) return;
+  process.state = State::kEnding;
+  process.event = how;
+  for (Thread& thread : process.threads) KillThread(thread);
+}
+
+void EndThread() {
+  SharedProcess& process = Self();
+  const bool is_last = process.thread_count == 1;
+  if (is_last) {
+    EndProcess({CLD_EXITED, 0});
+    ReleaseResources(process);
+  }
+  process.ended_threads_cpu_time += CpuTime(*current_task);
+  RetireThread();
+  if (is_last) {
+    BecomeZombie(process);
+  } else {
+    process.changes.Notify();
+  }
+}
+
+void DeletePosixTimers(Process& process) {
+  for (SignalTimer* const timer : std::exchange(process.posix_timers, {})) delete timer;
+}
+
+void NotifyParent(SharedProcess& process) {
+  if (process.parent == nullptr) return;
+  process.parent->changes.Notify();
+  const SignalAction action = ChildAction(*process.parent);
+  const bool has_ended = process.state == State::kZombie;
+  SignalInfo info = DescribeEvent(process);
+  if (has_ended) info.number = process.exit_signal;
+  const bool is_declined = action.handler == SignalAction::kIgnore ||
+                           (!has_ended && (action.flags & SA_NOCLDSTOP) != 0);
+  if (!IsSignal(info.number) || (info.number == SIGCHLD && is_declined)) return;
+  const ActingAs receiver(*process.parent);
+  SendSignal(nullptr, info);
+}
+
+SYSTEM_CALL(exit_group, (int status)) {
+  EndProcess({CLD_EXITED, status & 0xff});
+  return 0;
+}
+
+SYSTEM_CALL(exit, (int status)) {
+  if (ThreadCount() == 1) EndProcess({CLD_EXITED, status & 0xff});
+  KillThread(CurrentThread());
+  return 0;
+}
+
+}  // namespace kernel

@@ -1,0 +1,202 @@
+#include "shared/process/program_thread.h"
+
+#include <algorithm>
+
+#include "fd/io_vector.h"
+#include "host/instances.h"
+#include "process/placement.h"
+#include "procfs/text.h"
+#include "shared/process/ending.h"
+#include "shared/process/init.h"
+#include "system_call.h"
+#include "thread/interface.h"
+#include "wait/threading.h"
+
+namespace kernel {
+namespace {
+
+// Pages that a thread does not touch take no memory.
+constexpr size_t kKernelStackSize = 60 << 10;
+
+constinit thread_local ProgramThread* current = nullptr;
+constinit size_t thread_total = 0;
+
+void AppendTitle(String& text, const Thread& thread) {
+  if (thread.id != thread.process.id) {
+    text += "thread ";
+    AppendNumber(text, thread.id);
+    text += " of ";
+  }
+  text += "process ";
+  AppendNumber(text, thread.process.id);
+  text += " (";
+  text += ThreadName(thread);
+  text += ")";
+}
+
+// A shell prints no more than the signal, and a stack is all that there is of a core dump.
+void ReportTrap() {
+  String text;
+  AppendTitle(text, CurrentThread());
+  text += " trapped: ";
+  {
+    const Unlocked unlocked;
+    text += host::DescribeTrap();
+  }
+  text += "\n";
+  const Ref<File> file = GetFile(2);
+  IoVector vector(Bytes(reinterpret_cast<uint8_t*>(text.data()), text.size()));
+  if (file && file->writable()) file->Write(vector);
+}
+
+}  // namespace
+
+ProgramThread* ProgramThread::Create(SharedProcess& process, int id) {
+  if (thread_total >= std::min<uint64_t>(kMostThreads, SoftLimit(RLIMIT_NPROC))) return nullptr;
+  Buffer kernel_stack(kKernelStackSize);
+  return kernel_stack ? new ProgramThread(process, id, std::move(kernel_stack)) : nullptr;
+}
+
+ProgramThread& ProgramThread::Current() { return *current; }
+
+ProgramThread::ProgramThread(SharedProcess& process, int id, Buffer kernel_stack)
+    : ThreadStart{nullptr, storage_, Run},
+      thread_(process, task_, id),
+      kernel_stack_(std::move(kernel_stack)) {
+  uint8_t* const end = kernel_stack_.data() + kernel_stack_.size();
+  stack_top = end - reinterpret_cast<uintptr_t>(end) % 16;
+  ++thread_total;
+}
+
+ProgramThread::~ProgramThread() { --thread_total; }
+
+void ProgramThread::Start(const ProgramEntry& entry, Ref<UserStack> stack, bool borrows_stack) {
+  entry_ = entry;
+  stack_ = std::move(stack);
+  borrows_stack_ = borrows_stack;
+  AddThread(thread_);
+  // Its creator may have been told to stop or end during this call.
+  const Task& creator = *current_task;
+  if (&thread_.process == &CurrentProcess()) {
+    task_.killed = task_.interrupted = creator.killed;
+    task_.stopped = creator.stopped;
+  }
+  StartTask(task_, *this);
+}
+
+void ProgramThread::Restart(const ProgramEntry& entry, Ref<UserStack> stack) {
+  entry_ = entry;
+  stack_ = std::move(stack);
+  borrows_stack_ = false;
+  restarts_ = true;
+  trap_signal_ = 0;
+}
+
+void ProgramThread::EnterFromProgram(UserAddress stack_pointer) {
+  place_ = Place::kKernel;
+  stack_pointer_ = stack_pointer;
+  if (!stack_ || !stack_->Contains(stack_pointer)) return;
+  // The frames of the stack's owner stay alive, wherever the borrower runs.
+  stack_->pointer = borrows_stack_ ? std::min(stack_->pointer, stack_pointer) : stack_pointer;
+}
+
+void ProgramThread::ReturnToProgram() {
+  if (task_.stopped) WaitWhileStopped();
+  if (task_.killed || restarts_) {
+    place_ = Place::kStarting;
+    __builtin_trap();
+  }
+  Self().memory->Activate();
+  place_ = Place::kProgram;
+}
+
+void ProgramThread::WaitWhileStopped() {
+  // Other threads may run, and stop the process again, when the lock is released.
+  while (task_.stopped) {
+    EnterKernel();
+    while (task_.stopped) Block(kNever, "SIGCONT", Interruptible::kNo);
+    LeaveKernel();
+  }
+}
+
+void ProgramThread::RunProgram() {
+  restarts_ = false;
+  WaitWhileStopped();
+  if (task_.killed) return;
+  AddressSpace& memory = *Self().memory;
+  host::CatchNextTrap();
+  memory.Activate();
+  place_ = Place::kProgram;
+  host::Enter(memory.instance(), entry_.function, entry_.argument, entry_.stack_pointer,
+              entry_.thread_pointer);
+}
+
+void ProgramThread::HandleTrap() {
+  const int number = trap_signal_ != 0 ? trap_signal_ : host::SignalOfTrap();
+  if (Self().state == SharedProcess::State::kEnding) return;
+  // The other threads must not run on while the report is made.
+  EndProcess({CLD_KILLED, number});
+  if (ProcessId() == kFirstProcessId) {
+    host::KeepTrap();
+    NoteTrapOfFirstProcess();
+  } else {
+    ReportTrap();
+  }
+}
+
+void ProgramThread::Run(ThreadStart* start) {
+  auto* const self = static_cast<ProgramThread*>(start);
+  current = self;
+  Become(self->thread_);
+  const Place place = std::exchange(self->place_, Place::kKernel);
+  if (place == Place::kKernel) {
+    // The kernel's state may be broken.
+    host::KeepTrap();
+    host::EndWithKeptTrap();
+  }
+  if (place == Place::kStarting) self->RunProgram();
+  self->place_ = Place::kKernel;
+  EnterKernel();
+  if (place == Place::kProgram) self->HandleTrap();
+  self->stack_ = nullptr;
+  EndThread();
+  // Nothing after this lets another thread run, so the stack can be freed while it is in use.
+  LeaveTask();
+  delete self;
+}
+
+UserAddress UserStackPointer() { return current->stack_pointer(); }
+
+void PrepareTrap(int number) { current->set_trap_signal(number); }
+
+SYSTEM_CALL(clone_thread, (User<CloneArguments> address)) {
+  CloneArguments arguments{};
+  RETURN_IF_ERROR(address.Read(arguments));
+  const int id = NewThreadId();
+  RETURN_IF_ERROR(User<int>(arguments.id_word).Write(id));
+  ProgramThread* const created = ProgramThread::Create(Self(), id);
+  if (created == nullptr) return -EAGAIN;
+  created->thread().exit_word = arguments.exit_word;
+  const uintptr_t top = arguments.stack_top;
+  created->Start({reinterpret_cast<uintptr_t>(arguments.function),
+                  reinterpret_cast<uintptr_t>(arguments.argument), top, arguments.thread_pointer},
+                 MakeRef<UserStack>(*Self().memory, arguments.stack_low, top, top), false);
+  return id;
+}
+
+// How the host's messages name a thread; null for those of the kernel.
+HOST_EXPORT("backtab:thread-title") const char* backtab_thread_title(int number) {
+  static constinit char title[80] = {};
+  for (Process* const process : Processes()) {
+    for (const Thread& thread : process->threads) {
+      if (thread.task.host_thread != number) continue;
+      String text;
+      AppendTitle(text, thread);
+      title[text.copy(title, sizeof title - 1)] = '\0';
+      return title;
+    }
+  }
+  return nullptr;
+}
+
+}  // namespace kernel

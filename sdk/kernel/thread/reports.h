@@ -1,0 +1,14 @@
+// The answers to the host's questions when it reports a trap or a deadlock, and the report of a
+// stack overflow.
+
+#ifndef BACKTAB_KERNEL_THREAD_REPORTS_H_
+#define BACKTAB_KERNEL_THREAD_REPORTS_H_
+
+namespace kernel {
+
+// Calls that create threads call this, so that the linker keeps the host's entries.
+void LinkThreadReports();
+
+}  // namespace kernel
+
+#endif  // BACKTAB_KERNEL_THREAD_REPORTS_H_
