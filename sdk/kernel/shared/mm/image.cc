@@ -1,0 +1,126 @@
+#include "shared/mm/image.h"
+
+#include <algorithm>
+
+#include "mm/sparse.h"
+
+namespace kernel {
+namespace {
+
+// Chromium allows 125 memories for all workers of a page together, and frees one only at a garbage
+// collection.
+constexpr size_t kMostInstances = 16;
+
+// A memory never shrinks. Up to this size, keeping it is better than faulting a new one in.
+constexpr size_t kLargestIdleMemory = size_t{64} << 20;
+
+// A serial number for leftovers that are not a segment's own.
+constexpr uint32_t kInitialData = UINT32_MAX;
+
+// Those that have been idle longest come first.
+constinit List<Instance> instances;
+
+template <typename Predicate>
+Instance* FindInstance(Predicate matches) {
+  for (Instance& instance : instances) {
+    if (matches(instance)) return &instance;
+  }
+  return nullptr;
+}
+
+size_t CountInstances() {
+  size_t count = 0;
+  for ([[maybe_unused]] const Instance& instance : instances) ++count;
+  return count;
+}
+
+bool DropAnIdleInstance() {
+  const Instance* const idle = FindInstance([](const Instance& each) { return each.spaces == 0; });
+  delete idle;
+  return idle != nullptr;
+}
+
+void CopyToKernel(void* to, const Instance& instance, uintptr_t from, size_t size) {
+  host::Copy({host::kKernelInstance, reinterpret_cast<uintptr_t>(to)}, {instance.id(), from}, size);
+}
+
+}  // namespace
+
+Image::~Image() {
+  for (Instance& instance : instances) {
+    if (&instance.image() == this) delete &instance;
+  }
+  host::DropImage(id_);
+}
+
+Instance* Image::IdleInstance() const {
+  return FindInstance(
+      [&](const Instance& each) { return &each.image() == this && each.spaces == 0; });
+}
+
+Instance* Image::LeastUsedInstance() const {
+  Instance* best = nullptr;
+  for (Instance& each : instances) {
+    if (&each.image() == this && (best == nullptr || each.spaces <= best->spaces)) best = &each;
+  }
+  return best;
+}
+
+Instance* Image::NewInstance() {
+  if (CountInstances() >= kMostInstances && !DropAnIdleInstance() &&
+      LeastUsedInstance() != nullptr) {
+    return nullptr;
+  }
+  host::InstanceId id = host::Instantiate(id_);
+  while (id < 0 && DropAnIdleInstance()) id = host::Instantiate(id_);
+  if (id < 0) return nullptr;
+  auto* const instance = new Instance(*this, id);
+  if (!initial_ && !TakeSnapshot(*instance)) {
+    delete instance;
+    return nullptr;
+  }
+  instance->leftovers = initialized_;
+  instances.PushBack(*instance);
+  return instance;
+}
+
+void Image::Retire(Instance& instance) {
+  if (instance.size() - instance.image().layout_.heap_begin > kLargestIdleMemory) {
+    delete &instance;
+  } else {
+    instances.PushBack(instance);
+  }
+}
+
+bool Image::TakeSnapshot(Instance& instance) {
+  // The layout comes from a file that anyone may have written.
+  const uintptr_t layout = host::LayoutAddress(instance.id());
+  if (instance.size() < sizeof layout_ || layout > instance.size() - sizeof layout_) return false;
+  CopyToKernel(&layout_, instance, layout, sizeof layout_);
+  const Range stack = {layout_.stack_low, layout_.stack_pointer};
+  const Range constants = {layout_.constants_begin, layout_.constants_end};
+  if (layout_.heap_begin > instance.size() || stack.end > layout_.heap_begin) return false;
+
+  const auto initial = MakeRef<Segment>();
+  initial->Commit({0, WholePages(layout_.heap_begin)}, Contents::kZeros);
+  initial->Discard(constants);
+  initial->Discard(stack);
+  // Most of a large program's static data is zero, which needs no copy.
+  constexpr size_t kStep = 16 * kPageSize;
+  const Buffer buffer(kStep);
+  if (!buffer) return false;
+  for (Range part; part.end < layout_.heap_begin;) {
+    part = {part.end, std::min<uintptr_t>(part.end + kStep, layout_.heap_begin)};
+    if (initial->CountCommitted(part) == 0) continue;
+    const Bytes bytes = buffer.bytes().first(part.size());
+    CopyToKernel(bytes.data(), instance, part.begin, part.size());
+    if (IsZero(bytes)) continue;
+    initial->Write(part.begin, bytes);
+    initialized_.Assign(part, kInitialData);
+  }
+  initial->AddDead(stack);
+  if (!initial->lost()) initial_ = initial;
+  return !initial->lost();
+}
+
+}  // namespace kernel
