@@ -65,8 +65,8 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
   }
   if (!command.default_libraries && !command.names_libc) return;
   Append(list, {runtime + (command.exit_codes ? "exit.o" : "plain_exit.o"), runtime + "libc.a",
-                runtime + "libkernel.a", runtime + "libprocesses.a", runtime + "libmissing.a", runtime + "libwasi.a",
-                configuration.builtins});
+                runtime + "libkernel.a", runtime + "libprocesses.a", runtime + "libmissing.a",
+                runtime + "libwasi.a", configuration.builtins});
   // Only the host calls it.
   list.push_back("-Wl,--undefined=cabi_realloc");
   // A process starts in crt1.o, and its kernel is a component.

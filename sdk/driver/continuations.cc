@@ -17,7 +17,7 @@ namespace {
 // Functions below which the stack cannot be captured.
 constexpr const char* kBarriers[] = {
     // No base is below these.
-    "__run_action", "__kernel_begin_thread",
+    "__run_action", "backtab_begin_thread",
     // These call signal handlers, and nearly every function calls one of them.
     "__kernel_preempt", "__kernel_preempt_now", "__kernel_move_stack", "abort", "__assert_fail"};
 

@@ -104,7 +104,7 @@ class LivenessAnalysis {
   const FunctionCode& code_;
   std::vector<LocalSet> at_;  // by label: where a branch to it arrives
   LocalSet live_;
-  std::vector<LocalSet> pending_;                             // on the other path of each open `if`
+  std::vector<LocalSet> pending_;                            // on the other path of each open `if`
   std::vector<LocalSet> caught_ = std::vector<LocalSet>(1);  // at the handlers of the open blocks
   bool has_changed_ = false;
 };

@@ -287,7 +287,8 @@ class Driver {
   int RunLinker(std::vector<std::string> command, const std::string& messages) {
     command.insert(command.begin(), configuration_.linker);
     const int status = Run(Shorten(command), messages);
-    if (status == 0 || !OnlyReplacesLibraryFunctions(ReadFile(messages).value_or(""), Libraries())) {
+    if (status == 0 ||
+        !OnlyReplacesLibraryFunctions(ReadFile(messages).value_or(""), Libraries())) {
       return status;
     }
     command.emplace_back("--allow-multiple-definition");

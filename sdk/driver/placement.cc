@@ -74,27 +74,13 @@ bool IsLinkedWithStubs(std::string_view link_map) {
 std::vector<std::string> SharedKernelCommand(const Configuration& configuration,
                                              const std::string& output, const std::string& map) {
   const std::string runtime = configuration.runtime + "/";
-  return {configuration.linker,
-          "--no-entry",
-          "--strip-debug",
-          "--compress-relocations",
+  return {configuration.linker, "--no-entry", "--strip-debug", "--compress-relocations",
           "--fatal-warnings",
           // The host adds the entries of instances.
-          "--growable-table",
-          "--undefined=cabi_realloc",
-          "-Map",
-          map,
-          "-o",
-          output,
-          "--whole-archive",
-          runtime + "shared/libkernel.a",
-          "--no-whole-archive",
-          runtime + "command_type.o",
-          runtime + "processes_type.o",
-          runtime + "exit.o",
-          runtime + "libkernel.a",
-          runtime + "libc.a",
-          configuration.builtins};
+          "--growable-table", "--undefined=cabi_realloc", "-Map", map, "-o", output,
+          "--whole-archive", runtime + "shared/libkernel.a", "--no-whole-archive",
+          runtime + "command_type.o", runtime + "processes_type.o", runtime + "exit.o",
+          runtime + "libkernel.a", runtime + "libc.a", configuration.builtins};
 }
 
 std::optional<std::string> FinishSharedKernel(std::string_view module, std::string_view link_map) {

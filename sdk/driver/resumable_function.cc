@@ -177,7 +177,8 @@ class ResumableWriter {
     for (std::vector<Batch> batches = Batches(scope); !batches.empty(); batches.pop_back()) {
       const Batch& batch = batches.back();
       AppendInstruction(out_, kCall, helpers_.Restore(code_.locals[batch[0]], batch.size()));
-      for (std::size_t i = batch.size(); i > 0; --i) AppendInstruction(out_, kLocalSet, batch[i - 1]);
+      for (std::size_t i = batch.size(); i > 0; --i)
+        AppendInstruction(out_, kLocalSet, batch[i - 1]);
     }
   }
 

@@ -79,8 +79,8 @@ class UnwindHelpers : protected ModuleEditor {
   void AppendTurnAround(std::string& code, std::int32_t error) const;
 
   std::uint64_t cursor_ = 0;
-  std::uint64_t limit_ = 0;   // a global: below this address, the next frame might not fit
-  std::uint64_t result_ = 0;  // a global: what __unwind_stack returns when it is rewound
+  std::uint64_t limit_ = 0;          // a global: below this address, the next frame might not fit
+  std::uint64_t result_ = 0;         // a global: what __unwind_stack returns when it is rewound
   std::vector<std::uint64_t> tags_;  // those of exceptions that can be saved
   std::size_t largest_frame_ = 0;
 

@@ -39,14 +39,14 @@
   }                                                                                 \
   static long Call_##name parameters
 
-#define DIRECT_CALL(name, parameters)                                               \
-  static long Call_##name parameters;                                               \
-  extern "C" long __kernel_##name(long a, long b, long c, long d, long e, long f) { \
-    constexpr uint32_t kNumber = ::kernel::gate::CallNumber(#name);                 \
+#define DIRECT_CALL(name, parameters)                                                        \
+  static long Call_##name parameters;                                                        \
+  extern "C" long __kernel_##name(long a, long b, long c, long d, long e, long f) {          \
+    constexpr uint32_t kNumber = ::kernel::gate::CallNumber(#name);                          \
     if (::kernel::gate::IsOpen()) return ::kernel::gate::Forward(a, b, c, d, e, f, kNumber); \
-    const long arguments[] = {a, b, c, d, e, f};                                    \
-    return ::kernel::Handle<Call_##name>(arguments);                                \
-  }                                                                                 \
+    const long arguments[] = {a, b, c, d, e, f};                                             \
+    return ::kernel::Handle<Call_##name>(arguments);                                         \
+  }                                                                                          \
   static long Call_##name parameters
 
 namespace kernel {

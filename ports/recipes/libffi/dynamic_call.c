@@ -3,7 +3,6 @@
 
 #include <stdint.h>
 
-int __backtab_dynamic_call(void (*function)(void), const uint64_t* arguments,
-                                                 uint64_t* result) {
+int __backtab_dynamic_call(void (*function)(void), const uint64_t* arguments, uint64_t* result) {
   return 0;
 }

@@ -1,5 +1,6 @@
-// The gate is the part of the kernel that always runs in the program's own instance. It calls signal
-// handlers, checks stacks and preempts loops, and reaches the rest only through `__kernel_` calls.
+// The gate is the part of the kernel that always runs in the program's own instance. It calls
+// signal handlers, checks stacks and preempts loops, and reaches the rest only through `__kernel_`
+// calls.
 //
 // When the program runs as a process of a shared kernel, the gate is open: it forwards all calls,
 // and a kernel that is linked into the program lies dormant.

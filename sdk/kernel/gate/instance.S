@@ -46,13 +46,13 @@ backtab_gate_call:
     end_function
 
 # The base of each thread. Takes a function, its argument, a stack pointer and a thread pointer.
-    .section .text.backtab_gate_enter,"",@
-    .globl backtab_gate_enter
-    .type backtab_gate_enter,@function
-    .export_name backtab_gate_enter, "backtab:enter"
-    .no_dead_strip backtab_gate_enter
-backtab_gate_enter:
-    .functype backtab_gate_enter (i32, i32, i32, i32) -> ()
+    .section .text.backtab_enter,"",@
+    .globl backtab_enter
+    .type backtab_enter,@function
+    .export_name backtab_enter, backtab_enter
+    .no_dead_strip backtab_enter
+backtab_enter:
+    .functype backtab_enter (i32, i32, i32, i32) -> ()
     local.get 2
     global.set __stack_pointer
     local.get 3

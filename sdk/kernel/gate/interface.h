@@ -24,8 +24,8 @@ struct ImageLayout {
   uint32_t heap_begin;
 };
 
-// The kernel's entry returns a call's result in the lower half. This bit asks for the thread's signal
-// handlers to run.
+// The kernel's entry returns a call's result in the lower half. This bit asks for the thread's
+// signal handlers to run.
 static const uint64_t kWantsDelivery = (uint64_t)1 << 32;
 
 // What the call next_signal stores beside a siginfo_t, and end_signal takes back.

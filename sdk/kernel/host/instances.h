@@ -60,10 +60,10 @@ void CatchNextTrap();
 // These are about the trap that has started the calling thread again. The first returns the signal
 // that the same fault has on Linux, the second the cause and the stack.
 int SignalOfTrap();
-String DescribeTrap();
+String DescribeTrap(InstanceId instance);
 
 // Remembers the calling thread's trap, and ends the node with it.
-void KeepTrap();
+void KeepTrap(InstanceId instance);
 [[noreturn]] void EndWithKeptTrap();
 
 }  // namespace kernel::host

@@ -2,7 +2,6 @@
 
 #include <cerrno>
 
-#include "host/memory.h"
 #include "mm/pages.h"
 #include "process/limits.h"
 #include "system_call.h"
@@ -13,8 +12,7 @@ constinit ByteCounter non_data_bytes = nullptr;
 
 bool MayGrow(size_t address_space, size_t data) {
   const uint64_t reserved = ReservedBytes();
-  if (address_space > 0 &&
-      host::SpareMemoryBegin() + reserved + address_space > SoftLimit(RLIMIT_AS)) {
+  if (address_space > 0 && StaticBytes() + reserved + address_space > SoftLimit(RLIMIT_AS)) {
     return false;
   }
   const uint64_t limit = SoftLimit(RLIMIT_DATA);
@@ -41,7 +39,8 @@ DIRECT_CALL(heap_resize, (UserAddress address, size_t old_size, size_t new_size,
     return 1;
   }
   const size_t more = new_size - old_size;
-  if (!MayGrow(more, more) || !ReservePagesAt(address + old_size, more)) return 0;
+  if (!MayGrow(more, more) || !ReservePagesAt(address + old_size, more, Placement::kPreferred))
+    return 0;
   CommitPages(address + old_size, more, zeroed != 0 ? Contents::kZeros : Contents::kAny);
   return 1;
 }

@@ -1,4 +1,5 @@
-// The calling process's resource limits. The part of the kernel that owns a resource enforces its limit.
+// The calling process's resource limits. The part of the kernel that owns a resource enforces its
+// limit.
 
 #ifndef BACKTAB_KERNEL_PROCESS_LIMITS_H_
 #define BACKTAB_KERNEL_PROCESS_LIMITS_H_

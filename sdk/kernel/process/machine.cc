@@ -25,12 +25,12 @@ std::string_view Hostname() {
 
 MemoryUse MeasureMemory() {
   if (ThreadCount() == 0) return {host::kMostMemory / kPageSize, 0, 0, 0};
-  const size_t mapped = (host::SpareMemoryBegin() + ReservedBytes()) / kPageSize;
+  const size_t mapped = (StaticBytes() + ReservedBytes()) / kPageSize;
   size_t resident = mapped;
   for (const Region& region : Regions()) {
     if (region.protection == PROT_NONE) resident -= (region.end - region.begin) / kPageSize;
   }
-  return {host::kMostMemory / kPageSize, mapped, resident, host::MemorySize() / kPageSize};
+  return {host::kMostMemory / kPageSize, mapped, resident, ProgramMemorySize() / kPageSize};
 }
 
 unsigned LoadAverage(unsigned scale) {

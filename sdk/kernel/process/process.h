@@ -1,5 +1,5 @@
-// A process: what its threads have in common. A linked kernel has only the first one; a shared kernel
-// extends this in shared/process/shared_process.h.
+// A process: what its threads have in common. A linked kernel has only the first one; a shared
+// kernel extends this in shared/process/shared_process.h.
 
 #ifndef BACKTAB_KERNEL_PROCESS_PROCESS_H_
 #define BACKTAB_KERNEL_PROCESS_PROCESS_H_

@@ -61,11 +61,16 @@ SYSTEM_CALL(start, (User<GivenPairs> from)) {
     *next++ = 0;
   }
   const long own[kOwnPairs][2] = {
-      {AT_PAGESZ, kPageSize}, {AT_CLKTCK, 100},
-      {AT_UID, kUserId},      {AT_EUID, kUserId},
-      {AT_GID, kGroupId},     {AT_EGID, kGroupId},
-      {AT_SECURE, 0},         {AT_HWCAP, 0},
-      {AT_RANDOM, at(random_start)}, {AT_EXECFN, at(path_start)},
+      {AT_PAGESZ, kPageSize},
+      {AT_CLKTCK, 100},
+      {AT_UID, kUserId},
+      {AT_EUID, kUserId},
+      {AT_GID, kGroupId},
+      {AT_EGID, kGroupId},
+      {AT_SECURE, 0},
+      {AT_HWCAP, 0},
+      {AT_RANDOM, at(random_start)},
+      {AT_EXECFN, at(path_start)},
       {AT_NULL, 0},
   };
   CopyIn(next, from.address(), sizeof(GivenPairs));

@@ -127,7 +127,7 @@ void AppendMappings(String& text, bool with_sizes) {
   const StackRange main_stack = CurrentProcess().main_stack;
   const uintptr_t stack = main_stack.low & ~(kPageSize - 1);
   const uintptr_t stack_end = WholePages(main_stack.low + main_stack.size);
-  const uintptr_t memory_end = host::MemoryStart() + host::MemorySize();
+  const uintptr_t memory_end = host::MemoryStart() + ProgramMemorySize();
   std::span<const Region> regions = Regions();
   for (uintptr_t address = host::MemoryStart(); address < memory_end;) {
     Region region = {address, regions.empty() ? memory_end : regions[0].begin,
@@ -143,7 +143,7 @@ void AppendMappings(String& text, bool with_sizes) {
       if (address < stack) region.end = std::min(region.end, stack);
       const PageRun run = PageRunAt(address, region.end - address);
       region.end = address + run.size;
-      if (address > host::MemoryStart() + host::SpareMemoryBegin()) name = "[heap]";
+      if (address > host::MemoryStart() + StaticBytes()) name = "[heap]";
       if (run.owner != PageOwner::kProgram) name = nullptr;
     }
     if (name != nullptr) AppendMapping(text, region, name, with_sizes);

@@ -25,7 +25,7 @@ namespace kernel {
 // The numbers in a file's path.
 struct Subject {
   int process = 0;  // 0 outside of /proc/PID
-  int thread = 0;  // 0 outside of /proc/PID/task
+  int thread = 0;   // 0 outside of /proc/PID/task
   int descriptor = -1;
 };
 

@@ -6,7 +6,7 @@
 #include "shared/process/program_thread.h"
 
 // Set-up generates the list from the functions that the kernel defines.
-#define CALL(name) DECLARE_CALL(name);
+#define CALL(name) extern "C" long __kernel_##name(long, long, long, long, long, long);
 #include "shared_calls.def"
 #undef CALL
 

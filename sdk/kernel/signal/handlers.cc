@@ -48,8 +48,7 @@ void SetAction(int number, const SignalAction& action) {
 }
 
 bool IsOnAlternateStack(const ThreadSignals& signals) {
-  return !signals.disarms_alternate_stack &&
-         signals.alternate_stack.Contains(UserStackPointer());
+  return !signals.disarms_alternate_stack && signals.alternate_stack.Contains(UserStackPointer());
 }
 
 AlternateStack DescribeAlternateStack(const ThreadSignals& signals) {
@@ -81,6 +80,7 @@ SignalFrame EnterHandler(Thread& thread, int number) {
   const AlternateStack stack = DescribeAlternateStack(signals);
   std::memcpy(frame.alternate_stack, &stack, sizeof frame.alternate_stack);
   if ((action.flags & SA_ONSTACK) != 0 && (stack.flags & (SS_DISABLE | SS_ONSTACK)) == 0) {
+    signals.handler_stack = signals.alternate_stack;
     frame.stack_low = static_cast<uint32_t>(stack.low);
     frame.stack_size = static_cast<uint32_t>(stack.size);
     frame.disarmed_stack = std::exchange(signals.disarms_alternate_stack, false) ? 1 : 0;
@@ -156,7 +156,8 @@ DIRECT_CALL(next_signal, (User<SignalFrame> frame, User<SignalInfo> address)) {
   Thread& thread = CurrentThread();
   SignalInfo info;
   const bool found = TakeHandledSignal(thread, info) &&
-                     frame.Write(EnterHandler(thread, info.number)) == 0 && address.Write(info) == 0;
+                     frame.Write(EnterHandler(thread, info.number)) == 0 &&
+                     address.Write(info) == 0;
   LeaveKernel();
   return found;
 }

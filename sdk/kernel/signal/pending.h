@@ -1,8 +1,8 @@
 // Signals from their sending until a thread takes them: masks, the choice of a thread, and default
 // actions. Handlers are in handlers.cc, which only programs that install one link.
 //
-// A thread's Task::interrupted is set only while it has a handler to run or must end, so that no call fails
-// with EINTR without one.
+// A thread's Task::interrupted is set only while it has a handler to run or must end, so that no
+// call fails with EINTR without one.
 
 #ifndef BACKTAB_KERNEL_SIGNAL_PENDING_H_
 #define BACKTAB_KERNEL_SIGNAL_PENDING_H_
@@ -48,8 +48,8 @@ struct ProcessSignals {
 // Notified whenever a signal is added to any queue of any process.
 extern constinit WaitQueue signal_arrivals;
 
-// Sends SIGABRT to the calling thread if it has a handler. It is set with the first handler, so that
-// `abort` alone does not link the sending of signals.
+// Sends SIGABRT to the calling thread if it has a handler. It is set with the first handler, so
+// that `abort` alone does not link the sending of signals.
 inline constinit void (*raise_abort)() = nullptr;
 
 // The calling process's.

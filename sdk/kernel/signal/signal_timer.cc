@@ -11,7 +11,10 @@
 namespace kernel {
 
 SignalTimer::SignalTimer(int clock, const SignalInfo& signal, int thread_id)
-    : Timer(Expire, Urgency::kPrompt), process_(CurrentProcess()), clock_(clock), thread_id_(thread_id) {
+    : Timer(Expire, Urgency::kPrompt),
+      process_(CurrentProcess()),
+      clock_(clock),
+      thread_id_(thread_id) {
   LinkPreemption();
   info = signal;
   dequeued = Dequeued;

@@ -6,6 +6,7 @@
 #include "base/list.h"
 #include "base/time.h"
 #include "host/clock.h"
+#include "mm/futex_key.h"
 #include "system_call.h"
 #include "thread/interface.h"
 #include "thread/short_path.h"
@@ -35,9 +36,9 @@ using Word = User<uint32_t>;
 
 // A waiter has been woken when it is in no bucket.
 struct FutexWaiter : ListNode<> {
-  FutexWaiter(UserAddress word, uint32_t wanted) : address(word), bits(wanted) {}
+  FutexWaiter(UserAddress word, uint32_t wanted) : key(KeyOfFutex(word)), bits(wanted) {}
 
-  UserAddress address;
+  FutexKey key;
   uint32_t bits;
   Thread& thread = CurrentThread();
 };
@@ -46,14 +47,16 @@ constexpr int kBucketBits = 6;
 // Without the braces, g++ 12 gives all lists the address of the first.
 constinit List<FutexWaiter> buckets[1 << kBucketBits] = {};
 
-List<FutexWaiter>& BucketOf(UserAddress address) {
+List<FutexWaiter>& BucketOf(const FutexKey& key) {
   // Words on the stacks of threads differ only in their high bits.
-  return buckets[static_cast<uint32_t>(address) * 0x9e37'79b1U >> (32 - kBucketBits)];
+  const auto mixed = static_cast<uint32_t>(key.offset + reinterpret_cast<uintptr_t>(key.object));
+  return buckets[mixed * 0x9e37'79b1U >> (32 - kBucketBits)];
 }
 
 FutexWaiter* FirstWaiter(UserAddress address) {
-  for (FutexWaiter& waiter : BucketOf(address)) {
-    if (waiter.address == address) return &waiter;
+  const FutexKey key = KeyOfFutex(address);
+  for (FutexWaiter& waiter : BucketOf(key)) {
+    if (waiter.key == key) return &waiter;
   }
   return nullptr;
 }
@@ -96,7 +99,7 @@ struct Timeout {
 
 long Sleep(UserAddress address, uint32_t bits, Timeout timeout, const char* purpose) {
   FutexWaiter waiter(address, bits);
-  BucketOf(address).PushBack(waiter);
+  BucketOf(waiter.key).PushBack(waiter);
   for (;;) {
     const long result = Block(timeout.Deadline(), purpose);
     if (!waiter.linked()) return 0;
@@ -116,16 +119,18 @@ long Wait(Word word, uint32_t expected, uint32_t bits, Timeout timeout, const ch
 long Requeue(UserAddress from, int wakes, int moves, UserAddress to) {
   if (wakes < 0 || moves < 0 || to % sizeof(uint32_t) != 0) return -EINVAL;
   const int woken = WakeFutex(from, wakes);
+  const FutexKey source = KeyOfFutex(from);
+  const FutexKey target = KeyOfFutex(to);
   List<FutexWaiter> moving;
   int moved = 0;
-  for (FutexWaiter& waiter : BucketOf(from)) {
+  for (FutexWaiter& waiter : BucketOf(source)) {
     if (moved == moves) break;
-    if (waiter.address != from) continue;
-    waiter.address = to;
+    if (waiter.key != source) continue;
+    waiter.key = target;
     moving.PushBack(waiter);
     ++moved;
   }
-  while (FutexWaiter* const waiter = moving.front()) BucketOf(to).PushBack(*waiter);
+  while (FutexWaiter* const waiter = moving.front()) BucketOf(target).PushBack(*waiter);
   return woken + moved;
 }
 
@@ -234,7 +239,7 @@ bool WaitWithoutLock(Word word, int operation, uint32_t expected, uint32_t bits)
   uint32_t value = 0;
   if (bits == 0 || word.Read(value) < 0 || value != expected) return false;
   FutexWaiter waiter(word.address(), bits);
-  BucketOf(word.address()).PushBack(waiter);
+  BucketOf(waiter.key).PushBack(waiter);
   current_task->purpose = PurposeOf(operation);
   return thread_hooks->sleep_without_lock(*current_task) && !waiter.linked();
 }
@@ -245,9 +250,10 @@ long Succeed(const long*) { return 0; }
 
 int WakeFutex(UserAddress address, int most, uint32_t bits) {
   int woken = 0;
-  for (FutexWaiter& waiter : BucketOf(address)) {
+  const FutexKey key = KeyOfFutex(address);
+  for (FutexWaiter& waiter : BucketOf(key)) {
     if (woken == most) break;
-    if (waiter.address != address || (waiter.bits & bits) == 0) continue;
+    if (waiter.key != key || (waiter.bits & bits) == 0) continue;
     WakeWaiter(waiter);
     ++woken;
   }

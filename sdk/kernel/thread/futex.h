@@ -1,5 +1,5 @@
-// Futexes: queues of threads by the address of a word in the program's memory. Private and shared
-// futexes are the same, and all threads have one priority, so each queue is first in, first out.
+// Futexes: queues of threads by a word in a program's memory. The word decides whether a futex
+// is private or shared, and all threads have one priority, so each queue is first in, first out.
 
 #ifndef BACKTAB_KERNEL_THREAD_FUTEX_H_
 #define BACKTAB_KERNEL_THREAD_FUTEX_H_

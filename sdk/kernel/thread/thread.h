@@ -27,6 +27,8 @@ struct ThreadSignals {
   SignalSet saved_mask = 0;
   StackRange alternate_stack;
   bool disarms_alternate_stack = false;
+  // The alternate stack that a handler last ran on, which may have been disarmed since.
+  StackRange handler_stack;
 };
 
 struct Thread : ListNode<Thread> {

@@ -6,7 +6,7 @@
 #include <time.h>
 
 #include "host/clock.h"
-#include "host/memory.h"
+#include "mm/pages.h"
 #include "process/placement.h"
 #include "process/process.h"
 #include "system_call.h"
@@ -40,7 +40,7 @@ SYSTEM_CALL(getrusage, (int who, User<Usage> result)) {
   if (who != RUSAGE_SELF && who != RUSAGE_THREAD) return -EINVAL;
   Usage usage =
       UsageOf(ReadClock(who == RUSAGE_SELF ? CLOCK_PROCESS_CPUTIME_ID : CLOCK_THREAD_CPUTIME_ID));
-  usage.peak_kibibytes = static_cast<long>(host::MemorySize() / 1024);
+  usage.peak_kibibytes = static_cast<long>(ProgramMemorySize() / 1024);
   return result.Write(usage);
 }
 

@@ -304,7 +304,8 @@ uint64_t Digest(unsigned seed) {
     char* pattern = nullptr;
     regex_t regex;
     regmatch_t groups[3] = {};
-    if (asprintf(&pattern, "(%.2s|[a-c]{2,%d})+(0|1*)\\2?", word, 2 + rand_r(&seed) % 3) < 0) abort();
+    if (asprintf(&pattern, "(%.2s|[a-c]{2,%d})+(0|1*)\\2?", word, 2 + rand_r(&seed) % 3) < 0)
+      abort();
     if (regcomp(&regex, pattern, REG_EXTENDED) != 0) abort();
     const int status = regexec(&regex, words[rand_r(&seed) % 200], 3, groups, 0);
     fprintf(out, "%d %ld %90.70f %Lg %llx", status, static_cast<long>(groups[1].rm_eo),

@@ -1,9 +1,9 @@
 /** What a program says of its threads, when somebody wants to know. */
 
-type Question = 'name' | 'wait';
+export type Question = 'name' | 'title' | 'wait';
 
 /**
- * Asks the functions `backtab:thread-name` and `backtab:thread-wait` that a program may export: each
+ * Asks the functions `backtab:thread-name`, `-title` and `-wait` that a program may export: each
  * takes the number of a thread and returns a string that ends with a zero, or 0.
  */
 export class ThreadNames {
@@ -18,7 +18,12 @@ export class ThreadNames {
     return 'backtab:thread-wait' in this.#exports;
   }
 
-  /** The name of a thread, or what it waits for as a clause; empty when the program does not say. */
+  /** Whether the program has processes, and so says how messages call each of their threads. */
+  get tellsTitles(): boolean {
+    return 'backtab:thread-title' in this.#exports;
+  }
+
+  /** The name or title of a thread, or what it waits for as a clause; empty when the program does not say. */
   ask(question: Question, thread: number): string {
     const { memory } = this.#exports;
     const answer = this.#exports[`backtab:thread-${question}`];

@@ -7,7 +7,7 @@ import { Trap } from './errors.ts';
 import { DONE, type Guest } from './guest.ts';
 import type {} from './jspi.ts';
 import { MAIN, ThreadContext, type SuspendingFunction } from './thread-context.ts';
-import { ThreadNames } from './thread-names.ts';
+import { ThreadNames, type Question } from './thread-names.ts';
 import { suspendingWait, type Lower } from './trampolines.ts';
 import { valueType } from './wasm-encoder.ts';
 
@@ -51,6 +51,9 @@ export class Threads {
   #awake = 0;
   /** How many calls of the host are in the component. */
   #entered = 0;
+  /** The threads whose next trap starts them again, and what each has trapped with last. */
+  readonly #catching = new Set<number>();
+  readonly #caught = new Map<number, unknown>();
   #names = new ThreadNames({});
   #newStack: ((stack: number, thread: number) => Promise<unknown>) | undefined;
 
@@ -102,6 +105,16 @@ export class Threads {
   /** The number of the thread that runs; 0 while none does. */
   get current(): number {
     return this.#context.current;
+  }
+
+  /** What the running thread trapped with before it was started again. */
+  get caught(): unknown {
+    return this.#caught.get(this.current);
+  }
+
+  /** Makes the running thread's next trap start it again, on a new stack. */
+  catchNextTrap(): void {
+    this.#catching.add(this.current);
   }
 
   /**
@@ -163,11 +176,12 @@ export class Threads {
   /** What a thread is called; undefined for the main thread. */
   nameOf(thread: number): string | undefined {
     if (thread === MAIN) return undefined;
+    if (this.#names.tellsTitles) return this.#ask('title', thread) || 'the kernel';
     const name = this.#ask('name', thread);
     return name === '' ? `thread ${thread}` : `thread ${thread} (${name})`;
   }
 
-  #ask(what: 'name' | 'wait', thread: number): string {
+  #ask(what: Question, thread: number): string {
     try {
       return this.#context.borrow(() => this.#names.ask(what, thread));
     } catch {
@@ -229,7 +243,14 @@ export class Threads {
     queueMicrotask(() => {
       run(stack, thread).catch((error: unknown) => {
         this.#context.abandon();
-        this.#host.trap(error, this.nameOf(this.#served[stack] ?? thread));
+        const trapped = this.#served[stack] ?? thread;
+        if (this.#host.over.value === 0 && this.#catching.delete(trapped)) {
+          this.#caught.set(trapped, error);
+          this.#endedStacks.push(stack);
+          this.#start(trapped);
+        } else {
+          this.#host.trap(error, this.nameOf(trapped));
+        }
       });
     });
   }
@@ -243,7 +264,8 @@ export class Threads {
       const name = this.nameOf(thread);
       const clause = this.#ask('wait', thread);
       // A program says nothing of the threads that its C library has for itself.
-      if (name !== undefined && clause === '' && this.#names.tellsWaits) return [];
+      const isOwn = name !== undefined || this.#names.tellsTitles;
+      if (isOwn && clause === '' && this.#names.tellsWaits) return [];
       return [`    ${name ?? 'the main thread'} ${clause || 'is suspended'}`];
     });
     const reason = [
@@ -255,7 +277,12 @@ export class Threads {
 
   #ended(stack: number): Promise<number> {
     const thread = this.#served[stack];
-    if (thread !== undefined) this.#free.push(thread);
+    if (thread !== undefined) {
+      this.#free.push(thread);
+      // The error refers to the instances on its stack.
+      this.#caught.delete(thread);
+      this.#catching.delete(thread);
+    }
     this.#sleepOne();
     if (this.#spare.length >= SPARE_STACKS) {
       this.#endedStacks.push(stack);

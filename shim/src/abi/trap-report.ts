@@ -12,14 +12,18 @@ export interface Failure {
   readonly cause: unknown;
   /** The thread that trapped, unless it was the main one. */
   readonly thread: string | undefined;
+  /** The index of the function at which the program was entered; frames from there on are left out. */
+  readonly base?: number | undefined;
 }
 
 /** The reason for a trap in one line, and the stack with one line per function. */
 export async function reportTrap(
-  { error, cause, thread }: Failure,
+  { error, cause, thread, base }: Failure,
   instances: readonly CoreInstance[],
 ): Promise<{ message: string; stack: string }> {
-  const frames = error instanceof Error ? wasmFrames(error.stack ?? '') : [];
+  const all = error instanceof Error ? wasmFrames(error.stack ?? '') : [];
+  const end = all.findIndex(({ index }) => index === base);
+  const frames = end === -1 ? all : all.slice(0, end);
   // Loaded only now. A page that has gone offline gets the report without details.
   const loaded = await import('./trap-details.ts').catch(() => undefined);
   const details = loaded && new loaded.TrapDetails(instances);

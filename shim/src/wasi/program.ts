@@ -10,6 +10,7 @@ import { UnsupportedError } from '../abi/read-types.ts';
 import { Shims } from '../abi/shims.ts';
 import { withExportedStart } from '../abi/start-function.ts';
 import { interfaceNames } from '../generated/lowers.ts';
+import { embeddedProgram, PROCESS_INTERFACE } from './processes/image.ts';
 
 /** The program cannot run in backtab. The message says why. */
 export class ProgramError extends Error {
@@ -59,6 +60,8 @@ export interface ComponentProgram {
   /** What `wasi:cli/run` is. */
   readonly run: LiftedFunction;
   readonly modules: ReadonlyMap<ModuleOutline, CompiledModule>;
+  /** If the component is a kernel for processes: the program that it starts. */
+  readonly firstProcess: CompiledModule | undefined;
 }
 
 /** A program that can be run, any number of times, each in an instance of its own. */
@@ -151,13 +154,15 @@ async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<Component
     );
   }
   const outlines = new Set(needed.map(({ module }) => module));
-  const modules = await Promise.all(
-    Array.from(binaries).flatMap(([outline, bytes]) =>
+  const first = failClearly(() => embeddedProgram(binary));
+  const [firstProcess, ...modules] = await Promise.all([
+    first && compile(first).then((module) => ({ module, bytes: first })),
+    ...Array.from(binaries).flatMap(([outline, bytes]) =>
       outlines.has(outline) ? [compileModule(outline, bytes)] : [],
     ),
-  );
+  ]);
   return {
-    ...{ kind: 'component', instances: needed, shims, components, run },
+    ...{ kind: 'component', instances: needed, shims, components, run, firstProcess },
     modules: new Map(modules),
   };
 }
@@ -225,6 +230,7 @@ function checkImport(name: string): void {
   const at = name.indexOf('@');
   const interfaceName = at === -1 ? name : name.slice(0, at);
   const version = at === -1 ? '' : name.slice(at + 1);
+  if (interfaceName === PROCESS_INTERFACE && version.startsWith('1.0.')) return;
   if (name.startsWith('wasi:') && version.startsWith('0.3.')) {
     throw new ProgramError(
       `the program is a WASI 0.3 program (it imports ${name}); backtab runs WASI 0.2, so build it for wasm32-wasip2`,

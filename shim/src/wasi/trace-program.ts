@@ -1,5 +1,6 @@
 /** Chooses between the trace of system calls and that of WASI calls, and runs both for a program. */
 import type { World } from '../generated/world.ts';
+import type { ProcessHost } from './processes/host.ts';
 import type { Program } from './program.ts';
 import { SystemCallTracer, TRACE_EXPORT } from './system-calls/tracer.ts';
 import { traceWorld, type Trace } from './trace.ts';
@@ -52,12 +53,17 @@ export class ProgramTracer {
   }
 
   /** Takes the exports of each core instance before it runs. */
-  attach({ [TRACE_EXPORT]: start, memory }: WebAssembly.Exports): void {
+  attach(exports: WebAssembly.Exports, processes?: ProcessHost): void {
+    const { [TRACE_EXPORT]: start, 'backtab:trace-instance': instance, memory } = exports;
     if (!this.#showsSystemCalls || typeof start !== 'function') return;
     if (!(memory instanceof WebAssembly.Memory)) return;
     // cast: the export returns an address.
     const record = (start as () => number)();
-    this.#kernels.push(new SystemCallTracer(memory, record, (line) => this.#trace.write(line)));
+    // cast: the export returns the number of the calling process's instance.
+    const callerMemory = (): ArrayBuffer =>
+      processes?.bytes((instance as () => number)()).buffer ?? memory.buffer;
+    const write = (line: string): void => this.#trace.write(line);
+    this.#kernels.push(new SystemCallTracer({ kernel: memory, callerMemory }, record, write));
   }
 
   /** Shows the calls that were in flight when the program ended. */

@@ -61,7 +61,8 @@ extern "C" long __kernel_clone(long flags, long stack, long, long, long, long) {
   const bool shares_memory = (flags & CLONE_VM) != 0;
   if (stack != 0 || (shares_memory && (flags & CLONE_VFORK) == 0)) return -EINVAL;
   // NOLINTNEXTLINE(performance-no-int-to-ptr)
-  const long result = __with_continuation(shares_memory ? Vfork : Fork, reinterpret_cast<void*>(flags));
+  const long result =
+      __with_continuation(shares_memory ? Vfork : Fork, reinterpret_cast<void*>(flags));
   if (const Continuation* const copy = copy_in_use) {
     copy_in_use = nullptr;
     __kernel_heap_unmap(reinterpret_cast<long>(copy), SizeOfCopy(*copy), 0, 0, 0, 0);

@@ -15,13 +15,18 @@ HOST_IMPORT("copy") void host_copy(int32_t, uintptr_t, int32_t, uintptr_t, size_
 HOST_IMPORT("zero") void host_zero(int32_t, uintptr_t, size_t size);
 HOST_IMPORT("catch-next-trap") void host_catch_next_trap();
 HOST_IMPORT("signal-of-trap") int32_t host_signal_of_trap();
-HOST_IMPORT("describe-trap") size_t host_describe_trap(char* address, size_t capacity);
-HOST_IMPORT("keep-trap") void host_keep_trap();
+HOST_IMPORT("describe-trap")
+size_t host_describe_trap(int32_t instance, char* address, size_t capacity);
+HOST_IMPORT("keep-trap") void host_keep_trap(int32_t instance);
 HOST_IMPORT("end-with-kept-trap") void host_end_with_kept_trap();
 
 namespace kernel::host {
 
-ImageId LoadImage(ConstBytes file) { return host_load_image(file.data(), file.size()); }
+ImageId LoadImage(ConstBytes file) {
+  const ImageId image = host_load_image(file.data(), file.size());
+  return image == kFirstImage ? -1 : image;
+}
+
 void DropImage(ImageId image) { host_drop_image(image); }
 InstanceId Instantiate(ImageId image) { return host_instantiate(image); }
 void DropInstance(InstanceId instance) { host_drop_instance(instance); }
@@ -50,14 +55,14 @@ void Enter(InstanceId instance, uint32_t function, uint32_t argument, uint32_t s
 void CatchNextTrap() { host_catch_next_trap(); }
 int SignalOfTrap() { return host_signal_of_trap(); }
 
-String DescribeTrap() {
+String DescribeTrap(InstanceId instance) {
   constexpr size_t kLongestReport = 16384;
   String text(kLongestReport, '\0');
-  text.resize(host_describe_trap(text.data(), text.size()));
+  text.resize(host_describe_trap(instance, text.data(), text.size()));
   return text;
 }
 
-void KeepTrap() { host_keep_trap(); }
+void KeepTrap(InstanceId instance) { host_keep_trap(instance); }
 
 void EndWithKeptTrap() {
   host_end_with_kept_trap();

@@ -136,8 +136,8 @@ void NotifyParent(SharedProcess& process) {
   const bool has_ended = process.state == State::kZombie;
   SignalInfo info = DescribeEvent(process);
   if (has_ended) info.number = process.exit_signal;
-  const bool is_declined = action.handler == SignalAction::kIgnore ||
-                           (!has_ended && (action.flags & SA_NOCLDSTOP) != 0);
+  const bool is_declined =
+      action.handler == SignalAction::kIgnore || (!has_ended && (action.flags & SA_NOCLDSTOP) != 0);
   if (!IsSignal(info.number) || (info.number == SIGCHLD && is_declined)) return;
   const ActingAs receiver(*process.parent);
   SendSignal(nullptr, info);

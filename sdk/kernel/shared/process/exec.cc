@@ -63,7 +63,7 @@ void ResetThread(Thread& thread) {
   thread.robust_list = thread.exit_word = 0;
   thread.id = ProcessId();
   thread.named = false;
-  thread.signals.alternate_stack = {};
+  thread.signals.alternate_stack = thread.signals.handler_stack = {};
   thread.signals.disarms_alternate_stack = false;
 }
 

@@ -76,15 +76,16 @@ long Clone(uint32_t flags, User<ProcessArguments> address) {
   }
   const ThreadSignals& signals = CurrentThread().signals;
   thread->thread().signals.alternate_stack = signals.alternate_stack;
+  thread->thread().signals.handler_stack = signals.handler_stack;
   thread->thread().signals.disarms_alternate_stack = signals.disarms_alternate_stack;
   // A child with a stack of its own may have it within a frame of its parent's, and use the others.
   const bool borrows = shares_memory || arguments.stack_pointer != 0;
   if (arguments.stack_pointer == 0) {
     arguments.stack_pointer = ProgramThread::Current().stack_pointer();
   }
-  thread->Start({arguments.function, arguments.argument, arguments.stack_pointer,
-                 arguments.thread_pointer},
-                std::move(stack), borrows);
+  thread->Start(
+      {arguments.function, arguments.argument, arguments.stack_pointer, arguments.thread_pointer},
+      std::move(stack), borrows);
   if (SoftLimit(RLIMIT_CPU) != kUnlimited) {
     const ActingAs limited(*child);
     EnforceCpuLimit();

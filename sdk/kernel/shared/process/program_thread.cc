@@ -41,7 +41,7 @@ void ReportTrap() {
   text += " trapped: ";
   {
     const Unlocked unlocked;
-    text += host::DescribeTrap();
+    text += host::DescribeTrap(Self().memory->instance());
   }
   text += "\n";
   const Ref<File> file = GetFile(2);
@@ -96,18 +96,30 @@ void ProgramThread::EnterFromProgram(UserAddress stack_pointer) {
   place_ = Place::kKernel;
   stack_pointer_ = stack_pointer;
   if (!stack_ || !stack_->Contains(stack_pointer)) return;
-  // The frames of the stack's owner stay alive, wherever the borrower runs.
-  stack_->pointer = borrows_stack_ ? std::min(stack_->pointer, stack_pointer) : stack_pointer;
+  // The stack of a child or of a signal handler may lie in a frame, and the frames below it live
+  // on.
+  const bool is_inner = borrows_stack_ || thread_.signals.handler_stack.Contains(stack_pointer);
+  stack_->pointer = is_inner ? std::min(stack_->pointer, stack_pointer) : stack_pointer;
 }
 
 void ProgramThread::ReturnToProgram() {
+  if (!restarts_ && PrepareToRun()) return;
+  place_ = Place::kStarting;
+  __builtin_trap();
+}
+
+bool ProgramThread::PrepareToRun() {
   if (task_.stopped) WaitWhileStopped();
-  if (task_.killed || restarts_) {
-    place_ = Place::kStarting;
-    __builtin_trap();
+  if (task_.killed) return false;
+  if (Self().memory->Activate()) {
+    place_ = Place::kProgram;
+    return true;
   }
-  Self().memory->Activate();
-  place_ = Place::kProgram;
+  // As by Linux's out-of-memory killer.
+  EnterKernel();
+  EndProcess({CLD_KILLED, SIGKILL});
+  LeaveKernel();
+  return false;
 }
 
 void ProgramThread::WaitWhileStopped() {
@@ -121,13 +133,9 @@ void ProgramThread::WaitWhileStopped() {
 
 void ProgramThread::RunProgram() {
   restarts_ = false;
-  WaitWhileStopped();
-  if (task_.killed) return;
-  AddressSpace& memory = *Self().memory;
+  if (!PrepareToRun()) return;
   host::CatchNextTrap();
-  memory.Activate();
-  place_ = Place::kProgram;
-  host::Enter(memory.instance(), entry_.function, entry_.argument, entry_.stack_pointer,
+  host::Enter(Self().memory->instance(), entry_.function, entry_.argument, entry_.stack_pointer,
               entry_.thread_pointer);
 }
 
@@ -137,7 +145,7 @@ void ProgramThread::HandleTrap() {
   // The other threads must not run on while the report is made.
   EndProcess({CLD_KILLED, number});
   if (ProcessId() == kFirstProcessId) {
-    host::KeepTrap();
+    host::KeepTrap(Self().memory->instance());
     NoteTrapOfFirstProcess();
   } else {
     ReportTrap();
@@ -151,7 +159,7 @@ void ProgramThread::Run(ThreadStart* start) {
   const Place place = std::exchange(self->place_, Place::kKernel);
   if (place == Place::kKernel) {
     // The kernel's state may be broken.
-    host::KeepTrap();
+    host::KeepTrap(host::kKernelInstance);
     host::EndWithKeptTrap();
   }
   if (place == Place::kStarting) self->RunProgram();

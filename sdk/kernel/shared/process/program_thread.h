@@ -59,6 +59,8 @@ class ProgramThread : private host::ThreadStart, public Allocated {
 
   static void Run(ThreadStart* start);
   void RunProgram();
+  // Returns false if the thread must end. Otherwise nothing may let another thread run any more.
+  bool PrepareToRun();
   void HandleTrap();
   void WaitWhileStopped();
 

@@ -103,6 +103,11 @@ export class ComponentInstance {
       : [];
   }
 
+  /** The threads of a program that is one component. */
+  get threads(): Threads | undefined {
+    return this.#threads[0];
+  }
+
   /** What the thread that runs is called; undefined for the main one. */
   get threadName(): string | undefined {
     const threads = this.#threads.find(({ current }) => current !== 0);

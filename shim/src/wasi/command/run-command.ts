@@ -11,7 +11,13 @@ import { lowerAll, resourceKinds } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
 import { ComponentInstance, InstantiationError } from './component-instance.ts';
 import { createIo } from '../io.ts';
-import { ProgramError, type ComponentProgram, type Program } from '../program.ts';
+import { ProcessHost } from '../processes/host.ts';
+import {
+  ProgramError,
+  type CompiledModule,
+  type ComponentProgram,
+  type Program,
+} from '../program.ts';
 import type { Trace } from '../trace.ts';
 import type { ProgramTracer } from '../trace-program.ts';
 import { absentFilesystem, absentSockets } from './absent.ts';
@@ -125,14 +131,22 @@ class Run {
 
   /** @returns what runs the program */
   #prepareComponent(program: ComponentProgram): () => Promise<unknown> {
+    const processes = program.firstProcess && this.#hostProcesses(program.firstProcess);
     const component = new ComponentInstance(program, {
       lower: (guest, memory) =>
-        new Map([...lowerAll(guest, memory, this.#world), [PROC_EXIT, this.#procExit(guest)]]),
+        new Map([
+          ...lowerAll(guest, memory, this.#world),
+          ...(processes?.lowers(guest) ?? []),
+          [PROC_EXIT, this.#procExit(guest)],
+        ]),
       trap: (error, thread) => {
         this.#reportExit(this.#trapOutcome(error, thread));
         return new Promise(() => undefined);
       },
-      instantiated: (instance) => this.#instantiated(instance),
+      instantiated: (instance) => {
+        processes?.attach(instance.exports);
+        this.#instantiated(instance, processes);
+      },
     });
     this.#guests = component.guests;
     this.#component = component;
@@ -140,6 +154,17 @@ class Run {
       const main = await component.start();
       return await main();
     };
+  }
+
+  #hostProcesses(first: CompiledModule): ProcessHost {
+    return new ProcessHost(first, {
+      threads: () => this.#component?.threads,
+      endWithTrap: (report) => {
+        this.#component?.end();
+        this.#reportExit(report.then((trap) => ({ kind: 'trap', ...trap })));
+        return new Promise(() => undefined);
+      },
+    });
   }
 
   /** @returns what runs the program */
@@ -178,9 +203,9 @@ class Run {
     return { kind: 'trap', ...(await reportTrap({ error, cause, thread }, this.#instances)) };
   }
 
-  #instantiated(instance: CoreInstance): void {
+  #instantiated(instance: CoreInstance, processes?: ProcessHost): void {
     this.#instances.push(instance);
-    this.#tracer?.attach(instance.exports);
+    this.#tracer?.attach(instance.exports, processes);
   }
 
   /** Ends the program: the guest is suspended and never resumed, so that nothing unwinds. */

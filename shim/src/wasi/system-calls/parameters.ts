@@ -22,12 +22,12 @@ export class Call {
   readonly view: DataView;
   /** As the kernel returns it; 0 until it has. */
   readonly result: number;
-  readonly #arguments: number;
+  readonly #arguments: Int32Array;
 
-  constructor(view: DataView, argumentsAt: number, result = 0) {
+  constructor(view: DataView, values: Int32Array, result = 0) {
     this.view = view;
     this.result = result;
-    this.#arguments = argumentsAt;
+    this.#arguments = values;
   }
 
   /** Shows the address in place of what is not there or was not filled in. */
@@ -43,7 +43,7 @@ export class Call {
   }
 
   argument(index: number): number {
-    return this.int(this.#arguments + 4 * index);
+    return this.#arguments[index] ?? 0;
   }
 
   int(address: number): number {
@@ -147,6 +147,15 @@ export const inputs = {
   high: (value, call, index) => String(value * 2 ** 32 + (call.argument(index + 1) >>> 0)),
   _: () => '',
   path: unlessNull((value, call) => formatBytes(call.string(value), LONGEST_PATH)),
+  strings: unlessNull((value, call) => {
+    const shown: string[] = [];
+    for (let at = value; call.int(at) !== 0 && shown.length <= ELEMENTS; at += 4) {
+      shown.push(
+        shown.length < ELEMENTS ? formatBytes(call.string(call.int(at)), LONGEST_PATH) : '...',
+      );
+    }
+    return `[${shown.join(', ')}]`;
+  }),
   // The next argument is the length of these.
   data: unlessNull((value, call, i) => formatBytes(call.bytes(value, call.argument(i + 1)))),
   vector: unlessNull((value, call, i) => vector(call, value, call.argument(i + 1), Infinity)),

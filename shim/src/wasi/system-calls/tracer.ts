@@ -25,31 +25,43 @@ interface CallInFlight {
   timer: ReturnType<typeof setTimeout> | undefined;
 }
 
+/** Calls that the C library makes for itself, and that strace would not show. */
+const INTERNAL_CALLS = new Set(['start', 'end_turn', 'reset_tls']);
+
+/** Where the kernel is, and where the arguments of the present call point to. */
+export interface TracedMemories {
+  readonly kernel: WebAssembly.Memory;
+  callerMemory(): ArrayBuffer;
+}
+
 /** The trace of one kernel. */
 export class SystemCallTracer {
-  readonly #memory: WebAssembly.Memory;
+  readonly #memories: TracedMemories;
   readonly #record: number;
   readonly #write: (line: string) => void;
   /** By the address of their arguments. */
   readonly #inFlight = new Map<number, CallInFlight>();
 
   /** @param record - the address of the kernel's `TraceRecord` */
-  constructor(memory: WebAssembly.Memory, record: number, write: (line: string) => void) {
-    this.#memory = memory;
+  constructor(memories: TracedMemories, record: number, write: (line: string) => void) {
+    this.#memories = memories;
     this.#record = record >>> 0;
     this.#write = write;
   }
 
   /** Shows what the kernel has recorded; returns whether there was anything. */
   takeRecord(threadName: () => string | undefined): boolean {
-    const view = new DataView(this.#memory.buffer);
+    const view = new DataView(this.#memories.kernel.buffer);
     const [nameAt = 0, argumentsAt = 0, hasReturned, result = 0] = [0, 4, 8, 12].map((offset) =>
       view.getUint32(this.#record + offset, true),
     );
     if (nameAt === 0) return false;
     view.setUint32(this.#record, 0, true);
-    const call = new Call(view, argumentsAt, hasReturned === 0 ? undefined : result | 0);
-    const name = new TextDecoder().decode(call.string(nameAt));
+    const values = new Int32Array(view.buffer, argumentsAt, 6).slice();
+    const name = new TextDecoder().decode(new Call(view, values).string(nameAt));
+    if (INTERNAL_CALLS.has(name)) return true;
+    const memory = new DataView(this.#memories.callerMemory());
+    const call = new Call(memory, values, hasReturned === 0 ? undefined : result | 0);
     if (hasReturned === 0) this.#begin(name, call, argumentsAt, threadName());
     else this.#finish(name, call, argumentsAt);
     return true;

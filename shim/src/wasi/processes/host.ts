@@ -1,0 +1,188 @@
+/**
+ * What a kernel that processes share needs of its host: it compiles programs, creates their instances,
+ * copies between memories and catches traps. sdk/kernel/host/instances.h describes the functions.
+ */
+import { DONE, type Guest, type WaitingCall } from '../../abi/guest.ts';
+import type { Threads } from '../../abi/threads.ts';
+import type { Lower } from '../../abi/trampolines.ts';
+import { reportTrap, type Failure } from '../../abi/trap-report.ts';
+import type { CompiledModule } from '../program.ts';
+import { compileImage, ENTER_EXPORT, PROCESS_INTERFACE } from './image.ts';
+import { Instances, type ProgramInstance } from './instances.ts';
+
+const signal = { illegalInstruction: 4, abort: 6, arithmetic: 8, segmentation: 11 } as const;
+
+/** How a program trapped. */
+export interface TrapReport {
+  readonly message: string;
+  readonly stack: string;
+}
+
+/** What the processes need of the run that they are part of. */
+export interface ProcessRun {
+  /** The kernel's threads. */
+  threads(): Threads | undefined;
+  /** Ends the node, and never settles. */
+  endWithTrap(report: Promise<TrapReport>): Promise<never>;
+}
+
+/** The host of one kernel. */
+export class ProcessHost {
+  readonly #run: ProcessRun;
+  readonly #images: Map<number, CompiledModule>;
+  #nextImage = 1;
+  #instances: Instances | undefined;
+  #kept: Promise<TrapReport> | undefined;
+
+  /** @param first - the program that the node starts with */
+  constructor(first: CompiledModule, run: ProcessRun) {
+    this.#images = new Map([[0, first]]);
+    this.#run = run;
+  }
+
+  /** Takes the exports of each core instance of the kernel's component before it runs. */
+  attach(exports: WebAssembly.Exports): void {
+    if ('backtab:call' in exports) this.#instances = new Instances(exports);
+  }
+
+  /** The memory of an instance. */
+  bytes(instance: number): Uint8Array<ArrayBuffer> {
+    return this.#attached().bytes(instance);
+  }
+
+  /** The functions of the interface, by interface, `#` and name. */
+  lowers(guest: Guest): Map<string, Lower> {
+    const instances = (): Instances => this.#attached();
+    const lowers: Record<string, Lower> = {
+      'load-image': waiting(guest, 2, (address, size) =>
+        this.#load(instances().kernelBytes.slice(address >>> 0, (address >>> 0) + size)),
+      ),
+      'drop-image': action(guest, 1, (image) => this.#images.delete(image)),
+      instantiate: query(guest, 1, (image) => {
+        const compiled = this.#images.get(image);
+        return compiled === undefined ? -1 : instances().create(compiled);
+      }),
+      'drop-instance': action(guest, 1, (instance) => instances().drop(instance)),
+      'layout-address': query(guest, 1, (instance) => instances().program(instance).layout | 0),
+      'entry-index': query(guest, 1, (instance) => instances().entryIndex(instance)),
+      'memory-units': query(guest, 1, (instance) => instances().units(instance)),
+      'grow-memory': query(guest, 2, (instance, units) =>
+        Number(instances().grow(instance, units)),
+      ),
+      copy: action(guest, 5, (to, toAddress, from, fromAddress, size) =>
+        instances().copy(to, toAddress >>> 0, from, fromAddress >>> 0, size >>> 0),
+      ),
+      zero: action(guest, 3, (to, address, size) =>
+        instances().zero(to, address >>> 0, size >>> 0),
+      ),
+      'catch-next-trap': action(guest, 0, () => this.#run.threads()?.catchNextTrap()),
+      'signal-of-trap': query(guest, 0, () => signalOf(this.#run.threads()?.caught)),
+      'describe-trap': waiting(guest, 3, async (instance, address, capacity) => {
+        const { message, stack } = await this.#report(guest, instance, undefined);
+        const text = new TextEncoder().encode(stack === '' ? message : `${message}\n${stack}`);
+        instances().kernelBytes.set(text.subarray(0, capacity), address >>> 0);
+        return Math.min(text.length, capacity);
+      }),
+      'keep-trap': action(guest, 1, (instance) => {
+        const threads = this.#run.threads();
+        this.#kept = this.#report(guest, instance, threads?.nameOf(threads.current));
+      }),
+      'end-with-kept-trap': {
+        ...{ params: [], result: 'none', end: undefined },
+        begin: () =>
+          this.#kept === undefined
+            ? guest.trap(new Error('the kernel has kept no trap'))
+            : guest.waitFor(this.#run.endWithTrap(this.#kept)),
+      },
+    };
+    return new Map(
+      Object.entries(lowers).map(([name, lower]) => [`${PROCESS_INTERFACE}#${name}`, lower]),
+    );
+  }
+
+  #attached(): Instances {
+    if (this.#instances === undefined) throw new Error('the kernel exports no entry');
+    return this.#instances;
+  }
+
+  /** Returns 0 for what is no program. */
+  async #load(file: Uint8Array<ArrayBuffer>): Promise<number> {
+    const compiled = await compileImage(file);
+    if (compiled === undefined) return 0;
+    this.#images.set(this.#nextImage, compiled);
+    return this.#nextImage++;
+  }
+
+  /** Describes the calling thread's trap, in a program's instance or with 0 in the kernel. */
+  #report(guest: Guest, instance: number, thread: string | undefined): Promise<TrapReport> {
+    const program = instance === 0 ? undefined : this.#attached().program(instance);
+    const failure: Failure = {
+      ...{ error: this.#run.threads()?.caught, cause: guest.trapCause, thread },
+      base: program && entryFunction(program),
+    };
+    return reportTrap(failure, program === undefined ? [] : [program]);
+  }
+}
+
+/** The name of an exported function is its index. */
+function entryFunction({ exports }: ProgramInstance): number | undefined {
+  const enter = exports[ENTER_EXPORT];
+  return typeof enter === 'function' ? Number(enter.name) : undefined;
+}
+
+/** Engines tell traps apart only by their messages. */
+function signalOf(error: unknown): number {
+  if (error instanceof WebAssembly.Exception) return signal.abort;
+  const message = error instanceof Error ? error.message : '';
+  if (/unreachable/i.test(message)) return signal.illegalInstruction;
+  const isArithmetic = /by zero|divi|integer overflow|unrepresentable/i.test(message);
+  return isArithmetic ? signal.arithmetic : signal.segmentation;
+}
+
+type Numbers = [number, number, number, number, number];
+
+function params(count: number): 'i32'[] {
+  return Array.from({ length: count }, () => 'i32');
+}
+
+/** A function without a result that never lets another thread run. */
+function action(guest: Guest, count: number, act: (...args: Numbers) => unknown): Lower {
+  const begin = (...[a, b, c, d, e]: Numbers): number => {
+    try {
+      act(a, b, c, d, e);
+      return DONE;
+    } catch (error) {
+      return guest.trap(error);
+    }
+  };
+  return { params: params(count), result: 'none', begin, end: undefined };
+}
+
+/** The same with a result. */
+function query(guest: Guest, count: number, ask: (a: number, b: number) => number): Lower {
+  const begin = (a: number, b: number): number => {
+    try {
+      return ask(a, b);
+    } catch (error) {
+      guest.trap(error);
+      return NaN;
+    }
+  };
+  return { params: params(count), result: 's32', begin, end: undefined };
+}
+
+/** A function that waits for a result that is not negative. */
+function waiting(guest: Guest, count: number, ask: (...args: Numbers) => Promise<number>): Lower {
+  return {
+    ...{ params: params(count), result: 'i32' },
+    begin: (...args: Numbers) => guest.waitFor(ask(...args)),
+    end: (...args: unknown[]) => {
+      try {
+        // cast: the trampoline passes the call after the arguments.
+        return (args.at(-1) as WaitingCall<number>).result();
+      } catch (error) {
+        return guest.trap(error);
+      }
+    },
+  };
+}

@@ -1,0 +1,52 @@
+/** The core modules that processes run, and how they are found in a program's file. */
+import { componentSections, readOutline } from '../../abi/component.ts';
+import type { CompiledModule } from '../program.ts';
+
+/** The interface that only a kernel for processes imports; sdk/kernel/shared/host has its WIT. */
+export const PROCESS_INTERFACE = 'backtab:process/host';
+
+/** The export by which a thread enters a program (sdk/kernel/gate/instance.S). */
+export const ENTER_EXPORT = 'backtab_enter';
+
+/** The custom section in which a kernel's component has the program that it starts. */
+const PROGRAM_SECTION = 'backtab:program';
+
+const section = { custom: 0, module: 1 } as const;
+
+type Bytes = Uint8Array<ArrayBuffer>;
+
+/** The program that a kernel's component starts; undefined in other components. */
+export function embeddedProgram(component: Bytes): Bytes | undefined {
+  for (const { id, contents } of componentSections(component)) {
+    if (id === section.custom && contents.name() === PROGRAM_SECTION) return contents.rest();
+  }
+  return undefined;
+}
+
+/**
+ * Compiles the program in a file that a process wants to execute.
+ *
+ * @returns undefined unless `backtab cc` or `backtab c++` of a release with processes has linked it.
+ */
+export async function compileImage(file: Bytes): Promise<CompiledModule | undefined> {
+  try {
+    const bytes = findModule(file);
+    return bytes && { module: await WebAssembly.compile(bytes), bytes };
+  } catch (error) {
+    if (error instanceof RangeError || error instanceof WebAssembly.CompileError) return undefined;
+    throw error;
+  }
+}
+
+function findModule(file: Bytes): Bytes | undefined {
+  const outline = readOutline(file);
+  if (outline?.kind !== 'component') {
+    return outline?.exports.includes(ENTER_EXPORT) ? file : undefined;
+  }
+  const candidate =
+    embeddedProgram(file) ??
+    Array.from(componentSections(file))
+      .find(({ id }) => id === section.module)
+      ?.contents.rest();
+  return candidate && readOutline(candidate)?.kind === 'module' ? findModule(candidate) : undefined;
+}

@@ -1,0 +1,179 @@
+/** The instances in which processes run, and the copies between their memories. */
+import type { CoreInstance } from '../../abi/trap-details.ts';
+import type { CompiledModule } from '../program.ts';
+import { ENTER_EXPORT } from './image.ts';
+
+const MEMORY_UNIT = 65_536;
+const PAGE_SIZE = 4096;
+
+/** Up to this many bytes, a loop is quicker than making a view. */
+const SHORT_COPY = 48;
+
+/** From this many bytes on, zeroing leaves alone the pages that may never have been touched. */
+const SPARSE_ZEROING = 1 << 18;
+
+/** The kernel's own memory is instance 0. */
+const KERNEL = 0;
+
+/** A linear memory with a view that follows its growth. */
+class Memory {
+  readonly linear: WebAssembly.Memory;
+  #bytes: Uint8Array<ArrayBuffer>;
+
+  constructor(linear: WebAssembly.Memory) {
+    this.linear = linear;
+    this.#bytes = new Uint8Array(linear.buffer);
+  }
+
+  get bytes(): Uint8Array<ArrayBuffer> {
+    if (this.#bytes.length === 0) this.#bytes = new Uint8Array(this.linear.buffer);
+    return this.#bytes;
+  }
+}
+
+/** An instance of a program. */
+export interface ProgramInstance extends CoreInstance {
+  /** The address of its `ImageLayout` (sdk/kernel/gate/interface.h). */
+  readonly layout: number;
+}
+
+/** The instances of one kernel, by their numbers. */
+export class Instances {
+  readonly #call: WebAssembly.ExportValue | undefined;
+  readonly #table: WebAssembly.Table;
+  /** An instance's entry is at this index in the kernel's table, plus its number. */
+  readonly #firstEntry: number;
+  readonly #memories: (Memory | undefined)[];
+  readonly #programs: (ProgramInstance | undefined)[] = [undefined];
+  readonly #free: number[] = [];
+
+  /** @param kernel - the exports of the kernel's core instance */
+  constructor(kernel: WebAssembly.Exports) {
+    this.#call = kernel['backtab:call'];
+    this.#table = tableOf(kernel);
+    this.#firstEntry = this.#table.grow(1);
+    this.#memories = [memoryOf(kernel)];
+  }
+
+  /** Returns the number of a new instance, or -1 if the engine has no memory for it. */
+  create({ module, bytes }: CompiledModule): number {
+    let exports: WebAssembly.Exports;
+    try {
+      ({ exports } = new WebAssembly.Instance(module, dormantImports(module)));
+    } catch (error) {
+      // Firefox has no class for it.
+      if (error instanceof RangeError || /out of memory/i.test(String(error))) return -1;
+      throw error;
+    }
+    const memory = memoryOf(exports);
+    // cast: the export returns an address.
+    const layout = (exports['backtab:layout'] as () => number)() >>> 0;
+    const slot = new DataView(memory.linear.buffer).getUint32(layout, true);
+    tableOf(exports).set(slot, this.#call);
+
+    const instance = this.#free.pop() ?? this.#table.grow(1) - this.#firstEntry;
+    this.#table.set(this.entryIndex(instance), exports[ENTER_EXPORT]);
+    this.#memories[instance] = memory;
+    this.#programs[instance] = { bytes, exports, layout };
+    return instance;
+  }
+
+  drop(instance: number): void {
+    this.#table.set(this.entryIndex(instance), null);
+    this.#memories[instance] = this.#programs[instance] = undefined;
+    this.#free.push(instance);
+  }
+
+  program(instance: number): ProgramInstance {
+    return this.#programs[instance] ?? missing(instance);
+  }
+
+  entryIndex(instance: number): number {
+    return this.#firstEntry + instance;
+  }
+
+  bytes(instance: number): Uint8Array<ArrayBuffer> {
+    return this.#memory(instance).bytes;
+  }
+
+  get kernelBytes(): Uint8Array<ArrayBuffer> {
+    return this.bytes(KERNEL);
+  }
+
+  units(instance: number): number {
+    return this.bytes(instance).length / MEMORY_UNIT;
+  }
+
+  grow(instance: number, units: number): boolean {
+    try {
+      this.#memory(instance).linear.grow(units);
+      return true;
+    } catch (error) {
+      if (error instanceof RangeError) return false;
+      throw error;
+    }
+  }
+
+  copy(to: number, toAddress: number, from: number, fromAddress: number, size: number): void {
+    const target = this.bytes(to);
+    if (to === from) {
+      target.copyWithin(toAddress, fromAddress, fromAddress + size);
+      return;
+    }
+    const source = this.bytes(from);
+    if (size > SHORT_COPY) {
+      target.set(new Uint8Array(source.buffer, fromAddress, size), toAddress);
+    } else {
+      for (let i = 0; i < size; i++) target[toAddress + i] = source[fromAddress + i] ?? 0;
+    }
+  }
+
+  zero(instance: number, address: number, size: number): void {
+    const bytes = this.bytes(instance);
+    const end = address + size;
+    if (size < SPARSE_ZEROING) {
+      bytes.fill(0, address, end);
+      return;
+    }
+    const firstPage = Math.ceil(address / PAGE_SIZE) * PAGE_SIZE;
+    const pagesEnd = end - (end % PAGE_SIZE);
+    bytes.fill(0, address, firstPage).fill(0, pagesEnd, end);
+    const words = new Int32Array(bytes.buffer, firstPage, (pagesEnd - firstPage) / 4);
+    for (let page = 0; page < words.length; page += PAGE_SIZE / 4) {
+      const next = page + PAGE_SIZE / 4;
+      let word = page;
+      while (word < next && words[word] === 0) word++;
+      if (word < next) words.fill(0, word, next);
+    }
+  }
+
+  #memory(instance: number): Memory {
+    return this.#memories[instance] ?? missing(instance);
+  }
+}
+
+function missing(instance: number): never {
+  throw new Error(`the kernel uses instance ${instance}, which does not exist`);
+}
+
+function tableOf({ __indirect_function_table: table }: WebAssembly.Exports): WebAssembly.Table {
+  if (table instanceof WebAssembly.Table) return table;
+  throw new Error('the program exports no function table');
+}
+
+function memoryOf({ memory }: WebAssembly.Exports): Memory {
+  if (memory instanceof WebAssembly.Memory) return new Memory(memory);
+  throw new Error('the program exports no memory');
+}
+
+/** A program that has a kernel of its own imports WASI for it, and leaves that kernel unused. */
+function dormantImports(module: WebAssembly.Module): WebAssembly.Imports {
+  const imports = new Map<string, Record<string, () => never>>();
+  for (const { module: from, name } of WebAssembly.Module.imports(module)) {
+    const refuse = (): never => {
+      throw new Error(`a process cannot call ${from} ${name}; use the C library instead`);
+    };
+    imports.set(from, { ...imports.get(from), [name]: refuse });
+  }
+  return Object.fromEntries(imports);
+}
