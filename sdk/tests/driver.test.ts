@@ -147,7 +147,7 @@ test('calls that can only fail are named once each, and only where they are used
       'void unused(void) { system("x"); }\n' +
       'int main(void) { return fork() + fork() + execl("x", "x", (char *)0); }\n',
   );
-  const { stderr } = await runOk(drivers.cc, ['-O0', 'x.c'], { cwd: directory });
+  const { stderr } = await runOk(drivers.cc, ['-O0', '-fno-processes', 'x.c'], { cwd: directory });
   assert.deepEqual(stderr.trimEnd().split('\n'), [
     'backtab-cc: note: this program calls execl(), which always fails here (ENOSYS)',
     'backtab-cc: note: this program calls fork(), which always fails here (ENOSYS)',

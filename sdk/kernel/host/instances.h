@@ -30,6 +30,10 @@ struct Location {
 
 // Compiles the contents of a file. Returns -1 if it is not a program that can run as a process.
 ImageId LoadImage(ConstBytes file);
+// The file that the node was started with. Reading stops at its end, and returns the count.
+size_t FirstFileSize();
+size_t ReadFirstFile(Bytes to, size_t offset);
+
 // For an image that has no instances.
 void DropImage(ImageId image);
 

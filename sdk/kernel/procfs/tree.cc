@@ -8,6 +8,7 @@
 #include "process/process.h"
 #include "process/standard_streams.h"
 #include "process/terminal.h"
+#include "procfs/executable.h"
 #include "procfs/files.h"
 #include "procfs/text.h"
 #include "thread/thread.h"
@@ -61,14 +62,6 @@ class SymbolicLink final : public SyntheticInode {
  private:
   const char* pattern_;
   Subject subject_;
-};
-
-// The target of /proc/self/exe, so that realpath and stat find a file. Its bytes are not available.
-class Executable final : public SyntheticInode {
- public:
-  explicit Executable(uint64_t number) : SyntheticInode(S_IFREG | 0111, number) {}
-
-  long Open(Entry&, int, Ref<File>&) override { return -EACCES; }
 };
 
 class Terminal final : public SyntheticInode {
@@ -137,7 +130,7 @@ class Directory final : public SyntheticInode {
           break;
         default:
           if (file.text[0] == '\0') {
-            child = new Executable(number);
+            child = FirstProgramFile(number);
           } else {
             child = new Text(file, number, subject);
           }

@@ -49,6 +49,11 @@ export interface CompiledModule {
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 
+/** The program that a kernel for processes starts, with the whole file that has both. */
+export interface FirstProcess extends CompiledModule {
+  readonly file: Uint8Array<ArrayBuffer>;
+}
+
 /** A component taken apart and compiled. */
 export interface ComponentProgram {
   readonly kind: 'component';
@@ -61,7 +66,7 @@ export interface ComponentProgram {
   readonly run: LiftedFunction;
   readonly modules: ReadonlyMap<ModuleOutline, CompiledModule>;
   /** If the component is a kernel for processes: the program that it starts. */
-  readonly firstProcess: CompiledModule | undefined;
+  readonly firstProcess: FirstProcess | undefined;
 }
 
 /** A program that can be run, any number of times, each in an instance of its own. */
@@ -156,7 +161,7 @@ async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<Component
   const outlines = new Set(needed.map(({ module }) => module));
   const first = failClearly(() => embeddedProgram(binary));
   const [firstProcess, ...modules] = await Promise.all([
-    first && compile(first).then((module) => ({ module, bytes: first })),
+    first && compile(first).then((module) => ({ module, bytes: first, file: binary })),
     ...Array.from(binaries).flatMap(([outline, bytes]) =>
       outlines.has(outline) ? [compileModule(outline, bytes)] : [],
     ),

@@ -1,9 +1,13 @@
 #include "host/instances.h"
 
+#include <algorithm>
+
 #define HOST_IMPORT(name) \
   extern "C" __attribute__((import_module("backtab:process/host@1.0.0"), import_name(name)))
 
 HOST_IMPORT("load-image") int32_t host_load_image(const uint8_t* address, size_t size);
+HOST_IMPORT("first-file-size") size_t host_first_file_size();
+HOST_IMPORT("read-first-file") void host_read_first_file(uint8_t* to, size_t size, size_t offset);
 HOST_IMPORT("drop-image") void host_drop_image(int32_t image);
 HOST_IMPORT("instantiate") int32_t host_instantiate(int32_t image);
 HOST_IMPORT("drop-instance") void host_drop_instance(int32_t instance);
@@ -25,6 +29,14 @@ namespace kernel::host {
 ImageId LoadImage(ConstBytes file) {
   const ImageId image = host_load_image(file.data(), file.size());
   return image == kFirstImage ? -1 : image;
+}
+
+size_t FirstFileSize() { return host_first_file_size(); }
+
+size_t ReadFirstFile(Bytes to, size_t offset) {
+  const size_t size = std::min(to.size(), FirstFileSize() - std::min(offset, FirstFileSize()));
+  host_read_first_file(to.data(), size, offset);
+  return size;
 }
 
 void DropImage(ImageId image) { host_drop_image(image); }

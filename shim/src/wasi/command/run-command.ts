@@ -14,8 +14,8 @@ import { createIo } from '../io.ts';
 import { ProcessHost } from '../processes/host.ts';
 import {
   ProgramError,
-  type CompiledModule,
   type ComponentProgram,
+  type FirstProcess,
   type Program,
 } from '../program.ts';
 import type { Trace } from '../trace.ts';
@@ -156,7 +156,7 @@ class Run {
     };
   }
 
-  #hostProcesses(first: CompiledModule): ProcessHost {
+  #hostProcesses(first: FirstProcess): ProcessHost {
     return new ProcessHost(first, {
       threads: () => this.#component?.threads,
       endWithTrap: (report) => {

@@ -6,7 +6,7 @@ import { DONE, type Guest, type WaitingCall } from '../../abi/guest.ts';
 import type { Threads } from '../../abi/threads.ts';
 import type { Lower } from '../../abi/trampolines.ts';
 import { reportTrap, type Failure } from '../../abi/trap-report.ts';
-import type { CompiledModule } from '../program.ts';
+import type { CompiledModule, FirstProcess } from '../program.ts';
 import { compileImage, ENTER_EXPORT, PROCESS_INTERFACE } from './image.ts';
 import { Instances, type ProgramInstance } from './instances.ts';
 
@@ -30,13 +30,15 @@ export interface ProcessRun {
 export class ProcessHost {
   readonly #run: ProcessRun;
   readonly #images: Map<number, CompiledModule>;
+  readonly #firstFile: Uint8Array<ArrayBuffer>;
   #nextImage = 1;
   #instances: Instances | undefined;
   #kept: Promise<TrapReport> | undefined;
 
   /** @param first - the program that the node starts with */
-  constructor(first: CompiledModule, run: ProcessRun) {
+  constructor(first: FirstProcess, run: ProcessRun) {
     this.#images = new Map([[0, first]]);
+    this.#firstFile = first.file;
     this.#run = run;
   }
 
@@ -56,6 +58,10 @@ export class ProcessHost {
     const lowers: Record<string, Lower> = {
       'load-image': waiting(guest, 2, (address, size) =>
         this.#load(instances().kernelBytes.slice(address >>> 0, (address >>> 0) + size)),
+      ),
+      'first-file-size': query(guest, 0, () => this.#firstFile.length),
+      'read-first-file': action(guest, 3, (address, size, offset) =>
+        instances().kernelBytes.set(this.#firstFile.subarray(offset, offset + size), address >>> 0),
       ),
       'drop-image': action(guest, 1, (image) => this.#images.delete(image)),
       instantiate: query(guest, 1, (image) => {
