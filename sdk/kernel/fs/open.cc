@@ -97,8 +97,8 @@ long Open(Entry& entry, int flags, bool is_new, Ref<File>& file) {
   Inode& inode = entry.inode();
   if (inode.type() == S_IFLNK) return -ELOOP;
   if (inode.is_directory() && (Writes(flags) || (flags & O_CREAT) != 0)) return -EISDIR;
-  RETURN_IF_ERROR(inode.Open(entry, flags & ~(kCreationFlags & ~O_TRUNC), file));
-  file->set_flags(file->flags() & ~O_TRUNC);
+  RETURN_IF_ERROR(inode.Open(entry, flags & ~(kCreationFlags & ~(O_TRUNC | O_NOCTTY)), file));
+  file->set_flags(file->flags() & ~(O_TRUNC | O_NOCTTY));
   ReportChange(entry, IN_OPEN);
   return (flags & O_TRUNC) != 0 && !is_new && inode.is_regular() ? ResizeFile(entry, 0) : 0;
 }

@@ -35,6 +35,13 @@ enum class SocketRequest : uint32_t {
   kTellNodeAddress = 6,
   // UDP: the next start-bind sets the source address of the next datagram.
   kChooseSource = 7,
+  // UDP: the next start-bind joins its address as a multicast group. Its port is the interface's
+  // index. After kChooseSource, only that sender counts.
+  kJoinGroup = 8,
+  // UDP: leave all groups. Added to it are 1 for IP_MULTICAST_LOOP, 2 for a hop limit above 0, and
+  // 4
+  // for IP_MULTICAST_ALL.
+  kSetMulticast = 16,
   // TCP: dropping the socket resets the connection.
   kResetWhenDropped = 0x6c69'6e67,
   // TCP: what has arrived can still be read, and more resets the connection.
@@ -46,6 +53,9 @@ enum class SocketRequest : uint32_t {
 // sets the mode.
 inline constexpr uint64_t kModeMark = 0x6d6f'6465;
 inline constexpr uint64_t kModeAdviceOffset = uint64_t{1} << 52;
+
+// The seconds of a file's times are signed, since WASI's start in 1970. `stat` reports an earlier
+// time only to a program that has asked for kMountPath, and 1970 to others.
 
 // Added to the length of a file's `read`: fail with would-block rather than wait for the store;
 // bring the range into the cache and fail with `already`, since even an empty list is allocated.

@@ -119,10 +119,9 @@ long CompleteStatus(FileHandle file, std::string_view name, Status& status) {
 long SetTimesAt(FileHandle file, std::string_view name, Timespec accessed, Timespec modified) {
   const TimeKind access_kind = KindOf(accessed);
   const TimeKind kind = KindOf(modified);
-  // WASI's times start in 1970.
-  if ((access_kind == kGiven && accessed.seconds < 0) || (kind == kGiven && modified.seconds < 0)) {
-    return -EINVAL;
-  }
+  const bool is_early =
+      (access_kind == kGiven && accessed.seconds < 0) || (kind == kGiven && modified.seconds < 0);
+  if (is_early && !HasFileExtensions()) return -EINVAL;
   const auto access_nanoseconds = static_cast<uint32_t>(accessed.nanoseconds);
   const auto nanoseconds = static_cast<uint32_t>(modified.nanoseconds);
   FileResult<> result;

@@ -107,6 +107,10 @@ class Socket {
   IpAddress LastDestination();
   // `source`, if not null, is the local address to send from.
   long Send(ConstBytes payload, const IpEndpoint& destination, const IpAddress* source);
+  // Sets the options and leaves all groups. Returns false in other hosts than backtab.
+  bool SetMulticast(bool loops, bool leaves_node, bool takes_all);
+  // Only after SetMulticast has succeeded. A source of the family AF_UNSPEC stands for all.
+  void JoinGroup(const IpAddress& group, int interface, const IpAddress& source);
 
  private:
   static constexpr int32_t kNoHandle = -1;

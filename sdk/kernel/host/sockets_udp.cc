@@ -59,6 +59,17 @@ IpAddress Socket::LastDestination() {
   return destination.address;
 }
 
+bool Socket::SetMulticast(bool loops, bool leaves_node, bool takes_all) {
+  const uint32_t flags = (loops ? 1 : 0) | (leaves_node ? 2 : 0) | (takes_all ? 4 : 0);
+  return Request(SocketRequest{static_cast<uint32_t>(SocketRequest::kSetMulticast) | flags});
+}
+
+void Socket::JoinGroup(const IpAddress& group, int interface, const IpAddress& source) {
+  if (source.family != AF_UNSPEC && Request(SocketRequest::kChooseSource)) StartBind({source, 0});
+  Request(SocketRequest::kJoinGroup);
+  StartBind({group, static_cast<uint16_t>(interface)});
+}
+
 long Socket::Send(ConstBytes payload, const IpEndpoint& destination, const IpAddress* source) {
   SocketResult<uint64_t> result;
   wasi_udp_check_send(output_, &result);

@@ -56,12 +56,8 @@ long InetSocket::ParsePeer(const SocketAddress& address, IpEndpoint& peer) const
   RETURN_IF_ERROR(Parse(address, peer));
   if (peer.address.IsAny()) peer.address = IpAddress::Loopback(peer.address.family);
   if (peer.address.family == AF_INET && ipv6_only()) return -ENETUNREACH;
-  static constexpr IpAddress kBroadcast{AF_INET, {255, 255, 255, 255}};
-  if (peer.address == kBroadcast) {
-    return type() == SOCK_DGRAM && !options_.IsOn(SOL_SOCKET, SO_BROADCAST) ? -EACCES
-                                                                            : -ENETUNREACH;
-  }
-  return peer.address.IsMulticast() ? -ENETUNREACH : 0;
+  const bool is_for_many = peer.address.IsMulticast() || peer.address.IsBroadcast();
+  return is_for_many && type() == SOCK_STREAM ? -ENETUNREACH : 0;
 }
 
 void InetSocket::Format(const IpEndpoint& endpoint, SocketAddress& address) const {
@@ -87,7 +83,7 @@ long InetSocket::Bind(const SocketAddress& address) {
   }
   RETURN_IF_ERROR(Parse(address, local));
   if (bound_ || (local.address.family == AF_INET && ipv6_only())) return -EINVAL;
-  if (local.address.IsMulticast()) return -EADDRNOTAVAIL;
+  if (local.address.IsMulticast() && type() == SOCK_STREAM) return -EADDRNOTAVAIL;
   if (local.address.family != host_.family()) RETURN_IF_ERROR(Reopen(local.address.family));
   return BindTo(local);
 }

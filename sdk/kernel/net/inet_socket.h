@@ -20,7 +20,7 @@ class InetSocket : public Socket {
 
   long Bind(const SocketAddress& address) override;
   long GetName(SocketAddress& address) final;
-  long ApplyOption(int level, int name, int value) final;
+  long ApplyOption(int level, int name, int value) override;
 
  protected:
   InetSocket(int family, int type);

@@ -17,12 +17,13 @@ namespace {
 // <linux/if.h> has this flag, and conflicts with <net/if.h>.
 constexpr uint32_t kLowerUp = 1 << 16;
 constexpr uint32_t kWorking = IFF_UP | IFF_RUNNING | kLowerUp;
+constexpr uint32_t kForMany = IFF_BROADCAST | IFF_MULTICAST;
 
 constexpr int kTransmitQueueLength = 1000;
 
 constinit Interface interfaces[] = {
     {kLoopbackIndex, "lo", kWorking | IFF_LOOPBACK, ARPHRD_LOOPBACK, {}, 65536, {{}, 8}, {{}, 128}},
-    {kEthernetIndex, "eth0", kWorking, ARPHRD_ETHER, {2, 0}, 1500, {{}, 16}, {{}, 64}},
+    {kEthernetIndex, "eth0", kWorking | kForMany, ARPHRD_ETHER, {2, 0}, 1500, {{}, 16}, {{}, 64}},
 };
 
 void SetName(ifreq& request, const Interface& interface) {
@@ -89,8 +90,8 @@ long Describe(uint32_t command, const Interface& interface, ifreq& request) {
       std::memset(ipv4.address.bytes, 0xff, sizeof(in_addr));
       return SetAddress(request, NetworkOf(ipv4));
     case SIOCGIFBRDADDR:
-      // No interface has broadcast.
-      return SetAddress(request, IpAddress::Any(ipv4.address.family));
+      return SetAddress(request, (interface.flags & IFF_BROADCAST) != 0 ? BroadcastOf(ipv4)
+                                                                        : IpAddress::Any(AF_INET));
     default:
       return SetAddress(request, ipv4.address);
   }
@@ -117,6 +118,18 @@ IpAddress NetworkOf(const InterfaceAddress& address) {
   const size_t kept = address.prefix_length / 8U;
   std::memset(network.bytes + kept, 0, sizeof network.bytes - kept);
   return network;
+}
+
+IpAddress BroadcastOf(const InterfaceAddress& address) {
+  IpAddress broadcast = address.address;
+  const size_t kept = address.prefix_length / 8U;
+  std::memset(broadcast.bytes + kept, 0xff, broadcast.size() - kept);
+  return broadcast;
+}
+
+IpAddress AddressOf(int index, int family) {
+  const Interface& interface = Interfaces()[index - 1];
+  return (family == AF_INET ? interface.ipv4 : interface.ipv6).address;
 }
 
 long InterfaceIoctl(uint32_t request, UserAddress argument) {

@@ -34,8 +34,12 @@ inline constexpr int kEthernetIndex = 2;
 // In the order of their indices. The first call asks the host, and links its UDP interface.
 std::span<const Interface> Interfaces();
 
-// The address with all host bits cleared.
+// The address of the interface with an index that exists; of the family AF_UNSPEC if it has none.
+IpAddress AddressOf(int index, int family);
+
+// The address with all host bits cleared, and with all set.
 IpAddress NetworkOf(const InterfaceAddress& address);
+IpAddress BroadcastOf(const InterfaceAddress& address);
 
 // SIOCGIFCONF and the other requests of netdevice(7); -ENOTTY for the rest.
 long InterfaceIoctl(uint32_t request, UserAddress argument);

@@ -40,6 +40,12 @@ bool IpAddress::IsLoopback() const {
   return family == AF_INET ? bytes[0] == 127 : *this == Loopback(family);
 }
 
+bool IpAddress::IsBroadcast() const {
+  const int network = bytes[0] << 8 | bytes[1];
+  return family == AF_INET && bytes[2] == 255 && bytes[3] == 255 &&
+         (network == 0xffff || network == 10 << 8 || network == (127 << 8 | 255));
+}
+
 bool IpAddress::operator==(const IpAddress& other) const {
   return family == other.family && std::memcmp(bytes, other.bytes, sizeof bytes) == 0;
 }

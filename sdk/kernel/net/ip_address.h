@@ -25,6 +25,8 @@ struct IpAddress {
   bool IsAny() const;
   bool IsLoopback() const;
   bool IsMulticast() const { return family == AF_INET ? bytes[0] >> 4 == 14 : bytes[0] == 0xff; }
+  // Of all networks, of the node's network, or of loopback.
+  bool IsBroadcast() const;
   bool operator==(const IpAddress& other) const;
 
   uint16_t family = AF_UNSPEC;

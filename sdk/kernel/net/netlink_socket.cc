@@ -99,6 +99,13 @@ class NetlinkSocket final : public Socket, public ListNode<> {
     return result;
   }
 
+  // Interfaces and routes never change, so the groups have nothing to announce.
+  long SetOtherOption(int key, UserAddress, size_t) override {
+    const bool known = key == OptionKey(SOL_NETLINK, NETLINK_ADD_MEMBERSHIP) ||
+                       key == OptionKey(SOL_NETLINK, NETLINK_DROP_MEMBERSHIP);
+    return known ? 0 : -ENOPROTOOPT;
+  }
+
   Events Readiness(Events) override {
     return ShutdownEvents() | kWritable | (answers_.empty() ? 0 : kReadable);
   }

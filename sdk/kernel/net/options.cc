@@ -161,7 +161,7 @@ long Normalize(const Definition& option, int& value) {
 
 long SetInteger(Socket& socket, int level, int name, UserAddress from, size_t size) {
   const Definition* const option = Find(level, name);
-  if (option == nullptr) return -ENOPROTOOPT;
+  if (option == nullptr) return socket.SetOtherOption(OptionKey(level, name), from, size);
   int value = 0;
   // IPv4's options may be one byte.
   if (size < sizeof value && (level != IPPROTO_IP || size == 0)) return -EINVAL;
@@ -254,22 +254,6 @@ SYSTEM_CALL(setsockopt, (int descriptor, int level, int name, UserAddress value,
       return -EPERM;
     case OptionKey(IPPROTO_TCP, TCP_CONGESTION):
       return SetCongestionControl(value, size);
-    // No interface has multicast.
-    case OptionKey(IPPROTO_IP, IP_ADD_MEMBERSHIP):
-    case OptionKey(IPPROTO_IP, IP_ADD_SOURCE_MEMBERSHIP):
-    case OptionKey(IPPROTO_IP, MCAST_JOIN_GROUP):
-    case OptionKey(IPPROTO_IPV6, IPV6_JOIN_GROUP):
-    case OptionKey(IPPROTO_IPV6, IPV6_MULTICAST_IF):
-    case OptionKey(IPPROTO_IPV6, MCAST_JOIN_GROUP):
-      return -ENODEV;
-    case OptionKey(IPPROTO_IP, IP_DROP_MEMBERSHIP):
-    case OptionKey(IPPROTO_IP, IP_MULTICAST_IF):
-    case OptionKey(IPPROTO_IPV6, IPV6_LEAVE_GROUP):
-      return -EADDRNOTAVAIL;
-    // Interfaces and routes never change, so the groups have nothing to announce.
-    case OptionKey(SOL_NETLINK, NETLINK_ADD_MEMBERSHIP):
-    case OptionKey(SOL_NETLINK, NETLINK_DROP_MEMBERSHIP):
-      return 0;
     default:
       return SetInteger(*socket, level, name, value, size);
   }
@@ -309,6 +293,9 @@ SYSTEM_CALL(getsockopt, (int descriptor, int level, int name, UserAddress value,
       return answer.Put(socket->family() == AF_UNIX
                             ? static_cast<UnixSocket&>(*socket).peer_credentials()
                             : kNoCredentials);
+    case OptionKey(IPPROTO_IP, IP_MULTICAST_IF):
+    case OptionKey(IPPROTO_IPV6, IPV6_MULTICAST_IF):
+      return answer.Put(options.Get(level, name));
     case OptionKey(IPPROTO_TCP, TCP_CONGESTION):
       return answer.Put(kCongestionControl);
     case OptionKey(IPPROTO_TCP, TCP_INFO):

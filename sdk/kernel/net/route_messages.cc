@@ -82,6 +82,7 @@ void AddAddress(Reply& reply, const Interface& interface, const InterfaceAddress
   reply.Attribute(IFA_ADDRESS, own.address);
   if (own.address.family != AF_INET) return;
   reply.Attribute(IFA_LOCAL, own.address);
+  if (interface.index != kLoopbackIndex) reply.Attribute(IFA_BROADCAST, BroadcastOf(own));
   reply.Attribute(IFA_LABEL, interface.name, std::strlen(interface.name) + 1);
 }
 

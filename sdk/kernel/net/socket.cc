@@ -52,9 +52,11 @@ long Socket::Accept(Ref<Socket>&, SocketAddress*) { return -EOPNOTSUPP; }
 long Socket::Shutdown(bool, bool) { return -EOPNOTSUPP; }
 bool Socket::IsListening() const { return false; }
 long Socket::ApplyOption(int, int, int) { return 0; }
+long Socket::SetOtherOption(int, UserAddress, size_t) { return -ENOPROTOOPT; }
 int Socket::TakeError() { return std::exchange(error_, 0); }
 long Socket::UnreadBytes() { return -ENOTTY; }
 long Socket::UnsentBytes() { return -ENOTTY; }
+bool Socket::IsAtMark() { return false; }
 
 long Socket::Read(IoVector& vector) {
   if (vector.remaining() == 0) return 0;
@@ -83,8 +85,7 @@ long Socket::Ioctl(uint32_t request, UserAddress argument) {
       result = UnsentBytes();
       break;
     case SIOCATMARK:
-      // No socket has urgent data.
-      if (type_ != SOCK_STREAM) return -ENOTTY;
+      result = type_ == SOCK_STREAM ? IsAtMark() : -ENOTTY;
       break;
     default:
       return InterfaceIoctl(request, argument);

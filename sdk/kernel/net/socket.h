@@ -68,6 +68,9 @@ class Socket : public File {
   // Gives an integer option its effect, or refuses it, before it is stored.
   virtual long ApplyOption(int level, int name, int value);
 
+  // Sets an option that is not in the table of integers; by default ENOPROTOOPT.
+  virtual long SetOtherOption(int key, UserAddress value, size_t size);
+
   // Returns SO_ERROR and clears it.
   virtual int TakeError();
   // Leaves a negative errno for the next call to report.
@@ -101,6 +104,8 @@ class Socket : public File {
   // The results of SIOCINQ and SIOCOUTQ; by default ENOTTY.
   virtual long UnreadBytes();
   virtual long UnsentBytes();
+  // SIOCATMARK; by default false.
+  virtual bool IsAtMark();
 
   // The events that follow from error_ and the two shutdown flags.
   Events ShutdownEvents() const;

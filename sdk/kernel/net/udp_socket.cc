@@ -16,12 +16,12 @@ constexpr size_t kOverhead = 128;
 // The network carries neither the sender's hop limit nor its traffic class.
 constexpr int kArrivingHopLimit = 64;
 
-// Finds the source address that IP_PKTINFO or IPV6_PKTINFO asks for; AF_UNSPEC if there is none.
-long FindSource(ConstBytes control, IpAddress& source) {
+// Finds the source address and the interface that IP_PKTINFO or IPV6_PKTINFO asks for; AF_UNSPEC
+// and 0 if there are none.
+long FindSource(ConstBytes control, IpAddress& source, int& interface) {
   ControlReader reader(control);
   long more = 0;
   while ((more = reader.Next()) > 0) {
-    int interface = 0;
     if (reader.level() == IPPROTO_IP && reader.type() == IP_PKTINFO) {
       in_pktinfo info;
       if (!reader.Read(info)) return -EINVAL;
@@ -62,8 +62,19 @@ long UdpSocket::OpenStreams(const IpEndpoint* peer) {
 }
 
 long UdpSocket::Bind(const SocketAddress& address) {
+  const int host_family = host_.family();
   RETURN_IF_ERROR(InetSocket::Bind(address));
+  if (host_.family() != host_family) AnnounceGroups();
   return OpenStreams(nullptr);
+}
+
+long UdpSocket::ParseDestination(const SocketAddress& address, IpEndpoint& destination) const {
+  RETURN_IF_ERROR(ParsePeer(address, destination));
+  const bool broadcasts = destination.address.IsBroadcast();
+  if (broadcasts && !options_.IsOn(SOL_SOCKET, SO_BROADCAST)) return -EACCES;
+  // Only backtab has a poll set. Other hosts would not know the socket's options.
+  const bool is_for_many = broadcasts || destination.address.IsMulticast();
+  return is_for_many && !host::HasPollSet() ? -ENETUNREACH : 0;
 }
 
 long UdpSocket::Connect(const SocketAddress& address) {
@@ -71,7 +82,7 @@ long UdpSocket::Connect(const SocketAddress& address) {
     return std::exchange(connected_, false) ? OpenStreams(nullptr) : 0;
   }
   IpEndpoint peer;
-  RETURN_IF_ERROR(ParsePeer(address, peer));
+  RETURN_IF_ERROR(ParseDestination(address, peer));
   if (const long result = OpenStreams(&peer); result < 0) {
     OpenStreams(peer_if_connected());
     return result;
@@ -166,13 +177,14 @@ bool UdpSocket::WantsDestination() const {
 void UdpSocket::PutControl(const Kept& kept, IncomingMessage& message) {
   PutTimestamp(message);
   const IpAddress& source = kept.datagram.source().address;
-  IpAddress destination = kept.destination;
-  // The host does not know, or the option was set after the datagram was taken.
-  if (WantsDestination() && destination.IsAny()) {
-    const Interface& interface = Interfaces()[source.IsLoopback() ? 0 : Interfaces().size() - 1];
-    destination = (source.family == AF_INET ? interface.ipv4 : interface.ipv6).address;
+  IpAddress local = kept.destination;
+  // It is the wildcard if the host does not know, or the option was set after the datagram was
+  // taken.
+  if (WantsDestination() && (local.IsAny() || local.IsMulticast() || local.IsBroadcast())) {
+    local = AddressOf(source.IsLoopback() ? kLoopbackIndex : kEthernetIndex, source.family);
   }
-  const int index = destination.IsLoopback() ? kLoopbackIndex : kEthernetIndex;
+  const IpAddress& destination = kept.destination.IsAny() ? local : kept.destination;
+  const int index = local.IsLoopback() ? kLoopbackIndex : kEthernetIndex;
   if (options_.IsOn(IPPROTO_IPV6, IPV6_RECVPKTINFO)) {
     in6_pktinfo info{};
     destination.ToIpv6(info.ipi6_addr.s6_addr);
@@ -191,7 +203,7 @@ void UdpSocket::PutControl(const Kept& kept, IncomingMessage& message) {
     in_pktinfo info{};
     info.ipi_ifindex = index;
     std::memcpy(&info.ipi_addr, destination.bytes, sizeof info.ipi_addr);
-    info.ipi_spec_dst = info.ipi_addr;
+    std::memcpy(&info.ipi_spec_dst, local.bytes, sizeof info.ipi_spec_dst);
     message.PutControl(IPPROTO_IP, IP_PKTINFO, info);
   }
   if (options_.IsOn(IPPROTO_IP, IP_RECVTTL))
@@ -223,7 +235,13 @@ long UdpSocket::Receive(IoVector& vector, IncomingMessage& message) {
 long UdpSocket::Transmit(ConstBytes payload, const IpEndpoint& destination,
                          const OutgoingMessage& message) {
   IpAddress source;
-  RETURN_IF_ERROR(FindSource(message.control, source));
+  int interface = 0;
+  RETURN_IF_ERROR(FindSource(message.control, source, interface));
+  if (destination.address.IsMulticast() && source.family == AF_UNSPEC) {
+    // The host takes the interface from the source address.
+    if (interface == 0) interface = multicast_interface_;
+    if (interface != 0) source = AddressOf(interface, destination.address.family);
+  }
   Patience patience(*this, options_.send_timeout, message.flags);
   for (;;) {
     // WASI's connected sockets send to their peer only.
@@ -244,7 +262,7 @@ long UdpSocket::Send(IoVector& vector, const OutgoingMessage& message) {
   if ((message.flags & MSG_OOB) != 0) return -EOPNOTSUPP;
   IpEndpoint destination = peer_;
   if (message.destination != nullptr) {
-    RETURN_IF_ERROR(ParsePeer(*message.destination, destination));
+    RETURN_IF_ERROR(ParseDestination(*message.destination, destination));
   } else if (!connected_) {
     return -EDESTADDRREQ;
   }

@@ -1,4 +1,4 @@
-// A UDP socket.
+// A UDP socket. udp_multicast.cc has its groups.
 
 #ifndef BACKTAB_KERNEL_NET_UDP_SOCKET_H_
 #define BACKTAB_KERNEL_NET_UDP_SOCKET_H_
@@ -21,12 +21,21 @@ class UdpSocket final : public InetSocket {
   long Receive(IoVector& vector, IncomingMessage& message) override;
   Events Readiness(Events interest) override;
   int TakeError() override;
+  long ApplyOption(int level, int name, int value) override;
+  long SetOtherOption(int key, UserAddress value, size_t size) override;
 
  private:
   // A datagram that was taken from the host.
   struct Kept : Allocated, ListNode<> {
     host::Datagram datagram;
     IpAddress destination;  // AF_UNSPEC unless an option asks for it
+  };
+
+  // A group that the socket has joined. It has one for each source, or one for all.
+  struct Membership {
+    IpAddress group;
+    int interface = 0;
+    IpAddress source;  // AF_UNSPEC for all
   };
 
   void InputArrived() override;
@@ -44,6 +53,15 @@ class UdpSocket final : public InetSocket {
   bool IsFull() const;
   void DropFirst();
 
+  long ParseDestination(const SocketAddress& address, IpEndpoint& destination) const;
+
+  // Multicast
+  long Join(Membership wanted);
+  long Leave(const Membership& unwanted);
+  long SetMulticastInterface(int key, UserAddress value, size_t size);
+  // Tells the host all options and memberships. Returns false if it has no multicast.
+  bool AnnounceGroups();
+
   bool WantsDestination() const;
   void PutControl(const Kept& kept, IncomingMessage& message);
   long Transmit(ConstBytes payload, const IpEndpoint& destination, const OutgoingMessage& message);
@@ -55,6 +73,8 @@ class UdpSocket final : public InetSocket {
   // The beginning of a datagram that was sent with MSG_MORE.
   Vector<uint8_t> corked_;
   IpEndpoint corked_destination_;
+  Vector<Membership> memberships_;
+  int multicast_interface_ = 0;  // 0 unless the program has chosen one
 };
 
 }  // namespace kernel

@@ -157,7 +157,8 @@ long UnixSocket::ApplyOption(int, int name, int) {
 }
 
 Events UnixSocket::Readiness(Events interest) {
-  Events events = ShutdownEvents() | (queue_.empty() ? 0 : kReadable);
+  Events events =
+      ShutdownEvents() | (queue_.empty() ? 0 : kReadable) | (urgent_ != nullptr ? POLLPRI : 0);
   if (!is_datagram() && !listening_ && !peer_) events |= POLLHUP;
   if (listening_ || !HasRoomToSend()) return events;
   if (peer() != nullptr && peer()->IsFullFor(*this)) {

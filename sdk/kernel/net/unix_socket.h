@@ -74,6 +74,7 @@ class UnixSocket final : public Socket, public ListNode<UnixSocket> {
 
   long UnreadBytes() override;
   long UnsentBytes() override;
+  bool IsAtMark() override;
 
   bool is_datagram() const { return type() == SOCK_DGRAM; }
   UnixSocket* peer() const { return peer_ ? peer_->socket : nullptr; }
@@ -102,6 +103,9 @@ class UnixSocket final : public Socket, public ListNode<UnixSocket> {
   long SendBytes(IoVector& vector, const OutgoingMessage& message, Vector<Ref<File>>& rights);
   long SendPacket(IoVector& vector, const OutgoingMessage& message, Vector<Ref<File>>& rights);
   long ReceiveBytes(IoVector& vector, IncomingMessage& message);
+  long ReceiveUrgent(IoVector& vector, IncomingMessage& message);
+  // Whether a message is the urgent byte, or stays in the queue where that was.
+  bool IsMark(const Message& message) const;
   long ReceivePacket(IoVector& vector, IncomingMessage& message);
   // Copies queued bytes. Returns whether a read may go on to what follows them.
   bool CopyBytes(IoVector& vector, IncomingMessage& message);
@@ -114,6 +118,7 @@ class UnixSocket final : public Socket, public ListNode<UnixSocket> {
   int backlog_;
   int queued_ = 0;
   List<Message> queue_;
+  Message* urgent_ = nullptr;  // the one in the queue that MSG_OOB receives
   RoomRelay relay_;
 };
 

@@ -73,6 +73,7 @@ void UnixSocket::Enqueue(Message& message) {
 void UnixSocket::DropFirst() {
   const Message* const message = queue_.PopFront();
   --queued_;
+  if (message == urgent_) urgent_ = nullptr;
   self_->room.Notify();
   // This comes last, since closing a passed file may block.
   delete message;
@@ -100,7 +101,9 @@ long UnixSocket::NewMessage(IoVector& vector, size_t size, Vector<Ref<File>>& ri
 long UnixSocket::Send(IoVector& vector, const OutgoingMessage& message) {
   Vector<Ref<File>> rights;
   RETURN_IF_ERROR(ReadControl(message.control, rights));
-  if ((message.flags & MSG_OOB) != 0) return -EOPNOTSUPP;
+  if ((message.flags & MSG_OOB) != 0 && (type() != SOCK_STREAM || vector.remaining() == 0)) {
+    return -EOPNOTSUPP;
+  }
   return type() == SOCK_STREAM ? SendBytes(vector, message, rights)
                                : SendPacket(vector, message, rights);
 }
@@ -122,10 +125,17 @@ long UnixSocket::SendBytes(IoVector& vector, const OutgoingMessage& message,
     if (vector.remaining() == 0) break;
     const size_t limit = send_buffer_size();
     waited = self_->in_flight >= limit;
-    const size_t size = std::min({vector.remaining(), limit / 2, kLargestPiece});
+    // With MSG_OOB the last byte is urgent, and goes into a message of its own.
+    const size_t plain = vector.remaining() - ((message.flags & MSG_OOB) != 0 ? 1 : 0);
+    const size_t size = std::clamp<size_t>(plain, 1, std::min(limit / 2, kLargestPiece));
     const long result = waited ? patience.Wait(kWritable, "room to send on a connection")
                                : NewMessage(vector, size, rights, *peer());
     if (result < 0) return vector.DoneOr(result);
+    if (plain == 0 && !waited) {
+      // An earlier urgent byte that was not received becomes an ordinary one.
+      peer()->urgent_ = peer()->queue_.back();
+      peer()->waiters().Notify(POLLPRI);
+    }
   }
   return static_cast<long>(vector.done());
 }
@@ -169,9 +179,24 @@ long UnixSocket::SendPacket(IoVector& vector, const OutgoingMessage& message,
 
 long UnixSocket::Receive(IoVector& vector, IncomingMessage& message) {
   if (!is_datagram() && !peer_) return type() == SOCK_STREAM ? -EINVAL : -ENOTCONN;
-  if ((message.flags & MSG_OOB) != 0) return type() == SOCK_STREAM ? -EINVAL : -EOPNOTSUPP;
+  if ((message.flags & MSG_OOB) != 0) return ReceiveUrgent(vector, message);
   return type() == SOCK_STREAM ? ReceiveBytes(vector, message) : ReceivePacket(vector, message);
 }
+
+long UnixSocket::ReceiveUrgent(IoVector& vector, IncomingMessage& message) {
+  if (type() != SOCK_STREAM) return -EOPNOTSUPP;
+  if (urgent_ == nullptr || options_.IsOn(SOL_SOCKET, SO_OOBINLINE)) return -EINVAL;
+  vector.CopyOut(urgent_->data.bytes());
+  if ((message.flags & MSG_PEEK) == 0) std::exchange(urgent_, nullptr)->consumed = 1;
+  message.result_flags |= MSG_OOB;
+  return 1;
+}
+
+bool UnixSocket::IsMark(const Message& message) const {
+  return &message == urgent_ || message.consumed == message.data.size();
+}
+
+bool UnixSocket::IsAtMark() { return !listening_ && !queue_.empty() && IsMark(*queue_.front()); }
 
 // Adds the sender's name and credentials, once for a call.
 void UnixSocket::PutAncillary(const Message& from, IncomingMessage& message) const {
@@ -184,9 +209,21 @@ void UnixSocket::PutAncillary(const Message& from, IncomingMessage& message) con
 }
 
 bool UnixSocket::CopyBytes(IoVector& vector, IncomingMessage& message) {
+  const bool peeks = (message.flags & MSG_PEEK) != 0;
+  const Message* const out_of_band = options_.IsOn(SOL_SOCKET, SO_OOBINLINE) ? nullptr : urgent_;
+  // A read ends at the mark, and one that begins there passes it.
+  if (IsAtMark()) {
+    if (vector.done() > 0) return false;
+    if (!peeks && (queue_.front() == out_of_band || queue_.front() != urgent_)) {
+      DropFirst();
+      return true;
+    }
+  }
   if (vector.done() == 0) PutAncillary(*queue_.front(), message);
-  if ((message.flags & MSG_PEEK) != 0) {
+  if (peeks) {
     for (const Message& each : queue_) {
+      if (IsMark(each) && vector.done() > 0) break;
+      if (&each == out_of_band) continue;
       vector.CopyOut(each.data.bytes().subspan(each.consumed));
       message.PutRights(each.rights);
       if (!each.rights.empty()) break;
@@ -208,7 +245,8 @@ long UnixSocket::ReceiveBytes(IoVector& vector, IncomingMessage& message) {
   for (;;) {
     if (!queue_.empty()) {
       if (CopyBytes(vector, message)) continue;
-      break;
+      // A peek may have found nothing but marks.
+      if (vector.done() > 0 || vector.remaining() == 0) break;
     }
     if (vector.done() >= target) break;
     if (error_ != 0) return vector.DoneOr(ReportError());

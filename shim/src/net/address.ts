@@ -90,11 +90,19 @@ export function isIpv4Mapped(address: IpAddress): boolean {
   );
 }
 
-/** Whether the address can name one host: neither multicast nor IPv4's broadcast. */
+/** Whether the address is in 224.0.0.0/4 or ff00::/8. */
+export function isMulticast({ family, parts: [first = 0] }: IpAddress): boolean {
+  return family === 'ipv4' ? first >> 4 === 14 : first >> 8 === 0xff;
+}
+
+const broadcasts = [ipv4(255, 255, 255, 255), ipv4(10, 0, 255, 255), ipv4(127, 255, 255, 255)];
+
+/** Whether the address can name one host: it is neither a multicast nor a broadcast address. */
 export function isUnicast(address: IpAddress): boolean {
-  const first = address.parts[0] ?? 0;
-  if (address.family === 'ipv6') return first >> 8 !== 0xff;
-  return (first < 224 || first > 239) && !address.parts.every((part) => part === 255);
+  if (address.family === 'ipv4' && address.parts[3] === 255) {
+    if (broadcasts.some((each) => sameAddress(each, address))) return false;
+  }
+  return !isMulticast(address);
 }
 
 /** Formats an address as dotted decimal, or in the canonical form of RFC 5952. */

@@ -34,6 +34,8 @@ import {
   type IpAddress,
   ipv4,
   ipv6,
+  isLoopback,
+  isUnicast,
   type SocketAddress,
 } from './address.ts';
 
@@ -414,10 +416,14 @@ function getRoute(view: DataView): Route | undefined {
   const family = version === 4 ? 'ipv4' : 'ipv6';
   const source = getSocketAddress(view, family, 28, 22);
   const destination = getSocketAddress(view, family, 44, 24);
-  return source && destination && { node: getId(view, 4), source, destination };
+  if (source === undefined || destination === undefined) return undefined;
+  const to = destination.address;
+  const isForMany = view.getUint8(2) === DATAGRAM && !isUnicast(to) && !isLoopback(to);
+  if (hostNumber(source.address) === undefined) return undefined;
+  if (hostNumber(to) === undefined && !isForMany) return undefined;
+  return { node: getId(view, 4), source, destination };
 }
 
-/** A socket address; undefined unless it is one that a node of a network can have. */
 function getSocketAddress(
   view: DataView,
   family: Family,
@@ -426,7 +432,7 @@ function getSocketAddress(
 ): SocketAddress | undefined {
   const port = view.getUint16(portAt, true);
   const address = getAddress(view, family, addressAt);
-  if (port === 0 || address === undefined || hostNumber(address) === undefined) return undefined;
+  if (port === 0 || address === undefined) return undefined;
   return { address, port };
 }
 

@@ -64,6 +64,11 @@ export class Access {
     check(this.#connect, address, 'connect to');
   }
 
+  /** Whether {@link checkConnect} accepts the address. */
+  allowsConnect(address: SocketAddress): boolean {
+    return this.#connect?.some((rule) => allows(rule, address)) ?? true;
+  }
+
   /**
    * Checks a name that is to be looked up.
    *

@@ -113,6 +113,15 @@ export class Ports<Owner extends PortOwner> {
     return found[hashOf(source) % found.length];
   }
 
+  /** All sockets that are bound to the address itself or to the wildcard. */
+  findAll({ address, port }: SocketAddress): Owner[] {
+    return this.#at(address.family, port)
+      .filter(
+        ({ address: bound }) => isWildcard(bound.address) || sameAddress(bound.address, address),
+      )
+      .map(({ owner }) => owner);
+  }
+
   /** Whether any socket has bound a port. */
   has(port: number): boolean {
     return this.#at('ipv4', port).length + this.#at('ipv6', port).length > 0;

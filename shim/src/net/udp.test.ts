@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { type Family, formatSocketAddress, wildcards } from './address.ts';
 import { MAX_DATAGRAM } from './frame.ts';
+import { defaultMulticast } from './multicast.ts';
 import { untilReady } from './readiness.ts';
 import type { Stack } from './stack.ts';
-import { type Placement, placements } from './testing/placements.ts';
+import { memoryNetwork, type Placement, placements } from './testing/placements.ts';
 import { at, bytesOf, limited, netError, textOf, timeout, until } from './testing/sockets.ts';
 import type { Datagram, UdpSocket } from './udp.ts';
 
@@ -132,5 +133,38 @@ for (const [where, place] of Object.entries(placements)) {
       const stranger = at(family === 'ipv4' ? '::1' : '127.0.0.1', 53);
       assert.throws(() => client.connect(stranger), netError('EAFNOSUPPORT'));
     });
+  });
+}
+
+for (const [family, host] of [
+  ['ipv4', '239.1.2.3'],
+  ['ipv6', 'ff02::1234'],
+  ['ipv4', '10.0.255.255'],
+] as const) {
+  test(`a datagram to ${host} reaches the nodes that want it`, { timeout }, async (t) => {
+    const network = memoryNetwork();
+    t.after(() => network.close());
+    const group = at(host, 7000);
+    const memberships = [{ group: group.address, onLoopback: false, source: undefined }];
+    const socketOf = async (stack: Promise<Stack>, joins: boolean): Promise<UdpSocket> => {
+      const socket = bound(await stack, family, 7000);
+      if (joins) socket.multicast = { ...defaultMulticast, memberships };
+      return socket;
+    };
+    const forbidden = await socketOf(network.node(), true);
+    const stranger = await socketOf(network.node(), false);
+    const member = await socketOf(network.node(), true);
+    const connect = ['10.0.0.2/31', '[fd00:b7ab::2]/127'];
+    const sender = await socketOf(network.node({ policy: { connect } }), true);
+    sender.send(bytesOf('first'), group);
+    sender.multicast = { ...sender.multicast, loops: false };
+    sender.send(bytesOf('second'), group);
+    const first = await receive(member);
+    assert.deepEqual([textOf(first.payload), first.destination], ['first', group]);
+    assert.deepEqual(first.source, sender.nodeAddress);
+    assert.equal(textOf((await receive(member)).payload), 'second');
+    const count = (socket: UdpSocket): number => (socket.receive() ? 1 + count(socket) : 0);
+    const isBroadcast = host === '10.0.255.255';
+    assert.deepEqual([sender, stranger, forbidden].map(count), isBroadcast ? [2, 2, 0] : [1, 0, 0]);
   });
 }

@@ -1,10 +1,12 @@
 import {
   type Family,
   formatSocketAddress,
+  hostAddress,
   hostNumber,
   type IpAddress,
   isIpv4Mapped,
   isLoopback,
+  isMulticast,
   isUnicast,
   isWildcard,
   loopbacks,
@@ -20,6 +22,7 @@ import {
   MAX_DATAGRAM,
   MAX_WINDOW,
 } from './frame.ts';
+import { defaultMulticast, isDeliveredTo, type MulticastSettings } from './multicast.ts';
 import type { Outside } from './outside/outside.ts';
 import type { Access } from './policy.ts';
 import { type Binding, Ports, type Sharing } from './ports.ts';
@@ -55,6 +58,7 @@ export class UdpSocket {
   #inbox: Datagram[] = [];
   #inboxSize = 0;
   #refused: NetError | undefined;
+  #multicast = defaultMulticast;
   #closed = false;
 
   constructor(layer: UdpLayer, family: Family) {
@@ -94,6 +98,16 @@ export class UdpSocket {
 
   set receiveBufferSize(size: number) {
     this.#receiveBufferSize = clamp(size, [1, MAX_WINDOW]);
+  }
+
+  get multicast(): MulticastSettings {
+    return this.#multicast;
+  }
+
+  set multicast(settings: MulticastSettings) {
+    this.#multicast = settings;
+    if (settings.memberships.length > 0) this.#layer.members.add(this);
+    else this.#layer.members.delete(this);
   }
 
   /**
@@ -158,7 +172,9 @@ export class UdpSocket {
     ) {
       throw new NetError('EINVAL', 'the source is not an address of this node');
     }
-    this.#layer.send(from === undefined ? bound : { ...bound, address: from }, remote, payload);
+    const local = from === undefined ? bound : { ...bound, address: from };
+    if (isUnicast(remote.address)) this.#layer.send(local, remote, payload);
+    else this.#layer.sendToMany(local, remote, payload, this.#multicast);
   }
 
   /**
@@ -178,6 +194,7 @@ export class UdpSocket {
     if (this.#closed) return;
     this.#closed = true;
     this.#inbox = [];
+    this.#layer.members.delete(this);
     if (this.#binding !== undefined) this.#layer.release(this.#binding);
     this.#changed.fire();
   }
@@ -221,7 +238,6 @@ export class UdpSocket {
         `an ${address.family} address for an ${this.family} socket`,
       );
     }
-    if (!isUnicast(address)) throw new NetError('EINVAL', 'the address is not a unicast address');
     if (isIpv4Mapped(address)) {
       throw new NetError('EINVAL', 'IPv6 sockets are IPv6 only: the address is IPv4-mapped');
     }
@@ -239,6 +255,8 @@ type Arrived<Type extends ControlFrame['type']> = Extract<ControlFrame, { type: 
 
 /** UDP in one node: its sockets and their ports. */
 export class UdpLayer {
+  /** The sockets that have joined multicast groups. */
+  readonly members = new Set<UdpSocket>();
   readonly #uplink: Uplink | undefined;
   readonly #counters: Counters;
   readonly #access: Access;
@@ -269,7 +287,7 @@ export class UdpLayer {
     families: readonly Family[] = [address.address.family],
   ): Binding<UdpSocket> {
     const ip = address.address;
-    if (!isWildcard(ip) && !isLoopback(ip) && this.#uplink?.isOwn(ip) !== true) {
+    if (!isWildcard(ip) && isUnicast(ip) && !this.isHere(ip)) {
       throw new NetError(
         'EADDRNOTAVAIL',
         `${formatSocketAddress(address)} is not an address of this node`,
@@ -285,7 +303,7 @@ export class UdpLayer {
 
   /** Checks the policy for an address to send to. */
   checkConnect(remote: SocketAddress): void {
-    if (this.#outside?.hostOf(remote) !== undefined) return;
+    if (!isUnicast(remote.address) || this.#outside?.hostOf(remote) !== undefined) return;
     if (!this.isHere(remote.address)) this.#access.checkConnect(remote);
   }
 
@@ -297,7 +315,7 @@ export class UdpLayer {
 
   /** The address that a datagram from a bound address to a destination comes from. */
   sourceFor(bound: SocketAddress, { address }: SocketAddress): SocketAddress {
-    if (!isWildcard(bound.address)) return bound;
+    if (!isWildcard(bound.address) && isUnicast(bound.address)) return bound;
     const { family } = address;
     const own = isLoopback(address) ? undefined : this.#uplink?.address(family);
     return { address: own ?? loopbacks[family], port: bound.port };
@@ -338,10 +356,37 @@ export class UdpLayer {
     uplink.post(destination.address, encodeDatagram(route, payload));
   }
 
+  /** Sends to a multicast or broadcast address: to this node, and to the others that the policy allows. */
+  sendToMany(
+    bound: SocketAddress,
+    destination: SocketAddress,
+    payload: Uint8Array,
+    settings: MulticastSettings,
+  ): void {
+    const uplink = this.#uplink;
+    const { address, port } = destination;
+    if (uplink === undefined && !isLoopback(bound.address) && !isLoopback(address)) {
+      throw new NetError('ENETUNREACH', 'the node is in no network');
+    }
+    const source = this.sourceFor(bound, destination);
+    const onLoopback = isLoopback(source.address) || isLoopback(address);
+    const { loops, leavesNode } = isMulticast(address) ? settings : defaultMulticast;
+    if (loops || onLoopback) this.#deliverToAll({ source, destination, payload });
+    if (uplink === undefined || onLoopback || !leavesNode) return;
+    uplink.postToAll(
+      encodeDatagram({ node: uplink.directory.node.id, source, destination }, payload),
+      (host) => this.#access.allowsConnect({ address: hostAddress(address.family, host), port }),
+    );
+  }
+
   /** A datagram from another node. */
   onDatagram(frame: Arrived<'datagram'>): void {
     const uplink = this.#uplink;
     const { source, destination, payload } = frame;
+    if (!isUnicast(destination.address)) {
+      this.#deliverToAll({ source, destination, payload });
+      return;
+    }
     if (uplink?.isOwn(destination.address) !== true) {
       this.#counters.misdirectedFrames++;
       return;
@@ -384,6 +429,21 @@ export class UdpLayer {
 
   #connected(local: SocketAddress, peer: SocketAddress): UdpSocket | undefined {
     return this.#ports.find(local, peer, (socket) => socket.isConnectedTo(peer));
+  }
+
+  #deliverToAll(datagram: Datagram): void {
+    const { source, destination } = datagram;
+    const group = destination.address;
+    const joined = [...this.members].flatMap(({ multicast }) => multicast.memberships);
+    for (const socket of this.#ports.findAll(destination)) {
+      if (socket.remote !== undefined && !socket.isConnectedTo(source)) continue;
+      if (isMulticast(group) && !isDeliveredTo(socket.multicast, joined, group, source.address)) {
+        continue;
+      }
+      // A receiver may change or transfer its payload.
+      const copy = { ...datagram, payload: datagram.payload.slice() };
+      if (!socket.deliver(copy)) this.#counters.datagramsDropped++;
+    }
   }
 
   #deliver(datagram: Datagram, unreachable: () => void): void {

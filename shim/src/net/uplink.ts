@@ -9,6 +9,9 @@ import { ConnectionChannels } from './trunks.ts';
 /** How many ticks a channel to another node stays open for the next frame. */
 const KEEP_TICKS = 2;
 
+/** How many bytes of frames for all nodes may wait for the directory. More are dropped. */
+const MOST_WAITING_BYTES = 1 << 20;
+
 /** What an uplink tells its stack. */
 export interface UplinkEvents {
   /** A valid frame for one of the node's addresses has arrived. */
@@ -30,6 +33,9 @@ export class Uplink {
   readonly #unwatch: () => void;
   /** Channels open to other nodes, by host number. */
   readonly #outbound = new Map<number, { readonly channel: Channel; idleTicks: number }>();
+  /** Frames for all nodes that wait for the directory's answer. */
+  #waiting: { readonly frame: ArrayBuffer; readonly isFor: (host: number) => boolean }[] = [];
+  #waitingBytes = 0;
 
   constructor(directory: Directory, carrier: Carrier, counters: Counters, events: UplinkEvents) {
     this.directory = directory;
@@ -81,6 +87,24 @@ export class Uplink {
     outbound.channel.post(frame);
   }
 
+  /** Sends a frame to those of the other nodes that `isFor` accepts, once the directory has named them. */
+  postToAll(frame: ArrayBuffer, isFor: (host: number) => boolean): void {
+    if (this.#waitingBytes > MOST_WAITING_BYTES) return;
+    this.#waitingBytes += frame.byteLength;
+    if (this.#waiting.push({ frame, isFor }) === 1) void this.#postWaiting();
+  }
+
+  async #postWaiting(): Promise<void> {
+    const snapshot = await this.directory.snapshot().catch(() => this.directory.latest);
+    this.#waitingBytes = 0;
+    for (const { frame, isFor } of this.#waiting.splice(0)) {
+      for (const { host } of snapshot?.nodes ?? []) {
+        if (host === this.directory.node.host || !isFor(host)) continue;
+        this.post(hostAddress('ipv4', host), frame.slice(0));
+      }
+    }
+  }
+
   /** Whether anything here needs the tick. */
   get busy(): boolean {
     return this.peers.size > 0 || this.#outbound.size > 0;
@@ -107,6 +131,7 @@ export class Uplink {
 
   /** Closes the node's channels and ends its watches. */
   close(): void {
+    this.#waiting = [];
     this.#unwatch();
     this.#inbound.close();
     for (const { channel } of this.#outbound.values()) channel.close();

@@ -18,6 +18,9 @@ export const socketRequests = {
   tellDestination: SOCKET_REQUEST_BASE | 5n,
   tellNodeAddress: SOCKET_REQUEST_BASE | 6n,
   chooseSource: SOCKET_REQUEST_BASE | 7n,
+  joinGroup: SOCKET_REQUEST_BASE | 8n,
+  /** Plus up to 7. */
+  setMulticast: SOCKET_REQUEST_BASE | 16n,
   resetWhenDropped: SOCKET_REQUEST_BASE | 0x6c_69_6e_67n,
   refuseMore: SOCKET_REQUEST_BASE | 0x73_68_75_74n,
 } as const;
@@ -39,7 +42,7 @@ export const LOAD_LENGTH = 2 ** 41;
 
 /** Paths, or their beginnings, that are requests. No real path contains a NUL. */
 export const specialPaths = {
-  /** `metadata-hash-at`: whether the mount is read-only. */
+  /** `metadata-hash-at`: whether the mount is read-only. From then on, its times are signed. */
   mount: '\0mount',
   /** `metadata-hash-at`: the disk's capacity and its free bytes. */
   space: '\0space',

@@ -98,6 +98,8 @@ export function createFilesystem(options: FilesystemOptions): FilesystemInterfac
 }
 
 interface MountPoint {
+  /** Whether the program reads a time's seconds as a signed number, as backtab's kernel does. */
+  hasSignedTimes?: boolean;
   readonly path: string;
   readonly disk: Disk;
   readonly readOnly: boolean;
@@ -229,17 +231,21 @@ class DiskDescriptor implements Descriptor {
   }
 
   stat(): DescriptorStat {
-    return statOf(this.#inode);
+    return statOf(this.#mount, this.#inode);
   }
 
   statAt(pathFlags: number, path: string): DescriptorStat {
-    return this.#try(() => statOf(this.#existing(path, lastLink(pathFlags))));
+    return this.#try(() => statOf(this.#mount, this.#existing(path, lastLink(pathFlags))));
   }
 
   setTimes(accessed: NewTimestamp, modified: NewTimestamp): void {
     this.#try(() => {
       this.#checkWritable();
-      this.#disk.setTimes(this.#inode, newTime(accessed), newTime(modified));
+      this.#disk.setTimes(
+        this.#inode,
+        newTime(this.#mount, accessed),
+        newTime(this.#mount, modified),
+      );
     });
   }
 
@@ -252,7 +258,7 @@ class DiskDescriptor implements Descriptor {
     this.#try(() => {
       const inode = this.#existing(path, lastLink(pathFlags));
       this.#checkWritable();
-      this.#disk.setTimes(inode, newTime(accessed), newTime(modified));
+      this.#disk.setTimes(inode, newTime(this.#mount, accessed), newTime(this.#mount, modified));
     });
   }
 
@@ -273,7 +279,10 @@ class DiskDescriptor implements Descriptor {
 
   metadataHashAt(pathFlags: number, path: string): MetadataHashValue | Promise<MetadataHashValue> {
     if (path.startsWith('\0')) {
-      if (path === specialPaths.mount) return { lower: this.#mount.readOnly ? 1n : 0n, upper: 0n };
+      if (path === specialPaths.mount) {
+        this.#mount.hasSignedTimes = true;
+        return { lower: this.#mount.readOnly ? 1n : 0n, upper: 0n };
+      }
       if (path === specialPaths.space) return findSpace();
       const asked = after(specialPaths.allocated, path)?.slice(1);
       if (asked !== undefined) return this.#pass(() => this.#findAllocation(pathFlags, asked));
@@ -618,7 +627,7 @@ function lastLink(pathFlags: number): LastLink {
   return (pathFlags & PathFlags.symlinkFollow) !== 0 ? 'follow' : 'followBeforeSlash';
 }
 
-function statOf(inode: Inode): DescriptorStat {
+function statOf(mount: MountPoint, inode: Inode): DescriptorStat {
   return {
     type: typeOf(inode),
     linkCount: BigInt(inode.nlink),
@@ -628,23 +637,24 @@ function statOf(inode: Inode): DescriptorStat {
         : inode.type === 'directory'
           ? DIRECTORY_SIZE
           : byteLength(inode.target),
-    dataAccessTimestamp: datetime(inode.accessed),
-    dataModificationTimestamp: datetime(inode.modified),
-    statusChangeTimestamp: datetime(inode.changed),
+    dataAccessTimestamp: datetime(mount, inode.accessed),
+    dataModificationTimestamp: datetime(mount, inode.modified),
+    statusChangeTimestamp: datetime(mount, inode.changed),
   };
 }
 
-/** WASI's times begin in 1970; earlier ones, which only an import can bring, are shown as that. */
-function datetime(time: Timestamp): Datetime {
-  if (time.seconds < 0) return { seconds: 0n, nanoseconds: 0 };
-  return { seconds: BigInt(time.seconds), nanoseconds: time.nanoseconds };
+/** WASI's times begin in 1970; earlier ones are shown as that, unless the program takes signed times. */
+function datetime(mount: MountPoint, time: Timestamp): Datetime {
+  if (time.seconds < 0 && mount.hasSignedTimes !== true) return { seconds: 0n, nanoseconds: 0 };
+  return { seconds: BigInt.asUintN(64, BigInt(time.seconds)), nanoseconds: time.nanoseconds };
 }
 
-function newTime(value: NewTimestamp): NewTime {
+function newTime(mount: MountPoint, value: NewTimestamp): NewTime {
   if (value.tag === 'no-change') return 'keep';
   if (value.tag === 'now') return 'now';
-  const { seconds, nanoseconds } = value.val;
-  if (nanoseconds >= 1e9 || seconds > BigInt(Number.MAX_SAFE_INTEGER)) {
+  const { seconds: unsigned, nanoseconds } = value.val;
+  const seconds = mount.hasSignedTimes === true ? BigInt.asIntN(64, unsigned) : unsigned;
+  if (nanoseconds >= 1e9 || seconds > BigInt(Number.MAX_SAFE_INTEGER) || seconds <= -(2n ** 52n)) {
     throw new DiskError('EINVAL', 'the time is out of range');
   }
   return { seconds: Number(seconds), nanoseconds };

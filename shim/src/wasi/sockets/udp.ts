@@ -54,6 +54,14 @@ export class WasiUdpSocket implements WitUdpSocket {
       this.#packets.nextSource = fromWitDestination(localAddress).address;
       return;
     }
+    if (this.#takeRequest(socketRequests.joinGroup)) {
+      const { address: group, port: interfaceIndex } = fromWitDestination(localAddress);
+      const joined = { group, onLoopback: interfaceIndex === 1, source: this.#packets.nextSource };
+      this.#packets.nextSource = undefined;
+      const settings = this.#socket.multicast;
+      this.#socket.multicast = { ...settings, memberships: [...settings.memberships, joined] };
+      return;
+    }
     if (this.#binding) throw socketError('concurrency-conflict');
     if (this.#socket.local !== undefined) throw socketError('invalid-state');
     const { address, families } = fromWitBindAddress(localAddress);
@@ -120,6 +128,12 @@ export class WasiUdpSocket implements WitUdpSocket {
 
   setSendBufferSize(value: bigint): void {
     if (value === 0n) throw socketError('invalid-argument');
+    if ((value & ~7n) === socketRequests.setMulticast) {
+      const has = (bit: bigint): boolean => (value & bit) !== 0n;
+      const flags = { loops: has(1n), leavesNode: has(2n), takesAll: has(4n) };
+      this.#socket.multicast = { ...flags, memberships: [] };
+      return;
+    }
     switch (value) {
       case socketRequests.reuseAddress:
         this.#socket.sharing.reuseAddress = true;
@@ -130,6 +144,7 @@ export class WasiUdpSocket implements WitUdpSocket {
       case socketRequests.tellDestination:
       case socketRequests.tellNodeAddress:
       case socketRequests.chooseSource:
+      case socketRequests.joinGroup:
         this.#request = value;
         break;
       default:
