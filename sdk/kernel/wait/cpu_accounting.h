@@ -46,7 +46,7 @@ class CpuAccounting {
   // Longer than a step of any browser's clock.
   static constexpr Nanoseconds kQuick = 2 * kMillisecond;
   static constexpr unsigned kLongRun = 1000;
-  static constexpr unsigned kSampling = 15;
+  static constexpr unsigned kSampling = 63;
 
   Task* running_ = nullptr;
   Nanoseconds since_ = 0;

@@ -161,9 +161,12 @@ export abstract class FileData {
     const { length } = bytes;
     if (offset + length > MAX_FILE_SIZE) throw tooLarge();
     if (length === 0) return undefined;
-    if (this.committer.hasRoom(length) && this.#canOverwrite(file, offset, length)) {
-      this.#overwrite(file, offset, bytes);
-      return undefined;
+    if (this.committer.hasRoom(length)) {
+      if (this.#overwriteLastPage(file, offset, bytes)) return undefined;
+      if (this.#canOverwrite(file, offset, length)) {
+        this.#overwrite(file, offset, bytes);
+        return undefined;
+      }
     }
     return this.#writeSlowly(file, appends ? undefined : offset, bytes.slice());
   }
@@ -297,6 +300,21 @@ export abstract class FileData {
     }
     page.referenced = true;
     return page;
+  }
+
+  /** Most small writes lie in the page that was used last. Returns false if this one does not. */
+  #overwriteLastPage(file: FileInode, offset: number, bytes: Uint8Array): boolean {
+    const page = file.lastPage;
+    if (page === undefined || offset > file.size) return false;
+    const from = offset - page.index * this.blockSize;
+    const to = from + bytes.length;
+    if (from < 0 || to > this.blockSize) return false;
+    page.referenced = true;
+    page.bytes.set(bytes, from);
+    this.committer.pageChanged(page, from, to);
+    if (offset + bytes.length > file.size) file.size = offset + bytes.length;
+    this.touchModified(file, this.now());
+    return true;
   }
 
   /** Whether the range can be written without reading its first or last page from the store. */
