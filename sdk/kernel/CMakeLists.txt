@@ -9,7 +9,7 @@ list(FILTER sources EXCLUDE REGEX "_test\\.cc$|^(host|shared|testing)/|^gate/[^f
 add_library(kernel STATIC EXCLUDE_FROM_ALL ${sources})
 target_include_directories(kernel PUBLIC .)
 target_compile_options(kernel PUBLIC -fno-exceptions -fno-rtti -O0 PRIVATE -ffunction-sections)
-target_precompile_headers(kernel PRIVATE <algorithm> <optional> <span> <string> <vector>)
+target_precompile_headers(kernel PRIVATE ../setup/common_headers.h)
 
 add_executable(kernel-test ${tests})
 target_link_libraries(kernel-test PRIVATE kernel GTest::gtest)

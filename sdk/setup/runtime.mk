@@ -68,15 +68,17 @@ $(foreach source,$1,$(file >$(basename $(call object,$(source))).d,$(call object
 sdk/compile-many.sh $(clang) -I. -ffile-prefix-map=./= $2 -- $(foreach source,$1,$(basename $(call object,$(source)))$(suffix $(source)))
 endef
 all_headers := $(wildcard sdk/kernel/*.h sdk/kernel/*/*.h sdk/kernel/*/*/*.h sdk/libc/*/*.h) $(headers)
+precompile := $(clang) $(kernel_flags) -Xclang -fno-pch-timestamp -fpch-instantiate-templates -x c++-header
 
 .PHONY: first
 first: kernel.pch
-	$(call compile_together,$(filter-out %/shared/entry.cc,$(filter %.cc,$(kernel_sources))),$(kernel_flags) -include-pch kernel.pch)
+	$(precompile) sdk/setup/common_headers.h -o common.pch
+	$(call compile_together,$(filter-out %/shared/entry.cc,$(filter %.cc,$(kernel_sources))),$(kernel_flags) -include-pch common.pch)
 	$(call compile_together,$(filter-out %.S %/syscall.c,$(libc_sources)),$(libc_flags) -mgc)
 
 # ---- The kernel ----
 kernel.pch: sdk/setup/kernel_headers.h $(rules)
-	$(clang) $(kernel_flags) -Xclang -fno-pch-timestamp -fpch-instantiate-templates -x c++-header $< -o $@
+	$(precompile) $< -o $@
 
 $(kernel_objects): kernel.pch
 	$(launcher) $(clang) $(kernel_flags) $(if $(filter %.cc,$(source)),-include-pch kernel.pch) \

@@ -8,14 +8,14 @@
 namespace kernel {
 namespace {
 
-constexpr size_t kLongestName = 255;
+constexpr size_t kLongestHostName = 255;
 constexpr size_t kMostAddresses = 48;
 
 }  // namespace
 
 // Stores up to `most` addresses of 16 bytes, with those of IPv4 mapped, and returns how many.
 SYSTEM_CALL(resolve_name, (UserAddress name, size_t size, UserAddress addresses, size_t most)) {
-  char text[kLongestName];
+  char text[kLongestHostName];
   if (size > sizeof text) return -EINVAL;
   RETURN_IF_ERROR(CopyIn(text, name, size));
   // WASI traps on any other string.
