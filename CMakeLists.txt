@@ -23,6 +23,12 @@ if(NOT CMAKE_CROSSCOMPILING)
     add_compile_options(-fsanitize=address,undefined -fno-sanitize=vptr -fno-sanitize-recover=all
       -fno-omit-frame-pointer)
     add_link_options(-fsanitize=address,undefined)
+    # With the sanitizers' libraries, GNU ld takes several times as long.
+    include(CheckLinkerFlag)
+    check_linker_flag(CXX -fuse-ld=lld BACKTAB_HAS_LLD)
+    if(BACKTAB_HAS_LLD)
+      add_link_options(-fuse-ld=lld)
+    endif()
     # Fuzzers belong to clang.
     if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
       set(BACKTAB_FUZZ ON)
@@ -69,7 +75,7 @@ if(BACKTAB_SANITIZE)
   set_target_properties(kv-client kv-server raftd raftlog redis-test-server simulate witness
     PROPERTIES EXCLUDE_FROM_ALL ON)
   # Their tests take a moment, and optimized they take twice as long to compile.
-  foreach(library driver-parts kv)
+  foreach(library driver-parts kv raftd-parts)
     target_compile_options(${library} PRIVATE -O0)
   endforeach()
 else()

@@ -3,8 +3,9 @@
 # make site     put the demo and the docs into build/site as static files, for any web server
 # make test     set up, build, run every test; make test SUITE=disk: one suite (names in tests/suites.ts);
 #               LONG=1: with all that takes long
-# make check    the developer's loop: build, unit tests, one path through Chromium
-# make lint     formatting and static checks; make format: apply the formatting
+# make check    the developer's loop: lint of what has changed, unit tests, one path through Chromium
+# make lint     formatting and static checks; CHANGED=1: of C, C++ and shell only what differs from upstream
+# make format   apply the formatting
 # make api-reference  generate docs/reference/api from the TSDoc
 # make gallery  build well-known programs for the tab; PROGRAM=redis: one; TEST=1: test them, too
 # make soak     programs in tabs that nobody looks at, for 15 minutes: SECONDS=900
@@ -73,6 +74,13 @@ native sanitized wasm: | setup
 native-programs:
 	@$(MAKE) --no-print-directory native targets='--target all'
 
+# What `make check` runs.
+.PHONY: unit-tests page-programs
+unit-tests:
+	@$(MAKE) --no-print-directory native targets='--target unit-tests'
+page-programs:
+	@$(MAKE) --no-print-directory wasm targets='--target busy-writer carry ends peer records'
+
 # CMake cannot see changes of the toolchain. Programs are compiled again for another C library, and linked
 # again for another kernel.
 wasm: relink
@@ -124,7 +132,7 @@ soak: setup-tests build
 
 .PHONY: gallery
 gallery: $(if $(TEST),setup-tests build,typescript)
-	@$(if $(filter postgres https curl nginx lighttpd shell,$(or $(PROGRAM),postgres)),sdk/setup.sh gallery)
+	@$(if $(filter postgres https curl nginx lighttpd shell glib rocksdb sqlite zeromq,$(or $(PROGRAM),postgres)),sdk/setup.sh gallery)
 	@$(MAKE) --no-print-directory -f examples/gallery/Makefile $(PROGRAM)
 	@$(if $(TEST),sdk/setup.sh postgres)
 	$(if $(TEST),@$(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 \
@@ -175,7 +183,7 @@ lint: $(generated)
 	  { echo 'These files are not formatted; make format does it.' >&2; exit 1; }
 	@$(clang_format) --dry-run --Werror $(cpp_files)
 	@sdk/setup.sh llhttp mbedtls
-	@$(node) tools/lint/sources.ts
+	@$(node) tools/lint/sources.ts $(if $(CHANGED),--changed)
 
 format:
 	@$(node) node_modules/oxfmt/bin/oxfmt

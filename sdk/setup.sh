@@ -14,7 +14,7 @@
 #   mbedtls    the library whose HMAC raftd is built with
 #   etcd       Go and the source of etcd's Raft library, for the suite `raft` of `make bench`
 #   etcd-server  etcd itself, for the suite `cluster`
-#   gallery    the tools that the gallery is built with: Meson, pkg-config, bzip2 and openssl
+#   gallery    the tools that the gallery is built with: Meson, Autotools, pkg-config and so on
 #   postgres   PostgreSQL's server, for the gallery's tests
 #   newcomer   what `make newcomer` needs
 #
@@ -156,6 +156,10 @@ fi
 if wants tests gallery; then
   need bzip2=/bin/bzip2 openssl=/usr/bin/openssl meson=/usr/bin/meson ninja-build=/usr/bin/ninja \
     pkgconf=/usr/bin/pkg-config
+fi
+if wants gallery; then
+  need tcl=/usr/bin/tclsh autoconf=/usr/bin/autoreconf automake=/usr/bin/automake \
+    libtool=/usr/bin/libtoolize libzmq3-dev=/usr/include/zmq.h
 fi
 if wants postgres; then need_postgres_libraries; fi
 if wants newcomer; then need debootstrap=/usr/sbin/debootstrap; fi

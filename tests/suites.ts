@@ -1,7 +1,14 @@
 import { isLong } from './support/settings.ts';
 
 /** What `make` builds by these names. */
-export type Build = 'typescript' | 'native-programs' | 'native' | 'sanitized' | 'wasm';
+export type Build =
+  | 'typescript'
+  | 'native-programs'
+  | 'unit-tests'
+  | 'native'
+  | 'sanitized'
+  | 'page-programs'
+  | 'wasm';
 
 /** One group of tests that is started, timed and counted together. */
 export type Suite = {
@@ -47,9 +54,15 @@ export const suites: Suite[] = [
   {
     name: 'lint',
     kind: 'commands',
-    check: true,
     needs: ['typescript'],
     commands: [['make', '--silent', 'lint']],
+  },
+  {
+    name: 'lint-changes',
+    kind: 'commands',
+    check: 'only',
+    needs: ['typescript'],
+    commands: [['make', '--silent', 'lint', 'CHANGED=1']],
   },
   {
     name: 'abi',
@@ -106,8 +119,10 @@ export const suites: Suite[] = [
     kind: 'ctest',
     // The suite `sanitized` has the same tests.
     check: isLong() ? true : 'only',
-    needs: ['native'],
+    needs: ['unit-tests'],
     directory: 'build/native',
+    // All but those of the suite `seeds`.
+    tests: '[.]|_test$',
   },
   {
     name: 'seeds',
@@ -129,6 +144,7 @@ export const suites: Suite[] = [
     name: 'page',
     kind: 'node',
     check: 'only',
+    needs: ['typescript', 'page-programs'],
     files: ['tests/e2e/page.test.ts'],
     concurrency: 1,
     env: wholeChromium,
@@ -169,12 +185,16 @@ export const suites: Suite[] = [
   {
     name: 'sqlite-firefox',
     kind: 'node',
+    // `crash-firefox` kills programs in this browser, and `sqlite-chromium` kills SQLite.
+    long: true,
     files: ['tests/load/sqlite/browser.test.ts'],
     env: { BACKTAB_TEST_BROWSER: 'firefox' },
   },
   {
     name: 'raftd-firefox',
     kind: 'node',
+    // `demo-firefox` runs a cluster in this browser, and `raftd-chromium` injects the same faults.
+    long: true,
     files: ['raft-wasm/jepsen.test.ts'],
     env: { BACKTAB_TEST_BROWSER: 'firefox' },
   },

@@ -24,3 +24,12 @@ for (const [name, good, bad, finding] of cases) {
     assert.match(stderr, finding);
   });
 }
+
+test('a mistake is found in any of several files, which share precompiled headers', async (t) => {
+  const files = ['a.cc', 'b.cc', 'c.cc'].map((name) => join(temporaryDirectory(t), name));
+  for (const file of files) writeFileSync(file, 'int f(int a) { return a - a; }\n');
+  const args = ['tools/lint/sources.ts', ...files];
+  const { status, stderr } = await run(process.execPath, args, { cwd: root });
+  assert.equal(status, 1);
+  for (const file of files) assert.ok(stderr.includes(`${file}:1:25: error: both sides`), stderr);
+});

@@ -2,15 +2,25 @@
  * Runs clang-tidy on C and C++ files and shellcheck on shell scripts, except those in exempt.txt.
  *
  *     node tools/lint/sources.ts [FILE…]      by default, all files of the checkout
+ *     node tools/lint/sources.ts --changed    those that differ from the upstream branch, or from HEAD
  */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 
 const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? '.toolchain';
 /** Has a file for each source that clang-tidy has passed, so that `make check` repeats none. */
 const PASSED = 'build/lint';
+
+/** Folders whose C and C++ files need a header in the prefix, which only `make gallery` puts there. */
+const neededHeaders = {
+  'examples/gallery/beast/': 'boost',
+  'examples/gallery/glib/': 'glib-2.0',
+  'examples/gallery/zeromq/': 'zmq.h',
+  'ports/recipes/libffi/': 'ffi.h',
+};
 
 function targetFlags(): string[] {
   const lines = readFileSync('sdk/setup/target.flags', 'utf8').split('\n');
@@ -53,56 +63,76 @@ function compilerFlags(file: string): string[] {
     return wasmFlags(file);
   }
   const language = file.endsWith('.c') ? ['-D_GNU_SOURCE'] : ['-xc++', '-std=c++20'];
-  const libraries = ['llhttp', 'mbedtls/include', 'prefix/include'].map(
+  const prefix = ['prefix/include', 'prefix/include/glib-2.0', 'prefix/lib/glib-2.0/include'];
+  const libraries = ['llhttp', 'mbedtls/include', ...prefix].map(
     (path) => `-isystem${toolchain}/${path}`,
   );
   return [...language, '-I.', '-Isdk/kernel', '-Itests/conformance', ...libraries];
 }
 
-function succeeds(command: string, args: string[]): boolean {
-  const { status, error, stdout, stderr } = spawnSync(command, args, { encoding: 'utf8' });
-  if (status === 0) return true;
-  console.error(error ? `${command} cannot be started; run make setup-tests.` : stdout + stderr);
-  return false;
+function succeeds(command: string, args: string[]): Promise<boolean> {
+  return new Promise((resolve) => {
+    execFile(command, args, { maxBuffer: Infinity }, (error, stdout, stderr) => {
+      const missing = `${command} cannot be started; run make setup-tests.`;
+      if (error) console.error(error.code === 'ENOENT' ? missing : stdout + stderr);
+      resolve(error === null);
+    });
+  });
 }
 
-/** The files that have been precompiled in this run, by their flags. */
-const precompiled = new Map<string, string>();
+/** The arguments that make clang precompile the standard headers of a C++ file; none for C. */
+function standardHeaders(file: string, flags: string[]): string[] {
+  if (!flags.includes('-xc++')) return [];
+  const names = file.endsWith('_test.cc') ? ['gtest/gtest.h'] : [];
+  const inKernel = file.startsWith('sdk/kernel/');
+  if (!inKernel) names.push('chrono', 'functional', 'map', 'memory', 'set');
+  const included = names.flatMap((name) => ['-include', name]);
+  const header = inKernel && file.endsWith('.cc') ? 'common_headers.h' : 'kernel_headers.h';
+  return [...flags, ...included, '-xc++-header', `sdk/setup/${header}`];
+}
 
-/** Flags that spare clang-tidy the kernel's standard headers, which are half of its work there. */
+/** By the arguments that make it: a precompiled header, or nothing if one file has needed it so far. */
+const precompiled = new Map<string, string | undefined>();
+
+/** Flags that spare clang-tidy the standard headers, which are half of its work. */
 function precompiledHeaders(file: string, flags: string[]): string[] {
-  if (!/^sdk\/kernel\/.*\.cc$/.test(file)) return [];
-  const included = file.endsWith('_test.cc') ? ['-include', 'gtest/gtest.h'] : [];
-  const args = [...flags, ...included, '-xc++-header', 'sdk/setup/kernel_headers.h'];
-  let output = precompiled.get(args.join(' '));
+  const args = standardHeaders(file, flags);
+  const key = args.join(' ');
+  if (args.length === 0 || !precompiled.has(key)) {
+    precompiled.set(key, undefined);
+    return [];
+  }
+  let output = precompiled.get(key);
   if (output === undefined) {
-    output = join(PASSED, `${precompiled.size}.pch`);
-    execFileSync(`${toolchain}/llvm/bin/clang`, [
-      ...args,
-      '-fpch-instantiate-templates',
-      '-o',
-      output,
-    ]);
-    precompiled.set(args.join(' '), output);
+    output = join(scratch, `${digest(key)}.pch`);
+    args.push('-fpch-instantiate-templates', '-o', output);
+    execFileSync(`${toolchain}/llvm/bin/clang`, args);
+    precompiled.set(key, output);
   }
   return ['-include-pch', output];
 }
 
+function digest(...parts: (string | Uint8Array)[]): string {
+  return parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest('hex');
+}
+
 /** @param headers - the files that `file` includes and that are checked with it */
-function passesClangTidy(file: string, headers: string[] = []): boolean {
+async function passesClangTidy(file: string, headers: string[] = []): Promise<boolean> {
   const subject = headers[0] ?? file;
   const flags = headers.length > 0 ? wasmFlags(subject) : compilerFlags(file);
-  const args = ['--quiet', '--config-file=.clang-tidy', file, '--', ...flags];
-  if (headers.length > 0) args.unshift('--header-filter=sdk/kernel/');
+  const off: string[] = [];
   // System calls pass addresses as integers.
-  if (/^sdk\/(libc|kernel|tests\/libc)\//.test(subject))
-    args.unshift('--checks=-performance-no-int-to-ptr');
-  const hash = createHash('sha256').update(args.join('\0'));
-  for (const input of ['.clang-tidy', file, ...headers]) hash.update(readFileSync(input));
-  const stamp = join(PASSED, hash.digest('hex'));
+  if (/^sdk\/(libc|kernel|tests\/libc)\//.test(subject)) off.push('-performance-no-int-to-ptr');
+  // Unit tests run under the sanitizers, and GoogleTest's macros are most of the paths to analyze.
+  if (file.endsWith('_test.cc')) off.push('-clang-analyzer-*');
+  const args = ['--quiet', '--config-file=.clang-tidy', `--checks=${off.join()}`];
+  if (headers.length > 0) args.push('--header-filter=sdk/kernel/');
+  args.push(file, '--', ...flags);
+  const inputs = ['.clang-tidy', file, ...headers].map((input) => readFileSync(input));
+  const stamp = join(PASSED, digest(args.join('\0'), ...inputs));
   if (existsSync(stamp)) return true;
   args.push(...precompiledHeaders(file, flags));
-  if (!succeeds(`${toolchain}/llvm/bin/clang-tidy`, args)) return false;
+  if (!(await succeeds(`${toolchain}/llvm/bin/clang-tidy`, args))) return false;
   writeFileSync(stamp, '');
   return true;
 }
@@ -112,38 +142,63 @@ function isKernelHeader(file: string): boolean {
 }
 
 /** One run for all of the kernel's headers takes as long as two for single ones. */
-function kernelHeadersPass(headers: string[]): boolean {
+async function kernelHeadersPass(headers: string[]): Promise<boolean> {
   if (headers.length === 0) return true;
   const source = join(PASSED, 'kernel_headers.cc');
   const names = headers.map((header) => relative('sdk/kernel', header));
   writeFileSync(source, names.map((name) => `#include "${name}"\n`).join(''));
-  return passesClangTidy(source, headers);
+  return await passesClangTidy(source, headers);
 }
 
 function isShellScript(file: string): boolean {
   return file.endsWith('.sh') || /^#!.*\b(ba|da)?sh\b/.test(readFileSync(file, 'latin1'));
 }
 
-function passes(file: string): boolean {
-  // Only `make gallery` downloads Boost, which is too large for every test run.
-  if (
-    file.startsWith('examples/gallery/beast/') &&
-    file.endsWith('.cc') &&
-    !existsSync(`${toolchain}/prefix/include/boost`)
-  )
-    return true;
-  if (/\.(c|cc|h)$/.test(file)) return passesClangTidy(file);
-  return !isShellScript(file) || succeeds('shellcheck', ['--format=gcc', file]);
+function lacksHeader(file: string): boolean {
+  return Object.entries(neededHeaders).some(
+    ([folder, header]) =>
+      file.startsWith(folder) && !existsSync(`${toolchain}/prefix/include/${header}`),
+  );
 }
 
-function filesOfCheckout(): string[] {
-  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
-  return execFileSync('git', args, { encoding: 'utf8' }).split('\0').filter(existsSync);
+async function passes(file: string): Promise<boolean> {
+  if (/\.(c|cc|h)$/.test(file)) return lacksHeader(file) || (await passesClangTidy(file));
+  return !isShellScript(file) || (await succeeds('shellcheck', ['--format=gcc', file]));
 }
 
-const exempt = new Set(readFileSync(join(import.meta.dirname, 'exempt.txt'), 'utf8').split('\n'));
-const files = process.argv.length > 2 ? process.argv.slice(2) : filesOfCheckout();
+/** Checks the files on all processors. */
+async function allPass(files: string[]): Promise<boolean> {
+  const queue = files.values();
+  const workers = Array.from({ length: availableParallelism() }, async () => {
+    let passed = true;
+    for (const file of queue) passed = (await passes(file)) && passed;
+    return passed;
+  });
+  return (await Promise.all(workers)).every(Boolean);
+}
+
+function listFiles(command: string, ...args: string[]): string[] {
+  const printed = execFileSync('git', [command, '-z', ...args], { encoding: 'utf8' });
+  return printed.split('\0').filter(existsSync);
+}
+
+const untrackedFiles = (): string[] => listFiles('ls-files', '--others', '--exclude-standard');
+
+function changedFiles(): string[] {
+  const fork = spawnSync('git', ['merge-base', 'HEAD', '@{upstream}'], { encoding: 'utf8' });
+  const base = fork.status === 0 ? fork.stdout.trim() : 'HEAD';
+  return [...listFiles('diff', '--name-only', base), ...untrackedFiles()];
+}
+
+function chosenFiles(args: string[]): string[] {
+  if (args.length === 0) return [...listFiles('ls-files'), ...untrackedFiles()];
+  return args[0] === '--changed' ? changedFiles() : args;
+}
+
+const scratch = mkdtempSync(join(tmpdir(), 'backtab-lint-'));
+process.on('exit', () => rmSync(scratch, { recursive: true }));
 mkdirSync(PASSED, { recursive: true });
-const checked = files.filter((file) => !exempt.has(file));
-const failed = checked.filter((file) => !isKernelHeader(file) && !passes(file));
-process.exitCode = kernelHeadersPass(checked.filter(isKernelHeader)) && failed.length === 0 ? 0 : 1;
+const exempt = new Set(readFileSync(join(import.meta.dirname, 'exempt.txt'), 'utf8').split('\n'));
+const checked = chosenFiles(process.argv.slice(2)).filter((file) => !exempt.has(file));
+const passed = await allPass(checked.filter((file) => !isKernelHeader(file)));
+process.exitCode = (await kernelHeadersPass(checked.filter(isKernelHeader))) && passed ? 0 : 1;
