@@ -3,11 +3,11 @@
  * random moments in real browsers.
  */
 import assert from 'node:assert/strict';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { drivers, root, runOk, runProgram } from '../../sdk/tests/support.ts';
-import { makeDirectories } from '../../shim/src/disk/files.ts';
+import { findInode, makeDirectories, writeFile } from '../../shim/src/disk/files.ts';
 import { MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
 import { testPage } from '../../tests/docs/page.ts';
@@ -36,8 +36,10 @@ async function buildLmdb(): Promise<void> {
     const args = [...flags, `${LIBRARY}/${name}.c`, ...objects, '-o', `${name}.wasm`];
     await runOk(drivers.cc, args, { cwd });
   }
-  const ledger = join(import.meta.dirname, 'ledger.cc');
-  await runOk(drivers.cxx, [...flags, ledger, ...objects, '-o', 'ledger.wasm'], { cwd });
+  for (const name of ['ledger', 'readers']) {
+    const source = join(import.meta.dirname, `${name}.cc`);
+    await runOk(drivers.cxx, [...flags, source, ...objects, '-o', `${name}.wasm`], { cwd });
+  }
 }
 
 async function diskWith(...directories: string[]): Promise<MemoryStore> {
@@ -92,6 +94,24 @@ describe('LMDB', () => {
       const dump = await succeed(store, 'mdb_dump', ['-p', directory]);
       assert.deepEqual(dump.match(/(?<=^ ).*/gm), lines);
     }
+  });
+
+  test('readers and writers in other processes are isolated, and may be killed', async () => {
+    const store = new MemoryStore();
+    const disk = await openDisk(store);
+    await writeFile(disk, '/readers', readFileSync(built('readers.wasm')));
+    disk.setPermissions(findInode(disk, '/readers'), 0o755, 0, 0);
+    await disk.close();
+    const report = (kind: string, version: number): string => `after ${kind}
+a reader sees version ${version}
+its snapshot stays at ${version}
+its next transaction sees ${version + 5}
+stale readers while it lives: 0
+stale readers once it is killed: 1
+a killed writer leaves version ${version + 5}
+`;
+    const printed = await succeed(store, 'readers', ['/db', '/readers']);
+    assert.equal(printed, report('fork', 5) + report('exec', 10));
   });
 
   for (const name of ['chromium', 'firefox'] as const) {

@@ -33,7 +33,7 @@ const sources = {
   'worker.js': `fetch('/index.html').then(({ headers }) => postMessage(' by ' + headers.get('server')));`,
 };
 
-const CONFIGURATION = `daemon off; master_process off; error_log stderr; pid /nginx/nginx.pid; events {}
+const CONFIGURATION = `daemon off; error_log stderr; pid /nginx/nginx.pid; events {}
   http {
     types { text/html html; text/css css; text/javascript js; }
     access_log off;

@@ -14,7 +14,8 @@ if [ ! -e busybox/configured ]; then
   "${busybox[@]}" oldconfig </dev/null
   touch busybox/configured
 fi
-"${busybox[@]}" busybox_unstripped busybox.links
+# The C library has everything. BusyBox would link once for each other library to find that out.
+"${busybox[@]}" LDLIBS= busybox_unstripped busybox.links
 
 # Debian 12's source of make has no configure script, and Autoconf cannot generate one from it.
 "$root/sdk/fetch-debian-source.sh" make-dfsg/trixie "$sources/make-dfsg"

@@ -8,6 +8,7 @@ export const start: Steps = {
     'make demo': () => Promise.resolve(),
     './backtab up': servesTheRest(undefined, hello),
   },
+  'docs/guide/processes.md': { './backtab cc': prints(/^total: 6$/m) },
   'docs/guide/raft.md': { 'g++ -std=c++20': prints(/^1: hello\n2: hello\n3: hello\n$/) },
   'docs/reference/page-api.md': {
     'npx jco': async (shell, text) => {
