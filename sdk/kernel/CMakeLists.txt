@@ -3,6 +3,10 @@
 file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
 set(tests ${sources})
 list(FILTER tests INCLUDE REGEX "_test\\.cc$|^testing/")
+list(FILTER tests EXCLUDE REGEX "^shared/")
+set(shared_memory ${sources})
+list(FILTER shared_memory INCLUDE REGEX "^(shared/mm|shared/testing|testing)/")
+list(FILTER shared_memory EXCLUDE REGEX "^testing/user_range")
 # The tests' heap is malloc, so that AddressSanitizer sees each block.
 list(FILTER sources EXCLUDE REGEX "_test\\.cc$|^(host|shared|testing)/|^gate/[^fp]|^gate/proc|^base/heap\\.cc$")
 
@@ -16,3 +20,9 @@ target_link_libraries(kernel-test PRIVATE kernel GTest::gtest)
 # testing/ has only the part of the host that the tested calls use.
 target_link_options(kernel-test PRIVATE -Wl,--gc-sections)
 gtest_discover_tests(kernel-test DISCOVERY_TIMEOUT 120)
+
+# The memory of the shared kernel, whose files replace those of the library, on fake instances.
+add_executable(shared-memory-test ${shared_memory})
+target_link_libraries(shared-memory-test PRIVATE kernel GTest::gtest)
+target_link_options(shared-memory-test PRIVATE -Wl,--gc-sections)
+gtest_discover_tests(shared-memory-test DISCOVERY_TIMEOUT 120)

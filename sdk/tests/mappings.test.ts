@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
+  FaultyStore,
   listTree,
   MemoryMedium,
   MemoryStore,
@@ -74,4 +75,21 @@ test('a large mapping takes memory by the size of its file', async (t) => {
   // To read 1 GiB once takes 262,144 of them.
   const faults = after.minorPageFault - before.minorPageFault;
   assert.ok(faults < 100_000, `${faults} page faults`);
+});
+
+test('a mapping keeps its stores while the disk is full', async (t) => {
+  const program = await build(t, 'full_mapping.c');
+  const store = new FaultyStore(new MemoryStore());
+  store.inject({ capacity: 1 << 20 });
+  const { stdout, outcome } = await runProgram(program, {}, store);
+  assert.deepEqual(stdout.trimEnd().split('\n'), [
+    'msync: ENOSPC',
+    'fsync: ENOSPC',
+    'read: ENOSPC',
+    'munmap: ENOSPC',
+    'msync with room: ok',
+    'munmap with room: ok',
+    'stored: 1',
+  ]);
+  assert.deepEqual(outcome, { kind: 'exit', status: 0 });
 });

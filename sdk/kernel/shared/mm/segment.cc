@@ -214,7 +214,7 @@ void Segment::SwapOut(Range range) {
     if (block)
       host::Copy(InKernelMemory(block->data()), LocationOf(piece, part.begin), part.size());
     lost_ = lost_ || (!dead && !block);
-    Leave(piece, block ? State::kSwapped : dead ? State::kDead : State::kZeros);
+    Leave(piece, block ? State::kSwapped : State::kDead);
     piece.block = std::move(block);
     Displace(piece);
   }

@@ -48,6 +48,9 @@ class SharedMapping final : public Backing {
   };
   Origin OriginOf(UserAddress address) const;
 
+  // For anonymous memory that is attached once more.
+  void GrantWriting() { may_write_ = true; }
+
   Ref<Backing> Split(UserAddress address) override;
   bool IsContinuedBy(const Backing& next) const override;
   long MapAgain(UserAddress from, UserAddress to, size_t size, Ref<Backing>& backing) override;

@@ -1,0 +1,196 @@
+#include "shared/mm/address_space.h"
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <vector>
+
+#include "host/memory.h"
+#include "mm/futex_key.h"
+#include "shared/testing/process.h"
+
+namespace kernel {
+namespace {
+
+using fake::Process;
+using fake::state;
+
+constexpr size_t kMebibyte = 1 << 20;
+// More than the data, the zeros and the live stack of the fake program.
+constexpr size_t kSmall = 100'000;
+
+class AddressSpaceTest : public testing::Test {
+ protected:
+  void TearDown() override {
+    parent_ = nullptr;
+    image_ = nullptr;
+    EXPECT_EQ(state.instances, 0);
+    EXPECT_EQ(state.dropped_images, 1);
+    EXPECT_EQ(SwapInUse(), 0);
+    state = {};
+  }
+
+  // The bytes that are copied or zeroed for a switch from `one` to `other` and back.
+  static size_t CostOfSwitches(Process& one, Process& other) {
+    other.Run();
+    one.Run();
+    const size_t before = state.copied_bytes + state.zeroed_bytes;
+    other.Run();
+    one.Run();
+    return state.copied_bytes + state.zeroed_bytes - before;
+  }
+
+  static FutexKey KeyOf(Process& process, UserAddress address) {
+    process.Run();
+    return KeyOfFutex(address);
+  }
+
+  Ref<Image> image_ = MakeRef<Image>(1);
+  std::unique_ptr<Process> parent_ = Process::Execute(*image_);
+};
+
+TEST_F(AddressSpaceTest, SwapsOnlyWhatExistedBeforeTheFork) {
+  const auto child = parent_->Fork();
+  ASSERT_EQ(child->space().instance(), parent_->space().instance());
+  EXPECT_NE(child->Map(8 * kMebibyte, MAP_PRIVATE), parent_->Map(8 * kMebibyte, MAP_PRIVATE));
+  EXPECT_LT(CostOfSwitches(*parent_, *child), 4 * kSmall);
+}
+
+TEST_F(AddressSpaceTest, NeverCopiesReservationsOrSharedMemoryWithinAnInstance) {
+  parent_->Map(1000 * kMebibyte, MAP_PRIVATE, -1, 0, 0, PROT_NONE);
+  parent_->Map(38 * kMebibyte, MAP_SHARED);
+  parent_->Map(kMebibyte, MAP_PRIVATE);
+  const auto child = parent_->Fork();
+  ASSERT_EQ(child->space().instance(), parent_->space().instance());
+  const int file = Process::NewFile(4 * kMebibyte);
+  EXPECT_EQ(child->Map(4 * kMebibyte, MAP_SHARED, file),
+            parent_->Map(4 * kMebibyte, MAP_SHARED, file));
+  child->Call(__kernel_close, file);
+  const size_t before = state.copied_bytes;
+  child->Call(__kernel_close, file);
+  EXPECT_EQ(state.copied_bytes, before) << "a system call compares nothing";
+  EXPECT_LT(CostOfSwitches(*parent_, *child), 4 * (kMebibyte + kSmall));
+}
+
+TEST_F(AddressSpaceTest, GivesALargeChildAnInstanceAndReusesIt) {
+  const UserAddress heap = parent_->Map(2 * kMebibyte, MAP_PRIVATE);
+  for (uint32_t round = 1; round < 4; ++round) {
+    parent_->Store(heap, round);
+    const auto child = parent_->Fork();
+    EXPECT_EQ(child->Load(heap), round);
+    EXPECT_EQ(CostOfSwitches(*parent_, *child), 0);
+  }
+  EXPECT_EQ(state.instantiations, 2);
+}
+
+TEST_F(AddressSpaceTest, DropsALargeIdleInstance) {
+  parent_->Map(kMebibyte, MAP_PRIVATE);
+  parent_->Fork()->Map(100 * kMebibyte, MAP_PRIVATE);
+  EXPECT_EQ(state.instantiations, 2);
+  EXPECT_EQ(state.instances, 1);
+}
+
+TEST_F(AddressSpaceTest, SharesInstancesBeyondTheLimit) {
+  const UserAddress heap = parent_->Map(kMebibyte, MAP_PRIVATE);
+  std::vector<std::unique_ptr<Process>> children;
+  for (uint32_t i = 0; i < 40; ++i) children.emplace_back(parent_->Fork())->Store(heap, i);
+  EXPECT_EQ(state.instances, 16);
+  for (uint32_t i = 0; i < 40; ++i) EXPECT_EQ(children[i]->Load(heap), i);
+}
+
+TEST_F(AddressSpaceTest, SharesAnInstanceWhenTheEngineHasNoMore) {
+  state.most_instances = 1;
+  parent_->Store(fake::kData, 7);
+  const auto other = Process::Execute(*image_);
+  ASSERT_NE(other, nullptr);
+  EXPECT_EQ(other->Load(fake::kData), 0x01010101U * fake::InitialByte(1));
+  EXPECT_EQ(parent_->Load(fake::kData), 7);
+  EXPECT_EQ(Process::Execute(*MakeRef<Image>(2)), nullptr);
+  --state.dropped_images;
+}
+
+TEST_F(AddressSpaceTest, ForksInTurnWithoutGrowth) {
+  const auto round = [&] { parent_->Fork()->Map(kMebibyte, MAP_PRIVATE); };
+  round();
+  const size_t size = parent_->Run().space().memory_size();
+  const size_t swapped = SwapInUse();
+  for (int i = 0; i < 20; ++i) round();
+  EXPECT_EQ(parent_->Run().space().memory_size(), size);
+  EXPECT_EQ(SwapInUse(), swapped);
+  EXPECT_EQ(state.instantiations, 1);
+}
+
+TEST_F(AddressSpaceTest, RefusesAForkThatSwapSpaceCannotHold) {
+  state.most_instances = 1;
+  ASSERT_NE(parent_->Map(600 * kMebibyte, MAP_PRIVATE), 0);
+  EXPECT_EQ(parent_->Fork(), nullptr);
+  EXPECT_LT(state.copied_bytes, kMebibyte);
+}
+
+TEST_F(AddressSpaceTest, ReportsPagesThatWereLostForLackOfSwapSpace) {
+  const auto child = parent_->Fork();
+  const size_t size = 2100 * kMebibyte;
+  const UserAddress address = child->Map(size, MAP_PRIVATE);
+  ASSERT_NE(address, 0);
+  EXPECT_EQ(parent_->Map(size, MAP_PRIVATE), 0) << "it would have to swap the child's pages out";
+  parent_->Run();
+  child->space().private_segment().SwapOut({address, address + size});
+  EXPECT_FALSE(child->space().Activate());
+  EXPECT_TRUE(parent_->space().Activate());
+}
+
+TEST_F(AddressSpaceTest, KeepsTheMainStackDeadAfterItsThreadHasEnded) {
+  const auto child = parent_->Fork();
+  Ref<AddressSpace> space;
+  {
+    const auto ended = parent_->Fork();
+    ended->stack.pointer = fake::kStackTop - 20'000;
+    ended->Store(ended->stack.pointer, 5);
+    space = &ended->space();
+  }
+  const size_t before = state.copied_bytes;
+  child->Run();
+  EXPECT_LT(state.copied_bytes - before, 3 * kSmall);
+  uint32_t value = 0;
+  EXPECT_EQ(space->Read(&value, fake::kStackTop - 20'000, sizeof value), 0);
+  EXPECT_EQ(value, 5);
+}
+
+TEST_F(AddressSpaceTest, RefusesAddressesOfOtherProcesses) {
+  const auto child = parent_->Fork();
+  const UserAddress address = child->Map(kPageSize, MAP_PRIVATE);
+  const uint32_t value = 1;
+  EXPECT_EQ(parent_->space().Write(address, &value, sizeof value), -EFAULT);
+  EXPECT_EQ(child->space().Write(address + kPageSize - 2, &value, sizeof value), -EFAULT);
+  EXPECT_EQ(child->space().Write(address, &value, sizeof value), 0);
+}
+
+TEST_F(AddressSpaceTest, FutexKeysAreEqualExactlyForTheSameMemory) {
+  const UserAddress anonymous = parent_->Map(2 * kPageSize, MAP_SHARED);
+  const int file = Process::NewFile(2 * kPageSize);
+  const auto child = parent_->Fork();
+  EXPECT_EQ(KeyOf(*parent_, anonymous + 8), KeyOf(*child, anonymous + 8));
+  EXPECT_NE(KeyOf(*parent_, anonymous + 8), KeyOf(*child, anonymous + 4));
+  EXPECT_NE(KeyOf(*parent_, fake::kData), KeyOf(*child, fake::kData));
+  const auto stranger = Process::Execute(*image_);
+  const UserAddress whole = parent_->Map(2 * kPageSize, MAP_SHARED, file);
+  const UserAddress second_page = stranger->Map(kPageSize, MAP_SHARED, file, 1);
+  EXPECT_EQ(KeyOf(*parent_, whole + kPageSize), KeyOf(*stranger, second_page));
+  EXPECT_NE(KeyOf(*parent_, whole), KeyOf(*stranger, second_page));
+  child->Call(__kernel_close, file);
+}
+
+TEST_F(AddressSpaceTest, ReadersOfALargeFileInOtherInstancesCostNothingAtASwitch) {
+  const int file = Process::NewFile(kMebibyte);
+  const auto reader = Process::Execute(*image_);
+  parent_->Map(kMebibyte, MAP_SHARED, file, 0, 0, PROT_READ);
+  const UserAddress address = reader->Map(kMebibyte, MAP_SHARED, file, 0, 0, PROT_READ);
+  parent_->Store(fake::kData, 9);
+  EXPECT_EQ(parent_->Call(__kernel_pwrite64, file, fake::kData, 4, 5000, 0), 4);
+  EXPECT_EQ(reader->Load(address + 5000), 9);
+  EXPECT_EQ(CostOfSwitches(*parent_, *reader), 0);
+  reader->Call(__kernel_close, file);
+}
+
+}  // namespace
+}  // namespace kernel
