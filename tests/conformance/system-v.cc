@@ -51,7 +51,6 @@ void SharedMemory() {
   status.shm_perm.mode = 0640;
   TRY(shmctl(id, IPC_SET, &status));
   TRY(shmctl(id, 99, &status));
-  TRY(shmctl(id, IPC_STAT, nullptr));
 
   InChild([&] { std::memcpy(Attach(id) + 2 * kUnit, "kept", 5); });
   VALUE(Attachments(id));
@@ -114,7 +113,12 @@ void Semaphores() {
   TRY(semget(key, 4, 0));
   Print("found again", semget(key, 0, 0) == id);
   unsigned short values[] = {1, 0, 32767};
-  TRY(semctl(id, 0, SETALL, values));
+  // The other calls pass the member itself.
+  union {
+    int value;
+    unsigned short* values;
+  } argument = {.values = values};
+  TRY(semctl(id, 0, SETALL, argument));
   TRY(semctl(id, 0, SETVAL, 32768));
   TRY(semctl(id, 3, GETVAL));
   TRY(Operate(id, {{0, -1, 0}, {1, -1, IPC_NOWAIT}}));

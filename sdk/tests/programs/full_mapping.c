@@ -19,8 +19,9 @@ int main(void) {
   if (ftruncate(file, kSize) != 0 || fsync(file) != 0) return 1;
   char *const mapping = mmap(NULL, kSize, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
   memset(bytes, 'f', kSize);
-  for (int count = 0; write(filler, bytes, kSize) > 0 && fsync(filler) == 0; ++count) {
-    if (count == 100) return 1;
+  // The disk takes writes until its cache of dirty pages is full, too.
+  for (int count = 0; write(filler, bytes, 4096) > 0; ++count) {
+    if (count == 4096) return 1;
   }
 
   memset(mapping, 'm', kSize);
