@@ -1,6 +1,6 @@
-// Programs pass the last argument of semctl as a union semun, or as a plain int or pointer. Linux's
-// processors pass all of these alike. WebAssembly passes a union by its address, so the macro turns
-// each of them into the union that the function expects.
+/* Programs pass the last argument of semctl as a union semun, or as a plain int or pointer. Linux's
+ * processors pass all of these alike. WebAssembly passes a union by its address, so the macro turns
+ * each of them into the union that the function expects. */
 #ifndef BACKTAB_LIBC_IPC_SYS_SEM_H_
 #define BACKTAB_LIBC_IPC_SYS_SEM_H_
 
@@ -23,4 +23,4 @@ union __semctl_argument {
 #define semctl(id, index, command, ...) \
   semctl(id, index, command __VA_OPT__(, __SEMCTL_ARGUMENT(__VA_ARGS__)))
 
-#endif  // BACKTAB_LIBC_IPC_SYS_SEM_H_
+#endif
