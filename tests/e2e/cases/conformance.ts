@@ -18,7 +18,7 @@ const programs = [
   ['blocking', []],
 ] as const;
 
-/** Programs with threads do in a real browser what they do on Linux. */
+/** Programs with threads or processes do in a real browser what they do on Linux. */
 export function testConformance(browser: BrowserName, pages: () => Pages): void {
   for (const [name, ...runs] of showsAll(browser) ? programs : programs.slice(0, 1)) {
     test(`threads do what they do on Linux: ${name}`, async () => {
@@ -32,4 +32,15 @@ export function testConformance(browser: BrowserName, pages: () => Pages): void 
       await page.close();
     });
   }
+
+  test('processes do what they do on Linux', async () => {
+    const page = await pages().open();
+    for (const name of ['process-fork', 'process-exec', 'process-random']) {
+      const linux = await runNatively(name);
+      const program = `/build/wasm/tests/conformance/${name}.wasm`;
+      const { stdout, message } = await run(page, { program });
+      assert.deepEqual([stdout, message], [linux.stdout, ''], name);
+    }
+    await page.close();
+  });
 }
