@@ -214,6 +214,7 @@ class Parser {
     if (ParseOwn(argument) || ParseExceptions(argument) || ParseOutput(argument) ||
         ParseLinker(argument) || ParseDirectory(argument))
       return;
+    if (argument == "-shared" || argument == "--shared") return MakeShared();
     ParseMode(argument);
     if (Contains(kMeaningless, argument) || argument.starts_with("-fuse-ld=")) return;
     // clang would take it for shared memory. Any program may have threads.
@@ -367,7 +368,10 @@ class Parser {
         continue;
       }
       if (part == "--version" || part == "-v" || part == "-V" || part == "--help") question_ = part;
-      if (part == "-shared" || part == "--shared") RefuseShared(part);
+      if (part == "-shared" || part == "--shared") {
+        MakeShared();
+        continue;
+      }
       const std::string_view option = WithoutDashes(part);
       const std::string_view name = option.substr(0, option.find('='));
       if (part.starts_with('-') && name == "Map") {
@@ -387,11 +391,10 @@ class Parser {
     return kept;
   }
 
-  void RefuseShared(std::string_view option) {
-    Refuse(
-        std::string(option) +
-        ": there are no shared libraries here, since a program is one file; make a static library "
-        "with ar, or link the objects into the program");
+  // clang would ask for WebAssembly's own dynamic linking; see shared_objects.h.
+  void MakeShared() {
+    partial_ = true;
+    Keep("-Wl,--shared");
   }
 
   void ParseMode(std::string_view argument) {
@@ -399,9 +402,8 @@ class Parser {
         argument.starts_with("--print-")) {
       no_link_ = true;
     }
-    if (argument == "-shared" || argument == "--shared" || argument == "-dynamiclib" ||
-        argument == "-bundle") {
-      RefuseShared(argument);
+    if (argument == "-dynamiclib" || argument == "-bundle") {
+      Refuse(std::string(argument) + " is an option for macOS; use -shared");
     }
     if (argument == "-r" || argument == "--relocatable") partial_ = true;
     if (argument == "-nostdlib" || argument == "--nostdlib") {

@@ -23,7 +23,7 @@ enum class Mode { kC, kCpp };
 enum class Action {
   kCompile,      // No linking: -c, -S, -E, -M, headers alone, --version and the like, or no input.
   kLink,         // Make a program, compiling sources on the way.
-  kPartialLink,  // -r: make one object of several.
+  kPartialLink,  // -r or -shared: make one object of several.
   kAskLinker,    // -Wl,--version and the like: `arguments` are for the linker alone.
   kPrintTarget,  // -dumpmachine
   kRefuse,       // Something that cannot be done; see `refusal`.

@@ -122,14 +122,15 @@ TEST(ParseCommandLine, LetsTheLastWordOnExceptionsCount) {
   EXPECT_EQ(Parse({"-fno-exceptions", "x.cc"}).arguments, Arguments({"x.cc"}));
 }
 
-TEST(ParseCommandLine, RefusesSharedLibrariesInEveryForm) {
+TEST(ParseCommandLine, LeavesSharedObjectsToTheLinkStep) {
   for (const Arguments& arguments :
        {Arguments{"-shared", "x.o"}, Arguments{"--shared", "x.o"}, Arguments{"-Wl,-shared", "x.o"},
-        Arguments{"-Xlinker", "--shared", "x.o"}, Arguments{"-dynamiclib", "x.o"}}) {
+        Arguments{"-Xlinker", "--shared", "x.o"}}) {
     const CommandLine command = Parse(arguments);
-    EXPECT_EQ(command.action, Action::kRefuse);
-    EXPECT_NE(command.refusal.find("static library"), std::string::npos) << command.refusal;
+    EXPECT_EQ(command.action, Action::kPartialLink);
+    EXPECT_EQ(command.arguments, Arguments({"-Wl,--shared", "x.o"}));
   }
+  EXPECT_EQ(Parse({"-dynamiclib", "x.o"}).action, Action::kRefuse);
 }
 
 TEST(ParseCommandLine, DropsWhatConcernsOnlyDynamicLoading) {

@@ -8,15 +8,12 @@
 #ifndef BACKTAB_SDK_DRIVER_EARLIER_OBJECTS_H_
 #define BACKTAB_SDK_DRIVER_EARLIER_OBJECTS_H_
 
-#include <functional>
-#include <optional>
 #include <string>
 #include <vector>
 
-namespace backtab {
+#include "archives.h"
 
-// Returns a file's contents, or nothing when it cannot be read.
-using ReadFunction = std::function<std::optional<std::string>(const std::string& path)>;
+namespace backtab {
 
 // The first of `files` that is such an object or an archive with one; empty when there is none.
 std::string FindEarlierObject(const std::vector<std::string>& files, const ReadFunction& read);

@@ -29,6 +29,7 @@
 #include "placement.h"
 #include "process.h"
 #include "response_file.h"
+#include "shared_objects.h"
 
 namespace backtab {
 namespace {
@@ -269,6 +270,9 @@ class Driver {
                   "recompile it");
     }
     if (!MakeTemporary()) return Fail("cannot make a temporary directory");
+    SharedObjectLink shared(configuration_, Libraries(), temporary_, ReadFile, WriteFile);
+    std::string problem = shared.Prepare(arguments);
+    if (!problem.empty()) return Fail(problem);
     const std::string messages = (temporary_ / "messages").string();
     int status = RunLinker(arguments, messages);
     if (status == 0 && processes != Processes::kNever &&
@@ -281,7 +285,8 @@ class Driver {
     }
     if (status == 127) return CannotStart(configuration_.linker);
     std::fputs(ReadFile(messages).value_or("").c_str(), stderr);
-    return status;
+    if (status == 0) problem = shared.Finish();
+    return problem.empty() ? status : Fail(problem);
   }
 
   int RunLinker(std::vector<std::string> command, const std::string& messages) {

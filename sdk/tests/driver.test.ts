@@ -120,15 +120,6 @@ test('what does not link goes through clang unchanged', async (t) => {
   assert.match(readFileSync(join(directory, 'hello.d'), 'utf8'), /^x\.o: hello\.c/);
 });
 
-test('shared libraries are refused with the remedy', async (t) => {
-  const directory = temporaryDirectory(t);
-  writeFileSync(join(directory, 'hello.c'), hello);
-  const result = await run(drivers.cc, ['-shared', 'hello.c', '-o', 'x.so'], { cwd: directory });
-  assert.equal(result.status, 1);
-  assert.match(result.stderr, /^backtab-cc: error: -shared: .*static library/);
-  assert.ok(!existsSync(join(directory, 'x.so')));
-});
-
 test('a failed link leaves nothing behind, not even an older program', async (t) => {
   const directory = temporaryDirectory(t);
   writeFileSync(join(directory, 'x.c'), 'int missing(void);\nint main(void) { missing(); }\n');

@@ -180,7 +180,7 @@ test('calls that start a process fail with ENOSYS', async (t) => {
   assert.deepEqual(stdout.trimEnd().split('\n'), [
     ...calls.map((call) => `${call} ENOSYS`),
     'shell 0',
-    'dlopen Dynamic loading not supported',
+    'dlopen libz.so: not linked into this program; link the program with -Wl,--dlopen=FILE',
   ]);
 });
 
