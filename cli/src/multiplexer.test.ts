@@ -222,3 +222,44 @@ suite('byte strings of announced sizes', () => {
     await assert.rejects(readSized(streamOf([1]), [2]), ProtocolError);
   });
 });
+
+suite('batches', () => {
+  test('carry the frames of a turn in order, in both directions, once one side starts', async () => {
+    const messages = { left: 0, right: 0 };
+    const controls: { left: unknown[]; right: unknown[] } = { left: [], right: [] };
+    const side = (name: 'left' | 'right', other: () => Multiplexer) =>
+      new Multiplexer(
+        (message) => {
+          messages[name]++;
+          setImmediate(() => other().receive(message));
+        },
+        (message) => controls[name].push(message),
+      );
+    const left: Multiplexer = side('left', () => right);
+    const right: Multiplexer = side('right', () => left);
+    left.startBatching();
+    await settle();
+    const sent = Array.from({ length: 100 }, (_, number) => ({ number }));
+    for (const message of sent) {
+      left.control(message);
+      right.control(message);
+    }
+    right.close(new Error('closed with frames waiting'));
+    await settle();
+    assert.deepEqual(controls, { left: sent, right: sent });
+    // The announcement, the first frame, and the others.
+    assert.deepEqual(messages, { left: 3, right: 3 });
+  });
+
+  test('are refused if they are cut short or nested', () => {
+    const header = [5, 0, 0, 0, 0];
+    for (const payload of [
+      [9, 0, 0, 0, 1],
+      [1, 0],
+      [5, 0, 0, 0, ...header],
+    ]) {
+      const { left } = pair();
+      assert.throws(() => left.receive(Uint8Array.of(...header, ...payload)), ProtocolError);
+    }
+  });
+});

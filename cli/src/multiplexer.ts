@@ -12,10 +12,12 @@
  * | 2 credit | u32 | so many more bytes may be sent |
  * | 3 end | none | no more data in this direction |
  * | 4 reset | none | neither direction goes on; what is queued is dropped |
+ * | 5 batch | other frames, each after its length (u32) | these frames; the receiver may send batches, too |
  *
  * Both sides create a channel by itself, at the same control message, and ids only grow; so a frame
  * for an id that was in use is late and ignored, and one for an id never used is an error.
  */
+import { FrameBatcher, splitBatch } from './frame-batcher.ts';
 
 /** Bytes that may be under way in one direction of one channel. */
 export const window = 256 * 1024;
@@ -28,6 +30,7 @@ const creditStep = window / 4;
 
 const headerSize = 5;
 const frameType = { control: 0, data: 1, credit: 2, end: 3, reset: 4 } as const;
+const batchType = 5;
 type FrameType = (typeof frameType)[keyof typeof frameType];
 
 /** The other side broke the protocol: the connection cannot go on. */
@@ -40,7 +43,11 @@ export class ChannelReset extends Error {
   override readonly name = 'ChannelReset';
 }
 
-function encodeFrame(type: FrameType, channel: number, payload: Uint8Array): Uint8Array {
+function encodeFrame(
+  type: FrameType | typeof batchType,
+  channel: number,
+  payload: Uint8Array,
+): Uint8Array {
   const frame = new Uint8Array(headerSize + payload.length);
   frame[0] = type;
   new DataView(frame.buffer).setUint32(1, channel, true);
@@ -216,19 +223,33 @@ const frameTypes: readonly number[] = Object.values(frameType);
 
 /** One side of a connection; owns its channels and ends them all when the connection ends. */
 export class Multiplexer {
-  readonly #send: (frame: Uint8Array) => void;
+  readonly #transport: (message: Uint8Array) => void;
+  #batcher: FrameBatcher | undefined;
   readonly #onControl: (message: unknown) => void;
   readonly #channels = new Map<number, Channel>();
   #highest = 0;
   #closed: Error | undefined;
 
   /**
-   * @param send hands one frame to the transport; called in order, never after {@link close}
+   * @param send hands one message to the transport; called in order, never after {@link close}
    * @param onControl receives each control message, parsed but not yet validated
    */
   constructor(send: (frame: Uint8Array) => void, onControl: (message: unknown) => void) {
-    this.#send = send;
+    this.#transport = send;
     this.#onControl = onControl;
+  }
+
+  /** Makes both sides send batches. Earlier releases do not know them, so ask the other side first. */
+  startBatching(): void {
+    if (this.#batcher || this.#closed) return;
+    const header = encodeFrame(batchType, 0, noPayload);
+    this.#transport(header);
+    this.#batcher = new FrameBatcher(header, this.#transport);
+  }
+
+  #send(frame: Uint8Array): void {
+    if (this.#batcher) this.#batcher.add(frame);
+    else this.#transport(frame);
   }
 
   /** Sends a control message. Does nothing once the connection has ended. */
@@ -271,7 +292,18 @@ export class Multiplexer {
    *
    * @throws ProtocolError when the frame is malformed; the caller then ends the connection
    */
-  receive(frame: Uint8Array): void {
+  receive(message: Uint8Array): void {
+    if (message[0] !== batchType || message.length < headerSize) {
+      this.#receiveFrame(message);
+      return;
+    }
+    const frames = splitBatch(message.subarray(headerSize));
+    if (!frames) throw new ProtocolError('a batch that ends within a frame');
+    this.startBatching();
+    for (const frame of frames) this.#receiveFrame(frame);
+  }
+
+  #receiveFrame(frame: Uint8Array): void {
     const type = frame[0];
     if (frame.length < headerSize || type === undefined || !frameTypes.includes(type)) {
       throw new ProtocolError('a frame that is too short or of an unknown type');
@@ -292,6 +324,7 @@ export class Multiplexer {
   /** Ends every channel with an error; later calls do nothing. */
   close(error: Error): void {
     if (this.#closed) return;
+    this.#batcher?.flush();
     this.#closed = error;
     for (const channel of [...this.#channels.values()]) channel.fail(error);
   }

@@ -102,8 +102,8 @@ const toolMessages = {
 
 /** What the page tells the tool. */
 const pageMessages = {
-  /** The first message; `problem` says why this browser cannot run nodes. */
-  ready: { version: integer, problem: optional(string) },
+  /** The first message; `problem` says why this browser cannot run nodes, `batches` that it takes them. */
+  ready: { version: integer, problem: optional(string), batches: optional(boolean) },
   started: { node: integer, name: string, ip: string },
   /**
    * What takes noticeable time before the program starts. With the number of a `faults` request, which

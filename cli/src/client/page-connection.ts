@@ -176,6 +176,7 @@ export class PageConnection {
         } else if (message.problem !== undefined) {
           this.#ready.reject(new ToolError(message.problem));
         } else {
+          if (message.batches === true) this.#multiplexer.startBatching();
           this.#ready.resolve(undefined);
         }
         break;

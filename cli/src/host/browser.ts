@@ -56,6 +56,8 @@ export async function launchBrowser(options: LaunchOptions): Promise<Browser> {
     defaultViewport: null,
     timeout: patience,
     protocolTimeout: patience,
+    // Otherwise DevTools is told of every WebSocket message of every page.
+    networkEnabled: false,
     // Signals are the host's to handle: the browser must outlive none of its decisions.
     handleSIGINT: false,
     handleSIGTERM: false,

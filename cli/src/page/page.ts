@@ -29,6 +29,7 @@ socket.onopen = () => {
   multiplexer.control({
     type: 'ready',
     version: protocolVersion,
+    batches: true,
     problem: browserProblem(),
   });
 };
