@@ -110,6 +110,9 @@ test('a program with processes', async (t) => {
       trace,
       /^\[process 43 \(program\)\] execve\("\/proc\/self\/exe", \["\/proc\/self\/exe", "greet"\], \w+\) = 0$/m,
     );
-    assert.match(trace, /^\[process 43 \(exe\)\] writev\(1, \["with processes", "\\n"\], 2\) = 15$/m);
+    assert.match(
+      trace,
+      /^\[process 43 \(exe\)\] writev\(1, \["with processes", "\\n"\], 2\) = 15$/m,
+    );
   });
 });

@@ -60,8 +60,8 @@ void AppendTarget(String& text, File& file) {
     return Append(text, opened->entry().Path());
   }
   if (file.kind() >= File::Kind::kEpoll) {
-    static constexpr const char* kNames[] = {"[eventpoll]", "[eventfd]", "[timerfd]", "[signalfd]",
-                                             "inotify"};
+    static constexpr const char* kNames[] = {"[eventpoll]", "[eventfd]", "[timerfd]",
+                                             "[signalfd]",  "inotify",   "[mqueue]"};
     Append(text, "anon_inode:");
     return Append(text,
                   kNames[static_cast<int>(file.kind()) - static_cast<int>(File::Kind::kEpoll)]);

@@ -27,7 +27,8 @@ class FirstFile final : public SyntheticInode {
   }
 
   long Read(Bytes to, int64_t offset, MayUnlock) override {
-    return static_cast<long>(host::ReadFirstFile(to, static_cast<size_t>(std::min(offset, Size()))));
+    return static_cast<long>(
+        host::ReadFirstFile(to, static_cast<size_t>(std::min(offset, Size()))));
   }
 
   int64_t Size() override { return static_cast<int64_t>(host::FirstFileSize()); }
