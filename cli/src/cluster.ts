@@ -39,7 +39,6 @@ import {
   parsePort,
   parseTemporary,
   readPublication,
-  withoutQuoting,
   type PathPair,
   type Publication,
 } from './options.ts';
@@ -149,7 +148,6 @@ const writtenNode = object({
   ...without(nodeFields, 'name', 'network', 'mounts', 'cacheSize', 'outputs', 'terminal'),
   // Read later: it needs the cluster file's directory.
   carrier: (value) => value,
-  gateway: withoutQuoting(nodeFields.gateway),
   mount: optional(list(written('GUEST=DISK or GUEST=DISK:ro', parseMount)), []),
   tmp: optional(list(written('an absolute path other than /', parseTemporary)), []),
   cache: optional(mebibytes),

@@ -10,7 +10,18 @@ function named(address: string, neighbours: readonly NodeStatus[]): string {
   return node ? node.name + address.slice(colon) : address;
 }
 
-/** A table of the nodes and, if there are connections, a table of those. */
+/** CPU time as `top` shows it: minutes, seconds and hundredths. */
+function formatCpuTime(milliseconds: number): string {
+  const seconds = (Math.floor((milliseconds % 60_000) / 10) / 100).toFixed(2);
+  return `${Math.floor(milliseconds / 60_000)}:${seconds.padStart(5, '0')}`;
+}
+
+/** An empty line and a table, unless it has no rows. */
+function furtherTable(heading: string[], rows: string[][], rightAligned: number[]): string[] {
+  return rows.length === 0 ? [] : ['', ...formatTable([heading, ...rows], rightAligned, '  ')];
+}
+
+/** A table of the nodes and, if there are any, tables of their connections and their processes. */
 export function formatNodes(nodes: readonly NodeStatus[]): string[] {
   const rows = nodes.map(({ network, name, addresses, responding, listeners, udp }) => [
     network,
@@ -30,9 +41,18 @@ export function formatNodes(nodes: readonly NodeStatus[]): string[] {
       state,
     ]);
   });
+  const processes = nodes.flatMap((node) =>
+    (node.processes ?? []).map(({ pid, parent, state, cpuMs, command }) => [
+      ...[node.network, node.name, `${pid}`, `${parent}`],
+      ...[state, formatCpuTime(cpuMs), command],
+    ]),
+  );
   const heading = ['NETWORK', 'NODE', 'ADDRESS', 'STATE', 'LISTENING'];
-  const table = formatTable([heading, ...rows], [], '  ');
-  if (connections.length === 0) return table;
   const connectionHeading = ['NETWORK', 'LOCAL', 'REMOTE', 'SENT', 'RECEIVED', 'STATE'];
-  return [...table, '', ...formatTable([connectionHeading, ...connections], [3, 4], '  ')];
+  const processHeading = ['NETWORK', 'NODE', 'PID', 'PPID', 'STATE', 'TIME', 'COMMAND'];
+  return [
+    ...formatTable([heading, ...rows], [], '  '),
+    ...furtherTable(connectionHeading, connections, [3, 4]),
+    ...furtherTable(processHeading, processes, [2, 3, 5]),
+  ];
 }

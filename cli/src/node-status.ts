@@ -4,6 +4,7 @@ import {
   list,
   object,
   optional,
+  processList,
   string,
 } from '../../shim/src/node/tooling/description.ts';
 
@@ -30,6 +31,8 @@ export const nodeStatus = object({
       receiveQueue: integer,
     }),
   ),
+  /** Left out for a program that cannot start processes, and for a node that does not answer. */
+  processes: optional(processList),
 });
 
 export type NodeStatus = ReturnType<typeof nodeStatus>;

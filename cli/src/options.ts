@@ -52,17 +52,6 @@ export function parseAs<T>(
   }
 }
 
-/** A reader whose errors do not quote the value, which may contain a password or token. */
-export function withoutQuoting<T>(read: Reader<T>): Reader<T> {
-  return (value) => {
-    try {
-      return read(value);
-    } catch (error) {
-      throw error instanceof JsonError ? value.error(error.problem) : error;
-    }
-  };
-}
-
 /** Like {@link parseAs} for a URL that may contain a secret: errors name only the option. */
 export function parseSecretUrl(read: Reader<unknown>, option: string, value: string): unknown {
   try {

@@ -17,6 +17,7 @@ import {
   object,
   oneOf,
   optional,
+  signalNames,
   string,
   type Message,
   type Reader,
@@ -24,6 +25,16 @@ import {
 
 /** Raised with every incompatible change of this file or ./multiplexer.ts. */
 export const protocolVersion = 1;
+
+/**
+ * Raised with every addition that a tool uses without being asked. Revision 1 has batches of frames,
+ * signals, consoles and processes. The tool names its revision in the page's address, and only then
+ * does the page name its own: older tools refuse a member that they do not know.
+ */
+export const protocolRevision = 1;
+
+const windowSize = object({ columns: integer, rows: integer });
+export type WindowSize = ReturnType<typeof windowSize>;
 
 /** Name and length of a byte string that follows on a channel, in the order of its list. */
 const sizedFile = object({ path: string, size: integer });
@@ -48,6 +59,8 @@ const toolMessages = {
     program: object({ form: oneOf('component', 'adapted'), parts: list(sizedFile) }),
     files: list(sizedFile),
     ...nodeFields,
+    /** Offers the node a console of this size; the page may answer with `raw-mode`. */
+    console: optional(windowSize),
     /** The channel that carries the program's parts and then each file. */
     contents: integer,
     stdin: integer,
@@ -89,8 +102,14 @@ const toolMessages = {
   /** Lists all disks as JSON on the `output` channel; answered likewise. */
   disks: { request: integer, output: integer },
   /** Lists the nodes of one network, or of all, as JSON on the `output` channel; answered likewise. */
-  nodes: { request: integer, output: integer, network: optional(string) },
-  kill: { node: integer },
+  nodes: {
+    request: integer,
+    output: integer,
+    network: optional(string),
+    processes: optional(boolean),
+  },
+  kill: { node: integer, signal: optional(oneOf(...signalNames)) },
+  resize: { node: integer, size: windowSize },
   /**
    * Connects to a port the node listens on; answered by `connected` or `refused`. With `udp` the channel
    * carries datagrams, as ./datagram-frames.ts says.
@@ -102,14 +121,16 @@ const toolMessages = {
 
 /** What the page tells the tool. */
 const pageMessages = {
-  /** The first message; `problem` says why this browser cannot run nodes, `batches` that it takes them. */
-  ready: { version: integer, problem: optional(string), batches: optional(boolean) },
+  /** The first message; `problem` says why this browser cannot run nodes. */
+  ready: { version: integer, revision: optional(integer), problem: optional(string) },
   started: { node: integer, name: string, ip: string },
   /**
    * What takes noticeable time before the program starts. With the number of a `faults` request, which
    * no node has: what its user should know of it. Older tools pass over that.
    */
   progress: { node: integer, message: string },
+  /** The node's console needs the terminal in raw mode. */
+  'raw-mode': { node: integer },
   trace: { node: integer, line: string },
   exited: {
     node: integer,

@@ -16,6 +16,7 @@ namespace kernel {
   Lock();
   if (call_hooks.before_call != nullptr) call_hooks.before_call();
   const long result = is_traced ? RunTraced(handler, name, arguments) : handler(arguments);
+  if (call_hooks.poll_outside != nullptr) call_hooks.poll_outside();
   if (prompt_timers > 0) RunDueTimers();
   if (task.needs_attention) call_hooks.after_call(result);
   Unlock();

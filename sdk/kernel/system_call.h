@@ -63,6 +63,8 @@ inline int64_t Join(uint32_t low, uint32_t high) {
 struct CallHooks {
   // Runs before each call, with the kernel lock.
   void (*before_call)();
+  // Runs after each call, with the kernel lock, and may send signals.
+  void (*poll_outside)();
   // Runs after a call of a task that needs attention, with the kernel lock. Gets the call's result.
   void (*after_call)(long result);
 };

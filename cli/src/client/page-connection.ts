@@ -4,6 +4,7 @@ import {
   type FaultList,
   type NodeDescription,
 } from '../../../shim/src/node/tooling/description.ts';
+import type { SignalName } from '../../../shim/src/node/index.ts';
 import { deferred, type Deferred } from '../deferred.ts';
 import { messageOf, ToolError, toolStatus } from '../errors.ts';
 import { Multiplexer, ProtocolError, readSized, writeAll } from '../multiplexer.ts';
@@ -16,6 +17,7 @@ import {
   type ExitedMessage,
   type PageMessage,
   type ToolMessage,
+  type WindowSize,
 } from '../protocol.ts';
 
 /** How long it may take to hear why a page was lost. */
@@ -30,6 +32,8 @@ export interface NodeParts {
   progress?: (message: string) => void;
   /** Takes the lines of the trace that the description asks for. */
   trace?: (line: string) => void;
+  /** The terminal that is offered as the node's console. */
+  console?: { readonly size: WindowSize; enterRawMode(): void } | undefined;
 }
 
 /** How a node ended. */
@@ -52,6 +56,9 @@ export interface RemoteNode {
   /** Resolves, never rejects, when the node has ended; also when its page was lost. */
   readonly exited: Promise<NodeExit>;
   kill(): void;
+  /** Sends a signal. @returns false if the node has ended, or its page is too old for signals */
+  signal(name: SignalName): boolean;
+  resize(size: WindowSize): void;
   /**
    * Connects to a port that the node listens on.
    *
@@ -83,6 +90,7 @@ interface NodeRecord {
   started: (node: { name: string; ip: string }) => void;
   progress: (message: string) => void;
   trace: (line: string) => void;
+  enterRawMode: () => void;
   exited: (message: ExitedMessage) => void;
   lost: (message: string) => void;
 }
@@ -99,6 +107,7 @@ export class PageConnection {
   readonly #notices = new Map<number, (message: string) => void>();
   readonly #ready = deferred<undefined>();
   readonly #ended = deferred<never>();
+  #revision = 0;
   #nextNumber = 1;
   #lost: string | undefined;
 
@@ -142,6 +151,11 @@ export class PageConnection {
     return this.#ready.promise;
   }
 
+  /** The page's revision of the protocol, once it is ready. */
+  get revision(): number {
+    return this.#revision;
+  }
+
   /** Never resolves. @throws ToolError with the reason when the connection has ended */
   get ended(): Promise<never> {
     return this.#ended.promise;
@@ -176,7 +190,8 @@ export class PageConnection {
         } else if (message.problem !== undefined) {
           this.#ready.reject(new ToolError(message.problem));
         } else {
-          if (message.batches === true) this.#multiplexer.startBatching();
+          this.#revision = message.revision ?? 0;
+          if (this.#revision >= 1) this.#multiplexer.startBatching();
           this.#ready.resolve(undefined);
         }
         break;
@@ -186,6 +201,9 @@ export class PageConnection {
       case 'progress':
         this.#nodes.get(message.node)?.progress(message.message);
         this.#notices.get(message.node)?.(message.message);
+        break;
+      case 'raw-mode':
+        this.#nodes.get(message.node)?.enterRawMode();
         break;
       case 'trace':
         this.#nodes.get(message.node)?.trace(message.line);
@@ -305,6 +323,7 @@ export class PageConnection {
       started: started.resolve,
       progress: (message) => options.progress?.(message),
       trace: (line) => options.trace?.(line),
+      enterRawMode: () => options.console?.enterRawMode(),
       exited: (message) => {
         readSized(
           results.channel.readable,
@@ -330,12 +349,14 @@ export class PageConnection {
 
     const files = [...(options.files ?? [])];
     const { form, parts } = options.program;
+    const consoleSize = this.#revision >= 1 ? options.console?.size : undefined;
     const sized = (list: readonly (readonly [string, Uint8Array])[]) =>
       list.map(([path, bytes]) => ({ path, size: bytes.length }));
     this.#send({
       type: 'start',
       node,
       ...description,
+      ...(consoleSize && { console: consoleSize }),
       program: { form, parts: sized(parts) },
       files: sized(files),
       contents: contents.id,
@@ -357,6 +378,14 @@ export class PageConnection {
       started: started.promise,
       exited: exited.promise,
       kill: () => this.#send({ type: 'kill', node }),
+      signal: (signal) => {
+        if (this.#revision < 1 || !this.#nodes.has(node)) return false;
+        this.#send({ type: 'kill', node, signal });
+        return true;
+      },
+      resize: (size) => {
+        if (consoleSize) this.#send({ type: 'resize', node, size });
+      },
       connect: async (port, udp) => {
         const { id, channel } = multiplexer.openNext('both');
         const answered = deferred<undefined>();

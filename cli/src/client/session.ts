@@ -7,6 +7,7 @@ import { guardedConnector } from '../gateway/connect.ts';
 import { GatewayServer } from '../gateway/gateway-server.ts';
 import { Guard } from '../gateway/guard.ts';
 import type { Profile } from '../host/profile.ts';
+import { protocolRevision } from '../protocol.ts';
 import { HostConnection } from './host-connection.ts';
 import type { PageConnection } from './page-connection.ts';
 import { PageServer } from './page-server.ts';
@@ -43,7 +44,11 @@ export class Session {
     const { address, connection } = this.#pages.expect();
     const ended = deferred<never>();
     ended.promise.catch(() => undefined);
-    const fragment = new URLSearchParams({ server: address, title });
+    const fragment = new URLSearchParams({
+      server: address,
+      title,
+      revision: `${protocolRevision}`,
+    });
     await this.#host.openTab(`/#${fragment.toString()}`, (message) => {
       ended.reject(new ToolError(message));
       void connection.then((page) => page.end(message));

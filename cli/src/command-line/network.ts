@@ -1,13 +1,12 @@
 /** The commands that work on networks: `ps`, `faults`, `gateway` and `join`. */
 import type { Command } from 'commander';
-import { destination, nativeNatsServer } from '../../../shim/src/node/tooling/description.ts';
+import { nativeNatsServer } from '../../../shim/src/node/tooling/description.ts';
 import { makeFaults, type FaultOptions } from '../commands/faults.ts';
 import { gateway, type GatewayCommandOptions } from '../commands/gateway.ts';
 import { join, type JoinOptions } from '../commands/join.ts';
 import { ps, type PsOptions } from '../commands/ps.ts';
 import type { NatsCredentials } from '../nats-credentials.ts';
 import {
-  parseAs,
   parseDiskFaults,
   parseExposure,
   parseFault,
@@ -15,7 +14,6 @@ import {
   parseOrigin,
   parsePlace,
   parseSeconds,
-  parseSecretUrl,
 } from '../options.ts';
 import { DocumentedCommand } from './help.ts';
 import {
@@ -23,20 +21,22 @@ import {
   addIdentityOptions,
   addProfileOptions,
   credentialsNote,
+  destinationOption,
   nodeOption,
   parsed,
   repeatable,
   secretFileOf,
+  secretUrlOption,
   type CredentialOptions,
   type Ended,
 } from './shared-options.ts';
 
 export function psCommand(ended: Ended): Command {
   const command = new DocumentedCommand('ps', {
-    summary: 'list running nodes, their listeners and their connections',
+    summary: 'list running nodes, their listeners, connections and processes',
     description:
-      "Lists the nodes that run in a profile's browser, with their listening TCP sockets and their " +
-      'TCP connections.',
+      "Lists the nodes that run in a profile's browser, with their listening TCP sockets, their " +
+      'TCP connections and their processes.',
     examples: [
       ['Show all networks of the default profile', 'backtab ps'],
       ['Show one network, as JSON', 'backtab ps --network demo --json'],
@@ -115,13 +115,7 @@ export function gatewayCommand(ended: Ended): Command {
     ],
     manual: 'guide/outside.md',
   })
-    .addOption(
-      repeatable(
-        '--allow <host[:port]>',
-        'allow connections to this server, such as db.example:5432, *.example:443 or 192.0.2.0/24:80; required',
-        (value, flag) => parseAs(destination, flag, value),
-      ),
-    )
+    .addOption(destinationOption('--allow', 'this server', '; required'))
     .addOption(
       repeatable('--origin <origin>', 'accept pages from this origin; required', (value, flag) =>
         parseOrigin(flag, value),
@@ -157,10 +151,10 @@ export function joinCommand(ended: Ended, credentials: NatsCredentials): Command
     manual: 'guide/machines.md',
   })
     .addOption(
-      parsed(
+      secretUrlOption(
         '--nats <url>',
         'NATS server of the network: nats://, tls://, ws:// or wss://[user@]host[:port]; required',
-        (flag, value) => parseSecretUrl(nativeNatsServer, flag, value),
+        nativeNatsServer,
       ).makeOptionMandatory(),
     )
     .addOption(

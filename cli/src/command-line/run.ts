@@ -2,20 +2,18 @@
 import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import { tracePackages } from '../../../shim/src/node/index.ts';
-import { destination, nodeFields } from '../../../shim/src/node/tooling/description.ts';
+import { nodeFields } from '../../../shim/src/node/tooling/description.ts';
 import { run, type RunOptions } from '../commands/run.ts';
 import { up, type UpOptions } from '../commands/up.ts';
 import { ToolError } from '../errors.ts';
 import type { NatsCredentials } from '../nats-credentials.ts';
 import {
-  parseAs,
   parseMebibytes,
   parseMount,
   parsePathPair,
   parsePolicy,
   parsePublication,
   parseSeconds,
-  parseSecretUrl,
   parseTemporary,
   parseVariable,
 } from '../options.ts';
@@ -25,10 +23,12 @@ import {
   addCredentialOptions,
   addIdentityOptions,
   credentialsNote,
+  destinationOption,
   nodeOption,
   parsed,
   repeatable,
   secretFileOf,
+  secretUrlOption,
   type CredentialOptions,
   type Ended,
 } from './shared-options.ts';
@@ -67,13 +67,7 @@ function addCommonOptions(command: Command): void {
 function addNetworkOptions(command: Command): void {
   addIdentityOptions(command.optionsGroup('Network options:'));
   command
-    .addOption(
-      repeatable(
-        '--connect <host[:port]>',
-        'allow connections to this server outside the browser, such as db.example:5432, *.example:443 or 192.0.2.0/24:80',
-        (value, flag) => parseAs(destination, flag, value),
-      ),
-    )
+    .addOption(destinationOption('--connect', 'this server outside the browser'))
     .option('--faults', 'let "backtab faults" affect this node');
 }
 
@@ -125,17 +119,17 @@ function addAdvancedNetworkOptions(command: Command): void {
       ).argParser(parsePolicy),
     )
     .addOption(
-      parsed(
+      secretUrlOption(
         '--gateway <url>',
         'make the connections of --connect through this gateway, such as wss://gateway.example/TOKEN/',
-        (flag, value) => parseSecretUrl(nodeFields.gateway, flag, value),
+        nodeFields.gateway,
       ),
     )
     .addOption(
-      parsed(
+      secretUrlOption(
         '--carrier <carrier>',
         'transport between nodes: broadcastchannel (the default); auto, which switches a TCP connection to a MessagePort if the nodes at both ends chose auto; or wss://[user@]host, a NATS server that links several machines',
-        (flag, value) => parseSecretUrl(nodeFields.carrier, flag, value),
+        nodeFields.carrier,
       ),
     );
   addCredentialOptions(command);

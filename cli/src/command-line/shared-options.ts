@@ -1,9 +1,14 @@
 /** Options that several commands have, and ways to define options. */
 import { Option, type Command } from 'commander';
-import { nodeFields, type NodeDescription } from '../../../shim/src/node/tooling/description.ts';
+import {
+  destination,
+  nodeFields,
+  type NodeDescription,
+  type Reader,
+} from '../../../shim/src/node/tooling/description.ts';
 import { browserNames } from '../browsers.ts';
 import { chooseSecretFile, type SecretFile } from '../nats-credentials.ts';
-import { parseAs, parseTrace } from '../options.ts';
+import { parseAs, parseSecretUrl, parseTrace } from '../options.ts';
 
 /** Receives the exit status of the command that was run. */
 export type Ended = (status: number) => void;
@@ -38,6 +43,20 @@ export function nodeOption(
 ): Option {
   return parsed(flags, description, (flag, value) =>
     parseAs<unknown>(nodeFields[field], flag, value),
+  );
+}
+
+/** An option whose value is a URL that may contain a secret, which its errors do not quote. */
+export function secretUrlOption(flags: string, description: string, read: Reader<unknown>): Option {
+  return parsed(flags, description, (flag, value) => parseSecretUrl(read, flag, value));
+}
+
+/** An option that allows connections to servers outside the browser. */
+export function destinationOption(flag: string, server: string, note = ''): Option {
+  return repeatable(
+    `${flag} <host[:port]>`,
+    `allow connections to ${server}, such as db.example:5432, *.example:443 or 192.0.2.0/24:80${note}`,
+    (value) => parseAs(destination, flag, value),
   );
 }
 

@@ -1,23 +1,43 @@
+import type { NodeExit } from '../client/page-connection.ts';
 import { deferred } from '../deferred.ts';
 
 /** Signals that end the tool, with the exit status a shell reports for them. */
-const signals = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const;
+export const signalStatus = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const;
+
+/** The signals that programs get to see. After SIGHUP no user is left to end one that stays. */
+export type ForwardedSignal = 'SIGINT' | 'SIGTERM';
 
 /**
  * Catches the signals that ask the tool to end.
  *
- * @returns a promise of the exit status, resolved by the first signal; a second one ends the
- *   process at once (the host closes what is left)
+ * @param forward - offers a signal to the running programs, and returns whether there are any. A
+ *   SIGINT after that is not offered. A repeated SIGTERM is, since `timeout` sends each signal twice.
+ * @returns a promise of the exit status, resolved by the first signal that is not forwarded; a further
+ *   one ends the process at once (the host closes what is left)
  */
-export function catchSignals(): Promise<number> {
+export function catchSignals(
+  forward: (signal: ForwardedSignal) => boolean = () => false,
+): Promise<number> {
   const { promise, resolve } = deferred<number>();
-  let asked = false;
-  for (const [signal, status] of Object.entries(signals)) {
+  let hasForwarded = false;
+  let isEnding = false;
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(signal, () => {
-      if (asked) process.exit(status);
-      asked = true;
-      resolve(status);
+      if (isEnding) process.exit(signalStatus[signal]);
+      if ((signal === 'SIGTERM' || (signal === 'SIGINT' && !hasForwarded)) && forward(signal)) {
+        hasForwarded = true;
+        return;
+      }
+      isEnding = true;
+      resolve(signalStatus[signal]);
     });
   }
   return promise;
+}
+
+/** Whether a node has ended by the default action of a signal, rather than with its page. */
+export function wasKilledBy(signal: ForwardedSignal, exit: NodeExit): boolean {
+  // A node whose program had not arrived yet is killed without a message.
+  const isByPage = exit.status === signalStatus[signal] || exit.message === undefined;
+  return exit.reason === 'killed' && isByPage;
 }

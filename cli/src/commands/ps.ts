@@ -63,7 +63,8 @@ export function ps(options: PsOptions): Promise<number> {
   if (!isInUse(profileDirectory(options))) return show([], options);
   const { network } = options;
   return withPage(options, false, async (page) => {
-    const answer = page.request((ids) => ({ type: 'nodes', ...ids, ...(network && { network }) }));
+    const wishes = { ...(network && { network }), ...(page.revision >= 1 && { processes: true }) };
+    const answer = page.request((ids) => ({ type: 'nodes', ...ids, ...wishes }));
     return show(list(nodeStatus)(await jsonOf(answer)), options);
   });
 }

@@ -13,13 +13,15 @@ import { Progress } from '../client/progress.ts';
 import { publish } from '../client/publish.ts';
 import { Session } from '../client/session.ts';
 import { copyInput, copyOutput } from '../client/stdio.ts';
+import { UserTerminal } from '../client/user-terminal.ts';
+import { deferred } from '../deferred.ts';
 import { ToolError, toolStatus } from '../errors.ts';
 import { readGuestFiles, writeOutputs } from '../guest-files.ts';
 import type { MountOption, PathPair, Publication } from '../options.ts';
 import { prepareProgram } from '../program.ts';
 import { chooseProfile } from './choose-profile.ts';
 import { killNode } from './farewell.ts';
-import { catchSignals } from './interruption.ts';
+import { catchSignals, signalStatus, wasKilledBy } from './interruption.ts';
 import { report } from './report.ts';
 
 /** The options of `backtab run`, checked. Those that are fields of the node's description are so named. */
@@ -63,7 +65,21 @@ function describe(program: string, args: readonly string[], options: RunOptions)
 
 /** Runs one program; resolves to the tool's exit status. */
 export async function run(program: string, args: string[], options: RunOptions): Promise<number> {
-  const interrupted = catchSignals();
+  let started: RemoteNode | undefined;
+  // What ends a node that the tool itself stops is not news.
+  let ending = false;
+  // Ends the tool with a status, without waiting for the rest of the output.
+  const aborted = deferred<number>();
+  const interrupted = catchSignals((signal) => {
+    if (ending || started?.signal(signal) !== true) return false;
+    void started.exited.then((exit) => {
+      if (!wasKilledBy(signal, exit)) return;
+      ending = true;
+      aborted.resolve(signalStatus[signal]);
+    });
+    return true;
+  });
+  const terminal = UserTerminal.open(() => aborted.resolve(toolStatus.killed));
   const progress = new Progress(process.stderr);
   const description = describe(program, args, options);
   const files = readGuestFiles(options.file, options.dir);
@@ -76,9 +92,6 @@ export async function run(program: string, args: string[], options: RunOptions):
     namedDisksOf(description).length > 0 || description.faults === true,
   );
   const opening = Session.open(profile, options.headful === true, progress);
-  let started: RemoteNode | undefined;
-  // What ends a node that the tool itself stops is not news.
-  let ending = false;
 
   const running = async (): Promise<number> => {
     const session = await opening;
@@ -88,24 +101,31 @@ export async function run(program: string, args: string[], options: RunOptions):
       program: prepared,
       files,
       progress: (message) => progress.show(message),
-      trace: (line) => process.stderr.write(`${line}\n`),
+      trace: (line) => process.stderr.write(line + (terminal?.newline ?? '\n')),
+      console: terminal,
     });
     started = node;
     void Promise.race([node.started, node.exited]).then(() => progress.clear());
     options.publish.forEach(({ port, udp }, index) =>
       published[index]?.serve(() => node.connect(port, udp)),
     );
-    void copyInput(process.stdin, node.stdin);
+    if (terminal) {
+      terminal.onresize((size) => node.resize(size));
+      terminal.copyKeys(node.stdin);
+    } else {
+      void copyInput(process.stdin, node.stdin);
+    }
     const [exit] = await Promise.all([
       node.exited,
       copyOutput(node.stdout, process.stdout),
       copyOutput(node.stderr, process.stderr),
     ]);
+    terminal?.restore();
     if (exit.reason === 'exit') await Promise.all(published.map((port) => port.delivered()));
     return ending ? exit.status : finish(exit, options.out);
   };
 
-  const races = [running(), interrupted];
+  const races = [running(), interrupted, aborted.promise];
   let timer: NodeJS.Timeout | undefined;
   if (options.timeout !== undefined) {
     races.push(
@@ -118,6 +138,7 @@ export async function run(program: string, args: string[], options: RunOptions):
     return await Promise.race(races);
   } finally {
     ending = true;
+    terminal?.restore();
     progress.clear();
     clearTimeout(timer);
     for (const port of published) port.close();

@@ -11,6 +11,7 @@ import { publish, type Published } from '../client/publish.ts';
 import { Session } from '../client/session.ts';
 import { copyOutput } from '../client/stdio.ts';
 import { parseCluster, type Cluster, type ClusterNode, type Endpoint } from '../cluster.ts';
+import { deferred } from '../deferred.ts';
 import { ToolError, toolStatus } from '../errors.ts';
 import { readGuestFiles } from '../guest-files.ts';
 import type { NatsCredentials, SecretFile } from '../nats-credentials.ts';
@@ -18,7 +19,7 @@ import { prepareProgram, type PreparedProgram } from '../program.ts';
 import { readTextFile } from '../text-file.ts';
 import { chooseProfile } from './choose-profile.ts';
 import { killNode } from './farewell.ts';
-import { catchSignals } from './interruption.ts';
+import { catchSignals, signalStatus, wasKilledBy, type ForwardedSignal } from './interruption.ts';
 
 /** The options of `backtab up`. */
 export interface UpOptions {
@@ -40,7 +41,8 @@ export async function up(
   credentials: NatsCredentials,
   secretFile: SecretFile | undefined,
 ): Promise<number> {
-  const interrupted = catchSignals();
+  let run: ClusterRun | undefined;
+  const interrupted = catchSignals((signal) => run?.signal(signal) ?? false);
   const progress = new Progress(process.stderr);
   const cluster = parseCluster(readTextFile(file), file, (server, ownFile) =>
     credentials.complete(server, ownFile ?? secretFile),
@@ -68,7 +70,6 @@ export async function up(
   );
   const profile = await chooseProfile(options.profile, options.browser, isShared);
   const opening = Session.open(profile, options.headful === true, progress);
-  let run: ClusterRun | undefined;
   const running = async () => {
     run = new ClusterRun(cluster, await opening, programs, published, options.trace);
     return run.finished(progress);
@@ -95,9 +96,16 @@ class ClusterRun {
   readonly #trace: readonly string[] | undefined;
   #firstPage: Promise<PageConnection> | undefined;
   #status = 0;
-  readonly #nodes: { readonly remote: RemoteNode; readonly description: NodeDescription }[] = [];
+  readonly #nodes: {
+    readonly name: string;
+    readonly remote: RemoteNode;
+    readonly description: NodeDescription;
+  }[] = [];
   // What ends nodes that the tool itself stops is not news.
   #stopped = false;
+  #signal: ForwardedSignal | undefined;
+  /** Once the nodes have been sent a signal: the status to end with, when they all have. */
+  readonly #shutDown = deferred<number>();
 
   constructor(
     cluster: Cluster,
@@ -126,8 +134,24 @@ class ClusterRun {
       const ended = this.#run(node, node.tab && node !== first);
       this.#ends.set(node.name, ended);
     }
-    await Promise.all(this.#ends.values());
-    return this.#status;
+    await Promise.race([Promise.all(this.#ends.values()), this.#shutDown.promise]);
+    return this.#signal === undefined ? this.#status : this.#shutDown.promise;
+  }
+
+  /** Sends a signal to the running nodes, and starts no more. @returns whether any is running */
+  signal(signal: ForwardedSignal): boolean {
+    const running = this.#nodes.filter(({ remote }) => remote.signal(signal));
+    if (running.length === 0 || this.#stopped) return false;
+    if (this.#signal !== undefined) return true;
+    this.#signal = signal;
+    const ends = running.map(async ({ name, remote }) => {
+      if (wasKilledBy(signal, await remote.exited)) return signalStatus[signal];
+      return (await this.#ends.get(name)) ?? 0;
+    });
+    void Promise.all(ends).then((statuses) => {
+      this.#shutDown.resolve(statuses.find((status) => status !== 0) ?? this.#status);
+    });
+    return true;
   }
 
   /** Kills what still runs, silently. */
@@ -157,10 +181,13 @@ class ClusterRun {
       if (exit.reason === 'exit') await Promise.all(published.map((port) => port.delivered()));
     } catch (error) {
       if (!(error instanceof ToolError)) throw error;
+      // A node that was still waiting for its turn.
+      if (this.#signal !== undefined) return signalStatus[this.#signal];
       const status = toolStatus.failure;
       exit = { status, reason: 'error', message: error.message, outputs: new Map() };
     }
     const { status, message } = exit;
+    if (this.#signal !== undefined && wasKilledBy(this.#signal, exit)) return status;
     if (message !== undefined && !this.#stopped) {
       const text = exit.reason === 'trap' ? `the program trapped: ${message}` : message;
       for (const line of text.trimEnd().split('\n'))
@@ -193,13 +220,14 @@ class ClusterRun {
     const program = this.#programs.get(node.path);
     if (!program) throw new ToolError(`${node.path} was not prepared`);
     const description = await this.#session.withGateway(node.description);
+    if (this.#signal !== undefined) throw new ToolError('the cluster is shutting down');
     const trace = this.#trace ?? description.trace;
     const remote = page.start(trace ? { ...description, trace } : description, {
       program,
       files: readGuestFiles(node.file, node.dir, ''),
       trace: (line) => process.stderr.write(`${node.name} | ${line}\n`),
     });
-    this.#nodes.push({ remote, description });
+    this.#nodes.push({ name: node.name, remote, description });
     // Nodes of a cluster share this terminal and have no input of their own.
     remote.stdin.close().catch(() => undefined);
     node.publish.forEach(({ port, udp }, index) => {

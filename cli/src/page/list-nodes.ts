@@ -5,9 +5,18 @@ import type { NodeStatus } from '../node-status.ts';
 const attempts = 8;
 
 /** The nodes of one network, or of all, by network and address. */
-export async function listNodes(only: string | undefined): Promise<NodeStatus[]> {
+export async function listNodes(
+  only: string | undefined,
+  withProcesses: boolean,
+): Promise<NodeStatus[]> {
   const names = only === undefined ? await listNetworks() : [only];
-  return (await Promise.all(names.map(nodesOf))).flat();
+  const nodes = (await Promise.all(names.map(nodesOf))).flat();
+  return withProcesses ? Promise.all(nodes.map(addProcesses)) : nodes;
+}
+
+async function addProcesses(node: NodeStatus): Promise<NodeStatus> {
+  const processes = node.responding ? await network(node.network).processes(node.name) : undefined;
+  return processes === undefined || processes.length === 0 ? node : { ...node, processes };
 }
 
 async function nodesOf(name: string): Promise<NodeStatus[]> {

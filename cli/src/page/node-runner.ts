@@ -6,6 +6,7 @@ import {
   type AdaptedProgram,
   type Network,
   type Node,
+  type SignalName,
 } from '../../../shim/src/node/index.ts';
 import { messageOf } from '../errors.ts';
 import { ChannelReset, readSized, writeAll, type Multiplexer } from '../multiplexer.ts';
@@ -66,10 +67,15 @@ export class NodeRunner {
         void serveDisks(message, this.#multiplexer);
         break;
       case 'nodes':
-        void answer(message, this.#multiplexer, () => listNodes(message.network));
+        void answer(message, this.#multiplexer, () =>
+          listNodes(message.network, message.processes === true),
+        );
         break;
       case 'kill':
-        this.#kill(message.node);
+        this.#kill(message.node, message.signal);
+        break;
+      case 'resize':
+        this.#nodes.get(message.node)?.node.resize(message.size.columns, message.size.rows);
         break;
       case 'connect':
         void this.#connect(message);
@@ -106,9 +112,9 @@ export class NodeRunner {
     this.#send({ type: 'faults-made', request });
   }
 
-  #kill(number: number): void {
+  #kill(number: number, signal: SignalName | undefined): void {
     const running = this.#nodes.get(number);
-    if (running) running.node.kill();
+    if (running) running.node.kill(signal);
     else this.#killed.add(number);
   }
 
@@ -192,7 +198,7 @@ export class NodeRunner {
         exit({ status: 137, reason: 'killed' });
         return;
       }
-      const { trace, ...description } = message;
+      const { trace, console: size, ...description } = message;
       node = spawn({
         ...description,
         program,
@@ -200,6 +206,12 @@ export class NodeRunner {
           message.files.map(({ path }, index) => [path, files[index] ?? new Uint8Array()]),
         ),
         progress: (text) => this.#send({ type: 'progress', node: message.node, message: text }),
+        ...(size && {
+          console: {
+            ...size,
+            enterRawMode: () => this.#send({ type: 'raw-mode', node: message.node }),
+          },
+        }),
         ...(trace && {
           trace: {
             packages: trace,

@@ -2,7 +2,7 @@
 import { browserProblem } from '../../../shim/src/node/index.ts';
 import { messageOf } from '../errors.ts';
 import { Multiplexer } from '../multiplexer.ts';
-import { protocolVersion, readToolMessage } from '../protocol.ts';
+import { protocolRevision, protocolVersion, readToolMessage } from '../protocol.ts';
 import { NodeRunner } from './node-runner.ts';
 
 function required(value: string | null, what: string): string {
@@ -29,7 +29,7 @@ socket.onopen = () => {
   multiplexer.control({
     type: 'ready',
     version: protocolVersion,
-    batches: true,
+    ...(parameters.has('revision') && { revision: protocolRevision }),
     problem: browserProblem(),
   });
 };

@@ -25,17 +25,28 @@ export interface Run {
   result: Promise<{ status: number | null; signal: string | null; out: string; err: string }>;
   /** Resolves when the tool's stdout, or its stderr, has contained the text, or matched. */
   said: (wanted: string | RegExp, stream?: 'out' | 'err') => Promise<void>;
+  /** The tool's stdout so far. */
+  printed: () => string;
 }
+
+/** With `pipe`, a test can write to the process's standard input. */
+type Input = 'ignore' | 'pipe';
 
 export function start(args: string[], env: NodeJS.ProcessEnv = {}): Run {
   return startProcess(node, [tool, ...args], env);
 }
 
-function startProcess(command: string, args: string[], env: NodeJS.ProcessEnv): Run {
+function startProcess(
+  command: string,
+  args: string[],
+  env: NodeJS.ProcessEnv,
+  input: Input = 'ignore',
+): Run {
   const child = spawn(command, args, {
     env: { ...process.env, XDG_CACHE_HOME: join(scratch, 'cache'), TMPDIR: scratch, ...env },
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: [input, 'pipe', 'pipe'],
   });
+  assert.ok(child.stdout && child.stderr);
   const streams = { out: child.stdout, err: child.stderr };
   const printed = { out: '', err: '' };
   for (const name of ['out', 'err'] as const) {
@@ -56,15 +67,15 @@ function startProcess(command: string, args: string[], env: NodeJS.ProcessEnv): 
     signal: child.signalCode,
     ...printed,
   }));
-  return { process: child, result, said };
+  return { process: child, result, said, printed: () => printed.out };
 }
 
 /**
  * Starts a shell command in a pseudo-terminal, by util-linux's `script`. `backtab` in it is the tool.
  * All that the terminal shows is the result's `out`.
  */
-export function startInTerminal(command: string, columns = 80): Run {
+export function startInTerminal(command: string, columns = 80, input: Input = 'ignore'): Run {
   const line = `stty cols ${columns}; backtab() { "$NODE" "$TOOL" "$@"; }; ${command}`;
   const env = { NODE: node, TOOL: tool, SHELL: '/bin/sh', TERM: 'xterm' };
-  return startProcess('script', ['-qec', line, '/dev/null'], env);
+  return startProcess('script', ['-qec', line, '/dev/null'], env, input);
 }

@@ -16,6 +16,13 @@ namespace kernel::host {
 // members that have become ready. The set itself is ready while there may be such members.
 inline constexpr uint64_t kPollSetDuration = 0xfa00'0000'0000'0000;
 
+// subscribe-duration with this duration plus a claim (outside.h) times 2^16 makes the claim, and
+// returns a pollable that is ready while events from outside wait. `poll` on it alone does not
+// wait, and returns the events. It is sent only to a host that has a poll set.
+inline constexpr uint64_t kOutsideDuration = 0xfb00'0000'0000'0000;
+
+// Once SIGKILL is claimed, as only a shared kernel does, get-stderr returns the stream for answers.
+
 // An IPv6 socket that is bound to ::ffff:0.0.0.0 is bound to the wildcards of both families.
 
 // set-send-buffer-size of a TCP or UDP socket with kSocketRequestBase plus one of these values

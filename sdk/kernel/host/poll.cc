@@ -24,6 +24,13 @@ class Watches {
   bool has_armed() const { return !known_.empty() || has_new(); }
   bool has_new() const { return !new_.empty(); }
 
+  bool HasArmedBesides(const Watch* watch) {
+    const auto has_other = [watch](List<Watch, ArmedList>& list) {
+      return !list.empty() && (list.front() != watch || list.back() != watch);
+    };
+    return has_other(known_) || has_other(new_);
+  }
+
   bool HasSet() {
     if (first_ == kNoPollable) Open();
     return has_set_;
@@ -133,6 +140,8 @@ namespace {
 constinit Watches watches;
 constinit Watch alarm([](Watch&) {});
 constinit Nanoseconds alarm_deadline = kNever;
+constinit const Watch* background = nullptr;
+constinit bool (*background_matters)() = nullptr;
 
 }  // namespace
 
@@ -164,7 +173,14 @@ void SetAlarm(Nanoseconds deadline) {
   alarm.Arm();
 }
 
-bool CanBeWoken() { return watches.has_armed(); }
+void SetBackgroundWatch(const Watch& watch, bool (*matters)()) {
+  background = &watch;
+  background_matters = matters;
+}
+
+bool CanBeWoken() {
+  return watches.HasArmedBesides(background) || (background != nullptr && background_matters());
+}
 
 bool HasNewWatches() { return watches.has_new(); }
 

@@ -53,6 +53,9 @@ bool Collect();
 // Makes Await end at this instant, or earlier.
 void SetAlarm(Nanoseconds deadline);
 
+// Makes this watch, which is always armed, count for CanBeWoken only while `matters` says so.
+void SetBackgroundWatch(const Watch& watch, bool (*matters)());
+
 // Whether anything could end Await: an armed watch or an alarm.
 bool CanBeWoken();
 

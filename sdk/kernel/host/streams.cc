@@ -59,7 +59,7 @@ struct StreamState {
   int32_t handle;
 };
 
-constinit StreamState states[3] = {};
+constinit StreamState states[4] = {};
 
 int32_t HandleOf(Stream stream) {
   StreamState& state = states[static_cast<int>(stream)];

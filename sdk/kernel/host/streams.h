@@ -10,7 +10,8 @@
 
 namespace kernel::host {
 
-enum class Stream : uint8_t { kInput, kOutput, kError };
+// kAnswer is for a shared kernel's answers to the host's questions (extensions.h).
+enum class Stream : uint8_t { kInput, kOutput, kError, kAnswer };
 
 bool IsTerminal(Stream stream);
 

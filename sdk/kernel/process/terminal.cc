@@ -6,31 +6,13 @@
 #include <string_view>
 
 #include "process/arguments.h"
-#include "process/identity.h"
+#include "process/process.h"
 #include "system_call.h"
 
 namespace kernel {
 namespace {
 
-// Linux's struct termios, which is shorter than the C library's.
-struct Termios {
-  uint32_t input_flags;
-  uint32_t output_flags;
-  uint32_t control_flags;
-  uint32_t local_flags;
-  uint8_t line_discipline;
-  uint8_t control_characters[19];
-};
-
-constinit Termios settings = {
-    .input_flags = ICRNL | IXON | IUTF8,
-    .output_flags = OPOST | ONLCR,
-    .control_flags = B38400 | CS8 | CREAD,
-    .local_flags = ISIG | ICANON | ECHO | ECHOE | ECHOK | ECHOCTL | ECHOKE | IEXTEN,
-    .line_discipline = 0,
-    // From VINTR to VLNEXT.
-    .control_characters = {3, 28, 127, 21, 4, 0, 1, 0, 17, 19, 26, 0, 18, 15, 23, 22},
-};
+constinit Termios settings = InitialTermios(IUTF8);
 
 // All zero until it is first read or set.
 constinit winsize window = {};
@@ -62,13 +44,18 @@ long TerminalIoctl(uint32_t request, UserAddress argument) {
       return User<winsize>(argument).Write(window);
     case TIOCSWINSZ:
       return User<winsize>(argument).Read(window);
-    case TIOCGPGRP:
     case TIOCGSID:
-      return User<int>(argument).Write(ProcessId());
+      return User<int>(argument).Write(CurrentProcess().session);
+    case TIOCGPGRP:
+      // Every process may read and write, so each is in the foreground.
+      return User<int>(argument).Write(CurrentProcess().group);
     case TIOCSPGRP: {
       int group = 0;
       RETURN_IF_ERROR(User<int>(argument).Read(group));
-      return group == ProcessId() ? 0 : group < 0 ? -EINVAL : -ESRCH;
+      if (group < 0) return -EINVAL;
+      return group == CurrentProcess().group || (group > 0 && FindProcess(group) != nullptr)
+                 ? 0
+                 : -ESRCH;
     }
     case TIOCOUTQ:
       return User<int>(argument).Write(0);

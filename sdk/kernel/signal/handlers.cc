@@ -7,6 +7,7 @@
 #include "base/user_memory.h"
 #include "gate/interface.h"
 #include "process/placement.h"
+#include "signal/outside.h"
 #include "signal/pending.h"
 #include "system_call.h"
 #include "thread/thread.h"
@@ -117,6 +118,7 @@ long ChangeAction(int number, User<SignalAction> change, User<SignalAction> old,
     action.flags &= kKnownFlags;
     action.mask[0] &= ~static_cast<uint32_t>(kUnblockable);
     raise_abort = RaiseAbort;
+    AcceptOutsideSignals();
     SetAction(number, action);
     if ((Signals().ignored & signal) != 0) {
       Signals().queue.Discard(signal);

@@ -8,6 +8,7 @@
 
 #include "fd/file.h"
 #include "fd/table.h"
+#include "signal/outside.h"
 #include "signal/pending.h"
 #include "system_call.h"
 #include "wait/wait_queue.h"
@@ -82,6 +83,8 @@ class SignalFd final : public File, private Waiter {
 };
 
 }  // namespace
+
+[[gnu::constructor]] static void AcceptSignalsToRead() { AcceptBlockedOutsideSignals(); }
 
 SYSTEM_CALL(signalfd4, (int descriptor, User<SignalSet> wanted, size_t size, int flags)) {
   SignalSet set = 0;

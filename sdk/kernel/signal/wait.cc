@@ -4,12 +4,15 @@
 
 #include "base/time.h"
 #include "host/clock.h"
+#include "signal/outside.h"
 #include "signal/pending.h"
 #include "signal/send.h"
 #include "system_call.h"
 #include "wait/scheduler.h"
 
 namespace kernel {
+
+[[gnu::constructor]] static void AcceptSignalsToAwait() { AcceptBlockedOutsideSignals(); }
 
 SYSTEM_CALL(rt_sigsuspend, (User<SignalSet> mask, size_t size)) {
   if (!mask) return -EFAULT;

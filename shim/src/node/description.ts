@@ -65,6 +65,15 @@ export const destination = stringOf(
   },
 );
 
+/** Its error does not quote the value, which contains the gateway's token. */
+const gatewayUrl: Reader<string> = (value) => {
+  const { raw } = value;
+  if (typeof raw === 'string' && URL.canParse(raw) && /^wss?:.*\/$/.test(new URL(raw).href)) {
+    return raw;
+  }
+  throw value.error('expected the address of a WebSocket, ws: or wss:, that ends in "/"');
+};
+
 // A new field also needs a flag in cli/src/command-line/run.ts, and a row in docs/reference/node-options.md.
 /**
  * The reader of each field of a node's description. The description contains everything about a
@@ -135,12 +144,7 @@ export const nodeFields = {
    */
   connect: optional(list(destination)),
   /** The WebSocket URL of the Wisp gateway, such as `wss://gateway.example/TOKEN/`. */
-  gateway: optional(
-    stringOf(
-      'the address of a WebSocket, ws: or wss:, that ends in "/"',
-      (text) => URL.canParse(text) && /^wss?:.*\/$/.test(new URL(text).href),
-    ),
-  ),
+  gateway: optional(gatewayUrl),
   /** Absolute paths of files and directory trees to read back after the program has ended. */
   outputs: optional(list(guestPath), []),
   /** Which standard streams are terminals. By default none is. */

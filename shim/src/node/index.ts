@@ -7,7 +7,8 @@
 export { spawn, type ExitStatus, type Node } from './page/spawn.ts';
 export { browserProblem } from '../abi/browser-problem.ts';
 export { DEFAULT_NETWORK } from './description.ts';
-export type { SpawnOptions } from './page/options.ts';
+export type { ConsoleOptions, SpawnOptions } from './page/options.ts';
+export type { SignalName } from './signals.ts';
 export type { CarrierChoice, CarrierName } from './carriers.ts';
 export type { NatsOptions } from '../net/carrier/nats/options.ts';
 export { network, type Network, type NetworkOptions } from './page/network.ts';
@@ -27,6 +28,7 @@ export type {
   UDPSocketOptions,
 } from '../net/direct-sockets.ts';
 export type { NodeInfo, StackInfo } from '../net/inspection.ts';
+export type { ProcessInfo } from '../wasi/process-listing.ts';
 export type { Counters } from '../net/counters.ts';
 export type { NetError } from '../net/errors.ts';
 export type { Policy } from '../net/policy.ts';

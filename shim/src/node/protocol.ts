@@ -1,3 +1,4 @@
+import type { Claims, WindowSize } from '../wasi/outside.ts';
 import type { AdaptedProgram } from '../wasi/program.ts';
 import type { NodeDescription } from './description.ts';
 
@@ -27,6 +28,8 @@ export interface StartMessage {
   readonly files: Readonly<Record<string, Uint8Array>>;
   /** The address of the module for networks across machines. */
   readonly natsUrl: string;
+  /** The console that the streams offer, and whether its terminal is in raw mode already. */
+  readonly console: { readonly size: WindowSize; readonly isRaw: boolean } | undefined;
 }
 
 /** The streams a program writes. */
@@ -37,6 +40,9 @@ export type ToWorker =
   /** Bytes for stdin; never more than the worker granted. */
   | { readonly type: 'stdin'; readonly bytes: Uint8Array }
   | { readonly type: 'stdin-end' }
+  /** A signal that the program has claimed. */
+  | { readonly type: 'signal'; readonly number: number }
+  | { readonly type: 'resize'; readonly size: WindowSize }
   /** The page's consumer took this many bytes of an output. */
   | { readonly type: 'credit'; readonly stream: OutputName; readonly bytes: number }
   /** Nobody reads this output any more. */
@@ -64,6 +70,7 @@ export type FromWorker =
   | { readonly type: 'stdin-credit'; readonly bytes: number }
   /** The program closed its stdin. */
   | { readonly type: 'stdin-closed' }
+  | { readonly type: 'claims'; readonly claims: Claims }
   /** What takes noticeable time before the program starts. */
   | { readonly type: 'progress'; readonly message: string }
   | { readonly type: 'trace'; readonly line: string }

@@ -4,6 +4,7 @@ import type { Readiness } from '../abi/readiness.ts';
 import type { CliInterfaces } from '../generated/cli.ts';
 import { streamClosed } from './io.ts';
 import { ByteInputStream, ByteOutputStream } from './io-streams.ts';
+import type { Outside } from './outside.ts';
 
 /**
  * Where standard input comes from. `ready()` is true when there are bytes or the end was reached.
@@ -52,7 +53,10 @@ export interface CliOptions {
 }
 
 /** Makes all interfaces of wasi:cli but `exit`, which belongs to the run of a program. */
-export function createCli(options: CliOptions): Omit<CliInterfaces, 'wasi:cli/exit'> {
+export function createCli(
+  options: CliOptions,
+  outside?: Outside,
+): Omit<CliInterfaces, 'wasi:cli/exit'> {
   const { stdin, stdout, stderr, terminals } = options;
   return {
     'wasi:cli/environment': {
@@ -62,7 +66,7 @@ export function createCli(options: CliOptions): Omit<CliInterfaces, 'wasi:cli/ex
     },
     'wasi:cli/stdin': { getStdin: () => new StandardInput(stdin) },
     'wasi:cli/stdout': { getStdout: () => new StandardOutput(stdout) },
-    'wasi:cli/stderr': { getStderr: () => new StandardOutput(stderr) },
+    'wasi:cli/stderr': { getStderr: () => new StandardOutput(outside?.openAnswers() ?? stderr) },
     'wasi:cli/terminal-stdin': {
       getTerminalStdin: () => (terminals.stdin ? {} : undefined),
     },

@@ -1,8 +1,9 @@
 /** wasi:clocks over the browser's clocks and timers. */
 import type { Readiness } from '../abi/readiness.ts';
 import type { ClocksInterfaces, Datetime } from '../generated/clocks.ts';
-import { POLL_SET_DURATION } from './extensions.ts';
+import { OUTSIDE_DURATION, POLL_SET_DURATION } from './extensions.ts';
 import { ReadinessPollable } from './io.ts';
+import type { Outside } from './outside.ts';
 import { PollSet } from './poll-set.ts';
 
 const NANOSECONDS_PER_MILLISECOND = 1e6;
@@ -16,8 +17,10 @@ const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 /**
  * Makes the interfaces of wasi:clocks. The monotonic clock counts from the creation of the worker;
  * browsers round it to between 5 µs and 1 ms.
+ *
+ * @param outside - signals for the program, which subscribes to them by a special duration
  */
-export function createClocks(): ClocksInterfaces {
+export function createClocks(outside?: Outside): ClocksInterfaces {
   // Steps of the clock can be seen only by waiting for one, so that is put off until asked for.
   let resolution: number | undefined;
   const monotonicResolution = (): number => (resolution ??= measureResolution());
@@ -26,10 +29,7 @@ export function createClocks(): ClocksInterfaces {
       now: monotonicNow,
       resolution: monotonicResolution,
       subscribeInstant: (when) => new ReadinessPollable(timer(when)),
-      subscribeDuration: (when) =>
-        new ReadinessPollable(
-          when === POLL_SET_DURATION ? new PollSet() : timer(monotonicNow() + when),
-        ),
+      subscribeDuration: (when) => new ReadinessPollable(readinessAfter(when, outside)),
     },
     'wasi:clocks/wall-clock': {
       now: () => toDatetime(Date.now()),
@@ -48,6 +48,17 @@ export function createClocks(): ClocksInterfaces {
       utcOffset: (when) => offsetInSeconds(toDate(when)),
     },
   };
+}
+
+/** A timer, unless the duration is one of the kernel's extensions. */
+function readinessAfter(duration: number, outside: Outside | undefined): Readiness {
+  if (duration === POLL_SET_DURATION) return new PollSet();
+  const claims = (duration - OUTSIDE_DURATION) / 2 ** 16;
+  if (outside === undefined || claims < 0 || claims >= 2 ** 32) {
+    return timer(monotonicNow() + duration);
+  }
+  outside.claim(claims);
+  return outside;
 }
 
 /** Nanoseconds since the worker began; an integer. */

@@ -7,6 +7,18 @@
 /** `subscribe-duration` with this duration, in nanoseconds, returns a poll set. */
 export const POLL_SET_DURATION = 0xfa * 2 ** 56;
 
+/** `subscribe-duration` with this duration plus claims times 2^16 subscribes to events from outside. */
+export const OUTSIDE_DURATION = 0xfb * 2 ** 56;
+
+/** The highest bit of the claims; the others stand for signals. */
+export const RAW_TERMINAL_CLAIM = 2 ** 31;
+
+/** The claim of SIGKILL, which only a shared kernel makes. Its `get-stderr` is then for answers. */
+export const PROCESSES_CLAIM = 1 << 8;
+
+/** The kinds of events from outside, beside the numbers of signals. */
+export const outsideEvents = { windowSize: 64, rawTerminal: 65, listProcesses: 66 } as const;
+
 const SOCKET_REQUEST_BASE = 1n << 52n;
 
 /** Values of a socket's `set-send-buffer-size` that are requests; `SocketRequest` says what for. */

@@ -5,6 +5,7 @@
 import { Trap, WitError } from '../abi/errors.ts';
 import type { Readiness } from '../abi/readiness.ts';
 import type { IoError, IoInterfaces, Pollable, StreamError } from '../generated/io.ts';
+import { Outside } from './outside.ts';
 import { PollSet, type Member } from './poll-set.ts';
 
 /** An `error` resource that has nothing but a message. */
@@ -118,9 +119,10 @@ export class ReadinessPollable implements Pollable, Readiness {
     return false;
   }
 
-  /** What `poll` returns for this pollable followed by others, if this one is a poll set. */
-  pollAsSet(pollables: readonly Pollable[]): number[] | undefined {
+  /** What `poll` returns for this pollable followed by others, if this one is an extension. */
+  pollAsExtension(pollables: readonly Pollable[]): number[] | undefined {
     const set = this.#readiness;
+    if (set instanceof Outside && pollables.length === 1) return set.take();
     if (!(set instanceof PollSet)) return undefined;
     const numbers: number[] = [];
     for (let index = 1; index < pollables.length; index++) {
@@ -179,7 +181,7 @@ export function createIo(): IoInterfaces {
 function poll(pollables: readonly Pollable[]): readonly number[] | Promise<readonly number[]> {
   if (pollables.length === 0) throw new Trap('poll was called with an empty list');
   const [first] = pollables;
-  const numbers = first instanceof ReadinessPollable ? first.pollAsSet(pollables) : undefined;
+  const numbers = first instanceof ReadinessPollable ? first.pollAsExtension(pollables) : undefined;
   if (numbers !== undefined) return numbers;
   if (pollables.length > FEW) return pollMany(pollables);
   const ready = readyIndices(pollables);

@@ -40,6 +40,25 @@ export function testPages(pages: () => Pages): void {
     await page.close();
   });
 
+  test('kill with a signal runs the handler, or takes the default action', async () => {
+    const page = await pages().open();
+    const terminate = async (args: string[]) => {
+      assert.equal(
+        await start(page, { program: program('shutdown'), args }),
+        'localhost is ready\n',
+      );
+      return page.evaluate(async () => {
+        globalThis.node.kill('SIGWINCH');
+        globalThis.node.kill('SIGTERM');
+        const { status, reason } = await globalThis.node.exited;
+        return [status, reason];
+      });
+    };
+    assert.deepEqual(await terminate([]), [7, 'exit']);
+    assert.deepEqual(await terminate(['spin']), [143, 'killed']);
+    await page.close();
+  });
+
   test('spawn refuses a name of the wrong form with a TypeError', async () => {
     const page = await pages().open();
     await assert.rejects(

@@ -127,7 +127,7 @@ export class Tool {
 
   /** Ends what a failed test has left running, and with it the browser; removes the profile. */
   async dispose(): Promise<void> {
-    for (const { child } of this.#started) child.kill('SIGINT');
+    for (const { child } of this.#started) child.kill('SIGHUP');
     await Promise.all(this.#started.map(({ finished }) => finished));
     rmSync(this.profile, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
   }

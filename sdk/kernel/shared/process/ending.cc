@@ -6,6 +6,7 @@
 #include "process/exit.h"
 #include "shared/process/init.h"
 #include "shared/process/wait.h"
+#include "shared/tty/sessions.h"
 #include "signal/send.h"
 #include "signal/signal_timer.h"
 #include "system_call.h"
@@ -86,6 +87,7 @@ void BecomeZombie(SharedProcess& process) {
   process.signals.queue.Discard(~SignalSet{0});
   ReleaseVforkParent(process);
   process.state = State::kZombie;
+  LeaveTerminal(process);
   GiveUpChildren(process);
   if (process.parent != nullptr && TiesGroup(*process.parent, process)) {
     HangUpIfOrphaned(process.group);

@@ -16,6 +16,7 @@ constexpr size_t kMostProcesses = 2048;
 void Inherit(SharedProcess& child, const SharedProcess& parent) {
   child.group = parent.group;
   child.session = parent.session;
+  child.session_without_terminal = parent.session_without_terminal;
   child.arguments = parent.arguments;
   child.arguments_address = parent.arguments_address;
   child.main_stack = parent.main_stack;

@@ -12,6 +12,7 @@
 #include "shared/process/exec.h"
 #include "shared/process/images.h"
 #include "shared/process/program_thread.h"
+#include "shared/tty/outside.h"
 #include "thread/reports.h"
 #include "wait/threading.h"
 
@@ -41,6 +42,7 @@ void StartFirstProcess() {
   {
     const ActingAs first(*process);
     PrepareFirstProcess();
+    StartTerminals();
   }
   thread->Start(entry, process->first_stack, false);
 }

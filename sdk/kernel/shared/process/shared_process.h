@@ -50,6 +50,8 @@ struct SharedProcess : Process, ListNode<SharedProcess>, Allocated {
   int exit_signal = SIGCHLD;
   // A fatal signal that arrived while it was stopped.
   int deferred_signal = 0;
+  // The session whose controlling terminal it has given up, or 0.
+  int session_without_terminal = 0;
   bool has_called_exec = false;
   VforkWait* vfork_wait = nullptr;
   Nanoseconds ended_threads_cpu_time = 0;

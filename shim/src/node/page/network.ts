@@ -4,8 +4,10 @@ import { checkName } from '../../net/directory.ts';
 import { inspectNetwork, type NodeInfo } from '../../net/inspection.ts';
 import { type LockHolder, WebLocks } from '../../net/locks.ts';
 import { waitForListener } from '../../net/wait-for-listener.ts';
+import type { ProcessInfo } from '../../wasi/process-listing.ts';
 import { pagePorts } from '../carriers.ts';
 import { DEFAULT_NETWORK, type NodeDescription } from '../description.ts';
+import { askForProcesses } from '../process-questions.ts';
 import { reachOf } from '../reach.ts';
 import { natsModule } from './nats-module.ts';
 import { openSite, type SiteOptions } from './site.ts';
@@ -27,6 +29,13 @@ export interface NetworkOptions extends NodeLikeOptions {
 export interface Network extends JoiningSockets {
   /** Lists every node with its listeners, connections and counters. */
   inspect(): Promise<readonly NodeInfo[]>;
+  /**
+   * Lists the processes of a node in this browser, the oldest first. The list is empty for a program
+   * that cannot start processes, and `undefined` if the node does not answer within two seconds.
+   *
+   * @param node - The node's name.
+   */
+  processes(node: string): Promise<readonly ProcessInfo[] | undefined>;
   /**
    * Resolves once a node listens on `host:port`, so that you can start a client after its server.
    * It does not open a connection.
@@ -77,6 +86,7 @@ export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): N
         carrier: broadcastChannelCarrier,
         locks: new WebLocks(navigator.locks),
       }),
+    processes: (node) => askForProcesses(name, node),
     waitForListener: (host, port, { signal } = {}) =>
       waitForListener(name, {
         host,

@@ -129,6 +129,10 @@ test('what is wrong is named before anything starts', () => {
   refuses({ connect: ['db.example:x'], gateway }, 'connect[0]: expected a destination such as ');
   for (const other of ['https://gateway.example/', 'wss://gateway.example/token', 'gateway']) {
     refuses({ connect, gateway: other }, 'gateway: expected the address of a WebSocket');
+    assert.throws(
+      () => describeNode({ program: 'p', connect, gateway: other }),
+      (error: Error) => !error.message.includes(other),
+    );
   }
   refuses({ trace: { packages: ['files'] } }, 'trace[0]: expected one of io, clocks, ');
   refuses({ outputs: ['out'] }, 'outputs[0]: expected a path that begins with "/"');

@@ -1,9 +1,24 @@
-import { JsonValue } from '../../json.ts';
+import { integer, JsonValue, object } from '../../json.ts';
+import type { WindowSize } from '../../wasi/outside.ts';
 import type { AdaptedProgram } from '../../wasi/program.ts';
 import { guestPath, nodeFieldsOf, readNode, type NodeDescription } from '../description.ts';
 
 /** The fields of a description that `spawn` also takes in handier forms. */
 type HandyField = 'mounts' | 'terminal' | 'trace';
+
+/** The terminal that a node's console is shown in. */
+export interface ConsoleOptions {
+  /** The initial width, in characters. */
+  readonly columns: number;
+  /** The initial height, in characters. */
+  readonly rows: number;
+  /**
+   * For a terminal that edits and echoes lines by itself. It is called once, when a program first
+   * reads from the console or changes its settings; the terminal must then switch to raw mode.
+   * Without it, the terminal is taken to be raw from the start, as an emulator is.
+   */
+  readonly enterRawMode?: () => void;
+}
 
 /** The options of {@link spawn}. */
 export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>> {
@@ -21,8 +36,14 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
    * parent directories are created. A path that ends in `/` creates an empty directory.
    */
   readonly files?: Readonly<Record<string, Uint8Array>>;
-  /** Which standard streams are terminals. By default none is. */
+  /** Which standard streams are terminals. By default none is, or all with `console`. */
   readonly terminal?: boolean | Partial<NodeDescription['terminal']>;
+  /**
+   * Gives a program that has processes a real terminal, with line editing, echo and job control.
+   * Write keys to `stdin` unchanged, and show `stdout`, which includes standard error, in a terminal
+   * emulator. For other programs it means the same as `terminal: true`.
+   */
+  readonly console?: ConsoleOptions;
   /**
    * Receives a short message when the start is slow, for example while a large disk is read or a
    * disk is in use.
@@ -55,7 +76,7 @@ export function describeNode(options: SpawnOptions): NodeDescription {
   const args = options.args ?? [];
   const env = options.env ?? {};
   const mounts = options.mounts ?? {};
-  const terminal = options.terminal ?? false;
+  const terminal = options.terminal ?? Boolean(options.console);
   const { trace } = options;
   const on = (stream: keyof NodeDescription['terminal']): boolean =>
     typeof terminal === 'boolean' ? terminal : (terminal[stream] ?? false);
@@ -76,7 +97,15 @@ export function describeNode(options: SpawnOptions): NodeDescription {
       'the address of a gateway, which the option connect needs',
     );
   }
+  if (options.console && !(node.terminal.stdin && node.terminal.stdout)) {
+    throw new JsonValue(undefined, ['console']).error('stdin and stdout must be terminals');
+  }
   return node;
+}
+
+/** @throws JsonError, a TypeError that begins with `key` */
+export function readWindowSize(key: string, { columns, rows }: WindowSize): WindowSize {
+  return object({ columns: integer, rows: integer })(new JsonValue({ columns, rows }, [key]));
 }
 
 /**

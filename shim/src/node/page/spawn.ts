@@ -1,20 +1,22 @@
 import { browserProblem } from '../../abi/browser-problem.ts';
+import { JsonValue, oneOf } from '../../json.ts';
 import { WebLocks } from '../../net/locks.ts';
 import { DEFAULT_NETWORK, namedDisksOf, type NodeDescription } from '../description.ts';
 import { machineId } from '../machine-id.ts';
 import { natsModule } from './nats-module.ts';
-import { describeNode, type SpawnOptions } from './options.ts';
+import { describeNode, readWindowSize, type SpawnOptions } from './options.ts';
 import { originPorts } from './origin-ports.ts';
 import { InputWriter, OutputReader } from './streams.ts';
 import { askForPersistence } from './persistence.ts';
 import type { FromWorker, ProgramSource, ToWorker } from '../protocol.ts';
 import { reportDeath } from '../reach.ts';
+import { isFatal, signalNames, signalNumbers, type SignalName } from '../signals.ts';
 
 /** How a node ended. */
 export interface ExitStatus {
   /**
-   * The exit status, 0 to 255. It is 134 for a trap, 137 for a kill and 125 for an error in
-   * backtab.
+   * The exit status, 0 to 255. It is 134 for a trap, 137 for a kill, 128 plus the number of any
+   * other signal that has ended the program, and 125 for an error in backtab.
    */
   readonly status: number;
   /** Whether the program exited, trapped or was killed, or whether backtab failed. */
@@ -50,10 +52,22 @@ export interface Node {
    */
   readonly exited: Promise<ExitStatus>;
   /**
-   * Ends the program immediately, like `SIGKILL`. Dirty data is not written back, and peers see a
-   * reset.
+   * Without a signal, or with `SIGKILL`, ends all processes immediately. Dirty data is not written
+   * back, and peers see a reset.
+   *
+   * Any other signal goes to the program's handler, so that a server can shut down cleanly. A
+   * program without a handler gets the default action, which for `SIGTERM` is the same as a kill.
+   * `SIGINT` goes to the foreground process group, like Ctrl-C, and other signals go to the first
+   * process.
+   *
+   * @throws TypeError if the name is not that of a signal.
    */
-  kill(): void;
+  kill(signal?: SignalName): void;
+  /**
+   * Changes the size of the `console`, and sends `SIGWINCH` to its foreground process group. It has
+   * no effect on a node without one.
+   */
+  resize(columns: number, rows: number): void;
 }
 
 /**
@@ -63,10 +77,15 @@ export interface Node {
  * even if its worker is busy. Closing, reloading or leaving the page kills the node. Only data that
  * the program has passed to `fsync` is then sure to survive.
  *
- * @throws TypeError if an option is invalid. All other failures are reported by `exited`.
+ * @throws TypeError if an option is invalid. Outside a browser it throws an Error. All other
+ *   failures are reported by `exited`.
  */
 export function spawn(options: SpawnOptions): Node {
-  return new PageNode(options, describeNode(options));
+  const node = describeNode(options);
+  if (typeof Worker === 'undefined') {
+    throw new Error('spawn needs a browser; from Node.js, start "backtab run" as a child process');
+  }
+  return new PageNode(options, node);
 }
 
 const WORKER_REMEDY =
@@ -91,10 +110,18 @@ class PageNode implements Node {
   readonly #portRequests = new Map<string, () => void>();
   /** Tells other machines that the node is dead; undefined where there are none. */
   #reportDeath: (() => Promise<void>) | undefined;
+  readonly #hasConsole: boolean;
+  /** Undefined once it has been called. */
+  #enterRawMode: (() => void) | undefined;
+  /** The signals that the program wants to be sent: bit n - 1 stands for signal n. */
+  #claimedSignals = 0;
   #workerUrl = '';
   #ended = false;
 
   constructor(options: SpawnOptions, node: NodeDescription) {
+    const size = options.console ? readWindowSize('console', options.console) : undefined;
+    this.#hasConsole = size !== undefined;
+    this.#enterRawMode = options.console?.enterRawMode;
     this.#trace = options.trace;
     this.#progress = options.progress;
     this.started = this.#startedResolvers.promise;
@@ -155,12 +182,30 @@ class PageNode implements Node {
       node: { argv0, network: DEFAULT_NETWORK, ...node },
       files: options.files ?? {},
       natsUrl,
+      console: size && { size, isRaw: this.#enterRawMode === undefined },
     });
   }
 
-  kill(): void {
-    const status = { status: 137, reason: 'killed', message: 'killed', outputs: {} } as const;
-    this.#end(status, this.#reportDeath);
+  kill(signal?: SignalName): void {
+    // A page may use the method as an event listener, which gets the event.
+    const given: unknown = typeof signal === 'object' ? undefined : signal;
+    const name = oneOf(...signalNames)(new JsonValue(given ?? 'SIGKILL', ['signal']));
+    const number = signalNumbers[name];
+    if (name !== 'SIGKILL' && (this.#claimedSignals & (1 << (number - 1))) !== 0) {
+      this.#post({ type: 'signal', number });
+    } else if (isFatal(name)) {
+      // The page does this itself, since the worker may be too busy to take a message.
+      const message = name === 'SIGKILL' ? 'killed' : `killed by ${name}`;
+      this.#end(
+        { status: 128 + number, reason: 'killed', message, outputs: {} },
+        this.#reportDeath,
+      );
+    }
+  }
+
+  resize(columns: number, rows: number): void {
+    const size = readWindowSize('size', { columns, rows });
+    if (this.#hasConsole) this.#post({ type: 'resize', size });
   }
 
   readonly #onPageHide = (): void => {
@@ -198,6 +243,14 @@ class PageNode implements Node {
         break;
       case 'stdin-closed':
         this.#input.close();
+        break;
+      case 'claims':
+        this.#claimedSignals = message.claims.signals;
+        if (message.claims.rawTerminal) {
+          const enter = this.#enterRawMode;
+          this.#enterRawMode = undefined;
+          enter?.();
+        }
         break;
       case 'progress':
         this.#progress?.(message.message);

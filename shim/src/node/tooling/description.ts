@@ -31,5 +31,7 @@ export {
   type NodeDescription,
 } from '../description.ts';
 export { faultFields, type FaultList } from '../fault-list.ts';
+export { processList } from '../process-questions.ts';
+export { signalNames } from '../signals.ts';
 export { nativeNatsServer } from '../nats-options.ts';
 export { hideCredentials } from '../../net/carrier/nats/address.ts';

@@ -6,6 +6,7 @@ import { createCli, type CliOptions } from '../../wasi/cli.ts';
 import { createClocks } from '../../wasi/clocks.ts';
 import { runCommand, type Outcome } from '../../wasi/command/run-command.ts';
 import { createFilesystem } from '../../wasi/filesystem.ts';
+import type { Outside } from '../../wasi/outside.ts';
 import type { Program } from '../../wasi/program.ts';
 import { createRandom } from '../../wasi/random.ts';
 import { createSockets } from '../../wasi/sockets.ts';
@@ -20,6 +21,8 @@ export interface NodeParts {
   readonly stack: Promise<Stack>;
   /** Arguments, environment and standard streams. */
   readonly cli: CliOptions;
+  /** Signals for the program, and the state of its terminal. */
+  readonly outside?: Outside;
   /** Written before the program starts: absolute guest path → contents. */
   readonly files: Readonly<Record<string, Uint8Array>>;
   /** Read back when the program has ended: absolute guest paths of files and directories. */
@@ -57,8 +60,8 @@ export async function runNode(parts: NodeParts): Promise<NodeResult> {
     const address = stack.address('ipv4');
     parts.onstarted(stack.name ?? '', address === undefined ? '' : formatAddress(address));
     const world = {
-      ...createCli(parts.cli),
-      ...createClocks(),
+      ...createCli(parts.cli, parts.outside),
+      ...createClocks(parts.outside),
       ...createRandom(),
       ...createFilesystem({ mounts: mounts.all }),
       ...createSockets(stack),

@@ -6,6 +6,7 @@ import { diskStorage, MemoryStore, openDisk, supportsLogs, type Disk } from '../
 import { broadcastChannelCarrier } from '../../net/carrier/broadcastchannel.ts';
 import type { Reach } from '../../net/carrier/reach.ts';
 import { Stack } from '../../net/stack.ts';
+import { Outside } from '../../wasi/outside.ts';
 import { loadProgram, type Program } from '../../wasi/program.ts';
 import { FaultyParts } from './faulty-parts.ts';
 import { Mounts } from './mounts.ts';
@@ -17,6 +18,7 @@ import {
   type StartMessage,
   type ToWorker,
 } from '../protocol.ts';
+import { answerProcessQuestions } from '../process-questions.ts';
 import { reachOf } from '../reach.ts';
 import { RemoteLocks } from './remote-locks.ts';
 import { RemotePorts } from './remote-ports.ts';
@@ -33,6 +35,7 @@ const post = (message: FromWorker, transfer: Transferable[] = []): void => {
 class WorkerNode {
   readonly #locks = new RemoteLocks(post, navigator.locks);
   readonly #ports = new RemotePorts(post);
+  readonly #outside = new Outside((claims) => post({ type: 'claims', claims }));
   readonly #stdin: ReceivedInput;
   readonly #outputs: { readonly stdout: PostedOutput; readonly stderr: PostedOutput };
   #mounts: Mounts | undefined;
@@ -46,6 +49,8 @@ class WorkerNode {
     this.#stdin = new ReceivedInput((bytes) => {
       post({ type: 'stdin-credit', bytes });
     }, STREAM_WINDOW);
+    if (start.console !== undefined) this.#outside.resize(start.console.size);
+    if (start.console?.isRaw === true) this.#outside.reportRawTerminal();
     void this.#run(start);
   }
 
@@ -56,6 +61,12 @@ class WorkerNode {
         break;
       case 'stdin-end':
         this.#stdin.end();
+        break;
+      case 'signal':
+        this.#outside.signal(message.number);
+        break;
+      case 'resize':
+        this.#outside.resize(message.size);
         break;
       case 'credit':
         this.#outputs[message.stream].grant(message.bytes);
@@ -108,16 +119,22 @@ class WorkerNode {
       stack: this.#join(node, reaching, faults),
       cli: {
         args: [node.argv0, ...node.args],
-        env: Object.entries(node.env),
+        // The kernel takes its host name from this variable, which containers have, too.
+        env: Object.entries({
+          ...(node.name !== undefined && { HOSTNAME: node.name }),
+          ...node.env,
+        }),
         cwd: '/',
         stdin: this.#stdin,
         ...this.#outputs,
         terminals: node.terminal,
       },
+      outside: this.#outside,
       trace: trace && { packages: trace, write: (line) => post({ type: 'trace', line }) },
       files,
       outputs: node.outputs,
       onstarted: (name, ip) => {
+        answerProcessQuestions(network, name, () => this.#outside.listProcesses());
         post({ type: 'started', name, ip });
       },
     });

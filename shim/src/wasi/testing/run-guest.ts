@@ -7,6 +7,7 @@ import type { FilesystemInterfaces } from '../../generated/filesystem.ts';
 import type { SocketsInterfaces } from '../../generated/sockets.ts';
 import { createCli, type InputSource, type OutputSink } from '../cli.ts';
 import { createClocks } from '../clocks.ts';
+import type { Outside } from '../outside.ts';
 import { loadProgram, type AdaptedProgram } from '../program.ts';
 import { createRandom } from '../random.ts';
 import type { Trace } from '../trace.ts';
@@ -24,6 +25,8 @@ export interface GuestOptions {
   readonly clocks?: ClocksInterfaces;
   readonly filesystem?: FilesystemInterfaces;
   readonly sockets?: SocketsInterfaces;
+  /** Signals, a console and questions; `clocks` must then be left out. */
+  readonly outside?: Outside;
   readonly terminal?: boolean;
   readonly trace?: Trace;
 }
@@ -52,21 +55,24 @@ export async function runGuest(
   const stderr = new CollectingSink();
   const terminal = options.terminal ?? false;
   const world = {
-    ...createCli({
-      args: ['program', ...(options.args ?? [])],
-      env: Object.entries(options.env ?? {}),
-      cwd: '/',
-      stdin:
-        typeof stdin === 'string'
-          ? new BytesSource(new TextEncoder().encode(stdin))
-          : stdin instanceof Uint8Array
-            ? new BytesSource(stdin)
-            : stdin,
-      stdout: options.stdout ?? stdout,
-      stderr,
-      terminals: { stdin: terminal, stdout: terminal, stderr: terminal },
-    }),
-    ...(options.clocks ?? createClocks()),
+    ...createCli(
+      {
+        args: ['program', ...(options.args ?? [])],
+        env: Object.entries(options.env ?? {}),
+        cwd: '/',
+        stdin:
+          typeof stdin === 'string'
+            ? new BytesSource(new TextEncoder().encode(stdin))
+            : stdin instanceof Uint8Array
+              ? new BytesSource(stdin)
+              : stdin,
+        stdout: options.stdout ?? stdout,
+        stderr,
+        terminals: { stdin: terminal, stdout: terminal, stderr: terminal },
+      },
+      options.outside,
+    ),
+    ...(options.clocks ?? createClocks(options.outside)),
     ...createRandom(),
     ...options.filesystem,
     ...options.sockets,
