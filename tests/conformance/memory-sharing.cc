@@ -234,6 +234,26 @@ void LargeTransfers() {
   close(fd);
 }
 
+// The second child is likely to get the memory that the first has filled.
+void SparseMemory() {
+  Section("mostly untouched memory");
+  constexpr std::size_t kSize = 5 << 20;
+  char* const pages = MapAnonymous(kSize, MAP_PRIVATE);
+  pages[kSize / 2 - 1] = pages[kSize - 1] = 1;
+  auto* const heap = static_cast<char*>(sbrk(100'000));
+  heap[99'999] = 2;
+  for (int i = 0; i < 2; ++i) {
+    InChild([&] {
+      Print("bytes that are not zero", kSize - std::count(pages, pages + kSize, 0));
+      Print("below the break", heap[99'999]++);
+      auto* const more = static_cast<char*>(sbrk(100'000));
+      Print("above the break", more[99'999]++);
+      std::memset(pages, 1, kSize);
+    });
+  }
+  munmap(pages, kSize);
+}
+
 void All() {
   PrivateMemory();
   ForkAdvice();
@@ -248,5 +268,6 @@ int main() {
   All();
   std::memset(MapAnonymous(2 << 20, MAP_PRIVATE), 1, 2 << 20);
   All();
+  SparseMemory();
   LargeTransfers();
 }

@@ -33,16 +33,30 @@ DIRECT_CALL(heap_unmap, (UserAddress address, size_t size)) {
 }
 
 // Shrinks a block, or extends it in place. Returns whether it could.
-DIRECT_CALL(heap_resize, (UserAddress address, size_t old_size, size_t new_size, int zeroed)) {
+DIRECT_CALL(heap_resize, (UserAddress address, size_t old_size, size_t new_size)) {
   if (new_size <= old_size) {
     ReleasePages(address + new_size, old_size - new_size);
     return 1;
   }
   const size_t more = new_size - old_size;
-  if (!MayGrow(more, more) || !ReservePagesAt(address + old_size, more, Placement::kPreferred))
+  if (!MayGrow(more, more) || !ReservePagesAt(address + old_size, more, Placement::kPreferred)) {
     return 0;
-  CommitPages(address + old_size, more, zeroed != 0 ? Contents::kZeros : Contents::kAny);
+  }
+  CommitPages(address + old_size, more, Contents::kAny);
   return 1;
+}
+
+// Reserves pages at the address, or anywhere if that is 0. Returns their address or 0.
+DIRECT_CALL(heap_reserve, (UserAddress address, size_t size)) {
+  if (!MayGrow(size, size)) return 0;
+  if (address == 0) return static_cast<long>(ReservePages(size, Purpose::kHeap));
+  return ReservePagesAt(address, size, Placement::kPreferred) ? static_cast<long>(address) : 0;
+}
+
+// Makes reserved pages usable, with zeros.
+DIRECT_CALL(heap_commit, (UserAddress address, size_t size)) {
+  CommitPages(address, size, Contents::kZeros);
+  return 0;
 }
 
 // Takes the arguments of mmap2, of which only the size matters.

@@ -1,8 +1,8 @@
 // Anonymous memory for the C library itself: malloc, sbrk and the first thread's TLS. It is not in
 // the table of mappings, which most programs therefore do not link.
 //
-// Its calls are direct ones, so a malloc that has no
-// preemption points is atomic. Sizes are multiples of kPageSize.
+// Its calls are direct ones, so a malloc that has no preemption points is atomic. Sizes are
+// multiples of kPageSize.
 
 #ifndef BACKTAB_KERNEL_MM_HEAP_PAGES_H_
 #define BACKTAB_KERNEL_MM_HEAP_PAGES_H_

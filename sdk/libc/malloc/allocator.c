@@ -56,7 +56,7 @@ static void *MapBlock(size_t size) { return Map(size, wants_zeros); }
 
 static void *Resize(void *address, size_t old_size, size_t new_size) {
   if (new_size > PTRDIFF_MAX) return MFAIL;
-  return ResizeHeapPages(address, old_size, new_size, 0) ? address : MFAIL;
+  return ResizeHeapPages(address, old_size, new_size) ? address : MFAIL;
 }
 
 static int Unmap(void *address, size_t size) {

@@ -11,11 +11,13 @@
 
 #include "heap_pages.h"
 
-// Pages that the program has not touched take no memory.
+// Reserved pages cost nothing, but fork copies those that are committed.
 static const size_t kStep = 16 << 20;
+static const size_t kCommitStep = 64 << 10;
 
 static char *area;
 static size_t capacity;
+static size_t committed;
 // The area is zero from here on.
 static size_t used;
 
@@ -23,15 +25,15 @@ static int MakeRoom(size_t more) {
   if (area && more <= capacity - used) return 1;
   if (more > SIZE_MAX - kStep - capacity) return 0;
   const size_t size = (more / kStep + 1) * kStep;
-  if (area && ResizeHeapPages(area, capacity, capacity + size, 1)) {
+  if (area && ReserveHeapPages(area + capacity, size)) {
     capacity += size;
     return 1;
   }
-  char *const fresh = MapHeapPages(size, 1);
+  char *const fresh = ReserveHeapPages(NULL, size);
   if (!fresh) return 0;
   area = fresh;
   capacity = size;
-  used = 0;
+  committed = used = 0;
   return 1;
 }
 
@@ -45,5 +47,10 @@ void *sbrk(intptr_t increment) {
   char *const before = area + used;
   memset(before - less, 0, less);
   used += more - less;
+  if (used > committed) {
+    const size_t size = (used - committed + kCommitStep - 1) / kCommitStep * kCommitStep;
+    CommitHeapPages(area + committed, size);
+    committed += size;
+  }
   return before;
 }

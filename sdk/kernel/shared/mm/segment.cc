@@ -210,7 +210,7 @@ void Segment::SwapOut(Range range) {
     range.begin = part.end;
     if (first->instance == nullptr) continue;
     Piece& piece = Isolate(*first, part);
-    Ref<SwapBlock> block = dead ? nullptr : SwapBlock::Create(part.size());
+    Ref<SwapBlock> block = dead ? nullptr : SwapBlock::Create(part.size(), part.begin);
     if (block)
       host::Copy(InKernelMemory(block->data()), LocationOf(piece, part.begin), part.size());
     lost_ = lost_ || (!dead && !block);
@@ -275,7 +275,7 @@ bool Segment::CopyFrom(Segment& source, Range range, Instance* direct) {
       piece.block = original->block;
       piece.address = original->address + (part.begin - original->begin);
     } else {
-      Ref<SwapBlock> block = SwapBlock::Create(part.size());
+      Ref<SwapBlock> block = SwapBlock::Create(part.size(), part.begin);
       if (!block) return false;
       host::Copy(InKernelMemory(block->data()), LocationOf(*original, part.begin), part.size());
       Add(part, State::kSwapped).block = std::move(block);
@@ -309,7 +309,7 @@ void Segment::Read(size_t offset, Bytes to) const {
 // Gives the piece bytes of its own.
 bool Segment::MakeWritable(Piece& piece) {
   if (piece.instance != nullptr || (piece.block && piece.block->references() == 1)) return true;
-  Ref<SwapBlock> block = SwapBlock::Create(piece.size());
+  Ref<SwapBlock> block = SwapBlock::Create(piece.size(), piece.begin);
   if (!block) {
     lost_ = true;
     return false;

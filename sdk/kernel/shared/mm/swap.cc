@@ -16,13 +16,16 @@ constinit size_t in_use = 0;
 
 }  // namespace
 
-SwapBlock::SwapBlock(Buffer buffer) : buffer_(std::move(buffer)) { in_use += buffer_.size(); }
+SwapBlock::SwapBlock(Buffer buffer, uintptr_t address)
+    : buffer_(std::move(buffer)), data_(AlignLike(buffer_.data(), address)) {
+  in_use += buffer_.size();
+}
 
 SwapBlock::~SwapBlock() { in_use -= buffer_.size(); }
 
-Ref<SwapBlock> SwapBlock::Create(size_t size) {
-  Buffer buffer = size <= kMostSwap - in_use ? Buffer(size) : Buffer();
-  return buffer ? new SwapBlock(std::move(buffer)) : nullptr;
+Ref<SwapBlock> SwapBlock::Create(size_t size, uintptr_t address) {
+  Buffer buffer = uint64_t{in_use} + size <= kMostSwap ? Buffer(size + kCacheLine) : Buffer();
+  return buffer ? new SwapBlock(std::move(buffer), address) : nullptr;
 }
 
 bool HasSwapFor(size_t size) {

@@ -7,7 +7,7 @@
 
 namespace kernel {
 
-// Large enough that the copy takes far longer than the call to the host which it serves.
+// The largest write that a disk commits atomically.
 const size_t kLargestWindow = size_t{4} << 20;
 
 bool IsUserRange(UserAddress address, size_t size) {
@@ -25,17 +25,22 @@ long CopyOut(UserAddress to, const void* from, size_t size) {
 long ZeroUser(UserAddress to, size_t size) { return CurrentAddressSpace().Zero(to, size); }
 
 uint8_t* OpenWindow(UserAddress address, size_t size, WindowUse use) {
-  auto* const window = static_cast<uint8_t*>(TryAllocate(size));
+  auto* const block = static_cast<uint8_t*>(TryAllocate(size + kCacheLine));
+  if (block == nullptr) return nullptr;
+  // The byte in front of the window leads back to the block.
+  uint8_t* const window = AlignLike(block + 1, address);
+  window[-1] = static_cast<uint8_t>(window - block);
   // The range has been valid, but another thread may have unmapped it since.
-  if (window != nullptr && use == WindowUse::kRead && CopyIn(window, address, size) < 0) {
+  if (use == WindowUse::kRead && CopyIn(window, address, size) < 0) {
     std::memset(window, 0, size);
   }
   return window;
 }
 
 void CloseWindow(uint8_t* window, UserAddress address, size_t filled) {
+  if (window == nullptr) return;
   CopyOut(address, window, filled);
-  Free(window);
+  Free(window - window[-1]);
 }
 
 }  // namespace kernel

@@ -12,6 +12,9 @@ const SHORT_COPY = 48;
 /** From this many bytes on, zeroing leaves alone the pages that may never have been touched. */
 const SPARSE_ZEROING = 1 << 18;
 
+/** Beyond this many bytes, so does a copy: programs map large areas and use little of them. */
+const SPARSE_COPY = 4 << 20;
+
 /** The kernel's own memory is instance 0. */
 const KERNEL = 0;
 
@@ -121,7 +124,15 @@ export class Instances {
       return;
     }
     const source = this.bytes(from);
-    if (size > SHORT_COPY) {
+    if (size > SPARSE_COPY) {
+      for (let done = 0; done < size; done += SPARSE_ZEROING) {
+        const part = source
+          .subarray(fromAddress + done, fromAddress + size)
+          .subarray(0, SPARSE_ZEROING);
+        if (isZero(part)) this.zero(to, toAddress + done, part.length);
+        else target.set(part, toAddress + done);
+      }
+    } else if (size > SHORT_COPY) {
       target.set(new Uint8Array(source.buffer, fromAddress, size), toAddress);
     } else {
       for (let i = 0; i < size; i++) target[toAddress + i] = source[fromAddress + i] ?? 0;
@@ -150,6 +161,15 @@ export class Instances {
   #memory(instance: number): Memory {
     return this.#memories[instance] ?? missing(instance);
   }
+}
+
+/** May also return false for zeros that are not whole words. */
+function isZero({ buffer, byteOffset, length }: Uint8Array): boolean {
+  if ((byteOffset | length) % 4 !== 0) return false;
+  const words = new Int32Array(buffer, byteOffset, length / 4);
+  let word = 0;
+  while (word < words.length && words[word] === 0) word++;
+  return word === words.length;
 }
 
 function missing(instance: number): never {
