@@ -8,9 +8,9 @@ set(shared_memory ${sources})
 list(FILTER shared_memory INCLUDE REGEX "^(shared/mm|shared/testing|testing)/")
 list(FILTER shared_memory EXCLUDE REGEX "^testing/user_range")
 # The tests' heap is malloc, so that AddressSanitizer sees each block.
-list(FILTER sources EXCLUDE REGEX "_test\\.cc$|^(host|shared|testing)/|^gate/[^fp]|^gate/proc|^base/heap\\.cc$")
+list(FILTER sources EXCLUDE REGEX "_test\\.cc$|^(gate|host|shared|testing)/|^base/heap\\.cc$")
 
-add_library(kernel STATIC EXCLUDE_FROM_ALL ${sources})
+add_library(kernel STATIC EXCLUDE_FROM_ALL ${sources} gate/preemption.cc)
 target_include_directories(kernel PUBLIC .)
 target_compile_options(kernel PUBLIC -fno-exceptions -fno-rtti -O0 PRIVATE -ffunction-sections)
 target_precompile_headers(kernel PRIVATE ../setup/common_headers.h)

@@ -9,6 +9,7 @@
 
 #include "base/time.h"
 #include "host/clock.h"
+#include "process/process.h"
 #include "testing/calls.h"
 
 DECLARE_CALL(futex_time64);
@@ -27,7 +28,7 @@ class Sleeper {
  public:
   explicit Sleeper(uint32_t& word, uint32_t bits = kAnyFutexBit)
       : runner_([this, &word, bits] {
-          Thread thread(*current_task, 1000);
+          Thread thread(CurrentProcess(), *current_task, 1000);
           current_thread = &thread;
           EXPECT_EQ(Futex(word, FUTEX_WAIT_BITSET, 0, nullptr, nullptr, bits), 0);
           woken_ = true;
@@ -116,7 +117,7 @@ TEST(Futex, HandsAnInheritingLockToItsWaiter) {
   EXPECT_EQ(Futex(word, FUTEX_LOCK_PI), 0);
   EXPECT_EQ(Futex(word, FUTEX_LOCK_PI), -EDEADLK);
   const TestThread waiter([&] {
-    Thread thread(*current_task, 1000);
+    Thread thread(CurrentProcess(), *current_task, 1000);
     current_thread = &thread;
     EXPECT_EQ(Futex(word, FUTEX_UNLOCK_PI), -EPERM);
     EXPECT_EQ(Futex(word, FUTEX_TRYLOCK_PI), -EAGAIN);

@@ -108,7 +108,7 @@ long AttachAgain(UserAddress address, size_t size, int protection, Segment& segm
   return 0;
 }
 
-long Reserve(UserAddress& address, size_t size, int flags, const Segment& segment) {
+long Reserve(UserAddress& address, size_t size, int flags, Segment& segment) {
   if (address != 0) {
     if (address + size < address) return -EINVAL;
     const PageRun run = PageRunAt(address, size);

@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include "host/clock.h"
 #include "host/memory.h"
 #include "mm/futex_key.h"
 #include "shared/testing/process.h"
@@ -85,8 +86,17 @@ TEST_F(AddressSpaceTest, GivesALargeChildAnInstanceAndReusesIt) {
 
 TEST_F(AddressSpaceTest, DropsALargeIdleInstance) {
   parent_->Map(kMebibyte, MAP_PRIVATE);
+  const auto wait = [] {
+    Lock();
+    Block(host::Now() + 2 * kSecond, "time to pass");
+    Unlock();
+  };
+  parent_->Fork()->Map(100 * kMebibyte, MAP_PRIVATE, -1, 0, 0, PROT_NONE);
+  wait();
+  EXPECT_EQ(state.instances, 2);
   parent_->Fork()->Map(100 * kMebibyte, MAP_PRIVATE);
   EXPECT_EQ(state.instantiations, 2);
+  wait();
   EXPECT_EQ(state.instances, 1);
 }
 
@@ -177,6 +187,17 @@ TEST_F(AddressSpaceTest, FutexKeysAreEqualExactlyForTheSameMemory) {
   const UserAddress second_page = stranger->Map(kPageSize, MAP_SHARED, file, 1);
   EXPECT_EQ(KeyOf(*parent_, whole + kPageSize), KeyOf(*stranger, second_page));
   EXPECT_NE(KeyOf(*parent_, whole), KeyOf(*stranger, second_page));
+  child->Call(__kernel_close, file);
+}
+
+TEST_F(AddressSpaceTest, MapsAFileWhereItsInstanceHasItWhileAnotherInstanceUsesIt) {
+  const int file = Process::NewFile(kPageSize);
+  const auto child = parent_->Fork();
+  const UserAddress address = parent_->Map(kPageSize, MAP_SHARED, file);
+  const auto stranger = Process::Execute(*image_);
+  stranger->Store(stranger->Map(kPageSize, MAP_SHARED, file), 3);
+  EXPECT_EQ(child->Map(kPageSize, MAP_SHARED, file), address);
+  EXPECT_EQ(child->Load(address), 3);
   child->Call(__kernel_close, file);
 }
 

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "host/clock.h"
 #include "mm/sparse.h"
+#include "wait/timer.h"
 
 namespace kernel {
 namespace {
@@ -11,8 +13,10 @@ namespace {
 // collection.
 constexpr size_t kMostInstances = 16;
 
-// A memory never shrinks. Up to this size, keeping it is better than faulting a new one in.
-constexpr size_t kLargestIdleMemory = size_t{64} << 20;
+// A memory never shrinks. One whose heap has used more than this is kept only for a program that
+// forks again soon, for which faulting a new one in would take several times as long as the copy.
+constexpr size_t kLargestIdleHeap = size_t{64} << 20;
+constexpr Nanoseconds kLargeIdleTime = kSecond;
 
 // A serial number for leftovers that are not a segment's own.
 constexpr uint32_t kInitialData = UINT32_MAX;
@@ -39,6 +43,19 @@ bool DropAnIdleInstance() {
   delete idle;
   return idle != nullptr;
 }
+
+bool IsLarge(const Instance& instance) {
+  const Range heap = {instance.image().layout().heap_begin, instance.size()};
+  return instance.leftovers.CountUsed(heap) > kLargestIdleHeap;
+}
+
+void DropLargeIdleInstances(Timer& /*timer*/) {
+  for (Instance& instance : instances) {
+    if (instance.spaces == 0 && IsLarge(instance)) delete &instance;
+  }
+}
+
+constinit Timer drop_timer(DropLargeIdleInstances);
 
 void CopyToKernel(void* to, const Instance& instance, uintptr_t from, size_t size) {
   host::Copy({host::kKernelInstance, reinterpret_cast<uintptr_t>(to)}, {instance.id(), from}, size);
@@ -85,10 +102,9 @@ Instance* Image::NewInstance() {
 }
 
 void Image::Retire(Instance& instance) {
-  if (instance.size() - instance.image().layout_.heap_begin > kLargestIdleMemory) {
-    delete &instance;
-  } else {
-    instances.PushBack(instance);
+  instances.PushBack(instance);
+  if (IsLarge(instance) && drop_timer.deadline() == kNever) {
+    drop_timer.Start(host::Now() + kLargeIdleTime);
   }
 }
 

@@ -35,7 +35,7 @@ class Image : public RefCounted {
   // Beyond a limit for all images together, only an image without instances gets one.
   Instance* NewInstance();
 
-  // Keeps an instance for later processes, or drops it, after its last one has left.
+  // Keeps an instance for later processes, after its last one has left.
   static void Retire(Instance& instance);
 
  private:

@@ -98,9 +98,16 @@ long SharedMapping::AddFilePart(Range& rest, const FileView::Source& source, Ran
   return 0;
 }
 
-UserAddress SharedMapping::PresentAddress(const Segment& segment, size_t offset) {
+UserAddress SharedMapping::PresentAddress(Segment& segment, size_t offset) {
+  const Instance* const instance = CurrentAddressSpace().residence().instance;
   const Segment::Location location = segment.Locate(offset);
-  return location.instance == CurrentAddressSpace().residence().instance ? location.address : 0;
+  if (location.instance == instance) return location.address;
+  for (const Extent& extent : segment.extents()) {
+    if (extent.residence.instance == instance && extent.offsets().Contains(offset)) {
+      return extent.AddressOf(offset);
+    }
+  }
+  return 0;
 }
 
 UserAddress SharedMapping::PresentAddress(MappedFile& file, int64_t offset) {

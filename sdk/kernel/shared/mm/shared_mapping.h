@@ -27,7 +27,7 @@ class SharedMapping final : public Backing {
                      Ref<Backing>& backing);
 
   // The address at which the calling process's instance has this offset of a segment or file, or 0.
-  static UserAddress PresentAddress(const Segment& segment, size_t offset);
+  static UserAddress PresentAddress(Segment& segment, size_t offset);
   static UserAddress PresentAddress(MappedFile& file, int64_t offset);
 
   // The mapping that has an address of the calling process, or null.

@@ -1,0 +1,12 @@
+// The gate of the unit tests is never open.
+
+#include "base/check.h"
+#include "gate/forward.h"
+
+namespace kernel::gate {
+
+constinit bool (*deliver_signals)() = nullptr;
+
+long Forward(long, long, long, long, long, long, uint32_t) { Panic("a test has forwarded a call"); }
+
+}  // namespace kernel::gate
