@@ -174,7 +174,7 @@ suite('the multiplexer', () => {
     const bad: Record<string, Uint8Array> = {
       empty: new Uint8Array(),
       short: Uint8Array.of(1, id, 0, 0),
-      'unknown type': frame(5, id),
+      'unknown type': frame(6, id),
       'unknown channel': frame(1, id + 1, 1),
       'data on channel 0': frame(1, 0, 1),
       'control on a channel': frame(0, id, 123, 125),
