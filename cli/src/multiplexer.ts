@@ -25,6 +25,9 @@ export const window = 256 * 1024;
 /** The largest payload of a data frame, in bytes. */
 export const maximumChunk = 64 * 1024;
 
+/** The most bytes of several frames that one read returns. */
+const maximumJoined = 4096;
+
 /** Credit goes back in steps of at least this many bytes. */
 const creditStep = window / 4;
 
@@ -110,7 +113,7 @@ export class Channel {
   async #pull(controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> {
     for (;;) {
       if (this.#failure) throw this.#failure;
-      const chunk = this.#received.shift();
+      const chunk = this.#takeReceived();
       if (chunk) {
         controller.enqueue(chunk);
         this.#grant(chunk.length);
@@ -123,6 +126,25 @@ export class Channel {
       }
       await new Promise<void>((resolve) => (this.#wakeReader = resolve));
     }
+  }
+
+  /** A reader that has fallen behind gets small frames joined, since each read has a cost. */
+  #takeReceived(): Uint8Array | undefined {
+    let count = 0;
+    let size = 0;
+    for (const { length } of this.#received) {
+      if (size + length > maximumJoined) break;
+      size += length;
+      count++;
+    }
+    if (count <= 1) return this.#received.shift();
+    const joined = new Uint8Array(size);
+    let offset = 0;
+    for (const frame of this.#received.splice(0, count)) {
+      joined.set(frame, offset);
+      offset += frame.length;
+    }
+    return joined;
   }
 
   #grant(bytes: number): void {

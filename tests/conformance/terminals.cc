@@ -367,6 +367,12 @@ void ActAsShell(const Pair& pair) {
   while (ReadOnce(pair.master, 1) != "\"!\"") continue;
   pair.Type("\32");
   Print("Ctrl-Z", Wait(job));
+  const sigset_t changes = Block(SIGTTOU);
+  tcsetpgrp(terminal, getpid());
+  kill(job, SIGCONT);
+  Print("continued in the background", Wait(job));
+  tcsetpgrp(terminal, job);
+  sigprocmask(SIG_UNBLOCK, &changes, nullptr);
   kill(job, SIGCONT);
   pair.Type("\3");
   Print("Ctrl-C", Wait(job));

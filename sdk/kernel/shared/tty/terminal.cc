@@ -112,6 +112,8 @@ long Terminal::Read(File& file, IoVector& vector) {
     if (keys_ended_ || (deadline != kNever && deadline <= host::Now())) break;
     const long result = file.WaitFor(kReadable, "input from a terminal", deadline);
     if (result < 0 && result != -ETIMEDOUT) return vector.DoneOr(result);
+    // The process may have been stopped meanwhile, and continued in the background.
+    if (vector.done() == 0) RETURN_IF_ERROR(CheckForeground(*this, SIGTTIN));
   }
   return vector.DoneOr(0);
 }

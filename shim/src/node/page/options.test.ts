@@ -127,7 +127,7 @@ test('what is wrong is named before anything starts', () => {
   refuses({ gateway }, 'a gateway needs the option connect');
   refuses({ connect }, 'gateway: expected the address of a gateway');
   refuses({ connect: ['db.example:x'], gateway }, 'connect[0]: expected a destination such as ');
-  for (const other of ['https://gateway.example/', 'wss://gateway.example/token', 'gateway']) {
+  for (const other of ['https://gateway.example/', 'wss://gateway.example/token', 'token']) {
     refuses({ connect, gateway: other }, 'gateway: expected the address of a WebSocket');
     assert.throws(
       () => describeNode({ program: 'p', connect, gateway: other }),

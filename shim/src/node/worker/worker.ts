@@ -11,6 +11,7 @@ import { loadProgram, type Program } from '../../wasi/program.ts';
 import { FaultyParts } from './faulty-parts.ts';
 import { Mounts } from './mounts.ts';
 import {
+  CONSOLE_WINDOW,
   STREAM_WINDOW,
   type FromWorker,
   type NamedNode,
@@ -41,11 +42,14 @@ class WorkerNode {
   #mounts: Mounts | undefined;
 
   constructor(start: StartMessage) {
-    const output = (stream: 'stdout' | 'stderr'): PostedOutput =>
+    const output = (stream: 'stdout' | 'stderr', window: number): PostedOutput =>
       new PostedOutput((bytes) => {
         post({ type: 'output', stream, bytes }, [bytes.buffer]);
-      }, STREAM_WINDOW);
-    this.#outputs = { stdout: output('stdout'), stderr: output('stderr') };
+      }, window);
+    this.#outputs = {
+      stdout: output('stdout', start.console === undefined ? STREAM_WINDOW : CONSOLE_WINDOW),
+      stderr: output('stderr', STREAM_WINDOW),
+    };
     this.#stdin = new ReceivedInput((bytes) => {
       post({ type: 'stdin-credit', bytes });
     }, STREAM_WINDOW);
