@@ -32,22 +32,17 @@ class ContinuationRewriter : UnwindHelpers {
         context_{module, types(), function_types(), {}, calls, false} {}
 
   std::optional<std::string> Run() {
-    if (!Open() || !Seek(kCode)) return std::nullopt;
-    code_begin_ = position_;
+    if (!Open()) return std::nullopt;
     context_.keeps_frames = keeps_offsets();
     for (const Global& global : globals()) context_.globals += module_[global.mutability - 1];
     AddGlobals();
     if (!ReadFunctions()) return std::nullopt;
     Splice(unwind_stack_begin_, unwind_stack_end_, BodyOfUnwindStack(unwind_stack_));
     AddHelpers();
-    std::string module = Write();
-    if (keeps_offsets()) {
-      std::string section;
-      AppendText(section, "backtab:origins");
-      AppendBytes(module, {kCustom});
-      AppendText(module, section + origins_);
-    }
-    return module;
+    std::string hints;
+    AppendNumber(hints, hinted_functions_);
+    AddCustomSection("metadata.code.branch_hint", hints + hints_);
+    return Write();
   }
 
  private:
@@ -68,31 +63,31 @@ class ContinuationRewriter : UnwindHelpers {
         rewritten = WriteResumable(std::move(code), function_, keeps_offsets(), *this);
       }
     }
-    if (!rewritten.body.empty()) Splice(begin, end, std::move(rewritten.body));
-    if (keeps_offsets()) AddOrigins(begin, rewritten.origins);
+    if (rewritten.body.empty()) return;
+    Splice(begin, end, std::move(rewritten.body), std::move(rewritten.origins));
+    if (!rewritten.rare_branches.empty()) AddHints(rewritten.rare_branches);
   }
 
-  void AddOrigins(std::size_t begin, const std::vector<CodeOrigin>& origins) {
-    std::string steps;
-    CodeOrigin last = {0, static_cast<std::uint32_t>(code_begin_)};
-    const auto add = [&](const CodeOrigin& next) {
-      AppendNumber(steps, next.offset - last.offset);
-      AppendSignedNumber(steps, std::int64_t{next.origin} - last.origin);
-      last = next;
-    };
-    add({0, static_cast<std::uint32_t>(begin)});
-    for (const CodeOrigin& origin : origins) add(origin);
-    AppendText(origins_, steps);
+  // Without hints, V8 lays out rare paths among the others and spills registers for their calls.
+  void AddHints(const std::vector<std::uint32_t>& rare_branches) {
+    constexpr std::uint8_t kNotTaken = 0;
+    ++hinted_functions_;
+    AppendNumber(hints_, function_);
+    AppendNumber(hints_, rare_branches.size());
+    for (const std::uint32_t offset : rare_branches) {
+      AppendNumber(hints_, offset);
+      AppendBytes(hints_, {1, kNotTaken});
+    }
   }
 
   const std::uint64_t unwind_stack_;
   const std::optional<std::uint64_t> take_frames_;
   const std::optional<std::uint64_t> rewind_stack_;
   CodeContext context_;
-  std::size_t code_begin_ = 0;
   std::size_t unwind_stack_begin_ = 0;
   std::size_t unwind_stack_end_ = 0;
-  std::string origins_;
+  std::string hints_;
+  std::uint64_t hinted_functions_ = 0;
 };
 
 }  // namespace

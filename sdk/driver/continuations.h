@@ -21,12 +21,8 @@
 
 namespace backtab {
 
-// Returns nothing for a module that lacks the run-time half or is not understood.
-//
-// Code moves, and debug information is left as it is. The custom section `backtab:origins` then
-// maps offsets back. For each function that had code, it has a vector of bytes with pairs of LEB128
-// numbers: an unsigned step of the offset in the body, and a signed step of the old offset in the
-// code section. Both start at zero, and a pair applies until the next.
+// Returns nothing for a module that lacks the run-time half or is not understood. Code moves
+// even if it has debug information; see code_origins.h.
 std::optional<std::string> WithContinuations(std::string_view module, const Symbols& symbols);
 
 }  // namespace backtab

@@ -343,7 +343,7 @@ class FunctionCodeReader : ModuleReader {
     Operands(opcode);
     const std::size_t end = std::exchange(position_, begin);
     if (opcode == kI32Constant) {
-      AppendSignedNumber(code_.bytes, SignExtended(Number(), end - begin));
+      AppendSignedNumber(code_.bytes, SignedNumber());
     } else if (opcode <= kLastStoreOpcode) {
       while (position_ < end) AppendNumber(code_.bytes, Number());
     } else {
@@ -351,11 +351,6 @@ class FunctionCodeReader : ModuleReader {
     }
     position_ = end;
     code_.instructions.back().end = static_cast<std::uint32_t>(code_.bytes.size());
-  }
-
-  static std::int64_t SignExtended(std::uint64_t number, std::size_t bytes) {
-    const std::size_t unused = 64 - 7 * std::min<std::size_t>(bytes, 9);
-    return static_cast<std::int64_t>(number << unused) >> unused;
   }
 
   const CodeContext& context_;

@@ -24,8 +24,9 @@ constexpr std::array<char, kLastStoreOpcode - kFirstLoadOpcode + 1> kAccessTypes
 
 class LoopPreempter : LoopFinder {
  public:
-  LoopPreempter(std::string_view module, const PreemptionPoints& points, bool all_loops)
-      : LoopFinder(module), points_(points), all_loops_(all_loops) {}
+  LoopPreempter(std::string_view module, const PreemptionPoints& points, bool all_loops,
+                bool may_move_code)
+      : LoopFinder(module), points_(points), all_loops_(all_loops), may_move_code_(may_move_code) {}
 
   std::optional<std::string> Run() {
     if (!points_.preempt || !Open()) return std::nullopt;
@@ -52,7 +53,7 @@ class LoopPreempter : LoopFinder {
   void Found(const Loop& loop) override {
     if ((loop.is_bounded || loop.is_interpreter) && !all_loops_) return;
     const std::string count = Count(loop.has_calls ? kWeightOfCalls : 1);
-    if (keeps_offsets()) {
+    if (keeps_offsets() && !may_move_code_) {
       CountInPlace(loop, count);
     } else {
       Splice(loop.body, loop.body, count);
@@ -154,6 +155,7 @@ class LoopPreempter : LoopFinder {
 
   const PreemptionPoints& points_;
   const bool all_loops_;
+  const bool may_move_code_;
   std::uint64_t counter_ = 0;                   // a global
   std::uint64_t expired_ = 0;                   // the function that resets it and calls the kernel
   std::map<std::string, std::uint64_t> moved_;  // added functions, by their code
@@ -162,8 +164,9 @@ class LoopPreempter : LoopFinder {
 }  // namespace
 
 std::optional<std::string> WithPreemptedLoops(std::string_view module,
-                                              const PreemptionPoints& points, bool all_loops) {
-  return LoopPreempter(module, points, all_loops).Run();
+                                              const PreemptionPoints& points, bool all_loops,
+                                              bool may_move_code) {
+  return LoopPreempter(module, points, all_loops, may_move_code).Run();
 }
 
 }  // namespace backtab

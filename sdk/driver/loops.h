@@ -17,10 +17,12 @@ namespace backtab {
 
 // Returns nothing for a module that has no such loop or is not understood.
 //
-// Code with debug information keeps its offsets. One instruction of the loop then moves to a
-// function that also counts, and a loop that only computes in locals has no room for that call.
+// Unless `may_move_code`, code with debug information keeps its offsets. One instruction of the
+// loop then moves to a function that also counts, and a loop that only computes in locals has no
+// room for that call.
 std::optional<std::string> WithPreemptedLoops(std::string_view module,
-                                              const PreemptionPoints& points, bool all_loops);
+                                              const PreemptionPoints& points, bool all_loops,
+                                              bool may_move_code = false);
 
 }  // namespace backtab
 

@@ -13,6 +13,9 @@ constexpr std::array<std::uint8_t, 13> kSectionOrder = {
     kTypes,   kImports,       kFunctions, kTables,    kMemories, kTags, kGlobals,
     kExports, kStartFunction, kElements,  kDataCount, kCode,     kData};
 
+// A subsection of the name section.
+constexpr std::uint8_t kFunctionNames = 1;
+
 // Removes one byte from a function: padding that the linker left in the operand of a call.
 class PaddingRemover : ModuleReader {
  public:
@@ -46,6 +49,7 @@ void ModuleEditor::ReadSection(const Section& section) {
   sections_.push_back(section);
   if (section.id != kCustom) return ReadIndexSpace(section.id);
   const std::string_view name = Text();
+  if (name == kOriginsSection) origins_ = module_.substr(position_, section.end - position_);
   for (const std::string_view prefix : {".debug_", "reloc.", "metadata.code."}) {
     if (name.starts_with(prefix)) keeps_offsets_ = true;
   }
@@ -105,14 +109,22 @@ Signature ModuleEditor::SignatureOf(std::uint64_t function) {
   return {};
 }
 
-void ModuleEditor::Splice(std::size_t begin, std::size_t end, std::string bytes) {
-  edits_[begin] = {end, std::move(bytes)};
+void ModuleEditor::Splice(std::size_t begin, std::size_t end, std::string bytes,
+                          std::vector<CodeOrigin> origins) {
+  edits_[begin] = {end, std::move(bytes), std::move(origins)};
 }
 
 void ModuleEditor::AddElement(SectionId section, std::string_view element) {
   Additions& additions = additions_[section];
   ++additions.count;
   additions.bytes += element;
+}
+
+void ModuleEditor::AddCustomSection(std::string_view name, std::string_view contents) {
+  std::string section;
+  AppendText(section, name);
+  AppendBytes(custom_sections_, {kCustom});
+  AppendText(custom_sections_, section.append(contents));
 }
 
 std::uint64_t ModuleEditor::AddType(const Signature& signature) {
@@ -130,7 +142,34 @@ std::uint64_t ModuleEditor::AddType(const Signature& signature) {
 
 std::uint64_t ModuleEditor::AddFunction(std::string_view name, const Signature& signature,
                                         std::string_view body) {
-  const std::uint64_t type = AddType(signature);
+  return AddNamed(std::string("backtab:").append(name), AddType(signature), body);
+}
+
+std::uint64_t ModuleEditor::AddCopy(std::uint64_t original, std::string_view body,
+                                    std::vector<CodeOrigin> origins) {
+  copies_.push_back({function_types_.size(), original, std::move(origins)});
+  return AddNamed(NameOf(original), function_types_.at(original), body);
+}
+
+std::string_view ModuleEditor::NameOf(std::uint64_t function) {
+  std::string_view found;
+  for (const Section& section : sections_) {
+    position_ = section.begin;
+    if (section.id != kCustom || Text() != "name") continue;
+    while (understood_ && position_ < section.end && Byte() != kFunctionNames) Text();
+    if (position_ >= section.end) break;
+    Number();
+    List([&] {
+      const bool is_wanted = Number() == function;
+      const std::string_view name = Text();
+      if (is_wanted) found = name;
+    });
+  }
+  return found;
+}
+
+std::uint64_t ModuleEditor::AddNamed(std::string_view name, std::uint64_t type,
+                                     std::string_view body) {
   std::string bytes;
   AppendNumber(bytes, type);
   AddElement(kFunctions, bytes);
@@ -142,7 +181,7 @@ std::uint64_t ModuleEditor::AddFunction(std::string_view name, const Signature& 
   function_types_.push_back(type);
   ++names_.count;
   AppendNumber(names_.bytes, function);
-  AppendText(names_.bytes, std::string("backtab:").append(name));
+  AppendText(names_.bytes, name);
   return function;
 }
 
@@ -172,6 +211,53 @@ std::string ModuleEditor::Edited(std::size_t begin, std::size_t end) const {
   return bytes.append(module_, begin, end - begin);
 }
 
+// How the edits move the code of one body.
+std::vector<CodeOrigin> ModuleEditor::Moves(std::size_t begin, std::size_t end) const {
+  std::vector<CodeOrigin> moves = {{0, 0}};
+  const auto add = [&](std::size_t offset, std::size_t origin) {
+    moves.push_back(
+        {static_cast<std::uint32_t>(offset), static_cast<std::uint32_t>(origin - begin)});
+  };
+  std::size_t offset = 0;  // in the new body, of what was at `copied`
+  std::size_t copied = begin;
+  for (auto next = edits_.lower_bound(begin); next != edits_.end() && next->first < end; ++next) {
+    const auto& [place, edit] = *next;
+    offset += place - copied;
+    for (const CodeOrigin& part : edit.origins) add(offset + part.offset, part.origin);
+    offset += edit.bytes.size();
+    copied = edit.end;
+    if (!edit.origins.empty() || edit.bytes.size() != edit.end - place) add(offset, copied);
+  }
+  return moves;
+}
+
+// Adds the section of origins if code has moved, and returns whether it did.
+bool ModuleEditor::RecordOrigins() {
+  if (!keeps_offsets_ || !Seek(kCode)) return false;
+  const std::size_t code = position_;
+  OriginsWriter writer(origins_);
+  bool has_moved = false;
+  std::vector<std::uint64_t> bodies;  // where they begin
+  List([&] {
+    const std::size_t size = Text().size();
+    const std::vector<CodeOrigin> moves = Moves(position_ - size, position_);
+    has_moved |= moves.size() > 1;
+    writer.AddFunction(bodies.size(), position_ - size - code, moves);
+    bodies.push_back(position_ - size);
+  });
+  std::uint64_t function = imports_ + bodies.size();
+  for (Copy& copy : copies_) {
+    for (; function++ < copy.function;) writer.AddFunction(0, 0, {});
+    const std::size_t begin = bodies.at(copy.original - imports_);
+    for (CodeOrigin& part : copy.origins) part.origin -= static_cast<std::uint32_t>(begin);
+    copy.origins.insert(copy.origins.begin(), {0, 0});
+    writer.AddFunction(copy.original - imports_, begin - code, copy.origins);
+    has_moved = true;
+  }
+  if (has_moved) AddCustomSection(kOriginsSection, writer.contents());
+  return has_moved;
+}
+
 std::string ModuleEditor::Code(const Section& section) {
   const Additions& added = additions_[kCode];
   const std::uint64_t count = Number();
@@ -196,7 +282,6 @@ std::string ModuleEditor::Code(const Section& section) {
 }
 
 std::string ModuleEditor::Names(const Section& section) {
-  constexpr std::uint8_t kFunctionNames = 1;
   std::string names(module_.substr(section.begin, position_ - section.begin));
   while (understood_ && position_ < section.end) {
     const std::uint8_t id = Byte();
@@ -230,7 +315,12 @@ std::string ModuleEditor::Contents(const Section& section) {
 std::string ModuleEditor::Write() {
   std::vector<std::pair<std::uint8_t, std::string>> written;
   written.reserve(sections_.size());
-  for (const Section& section : sections_) written.emplace_back(section.id, Contents(section));
+  const bool replaces_origins = RecordOrigins();
+  for (const Section& section : sections_) {
+    position_ = section.begin;
+    if (replaces_origins && section.id == kCustom && Text() == kOriginsSection) continue;
+    written.emplace_back(section.id, Contents(section));
+  }
   // A section that the module lacked goes behind the one that precedes it in the order.
   auto next = written.begin();
   for (const std::uint8_t id : kSectionOrder) {
@@ -246,6 +336,7 @@ std::string ModuleEditor::Write() {
   constexpr std::size_t kPreambleSize = 8;
   std::string module(module_.substr(0, kPreambleSize));
   for (const auto& [id, contents] : written) {
+    if (id == kCode) module += custom_sections_;
     AppendBytes(module, {id});
     AppendText(module, contents);
   }

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "code_origins.h"
 #include "module_reader.h"
 
 namespace backtab {
@@ -46,8 +47,9 @@ class ModuleEditor : protected ModuleReader {
   // Moves `position_` to the contents of a section; returns false if the module has none.
   bool Seek(SectionId id);
 
-  // Whether debug information or another section refers to offsets in the code. A pass must then
-  // keep the size of everything that it replaces.
+  // Whether debug information or another section refers to offsets in the code. A pass should then
+  // keep the size of everything that it replaces. Otherwise Write records where the code was
+  // (code_origins.h), which serves our stack traces but not other tools.
   bool keeps_offsets() const { return keeps_offsets_; }
   std::uint64_t imports() const { return imports_; }
   const std::vector<Signature>& types() const { return types_; }
@@ -57,7 +59,9 @@ class ModuleEditor : protected ModuleReader {
   Signature SignatureOf(std::uint64_t function);
 
   // Replaces the bytes from `begin` to `end`, which lie within one function or one other section.
-  void Splice(std::size_t begin, std::size_t end, std::string bytes);
+  // `origins` say where in the module parts of the new bytes come from.
+  void Splice(std::size_t begin, std::size_t end, std::string bytes,
+              std::vector<CodeOrigin> origins = {});
   // Replaces what was just read, from `place` on.
   void Replace(std::size_t place, std::string bytes) { Splice(place, position_, std::move(bytes)); }
   bool edited() const { return !edits_.empty(); }
@@ -66,6 +70,9 @@ class ModuleEditor : protected ModuleReader {
   // `body` begins with the declaration of its locals. A global is a mutable i32.
   std::uint64_t AddFunction(std::string_view name, const Signature& signature,
                             std::string_view body);
+  // Adds another version of a function, with its name and type. `origins` are as for Splice.
+  std::uint64_t AddCopy(std::uint64_t original, std::string_view body,
+                        std::vector<CodeOrigin> origins);
   std::uint64_t AddGlobal(std::int32_t value);
   // Returns the index of an equal type if there is one.
   std::uint64_t AddType(const Signature& signature);
@@ -73,6 +80,8 @@ class ModuleEditor : protected ModuleReader {
   void AddExport(std::string_view name, ExportKind kind, std::uint64_t index);
   // Appends an element to a section that is a list.
   void AddElement(SectionId section, std::string_view element);
+  // It goes in front of the code, where engines expect what they need to compile that.
+  void AddCustomSection(std::string_view name, std::string_view contents);
 
   std::string Write();
 
@@ -80,6 +89,12 @@ class ModuleEditor : protected ModuleReader {
   struct Edit {
     std::size_t end;
     std::string bytes;
+    std::vector<CodeOrigin> origins;
+  };
+  struct Copy {
+    std::uint64_t function;
+    std::uint64_t original;
+    std::vector<CodeOrigin> origins;
   };
   struct Additions {
     std::uint64_t count = 0;
@@ -88,13 +103,18 @@ class ModuleEditor : protected ModuleReader {
 
   void ReadSection(const Section& section) final;
   void ReadIndexSpace(std::uint8_t id);
+  std::uint64_t AddNamed(std::string_view name, std::uint64_t type, std::string_view body);
+  std::string_view NameOf(std::uint64_t function);
   std::string Edited(std::size_t begin, std::size_t end) const;
+  std::vector<CodeOrigin> Moves(std::size_t begin, std::size_t end) const;
+  bool RecordOrigins();
   std::string Contents(const Section& section);
   std::string Code(const Section& section);
   std::string Names(const Section& section);
 
   std::vector<Section> sections_;
   bool keeps_offsets_ = false;
+  std::optional<std::string_view> origins_;  // the contents of that section
   std::uint64_t imports_ = 0;
   std::vector<Signature> types_;
   std::vector<std::uint64_t> function_types_;
@@ -104,6 +124,8 @@ class ModuleEditor : protected ModuleReader {
   std::map<std::size_t, Edit> edits_;  // by where they begin
   std::map<std::uint8_t, Additions> additions_;
   Additions names_;
+  std::vector<Copy> copies_;
+  std::string custom_sections_;
 };
 
 }  // namespace backtab

@@ -106,6 +106,14 @@ std::uint64_t ModuleReader::Number() {
   return value;
 }
 
+std::int64_t ModuleReader::SignedNumber() {
+  const std::size_t begin = position_;
+  const std::uint64_t value = Number();
+  const std::size_t bits = 7 * (position_ - begin);
+  const std::size_t unused = bits == 0 || bits >= 64 ? 0 : 64 - bits;
+  return static_cast<std::int64_t>(value << unused) >> unused;
+}
+
 void ModuleReader::Numbers(int count) {
   for (int i = 0; i < count; ++i) Number();
 }

@@ -130,6 +130,7 @@ class ModuleReader {
   std::uint8_t Byte();
   // An LEB128 number of up to 64 bits; of a signed one only the place matters.
   std::uint64_t Number();
+  std::int64_t SignedNumber();
   void Numbers(int count);
   void Skip(std::size_t size);
   std::string_view Text();

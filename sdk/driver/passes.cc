@@ -10,6 +10,7 @@
 #include "exceptions.h"
 #include "function_casts.h"
 #include "loops.h"
+#include "placement.h"
 #include "preemption.h"
 #include "short_names.h"
 #include "symbols.h"
@@ -72,8 +73,10 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
         return symbols.functions().at(function).file.starts_with(library);
       });
     });
+    // One process must be able to kill another, and the rewrite for fork moves code anyway.
     apply(WithPreemptedLoops(module, {preempt_now, std::move(interruptible)},
-                             options.switches.loops == PreemptedLoops::kAll));
+                             options.switches.loops == PreemptedLoops::kAll,
+                             IsLinkedWithStubs(link_map)));
   }
   if (options.switches.function_casts) apply(WithFunctionCasts(module, symbols));
   // This comes last, because the functions that the other passes add are on the stack, too.

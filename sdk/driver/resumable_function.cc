@@ -1,5 +1,6 @@
 #include "resumable_function.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <utility>
 
@@ -11,25 +12,24 @@ namespace {
 
 class ResumableWriter {
  public:
-  ResumableWriter(FunctionCode code, std::uint64_t function, bool has_origins,
-                  UnwindHelpers& helpers)
-      : code_(std::move(code)),
-        function_(function),
+  // `number` is the function's, for UnwindHelpers::Leave. Unless it `rewinds`, the code only saves.
+  ResumableWriter(const FunctionCode& code, const ResumePlan& plan, std::int32_t number,
+                  bool rewinds, bool has_origins, UnwindHelpers& helpers)
+      : code_(code),
+        plan_(plan),
+        number_(number),
+        rewinds_(rewinds),
         has_origins_(has_origins),
         helpers_(helpers),
-        index_local_(static_cast<std::uint32_t>(code_.locals.size())),
-        levels_(code_.labels.size()) {}
+        index_local_(static_cast<std::uint32_t>(code.locals.size() - 1)),
+        levels_(code.labels.size()),
+        save_levels_(plan.scopes.size()) {}
 
   RewrittenFunction Run() {
-    if (code_.is_resumable) {
-      plan_ = PlanResuming(code_, has_origins_);
-      save_levels_.resize(plan_.scopes.size());
-      code_.locals += static_cast<char>(kI32);
-    }
     WriteLocals();
     if (code_.is_resumable) BeginScope();
     for (const Instruction& instruction : code_.instructions) Write(instruction);
-    return {std::move(out_), std::move(origins_)};
+    return {std::move(out_), std::move(origins_), std::move(rare_branches_)};
   }
 
  private:
@@ -64,8 +64,8 @@ class ResumableWriter {
       case kIf:
       case kTryTable:
         if (!code_.labels[operand].has_resume_point) return BeginOriginal(operand);
-        if (opcode == kBlock) return;
-        End();
+        if (opcode == kBlock) return rewinds_ ? void() : BeginOriginal(operand);
+        if (rewinds_) End();
         return BeginScope();
       case kElse:
         return AppendBytes(out_, {kElse});
@@ -87,7 +87,7 @@ class ResumableWriter {
     if (!code_.is_resumable) {
       return AppendInstruction(out_, kCall, helpers_.Refuse(code_.labels[label].signature.results));
     }
-    End();
+    if (rewinds_) End();
     const std::uint32_t scope = PushIndex(label);
     AppendInstruction(out_, kGlobalGet, helpers_.cursor());
     Branch(kBranchIf, save_levels_[scope]);
@@ -116,12 +116,17 @@ class ResumableWriter {
       UnwindHelpers::AppendZero(out_, code_.locals[local]);
       AppendInstruction(out_, kLocalSet, local);
     }
+    if (rewinds_) WriteRewinding(scope);
+  }
+
+  void WriteRewinding(const ResumeScope& scope) {
     for (std::size_t i = scope.blocks.size(); i > 0; --i) {
       const Label& label = code_.labels[scope.blocks[i - 1]];
       const bool is_scope = label.opcode == kLoop || label.opcode == kTryTable;
       levels_[scope.blocks[i - 1]] = Begin(kBlock, is_scope ? Signature{} : label.signature);
     }
     AppendInstruction(out_, kGlobalGet, helpers_.cursor());
+    rare_branches_.push_back(static_cast<std::uint32_t>(out_.size()));
     Begin(kIf, {});
     Restore(scope);
     Dispatch(scope);
@@ -140,7 +145,7 @@ class ResumableWriter {
     if (scope.label != 0) {
       Branch(kBranch, save_levels_[PushIndex(scope.label)]);
     } else {
-      AppendConstant(out_, helpers_.Register(function_, FrameSize()));
+      AppendConstant(out_, number_);
       AppendInstruction(out_, kReturnCall, helpers_.Leave(code_.labels[0].signature.results));
     }
     End();
@@ -180,21 +185,6 @@ class ResumableWriter {
       for (std::size_t i = batch.size(); i > 0; --i)
         AppendInstruction(out_, kLocalSet, batch[i - 1]);
     }
-  }
-
-  // The most bytes that the function saves, from any scope.
-  std::size_t FrameSize() const {
-    std::vector<std::uint64_t> sizes(plan_.scopes.size());
-    std::size_t largest = 0;
-    for (std::size_t i = 0; i < sizes.size(); ++i) {
-      const ResumeScope& scope = plan_.scopes[i];
-      sizes[i] = sizes[plan_.targets[scope.label].scope] + UnwindHelpers::SavedSize(kI32);
-      for (const std::uint32_t local : scope.saved) {
-        sizes[i] += UnwindHelpers::SavedSize(code_.locals[local]);
-      }
-      if (sizes[i] > largest) largest = sizes[i];
-    }
-    return largest;
   }
 
   // The callee is resumed from here, where the same handlers are active as at its call.
@@ -271,15 +261,17 @@ class ResumableWriter {
     }
   }
 
-  FunctionCode code_;
-  const std::uint64_t function_;
+  const FunctionCode& code_;
+  const ResumePlan& plan_;
+  const std::int32_t number_;
+  const bool rewinds_;
   const bool has_origins_;
   UnwindHelpers& helpers_;
   const std::uint32_t index_local_;  // the target to resume, within the present scope
-  ResumePlan plan_;
 
   std::string out_;
   std::vector<CodeOrigin> origins_;
+  std::vector<std::uint32_t> rare_branches_;
   // A level is the number of blocks that are open within the function.
   std::uint32_t level_ = 0;
   std::vector<std::uint32_t> levels_;       // by label
@@ -288,11 +280,44 @@ class ResumableWriter {
   std::uint32_t scopes_begun_ = 0;
 };
 
+// The most bytes that a function saves, from any scope.
+std::size_t FrameSize(const FunctionCode& code, const ResumePlan& plan) {
+  std::vector<std::uint64_t> sizes(plan.scopes.size());
+  std::size_t largest = 0;
+  for (std::size_t i = 0; i < sizes.size(); ++i) {
+    const ResumeScope& scope = plan.scopes[i];
+    sizes[i] = sizes[plan.targets[scope.label].scope] + UnwindHelpers::SavedSize(kI32);
+    for (const std::uint32_t local : scope.saved) {
+      sizes[i] += UnwindHelpers::SavedSize(code.locals[local]);
+    }
+    if (sizes[i] > largest) largest = sizes[i];
+  }
+  return largest;
+}
+
+// Whether a function has a large switch and a loop with many calls. The paths for rewinding would
+// merge into that loop at each of them, and cost it about a third of its speed.
+bool IsInterpreter(const FunctionCode& code, const ResumePlan& plan) {
+  constexpr std::size_t kMany = 32;
+  return std::ranges::any_of(code.labels,
+                             [](const Label& label) { return label.targets.size() >= kMany; }) &&
+         std::ranges::any_of(plan.scopes, [](const ResumeScope& scope) {
+           return scope.label != 0 && scope.targets >= kMany;
+         });
+}
+
 }  // namespace
 
 RewrittenFunction WriteResumable(FunctionCode code, std::uint64_t function, bool has_origins,
                                  UnwindHelpers& helpers) {
-  return ResumableWriter(std::move(code), function, has_origins, helpers).Run();
+  if (!code.is_resumable) return ResumableWriter(code, {}, 0, false, has_origins, helpers).Run();
+  const ResumePlan plan = PlanResuming(code, has_origins);
+  const std::int32_t number = helpers.Register(function, FrameSize(code, plan));
+  code.locals += static_cast<char>(kI32);  // the index
+  RewrittenFunction whole = ResumableWriter(code, plan, number, true, has_origins, helpers).Run();
+  if (!IsInterpreter(code, plan)) return whole;
+  helpers.ResumeInCopy(function, std::move(whole.body), std::move(whole.origins));
+  return ResumableWriter(code, plan, number, false, has_origins, helpers).Run();
 }
 
 }  // namespace backtab

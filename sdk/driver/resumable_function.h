@@ -18,6 +18,8 @@
 // A loop saves and restores the locals that it sets, and leaves the rest to its surroundings. What
 // does not change in a loop is then still invariant for the engine's compiler, and a temporary does
 // not become live all around the loop.
+//
+// The main function of an interpreter is written twice. Calls enter the version that only saves.
 
 #ifndef BACKTAB_SDK_DRIVER_RESUMABLE_FUNCTION_H_
 #define BACKTAB_SDK_DRIVER_RESUMABLE_FUNCTION_H_
@@ -26,20 +28,17 @@
 #include <string>
 #include <vector>
 
+#include "code_origins.h"
 #include "function_code.h"
 #include "unwind_helpers.h"
 
 namespace backtab {
 
-// From `offset` in a body on, the code is that from `origin` in the old module on.
-struct CodeOrigin {
-  std::uint32_t offset;
-  std::uint32_t origin;
-};
-
 struct RewrittenFunction {
   std::string body;
-  std::vector<CodeOrigin> origins;
+  std::vector<CodeOrigin> origins;  // offsets in the old module
+  // The offsets of the branches that are taken only while rewinding.
+  std::vector<std::uint32_t> rare_branches;
 };
 
 // `code` must have a resume point. If it is not resumable, this writes a barrier. With

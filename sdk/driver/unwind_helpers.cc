@@ -97,9 +97,22 @@ void UnwindHelpers::AddHelpers() {
     std::string body = BodyOfResume(std::string(helpers_[i].signature.results));
     helpers_[i].body = std::move(body);
   }
-  for (const auto& [name, signature, body] : helpers_) {
-    AddFunction(name, signature, body + static_cast<char>(kEnd));
+  for (Helper& helper : helpers_) {
+    AppendBytes(helper.body, {kEnd});
+    if (helper.name.empty()) {
+      AddCopy(helper.original, helper.body, std::move(helper.origins));
+    } else {
+      AddFunction(helper.name, helper.signature, helper.body);
+    }
   }
+}
+
+void UnwindHelpers::ResumeInCopy(std::uint64_t function, std::string body,
+                                 std::vector<CodeOrigin> origins) {
+  body.pop_back();
+  copies_[function] = AddHelper({}, {}, std::move(body));
+  helpers_.back().original = function;
+  helpers_.back().origins = std::move(origins);
 }
 
 std::int32_t UnwindHelpers::Register(std::uint64_t function, std::size_t frame_size) {
@@ -241,7 +254,8 @@ std::string UnwindHelpers::BodyOfResume(const std::string& results) {
     for (std::size_t i = first; i < std::min(first + kGroupSize, functions.size()); ++i) {
       std::string call;
       for (const char type : SignatureOf(functions[i]).parameters) AppendZero(call, type);
-      AppendInstruction(call, kReturnCall, functions[i]);
+      const auto copy = copies_.find(functions[i]);
+      AppendInstruction(call, kReturnCall, copy == copies_.end() ? functions[i] : copy->second);
       calls.push_back(call);
     }
     std::string code = {0};

@@ -42,6 +42,8 @@ class UnwindHelpers : protected ModuleEditor {
   // Makes a function known to Resume, and returns its number for Leave. `frame_size` is the most
   // that it saves.
   std::int32_t Register(std::uint64_t function, std::size_t frame_size);
+  // Makes Resume start this version of a function instead.
+  void ResumeInCopy(std::uint64_t function, std::string body, std::vector<CodeOrigin> origins);
 
   void AppendBlockType(std::string& code, const Signature& signature);
   static void AppendZero(std::string& code, char type);
@@ -63,7 +65,10 @@ class UnwindHelpers : protected ModuleEditor {
   struct Helper {
     std::string name;
     Signature signature;
-    std::string body;
+    std::string body;  // without its last `end`
+    // Of a copy, which has no name.
+    std::uint64_t original = 0;
+    std::vector<CodeOrigin> origins = {};
   };
 
   // Returns the index of a helper. If it is new, `make` returns its body and may ask for others.
@@ -85,7 +90,8 @@ class UnwindHelpers : protected ModuleEditor {
   std::size_t largest_frame_ = 0;
 
   std::vector<Helper> helpers_;
-  std::map<std::string, std::uint64_t> indices_;  // of the helpers, by name and signature
+  std::map<std::uint64_t, std::uint64_t> copies_;  // by their originals
+  std::map<std::string, std::uint64_t> indices_;   // of the helpers, by name and signature
   std::map<std::string, std::vector<std::uint64_t>> resumable_;  // functions, by their results
 };
 

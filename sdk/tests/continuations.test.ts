@@ -20,7 +20,8 @@ function lineOf(text: string): number {
   return lines.findIndex((line) => line.includes(text)) + 1;
 }
 
-for (const flags of [['-O0'], ['-O3', '-flto'], ['-O2', '-g']]) {
+// In a program with processes, the pass that preempts loops moves code, too.
+for (const flags of [['-O0'], ['-O3', '-flto'], ['-O2', '-g', '-fprocesses']]) {
   test(`capturing and resuming the stack changes no result, with ${flags.join(' ')}`, async (t) => {
     const path = await compile(t, flags);
     const seed = process.env['SEED'] ?? String(Math.floor(Math.random() * 2 ** 31));

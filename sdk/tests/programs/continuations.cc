@@ -244,15 +244,11 @@ NOINLINE int WithStackUsed(int bytes) {
 }
 
 void* SmallStack(void* /*unused*/) {
-  CHECK(Recurse(10) == -EAGAIN);
-  __run_forkable(
-      [](void*) {
-        const int expected = Recurse(100);
-        int bytes = 40'000;
-        while (WithStackUsed(bytes) == expected) bytes += 16;
-        CHECK(expected > 0 && bytes > 40'000 && WithStackUsed(bytes) == -ENOMEM);
-      },
-      nullptr);
+  const int expected = Recurse(100);
+  int bytes = 40'000;
+  int result = 0;
+  while ((result = WithStackUsed(bytes)) == expected) bytes += 16;
+  CHECK(expected > 0 && bytes > 40'000 && result == -ENOMEM);
   return nullptr;
 }
 
@@ -327,19 +323,42 @@ void RandomCaptures(unsigned seed) {
   CHECK(digest == expected && captures - before > 1000);
 }
 
-NOINLINE void Trap() {
-  Nothing();
-  if (Capture() == one) __builtin_trap();  // the trap
+// The driver writes such a function twice. The trap is in the version that is resumed.
+NOINLINE unsigned Interpret(int steps, int trap_at) {
+  unsigned value = one;
+  for (int step = 0; step < steps; ++step) {
+    switch (step * 7 % 41) {
+#define CASE(n)                                                \
+  case n:                                                      \
+    value = value * (2 * (n) + 3) + Capture(step + (n) * (n)); \
+    break;
+#define CASES(n) CASE(n) CASE((n) + 1) CASE((n) + 2) CASE((n) + 3) CASE((n) + 4)
+      CASES(0)
+      CASES(5) CASES(10) CASES(15) CASES(20) CASES(25) CASES(30) CASES(35) default : CASE(40)
+    }
+    if (step == trap_at) __builtin_trap();  // the trap
+  }
+  return value;
+}
+
+void Interpreter() {
+  unsigned expected = 1;
+  for (unsigned step = 0; step < 100; ++step) {
+    const unsigned code = step * 7 % 41;
+    expected = expected * (2 * code + 3) + step + code * code;
+  }
+  CHECK(Interpret(100 * one, -one) == expected);
 }
 
 void Run(void* argument) {
   if (strcmp(static_cast<char*>(argument), "trap") == 0) {
     Nothing();
-    Trap();  // the caller
+    Interpret(10, 5 * one);  // the caller
   }
   CHECK(Recurse(500) > 0);
   Values();
   Loops();
+  Interpreter();
   Jumps();
   Exceptions();
   Signals();
@@ -358,7 +377,6 @@ extern "C" void* __wrap_malloc(size_t size) {
 }
 
 int main(int /*count*/, char** arguments) {
-  CHECK(Recurse(10) == -EAGAIN);
   __run_forkable(Run, arguments[1]);
   puts("done");
 }

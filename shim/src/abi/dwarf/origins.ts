@@ -1,10 +1,10 @@
-/** The section in which sdk/driver/continuations.h records where code was before its rewrite. */
+/** The section in which sdk/driver/code_origins.h records where code was before the driver moved it. */
 import { Cursor } from './cursor.ts';
 
 export const ORIGINS_SECTION = 'backtab:origins';
 
 /**
- * The address that debug information has for an instruction. Functions that the rewrite has added
+ * The address that debug information has for an instruction. Functions that the driver has added
  * have none.
  *
  * @param body - the position of the function in the code section
@@ -18,6 +18,7 @@ export function originOf(section: Uint8Array, body: number, offset: number): num
   }
   if (cursor.atEnd()) return undefined;
   const end = cursor.unsigned() + cursor.offset;
+  if (cursor.offset === end) return undefined;
   let [from, origin] = [0, 0];
   while (cursor.offset < end) {
     const next = from + cursor.unsigned();
