@@ -1,4 +1,4 @@
-# The tests build more programs from the same sources.
-make -C "$root" -f tests/load/sqlite/Makefile build/sqlite/sqlite3.wasm
-cp "$root/build/sqlite/sqlite3.wasm" .
-finish sqlite3.wasm
+# The Gallery page's terminal edits lines itself.
+configure sqlite3 --disable-readline
+backtab make -C sqlite3 sqlite3
+finish sqlite3/sqlite3
