@@ -1,6 +1,6 @@
 /**
- * `make posix-tests`: the Open POSIX Test Suite. Every test that passes on Linux in one unprivileged
- * process must pass on the shim, except for the rows of exceptions.md.
+ * `make posix-tests`: the Open POSIX Test Suite. Every test that passes on Linux without privileges
+ * must pass on the shim, except for the rows of exceptions.md.
  *
  * Arguments are names of interfaces or of tests, in which `*` stands for any characters.
  * BACKTAB_SAMPLE=n runs n of them, chosen by BACKTAB_SEED.

@@ -1,4 +1,4 @@
-/** Decides which tests count: those that pass on this machine's Linux in one unprivileged process. */
+/** Decides which tests count: those that pass on this machine's Linux without privileges. */
 import { spawn, spawnSync } from 'node:child_process';
 import {
   chmodSync,
@@ -20,8 +20,11 @@ const NOBODY = 65534;
 /** Tests that call these functions are not run at all. */
 const exclusions = [
   { functions: /\b(clock_settime|settimeofday|stime|adjtime)\b/, verdict: 'sets the clock' },
-  { functions: /\b(v?fork|system|popen|exec[lv]p?e?)\b/, verdict: 'needs a second process' },
+  { functions: /\b(system|popen|exec[lv]p?e?)\b/, verdict: 'runs another program' },
 ];
+
+/** Tests that keep a thousand or more processes busy, which stalls the machine for minutes. */
+const overloading = ['pthread_cond_broadcast/1-2', 'shm_open/23-1'];
 
 /** The verdict of a test that counts. */
 export const PASSES = 'passes on Linux';
@@ -74,6 +77,7 @@ async function judge(test: string, program: string): Promise<string> {
 
 /** Returns {@link PASSES}, or why the test does not count. The verdict is kept in build/posix. */
 export async function nativeVerdict(test: string): Promise<string> {
+  if (overloading.includes(test)) return 'overloads the machine';
   const kept = `${outputOf(test)}.verdict`;
   if (existsSync(kept)) return readFileSync(kept, 'utf8');
   mkdirSync(dirname(kept), { recursive: true });

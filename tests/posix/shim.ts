@@ -1,5 +1,5 @@
 /** Builds tests with the SDK and runs them on the shim, in workers that can be stopped. */
-import { existsSync, globSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { drivers, root, run } from '../../sdk/tests/support.ts';
@@ -24,7 +24,10 @@ async function build(test: string, object: string, program: string): Promise<str
     const compiled = await run(drivers.cc, [...compilerArguments(test), '-c', '-o', object]);
     if (compiled.status !== 0) return `does not compile\n${compiled.stderr.slice(0, 400)}`;
   }
-  const linked = await run(drivers.cc, [object, '-o', program]);
+  // Encoding a component takes longer than all the rest. Only threads and processes need one.
+  const needsComponent = /pthread_|fork|timer_create|[al]io_|mq_notify/;
+  const form = needsComponent.test(readFileSync(object, 'latin1')) ? [] : ['--no-component'];
+  const linked = await run(drivers.cc, [...form, object, '-o', program]);
   return linked.status === 0 ? null : `does not link\n${linked.stderr.slice(0, 400)}`;
 }
 
