@@ -198,6 +198,7 @@ void Machine() {
   const std::string boot = Contents("/proc/sys/kernel/random/boot_id");
   Print("the same boot", boot.size() == 37 && boot == Contents("/proc/sys/kernel/random/boot_id"));
   Print("/proc is mounted", After(Contents("/proc/mounts"), " /proc ").substr(0, 4));
+  Print("mountinfo", After(Contents("/proc/self/mountinfo"), " / /proc ").substr(0, 2));
   Print("online", Contents("/sys/devices/system/cpu/online").substr(0, 1));
   Print("/etc/hosts", After(Contents("/etc/hosts"), "127.0.0.1") != "missing");
   TRY(open("/etc/passwd", O_WRONLY));

@@ -1,7 +1,9 @@
 // Closing and duplicating descriptors, and their flags.
 
 #include <sys/ioctl.h>
+#include <sys/socket.h>
 
+#include "fd/owner.h"
 #include "fd/table.h"
 #include "system_call.h"
 
@@ -23,6 +25,12 @@ long SetFlag(File& file, int flag, UserAddress argument) {
   int on = 0;
   RETURN_IF_ERROR(User<int>(argument).Read(on));
   file.set_flags(on != 0 ? file.flags() | flag : file.flags() & ~flag);
+  return 0;
+}
+
+long SetOwner(File& file, int descriptor, int owner) {
+  if (ControlOwner != nullptr) RETURN_IF_ERROR(ControlOwner(file, descriptor, F_SETOWN, owner));
+  file.set_owner(owner);
   return 0;
 }
 
@@ -83,8 +91,11 @@ SYSTEM_CALL(fcntl64, (int descriptor, int command, UserAddress argument)) {
                       (static_cast<int>(argument) & kStatusFlags));
       return 0;
     case F_SETOWN:
-      file->set_owner(static_cast<int>(argument));
-      return 0;
+      return SetOwner(*file, descriptor, static_cast<int>(argument));
+    case F_SETSIG:
+    case F_GETSIG:
+      if (ControlOwner == nullptr) return -EINVAL;
+      return ControlOwner(*file, descriptor, command, static_cast<int>(argument));
     case F_GETOWN_EX:
       return User<f_owner_ex>(argument).Write(file->owner() < 0
                                                   ? f_owner_ex{F_OWNER_PGRP, -file->owner()}
@@ -104,6 +115,13 @@ SYSTEM_CALL(ioctl, (int descriptor, uint32_t request, UserAddress argument)) {
       return 0;
     case FIONBIO:
       return SetFlag(*file, O_NONBLOCK, argument);
+    case FIOSETOWN:
+    case SIOCSPGRP: {
+      int owner = 0;
+      if (file->kind() != File::Kind::kSocket) return -ENOTTY;
+      RETURN_IF_ERROR(User<int>(argument).Read(owner));
+      return SetOwner(*file, descriptor, owner);
+    }
     case FIOASYNC:
       return SetFlag(*file, O_ASYNC, argument);
     default:

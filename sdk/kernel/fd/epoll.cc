@@ -31,11 +31,11 @@ struct Item : Waiter, ListNode<ReadyList>, Allocated {
   Item(Callback notify, Epoll& owner, File& watched, int number)
       : Waiter(notify, 0), epoll(owner), file(watched), descriptor(number) {}
 
-  // The events to report now.
-  Events Poll() const {
+  // The events to report now. `edges` is kEdges if a waiter on the instance needs them.
+  Events Poll(Events edges) const {
     // A file that blocks in its destructor is still in the list.
     if (interest == 0 || file.references() == 0) return 0;
-    return file.Readiness(interest | (modes & kEdges)) & interest;
+    return file.Readiness(interest | edges | (modes & kEdges)) & interest;
   }
 
   void LeaveReadyList() { ListNode<ReadyList>::Unlink(); }
@@ -81,7 +81,7 @@ class Epoll final : public File {
     item.interest = (event.events & ~kModes) | EPOLLERR | EPOLLHUP;
     item.modes = event.events & kModes;
     item.data = event.data;
-    if (item.Poll() != 0) MarkReady(item);
+    if (item.Poll(edges_) != 0) MarkReady(item);
   }
 
   void Remove(Item& item) {
@@ -125,9 +125,10 @@ class Epoll final : public File {
     }
   }
 
-  Events Readiness(Events) override {
+  Events Readiness(Events interest) override {
+    edges_ |= interest & kEdges;
     while (Item* const item = ready_.front()) {
-      if (item->Poll() != 0) return kReadable;
+      if (item->Poll(edges_) != 0) return kReadable;
       item->LeaveReadyList();
     }
     return 0;
@@ -160,7 +161,7 @@ class Epoll final : public File {
     while (count < most && !ready_.empty()) {
       Item& item = *ready_.front();
       // In this order, since a file that takes in what has arrived notifies its waiters of that.
-      const Events ready = item.Poll();
+      const Events ready = item.Poll(edges_);
       item.LeaveReadyList();
       if (ready == 0) continue;
       static_cast<void>((events + count++).Write({ready, item.data}));
@@ -181,6 +182,8 @@ class Epoll final : public File {
 
   Vector<Item*> items_;  // by descriptor
   List<Item, ReadyList> ready_;
+  // kEdges once this instance has had an edge-triggered waiter.
+  Events edges_ = 0;
 };
 
 long Wait(int descriptor, User<epoll_event> events, int most, Nanoseconds duration,

@@ -63,7 +63,7 @@ class File : public RefCounted {
   bool readable() const { return Allows(O_RDONLY); }
   bool writable() const { return Allows(O_WRONLY); }
 
-  // What F_SETOWN has set. No file sends SIGIO or SIGURG.
+  // What F_SETOWN has set. See fd/owner.h.
   int owner() const { return owner_; }
   void set_owner(int owner) { owner_ = owner; }
 

@@ -9,9 +9,10 @@
 
 #include "fd/table.h"
 #include "fs/context.h"
+#include "net/families.h"
 #include "process/identity.h"
 #include "process/limits.h"
-#include "signal/pending.h"
+#include "signal/send.h"
 #include "system_call.h"
 #include "time/clocks.h"
 
@@ -41,6 +42,17 @@ struct Notification {
   int method;
 };
 
+// A process's request to be notified. For SIGEV_THREAD, the C library waits on a netlink socket for
+// its cookie, whose last byte says why it was sent.
+struct Registration {
+  int process = 0;  // 0 if there is no request
+  Notification notification{};
+  Ref<Socket> socket;
+  uint8_t cookie[32] = {};
+};
+
+enum class Cause : uint8_t { kMessage = 1, kRemoval = 2 };
+
 struct Message {
   unsigned priority;
   Vector<uint8_t> bytes;
@@ -62,6 +74,8 @@ struct Queue : RefCounted {
   ~Queue() override { total_capacity -= most_messages * message_size; }
 
   void Notify(Events events);
+  // Notifies the registered process, if any, and forgets it.
+  void EndRegistration(Cause cause);
 
   const String name;
   const uint32_t mode;
@@ -72,8 +86,7 @@ struct Queue : RefCounted {
   List<QueueFile> files;
   // A message that a waiting thread is about to receive causes no notification.
   size_t waiting_receivers = 0;
-  bool notifies = false;
-  Notification notification{};
+  Registration registration;
 };
 
 constinit Vector<Ref<Queue>> named_queues;
@@ -104,7 +117,9 @@ class QueueFile final : public File, public ListNode<> {
            (queue_->messages.size() < queue_->most_messages ? kWritable : 0);
   }
 
-  void DescriptorClosed() override { queue_->notifies = false; }
+  void DescriptorClosed() override {
+    if (queue_->registration.process == ProcessId()) queue_->EndRegistration(Cause::kRemoval);
+  }
 
   // Waits until a message can be sent or received. A ready queue is no timeout or interruption.
   long Await(Events events, Nanoseconds deadline) {
@@ -158,13 +173,30 @@ long ReadDeadline(User<Timespec> time, Nanoseconds& deadline) {
   return 0;
 }
 
-void SendNotification(Queue& queue) {
-  if (!std::exchange(queue.notifies, false)) return;
-  const auto [value, signal, method] = queue.notification;
-  if (method != SIGEV_SIGNAL || signal == 0) return;
-  SendSignal(
-      nullptr,
-      {.number = signal, .code = SI_MESGQ, .sender = ProcessId(), .user = kUserId, .value = value});
+void Queue::EndRegistration(Cause cause) {
+  Registration ended = std::exchange(registration, {});
+  const auto [value, signal, method] = ended.notification;
+  if (ended.socket) {
+    ended.cookie[sizeof ended.cookie - 1] = static_cast<uint8_t>(cause);
+    PostToNetlinkSocket(*ended.socket, ended.cookie);
+  } else if (ended.process != 0 && method == SIGEV_SIGNAL && cause == Cause::kMessage) {
+    SignalProcess(ended.process, {.number = signal,
+                                  .code = SI_MESGQ,
+                                  .sender = ProcessId(),
+                                  .user = kUserId,
+                                  .value = value});
+  }
+}
+
+long ReadRegistration(User<Notification> request, Registration& wanted) {
+  RETURN_IF_ERROR(request.Read(wanted.notification));
+  wanted.process = ProcessId();
+  const auto [value, signal, method] = wanted.notification;
+  if (method == SIGEV_SIGNAL) return signal == 0 || IsSignal(signal) ? 0 : -EINVAL;
+  if (method != SIGEV_THREAD) return method == SIGEV_NONE ? 0 : -EINVAL;
+  RETURN_IF_ERROR(CopyIn(wanted.cookie, value, sizeof wanted.cookie));
+  RETURN_IF_ERROR(GetSocket(signal, wanted.socket));
+  return wanted.socket->family() == AF_NETLINK ? 0 : -EINVAL;
 }
 
 }  // namespace
@@ -206,7 +238,7 @@ SYSTEM_CALL(mq_timedsend_time64, (int descriptor, UserAddress bytes, size_t size
   Message message{priority, Vector<uint8_t>(size)};
   RETURN_IF_ERROR(CopyIn(message.bytes.data(), bytes, size));
   RETURN_IF_ERROR(file->Await(kWritable, deadline));
-  if (queue.messages.size() == queue.waiting_receivers) SendNotification(queue);
+  if (queue.messages.size() == queue.waiting_receivers) queue.EndRegistration(Cause::kMessage);
   queue.messages.insert(
       std::find_if(queue.messages.begin(), queue.messages.end(),
                    [&](const Message& other) { return other.priority < priority; }),
@@ -236,19 +268,17 @@ SYSTEM_CALL(mq_timedreceive_time64, (int descriptor, UserAddress bytes, size_t s
 }
 
 SYSTEM_CALL(mq_notify, (int descriptor, User<Notification> request)) {
-  Notification notification{};
-  if (request) {
-    RETURN_IF_ERROR(request.Read(notification));
-    const bool is_signal = notification.signal == 0 || IsSignal(notification.signal);
-    if (notification.method != SIGEV_NONE && !(notification.method == SIGEV_SIGNAL && is_signal)) {
-      return -EINVAL;
-    }
-  }
+  Registration wanted;
+  if (request) RETURN_IF_ERROR(ReadRegistration(request, wanted));
   const Ref<QueueFile> file = QueueFile::Find(descriptor);
   if (!file) return -EBADF;
-  if (request && file->queue().notifies) return -EBUSY;
-  file->queue().notifies = static_cast<bool>(request);
-  file->queue().notification = notification;
+  Queue& queue = file->queue();
+  if (request) {
+    if (queue.registration.process != 0) return -EBUSY;
+    queue.registration = std::move(wanted);
+  } else if (queue.registration.process == ProcessId()) {
+    queue.EndRegistration(Cause::kRemoval);
+  }
   return 0;
 }
 

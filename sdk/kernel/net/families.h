@@ -11,6 +11,9 @@ long CreateUnixSocket(int type, int protocol, Ref<Socket>& socket);
 // `type` is SOCK_RAW or SOCK_DGRAM.
 long CreateNetlinkSocket(int type, int protocol, Ref<Socket>& socket);
 
+// Queues a message from the kernel. The socket's family is AF_NETLINK.
+void PostToNetlinkSocket(Socket& socket, ConstBytes message);
+
 }  // namespace kernel
 
 #endif  // BACKTAB_KERNEL_NET_FAMILIES_H_

@@ -110,6 +110,19 @@ class NetlinkSocket final : public Socket, public ListNode<> {
     return ShutdownEvents() | kWritable | (answers_.empty() ? 0 : kReadable);
   }
 
+  void Enqueue(Vector<uint8_t> bytes) {
+    if (bytes.empty()) return;
+    if (queued_size_ < kDefaultBufferSize) {
+      auto* const answer = new Answer;
+      queued_size_ += bytes.size();
+      answer->bytes = std::move(bytes);
+      answers_.PushBack(*answer);
+    } else {
+      error_ = ENOBUFS;
+    }
+    waiters().Notify(kReadable);
+  }
+
  private:
   struct Answer : Allocated, ListNode<> {
     Vector<uint8_t> bytes;
@@ -130,19 +143,6 @@ class NetlinkSocket final : public Socket, public ListNode<> {
     while (!TakePort(port)) --port;
   }
 
-  void Enqueue(Vector<uint8_t> bytes) {
-    if (bytes.empty()) return;
-    if (queued_size_ < kDefaultBufferSize) {
-      auto* const answer = new Answer;
-      queued_size_ += bytes.size();
-      answer->bytes = std::move(bytes);
-      answers_.PushBack(*answer);
-    } else {
-      error_ = ENOBUFS;
-    }
-    waiters().Notify(kReadable);
-  }
-
   uint32_t port_ = 0;
   uint32_t groups_ = 0;
   List<Answer> answers_;
@@ -150,6 +150,10 @@ class NetlinkSocket final : public Socket, public ListNode<> {
 };
 
 }  // namespace
+
+void PostToNetlinkSocket(Socket& socket, ConstBytes message) {
+  static_cast<NetlinkSocket&>(socket).Enqueue({message.begin(), message.end()});
+}
 
 long CreateNetlinkSocket(int type, int protocol, Ref<Socket>& socket) {
   if (protocol != NETLINK_ROUTE) return -EPROTONOSUPPORT;

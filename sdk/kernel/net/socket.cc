@@ -94,6 +94,7 @@ long Socket::Ioctl(uint32_t request, UserAddress argument) {
 }
 
 long Socket::Patience::Wait(Events events, const char* purpose) {
+  if (events == kWritable) socket_.lacked_room_ = true;
   if (!blocks()) return -EAGAIN;
   if (timeout_ == kNever) return socket_.WaitFor(events, purpose);
   if (deadline_ == kNever) deadline_ = AddTimes(host::Now(), timeout_);

@@ -76,6 +76,9 @@ class Socket : public File {
   // Leaves a negative errno for the next call to report.
   void KeepError(long error) { error_ = static_cast<int>(-error); }
 
+  // Whether a call has found no room to send, or no connection yet, since this was last asked.
+  bool TakeLackOfRoom() { return std::exchange(lacked_room_, false); }
+
   long Read(IoVector& vector) final;
   long Write(IoVector& vector) final;
   long Stat(Status& status) final;
@@ -126,6 +129,7 @@ class Socket : public File {
   int error_ = 0;
   bool input_shut_ = false;
   bool output_shut_ = false;
+  bool lacked_room_ = false;
 
  private:
   uint8_t family_;

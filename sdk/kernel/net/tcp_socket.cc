@@ -102,6 +102,7 @@ long TcpSocket::StartConnecting(const SocketAddress& address) {
   spent_ = true;
   RETURN_IF_ERROR(host_.StartConnect(peer));
   state_ = State::kConnecting;
+  lacked_room_ = true;
   error_ = 0;
   InputEvent();
   if (!waiters().empty()) input_event_.Arm();

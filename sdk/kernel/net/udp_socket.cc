@@ -64,6 +64,7 @@ long UdpSocket::OpenStreams(const IpEndpoint* peer) {
 long UdpSocket::Bind(const SocketAddress& address) {
   const int host_family = host_.family();
   RETURN_IF_ERROR(InetSocket::Bind(address));
+  named_by_program_ = true;
   if (host_.family() != host_family) AnnounceGroups();
   return OpenStreams(nullptr);
 }
@@ -79,7 +80,13 @@ long UdpSocket::ParseDestination(const SocketAddress& address, IpEndpoint& desti
 
 long UdpSocket::Connect(const SocketAddress& address) {
   if (address.family() == AF_UNSPEC) {
-    return std::exchange(connected_, false) ? OpenStreams(nullptr) : 0;
+    if (!std::exchange(connected_, false)) return 0;
+    if (named_by_program_) return OpenStreams(nullptr);
+    // As on Linux, the socket gives up a port that the kernel has chosen.
+    bound_ = false;
+    RETURN_IF_ERROR(Reopen(host_.family()));
+    AnnounceGroups();
+    return 0;
   }
   IpEndpoint peer;
   RETURN_IF_ERROR(ParseDestination(address, peer));

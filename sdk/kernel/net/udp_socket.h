@@ -66,6 +66,7 @@ class UdpSocket final : public InetSocket {
   void PutControl(const Kept& kept, IncomingMessage& message);
   long Transmit(ConstBytes payload, const IpEndpoint& destination, const OutgoingMessage& message);
 
+  bool named_by_program_ = false;  // by bind
   bool connected_ = false;
   IpEndpoint peer_;
   List<Kept> kept_;

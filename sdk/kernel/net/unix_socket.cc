@@ -111,6 +111,8 @@ long UnixSocket::Connect(const SocketAddress& address) {
     request->connection->options_.Set(SOL_SOCKET, SO_PASSCRED, 1);
   }
   Pair(*this, *request->connection);
+  // Those of the process that has called listen.
+  peer_credentials_ = listener.peer_credentials_;
   listener.Enqueue(*request);
   return 0;
 }

@@ -234,7 +234,13 @@ bool UnixSocket::CopyBytes(IoVector& vector, IncomingMessage& message) {
   first.consumed += vector.CopyOut(first.data.bytes().subspan(first.consumed));
   const Vector<Ref<File>> rights = std::exchange(first.rights, {});
   message.PutRights(rights);
+  const int sender = first.credentials.pid;
   if (first.consumed == first.data.size()) DropFirst();
+  // The credentials hold for all bytes of a read.
+  if (!queue_.empty() && queue_.front()->credentials.pid != sender &&
+      options_.IsOn(SOL_SOCKET, SO_PASSCRED)) {
+    return false;
+  }
   // A read ends with the bytes that carried descriptors.
   return rights.empty() && vector.remaining() > 0;
 }

@@ -50,6 +50,8 @@ constexpr GeneratedFile kFiles[] = {
     {"/proc/#/fd/*", ">$d"},
     {"/proc/#/limits", "$l"},
     {"/proc/#/maps", "$m"},
+    {"/proc/#/mountinfo",
+     "$E241 1 0:241 / /proc rw - proc proc rw\n240 1 0:240 / /dev/shm rw - tmpfs tmpfs rw\n"},
     {"/proc/#/mounts", "$Dproc /proc proc rw 0 0\ntmpfs /dev/shm tmpfs rw 0 0\n"},
     {"/proc/#/root", ">/"},
     {"/proc/#/smaps", "$M"},

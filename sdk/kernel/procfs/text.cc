@@ -251,6 +251,17 @@ void AppendVariable(String& text, char variable, const Thread& thread, Subject s
         Append(text, " backtab rw 0 0\n");
       }
       return;
+    case 'E':
+      for (uint64_t device = 1; const Ref<Entry>& disk : Disks()) {
+        // The device's number is also the mount's id.
+        AppendNumber(text, device);
+        Append(text, " 1 0:");
+        AppendNumber(text, device++);
+        Append(text, " / ");
+        Append(text, disk->Path());
+        Append(text, " rw - backtab disk rw\n");
+      }
+      return;
     case 'g':
     case 'G':
       return AppendUuid(text, variable == 'g' ? new_id : boot_id);

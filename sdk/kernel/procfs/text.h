@@ -10,6 +10,7 @@
 //                   N niceness        P priority
 //   the descriptor  d what it refers to
 //   the machine     h host name       D disks           A total and F free memory in kB
+//                   E disks for mountinfo
 //                   C busy and i idle ticks             U uptime and I idle time in seconds
 //                   B boot time       L load            g a new UUID    G the boot's UUID
 

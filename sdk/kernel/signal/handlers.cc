@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "base/user_memory.h"
+#include "fd/owner.h"
 #include "gate/interface.h"
 #include "process/placement.h"
 #include "signal/outside.h"
@@ -14,6 +15,9 @@
 #include "wait/scheduler.h"
 
 namespace kernel {
+
+LINK_OWNER_SIGNALS();
+
 namespace {
 
 constexpr unsigned long kKnownFlags =

@@ -58,6 +58,8 @@ long ReadInfo(User<SignalInfo> address, int target, int number, SignalInfo& info
 
 }  // namespace
 
+long SignalProcess(int id, const SignalInfo& info) { return SendToProcess(id, info); }
+
 long SignalGroup(int group, const SignalInfo& info) {
   return SendToAll(info, [group](const Process& process) { return process.group == group; });
 }

@@ -14,6 +14,9 @@ namespace kernel {
 // Sends a signal that the present call causes, such as SIGPIPE, to the calling thread.
 void RaiseSignal(int number);
 
+// Sends a signal to a process, as `kill` does.
+long SignalProcess(int id, const SignalInfo& info);
+
 // Sends a signal to every process of a group. Returns 0, or -ESRCH if there is none.
 long SignalGroup(int group, const SignalInfo& info);
 

@@ -7,6 +7,7 @@
 #include <cstdint>
 
 #include "fd/file.h"
+#include "fd/owner.h"
 #include "fd/table.h"
 #include "signal/outside.h"
 #include "signal/pending.h"
@@ -14,6 +15,9 @@
 #include "wait/wait_queue.h"
 
 namespace kernel {
+
+LINK_OWNER_SIGNALS();
+
 namespace {
 
 signalfd_siginfo ToRecord(const SignalInfo& info) {

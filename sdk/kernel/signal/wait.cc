@@ -3,6 +3,7 @@
 #include <cstddef>
 
 #include "base/time.h"
+#include "fd/owner.h"
 #include "host/clock.h"
 #include "signal/outside.h"
 #include "signal/pending.h"
@@ -12,6 +13,7 @@
 
 namespace kernel {
 
+LINK_OWNER_SIGNALS();
 [[gnu::constructor]] static void AcceptSignalsToAwait() { AcceptBlockedOutsideSignals(); }
 
 SYSTEM_CALL(rt_sigsuspend, (User<SignalSet> mask, size_t size)) {

@@ -1,0 +1,3 @@
+/* As with glibc, the flags of mq_open come with it. */
+#include <fcntl.h>
+#include_next <mqueue.h>
