@@ -9,6 +9,8 @@ export interface LineTerminalEvents {
   onLine(line: string): void;
   /** Ctrl-D was pressed on an empty line. */
   onEndOfInput(): void;
+  /** The number of columns or rows has changed. */
+  onResize?(columns: number, rows: number): void;
 }
 
 const LIGHT: ITheme = {
@@ -33,16 +35,20 @@ const darkScheme = matchMedia('(prefers-color-scheme: dark)');
  *
  * The page plays the part of the kernel's terminal driver: it echoes and edits the line, and hands
  * it over when it is complete. What is being typed always stands behind the last output: when the
- * program prints in between, the line is taken away and drawn again below.
+ * program prints in between, the line is taken away and drawn again below. A program
+ * with processes has a terminal driver in its kernel, and gets the keys as they are: see
+ * {@link LineTerminal.setRaw}.
  */
 export class LineTerminal {
   readonly #terminal: Terminal;
   readonly #events: LineTerminalEvents | undefined;
-  readonly #editor = new LineEditor();
+  #editor = new LineEditor();
   /** Where on the screen the typed line begins; absent while nothing is typed. */
   #origin: { readonly marker: IMarker; readonly column: number } | undefined;
   /** The typed line as it is on the screen, left of the cursor and from it on. */
   #shown = { before: '', after: '' };
+  /** Takes the keys instead of the editor, in raw mode. */
+  #onKeys: ((keys: string) => void) | undefined;
   /** Settles when everything asked for so far is on the screen. */
   #drawn: Promise<void> = Promise.resolve();
 
@@ -71,9 +77,28 @@ export class LineTerminal {
     this.#terminal.loadAddon(fit);
     this.#terminal.open(element);
     this.#terminal.textarea?.setAttribute('aria-label', label);
+    this.#terminal.onResize(({ cols, rows }) => events?.onResize?.(cols, rows));
     new ResizeObserver(() => fit.fit()).observe(element);
     this.#terminal.attachCustomKeyEventHandler((event) => !this.#belongsToBrowser(event));
     if (events !== undefined) this.#terminal.onData((data) => this.type(data));
+  }
+
+  get size(): { columns: number; rows: number } {
+    return { columns: this.#terminal.cols, rows: this.#terminal.rows };
+  }
+
+  /** Enters raw mode, where keys go to `onKeys` without echo or editing; undefined leaves it. */
+  setRaw(onKeys: ((keys: string) => void) | undefined): void {
+    const { before, after } = this.#editor;
+    this.#onKeys = onKeys;
+    void this.#queue(async () => {
+      await this.#erase();
+      this.#terminal.options.convertEol = onKeys === undefined;
+    });
+    if (onKeys === undefined) return;
+    // What was typed ahead moves from the editor to the program.
+    this.#editor = new LineEditor();
+    if (before + after !== '') onKeys(before + after);
   }
 
   /** Shows output of the program; settles when it is on the screen. */
@@ -88,6 +113,7 @@ export class LineTerminal {
 
   /** Takes keys as if they had been typed; `\r` is Enter. */
   type(keys: string): void {
+    if (this.#onKeys !== undefined) return this.#onKeys(keys);
     for (const event of this.#editor.feed(keys)) {
       switch (event.type) {
         case 'changed': {
@@ -114,10 +140,14 @@ export class LineTerminal {
     this.#terminal.focus();
   }
 
-  /** Keys that the terminal must leave alone: copying a selection, and Tab, which moves the focus. */
+  /**
+   * Keys that the terminal must leave alone: copying a selection, and Tab, which moves the focus. In
+   * raw mode shells complete names with Tab, and Shift-Tab remains as the way out.
+   */
   #belongsToBrowser(event: KeyboardEvent): boolean {
     const copies = (event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'c';
-    return event.key === 'Tab' || (copies && this.#terminal.hasSelection());
+    const movesFocus = event.key === 'Tab' && (this.#onKeys === undefined || event.shiftKey);
+    return movesFocus || (copies && this.#terminal.hasSelection());
   }
 
   /** Runs steps one after the other: each needs the cursor where the one before left it. */

@@ -53,7 +53,11 @@ export class NodePanel {
       this.#part('terminal'),
       `Terminal of the ${options.title}`,
       options.interactive
-        ? { onLine: (line) => this.#send(`${line}\n`), onEndOfInput: () => this.closeInput() }
+        ? {
+            onLine: (line) => this.#send(`${line}\n`),
+            onEndOfInput: () => this.closeInput(),
+            onResize: (columns, rows) => this.#node?.resize(columns, rows),
+          }
         : undefined,
     );
     this.#buttons.start.onclick = () => void this.restart();
@@ -84,15 +88,20 @@ export class NodePanel {
   /** Runs a node until it has ended and everything it printed is shown. */
   async #run(): Promise<void> {
     this.#show('starting', 'starting');
+    const enterRawMode = () => this.#terminal.setRaw((keys) => this.#send(keys));
     const node = spawn({
       ...this.#options.spawn,
+      ...(this.#options.interactive && { console: { ...this.#terminal.size, enterRawMode } }),
       progress: (message) => this.#show('starting', message),
     });
     this.#node = node;
     this.#input = node.stdin.getWriter();
     // Writing to a program that has ended fails; the panel says that it has ended anyway.
     this.#input.closed.catch(() => undefined);
-    const shown = Promise.all([this.#follow(node.stdout), this.#follow(node.stderr)]);
+    const shown = Promise.all([
+      this.#follow(node.stdout),
+      this.#follow(node.stderr.pipeThrough(carriageReturns())),
+    ]);
     node.started.then(
       ({ name, ip }) => {
         this.#part('name').textContent = name;
@@ -106,6 +115,7 @@ export class NodePanel {
     await shown;
     this.#node = undefined;
     this.#input = undefined;
+    this.#terminal.setRaw(undefined);
     const ending = describeExit(exit);
     await this.#terminal.write(`\n\x1b[2m[${ending}]\x1b[0m\n`);
     if (exit.reason === 'trap' || exit.reason === 'error') {
@@ -156,6 +166,17 @@ export class NodePanel {
     this.#buttons.stop.disabled = state !== 'running';
     this.#buttons.kill.disabled = state === 'ended';
   }
+}
+
+/** Ends lines with "\r\n". backtab's own messages do not pass through a kernel's terminal driver. */
+function carriageReturns(): TransformStream<Uint8Array, Uint8Array> {
+  return new TransformStream({
+    transform(bytes, output) {
+      output.enqueue(
+        Uint8Array.from([...bytes].flatMap((byte) => (byte === 10 ? [13, 10] : byte))),
+      );
+    },
+  });
 }
 
 /** How a node ended, in a few words. */
