@@ -10,10 +10,7 @@ import type { NodeDescription } from './description.ts';
 /** Bytes of each standard stream that may be under way between page and worker. */
 export const STREAM_WINDOW = 256 * 1024;
 
-/**
- * The same for the output of a console. All of it is still shown after Ctrl-C, and may be a message for
- * each line.
- */
+/** The same for the output of a console, all of which is still shown after Ctrl-C. */
 export const CONSOLE_WINDOW = 4096;
 
 /** Where a worker gets its program from. */

@@ -19,15 +19,13 @@ Console::Console() {
 
 void Console::TakeOver() {
   if (std::exchange(has_taken_over_, true)) return;
+  RequestRawTerminal();
   discipline_.output().set_bypassed(false);
   keys_.Reset(host::Subscribe(Stream::kInput));
   keys_.Arm();
 }
 
-void Console::NoteInteraction() {
-  if (!has_taken_over_) RequestRawTerminal();
-  TakeOver();
-}
+void Console::NoteInteraction() { TakeOver(); }
 
 void Console::Serve() {
   if (has_taken_over_ && !keys_ended_ && waiting_keys_.empty()) {

@@ -47,3 +47,15 @@ test('an input grants again what was taken, and ends after what was pushed', () 
   assert.deepEqual(granted, [8, 2, 4]);
   assert.equal(input.take(1), undefined);
 });
+
+test('an output that joins writes posts them together at the next pause', async () => {
+  const posted: Uint8Array[] = [];
+  const output = new PostedOutput((bytes) => posted.push(bytes), 4);
+  output.joinWrites();
+  output.write(Uint8Array.of(1, 2));
+  output.write(Uint8Array.of(3));
+  await Promise.resolve();
+  output.write(Uint8Array.of(4));
+  await Promise.resolve();
+  assert.deepEqual([posted, output.room()], [[Uint8Array.of(1, 2, 3), Uint8Array.of(4)], 0]);
+});

@@ -13,6 +13,8 @@ export class PostedOutput implements OutputSink {
   readonly #changed = new Signal();
   #credit: number;
   #closed = false;
+  /** Writes that wait for the program's next pause; undefined while each is posted at once. */
+  #held: number[] | undefined;
 
   /**
    * @param post - posts bytes to the page; the array is handed over
@@ -37,7 +39,21 @@ export class PostedOutput implements OutputSink {
 
   write(bytes: Uint8Array): void {
     this.#credit -= bytes.length;
-    this.#post(bytes.slice());
+    const held = this.#held;
+    if (held === undefined) {
+      this.#post(bytes.slice());
+      return;
+    }
+    if (held.length === 0) queueMicrotask(() => this.#post(Uint8Array.from(held.splice(0))));
+    for (const byte of bytes) held.push(byte);
+  }
+
+  /**
+   * From now on, posts the writes together that the program makes without a pause. A terminal gets
+   * a write for each line. Only for programs that are sure to pause, as those with processes are.
+   */
+  joinWrites(): void {
+    this.#held ??= [];
   }
 
   /** The page's consumer has taken `bytes` more. */

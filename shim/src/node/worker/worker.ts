@@ -36,7 +36,10 @@ const post = (message: FromWorker, transfer: Transferable[] = []): void => {
 class WorkerNode {
   readonly #locks = new RemoteLocks(post, navigator.locks);
   readonly #ports = new RemotePorts(post);
-  readonly #outside = new Outside((claims) => post({ type: 'claims', claims }));
+  readonly #outside = new Outside((claims) => {
+    if (claims.rawTerminal) this.#outputs.stdout.joinWrites();
+    post({ type: 'claims', claims });
+  });
   readonly #stdin: ReceivedInput;
   readonly #outputs: { readonly stdout: PostedOutput; readonly stderr: PostedOutput };
   #mounts: Mounts | undefined;
