@@ -118,4 +118,11 @@ test('Redis', { skip }, async (t) => {
     assert.equal(replicaCli('EVAL', DIGEST, '0'), digest);
     assert.equal(replicaCli('INCR', 'counter'), '44\n');
   });
+
+  await t.test('it saves and exits on SIGTERM', async () => {
+    replica.child.kill('SIGTERM');
+    const { status, stdout } = await replica.finished;
+    assert.match(stdout, /Received SIGTERM[^]*DB saved on disk[^]*bye bye/);
+    assert.equal(status, 0);
+  });
 });
