@@ -153,7 +153,8 @@ void CountInFile(const char* label, int fd) {
   char* inherited = nullptr;
   CountTogether(label, [&](int child) {
     if (child == 0) return inherited = MapShared(fd, kUnit, kReadWrite, kUnit);
-    mmap(inherited, kUnit, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1, 0);
+    const int flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED;
+    if (mmap(inherited, kUnit, PROT_NONE, flags, -1, 0) != inherited) std::abort();
     return MapShared(fd, (1 + child) * kUnit, kReadWrite) + kUnit;
   });
   int stored = 0;
@@ -244,7 +245,7 @@ void SparseMemory() {
   heap[99'999] = 2;
   for (int i = 0; i < 2; ++i) {
     InChild([&] {
-      Print("bytes that are not zero", kSize - std::count(pages, pages + kSize, 0));
+      Print("zeros", std::count(pages, pages + kSize, 0));
       Print("below the break", heap[99'999]++);
       auto* const more = static_cast<char*>(sbrk(100'000));
       Print("above the break", more[99'999]++);

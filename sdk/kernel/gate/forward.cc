@@ -2,7 +2,7 @@
 
 namespace kernel::gate {
 
-constinit bool (*deliver_signals)() = nullptr;
+constinit SignalDeliverer deliver_signals = nullptr;
 
 // In instance.S.
 extern "C" uint64_t backtab_gate_call(long, long, long, long, long, long, uint32_t number);

@@ -50,7 +50,8 @@ long Forward(long a, long b, long c, long d, long e, long f, uint32_t number);
 
 // Runs the thread's signal handlers, and returns whether a call that they have interrupted should
 // start again. Null until the program installs a handler.
-extern constinit bool (*deliver_signals)();
+using SignalDeliverer = bool (*)();
+extern constinit SignalDeliverer deliver_signals;
 
 // Ends one attempt at a call. Returns false if the call must start again.
 [[gnu::always_inline]] inline bool Conclude(long& result, bool wants_delivery) {

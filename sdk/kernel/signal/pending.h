@@ -50,7 +50,8 @@ extern constinit WaitQueue signal_arrivals;
 
 // Sends SIGABRT to the calling thread if it has a handler. It is set with the first handler, so
 // that `abort` alone does not link the sending of signals.
-inline constinit void (*raise_abort)() = nullptr;
+using AbortRaiser = void (*)();
+inline constinit AbortRaiser raise_abort = nullptr;
 
 // The calling process's.
 ProcessSignals& Signals();

@@ -5,7 +5,7 @@
 
 namespace kernel::gate {
 
-constinit bool (*deliver_signals)() = nullptr;
+constinit SignalDeliverer deliver_signals = nullptr;
 
 long Forward(long, long, long, long, long, long, uint32_t) { Panic("a test has forwarded a call"); }
 
