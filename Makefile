@@ -132,7 +132,7 @@ soak: setup-tests build
 
 .PHONY: gallery
 gallery: $(if $(TEST),setup-tests build,typescript)
-	@$(if $(filter postgres https curl nginx lighttpd shell glib rocksdb sqlite zeromq,$(or $(PROGRAM),postgres)),sdk/setup.sh gallery)
+	@$(if $(filter postgres postgres-client https curl nginx lighttpd shell glib rocksdb sqlite zeromq,$(or $(PROGRAM),postgres)),sdk/setup.sh gallery)
 	@$(MAKE) --no-print-directory -f examples/gallery/Makefile $(PROGRAM)
 	@$(if $(TEST),sdk/setup.sh postgres)
 	$(if $(TEST),@$(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 \

@@ -12,6 +12,7 @@ const suites: Record<string, string> = {
   disk: './disk/main.ts',
   sqlite: './sqlite/main.ts',
   threads: './threads/main.ts',
+  processes: './processes/main.ts',
   raft: './raft/main.ts',
   cluster: './cluster/main.ts',
   page: './page/main.ts',

@@ -24,3 +24,5 @@ build/gallery/%/built: examples/gallery/%/build.sh examples/gallery/build.sh $(o
 
 # Its cluster file starts that server.
 curl: https
+# Its nodes need a shell. The client was part of it in earlier releases.
+postgres: shell postgres-client

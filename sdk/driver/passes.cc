@@ -13,6 +13,7 @@
 #include "placement.h"
 #include "preemption.h"
 #include "short_names.h"
+#include "recursion.h"
 #include "symbols.h"
 #include "threads.h"
 
@@ -23,6 +24,8 @@ bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
     switches.function_casts = true;
   } else if (argument == "-fno-function-casts") {
     switches.function_casts = false;
+  } else if (argument == "-frecursion-frames") {
+    switches.recursion_frames = true;
   } else if (argument == "-fpreempt-loops") {
     switches.loops = PreemptedLoops::kDefault;
   } else if (argument == "-fpreempt-loops=all") {
@@ -44,6 +47,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   const Symbols symbols(module, link_map);
   // First, since the other passes have to see the calls that it adds.
   apply(WithDynamicCalls(module, symbols));
+  if (options.switches.recursion_frames) apply(WithRecursionFrames(module, symbols));
   const bool has_threads = HasThreads(link_map);
   // A thread ends by unwinding its stack.
   if (!has_threads) apply(WithoutExceptions(module, link_map, options.libraries));

@@ -17,6 +17,7 @@ enum class PreemptedLoops : std::uint8_t { kNone, kDefault, kAll };
 // What the command line chooses.
 struct PassSwitches {
   bool function_casts = true;
+  bool recursion_frames = false;
   PreemptedLoops loops = PreemptedLoops::kDefault;
 };
 

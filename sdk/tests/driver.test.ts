@@ -488,3 +488,17 @@ test('objects can be linked into one object', async (t) => {
   const { outcome } = await runProgram(join(directory, 'a.out'));
   assert.deepEqual(outcome, { kind: 'exit', status: 33 });
 });
+
+test('-frecursion-frames moves the addresses of variables at each level', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const source = `#include <stdio.h>
+    volatile long lowest;
+    [[gnu::noinline]] long Here(void) { volatile char c = 0; volatile long at = (long)&c; return at; }
+    int Odd(int n);
+    [[gnu::noinline]] int Even(int n) { return n ? Odd(n - 1) * 3 % 7 : (lowest = Here(), 1); }
+    [[gnu::noinline]] int Odd(int n) { return Even(n - 1) * 5 % 11; }
+    int main(void) { long top = Here(); Even(20); printf("%ld %ld", top - lowest, top - Here()); }`;
+  writeFileSync(join(cwd, 'deep.c'), source);
+  await runOk(drivers.cc, ['-O1', '-frecursion-frames', 'deep.c'], { cwd });
+  assert.equal((await runProgram(join(cwd, 'a.out'))).stdout, '1280 0');
+});

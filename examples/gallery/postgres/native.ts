@@ -8,17 +8,22 @@ import { createInterface } from 'node:readline';
 import { root } from '../../../tests/e2e/support/tool.ts';
 
 /** The server refuses to run as root. */
-const nobody = 65534;
+export const nobody = 65534;
 
 /** A server of its own, with the user `tester`. */
 export interface Postgres {
   stop: () => Promise<void>;
 }
 
-/** Starts a server on a port of 127.0.0.1, where clients have to know the password. */
-export async function startPostgres(port: number, password: string): Promise<Postgres> {
+/** The path of a program of that package. */
+export function serverProgram(name: string): string {
   const [bin] = globSync('.toolchain/postgresql/usr/lib/postgresql/*/bin', { cwd: root });
   if (bin === undefined) throw new Error('PostgreSQL is missing: run sdk/setup.sh postgres');
+  return join(root, bin, name);
+}
+
+/** Starts a server on a port of 127.0.0.1, where clients have to know the password. */
+export async function startPostgres(port: number, password: string): Promise<Postgres> {
   const directory = mkdtempSync(join(tmpdir(), 'postgres-'));
   const secret = join(directory, 'password');
   writeFileSync(secret, password);
@@ -27,13 +32,13 @@ export async function startPostgres(port: number, password: string): Promise<Pos
   const user = { cwd: directory, ...(isRoot && { uid: nobody, gid: nobody }) };
   const data = join(directory, 'data');
   const made = spawnSync(
-    join(root, bin, 'initdb'),
+    serverProgram('initdb'),
     ['--no-sync', '--auth=scram-sha-256', `--pwfile=${secret}`, '--username=tester', data],
     { ...user, encoding: 'utf8' },
   );
   if (made.status !== 0) throw new Error(`initdb failed: ${made.error?.message ?? made.stderr}`);
-  const settings = ['-h', '127.0.0.1', '-p', String(port), '-k', '', '-F'];
-  const server = spawn(join(root, bin, 'postgres'), ['-D', data, ...settings], {
+  const settings = ['-h', '127.0.0.1', '-p', String(port), '-k', ''];
+  const server = spawn(serverProgram('postgres'), ['-D', data, ...settings], {
     ...user,
     stdio: ['ignore', 'ignore', 'pipe'],
   });

@@ -1,0 +1,40 @@
+/** Runs calls.cc on Linux and in a tab. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { BrowserName } from '../../cli/src/browsers.ts';
+import { root, Tool } from '../../tests/e2e/support/tool.ts';
+import { output } from '../support/report.ts';
+import { ROUNDS, type Figures } from './figures.ts';
+
+/** The rows, by the program's argument. */
+const operations = {
+  fork: 'fork + exit + wait',
+  spawn: 'posix_spawn + exit + wait',
+  pipe: 'pipe round trip between processes',
+};
+
+/** Adds microseconds per operation to `figures`. */
+export async function measureCalls(browser: BrowserName, figures: Figures): Promise<void> {
+  const directory = join(output, 'processes');
+  const [native, wasm] = [join(directory, 'calls'), join(directory, 'calls.wasm')];
+  mkdirSync(directory, { recursive: true });
+  const flags = ['-std=c++20', '-O2', '-Wall', '-Wextra', '-Werror'];
+  flags.push(join(import.meta.dirname, 'calls.cc'), '-o');
+  execFileSync('c++', [...flags, native]);
+  execFileSync(join(root, 'backtab'), ['c++', ...flags, wasm]);
+
+  const tool = new Tool(browser);
+  try {
+    for (const [operation, what] of Object.entries(operations)) {
+      for (let round = 0; round < ROUNDS; round++) {
+        figures.add(what, 'Linux', Number(execFileSync(native, [operation], { encoding: 'utf8' })));
+        const { stdout, stderr } = await tool.run([`--file=${wasm}=${wasm}`, wasm, operation]);
+        process.stderr.write(stderr);
+        figures.add(what, browser, Number(stdout));
+      }
+    }
+  } finally {
+    await tool.dispose();
+  }
+}
