@@ -62,5 +62,12 @@ TEST(Loops, KeepTheirOffsetsForDebugInformation) {
   EXPECT_NE(module.value_or("").find(body), std::string::npos);
 }
 
+TEST(Loops, WithoutRoomForACallMoveCodeOnlyIfThatIsAllowed) {
+  const std::string module = WithLoop({0x20, 0, 0x21, 1, 0x0c, 0}, true);
+  EXPECT_FALSE(WithPreemptedLoops(module, {0, {1}}, false));
+  EXPECT_NE(WithPreemptedLoops(module, {0, {1}}, false, true).value_or("").find("backtab:origins"),
+            std::string::npos);
+}
+
 }  // namespace
 }  // namespace backtab
