@@ -113,7 +113,10 @@ export class LineTerminal {
 
   /** Takes keys as if they had been typed; `\r` is Enter. */
   type(keys: string): void {
-    if (this.#onKeys !== undefined) return this.#onKeys(keys);
+    if (this.#onKeys !== undefined) {
+      this.#onKeys(keys);
+      return;
+    }
     for (const event of this.#editor.feed(keys)) {
       switch (event.type) {
         case 'changed': {
