@@ -13,6 +13,6 @@ after(() => tool.dispose());
 test('what one tab publishes, another receives through the broker', { skip }, async () => {
   const cluster = startCluster(tool, 'mosquitto', await choosePort());
   await cluster.printed(/^subscriber \| room\/temperature 21$/m);
-  cluster.child.kill('SIGINT');
-  assert.equal((await cluster.finished).status, 130);
+  cluster.child.kill('SIGHUP');
+  assert.equal((await cluster.finished).status, 129);
 });
