@@ -7,6 +7,7 @@ import {
   mkdirSync,
   readFileSync,
   readlinkSync,
+  realpathSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -81,6 +82,28 @@ function shareLibraries(toolchain: string): void {
   writeFileSync(join(toolchain, 'stamps/sysroot'), stamp.replaceAll(ours, toolchain));
 }
 
+/**
+ * Gives a toolchain the checkout's driver and kernel, which take over a minute to compile. Set-up still
+ * builds one object of each kind from the package, and all archives.
+ */
+async function shareObjects(toolchain: string, installed: string): Promise<void> {
+  const copy = join(toolchain, 'package');
+  mkdirSync(copy);
+  await runOk('cp', ['-R', 'sdk', 'build', copy], { cwd: installed });
+  await runOk('find', [copy, '-exec', 'touch', '--date=2000-01-01', '{}', '+']);
+  const parts = ['bin/backtab-c++', 'stamps/driver', 'objects'];
+  await runOk('cp', ['--archive', '--parents', ...parts, toolchain], {
+    cwd: join(root, '.toolchain'),
+  });
+  const objects = join(toolchain, 'objects');
+  for (const file of ['sdk', 'headers.copied', 'kernel/fs.open.o', 'libc/string.memcpy.o']) {
+    rmSync(join(objects, file));
+  }
+  symlinkSync(join(copy, 'sdk'), join(objects, 'sdk'));
+  const key = readFileSync(join(objects, 'begun'), 'utf8');
+  writeFileSync(join(objects, 'begun'), key.replace(realpathSync(root), realpathSync(copy)));
+}
+
 suite('a project that has installed the repository’s URL', () => {
   const project = new Project();
   const { directory: cwd, env } = project;
@@ -94,7 +117,10 @@ suite('a project that has installed the repository’s URL', () => {
     const repository = join(cwd, 'repository.git');
     await commitCheckout(repository);
     installed = await project.install(`git+${pathToFileURL(repository).href}`);
-    if (!isLong()) shareLibraries(toolchain);
+    if (!isLong()) {
+      shareLibraries(toolchain);
+      await shareObjects(toolchain, join(cwd, 'node_modules/backtab'));
+    }
     await runOk('npx', ['--no', '--', 'backtab', 'setup'], { cwd, env });
     writeFileSync(join(cwd, 'lines.cc'), program);
     await project.run('backtab', 'c++', ...compile, 'lines.cc', '-o', 'lines.wasm');
@@ -108,6 +134,15 @@ suite('a project that has installed the repository’s URL', () => {
     const resolved = await runOk(process.execPath, ['--input-type=module', '-e', entries], { cwd });
     for (const entry of resolved.stdout.trim().split('\n'))
       assert.ok(existsSync(new URL(entry)), entry);
+  });
+
+  test('has every source of the toolchain', async () => {
+    const { stdout } = await runOk('git', ['ls-files', 'sdk'], { cwd: root });
+    const sources = stdout
+      .split('\n')
+      .filter((path) => !/\/(tests|testing)\/|_test\.cc$/.test(path));
+    const missing = sources.filter((path) => !existsSync(join(cwd, 'node_modules/backtab', path)));
+    assert.deepEqual(missing, []);
   });
 
   test('runs what it has compiled', async () => {
