@@ -26,7 +26,9 @@ for (const [name, good, bad, finding] of cases) {
 }
 
 test('a mistake is found in any of several files, which share precompiled headers', async (t) => {
-  const files = ['a.cc', 'b.cc', 'c.cc'].map((name) => join(temporaryDirectory(t), name));
+  const files = ['a_test.cc', 'b_test.cc', 'c_test.cc'].map((name) =>
+    join(temporaryDirectory(t), name),
+  );
   for (const file of files) writeFileSync(file, 'int f(int a) { return a - a; }\n');
   const args = ['tools/lint/sources.ts', ...files];
   const { status, stderr } = await run(process.execPath, args, { cwd: root });

@@ -80,15 +80,12 @@ function succeeds(command: string, args: string[]): Promise<boolean> {
   });
 }
 
-/** The arguments that make clang precompile the standard headers of a C++ file; none for C. */
+/** The arguments that make clang precompile a file's standard headers; none where that saves no time. */
 function standardHeaders(file: string, flags: string[]): string[] {
-  if (!flags.includes('-xc++')) return [];
-  const names = file.endsWith('_test.cc') ? ['gtest/gtest.h'] : [];
-  const inKernel = file.startsWith('sdk/kernel/');
-  if (!inKernel) names.push('chrono', 'functional', 'map', 'memory', 'set');
-  const included = names.flatMap((name) => ['-include', name]);
-  const header = inKernel && file.endsWith('.cc') ? 'common_headers.h' : 'kernel_headers.h';
-  return [...flags, ...included, '-xc++-header', `sdk/setup/${header}`];
+  const isTest = file.endsWith('_test.cc');
+  if (!isTest && !/^sdk\/kernel\/.*\.cc$/.test(file)) return [];
+  const included = isTest ? ['-include', 'gtest/gtest.h'] : [];
+  return [...flags, ...included, '-xc++-header', 'sdk/setup/kernel_headers.h'];
 }
 
 /** By the arguments that make it: a precompiled header, or nothing if one file has needed it so far. */
