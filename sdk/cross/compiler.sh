@@ -8,6 +8,8 @@
 
 unset CPATH C_INCLUDE_PATH CPLUS_INCLUDE_PATH LIBRARY_PATH
 command=("$compiler" "$@" -isystem "$prefix/include" "-L$prefix/lib")
+# Some probes of inline assembly crash clang, which would then spend minutes on a report.
+[ -z "${BACKTAB_PROBES-}" ] || command+=(-fno-crash-diagnostics)
 output=a.out links=yes
 while [ $# -gt 0 ]; do
   case $1 in
