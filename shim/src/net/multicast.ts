@@ -2,7 +2,7 @@
 import { type IpAddress, ipv4, ipv6, isLoopback, sameAddress } from './address.ts';
 
 /** The groups that every host is in. */
-const ALL_HOSTS = [ipv4(224, 0, 0, 1), ipv6(0xff02, 0, 0, 0, 0, 0, 0, 1)];
+const allHosts = [ipv4(224, 0, 0, 1), ipv6(0xff02, 0, 0, 0, 0, 0, 0, 1)];
 
 /** A group that a socket has joined on one interface. */
 export interface Membership {
@@ -51,5 +51,5 @@ export function isDeliveredTo(
   const own = socket.memberships.filter(applies);
   if (own.length > 0) return own.some(admits);
   if (!socket.takesAll) return false;
-  return ALL_HOSTS.some((each) => sameAddress(each, group)) || node.filter(applies).some(admits);
+  return allHosts.some((each) => sameAddress(each, group)) || node.filter(applies).some(admits);
 }
