@@ -58,11 +58,19 @@ __attribute__((noinline)) static int Divide(int divisor) {
   return 100 / zero;  // The trap is here.
 }
 
+// The deepest frames are always the kernel's.
+static int Descend(volatile int *outer) {
+  volatile int depth = *outer + 1;
+  close(open("/dev/null", O_RDONLY));
+  return depth > 0 ? Descend(&depth) + depth : 0;
+}
+
 static int TrapInChildren(void) {
-  for (int kind = 0; kind < 2; ++kind) {
+  for (int kind = 0; kind < 3; ++kind) {
     const pid_t child = fork();
     if (child == 0 && kind == 0) _exit(Divide(0));
-    if (child == 0) abort();
+    if (child == 0 && kind == 1) abort();
+    if (child == 0) _exit(Descend(&kind));
     Await(child);
   }
   return 0;

@@ -21,6 +21,18 @@ constexpr size_t kKernelStackSize = 60 << 10;
 constinit thread_local ProgramThread* current = nullptr;
 constinit size_t thread_total = 0;
 
+// More of the engine's stack than any system call needs.
+constexpr int kProbedFrames = 512;
+
+// A thread that has returned from this much of its stack is probed again on its next way down.
+constexpr size_t kProbeRange = 128 << 10;
+
+[[gnu::noinline]] void Recurse(int frames) {
+  [[maybe_unused]] static constinit volatile int returns = 0;
+  if (frames > 0) Recurse(frames - 1);
+  returns = frames;
+}
+
 void AppendTitle(String& text, const Thread& thread) {
   if (thread.id != thread.process.id) {
     text += "thread ";
@@ -93,6 +105,10 @@ void ProgramThread::Restart(const ProgramEntry& entry, Ref<UserStack> stack) {
 }
 
 void ProgramThread::EnterFromProgram(UserAddress stack_pointer) {
+  // The engine's stack must run out in the program, where that ends only the process. The program's
+  // own stack tells when a recursion has gone deeper.
+  if (stack_pointer < probed_at_) Recurse(kProbedFrames);
+  if (stack_pointer - probed_at_ > kProbeRange) probed_at_ = stack_pointer;
   place_ = Place::kKernel;
   stack_pointer_ = stack_pointer;
   if (!stack_ || !stack_->Contains(stack_pointer)) return;

@@ -71,6 +71,7 @@ class ProgramThread : private host::ThreadStart, public Allocated {
   ProgramEntry entry_{};
   Ref<UserStack> stack_;
   UserAddress stack_pointer_ = 0;
+  UserAddress probed_at_ = 0;
   Place place_ = Place::kStarting;
   bool borrows_stack_ = false;
   bool restarts_ = false;
