@@ -12,8 +12,8 @@
 #include "loops.h"
 #include "placement.h"
 #include "preemption.h"
-#include "short_names.h"
 #include "recursion.h"
+#include "short_names.h"
 #include "symbols.h"
 #include "threads.h"
 

@@ -92,12 +92,12 @@ test('a program with processes', async (t) => {
     assert.deepEqual(await sizesAfter('10000'), few);
   });
 
-  await t.test('is told which processes wait for each other', async () => {
+  await t.test('is told which processes are deadlocked', async () => {
     const { outcome } = await run('deadlock');
     assert.ok(outcome.kind === 'trap');
     assert.deepEqual(outcome.message.split('\n').slice(1), [
-      '    process 42 (program) waits for a child process',
-      '    process 43 (program) waits for descriptors in poll or select',
+      '    process 42 (program) waits for a semaphore',
+      '    process 43 (program) waits for a semaphore',
     ]);
   });
 

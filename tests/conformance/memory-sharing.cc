@@ -255,12 +255,29 @@ void SparseMemory() {
   munmap(pages, kSize);
 }
 
+// The second page of the file is then in two mappings.
+void GrowingAPart() {
+  Section("mremap of a mapping's first page");
+  const int fd = NewFile("grown", 2 * kUnit);
+  auto* const old = static_cast<char*>(mmap(nullptr, 2 * kUnit, kReadWrite, MAP_SHARED, fd, 0));
+  auto* const grown = static_cast<char*>(mremap(old, kUnit, 2 * kUnit, MREMAP_MAYMOVE));
+  Put(old + kUnit, "stored");
+  char text[8] = {};
+  if (pread(fd, text, sizeof text - 1, kUnit) < 0) std::abort();
+  Print("the file", text);
+  Print("the new mapping", grown + kUnit);
+  munmap(grown, 2 * kUnit);
+  munmap(old + kUnit, kUnit);
+  close(fd);
+}
+
 void All() {
   PrivateMemory();
   ForkAdvice();
   AnonymousMemory();
   Locks();
   Files();
+  GrowingAPart();
 }
 
 }  // namespace

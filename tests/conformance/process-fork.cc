@@ -1,5 +1,8 @@
 // fork and vfork from every kind of place, what a child inherits, how it ends, and job control.
+#include <fcntl.h>
 #include <pthread.h>
+#include <sched.h>
+#include <semaphore.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -432,6 +435,33 @@ void Groups() {
   Print("which gets SIGHUP and SIGCONT", hung_up.Await());
 }
 
+bool IsAsleep(pid_t child) {
+  char text[128] = {};
+  const int fd = Must("open", open(("/proc/" + std::to_string(child) + "/stat").c_str(), O_RDONLY));
+  Must("read", static_cast<int>(read(fd, text, sizeof text - 1)));
+  close(fd);
+  return std::strstr(text, ") S ") != nullptr;
+}
+
+void StoppedWaiter() {
+  Section("a stopped process takes no wake-up");
+  auto* const semaphore = static_cast<sem_t*>(
+      mmap(nullptr, sizeof(sem_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0));
+  sem_init(semaphore, 1, 0);
+  pid_t waiters[2];
+  for (pid_t& waiter : waiters) {
+    waiter = Start([&] { return sem_wait(semaphore); });
+    while (!IsAsleep(waiter)) sched_yield();
+  }
+  kill(waiters[0], SIGSTOP);
+  Print("the first waiter", Wait(waiters[0], WUNTRACED));
+  sem_post(semaphore);
+  Print("the second", Wait(waiters[1]));
+  kill(waiters[0], SIGCONT);
+  sem_post(semaphore);
+  Print("the first again", Wait(waiters[0]));
+}
+
 }  // namespace
 
 int main() {
@@ -441,6 +471,7 @@ int main() {
   Inheritance();
   Threads();
   Vfork();
+  StoppedWaiter();
   Endings();
   ChildSignals();
   Section("groups and sessions");

@@ -130,6 +130,14 @@ long ReadRange(PathFile& file, const struct flock& request, Range& range) {
   return range.type == F_RDLCK || range.type == F_WRLCK || range.type == F_UNLCK ? 0 : -EINVAL;
 }
 
+void ReleaseLocksOf(const void* owner) {
+  for (HeldLock& held : held_locks) {
+    if (held.owner != owner) continue;
+    delete &held;
+    lock_waiters.Notify();
+  }
+}
+
 void DescribeConflict(const Range& wanted, struct flock& answer) {
   const Range* const found = FindConflict(wanted);
   answer.l_type = found != nullptr ? found->type : int16_t{F_UNLCK};
@@ -171,13 +179,9 @@ void ReleaseProcessLocks(PathFile& file) {
   }
 }
 
-void ReleaseFileLocks(PathFile& file) {
-  for (HeldLock& held : held_locks) {
-    if (held.owner != &file) continue;
-    delete &held;
-    lock_waiters.Notify();
-  }
-}
+void ReleaseAllProcessLocks() { ReleaseLocksOf(&CurrentProcess()); }
+
+void ReleaseFileLocks(PathFile& file) { ReleaseLocksOf(&file); }
 
 SYSTEM_CALL(flock, (int descriptor, int operation)) {
   const int kind = operation & ~LOCK_NB;

@@ -15,6 +15,9 @@ long ControlLocks(PathFile& file, int command, UserAddress argument);
 // When any descriptor of the file is closed.
 void ReleaseProcessLocks(PathFile& file);
 
+// When the calling process ends. A lock may have been granted after its descriptor was closed.
+void ReleaseAllProcessLocks();
+
 // When the open file is destroyed.
 void ReleaseFileLocks(PathFile& file);
 

@@ -86,7 +86,8 @@ bool FileView::IsContinuedBy(const Backing& next) const {
   return view.file_.get() == file_.get() && view.begin_offset() == end_offset();
 }
 
-long FileView::MapAgain(UserAddress from, UserAddress to, size_t size, Ref<Backing>& backing) {
+long FileView::MapAgain(UserAddress from, size_t /*leaving*/, UserAddress to, size_t size,
+                        Ref<Backing>& backing) {
   Source source = source_;
   source.offset += static_cast<int64_t>(from - pages_.start);
   return Create(source, PageHandle::At(to), size, writable_, backing);

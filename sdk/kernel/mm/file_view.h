@@ -51,7 +51,8 @@ class FileView final : public Backing, public ListNode<> {
 
   Ref<Backing> Split(UserAddress address) override;
   bool IsContinuedBy(const Backing& next) const override;
-  long MapAgain(UserAddress from, UserAddress to, size_t size, Ref<Backing>& backing) override;
+  long MapAgain(UserAddress from, size_t leaving, UserAddress to, size_t size,
+                Ref<Backing>& backing) override;
   UserAddress AddressOf(const MappedFile& file, int64_t offset) const override;
   void GrantWriting(Inode& inode) override;
   long AllowWrites() override;

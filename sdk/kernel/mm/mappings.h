@@ -33,8 +33,10 @@ class Backing : public RefCounted {
   virtual bool IsContinuedBy(const Backing& next) const = 0;
 
   // Maps the file in the same way into the reserved pages at `to`. They begin with the offset that
-  // corresponds to `from`, which may also be the region's end.
-  virtual long MapAgain(UserAddress from, UserAddress to, size_t size, Ref<Backing>& backing) = 0;
+  // corresponds to `from`, which may also be the region's end. The caller will unmap `leaving`
+  // bytes from there on.
+  virtual long MapAgain(UserAddress from, size_t leaving, UserAddress to, size_t size,
+                        Ref<Backing>& backing) = 0;
 
   // The address at which it has this offset of the file, or 0.
   virtual UserAddress AddressOf(const MappedFile& file, int64_t offset) const = 0;

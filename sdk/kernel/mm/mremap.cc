@@ -16,15 +16,16 @@ namespace {
 constexpr int kKeepOld = 4;
 
 // Makes the reserved pages at `to` a mapping like `model`, beginning with what corresponds to
-// `from`.
-long Prepare(const Region& model, UserAddress from, UserAddress to, size_t size, Region& region) {
+// `from`. `leaving` is as for Backing::MapAgain.
+long Prepare(const Region& model, UserAddress from, size_t leaving, UserAddress to, size_t size,
+             Region& region) {
   region = {.begin = to, .end = to + size, .protection = model.protection, .shared = model.shared};
   SetForkAdvice(to, size, ForkAdviceAt(std::min(from, model.end - kPageSize)), true);
   if (!model.backing) {
     CommitPages(to, size, Contents::kZeros);
     return 0;
   }
-  const long result = model.backing->MapAgain(from, to, size, region.backing);
+  const long result = model.backing->MapAgain(from, leaving, to, size, region.backing);
   if (result < 0) ReleasePages(to, size);
   return result;
 }
@@ -42,7 +43,10 @@ void CopyContents(UserAddress from, UserAddress to, size_t size) {
 
 long Move(UserAddress from, size_t old_size, UserAddress to, size_t new_size, bool keep_old) {
   Region region;
-  RETURN_IF_ERROR(Prepare(RegionsIn(from, from + 1).front(), from, to, new_size, region));
+  const Region& model = RegionsIn(from, from + 1).front();
+  // Pages that two mappings use stay where they are.
+  const size_t leaving = keep_old || model.users > 1 ? 0 : old_size;
+  RETURN_IF_ERROR(Prepare(model, from, leaving, to, new_size, region));
   CopyContents(from, to, std::min(old_size, new_size));
   AddRegion(std::move(region));
   if (keep_old) {
@@ -93,7 +97,7 @@ SYSTEM_CALL(mremap, (UserAddress address, size_t old_size, size_t new_size, int 
   if (!keep_old &&
       ReservePagesAt(end, more, may_move ? Placement::kPreferred : Placement::kRequired)) {
     Region region;
-    RETURN_IF_ERROR(Prepare(last, end, end, more, region));
+    RETURN_IF_ERROR(Prepare(last, end, 0, end, more, region));
     AddRegion(std::move(region));
     return static_cast<long>(address);
   }

@@ -61,7 +61,13 @@ long ReadInfo(User<SignalInfo> address, int target, int number, SignalInfo& info
 long SignalProcess(int id, const SignalInfo& info) { return SendToProcess(id, info); }
 
 long SignalGroup(int group, const SignalInfo& info) {
-  return SendToAll(info, [group](const Process& process) { return process.group == group; });
+  // No shell could continue the first process's group, so there SIGTSTP only runs handlers.
+  const bool needs_handler = group == kFirstProcessId && info.number == SIGTSTP;
+  const long result = SendToAll(info, [&](const Process& process) {
+    return process.group == group &&
+           (!needs_handler || (process.signals.handled & SetOf(SIGTSTP)) != 0);
+  });
+  return needs_handler ? 0 : result;
 }
 
 SYSTEM_CALL(kill, (int id, int number)) {

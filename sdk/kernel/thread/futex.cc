@@ -254,8 +254,9 @@ int WakeFutex(UserAddress address, int most, uint32_t bits) {
   for (FutexWaiter& waiter : BucketOf(key)) {
     if (woken == most) break;
     if (waiter.key != key || (waiter.bits & bits) == 0) continue;
+    // On Linux these would have left the queue.
+    if (!waiter.thread.task.stopped && !waiter.thread.task.killed) ++woken;
     WakeWaiter(waiter);
-    ++woken;
   }
   return woken;
 }

@@ -5,9 +5,10 @@ namespace {
 
 bool WakeTask(Waiter& waiter, Events) {
   Task& task = static_cast<TaskWaiter&>(waiter).task;
-  const bool was_blocked = task.blocked;
+  // The event must not wait for a stopped process to continue.
+  const bool will_act = task.blocked && !task.stopped;
   Wake(task);
-  return was_blocked;
+  return will_act;
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // What is particular to processes in backtab. The first argument chooses the case.
 #include <errno.h>
 #include <fcntl.h>
+#include <semaphore.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
@@ -81,6 +82,12 @@ static int LeaveChild(int (*end)(int)) {
   return end(0);
 }
 
+static int Deadlock(void) {
+  sem_t never;
+  sem_init(&never, 0, 0);
+  return fork() < 0 || sem_wait(&never) != 0;
+}
+
 static int Daemon(void) {
   if (daemon(1, 1) != 0) return 1;
   // Longer than the node waits for a process that stays in the session.
@@ -131,7 +138,7 @@ int main(int count, char **arguments) {
   if (strcmp(name, "leave-child") == 0) return LeaveChild(abs);
   if (strcmp(name, "daemon") == 0) return Daemon();
   if (strcmp(name, "bomb") == 0) return Bomb();
-  if (strcmp(name, "deadlock") == 0) return LeaveChild(abs) + wait(NULL);
+  if (strcmp(name, "deadlock") == 0) return Deadlock();
   if (strcmp(name, "spawn") == 0) Spawn("/proc/self/exe");
   if (strcmp(name, "many") == 0) ForkMany((int)strtol(arguments[2], NULL, 10));
   return 0;

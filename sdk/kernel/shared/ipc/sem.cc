@@ -173,8 +173,9 @@ class Set final : public Object {
   bool FinishOne(bool may_alter) {
     const auto alters = [](const Operation& operation) { return operation.change != 0; };
     for (Request& request : waiting) {
-      // A thread that is interrupted may be about to end, and would then lose what it took.
-      if (request.task.interrupted) continue;
+      // A thread that is interrupted may be about to end, and would then lose what it took. One
+      // that is stopped would keep it from the others.
+      if (request.task.interrupted || request.task.stopped) continue;
       if (std::ranges::any_of(request.operations, alters) != may_alter) continue;
       const long result = Try(request);
       if (result == Request::kMustWait) continue;
@@ -232,6 +233,8 @@ long Operate(int id, UserAddress user_operations, size_t count, User<Timespec> t
   while (request.linked()) {
     const long result = Block(deadline, "a System V semaphore");
     if (result < 0 && request.linked()) return result == -ETIMEDOUT ? -EAGAIN : -EINTR;
+    // It may have been passed over while it was interrupted or stopped.
+    if (request.linked()) set->Settle();
   }
   return request.result;
 }

@@ -158,9 +158,10 @@ bool SharedMapping::IsContinuedBy(const Backing& next) const {
   return OriginOf(address) == static_cast<const SharedMapping&>(next).OriginOf(address);
 }
 
-long SharedMapping::MapAgain(UserAddress from, UserAddress to, size_t size, Ref<Backing>& backing) {
+long SharedMapping::MapAgain(UserAddress from, size_t leaving, UserAddress to, size_t size,
+                             Ref<Backing>& backing) {
   const Origin origin = OriginOf(from);
-  const Range moving = {from, from + std::min(size, UINTPTR_MAX - from)};
+  const Range moving = {from, from + leaving};
   if (origin.file != nullptr) {
     const FileView::Source source = {parts_.front()->view->source().inode,
                                      static_cast<int64_t>(origin.offset), true, may_write_};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "fs/locks.h"
 #include "process/cpu_limit.h"
 #include "process/exit.h"
 #include "shared/process/init.h"
@@ -78,6 +79,7 @@ void ReleaseResources(SharedProcess& process) {
   for (int descriptor = 0; descriptor < process.descriptors.size(); ++descriptor) {
     process.descriptors.Close(descriptor);
   }
+  ReleaseAllProcessLocks();
   process.working_directory = nullptr;
 }
 

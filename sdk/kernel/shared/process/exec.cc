@@ -102,6 +102,7 @@ long Execute(int descriptor, UserAddress path, User<UserAddress> arguments,
   DeletePosixTimers(process);
   process.arguments = ToArguments(command, executable);
   process.has_called_exec = true;
+  process.exit_signal = SIGCHLD;
   const ProgramEntry entry = InstallMemory(process, std::move(memory));
   ProgramThread::Current().Restart(entry, process.first_stack);
   ResetSignals(thread);

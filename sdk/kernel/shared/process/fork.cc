@@ -51,6 +51,8 @@ long Clone(uint32_t flags, User<ProcessArguments> address) {
   ProcessArguments arguments{};
   RETURN_IF_ERROR(address.Read(arguments));
   if ((flags & ~(CSIGNAL | CLONE_VM | CLONE_VFORK)) != 0) return -EINVAL;
+  // The child would escape a signal for its whole group.
+  if (current_task->killed) return -EINTR;
   if (Processes().size() >= kMostProcesses) return -EAGAIN;
   SharedProcess& parent = Self();
   const bool shares_memory = (flags & CLONE_VM) != 0;

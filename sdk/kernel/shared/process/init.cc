@@ -52,8 +52,10 @@ void WaitForChildren(Nanoseconds deadline = kNever) {
 }
 
 bool HasOtherSession() {
-  return std::ranges::any_of(
-      Processes(), [](const Process* process) { return process->session != kFirstProcessId; });
+  return std::ranges::any_of(Processes(), [](const Process* process) {
+    return process->session != kFirstProcessId &&
+           Shared(*process).state < SharedProcess::State::kEnding;
+  });
 }
 
 bool IsAnyThreadAwake() {
