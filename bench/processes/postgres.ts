@@ -10,7 +10,7 @@ import { ROUNDS, type Figures } from './figures.ts';
 import type { Script } from './pglite-worker.ts';
 import { measurePglite } from './pglite.ts';
 
-const SECONDS = 3;
+const SECONDS = 2;
 const scripts: readonly Script[] = ['select-only', 'tpcb-like'];
 /** Each script runs once more at first, so that the engine optimizes the code. */
 const runs = scripts.flatMap((script) =>

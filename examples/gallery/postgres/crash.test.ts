@@ -17,8 +17,8 @@ after(() => tool.dispose());
 const CHECK = `
   select verify_heapam(oid) from pg_class
     where relkind = 'r' and relnamespace = 'public'::regnamespace;
-  select from pg_class where relkind = 'i' and relnamespace = 'public'::regnamespace
-    and bt_index_parent_check(oid, heapallindexed => true) is null;
+  select bt_index_parent_check(oid, heapallindexed => true) from pg_class
+    where relkind = 'i' and relnamespace = 'public'::regnamespace;
   select 'the balances differ' where (select coalesce(sum(delta), 0) from pgbench_history) <> any (
     select sum(abalance) from pgbench_accounts union all
     select sum(tbalance) from pgbench_tellers union all

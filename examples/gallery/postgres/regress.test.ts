@@ -43,7 +43,8 @@ test('all regression tests pass, except those in the README', { skip }, async (t
     (name) => `--dir=${directory}/${name}=${directory}/${name}`,
   );
   const port = await choosePort();
-  const server = await startServer(tool, port, { flags });
+  // Without fsync, as in PostgreSQL's own `make check`.
+  const server = await startServer(tool, port, { flags, args: ['-F'] });
   const options = [
     ...['--bindir=.', '--dlpath=/usr/lib/postgresql', '--schedule=parallel_schedule'],
     ...['--host=127.0.0.1', `--port=${port}`, '--user=postgres'],
@@ -59,7 +60,10 @@ test('all regression tests pass, except those in the README', { skip }, async (t
   const summary = /(All \d+ tests passed|\d+ of \d+ tests failed)/.exec(report)?.[1];
   assert.ok(summary !== undefined, report);
   t.diagnostic(summary);
-  const failed = Array.from(report.matchAll(/(\S+) +\.\.\. (?!ok)/g), ([, name]) => name).sort();
+  const failed = Array.from(
+    report.matchAll(/(\S+) +\.\.\. (?!ok)/g),
+    ([, name = '']) => name,
+  ).sort();
   const differences = failed.length === 0 ? '' : readFileSync(join(directory, 'regression.diffs'));
   assert.deepEqual(failed, expectedFailures(), `${report}${differences.toString()}`);
   assert.doesNotMatch(server.stderr, /terminating any other active server processes/);
