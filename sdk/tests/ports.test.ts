@@ -101,6 +101,13 @@ const probes: Record<string, readonly [flags: string, header: string, body: stri
     'expat.h',
     'return XML_Parse(XML_ParserCreate(0), "<a/>", 4, 1) == XML_STATUS_OK;',
   ],
+  glib: [
+    '`pkg-config --cflags --libs gio-2.0`',
+    'gio/gio.h',
+    `GCancellable* c = g_cancellable_new();
+     g_signal_connect(c, "cancelled", G_CALLBACK(+[] { out[0] = 1; }), 0);
+     g_cancellable_cancel(c); return out[0] && g_regex_match_simple("a+b", "aab", {}, {});`,
+  ],
   jansson: [
     '`pkg-config --libs jansson`',
     'jansson.h',
@@ -126,6 +133,11 @@ const probes: Record<string, readonly [flags: string, header: string, body: stri
      ffi_call(&c, FFI_FN(+[](Pair q, float g) { q.b *= g; return q; }), &r, values);
      return r.a == -1 && r.b == 6 && p.b == 2;`,
   ],
+  libsodium: [
+    '`pkg-config --libs libsodium`',
+    'sodium.h',
+    'return sodium_init() == 0 && !crypto_hash_sha256(bytes, bytes, 0) && bytes[0] == 0xe3;',
+  ],
   libuv: [
     '`pkg-config --libs libuv`',
     'uv.h',
@@ -147,6 +159,13 @@ const probes: Record<string, readonly [flags: string, header: string, body: stri
     'pcre2posix.h',
     'regex_t r; return !regcomp(&r, "a\\\\d", 0) && !regexec(&r, "a1", 0, 0, 0);',
   ],
+  rocksdb: [
+    '`pkg-config --libs rocksdb`',
+    'rocksdb/db.h',
+    `rocksdb::DB* d; rocksdb::Options o; o.create_if_missing = true; std::string v;
+     return rocksdb::DB::Open(o, "/db", &d).ok() && d->Put({}, "k", "v").ok() && d->Flush({}).ok() &&
+       d->Get({}, "k", &v).ok() && v == "v" && d->Close().ok();`,
+  ],
   sqlite: [
     '`pkg-config --libs sqlite3`',
     'sqlite3.h',
@@ -156,6 +175,13 @@ const probes: Record<string, readonly [flags: string, header: string, body: stri
     '`pkg-config --libs liblzma`',
     'lzma.h',
     'size_t n = 0; return lzma_easy_buffer_encode(1, LZMA_CHECK_CRC32, 0, (uint8_t*)in, 99, bytes, &n, 99) == LZMA_OK;',
+  ],
+  zeromq: [
+    '`pkg-config --libs libzmq`',
+    'zmq.h',
+    `void *c = zmq_ctx_new(), *a = zmq_socket(c, ZMQ_PAIR), *b = zmq_socket(c, ZMQ_PAIR);
+     zmq_bind(a, "tcp://127.0.0.1:5555"); zmq_connect(b, "tcp://127.0.0.1:5555");
+     return zmq_has("curve") && zmq_send(b, in, 9, 0) == 9 && zmq_recv(a, out, 99, 0) == 9;`,
   ],
   zlib: [
     '`pkg-config --libs zlib`',
