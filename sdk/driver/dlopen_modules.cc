@@ -20,6 +20,7 @@ using Definitions = std::map<std::string, ObjectSymbol>;
 // templates and inline functions. Virtual tables point to a module's own functions.
 bool IsUniqueInProgram(const ObjectSymbol& symbol) {
   const std::string_view name = symbol.name;
+  if (name.starts_with("_ZTI") || name.starts_with("_ZTS")) return true;
   return symbol.kind == ObjectSymbol::kDataSymbol && (symbol.flags & ObjectSymbol::kWeak) != 0 &&
          name.starts_with("_Z") && !name.starts_with("_ZTV") && !name.starts_with("_ZTT") &&
          !name.starts_with("_ZTC");
@@ -89,11 +90,7 @@ class DlopenLinker {
     for (const std::string& input : request.inputs) AddProgramInput(input);
     if (!ExportFromProgram(request.exports)) return std::nullopt;
     for (const std::string& option : request.modules) {
-      const std::size_t equals = option.find('=');
-      SharedObject* module = Load(option.substr(equals + 1));
-      if (module == nullptr) return std::nullopt;
-      module->name = option.substr(0, equals);
-      Use(*module);
+      if (!AddNamedModule(option, request.inputs)) return std::nullopt;
     }
     named_ = used_;
     DlopenModules result;
@@ -150,6 +147,29 @@ class DlopenLinker {
     return unmatched.empty();
   }
 
+  bool AddNamedModule(const std::string& option, const std::vector<std::string>& inputs) {
+    const std::size_t equals = option.find('=');
+    const std::string name = option.substr(0, equals);
+    SharedObject* module = Load(option.substr(equals + 1));
+    if (module == nullptr) return false;
+    const auto is_module = [module](const std::string& input) {
+      std::error_code ignored;
+      return std::filesystem::equivalent(input, module->path, ignored);
+    };
+    if (std::ranges::any_of(inputs, is_module)) {
+      problem_ = module->path + " is both an input and a module, so its variables would exist " +
+                 "twice; remove one of the two";
+      return false;
+    }
+    if (module->number && module->name != name) {
+      problem_ = "--dlopen=" + option + ": the module already has the name " + module->name;
+      return false;
+    }
+    module->name = name;
+    Use(*module);
+    return true;
+  }
+
   SharedObject* Load(const std::string& path) {
     std::error_code error;
     const auto [entry, is_new] = loaded_.try_emplace(std::filesystem::canonical(path, error));
@@ -198,9 +218,10 @@ class DlopenLinker {
       const auto owner = std::ranges::find_if(
           scope, [&](SharedObject* other) { return other->definitions.contains(symbol.name); });
       if (owner == scope.end()) continue;
+      dependencies.insert(Use(**owner));
+      if (IsUniqueInProgram((*owner)->definitions.at(symbol.name))) continue;
       symbol.name = Alias(**owner, symbol.name);
       if (symbol.kind == ObjectSymbol::kFunctionSymbol) symbol.flags |= ObjectSymbol::kExplicitName;
-      dependencies.insert(Use(**owner));
     }
     for (const std::size_t dependency : dependencies) table_.AddDependency(dependency);
     return true;
@@ -209,7 +230,11 @@ class DlopenLinker {
   void Isolate(SharedObject& module) {
     std::vector<ObjectSymbol>& symbols = module.file.symbols;
     for (ObjectSymbol& symbol : symbols) {
-      if (!symbol.IsDefinition() || IsUniqueInProgram(symbol)) continue;
+      if (!symbol.IsDefinition()) continue;
+      if (IsUniqueInProgram(symbol)) {
+        symbol.flags |= ObjectSymbol::kWeak;
+        continue;
+      }
       symbol.flags &= ~std::uint64_t{ObjectSymbol::kWeak | ObjectSymbol::kExported};
       symbol.flags |= ObjectSymbol::kLocal;
     }

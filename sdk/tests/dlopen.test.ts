@@ -1,6 +1,6 @@
 /** Shared objects, and `dlopen` of those that are linked into a program. */
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { drivers, programs, run, runOk, runProgram, temporaryDirectory } from './support.ts';
@@ -40,6 +40,7 @@ test('modules have their own namespaces, and start when they are opened', async 
     'data: 11',
     'caught: b',
     'instances: 3',
+    'same type: 1',
     'dependency: 3',
     'exported: 7',
     "not exported: Symbol not found: NotExported (export the program's own symbols with -Wl,--export-dynamic-symbol=NAME)",
@@ -68,9 +69,12 @@ test('a program can be linked with shared libraries, and gets their dependencies
   assert.equal(stdout, 'tickets: constructor\n');
   assert.deepEqual(outcome, { kind: 'exit', status: 2 });
 
+  copyFileSync(join(cwd, 'libtwo.so'), join(cwd, 'copy.so'));
   for (const [option, message] of [
     ['--dlopen=none.so', /cannot open none\.so: No such file/],
     ['--dlopen=main.c', /main\.c is not a shared object.*-shared/],
+    ['--dlopen=libtwo.so', /both an input and a module/],
+    ['--dlopen=a=copy.so,--dlopen=b=copy.so', /already has the name a/],
     ['--export-dynamic-symbol=Three', /Three: no such symbol/],
   ] as const) {
     const { stderr } = await run(drivers.cc, ['main.c', 'libtwo.so', `-Wl,${option}`], { cwd });

@@ -41,6 +41,8 @@ int main() {
     }
   }
   std::printf("instances: %d\n", ++Instances());
+  const void* type = dlsym(a, "_ZTI5Keyed");
+  std::printf("same type: %d\n", type != nullptr && type == dlsym(b, "_ZTI5Keyed"));
   std::printf("dependency: %d\n", Call<int>(a, "NextTicket"));
 
   void* program = dlopen(nullptr, RTLD_NOW);

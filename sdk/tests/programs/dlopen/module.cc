@@ -19,6 +19,12 @@ struct Plugin {
   virtual const char* Title() const { return MODULE; }
 };
 
+// With a function that is not inline, type information is a strong symbol.
+struct Keyed {
+  virtual ~Keyed();
+};
+Keyed::~Keyed() = default;
+
 Plugin plugin;
 Plugin* volatile current = &plugin;
 
