@@ -23,7 +23,7 @@ const rowOf = (script: Script, connections: number): string =>
 /** Has the server start pgbench as a process of its own node. */
 function pgbenchInNode(clients: Clients, options: string[]): Promise<string> {
   return clients.query(`create temporary table report (line text);
-    copy report from program 'pgbench --username=postgres ${options.join(' ')}'; table report`);
+    copy report from program 'pgbench --username=postgres ${options.join(' ')} postgres'; table report`);
 }
 
 async function measureInBrowser(
