@@ -2,18 +2,25 @@
  * Joins the frames of one turn of the event loop into one message. A WebSocket message costs a browser
  * far more than the few bytes that a request of a published port usually has.
  */
-import { taskPoster } from '../../shim/src/abi/event-loop.ts';
 
 /** A batch leaves without waiting for the end of the turn once it has this many bytes. */
 const fullBatch = 128 * 1024;
 
 const lengthSize = 4;
 
+/** Returns what runs `end` after the tasks that are queued. A browser's timers would add 4 ms. */
+function turnEnder(end: () => void): () => void {
+  if (typeof setImmediate === 'function') return () => void setImmediate(end);
+  const channel = new MessageChannel();
+  channel.port1.onmessage = end;
+  return () => channel.port2.postMessage(0);
+}
+
 /** Sends frames in their order: the first of a turn immediately, and the others together after it. */
 export class FrameBatcher {
   readonly #header: Uint8Array;
   readonly #send: (message: Uint8Array) => void;
-  readonly #awaitTurn = taskPoster(() => this.#endTurn());
+  readonly #awaitTurn = turnEnder(() => this.#endTurn());
   #frames: Uint8Array[] = [];
   #size = 0;
   #inTurn = false;

@@ -76,9 +76,9 @@ test('a program with processes', async (t) => {
 
   await t.test('does not grow in 10,000 forks', async (sub) => {
     const memories = new Set<WebAssembly.Memory>();
-    const exportsOf = Object.getOwnPropertyDescriptor(WebAssembly.Instance.prototype, 'exports')!;
+    const exportsOf = Object.getOwnPropertyDescriptor(WebAssembly.Instance.prototype, 'exports');
     sub.mock.getter(WebAssembly.Instance.prototype, 'exports', function (this: unknown) {
-      const exports = exportsOf.get!.call(this) as WebAssembly.Exports;
+      const exports = exportsOf?.get?.call(this) as WebAssembly.Exports;
       if (exports.memory instanceof WebAssembly.Memory) memories.add(exports.memory);
       return exports;
     });

@@ -60,10 +60,9 @@ test('all regression tests pass, except those in the README', { skip }, async (t
   const summary = /(All \d+ tests passed|\d+ of \d+ tests failed)/.exec(report)?.[1];
   assert.ok(summary !== undefined, report);
   t.diagnostic(summary);
-  const failed = Array.from(
-    report.matchAll(/(\S+) +\.\.\. (?!ok)/g),
-    ([, name = '']) => name,
-  ).sort();
+  const failed = Array.from(report.matchAll(/(\S+) +\.\.\. (?!ok)/g), ([, name = '']) => name).sort(
+    (a, b) => (a < b ? -1 : 1),
+  );
   const differences = failed.length === 0 ? '' : readFileSync(join(directory, 'regression.diffs'));
   assert.deepEqual(failed, expectedFailures(), `${report}${differences.toString()}`);
   assert.doesNotMatch(server.stderr, /terminating any other active server processes/);

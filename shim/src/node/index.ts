@@ -28,7 +28,7 @@ export type {
   UDPSocketOptions,
 } from '../net/direct-sockets.ts';
 export type { NodeInfo, StackInfo } from '../net/inspection.ts';
-export type { ProcessInfo } from '../wasi/process-listing.ts';
+export type { ProcessInfo } from '../wasi/process-info.ts';
 export type { Counters } from '../net/counters.ts';
 export type { NetError } from '../net/errors.ts';
 export type { Policy } from '../net/policy.ts';

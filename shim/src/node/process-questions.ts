@@ -1,7 +1,7 @@
 /** How any page of the origin asks a node for its processes. */
 import { integer, JsonValue, list, object, string } from '../json.ts';
 import { resourceName } from '../net/directory.ts';
-import type { ProcessInfo } from '../wasi/process-listing.ts';
+import type { ProcessInfo } from '../wasi/process-info.ts';
 
 /** How long a node may take to answer, in milliseconds; a frozen one does not. */
 const PATIENCE_MS = 2000;

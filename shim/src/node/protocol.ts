@@ -1,4 +1,5 @@
-import type { Claims, WindowSize } from '../wasi/outside.ts';
+import type { Claims } from '../wasi/outside.ts';
+import type { WindowSize } from '../wasi/window-size.ts';
 import type { AdaptedProgram } from '../wasi/program.ts';
 import type { NodeDescription } from './description.ts';
 

@@ -5,18 +5,12 @@
 import type { Readiness } from '../abi/readiness.ts';
 import type { OutputSink } from './cli.ts';
 import { outsideEvents, PROCESSES_CLAIM, RAW_TERMINAL_CLAIM } from './extensions.ts';
-import { listingSink, type ProcessInfo } from './process-listing.ts';
+import type { ProcessInfo } from './process-info.ts';
+import { listingSink } from './process-listing.ts';
+import type { WindowSize } from './window-size.ts';
 
 /** The most rows or columns that an event has room for. */
 const LARGEST_SIDE = 0xfff;
-
-/** The size of a terminal, in characters. */
-export interface WindowSize {
-  /** The width. */
-  readonly columns: number;
-  /** The height. */
-  readonly rows: number;
-}
 
 /** What a program's kernel has asked for. Claims only grow. */
 export interface Claims {

@@ -4,7 +4,7 @@ import { checkName } from '../../net/directory.ts';
 import { inspectNetwork, type NodeInfo } from '../../net/inspection.ts';
 import { type LockHolder, WebLocks } from '../../net/locks.ts';
 import { waitForListener } from '../../net/wait-for-listener.ts';
-import type { ProcessInfo } from '../../wasi/process-listing.ts';
+import type { ProcessInfo } from '../../wasi/process-info.ts';
 import { pagePorts } from '../carriers.ts';
 import { DEFAULT_NETWORK, type NodeDescription } from '../description.ts';
 import { askForProcesses } from '../process-questions.ts';

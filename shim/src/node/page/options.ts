@@ -1,5 +1,5 @@
 import { integer, JsonValue, object } from '../../json.ts';
-import type { WindowSize } from '../../wasi/outside.ts';
+import type { WindowSize } from '../../wasi/window-size.ts';
 import type { AdaptedProgram } from '../../wasi/program.ts';
 import { guestPath, nodeFieldsOf, readNode, type NodeDescription } from '../description.ts';
 

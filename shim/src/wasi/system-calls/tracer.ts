@@ -26,7 +26,7 @@ interface CallInFlight {
 }
 
 /** Calls that the C library makes for itself, and that strace would not show. */
-const INTERNAL_CALLS = new Set(['start', 'end_turn', 'reset_tls']);
+const internalCalls = new Set(['start', 'end_turn', 'reset_tls']);
 
 /** Where the kernel is, and where the arguments of the present call point to. */
 export interface TracedMemories {
@@ -59,7 +59,7 @@ export class SystemCallTracer {
     view.setUint32(this.#record, 0, true);
     const values = new Int32Array(view.buffer, argumentsAt, 6).slice();
     const name = new TextDecoder().decode(new Call(view, values).string(nameAt));
-    if (INTERNAL_CALLS.has(name)) return true;
+    if (internalCalls.has(name)) return true;
     const memory = new DataView(this.#memories.callerMemory());
     const call = new Call(memory, values, hasReturned === 0 ? undefined : result | 0);
     if (hasReturned === 0) this.#begin(name, call, argumentsAt, threadName());
