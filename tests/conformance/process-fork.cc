@@ -316,7 +316,7 @@ void Endings() {
   InChild("a parent that leaves an orphan", [&] {
     Start([&, parent = getpid()] {
       orphaned.Await();
-      answer.Signal(getppid() != parent);
+      answer.Signal(static_cast<char>(getppid() != parent));
     });
   });
   Print("a grandchild is no child", Wait(-1, WNOHANG));

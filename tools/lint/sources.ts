@@ -32,7 +32,8 @@ function wasmFlags(file: string): string[] {
   const sysroot = `${toolchain}/sysroot`;
   const target = [...targetFlags(), '-mgc'];
   if (file.endsWith('.cc') || file.startsWith('sdk/kernel/')) {
-    return [...target, '-xc++', '-std=c++20', '-Isdk/kernel', `-isystem${sysroot}/include/c++/v1`];
+    const directories = [`${sysroot}/include/c++/v1`, `${toolchain}/objects`];
+    return [...target, '-xc++', '-std=c++20', '-Isdk/kernel', ...directories.map((path) => `-isystem${path}`)];
   }
   const musl = ['arch/generic', 'src/include', 'src/internal', '.'];
   const directories = [
@@ -59,7 +60,10 @@ function wasmFlags(file: string): string[] {
 /** The flags that a file is compiled with, as far as they matter for reading it. */
 function compilerFlags(file: string): string[] {
   if (file.startsWith('sdk/tests/libc/')) return targetFlags();
-  if (/^sdk\/(libc|runtime|kernel\/host)\//.test(file) && !file.endsWith('_test.cc')) {
+  if (file === 'sdk/tests/programs/wasi_libc.c') {
+    return [...targetFlags(), '-D_GNU_SOURCE', `-isystem${toolchain}/runtime/include`];
+  }
+  if (/^sdk\/(libc\/|runtime\/|kernel\/host\/|kernel\/shared\/entry)/.test(file) && !file.endsWith('_test.cc')) {
     return wasmFlags(file);
   }
   const language = file.endsWith('.c') ? ['-D_GNU_SOURCE'] : ['-xc++', '-std=c++20'];
@@ -120,6 +124,8 @@ async function passesClangTidy(file: string, headers: string[] = []): Promise<bo
   const off: string[] = [];
   // System calls pass addresses as integers.
   if (/^sdk\/(libc|kernel|tests\/libc)\//.test(subject)) off.push('-performance-no-int-to-ptr');
+  // dlmalloc computes an offset from a null pointer.
+  if (file === 'sdk/libc/malloc/allocator.c') off.push('-clang-analyzer-core.NullPointerArithm');
   // Unit tests run under the sanitizers, and GoogleTest's macros are most of the paths to analyze.
   if (file.endsWith('_test.cc')) off.push('-clang-analyzer-*');
   const args = ['--quiet', '--config-file=.clang-tidy', `--checks=${off.join()}`];

@@ -25,7 +25,7 @@ struct Allocator {
   constexpr Allocator(const Allocator<U>&) {}
   // NOLINTNEXTLINE(bugprone-sizeof-expression): T may be a pointer.
   T* allocate(size_t count) { return static_cast<T*>(Allocate(count * sizeof(T))); }
-  void deallocate(T* block, size_t) { Free(block); }
+  void deallocate(T* block, size_t) { Free(static_cast<void*>(block)); }
   bool operator==(const Allocator&) const = default;
 };
 

@@ -12,9 +12,9 @@ static char **initial;
 __attribute__((constructor(101))) static void keep_initial(void) {
   size_t count = 0;
   while (environ[count] != NULL) ++count;
-  initial = calloc(count + 1, sizeof *initial);
+  initial = (char **)calloc(count + 1, sizeof *initial);
   if (initial == NULL) abort();
-  memcpy(initial, environ, count * sizeof *initial);
+  memcpy((void *)initial, (const void *)environ, count * sizeof *initial);
 }
 
 char **__wasilibc_get_environ(void) { return environ; }

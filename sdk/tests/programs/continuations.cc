@@ -40,6 +40,7 @@ long Move(Continuation* continuation, void* result) {
 }
 
 NOINLINE int Capture(long result = 1) {
+  // NOLINTNEXTLINE(performance-no-int-to-ptr)
   return static_cast<int>(__with_continuation(Move, reinterpret_cast<void*>(result)));
 }
 

@@ -56,6 +56,7 @@ static int Execute(void) {
 
 __attribute__((noinline)) static int Divide(int divisor) {
   volatile int zero = divisor;
+  // NOLINTNEXTLINE(clang-analyzer-core.DivideZero)
   return 100 / zero;  // The trap is here.
 }
 

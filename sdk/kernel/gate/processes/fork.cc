@@ -26,11 +26,13 @@ void ResumeChild(void* continuation) {
 }
 
 long StartChild(long flags, const Continuation* continuation) {
-  const ProcessArguments arguments = {
-      .function = reinterpret_cast<uintptr_t>(ResumeChild),
-      .argument = reinterpret_cast<uintptr_t>(continuation),
-      .stack_pointer = 0,
-      .thread_pointer = reinterpret_cast<uintptr_t>(continuation->thread_pointer)};
+  const auto word = [](auto* pointer) {
+    return static_cast<uint32_t>(reinterpret_cast<uintptr_t>(pointer));
+  };
+  const ProcessArguments arguments = {.function = word(ResumeChild),
+                                      .argument = word(continuation),
+                                      .stack_pointer = 0,
+                                      .thread_pointer = word(continuation->thread_pointer)};
   return __kernel_clone_process(flags, reinterpret_cast<long>(&arguments), 0, 0, 0, 0);
 }
 

@@ -60,7 +60,7 @@ long Clone(uint32_t flags, User<ProcessArguments> address) {
   const int id = child->id = NewThreadId();
   ProgramThread* const thread = ProgramThread::Create(*child, id);
   if (thread != nullptr) child->memory = shares_memory ? parent.memory : parent.memory->Fork();
-  if (!child->memory) {
+  if (thread == nullptr || !child->memory) {
     delete thread;
     delete child;
     return thread == nullptr ? -EAGAIN : -ENOMEM;

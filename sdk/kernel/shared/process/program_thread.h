@@ -15,10 +15,10 @@ namespace kernel {
 
 // Where a thread begins in its program.
 struct ProgramEntry {
-  uint32_t function;
-  uint32_t argument;
-  uint32_t stack_pointer;
-  uint32_t thread_pointer;
+  uintptr_t function;
+  uintptr_t argument;
+  uintptr_t stack_pointer;
+  uintptr_t thread_pointer;
 };
 
 class ProgramThread : private host::ThreadStart, public Allocated {

@@ -42,11 +42,11 @@ class FixedFile final : public Inode {
     return 0;
   }
   long Read(Bytes to, int64_t offset, MayUnlock /*may_unlock*/) override {
-    std::copy_n(bytes_.begin() + offset, to.size(), to.begin());
+    std::copy_n(bytes_.begin() + static_cast<ptrdiff_t>(offset), to.size(), to.begin());
     return static_cast<long>(to.size());
   }
   long Write(ConstBytes from, int64_t offset, MayUnlock /*may_unlock*/) override {
-    std::copy(from.begin(), from.end(), bytes_.begin() + offset);
+    std::copy(from.begin(), from.end(), bytes_.begin() + static_cast<ptrdiff_t>(offset));
     return static_cast<long>(from.size());
   }
 

@@ -3,6 +3,10 @@
 
 #include "shared.h"
 
+#ifndef MODULE
+#define MODULE "unnamed"
+#endif
+
 extern "C" {
 int NextTicket();
 int Exported();
