@@ -33,7 +33,13 @@ function wasmFlags(file: string): string[] {
   const target = [...targetFlags(), '-mgc'];
   if (file.endsWith('.cc') || file.startsWith('sdk/kernel/')) {
     const directories = [`${sysroot}/include/c++/v1`, `${toolchain}/objects`];
-    return [...target, '-xc++', '-std=c++20', '-Isdk/kernel', ...directories.map((path) => `-isystem${path}`)];
+    return [
+      ...target,
+      '-xc++',
+      '-std=c++20',
+      '-Isdk/kernel',
+      ...directories.map((path) => `-isystem${path}`),
+    ];
   }
   const musl = ['arch/generic', 'src/include', 'src/internal', '.'];
   const directories = [
@@ -63,7 +69,10 @@ function compilerFlags(file: string): string[] {
   if (file === 'sdk/tests/programs/wasi_libc.c') {
     return [...targetFlags(), '-D_GNU_SOURCE', `-isystem${toolchain}/runtime/include`];
   }
-  if (/^sdk\/(libc\/|runtime\/|kernel\/host\/|kernel\/shared\/entry)/.test(file) && !file.endsWith('_test.cc')) {
+  if (
+    /^sdk\/(libc\/|runtime\/|kernel\/host\/|kernel\/shared\/entry)/.test(file) &&
+    !file.endsWith('_test.cc')
+  ) {
     return wasmFlags(file);
   }
   const language = file.endsWith('.c') ? ['-D_GNU_SOURCE'] : ['-xc++', '-std=c++20'];

@@ -55,5 +55,6 @@ int main() {
   Show("static", dlsym(a, "Early"));
   Show("unknown", dlopen("score.so", RTLD_NOW));
   Show("ambiguous", dlopen("core.so", RTLD_NOW));
-  std::printf("dlclose: %d %d\n", dlclose(a), dlclose(static_cast<void*>(&a)) != 0 && dlerror() != nullptr);
+  std::printf("dlclose: %d %d\n", dlclose(a),
+              dlclose(static_cast<void*>(&a)) != 0 && dlerror() != nullptr);
 }
