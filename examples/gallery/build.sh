@@ -24,7 +24,7 @@ optimization=-O1
 export CFLAGS=$optimization CXXFLAGS=$optimization
 export PATH=$root:$PATH
 # What make was called with here is not for the programs' own Makefiles.
-unset MFLAGS MAKELEVEL
+unset MFLAGS MAKELEVEL PROGRAM TEST
 export BACKTAB_JOBS=${BACKTAB_JOBS:-2}
 export MAKEFLAGS=-j$BACKTAB_JOBS
 

@@ -22,6 +22,8 @@ constexpr char kMap[] =
     "       -       a7        6                 read\n"
     "       -       ad        4         /t/libmissing.a(missing.o):(__kernel_execve)\n"
     "       -       ad        4                 __kernel_execve\n"
+    "       -       af        2         /t/libprocesses.a(processes.o):(__kernel_clone)\n"
+    "       -       af        2                 __kernel_clone\n"
     "       -       b1        4         /t/libmissing.a(missing.o):(__kernel_clock_settime64)\n"
     "       -       b1        4                 __kernel_clock_settime64\n";
 

@@ -19,7 +19,8 @@ constexpr char kMap[] =
     "       -       25        4         /r/libkernel.a(start.o):(__kernel_move_stack)\n"
     "       -       29        4         main.o:(_Z4userv)\n"
     "       -       60       10 DATA\n"
-    "  800040       60      123 .tdata\n";
+    "  800040       60      123 .tdata\n"
+    "  800200      183      456 .rodata\n";
 
 struct Parts {
   Bytes kernel = {0, 0x0b};
@@ -28,7 +29,7 @@ struct Parts {
                 0x23, 0,    0x41, 16,   0x6a, 0x24, 0x80, 0x80, 0,    0x0b};
   int is_base_mutable = 0;
   bool has_exports = false;
-  Bytes storage = Bytes(8);
+  Bytes storage = Bytes(16);
 };
 
 std::string Module(const Parts& parts) {
@@ -42,7 +43,7 @@ std::string Module(const Parts& parts) {
   exports.insert(exports.end(), {3, 1});
   if (parts.has_exports) AppendSection(module, 7, exports);
   AppendSection(module, 10, Bodies({parts.kernel, move_stack, parts.user}));
-  Bytes data = {1, 0, 0x41, 0, 0x0b, 24};
+  Bytes data = {1, 0, 0x41, 0, 0x0b, 32};
   for (const char letter : std::string("backtab:storage")) data.push_back(letter);
   data.push_back(0);
   data.insert(data.end(), parts.storage.begin(), parts.storage.end());
@@ -63,7 +64,8 @@ std::optional<std::string> Threaded(const Parts& parts, std::string_view map = k
 TEST(ThreadLocalStorage, GetsAMutableBaseAndItsSizeAndAlignment) {
   const std::string module = Module({});
   EXPECT_EQ(WithThreadLocalStorage(module, Symbols(module, kMap)),
-            Module({.is_base_mutable = 1, .storage = {0x23, 1, 0, 0, 0x40, 0, 0, 0}}));
+            Module({.is_base_mutable = 1,
+                    .storage = {0x23, 1, 0, 0, 0x40, 0, 0, 0, 0, 2, 0x80, 0, 0x56, 4, 0, 0}}));
 }
 
 TEST(Threads, GetExportsAndStackChecks) {

@@ -11,6 +11,8 @@ export interface LaunchOptions {
   headful: boolean;
   /** Slows tabs in the background down, as browsers do for people (default: no tab is). */
   throttled?: boolean;
+  /** Whether DevTools is told of requests, and of every WebSocket message (default: it is). */
+  reportsNetwork?: boolean;
 }
 
 /**
@@ -56,8 +58,7 @@ export async function launchBrowser(options: LaunchOptions): Promise<Browser> {
     defaultViewport: null,
     timeout: patience,
     protocolTimeout: patience,
-    // Otherwise DevTools is told of every WebSocket message of every page.
-    networkEnabled: false,
+    networkEnabled: options.reportsNetwork ?? true,
     // Signals are the host's to handle: the browser must outlive none of its decisions.
     handleSIGINT: false,
     handleSIGTERM: false,

@@ -97,6 +97,7 @@ export class Host {
       executable: this.#executable,
       directory,
       headful: this.#headful,
+      reportsNetwork: false,
     });
     profile.state.browserPid = started.process()?.pid;
     writeProfile(profile);
