@@ -1,12 +1,15 @@
 import { defineConfig, type OxlintOverride } from 'oxlint';
 import manifest from './package.json' with { type: 'json' };
 
-/** The layers of the shim, node → wasi → abi, disk, net, and what each must not import. */
+/** The places where the shim's code runs, and what they have in common. */
+const places = ['page', 'worker', 'service-worker', 'nodejs', 'common'];
+
+/** The layers of the shim, places → wasi → abi, disk, net, and what each must not import. */
 const layers = {
-  abi: ['wasi', 'disk', 'net', 'node'],
-  disk: ['abi', 'wasi', 'net', 'node'],
-  net: ['abi', 'wasi', 'disk', 'node'],
-  wasi: ['node'],
+  abi: ['wasi', 'disk', 'net', ...places],
+  disk: ['abi', 'wasi', 'net', ...places],
+  net: ['abi', 'wasi', 'disk', ...places],
+  wasi: places,
 };
 
 /** The sources of what the package exports: the tool and the demo get no more than any other user. */

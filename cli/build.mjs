@@ -98,9 +98,9 @@ if (!upToDate()) {
       entryPoints: {
         backtab: 'cli/src/main.ts',
         host: 'cli/src/host/main.ts',
-        description: 'shim/src/node/tooling/description.ts',
-        gateway: 'shim/src/node/tooling/gateway.ts',
-        native: 'shim/src/node/tooling/native.ts',
+        description: 'shim/src/nodejs/description.ts',
+        gateway: 'shim/src/nodejs/gateway.ts',
+        native: 'shim/src/nodejs/native.ts',
         ...Object.fromEntries(
           readdirSync(linkSteps).map((name) => [
             `link/${basename(name, '.mjs')}`,
@@ -130,7 +130,7 @@ if (!upToDate()) {
       target: ['chrome137', 'firefox153'],
       entryPoints: {
         page: 'cli/src/page/page.ts',
-        worker: 'shim/src/node/worker/worker.ts',
+        worker: 'shim/src/worker/worker.ts',
         nats: 'shim/src/net/carrier/nats/index.ts',
       },
       outdir: join(output, 'page'),

@@ -21,7 +21,7 @@ await build({
     gallery: 'site/src/gallery/main.ts',
     cluster: 'site/src/cluster/main.ts',
     simulator: 'site/src/simulator/main.ts',
-    worker: 'shim/src/node/worker/worker.ts',
+    worker: 'shim/src/worker/worker.ts',
   },
   outdir: output,
   bundle: true,

@@ -20,8 +20,8 @@ const runtime = await build({
   ...browser,
   metafile: true,
   entryPoints: {
-    index: 'shim/src/node/index.ts',
-    worker: 'shim/src/node/worker/worker.ts',
+    index: 'shim/src/index.ts',
+    worker: 'shim/src/worker/worker.ts',
     adapt: 'shim/src/wasi/adapt.ts',
     nats: 'shim/src/net/carrier/nats/index.ts',
   },

@@ -19,13 +19,13 @@ export async function buildServiceWorker(directory) {
   // The worker carries the script that it adds to pages as a string.
   const { outputFiles } = await build({
     ...common,
-    entryPoints: ['shim/src/node/http/in-page/main.ts'],
+    entryPoints: ['shim/src/service-worker/in-page/main.ts'],
     write: false,
   });
   return build({
     ...common,
     define: { PAGE_SCRIPT: JSON.stringify(outputFiles[0]?.text) },
-    entryPoints: { 'service-worker': 'shim/src/node/http/service-worker.ts' },
+    entryPoints: { 'service-worker': 'shim/src/service-worker/service-worker.ts' },
     outfile: join(directory, 'service-worker.js'),
     metafile: true,
     sourcemap: true,

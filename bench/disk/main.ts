@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
-import type * as backtab from '../../shim/src/node/index.ts';
+import type * as backtab from '../../shim/src/index.ts';
 import { KillableBrowser } from '../../tests/support/killable-browser.ts';
 import { settleLog } from '../../tests/support/settled-log.ts';
 import { askWorker, runInTab } from '../support/in-browsers.ts';

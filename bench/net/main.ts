@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import type { Page } from 'puppeteer-core';
 import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
-import type * as backtab from '../../shim/src/node/index.ts';
+import type * as backtab from '../../shim/src/index.ts';
 import { Pages } from '../../tests/e2e/support/pages.ts';
 import { program, start } from '../../tests/e2e/support/spawned.ts';
 import { startWorker } from '../support/in-browsers.ts';

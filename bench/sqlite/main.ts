@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import type { Page } from 'puppeteer-core';
-import type * as backtab from '../../shim/src/node/index.ts';
+import type * as backtab from '../../shim/src/index.ts';
 import { buildSqlite, programs, root } from '../../tests/load/sqlite/build.ts';
 import { askWorker, inBrowsers } from '../support/in-browsers.ts';
 import { median, save, table } from '../support/report.ts';

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import type { Page } from 'puppeteer-core';
 import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
 import { openTab } from '../../cli/src/host/browser.ts';
-import type { SpawnOptions } from '../../shim/src/node/index.ts';
+import type { SpawnOptions } from '../../shim/src/index.ts';
 import { startFreshBrowser } from '../../tests/support/browser.ts';
 import type { KillableBrowser } from '../../tests/support/killable-browser.ts';
 

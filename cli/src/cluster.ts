@@ -9,7 +9,7 @@ import {
   type Node,
   type ParseError,
 } from 'jsonc-parser';
-import { DEFAULT_NETWORK, type NatsOptions } from '../../shim/src/node/index.ts';
+import { DEFAULT_NETWORK, type NatsOptions } from '../../shim/src/index.ts';
 import {
   boolean,
   faultFields,
@@ -30,7 +30,7 @@ import {
   type JsonPath,
   type NodeDescription,
   type Reader,
-} from '../../shim/src/node/tooling/description.ts';
+} from '../../shim/src/nodejs/description.ts';
 import { ToolError } from './errors.ts';
 import { chooseSecretFile, type SecretFile } from './nats-credentials.ts';
 import {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DiskEntry } from '../../shim/src/node/index.ts';
+import type { DiskEntry } from '../../shim/src/index.ts';
 import { directorySizes, formatEntries, formatMode, formatSize } from './disk-listing.ts';
 
 function entry(path: string, ino: number, size?: number): DiskEntry {

@@ -1,5 +1,5 @@
 /** What `backtab disk ls` and `du` print: the forms that ls and du have made usual. */
-import type { DiskEntry } from '../../shim/src/node/index.ts';
+import type { DiskEntry } from '../../shim/src/index.ts';
 
 const typeLetters = { file: '-', directory: 'd', symlink: 'l' } as const;
 

@@ -1,6 +1,6 @@
 /** The command-line tool's entry: `backtab COMMAND …`. */
 import { CommanderError } from 'commander';
-import { hideCredentials } from '../../shim/src/node/tooling/description.ts';
+import { hideCredentials } from '../../shim/src/nodejs/description.ts';
 import { commandLine, completeArguments } from './command-line.ts';
 import { report } from './commands/report.ts';
 import { ToolError, toolStatus } from './errors.ts';

@@ -3,7 +3,7 @@
  * a password that was given in place of its file's path is still a password.
  */
 import { readFileSync } from 'node:fs';
-import type { NatsOptions } from '../../shim/src/node/index.ts';
+import type { NatsOptions } from '../../shim/src/index.ts';
 import { errorCode, fileProblem, ToolError } from './errors.ts';
 import { decodeText } from './text-file.ts';
 

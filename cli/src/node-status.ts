@@ -6,7 +6,7 @@ import {
   optional,
   processList,
   string,
-} from '../../shim/src/node/tooling/description.ts';
+} from '../../shim/src/nodejs/description.ts';
 
 /** A running node, as a page reports it and as `backtab ps --json` prints it. */
 export const nodeStatus = object({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { nodeFields } from '../../shim/src/node/tooling/description.ts';
+import { nodeFields } from '../../shim/src/nodejs/description.ts';
 import { commandLine, completeArguments } from './command-line.ts';
 import { ToolError } from './errors.ts';
 import {

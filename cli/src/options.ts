@@ -1,6 +1,6 @@
 /** The values of the command line's options, checked: each error names the option and its value. */
 import { isIPv4, isIPv6 } from 'node:net';
-import { tracePackages } from '../../shim/src/node/index.ts';
+import { tracePackages } from '../../shim/src/index.ts';
 import {
   faultFields,
   isName,
@@ -11,7 +11,7 @@ import {
   type FaultList,
   type NodeDescription,
   type Reader,
-} from '../../shim/src/node/tooling/description.ts';
+} from '../../shim/src/nodejs/description.ts';
 import { ToolError } from './errors.ts';
 
 /** A path in the program's file tree and one on this machine. */

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { AdaptedProgram } from '../../shim/src/node/index.ts';
+import type { AdaptedProgram } from '../../shim/src/index.ts';
 import { errorCode } from './errors.ts';
 
 /** What has not been used for this long is removed when something new is stored, in ms. */

@@ -1,11 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import {
-  JsonError,
-  JsonValue,
-  nodeFieldsOf,
-  readNode,
-} from '../../shim/src/node/tooling/description.ts';
+import { JsonError, JsonValue, nodeFieldsOf, readNode } from '../../shim/src/nodejs/description.ts';
 import {
   readPageMessage,
   readToolMessage,

@@ -21,7 +21,7 @@ import {
   string,
   type Message,
   type Reader,
-} from '../../shim/src/node/tooling/description.ts';
+} from '../../shim/src/nodejs/description.ts';
 
 /** Raised with every incompatible change of this file or ./multiplexer.ts. */
 export const protocolVersion = 1;

@@ -7,7 +7,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { drivers, root, runOk, runProgram } from '../../sdk/tests/support.ts';
-import { findInode, makeDirectories, writeFile } from '../../shim/src/disk/files.ts';
+import { findInode, makeDirectories, writeFile } from '../../shim/src/disk/tree/files.ts';
 import { MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
 import { testPage } from '../../tests/docs/page.ts';

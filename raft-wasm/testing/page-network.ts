@@ -2,7 +2,7 @@
 import { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Page } from 'puppeteer-core';
-import type * as backtab from '../../shim/src/node/index.ts';
+import type * as backtab from '../../shim/src/index.ts';
 import type { KillableBrowser } from '../../tests/support/killable-browser.ts';
 import { Disconnected, RedisClient } from './redis-client.ts';
 

@@ -4,7 +4,7 @@ import {
   type DiskEntry,
   type DiskUsage,
   type NamedDisk,
-} from '../../shim/src/node/index.ts';
+} from '../../shim/src/index.ts';
 import { part } from './part.ts';
 import { saveFile } from './save-file.ts';
 import { sizes } from './sizes.ts';

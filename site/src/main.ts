@@ -2,7 +2,7 @@
  * The demo: a key-value server and its client, both C++, as two nodes of this page. With
  * `?role=client` the page runs a client only, for the server in another tab.
  */
-import { browserProblem, spawn } from '../../shim/src/node/index.ts';
+import { browserProblem, spawn } from '../../shim/src/index.ts';
 import { DiskPanel } from './disk-panel.ts';
 import { NetworkPanel } from './network-panel.ts';
 import { NodePanel } from './node-panel.ts';

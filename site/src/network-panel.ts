@@ -1,4 +1,4 @@
-import { network, type Network, type NodeInfo } from '../../shim/src/node/index.ts';
+import { network, type Network, type NodeInfo } from '../../shim/src/index.ts';
 import { part } from './part.ts';
 import { sizes } from './sizes.ts';
 

@@ -1,4 +1,4 @@
-import { spawn, type ExitStatus, type Node, type SpawnOptions } from '../../shim/src/node/index.ts';
+import { spawn, type ExitStatus, type Node, type SpawnOptions } from '../../shim/src/index.ts';
 import { LineTerminal } from './line-terminal.ts';
 import { part } from './part.ts';
 

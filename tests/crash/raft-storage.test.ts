@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, test } from 'node:test';
 import { Random } from '../../shim/src/disk/testing/random.ts';
-import type * as backtab from '../../shim/src/node/index.ts';
+import type * as backtab from '../../shim/src/index.ts';
 import { KillableBrowser } from '../support/killable-browser.ts';
 import type { Victim } from '../support/killable-browser.ts';
 import { browserSetting, numberSetting, roundsSetting } from '../support/settings.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
-import { nodeFields } from '../../shim/src/node/tooling/description.ts';
+import { nodeFields } from '../../shim/src/nodejs/description.ts';
 import { blocksOf } from './blocks.ts';
 
 const reference = 'docs/reference/api';

@@ -6,7 +6,7 @@ import { formatSocketAddress, wildcards } from '../../shim/src/net/address.ts';
 import { untilReady } from '../../shim/src/net/readiness.ts';
 import type { Stack } from '../../shim/src/net/stack.ts';
 import { at, bytesOf, netError, textOf, timeout } from '../../shim/src/net/testing/sockets.ts';
-import type { UdpSocket } from '../../shim/src/net/udp.ts';
+import type { UdpSocket } from '../../shim/src/net/udp/udp.ts';
 import { outside } from './support.ts';
 
 /** A UDP socket of loopback. */

@@ -193,7 +193,7 @@ suite('a project that has installed the repository’s URL', () => {
       await runOk('git', ['clone', '--quiet', join(cwd, 'repository.git'), clone]);
       const { stdout } = await runOk('npm', ['pack', '--silent', `./${directory}`], { cwd: clone });
       const { stdout: files } = await runOk('tar', ['-tzf', stdout.trim()], { cwd: clone });
-      for (const file of ['index.js', 'worker.js', 'types/node/index.d.ts']) {
+      for (const file of ['index.js', 'worker.js', 'types/index.d.ts']) {
         assert.ok(files.includes(`dist/${file}\n`), file);
       }
     });

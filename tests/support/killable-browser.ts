@@ -5,7 +5,7 @@ import type { Browser, Page, Target } from 'puppeteer-core';
 import { findBrowser, type BrowserName } from '../../cli/src/browsers.ts';
 import { launchBrowser, openTab } from '../../cli/src/host/browser.ts';
 import { killTree, processTree } from '../../site/process-tree.ts';
-import type * as backtab from '../../shim/src/node/index.ts';
+import type * as backtab from '../../shim/src/index.ts';
 import { PageServer } from './page-server.ts';
 
 /**

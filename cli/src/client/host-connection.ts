@@ -6,7 +6,7 @@ import { WebSocket } from 'ws';
 import { browserTitle, findBrowser } from '../browsers.ts';
 import { deferred } from '../deferred.ts';
 import { errorCode, ToolError } from '../errors.ts';
-import { JsonError } from '../../../shim/src/node/tooling/description.ts';
+import { JsonError } from '../../../shim/src/nodejs/description.ts';
 import {
   controlPath,
   endingStatus,

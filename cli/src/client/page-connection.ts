@@ -3,8 +3,8 @@ import {
   JsonError,
   type FaultList,
   type NodeDescription,
-} from '../../../shim/src/node/tooling/description.ts';
-import type { SignalName } from '../../../shim/src/node/index.ts';
+} from '../../../shim/src/nodejs/description.ts';
+import type { SignalName } from '../../../shim/src/index.ts';
 import { deferred, type Deferred } from '../deferred.ts';
 import { messageOf, ToolError, toolStatus } from '../errors.ts';
 import { Multiplexer, ProtocolError, readSized, writeAll } from '../multiplexer.ts';

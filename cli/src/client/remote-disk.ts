@@ -1,5 +1,5 @@
 import { text } from 'node:stream/consumers';
-import type { DiskEntry, DiskSummary, DiskUsage } from '../../../shim/src/node/index.ts';
+import type { DiskEntry, DiskSummary, DiskUsage } from '../../../shim/src/index.ts';
 import {
   integer,
   JsonValue,
@@ -9,7 +9,7 @@ import {
   optional,
   string,
   type Reader,
-} from '../../../shim/src/node/tooling/description.ts';
+} from '../../../shim/src/nodejs/description.ts';
 import type { DiskMessage } from '../protocol.ts';
 import type { DiskRequest, PageConnection } from './page-connection.ts';
 

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import type { NodeDescription } from '../../../shim/src/node/tooling/description.ts';
+import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 import { browserTitle } from '../browsers.ts';
 import { deferred } from '../deferred.ts';
 import { ToolError } from '../errors.ts';

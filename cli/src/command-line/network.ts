@@ -1,6 +1,6 @@
 /** The commands that work on networks: `ps`, `faults`, `gateway` and `join`. */
 import type { Command } from 'commander';
-import { nativeNatsServer } from '../../../shim/src/node/tooling/description.ts';
+import { nativeNatsServer } from '../../../shim/src/nodejs/description.ts';
 import { makeFaults, type FaultOptions } from '../commands/faults.ts';
 import { gateway, type GatewayCommandOptions } from '../commands/gateway.ts';
 import { join, type JoinOptions } from '../commands/join.ts';

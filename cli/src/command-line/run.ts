@@ -1,8 +1,8 @@
 /** The commands that start nodes: `run` and `up`. */
 import { existsSync } from 'node:fs';
 import { Option, type Command } from 'commander';
-import { tracePackages } from '../../../shim/src/node/index.ts';
-import { nodeFields } from '../../../shim/src/node/tooling/description.ts';
+import { tracePackages } from '../../../shim/src/index.ts';
+import { nodeFields } from '../../../shim/src/nodejs/description.ts';
 import { run, type RunOptions } from '../commands/run.ts';
 import { up, type UpOptions } from '../commands/up.ts';
 import { ToolError } from '../errors.ts';

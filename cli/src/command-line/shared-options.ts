@@ -5,7 +5,7 @@ import {
   nodeFields,
   type NodeDescription,
   type Reader,
-} from '../../../shim/src/node/tooling/description.ts';
+} from '../../../shim/src/nodejs/description.ts';
 import { browserNames } from '../browsers.ts';
 import { chooseSecretFile, type SecretFile } from '../nats-credentials.ts';
 import { parseAs, parseSecretUrl, parseTrace } from '../options.ts';

@@ -1,5 +1,5 @@
 /** The commands that report on disks, as text or as JSON: `ls`, `du` and `check`. */
-import { DEFAULT_NETWORK, type DiskEntry } from '../../../shim/src/node/index.ts';
+import { DEFAULT_NETWORK, type DiskEntry } from '../../../shim/src/index.ts';
 import type { PageConnection } from '../client/page-connection.ts';
 import { RemoteDisk } from '../client/remote-disk.ts';
 import {

@@ -1,6 +1,6 @@
 import { fstatSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { DEFAULT_NETWORK } from '../../../shim/src/node/index.ts';
+import { DEFAULT_NETWORK } from '../../../shim/src/index.ts';
 import { RemoteError, type DiskRequest, type PageConnection } from '../client/page-connection.ts';
 import { RemoteDisk } from '../client/remote-disk.ts';
 import { copyInput, through, writeOutput } from '../client/stdio.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeDescription } from '../../../shim/src/node/tooling/description.ts';
+import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 import type { RemoteNode } from '../client/page-connection.ts';
 
 /** How long killed nodes may take to be gone, in milliseconds. */

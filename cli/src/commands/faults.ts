@@ -1,5 +1,5 @@
-import { DEFAULT_NETWORK } from '../../../shim/src/node/index.ts';
-import type { FaultList } from '../../../shim/src/node/tooling/description.ts';
+import { DEFAULT_NETWORK } from '../../../shim/src/index.ts';
+import type { FaultList } from '../../../shim/src/nodejs/description.ts';
 import { ToolError } from '../errors.ts';
 import { report } from './report.ts';
 import { withPage, type ProfileOptions } from './with-page.ts';

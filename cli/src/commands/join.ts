@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { hostname } from 'node:os';
-import { DEFAULT_NETWORK, type NatsOptions } from '../../../shim/src/node/index.ts';
-import type { NativeNode } from '../../../shim/src/node/tooling/native.ts';
+import { DEFAULT_NETWORK, type NatsOptions } from '../../../shim/src/index.ts';
+import type { NativeNode } from '../../../shim/src/nodejs/native.ts';
 import { Bridges } from '../client/bridges.ts';
 import { PublishedPort } from '../client/publish.ts';
 import { deferred } from '../deferred.ts';
@@ -70,7 +70,7 @@ export async function join(options: JoinOptions): Promise<number> {
       }),
     );
     // The other commands do without the packages for it.
-    const { joinNatively } = await import('../../../shim/src/node/tooling/native.ts');
+    const { joinNatively } = await import('../../../shim/src/nodejs/native.ts');
     const warn = (message: string): void => report(message.replace(/^backtab: /, ''));
     const log = (message: string): void => {
       warn(message);

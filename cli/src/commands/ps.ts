@@ -1,7 +1,7 @@
 import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { list } from '../../../shim/src/node/tooling/description.ts';
+import { list } from '../../../shim/src/nodejs/description.ts';
 import { jsonOf } from '../client/remote-disk.ts';
 import { commandOf } from '../host/processes.ts';
 import { isProfile, readProfile } from '../host/profile.ts';

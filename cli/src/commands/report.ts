@@ -1,4 +1,4 @@
-import { hideCredentials } from '../../../shim/src/node/tooling/description.ts';
+import { hideCredentials } from '../../../shim/src/nodejs/description.ts';
 
 /** Writes one of the tool's own lines to stderr, without the credentials of any address in it. */
 export function report(message: string): void {

@@ -6,7 +6,7 @@ import {
   nodeFieldsOf,
   readNode,
   type NodeDescription,
-} from '../../../shim/src/node/tooling/description.ts';
+} from '../../../shim/src/nodejs/description.ts';
 import type { BrowserName } from '../browsers.ts';
 import type { NodeExit, RemoteNode } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';

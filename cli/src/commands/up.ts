@@ -2,7 +2,7 @@ import {
   hideCredentials,
   namedDisksOf,
   type NodeDescription,
-} from '../../../shim/src/node/tooling/description.ts';
+} from '../../../shim/src/nodejs/description.ts';
 import type { BrowserName } from '../browsers.ts';
 import { LinePrefixer } from '../client/line-prefixer.ts';
 import type { NodeExit, PageConnection, RemoteNode } from '../client/page-connection.ts';

@@ -1,7 +1,7 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, isIPv6, type Socket } from 'node:net';
-import { closeReason } from '../../../shim/src/node/tooling/gateway.ts';
+import { closeReason } from '../../../shim/src/nodejs/gateway.ts';
 import { errorCode, messageOf } from '../errors.ts';
 import { Refusal, type Guard } from './guard.ts';
 import type { Connector } from './wisp-server.ts';

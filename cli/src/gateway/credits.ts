@@ -1,4 +1,4 @@
-import { FLOW_WINDOW } from '../../../shim/src/node/tooling/gateway.ts';
+import { FLOW_WINDOW } from '../../../shim/src/nodejs/gateway.ts';
 
 /** Counts what a client may have under way to the server in one stream, as its protocol counts it. */
 export interface Credits {

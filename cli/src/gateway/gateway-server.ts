@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { WebSocketServer } from 'ws';
-import { VERSION_2 } from '../../../shim/src/node/tooling/gateway.ts';
+import { VERSION_2 } from '../../../shim/src/nodejs/gateway.ts';
 import { listen } from '../listen.ts';
 import { refuseUpgrade } from '../refuse-upgrade.ts';
 import { WispSession, type Connector } from './wisp-server.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { closeReason } from '../../../shim/src/node/tooling/gateway.ts';
+import { closeReason } from '../../../shim/src/nodejs/gateway.ts';
 import { guardedConnector } from './connect.ts';
 import { Guard, Refusal } from './guard.ts';
 

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { closeReason, Destinations, parseAddress } from '../../../shim/src/node/tooling/gateway.ts';
+import { closeReason, Destinations, parseAddress } from '../../../shim/src/nodejs/gateway.ts';
 import { errorCode } from '../errors.ts';
 import { isPublicAddress } from './public-address.ts';
 

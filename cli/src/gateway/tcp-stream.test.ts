@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { closeReason, packetType, parsePacket } from '../../../shim/src/node/tooling/gateway.ts';
+import { closeReason, packetType, parsePacket } from '../../../shim/src/nodejs/gateway.ts';
 import { TcpStream } from './tcp-stream.ts';
 import type { Client } from './wisp-server.ts';
 

@@ -8,7 +8,7 @@ import {
   packetOfNumber,
   packetType,
   type Packet,
-} from '../../../shim/src/node/tooling/gateway.ts';
+} from '../../../shim/src/nodejs/gateway.ts';
 import { errorCode } from '../errors.ts';
 import { ByteCredits, PacketCredits, type Credits } from './credits.ts';
 import { Refusal } from './guard.ts';

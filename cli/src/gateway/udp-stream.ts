@@ -4,7 +4,7 @@ import {
   packetOf,
   packetType,
   type Packet,
-} from '../../../shim/src/node/tooling/gateway.ts';
+} from '../../../shim/src/nodejs/gateway.ts';
 import { errorCode } from '../errors.ts';
 import { Refusal } from './guard.ts';
 import type { Client, Stream } from './wisp-server.ts';

@@ -15,7 +15,7 @@ import {
   UDP,
   VERSION_2,
   type Packet,
-} from '../../../shim/src/node/tooling/gateway.ts';
+} from '../../../shim/src/nodejs/gateway.ts';
 import { PacketCredits } from './credits.ts';
 import { TcpStream } from './tcp-stream.ts';
 import { UdpStream } from './udp-stream.ts';

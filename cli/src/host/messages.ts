@@ -6,7 +6,7 @@ import {
   message,
   string,
   type Message,
-} from '../../../shim/src/node/tooling/description.ts';
+} from '../../../shim/src/nodejs/description.ts';
 
 /** Raised with every incompatible change, so that a host that still runs is not misunderstood. */
 export const hostVersion = 1;

@@ -32,7 +32,7 @@ import {
   optional,
   string,
   type Reader,
-} from '../../../shim/src/node/tooling/description.ts';
+} from '../../../shim/src/nodejs/description.ts';
 
 const stateFile = 'backtab.json';
 

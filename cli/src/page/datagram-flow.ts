@@ -1,4 +1,4 @@
-import type { Network } from '../../../shim/src/node/index.ts';
+import type { Network } from '../../../shim/src/index.ts';
 import { frameDatagram, splitDatagrams } from '../datagram-frames.ts';
 
 /**

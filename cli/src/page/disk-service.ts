@@ -1,4 +1,4 @@
-import { listDisks, openDisk, type NamedDisk } from '../../../shim/src/node/index.ts';
+import { listDisks, openDisk, type NamedDisk } from '../../../shim/src/index.ts';
 import type { Multiplexer } from '../multiplexer.ts';
 import type { DiskMessage } from '../protocol.ts';
 import { answer, type Result } from './answer.ts';

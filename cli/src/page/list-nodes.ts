@@ -1,4 +1,4 @@
-import { listNetworks, network, type NodeInfo } from '../../../shim/src/node/index.ts';
+import { listNetworks, network, type NodeInfo } from '../../../shim/src/index.ts';
 import type { NodeStatus } from '../node-status.ts';
 
 /** How often a network is inspected before a node counts as not responding. Each takes up to 250 ms. */

@@ -7,7 +7,7 @@ import {
   type Network,
   type Node,
   type SignalName,
-} from '../../../shim/src/node/index.ts';
+} from '../../../shim/src/index.ts';
 import { messageOf } from '../errors.ts';
 import { ChannelReset, readSized, writeAll, type Multiplexer } from '../multiplexer.ts';
 import type {

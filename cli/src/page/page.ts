@@ -1,5 +1,5 @@
 /** The page of a tab: connects back to the tool that opened it and runs nodes for it. */
-import { browserProblem } from '../../../shim/src/node/index.ts';
+import { browserProblem } from '../../../shim/src/index.ts';
 import { messageOf } from '../errors.ts';
 import { Multiplexer } from '../multiplexer.ts';
 import { protocolRevision, protocolVersion, readToolMessage } from '../protocol.ts';

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import type * as backtab from '../../../shim/src/node/index.ts';
+import type * as backtab from '../../../shim/src/index.ts';
 import { inFrame, showFrame, shows } from '../../../tests/e2e/support/canned-site.ts';
 import { Pages } from '../../../tests/e2e/support/pages.ts';
 import { PACKAGE } from '../../../tests/e2e/support/spawned.ts';

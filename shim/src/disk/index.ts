@@ -1,14 +1,14 @@
 /** The disk: a persistent file tree on a transactional store. It knows nothing of WASI. */
-export { openDisk, viewDisk } from './mount.ts';
-export { Disk, byteLength } from './disk.ts';
-export type { DiskOptions, NewTime } from './disk.ts';
-export type { CommitInfo } from './committer.ts';
+export { openDisk, viewDisk } from './commit/mount.ts';
+export { Disk, byteLength } from './tree/disk.ts';
+export type { DiskOptions, NewTime } from './tree/disk.ts';
+export type { CommitInfo } from './commit/committer.ts';
 export { DiskError } from './error.ts';
 export type { Errno } from './error.ts';
-export { DirectoryInode, FileInode, SymlinkInode, Timestamp } from './inode.ts';
-export type { Inode, InodeType } from './inode.ts';
-export { resolve } from './path.ts';
-export type { LastLink, Resolved } from './path.ts';
+export { DirectoryInode, FileInode, SymlinkInode, Timestamp } from './tree/inode.ts';
+export type { Inode, InodeType } from './tree/inode.ts';
+export { resolve } from './tree/path.ts';
+export type { LastLink, Resolved } from './tree/path.ts';
 export {
   findInode,
   listTree,
@@ -20,12 +20,12 @@ export {
   replaceFile,
   writeFile,
   writeFiles,
-} from './files.ts';
-export type { TreeEntry } from './files.ts';
-export { checkDisk } from './check.ts';
-export { exportTar } from './export-tar.ts';
-export { importTar } from './import-tar.ts';
-export type { ImportOptions } from './import-tar.ts';
+} from './tree/files.ts';
+export type { TreeEntry } from './tree/files.ts';
+export { checkDisk } from './tree/check.ts';
+export { exportTar } from './tar/export-tar.ts';
+export { importTar } from './tar/import-tar.ts';
+export type { ImportOptions } from './tar/import-tar.ts';
 export { streamOf } from './streams.ts';
 export { checkStoreFaults, FaultyStore } from './store/faulty.ts';
 export type { StoreFaultCounts, StoreFaults } from './store/faulty.ts';

@@ -13,7 +13,7 @@ import {
   parseAddress,
   parseSocketAddress,
 } from './address.ts';
-import { parseHostName } from './resolve.ts';
+import { parseHostName } from './directory/resolve.ts';
 import { netError } from './testing/sockets.ts';
 
 function addressOf(text: string): ReturnType<typeof hostAddress> {

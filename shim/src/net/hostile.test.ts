@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { MemoryCarrier } from './carrier/memory.ts';
-import { connectionChannel, nodeChannel } from './directory.ts';
+import { connectionChannel, nodeChannel } from './directory/directory.ts';
 import {
   dataFrame,
   decodeControlFrame,

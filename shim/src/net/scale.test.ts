@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { MemoryCarrier } from './carrier/memory.ts';
-import { nodeChannel } from './directory.ts';
+import { nodeChannel } from './directory/directory.ts';
 import { encodeSyn, randomId } from './frame.ts';
 import { memoryNetwork, type TestNetwork, webNetwork } from './testing/placements.ts';
 import {

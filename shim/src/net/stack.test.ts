@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { formatAddress } from './address.ts';
-import { connectionChannel, nodeChannel } from './directory.ts';
+import { connectionChannel, nodeChannel } from './directory/directory.ts';
 import { encodeReset, encodeSyn, randomId } from './frame.ts';
 import type { Stack } from './stack.ts';
 import { memoryNetwork, type TestNetwork, webNetwork } from './testing/placements.ts';

@@ -8,18 +8,18 @@ import {
 import type { Carrier, Channel } from './carrier/carrier.ts';
 import { type Clock, every, systemClock } from './clock.ts';
 import { newCounters } from './counters.ts';
-import { checkDomain, Directory, type DirectoryNode } from './directory.ts';
+import { checkDomain, Directory, type DirectoryNode } from './directory/directory.ts';
 import { NetError } from './errors.ts';
 import type { NodeFrame } from './frame.ts';
-import { answerInspections, type StackInfo } from './inspection.ts';
-import type { LockHolder } from './locks.ts';
+import { answerInspections, type StackInfo } from './directory/inspection.ts';
+import type { LockHolder } from './directory/locks.ts';
 import { Outside, type OutsideOptions } from './outside/outside.ts';
 import { Access, type Policy } from './policy.ts';
-import { parseHostName } from './resolve.ts';
-import { TcpLayer } from './tcp.ts';
-import type { TcpSocket } from './tcp-socket.ts';
-import { UdpLayer, type UdpSocket } from './udp.ts';
-import { Uplink } from './uplink.ts';
+import { parseHostName } from './directory/resolve.ts';
+import { TcpLayer } from './tcp/tcp.ts';
+import type { TcpSocket } from './tcp/socket.ts';
+import { UdpLayer, type UdpSocket } from './udp/udp.ts';
+import { Uplink } from './carrier/uplink.ts';
 
 /**
  * How long the directory may take to say where a node is that was there before, in milliseconds. The

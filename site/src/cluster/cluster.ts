@@ -5,7 +5,7 @@ import {
   openDisk,
   type Network,
   type StoreFaults,
-} from '../../../shim/src/node/index.ts';
+} from '../../../shim/src/index.ts';
 import type { History } from '../raft/history.ts';
 import { argumentsFor } from './arguments.ts';
 import { follow } from './follow.ts';

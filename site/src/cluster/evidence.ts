@@ -1,4 +1,4 @@
-import { DiskError, openDisk, spawn, type StackInfo } from '../../../shim/src/node/index.ts';
+import { DiskError, openDisk, spawn, type StackInfo } from '../../../shim/src/index.ts';
 import { part } from '../part.ts';
 import { saveFile } from '../save-file.ts';
 import { sizes } from '../sizes.ts';

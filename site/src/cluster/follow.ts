@@ -1,4 +1,4 @@
-import type { Network } from '../../../shim/src/node/index.ts';
+import type { Network } from '../../../shim/src/index.ts';
 import { HTTP_PORT, readRecording, type LiveLine } from './read-recording.ts';
 
 /** Before a node that does not answer is tried again, in ms. */

@@ -1,4 +1,4 @@
-import type { Faults } from '../../../shim/src/node/index.ts';
+import type { Faults } from '../../../shim/src/index.ts';
 import type { RecordedCut } from '../raft/recorded.ts';
 
 /** The name of a node in the network, and of its disk. */

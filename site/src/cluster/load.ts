@@ -1,4 +1,4 @@
-import { spawn, type Node } from '../../../shim/src/node/index.ts';
+import { spawn, type Node } from '../../../shim/src/index.ts';
 import { part } from '../part.ts';
 import { Chart } from './chart.ts';
 import { hostOf } from './links.ts';

@@ -2,7 +2,7 @@
  * The live cluster: C++ servers that agree by Raft, each in a worker of this tab with a disk and sockets
  * of its own. The page draws what they tell of themselves, and breaks them for real.
  */
-import { browserProblem } from '../../../shim/src/node/index.ts';
+import { browserProblem } from '../../../shim/src/index.ts';
 import { part } from '../part.ts';
 import { showLegend } from '../raft/message-kinds.ts';
 import { Cluster } from './cluster.ts';

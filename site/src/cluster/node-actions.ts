@@ -1,4 +1,4 @@
-import { openDisk } from '../../../shim/src/node/index.ts';
+import { openDisk } from '../../../shim/src/index.ts';
 import type { NodeState } from '../raft/history.ts';
 import type { Cluster } from './cluster.ts';
 import { hostOf, waysOf } from './links.ts';

@@ -1,4 +1,4 @@
-import { network } from '../../../shim/src/node/index.ts';
+import { network } from '../../../shim/src/index.ts';
 import { argumentsFor } from './arguments.ts';
 import { idOf } from './links.ts';
 import { OwnNodes, type OnEnd } from './own-nodes.ts';

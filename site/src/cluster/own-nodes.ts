@@ -1,4 +1,4 @@
-import { spawn, type ExitStatus, type Node } from '../../../shim/src/node/index.ts';
+import { spawn, type ExitStatus, type Node } from '../../../shim/src/index.ts';
 import { hostOf } from './links.ts';
 
 /** How much is kept of what a node writes to standard error: enough for its last line. */

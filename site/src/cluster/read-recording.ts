@@ -1,4 +1,4 @@
-import type { Network } from '../../../shim/src/node/index.ts';
+import type { Network } from '../../../shim/src/index.ts';
 import type { RecordedLine, RecordedMessage, RecordedNode } from '../raft/recorded.ts';
 
 /** What nodes that run for real say beyond what the simulator does; see docs/guide/raftd.md. */

@@ -1,4 +1,4 @@
-import { spawn, type Node } from '../../../shim/src/node/index.ts';
+import { spawn, type Node } from '../../../shim/src/index.ts';
 import { hostOf } from './links.ts';
 
 /** The port for clients. */

@@ -1,4 +1,4 @@
-import type { NodeDescription } from '../../../shim/src/node/tooling/description.ts';
+import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 
 /** A node of the gallery: its program and files are addresses, relative to the page. */
 export interface GalleryNode {

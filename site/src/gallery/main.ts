@@ -1,5 +1,5 @@
 /** The gallery: a card for each program, which starts it together with its client or web site. */
-import { browserProblem, network } from '../../../shim/src/node/index.ts';
+import { browserProblem, network } from '../../../shim/src/index.ts';
 import { part } from '../part.ts';
 import { report, Workbench } from '../run/workbench.ts';
 import { createCard } from './card.ts';

@@ -2,7 +2,7 @@
  * Runs a program that the user drops on the page, with a terminal, a disk, a network and, if it serves
  * HTTP, a site.
  */
-import { browserProblem } from '../../../shim/src/node/index.ts';
+import { browserProblem } from '../../../shim/src/index.ts';
 import { part } from '../part.ts';
 import { ProgramForm, type ChosenProgram } from './program-form.ts';
 import { report, Workbench } from './workbench.ts';

@@ -1,4 +1,4 @@
-import { network, type Network } from '../../../shim/src/node/index.ts';
+import { network, type Network } from '../../../shim/src/index.ts';
 import { part } from '../part.ts';
 
 /** How often the network is asked who listens, in ms. */

@@ -1,4 +1,4 @@
-import type { SpawnOptions } from '../../../shim/src/node/index.ts';
+import type { SpawnOptions } from '../../../shim/src/index.ts';
 import { DiskPanel } from '../disk-panel.ts';
 import { NetworkPanel } from '../network-panel.ts';
 import { NodePanel } from '../node-panel.ts';

@@ -4,7 +4,7 @@
  * whole; the page only moves through it. Whoever does something to the cluster gets another run,
  * which is the same up to that moment.
  */
-import { browserProblem } from '../../../shim/src/node/index.ts';
+import { browserProblem } from '../../../shim/src/index.ts';
 import { part } from '../part.ts';
 import { EventList } from '../raft/event-list.ts';
 import { History, type Moment } from '../raft/history.ts';

@@ -1,4 +1,4 @@
-import { spawn } from '../../../shim/src/node/index.ts';
+import { spawn } from '../../../shim/src/index.ts';
 import type { RecordedLine } from '../raft/recorded.ts';
 import { argumentsOf, type Setup } from './setup.ts';
 

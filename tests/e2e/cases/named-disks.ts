@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type * as backtab from '../../../shim/src/node/index.ts';
+import type * as backtab from '../../../shim/src/index.ts';
 import { settleLog } from '../../support/settled-log.ts';
 import type { Pages } from '../support/pages.ts';
 

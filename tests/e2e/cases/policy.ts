@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { adapt, type AdaptedProgram } from '../../../shim/src/wasi/adapt.ts';
-import type * as backtab from '../../../shim/src/node/index.ts';
+import type * as backtab from '../../../shim/src/index.ts';
 import {
   composedCommand,
   loadPreview1Adapter,

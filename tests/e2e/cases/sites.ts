@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import type * as backtab from '../../../shim/src/node/index.ts';
+import type * as backtab from '../../../shim/src/index.ts';
 import type { Pages } from '../support/pages.ts';
 import { PACKAGE } from '../support/spawned.ts';
 import { testSitePages } from './site-pages.ts';

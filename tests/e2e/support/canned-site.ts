@@ -1,5 +1,5 @@
 import type { Page } from 'puppeteer-core';
-import type * as backtab from '../../../shim/src/node/index.ts';
+import type * as backtab from '../../../shim/src/index.ts';
 import { PACKAGE } from './spawned.ts';
 
 /** A response as a byte string. `$REQUEST` stands for the head of the request. */

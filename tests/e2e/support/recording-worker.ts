@@ -4,7 +4,7 @@
  * findings go out on the BroadcastChannel `recording` when the node has ended.
  */
 import { recordIndexedDb } from '../../../shim/src/disk/testing/recording-indexeddb.ts';
-import type { FromWorker } from '../../../shim/src/node/protocol.ts';
+import type { FromWorker } from '../../../shim/src/common/protocol.ts';
 
 /** What was found; see the test that listens. */
 export interface Findings {
@@ -46,4 +46,4 @@ self.postMessage = (message: FromWorker, options?: WindowPostMessageOptions): vo
   post(message, options);
 };
 
-await import('../../../shim/src/node/worker/worker.ts');
+await import('../../../shim/src/worker/worker.ts');

@@ -1,5 +1,5 @@
 import type { Page } from 'puppeteer-core';
-import type * as backtab from '../../../shim/src/node/index.ts';
+import type * as backtab from '../../../shim/src/index.ts';
 
 /** The npm package, for pages to import. */
 export const PACKAGE = '/shim/dist/index.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DIRTY_LIMIT } from '../committer.ts';
+import { DIRTY_LIMIT } from '../commit/committer.ts';
 import {
   checkStoreFaults,
   DiskError,

@@ -5,10 +5,10 @@
  *
  *     node shim/src/disk/testing/kept-disk.ts > shim/src/disk/testing/kept-disk-1.json
  */
-import { writeFile, writeFiles } from '../files.ts';
-import { openDisk } from '../mount.ts';
-import { resolve } from '../path.ts';
-import type { FileInode } from '../inode.ts';
+import { writeFile, writeFiles } from '../tree/files.ts';
+import { openDisk } from '../commit/mount.ts';
+import { resolve } from '../tree/path.ts';
+import type { FileInode } from '../tree/inode.ts';
 import { MemoryMedium, MemoryStore } from '../store/memory.ts';
 import { tables, type Key, type Table } from '../store/store.ts';
 

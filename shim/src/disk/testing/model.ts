@@ -1,7 +1,7 @@
 import { DiskError } from '../error.ts';
-import type { Disk } from '../disk.ts';
-import type { DirectoryInode, FileInode, Inode } from '../inode.ts';
-import { readInode } from '../files.ts';
+import type { Disk } from '../tree/disk.ts';
+import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
+import { readInode } from '../tree/files.ts';
 import type { Random } from './random.ts';
 
 /** A file of the model: its bytes. */

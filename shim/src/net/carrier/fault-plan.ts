@@ -1,5 +1,5 @@
 import { formatAddress, hostAddress, parseAddress } from '../address.ts';
-import { type DirectoryNode, isName } from '../directory.ts';
+import { type DirectoryNode, isName } from '../directory/directory.ts';
 
 /**
  * What is wrong with the way from one node to another. Nodes by their name or IPv4 address; `*` is any.

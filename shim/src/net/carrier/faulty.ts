@@ -1,6 +1,6 @@
 import { formatAddress, hostAddress, hostNumber, type SocketAddress } from '../address.ts';
 import { type Clock, systemClock } from '../clock.ts';
-import { connectionChannel, isTrunk } from '../directory.ts';
+import { connectionChannel, isTrunk } from '../directory/directory.ts';
 import { decodeConnectionFrame, decodeControlFrame } from '../frame.ts';
 import { type Carrier, type Channel, withHeadroom } from './carrier.ts';
 import { faultOf, type FaultPlan, noFaults } from './fault-plan.ts';

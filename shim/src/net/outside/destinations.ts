@@ -1,7 +1,7 @@
 import type { SocketAddress } from '../address.ts';
 import { NetError } from '../errors.ts';
 import { allows, matchesName, parseRule, type Rule } from '../policy.ts';
-import { parseHostName } from '../resolve.ts';
+import { parseHostName } from '../directory/resolve.ts';
 
 /** The name that stands for loopback. */
 export const LOCALHOST = 'localhost';

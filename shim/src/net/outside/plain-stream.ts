@@ -1,4 +1,4 @@
-import { ByteQueue } from '../byte-queue.ts';
+import { ByteQueue } from '../tcp/byte-queue.ts';
 import type { StreamUser } from './gateway.ts';
 import {
   closeReason,

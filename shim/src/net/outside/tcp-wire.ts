@@ -1,6 +1,6 @@
-import type { Outbox } from '../outbox.ts';
+import type { Outbox } from '../carrier/outbox.ts';
 import { NetError } from '../errors.ts';
-import type { Connection, Wire } from '../tcp-connection.ts';
+import type { Connection, Wire } from '../tcp/connection.ts';
 import type { Gateway, GatewayStream, StreamUser } from './gateway.ts';
 import {
   closeReason,

@@ -1,6 +1,6 @@
 import { FaultyCarrier } from '../carrier/faulty.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
-import { FaultControl } from '../fault-control.ts';
+import { FaultControl } from '../carrier/fault-control.ts';
 import type { Stack, StackOptions } from '../stack.ts';
 import { ManualClock } from './manual-clock.ts';
 import { memoryNetwork, type TestNetwork } from './placements.ts';

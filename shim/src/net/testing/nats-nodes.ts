@@ -4,7 +4,7 @@ import { MemoryCarrier } from '../carrier/memory.ts';
 import { reachByNats } from '../carrier/nats/index.ts';
 import type { NatsOptions } from '../carrier/nats/options.ts';
 import { randomId } from '../frame.ts';
-import { MemoryLocks } from '../locks.ts';
+import { MemoryLocks } from '../directory/locks.ts';
 import { Stack } from '../stack.ts';
 import {
   accepted,

@@ -3,12 +3,12 @@ import type { Carrier, Channel } from '../carrier/carrier.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
 import { PortCarrier, PortExchange } from '../carrier/port.ts';
 import { type Clock, systemClock } from '../clock.ts';
-import { Directory, hasTwoEnds } from '../directory.ts';
+import { Directory, hasTwoEnds } from '../directory/directory.ts';
 import { randomId } from '../frame.ts';
-import { inspectNetwork, type NodeInfo } from '../inspection.ts';
-import { type LockHolder, MemoryLocks, WebLocks } from '../locks.ts';
+import { inspectNetwork, type NodeInfo } from '../directory/inspection.ts';
+import { type LockHolder, MemoryLocks, WebLocks } from '../directory/locks.ts';
 import { Stack, type StackOptions } from '../stack.ts';
-import { type ListenerWait, waitForListener } from '../wait-for-listener.ts';
+import { type ListenerWait, waitForListener } from '../directory/wait-for-listener.ts';
 import { turns } from './sockets.ts';
 
 /** A network of a test, with everything needed to create and kill its nodes. */

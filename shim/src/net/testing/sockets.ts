@@ -3,8 +3,8 @@ import { type Family, parseAddress, type SocketAddress, wildcards } from '../add
 import { NetError } from '../errors.ts';
 import { untilReady } from '../readiness.ts';
 import type { Stack } from '../stack.ts';
-import type { Connection } from '../tcp-connection.ts';
-import type { TcpSocket } from '../tcp-socket.ts';
+import type { Connection } from '../tcp/connection.ts';
+import type { TcpSocket } from '../tcp/socket.ts';
 
 /** The socket address of a host's literal and a port. */
 export function at(host: string, port: number): SocketAddress {

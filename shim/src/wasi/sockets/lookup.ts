@@ -4,7 +4,7 @@ import type { IpAddress as WitIpAddress, ResolveAddressStream } from '../../gene
 import type { IpAddress } from '../../net/address.ts';
 import { NetError } from '../../net/errors.ts';
 import { condition, Signal } from '../../net/readiness.ts';
-import { parseHostName } from '../../net/resolve.ts';
+import { parseHostName } from '../../net/directory/resolve.ts';
 import type { Stack } from '../../net/stack.ts';
 import { ReadinessPollable } from '../io.ts';
 import { networkError, reporting, socketError, toWitAddress } from './network.ts';

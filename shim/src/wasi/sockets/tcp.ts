@@ -11,9 +11,9 @@ import type {
   TcpSocket as WitTcpSocket,
 } from '../../generated/sockets.ts';
 import { NetError } from '../../net/errors.ts';
-import type { Connection } from '../../net/tcp-connection.ts';
-import { clamp, limits } from '../../net/tcp-options.ts';
-import type { TcpSocket } from '../../net/tcp-socket.ts';
+import type { Connection } from '../../net/tcp/connection.ts';
+import { clamp, limits } from '../../net/tcp/options.ts';
+import type { TcpSocket } from '../../net/tcp/socket.ts';
 import { socketRequests } from '../extensions.ts';
 import { lastOperationFailed, ReadinessPollable, streamClosed, whenReady } from '../io.ts';
 import { ByteInputStream, ByteOutputStream } from '../io-streams.ts';

@@ -14,8 +14,8 @@ import type {
 import type { IpAddress, SocketAddress } from '../../net/address.ts';
 import { NetError } from '../../net/errors.ts';
 import { MAX_WINDOW } from '../../net/frame.ts';
-import { clamp } from '../../net/tcp-options.ts';
-import type { UdpSocket } from '../../net/udp.ts';
+import { clamp } from '../../net/tcp/options.ts';
+import type { UdpSocket } from '../../net/udp/udp.ts';
 import { socketRequests } from '../extensions.ts';
 import { alwaysReady, ReadinessPollable } from '../io.ts';
 import {

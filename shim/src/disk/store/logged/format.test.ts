@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ByteWriter } from '../../bytes.ts';
+import { ByteWriter } from '../../commit/bytes.ts';
 import { Random, seeds } from '../../testing/random.ts';
 import type { StoreOperation } from '../store.ts';
 import { Changes } from './changes.ts';

@@ -1,6 +1,6 @@
 /** How a log is written: docs/internals/disk-format.md has the whole of it. */
-import { ByteReader, ByteWriter } from '../../bytes.ts';
-import { xxh32 } from '../../checksum.ts';
+import { ByteReader, ByteWriter } from '../../commit/bytes.ts';
+import { xxh32 } from '../../commit/checksum.ts';
 import { DiskError } from '../../error.ts';
 import { tables, type Key, type StoreOperation } from '../store.ts';
 

@@ -1,4 +1,4 @@
-import { ByteWriter } from '../../bytes.ts';
+import { ByteWriter } from '../../commit/bytes.ts';
 import type { StoreOperation } from '../store.ts';
 import {
   AREA_SIZE,

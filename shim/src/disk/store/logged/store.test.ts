@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readFile, writeFile } from '../../files.ts';
-import { openDisk, viewDisk } from '../../mount.ts';
+import { readFile, writeFile } from '../../tree/files.ts';
+import { openDisk, viewDisk } from '../../commit/mount.ts';
 import { PowerLossLog } from '../../testing/power-loss-log.ts';
 import { Random } from '../../testing/random.ts';
 import { FaultyStore } from '../faulty.ts';

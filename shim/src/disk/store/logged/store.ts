@@ -1,5 +1,5 @@
 import { DiskError, messageOf } from '../../error.ts';
-import { markFormat } from '../../format.ts';
+import { markFormat } from '../../commit/format.ts';
 import { copyOperations } from '../memory.ts';
 import {
   checkAdds,

@@ -1,0 +1,48 @@
+/** How any page of the origin asks a node for its processes. */
+import { integer, JsonValue, list, object, string } from '../json.ts';
+import { resourceName } from '../net/directory/directory.ts';
+import type { ProcessInfo } from '../wasi/process-info.ts';
+
+/** How long a node may take to answer, in milliseconds; a frozen one does not. */
+const PATIENCE_MS = 2000;
+
+const QUESTION = 'processes?';
+
+/** Reads a list of a node's processes. */
+export const processList = list(
+  object({ pid: integer, parent: integer, state: string, cpuMs: integer, command: string }),
+);
+
+function channelOf(network: string, node: string): BroadcastChannel {
+  return new BroadcastChannel(resourceName('processes', network, node));
+}
+
+/** Lets a node answer whoever asks, until its worker ends. */
+export function answerProcessQuestions(
+  network: string,
+  node: string,
+  listProcesses: () => Promise<readonly ProcessInfo[]>,
+): void {
+  const channel = channelOf(network, node);
+  channel.onmessage = ({ data }) => {
+    if (data === QUESTION) void listProcesses().then((answer) => channel.postMessage(answer));
+  };
+}
+
+/** @returns undefined if the node does not answer in time */
+export async function askForProcesses(
+  network: string,
+  node: string,
+): Promise<readonly ProcessInfo[] | undefined> {
+  const channel = channelOf(network, node);
+  const { promise, resolve } = Promise.withResolvers<unknown>();
+  const timer = setTimeout(() => resolve(undefined), PATIENCE_MS);
+  channel.onmessage = ({ data }) => {
+    if (data !== QUESTION) resolve(data);
+  };
+  channel.postMessage(QUESTION);
+  const answer = await promise;
+  clearTimeout(timer);
+  channel.close();
+  return answer === undefined ? undefined : processList(new JsonValue(answer));
+}

@@ -1,0 +1,75 @@
+import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
+import type { NatsOptions } from '../net/carrier/nats/options.ts';
+import type { PortBroker } from '../net/carrier/port.ts';
+import { type Machine, type Reach, reachByCarrier } from '../net/carrier/reach.ts';
+import { NetError } from '../net/errors.ts';
+import type { LockHolder } from '../net/directory/locks.ts';
+import { carrierOf, type CarrierChoice } from './carriers.ts';
+import { machineId } from './machine-id.ts';
+import { machineSecret } from './machine-secret.ts';
+
+/** What a node has to choose its way to others with. */
+export interface ReachOptions {
+  readonly network: string;
+  readonly locks: LockHolder;
+  readonly broker: PortBroker;
+  /** The address of this package's `nats.js`, which is loaded only for networks across machines. */
+  readonly natsUrl: string;
+  /** Takes messages about the connection to a NATS server; by default they go to the console. */
+  readonly warn?: (message: string) => void;
+}
+
+/** How long a killed node may wait for others to know of it, in milliseconds. */
+const FAREWELL_MS = 2000;
+
+type NatsModule = typeof import('../net/carrier/nats/index.ts');
+
+async function loadNats(url: string): Promise<NatsModule> {
+  try {
+    // cast: the module at this address is that one.
+    return (await import(/* webpackIgnore: true */ /* @vite-ignore */ url)) as NatsModule;
+  } catch (cause) {
+    throw new Error(
+      `cannot load the NATS client from ${url}: serve the package's nats.js there (in a bundler, add the entry point backtab/nats)`,
+      { cause },
+    );
+  }
+}
+
+async function thisMachine(locks: LockHolder): Promise<Machine> {
+  const [id, secret] = await Promise.all([machineId(navigator.locks), machineSecret()]);
+  return { id, secret, carrier: broadcastChannelCarrier, locks };
+}
+
+/**
+ * Lets other machines know that a node of this browser was killed, and could not say so itself. Those
+ * that cannot be told soon find out.
+ */
+export async function reportDeath(
+  server: NatsOptions,
+  { network, locks, natsUrl }: Omit<ReachOptions, 'broker'>,
+): Promise<void> {
+  const reporting = (async () => {
+    const { buryDeadNodes } = await loadNats(natsUrl);
+    await buryDeadNodes(network, await thisMachine(locks), server);
+  })().catch(() => undefined);
+  await Promise.race([reporting, new Promise((resolve) => setTimeout(resolve, FAREWELL_MS))]);
+}
+
+/**
+ * The way to others that a node's description chooses.
+ *
+ * @throws NetError ENETDOWN when a server cannot be used
+ */
+export async function reachOf(
+  choice: CarrierChoice,
+  { network, locks, broker, natsUrl, warn }: ReachOptions,
+): Promise<Reach> {
+  if (typeof choice === 'string') return reachByCarrier(carrierOf(choice, broker), locks);
+  try {
+    const { reachByNats } = await loadNats(natsUrl);
+    return await reachByNats(network, await thisMachine(locks), choice, undefined, warn);
+  } catch (error) {
+    throw new NetError('ENETDOWN', error instanceof Error ? error.message : String(error));
+  }
+}

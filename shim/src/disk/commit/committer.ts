@@ -1,0 +1,458 @@
+import { DiskError } from '../error.ts';
+import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
+import type { Changes, Cut, Journal } from './journal.ts';
+import type { Page } from '../tree/page.ts';
+import { CommitError, type Durability, type Store } from '../store/store.ts';
+
+/** One write of up to this many bytes is committed as a whole. */
+export const ATOMIC_WRITE_LIMIT = 4 << 20;
+
+/**
+ * Dirty bytes beyond which a writer has to wait for a cut, so that no transaction grows much larger:
+ * the largest atomic write and the metadata around it. A dirty page counts whole, since it may be
+ * written whole.
+ */
+export const DIRTY_LIMIT = ATOMIC_WRITE_LIMIT + (64 << 10);
+
+/** What a changed inode counts as dirty, beside a symbolic link's target: about its journal entry. */
+const INODE_COST = 64;
+
+/** What a changed name counts as dirty, beside the name itself. */
+const NAME_COST = 32;
+
+/** How a committer behaves. */
+export interface CommitterOptions {
+  readonly durability: Durability;
+  /** Milliseconds from a change to its write-back, or undefined for none. */
+  readonly writeBackMs: number | undefined;
+  /** Called after every completed commit. */
+  readonly oncommit: ((info: CommitInfo) => void) | undefined;
+}
+
+/** What a completed commit held. */
+export interface CommitInfo {
+  readonly durability: Durability;
+  /** The sequence number of its last journal record. */
+  readonly sequence: number;
+  /** Operations and bytes of values in its transaction. */
+  readonly operations: number;
+  readonly bytes: number;
+}
+
+/** A commit that fsyncs arriving during another one share. */
+interface Waiting {
+  durability: Durability;
+  readonly done: PromiseWithResolvers<undefined>;
+  /** Resolved when its cut has been taken, so that writers may go on. */
+  readonly begun: PromiseWithResolvers<undefined>;
+}
+
+/**
+ * Keeps what is dirty, and writes it back: one transaction per commit, one at a time, each a
+ * consistent cut of the whole disk. It also checkpoints the journal, in steps that ride on commits.
+ *
+ * Every commit adds its journal records at the next sequence number. If an owner that mounted the
+ * disk later has taken that number, the transaction aborts as a whole: a stale owner changes nothing.
+ */
+export class Committer {
+  /** Bytes of data and metadata changed since the last cut, see {@link DIRTY_LIMIT}. */
+  dirtyBytes = 0;
+  /** Why the disk takes no changes any more (EIO), if so: final until it is mounted again. */
+  failure: DiskError | undefined;
+  /** The next inode number. */
+  nextIno: number;
+
+  readonly #store: Store;
+  readonly #journal: Journal;
+  readonly #blockSize: number;
+  readonly #options: CommitterOptions;
+
+  readonly #dirtyPages = new Set<Page>();
+  readonly #dirtyInodes = new Set<Inode>();
+  readonly #dirtyDirectories = new Set<DirectoryInode>();
+  readonly #dirtyFiles = new Set<FileInode>();
+  /** The same four, as a cut takes them. */
+  readonly #dirty: Changes = {
+    pages: this.#dirtyPages,
+    inodes: this.#dirtyInodes,
+    directories: this.#dirtyDirectories,
+    files: this.#dirtyFiles,
+  };
+
+  #running: { durability: Durability; done: Promise<void> } | undefined;
+  #waiting: Waiting | undefined;
+  /** The last commit failed for want of space. */
+  #full = false;
+  /** A relaxed commit has completed that no strict one has followed. */
+  #unflushed = false;
+  #checkpointing = false;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  /** When the last cut was taken, as `performance.now()` says: all that is dirty is younger. */
+  #lastCutMs = -Infinity;
+  #checkpointTimer: ReturnType<typeof setTimeout> | undefined;
+  #closed = false;
+
+  constructor(
+    store: Store,
+    journal: Journal,
+    blockSize: number,
+    nextIno: number,
+    options: CommitterOptions,
+  ) {
+    this.#store = store;
+    this.#journal = journal;
+    this.#blockSize = blockSize;
+    this.#options = options;
+    this.nextIno = nextIno;
+  }
+
+  /** Bytes of journal that have not been checkpointed. */
+  get journalBytes(): number {
+    return this.#journal.bytes;
+  }
+
+  /**
+   * Whether something is lost if no commit follows. The removal of what has no name left is not: any
+   * mount does that.
+   */
+  get hasChanges(): boolean {
+    return (
+      this.#dirtyPages.size !== 0 ||
+      this.#dirtyDirectories.size !== 0 ||
+      [...this.#dirtyInodes, ...this.#dirtyFiles].some(({ freed }) => !freed)
+    );
+  }
+
+  /** Whether there is anything that no commit has carried. */
+  get #isDirty(): boolean {
+    return (
+      this.#dirtyPages.size !== 0 ||
+      this.#dirtyInodes.size !== 0 ||
+      this.#dirtyDirectories.size !== 0 ||
+      this.#dirtyFiles.size !== 0
+    );
+  }
+
+  /** Notes that `page[from, to)` has changed. */
+  pageChanged(page: Page, from: number, to: number): void {
+    if (page.dirtyTo === 0) {
+      page.dirtyFrom = from;
+      page.dirtyTo = to;
+      this.#dirtyPages.add(page);
+      this.dirtyBytes += this.#blockSize;
+      page.inode.allocation?.blocks.add(page.index);
+      if (this.#timer === undefined) this.#startTimer();
+      return;
+    }
+    if (from < page.dirtyFrom) page.dirtyFrom = from;
+    if (to > page.dirtyTo) page.dirtyTo = to;
+  }
+
+  /** Notes that an inode (not its data) has changed. */
+  inodeChanged(inode: Inode): void {
+    if (inode.dirty) return;
+    inode.dirty = true;
+    this.#dirtyInodes.add(inode);
+    this.dirtyBytes += costOf(inode);
+    if (this.#timer === undefined) this.#startTimer();
+  }
+
+  /** Notes that a name in a directory has been bound, rebound or removed. */
+  nameChanged(directory: DirectoryInode, name: string): void {
+    if (!directory.dirtyNames.has(name)) {
+      directory.dirtyNames.add(name);
+      this.dirtyBytes += NAME_COST + name.length;
+    }
+    this.#dirtyDirectories.add(directory);
+    if (this.#timer === undefined) this.#startTimer();
+  }
+
+  /** Notes that a file now ends within or before block `blocks - 1`, and drops its pages beyond. */
+  fileTruncated(file: FileInode, blocks: number): void {
+    file.truncations++;
+    const allocated = file.allocation?.blocks;
+    if (allocated) for (const index of allocated) if (index >= blocks) allocated.delete(index);
+    if (file.stored) {
+      file.truncatedTo = Math.min(file.truncatedTo, blocks);
+      if (file.storedBlocks > blocks) {
+        file.deleteFrom = Math.min(file.deleteFrom, blocks);
+        file.storedBlocks = blocks;
+      }
+      this.#dirtyFiles.add(file);
+      if (this.#timer === undefined) this.#startTimer();
+    }
+    for (const page of file.pages.values()) if (page.index >= blocks) this.#drop(page);
+  }
+
+  /** Notes that an inode is gone: no links, no handles. */
+  inodeFreed(inode: Inode): void {
+    inode.freed = true;
+    if (inode.type === 'file') this.fileTruncated(inode, 0);
+    if (inode.stored) {
+      this.inodeChanged(inode);
+    } else if (inode.dirty) {
+      inode.dirty = false;
+      this.#dirtyInodes.delete(inode);
+      this.dirtyBytes -= costOf(inode);
+    }
+  }
+
+  /**
+   * Writes the mount record, together with what mounting has cleaned up. Where there is no space for
+   * that, the first commit that succeeds writes it: until then an earlier owner may still commit, and
+   * then this one cannot.
+   */
+  async mount(seconds: number, owner: string): Promise<void> {
+    this.#journal.mount(seconds, owner);
+    // What earlier owners have committed may not be durable yet.
+    this.#unflushed = true;
+    try {
+      await this.#begin('relaxed', false);
+    } catch (error) {
+      if (!this.#full) throw error;
+    }
+  }
+
+  /**
+   * Makes everything changed so far durable as the disk's durability says. Returns undefined if it
+   * is already.
+   *
+   * @throws DiskError ENOSPC (the changes stay in memory, the next call tries again) or EIO (final).
+   */
+  sync(): Promise<void> | undefined {
+    return this.#commit(this.#options.durability);
+  }
+
+  /** Whether that many more bytes may become dirty before the next cut. */
+  hasRoom(bytes: number): boolean {
+    return this.dirtyBytes + bytes <= DIRTY_LIMIT;
+  }
+
+  /**
+   * What a writer waits for before it may add to what is dirty: undefined if there is room.
+   *
+   * @param bytes - how much it adds, at most {@link ATOMIC_WRITE_LIMIT}.
+   * @param removes - for a removal, which may be what makes room: it goes on where there is no space.
+   *
+   * @throws DiskError ENOSPC when what is dirty cannot be written for want of space, EIO.
+   */
+  throttle(bytes: number, removes = false): Promise<void> | undefined {
+    if (this.hasRoom(bytes)) return undefined;
+    if (this.failure !== undefined) throw this.failure;
+    if (this.#full) return removes ? undefined : this.#commit('relaxed');
+    if (this.#running === undefined) {
+      ignore(this.#begin('relaxed', false));
+      return undefined;
+    }
+    return this.#join('relaxed').begun.promise;
+  }
+
+  /** Ends background work. Everything that matters has been synced before. */
+  async close(): Promise<void> {
+    this.#closed = true;
+    clearTimeout(this.#timer);
+    clearTimeout(this.#checkpointTimer);
+    // Reported to those who asked for the commit.
+    await this.#running?.done.catch(() => undefined);
+  }
+
+  /** The store is lost: nothing can be written any more. */
+  fail(error: DiskError): void {
+    this.failure ??= error;
+  }
+
+  #commit(durability: Durability): Promise<void> | undefined {
+    if (this.failure !== undefined) throw this.failure;
+    const running = this.#running;
+    if (running === undefined) {
+      if (!this.#isDirty && (durability === 'relaxed' || !this.#unflushed)) return undefined;
+      return this.#begin(durability, false);
+    }
+    if (!this.#isDirty && (durability === 'relaxed' || running.durability === 'strict')) {
+      return running.done;
+    }
+    return this.#join(durability).done.promise;
+  }
+
+  #join(durability: Durability): Waiting {
+    this.#waiting ??= {
+      durability,
+      done: Promise.withResolvers<undefined>(),
+      begun: Promise.withResolvers<undefined>(),
+    };
+    if (durability === 'strict') this.#waiting.durability = 'strict';
+    // Not everyone who joins waits for the end; those who do see the failure.
+    ignore(this.#waiting.done.promise);
+    ignore(this.#waiting.begun.promise);
+    return this.#waiting;
+  }
+
+  #begin(durability: Durability, checkpoint: boolean): Promise<void> {
+    // A timer that runs stays: setting one for each commit costs 20 µs, and too early does no harm.
+    const cut = this.#journal.cut(this.#dirty, this.nextIno, checkpoint, this.#full);
+    this.dirtyBytes = 0;
+    this.#lastCutMs = performance.now();
+    const done = this.#store
+      .commit(cut.operations, durability)
+      .then(
+        () => this.#succeeded(cut, durability),
+        (error: unknown) => {
+          throw this.#failed(cut, error);
+        },
+      )
+      .finally(() => this.#ended());
+    this.#running = { durability, done };
+    return done;
+  }
+
+  #ended(): void {
+    this.#running = undefined;
+    const waiting = this.#waiting;
+    this.#waiting = undefined;
+    if (waiting !== undefined) {
+      this.#beginFor(waiting);
+      return;
+    }
+    if (this.#isDirty && this.#timer === undefined && !this.#full) this.#startTimer();
+    this.#scheduleCheckpoint();
+  }
+
+  #beginFor({ durability, done, begun }: Waiting): void {
+    if (this.failure !== undefined) {
+      done.reject(this.failure);
+      begun.resolve(undefined);
+      return;
+    }
+    const wasFull = this.#full;
+    const succeeded = (): void => {
+      done.resolve(undefined);
+      begun.resolve(undefined);
+    };
+    const failed = (error: unknown): void => {
+      done.reject(error);
+      begun.reject(error);
+    };
+    this.#begin(durability, false).then(succeeded, failed);
+    // While there is no space, writers wait for the end: else memory would fill up with what cannot
+    // be committed.
+    if (!wasFull) begun.resolve(undefined);
+  }
+
+  #startTimer(after = this.#options.writeBackMs): void {
+    const delay = this.#options.writeBackMs;
+    if (delay === undefined || this.#closed) return;
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      // A failure is kept: the next fsync reports it or tries again.
+      if (this.failure !== undefined || !this.#isDirty) return;
+      // Where a program syncs all the time, its next fsync takes along what is not old enough yet.
+      const left = delay - (performance.now() - this.#lastCutMs);
+      if (left >= 1) this.#startTimer(left);
+      else ignore(this.#commit('relaxed'));
+    }, after);
+  }
+
+  #scheduleCheckpoint(): void {
+    const limit = this.#checkpointing ? 0.5 : 1;
+    this.#checkpointing = this.#journal.exceeds(limit);
+    if (!this.#checkpointing || this.#full || this.#closed || this.failure !== undefined) return;
+    this.#checkpointTimer ??= setTimeout(() => {
+      this.#checkpointTimer = undefined;
+      // A commit under way schedules the checkpoint again when it ends.
+      if (this.#running === undefined && !this.#closed && this.failure === undefined) {
+        ignore(this.#begin('relaxed', true));
+      }
+    }, 0);
+  }
+
+  #drop(page: Page): void {
+    if (page.dirtyTo !== 0) {
+      this.dirtyBytes -= this.#blockSize;
+      page.dirtyTo = 0;
+      this.#dirtyPages.delete(page);
+    }
+    // It stays in the journal: its records must last until the truncation itself is committed.
+    page.dropped = true;
+    page.bytes = nothing;
+    page.inode.pages.delete(page.index);
+    if (page.inode.lastPage === page) page.inode.lastPage = undefined;
+  }
+
+  #succeeded(cut: Cut, durability: Durability): void {
+    this.#full = false;
+    this.#unflushed = durability === 'relaxed';
+    for (const page of cut.blocks) this.#blockStored(page);
+    this.#journal.stored(cut);
+    this.#options.oncommit?.({
+      durability,
+      sequence: cut.lastSequence,
+      operations: cut.operations.length,
+      bytes: cut.bytes,
+    });
+  }
+
+  /**
+   * Notes that the store has the page's block now. Not before: if the commit fails, so does what it was
+   * to delete, and blocks that were cut off long ago would be read again.
+   */
+  #blockStored({ inode: file, index, dropped }: Page): void {
+    if (!dropped) {
+      file.storedBlocks = Math.max(file.storedBlocks, index + 1);
+      return;
+    }
+    // The file has been cut off during the commit.
+    file.deleteFrom = Math.min(file.deleteFrom, index);
+    this.#dirtyFiles.add(file);
+  }
+
+  /** Marks everything the cut held as dirty again. What is in memory is newer than the cut. */
+  #failed(cut: Cut, error: unknown): DiskError {
+    for (const page of cut.movedPages) page.pins--;
+    for (const { page, from, to } of cut.pages) {
+      page.pins--;
+      if (!page.dropped) this.pageChanged(page, from, to);
+    }
+    for (const inode of cut.inodes) this.inodeChanged(inode);
+    for (const { directory, names } of cut.names) {
+      for (const name of names) this.nameChanged(directory, name);
+    }
+    for (const { file, truncatedTo, deleteFrom } of cut.files) {
+      file.truncatedTo = Math.min(file.truncatedTo, truncatedTo);
+      file.deleteFrom = Math.min(file.deleteFrom, deleteFrom);
+      this.#dirtyFiles.add(file);
+    }
+    if (error instanceof CommitError && error.reason === 'full') {
+      this.#full = true;
+      clearTimeout(this.#timer);
+      this.#timer = undefined;
+      return new DiskError(
+        'ENOSPC',
+        `disk "${this.#store.name}": no space left for this origin; delete files or other disks, then sync again`,
+        { cause: error },
+      );
+    }
+    const why =
+      error instanceof CommitError && error.reason === 'conflict'
+        ? 'another node has taken over the disk'
+        : error instanceof Error
+          ? error.message
+          : String(error);
+    this.failure ??= new DiskError(
+      'EIO',
+      `disk "${this.#store.name}": a commit failed (${why}); restart the program or reopen the disk before writing again`,
+      { cause: error },
+    );
+    return this.failure;
+  }
+}
+
+const nothing = new Uint8Array(0);
+
+function costOf(inode: Inode): number {
+  return INODE_COST + (inode.type === 'symlink' ? inode.target.length : 0);
+}
+
+/** Marks a promise's failure as handled: whoever needs to know learns of it elsewhere. */
+function ignore(promise: Promise<unknown> | undefined): void {
+  promise?.catch(() => undefined);
+}

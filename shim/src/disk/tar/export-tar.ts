@@ -1,0 +1,89 @@
+// modern-tar: the one maintained tar library for web streams that is small and needs no others.
+import { createTarPacker, type TarHeader } from 'modern-tar';
+import type { Disk } from '../tree/disk.ts';
+import { DiskError } from '../error.ts';
+import { findInode, readPieces } from '../tree/files.ts';
+import type { DirectoryInode, Inode } from '../tree/inode.ts';
+import { formatTime } from './time.ts';
+
+/**
+ * A tar archive (ustar with pax records) of what `path` names: of a directory all that is below it,
+ * by paths relative to it; of a file that file by its name. Hard links, symbolic links, permissions,
+ * owners and times are kept. The archive is made as it is read, so it may be larger than memory; the
+ * disk must not change meanwhile.
+ *
+ * Of a damaged disk the archive is whole, too: zeros stand for data that cannot be read, and the stream
+ * fails behind its end with EIO, which names the files.
+ *
+ * @throws DiskError ENOENT and what `resolve` throws; what fails later fails the stream.
+ */
+export function exportTar(disk: Disk, path: string): ReadableStream<Uint8Array<ArrayBuffer>> {
+  const inode = findInode(disk, path);
+  const ownName = path.split('/').findLast((name) => name !== '') ?? '';
+  const entries = inode.type === 'directory' ? below(inode, '') : [[ownName, inode] as const];
+  const { readable, controller } = createTarPacker();
+  /** The first name of each file that has several. */
+  const names = new Map<Inode, string>();
+  const damaged = new Set<string>();
+  const pack = async (): Promise<void> => {
+    for (const [name, inode] of entries) {
+      const first = names.get(inode);
+      const body = controller.add(headerOf(name, inode, first)).getWriter();
+      if (inode.type !== 'directory' && inode.nlink > 1) names.set(inode, first ?? name);
+      if (inode.type === 'file' && first === undefined) {
+        const pieces = readPieces(disk, inode, () => damaged.add(name));
+        for await (const bytes of pieces) await body.write(bytes);
+      }
+      await body.close();
+    }
+    controller.finalize();
+  };
+  // Whoever reads the stream sees its failure; whoever cancels it wants no more.
+  pack().catch((error: unknown) => controller.error(error));
+  const reportDamage = new TransformStream<Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>>({
+    flush() {
+      const [first, ...others] = damaged;
+      if (first === undefined) return;
+      const more = others.length === 0 ? '' : ` and ${others.length} more`;
+      throw new DiskError(
+        'EIO',
+        `data of "${first}"${more} is damaged and was exported as zeros; the rest of the archive is complete`,
+      );
+    },
+  });
+  return readable.pipeThrough(reportDamage);
+}
+
+/**
+ * Everything below a directory with its path, each directory followed by what it holds: whoever
+ * unpacks the archive in this order can tell when a directory is complete.
+ */
+function* below(directory: DirectoryInode, prefix: string): Generator<readonly [string, Inode]> {
+  for (const [name, inode] of directory.entries) {
+    yield [prefix + name, inode];
+    if (inode.type === 'directory') yield* below(inode, `${prefix}${name}/`);
+  }
+}
+
+function headerOf(name: string, inode: Inode, first: string | undefined): TarHeader {
+  const { mode, uid, gid, modified } = inode;
+  const common = {
+    name: inode.type === 'directory' ? `${name}/` : name,
+    size: 0,
+    mode: mode & 0o7777,
+    uid,
+    gid,
+    mtime: new Date(modified.seconds * 1000),
+    // The header itself holds whole seconds only.
+    ...(modified.nanoseconds === 0 ? {} : { pax: { mtime: formatTime(modified) } }),
+  };
+  if (first !== undefined) return { ...common, type: 'link', linkname: first };
+  switch (inode.type) {
+    case 'file':
+      return { ...common, type: 'file', size: inode.size };
+    case 'directory':
+      return { ...common, type: 'directory' };
+    case 'symlink':
+      return { ...common, type: 'symlink', linkname: inode.target };
+  }
+}

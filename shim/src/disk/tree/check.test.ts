@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MemoryMedium, MemoryStore, checkDisk, openDisk } from '../index.ts';
+import type { Table } from '../store/store.ts';
+import { makeKeptDisk } from '../testing/kept-disk.ts';
+
+async function check(medium: MemoryMedium): Promise<string[]> {
+  const store = new MemoryStore(medium);
+  await store.open();
+  const damages = await checkDisk(store);
+  await store.close();
+  return damages;
+}
+
+/** Checks the kept disk after one byte of its n-th record of a table has changed. */
+async function checkAltered(table: Table, n: number): Promise<string[]> {
+  const medium = new MemoryMedium();
+  await makeKeptDisk(medium);
+  const record = medium.read(table, undefined)[n];
+  assert.ok(record !== undefined);
+  const { key, value } = record;
+  value[value.length - 5] = (value.at(-5) ?? 0) ^ 1;
+  medium.apply([{ kind: 'put', table, key, value }]);
+  return check(medium);
+}
+
+test('a whole disk has no damage, whoever ended how', async () => {
+  const medium = new MemoryMedium();
+  await makeKeptDisk(medium);
+  assert.deepEqual(await check(medium), []);
+  await (await openDisk(new MemoryStore(medium))).close();
+  assert.deepEqual(await check(medium), []);
+});
+
+test('damaged data is told by file and bytes', async () => {
+  // The first blocks are those of this file.
+  assert.deepEqual(await checkAltered('blocks', 1), [
+    '/large.bin: bytes 16384 to 32767 are damaged',
+  ]);
+});
+
+test('damaged records are told', async () => {
+  assert.match((await checkAltered('inodes', 3)).join('\n'), /^inode \d+ is damaged$/m);
+  assert.match(
+    (await checkAltered('entries', 0)).join('\n'),
+    /^an entry of directory 1 is damaged$/m,
+  );
+  assert.match((await checkAltered('journal', 4)).join('\n'), /^journal record \d+ is damaged$/m);
+});

@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MemoryMedium, MemoryStore, openDisk, type Disk, type FileInode } from '../index.ts';
+import { Random, seeds } from '../testing/random.ts';
+
+const cacheSize = 1 << 20;
+
+/**
+ * What may be in memory beside the cache: 4 MiB that are dirty, as much on its way to the store, and
+ * what a full journal pins.
+ */
+const pinnedLimit = 28 << 20;
+
+function assertBounded(disk: Disk, file: FileInode): void {
+  const bytes = file.pages.size * disk.blockSize;
+  assert.ok(bytes <= cacheSize + pinnedLimit, `${bytes >> 20} MiB are in memory`);
+}
+
+/** Opens the disk again, so that nothing of it is in memory, and gives its file `name`. */
+async function reopen(medium: MemoryMedium, name: string): Promise<[Disk, FileInode]> {
+  const disk = await openDisk(new MemoryStore(medium), { cacheSize });
+  const file = disk.root.entries.get(name);
+  assert.ok(file?.type === 'file');
+  return [disk, file];
+}
+
+test('a file far larger than the cache is written and read back in bounded memory', async () => {
+  const medium = new MemoryMedium();
+  const disk = await openDisk(new MemoryStore(medium), { cacheSize });
+  const file = disk.createFile(disk.root, 'large');
+  const piece = 1 << 18;
+  const pieces = 256;
+  const contents = (index: number): Uint8Array =>
+    new Uint8Array(new Uint32Array(piece / 4).map((_, i) => Math.imul(index + 1, i + 1)).buffer);
+  for (let index = 0; index < pieces; index++) {
+    await disk.append(file, contents(index));
+    assertBounded(disk, file);
+  }
+  const check = async (from: Disk, inode: FileInode): Promise<void> => {
+    assert.equal(inode.size, pieces * piece);
+    for (let index = 0; index < pieces; index++) {
+      const bytes = await from.load(inode, index * piece, piece);
+      assert.equal(Buffer.compare(bytes, contents(index)), 0, `piece ${index}`);
+      assertBounded(from, inode);
+    }
+  };
+  await check(disk, file);
+  await disk.close();
+  const [again, kept] = await reopen(medium, 'large');
+  await check(again, kept);
+  await again.close();
+});
+
+test('a write larger than the cache keeps what it does not replace of its last block', async () => {
+  const medium = new MemoryMedium();
+  const size = 3 << 20;
+  const disk = await openDisk(new MemoryStore(medium), { cacheSize });
+  await disk.write(disk.createFile(disk.root, 'f'), 0, new Uint8Array(size).fill(1));
+  await disk.close();
+  const [again, file] = await reopen(medium, 'f');
+  await again.load(file, size - 1, 1);
+  const writing = again.write(file, 0, new Uint8Array(size - 100).fill(2));
+  assert.equal(writing, undefined, 'it need not wait');
+  assert.deepEqual(await again.load(file, size - 100, 100), new Uint8Array(100).fill(1));
+  await again.close();
+});
+
+for (const seed of seeds(1)) {
+  test(`small writes all over a large file stay bounded in memory, seed ${seed}`, async () => {
+    const random = new Random(seed);
+    const medium = new MemoryMedium();
+    const disk = await openDisk(new MemoryStore(medium), { cacheSize });
+    const file = disk.createFile(disk.root, 'sparse');
+    const written = new Map<number, Uint8Array>();
+    for (let i = 0; i < 4000; i++) {
+      // Each goes through the journal, which keeps its page in memory until a checkpoint.
+      const offset = random.below(2 ** 20) * 8192;
+      const bytes = random.bytes(50);
+      written.set(offset, bytes);
+      const writing = disk.write(file, offset, bytes);
+      if (writing !== undefined) await writing;
+      assertBounded(disk, file);
+    }
+    await disk.close();
+    const [again, kept] = await reopen(medium, 'sparse');
+    for (const [offset, bytes] of written)
+      assert.deepEqual(await again.load(kept, offset, 50), bytes);
+    await again.close();
+  });
+}

@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  DiskError,
+  MemoryMedium,
+  MemoryStore,
+  openDisk,
+  type Disk,
+  type FileInode,
+} from '../index.ts';
+
+/** A store whose reads of blocks end when they are told to. */
+class SlowStore extends MemoryStore {
+  /** Ends the reads under way, in order. */
+  readonly pending: (() => void)[] = [];
+  slow = false;
+  reads = 0;
+
+  override async read(
+    ...args: Parameters<MemoryStore['read']>
+  ): Promise<Awaited<ReturnType<MemoryStore['read']>>> {
+    this.reads++;
+    const records = await super.read(...args);
+    if (this.slow) await new Promise<void>((resolve) => this.pending.push(resolve));
+    return records;
+  }
+}
+
+/** A disk with nothing in memory and a file of 40 blocks that hold their own index. */
+async function diskWithFile(medium: MemoryMedium): Promise<[Disk, FileInode, SlowStore]> {
+  const disk = await openDisk(new MemoryStore(medium));
+  const file = disk.createFile(disk.root, 'file');
+  for (let index = 0; index < 40; index++) {
+    await disk.append(file, new Uint8Array(disk.blockSize).fill(index + 1));
+  }
+  await disk.close();
+  const store = new SlowStore(medium);
+  const again = await openDisk(store, { writeBackMs: Infinity });
+  const found = again.root.entries.get('file');
+  assert.ok(found?.type === 'file');
+  return [again, found, store];
+}
+
+async function firstByteOf(disk: Disk, file: FileInode, index: number): Promise<number> {
+  return (await disk.load(file, index * disk.blockSize, 1))[0] ?? NaN;
+}
+
+test('a file read in sequence is read ahead, in growing pieces', async () => {
+  const [disk, file, store] = await diskWithFile(new MemoryMedium());
+  store.reads = 0;
+  for (let index = 0; index < 40; index++) {
+    assert.equal(await firstByteOf(disk, file, index), index + 1);
+  }
+  assert.ok(store.reads <= 12, `${store.reads} reads`);
+  await disk.close();
+});
+
+test('what is being read ahead does not come back after it was cut off', async () => {
+  const [disk, file, store] = await diskWithFile(new MemoryMedium());
+  await firstByteOf(disk, file, 0);
+  store.slow = true;
+  const second = firstByteOf(disk, file, 1);
+  while (store.pending.length < 2) await new Promise(setImmediate);
+  const [endSecond, endAhead] = store.pending;
+  endSecond?.();
+  assert.equal(await second, 2);
+  store.slow = false;
+  await disk.truncate(file, 0);
+  await disk.write(file, 30 * disk.blockSize, new Uint8Array([99]));
+  await disk.flush();
+  endAhead?.();
+  await new Promise(setImmediate);
+  for (const index of [1, 2, 3, 4]) assert.equal(await firstByteOf(disk, file, index), 0);
+  assert.equal(await firstByteOf(disk, file, 30), 99);
+  await disk.close();
+});
+
+test('a damaged block that is read ahead fails no other', async () => {
+  const medium = new MemoryMedium();
+  const [disk, file] = await diskWithFile(medium);
+  const key = [file.ino, 9] as const;
+  const [record] = medium.read('blocks', { from: key, to: key });
+  assert.ok(record !== undefined);
+  record.value[5] = 0;
+  medium.apply([{ kind: 'put', table: 'blocks', key, value: record.value }]);
+  for (let index = 0; index < 40; index++) {
+    const reading = firstByteOf(disk, file, index);
+    if (index === 9) await assert.rejects(reading, DiskError);
+    else assert.equal(await reading, index + 1);
+  }
+  await disk.close();
+});

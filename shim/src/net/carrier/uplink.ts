@@ -1,0 +1,142 @@
+import { type Family, hostAddress, hostNumber, type IpAddress, sameAddress } from '../address.ts';
+import type { Carrier, Channel } from './carrier.ts';
+import type { Counters } from '../counters.ts';
+import { type Directory, nodeChannel } from '../directory/directory.ts';
+import { decodeControlFrame, type NodeFrame } from '../frame.ts';
+import { Peers } from '../directory/peers.ts';
+import { ConnectionChannels } from '../tcp/trunks.ts';
+
+/** How many ticks a channel to another node stays open for the next frame. */
+const KEEP_TICKS = 2;
+
+/** How many bytes of frames for all nodes may wait for the directory. More are dropped. */
+const MOST_WAITING_BYTES = 1 << 20;
+
+/** What an uplink tells its stack. */
+export interface UplinkEvents {
+  /** A valid frame for one of the node's addresses has arrived. */
+  receive(frame: NodeFrame): void;
+  /**
+   * The node's locks are gone: it was killed, or another script has stolen them; or it was cut off for
+   * too long (`isSilent`).
+   */
+  expired(isSilent: boolean): void;
+}
+
+/** A node's way into its network: its entry in the directory, its channel, its peers. */
+export class Uplink {
+  readonly directory: Directory;
+  readonly peers: Peers;
+  readonly connections: ConnectionChannels;
+  readonly #carrier: Carrier;
+  readonly #inbound: Channel;
+  readonly #unwatch: () => void;
+  /** Channels open to other nodes, by host number. */
+  readonly #outbound = new Map<number, { readonly channel: Channel; idleTicks: number }>();
+  /** Frames for all nodes that wait for the directory's answer. */
+  #waiting: { readonly frame: ArrayBuffer; readonly isFor: (host: number) => boolean }[] = [];
+  #waitingBytes = 0;
+
+  constructor(directory: Directory, carrier: Carrier, counters: Counters, events: UplinkEvents) {
+    this.directory = directory;
+    this.peers = new Peers(directory);
+    this.connections = new ConnectionChannels(carrier, directory, this.peers, counters);
+    this.#carrier = carrier;
+    const name = nodeChannel(directory.network, directory.node.host);
+    this.#inbound = carrier.open(name, (message) => {
+      const frame = decodeControlFrame(message);
+      if (frame === undefined || frame.type === 'trunk') {
+        counters.badFrames++;
+      } else if (this.peers.isDead(frame.node)) {
+        counters.framesFromDead++;
+      } else {
+        events.receive(frame);
+      }
+    });
+    // A node that is dead to the others must not go on answering in the place of its successor.
+    this.#unwatch = directory.watch(directory.node.id, (isSilent = false) =>
+      events.expired(isSilent),
+    );
+  }
+
+  /** The node's address of a family. */
+  address(family: Family): IpAddress {
+    return hostAddress(family, this.directory.node.host);
+  }
+
+  /** Whether the address is the node's own. */
+  isOwn(address: IpAddress): boolean {
+    return sameAddress(address, this.address(address.family));
+  }
+
+  /**
+   * Sends a frame to the node at an address, if there is one. The channel stays open for a moment:
+   * opening one takes longer than the frame's way.
+   */
+  post(address: IpAddress, frame: ArrayBuffer): void {
+    const host = hostNumber(address);
+    if (host === undefined) return;
+    let outbound = this.#outbound.get(host);
+    if (outbound === undefined) {
+      const name = nodeChannel(this.directory.network, host);
+      // What others send to that node arrives here too and is not ours to look at.
+      const channel = this.#carrier.open(name, () => undefined);
+      this.#outbound.set(host, (outbound = { channel, idleTicks: 0 }));
+    }
+    outbound.idleTicks = 0;
+    outbound.channel.post(frame);
+  }
+
+  /** Sends a frame to those of the other nodes that `isFor` accepts, once the directory has named them. */
+  postToAll(frame: ArrayBuffer, isFor: (host: number) => boolean): void {
+    if (this.#waitingBytes > MOST_WAITING_BYTES) return;
+    this.#waitingBytes += frame.byteLength;
+    if (this.#waiting.push({ frame, isFor }) === 1) void this.#postWaiting();
+  }
+
+  async #postWaiting(): Promise<void> {
+    const snapshot = await this.directory.snapshot().catch(() => this.directory.latest);
+    this.#waitingBytes = 0;
+    for (const { frame, isFor } of this.#waiting.splice(0)) {
+      for (const { host } of snapshot?.nodes ?? []) {
+        if (host === this.directory.node.host || !isFor(host)) continue;
+        this.post(hostAddress('ipv4', host), frame.slice(0));
+      }
+    }
+  }
+
+  /** Whether anything here needs the tick. */
+  get busy(): boolean {
+    return this.peers.size > 0 || this.#outbound.size > 0;
+  }
+
+  /**
+   * A second has passed.
+   *
+   * @param hasConnections - whether there are any to other nodes
+   */
+  tick(hasConnections: boolean): void {
+    for (const [host, outbound] of this.#outbound) {
+      if (++outbound.idleTicks <= KEEP_TICKS) continue;
+      outbound.channel.close();
+      this.#outbound.delete(host);
+    }
+    this.peers.tick();
+    if (hasConnections) {
+      // Looking is what makes Chromium evict a navigated page whose node we watch, and so release
+      // its locks; a watch alone never does. Failing to look is no news about any peer.
+      this.directory.snapshot().catch(() => undefined);
+    }
+  }
+
+  /** Closes the node's channels and ends its watches. */
+  close(): void {
+    this.#waiting = [];
+    this.#unwatch();
+    this.#inbound.close();
+    for (const { channel } of this.#outbound.values()) channel.close();
+    this.#outbound.clear();
+    this.connections.close();
+    this.peers.close();
+  }
+}

@@ -1,0 +1,267 @@
+import type { Carrier, Channel } from '../carrier/carrier.ts';
+import type { Counters } from '../counters.ts';
+import { connectionChannel, type Directory, trunkChannel } from '../directory/directory.ts';
+import {
+  beginBundle,
+  BUNDLE_HEADER,
+  bundledFrames,
+  bytesOfId,
+  type ConnectionFrame,
+  decodeConnectionFrame,
+  decodeControlFrame,
+  encodeTrunk,
+  extendBundle,
+  readConnectionFrame,
+  type Route,
+  type Side,
+} from '../frame.ts';
+import type { Dependent, Peers } from '../directory/peers.ts';
+
+/** Frames are collected up to so many bytes. */
+const MAX_BUNDLE = 64 * 1024;
+
+/** Larger frames leave alone: copying them would cost more than a message. */
+const MAX_COLLECTED = 8 * 1024;
+
+/** For so many turns of the event loop after one with several frames the next may have several, too. */
+const BUSY_TURNS = 8;
+
+/** Takes what comes from the other end of a connection; undefined for what is no frame of that end. */
+type Receive = (frame: ConnectionFrame | undefined) => void;
+
+/**
+ * The channels of a node's connections.
+ *
+ * A message between two contexts costs a browser far more than the bytes in it. So two nodes open a
+ * trunk with their first connection: a channel on which the frames of all travel together. A
+ * connection that comes about before the other node listens there has its own channel, and moves to the
+ * trunk when nothing is under way that could be overtaken.
+ */
+export class ConnectionChannels {
+  readonly #carrier: Carrier;
+  readonly #directory: Directory;
+  readonly #peers: Peers;
+  readonly #counters: Counters;
+  readonly #trunks = new Map<string, Trunk>();
+  /** Who takes the frames that come by trunks, by their connection's token. */
+  readonly #receivers = new Map<string, (frame: DataView<ArrayBuffer>) => void>();
+
+  constructor(carrier: Carrier, directory: Directory, peers: Peers, counters: Counters) {
+    this.#carrier = carrier;
+    this.#directory = directory;
+    this.#peers = peers;
+    this.#counters = counters;
+  }
+
+  /**
+   * Opens the channel of a connection.
+   *
+   * @param from - which end's frames are to arrive
+   */
+  open(token: string, from: Side, receive: Receive): ConnectionChannel {
+    const name = connectionChannel(this.#directory.network, token);
+    const own = this.#carrier.open(name, (message) =>
+      receive(decodeConnectionFrame(message, from)),
+    );
+    this.#receivers.set(token, (frame) => receive(readConnectionFrame(frame, from)));
+    return new ConnectionChannel(own, token, () => this.#receivers.delete(token));
+  }
+
+  /**
+   * The trunk to a node. To be asked for each new connection.
+   *
+   * @param route - of the connection, from here
+   */
+  trunkTo(node: string, route: Route): Trunk {
+    let trunk = this.#trunks.get(node);
+    if (trunk === undefined) {
+      const name = trunkChannel(this.#directory.network, this.#directory.node.id, node);
+      trunk = new Trunk(this.#carrier, name, node, route, {
+        deliver: (token, frame) => this.#receivers.get(token)?.(frame),
+        violated: () => this.#counters.badFrames++,
+        ended: () => this.#trunks.delete(node),
+      });
+      this.#trunks.set(node, trunk);
+      this.#peers.add(node, trunk);
+    }
+    return trunk;
+  }
+
+  /** Closes all trunks; what was posted still arrives. */
+  close(): void {
+    for (const trunk of [...this.#trunks.values()]) trunk.close();
+  }
+}
+
+/** The channel of one connection. */
+export class ConnectionChannel implements Channel {
+  readonly #own: Channel;
+  readonly #token: Uint8Array;
+  readonly #closed: () => void;
+  /** By which frames are sent, once the other node listens there. */
+  #trunk: Trunk | undefined;
+  /** The trunk before that. */
+  #awaited: Trunk | undefined;
+
+  constructor(own: Channel, token: string, closed: () => void) {
+    this.#own = own;
+    this.#token = bytesOfId(token);
+    this.#closed = closed;
+  }
+
+  /** Sends by this trunk as soon as that can be. Before anything else is posted. */
+  join(trunk: Trunk): void {
+    this.#awaited = trunk;
+    this.move();
+  }
+
+  /** Sends by the trunk from now on, if the other node listens. All that was posted has arrived. */
+  move(): void {
+    if (this.#awaited?.isShared !== true) return;
+    this.#trunk = this.#awaited;
+    this.#awaited = undefined;
+  }
+
+  /** How many bytes the frames that are posted here leave free before them. */
+  get headroom(): number {
+    if (this.#trunk === undefined) return this.#own.headroom ?? 0;
+    return this.#trunk.headroom + BUNDLE_HEADER;
+  }
+
+  /** Room for a frame that leaves with others at the end of this turn; undefined if it is to be posted. */
+  reserve(length: number): Uint8Array<ArrayBuffer> | undefined {
+    return this.#trunk?.reserve(this.#token, length);
+  }
+
+  post(frame: ArrayBuffer): void {
+    if (this.#trunk === undefined) {
+      this.#own.post(frame);
+    } else {
+      const { headroom } = this;
+      const collected = this.reserve(frame.byteLength - headroom);
+      if (collected !== undefined) {
+        collected.set(new Uint8Array(frame, headroom));
+        return;
+      }
+      beginBundle(frame, this.#token, this.#trunk.headroom);
+      this.#trunk.post(frame);
+    }
+  }
+
+  close(): void {
+    this.#own.close();
+    this.#closed();
+  }
+}
+
+/** What a trunk tells those whose frames it carries. */
+interface TrunkOwner {
+  deliver(token: string, frame: DataView<ArrayBuffer>): void;
+  /** Something else than frames has arrived. */
+  violated(): void;
+  ended(): void;
+}
+
+/** The channel that the connections with one other node have in common. */
+export class Trunk implements Dependent {
+  readonly #channel: Channel;
+  readonly #node: string;
+  readonly #route: Route;
+  readonly #owner: TrunkOwner;
+  #isShared = false;
+  #closed = false;
+  /** Frames that wait for the end of this turn of the event loop, and how many bytes they are. */
+  #bundle: DataView<ArrayBuffer> | undefined;
+  #length = 0;
+  /** Frames posted in this turn, and for how many more turns several are expected. */
+  #posted = 0;
+  #busyTurns = 0;
+
+  constructor(carrier: Carrier, name: string, node: string, route: Route, owner: TrunkOwner) {
+    this.#node = node;
+    this.#route = route;
+    this.#owner = owner;
+    this.#channel = carrier.open(name, (message) => this.#receive(message));
+    this.#channel.post(encodeTrunk(route, this.headroom));
+  }
+
+  /** How many bytes the bundles that are posted here leave free before them. */
+  get headroom(): number {
+    return this.#channel.headroom ?? 0;
+  }
+
+  /** Whether the other node listens. */
+  get isShared(): boolean {
+    return this.#isShared && !this.#closed;
+  }
+
+  /**
+   * Room for a frame, if it may be one of several: those leave together at the end of the turn.
+   *
+   * @param token - of the connection
+   */
+  reserve(token: Uint8Array, length: number): Uint8Array<ArrayBuffer> | undefined {
+    const isAlone = this.#posted === 0 && this.#busyTurns === 0;
+    if (this.#closed || isAlone || length > MAX_COLLECTED) return undefined;
+    this.#count();
+    if (this.#length + BUNDLE_HEADER + length > MAX_BUNDLE) this.#flush();
+    this.#bundle ??= new DataView(new ArrayBuffer(MAX_BUNDLE));
+    const at = extendBundle(this.#bundle, this.#length, token, length);
+    this.#length = at + length;
+    return new Uint8Array(this.#bundle.buffer, at, length);
+  }
+
+  /** Posts a bundle of one frame. It leaves within the call. */
+  post(frame: ArrayBuffer): void {
+    if (this.#closed) return;
+    this.#count();
+    this.#flush();
+    this.#channel.post(frame);
+  }
+
+  close(): void {
+    if (this.#closed) return;
+    this.#flush();
+    this.#closed = true;
+    this.#channel.close();
+    this.#owner.ended();
+  }
+
+  peerDied(): void {
+    this.close();
+  }
+
+  #count(): void {
+    if (this.#posted++ === 0) queueMicrotask(() => this.#endTurn());
+  }
+
+  #endTurn(): void {
+    this.#busyTurns = this.#posted > 1 ? BUSY_TURNS : Math.max(0, this.#busyTurns - 1);
+    this.#posted = 0;
+    this.#flush();
+  }
+
+  #flush(): void {
+    if (this.#length === 0 || this.#bundle === undefined) return;
+    const posted = new Uint8Array(this.headroom + this.#length);
+    posted.set(new Uint8Array(this.#bundle.buffer, 0, this.#length), this.headroom);
+    this.#channel.post(posted.buffer);
+    this.#length = 0;
+  }
+
+  #receive(message: unknown): void {
+    const frames = bundledFrames(message);
+    if (frames !== undefined) {
+      for (const { token, frame } of frames) this.#owner.deliver(token, frame);
+      return;
+    }
+    const control = decodeControlFrame(message);
+    if (control?.type !== 'trunk' || control.node !== this.#node) {
+      this.#owner.violated();
+      return;
+    }
+    // Whoever came first was not heard.
+    if (!this.#isShared) this.#channel.post(encodeTrunk(this.#route, this.headroom));
+    this.#isShared = true;
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * Lets a Node.js process join a network across machines.
+ *
+ * @packageDocumentation
+ */
+import { JsonValue } from '../json.ts';
+import { formatAddress } from '../net/address.ts';
+import { MemoryCarrier } from '../net/carrier/memory.ts';
+import { reachByNats } from '../net/carrier/nats/index.ts';
+import type { NatsOptions } from '../net/carrier/nats/options.ts';
+import { randomId } from '../net/frame.ts';
+import { MemoryLocks } from '../net/directory/locks.ts';
+import { Stack, type StackOptions } from '../net/stack.ts';
+import {
+  type ByteConnection,
+  type ByteListener,
+  connect,
+  listen,
+} from '../net/direct-sockets/streams.ts';
+import { checkName, DEFAULT_NETWORK, nodeFields } from '../common/description.ts';
+import { nativeNatsServer } from '../common/nats-options.ts';
+import { connectToNats } from './nats-connection.ts';
+
+export type { ByteConnection, ByteListener };
+
+/** A process that has joined a network. */
+export interface NativeNode {
+  /** The node's name. */
+  readonly name: string;
+  /** The node's IPv4 address. */
+  readonly ip: string;
+  /** Connects to a node, by name or address. */
+  connect(host: string, port: number): Promise<ByteConnection>;
+  /** Listens on a port of the node. */
+  listen(port: number): Promise<ByteListener>;
+  /** Leaves the network. Data that was already sent is still delivered. */
+  leave(): Promise<void>;
+}
+
+/** The identity of a process in its network. */
+export interface NativeNodeOptions extends Pick<StackOptions, 'log'> {
+  /** The network to join. The default is `default`. */
+  readonly network?: string | undefined;
+  /** The node's name. By default it is derived from the address. */
+  readonly name?: string | undefined;
+  /** The node's IP address. The default is the next free one. */
+  readonly ip?: string | undefined;
+  /**
+   * A value that only this process knows, and that stays the same across restarts. With it, a
+   * restarted process immediately gets back its name, address and ports.
+   */
+  readonly secret?: string | undefined;
+  /** Takes messages about problems that the node survives; by default they go to the console. */
+  readonly warn?: ((message: string) => void) | undefined;
+}
+
+/**
+ * Joins a network through a NATS server.
+ *
+ * @param options - The identity of this process in the network.
+ * @param server - The server's address and the credentials.
+ * @throws TypeError if an option is invalid, or Error if the network cannot be joined.
+ */
+export async function joinNatively(
+  { secret, warn, network = DEFAULT_NETWORK, ...node }: NativeNodeOptions,
+  server: NatsOptions,
+): Promise<NativeNode> {
+  checkName('network', network);
+  checkName('name', node.name);
+  nodeFields.ip(new JsonValue(node.ip, ['ip']));
+  // The address may begin with who this is.
+  const access = { ...server, ...nativeNatsServer(new JsonValue(server.nats, ['nats'])) };
+  const machine = {
+    ...{ id: randomId(), secret },
+    carrier: new MemoryCarrier(),
+    locks: new MemoryLocks().holder(),
+  };
+  const reach = await reachByNats(network, machine, access, connectToNats, warn);
+  const { carrier, locks } = reach;
+  const stack = await Stack.create({ ...node, network, carrier, locks }).catch(
+    async (error: unknown) => {
+      await reach.close();
+      throw error;
+    },
+  );
+  const address = stack.address('ipv4');
+  return {
+    name: stack.name ?? '',
+    ip: address === undefined ? '' : formatAddress(address),
+    connect: (host, port) => connect(stack, { host, port }),
+    listen: (port) => listen(stack, { port }),
+    async leave() {
+      await stack.close('exit');
+      await reach.close();
+    },
+  };
+}

@@ -1,0 +1,85 @@
+import { DiskError, diskStorage, openDisk, type Disk, type NamedStore } from '../disk/index.ts';
+
+/** Milliseconds that the disk is kept for a next change; a node that wants it waits far longer. */
+const KEPT_FOR_MS = 200;
+
+/** Whom a page names as the owner of a disk that it changes. */
+const OWNER = 'a page';
+
+/** An owner's store for a disk of this origin, not yet opened. */
+export function ownStore(name: string): NamedStore {
+  return diskStorage().store(name, OWNER);
+}
+
+/**
+ * The changes that a page makes to a disk: one after the other, each durable when it is done, and
+ * seen whole or not at all. The disk is owned from the first until shortly after the last.
+ */
+export class DiskChanges {
+  readonly #name: string;
+  #disk: { readonly disk: Disk; readonly store: NamedStore } | undefined;
+  #last: Promise<unknown> = Promise.resolve();
+  #release: ReturnType<typeof setTimeout> | undefined;
+
+  /** @param name - the disk's full name */
+  constructor(name: string) {
+    this.#name = name;
+  }
+
+  /**
+   * Makes a change.
+   *
+   * @param makesDisk - whether a disk that does not exist is made for it
+   * @param change - changes the tree in one turn, after everything that it has to wait for
+   * @throws DiskError ENOENT, EBUSY, and what `change` and syncing throw
+   */
+  make(makesDisk: boolean, change: (disk: Disk) => Promise<void> | void): Promise<void> {
+    const made = this.#last.then(async () => {
+      clearTimeout(this.#release);
+      const isNew = this.#disk === undefined && !(await diskStorage().names()).includes(this.#name);
+      if (isNew && !makesDisk) throw new DiskError('ENOENT', `there is no disk "${this.#name}"`);
+      const { disk } = (this.#disk ??= await this.#open());
+      try {
+        await change(disk);
+        await disk.flush();
+      } catch (error) {
+        await this.#undo(disk, isNew);
+        throw error;
+      }
+      this.#release = setTimeout(() => void this.close(), KEPT_FOR_MS);
+    });
+    this.#last = made.catch(() => undefined);
+    return made;
+  }
+
+  /** Gives the disk up, after the changes under way. */
+  close(): Promise<void> {
+    const closed = this.#last.then(async () => {
+      clearTimeout(this.#release);
+      const opened = this.#disk;
+      this.#disk = undefined;
+      await opened?.disk.close();
+    });
+    this.#last = closed.catch(() => undefined);
+    return closed;
+  }
+
+  async #open(): Promise<{ disk: Disk; store: NamedStore }> {
+    const store = ownStore(this.#name);
+    return { disk: await openDisk(store, { owner: OWNER }), store };
+  }
+
+  /** Leaves the disk as it was before a change that has failed, and free. */
+  async #undo(disk: Disk, wasMissing: boolean): Promise<void> {
+    this.#disk = undefined;
+    await disk.discard();
+    try {
+      // Mounting it again removes what the change has written to files without names.
+      const again = await this.#open();
+      if (wasMissing && again.disk.root.entries.size === 0) await again.store.delete();
+      await again.disk.close();
+    } catch {
+      // Somebody else has it by now, and has removed that; or the failure is the disk's own.
+    }
+  }
+}

@@ -1,0 +1,409 @@
+import {
+  DiskError,
+  checkDisk,
+  diskStorage,
+  exportTar,
+  findInode,
+  importTar,
+  listTree,
+  makeDirectories,
+  openDisk as mountDisk,
+  ownerOf,
+  readPieces,
+  removeTree,
+  renamePath,
+  replaceFile,
+  streamOf,
+  viewDisk,
+  type DirectoryInode,
+  type Disk,
+  type ImportOptions,
+  type Inode,
+  type InodeType,
+  type Snapshot,
+} from '../disk/index.ts';
+import { DiskChanges, ownStore } from './disk-changes.ts';
+import { checkName, DEFAULT_NETWORK } from '../common/description.ts';
+
+/**
+ * Bytes that are read from a disk at one instant, while its node's commits wait; they are kept in
+ * memory. More is read only from a disk that is free.
+ */
+const SNAPSHOT_LIMIT = 256 << 20;
+
+/** A file, directory or symbolic link on a disk. */
+export interface DiskEntry {
+  /** The absolute path on the disk. */
+  readonly path: string;
+  /** The type of the entry. */
+  readonly type: InodeType;
+  /** The inode number. Hard links to one file share it. */
+  readonly ino: number;
+  /** The size of a file in bytes, or 0 for other types. */
+  readonly size: number;
+  /** The permission bits. */
+  readonly mode: number;
+  /** The owner's user ID. */
+  readonly uid: number;
+  /** The owner's group ID. */
+  readonly gid: number;
+  /** The number of hard links. */
+  readonly links: number;
+  /** The time of the last change to the contents. */
+  readonly modified: Date;
+  /** The target of a symbolic link. */
+  readonly target?: string;
+}
+
+/** Usage statistics of a disk. */
+export interface DiskUsage {
+  /** The number of files. */
+  readonly files: number;
+  /** The number of directories, not counting the root. */
+  readonly directories: number;
+  /** The total size of all files in bytes. A file with several hard links counts once. */
+  readonly size: number;
+  /** The approximate number of bytes that the disk occupies in IndexedDB. */
+  readonly stored: number;
+  /** The time of the last change, which is at most 0.1 s before its commit. */
+  readonly changed: Date;
+  /** If the disk is corrupt, a description of the damage and the remedy. */
+  readonly damage?: string;
+}
+
+/** A disk of this origin, as listed by {@link listDisks}. */
+export interface DiskSummary {
+  /** The name of the disk's network. */
+  readonly network: string;
+  /** The disk's name. */
+  readonly name: string;
+  /**
+   * The name or program of the node that uses the disk, or `''` if that is unknown. It is absent if
+   * the disk is not in use.
+   */
+  readonly owner?: string;
+}
+
+/** The types of data that can be written to a disk. Strings are encoded as UTF-8. */
+export type DiskData = string | Uint8Array<ArrayBuffer> | Blob | ReadableStream<Uint8Array>;
+
+/**
+ * A persistent disk of this origin, which a page can read and change. Get one from
+ * {@link openDisk}.
+ *
+ * You can read a disk while a node is using it: `stat`, `list`, `read`, `stream`, `export`, `usage`
+ * and `check` each see a consistent snapshot. Changes require that no node is using the disk. Each
+ * change is atomic, and durable once its promise resolves.
+ *
+ * Paths are relative to the disk's root, with or without a leading slash. Methods fail with a
+ * {@link DiskError}, whose `code` is the errno name: for example `ENOENT` if the disk or file does
+ * not exist, and `EBUSY` if a node is using the disk.
+ */
+export class NamedDisk {
+  /** The name of the disk's network. */
+  readonly network: string;
+  /** The disk's name. */
+  readonly name: string;
+  readonly #fullName: string;
+  readonly #changes: DiskChanges;
+
+  /** @internal Use {@link openDisk}. */
+  constructor(network: string, name: string) {
+    this.network = network;
+    this.name = name;
+    this.#fullName = `${network}/${name}`;
+    this.#changes = new DiskChanges(this.#fullName);
+  }
+
+  // ---- looking -------------------------------------------------------------------------------
+
+  /** Returns the metadata of a path. It does not follow a final symbolic link. */
+  stat(path: string): Promise<DiskEntry> {
+    return this.#look('tree', (disk) => entryOf(absolute(path), findInode(disk, path, 'keep')));
+  }
+
+  /**
+   * Lists a directory in alphabetical order.
+   *
+   * @param path - The directory.
+   * @param options.recursive - Also lists subdirectories, each followed by its contents.
+   */
+  list(path = '/', options: { readonly recursive?: boolean } = {}): Promise<DiskEntry[]> {
+    return this.#look('tree', (disk) => {
+      const top = findInode(disk, path);
+      if (top.type !== 'directory') throw new DiskError('ENOTDIR', `"${path}" is not a directory`);
+      const entries: DiskEntry[] = [];
+      const add = (directory: DirectoryInode, prefix: string): void => {
+        const names = [...directory.entries].sort(([a], [b]) => (a < b ? -1 : 1));
+        for (const [name, inode] of names) {
+          entries.push(entryOf(prefix + name, inode));
+          if (options.recursive === true && inode.type === 'directory') {
+            add(inode, `${prefix}${name}/`);
+          }
+        }
+      };
+      add(top, `${absolute(path)}/`.replace('//', '/'));
+      return entries;
+    });
+  }
+
+  /** Reads a whole file. */
+  async read(path: string): Promise<Uint8Array<ArrayBuffer>> {
+    const pieces: Uint8Array[] = [];
+    // Not through a Response: what goes wrong with its stream, browsers report as an error of theirs.
+    const sink = new WritableStream<Uint8Array>({ write: (piece) => void pieces.push(piece) });
+    await this.stream(path).pipeTo(sink);
+    const bytes = new Uint8Array(pieces.reduce((size, { length }) => size + length, 0));
+    let at = 0;
+    for (const piece of pieces) {
+      bytes.set(piece, at);
+      at += piece.length;
+    }
+    return bytes;
+  }
+
+  /**
+   * Reads a file of any size as a stream. A file over 256 MiB needs exclusive use of the disk while
+   * it is read.
+   */
+  stream(path: string): ReadableStream<Uint8Array> {
+    return this.#stream(path, (disk) => {
+      const file = findInode(disk, path);
+      if (file.type !== 'file') throw new DiskError('EISDIR', `"${path}" is not a file`);
+      return readPieces(disk, file);
+    });
+  }
+
+  /**
+   * Streams a tar archive of a file or a directory tree, by default of the whole disk. Links,
+   * permissions, owners and times are preserved. More than 256 MiB of data needs exclusive use of
+   * the disk.
+   */
+  export(path = '/'): ReadableStream<Uint8Array> {
+    return this.#stream(path, (disk) => exportTar(disk, path));
+  }
+
+  /** Returns usage statistics. */
+  usage(): Promise<DiskUsage> {
+    return this.#look('tree', async (disk, snapshot) => {
+      const usage = measure(disk, '/');
+      // Blocks at the ends of files are short, and those of holes are missing.
+      const inBlocks = Math.min(usage.size, (await snapshot.count('blocks')) * disk.blockSize);
+      return {
+        files: usage.files,
+        directories: usage.directories - 1,
+        size: usage.size,
+        stored: inBlocks + disk.journalBytes,
+        changed: new Date(usage.changed),
+        ...(disk.damage === undefined ? {} : { damage: disk.damage }),
+      };
+    });
+  }
+
+  /**
+   * Verifies every record and every block.
+   *
+   * @returns A short description of each problem, with the file's name if there is one.
+   */
+  async check(): Promise<string[]> {
+    const fits = await this.#look('tree', (disk) => measure(disk, '/').size <= SNAPSHOT_LIMIT);
+    const store = fits ? diskStorage().snapshot(this.#fullName) : ownStore(this.#fullName);
+    await store.open();
+    try {
+      return await checkDisk(store);
+    } finally {
+      await store.close();
+    }
+  }
+
+  // ---- changing ------------------------------------------------------------------------------
+
+  /**
+   * Creates or replaces a file. Parent directories and the disk itself are created if necessary. A
+   * path that ends in `/` creates an empty directory, and the data is ignored.
+   */
+  write(path: string, data: DiskData): Promise<void> {
+    return this.#changes.make(true, async (disk) => {
+      if (path.endsWith('/')) makeDirectories(disk, path);
+      else await replaceFile(disk, path, bytesOf(data));
+    });
+  }
+
+  /** Renames a file or directory. A file or an empty directory at the new path is replaced. */
+  rename(from: string, to: string): Promise<void> {
+    return this.#changes.make(false, (disk) => renamePath(disk, from, to));
+  }
+
+  /**
+   * Removes a file, a symbolic link or an empty directory.
+   *
+   * @param path - The entry to remove.
+   * @param options.recursive - Also removes a directory with its contents.
+   */
+  remove(path: string, options: { readonly recursive?: boolean } = {}): Promise<void> {
+    return this.#changes.make(false, (disk) => {
+      removeTree(disk, path, options.recursive === true);
+    });
+  }
+
+  /**
+   * Unpacks a tar archive, and creates the disk if necessary. Existing files of the same names are
+   * replaced, and others are kept. Nothing changes if the archive is corrupt or has a path that
+   * leaves the directory.
+   *
+   * @param archive - The archive, plain or compressed with gzip.
+   * @param into - The directory to unpack into.
+   * @param options - The encoding of file names that are not UTF-8.
+   */
+  import(
+    archive: Exclude<DiskData, string>,
+    into = '/',
+    options: ImportOptions = {},
+  ): Promise<void> {
+    return this.#changes.make(true, (disk) => importTar(disk, bytesOf(archive), into, options));
+  }
+
+  /** Deletes the disk and all its files. */
+  async delete(): Promise<void> {
+    await this.#changes.close();
+    if (!(await diskStorage().names()).includes(this.#fullName)) {
+      throw new DiskError('ENOENT', `there is no disk "${this.#fullName}"`);
+    }
+    const store = ownStore(this.#fullName);
+    await store.open();
+    await store.delete();
+  }
+
+  /**
+   * Releases the disk as soon as pending changes are done. Without this call it is released 200 ms
+   * after the last change.
+   */
+  close(): Promise<void> {
+    return this.#changes.close();
+  }
+
+  // ---- inside --------------------------------------------------------------------------------
+
+  /** Looks at one instant of the disk. Nothing but the disk may be awaited meanwhile. */
+  async #look<T>(
+    what: 'tree' | 'data',
+    look: (disk: Disk, snapshot: Snapshot) => T | Promise<T>,
+  ): Promise<T> {
+    const snapshot = diskStorage().snapshot(this.#fullName);
+    const disk = await viewDisk(snapshot, what);
+    try {
+      return await look(disk, snapshot);
+    } finally {
+      await disk.close();
+    }
+  }
+
+  /**
+   * What `read` makes of the disk. As much as memory is sure to hold is copied from one instant; for
+   * more, the disk is owned until all is read.
+   */
+  #stream(
+    path: string,
+    read: (disk: Disk) => AsyncIterable<Uint8Array>,
+  ): ReadableStream<Uint8Array> {
+    const look = this.#look.bind(this);
+    const name = this.#fullName;
+    return streamOf(
+      (async function* () {
+        const copy = await look('data', async (disk) => {
+          if (measure(disk, path).size > SNAPSHOT_LIMIT) return undefined;
+          const pieces: Uint8Array[] = [];
+          const copying = async (): Promise<void> => {
+            for await (const piece of read(disk)) pieces.push(piece);
+          };
+          const [copied] = await Promise.allSettled([copying()]);
+          return { pieces, copied };
+        });
+        if (copy !== undefined) {
+          yield* copy.pieces;
+          // What could be read comes before the failure, as from a stream that is not copied.
+          if (copy.copied.status === 'rejected') throw copy.copied.reason;
+          return;
+        }
+        const disk = await mountDisk(ownStore(name), { readOnly: true });
+        try {
+          yield* read(disk);
+        } finally {
+          await disk.close();
+        }
+      })(),
+    );
+  }
+}
+
+/**
+ * Returns a handle to a persistent disk of this origin. It does not access storage, and the disk
+ * does not have to exist.
+ *
+ * @param name - The disk's name, as given to `spawn`.
+ * @param options.network - The disk's network. The default is `default`.
+ * @throws TypeError if a name is invalid.
+ */
+export function openDisk(name: string, options: { readonly network?: string } = {}): NamedDisk {
+  const { network = DEFAULT_NETWORK } = options;
+  checkName('disk', name);
+  checkName('network', network);
+  return new NamedDisk(network, name);
+}
+
+/** Lists all disks of this origin, sorted by network and name. */
+export async function listDisks(): Promise<DiskSummary[]> {
+  const names = await diskStorage().names();
+  return Promise.all(
+    names.map(async (fullName) => {
+      const [network = '', name = ''] = fullName.split('/');
+      const owner = await ownerOf(fullName);
+      return { network, name, ...(owner === undefined ? {} : { owner }) };
+    }),
+  );
+}
+
+function absolute(path: string): string {
+  return `/${path.split('/').filter(Boolean).join('/')}`;
+}
+
+function entryOf(path: string, inode: Inode): DiskEntry {
+  const { type, ino, mode, uid, gid, nlink, modified } = inode;
+  return {
+    path,
+    type,
+    ino,
+    size: type === 'file' ? inode.size : 0,
+    mode: mode & 0o7777,
+    uid,
+    gid,
+    links: nlink,
+    modified: new Date(modified.seconds * 1000 + modified.nanoseconds / 1e6),
+    ...(type === 'symlink' ? { target: inode.target } : {}),
+  };
+}
+
+/** Adds up what is below a path: each file once. */
+function measure(
+  disk: Disk,
+  path: string,
+): { files: number; directories: number; size: number; changed: number } {
+  const total = { files: 0, directories: 0, size: 0, changed: 0 };
+  for (const inode of new Set(listTree(disk, path).map((entry) => entry.inode))) {
+    if (inode.type === 'directory') total.directories++;
+    if (inode.type === 'file') {
+      total.files++;
+      total.size += inode.size;
+    }
+    const { seconds, nanoseconds } = inode.changed;
+    total.changed = Math.max(total.changed, seconds * 1000 + nanoseconds / 1e6);
+  }
+  return total;
+}
+
+function bytesOf(data: DiskData): ReadableStream<Uint8Array> {
+  if (data instanceof ReadableStream) return data;
+  const { body } = new Response(data);
+  if (body === null) throw new TypeError('expected a string, bytes, a Blob or a stream to write');
+  return body;
+}

@@ -1,0 +1,100 @@
+import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
+import type { Reach } from '../net/carrier/reach.ts';
+import { checkName } from '../net/directory/directory.ts';
+import { inspectNetwork, type NodeInfo } from '../net/directory/inspection.ts';
+import { type LockHolder, WebLocks } from '../net/directory/locks.ts';
+import { waitForListener } from '../net/directory/wait-for-listener.ts';
+import type { ProcessInfo } from '../wasi/process-info.ts';
+import { pagePorts } from '../common/carriers.ts';
+import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
+import { askForProcesses } from '../common/process-questions.ts';
+import { reachOf } from '../common/reach.ts';
+import { natsModule } from './nats-module.ts';
+import { openSite, type SiteOptions } from './site.ts';
+import { joiningSockets, type JoiningSockets } from './sockets.ts';
+
+/** What JavaScript chooses in a network as a node does. */
+type NodeLikeOptions = Pick<NodeDescription, 'name' | 'carrier' | 'domain' | 'policy'>;
+
+/** The identity and transport with which JavaScript joins a network. */
+export interface NetworkOptions extends NodeLikeOptions {
+  /**
+   * The IP address. The default is the last free one, so that it does not affect the addresses of
+   * nodes.
+   */
+  readonly ip?: string;
+}
+
+/** A network, as used by a page or a worker. It provides sockets and information about the nodes. */
+export interface Network extends JoiningSockets {
+  /** Lists every node with its listeners, connections and counters. */
+  inspect(): Promise<readonly NodeInfo[]>;
+  /**
+   * Lists the processes of a node in this browser, the oldest first. The list is empty for a program
+   * that cannot start processes, and `undefined` if the node does not answer within two seconds.
+   *
+   * @param node - The node's name.
+   */
+  processes(node: string): Promise<readonly ProcessInfo[] | undefined>;
+  /**
+   * Resolves once a node listens on `host:port`, so that you can start a client after its server.
+   * It does not open a connection.
+   *
+   * @param host - A node's name or address. The node does not have to be running yet.
+   * @param port - The TCP port.
+   * @param options - Aborting `signal` rejects the promise with the signal's reason.
+   * @throws NetError `EINVAL` if `host` is neither a name nor an address.
+   */
+  waitForListener(
+    host: string,
+    port: number,
+    options?: { readonly signal?: AbortSignal },
+  ): Promise<void>;
+  /**
+   * Returns the URL at which this browser reaches a node's web server, for use in frames and links.
+   * The URL ends in `/`. The first call registers the service worker that serves it.
+   *
+   * @param host - A node's name or address. The node does not have to be running yet.
+   * @param port - The TCP port of the web server.
+   * @param options - Whether to allow scripts, and where the service worker is.
+   * @throws Error if service workers are not available, or if `service-worker.js` is missing.
+   */
+  url(host: string, port: number, options?: SiteOptions): Promise<string>;
+}
+
+/**
+ * Gives a page or a worker access to a network. For example, `new
+ * (network('demo').TCPSocket)('server', 80)` connects to the node `server`. The caller joins the
+ * network when it opens its first socket.
+ *
+ * @param name - The network's name. The default is `default`.
+ * @param options - The caller's identity and transport in the network.
+ * @throws NetError `EINVAL` if the name is invalid.
+ */
+export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): Network {
+  checkName('network', name);
+  const { carrier = 'broadcastchannel', ...choices } = options;
+  const reachOthers = (locks: LockHolder): Promise<Reach> => {
+    // Bundles that are no modules have no address for it.
+    const natsUrl = typeof carrier === 'object' ? natsModule() : '';
+    return reachOf(carrier, { network: name, locks, broker: pagePorts, natsUrl });
+  };
+  return {
+    ...joiningSockets(name, reachOthers, choices),
+    inspect: () =>
+      inspectNetwork(name, {
+        carrier: broadcastChannelCarrier,
+        locks: new WebLocks(navigator.locks),
+      }),
+    processes: (node) => askForProcesses(name, node),
+    waitForListener: (host, port, { signal } = {}) =>
+      waitForListener(name, {
+        host,
+        port,
+        signal,
+        domain: options.domain ?? `${name}.internal`,
+        locks: new WebLocks(navigator.locks),
+      }),
+    url: (host, port, site = {}) => openSite({ network: name, host, port }, site),
+  };
+}

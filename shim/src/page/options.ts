@@ -1,0 +1,138 @@
+import { integer, JsonValue, object } from '../json.ts';
+import type { WindowSize } from '../wasi/window-size.ts';
+import type { AdaptedProgram } from '../wasi/program.ts';
+import { guestPath, nodeFieldsOf, readNode, type NodeDescription } from '../common/description.ts';
+
+/** The fields of a description that `spawn` also takes in handier forms. */
+type HandyField = 'mounts' | 'terminal' | 'trace';
+
+/** The terminal that a node's console is shown in. */
+export interface ConsoleOptions {
+  /** The initial width, in characters. */
+  readonly columns: number;
+  /** The initial height, in characters. */
+  readonly rows: number;
+  /**
+   * For a terminal that edits and echoes lines by itself. It is called once, when a program first
+   * reads from the console or changes its settings; the terminal must then switch to raw mode.
+   * Without it, the terminal is taken to be raw from the start, as an emulator is.
+   */
+  readonly enterRawMode?: () => void;
+}
+
+/** The options of {@link spawn}. */
+export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>> {
+  /** The program: the URL of a WASI 0.2 component, its bytes, or the result of `adapt`. */
+  readonly program: URL | string | Uint8Array | AdaptedProgram;
+  /**
+   * More disks, by absolute mount point: a named disk, optionally read-only, or `'memory'` for a
+   * temporary one.
+   */
+  readonly mounts?:
+    | Readonly<Record<string, 'memory' | { readonly disk: string; readonly readOnly?: boolean }>>
+    | NodeDescription['mounts'];
+  /**
+   * Files to write before the program starts, by absolute path. Existing files are overwritten and
+   * parent directories are created. A path that ends in `/` creates an empty directory.
+   */
+  readonly files?: Readonly<Record<string, Uint8Array>>;
+  /** Which standard streams are terminals. By default none is, or all with `console`. */
+  readonly terminal?: boolean | Partial<NodeDescription['terminal']>;
+  /**
+   * Gives a program that has processes a real terminal, with line editing, echo and job control.
+   * Write keys to `stdin` unchanged, and show `stdout`, which includes standard error, in a terminal
+   * emulator. For other programs it means the same as `terminal: true`.
+   */
+  readonly console?: ConsoleOptions;
+  /**
+   * Receives a short message when the start is slow, for example while a large disk is read or a
+   * disk is in use.
+   */
+  readonly progress?: (message: string) => void;
+  /**
+   * Logs each system call with its arguments, result and duration, like `strace`. When it is off, it
+   * has no overhead.
+   */
+  readonly trace?: {
+    /** What to trace, from `tracePackages`. By default system calls, or all WASI calls of a program that makes none. */
+    readonly packages?: readonly string[];
+    /** Receives one line, without a newline. */
+    write(line: string): void;
+  };
+  /**
+   * The URL of the package's `worker.js`. By default it is next to the module that contains
+   * `spawn`.
+   */
+  readonly workerUrl?: URL | string;
+}
+
+/**
+ * The description of the node that the options ask for.
+ *
+ * @throws JsonError, a TypeError that names the option, its value and the form it must have
+ */
+export function describeNode(options: SpawnOptions): NodeDescription {
+  for (const path of Object.keys(options.files ?? {})) guestPath(new JsonValue(path, ['files']));
+  const args = options.args ?? [];
+  const env = options.env ?? {};
+  const mounts = options.mounts ?? {};
+  const terminal = options.terminal ?? Boolean(options.console);
+  const { trace } = options;
+  const on = (stream: keyof NodeDescription['terminal']): boolean =>
+    typeof terminal === 'boolean' ? terminal : (terminal[stream] ?? false);
+  const node = readNode(
+    new JsonValue({
+      ...withoutNulls(nodeFieldsOf(options)),
+      args: argumentsOf(args),
+      env: Object.fromEntries(
+        Object.entries<string | number>(env).map(([key, value]) => [key, String(value)]),
+      ),
+      mounts: isList(mounts) ? mounts : Object.entries(mounts).map(mountOf),
+      terminal: { stdin: on('stdin'), stdout: on('stdout'), stderr: on('stderr') },
+      trace: trace && (trace.packages ?? []),
+    }),
+  );
+  if (node.connect !== undefined && node.gateway === undefined) {
+    throw new JsonValue(undefined, ['gateway']).wrong(
+      'the address of a gateway, which the option connect needs',
+    );
+  }
+  if (options.console && !(node.terminal.stdin && node.terminal.stdout)) {
+    throw new JsonValue(undefined, ['console']).error('stdin and stdout must be terminals');
+  }
+  return node;
+}
+
+/** @throws JsonError, a TypeError that begins with `key` */
+export function readWindowSize(key: string, { columns, rows }: WindowSize): WindowSize {
+  return object({ columns: integer, rows: integer })(new JsonValue({ columns, rows }, [key]));
+}
+
+/**
+ * Pages in plain JavaScript say null for what they leave out. Not so for the disk: what its program
+ * writes would go nowhere.
+ */
+function withoutNulls(fields: Readonly<Record<string, unknown>>): object {
+  const isGiven = ([key, value]: [string, unknown]): boolean => value !== null || key === 'disk';
+  return Object.fromEntries(Object.entries(fields).filter(isGiven));
+}
+
+/** A page may well say `args: ['--port', 80]`; but the letters of a string are no arguments. */
+function argumentsOf(args: string | Iterable<unknown>): string | readonly string[] {
+  return typeof args === 'string' ? args : Array.from(args, String);
+}
+
+type Mounts = NonNullable<SpawnOptions['mounts']>;
+type Mount = NodeDescription['mounts'][number];
+
+function isList(mounts: Mounts): mounts is readonly Mount[] {
+  return Array.isArray(mounts);
+}
+
+function mountOf([path, mount]: [string, string | Partial<Mount>]): object {
+  if (typeof mount === 'string' && mount !== 'memory') {
+    throw new JsonValue(mount, ['mounts', path]).wrong("'memory' or { disk: 'NAME' }");
+  }
+  const { disk, readOnly = false } = typeof mount === 'string' ? {} : mount;
+  return { path, disk, readOnly };
+}

@@ -1,0 +1,77 @@
+import type { PortBroker } from '../net/carrier/port.ts';
+import { pagePorts } from '../common/carriers.ts';
+import type { FoundPort, PortWish } from '../common/protocol.ts';
+
+/** How long a channel lasts before other pages are asked, in ms: most that end soon never ask. */
+const LASTING_MS = 100;
+
+/**
+ * Finds the other end of a channel in this page, or in another one by way of a shared worker. Where the
+ * browser has none, or has lost it, nodes in other pages just stay on the carrier that they have.
+ */
+class OriginPorts implements PortBroker {
+  readonly #script: string;
+  /** To the shared worker, once somebody needs it; null if there is none. */
+  #shared: MessagePort | null | undefined;
+  /** What other pages are asked for. */
+  readonly #requests = new Map<string, (port: MessagePort) => void>();
+
+  constructor(script: string) {
+    this.#script = script;
+  }
+
+  request(channel: string, granted: (port: MessagePort) => void): () => void {
+    const timer = setTimeout(() => {
+      this.#requests.set(channel, (port) => {
+        this.#requests.delete(channel);
+        withdraw();
+        granted(port);
+      });
+      this.#wish({ channel, wanted: true });
+    }, LASTING_MS);
+    const end = (): void => {
+      clearTimeout(timer);
+      if (this.#requests.delete(channel)) this.#wish({ channel, wanted: false });
+    };
+    const withdraw = pagePorts.request(channel, (port) => {
+      end();
+      granted(port);
+    });
+    return () => {
+      withdraw();
+      end();
+    };
+  }
+
+  #wish(wish: PortWish): void {
+    // Not again where there is none.
+    if (this.#shared === undefined) this.#shared = this.#connect();
+    this.#shared?.postMessage(wish);
+  }
+
+  #connect(): MessagePort | null {
+    // Workers can spawn nodes, too, and have none; nor have some browsers for phones.
+    if (typeof SharedWorker === 'undefined') return null;
+    try {
+      const { port } = new SharedWorker(this.#script, { type: 'module', name: 'backtab ports' });
+      port.onmessage = ({ data }: MessageEvent<FoundPort>) => {
+        const granted = this.#requests.get(data.channel);
+        if (granted === undefined) data.port.close();
+        else granted(data.port);
+      };
+      return port;
+    } catch {
+      // A page without an origin of its own.
+      return null;
+    }
+  }
+}
+
+const byScript = new Map<string, OriginPorts>();
+
+/** The ports of this page, by way of the script that its nodes run in. */
+export function originPorts(script: string): PortBroker {
+  let ports = byScript.get(script);
+  if (ports === undefined) byScript.set(script, (ports = new OriginPorts(script)));
+  return ports;
+}

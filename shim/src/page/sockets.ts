@@ -1,0 +1,59 @@
+import {
+  socketConstructors,
+  type SocketConstructors,
+} from '../net/direct-sockets/direct-sockets.ts';
+import type { Reach } from '../net/carrier/reach.ts';
+import { type LockHolder, WebLocks } from '../net/directory/locks.ts';
+import { Stack } from '../net/stack.ts';
+import type { NetworkOptions } from './network.ts';
+
+/** Sockets of a network, and the way out of it. */
+export interface JoiningSockets extends SocketConstructors {
+  /**
+   * Closes all sockets that were created through this object. Peers of open connections see a
+   * reset.
+   */
+  leave(): Promise<void>;
+}
+
+/**
+ * Sockets for JavaScript of any kind of page or worker, which joins the network with the first one.
+ *
+ * @param reachOthers - finds the way to the nodes. Service workers have one of their own, since they can
+ *   import no module.
+ */
+export function joiningSockets(
+  network: string,
+  reachOthers: (locks: LockHolder) => Promise<Reach>,
+  options: Omit<NetworkOptions, 'carrier'> = {},
+): JoiningSockets {
+  let joined: Promise<Stack> | undefined;
+  let reach: Reach | undefined;
+  const create = async (): Promise<Stack> => {
+    reach = await reachOthers(new WebLocks(navigator.locks));
+    const { carrier, locks } = reach;
+    try {
+      return await Stack.create({ ip: 'last', ...options, network, carrier, locks });
+    } catch (error) {
+      await reach.close();
+      throw error;
+    }
+  };
+  const join = (): Promise<Stack> => {
+    if (joined === undefined) {
+      joined = create();
+      // The next socket tries again.
+      joined.catch(() => (joined = undefined));
+    }
+    return joined;
+  };
+  return {
+    ...socketConstructors(join),
+    async leave() {
+      const stack = joined;
+      joined = undefined;
+      await (await stack)?.close('kill');
+      await reach?.close();
+    },
+  };
+}

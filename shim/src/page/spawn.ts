@@ -1,0 +1,358 @@
+import { browserProblem } from '../abi/browser-problem.ts';
+import { JsonValue, oneOf } from '../json.ts';
+import { WebLocks } from '../net/directory/locks.ts';
+import { DEFAULT_NETWORK, namedDisksOf, type NodeDescription } from '../common/description.ts';
+import { machineId } from '../common/machine-id.ts';
+import { natsModule } from './nats-module.ts';
+import { describeNode, readWindowSize, type SpawnOptions } from './options.ts';
+import { originPorts } from './origin-ports.ts';
+import { InputWriter, OutputReader } from './streams.ts';
+import { askForPersistence } from './persistence.ts';
+import type { FromWorker, ProgramSource, ToWorker } from '../common/protocol.ts';
+import { reportDeath } from '../common/reach.ts';
+import { isFatal, signalNames, signalNumbers, type SignalName } from '../common/signals.ts';
+
+/** How a node ended. */
+export interface ExitStatus {
+  /**
+   * The exit status, 0 to 255. It is 134 for a trap, 137 for a kill, 128 plus the number of any
+   * other signal that has ended the program, and 125 for an error in backtab.
+   */
+  readonly status: number;
+  /** Whether the program exited, trapped or was killed, or whether backtab failed. */
+  readonly reason: 'exit' | 'trap' | 'killed' | 'error';
+  /** The cause, with the WebAssembly stack for a trap. It is absent after a normal exit. */
+  readonly message?: string;
+  /**
+   * The errno name of a disk or network error, such as `EBUSY` (the disk is in use) or `EADDRINUSE`
+   * (the node's name or address is taken).
+   */
+  readonly code?: string;
+  /** The files requested by the option `outputs`, by absolute path. Paths of directories end in `/`. */
+  readonly outputs: Readonly<Record<string, Uint8Array>>;
+}
+
+/** A running program: a dedicated worker with a name, an address, a disk and standard streams. */
+export interface Node {
+  /** The program's standard input. Close it to signal end of file. */
+  readonly stdin: WritableStream<Uint8Array>;
+  /**
+   * The program's standard output. It has backpressure: the program blocks if the stream is not
+   * read.
+   */
+  readonly stdout: ReadableStream<Uint8Array<ArrayBuffer>>;
+  /** The program's standard error, with the same backpressure. */
+  readonly stderr: ReadableStream<Uint8Array<ArrayBuffer>>;
+  /** Resolves just before the program enters `main()`. Rejects if the node ends before that. */
+  readonly started: Promise<{ readonly name: string; readonly ip: string }>;
+  /**
+   * Resolves when the node has ended, and never rejects. Its address, name, ports and disks are
+   * then free. If it was killed while busy, the browser can keep its disks locked for up to two
+   * seconds, and the next user of a disk waits for that.
+   */
+  readonly exited: Promise<ExitStatus>;
+  /**
+   * Without a signal, or with `SIGKILL`, ends all processes immediately. Dirty data is not written
+   * back, and peers see a reset.
+   *
+   * Any other signal goes to the program's handler, so that a server can shut down cleanly. A
+   * program without a handler gets the default action, which for `SIGTERM` is the same as a kill.
+   * `SIGINT` goes to the foreground process group, like Ctrl-C, and other signals go to the first
+   * process.
+   *
+   * @throws TypeError if the name is not that of a signal.
+   */
+  kill(signal?: SignalName): void;
+  /**
+   * Changes the size of the `console`, and sends `SIGWINCH` to its foreground process group. It has
+   * no effect on a node without one.
+   */
+  resize(columns: number, rows: number): void;
+}
+
+/**
+ * Starts a WASI 0.2 program in a worker of this page.
+ *
+ * The page holds the node's network locks, so a killed node's name and ports are free immediately,
+ * even if its worker is busy. Closing, reloading or leaving the page kills the node. Only data that
+ * the program has passed to `fsync` is then sure to survive.
+ *
+ * @throws TypeError if an option is invalid. Outside a browser it throws an Error. All other
+ *   failures are reported by `exited`.
+ */
+export function spawn(options: SpawnOptions): Node {
+  const node = describeNode(options);
+  if (typeof Worker === 'undefined') {
+    throw new Error('spawn needs a browser; from Node.js, start "backtab run" as a child process');
+  }
+  return new PageNode(options, node);
+}
+
+const WORKER_REMEDY =
+  "serve the package's worker.js from the page's origin, and pass its URL to spawn as workerUrl";
+
+class PageNode implements Node {
+  readonly stdin: WritableStream<Uint8Array>;
+  readonly stdout: ReadableStream<Uint8Array<ArrayBuffer>>;
+  readonly stderr: ReadableStream<Uint8Array<ArrayBuffer>>;
+  readonly started: Promise<{ readonly name: string; readonly ip: string }>;
+  readonly exited: Promise<ExitStatus>;
+
+  readonly #locks = new WebLocks(navigator.locks);
+  readonly #worker: Worker | undefined;
+  readonly #input: InputWriter;
+  readonly #outputs: { readonly stdout: OutputReader; readonly stderr: OutputReader };
+  readonly #startedResolvers = Promise.withResolvers<{ name: string; ip: string }>();
+  readonly #exitedResolvers = Promise.withResolvers<ExitStatus>();
+  readonly #trace: SpawnOptions['trace'];
+  readonly #progress: SpawnOptions['progress'];
+  /** What withdraws the node's requests for ports, by channel. */
+  readonly #portRequests = new Map<string, () => void>();
+  /** Tells other machines that the node is dead; undefined where there are none. */
+  #reportDeath: (() => Promise<void>) | undefined;
+  readonly #hasConsole: boolean;
+  /** Undefined once it has been called. */
+  #enterRawMode: (() => void) | undefined;
+  /** The signals that the program wants to be sent: bit n - 1 stands for signal n. */
+  #claimedSignals = 0;
+  #workerUrl = '';
+  #ended = false;
+
+  constructor(options: SpawnOptions, node: NodeDescription) {
+    const size = options.console ? readWindowSize('console', options.console) : undefined;
+    this.#hasConsole = size !== undefined;
+    this.#enterRawMode = options.console?.enterRawMode;
+    this.#trace = options.trace;
+    this.#progress = options.progress;
+    this.started = this.#startedResolvers.promise;
+    // Whoever waits only for `exited` must not be told of an unhandled rejection.
+    this.started.catch(() => undefined);
+    this.exited = this.#exitedResolvers.promise;
+    this.#input = new InputWriter(
+      (bytes) => this.#post({ type: 'stdin', bytes }, [bytes.buffer]),
+      () => this.#post({ type: 'stdin-end' }),
+    );
+    this.#outputs = { stdout: this.#outputReader('stdout'), stderr: this.#outputReader('stderr') };
+    this.stdin = this.#input.writable;
+    this.stdout = this.#outputs.stdout.readable;
+    this.stderr = this.#outputs.stderr.readable;
+
+    const problem = browserProblem();
+    if (problem !== undefined) {
+      this.#fail(problem);
+      return;
+    }
+    const workerUrl = options.workerUrl ?? new URL('./worker.js', import.meta.url);
+    this.#workerUrl = String(workerUrl);
+    try {
+      const name = node.name ?? 'backtab node';
+      this.#worker = new Worker(workerUrl, { type: 'module', name });
+    } catch (error) {
+      // The address is none, or of another origin.
+      const reason = error instanceof Error ? error.message : String(error);
+      this.#fail(`cannot start the worker (${reason}): ${WORKER_REMEDY}`);
+      return;
+    }
+    // cast: the worker is ours and posts nothing else (see protocol.ts).
+    this.#worker.onmessage = (event) => this.#receive(event.data as FromWorker);
+    this.#worker.onerror = (event) => {
+      event.preventDefault();
+      // A script that ran and failed says why; one that could not be loaded has no message.
+      const { message } = event as Partial<ErrorEvent>;
+      this.#fail(
+        message === undefined || message === ''
+          ? `cannot load the worker script ${String(workerUrl)}: ${WORKER_REMEDY}`
+          : `the node's worker at ${String(workerUrl)} failed: ${message}`,
+      );
+    };
+    addEventListener('pagehide', this.#onPageHide);
+    if (namedDisksOf(node).length > 0) askForPersistence(node.persist);
+    const { carrier, network = DEFAULT_NETWORK } = node;
+    // Nothing has an address beside a worker that was made of a blob.
+    const natsUrl = typeof carrier === 'object' ? natsModule(options.workerUrl) : '';
+    if (typeof carrier === 'object') {
+      stayOneMachine();
+      const locks = new WebLocks(navigator.locks);
+      this.#reportDeath = () => reportDeath(carrier, { network, locks, natsUrl });
+    }
+    const { source, argv0 } = programSource(options.program);
+    this.#post({
+      type: 'start',
+      program: source,
+      node: { argv0, network: DEFAULT_NETWORK, ...node },
+      files: options.files ?? {},
+      natsUrl,
+      console: size && { size, isRaw: this.#enterRawMode === undefined },
+    });
+  }
+
+  kill(signal?: SignalName): void {
+    // A page may use the method as an event listener, which gets the event.
+    const given: unknown = typeof signal === 'object' ? undefined : signal;
+    const name = oneOf(...signalNames)(new JsonValue(given ?? 'SIGKILL', ['signal']));
+    const number = signalNumbers[name];
+    if (name !== 'SIGKILL' && (this.#claimedSignals & (1 << (number - 1))) !== 0) {
+      this.#post({ type: 'signal', number });
+    } else if (isFatal(name)) {
+      // The page does this itself, since the worker may be too busy to take a message.
+      const message = name === 'SIGKILL' ? 'killed' : `killed by ${name}`;
+      this.#end(
+        { status: 128 + number, reason: 'killed', message, outputs: {} },
+        this.#reportDeath,
+      );
+    }
+  }
+
+  resize(columns: number, rows: number): void {
+    const size = readWindowSize('size', { columns, rows });
+    if (this.#hasConsole) this.#post({ type: 'resize', size });
+  }
+
+  readonly #onPageHide = (): void => {
+    // A worker that is frozen in the middle of a transaction locks its disk for every other tab,
+    // so it is always ended in this very handler; what it manages to write before is a bonus.
+    this.#post({ type: 'flush' });
+    this.#end({
+      status: 137,
+      reason: 'killed',
+      message: 'the page was closed or navigated away',
+      outputs: {},
+    });
+  };
+
+  #outputReader(stream: 'stdout' | 'stderr'): OutputReader {
+    return new OutputReader(
+      (bytes) => this.#post({ type: 'credit', stream, bytes }),
+      () => this.#post({ type: 'output-closed', stream }),
+    );
+  }
+
+  #post(message: ToWorker, transfer: Transferable[] = []): void {
+    if (!this.#ended) this.#worker?.postMessage(message, transfer);
+  }
+
+  #receive(message: FromWorker): void {
+    // What a terminated worker still had under way is not the node's word any more.
+    if (this.#ended) return;
+    switch (message.type) {
+      case 'started':
+        this.#startedResolvers.resolve({ name: message.name, ip: message.ip });
+        break;
+      case 'stdin-credit':
+        this.#input.grant(message.bytes);
+        break;
+      case 'stdin-closed':
+        this.#input.close();
+        break;
+      case 'claims':
+        this.#claimedSignals = message.claims.signals;
+        if (message.claims.rawTerminal) {
+          const enter = this.#enterRawMode;
+          this.#enterRawMode = undefined;
+          enter?.();
+        }
+        break;
+      case 'progress':
+        this.#progress?.(message.message);
+        break;
+      case 'trace':
+        this.#trace?.write(message.line);
+        break;
+      case 'output':
+        this.#outputs[message.stream].push(message.bytes);
+        break;
+      case 'lock-acquire':
+        void this.#locks.acquire(message.name, message.waitMs).then((held) => {
+          this.#post({ type: 'lock-result', id: message.id, held });
+        });
+        break;
+      case 'lock-release':
+        this.#locks.release(message.name);
+        break;
+      case 'lock-release-all':
+        this.#locks.releaseAll();
+        break;
+      case 'port-request':
+        this.#requestPort(message.channel);
+        break;
+      case 'port-withdraw':
+        this.#withdrawPort(message.channel);
+        break;
+      case 'ended': {
+        const { outcome } = message;
+        const outputs = Object.fromEntries(message.outputs);
+        if (outcome.reason === 'exit') {
+          this.#end({ ...outcome, outputs });
+        } else {
+          this.#end({ ...outcome, status: outcome.reason === 'trap' ? 134 : 125, outputs });
+        }
+        break;
+      }
+    }
+  }
+
+  #requestPort(channel: string): void {
+    this.#portRequests.set(channel, () => undefined);
+    const withdraw = originPorts(this.#workerUrl).request(channel, (port) => {
+      this.#portRequests.delete(channel);
+      this.#post({ type: 'port', channel, port }, [port]);
+    });
+    // The other end may have asked before: then the port has been granted within the request.
+    if (this.#portRequests.has(channel)) this.#portRequests.set(channel, withdraw);
+  }
+
+  #withdrawPort(channel: string): void {
+    this.#portRequests.get(channel)?.();
+    this.#portRequests.delete(channel);
+  }
+
+  #fail(message: string): void {
+    this.#end({ status: 125, reason: 'error', message, outputs: {} });
+  }
+
+  /**
+   * Ends the node once: worker, locks, streams, promises.
+   *
+   * @param report - what others have to be told before its name is free
+   */
+  #end(status: ExitStatus, report?: () => Promise<void>): void {
+    if (this.#ended) return;
+    this.#ended = true;
+    this.#worker?.terminate();
+    this.#locks.releaseAll();
+    for (const channel of [...this.#portRequests.keys()]) this.#withdrawPort(channel);
+    removeEventListener('pagehide', this.#onPageHide);
+    this.#input.close();
+    this.#outputs.stdout.end();
+    this.#outputs.stderr.end();
+    this.#startedResolvers.reject(new Error(status.message ?? 'the program ended'));
+    this.#exitedResolvers.resolve(report === undefined ? status : report().then(() => status));
+  }
+}
+
+let machine: Promise<unknown> | undefined;
+
+/** Lets the page's next node take over at once what a dead one held in a network across machines. */
+function stayOneMachine(): void {
+  // Without it the next one has to wait, no more.
+  machine ??= machineId(navigator.locks).catch(() => undefined);
+}
+
+/** Where the worker gets its program from, and what the program is called by default. */
+function programSource(program: SpawnOptions['program']): {
+  readonly source: ProgramSource;
+  readonly argv0: string;
+} {
+  if (typeof program === 'string' || program instanceof URL) {
+    // A worker can spawn nodes, too, and has no document.
+    const base = typeof document === 'undefined' ? location.href : document.baseURI;
+    const { href, pathname } = new URL(program, base);
+    const source = { kind: 'url', url: href } as const;
+    return { source, argv0: /[^/]+$/.exec(pathname)?.[0] ?? 'program' };
+  }
+  const source: ProgramSource =
+    program instanceof Uint8Array
+      ? { kind: 'bytes', bytes: program }
+      : { kind: 'adapted', program };
+  return { source, argv0: 'program' };
+}

@@ -1,0 +1,231 @@
+import { NetError } from '../net/errors.ts';
+import type { SocketConstructors } from '../net/direct-sockets/direct-sockets.ts';
+import { binaryString } from './byte-strings.ts';
+import { HttpClient } from './client.ts';
+import { codingsOf, decoded } from './codings.ts';
+import { ProtocolError, type HttpResponse } from './connection.ts';
+import type { Cookies } from './cookies.ts';
+import { changeLinks, changeRefresh, type Additions } from './links.ts';
+import { allowNonce, headersOf, statusTextOf } from './response-headers.ts';
+import { belowSite } from './root-paths.ts';
+import { authority, linkOf, locationOf, originOf, siteAt, urlOf, type Site } from './sites.ts';
+
+/** What a gateway is made of. */
+export interface GatewayOptions {
+  /** The URL below which sites are; ends in `/`. */
+  readonly scope: string;
+  readonly cookies: Cookies;
+  /** The bundle of `in-page/main.ts`, which runs first in every page that may run scripts. */
+  readonly pageScript: string;
+  /** Takes part in a network. */
+  readonly join: (network: string) => Pick<SocketConstructors, 'TCPSocket'>;
+  /** Whether the pages of a site may run scripts. */
+  readonly mayRunScripts: (site: Site) => Promise<boolean>;
+}
+
+/** Why a server could not be asked, or what it answered could not be used. */
+export class GatewayError extends Error {
+  override readonly name = 'GatewayError';
+  readonly site: Site;
+  /** The errno name of the network's failure; absent when the server's answer is at fault. */
+  readonly code: string | undefined;
+
+  constructor(site: Site, cause: NetError | ProtocolError) {
+    super(cause.message, { cause });
+    this.site = site;
+    this.code = cause instanceof NetError ? cause.code : undefined;
+  }
+}
+
+/** What pages may do, scripts aside; nobody's page leads the tab away from around it. */
+const SANDBOX =
+  'sandbox allow-same-origin allow-forms allow-modals allow-downloads allow-popups allow-popups-to-escape-sandbox';
+
+/** Statuses whose responses have no body for browsers, or none that they read. */
+const bodiless = [204, 205, 301, 302, 303, 304, 307, 308];
+
+/** What the service worker knows about a request, beyond the `Request` itself. */
+export interface RequestContext {
+  /** Called when the response has been read or cancelled; not when there is none. */
+  readonly over?: () => void;
+  /** Cancels the request (default: the request's own signal). */
+  readonly signal?: AbortSignal;
+  /** The site of the page or worker that sent the request. */
+  readonly client?: Site | undefined;
+  /** The ID of the last event that a reconnecting `EventSource` has received. */
+  readonly lastEventId?: string | undefined;
+}
+
+/** Answers requests of the browser with what the servers of nodes answer. */
+export class Gateway {
+  readonly #options: GatewayOptions;
+  readonly #clients = new Map<string, HttpClient>();
+
+  constructor(options: GatewayOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Asks a site.
+   *
+   * @param path - path and query
+   * @throws GatewayError, the signal's reason
+   */
+  async fetch(
+    site: Site,
+    path: string,
+    request: Request,
+    context: RequestContext = {},
+  ): Promise<Response> {
+    const { over = () => undefined, signal = request.signal } = context;
+    const { cookies, mayRunScripts } = this.#options;
+    const hasBody = request.method !== 'GET' && request.method !== 'HEAD';
+    // A blob, since most small servers want to know the length before they take an upload.
+    const body = hasBody ? await request.blob() : undefined;
+    const headers = this.#headersFor(site, request, context);
+    const usesCookies = request.credentials !== 'omit';
+    const cookie = usesCookies ? await cookies.get(site, path) : '';
+    if (cookie !== '') headers.set('cookie', cookie);
+    if (body !== undefined) headers.set('content-length', String(body.size));
+    let response: HttpResponse;
+    try {
+      response = await this.#clientOf(site).fetch(
+        {
+          method: request.method,
+          target: path,
+          headers: [...headers].map(([name, value]) => [capitalized(name), value]),
+          body,
+          signal,
+          isNavigation: request.mode === 'navigate',
+        },
+        over,
+      );
+    } catch (error) {
+      if (error instanceof NetError || error instanceof ProtocolError) {
+        throw new GatewayError(site, error);
+      }
+      throw error;
+    }
+    const setCookie = response.headers.filter(([name]) => name.toLowerCase() === 'set-cookie');
+    try {
+      if (usesCookies)
+        await cookies.set(
+          site,
+          path,
+          setCookie.map(([, value]) => value),
+        );
+      const scripts = await mayRunScripts(site);
+      signal.throwIfAborted();
+      return this.#responseOf(site, path, request, response, scripts);
+    } catch (error) {
+      // Nobody will read it, and its connection would count as busy for ever.
+      response.body.cancel().catch(() => undefined);
+      throw error instanceof ProtocolError ? new GatewayError(site, error) : error;
+    }
+  }
+
+  #clientOf(site: Site): HttpClient {
+    const { network, host, port } = site;
+    const key = urlOf('', site);
+    let client = this.#clients.get(key);
+    if (client === undefined) {
+      client = new HttpClient(() => new (this.#options.join(network).TCPSocket)(host, port));
+      this.#clients.set(key, client);
+    }
+    return client;
+  }
+
+  /** The browser adds some headers only behind service workers, for its own servers. */
+  #headersFor(site: Site, request: Request, { client, lastEventId }: RequestContext): Headers {
+    const headers = new Headers(request.headers);
+    const { scope } = this.#options;
+    const referrer =
+      client === undefined
+        ? request.referrer
+        : belowSite({ scope, siteUrl: urlOf(scope, client) }, request.referrer);
+    const from = siteAt(scope, referrer);
+    if (lastEventId !== undefined && lastEventId !== '') {
+      headers.set('last-event-id', binaryString(new TextEncoder().encode(lastEventId)));
+    }
+    if (from?.path !== undefined) headers.set('referer', originOf(from.site) + from.path);
+    if (request.method !== 'GET' && request.method !== 'HEAD') {
+      headers.set('origin', from === undefined ? 'null' : originOf(from.site));
+    }
+    headers.set('host', authority(site.host, site.port));
+    headers.set('accept-encoding', 'identity');
+    if (!headers.has('user-agent')) headers.set('user-agent', navigator.userAgent);
+    if (!headers.has('accept-language')) {
+      headers.set('accept-language', navigator.languages.join(','));
+    }
+    return headers;
+  }
+
+  #responseOf(
+    site: Site,
+    path: string,
+    request: Request,
+    response: HttpResponse,
+    scripts: boolean,
+  ): Response {
+    const isNavigation = request.mode === 'navigate';
+    const headers = headersOf(response, !isNavigation && request.destination === '');
+    const location = headers.get('location');
+    if (location !== null)
+      headers.set('location', locationOf(this.#options.scope, site, path, location));
+    const toLink = (link: string): string => linkOf(this.#options.scope, site, link);
+    const refresh = headers.get('refresh');
+    if (refresh !== null) headers.set('refresh', changeRefresh(refresh, toLink));
+    headers.append('content-security-policy', scripts ? `${SANDBOX} allow-scripts` : SANDBOX);
+    // All nodes have the same URL for a root path, so the browser's memory cache would mix them up.
+    if (request.destination !== '' && !request.url.startsWith(this.#options.scope)) {
+      headers.set('cache-control', 'no-store');
+    }
+    const { status } = response;
+    let body = bodiless.includes(status) ? null : response.body;
+    const codings = codingsOf(response.headers);
+    const isEmpty = request.method === 'HEAD' || headers.get('content-length') === '0';
+    if (body !== null && !isEmpty && codings.length > 0) {
+      body = decoded(body, codings);
+      headers.delete('content-encoding');
+      headers.delete('content-length');
+    }
+    if (body !== null && isNavigation && isPage(status, headers)) {
+      headers.delete('content-length');
+      // The added script is not well-formed XML, so it would break an XHTML page.
+      const adds = scripts && /^\s*text\/html/i.test(headers.get('content-type') ?? '');
+      body = changeLinks(body, toLink, adds ? this.#additionsFor(site, headers) : undefined);
+    }
+    // Its connection is free only when it has been read.
+    if (body === null) response.body.pipeTo(new WritableStream()).catch(() => undefined);
+    return new Response(body, { status, statusText: statusTextOf(response), headers });
+  }
+
+  /** The scripts that are added to a page. Changes its policies so that they may run. */
+  #additionsFor(site: Site, headers: Headers): Additions {
+    const { scope, pageScript } = this.#options;
+    const nonce = crypto.randomUUID();
+    for (const name of ['content-security-policy', 'content-security-policy-report-only']) {
+      const policies = headers.get(name);
+      if (policies !== null) headers.set(name, allowNonce(policies, nonce));
+    }
+    const imports = { '/': urlOf(scope, site), [scope]: scope };
+    return {
+      script: `<script nonce="${nonce}" data-site="${urlOf(scope, site)}" data-scope="${scope}">${pageScript}</script>`,
+      importMap: `<script nonce="${nonce}" type="importmap">${JSON.stringify({ imports })}</script>`,
+    };
+  }
+}
+
+/** Whether a response is a whole page that is to be shown. */
+function isPage(status: number, headers: Headers): boolean {
+  return (
+    status !== 206 &&
+    /^\s*(text\/html|application\/xhtml\+xml)\b/i.test(headers.get('content-type') ?? '') &&
+    !/^\s*attachment\b/i.test(headers.get('content-disposition') ?? '')
+  );
+}
+
+/** Browsers write `Content-Length`, and small servers look for just that. */
+function capitalized(name: string): string {
+  return name.replace(/(^|-)[a-z]/g, (start) => start.toUpperCase());
+}

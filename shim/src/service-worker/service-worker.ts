@@ -1,0 +1,174 @@
+/**
+ * The entry of the service worker that gives nodes URLs: `Network.url` registers it, below its own
+ * address at `node/`, and the browser starts it for each request from there, and ends it when it has
+ * been idle for a while. Its connections end with it, and are made anew.
+ */
+import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
+import { reachByCarrier } from '../net/carrier/reach.ts';
+import { readDirectory } from '../net/directory/directory.ts';
+import { WebLocks } from '../net/directory/locks.ts';
+import { joiningSockets, type JoiningSockets } from '../page/sockets.ts';
+import { cachedCookies, Cookies } from './cookies.ts';
+import { errorResponse, explain } from './error-page.ts';
+import { Gateway, GatewayError } from './gateway.ts';
+import { askLastEventId, type Client } from './last-event-id.ts';
+import { ReplayGuard } from './replays.ts';
+import { Session } from './session.ts';
+import { isForeignForm, scriptsLock, siteAt, type Site } from './sites.ts';
+
+/** What a service worker has that the library's types, which are a window's, lack. */
+interface ServiceWorkerScope {
+  readonly registration: ServiceWorkerRegistration;
+  readonly clients: {
+    claim(): Promise<void>;
+    get(id: string): Promise<Client | undefined>;
+    matchAll(options: { includeUncontrolled: boolean }): Promise<readonly Client[]>;
+  };
+  skipWaiting(): Promise<void>;
+  addEventListener(
+    type: 'install' | 'activate' | 'message',
+    listener: (event: ExtendableEvent) => void,
+  ): void;
+  addEventListener(type: 'fetch', listener: (event: FetchEvent) => void): void;
+}
+
+interface ExtendableEvent extends Event {
+  waitUntil(work: Promise<unknown>): void;
+}
+
+interface FetchEvent extends ExtendableEvent {
+  readonly request: Request;
+  readonly clientId: string;
+  readonly resultingClientId: string;
+  respondWith(response: Promise<Response>): void;
+}
+
+/** The bundle of `in-page/main.ts`; `tools/service-worker.mjs` defines it. */
+declare const PAGE_SCRIPT: string;
+
+/**
+ * How long a response extends its event. Chromium stops a worker whose event lasts five minutes, but
+ * otherwise lets it run while a body is streaming. Firefox relies on the messages of `page/site.ts`.
+ */
+const MAX_EVENT_MS = 4 * 60_000;
+
+// cast: this module is only ever a service worker's.
+const worker = self as unknown as ServiceWorkerScope;
+const { scope } = worker.registration;
+
+const networks = new Map<string, JoiningSockets>();
+
+const session = new Session(async () =>
+  (await worker.clients.matchAll({ includeUncontrolled: true })).map(({ id }) => id),
+);
+
+const replays = new ReplayGuard(scope);
+
+const gateway = new Gateway({
+  scope,
+  cookies: new Cookies({ persistent: cachedCookies, session: session.store }),
+  pageScript: PAGE_SCRIPT,
+  join(name) {
+    let joined = networks.get(name);
+    if (joined === undefined) {
+      joined = joiningSockets(name, (locks) =>
+        Promise.resolve(reachByCarrier(broadcastChannelCarrier, locks)),
+      );
+      networks.set(name, joined);
+    }
+    return joined;
+  },
+  async mayRunScripts(site) {
+    const { held = [] } = await navigator.locks.query();
+    return held.some(({ name }) => name === scriptsLock(site));
+  },
+});
+
+/** What gives up requests that have no response yet, and the id of the page that each is for. */
+const unanswered = new Map<AbortController, string>();
+
+/** Gives up what pages wanted that have gone: browsers do not abort the signals of such requests. */
+async function giveUpOrphans(): Promise<void> {
+  for (const [controller, id] of unanswered) {
+    if ((await worker.clients.get(id)) === undefined) controller.abort();
+  }
+}
+
+async function respond(event: FetchEvent, site: Site, path: string): Promise<Response> {
+  const { request, clientId } = event;
+  const { promise: over, resolve } = Promise.withResolvers<undefined>();
+  // Browsers take a worker for idle while a response is still on its way, unless told.
+  const limit = setTimeout(resolve, MAX_EVENT_MS);
+  event.waitUntil(over.then(() => clearTimeout(limit)));
+  if (request.mode === 'navigate') event.waitUntil(session.recordPages(event.resultingClientId));
+  const controller = new AbortController();
+  try {
+    await giveUpOrphans();
+    // What a page sends with `keepalive` is to outlast it.
+    const isForPage = request.mode !== 'navigate' && !request.keepalive;
+    const client = await worker.clients.get(clientId);
+    if (isForPage && client !== undefined) unanswered.set(controller, clientId);
+    const context = {
+      over: () => resolve(undefined),
+      signal: controller.signal,
+      client: siteAt(scope, client?.url ?? '')?.site,
+      lastEventId: client && (await askLastEventId(client, request)),
+    };
+    return await replays.once(request, clientId, () => gateway.fetch(site, path, request, context));
+  } catch (error) {
+    resolve(undefined);
+    if (!(error instanceof GatewayError)) throw error;
+    const directory = await readDirectory(new WebLocks(navigator.locks), site.network);
+    return errorResponse(502, request, explain(error, directory));
+  } finally {
+    unanswered.delete(controller);
+  }
+}
+
+/** Answers a request for a URL below the scope. */
+function answer(event: FetchEvent): Promise<Response> {
+  const { request } = event;
+  const found = siteAt(scope, request.url);
+  if (found === undefined) {
+    const why = {
+      cause: `${request.url} is not a node URL.`,
+      remedy: `A node URL has the form ${scope}NETWORK/NAME:PORT/PATH.`,
+    };
+    return Promise.resolve(errorResponse(404, request, why));
+  }
+  if (isForeignForm(scope, request)) {
+    const why = {
+      cause: 'This form came from another site, or from a page that sends no referrer.',
+      remedy: `Submit it from a page on ${new URL(scope).origin} that does not set “Referrer-Policy: no-referrer”.`,
+    };
+    return Promise.resolve(errorResponse(403, request, why));
+  }
+  if (found.path !== undefined) return respond(event, found.site, found.path);
+  // So that the relative links of its page are those below it.
+  const url = new URL(request.url);
+  url.pathname += '/';
+  return Promise.resolve(Response.redirect(url, 308));
+}
+
+/**
+ * Answers what a site's page asks its own server for by an absolute path, such as `/style.css`: in the
+ * browser that is outside the site.
+ */
+async function answerClient(event: FetchEvent): Promise<Response> {
+  const { request, clientId } = event;
+  const client = await worker.clients.get(clientId);
+  const found = siteAt(scope, client?.url ?? '') ?? siteAt(scope, request.referrer);
+  if (found === undefined) return fetch(request);
+  const { pathname, search } = new URL(request.url);
+  return respond(event, found.site, pathname + search);
+}
+
+worker.addEventListener('install', (event) => event.waitUntil(worker.skipWaiting()));
+worker.addEventListener('activate', (event) => event.waitUntil(worker.clients.claim()));
+// Pages send messages to keep the worker running.
+worker.addEventListener('message', (event) => event.waitUntil(session.recordPages()));
+worker.addEventListener('fetch', (event) => {
+  const { url } = event.request;
+  if (url.startsWith(scope)) event.respondWith(answer(event));
+  else if (new URL(url).origin === location.origin) event.respondWith(answerClient(event));
+});

@@ -1,0 +1,121 @@
+/**
+ * Which URL is whose: `SCOPE/NETWORK/HOST:PORT/PATH` is what the node HOST of the network serves at
+ * `http://HOST:PORT/PATH`.
+ */
+import { hostNumber, parseAddress } from '../net/address.ts';
+import { isName, resourceName } from '../net/directory/directory.ts';
+
+/** What a node serves on one port. */
+export interface Site {
+  readonly network: string;
+  /** A name or an address; an IPv6 address without brackets. */
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The port that URLs leave out. */
+const HTTP_PORT = 80;
+
+/** The site's address as its own program knows it, such as `http://web:8080`. */
+export function originOf({ host, port }: Site): string {
+  return `http://${authority(host, port)}`;
+}
+
+/** `HOST:PORT`, without the port when it is HTTP's own, as in the header `Host`. */
+export function authority(host: string, port: number): string {
+  const name = host.includes(':') ? `[${host}]` : host;
+  return port === HTTP_PORT ? name : `${name}:${port}`;
+}
+
+/** The site's URL below a scope; it ends in `/`. */
+export function urlOf(scope: string, { network, host, port }: Site): string {
+  const name = host.includes(':') ? `[${host}]` : host;
+  return `${scope}${network}/${name}:${port}/`;
+}
+
+/** The lock that is held while the pages of a site may run scripts. */
+export function scriptsLock({ network, host, port }: Site): string {
+  return resourceName('scripts', network, `${host}:${port}`);
+}
+
+/**
+ * The site that a URL below a scope belongs to, and the path there, with the query.
+ *
+ * @returns undefined for a URL that is no site's; the path is undefined when it lacks its first `/`
+ */
+export function siteAt(
+  scope: string,
+  url: string,
+): { readonly site: Site; readonly path: string | undefined } | undefined {
+  if (!url.startsWith(scope)) return undefined;
+  const [address = ''] = url.slice(scope.length).split('#');
+  const parts = /^([^/?]+)\/(\[[^/?\]]+\]|[^/?:]+)(?::(\d{1,5}))?([/?][^]*)?$/.exec(address);
+  if (parts === null) return undefined;
+  const [, network = '', host = '', port, path] = parts;
+  if (!isName(network)) return undefined;
+  const site = {
+    network,
+    host: host.replace(/^\[|\]$/g, ''),
+    port: port === undefined ? HTTP_PORT : Number(port),
+  };
+  if (site.port < 1 || site.port > 0xffff) return undefined;
+  return { site, path: path?.startsWith('/') === true ? path : undefined };
+}
+
+/**
+ * Whether a request is a form of another site, which could change something in a node. Browsers tell
+ * service workers by the referrer alone; a page that hides it is taken for another site's.
+ */
+export function isForeignForm(
+  scope: string,
+  { mode, method, referrer }: Pick<Request, 'mode' | 'method' | 'referrer'>,
+): boolean {
+  if (mode !== 'navigate' || method === 'GET' || method === 'HEAD') return false;
+  return !referrer.startsWith(new URL('/', scope).href);
+}
+
+/**
+ * Where a `Location` of a site's response leads in the browser: to the site itself, to another of its
+ * network, or out of it.
+ */
+export function locationOf(scope: string, site: Site, path: string, location: string): string {
+  const base = `${originOf(site)}${path}`;
+  if (!URL.canParse(location, base)) return location;
+  const { protocol, hostname, port, pathname, search, hash } = new URL(location, base);
+  const host = hostname.replace(/^\[|\]$/g, '');
+  if (protocol !== 'http:' || !isInside(site, host)) return location;
+  const target = {
+    network: site.network,
+    host: isLoopback(host) ? site.host : host,
+    port: port === '' ? HTTP_PORT : Number(port),
+  };
+  return urlOf(scope, target) + pathname.slice(1) + search + hash;
+}
+
+/**
+ * Where a link of a site's page leads in the browser, as {@link locationOf}: a path from the top, or an
+ * address of the network, is below that site's URL. Other links are right as they are.
+ */
+export function linkOf(scope: string, site: Site, link: string): string {
+  // A path that begins with two slashes names another server.
+  const parts = /^\s*(http:\/\/[^/?#\s]+|(?=\/(?![/\\])))([^]*)$/i.exec(link);
+  if (parts === null) return link;
+  const [, origin = '', path = ''] = parts;
+  const address = `${origin}/`;
+  const located = locationOf(scope, site, '/', address);
+  return located === address ? link : located + path.replace(/^\//, '');
+}
+
+/** Whether a host is one of the site's network. */
+function isInside({ network, host: own }: Site, host: string): boolean {
+  const address = parseAddress(host);
+  if (host === own || isLoopback(host)) return true;
+  return address === undefined
+    ? isName(host) || host.endsWith(`.${network}.internal`)
+    : hostNumber(address) !== undefined;
+}
+
+/** Whether a program means itself by this host. */
+function isLoopback(host: string): boolean {
+  return host === 'localhost' || host === '::1' || host.startsWith('127.');
+}

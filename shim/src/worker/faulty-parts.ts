@@ -1,0 +1,102 @@
+import { checkStoreFaults, FaultyStore, type Store, type StoreFaults } from '../disk/index.ts';
+import type { Carrier } from '../net/carrier/carrier.ts';
+import { checkPlan, withAddresses } from '../net/carrier/fault-plan.ts';
+import { FaultyCarrier } from '../net/carrier/faulty.ts';
+import { readDirectory } from '../net/directory/directory.ts';
+import { WebLocks } from '../net/directory/locks.ts';
+import { FaultGroup, type FaultNews, type NodeFaultPlan } from '../common/fault-group.ts';
+
+/** A node's carrier and stores that obey every `Faults` of its network. */
+export class FaultyParts {
+  readonly carrier: FaultyCarrier;
+  readonly #network: string;
+  readonly #group: FaultGroup;
+  readonly #locks = new WebLocks(navigator.locks);
+  readonly #stores = new Map<string, FaultyStore>();
+  /** What is wrong, by who made it so. */
+  readonly #plans = new Map<string, NodeFaultPlan>();
+  #obeyed: Promise<void> = Promise.resolve();
+
+  private constructor(network: string, carrier: Carrier) {
+    this.#network = network;
+    this.carrier = new FaultyCarrier(carrier, { network });
+    this.#group = new FaultGroup(network, true, (from, news) => this.#act(from, news));
+  }
+
+  /** Resolves once the faults there are now count. */
+  static async create(network: string, carrier: Carrier): Promise<FaultyParts> {
+    const parts = new FaultyParts(network, carrier);
+    await parts.announce();
+    return parts;
+  }
+
+  /** The store with the faults of its disk put in. */
+  store(store: Store): Store {
+    const faulty = new FaultyStore(store);
+    this.#stores.set(store.name, faulty);
+    this.#inject();
+    return faulty;
+  }
+
+  /**
+   * Says that the node has joined its network; resolves once the faults that name it count, here and
+   * in all other nodes.
+   */
+  async announce(): Promise<void> {
+    await this.#obey();
+    await this.#group.tell({ type: 'joined' });
+  }
+
+  /** Ends the obedience; the faults stay as they are. */
+  close(): void {
+    this.#group.leave();
+  }
+
+  #act(from: string, news: FaultNews): Promise<void> {
+    if (news.type === 'plan') {
+      if (!isPlan(news.plan)) return Promise.resolve();
+      if (!this.#plans.has(from)) {
+        this.#group.watch(from, () => {
+          this.#plans.delete(from);
+          void this.#obey();
+        });
+      }
+      this.#plans.set(from, news.plan);
+    }
+    return this.#obey();
+  }
+
+  /** Makes the plans count, with the names that the nodes have now. One after the other. */
+  #obey(): Promise<void> {
+    this.#obeyed = this.#obeyed.then(async () => {
+      const { nodes } = await readDirectory(this.#locks, this.#network);
+      const plans = [...this.#plans.values()];
+      const links = plans.flatMap((plan) => plan.links);
+      const frozen = plans.flatMap((plan) => plan.frozen);
+      this.carrier.apply(withAddresses({ links, frozen }, nodes));
+      this.#inject();
+    });
+    return this.#obeyed;
+  }
+
+  #inject(): void {
+    for (const [name, store] of this.#stores) {
+      const faults: StoreFaults = {};
+      for (const { disks } of this.#plans.values()) Object.assign(faults, disks[name]);
+      store.inject(faults);
+    }
+  }
+}
+
+/** Whether what arrived is a plan: any script of the origin can post on the group's channel. */
+function isPlan(value: unknown): value is NodeFaultPlan {
+  try {
+    checkPlan(value);
+    const { disks } = value as Partial<NodeFaultPlan>;
+    if (typeof disks !== 'object') return false;
+    for (const faults of Object.values(disks)) checkStoreFaults(faults);
+    return true;
+  } catch {
+    return false;
+  }
+}

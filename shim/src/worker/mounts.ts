@@ -1,0 +1,136 @@
+import { DiskError, findInode, listTree, readFile, writeFiles, type Disk } from '../disk/index.ts';
+
+/** Symbolic links followed in one path, as on Linux. */
+const MAX_LINKS_FOLLOWED = 40;
+
+/** Whether a file is WebAssembly or a script. */
+function isExecutable(bytes: Uint8Array): boolean {
+  const start = String.fromCharCode(...bytes.subarray(0, 4));
+  return start === '\0asm' || start.startsWith('#!');
+}
+
+/** A disk in the program's file tree. */
+export interface MountedDisk {
+  /** Absolute, without a trailing slash but for `/` itself. */
+  readonly path: string;
+  readonly disk: Disk;
+  readonly readOnly: boolean;
+}
+
+/** The disks of one node: the one at `/` and those mounted below. */
+export class Mounts {
+  /** In the order given, `/` first. */
+  readonly all: readonly MountedDisk[];
+
+  /** @param all - the one at `/` first */
+  constructor(all: readonly MountedDisk[]) {
+    this.all = all;
+  }
+
+  /** Makes the directories that the disks are mounted on, so that listings show them. */
+  async makeMountPoints(): Promise<void> {
+    const nothing = new Uint8Array(0);
+    for (const { path } of this.all.slice(1)) {
+      const { disk, below, readOnly } = this.#find(path.slice(0, path.lastIndexOf('/')) || '/');
+      const name = path.slice(path.lastIndexOf('/') + 1);
+      // What is read-only must not be changed; the mount is there without its directory.
+      if (!readOnly && !disk.readOnly) await writeFiles(disk, { [`${below}/${name}/`]: nothing });
+    }
+  }
+
+  /**
+   * Writes files by absolute guest path, each on the disk it belongs to. They come without modes, so
+   * their contents decide which become executable.
+   */
+  async write(files: Readonly<Record<string, Uint8Array>>): Promise<void> {
+    for (const [path, bytes] of Object.entries(files)) {
+      const { disk, below } = this.#find(this.#follow(path));
+      await writeFiles(disk, { [below]: bytes });
+      if (!isExecutable(bytes)) continue;
+      const inode = findInode(disk, below);
+      disk.setPermissions(inode, inode.mode | 0o111, inode.uid, inode.gid);
+    }
+  }
+
+  /**
+   * Reads back files, and directories with all below them, by absolute guest path. What does not
+   * exist is left out: a program need not have made what it was expected to make.
+   */
+  async read(paths: readonly string[]): Promise<(readonly [string, Uint8Array])[]> {
+    const found: (readonly [string, Uint8Array])[] = [];
+    for (const path of paths) {
+      const { disk, below } = this.#find(this.#follow(path));
+      let tree;
+      try {
+        tree = listTree(disk, below);
+      } catch (error) {
+        if (error instanceof DiskError && error.code === 'ENOENT') continue;
+        throw error;
+      }
+      for (const { path: inside, inode } of tree) {
+        const suffix = inside === '' ? '' : `/${inside}`;
+        const name = path.replace(/\/$/, '') + suffix;
+        if (inode.type === 'file') found.push([name, await readFile(disk, below + suffix)]);
+        else if (inode.type === 'directory') found.push([`${name}/`, new Uint8Array(0)]);
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Writes everything back and gives all disks up.
+   *
+   * @throws the first failure, after the other disks are closed too
+   */
+  async close(): Promise<void> {
+    const closed = await Promise.allSettled(this.all.map(({ disk }) => disk.close()));
+    for (const result of closed) if (result.status === 'rejected') throw result.reason;
+  }
+
+  /** The path without its symbolic links, which may lead from one disk to another. */
+  #follow(path: string): string {
+    const rest = path.split('/').reverse();
+    let done = '';
+    let links = 0;
+    for (let name = rest.pop(); name !== undefined; name = rest.pop()) {
+      if (name === '' || name === '.') continue;
+      const next = name === '..' ? done.replace(/\/[^/]*$/, '') : `${done}/${name}`;
+      const target = this.#targetOf(next);
+      if (target === undefined) {
+        done = next;
+        continue;
+      }
+      if (++links > MAX_LINKS_FOLLOWED) {
+        throw new DiskError('ELOOP', `too many symbolic links in "${path}"`);
+      }
+      if (target.startsWith('/')) done = '';
+      rest.push(...target.split('/').reverse());
+    }
+    if (links === 0) return path;
+    return path.endsWith('/') || done === '' ? `${done}/` : done;
+  }
+
+  /** Undefined unless the path names a symbolic link. */
+  #targetOf(path: string): string | undefined {
+    const { disk, below } = this.#find(path);
+    try {
+      const inode = findInode(disk, below, 'keep');
+      return inode.type === 'symlink' ? inode.target : undefined;
+    } catch (error) {
+      // The operation on the whole path reports it.
+      if (error instanceof DiskError) return undefined;
+      throw error;
+    }
+  }
+
+  /** The disk that a path is on, and the path from that disk's root, with a leading slash. */
+  #find(path: string): MountedDisk & { readonly below: string } {
+    let best = this.all[0];
+    for (const mount of this.all.slice(1)) {
+      const within = path === mount.path || path.startsWith(`${mount.path}/`);
+      if (within && mount.path.length > (best?.path.length ?? 0)) best = mount;
+    }
+    if (best === undefined) throw new Error('a node has a disk at /');
+    return { ...best, below: best.path === '/' ? path : path.slice(best.path.length) || '/' };
+  }
+}

@@ -1,0 +1,256 @@
+/**
+ * The entry of a node's worker: makes the parts from the start message, runs the program, reports
+ * the end. The page ends the worker.
+ */
+import { diskStorage, MemoryStore, openDisk, supportsLogs, type Disk } from '../disk/index.ts';
+import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
+import type { Reach } from '../net/carrier/reach.ts';
+import { Stack } from '../net/stack.ts';
+import { Outside } from '../wasi/outside.ts';
+import { loadProgram, type Program } from '../wasi/program.ts';
+import { FaultyParts } from './faulty-parts.ts';
+import { Mounts } from './mounts.ts';
+import {
+  CONSOLE_WINDOW,
+  STREAM_WINDOW,
+  type FromWorker,
+  type NamedNode,
+  type ProgramSource,
+  type StartMessage,
+  type ToWorker,
+} from '../common/protocol.ts';
+import { answerProcessQuestions } from '../common/process-questions.ts';
+import { reachOf } from '../common/reach.ts';
+import { RemoteLocks } from './remote-locks.ts';
+import { RemotePorts } from './remote-ports.ts';
+import { runNode } from './run-node.ts';
+import { sharePorts } from './shared-ports.ts';
+import { PostedOutput, ReceivedInput } from './streams.ts';
+
+const post = (message: FromWorker, transfer: Transferable[] = []): void => {
+  // The library's types are those of a window, whose postMessage takes this second form too.
+  postMessage(message, { transfer });
+};
+
+/** A node under way in this worker. */
+class WorkerNode {
+  readonly #locks = new RemoteLocks(post, navigator.locks);
+  readonly #ports = new RemotePorts(post);
+  readonly #outside = new Outside((claims) => {
+    if (claims.rawTerminal) this.#outputs.stdout.joinWrites();
+    post({ type: 'claims', claims });
+  });
+  readonly #stdin: ReceivedInput;
+  readonly #outputs: { readonly stdout: PostedOutput; readonly stderr: PostedOutput };
+  #mounts: Mounts | undefined;
+
+  constructor(start: StartMessage) {
+    const output = (stream: 'stdout' | 'stderr', window: number): PostedOutput =>
+      new PostedOutput((bytes) => {
+        post({ type: 'output', stream, bytes }, [bytes.buffer]);
+      }, window);
+    this.#outputs = {
+      stdout: output('stdout', start.console === undefined ? STREAM_WINDOW : CONSOLE_WINDOW),
+      stderr: output('stderr', STREAM_WINDOW),
+    };
+    this.#stdin = new ReceivedInput((bytes) => {
+      post({ type: 'stdin-credit', bytes });
+    }, STREAM_WINDOW);
+    if (start.console !== undefined) this.#outside.resize(start.console.size);
+    if (start.console?.isRaw === true) this.#outside.reportRawTerminal();
+    void this.#run(start);
+  }
+
+  receive(message: Exclude<ToWorker, StartMessage>): void {
+    switch (message.type) {
+      case 'stdin':
+        this.#stdin.push(message.bytes);
+        break;
+      case 'stdin-end':
+        this.#stdin.end();
+        break;
+      case 'signal':
+        this.#outside.signal(message.number);
+        break;
+      case 'resize':
+        this.#outside.resize(message.size);
+        break;
+      case 'credit':
+        this.#outputs[message.stream].grant(message.bytes);
+        break;
+      case 'output-closed':
+        this.#outputs[message.stream].close();
+        break;
+      case 'lock-result':
+        this.#locks.settle(message.id, message.held);
+        break;
+      case 'port':
+        this.#ports.settle(message.channel, message.port);
+        break;
+      case 'flush':
+        // Best effort by design: the worker is being ended, nobody is there to be told of a failure.
+        for (const { disk } of this.#mounts?.all ?? []) disk.flush().catch(() => undefined);
+        break;
+    }
+  }
+
+  async #run({ program, node, files, natsUrl }: StartMessage): Promise<void> {
+    const { trace, network } = node;
+    const reaching = reachOf(node.carrier ?? 'broadcastchannel', {
+      ...{ network, natsUrl },
+      locks: this.#locks,
+      broker: this.#ports,
+      // The console of a worker is invisible on the command line.
+      warn: (message) => {
+        console.warn(message);
+        const { stderr } = this.#outputs;
+        const line = new TextEncoder().encode(`${message}\n`);
+        if ((stderr.room() ?? 0) >= line.length) stderr.write(line);
+      },
+    });
+    // Whatever comes of it, joining tells.
+    const carrierOrNone = reaching.then(
+      ({ carrier }) => carrier,
+      () => broadcastChannelCarrier,
+    );
+    const faults =
+      node.faults === true ? await FaultyParts.create(network, await carrierOrNone) : undefined;
+    const mounts = openMounts(node, faults);
+    mounts.then(
+      (opened) => (this.#mounts = opened),
+      () => undefined,
+    );
+    const { outcome, outputs } = await runNode({
+      program: fetchProgram(program),
+      mounts,
+      stack: this.#join(node, reaching, faults),
+      cli: {
+        args: [node.argv0, ...node.args],
+        // The kernel takes its host name from this variable, which containers have, too.
+        env: Object.entries({
+          ...(node.name !== undefined && { HOSTNAME: node.name }),
+          ...node.env,
+        }),
+        cwd: '/',
+        stdin: this.#stdin,
+        ...this.#outputs,
+        terminals: node.terminal,
+      },
+      outside: this.#outside,
+      trace: trace && { packages: trace, write: (line) => post({ type: 'trace', line }) },
+      files,
+      outputs: node.outputs,
+      onstarted: (name, ip) => {
+        answerProcessQuestions(network, name, () => this.#outside.listProcesses());
+        post({ type: 'started', name, ip });
+      },
+    });
+    faults?.close();
+    await reaching.then(
+      (reach) => reach.close(),
+      () => undefined,
+    );
+    post({ type: 'ended', outcome, outputs });
+  }
+
+  async #join(node: NamedNode, reaching: Promise<Reach>, faults?: FaultyParts): Promise<Stack> {
+    const { network, name, ip, domain, policy, gateway, connect = [] } = node;
+    const { carrier, locks } = await reaching;
+    const stack = await Stack.create({
+      ...{ network, name, ip, domain, policy },
+      outside: gateway === undefined ? undefined : { gateway, connect },
+      carrier: faults?.carrier ?? carrier,
+      locks,
+    });
+    await faults?.announce();
+    return stack;
+  }
+}
+
+/** Opens all disks of a node, or none. */
+async function openMounts(node: NamedNode, faults?: FaultyParts): Promise<Mounts> {
+  const choices = [{ path: '/', disk: node.disk, readOnly: false }, ...node.mounts];
+  if (node.storage === 'opfs' && !supportsLogs()) {
+    console.warn(
+      "backtab: this browser has no origin private file system for storage: 'opfs', so fsync " +
+        'writes to IndexedDB, which is slower; remove the option or use another browser',
+    );
+  }
+  const opening = await Promise.allSettled(
+    choices.map(({ disk }) => openNodeDisk(disk, node, faults)),
+  );
+  const opened: { path: string; disk: Disk; readOnly: boolean }[] = [];
+  let failure: PromiseRejectedResult | undefined;
+  for (const [index, { path, readOnly }] of choices.entries()) {
+    const result = opening[index];
+    if (result?.status === 'fulfilled') opened.push({ path, disk: result.value, readOnly });
+    else failure ??= result;
+  }
+  if (failure === undefined) return new Mounts(opened);
+  await Promise.allSettled(opened.map((mount) => mount.disk.close()));
+  throw failure.reason;
+}
+
+/** How long opening a disk may take before the page is told, in ms; then it is told as often. */
+const NOTICEABLE_MS = 500;
+
+/** @param disk - its name in the node's network; without one it is in memory */
+async function openNodeDisk(
+  disk: string | undefined,
+  node: NamedNode,
+  faults: FaultyParts | undefined,
+): Promise<Disk> {
+  const { cacheSize, durability = 'strict', storage } = node;
+  if (disk === undefined) return openDisk(new MemoryStore(), { cacheSize });
+  const name = `${node.network}/${disk}`;
+  const owner = node.name ?? node.argv0;
+  const store = diskStorage().store(name, owner, { log: storage === 'opfs' });
+  let read = 0;
+  const onprogress = (part: number): void => void (read = part);
+  const notice = setInterval(() => {
+    const message =
+      read === 0
+        ? `waiting for disk "${name}"`
+        : `reading disk "${name}": ${Math.round(read * 100)} %`;
+    post({ type: 'progress', message });
+  }, NOTICEABLE_MS);
+  try {
+    const options = { durability, cacheSize, owner, onprogress };
+    return await openDisk(faults?.store(store) ?? store, options);
+  } finally {
+    clearInterval(notice);
+  }
+}
+
+async function fetchProgram(source: ProgramSource): Promise<Program> {
+  switch (source.kind) {
+    case 'bytes':
+      // cast: bytes that were posted between threads lie in a buffer of their own, not a shared one.
+      return loadProgram(source.bytes as Uint8Array<ArrayBuffer>);
+    case 'adapted':
+      return loadProgram(source.program);
+    case 'url': {
+      const response = await fetch(source.url);
+      if (!response.ok) {
+        throw new Error(
+          `the program ${source.url} cannot be fetched: HTTP ${response.status}; check its URL`,
+        );
+      }
+      return loadProgram(new Uint8Array(await response.arrayBuffer()));
+    }
+  }
+}
+
+// V8 keeps ten frames unless told; the interesting ones of a C++ program lie deeper than that.
+Error.stackTraceLimit = 50;
+
+let node: WorkerNode | undefined;
+// `self` is typed as a window; both have message events.
+self.addEventListener('message', (event: MessageEvent<ToWorker>) => {
+  const message = event.data;
+  if (message.type === 'start') node = new WorkerNode(message);
+  else node?.receive(message);
+});
+
+// Pages run this script as a shared worker, too.
+if ('onconnect' in self) sharePorts(self);
