@@ -17,7 +17,7 @@
  * Both sides create a channel by itself, at the same control message, and ids only grow; so a frame
  * for an id that was in use is late and ignored, and one for an id never used is an error.
  */
-import { FrameBatcher, splitBatch } from './frame-batcher.ts';
+import { Batcher, splitBatch } from '../../shim/src/nodejs/gateway.ts';
 
 /** Bytes that may be under way in one direction of one channel. */
 export const window = 256 * 1024;
@@ -50,12 +50,22 @@ function encodeFrame(
   type: FrameType | typeof batchType,
   channel: number,
   payload: Uint8Array,
-): Uint8Array {
+): Uint8Array<ArrayBuffer> {
   const frame = new Uint8Array(headerSize + payload.length);
   frame[0] = type;
   new DataView(frame.buffer).setUint32(1, channel, true);
   frame.set(payload, headerSize);
   return frame;
+}
+
+/** Returns what runs a function after the tasks that are queued. A browser's timers would add 4 ms. */
+function turnEnder(): (end: () => void) => void {
+  if (typeof setImmediate === 'function') return setImmediate;
+  const { port1, port2 } = new MessageChannel();
+  return (end) => {
+    port1.onmessage = end;
+    port2.postMessage(0);
+  };
 }
 
 const noPayload = new Uint8Array(0);
@@ -246,7 +256,7 @@ const frameTypes: readonly number[] = Object.values(frameType);
 /** One side of a connection; owns its channels and ends them all when the connection ends. */
 export class Multiplexer {
   readonly #transport: (message: Uint8Array) => void;
-  #batcher: FrameBatcher | undefined;
+  #batcher: Batcher | undefined;
   readonly #onControl: (message: unknown) => void;
   readonly #channels = new Map<number, Channel>();
   #highest = 0;
@@ -266,10 +276,10 @@ export class Multiplexer {
     if (this.#batcher || this.#closed) return;
     const header = encodeFrame(batchType, 0, noPayload);
     this.#transport(header);
-    this.#batcher = new FrameBatcher(header, this.#transport);
+    this.#batcher = new Batcher(header, this.#transport, turnEnder());
   }
 
-  #send(frame: Uint8Array): void {
+  #send(frame: Uint8Array<ArrayBuffer>): void {
     if (this.#batcher) this.#batcher.add(frame);
     else this.#transport(frame);
   }

@@ -28,10 +28,10 @@ export const protocolVersion = 1;
 
 /**
  * Raised with every addition that a tool uses without being asked. Revision 1 has batches of frames,
- * signals, consoles and processes. The tool names its revision in the page's address, and only then
+ * signals, consoles and processes, and revision 2 tunnels. The tool names its revision in the page's address, and only then
  * does the page name its own: older tools refuse a member that they do not know.
  */
-export const protocolRevision = 1;
+export const protocolRevision = 2;
 
 const windowSize = object({ columns: integer, rows: integer });
 export type WindowSize = ReturnType<typeof windowSize>;
@@ -61,6 +61,8 @@ const toolMessages = {
     ...nodeFields,
     /** Offers the node a console of this size; the page may answer with `raw-mode`. */
     console: optional(windowSize),
+    /** The address of a WebSocket by which the node's worker takes the clients of published ports. */
+    tunnel: optional(string),
     /** The channel that carries the program's parts and then each file. */
     contents: integer,
     stdin: integer,

@@ -15,16 +15,21 @@ export class Bridges {
   readonly #deliveries = new Set<Promise<void>>();
   #chunksDelivered = 0;
 
+  /** Makes a socket one of those that `close` ends. */
+  add(socket: Socket): void {
+    this.#sockets.add(socket);
+    socket.on('close', () => this.#sockets.delete(socket));
+    // The error's other half, the closed stream, ends the bridge.
+    socket.on('error', () => undefined);
+  }
+
   /**
    * Joins a socket to what it is to be connected with.
    *
    * @param connect - gives the other connection; the socket is reset when there is none
    */
   async join(socket: Socket, connect: () => Promise<Ends> | undefined): Promise<void> {
-    this.#sockets.add(socket);
-    socket.on('close', () => this.#sockets.delete(socket));
-    // The error's other half, the closed stream, ends the bridge.
-    socket.on('error', () => undefined);
+    this.add(socket);
     let ends;
     try {
       ends = await connect();

@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import {
   JsonError,
@@ -19,15 +20,24 @@ import {
   type ToolMessage,
   type WindowSize,
 } from '../protocol.ts';
+import { joinerOf } from './tunnel.ts';
 
 /** How long it may take to hear why a page was lost. */
 const causeKnownWithin = 10_000;
+
+/** An address at which one WebSocket may connect. */
+export interface ExpectedSocket {
+  readonly address: string;
+  readonly socket: Promise<WebSocket>;
+}
 
 /** What a node is started with besides its description. */
 export interface NodeParts {
   program: PreparedProgram;
   /** Absolute guest paths and their contents; a path that ends in `/` makes a directory. */
   files?: ReadonlyMap<string, Uint8Array>;
+  /** Whether TCP ports of the node are published. */
+  publishes?: boolean;
   /** Told what takes noticeable time before the program starts. */
   progress?: (message: string) => void;
   /** Takes the lines of the trace that the description asks for. */
@@ -66,6 +76,8 @@ export interface RemoteNode {
    * @throws ToolError when the connection is refused
    */
   connect(port: number, udp?: true): Promise<Channel>;
+  /** Joins a socket to a TCP port, or resets it, by a faster way than `connect` where there is one. */
+  readonly join?: ((socket: Socket, port: number) => void) | undefined;
 }
 
 /** Something that is done with a disk in a page, seen from the tool. */
@@ -98,6 +110,7 @@ interface NodeRecord {
 /** The tool's connection to one of its pages. */
 export class PageConnection {
   readonly #socket: WebSocket;
+  readonly #expectSocket: () => ExpectedSocket;
   readonly #multiplexer: Multiplexer;
   readonly #nodes = new Map<number, NodeRecord>();
   readonly #connects = new Map<number, Deferred<undefined>>();
@@ -112,7 +125,8 @@ export class PageConnection {
   #lost: string | undefined;
 
   /** @param socket has just been opened */
-  constructor(socket: WebSocket) {
+  constructor(socket: WebSocket, expectSocket: () => ExpectedSocket) {
+    this.#expectSocket = expectSocket;
     this.#socket = socket;
     this.#ready.promise.catch(() => undefined);
     this.#ended.promise.catch(() => undefined);
@@ -350,6 +364,10 @@ export class PageConnection {
     const files = [...(options.files ?? [])];
     const { form, parts } = options.program;
     const consoleSize = this.#revision >= 1 ? options.console?.size : undefined;
+    // Faults are made in the network, which a tunnel bypasses.
+    const hasTunnel =
+      options.publishes === true && this.#revision >= 2 && description.faults !== true;
+    const tunnel = hasTunnel ? this.#expectSocket() : undefined;
     const sized = (list: readonly (readonly [string, Uint8Array])[]) =>
       list.map(([path, bytes]) => ({ path, size: bytes.length }));
     this.#send({
@@ -357,6 +375,7 @@ export class PageConnection {
       node,
       ...description,
       ...(consoleSize && { console: consoleSize }),
+      ...(tunnel && { tunnel: tunnel.address }),
       program: { form, parts: sized(parts) },
       files: sized(files),
       contents: contents.id,
@@ -395,6 +414,7 @@ export class PageConnection {
         await answered.promise;
         return channel;
       },
+      join: tunnel && joinerOf(tunnel.socket, started.promise, exited.promise),
     };
   }
 }

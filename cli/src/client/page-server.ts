@@ -1,15 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
-import { WebSocketServer } from 'ws';
+import { WebSocketServer, type WebSocket } from 'ws';
 import { listen } from '../listen.ts';
 import { refuseUpgrade } from '../refuse-upgrade.ts';
-import { PageConnection } from './page-connection.ts';
+import { PageConnection, type ExpectedSocket } from './page-connection.ts';
 
 /** Where the tool's pages connect to: a WebSocket server of this process, on loopback. */
 export class PageServer {
   readonly #http: Server;
   readonly #port: number;
-  readonly #expected = new Map<string, (connection: PageConnection) => void>();
+  readonly #expected = new Map<string, (socket: WebSocket) => void>();
 
   private constructor(http: Server, port: number, origin: string) {
     this.#http = http;
@@ -24,9 +24,7 @@ export class PageServer {
         return;
       }
       this.#expected.delete(path);
-      sockets.handleUpgrade(request, socket, head, (client) => {
-        expected(new PageConnection(client));
-      });
+      sockets.handleUpgrade(request, socket, head, expected);
     });
   }
 
@@ -38,10 +36,18 @@ export class PageServer {
 
   /** Prepares for one page: the address to give it, and its connection once it has connected. */
   expect(): { address: string; connection: Promise<PageConnection> } {
+    const { address, socket } = this.#expectSocket();
+    const connection = socket.then(
+      (opened) => new PageConnection(opened, () => this.#expectSocket()),
+    );
+    return { address, connection };
+  }
+
+  #expectSocket(): ExpectedSocket {
     const path = `/${randomBytes(32).toString('hex')}`;
     return {
       address: `ws://127.0.0.1:${this.#port}${path}`,
-      connection: new Promise((resolve) => this.#expected.set(path, resolve)),
+      socket: new Promise((resolve) => this.#expected.set(path, resolve)),
     };
   }
 

@@ -1,11 +1,18 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { createServer, isIPv6, type AddressInfo, type Server } from 'node:net';
+import {
+  createServer,
+  isIPv6,
+  type AddressInfo,
+  type Server,
+  type Socket as TcpSocket,
+} from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode, messageOf, ToolError } from '../errors.ts';
 import { listen } from '../listen.ts';
 import type { Publication } from '../options.ts';
 import { Bridges, type Ends } from './bridges.ts';
+import type { RemoteNode } from './page-connection.ts';
 import { UdpFlows } from './udp-flows.ts';
 
 /** A published port of either protocol. */
@@ -14,6 +21,21 @@ export type Published = Pick<PublishedPort, 'serve' | 'delivered' | 'close'>;
 /** @throws ToolError when the port cannot be listened on */
 export function publish(publication: Publication): Promise<Published> {
   return (publication.udp === true ? PublishedUdpPort : PublishedPort).listen(publication);
+}
+
+/** Leads the clients of a node's published ports, listed in the order of `publications`, to it. */
+export function servePorts(
+  node: Pick<RemoteNode, 'connect' | 'join'>,
+  publications: readonly Publication[],
+  published: readonly Published[],
+): void {
+  const { join } = node;
+  publications.forEach(({ port, udp }, index) => {
+    published[index]?.serve(
+      () => node.connect(port, udp),
+      join && ((socket) => join(socket, port)),
+    );
+  });
 }
 
 function cannotListen(
@@ -34,17 +56,23 @@ export class PublishedPort {
   readonly #server: Server;
   readonly #bridges = new Bridges();
   #connect: (() => Promise<Ends>) | undefined;
+  #join: ((socket: TcpSocket) => void) | undefined;
 
   private constructor(server: Server) {
     this.#server = server;
     server.on('connection', (socket) => {
-      void this.#bridges.join(socket, () => this.#connect?.());
+      if (this.#join === undefined) {
+        void this.#bridges.join(socket, () => this.#connect?.());
+      } else {
+        this.#bridges.add(socket);
+        this.#join(socket);
+      }
     });
   }
 
   /** @throws ToolError when the port cannot be listened on */
   static async listen({ address, hostPort }: Omit<Publication, 'port'>): Promise<PublishedPort> {
-    const server = createServer({ allowHalfOpen: true });
+    const server = createServer({ allowHalfOpen: true, noDelay: true });
     try {
       await listen(server, hostPort, address);
     } catch (error) {
@@ -59,8 +87,9 @@ export class PublishedPort {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** From now on connections go where `connect` leads; before, they are reset. */
-  serve(connect: () => Promise<Ends>): void {
+  /** From now on connections go to `join`, or else where `connect` leads; before, they are reset. */
+  serve(connect: () => Promise<Ends>, join?: (socket: TcpSocket) => void): void {
+    this.#join = join;
     this.#connect = connect;
   }
 

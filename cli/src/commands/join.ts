@@ -41,7 +41,12 @@ async function expose(node: NativeNode, { port, hostPort }: Exposure): Promise<B
   const listener = await node.listen(port);
   void (async () => {
     for await (const connection of listener) {
-      const socket = connect({ port: hostPort, host: '127.0.0.1', allowHalfOpen: true });
+      const socket = connect({
+        port: hostPort,
+        host: '127.0.0.1',
+        allowHalfOpen: true,
+        noDelay: true,
+      });
       void bridges.join(socket, () => Promise.resolve(connection));
     }
   })();

@@ -10,7 +10,7 @@ import {
 import type { BrowserName } from '../browsers.ts';
 import type { NodeExit, RemoteNode } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';
-import { publish } from '../client/publish.ts';
+import { publish, servePorts } from '../client/publish.ts';
 import { Session } from '../client/session.ts';
 import { copyInput, copyOutput } from '../client/stdio.ts';
 import { UserTerminal } from '../client/user-terminal.ts';
@@ -100,15 +100,14 @@ export async function run(program: string, args: string[], options: RunOptions):
     const node = page.start(await session.withGateway(description), {
       program: prepared,
       files,
+      publishes: options.publish.some(({ udp }) => udp !== true),
       progress: (message) => progress.show(message),
       trace: (line) => process.stderr.write(line + (terminal?.newline ?? '\n')),
       console: terminal,
     });
     started = node;
     void Promise.race([node.started, node.exited]).then(() => progress.clear());
-    options.publish.forEach(({ port, udp }, index) =>
-      published[index]?.serve(() => node.connect(port, udp)),
-    );
+    servePorts(node, options.publish, published);
     if (terminal) {
       terminal.onresize((size) => node.resize(size));
       terminal.copyKeys(node.stdin);

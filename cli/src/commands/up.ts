@@ -7,7 +7,7 @@ import type { BrowserName } from '../browsers.ts';
 import { LinePrefixer } from '../client/line-prefixer.ts';
 import type { NodeExit, PageConnection, RemoteNode } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';
-import { publish, type Published } from '../client/publish.ts';
+import { publish, servePorts, type Published } from '../client/publish.ts';
 import { Session } from '../client/session.ts';
 import { copyOutput } from '../client/stdio.ts';
 import { parseCluster, type Cluster, type ClusterNode, type Endpoint } from '../cluster.ts';
@@ -225,14 +225,13 @@ class ClusterRun {
     const remote = page.start(trace ? { ...description, trace } : description, {
       program,
       files: readGuestFiles(node.file, node.dir, ''),
+      publishes: node.publish.some(({ udp }) => udp !== true),
       trace: (line) => process.stderr.write(`${node.name} | ${line}\n`),
     });
     this.#nodes.push({ name: node.name, remote, description });
     // Nodes of a cluster share this terminal and have no input of their own.
     remote.stdin.close().catch(() => undefined);
-    node.publish.forEach(({ port, udp }, index) => {
-      this.#published.get(node)?.[index]?.serve(() => remote.connect(port, udp));
-    });
+    servePorts(remote, node.publish, this.#published.get(node) ?? []);
     return remote;
   }
 }

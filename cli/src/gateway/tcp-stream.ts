@@ -2,7 +2,6 @@ import type { Socket } from 'node:net';
 import {
   closeReason,
   FLOW_WINDOW,
-  newPacket,
   numberIn,
   packetOf,
   packetOfNumber,
@@ -12,7 +11,8 @@ import {
 import { errorCode } from '../errors.ts';
 import { ByteCredits, PacketCredits, type Credits } from './credits.ts';
 import { Refusal } from './guard.ts';
-import type { Client, Stream } from './wisp-server.ts';
+import type { Stream } from './link.ts';
+import type { Client } from './wisp-server.ts';
 
 /** The most bytes of one packet to the client. */
 const maximumChunk = 64 * 1024;
@@ -64,20 +64,9 @@ export class TcpStream implements Stream {
     }
   }
 
-  /** Passes on what the server has sent, as far as the client takes it. */
+  /** Lets the socket be read again, if the client takes more. */
   pump(): void {
-    const socket = this.#socket;
-    while (socket !== undefined && !this.#isOver && !this.#endSent) {
-      if (socket.readableLength > 0 && (this.#credit === 0 || !this.#client.admits(this))) return;
-      const size = Math.min(socket.readableLength, this.#credit, maximumChunk);
-      // cast: no encoding is set, so chunks are Buffers. Without a size it makes the socket read on.
-      const chunk = (size > 0 ? socket.read(size) : socket.read()) as Buffer | null;
-      if (chunk === null) return;
-      this.#credit -= chunk.length;
-      const { packet, payload } = newPacket(packetType.data, this.#id, chunk.length);
-      payload.set(chunk);
-      this.#client.send(packet);
-    }
+    if (this.#socket?.isPaused() === true && this.#takesMore) this.#socket.resume();
   }
 
   /** The client has closed the stream, or is gone: the server sees what it would see of a process. */
@@ -101,7 +90,7 @@ export class TcpStream implements Stream {
       socket.destroy();
       return;
     }
-    socket.on('readable', () => this.pump());
+    socket.on('data', (chunk: Buffer) => this.#passOn(socket, chunk));
     socket.on('end', () => this.#ended());
     if (this.#client.hasFlow) this.#tell(0);
     for (const bytes of this.#early) this.#write(socket, bytes);
@@ -109,11 +98,29 @@ export class TcpStream implements Stream {
     if (this.#endReceived) this.#end(socket);
   }
 
+  get #takesMore(): boolean {
+    return this.#credit > 0 && this.#client.admits(this);
+  }
+
+  /** Passes on what the server has sent, as far as the client takes it. */
+  #passOn(socket: Socket, chunk: Buffer): void {
+    let rest = chunk;
+    while (!this.#isOver && this.#takesMore) {
+      const size = Math.min(this.#credit, maximumChunk);
+      const part = rest.length <= size ? rest : rest.subarray(0, size);
+      this.#credit -= part.length;
+      this.#client.send(packetOf(packetType.data, this.#id, part));
+      if (part === rest) return;
+      rest = rest.subarray(size);
+    }
+    socket.pause().unshift(rest);
+  }
+
   #write(socket: Socket, bytes: Uint8Array): void {
     socket.write(bytes, (error) => {
       if (error || this.#isOver) return;
       this.#wait(-bytes.length);
-      const credit = this.#credits.taken(bytes.length, this.#waiting === 0);
+      const credit = this.#credits.taken(bytes.length);
       if (credit !== undefined) this.#tell(credit);
     });
   }
@@ -131,7 +138,7 @@ export class TcpStream implements Stream {
   #end(socket: Socket): void {
     socket.end(() => {
       if (this.#isOver) return;
-      this.#tell(1);
+      this.#tell(this.#credits.untold + 1);
       this.#endIfDone();
     });
   }

@@ -7,7 +7,8 @@ import {
 } from '../../../shim/src/nodejs/gateway.ts';
 import { errorCode } from '../errors.ts';
 import { Refusal } from './guard.ts';
-import type { Client, Stream } from './wisp-server.ts';
+import type { Stream } from './link.ts';
+import type { Client } from './wisp-server.ts';
 
 /** How long a flow without datagrams lasts, in milliseconds: what Wisp recommends. */
 const idleTime = 60_000;

@@ -2,6 +2,7 @@ import type { Socket as UdpSocket } from 'node:dgram';
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import {
+  BATCH,
   closeReason,
   FLOW,
   infoPacket,
@@ -10,13 +11,13 @@ import {
   packetType,
   parseConnect,
   parseInfo,
-  parsePacket,
   streamType,
   UDP,
   VERSION_2,
   type Packet,
 } from '../../../shim/src/nodejs/gateway.ts';
 import { PacketCredits } from './credits.ts';
+import { Link, maximumWaiting, type Stream } from './link.ts';
 import { TcpStream } from './tcp-stream.ts';
 import { UdpStream } from './udp-stream.ts';
 
@@ -31,7 +32,7 @@ export interface Connector {
 export interface Client {
   /** Whether it has the extension FLOW. */
   readonly hasFlow: boolean;
-  send(packet: Uint8Array): void;
+  send(packet: Uint8Array<ArrayBuffer>): void;
   /** Whether it takes data now; if not, the stream that asks is pumped as soon as it does. */
   admits(stream: Stream | undefined): boolean;
   /** So many bytes more of the client wait for a server, or fewer. */
@@ -40,18 +41,8 @@ export interface Client {
   ended(id: number): void;
 }
 
-/** One stream of a client, seen from its connection. */
-export interface Stream {
-  receive(packet: Packet): void;
-  pump(): void;
-  abandon(): void;
-}
-
 /** Streams that one client may have at the same time. */
 const maximumStreams = 4096;
-
-/** Bytes that may wait for a client in all, or for the servers of one; then the senders wait. */
-const maximumWaiting = 8 * 2 ** 20;
 
 /** How often a client has to show that it is there, in milliseconds. */
 const heartbeat = 30_000;
@@ -63,9 +54,7 @@ const infoTimeout = 1000;
 export class WispSession implements Client {
   readonly #socket: WebSocket;
   readonly #connector: Connector;
-  readonly #streams = new Map<number, Stream>();
-  /** Streams whose servers have more for the client than it takes now. */
-  readonly #heldUp = new Set<Stream>();
+  readonly #link: Link;
   #hasFlow = false;
   /** Bytes of the client that wait for their servers. */
   #waiting = 0;
@@ -77,26 +66,19 @@ export class WispSession implements Client {
   constructor(socket: WebSocket, connector: Connector) {
     this.#socket = socket;
     this.#connector = connector;
-    socket.on('message', (message, isBinary) => {
-      // cast: with the default binaryType, `ws` hands over messages as one Buffer.
-      const packet = isBinary ? parsePacket(message as Buffer<ArrayBuffer>) : undefined;
-      if (packet !== undefined) this.#receive(packet);
-    });
+    this.#link = new Link(socket, (packet) => this.#receive(packet));
     socket.on('pong', () => (this.#isAlive = true));
     const beating = setInterval(() => this.#beat(), heartbeat);
     // Any subprotocol may mean version 2, but version 1 clients offer some too, and never send `info`.
     const fallback =
       socket.protocol === VERSION_2 ? undefined : setTimeout(() => this.#welcome(), infoTimeout);
-    socket.on('error', () => undefined);
     socket.on('close', () => {
       clearInterval(beating);
       clearTimeout(fallback);
-      for (const stream of this.#streams.values()) stream.abandon();
-      this.#streams.clear();
     });
     // Only clients that ask for a subprotocol know version 2. It begins with what each side has.
     this.#expectsInfo = socket.protocol !== '';
-    if (this.#expectsInfo) this.send(infoPacket([UDP, FLOW]));
+    if (this.#expectsInfo) this.send(infoPacket([UDP, FLOW, BATCH]));
     else this.#welcome();
   }
 
@@ -104,20 +86,12 @@ export class WispSession implements Client {
     return this.#hasFlow;
   }
 
-  send(packet: Uint8Array): void {
-    if (this.#socket.readyState !== this.#socket.OPEN) return;
-    this.#socket.send(packet, () => {
-      if (this.#heldUp.size === 0 || this.#isFull) return;
-      const streams = [...this.#heldUp];
-      this.#heldUp.clear();
-      for (const stream of streams) stream.pump();
-    });
+  send(packet: Uint8Array<ArrayBuffer>): void {
+    this.#link.send(packet);
   }
 
   admits(stream: Stream | undefined): boolean {
-    if (!this.#isFull) return true;
-    if (stream !== undefined) this.#heldUp.add(stream);
-    return false;
+    return this.#link.admits(stream);
   }
 
   waits(bytes: number): void {
@@ -130,11 +104,7 @@ export class WispSession implements Client {
   }
 
   ended(id: number): void {
-    this.#streams.delete(id);
-  }
-
-  get #isFull(): boolean {
-    return this.#socket.bufferedAmount >= maximumWaiting;
+    this.#link.streams.delete(id);
   }
 
   #beat(): void {
@@ -151,34 +121,32 @@ export class WispSession implements Client {
 
   #receive(packet: Packet): void {
     const { type, stream: id, payload } = packet;
-    const stream = this.#streams.get(id);
     const isHandshake = this.#expectsInfo && type === packetType.info;
     this.#expectsInfo = false;
     if (id === 0) {
       if (!isHandshake) return;
-      this.#hasFlow = parseInfo(payload)?.has(FLOW) ?? false;
+      const extensions = parseInfo(payload) ?? new Set();
+      this.#hasFlow = extensions.has(FLOW);
       this.#welcome();
+      if (extensions.has(BATCH)) this.#link.startBatching();
     } else if (type === packetType.connect) {
-      if (stream === undefined) this.#connect(id, payload);
-    } else if (type === packetType.close) {
-      this.#streams.delete(id);
-      stream?.abandon();
+      if (!this.#link.streams.has(id)) this.#connect(id, payload);
     } else {
-      stream?.receive(packet);
+      this.#link.deliver(packet);
     }
   }
 
   #connect(id: number, payload: Uint8Array): void {
     const request = parseConnect(payload);
     const refuse = (reason: number): void => this.send(packetOf(packetType.close, id, [reason]));
-    if (this.#streams.size >= maximumStreams) refuse(closeReason.throttled);
+    if (this.#link.streams.size >= maximumStreams) refuse(closeReason.throttled);
     else if (request?.type === streamType.tcp) {
       const { host, port } = request;
       const connect = (signal: AbortSignal) => this.#connector.tcp(host, port, signal);
-      this.#streams.set(id, new TcpStream(this, id, connect));
+      this.#link.streams.set(id, new TcpStream(this, id, connect));
     } else if (request?.type === streamType.udp) {
       const connecting = this.#connector.udp(request.host, request.port);
-      this.#streams.set(id, new UdpStream(this, id, connecting));
+      this.#link.streams.set(id, new UdpStream(this, id, connecting));
     } else refuse(closeReason.invalid);
   }
 }

@@ -32,6 +32,8 @@ export interface StartMessage {
   readonly files: Readonly<Record<string, Uint8Array>>;
   /** The address of the module for networks across machines. */
   readonly natsUrl: string;
+  /** The address of a WebSocket by which clients of published ports come. */
+  readonly tunnel?: string | undefined;
   /** The console that the streams offer, and whether its terminal is in raw mode already. */
   readonly console: { readonly size: WindowSize; readonly isRaw: boolean } | undefined;
 }

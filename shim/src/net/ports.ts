@@ -8,8 +8,8 @@ import {
 import { NetError } from './errors.ts';
 
 /** Linux's range of ephemeral ports (net.ipv4.ip_local_port_range). */
-const FIRST_EPHEMERAL = 32768;
-const LAST_EPHEMERAL = 60999;
+export const FIRST_EPHEMERAL = 32768;
+export const LAST_EPHEMERAL = 60999;
 
 /** How a socket shares its port with other sockets that ask for the same. Set before it is bound. */
 export interface Sharing {

@@ -4,6 +4,7 @@ import {
   formatSocketAddress,
   hostAddress,
   type IpAddress,
+  loopbacks,
 } from './address.ts';
 import type { Carrier, Channel } from './carrier/carrier.ts';
 import { type Clock, every, systemClock } from './clock.ts';
@@ -14,6 +15,8 @@ import type { NodeFrame } from './frame.ts';
 import { answerInspections, type StackInfo } from './directory/inspection.ts';
 import type { LockHolder } from './directory/locks.ts';
 import { Outside, type OutsideOptions } from './outside/outside.ts';
+import { Tunnel } from './outside/tunnel.ts';
+import type { Caller } from './tcp/callers.ts';
 import { Access, type Policy } from './policy.ts';
 import { parseHostName } from './directory/resolve.ts';
 import { TcpLayer } from './tcp/tcp.ts';
@@ -50,6 +53,8 @@ export interface StackOptions {
   readonly policy?: Policy | undefined;
   /** What the node may reach outside of the browser; by default nothing. */
   readonly outside?: OutsideOptions | undefined;
+  /** The address of a WebSocket by which clients of published ports come. */
+  readonly tunnel?: string | undefined;
   /** By default the system's. */
   readonly clock?: Clock | undefined;
   /** Receives diagnostic messages of the network stack. By default they go to the console. */
@@ -78,6 +83,7 @@ export class Stack {
   readonly #udp: UdpLayer;
   readonly #access: Access;
   readonly #outside: Outside | undefined;
+  readonly #tunnel: Tunnel | undefined;
   readonly #clock: Clock;
   readonly #domain: string;
   #stopTicking: () => void = () => undefined;
@@ -120,6 +126,9 @@ export class Stack {
     this.name = directory?.node.name;
     this.#tcp = new TcpLayer(this.#uplink, this.#counters, access, this.#clock, outside);
     this.#udp = new UdpLayer(this.#uplink, this.#counters, access, outside);
+    if (options?.tunnel !== undefined) {
+      this.#tunnel = new Tunnel(options.tunnel, (port, caller) => this.call(port, caller));
+    }
     if (this.#uplink !== undefined) {
       this.#stopTicking = every(this.#clock, 1000, () => this.#tick());
     }
@@ -156,6 +165,15 @@ export class Stack {
     const size = this.#carrier?.receiveBufferSize;
     if (size !== undefined) socket.options.receiveBufferSize = size;
     return socket;
+  }
+
+  /**
+   * Lets a client outside of the network connect to a TCP port of this node.
+   *
+   * @returns what withdraws the request while it waits for room in the listener's backlog
+   */
+  call(port: number, caller: Caller): () => void {
+    return this.#tcp.onCall({ address: this.address('ipv4') ?? loopbacks.ipv4, port }, caller);
   }
 
   /** A new UDP socket. */
@@ -202,6 +220,7 @@ export class Stack {
     this.#tcp.abandonAll();
     this.#udp.closeAll();
     this.#outside?.close();
+    this.#tunnel?.close();
     this.#inspections?.close();
     this.#uplink?.close();
     this.#uplink?.directory.leave();

@@ -5,8 +5,12 @@
  */
 export { formatAddress, parseAddress, type IpAddress, type SocketAddress } from '../net/address.ts';
 export { Destinations } from '../net/outside/destinations.ts';
+/** @internal */
+export { Batcher, splitBatch } from '../net/outside/batches.ts';
 export {
+  BATCH,
   closeReason,
+  connectPacket,
   FLOW,
   FLOW_WINDOW,
   infoPacket,
@@ -14,6 +18,7 @@ export {
   numberIn,
   packetOf,
   packetOfNumber,
+  packetsIn,
   packetType,
   parseConnect,
   parseInfo,

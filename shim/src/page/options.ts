@@ -64,6 +64,12 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
    * `spawn`.
    */
   readonly workerUrl?: URL | string;
+  /**
+   * The address of the tool's WebSocket by which clients of published ports come.
+   *
+   * @internal
+   */
+  readonly tunnel?: string | undefined;
 }
 
 /**

@@ -182,6 +182,7 @@ class PageNode implements Node {
       node: { argv0, network: DEFAULT_NETWORK, ...node },
       files: options.files ?? {},
       natsUrl,
+      tunnel: options.tunnel,
       console: size && { size, isRaw: this.#enterRawMode === undefined },
     });
   }

@@ -94,7 +94,7 @@ class WorkerNode {
     }
   }
 
-  async #run({ program, node, files, natsUrl }: StartMessage): Promise<void> {
+  async #run({ program, node, files, natsUrl, tunnel }: StartMessage): Promise<void> {
     const { trace, network } = node;
     const reaching = reachOf(node.carrier ?? 'broadcastchannel', {
       ...{ network, natsUrl },
@@ -123,7 +123,7 @@ class WorkerNode {
     const { outcome, outputs } = await runNode({
       program: fetchProgram(program),
       mounts,
-      stack: this.#join(node, reaching, faults),
+      stack: this.#join(node, reaching, tunnel, faults),
       cli: {
         args: [node.argv0, ...node.args],
         // The kernel takes its host name from this variable, which containers have, too.
@@ -153,11 +153,16 @@ class WorkerNode {
     post({ type: 'ended', outcome, outputs });
   }
 
-  async #join(node: NamedNode, reaching: Promise<Reach>, faults?: FaultyParts): Promise<Stack> {
+  async #join(
+    node: NamedNode,
+    reaching: Promise<Reach>,
+    tunnel: string | undefined,
+    faults?: FaultyParts,
+  ): Promise<Stack> {
     const { network, name, ip, domain, policy, gateway, connect = [] } = node;
     const { carrier, locks } = await reaching;
     const stack = await Stack.create({
-      ...{ network, name, ip, domain, policy },
+      ...{ network, name, ip, domain, policy, tunnel },
       outside: gateway === undefined ? undefined : { gateway, connect },
       carrier: faults?.carrier ?? carrier,
       locks,

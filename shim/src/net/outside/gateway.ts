@@ -1,15 +1,17 @@
 import { NetError } from '../errors.ts';
+import { Batcher } from './batches.ts';
 import { PlainStream } from './plain-stream.ts';
 import {
+  BATCH,
   closeReason,
   FLOW,
   infoPacket,
   numberIn,
   type Packet,
   packetOf,
+  packetsIn,
   packetType,
   parseInfo,
-  parsePacket,
   UDP,
   VERSION_2,
 } from './wisp.ts';
@@ -101,6 +103,7 @@ class Session {
   #extensions: ReadonlySet<number> = new Set();
   /** How many packets the gateway takes at the start of a stream; undefined until it can be asked. */
   #packets: number | undefined;
+  #batcher: Batcher | undefined;
   #nextId = 1;
 
   /** @param lost - called when the connection has ended by itself */
@@ -116,10 +119,12 @@ class Session {
     socket.binaryType = 'arraybuffer';
     socket.onopen = () => (hasOpened = true);
     socket.onmessage = ({ data }: MessageEvent<unknown>) => {
-      const packet = data instanceof ArrayBuffer ? parsePacket(new Uint8Array(data)) : undefined;
-      if (packet?.stream === 0) this.#greet(packet);
-      else if (packet?.type === packetType.close) this.#end(packet.stream, packet.payload[0]);
-      else if (packet !== undefined) this.#entries.get(packet.stream)?.user.receive(packet);
+      if (!(data instanceof ArrayBuffer)) return;
+      for (const packet of packetsIn(new Uint8Array(data))) {
+        if (packet.stream === 0) this.#greet(packet);
+        else if (packet.type === packetType.close) this.#end(packet.stream, packet.payload[0]);
+        else this.#entries.get(packet.stream)?.user.receive(packet);
+      }
     };
     socket.onclose = () => {
       // A version 1 server need not echo the subprotocol. Browsers then fail the handshake without
@@ -137,7 +142,9 @@ class Session {
   open(user: StreamUser): GatewayStream {
     const id = this.#nextId++;
     const post = (packet: Uint8Array<ArrayBuffer>): void => {
-      if (this.#packets !== undefined && this.#entries.has(id)) this.#socket.send(packet);
+      if (this.#packets === undefined || !this.#entries.has(id)) return;
+      if (this.#batcher === undefined) this.#socket.send(packet);
+      else this.#batcher.add(packet);
     };
     const entry: Entry = {
       user,
@@ -159,6 +166,7 @@ class Session {
 
   close(): void {
     this.#entries.clear();
+    this.#batcher?.flush();
     this.#socket.onclose = null;
     this.#socket.close();
   }
@@ -185,7 +193,13 @@ class Session {
   #greet({ type, payload }: Packet): void {
     if (type === packetType.info) {
       this.#extensions = parseInfo(payload) ?? new Set();
-      this.#socket.send(infoPacket([UDP, FLOW]));
+      this.#socket.send(infoPacket([UDP, FLOW, BATCH]));
+      if (!this.#extensions.has(BATCH)) return;
+      this.#batcher ??= new Batcher(
+        packetOf(packetType.batch, 0),
+        (message) => this.#socket.send(message),
+        (end) => queueMicrotask(end),
+      );
     } else if (type === packetType.continue && this.#packets === undefined) {
       this.#packets = numberIn(payload) ?? 0;
       for (const id of [...this.#entries.keys()]) this.#start(id);

@@ -9,8 +9,9 @@ import {
 } from '../address.ts';
 import { Destinations, LOCALHOST } from './destinations.ts';
 import { DatagramFlow, type DatagramEnd } from './datagram-flow.ts';
+import { type Attempt, dial } from './dial.ts';
 import { Gateway } from './gateway.ts';
-import { type Attempt, OutsideWire } from './tcp-wire.ts';
+import type { OutsideWire } from './tcp-wire.ts';
 
 /** What a node may reach outside of the browser, and by which way. */
 export interface OutsideOptions {
@@ -77,7 +78,7 @@ export class Outside {
 
   /** Connects to a host that {@link hostOf} has named. */
   connect(host: string, port: number, window: number, attempt: Attempt): OutsideWire {
-    return new OutsideWire(this.#gateway, host, port, window, attempt);
+    return dial(this.#gateway, { host, port }, window, attempt);
   }
 
   /**

@@ -1,10 +1,8 @@
 import type { Outbox } from '../carrier/outbox.ts';
-import { NetError } from '../errors.ts';
 import type { Connection, Wire } from '../tcp/connection.ts';
-import type { Gateway, GatewayStream, StreamUser } from './gateway.ts';
+import { ownsMessage } from '../tcp/wires.ts';
+import type { GatewayStream } from './gateway.ts';
 import {
-  closeReason,
-  connectPacket,
   FLOW_WINDOW,
   newPacket,
   numberIn,
@@ -12,26 +10,17 @@ import {
   packetOf,
   packetOfNumber,
   packetType,
-  streamType,
 } from './wisp.ts';
 
-/** What becomes of an attempt to connect. */
-export interface Attempt {
-  /** The server has accepted, and so many bytes may be sent to it. Returns the program's end. */
-  connected(sendLimit: number): Connection;
-  failed(error: NetError): void;
-}
-
-/** The way to a server outside of the browser: a stream of the gateway. */
-export class OutsideWire implements Wire, StreamUser {
+/** The way to an end outside of the browser: a Wisp stream with the extension FLOW. */
+export class OutsideWire implements Wire {
+  static readonly firstSendLimit = FLOW_WINDOW;
   readonly immediate = false;
-  readonly isStream = true;
+  /** The program's end, once there is one. */
+  connection: Connection | undefined;
   readonly #stream: GatewayStream;
-  readonly #target: { readonly host: string; readonly port: number };
-  readonly #attempt: Attempt;
-  #connection: Connection | undefined;
-  /** Bytes that the gateway has been told it may send in all. */
-  #granted: number;
+  /** Bytes that the other end has been told it may send in all. */
+  #granted = 0;
   #received = 0;
   #endReceived = false;
   #sent = 0;
@@ -39,15 +28,9 @@ export class OutsideWire implements Wire, StreamUser {
   /** What the server has taken: the bytes, and one more for their end. */
   #taken = 0;
 
-  /** @param window - how many bytes the program's end takes at first */
-  constructor(gateway: Gateway, host: string, port: number, window: number, attempt: Attempt) {
-    this.#target = { host, port };
-    this.#granted = window;
-    this.#attempt = attempt;
-    this.#stream = gateway.open(this);
+  constructor(stream: GatewayStream) {
+    this.#stream = stream;
   }
-
-  // Wire
 
   data(_offset: number, bytes: Uint8Array): void {
     this.#sent += bytes.length;
@@ -87,35 +70,20 @@ export class OutsideWire implements Wire, StreamUser {
     else this.#stream.close();
   }
 
-  // StreamUser
-
-  ready({ id }: GatewayStream): void {
-    const { host, port } = this.#target;
-    this.#stream.send(connectPacket(id, streamType.tcp, host, port));
-    this.#stream.send(packetOfNumber(packetType.continue, id, this.#granted));
-  }
-
+  /** A packet of the stream has arrived; none of type `close`. */
   receive({ type, payload }: Packet): void {
-    const connection = this.#connection;
+    const { connection } = this;
     if (type === packetType.continue) {
       this.#taken += numberIn(payload) ?? 0;
-      // The first one says that there is a connection.
-      if (connection === undefined) this.#connection = this.#attempt.connected(FLOW_WINDOW);
-      else this.#acknowledge();
+      this.#acknowledge();
     } else if (type === packetType.data) {
       const offset = this.#received;
       this.#received += payload.length;
-      connection?.onData(offset, payload, true);
+      connection?.onData(offset, payload, ownsMessage(payload));
     } else if (type === packetType.end) {
       this.#endReceived = true;
       connection?.onFin(this.#received);
     }
-  }
-
-  closed(reason: number): void {
-    if (this.#connection === undefined) this.#attempt.failed(errorOf(reason, this.#target));
-    else if (reason === closeReason.stalled) this.#connection.reset('ETIMEDOUT');
-    else this.#connection.onReset();
   }
 
   get #isEndTaken(): boolean {
@@ -124,23 +92,6 @@ export class OutsideWire implements Wire, StreamUser {
 
   #acknowledge(): void {
     const taken = Math.min(this.#taken, this.#sent);
-    this.#connection?.onAck(taken, this.#taken + FLOW_WINDOW, this.#isEndTaken);
-  }
-}
-
-/** Why there is no connection, as Linux says it. */
-function errorOf(reason: number, { host, port }: { host: string; port: number }): NetError {
-  const where = `${host}:${port}`;
-  switch (reason) {
-    case closeReason.refused:
-      return new NetError('ECONNREFUSED', `nothing listens on ${where}`);
-    case closeReason.timeout:
-      return new NetError('ETIMEDOUT', `${where} did not answer`);
-    case closeReason.blocked:
-      return new NetError('EACCES', `the gateway does not allow ${where}`);
-    case closeReason.network:
-      return new NetError('ENETUNREACH', `the gateway lost its connection to ${where}`);
-    default:
-      return new NetError('EHOSTUNREACH', `${where} cannot be reached`);
+    this.connection?.onAck(taken, this.#taken + FLOW_WINDOW, this.#isEndTaken);
   }
 }

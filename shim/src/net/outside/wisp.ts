@@ -7,14 +7,16 @@
  * directions at once. Where both sides have the extension {@link FLOW}, TCP streams have what TCP has;
  * docs/guide/outside.md describes it.
  */
+import { splitBatch } from './batches.ts';
 
-/** The types of packets. `end` belongs to the extension {@link FLOW}. */
+/** The types of packets. `batch` belongs to the extension {@link BATCH}, and `end` to {@link FLOW}. */
 export const packetType = {
   connect: 1,
   data: 2,
   continue: 3,
   close: 4,
   info: 5,
+  batch: 0x42,
   end: 0x46,
 } as const;
 
@@ -40,6 +42,9 @@ export const UDP = 0x01;
 /** The ID of the extension that adds backpressure in both directions and half-close to TCP streams. */
 export const FLOW = 0x46;
 
+/** The ID of the extension that lets one WebSocket message hold several packets. */
+export const BATCH = 0x42;
+
 /** The maximum bytes in flight from the client on one stream with {@link FLOW}. */
 export const FLOW_WINDOW = 256 * 1024;
 
@@ -48,15 +53,21 @@ export const VERSION_2 = 'wisp-v2';
 
 const HEADER = 5;
 
+function emptyPacket(type: number, stream: number, length: number): Uint8Array<ArrayBuffer> {
+  const packet = new Uint8Array(HEADER + length);
+  packet[0] = type;
+  // Without a DataView, for which an engine moves a small array out of its heap.
+  for (let byte = 0; byte < 4; byte++) packet[1 + byte] = stream >>> (8 * byte);
+  return packet;
+}
+
 /** Allocates a packet with an empty payload of `length` bytes, which the caller fills. */
 export function newPacket(
   type: number,
   stream: number,
   length: number,
 ): { readonly packet: Uint8Array<ArrayBuffer>; readonly payload: Uint8Array<ArrayBuffer> } {
-  const packet = new Uint8Array(HEADER + length);
-  packet[0] = type;
-  new DataView(packet.buffer).setUint32(1, stream, true);
+  const packet = emptyPacket(type, stream, length);
   return { packet, payload: packet.subarray(HEADER) };
 }
 
@@ -66,8 +77,8 @@ export function packetOf(
   stream: number,
   bytes: ArrayLike<number> = [],
 ): Uint8Array<ArrayBuffer> {
-  const { packet, payload } = newPacket(type, stream, bytes.length);
-  payload.set(bytes);
+  const packet = emptyPacket(type, stream, bytes.length);
+  packet.set(bytes, HEADER);
   return packet;
 }
 
@@ -122,6 +133,13 @@ export function parsePacket(message: Uint8Array<ArrayBuffer>): Packet | undefine
     stream: viewOf(message).getUint32(1, true),
     payload: message.subarray(HEADER),
   };
+}
+
+/** Parses a WebSocket message that may be a batch. Malformed packets are left out. */
+export function packetsIn(message: Uint8Array<ArrayBuffer>): Packet[] {
+  const packet = parsePacket(message);
+  if (packet?.type !== packetType.batch) return packet === undefined ? [] : [packet];
+  return (splitBatch(packet.payload) ?? []).map(parsePacket).filter((each) => each !== undefined);
 }
 
 /** Parses a payload that is one 32-bit unsigned integer. Returns `undefined` for any other payload. */

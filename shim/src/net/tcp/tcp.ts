@@ -1,15 +1,18 @@
 import {
   type Family,
   formatSocketAddress,
+  hostAddress,
   hostNumber,
   type IpAddress,
   isLoopback,
   isWildcard,
   loopbacks,
+  MAX_HOST,
   sameAddress,
   type SocketAddress,
 } from '../address.ts';
 import type { Clock } from '../clock.ts';
+import { type Caller, CallerPorts } from './callers.ts';
 import { ClosedListeners } from './closed-listeners.ts';
 import type { Counters } from '../counters.ts';
 import { shortToken } from '../directory/directory.ts';
@@ -63,9 +66,13 @@ type Place = Omit<Binding<TcpSocket>, 'owner'>;
 
 /**
  * What is known of a connection's other end: the node it is in and the connection's token there, or that
- * it is outside of the browser; undefined for one in this node.
+ * it is a server or a caller outside of the browser; undefined for one in this node.
  */
-type RemoteEnd = { readonly peer: string; readonly token: string } | 'outside' | undefined;
+type RemoteEnd =
+  | { readonly peer: string; readonly token: string }
+  | 'outside'
+  | 'caller'
+  | undefined;
 
 /** TCP in one node: its sockets, their ports, and the connections that outlive them. */
 export class TcpLayer implements TcpSocketHost, ConnectionOwner {
@@ -77,6 +84,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   readonly #clock: Clock;
   readonly #outside: Outside | undefined;
   readonly #ports = new Ports<TcpSocket>();
+  readonly #callerPorts = new CallerPorts();
   readonly #connections = new Map<Connection, RemoteEnd>();
   /** Connections that came from other nodes, by their token. */
   readonly #accepted = new Map<string, Admitted>();
@@ -258,7 +266,8 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   ended(connection: Connection): void {
     const remote = this.#connections.get(connection);
     this.#connections.delete(connection);
-    if (remote === undefined || remote === 'outside') return;
+    if (remote === 'caller') this.#callerPorts.release(connection.remote.port);
+    if (typeof remote !== 'object') return;
     if (this.#accepted.delete(remote.token)) this.#past.add(remote.token);
     const [oldest] = this.#past;
     if (this.#past.size > REMEMBERED_TOKENS && oldest !== undefined) this.#past.delete(oldest);
@@ -271,6 +280,40 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
 
   violated(): void {
     this.#counters.protocolViolations++;
+  }
+
+  /**
+   * A client outside of the network asks for a connection. It seems to come from the network's last
+   * address, so it is no local client to a server, and reaches none that listens on loopback alone.
+   *
+   * @returns what withdraws the request while it waits for room in the backlog
+   */
+  onCall(local: SocketAddress, caller: Caller): () => void {
+    const handshake = new Handshake(this.#clock);
+    const failed = (error: NetError): void => {
+      handshake.end();
+      caller.refused(error);
+    };
+    handshake.run(failed, () => {
+      const port = this.#callerPorts.take();
+      if (port === undefined) return;
+      const remote = { address: hostAddress(local.address.family, MAX_HOST), port };
+      const listener = this.#ports.find(local, remote, (socket) => socket.listens);
+      if (listener?.admits !== true) {
+        this.#callerPorts.release(port);
+        if (listener === undefined) throw refused(local);
+        return;
+      }
+      handshake.end();
+      const options = { ...listener.options };
+      const window = firstWindow(options);
+      const connection = new Connection(this, local, remote, options, window, caller.sendLimit);
+      connection.attach(caller.wire);
+      this.#connections.set(connection, 'caller');
+      caller.accepted(connection, window);
+      listener.admit(connection);
+    });
+    return () => handshake.end();
   }
 
   // What comes from other nodes.

@@ -201,6 +201,6 @@ export class ChannelWire implements Wire {
 const SMALL_MESSAGE = 16 * 1024;
 
 /** Whether the bytes are most of their message, or it is small: a few would keep all of it in memory. */
-function ownsMessage({ length, buffer: { byteLength } }: Uint8Array): boolean {
+export function ownsMessage({ length, buffer: { byteLength } }: Uint8Array): boolean {
   return byteLength <= SMALL_MESSAGE || 2 * length >= byteLength;
 }
