@@ -7,6 +7,7 @@ const suites: Record<string, string> = {
   kernel: './kernel/main.ts',
   copies: './copies/main.ts',
   net: './net/main.ts',
+  servers: './servers/main.ts',
   machines: './machines/main.ts',
   capacity: './machines/capacity.ts',
   disk: './disk/main.ts',

@@ -16,6 +16,7 @@
 #   etcd-server  etcd itself, for the suite `cluster`
 #   gallery    the tools that the gallery is built with: Meson, Autotools, pkg-config and so on
 #   postgres   PostgreSQL's server, for the gallery's tests
+#   servers    nginx, memcached and wrk, for the suite `servers`
 #   newcomer   what `make newcomer` needs
 #
 # Outside the checkout only apt-get install changes anything, beside the caches of npm and conda.
@@ -88,10 +89,10 @@ esac
 components=" ${*:-toolchain} "
 for component in $components; do
   case $component in
-    toolchain | demo | npm | browsers | tests | nats | libcxx-tests | llhttp | mbedtls | etcd | etcd-server | gallery | postgres | newcomer) ;;
+    toolchain | demo | npm | browsers | tests | nats | libcxx-tests | llhttp | mbedtls | etcd | etcd-server | gallery | postgres | servers | newcomer) ;;
     *)
       fail "setup knows no component '$component'; there are toolchain, demo, npm, browsers, tests, nats," \
-        "libcxx-tests, llhttp, mbedtls, etcd, etcd-server, gallery, postgres, newcomer"
+        "libcxx-tests, llhttp, mbedtls, etcd, etcd-server, gallery, postgres, servers, newcomer"
       ;;
   esac
 done
@@ -161,7 +162,11 @@ if wants gallery; then
   need tcl=/usr/bin/tclsh autoconf=/usr/bin/autoreconf automake=/usr/bin/automake \
     libtool=/usr/bin/libtoolize libzmq3-dev=/usr/include/zmq.h
 fi
-if wants postgres; then need_postgres_libraries; fi
+if wants postgres; then need_libraries_of "$(postgres_package)"; fi
+if wants servers; then
+  need wrk=/usr/bin/wrk
+  need_libraries_of nginx memcached
+fi
 if wants newcomer; then need debootstrap=/usr/sbin/debootstrap; fi
 
 if [ ${#missing[@]} -gt 0 ]; then read_package_lists; fi
@@ -199,3 +204,7 @@ if wants etcd; then set_up_unpacked etcd golang-etcd-server-dev; fi
 if wants etcd-server; then set_up_unpacked etcd-server etcd-server; fi
 if wants nats; then set_up_unpacked nats nats-server; fi
 if wants postgres; then set_up_unpacked postgresql "$(postgres_package)"; fi
+if wants servers; then
+  set_up_unpacked nginx nginx
+  set_up_unpacked memcached memcached
+fi

@@ -1,5 +1,5 @@
-# The clients that bench/cluster/main.ts runs.
-add_executable(bench-cluster-load EXCLUDE_FROM_ALL load.cc etcd.cc redis.cc)
+# The clients of the suites `cluster` and `servers`.
+add_executable(bench-cluster-load EXCLUDE_FROM_ALL load.cc etcd.cc http.cc memcached.cc redis.cc)
 add_dependencies(benchmarks bench-cluster-load)
 target_compile_options(bench-cluster-load PRIVATE -fno-exceptions -fno-rtti)
 target_include_directories(bench-cluster-load PRIVATE ${CMAKE_SOURCE_DIR})

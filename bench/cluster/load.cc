@@ -1,7 +1,7 @@
 // Clients of a key-value store, natively and in tabs alike. Each has a connection of its own, over
 // which it writes a value, waits for the answer, and writes the next.
 //
-//   load redis|etcd HOST PORT CLIENTS BYTES MS
+//   load redis|etcd|memcached|http HOST PORT CLIENTS BYTES MS
 //
 // prints how many values of so many bytes were written in a second, and the microseconds that half
 // of the writes and 99 of 100 took at most.
@@ -17,6 +17,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <map>
 #include <memory>
 #include <random>
 #include <string>
@@ -139,9 +140,14 @@ int Run(std::unique_ptr<Conversation> (*talk)(), const addrinfo& address, size_t
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::string store = argc == 7 ? argv[1] : "";
-  if (store != "redis" && store != "etcd") {
-    std::fputs("usage: load redis|etcd HOST PORT CLIENTS BYTES MS\n", stderr);
+  const std::map<std::string, std::unique_ptr<Conversation> (*)()> protocols = {
+      {"redis", TalkToRedis},
+      {"etcd", TalkToEtcd},
+      {"memcached", TalkToMemcached},
+      {"http", TalkHttp}};
+  const auto protocol = protocols.find(argc == 7 ? argv[1] : "");
+  if (protocol == protocols.end()) {
+    std::fputs("usage: load redis|etcd|memcached|http HOST PORT CLIENTS BYTES MS\n", stderr);
     return 2;
   }
   addrinfo hints = {};
@@ -152,7 +158,6 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "load: %s: %s\n", argv[2], gai_strerror(error));
     return 1;
   }
-  return Run(store == "redis" ? TalkToRedis : TalkToEtcd, *address,
-             std::strtoul(argv[4], nullptr, 10), std::strtoul(argv[5], nullptr, 10),
-             std::chrono::milliseconds(std::atol(argv[6])));
+  return Run(protocol->second, *address, std::strtoul(argv[4], nullptr, 10),
+             std::strtoul(argv[5], nullptr, 10), std::chrono::milliseconds(std::atol(argv[6])));
 }

@@ -2,8 +2,6 @@
 
 namespace {
 
-constexpr std::string_view kDone = "+OK\r\n";
-
 void AppendArgument(std::string_view argument, std::string* output) {
   output->append("$").append(std::to_string(argument.size())).append("\r\n");
   output->append(argument).append("\r\n");
@@ -18,13 +16,7 @@ class Redis : public Conversation {
     AppendArgument(value, output);
   }
 
-  Outcome Take(std::string* input, std::string*) override {
-    const std::string_view begun = std::string_view(*input).substr(0, kDone.size());
-    if (begun != kDone.substr(0, begun.size())) return Outcome::kFailed;
-    if (begun.size() < kDone.size()) return Outcome::kNone;
-    input->erase(0, kDone.size());
-    return Outcome::kWritten;
-  }
+  Outcome Take(std::string* input, std::string*) override { return TakeAnswer("+OK\r\n", input); }
 };
 
 }  // namespace

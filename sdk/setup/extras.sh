@@ -15,11 +15,11 @@ postgres_package() {
   apt-cache depends postgresql | sed -nE 's/.*Depends: (postgresql-[0-9]+)$/\1/p'
 }
 
-# Notes the missing libraries of its programs, but for LLVM, which only compiles queries.
-need_postgres_libraries() {
+# Notes the libraries that packages lack, but for LLVM, with which PostgreSQL only compiles queries.
+need_libraries_of() {
   local library
   has_package_lists || read_package_lists
-  for library in $(apt-cache depends "$(postgres_package)" | sed -nE '/libllvm/d; s/^ *Depends: (lib.*)/\1/p'); do
+  for library in $(apt-cache depends "$@" | sed -nE '/libllvm/d; s/^ *Depends: (lib.*)/\1/p'); do
     dpkg-query --show --showformat '${db:Status-Status}\n' "$library" 2>/dev/null | grep -qx installed ||
       missing+=("$library")
   done

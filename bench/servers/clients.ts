@@ -1,0 +1,53 @@
+/** The programs that put a server under load. Each client waits for an answer before it asks again. */
+import { join } from 'node:path';
+import { outputOf } from '../../examples/gallery/postgres/testing.ts';
+import { root, Running, type Tool } from '../../tests/e2e/support/tool.ts';
+import { summarize } from '../cluster/load.ts';
+import { milliseconds, type Path } from './results.ts';
+
+const generator = 'bench/cluster/bench-cluster-load';
+
+const argumentsFor = (protocol: string, host: string, port: number, clients: number): string[] => [
+  ...[protocol, host],
+  ...[port, clients, 100, milliseconds].map(String),
+];
+
+const run = (command: string, args: string[]): Promise<string> =>
+  outputOf(new Running(command, args, '').finished);
+
+/** The load generator on this machine. */
+export function nativeClients(protocol: string, port: number): Path {
+  return async (clients) => {
+    const args = argumentsFor(protocol, '127.0.0.1', port, clients);
+    return summarize([await run(join(root, 'build/native', generator), args)]);
+  };
+}
+
+/** The load generator in a tab of its own. @param flags - of `backtab run` */
+export function tabClients(
+  tool: Tool,
+  protocol: string,
+  [host, port]: readonly [string, number],
+  flags: readonly string[] = [],
+): Path {
+  return async (clients) => {
+    const program = join(root, 'build/wasm', `${generator}.wasm`);
+    const args = argumentsFor(protocol, host, port, clients);
+    return summarize([await outputOf(tool.run([...flags, program, ...args]))]);
+  };
+}
+
+export function wrk(port: number): Path {
+  const microseconds: Record<string, number> = { us: 1, ms: 1e3, s: 1e6 };
+  return async (clients) => {
+    const options = ['--threads=1', `--connections=${clients}`, `--duration=${milliseconds / 1e3}`];
+    const report = await run('wrk', [...options, '--latency', `http://127.0.0.1:${port}/`]);
+    if (/Non-2xx|Socket errors/.test(report)) throw new Error(report);
+    const latency = (percent: number): number => {
+      const [, value, unit = ''] = new RegExp(`${percent}% +([\\d.]+)(\\w+)`).exec(report) ?? [];
+      return Number(value) * (microseconds[unit] ?? NaN);
+    };
+    const perSecond = Number(/Requests\/sec: +([\d.]+)/.exec(report)?.[1]);
+    return { perSecond, median: latency(50), p99: latency(99) };
+  };
+}
