@@ -37,7 +37,7 @@ setup-tests:
 shim_sources := $(shell find shim/src shim/generate -name '*.ts' -not -path '*/generated/*')
 
 generated := shim/src/generated/.stamp
-$(generated): $(wildcard shim/generate/*.ts shim/src/wasi/description/*.ts) | setup
+$(generated): $(wildcard shim/generate/*.ts) shim/src/abi/wit.ts package.json | setup
 	@$(node) shim/generate/main.ts
 	@touch $@
 

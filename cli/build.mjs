@@ -25,6 +25,7 @@ import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { writeNotices } from '../tools/notices.mjs';
+import { buildWorker } from '../tools/worker.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 process.chdir(root);
@@ -130,13 +131,13 @@ if (!upToDate()) {
       target: ['chrome137', 'firefox153'],
       entryPoints: {
         page: 'cli/src/page/page.ts',
-        worker: 'shim/src/worker/worker.ts',
         nats: 'shim/src/net/carrier/nats/index.ts',
       },
       outdir: join(output, 'page'),
       sourcemap: true,
     }),
   ]);
+  results.push(...(await buildWorker(join(output, 'page'), { sourcemap: true })));
   mkdirSync(join(output, 'page'), { recursive: true });
   copyFileSync(html, join(output, 'page/index.html'));
   // Chunks, which are named by their contents, and removed link steps would pile up.
@@ -160,10 +161,11 @@ if (!upToDate()) {
     stamp,
     JSON.stringify([
       ...new Set([
-        ...sources,
+        ...sources.filter((source) => source !== '<stdin>'),
         linkSteps,
         html,
         'cli/build.mjs',
+        'tools/worker.mjs',
         'shim/package.json',
         'tools/package.json',
       ]),

@@ -8,20 +8,19 @@ import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { buildServiceWorker } from '../tools/service-worker.mjs';
+import { buildWorker } from '../tools/worker.mjs';
 import { siteHeader } from './header.ts';
 
 process.chdir(dirname(dirname(fileURLToPath(import.meta.url))));
 const output = 'build/pages';
 
 await build({
-  // The node's worker must lie beside the module that starts it.
   entryPoints: {
     main: 'site/src/main.ts',
     run: 'site/src/run/main.ts',
     gallery: 'site/src/gallery/main.ts',
     cluster: 'site/src/cluster/main.ts',
     simulator: 'site/src/simulator/main.ts',
-    worker: 'shim/src/worker/worker.ts',
   },
   outdir: output,
   bundle: true,
@@ -33,6 +32,8 @@ await build({
   external: ['@bytecodealliance/jco-transpile'],
   logLevel: 'warning',
 });
+// The node's worker must lie beside the module that starts it.
+await buildWorker(output, { minify: true, sourcemap: true });
 await buildServiceWorker(output);
 await build({
   entryPoints: {

@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { build, type BuildOptions } from 'esbuild';
 import { writeNotices } from './notices.mjs';
 import { buildServiceWorker } from './service-worker.mjs';
+import { buildWorker } from './worker.mjs';
 
 /** For the browsers that run programs. */
 export const browser = {
@@ -21,7 +22,6 @@ const runtime = await build({
   metafile: true,
   entryPoints: {
     index: 'shim/src/index.ts',
-    worker: 'shim/src/worker/worker.ts',
     adapt: 'shim/src/wasi/adapt.ts',
     nats: 'shim/src/net/carrier/nats/index.ts',
   },
@@ -29,8 +29,9 @@ const runtime = await build({
   // It finds its WebAssembly files beside its own modules, so whoever uses it bundles it.
   external: ['@bytecodealliance/jco-transpile'],
 });
+const worker = await buildWorker('shim/dist', { sourcemap: true });
 const serviceWorker = await buildServiceWorker('shim/dist');
-writeNotices([runtime, serviceWorker], 'shim/dist/LICENSES.txt');
+writeNotices([runtime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
 
 for (const command of [['cli/build.mjs'], ['node_modules/typescript/bin/tsc', '-p', 'shim']]) {
   const { status } = spawnSync(process.execPath, command, { stdio: 'inherit' });

@@ -38,7 +38,7 @@ export async function buildServiceWorker(directory) {
  *
  * @type {import('esbuild').Plugin}
  */
-const llhttp = {
+export const llhttp = {
   name: 'llhttp',
   setup({ onLoad }) {
     onLoad({ filter: /llhttp-wasm\.js$/ }, ({ path }) => ({

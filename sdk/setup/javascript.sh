@@ -30,9 +30,24 @@ set_up_npm() {
   else
     quietly npm ci "${options[@]}"
   fi || fail "npm could not install the packages of package-lock.json: $reason"
-  if [[ ${options[*]} = *--omit* ]]; then touch "$partial"; else rm -f "$partial"; fi
+  if [[ ${options[*]} = *--omit* ]]; then
+    quietly unpack_wit || fail "npm could not download the .wit files of WASI: $reason"
+    touch "$partial"
+  else
+    rm -f "$partial"
+  fi
   touch "$lock"
 }
+
+# The bindings are generated from the .wit files in jco. The demo takes only those, without the
+# compilers that jco depends on.
+unpack_wit() (
+  jco=@bytecodealliance/jco
+  version=$(node -p "require('./package.json').devDependencies['$jco']") &&
+    mkdir -p "node_modules/$jco" && cd "node_modules/$jco" &&
+    tarball=$(npm pack --silent --prefix . "$jco@$version") &&
+    tar -xzf "$tarball" --strip-components=1 package/lib/wit && rm "$tarball"
+)
 
 # What runs the project's own tools and tests.
 node_link=$root/node_modules/.bin/node

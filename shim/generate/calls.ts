@@ -171,6 +171,7 @@ ${lines.map((line) => `      ${line}`).join('\n')}
     const values = this.#values;
     if (fn.result === undefined) return ['return DONE;'];
     if (!usesReturnPointer(fn)) {
+      if (fn.result.kind === 'result') return ['return 0;'];
       const type = resolve(fn.result);
       return [`return ${values.coreValue(type, 'value', parentOf(fn, receiver))};`];
     }
@@ -213,7 +214,7 @@ ${lines.map((line) => `      ${line}`).join('\n')}
   /** The expression that handles what the host threw. */
   #fail(): string {
     const { fn } = this.#target;
-    if (fn.result?.kind !== 'result' || fn.result.err === undefined) {
+    if (fn.result?.kind !== 'result') {
       switch (coreResult(fn)) {
         case 'none':
         case 'i32':
@@ -226,6 +227,12 @@ ${lines.map((line) => `      ${line}`).join('\n')}
       }
     }
     const err = fn.result.err;
+    if (err === undefined) {
+      const failed = usesReturnPointer(fn)
+        ? '(memory.renew(), memory.view.setUint8(ret, 1), DONE)'
+        : '1';
+      return `error instanceof WitError ? ${failed} : guest.trap(error)`;
+    }
     if (err.kind !== 'enum' && err.kind !== 'variant') {
       throw new Error('errors are enums or variants');
     }

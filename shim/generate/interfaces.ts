@@ -1,9 +1,8 @@
 /** Emits the TypeScript interfaces that host objects implement, one module per package. */
-import type { WitFunction, WitInterface, WitType } from '../src/abi/wit.ts';
-import { camelCase, interfaceName, parameterName, pascalCase, resourceName } from './names.ts';
-
-/** All packages of the description: interfaces by package name. */
-export type Packages = Readonly<Record<string, readonly WitInterface[]>>;
+import { camelCase, hostName } from '../src/abi/wit.ts';
+import type { WitFunction, WitPackages, WitType } from '../src/abi/wit.ts';
+import { cases } from './layout.ts';
+import { HEADER, interfaceName, parameterName, pascalCase, resourceName } from './names.ts';
 
 /** Where each resource and named type is defined. */
 export interface Definitions {
@@ -18,7 +17,7 @@ export interface Definitions {
  * @param packageName - which package to write.
  * @returns the module's source text.
  */
-export function emitInterfaces(packages: Packages, packageName: string): string {
+export function emitInterfaces(packages: WitPackages, packageName: string): string {
   const interfaces = packages[packageName] ?? [];
   const definitions = collectDefinitions(packages);
   const imports = new Map<string, Set<string>>();
@@ -41,7 +40,7 @@ export function emitInterfaces(packages: Packages, packageName: string): string 
       ([param, type]) => `${parameterName(param)}: ${typeText(type)}`,
     );
     if (fn.sink) params.push('sink: ByteSink');
-    return `${camelCase(name)}(${params.join(', ')}): ${returnText(fn, typeText)};`;
+    return `${hostName(name)}(${params.join(', ')}): ${returnText(fn, typeText)};`;
   };
   const documented = (fn: WitFunction, name: string): string =>
     `  /** \`${name}: ${witSignature(fn)}\`${blockingNote(fn)} */\n  ${signature(fn, name)}`;
@@ -78,23 +77,19 @@ export function emitInterfaces(packages: Packages, packageName: string): string 
       ([module, names]) => `import type { ${[...names].sort().join(', ')} } from './${module}.ts';`,
     );
   if (usesSink) importLines.unshift(`import type { ByteSink } from '../abi/byte-sink.ts';`);
-  return [
-    `// Made by shim/generate from shim/src/wasi/description/${packageName}.ts. Do not edit.`,
-    importLines.join('\n'),
-    ...body,
-  ]
+  return [HEADER, importLines.join('\n'), ...body]
     .filter((part) => part !== '')
     .join('\n\n')
     .concat('\n');
 }
 
 /** Writes the module that joins the packages' records into the whole world. */
-export function emitWorld(packages: Packages): string {
+export function emitWorld(packages: WitPackages): string {
   const names = Object.keys(packages);
   const imports = names.map(
     (name) => `import type { ${pascalCase(name)}Interfaces } from './${name}.ts';`,
   );
-  return `// Made by shim/generate from shim/src/wasi/description/index.ts. Do not edit.
+  return `${HEADER}
 
 ${imports.join('\n')}
 
@@ -105,7 +100,7 @@ export interface World
 }
 
 /** Finds out which package defines what. */
-export function collectDefinitions(packages: Packages): Definitions {
+export function collectDefinitions(packages: WitPackages): Definitions {
   const resources = new Map<string, string>();
   const types = new Map<WitType, string>();
   for (const [packageName, interfaces] of Object.entries(packages)) {
@@ -139,7 +134,7 @@ export function makeTypeText(
       case 'primitive':
         if (type.name === 'bool') return 'boolean';
         if (type.name === 'string') return 'string';
-        return type.name === 'u64' ? 'bigint' : 'number';
+        return type.name.endsWith('64') ? 'bigint' : 'number';
       case 'count':
         return 'number';
       case 'list':
@@ -149,10 +144,12 @@ export function makeTypeText(
       case 'option':
         return `${typeText(type.some)} | undefined`;
       case 'result':
-        if (type.ok !== undefined || type.err !== undefined) {
-          throw new Error('a result that carries values occurs only as the result of a function');
-        }
-        return `{ readonly tag: 'ok' } | { readonly tag: 'err' }`;
+        return cases(type)
+          .map(([tag, payload]) => caseText(tag, payload, typeText))
+          .join(' | ');
+      case 'stream':
+      case 'future':
+        throw new Error(`a ${type.kind} does not occur in WASI 0.2`);
       case 'own':
       case 'borrow': {
         const module = definitions.resources.get(type.resource);
@@ -168,6 +165,14 @@ export function makeTypeText(
     }
   };
   return typeText;
+}
+
+function caseText(
+  tag: string,
+  payload: WitType | undefined,
+  typeText: (type: WitType) => string,
+): string {
+  return `{ readonly tag: '${tag}'${payload ? `; readonly val: ${typeText(payload)}` : ''} }`;
 }
 
 function bracketed(text: string): string {
@@ -190,12 +195,8 @@ function definitionText(type: WitType, typeText: (type: WitType) => string): str
       return `/** Record \`${type.name}\`. */\nexport interface ${pascalCase(type.name)} {\n${fields.join('\n')}\n}`;
     }
     case 'variant': {
-      const cases = Object.entries(type.cases).map(([name, payload]) =>
-        payload === undefined
-          ? `  | { readonly tag: '${name}' }`
-          : `  | { readonly tag: '${name}'; readonly val: ${typeText(payload)} }`,
-      );
-      return `/** Variant \`${type.name}\`. */\nexport type ${pascalCase(type.name)} =\n${cases.join('\n')};`;
+      const lines = cases(type).map(([tag, payload]) => `  | ${caseText(tag, payload, typeText)}`);
+      return `/** Variant \`${type.name}\`. */\nexport type ${pascalCase(type.name)} =\n${lines.join('\n')};`;
     }
     case 'enum':
       return `/** Enum \`${type.name}\`. */\nexport type ${pascalCase(type.name)} =\n${type.cases.map((name) => `  | '${name}'`).join('\n')};`;
@@ -212,6 +213,8 @@ function definitionText(type: WitType, typeText: (type: WitType) => string): str
     case 'result':
     case 'own':
     case 'borrow':
+    case 'stream':
+    case 'future':
       throw new Error(`a ${type.kind} has no name of its own`);
   }
 }
@@ -270,8 +273,12 @@ export function witSignature(fn: WitFunction): string {
   return fn.result === undefined ? text : `${text} -> ${witType(fn.result)}`;
 }
 
-function witType(type: WitType): string {
+/** A type as WIT writes it. */
+export function witType(type: WitType): string {
   switch (type.kind) {
+    case 'stream':
+    case 'future':
+      return type.element ? `${type.kind}<${witType(type.element)}>` : type.kind;
     case 'primitive':
       return type.name;
     case 'count':

@@ -1,22 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  bool,
-  bytes,
-  option,
-  own,
-  record,
-  result,
-  string,
-  tuple,
-  u16,
-  u64,
-  u8,
-  variant,
-} from '../src/abi/wit.ts';
-import type { WitType } from '../src/abi/wit.ts';
-import { packages } from '../src/wasi/description/index.ts';
+import type { PrimitiveName, WitType } from '../src/abi/wit.ts';
+import { withConventions } from './conventions.ts';
 import { flatten, flattenParams, layout, offsets, payloadOffset } from './layout.ts';
+import { readWit } from './read-wit.ts';
+
+const packages = withConventions(await readWit('0.2'));
+
+const primitive = (name: PrimitiveName): WitType => ({ kind: 'primitive', name });
+const bool = primitive('bool');
+const u8 = primitive('u8');
+const u16 = primitive('u16');
+const u64 = primitive('u64');
+const string = primitive('string');
+const tuple = (...elements: WitType[]): WitType => ({ kind: 'tuple', elements });
+const option = (some: WitType): WitType => ({ kind: 'option', some });
 
 function named(name: string): WitType {
   const found = Object.values(packages)
@@ -28,17 +26,18 @@ function named(name: string): WitType {
 
 test('fields are aligned and sizes are rounded up', () => {
   assert.deepEqual(offsets([u8, u64, u16, string, bool]), [0, 8, 16, 20, 28]);
-  assert.deepEqual(layout(record('r', { a: u8, b: u64, c: u16 })), { size: 24, alignment: 8 });
+  assert.deepEqual(layout(tuple(u8, u64, u16)), { size: 24, alignment: 8 });
   assert.deepEqual(layout(tuple()), { size: 0, alignment: 1 });
 });
 
 test('payloads come after the discriminant, aligned for the widest case', () => {
   assert.deepEqual(layout(option(u64)), { size: 16, alignment: 8 });
   assert.deepEqual(layout(option(u8)), { size: 2, alignment: 1 });
-  const type = variant('v', { a: u8, b: u64 });
-  assert.ok(type.kind === 'variant');
-  assert.equal(payloadOffset(type), 8);
-  assert.deepEqual(layout(result()), { size: 1, alignment: 1 });
+  assert.equal(payloadOffset({ kind: 'variant', name: 'v', cases: { a: u8, b: u64 } }), 8);
+  assert.deepEqual(layout({ kind: 'result', ok: undefined, err: undefined }), {
+    size: 1,
+    alignment: 1,
+  });
 });
 
 // The sizes that wit-bindgen's C headers give these types on wasm32.
@@ -63,7 +62,8 @@ for (const [name, size, alignment] of [
 test('variants flatten to a discriminant and the join of their cases', () => {
   assert.equal(flatten(named('ip-socket-address')).length, 12);
   assert.deepEqual(flatten(named('new-timestamp')), ['i32', 'i64', 'i32']);
-  assert.deepEqual(flatten(tuple(bytes, own('pollable'), u64)), ['i32', 'i32', 'i32', 'i64']);
+  assert.deepEqual(flatten(tuple(string, u64)), ['i32', 'i32', 'i64']);
+  assert.deepEqual(flatten({ kind: 'result', ok: string, err: u64 }), ['i32', 'i64', 'i32']);
 });
 
 test('no function has more parameters than fit', () => {

@@ -11,7 +11,7 @@ export interface Layout {
 /** The most core parameters a function may have; beyond it they would go through memory. */
 export const MAX_FLAT_PARAMS = 16;
 
-const primitiveSizes = { bool: 1, u8: 1, u16: 2, u32: 4, s32: 4, u64: 8 } as const;
+const primitiveSizes = { bool: 1, u8: 1, u16: 2, u32: 4, s32: 4, u64: 8, s64: 8 } as const;
 
 /** The layout of a type. */
 export function layout(type: WitType): Layout {
@@ -27,6 +27,8 @@ export function layout(type: WitType): Layout {
       return { size: 8, alignment: 4 };
     case 'own':
     case 'borrow':
+    case 'stream':
+    case 'future':
       return { size: 4, alignment: 4 };
     case 'alias':
       return layout(type.type);
@@ -104,13 +106,15 @@ export function flatten(type: WitType): CoreParam[] {
   switch (type.kind) {
     case 'primitive':
       if (type.name === 'string') return ['i32', 'i32'];
-      return type.name === 'u64' ? ['i64'] : ['i32'];
+      return primitiveSizes[type.name] === 8 ? ['i64'] : ['i32'];
     case 'count':
       return ['count'];
     case 'list':
       return ['i32', 'i32'];
     case 'own':
     case 'borrow':
+    case 'stream':
+    case 'future':
     case 'enum':
     case 'flags':
       return ['i32'];
@@ -126,10 +130,7 @@ export function flatten(type: WitType): CoreParam[] {
       const joined: CoreParam[] = [];
       for (const [, payload] of cases(type)) {
         for (const [index, core] of (payload === undefined ? [] : flatten(payload)).entries()) {
-          if (joined[index] !== undefined && joined[index] !== core) {
-            throw new Error('cases whose core values differ in type do not occur');
-          }
-          joined[index] = core;
+          joined[index] = (joined[index] ?? core) === core ? core : 'i64';
         }
       }
       return ['i32', ...joined];

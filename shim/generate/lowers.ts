@@ -1,10 +1,10 @@
 /** Emits the modules of lowers: one for each package, and one that joins them. */
-import type { WitInterface } from '../src/abi/wit.ts';
+import { camelCase, hostName } from '../src/abi/wit.ts';
+import type { WitInterface, WitPackages } from '../src/abi/wit.ts';
 import { emitCall, emitDrop } from './calls.ts';
 import type { LowerText, Target } from './calls.ts';
 import { collectDefinitions, makeTypeText } from './interfaces.ts';
-import type { Packages } from './interfaces.ts';
-import { camelCase, interfaceName, pascalCase } from './names.ts';
+import { HEADER, interfaceName, pascalCase } from './names.ts';
 import { ValueCode } from './values.ts';
 
 /**
@@ -12,8 +12,8 @@ import { ValueCode } from './values.ts';
  *
  * @returns source text that exports `lower<Package>(guest, memory, world)`.
  */
-export function emitLowers(packages: Packages, packageName: string): string {
-  const usedPackages = new Set<string>();
+export function emitLowers(packages: WitPackages, packageName: string): string {
+  const usedPackages = new Set([packageName]);
   const typeText = makeTypeText(collectDefinitions(packages), (module, name) => {
     usedPackages.add(module);
     return `${module}.${name}`;
@@ -27,7 +27,7 @@ export function emitLowers(packages: Packages, packageName: string): string {
       functions.push(text.functions);
       entries.push(`    ['${wit.name}#${coreName}', ${text.lower}],`);
     };
-    const host = camelCase(interfaceName(wit.name));
+    const host = `the${interfaceName(wit.name)}`;
     if (Object.keys(wit.functions).length > 0) {
       hosts.push(`  const ${host} = world['${wit.name}'];`);
     }
@@ -51,16 +51,15 @@ export function emitLowers(packages: Packages, packageName: string): string {
       : `${keyword} { ${used.join(', ')} } from '../abi/${module}.ts';\n`;
   };
   const modules = [...usedPackages].sort();
-  return `// Made by shim/generate from shim/src/wasi/description/${packageName}.ts. Do not edit.
+  return `${HEADER}
 
 ${imported('import', ['WitError'], 'errors')}import type { GuestMemory } from '../abi/guest-memory.ts';
 ${imported('import type', ['GuestSink'], 'guest-sink')}${imported('import', ['DONE', 'WAIT'], 'guest')}import type { Guest } from '../abi/guest.ts';
 ${imported('import type', ['WaitingCall'], 'guest')}${imported('import', ['caseIndex', 'caseName', 'isSome'], 'lift')}import type { Lower } from '../abi/trampolines.ts';
 ${modules.map((name) => `import type * as ${name} from './${name}.ts';`).join('\n')}
-import type { World } from './world.ts';
 
 /** The lowers of wasi:${packageName}, by interface, \`#\` and function. */
-export function lower${pascalCase(packageName)}(guest: Guest, memory: GuestMemory, world: World): [string, Lower][] {
+export function lower${pascalCase(packageName)}(guest: Guest, memory: GuestMemory, world: ${packageName}.${pascalCase(packageName)}Interfaces): [string, Lower][] {
 ${body}
 
   return [
@@ -70,11 +69,16 @@ ${entries.join('\n')}
 `;
 }
 
-/** Writes the module that joins all packages' lowers and lists the resource kinds. */
-export function emitAllLowers(packages: Packages): string {
+/**
+ * Writes the module that joins all packages' lowers and lists the resource kinds.
+ *
+ * @param packages - those of the command world.
+ * @param all - also those that are loaded on demand, whose handles share the table.
+ */
+export function emitAllLowers(packages: WitPackages, all: WitPackages): string {
   const names = Object.keys(packages);
-  const kinds = resourceKinds(packages);
-  return `// Made by shim/generate from shim/src/wasi/description/index.ts. Do not edit.
+  const kinds = resourceKinds(all);
+  return `${HEADER}
 
 import type { GuestMemory } from '../abi/guest-memory.ts';
 import type { Guest } from '../abi/guest.ts';
@@ -99,7 +103,7 @@ ${names.map((name) => `    ...lower${pascalCase(name)}(guest, memory, world),`).
 `;
 }
 
-function resourceKinds(packages: Packages): string[] {
+function resourceKinds(packages: WitPackages): string[] {
   return Object.values(packages).flatMap((interfaces) =>
     interfaces.flatMap((wit) => Object.keys(wit.resources)),
   );
@@ -119,9 +123,9 @@ function targets(wit: WitInterface, host: string): Target[] {
   const functions = Object.entries(wit.functions).map(([name, fn]) => ({
     fn,
     coreName: name,
-    id: camelCase(`${interfaceId}-${name}`),
+    id: camelCase(`${interfaceId}-${hostName(name)}`),
     receiver: undefined,
-    callee: `${host}.${camelCase(name)}`,
+    callee: `${host}.${hostName(name)}`,
   }));
   return [...methods, ...functions];
 }

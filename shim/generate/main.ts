@@ -1,23 +1,30 @@
 /**
- * Makes `shim/src/generated` from the description of the WASI functions: the host interfaces and
- * the lowers. Run with Node 22 or newer: `node shim/generate/main.ts`. Files whose text did not
- * change are left alone, so that build tools see nothing new.
+ * Makes `shim/src/generated` from the `.wit` files of WASI: the host interfaces, the lowers, and the
+ * descriptions for the trace. Run with Node 22 or newer: `node shim/generate/main.ts`. Files whose
+ * text did not change are left alone, so that build tools see nothing new.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packages } from '../src/wasi/description/index.ts';
+import { withConventions } from './conventions.ts';
+import { emitDescription } from './description.ts';
 import { emitInterfaces, emitWorld } from './interfaces.ts';
 import { emitAllLowers, emitLowers } from './lowers.ts';
+import { readWit } from './read-wit.ts';
 
 const directory = join(import.meta.dirname, '../src/generated');
 mkdirSync(directory, { recursive: true });
 
+const packages = withConventions(await readWit('0.2'));
+// wasi:http stays out of what every program loads.
+const { http = [], ...command } = packages;
 for (const name of Object.keys(packages)) {
   write(`${name}.ts`, emitInterfaces(packages, name));
   write(`lowers-${name}.ts`, emitLowers(packages, name));
 }
-write('world.ts', emitWorld(packages));
-write('lowers.ts', emitAllLowers(packages));
+write('world.ts', emitWorld(command));
+write('lowers.ts', emitAllLowers(command, packages));
+write('description.ts', emitDescription(command));
+write('description-http.ts', emitDescription({ http }));
 
 function write(name: string, text: string): void {
   const path = join(directory, name);

@@ -1,6 +1,16 @@
 /** From WIT names to TypeScript names. */
+import { camelCase } from '../src/abi/wit.ts';
 
-const reservedWords = new Set(['in', 'default', 'new', 'function', 'delete', 'enum', 'export']);
+const reservedWords = new Set([
+  'in',
+  'default',
+  'new',
+  'function',
+  'delete',
+  'enum',
+  'export',
+  'this',
+]);
 
 /** `keep-alive-count` → `KeepAliveCount`. */
 export function pascalCase(witName: string): string {
@@ -8,12 +18,6 @@ export function pascalCase(witName: string): string {
     .split('-')
     .map((word) => word.charAt(0).toUpperCase() + word.slice(1))
     .join('');
-}
-
-/** `keep-alive-count` → `keepAliveCount`. */
-export function camelCase(witName: string): string {
-  const pascal = pascalCase(witName);
-  return pascal.charAt(0).toLowerCase() + pascal.slice(1);
 }
 
 /** A parameter's name: camelCase, with an underscore after words that TypeScript reserves. */
@@ -31,3 +35,6 @@ export function resourceName(witName: string): string {
 export function interfaceName(qualifiedName: string): string {
   return `${pascalCase(qualifiedName.slice(qualifiedName.indexOf('/') + 1))}Interface`;
 }
+
+/** The first line of every generated module. */
+export const HEADER = '// Made by shim/generate from the .wit files of WASI. Do not edit.';

@@ -2,10 +2,12 @@
  * The code of single values: what reads them from core values or guest memory and what writes them
  * there. What several functions need becomes a helper function or a table of the module.
  */
+import { camelCase } from '../src/abi/wit.ts';
 import type { WitType } from '../src/abi/wit.ts';
-import { isBytes } from './interfaces.ts';
-import { flatten, layout, offsets, payloadOffset } from './layout.ts';
-import { camelCase, pascalCase } from './names.ts';
+import { isBytes, witType } from './interfaces.ts';
+import { cases, flatten, layout, offsets, payloadOffset } from './layout.ts';
+import type { CaseType } from './layout.ts';
+import { pascalCase } from './names.ts';
 
 /** Writes the values of one generated module. */
 export class ValueCode {
@@ -59,6 +61,8 @@ export class ValueCode {
             return [`memory.view.setInt32(${position}, ${value}, true);`];
           case 'u64':
             return [`memory.view.setBigUint64(${position}, ${value}, true);`];
+          case 's64':
+            return [`memory.view.setBigInt64(${position}, ${value}, true);`];
           case 'string':
             return [`memory.storeString(${position}, ${value});`];
         }
@@ -116,15 +120,17 @@ export class ValueCode {
         return [`memory.view.setInt32(${position}, ${this.coreValue(type, value, parent)}, true);`];
       case 'record':
       case 'variant':
-        return [`${this.#storeHelper(type)}(${position}, ${value});`];
       case 'result':
+        return [`${this.#storeHelper(type)}(${position}, ${value});`];
       case 'borrow':
+      case 'stream':
+      case 'future':
         throw new Error(`a ${type.kind} inside a result does not occur`);
     }
   }
 
-  #storeHelper(type: Extract<WitType, { kind: 'record' | 'variant' }>): string {
-    const name = `store${pascalCase(type.name)}`;
+  #storeHelper(type: Extract<WitType, { kind: 'record' | 'variant' | 'result' }>): string {
+    const name = `store${identifier(type)}`;
     if (!this.helpers.has(name)) {
       const lines: string[] = [];
       if (type.kind === 'record') {
@@ -135,7 +141,7 @@ export class ValueCode {
         });
       } else {
         lines.push('switch (value.tag) {');
-        Object.entries(type.cases).forEach(([tag, payload], index) => {
+        cases(type).forEach(([tag, payload], index) => {
           lines.push(`  case '${tag}':`, `    memory.view.setUint8(at, ${index});`);
           if (payload !== undefined) {
             const stores = this.store(payload, 'at', payloadOffset(type), 'value.val', '0');
@@ -175,6 +181,7 @@ ${lines.map((line) => `    ${line}`).join('\n')}
           case 'u32':
             return `${core} >>> 0`;
           case 's32':
+          case 's64':
             return core;
           case 'u64':
             return `BigInt.asUintN(64, ${core})`;
@@ -211,10 +218,6 @@ ${lines.map((line) => `    ${line}`).join('\n')}
         return `isSome(${discriminant}) ? ${this.lift(type.some, flat)} : undefined`;
       }
       case 'result':
-        if (type.ok !== undefined || type.err !== undefined) {
-          throw new Error('a result parameter that carries values does not occur');
-        }
-        return `{ tag: caseName(['ok', 'err'], ${take()}) }`;
       case 'variant': {
         const discriminant = take();
         const cores = flatten(type)
@@ -223,22 +226,32 @@ ${lines.map((line) => `    ${line}`).join('\n')}
         return `${this.#liftHelper(type)}(${[discriminant, ...cores].join(', ')})`;
       }
       case 'own':
-        throw new Error('a parameter that hands over a resource does not occur');
+        // The table holds objects of this kind only, put there by the lowers.
+        return `handles.release(${take()}, ${this.kind(type.resource)}) as ${this.typeText(type)}`;
+      case 'stream':
+      case 'future':
+        throw new Error(`a ${type.kind} does not occur in WASI 0.2`);
     }
   }
 
-  #liftHelper(type: Extract<WitType, { kind: 'variant' }>): string {
-    const name = `lift${pascalCase(type.name)}`;
+  #liftHelper(type: CaseType): string {
+    const name = `lift${identifier(type)}`;
     if (!this.helpers.has(name)) {
       const cores = flatten(type).slice(1);
       const names = cores.map((_, index) => `p${index}`);
+      // Where another case needs 64 bits, this one gets its 32 in them.
+      const narrowed = (payload: WitType): string[] =>
+        flatten(payload).map((core, index) => {
+          if (core === cores[index]) return `p${index}`;
+          return `Number(BigInt.${core === 'i32' ? 'asIntN(32' : 'asUintN(64'}, p${index}))`;
+        });
       const params = names.map(
         (core, index) => `${core}: ${cores[index] === 'i64' ? 'bigint' : 'number'}`,
       );
       this.helpers.set(
         name,
         `  function ${name}(${['tag: number', ...params].join(', ')}): ${this.typeText(type)} {
-${this.#switchCases(type, 'tag', (payload) => this.lift(payload, [...names]))}
+${this.#switchCases(type, 'tag', (payload) => this.lift(payload, narrowed(payload)))}
   }`,
       );
     }
@@ -263,6 +276,8 @@ ${this.#switchCases(type, 'tag', (payload) => this.lift(payload, [...names]))}
             return `memory.view.getInt32(${position}, true)`;
           case 'u64':
             return `memory.view.getBigUint64(${position}, true)`;
+          case 's64':
+            return `memory.view.getBigInt64(${position}, true)`;
           case 'string':
             return `memory.loadString(${this.#words(base, offset)})`;
         }
@@ -299,6 +314,8 @@ ${this.#switchCases(type, 'tag', (payload) => this.lift(payload, [...names]))}
       case 'flags':
       case 'result':
       case 'own':
+      case 'stream':
+      case 'future':
         throw new Error(`a ${type.kind} inside a list parameter does not occur`);
     }
   }
@@ -317,15 +334,13 @@ ${this.#switchCases(type, 'memory.view.getUint8(at)', (payload) => this.#load(pa
   }
 
   #loadListHelper(element: WitType): string {
-    const elementName =
-      'name' in element ? element.name : 'resource' in element ? element.resource : '';
-    const name = `load${pascalCase(elementName)}List`;
+    const name = `load${identifier(element)}List`;
     if (!this.helpers.has(name)) {
       const { size, alignment } = layout(element);
       const text = this.typeText(element);
       this.helpers.set(
         name,
-        `  function ${name}(pointer: number, length: number): ${text}[] {
+        `  function ${name}(pointer: number, length: number): Array<${text}> {
     memory.check(pointer, ${alignment}, length * ${size});
     // With its length given at once: a server polls a thousand connections again and again.
     const items = new Array<${text}>(length);
@@ -340,15 +355,15 @@ ${this.#switchCases(type, 'memory.view.getUint8(at)', (payload) => this.#load(pa
   }
 
   #switchCases(
-    type: Extract<WitType, { kind: 'variant' }>,
+    type: CaseType,
     discriminant: string,
     payloadText: (payload: WitType) => string,
   ): string {
-    const tags = Object.keys(type.cases);
-    const names = this.#table(`${camelCase(type.name)}Names`, JSON.stringify(tags));
+    const tags = cases(type).map(([tag]) => tag);
+    const names = this.#table(`tagsOf${identifier(type)}`, JSON.stringify(tags));
     return [
       `    switch (caseName(${names}, ${discriminant})) {`,
-      ...Object.entries(type.cases).flatMap(([tag, payload]) => [
+      ...cases(type).flatMap(([tag, payload]) => [
         `      case '${tag}':`,
         payload === undefined
           ? `        return { tag: '${tag}' };`
@@ -391,6 +406,11 @@ ${this.#switchCases(type, 'memory.view.getUint8(at)', (payload) => this.#load(pa
   #temporary(name: string): string {
     return `${name}${this.#temporaries++}`;
   }
+}
+
+/** A type as part of a name: `result<_, error-code>` → `ResultErrorCode`. */
+function identifier(type: WitType): string {
+  return pascalCase(witType(type).replace(/[^a-z0-9]+/gi, '-'));
 }
 
 /** An address as the code has it. */

@@ -90,11 +90,21 @@ export class HandleTable {
    * @throws Trap when the handle is not alive, of another kind, or has children.
    */
   drop(handle: number, kind: number): void {
-    const object: Droppable = this.get(handle, kind);
+    const object: Droppable = this.release(handle, kind);
+    object[Symbol.dispose]?.();
+  }
+
+  /**
+   * Ends a handle and returns its object, undisposed, for a host function that takes ownership.
+   *
+   * @throws Trap when the handle is not alive, of another kind, or has children.
+   */
+  release(handle: number, kind: number): object {
+    const object = this.get(handle, kind);
     const index = handle & INDEX_MASK;
     if (this.#children[index] !== 0) throw new Trap('resource has children');
     this.#release(index, handle);
-    object[Symbol.dispose]?.();
+    return object;
   }
 
   /**

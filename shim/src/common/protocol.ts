@@ -1,3 +1,4 @@
+import type { LayerUrls } from '../wasi/layers.ts';
 import type { Claims } from '../wasi/outside.ts';
 import type { WindowSize } from '../wasi/window-size.ts';
 import type { AdaptedProgram } from '../wasi/program.ts';
@@ -32,6 +33,7 @@ export interface StartMessage {
   readonly files: Readonly<Record<string, Uint8Array>>;
   /** The address of the module for networks across machines. */
   readonly natsUrl: string;
+  readonly layerUrls: LayerUrls;
   /** The address of a WebSocket by which clients of published ports come. */
   readonly tunnel?: string | undefined;
   /** The console that the streams offer, and whether its terminal is in raw mode already. */

@@ -3,6 +3,7 @@ import { JsonValue, oneOf } from '../json.ts';
 import { WebLocks } from '../net/directory/locks.ts';
 import { DEFAULT_NETWORK, namedDisksOf, type NodeDescription } from '../common/description.ts';
 import { machineId } from '../common/machine-id.ts';
+import { layerUrls } from './layer-urls.ts';
 import { natsModule } from './nats-module.ts';
 import { describeNode, readWindowSize, type SpawnOptions } from './options.ts';
 import { originPorts } from './origin-ports.ts';
@@ -182,6 +183,7 @@ class PageNode implements Node {
       node: { argv0, network: DEFAULT_NETWORK, ...node },
       files: options.files ?? {},
       natsUrl,
+      layerUrls: layerUrls(),
       tunnel: options.tunnel,
       console: size && { size, isRaw: this.#enterRawMode === undefined },
     });

@@ -1,9 +1,15 @@
 /** Shows each WASI call of a program as one line. */
 import type { ByteSink } from '../abi/byte-sink.ts';
 import { Trap, WitError } from '../abi/errors.ts';
-import type { WitFunction, WitInterface, WitType } from '../abi/wit.ts';
+import {
+  camelCase,
+  hostName,
+  type WitFunction,
+  type WitInterface,
+  type WitType,
+} from '../abi/wit.ts';
+import { packages } from '../generated/description.ts';
 import type { World } from '../generated/world.ts';
-import { packages } from './description/index.ts';
 
 /** What to show, and where. */
 export interface Trace {
@@ -87,7 +93,7 @@ class Tracer {
   ): object {
     const short = description.name.slice(description.name.indexOf('/') + 1);
     const functions = Object.entries(description.functions).flatMap(([name, type]) => {
-      const key = camelCase(name);
+      const key = hostName(name);
       const call = host[key]?.bind(host);
       if (call === undefined) return [];
       return [[key, this.#traced(packageName, `${short}.${name}`, type, call)] as const];
@@ -242,6 +248,9 @@ class Tracer {
         const { tag, val } = value as { readonly tag: 'ok' | 'err'; readonly val?: unknown };
         return val === undefined ? tag : `${tag} ${this.#format(type[tag], val)}`;
       }
+      case 'stream':
+      case 'future':
+        return type.kind;
       case 'enum':
       case 'count':
         return plainText(value);
@@ -302,8 +311,4 @@ export function formatBytes(bytes: Uint8Array, limit = PREVIEW): string {
 function formatText(text: string): string {
   const shown = JSON.stringify(text.slice(0, 4 * PREVIEW));
   return text.length <= 4 * PREVIEW ? shown : `${shown}… (${text.length} characters)`;
-}
-
-function camelCase(name: string): string {
-  return name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
 }

@@ -6,6 +6,7 @@ import { diskStorage, MemoryStore, openDisk, supportsLogs, type Disk } from '../
 import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import { Stack } from '../net/stack.ts';
+import { locateLayers } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
 import { FaultyParts } from './faulty-parts.ts';
@@ -58,6 +59,7 @@ class WorkerNode {
     }, STREAM_WINDOW);
     if (start.console !== undefined) this.#outside.resize(start.console.size);
     if (start.console?.isRaw === true) this.#outside.reportRawTerminal();
+    locateLayers(start.layerUrls);
     void this.#run(start);
   }
 

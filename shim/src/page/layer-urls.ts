@@ -1,0 +1,17 @@
+import type { LayerName, LayerUrls } from '../wasi/layers.ts';
+
+/**
+ * The URLs of the layers' files that a bundler has renamed. Vite and webpack copy the worker without
+ * looking into it, and copy these files only because of the expressions here. A file that kept its
+ * name is found by the worker itself, or is part of it.
+ */
+export function layerUrls(): LayerUrls {
+  const urls: Record<LayerName, URL> = {
+    p1: new URL('./wasi-p1.js', import.meta.url),
+  };
+  return Object.fromEntries(
+    Object.entries(urls)
+      .filter(([name, { pathname }]) => !pathname.endsWith(`/wasi-${name}.js`))
+      .map(([name, { href }]) => [name, href]),
+  );
+}

@@ -1,0 +1,77 @@
+/**
+ * The parts of WASI that only some programs need, loaded on demand.
+ *
+ * In Node.js and in a plain bundle these are ordinary dynamic imports. For the package,
+ * `tools/worker.mjs` makes each a file `wasi-NAME.js` that imports nothing, because bundlers rename
+ * the worker. It gets the modules that it shares with the worker by a call of its `link`.
+ */
+import { sharedModules } from './shared-modules.ts';
+
+/** A layer's name is the path of its entry: `./p1/index.ts` is `p1`, and `./a/b.ts` is `a-b`. */
+const entries = {
+  p1: () => import('./p1/index.ts'),
+};
+
+/** The name of a layer. */
+export type LayerName = keyof typeof entries;
+
+/** The URLs of the layers' files that are not next to the worker under their own names. */
+export type LayerUrls = Partial<Readonly<Record<LayerName, string>>>;
+
+type Layer<Name extends LayerName> = Awaited<ReturnType<(typeof entries)[Name]>>;
+
+/** What a file `wasi-NAME.js` exports. */
+interface LayerFile {
+  /** The layers whose modules it uses. */
+  readonly needs: readonly LayerName[];
+  link(require: (path: string) => unknown): {
+    readonly entry: unknown;
+    /** Its modules that other layers use, by path. */
+    readonly shared: Readonly<Record<string, object>>;
+  };
+}
+
+const loading = new Map<LayerName, Promise<unknown>>();
+let urls: LayerUrls = {};
+
+/** Says where a bundler has put the layers' files. */
+export function locateLayers(located: LayerUrls): void {
+  urls = located;
+}
+
+/**
+ * Loads a layer, once.
+ *
+ * @throws Error if its file cannot be loaded.
+ */
+export function loadLayer<Name extends LayerName>(name: Name): Promise<Layer<Name>> {
+  const layer = loading.get(name) ?? load(name);
+  loading.set(name, layer);
+  // cast: it is the entry of that name, whether imported or linked.
+  return layer as Promise<Layer<Name>>;
+}
+
+async function load(name: LayerName): Promise<unknown> {
+  const url = urls[name];
+  let module: object;
+  try {
+    module = await (url === undefined
+      ? entries[name]()
+      : (import(/* webpackIgnore: true */ /* @vite-ignore */ url) as Promise<object>));
+  } catch (cause) {
+    throw new Error(
+      `cannot load the code for this kind of program: serve the package's wasi-${name}.js ${url === undefined ? 'next to its worker.js' : `at ${url}`}`,
+      { cause },
+    );
+  }
+  if (!isLayerFile(module)) return module;
+  await Promise.all(module.needs.map(loadLayer));
+  // A copy has plain properties, where a bundled module has getters.
+  const { entry, shared } = module.link((path) => ({ ...sharedModules[path] }));
+  Object.assign(sharedModules, shared);
+  return entry;
+}
+
+function isLayerFile(module: object): module is LayerFile {
+  return 'needs' in module && 'link' in module;
+}

@@ -1,0 +1,3 @@
+import type { BuildOptions, BuildResult } from 'esbuild';
+
+export function buildWorker(directory: string, options?: BuildOptions): Promise<BuildResult[]>;
