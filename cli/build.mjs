@@ -103,10 +103,9 @@ if (!upToDate()) {
         gateway: 'shim/src/nodejs/gateway.ts',
         native: 'shim/src/nodejs/native.ts',
         ...Object.fromEntries(
-          readdirSync(linkSteps).map((name) => [
-            `link/${basename(name, '.mjs')}`,
-            join(linkSteps, name),
-          ]),
+          readdirSync(linkSteps)
+            .filter((name) => name.endsWith('.mjs'))
+            .map((name) => [`link/${basename(name, '.mjs')}`, join(linkSteps, name)]),
         ),
       },
       plugins: [wasiForJco],

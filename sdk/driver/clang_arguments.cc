@@ -91,8 +91,7 @@ std::vector<std::string> ClangArguments(Mode mode, const Configuration& configur
   }
 
   // clang would run wasm-opt after the link if it found one; it must not depend on that.
-  Append(list, {"-fuse-ld=" + configuration.link_step, "-nostartfiles", "-nodefaultlibs",
-                "--no-wasm-opt"});
+  Append(list, {"-fuse-ld=lld", "-nostartfiles", "-nodefaultlibs", "--no-wasm-opt"});
   if (command.action == Action::kPartialLink) {
     AppendArguments(configuration, command, list);
     Append(list, {"-o", command.output});

@@ -13,7 +13,6 @@ Configuration TestConfiguration() {
   Configuration configuration;
   configuration.clang = "/bin/clang";
   configuration.clangxx = "/bin/clang++";
-  configuration.link_step = "/bin/backtab-ld";
   configuration.sysroot = "/sysroot";
   configuration.flags = {"--target=wasm32-wasip2", "-D__linux__=1"};
   configuration.builtins = "/builtins.a";
@@ -72,7 +71,7 @@ TEST(ClangArguments, GivesCppExceptionsUnlessTheyAreSwitchedOff) {
 
 TEST(ClangArguments, LinksTheRuntimeAfterTheUsersInputs) {
   const Arguments list = Clang(Mode::kC, {"x.o", "-lz", "-o", "x"});
-  EXPECT_TRUE(Has(list, "-fuse-ld=/bin/backtab-ld"));
+  EXPECT_TRUE(Has(list, "-fuse-ld=lld"));
   EXPECT_TRUE(InOrder(list, "-lz", "/runtime/exit.o"));
   EXPECT_TRUE(InOrder(list, "/runtime/libc.a", "/runtime/libkernel.a"));
   EXPECT_TRUE(Has(list, "-L/prefix/lib"));

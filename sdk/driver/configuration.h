@@ -15,7 +15,6 @@ struct Configuration {
   std::string clangxx;
   std::string linker;
   std::string strip;
-  std::string link_step;           // what clang calls as the linker: this driver, by another name
   std::vector<std::string> flags;  // sdk/setup/target.flags
   std::string sysroot;             // the headers of musl, Linux and libc++, and libc++.a
   std::string builtins;            // compiler-rt's builtins for wasm32

@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <map>
 #include <set>
-#include <system_error>
 #include <utility>
 
 #include "object_file.h"
+#include "system.h"
 
 namespace backtab {
 namespace {
@@ -153,8 +153,7 @@ class DlopenLinker {
     SharedObject* module = Load(option.substr(equals + 1));
     if (module == nullptr) return false;
     const auto is_module = [module](const std::string& input) {
-      std::error_code ignored;
-      return std::filesystem::equivalent(input, module->path, ignored);
+      return RealPath(input) == RealPath(module->path);
     };
     if (std::ranges::any_of(inputs, is_module)) {
       problem_ = module->path + " is both an input and a module, so its variables would exist " +
@@ -171,15 +170,16 @@ class DlopenLinker {
   }
 
   SharedObject* Load(const std::string& path) {
-    std::error_code error;
-    const auto [entry, is_new] = loaded_.try_emplace(std::filesystem::canonical(path, error));
+    const std::optional<std::string> real_path = RealPath(path);
+    const auto [entry, is_new] = loaded_.try_emplace(real_path.value_or(path));
     SharedObject& object = entry->second;
     if (!is_new) return &object;
     object.content = read_(path).value_or("");
     std::optional<ObjectFile> file = ReadObject(object.content);
     if (!file || !file->needed) {
-      problem_ = error ? "cannot open " + path + ": " + error.message()
-                       : path + " is not a shared object of this compiler; link it with -shared";
+      problem_ = !real_path
+                     ? "cannot open " + path + ": No such file or directory"
+                     : path + " is not a shared object of this compiler; link it with -shared";
       return nullptr;
     }
     object.path = path;

@@ -1,8 +1,8 @@
 #include "link_step.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <system_error>
+
+#include "system.h"
 
 namespace backtab {
 
@@ -19,8 +19,7 @@ std::vector<std::string> InputFiles(const std::vector<std::string>& arguments,
   }
   std::vector<std::string> files;
   const auto add = [&](const std::string& path) {
-    std::error_code ignored;
-    if (!std::filesystem::is_regular_file(path, ignored)) return false;
+    if (!IsFile(path)) return false;
     if (!IsInLibraries(path, libraries)) files.push_back(path);
     return true;
   };

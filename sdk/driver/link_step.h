@@ -1,5 +1,4 @@
-// clang calls this driver in the place of the linker, because only then are all inputs known, also
-// the objects that the same call has compiled.
+// What the driver finds out from the linker's arguments and messages.
 
 #ifndef BACKTAB_SDK_DRIVER_LINK_STEP_H_
 #define BACKTAB_SDK_DRIVER_LINK_STEP_H_
@@ -9,9 +8,6 @@
 #include <vector>
 
 namespace backtab {
-
-// The name under which the driver is the linker.
-constexpr std::string_view kLinkStepName = "backtab-ld";
 
 // Whether the path `file` begins with one of `libraries`.
 bool IsInLibraries(std::string_view file, const std::vector<std::string>& libraries);

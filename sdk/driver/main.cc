@@ -1,21 +1,16 @@
 // The compiler driver behind `backtab c++` and `backtab cc`: clang's command line in, WASI 0.2
 // components out. One program with two names; see command_line.h.
 //
-// A compile-only call becomes clang at once. A link runs clang and wasm-ld into a temporary core
-// module, then the component encoder, which needs Node, unless component.h makes that superfluous.
+// A compile-only call becomes clang at once. A link runs clang's jobs and wasm-ld into a temporary
+// core module, then the component encoder, which needs Node, unless component.h makes that
+// superfluous.
 
-#include <fcntl.h>
-#include <unistd.h>
-
-#include <cstdio>
-#include <cstdlib>
+#include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <functional>
-#include <iterator>
 #include <optional>
+#include <set>
 #include <string>
-#include <system_error>
 #include <vector>
 
 #include "clang_arguments.h"
@@ -24,63 +19,52 @@
 #include "configuration.h"
 #include "earlier_objects.h"
 #include "failing_calls.h"
+#include "jobs.h"
 #include "link_step.h"
 #include "passes.h"
 #include "placement.h"
-#include "process.h"
 #include "response_file.h"
 #include "shared_objects.h"
+#include "system.h"
 
 namespace backtab {
 namespace {
 
 namespace fs = std::filesystem;
 
-// Longer commands go to clang through a response file; Linux takes 128 KiB in one argument and 2
-// MiB in all, other systems as little as 256 KiB.
-constexpr std::size_t kLongCommand = 100'000;
+// Longer commands go through a response file. Windows takes 32,767 characters, quotes included.
+constexpr std::size_t kLongCommand = 20'000;
 
-std::optional<std::string> ReadFile(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  if (!file) return std::nullopt;
-  std::string content;
-  char block[1 << 16];
-  while (file.read(block, sizeof block).gcount() > 0) content.append(block, file.gcount());
-  return content;
-}
-
-bool WriteFile(const std::string& path, std::string_view content) {
-  std::ofstream file(path, std::ios::binary);
-  file << content;
-  file.close();
-  return !file.fail();
+// Whether clang would color its messages, if they did not go to a file.
+bool WantsColors() {
+  return ErrorsGoToTerminal() && EnvironmentVariable("TERM") != "dumb" &&
+         EnvironmentVariable("NO_COLOR").empty();
 }
 
 class Driver {
  public:
-  explicit Driver(const char* program)
-      : path_(program), program_(path_.filename().string()), mode_(ModeOfProgramName(program_)) {}
+  explicit Driver(const std::string& program)
+      : path_(program), program_(BaseName(program)), mode_(ModeOfProgramName(program_)) {}
   Driver(const Driver&) = delete;
   Driver& operator=(const Driver&) = delete;
 
   ~Driver() {
-    std::error_code ignored;
-    if (!temporary_.empty()) fs::remove_all(temporary_, ignored);
+    if (!temporary_.empty()) Remove(temporary_);
   }
 
   int Main(const std::vector<std::string>& arguments) {
     if (!Configure()) return 1;
-    if (program_ == kLinkStepName) return LinkModule(ExpandResponseFiles(arguments, ReadFile));
     if (program_.ends_with("-strip")) return Strip(arguments);
     const CommandLine command = ParseCommandLine(mode_, ExpandResponseFiles(arguments, ReadFile));
     switch (command.action) {
       case Action::kRefuse:
         return Fail(command.refusal);
       case Action::kAskLinker:
-        Become({configuration_.linker, command.arguments[0]});
-        return CannotStart(configuration_.linker);
+        return Started(configuration_.linker,
+                       Become({configuration_.linker, command.arguments[0]}));
       case Action::kPrintTarget:
-        return std::puts("wasm32-unknown-linux-musl") < 0;
+        PrintOutput("wasm32-unknown-linux-musl\n");
+        return 0;
       case Action::kCompile:
         return Compile(command);
       case Action::kPartialLink:
@@ -92,19 +76,16 @@ class Driver {
 
  private:
   int Fail(const std::string& message) const {
-    std::fprintf(stderr, "%s: error: %s\n", program_.c_str(), message.c_str());
+    PrintError(program_ + ": error: " + message + "\n");
     return 1;
   }
 
   // The driver lies in the toolchain's bin directory, one below its configuration.
   bool Configure() {
-    std::error_code error;
-    fs::path self = fs::canonical("/proc/self/exe", error);
-    // Systems other than Linux: `backtab c++` and build tools call the driver by its path.
-    if (error) self = fs::canonical(path_, error);
-    const std::string path = (self.parent_path().parent_path() / "driver.conf").string();
+    const fs::path toolchain = fs::path(OwnPath(path_)).parent_path().parent_path();
+    const std::string path = toolchain / "driver.conf";
     const std::optional<std::string> text = ReadFile(path);
-    if (error || !text) {
+    if (!text) {
       Fail("the toolchain is not set up; run ./backtab setup");
       return false;
     }
@@ -114,66 +95,108 @@ class Driver {
       Fail(path + ": " + problem + "; run ./backtab setup");
       return false;
     }
-    const char* wasi_sdk = std::getenv("WASI_SDK_PATH");
-    if (wasi_sdk != nullptr && *wasi_sdk != '\0' && configuration->wasi_sdk != wasi_sdk) {
+    const std::string wasi_sdk = EnvironmentVariable("WASI_SDK_PATH");
+    if (!wasi_sdk.empty() && configuration->wasi_sdk != wasi_sdk) {
       Fail("WASI_SDK_PATH is set, but the toolchain was set up without it; run ./backtab setup");
       return false;
     }
     configuration_ = std::move(*configuration);
-    configuration_.link_step = (self.parent_path() / kLinkStepName).string();
-    kept_components_ = self.parent_path().parent_path() / "components";
+    kept_components_ = toolchain / "components";
     return true;
   }
 
   bool MakeTemporary() {
-    std::error_code error;
-    std::string name = (fs::temp_directory_path(error) / "backtab-XXXXXX").string();
-    if (error || mkdtemp(name.data()) == nullptr) return false;
-    temporary_ = name;
-    return true;
+    if (temporary_.empty()) temporary_ = MakeTemporaryDirectory().value_or("");
+    return !temporary_.empty();
   }
 
   // Moves a long command's arguments to a response file.
   std::vector<std::string> Shorten(std::vector<std::string> command) {
     std::size_t length = 0;
     for (const std::string& argument : command) length += argument.size() + 1;
-    if (length < kLongCommand || (temporary_.empty() && !MakeTemporary())) return command;
+    if (length < kLongCommand || !MakeTemporary()) return command;
     const fs::path path = temporary_ / "arguments";
     if (!WriteFile(path, QuoteResponseFile({command.begin() + 1, command.end()}))) return command;
     return {command[0], "@" + path.string()};
   }
 
-  int CannotStart(const std::string& what) const {
-    return Fail("cannot start " + what + "; run ./backtab setup");
+  // Explains a `status` of `program` that the program cannot have explained itself.
+  int Started(const std::string& program, int status) const {
+    if (status == kCannotStart) return Fail("cannot start " + program + "; run ./backtab setup");
+    if (status > 128)
+      return Fail(program + " was killed by signal " + std::to_string(status - 128));
+    return status;
   }
 
   int Compile(const CommandLine& command) {
     const std::vector<std::string> clang =
         Shorten(ClangArguments(mode_, configuration_, command, "", "", ""));
     // A response file has to be removed afterwards.
-    const int status = temporary_.empty() ? Become(clang) : Run(clang);
-    return status == 127 ? CannotStart(clang[0]) : status;
+    return Started(clang[0], temporary_.empty() ? Become(clang) : Run(clang));
+  }
+
+  // Asks what the command `clang` would run.
+  int ListJobs(std::vector<std::string> clang, std::vector<Job>& jobs) {
+    verbose_ = std::ranges::count(clang, "-v") + std::ranges::count(clang, "--verbose") > 0;
+    const bool keep_files = std::ranges::any_of(clang, [](const std::string& argument) {
+      return argument.starts_with("-save-temps") || argument.starts_with("--save-temps");
+    });
+    clang.insert(clang.begin() + 1, "-###");
+    if (WantsColors()) clang.insert(clang.begin() + 1, "-fcolor-diagnostics");
+    const std::string messages = temporary_ / "messages";
+    const int status = Run(Shorten(clang), messages);
+    JobList list = ParseJobs(ReadFile(messages).value_or(""), verbose_);
+    PrintError(list.messages);
+    jobs = std::move(list.jobs);
+    if (!keep_files) MoveIntermediateFiles(jobs, temporary_);
+    return Started(clang[0], status);
+  }
+
+  // Like clang, this goes on after a failure, with the jobs that do not depend on it.
+  int RunJobs(const std::vector<Job>& jobs) {
+    std::set<std::string> missing;
+    int result = 0;
+    for (const Job& job : jobs) {
+      int status = result;
+      if (std::ranges::none_of(job, [&](const auto& file) { return missing.contains(file); })) {
+        if (verbose_) PrintError(JobLine(job));
+        status = Started(job[0], Run(Shorten(job)));
+      }
+      if (status == 0) continue;
+      missing.insert(LinkerOption(job, "-o"));
+      result = status;
+    }
+    return result;
+  }
+
+  // Runs the command `clang`, whose last job is the linker.
+  int CompileAndLink(std::vector<std::string> clang) {
+    std::vector<Job> jobs;
+    int status = ListJobs(std::move(clang), jobs);
+    // Without jobs, an option such as -ccc-print-phases has made clang print something instead.
+    if (status != 0 || jobs.empty()) return status;
+    Job linker = std::move(jobs.back());
+    jobs.pop_back();
+    status = RunJobs(jobs);
+    if (status != 0) return status;
+    return LinkModule(ExpandResponseFiles({linker.begin() + 1, linker.end()}, ReadFile));
   }
 
   int Link(const CommandLine& command) {
-    std::error_code error;
     if (!MakeTemporary()) return Fail("cannot make a temporary directory");
     const bool encode = command.action == Action::kLink && command.component;
     // The linker names the module after its file, and traps print that name.
     const std::string core =
-        encode ? (temporary_ / "core" / fs::path(command.output).filename()).string()
-               : command.output;
+        encode ? (temporary_ / "core" / BaseName(command.output)).string() : command.output;
     const std::string map =
         command.link_map.empty() ? (temporary_ / "link.map").string() : command.link_map;
     const std::string references = (temporary_ / "references").string();
-    fs::create_directory(temporary_ / "core", error);
+    MakeDirectory(temporary_ / "core");
 
     // Like other linkers: no stale output survives a link that fails.
-    if (fs::is_regular_file(command.output, error)) fs::remove(command.output, error);
-    const std::vector<std::string> clang =
-        Shorten(ClangArguments(mode_, configuration_, command, core, map, references));
-    int status = Run(clang);
-    if (status == 127) return CannotStart(clang[0]);
+    if (IsFile(command.output)) Remove(command.output);
+    int status =
+        CompileAndLink(ClangArguments(mode_, configuration_, command, core, map, references));
     // A partial link is one more object, whose relocations refer to its code as it is.
     if (status != 0 || command.action == Action::kPartialLink) return status;
 
@@ -188,7 +211,7 @@ class Driver {
     if (status != 0) return status;
     for (const std::string& function :
          FailingCalls(link_map, ReadFile(references).value_or(""), Libraries())) {
-      std::fprintf(stderr, "%s: note: %s\n", program_.c_str(), FailingCallNote(function).c_str());
+      PrintError(program_ + ": note: " + FailingCallNote(function) + "\n");
     }
     return 0;
   }
@@ -214,9 +237,7 @@ class Driver {
   }
 
   int WriteProgram(const std::string& output, std::string_view program) const {
-    // Programs can be executed, for all who may read them.
-    close(open(output.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0777));
-    return WriteFile(output, program) ? 0 : Fail("cannot write " + output);
+    return WriteExecutable(output, program) ? 0 : Fail("cannot write " + output);
   }
 
   // Makes the component of a core module.
@@ -231,10 +252,9 @@ class Driver {
       component.erase(0, interface->size());
     } else {
       // The encoder names the component in its messages.
-      const fs::path made = temporary_ / "component" / fs::path(output).filename();
+      const fs::path made = temporary_ / "component" / BaseName(output);
       const std::string from = (temporary_ / "interface").string();
-      std::error_code error;
-      fs::create_directory(made.parent_path(), error);
+      MakeDirectory(made.parent_path());
       if (!WriteFile(from, *interface)) return Fail("cannot write " + from);
       const int status = RunEncoder(from, made.string());
       if (status != 0) return status;
@@ -247,20 +267,17 @@ class Driver {
 
   int RunEncoder(const std::string& core, const std::string& output) const {
     const int status = Run({"node", configuration_.componentize, core, output});
-    return status == 127 ? Fail("cannot start node; Node.js 20 or newer must be in PATH") : status;
+    return status == kCannotStart ? Fail("cannot start node; Node.js 20 or newer must be in PATH")
+                                  : status;
   }
 
   // Where this fails, as in a toolchain that others own, the next link takes longer.
   static void Keep(const fs::path& path, const std::string& content) {
-    std::error_code ignored;
-    fs::create_directory(path.parent_path(), ignored);
     // Another link may read or write it at the same time.
-    const std::string part = path.string() + "." + std::to_string(getpid());
-    if (WriteFile(part, content)) fs::rename(part, path, ignored);
-    fs::remove(part, ignored);
+    if (MakeDirectory(path.parent_path())) WriteFileAtomically(path, content);
   }
 
-  // The linker, as clang sees it.
+  // Runs the linker with the arguments that clang has for it.
   int LinkModule(std::vector<std::string> arguments) {
     const Processes processes = TakeLinkStepArgument(arguments);
     const std::string earlier = FindEarlierObject(InputFiles(arguments, Libraries()), ReadFile);
@@ -269,7 +286,6 @@ class Driver {
                   " was compiled for another C library, by an earlier release or another compiler; "
                   "recompile it");
     }
-    if (!MakeTemporary()) return Fail("cannot make a temporary directory");
     SharedObjectLink shared(configuration_, Libraries(), temporary_, ReadFile, WriteFile);
     std::string problem = shared.Prepare(arguments);
     if (!problem.empty()) return Fail(problem);
@@ -283,14 +299,14 @@ class Driver {
         status = RunLinker(arguments, messages);
       }
     }
-    if (status == 127) return CannotStart(configuration_.linker);
-    std::fputs(ReadFile(messages).value_or("").c_str(), stderr);
+    PrintError(ReadFile(messages).value_or(""));
     if (status == 0) problem = shared.Finish();
-    return problem.empty() ? status : Fail(problem);
+    return problem.empty() ? Started(configuration_.linker, status) : Fail(problem);
   }
 
   int RunLinker(std::vector<std::string> command, const std::string& messages) {
     command.insert(command.begin(), configuration_.linker);
+    if (verbose_) PrintError(JobLine(command));
     const int status = Run(Shorten(command), messages);
     if (status == 0 ||
         !OnlyReplacesLibraryFunctions(ReadFile(messages).value_or(""), Libraries())) {
@@ -341,19 +357,25 @@ class Driver {
     return WriteFile(path, *module) ? 0 : Fail("cannot write " + path);
   }
 
-  const fs::path path_;
+  const std::string path_;
   const std::string program_;
   const Mode mode_;
   Configuration configuration_;
   // Components by the hash of the interface that they were made of, behind that interface.
   fs::path kept_components_;
   fs::path temporary_;
+  bool verbose_ = false;
 };
 
 }  // namespace
+
+int DriverMain(const std::vector<std::string>& arguments) {
+  if (arguments.empty()) return 1;
+  return Driver(arguments[0]).Main({arguments.begin() + 1, arguments.end()});
+}
+
 }  // namespace backtab
 
-int main(int argc, char** argv) {
-  if (argc < 1) return 1;
-  return backtab::Driver(argv[0]).Main({argv + 1, argv + argc});
-}
+#ifndef __wasm__
+int main(int argc, char** argv) { return backtab::DriverMain({argv, argv + argc}); }
+#endif

@@ -1,13 +1,12 @@
 #include "shared_objects.h"
 
 #include <algorithm>
-#include <system_error>
 #include <utility>
 
 #include "dlopen_modules.h"
 #include "link_step.h"
 #include "object_file.h"
-#include "process.h"
+#include "system.h"
 
 namespace backtab {
 namespace {
@@ -30,10 +29,7 @@ std::vector<std::string> TakeOptions(std::vector<std::string>& arguments,
   return values;
 }
 
-std::string CanonicalPath(const std::string& path) {
-  std::error_code ignored;
-  return std::filesystem::weakly_canonical(path, ignored);
-}
+std::string CanonicalPath(const std::string& path) { return RealPath(path).value_or(path); }
 
 }  // namespace
 
@@ -74,11 +70,9 @@ std::string SharedObjectLink::FindLibrary(std::string_view name, bool prefer_sha
   if (name.starts_with(':')) files = {std::string(name.substr(1))};
   for (const std::string& directory : directories_) {
     for (const std::string& file : files) {
-      std::error_code ignored;
       const std::string path = directory + file;
       // A directory may also have libraries of the build machine.
-      if (file.ends_with(".so") ? NeededBy(path).has_value()
-                                : std::filesystem::is_regular_file(path, ignored)) {
+      if (file.ends_with(".so") ? NeededBy(path).has_value() : IsFile(path)) {
         return path;
       }
     }

@@ -36,8 +36,9 @@ class StorageCompleter : ModuleEditor {
     constexpr std::size_t kNumbersSize = 16;
     if (Number() == 0) ReadExpression();
     const std::string_view data = Text();
-    const std::size_t mark = data.find(kMark);
-    if (mark == std::string_view::npos || data.size() - mark < kMark.size() + kNumbersSize) return;
+    // With the zeros, since a program may contain the mark as text. This driver does.
+    const std::size_t mark = data.find(std::string(kMark).append(kNumbersSize, '\0'));
+    if (mark == std::string_view::npos) return;
 
     // The linker does not report the alignment, but the block's address is a multiple of it.
     constexpr std::size_t kLargestAlignment = 4096;

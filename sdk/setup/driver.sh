@@ -19,7 +19,7 @@ build_driver() {
 # Gives the driver its other names, and the tools those that configure --host looks for.
 link_tools() {
   local name triple=wasm32-unknown-linux-musl
-  for name in backtab-{cc,ld} $triple-{cc,c++,gcc,g++}; do ln -sf backtab-c++ "$toolchain/bin/$name"; done
+  for name in backtab-cc $triple-{cc,c++,gcc,g++}; do ln -sf backtab-c++ "$toolchain/bin/$name"; done
   for name in ar nm ranlib; do ln -sf "$bin/llvm-$name$suffix" "$toolchain/bin/$triple-$name"; done
   ln -sf backtab-c++ "$toolchain/bin/$triple-strip"
 }
