@@ -84,7 +84,10 @@ const wasiForJco = {
         resolveDir,
         pluginData: wasiForJco,
       });
-      return { path: path.replace(/([\\/])nodejs([\\/])/, '$1browser$2'), errors };
+      return {
+        path: path.replace(/(preview2-shim[\\/]dist[\\/])nodejs([\\/])/, '$1browser$2'),
+        errors,
+      };
     });
   },
 };
@@ -136,7 +139,7 @@ if (!upToDate()) {
       sourcemap: true,
     }),
   ]);
-  results.push(...(await buildWorker(join(output, 'page'), { sourcemap: true })));
+  results.push(...(await buildWorker(join(output, 'page'), { sourcemap: true, forNode: true })));
   mkdirSync(join(output, 'page'), { recursive: true });
   copyFileSync(html, join(output, 'page/index.html'));
   // Chunks, which are named by their contents, and removed link steps would pile up.

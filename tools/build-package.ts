@@ -22,14 +22,15 @@ const runtime = await build({
   metafile: true,
   entryPoints: {
     index: 'shim/src/index.ts',
+    node: 'shim/src/nodejs/index.ts',
     adapt: 'shim/src/wasi/adapt.ts',
     nats: 'shim/src/net/carrier/nats/index.ts',
   },
   outdir: 'shim/dist',
   // It finds its WebAssembly files beside its own modules, so whoever uses it bundles it.
-  external: ['@bytecodealliance/jco-transpile'],
+  external: ['@bytecodealliance/jco-transpile', 'node:*'],
 });
-const worker = await buildWorker('shim/dist', { sourcemap: true });
+const worker = await buildWorker('shim/dist', { sourcemap: true, forNode: true });
 const serviceWorker = await buildServiceWorker('shim/dist');
 writeNotices([runtime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
 

@@ -1,3 +1,6 @@
 import type { BuildOptions, BuildResult } from 'esbuild';
 
-export function buildWorker(directory: string, options?: BuildOptions): Promise<BuildResult[]>;
+export function buildWorker(
+  directory: string,
+  options?: BuildOptions & { forNode?: boolean },
+): Promise<BuildResult[]>;

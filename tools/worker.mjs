@@ -10,7 +10,8 @@ import { join, relative, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { llhttp } from './service-worker.mjs';
 
-const WORKER = 'shim/src/worker/worker.ts';
+const WORKER = 'shim/src/worker/main.ts';
+const NODE_WORKER = 'shim/src/nodejs/worker.ts';
 const WASI = 'shim/src/wasi';
 
 /**
@@ -24,9 +25,10 @@ const WASI = 'shim/src/wasi';
 
 /**
  * @param {string} directory where to write `worker.js` and `wasi-NAME.js`
- * @param {import('esbuild').BuildOptions} [options] such as `minify`
+ * @param {import('esbuild').BuildOptions & { forNode?: boolean }} [options] such as `minify`; `forNode`
+ *   adds `node-worker.js`, which uses the same layers
  */
-export async function buildWorker(directory, options = {}) {
+export async function buildWorker(directory, { forNode = false, ...options } = {}) {
   const common = /** @satisfies {import('esbuild').BuildOptions} */ ({
     bundle: true,
     target: ['chrome137', 'firefox153', 'safari26'],
@@ -92,6 +94,18 @@ export async function buildWorker(directory, options = {}) {
       plugins: [...plugins([]), sharedModules(worker.shared)],
     }),
   );
+  if (forNode) {
+    results.push(
+      await build({
+        ...common,
+        entryPoints: [NODE_WORKER],
+        external: ['node:*'],
+        format: 'esm',
+        outfile: join(directory, 'node-worker.js'),
+        plugins: [...plugins([]), sharedModules(worker.shared)],
+      }),
+    );
+  }
   return results;
 }
 

@@ -8,8 +8,8 @@ function baseDirectory(variable: string, fallback: string): string {
   return value !== undefined && isAbsolute(value) ? value : join(homedir(), fallback);
 }
 
-/** The profile that holds named disks unless `--profile` says otherwise: one per browser. */
-export function defaultProfile(browser: BrowserName): string {
+/** The profile that holds named disks unless `--profile` says otherwise: one per runtime. */
+export function defaultProfile(browser: BrowserName | 'node'): string {
   return join(baseDirectory('XDG_DATA_HOME', '.local/share'), 'backtab', browser);
 }
 

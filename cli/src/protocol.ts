@@ -63,6 +63,10 @@ const toolMessages = {
     console: optional(windowSize),
     /** The address of a WebSocket by which the node's worker takes the clients of published ports. */
     tunnel: optional(string),
+    /** Ports of this machine that the node's worker listens on; only in Node.js. */
+    publish: optional(
+      list(object({ address: string, hostPort: integer, port: integer, udp: optional(boolean) })),
+    ),
     /** The channel that carries the program's parts and then each file. */
     contents: integer,
     stdin: integer,

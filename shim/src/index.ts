@@ -8,6 +8,7 @@ export { spawn, type ExitStatus, type Node } from './page/spawn.ts';
 export { browserProblem } from './abi/browser-problem.ts';
 export { DEFAULT_NETWORK } from './common/description.ts';
 export type { ConsoleOptions, SpawnOptions } from './page/options.ts';
+export type { PublishedPort, PublishOptions } from './page/publish.ts';
 export type { SignalName } from './common/signals.ts';
 export type { CarrierChoice, CarrierName } from './common/carriers.ts';
 export type { NatsOptions } from './net/carrier/nats/options.ts';

@@ -10,6 +10,7 @@ import { deferred, type Deferred } from '../deferred.ts';
 import { messageOf, ToolError, toolStatus } from '../errors.ts';
 import { Multiplexer, ProtocolError, readSized, writeAll } from '../multiplexer.ts';
 import type { Channel } from '../multiplexer.ts';
+import type { Publication } from '../options.ts';
 import type { PreparedProgram } from '../program.ts';
 import {
   protocolVersion,
@@ -31,13 +32,21 @@ export interface ExpectedSocket {
   readonly socket: Promise<WebSocket>;
 }
 
+/** What a connection uses of its WebSocket. */
+export interface PageSocket {
+  send(frame: Uint8Array): void;
+  on(event: 'message', listener: (data: unknown) => void): unknown;
+  on(event: 'error' | 'close', listener: (code: unknown, reason: Buffer) => void): unknown;
+  terminate(): void;
+}
+
 /** What a node is started with besides its description. */
 export interface NodeParts {
   program: PreparedProgram;
   /** Absolute guest paths and their contents; a path that ends in `/` makes a directory. */
   files?: ReadonlyMap<string, Uint8Array>;
-  /** Whether TCP ports of the node are published. */
-  publishes?: boolean;
+  /** The node's published ports. */
+  publish?: readonly Publication[];
   /** Told what takes noticeable time before the program starts. */
   progress?: (message: string) => void;
   /** Takes the lines of the trace that the description asks for. */
@@ -109,8 +118,8 @@ interface NodeRecord {
 
 /** The tool's connection to one of its pages. */
 export class PageConnection {
-  readonly #socket: WebSocket;
-  readonly #expectSocket: () => ExpectedSocket;
+  readonly #socket: PageSocket;
+  readonly #expectSocket: (() => ExpectedSocket) | undefined;
   readonly #multiplexer: Multiplexer;
   readonly #nodes = new Map<number, NodeRecord>();
   readonly #connects = new Map<number, Deferred<undefined>>();
@@ -124,8 +133,11 @@ export class PageConnection {
   #nextNumber = 1;
   #lost: string | undefined;
 
-  /** @param socket has just been opened */
-  constructor(socket: WebSocket, expectSocket: () => ExpectedSocket) {
+  /**
+   * @param socket has just been opened
+   * @param expectSocket is left out for nodes in this process, which listen on their ports themselves
+   */
+  constructor(socket: PageSocket, expectSocket?: () => ExpectedSocket) {
     this.#expectSocket = expectSocket;
     this.#socket = socket;
     this.#ready.promise.catch(() => undefined);
@@ -364,10 +376,11 @@ export class PageConnection {
     const files = [...(options.files ?? [])];
     const { form, parts } = options.program;
     const consoleSize = this.#revision >= 1 ? options.console?.size : undefined;
+    const { publish = [] } = options;
     // Faults are made in the network, which a tunnel bypasses.
     const hasTunnel =
-      options.publishes === true && this.#revision >= 2 && description.faults !== true;
-    const tunnel = hasTunnel ? this.#expectSocket() : undefined;
+      publish.some(({ udp }) => udp !== true) && this.#revision >= 2 && description.faults !== true;
+    const tunnel = hasTunnel ? this.#expectSocket?.() : undefined;
     const sized = (list: readonly (readonly [string, Uint8Array])[]) =>
       list.map(([path, bytes]) => ({ path, size: bytes.length }));
     this.#send({
@@ -376,6 +389,7 @@ export class PageConnection {
       ...description,
       ...(consoleSize && { console: consoleSize }),
       ...(tunnel && { tunnel: tunnel.address }),
+      ...(this.#expectSocket === undefined && { publish }),
       program: { form, parts: sized(parts) },
       files: sized(files),
       contents: contents.id,

@@ -23,6 +23,22 @@ export function publish(publication: Publication): Promise<Published> {
   return (publication.udp === true ? PublishedUdpPort : PublishedPort).listen(publication);
 }
 
+/**
+ * Listens for a node in a browser. A node in this process listens by itself, so its ports are only
+ * checked, to fail before anything has started.
+ *
+ * @throws ToolError when a port cannot be listened on
+ */
+export async function publishAll(
+  publications: readonly Publication[],
+  isInProcess: boolean,
+): Promise<Published[]> {
+  const published = await Promise.all(publications.map(publish));
+  if (!isInProcess) return published;
+  for (const port of published) port.close();
+  return [];
+}
+
 /** Leads the clients of a node's published ports, listed in the order of `publications`, to it. */
 export function servePorts(
   node: Pick<RemoteNode, 'connect' | 'join'>,

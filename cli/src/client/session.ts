@@ -1,13 +1,9 @@
-import { randomBytes } from 'node:crypto';
-import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 import { browserTitle } from '../browsers.ts';
 import { deferred } from '../deferred.ts';
 import { ToolError } from '../errors.ts';
-import { guardedConnector } from '../gateway/connect.ts';
-import { GatewayServer } from '../gateway/gateway-server.ts';
-import { Guard } from '../gateway/guard.ts';
 import type { Profile } from '../host/profile.ts';
 import { protocolRevision } from '../protocol.ts';
+import { Gateways } from './gateways.ts';
 import { HostConnection } from './host-connection.ts';
 import type { PageConnection } from './page-connection.ts';
 import { PageServer } from './page-server.ts';
@@ -20,11 +16,12 @@ const pageConnectsWithin = 120_000;
 export class Session {
   readonly #host: HostConnection;
   readonly #pages: PageServer;
-  readonly #gateways: GatewayServer[] = [];
+  readonly gateways: Gateways;
 
   private constructor(host: HostConnection, pages: PageServer) {
     this.#host = host;
     this.#pages = pages;
+    this.gateways = new Gateways([host.origin]);
   }
 
   /** Connects to the profile's browser, starting it when it does not run. */
@@ -66,26 +63,10 @@ export class Session {
     return page;
   }
 
-  /**
-   * Gives a node what it may connect to outside of the browser: a gateway in this process, unless the
-   * description has another.
-   */
-  async withGateway(description: NodeDescription): Promise<NodeDescription> {
-    const { connect, gateway } = description;
-    if (connect === undefined || gateway !== undefined) return description;
-    const host = '127.0.0.1';
-    const token = randomBytes(32).toString('hex');
-    const connector = guardedConnector(new Guard(connect, { trustsNames: true }));
-    const origins = [this.#host.origin];
-    const server = await GatewayServer.listen({ host, port: 0, origins, token, connector });
-    this.#gateways.push(server);
-    return { ...description, gateway: `ws://${host}:${server.port}/${token}/` };
-  }
-
   /** Closes the session's tabs; resolves when they, and for the last session the browser, are gone. */
   async close(): Promise<void> {
     await this.#host.leave();
     this.#pages.close();
-    for (const gateway of this.#gateways) gateway.close();
+    this.gateways.close();
   }
 }

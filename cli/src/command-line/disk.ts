@@ -4,7 +4,7 @@ import { copy } from '../commands/disk-cp.ts';
 import { check, list, usage } from '../commands/disk-reports.ts';
 import { cat, exportArchive, importArchive, remove } from '../commands/disk.ts';
 import { DocumentedCommand, type HelpPage } from './help.ts';
-import { addProfileOptions, nodeOption, type Ended } from './shared-options.ts';
+import { addProfileOptions, addRuntimeOption, nodeOption, type Ended } from './shared-options.ts';
 
 const manual = 'reference/cli.md#disk';
 
@@ -151,6 +151,7 @@ export function diskCommand(ended: Ended): Command {
     command.addOption(
       nodeOption('--network <name>', 'network of the disk (default: "default")', 'network'),
     );
+    addRuntimeOption(command);
     addProfileOptions(command);
     disk.addCommand(command);
   }

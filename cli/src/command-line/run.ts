@@ -157,6 +157,7 @@ export function runCommand(ended: Ended, credentials: NatsCredentials): Command 
       'error. Options go before the program; everything after it is passed to the program.',
     examples: [
       ['Run a program with arguments', 'backtab run hello.wasm one two'],
+      ['Run it without a browser', 'backtab run --runtime node hello.wasm'],
       [
         'Run a server that keeps its files, and reach it at localhost:6379',
         'backtab run --disk kv --publish 6379:6379 kv-server.wasm',
@@ -188,6 +189,11 @@ export function runCommand(ended: Ended, credentials: NatsCredentials): Command 
       const isTraceValue = program.split(',').every((name) => tracePackages.includes(name));
       if (options.trace && isTraceValue && !existsSync(program)) {
         throw new ToolError(`${program}: there is no such file; did you mean --trace=${program}?`);
+      }
+      if (options.runtime === 'node' && options.faults === true) {
+        throw new ToolError(
+          '"backtab faults" cannot reach a node of --runtime node; put "faults" in a cluster file, or use Faults from JavaScript',
+        );
       }
       ended(await run(program, args, authenticated(options, credentials)));
     },

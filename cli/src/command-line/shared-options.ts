@@ -9,6 +9,7 @@ import {
 import { browserNames } from '../browsers.ts';
 import { chooseSecretFile, type SecretFile } from '../nats-credentials.ts';
 import { parseAs, parseSecretUrl, parseTrace } from '../options.ts';
+import { runtimeNames, settleRuntime } from '../runtime.ts';
 
 /** Receives the exit status of the command that was run. */
 export type Ended = (status: number) => void;
@@ -85,8 +86,21 @@ export function addProfileOptions(
     );
 }
 
-/** Adds the options of commands that start nodes in a browser. */
+/** Adds `--runtime`, which is settled before the command's action sees it. */
+export function addRuntimeOption(command: Command): void {
+  command
+    .addOption(
+      new Option(
+        '--runtime <runtime>',
+        'browser (the default); node, which needs Node.js 24 and no browser, and has disks of its own; or auto, which is node where that works',
+      ).choices(runtimeNames),
+    )
+    .hook('preAction', () => settleRuntime(command.opts()));
+}
+
+/** Adds the options of commands that start nodes. */
 export function addBrowserOptions(command: Command): void {
+  addRuntimeOption(command);
   addProfileOptions(
     command,
     'the one in ~/.local/share/backtab if a disk or fault injection is used, otherwise a temporary one',

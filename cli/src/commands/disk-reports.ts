@@ -10,12 +10,11 @@ import {
   formatTime,
   type ListingOptions,
 } from '../disk-listing.ts';
-import { isProfile } from '../host/profile.ts';
 import { parseDiskPath, type DiskPath } from '../options.ts';
 import { diskOf, networkOf } from './disk.ts';
 import { printJson, printLines } from './print.ts';
 import { report } from './report.ts';
-import { profileDirectory, withPage, type ProfileOptions } from './with-page.ts';
+import { hasProfile, withPage, type ProfileOptions } from './with-page.ts';
 
 interface ReportOptions extends ProfileOptions, ListingOptions {
   json?: boolean;
@@ -29,7 +28,7 @@ const damagedStatus = 1;
 /** Lists a directory, or the disks of the profile. */
 export async function list(argument: string | undefined, options: ReportOptions): Promise<number> {
   const path = argument === undefined ? undefined : parseDiskPath(argument);
-  if (!path && !isProfile(profileDirectory(options))) {
+  if (!path && !hasProfile(options)) {
     if (options.json === true) await printJson([]);
     return 0;
   }

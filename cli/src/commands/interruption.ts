@@ -1,5 +1,6 @@
 import type { NodeExit } from '../client/page-connection.ts';
 import { deferred } from '../deferred.ts';
+import { onEndingSignal } from '../relaunch.ts';
 
 /** Signals that end the tool, with the exit status a shell reports for them. */
 export const signalStatus = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const;
@@ -21,17 +22,15 @@ export function catchSignals(
   const { promise, resolve } = deferred<number>();
   let hasForwarded = false;
   let isEnding = false;
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-    process.on(signal, () => {
-      if (isEnding) process.exit(signalStatus[signal]);
-      if ((signal === 'SIGTERM' || (signal === 'SIGINT' && !hasForwarded)) && forward(signal)) {
-        hasForwarded = true;
-        return;
-      }
-      isEnding = true;
-      resolve(signalStatus[signal]);
-    });
-  }
+  onEndingSignal((signal) => {
+    if (isEnding) process.exit(signalStatus[signal]);
+    if ((signal === 'SIGTERM' || (signal === 'SIGINT' && !hasForwarded)) && forward(signal)) {
+      hasForwarded = true;
+      return;
+    }
+    isEnding = true;
+    resolve(signalStatus[signal]);
+  });
   return promise;
 }
 

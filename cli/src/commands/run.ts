@@ -7,11 +7,9 @@ import {
   readNode,
   type NodeDescription,
 } from '../../../shim/src/nodejs/description.ts';
-import type { BrowserName } from '../browsers.ts';
 import type { NodeExit, RemoteNode } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';
-import { publish, servePorts } from '../client/publish.ts';
-import { Session } from '../client/session.ts';
+import { publishAll, servePorts } from '../client/publish.ts';
 import { copyInput, copyOutput } from '../client/stdio.ts';
 import { UserTerminal } from '../client/user-terminal.ts';
 import { deferred } from '../deferred.ts';
@@ -19,28 +17,25 @@ import { ToolError, toolStatus } from '../errors.ts';
 import { readGuestFiles, writeOutputs } from '../guest-files.ts';
 import type { MountOption, PathPair, Publication } from '../options.ts';
 import { prepareProgram } from '../program.ts';
-import { chooseProfile } from './choose-profile.ts';
+import { openSession, type RuntimeOptions } from '../runtime.ts';
 import { killNode } from './farewell.ts';
 import { catchSignals, signalStatus, wasKilledBy } from './interruption.ts';
 import { report } from './report.ts';
 
 /** The options of `backtab run`, checked. Those that are fields of the node's description are so named. */
-export interface RunOptions extends Partial<Omit<NodeDescription, 'env'>> {
+export interface RunOptions extends RuntimeOptions, Partial<Omit<NodeDescription, 'env'>> {
   mount: MountOption[];
   tmp: MountOption[];
   /** In bytes. */
   cache?: number;
-  profile?: string;
   env: [name: string, value: string][];
   file: PathPair[];
   dir: PathPair[];
   out: PathPair[];
   publish: Publication[];
   connect: string[];
-  browser?: BrowserName;
   /** In milliseconds. */
   timeout?: number;
-  headful?: boolean;
 }
 
 /** The node that the options describe. @throws ToolError when they contradict each other */
@@ -84,23 +79,19 @@ export async function run(program: string, args: string[], options: RunOptions):
   const description = describe(program, args, options);
   const files = readGuestFiles(options.file, options.dir);
   const prepared = await prepareProgram(program, progress);
-  const published = await Promise.all(options.publish.map(publish));
+  const published = await publishAll(options.publish, options.runtime === 'node');
 
-  const profile = await chooseProfile(
-    options.profile,
-    options.browser,
-    namedDisksOf(description).length > 0 || description.faults === true,
-  );
-  const opening = Session.open(profile, options.headful === true, progress);
+  const isShared = namedDisksOf(description).length > 0 || description.faults === true;
+  const opening = openSession(options, isShared, progress);
 
   const running = async (): Promise<number> => {
     const session = await opening;
     const page = await session.openPage(options.name ?? program);
     progress.clear();
-    const node = page.start(await session.withGateway(description), {
+    const node = page.start(await session.gateways.complete(description), {
       program: prepared,
       files,
-      publishes: options.publish.some(({ udp }) => udp !== true),
+      publish: options.publish,
       progress: (message) => progress.show(message),
       trace: (line) => process.stderr.write(line + (terminal?.newline ?? '\n')),
       console: terminal,
@@ -144,7 +135,7 @@ export async function run(program: string, args: string[], options: RunOptions):
     if (started !== undefined) await killNode(started, options.carrier);
     // A browser that never started has nothing to close.
     const session = await Promise.race([opening, interrupted]).catch(() => undefined);
-    if (session instanceof Session) await session.close();
+    if (typeof session === 'object') await session.close();
   }
 }
 

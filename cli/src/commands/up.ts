@@ -3,12 +3,10 @@ import {
   namedDisksOf,
   type NodeDescription,
 } from '../../../shim/src/nodejs/description.ts';
-import type { BrowserName } from '../browsers.ts';
 import { LinePrefixer } from '../client/line-prefixer.ts';
 import type { NodeExit, PageConnection, RemoteNode } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';
-import { publish, servePorts, type Published } from '../client/publish.ts';
-import { Session } from '../client/session.ts';
+import { publishAll, servePorts, type Published } from '../client/publish.ts';
 import { copyOutput } from '../client/stdio.ts';
 import { parseCluster, type Cluster, type ClusterNode, type Endpoint } from '../cluster.ts';
 import { deferred } from '../deferred.ts';
@@ -16,16 +14,13 @@ import { ToolError, toolStatus } from '../errors.ts';
 import { readGuestFiles } from '../guest-files.ts';
 import type { NatsCredentials, SecretFile } from '../nats-credentials.ts';
 import { prepareProgram, type PreparedProgram } from '../program.ts';
+import { openSession, type AnySession, type RuntimeOptions } from '../runtime.ts';
 import { readTextFile } from '../text-file.ts';
-import { chooseProfile } from './choose-profile.ts';
 import { killNode } from './farewell.ts';
 import { catchSignals, signalStatus, wasKilledBy, type ForwardedSignal } from './interruption.ts';
 
 /** The options of `backtab up`. */
-export interface UpOptions {
-  profile?: string;
-  browser?: BrowserName;
-  headful?: boolean;
+export interface UpOptions extends RuntimeOptions {
   /** The packages to trace, all when empty. */
   trace?: string[];
 }
@@ -62,14 +57,13 @@ export async function up(
   }
   const published = new Map<ClusterNode, Published[]>();
   for (const node of cluster.nodes) {
-    published.set(node, await Promise.all(node.publish.map(publish)));
+    published.set(node, await publishAll(node.publish, options.runtime === 'node'));
   }
 
   const isShared = cluster.nodes.some(
     ({ description }) => namedDisksOf(description).length > 0 || description.faults === true,
   );
-  const profile = await chooseProfile(options.profile, options.browser, isShared);
-  const opening = Session.open(profile, options.headful === true, progress);
+  const opening = openSession(options, isShared, progress);
   const running = async () => {
     run = new ClusterRun(cluster, await opening, programs, published, options.trace);
     return run.finished(progress);
@@ -81,14 +75,14 @@ export async function up(
     await run?.stop();
     for (const ports of published.values()) for (const port of ports) port.close();
     const session = await Promise.race([opening, interrupted]).catch(() => undefined);
-    if (session instanceof Session) await session.close();
+    if (typeof session === 'object') await session.close();
   }
 }
 
 /** The nodes of one cluster while they run. */
 class ClusterRun {
   readonly #cluster: Cluster;
-  readonly #session: Session;
+  readonly #session: AnySession;
   readonly #programs: ReadonlyMap<string, PreparedProgram>;
   readonly #published: ReadonlyMap<ClusterNode, Published[]>;
   /** Each node's end, by its name; resolves to its exit status. */
@@ -109,7 +103,7 @@ class ClusterRun {
 
   constructor(
     cluster: Cluster,
-    session: Session,
+    session: AnySession,
     programs: ReadonlyMap<string, PreparedProgram>,
     published: ReadonlyMap<ClusterNode, Published[]>,
     trace: readonly string[] | undefined,
@@ -219,13 +213,13 @@ class ClusterRun {
   async #start(page: PageConnection, node: ClusterNode): Promise<RemoteNode> {
     const program = this.#programs.get(node.path);
     if (!program) throw new ToolError(`${node.path} was not prepared`);
-    const description = await this.#session.withGateway(node.description);
+    const description = await this.#session.gateways.complete(node.description);
     if (this.#signal !== undefined) throw new ToolError('the cluster is shutting down');
     const trace = this.#trace ?? description.trace;
     const remote = page.start(trace ? { ...description, trace } : description, {
       program,
       files: readGuestFiles(node.file, node.dir, ''),
-      publishes: node.publish.some(({ udp }) => udp !== true),
+      publish: node.publish,
       trace: (line) => process.stderr.write(`${node.name} | ${line}\n`),
     });
     this.#nodes.push({ name: node.name, remote, description });

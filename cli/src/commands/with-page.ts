@@ -1,23 +1,26 @@
-import type { BrowserName } from '../browsers.ts';
+import { existsSync } from 'node:fs';
 import type { PageConnection } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';
-import { Session } from '../client/session.ts';
 import { ToolError } from '../errors.ts';
 import { isProfile } from '../host/profile.ts';
 import { defaultProfile } from '../paths.ts';
-import { chooseProfile } from './choose-profile.ts';
+import { diskDirectory, openSession, type RuntimeOptions } from '../runtime.ts';
 import { catchSignals } from './interruption.ts';
 
 /** The options of commands that work on a profile's disks or networks. */
-export interface ProfileOptions {
-  profile?: string;
-  browser?: BrowserName;
+export interface ProfileOptions extends RuntimeOptions {
   network?: string;
 }
 
 /** The directory of the profile that the options select, which may not exist. */
 export function profileDirectory({ profile, browser = 'chromium' }: ProfileOptions): string {
   return profile ?? defaultProfile(browser);
+}
+
+/** Whether the profile that the options select exists, so that there can be disks or nodes in it. */
+export function hasProfile(options: ProfileOptions): boolean {
+  if (options.runtime === 'node') return existsSync(diskDirectory(options));
+  return isProfile(profileDirectory(options));
 }
 
 /**
@@ -31,14 +34,13 @@ export async function withPage(
   makesDisks: boolean,
   work: (page: PageConnection, progress: Progress) => Promise<number>,
 ): Promise<number> {
-  if (!makesDisks && !isProfile(profileDirectory(options))) {
+  if (!makesDisks && !hasProfile(options)) {
     const { profile = 'the default profile' } = options;
     throw new ToolError(`there is no disk: nothing has run in ${profile} yet`);
   }
   const interrupted = catchSignals();
   const progress = new Progress(process.stderr);
-  const profile = await chooseProfile(options.profile, options.browser, true);
-  const opening = Session.open(profile, false, progress);
+  const opening = openSession(options, true, progress);
   const working = async (): Promise<number> => {
     const page = await (await opening).openPage('tool');
     progress.clear();
@@ -50,6 +52,6 @@ export async function withPage(
     progress.clear();
     // A browser that never started has nothing to close.
     const session = await Promise.race([opening, interrupted]).catch(() => undefined);
-    if (session instanceof Session) await session.close();
+    if (typeof session === 'object') await session.close();
   }
 }

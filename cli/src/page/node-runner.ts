@@ -8,7 +8,7 @@ import {
   type Node,
   type SignalName,
 } from '../../../shim/src/index.ts';
-import { messageOf } from '../errors.ts';
+import { errorCode, messageOf } from '../errors.ts';
 import { ChannelReset, readSized, writeAll, type Multiplexer } from '../multiplexer.ts';
 import type {
   ExitedMessage,
@@ -21,7 +21,7 @@ import { answer } from './answer.ts';
 import { openFlow } from './datagram-flow.ts';
 import { serveDisk, serveDisks } from './disk-service.ts';
 import { listNodes } from './list-nodes.ts';
-import { NodeView } from './node-view.ts';
+import type { NodeView } from './node-view.ts';
 
 /** Puts together what `adapt` made: the glue, then the core modules. */
 function adaptedProgram(
@@ -37,19 +37,26 @@ function adaptedProgram(
   };
 }
 
+/** Where a {@link NodeRunner} runs. */
+export interface RunnerOptions {
+  /** Adds the view of a node to the page. */
+  readonly createView?: (title: string) => NodeView;
+  readonly workerUrl?: URL;
+}
+
 /** Runs the nodes of one page, and works on disks, as its tool says. */
 export class NodeRunner {
   readonly #multiplexer: Multiplexer;
-  readonly #views: Element;
+  readonly #options: RunnerOptions;
   readonly #nodes = new Map<number, { node: Node; network: string }>();
   /** By name; the page joins one when the first connection to a published port comes. */
   readonly #networks = new Map<string, Network>();
   /** Nodes that were killed before their program had arrived. */
   readonly #killed = new Set<number>();
 
-  constructor(multiplexer: Multiplexer, views: Element) {
+  constructor(multiplexer: Multiplexer, options: RunnerOptions) {
     this.#multiplexer = multiplexer;
-    this.#views = views;
+    this.#options = options;
   }
 
   handle(message: ToolMessage): void {
@@ -165,10 +172,12 @@ export class NodeRunner {
     const stdout = multiplexer.open(message.stdout, 'send');
     const stderr = multiplexer.open(message.stderr, 'send');
     const results = multiplexer.open(message.results, 'send');
-    const view = new NodeView(this.#views, message.name ?? message.argv0 ?? '');
+    const view = this.#options.createView?.(message.name ?? message.argv0 ?? '');
 
     const exit = (exited: Omit<ExitedMessage, 'type' | 'node' | 'outputs'>, outputs = {}) => {
-      view.state = exited.reason === 'exit' ? `exited with status ${exited.status}` : exited.reason;
+      const state =
+        exited.reason === 'exit' ? `exited with status ${exited.status}` : exited.reason;
+      if (view) view.state = state;
       const files = Object.entries<Uint8Array>(outputs);
       this.#send({
         type: 'exited',
@@ -201,6 +210,7 @@ export class NodeRunner {
       const { trace, console: size, ...description } = message;
       node = spawn({
         ...description,
+        ...(this.#options.workerUrl && { workerUrl: this.#options.workerUrl }),
         program,
         files: Object.fromEntries(
           message.files.map(({ path }, index) => [path, files[index] ?? new Uint8Array()]),
@@ -228,24 +238,27 @@ export class NodeRunner {
     this.#nodes.set(message.node, { node, network: message.network ?? DEFAULT_NETWORK });
     // Each of the three ends with its node, its reader or the connection; `exited` tells the rest.
     stdin.readable.pipeTo(node.stdin).catch(() => undefined);
-    view
-      .recorded(node.stdout)
-      .pipeTo(stdout.writable)
-      .catch(() => undefined);
-    view
-      .recorded(node.stderr)
-      .pipeTo(stderr.writable)
-      .catch(() => undefined);
+    (view?.recorded(node.stdout) ?? node.stdout).pipeTo(stdout.writable).catch(() => undefined);
+    (view?.recorded(node.stderr) ?? node.stderr).pipeTo(stderr.writable).catch(() => undefined);
     node.started.then(
       ({ name, ip }) => {
-        view.name = name;
-        view.state = ip;
+        if (view) Object.assign(view, { name, state: ip });
         this.#send({ type: 'started', node: message.node, name, ip });
       },
       () => undefined,
     );
+    const publishing = (message.publish ?? []).map(({ port, address: host, hostPort, udp }) =>
+      node.publish(port, { host, hostPort, udp }),
+    );
+    const failure = await Promise.all(publishing).then(
+      () => undefined,
+      // Without a code, the node has ended for a reason of its own.
+      (error: unknown) => (errorCode(error) === undefined ? undefined : messageOf(error)),
+    );
+    if (failure !== undefined) node.kill();
     const { status, reason, message: text, outputs } = await node.exited;
     this.#nodes.delete(message.node);
-    exit({ status, reason, ...(text !== undefined && { message: text }) }, outputs);
+    if (failure !== undefined) exit({ status: 125, reason: 'error', message: failure });
+    else exit({ status, reason, ...(text !== undefined && { message: text }) }, outputs);
   }
 }

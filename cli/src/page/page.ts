@@ -4,6 +4,7 @@ import { messageOf } from '../errors.ts';
 import { Multiplexer } from '../multiplexer.ts';
 import { protocolRevision, protocolVersion, readToolMessage } from '../protocol.ts';
 import { NodeRunner } from './node-runner.ts';
+import { NodeView } from './node-view.ts';
 
 function required(value: string | null, what: string): string {
   if (value === null) throw new Error(`the page's address has no ${what}`);
@@ -23,7 +24,7 @@ const multiplexer: Multiplexer = new Multiplexer(
 );
 const main = document.querySelector('main');
 if (!main) throw new Error('the page has no <main>');
-const runner = new NodeRunner(multiplexer, main);
+const runner = new NodeRunner(multiplexer, { createView: (title) => new NodeView(main, title) });
 
 socket.onopen = () => {
   multiplexer.control({

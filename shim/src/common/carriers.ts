@@ -1,8 +1,8 @@
-import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
 import type { Carrier } from '../net/carrier/carrier.ts';
 import type { NatsOptions } from '../net/carrier/nats/options.ts';
 import { PortCarrier, PortExchange, type PortBroker } from '../net/carrier/port.ts';
 import { hasTwoEnds } from '../net/directory/directory.ts';
+import { platform } from './platform.ts';
 
 /**
  * What moves the frames of a node: `broadcastchannel`, between all tabs; `auto` moves connections to a
@@ -24,7 +24,5 @@ export const pagePorts = new PortExchange();
 
 /** The carrier of that name. */
 export function carrierOf(name: CarrierName, broker: PortBroker): Carrier {
-  return name === 'auto'
-    ? new PortCarrier(broadcastChannelCarrier, broker, hasTwoEnds)
-    : broadcastChannelCarrier;
+  return name === 'auto' ? new PortCarrier(platform.carrier, broker, hasTwoEnds) : platform.carrier;
 }

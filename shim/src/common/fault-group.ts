@@ -1,8 +1,8 @@
 import { resourceName } from '../net/directory/directory.ts';
 import { randomId } from '../net/frame.ts';
-import { WebLocks } from '../net/directory/locks.ts';
 import type { StoreFaults } from '../disk/index.ts';
 import type { FaultPlan } from '../net/carrier/fault-plan.ts';
+import { platform } from './platform.ts';
 
 /** Everything that one `Faults` makes wrong: with a network, and with disks by their full name. */
 export interface NodeFaultPlan extends FaultPlan {
@@ -36,7 +36,7 @@ export class FaultGroup {
   readonly #id = randomId();
   readonly #prefix: string;
   readonly #channel: BroadcastChannel;
-  readonly #locks = new WebLocks(navigator.locks);
+  readonly #locks = platform.locks();
   readonly #joined: Promise<boolean>;
   /** What takes whether a member has obeyed, by member and number; false also when it is gone. */
   readonly #awaited = new Map<string, (hasObeyed: boolean) => void>();
@@ -56,7 +56,7 @@ export class FaultGroup {
   ) {
     const name = resourceName('faults', network);
     this.#prefix = `${name}/`;
-    this.#channel = new BroadcastChannel(name);
+    this.#channel = platform.openChannel(name);
     this.#channel.onmessage = ({ data }: MessageEvent<unknown>) => {
       if (!isMessage(data)) return;
       if (data.type === 'done') {

@@ -2,6 +2,7 @@
 import { integer, JsonValue, list, object, string } from '../json.ts';
 import { resourceName } from '../net/directory/directory.ts';
 import type { ProcessInfo } from '../wasi/process-info.ts';
+import { platform } from './platform.ts';
 
 /** How long a node may take to answer, in milliseconds; a frozen one does not. */
 const PATIENCE_MS = 2000;
@@ -14,7 +15,7 @@ export const processList = list(
 );
 
 function channelOf(network: string, node: string): BroadcastChannel {
-  return new BroadcastChannel(resourceName('processes', network, node));
+  return platform.openChannel(resourceName('processes', network, node));
 }
 
 /** Lets a node answer whoever asks, until its worker ends. */

@@ -40,6 +40,25 @@ export interface StartMessage {
   readonly console: { readonly size: WindowSize; readonly isRaw: boolean } | undefined;
 }
 
+/** A port of this machine that is forwarded to a port of the node. */
+export interface Publication {
+  /** The node's port. */
+  readonly port: number;
+  readonly host: string;
+  /** 0 means any free port. */
+  readonly hostPort: number;
+  readonly udp: boolean;
+}
+
+/** The answer to a `publish` message: the address that is listened on, or why there is none. */
+export interface PublishedMessage {
+  readonly type: 'published';
+  readonly id: number;
+  readonly result:
+    | { readonly host: string; readonly port: number }
+    | { readonly message: string; readonly code?: string | undefined };
+}
+
 /** The streams a program writes. */
 export type OutputName = 'stdout' | 'stderr';
 
@@ -58,6 +77,7 @@ export type ToWorker =
   | { readonly type: 'lock-result'; readonly id: number; readonly held: boolean }
   /** A port to the other end of a channel. */
   | { readonly type: 'port'; readonly channel: string; readonly port: MessagePort }
+  | { readonly type: 'publish'; readonly id: number; readonly publication: Publication }
   /** The page goes away: start writing back what is dirty. Best effort; no answer. */
   | { readonly type: 'flush' };
 
@@ -95,6 +115,7 @@ export type FromWorker =
     }
   | { readonly type: 'lock-release'; readonly name: string }
   | { readonly type: 'lock-release-all' }
+  | PublishedMessage
   /** Asks for a port to the other end of a channel. */
   | { readonly type: 'port-request' | 'port-withdraw'; readonly channel: string }
   | {

@@ -1,12 +1,10 @@
-import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
 import type { NatsOptions } from '../net/carrier/nats/options.ts';
 import type { PortBroker } from '../net/carrier/port.ts';
 import { type Machine, type Reach, reachByCarrier } from '../net/carrier/reach.ts';
 import { NetError } from '../net/errors.ts';
 import type { LockHolder } from '../net/directory/locks.ts';
 import { carrierOf, type CarrierChoice } from './carriers.ts';
-import { machineId } from './machine-id.ts';
-import { machineSecret } from './machine-secret.ts';
+import { platform } from './platform.ts';
 
 /** What a node has to choose its way to others with. */
 export interface ReachOptions {
@@ -37,8 +35,7 @@ async function loadNats(url: string): Promise<NatsModule> {
 }
 
 async function thisMachine(locks: LockHolder): Promise<Machine> {
-  const [id, secret] = await Promise.all([machineId(navigator.locks), machineSecret()]);
-  return { id, secret, carrier: broadcastChannelCarrier, locks };
+  return { ...(await platform.machine()), carrier: platform.carrier, locks };
 }
 
 /**
@@ -53,7 +50,10 @@ export async function reportDeath(
     const { buryDeadNodes } = await loadNats(natsUrl);
     await buryDeadNodes(network, await thisMachine(locks), server);
   })().catch(() => undefined);
-  await Promise.race([reporting, new Promise((resolve) => setTimeout(resolve, FAREWELL_MS))]);
+  await Promise.race([
+    reporting,
+    new Promise<void>((resolve) => platform.clock.after(FAREWELL_MS, resolve)),
+  ]);
 }
 
 /**

@@ -8,7 +8,6 @@ import {
   listTree,
   makeDirectories,
   openDisk as mountDisk,
-  ownerOf,
   readPieces,
   removeTree,
   renamePath,
@@ -357,7 +356,7 @@ export async function listDisks(): Promise<DiskSummary[]> {
   return Promise.all(
     names.map(async (fullName) => {
       const [network = '', name = ''] = fullName.split('/');
-      const owner = await ownerOf(fullName);
+      const owner = await diskStorage().ownerOf(fullName);
       return { network, name, ...(owner === undefined ? {} : { owner }) };
     }),
   );

@@ -1,12 +1,12 @@
-import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import { checkName } from '../net/directory/directory.ts';
 import { inspectNetwork, type NodeInfo } from '../net/directory/inspection.ts';
-import { type LockHolder, WebLocks } from '../net/directory/locks.ts';
+import type { LockHolder } from '../net/directory/locks.ts';
 import { waitForListener } from '../net/directory/wait-for-listener.ts';
 import type { ProcessInfo } from '../wasi/process-info.ts';
 import { pagePorts } from '../common/carriers.ts';
 import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
+import { platform } from '../common/platform.ts';
 import { askForProcesses } from '../common/process-questions.ts';
 import { reachOf } from '../common/reach.ts';
 import { natsModule } from './nats-module.ts';
@@ -83,8 +83,8 @@ export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): N
     ...joiningSockets(name, reachOthers, choices),
     inspect: () =>
       inspectNetwork(name, {
-        carrier: broadcastChannelCarrier,
-        locks: new WebLocks(navigator.locks),
+        carrier: platform.carrier,
+        locks: platform.locks(),
       }),
     processes: (node) => askForProcesses(name, node),
     waitForListener: (host, port, { signal } = {}) =>
@@ -93,7 +93,7 @@ export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): N
         port,
         signal,
         domain: options.domain ?? `${name}.internal`,
-        locks: new WebLocks(navigator.locks),
+        locks: platform.locks(),
       }),
     url: (host, port, site = {}) => openSite({ network: name, host, port }, site),
   };

@@ -22,7 +22,10 @@ export interface ConsoleOptions {
 
 /** The options of {@link spawn}. */
 export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>> {
-  /** The program: the URL of a WASI 0.2 component, its bytes, or the result of `adapt`. */
+  /**
+   * The program: the URL of a WASI 0.2 component, its bytes, or the result of `adapt`. In Node.js it
+   * can also be a file's path.
+   */
   readonly program: URL | string | Uint8Array | AdaptedProgram;
   /**
    * More disks, by absolute mount point: a named disk, optionally read-only, or `'memory'` for a
@@ -60,8 +63,8 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
     write(line: string): void;
   };
   /**
-   * The URL of the package's `worker.js`. By default it is next to the module that contains
-   * `spawn`.
+   * The URL of the package's `worker.js`, or in Node.js of its `node-worker.js`. By default it is
+   * next to the module that contains `spawn`.
    */
   readonly workerUrl?: URL | string;
   /**

@@ -31,7 +31,7 @@ export async function openSite(site: Site, options: SiteOptions): Promise<string
   const container = navigator.serviceWorker as ServiceWorkerContainer | undefined;
   if (container === undefined) {
     throw new Error(
-      'service workers are not available here: call url() from a page (not a worker) that is served over HTTPS or from http://localhost',
+      'service workers are not available here: call url() from a page (not a worker) that is served over HTTPS or from http://localhost; in Node.js, use publish()',
     );
   }
   const script = new URL(

@@ -3,8 +3,9 @@ import {
   type SocketConstructors,
 } from '../net/direct-sockets/direct-sockets.ts';
 import type { Reach } from '../net/carrier/reach.ts';
-import { type LockHolder, WebLocks } from '../net/directory/locks.ts';
+import type { LockHolder } from '../net/directory/locks.ts';
 import { Stack } from '../net/stack.ts';
+import { platform } from '../common/platform.ts';
 import type { NetworkOptions } from './network.ts';
 
 /** Sockets of a network, and the way out of it. */
@@ -30,10 +31,11 @@ export function joiningSockets(
   let joined: Promise<Stack> | undefined;
   let reach: Reach | undefined;
   const create = async (): Promise<Stack> => {
-    reach = await reachOthers(new WebLocks(navigator.locks));
+    reach = await reachOthers(platform.locks());
     const { carrier, locks } = reach;
+    const { clock } = platform;
     try {
-      return await Stack.create({ ip: 'last', ...options, network, carrier, locks });
+      return await Stack.create({ ip: 'last', ...options, network, carrier, locks, clock });
     } catch (error) {
       await reach.close();
       throw error;

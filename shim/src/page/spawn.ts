@@ -1,14 +1,12 @@
-import { browserProblem } from '../abi/browser-problem.ts';
 import { JsonValue, oneOf } from '../json.ts';
-import { WebLocks } from '../net/directory/locks.ts';
-import { DEFAULT_NETWORK, namedDisksOf, type NodeDescription } from '../common/description.ts';
-import { machineId } from '../common/machine-id.ts';
+import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
+import { platform } from '../common/platform.ts';
+import { launcher, type NodeWorker } from './launcher.ts';
 import { layerUrls } from './layer-urls.ts';
 import { natsModule } from './nats-module.ts';
 import { describeNode, readWindowSize, type SpawnOptions } from './options.ts';
-import { originPorts } from './origin-ports.ts';
+import { Publications, type PublishedPort, type PublishOptions } from './publish.ts';
 import { InputWriter, OutputReader } from './streams.ts';
-import { askForPersistence } from './persistence.ts';
 import type { FromWorker, ProgramSource, ToWorker } from '../common/protocol.ts';
 import { reportDeath } from '../common/reach.ts';
 import { isFatal, signalNames, signalNumbers, type SignalName } from '../common/signals.ts';
@@ -69,28 +67,34 @@ export interface Node {
    * no effect on a node without one.
    */
   resize(columns: number, rows: number): void;
+  /**
+   * Forwards a port of this machine to a port of the node, so that ordinary clients can connect. It
+   * works only in Node.js. The port stays open until the node ends. Connections are reset while the
+   * program does not listen.
+   *
+   * @param port - The port that the program listens on.
+   * @param options - Where to listen. The default is a free TCP port of `127.0.0.1`.
+   * @throws TypeError if an argument is invalid. The promise rejects if the node has ended, or if
+   *   the address cannot be listened on; the error's `code` is then the errno name.
+   */
+  publish(port: number, options?: PublishOptions): Promise<PublishedPort>;
 }
 
 /**
- * Starts a WASI 0.2 program in a worker of this page.
+ * Starts a WASI 0.2 program in a worker of this page, or in a worker thread of Node.js.
  *
  * The page holds the node's network locks, so a killed node's name and ports are free immediately,
  * even if its worker is busy. Closing, reloading or leaving the page kills the node. Only data that
  * the program has passed to `fsync` is then sure to survive.
  *
- * @throws TypeError if an option is invalid. Outside a browser it throws an Error. All other
- *   failures are reported by `exited`.
+ * @throws TypeError if an option is invalid. It throws an Error in Node.js before version 24. All
+ *   other failures are reported by `exited`.
  */
 export function spawn(options: SpawnOptions): Node {
   const node = describeNode(options);
-  if (typeof Worker === 'undefined') {
-    throw new Error('spawn needs a browser; from Node.js, start "backtab run" as a child process');
-  }
+  launcher.check();
   return new PageNode(options, node);
 }
-
-const WORKER_REMEDY =
-  "serve the package's worker.js from the page's origin, and pass its URL to spawn as workerUrl";
 
 class PageNode implements Node {
   readonly stdin: WritableStream<Uint8Array>;
@@ -99,8 +103,8 @@ class PageNode implements Node {
   readonly started: Promise<{ readonly name: string; readonly ip: string }>;
   readonly exited: Promise<ExitStatus>;
 
-  readonly #locks = new WebLocks(navigator.locks);
-  readonly #worker: Worker | undefined;
+  readonly #locks = platform.locks();
+  readonly #worker: NodeWorker | undefined;
   readonly #input: InputWriter;
   readonly #outputs: { readonly stdout: OutputReader; readonly stderr: OutputReader };
   readonly #startedResolvers = Promise.withResolvers<{ name: string; ip: string }>();
@@ -116,10 +120,11 @@ class PageNode implements Node {
   #enterRawMode: (() => void) | undefined;
   /** The signals that the program wants to be sent: bit n - 1 stands for signal n. */
   #claimedSignals = 0;
-  #workerUrl = '';
+  readonly #publications = new Publications((message) => this.#post(message));
   #ended = false;
 
   constructor(options: SpawnOptions, node: NodeDescription) {
+    const { source, argv0 } = programSource(options.program);
     const size = options.console ? readWindowSize('console', options.console) : undefined;
     this.#hasConsole = size !== undefined;
     this.#enterRawMode = options.console?.enterRawMode;
@@ -138,45 +143,23 @@ class PageNode implements Node {
     this.stdout = this.#outputs.stdout.readable;
     this.stderr = this.#outputs.stderr.readable;
 
-    const problem = browserProblem();
-    if (problem !== undefined) {
-      this.#fail(problem);
-      return;
-    }
-    const workerUrl = options.workerUrl ?? new URL('./worker.js', import.meta.url);
-    this.#workerUrl = String(workerUrl);
     try {
-      const name = node.name ?? 'backtab node';
-      this.#worker = new Worker(workerUrl, { type: 'module', name });
+      this.#worker = launcher.launch(node, options.workerUrl, {
+        message: (message) => this.#receive(message),
+        failed: (reason) => this.#fail(reason),
+        pagehide: () => this.#onPageHide(),
+      });
     } catch (error) {
-      // The address is none, or of another origin.
-      const reason = error instanceof Error ? error.message : String(error);
-      this.#fail(`cannot start the worker (${reason}): ${WORKER_REMEDY}`);
+      this.#fail(error instanceof Error ? error.message : String(error));
       return;
     }
-    // cast: the worker is ours and posts nothing else (see protocol.ts).
-    this.#worker.onmessage = (event) => this.#receive(event.data as FromWorker);
-    this.#worker.onerror = (event) => {
-      event.preventDefault();
-      // A script that ran and failed says why; one that could not be loaded has no message.
-      const { message } = event as Partial<ErrorEvent>;
-      this.#fail(
-        message === undefined || message === ''
-          ? `cannot load the worker script ${String(workerUrl)}: ${WORKER_REMEDY}`
-          : `the node's worker at ${String(workerUrl)} failed: ${message}`,
-      );
-    };
-    addEventListener('pagehide', this.#onPageHide);
-    if (namedDisksOf(node).length > 0) askForPersistence(node.persist);
     const { carrier, network = DEFAULT_NETWORK } = node;
     // Nothing has an address beside a worker that was made of a blob.
     const natsUrl = typeof carrier === 'object' ? natsModule(options.workerUrl) : '';
     if (typeof carrier === 'object') {
-      stayOneMachine();
-      const locks = new WebLocks(navigator.locks);
+      const locks = platform.locks();
       this.#reportDeath = () => reportDeath(carrier, { network, locks, natsUrl });
     }
-    const { source, argv0 } = programSource(options.program);
     this.#post({
       type: 'start',
       program: source,
@@ -211,7 +194,11 @@ class PageNode implements Node {
     if (this.#hasConsole) this.#post({ type: 'resize', size });
   }
 
-  readonly #onPageHide = (): void => {
+  publish(port: number, options: PublishOptions = {}): Promise<PublishedPort> {
+    return this.#publications.request(port, options);
+  }
+
+  #onPageHide(): void {
     // A worker that is frozen in the middle of a transaction locks its disk for every other tab,
     // so it is always ended in this very handler; what it manages to write before is a bonus.
     this.#post({ type: 'flush' });
@@ -221,7 +208,7 @@ class PageNode implements Node {
       message: 'the page was closed or navigated away',
       outputs: {},
     });
-  };
+  }
 
   #outputReader(stream: 'stdout' | 'stderr'): OutputReader {
     return new OutputReader(
@@ -231,7 +218,7 @@ class PageNode implements Node {
   }
 
   #post(message: ToWorker, transfer: Transferable[] = []): void {
-    if (!this.#ended) this.#worker?.postMessage(message, transfer);
+    if (!this.#ended) this.#worker?.post(message, transfer);
   }
 
   #receive(message: FromWorker): void {
@@ -281,6 +268,9 @@ class PageNode implements Node {
       case 'port-withdraw':
         this.#withdrawPort(message.channel);
         break;
+      case 'published':
+        this.#publications.settle(message);
+        break;
       case 'ended': {
         const { outcome } = message;
         const outputs = Object.fromEntries(message.outputs);
@@ -296,12 +286,12 @@ class PageNode implements Node {
 
   #requestPort(channel: string): void {
     this.#portRequests.set(channel, () => undefined);
-    const withdraw = originPorts(this.#workerUrl).request(channel, (port) => {
+    const withdraw = this.#worker?.ports.request(channel, (port) => {
       this.#portRequests.delete(channel);
       this.#post({ type: 'port', channel, port }, [port]);
     });
     // The other end may have asked before: then the port has been granted within the request.
-    if (this.#portRequests.has(channel)) this.#portRequests.set(channel, withdraw);
+    if (withdraw && this.#portRequests.has(channel)) this.#portRequests.set(channel, withdraw);
   }
 
   #withdrawPort(channel: string): void {
@@ -321,24 +311,16 @@ class PageNode implements Node {
   #end(status: ExitStatus, report?: () => Promise<void>): void {
     if (this.#ended) return;
     this.#ended = true;
-    this.#worker?.terminate();
+    const terminated = this.#worker?.terminate();
     this.#locks.releaseAll();
     for (const channel of [...this.#portRequests.keys()]) this.#withdrawPort(channel);
-    removeEventListener('pagehide', this.#onPageHide);
+    this.#publications.end(status.message ?? 'the program ended');
     this.#input.close();
     this.#outputs.stdout.end();
     this.#outputs.stderr.end();
     this.#startedResolvers.reject(new Error(status.message ?? 'the program ended'));
-    this.#exitedResolvers.resolve(report === undefined ? status : report().then(() => status));
+    this.#exitedResolvers.resolve(Promise.all([terminated, report?.()]).then(() => status));
   }
-}
-
-let machine: Promise<unknown> | undefined;
-
-/** Lets the page's next node take over at once what a dead one held in a network across machines. */
-function stayOneMachine(): void {
-  // Without it the next one has to wait, no more.
-  machine ??= machineId(navigator.locks).catch(() => undefined);
 }
 
 /** Where the worker gets its program from, and what the program is called by default. */
@@ -347,15 +329,13 @@ function programSource(program: SpawnOptions['program']): {
   readonly argv0: string;
 } {
   if (typeof program === 'string' || program instanceof URL) {
-    // A worker can spawn nodes, too, and has no document.
-    const base = typeof document === 'undefined' ? location.href : document.baseURI;
-    const { href, pathname } = new URL(program, base);
+    const { href, pathname } = launcher.resolveUrl(program);
     const source = { kind: 'url', url: href } as const;
     return { source, argv0: /[^/]+$/.exec(pathname)?.[0] ?? 'program' };
   }
-  const source: ProgramSource =
-    program instanceof Uint8Array
-      ? { kind: 'bytes', bytes: program }
-      : { kind: 'adapted', program };
+  // Not instanceof: test runners have their own Uint8Array.
+  const source: ProgramSource = ArrayBuffer.isView(program)
+    ? { kind: 'bytes', bytes: program }
+    : { kind: 'adapted', program };
   return { source, argv0: 'program' };
 }

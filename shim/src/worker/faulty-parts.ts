@@ -3,7 +3,7 @@ import type { Carrier } from '../net/carrier/carrier.ts';
 import { checkPlan, withAddresses } from '../net/carrier/fault-plan.ts';
 import { FaultyCarrier } from '../net/carrier/faulty.ts';
 import { readDirectory } from '../net/directory/directory.ts';
-import { WebLocks } from '../net/directory/locks.ts';
+import { platform } from '../common/platform.ts';
 import { FaultGroup, type FaultNews, type NodeFaultPlan } from '../common/fault-group.ts';
 
 /** A node's carrier and stores that obey every `Faults` of its network. */
@@ -11,7 +11,7 @@ export class FaultyParts {
   readonly carrier: FaultyCarrier;
   readonly #network: string;
   readonly #group: FaultGroup;
-  readonly #locks = new WebLocks(navigator.locks);
+  readonly #locks = platform.locks();
   readonly #stores = new Map<string, FaultyStore>();
   /** What is wrong, by who made it so. */
   readonly #plans = new Map<string, NodeFaultPlan>();

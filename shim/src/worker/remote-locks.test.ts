@@ -18,7 +18,7 @@ function connected(): { remote: RemoteLocks; page: WebLocks } {
     } else if (message.type === 'lock-release-all') {
       page.releaseAll();
     }
-  }, navigator.locks);
+  }, new WebLocks(navigator.locks));
   return { remote, page };
 }
 

@@ -1,4 +1,4 @@
-import { WebLocks, type LockHolder } from '../net/directory/locks.ts';
+import type { LockHolder } from '../net/directory/locks.ts';
 import type { FromWorker } from '../common/protocol.ts';
 
 /**
@@ -7,17 +7,17 @@ import type { FromWorker } from '../common/protocol.ts';
  */
 export class RemoteLocks implements LockHolder {
   readonly #post: (message: FromWorker) => void;
-  readonly #observer: WebLocks;
+  readonly #observer: LockHolder;
   readonly #pending = new Map<number, (held: boolean) => void>();
   #nextId = 0;
 
   /**
    * @param post - sends a message to the page
-   * @param manager - this context's lock manager, only looked at
+   * @param observer - a holder of this context, used only to query and watch
    */
-  constructor(post: (message: FromWorker) => void, manager: LockManager) {
+  constructor(post: (message: FromWorker) => void, observer: LockHolder) {
     this.#post = post;
-    this.#observer = new WebLocks(manager);
+    this.#observer = observer;
   }
 
   acquire(name: string, waitMs: number): Promise<boolean> {

@@ -1,9 +1,8 @@
 /**
- * The entry of a node's worker: makes the parts from the start message, runs the program, reports
+ * A node in its worker: makes the parts from the start message, runs the program, reports
  * the end. The page ends the worker.
  */
-import { diskStorage, MemoryStore, openDisk, supportsLogs, type Disk } from '../disk/index.ts';
-import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
+import { diskStorage, MemoryStore, openDisk, type Disk } from '../disk/index.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import { Stack } from '../net/stack.ts';
 import { locateLayers } from '../wasi/layers.ts';
@@ -17,25 +16,52 @@ import {
   type FromWorker,
   type NamedNode,
   type ProgramSource,
+  type Publication,
+  type PublishedMessage,
   type StartMessage,
   type ToWorker,
 } from '../common/protocol.ts';
+import { platform } from '../common/platform.ts';
 import { answerProcessQuestions } from '../common/process-questions.ts';
 import { reachOf } from '../common/reach.ts';
 import { RemoteLocks } from './remote-locks.ts';
 import { RemotePorts } from './remote-ports.ts';
 import { runNode } from './run-node.ts';
-import { sharePorts } from './shared-ports.ts';
 import { PostedOutput, ReceivedInput } from './streams.ts';
 
-const post = (message: FromWorker, transfer: Transferable[] = []): void => {
-  // The library's types are those of a window, whose postMessage takes this second form too.
-  postMessage(message, { transfer });
-};
+/** What a {@link Publisher} knows of its node. */
+export interface PublishedNode {
+  readonly network: string;
+  /** Whether fault injection affects the node. */
+  readonly hasFaults: boolean;
+  /** Returns the node's stack, once it has joined its network. */
+  stack(): Stack | undefined;
+}
+
+/** Forwards ports of this machine to a node. */
+export interface Publisher {
+  publish(publication: Publication, node: PublishedNode): Promise<PublishedMessage['result']>;
+  /** Resolves when the clients have received what the node sent before its end, or have stalled. */
+  drained(): Promise<void>;
+}
+
+/** What differs between the workers of a browser and of Node.js. */
+export interface WorkerHost {
+  /** Sends a message to the thread that supervises the node. */
+  readonly post: (message: FromWorker, transfer?: Transferable[]) => void;
+  /** Reads a program from a `file:` URL. */
+  readonly readProgram?: (url: string) => Uint8Array<ArrayBuffer>;
+  readonly publisher?: Publisher;
+}
+
+/** A worker runs one node, so it has one host. */
+let host: WorkerHost;
+
+const post: WorkerHost['post'] = (message, transfer) => host.post(message, transfer);
 
 /** A node under way in this worker. */
 class WorkerNode {
-  readonly #locks = new RemoteLocks(post, navigator.locks);
+  readonly #locks = new RemoteLocks(post, platform.locks());
   readonly #ports = new RemotePorts(post);
   readonly #outside = new Outside((claims) => {
     if (claims.rawTerminal) this.#outputs.stdout.joinWrites();
@@ -44,6 +70,9 @@ class WorkerNode {
   readonly #stdin: ReceivedInput;
   readonly #outputs: { readonly stdout: PostedOutput; readonly stderr: PostedOutput };
   #mounts: Mounts | undefined;
+  /** Undefined until the node has joined its network. */
+  #stack: Stack | undefined;
+  readonly #published: PublishedNode;
 
   constructor(start: StartMessage) {
     const output = (stream: 'stdout' | 'stderr', window: number): PostedOutput =>
@@ -60,6 +89,8 @@ class WorkerNode {
     if (start.console !== undefined) this.#outside.resize(start.console.size);
     if (start.console?.isRaw === true) this.#outside.reportRawTerminal();
     locateLayers(start.layerUrls);
+    const { network, faults: hasFaults = false } = start.node;
+    this.#published = { network, hasFaults, stack: () => this.#stack };
     void this.#run(start);
   }
 
@@ -89,11 +120,22 @@ class WorkerNode {
       case 'port':
         this.#ports.settle(message.channel, message.port);
         break;
+      case 'publish':
+        void this.#publish(message.id, message.publication);
+        break;
       case 'flush':
         // Best effort by design: the worker is being ended, nobody is there to be told of a failure.
         for (const { disk } of this.#mounts?.all ?? []) disk.flush().catch(() => undefined);
         break;
     }
+  }
+
+  async #publish(id: number, publication: Publication): Promise<void> {
+    const result = (await host.publisher?.publish(publication, this.#published)) ?? {
+      message:
+        'a page cannot listen on a port of its machine; publish() works in Node.js, and "backtab run --publish" with a browser',
+    };
+    post({ type: 'published', id, result });
   }
 
   async #run({ program, node, files, natsUrl, tunnel }: StartMessage): Promise<void> {
@@ -113,7 +155,7 @@ class WorkerNode {
     // Whatever comes of it, joining tells.
     const carrierOrNone = reaching.then(
       ({ carrier }) => carrier,
-      () => broadcastChannelCarrier,
+      () => platform.carrier,
     );
     const faults =
       node.faults === true ? await FaultyParts.create(network, await carrierOrNone) : undefined;
@@ -147,6 +189,7 @@ class WorkerNode {
         post({ type: 'started', name, ip });
       },
     });
+    await host.publisher?.drained();
     faults?.close();
     await reaching.then(
       (reach) => reach.close(),
@@ -170,6 +213,7 @@ class WorkerNode {
       locks,
     });
     await faults?.announce();
+    this.#stack = stack;
     return stack;
   }
 }
@@ -177,7 +221,7 @@ class WorkerNode {
 /** Opens all disks of a node, or none. */
 async function openMounts(node: NamedNode, faults?: FaultyParts): Promise<Mounts> {
   const choices = [{ path: '/', disk: node.disk, readOnly: false }, ...node.mounts];
-  if (node.storage === 'opfs' && !supportsLogs()) {
+  if (node.storage === 'opfs' && !diskStorage().hasLogs()) {
     console.warn(
       "backtab: this browser has no origin private file system for storage: 'opfs', so fsync " +
         'writes to IndexedDB, which is slower; remove the option or use another browser',
@@ -237,6 +281,9 @@ async function fetchProgram(source: ProgramSource): Promise<Program> {
     case 'adapted':
       return loadProgram(source.program);
     case 'url': {
+      if (host.readProgram && source.url.startsWith('file:')) {
+        return loadProgram(host.readProgram(source.url));
+      }
       const response = await fetch(source.url);
       if (!response.ok) {
         throw new Error(
@@ -248,16 +295,14 @@ async function fetchProgram(source: ProgramSource): Promise<Program> {
   }
 }
 
-// V8 keeps ten frames unless told; the interesting ones of a C++ program lie deeper than that.
-Error.stackTraceLimit = 50;
-
-let node: WorkerNode | undefined;
-// `self` is typed as a window; both have message events.
-self.addEventListener('message', (event: MessageEvent<ToWorker>) => {
-  const message = event.data;
-  if (message.type === 'start') node = new WorkerNode(message);
-  else node?.receive(message);
-});
-
-// Pages run this script as a shared worker, too.
-if ('onconnect' in self) sharePorts(self);
+/** Makes this worker a node's. Returns the handler for the supervisor's messages. */
+export function serveNode(workerHost: WorkerHost): (message: ToWorker) => void {
+  host = workerHost;
+  // V8 keeps ten frames unless told; the interesting ones of a C++ program lie deeper than that.
+  Error.stackTraceLimit = 50;
+  let node: WorkerNode | undefined;
+  return (message) => {
+    if (message.type === 'start') node = new WorkerNode(message);
+    else node?.receive(message);
+  };
+}

@@ -46,4 +46,4 @@ self.postMessage = (message: FromWorker, options?: WindowPostMessageOptions): vo
   post(message, options);
 };
 
-await import('../../../shim/src/worker/worker.ts');
+await import('../../../shim/src/worker/main.ts');

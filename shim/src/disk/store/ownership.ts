@@ -1,6 +1,9 @@
 import { DiskError, messageOf } from '../error.ts';
 import { nameInOrigin } from './names.ts';
 
+/** How long a store waits for another owner to end by default, in milliseconds. */
+export const OWNER_WAIT_MS = 5000;
+
 /** How {@link Ownership} is taken. */
 export interface OwnershipOptions {
   /**
@@ -54,7 +57,7 @@ export class Ownership {
    */
   constructor(disk: string, options: OwnershipOptions, stolen: () => void) {
     this.#disk = disk;
-    this.#waitMs = options.waitMs ?? 5000;
+    this.#waitMs = options.waitMs ?? OWNER_WAIT_MS;
     this.#locks = options.locks ?? navigator.locks;
     this.#owner = options.owner ?? '';
     this.#stolen = stolen;
@@ -99,7 +102,7 @@ export class Ownership {
 }
 
 /** The error of whoever wants a disk that another has. */
-function inUse(disk: string, owner = ''): DiskError {
+export function inUse(disk: string, owner = ''): DiskError {
   const who = owner === '' ? 'another node' : owner;
   return new DiskError(
     'EBUSY',

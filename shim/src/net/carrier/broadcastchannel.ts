@@ -1,18 +1,23 @@
 import type { Carrier, Channel } from './carrier.ts';
 
-/**
- * Frames over BroadcastChannel: between all contexts of one origin (pages, workers), in one browser
- * profile. A frame posted just before the channel is closed still arrives.
- */
-export const broadcastChannelCarrier: Carrier = {
-  open(name, receive) {
-    const channel = new BroadcastChannel(name);
-    channel.onmessage = (event: MessageEvent<unknown>) => receive(event.data);
-    // What cannot be deserialized was not posted by this layer, but is counted like any bad frame.
-    channel.onmessageerror = () => receive(undefined);
-    return new BroadcastChannelChannel(channel);
-  },
-};
+/** Opens the BroadcastChannel for a channel's name. */
+export type ChannelOpener = (name: string) => BroadcastChannel;
+
+/** Frames over the channels of `openChannel`. A frame posted just before a close still arrives. */
+export function carrierOver(openChannel: ChannelOpener): Carrier {
+  return {
+    open(name, receive) {
+      const channel = openChannel(name);
+      channel.onmessage = (event: MessageEvent<unknown>) => receive(event.data);
+      // What cannot be deserialized was not posted by this layer, but is counted like any bad frame.
+      channel.onmessageerror = () => receive(undefined);
+      return new BroadcastChannelChannel(channel);
+    },
+  };
+}
+
+/** Frames between all contexts of one origin (pages, workers), in one browser profile. */
+export const broadcastChannelCarrier = carrierOver((name) => new BroadcastChannel(name));
 
 class BroadcastChannelChannel implements Channel {
   readonly #channel: BroadcastChannel;

@@ -1,0 +1,86 @@
+/** Makes the thread that loads this module an origin: the supervisor of nodes on worker threads. */
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { MessageChannel, Worker } from 'node:worker_threads';
+import { pagePorts } from '../common/carriers.ts';
+import { usePlatform } from '../common/platform.ts';
+import { useDiskStorage } from '../disk/index.ts';
+import { sqliteStorage } from '../disk/store/sqlite/index.ts';
+import { MemoryLocks } from '../net/directory/locks.ts';
+import { randomId } from '../net/frame.ts';
+import { useLauncher, type Launcher } from '../page/launcher.ts';
+import { enableFeatures, runtimeProblem } from './engine.ts';
+import { serveLocks } from './thread-locks.ts';
+import { threadPlatform, type ThreadData } from './thread-platform.ts';
+
+const origin = randomId();
+const locks = new MemoryLocks();
+let diskDirectory: string | undefined;
+
+/**
+ * Sets the directory of named disks, for later calls. The default is the environment variable
+ * `BACKTAB_DISKS`, or else `.backtab` in the working directory.
+ */
+export function setDiskDirectory(path: string): void {
+  if (path === '') throw new TypeError('the directory of disks must not be the empty string');
+  diskDirectory = resolve(path);
+}
+
+/** The default is fixed at its first use, so that `process.chdir` does not hide disks. */
+function directoryOfDisks(): string {
+  return (diskDirectory ??= resolve(process.env['BACKTAB_DISKS'] || '.backtab'));
+}
+
+function checkVersion(): void {
+  const problem = runtimeProblem();
+  if (problem !== undefined) throw new Error(problem);
+}
+
+const threadLauncher: Launcher = {
+  check: checkVersion,
+  resolveUrl: (url) =>
+    typeof url !== 'string' || /^(file|https?|data|blob):/.test(url)
+      ? new URL(url)
+      : pathToFileURL(url),
+  launch(node, script, events) {
+    enableFeatures();
+    const { port1, port2 } = new MessageChannel();
+    const workerData: ThreadData = { origin, diskDirectory: directoryOfDisks(), locks: port2 };
+    const url = this.resolveUrl(script ?? new URL('./node-worker.js', import.meta.url));
+    const worker = new Worker(url, {
+      name: node.name ?? 'backtab node',
+      workerData,
+      transferList: [port2],
+      // The options and preloads of the user's process are not meant for a node.
+      execArgv: ['--disable-warning=ExperimentalWarning'],
+      env: { ...process.env, NODE_OPTIONS: '' },
+    });
+    const releaseLocks = serveLocks(locks, port1);
+    worker.on('message', events.message);
+    worker.on('error', (error) => {
+      const reason = error instanceof Error ? error.message : String(error);
+      events.failed(`the node's worker at ${url.href} failed: ${reason}`);
+    });
+    return {
+      ports: pagePorts,
+      // cast: only buffers and ports are transferred, which Node.js has too.
+      post: (message, transfer) => worker.postMessage(message, transfer as ArrayBuffer[]),
+      terminate() {
+        releaseLocks();
+        return worker.terminate();
+      },
+    };
+  },
+};
+
+usePlatform(
+  threadPlatform(origin, () => {
+    checkVersion();
+    return locks.holder();
+  }),
+);
+useDiskStorage(() => {
+  checkVersion();
+  return sqliteStorage(directoryOfDisks());
+});
+useLauncher(threadLauncher);

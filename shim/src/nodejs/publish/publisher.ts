@@ -1,0 +1,130 @@
+import { once } from 'node:events';
+import { createServer, isIPv6, type AddressInfo, type Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+import type { ReadableWritablePair } from 'node:stream/web';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { platform } from '../../common/platform.ts';
+import type { Publication, PublishedMessage } from '../../common/protocol.ts';
+import { messageOf } from '../../disk/error.ts';
+import { formatAddress } from '../../net/address.ts';
+import { connect } from '../../net/direct-sockets/streams.ts';
+import { Stack } from '../../net/stack.ts';
+import type { PublishedNode, Publisher } from '../../worker/worker.ts';
+import { relayDatagrams } from './datagram-flows.ts';
+import { joinSocket, resetSocket } from './socket-wire.ts';
+
+/** How long an ended node waits for clients that read nothing, in milliseconds. */
+const LINGER_MS = 3000;
+
+/**
+ * Listens on ports of this machine in the node's own thread, so that no request crosses threads, and
+ * the node answers while the thread that started it is blocked. The ports close with the thread.
+ */
+export class ThreadPublisher implements Publisher {
+  /** A second member of the network, for traffic that has to cross it: UDP, and TCP under faults. */
+  #relay: Promise<Stack> | undefined;
+  /** The relayed sockets that the node may still have data for. */
+  readonly #undelivered = new Set<Socket>();
+
+  async publish(
+    publication: Publication,
+    node: PublishedNode,
+  ): Promise<PublishedMessage['result']> {
+    const { host, hostPort, udp } = publication;
+    try {
+      const { address, port } = await (udp
+        ? this.#bind(publication, node)
+        : this.#listen(publication, node));
+      return { host: address, port };
+    } catch (error) {
+      // cast: any member of an error can be asked for.
+      const { code } = error as NodeJS.ErrnoException;
+      const where = `${isIPv6(host) ? `[${host}]` : host}:${hostPort}${udp ? '/udp' : ''}`;
+      const why = code === 'EADDRINUSE' ? 'it is in use; choose another port' : messageOf(error);
+      return { message: `cannot listen on ${where} to publish it: ${why}`, code };
+    }
+  }
+
+  async drained(): Promise<void> {
+    const progress = (): number =>
+      [...this.#undelivered].reduce((sum, socket) => sum + socket.bytesWritten, 0);
+    for (let idleMs = 0; this.#undelivered.size > 0 && idleMs < LINGER_MS;) {
+      const before = progress();
+      await sleep(10);
+      idleMs = progress() === before ? idleMs + 10 : 0;
+    }
+  }
+
+  async #listen({ host, hostPort, port }: Publication, node: PublishedNode): Promise<AddressInfo> {
+    const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+      // Those who have joined the socket learn of its errors.
+      socket.on('error', () => undefined);
+      const stack = node.stack();
+      if (stack === undefined) resetSocket(socket);
+      else if (node.hasFaults)
+        this.#relaySocket(socket, stack, port, node).catch(() => resetSocket(socket));
+      else joinSocket(socket, stack, port);
+    });
+    await once(server.listen(hostPort, host), 'listening');
+    // A failure to accept loses one connection.
+    server.on('error', () => undefined);
+    // cast: the server listens on an IP address, not on a pipe.
+    return server.address() as AddressInfo;
+  }
+
+  async #bind({ host, hostPort, port }: Publication, node: PublishedNode): Promise<AddressInfo> {
+    const { createSocket } = await import('node:dgram');
+    const relay = await this.#joinNetwork(node);
+    const socket = createSocket(isIPv6(host) ? 'udp6' : 'udp4');
+    try {
+      await once(socket.bind(hostPort, host), 'listening');
+    } catch (error) {
+      socket.close();
+      throw error;
+    }
+    // A failure to send or receive loses one datagram.
+    socket.on('error', () => undefined);
+    relayDatagrams(socket, relay, () => {
+      const address = node.stack()?.address('ipv4');
+      return address && { address, port };
+    });
+    return socket.address();
+  }
+
+  async #relaySocket(
+    socket: Socket,
+    stack: Stack,
+    port: number,
+    node: PublishedNode,
+  ): Promise<void> {
+    const address = stack.address('ipv4');
+    const host = address === undefined ? '' : formatAddress(address);
+    const connection = await connect(await this.#joinNetwork(node), { host, port });
+    // The streams report the same failure.
+    connection.closed.catch(() => undefined);
+    // cast: the library's types for the same global classes.
+    const remote = Duplex.fromWeb(connection as unknown as ReadableWritablePair, {
+      allowHalfOpen: true,
+    });
+    remote.on('error', () => resetSocket(socket));
+    if (socket.destroyed) {
+      remote.destroy(new Error('the client has gone'));
+      return;
+    }
+    const delivered = (): void => void this.#undelivered.delete(socket);
+    this.#undelivered.add(socket);
+    socket.on('finish', delivered).on('close', delivered);
+    socket.on('error', (error) => remote.destroy(error));
+    socket.pipe(remote).pipe(socket);
+  }
+
+  #joinNetwork({ network }: PublishedNode): Promise<Stack> {
+    const { carrier } = platform;
+    return (this.#relay ??= Stack.create({
+      network,
+      ip: 'last',
+      carrier,
+      locks: platform.locks(),
+    }));
+  }
+}

@@ -1,0 +1,58 @@
+import { BroadcastChannel as NodeChannel, type MessagePort } from 'node:worker_threads';
+import type { Platform } from '../common/platform.ts';
+import { carrierOver } from '../net/carrier/broadcastchannel.ts';
+import type { Clock } from '../net/clock.ts';
+import type { LockHolder } from '../net/directory/locks.ts';
+
+/** What a node's worker thread is started with. */
+export interface ThreadData {
+  /** The random id of the origin. */
+  readonly origin: string;
+  /** The absolute path of the directory of named disks. */
+  readonly diskDirectory: string;
+  /** Leads to the origin's locks. */
+  readonly locks: MessagePort;
+}
+
+/** How long a posted message keeps the process alive, in milliseconds. */
+const DELIVERY_MS = 5;
+
+let delivery: NodeJS.Timeout | undefined;
+
+/**
+ * A channel that does not keep the process alive: only running nodes do. A message does so briefly,
+ * because its receiver may be in the same thread.
+ */
+class BackgroundChannel extends NodeChannel {
+  override postMessage(message: unknown): void {
+    super.postMessage(message);
+    // The immediate follows a poll for messages, even if the timer fires late.
+    (delivery ??= setTimeout(() => setImmediate(() => undefined), DELIVERY_MS)).refresh();
+  }
+}
+
+const backgroundClock: Clock = {
+  now: () => performance.now(),
+  after(ms, callback) {
+    const timer = setTimeout(callback, ms).unref();
+    return () => clearTimeout(timer);
+  },
+};
+
+/** The platform of a thread of Node.js. */
+export function threadPlatform(origin: string, locks: () => LockHolder): Platform {
+  const openChannel = (name: string): BroadcastChannel => {
+    // Channels span the process, in which a test runner may run several origins.
+    const channel = new BackgroundChannel(`${origin}/${name}`);
+    channel.unref();
+    // cast: it is the class of Node's global BroadcastChannel.
+    return channel as unknown as BroadcastChannel;
+  };
+  return {
+    locks,
+    openChannel,
+    carrier: carrierOver(openChannel),
+    clock: backgroundClock,
+    machine: () => Promise.resolve({ id: origin, secret: undefined }),
+  };
+}

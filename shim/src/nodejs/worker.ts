@@ -1,0 +1,44 @@
+/** The entry point of a node's worker thread in Node.js. */
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { parentPort, workerData } from 'node:worker_threads';
+import { usePlatform } from '../common/platform.ts';
+import { messageOf } from '../disk/error.ts';
+import { useDiskStorage } from '../disk/index.ts';
+import { sqliteStorage } from '../disk/store/sqlite/index.ts';
+import { serveNode } from '../worker/worker.ts';
+import { ThreadPublisher } from './publish/publisher.ts';
+import { locksOver } from './thread-locks.ts';
+import { threadPlatform, type ThreadData } from './thread-platform.ts';
+
+const supervisor = parentPort;
+if (supervisor === null)
+  throw new Error('this script is the worker of a node; start it with spawn');
+
+// cast: origin.ts starts this worker.
+const { origin, diskDirectory, locks } = workerData as ThreadData;
+usePlatform(threadPlatform(origin, locksOver(locks)));
+useDiskStorage(() => sqliteStorage(diskDirectory));
+
+function readProgram(url: string): Uint8Array<ArrayBuffer> {
+  const path = fileURLToPath(url);
+  try {
+    const { buffer, byteOffset, length } = readFileSync(path);
+    // Not the Buffer itself, whose slice() does not copy.
+    return new Uint8Array(buffer, byteOffset, length);
+  } catch (cause) {
+    throw new Error(`the program ${path} cannot be read (${messageOf(cause)}); check its path`, {
+      cause,
+    });
+  }
+}
+
+supervisor.on(
+  'message',
+  serveNode({
+    // cast: only buffers are transferred.
+    post: (message, transfer = []) => supervisor.postMessage(message, transfer as ArrayBuffer[]),
+    readProgram,
+    publisher: new ThreadPublisher(),
+  }),
+);

@@ -1,0 +1,106 @@
+import { browserProblem } from '../abi/browser-problem.ts';
+import { namedDisksOf, type NodeDescription } from '../common/description.ts';
+import { machineId } from '../common/machine-id.ts';
+import type { FromWorker, ToWorker } from '../common/protocol.ts';
+import type { PortBroker } from '../net/carrier/port.ts';
+import { originPorts } from './origin-ports.ts';
+import { askForPersistence } from './persistence.ts';
+
+/** A node's worker, as seen by the thread that supervises it. */
+export interface NodeWorker {
+  /** Finds message ports to the workers of other nodes. */
+  readonly ports: PortBroker;
+  post(message: ToWorker, transfer: Transferable[]): void;
+  /** Ends the worker. Returns a promise if the platform reports when its resources are free. */
+  terminate(): Promise<unknown> | undefined;
+}
+
+/** The events of a {@link NodeWorker}. */
+export interface WorkerEvents {
+  readonly message: (message: FromWorker) => void;
+  /** The worker could not be loaded, or has crashed. */
+  failed(reason: string): void;
+  /** The page is about to go away. */
+  pagehide(): void;
+}
+
+/** Starts the workers of nodes. */
+export interface Launcher {
+  /** @throws Error if this is the wrong kind of environment for `spawn`. */
+  check(): void;
+  /** Resolves the location of a program or script that the user gave. */
+  resolveUrl(location: URL | string): URL;
+  /**
+   * @param script - The user's `workerUrl`.
+   * @throws Error with the cause and the remedy.
+   */
+  launch(node: NodeDescription, script: URL | string | undefined, events: WorkerEvents): NodeWorker;
+}
+
+/** The launcher of this thread: a browser's, unless the entry point for Node.js has replaced it. */
+export let launcher: Launcher = {
+  check() {
+    if (typeof Worker !== 'undefined') return;
+    throw new Error(
+      "this is backtab's build for browsers, and there is no Worker here; in Node.js, import 'backtab/node'",
+    );
+  },
+  resolveUrl(url) {
+    // A worker can spawn nodes, too, and has no document.
+    return new URL(url, typeof document === 'undefined' ? location.href : document.baseURI);
+  },
+  launch: launchWebWorker,
+};
+
+/** Replaces the launcher. An entry point calls it before the first `spawn`. */
+export function useLauncher(replacement: Launcher): void {
+  launcher = replacement;
+}
+
+const WORKER_REMEDY =
+  "serve the package's worker.js from the page's origin, and pass its URL to spawn as workerUrl";
+
+function launchWebWorker(
+  node: NodeDescription,
+  script: URL | string | undefined,
+  events: WorkerEvents,
+): NodeWorker {
+  const problem = browserProblem();
+  if (problem !== undefined) throw new Error(problem);
+  const workerUrl = script ?? new URL('./worker.js', import.meta.url);
+  let worker: Worker;
+  try {
+    worker = new Worker(workerUrl, { type: 'module', name: node.name ?? 'backtab node' });
+  } catch (cause) {
+    // The address is none, or of another origin.
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new Error(`cannot start the worker (${reason}): ${WORKER_REMEDY}`, { cause });
+  }
+  // cast: the worker is ours and posts nothing else (see protocol.ts).
+  worker.onmessage = (event) => events.message(event.data as FromWorker);
+  worker.onerror = (event) => {
+    event.preventDefault();
+    // A script that ran and failed says why; one that could not be loaded has no message.
+    const { message } = event as Partial<ErrorEvent>;
+    events.failed(
+      message === undefined || message === ''
+        ? `cannot load the worker script ${String(workerUrl)}: ${WORKER_REMEDY}`
+        : `the node's worker at ${String(workerUrl)} failed: ${message}`,
+    );
+  };
+  const onPageHide = (): void => events.pagehide();
+  addEventListener('pagehide', onPageHide);
+  if (namedDisksOf(node).length > 0) askForPersistence(node.persist);
+  // While the page keeps its machine's id, its next node can immediately take over what a dead one
+  // held in a network across machines. Without the id, that node only has to wait.
+  if (typeof node.carrier === 'object') machineId(navigator.locks).catch(() => undefined);
+  return {
+    ports: originPorts(String(workerUrl)),
+    post: (message, transfer) => worker.postMessage(message, transfer),
+    terminate() {
+      worker.terminate();
+      removeEventListener('pagehide', onPageHide);
+      return undefined;
+    },
+  };
+}
