@@ -48,16 +48,16 @@ export class Yielder {
   }
 }
 
+/** Who waits for a message, in order. One channel serves all: making one costs more than a message. */
+const yielded: (() => void)[] = [];
+let postTask: (() => void) | undefined;
+
 const yielder = new Yielder({
   now: () => performance.now(),
   message: () =>
     new Promise((resolve) => {
-      const { port1, port2 } = new MessageChannel();
-      port1.onmessage = () => {
-        port1.close();
-        resolve();
-      };
-      port2.postMessage(undefined);
+      yielded.push(resolve);
+      (postTask ??= taskPoster(() => yielded.shift()?.()))();
     }),
   setTimeout: (callback, delayMs) => void setTimeout(callback, delayMs),
 });

@@ -5,7 +5,6 @@ import { suite, test } from 'node:test';
 import {
   beginBundle,
   BUNDLE_HEADER,
-  bundledFrames,
   bytesOfId,
   dataFrame,
   decodeConnectionFrame,
@@ -23,6 +22,8 @@ import {
   MAX_SEGMENT,
   MAX_WINDOW,
   randomId,
+  hex,
+  readBundle,
   readConnectionFrame,
 } from './frame.ts';
 import { seededRandom, testSeeds } from './testing/random.ts';
@@ -108,16 +109,20 @@ suite('Frames', () => {
     });
     const [first = assert.fail(), second = assert.fail()] = frames;
     const both = Uint8Array.from([...first, ...second.subarray(FRAME_HEADER)]).buffer;
-    assert.deepEqual(
-      bundledFrames(both)?.map(({ frame, ...rest }) => [
-        rest,
-        readConnectionFrame(frame, 'client'),
-      ]),
-      [
-        [{ token }, { type: 'data', offset: 0, payload: bytesOf('data') }],
-        [{ token }, { type: 'ping', wide: false }],
-      ],
-    );
+    const bundledFrames = (message: ArrayBuffer) => {
+      const found: unknown[] = [];
+      const isBundle = readBundle(message, (view, tokenAt, at, length) => {
+        found.push([
+          { token: hex(new Uint8Array(message, tokenAt, 16)) },
+          readConnectionFrame(view, 'client', at, length),
+        ]);
+      });
+      return isBundle ? found : undefined;
+    };
+    assert.deepEqual(bundledFrames(both), [
+      [{ token }, { type: 'data', offset: 0, payload: bytesOf('data') }],
+      [{ token }, { type: 'ping', wide: false }],
+    ]);
     for (let length = FRAME_HEADER + 1; length < both.byteLength; length++) {
       const isWhole = length === first.length;
       assert.equal(bundledFrames(both.slice(0, length)) !== undefined, isWhole, `${length} bytes`);

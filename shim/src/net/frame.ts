@@ -171,9 +171,13 @@ export function dataFrame(
 
 /** Makes a DATA frame of bytes that have DATA_HEADER free ones before them, and the headroom. */
 export function beginData(frame: ArrayBuffer, side: Side, offset: number, headroom: number): void {
-  const view = new DataView(frame, headroom);
-  putHeader(view, DATA, side === 'server' ? FROM_SERVER : 0);
-  putCount(view, 4, offset);
+  putDataHeader(new DataView(frame), headroom, side, offset);
+}
+
+/** The same for a frame that begins at `at`. */
+export function putDataHeader(view: DataView, at: number, side: Side, offset: number): void {
+  putHeader(view, DATA, side === 'server' ? FROM_SERVER : 0, at);
+  putCount(view, at + 4, offset);
 }
 
 /** An ACK: what has been received and what may be sent. */
@@ -250,23 +254,28 @@ export function bytesOfId(id: string): Uint8Array {
   return new Uint8Array(view.buffer);
 }
 
-/** The frames in a bundle, which may be any bytes; undefined if it is none. */
-export function bundledFrames(
-  message: unknown,
-): { readonly token: string; readonly frame: DataView<ArrayBuffer> }[] | undefined {
+/** Takes a frame of a bundle: where its token is in `view`, where it is itself, and its length. */
+export type BundledFrame = (
+  view: DataView<ArrayBuffer>,
+  tokenAt: number,
+  at: number,
+  length: number,
+) => void;
+
+/** Hands over the frames in a bundle, which may be any bytes. @returns false if it is no bundle */
+export function readBundle(message: unknown, take: BundledFrame): boolean {
   const view = messageView(message);
-  if (view === undefined || view.getUint8(2) !== BUNDLE || view.getUint8(3) !== 0) return undefined;
-  const frames = [];
-  let at = FRAME_HEADER;
-  while (at + ENTRY_HEADER <= view.byteLength) {
-    const token = getId(view, at);
+  if (view === undefined || view.getUint8(2) !== BUNDLE || view.getUint8(3) !== 0) return false;
+  const size = view.byteLength;
+  let end = FRAME_HEADER;
+  while (end + ENTRY_HEADER <= size) end += ENTRY_HEADER + view.getUint32(end + 16, true);
+  if (end !== size) return false;
+  for (let at = FRAME_HEADER; at < size;) {
     const length = view.getUint32(at + 16, true);
-    at += ENTRY_HEADER;
-    if (length > view.byteLength - at) return undefined;
-    frames.push({ token, frame: new DataView(view.buffer, at, length) });
-    at += length;
+    take(view, at, at + ENTRY_HEADER, length);
+    at += ENTRY_HEADER + length;
   }
-  return at === view.byteLength ? frames : undefined;
+  return true;
 }
 
 /** The control frame or datagram in `message`; undefined for anything that is none. */
@@ -302,46 +311,47 @@ export function decodeConnectionFrame(message: unknown, from: Side): ConnectionF
   return view === undefined ? undefined : readConnectionFrame(view, from);
 }
 
-/** The same in these bytes. */
+/** The same in `length` bytes from `at` on. */
 export function readConnectionFrame(
   view: DataView<ArrayBuffer>,
   from: Side,
+  at = 0,
+  length = view.byteLength,
 ): ConnectionFrame | undefined {
-  if (!isFrame(view)) return undefined;
-  const flags = view.getUint8(3);
+  if (!isFrame(view, at, length)) return undefined;
+  const flags = view.getUint8(at + 3);
   if ((flags & FROM_SERVER) !== (from === 'server' ? FROM_SERVER : 0)) return undefined;
   const marked = (flags & MARK) !== 0;
-  const length = view.byteLength;
-  const type = view.getUint8(2);
+  const type = view.getUint8(at + 2);
   const mayBeMarked = type === ACK || type === RESET || type === PING;
   if ((flags & ~(FROM_SERVER | MARK)) !== 0 || (marked && !mayBeMarked)) return undefined;
   switch (type) {
     case DATA: {
       if (length <= DATA_HEADER || length > DATA_HEADER + MAX_SEGMENT) return undefined;
-      const offset = getCount(view, 4);
+      const offset = getCount(view, at + 4);
       if (offset === undefined) return undefined;
       const payload = new Uint8Array(
         view.buffer,
-        view.byteOffset + DATA_HEADER,
+        view.byteOffset + at + DATA_HEADER,
         length - DATA_HEADER,
       );
       return { type: 'data', offset, payload };
     }
     case ACK: {
       if (length !== 20) return undefined;
-      const received = getCount(view, 4);
-      const limit = getCount(view, 12);
+      const received = getCount(view, at + 4);
+      const limit = getCount(view, at + 12);
       if (received === undefined || limit === undefined) return undefined;
       return { type: 'ack', received, limit, fin: marked };
     }
     case ACCEPT: {
       if (length !== 24 || from !== 'server') return undefined;
-      const window = view.getUint32(20, true);
+      const window = view.getUint32(at + 20, true);
       if (window > MAX_WINDOW) return undefined;
-      return { type: 'accept', node: getId(view, 4), window };
+      return { type: 'accept', node: getId(view, at + 4), window };
     }
     case FIN: {
-      const offset = length === 12 ? getCount(view, 4) : undefined;
+      const offset = length === 12 ? getCount(view, at + 4) : undefined;
       return offset === undefined ? undefined : { type: 'fin', offset };
     }
     case RESET:
@@ -390,11 +400,11 @@ function newFrame(
   return view;
 }
 
-function putHeader(view: DataView, type: number, flags: number): void {
-  view.setUint8(0, MAGIC);
-  view.setUint8(1, VERSION);
-  view.setUint8(2, type);
-  view.setUint8(3, flags);
+function putHeader(view: DataView, type: number, flags: number, at = 0): void {
+  view.setUint8(at, MAGIC);
+  view.setUint8(at + 1, VERSION);
+  view.setUint8(at + 2, type);
+  view.setUint8(at + 3, flags);
 }
 
 function messageView(message: unknown): DataView<ArrayBuffer> | undefined {
@@ -402,10 +412,8 @@ function messageView(message: unknown): DataView<ArrayBuffer> | undefined {
   return view !== undefined && isFrame(view) ? view : undefined;
 }
 
-function isFrame(view: DataView): boolean {
-  return (
-    view.byteLength >= FRAME_HEADER && view.getUint8(0) === MAGIC && view.getUint8(1) === VERSION
-  );
+function isFrame(view: DataView, at = 0, length = view.byteLength): boolean {
+  return length >= FRAME_HEADER && view.getUint8(at) === MAGIC && view.getUint8(at + 1) === VERSION;
 }
 
 function getRoute(view: DataView): Route | undefined {

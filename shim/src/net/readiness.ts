@@ -12,29 +12,45 @@ export interface Readiness {
   watch(callback: () => void): () => void;
 }
 
+interface Watcher {
+  /** Undefined once it is withdrawn. */
+  callback: (() => void) | undefined;
+}
+
 /** Something that changed, and those who wait for it. */
 export class Signal {
-  #watchers = new Set<() => void>();
+  /** The first watcher: mostly there is one, and a set for each wait would be costly. */
+  #first: Watcher | undefined;
+  #others: Set<Watcher> | undefined;
 
   /** Calls `callback` at the next `fire`, once. Returns a function that withdraws it. */
   watch(callback: () => void): () => void {
-    // A wrapper per call, so that one callback may be registered twice and withdrawn singly.
-    const watcher = (): void => callback();
-    this.#watchers.add(watcher);
-    return () => this.#watchers.delete(watcher);
+    const watcher: Watcher = { callback };
+    if (this.#first === undefined && this.#others === undefined) this.#first = watcher;
+    else (this.#others ??= new Set()).add(watcher);
+    return () => {
+      watcher.callback = undefined;
+      if (this.#first === watcher) this.#first = undefined;
+      else this.#others?.delete(watcher);
+    };
   }
 
   /** Calls every watcher once and forgets them. */
   fire(): void {
-    if (this.#watchers.size === 0) return;
-    const watchers = this.#watchers;
-    this.#watchers = new Set();
-    for (const watcher of watchers) watcher();
+    const first = this.#first;
+    const others = this.#others;
+    this.#first = this.#others = undefined;
+    first?.callback?.();
+    if (others !== undefined) for (const watcher of others) watcher.callback?.();
   }
 }
 
 /** A Readiness out of a test and the signals that can make it true. */
 export function condition(ready: () => boolean, ...signals: Signal[]): Readiness {
+  const [only] = signals;
+  if (only !== undefined && signals.length === 1) {
+    return { ready, watch: (callback) => only.watch(callback) };
+  }
   return {
     ready,
     watch(callback) {

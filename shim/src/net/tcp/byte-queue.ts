@@ -46,7 +46,10 @@ export class ByteQueue {
       const chunk = this.#chunks[this.#first];
       if (chunk === undefined) break;
       const count = Math.min(into.length - done, chunk.length - this.#start);
-      into.set(chunk.subarray(this.#start, this.#start + count), done);
+      into.set(
+        count === chunk.length ? chunk : chunk.subarray(this.#start, this.#start + count),
+        done,
+      );
       done += count;
       this.#advance(chunk, count);
     }
@@ -68,7 +71,9 @@ export class ByteQueue {
 
   /** Drops everything. */
   clear(): void {
-    this.#chunks = [];
+    // An array that is kept need not grow again for the next chunk.
+    if (this.#chunks.length === 1) this.#chunks.pop();
+    else this.#chunks = [];
     this.#first = 0;
     this.#start = 0;
     this.#length = 0;

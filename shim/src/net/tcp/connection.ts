@@ -5,6 +5,7 @@ import { MAX_SEGMENT, MAX_WINDOW, WIDE_WINDOW } from '../frame.ts';
 import { Outbox } from '../carrier/outbox.ts';
 import { condition, type Readiness, Signal } from '../readiness.ts';
 import type { TcpOptions } from './options.ts';
+import { atTurnEnd } from './turn.ts';
 
 /** The way from one end of a connection to the other. What is sent arrives once and in order. */
 export interface Wire {
@@ -211,11 +212,17 @@ export class Connection {
     if (this.#outbox.length === 0 && this.#acknowledged === this.#sent) this.#settle();
     const worthIt =
       wire?.immediate === true || !this.#sentThisTurn || bytes.length >= MAX_SEGMENT / 2;
+    // Before anything is sent, so that the rest is handed over before a trunk sends its bundle.
+    if (!this.#sentThisTurn && wire?.immediate !== true) {
+      this.#sentThisTurn = true;
+      atTurnEnd(this.#endTurn);
+    }
     let start = 0;
     if (wire !== undefined && this.#outbox.length === 0 && worthIt) {
       const end = Math.min(bytes.length, this.#credit());
       while (start < end && this.#error === undefined) {
-        const part = bytes.subarray(start, Math.min(start + MAX_SEGMENT, end));
+        const length = Math.min(MAX_SEGMENT, end - start);
+        const part = length === bytes.length ? bytes : bytes.subarray(start, start + length);
         const offset = this.#sent;
         this.#sent += part.length;
         start += part.length;
@@ -226,13 +233,12 @@ export class Connection {
       this.#outbox.push(bytes.subarray(start));
       if (wire?.immediate === true || this.#outbox.length >= MAX_SEGMENT) this.#pump();
     }
-    if (this.#sentThisTurn || wire?.immediate === true) return;
-    this.#sentThisTurn = true;
-    queueMicrotask(() => {
-      this.#sentThisTurn = false;
-      this.#pump();
-    });
   }
+
+  readonly #endTurn = (): void => {
+    this.#sentThisTurn = false;
+    this.#pump();
+  };
 
   /** Sends no more: the peer sees the end of the stream after everything sent. */
   shutdownSend(): void {

@@ -4,18 +4,22 @@ import { connectionChannel, type Directory, trunkChannel } from '../directory/di
 import {
   beginBundle,
   BUNDLE_HEADER,
-  bundledFrames,
+  type BundledFrame,
   bytesOfId,
   type ConnectionFrame,
+  DATA_HEADER,
   decodeConnectionFrame,
   decodeControlFrame,
   encodeTrunk,
   extendBundle,
+  putDataHeader,
+  readBundle,
   readConnectionFrame,
   type Route,
   type Side,
 } from '../frame.ts';
 import type { Dependent, Peers } from '../directory/peers.ts';
+import { Receivers } from './receivers.ts';
 
 /** Frames are collected up to so many bytes. */
 const MAX_BUNDLE = 64 * 1024;
@@ -44,7 +48,7 @@ export class ConnectionChannels {
   readonly #counters: Counters;
   readonly #trunks = new Map<string, Trunk>();
   /** Who takes the frames that come by trunks, by their connection's token. */
-  readonly #receivers = new Map<string, (frame: DataView<ArrayBuffer>) => void>();
+  readonly #receivers = new Receivers<{ readonly from: Side; readonly receive: Receive }>();
 
   constructor(carrier: Carrier, directory: Directory, peers: Peers, counters: Counters) {
     this.#carrier = carrier;
@@ -63,8 +67,7 @@ export class ConnectionChannels {
     const own = this.#carrier.open(name, (message) =>
       receive(decodeConnectionFrame(message, from)),
     );
-    this.#receivers.set(token, (frame) => receive(readConnectionFrame(frame, from)));
-    return new ConnectionChannel(own, token, () => this.#receivers.delete(token));
+    return new ConnectionChannel(own, token, this.#receivers.add(token, { from, receive }));
   }
 
   /**
@@ -77,7 +80,10 @@ export class ConnectionChannels {
     if (trunk === undefined) {
       const name = trunkChannel(this.#directory.network, this.#directory.node.id, node);
       trunk = new Trunk(this.#carrier, name, node, route, {
-        deliver: (token, frame) => this.#receivers.get(token)?.(frame),
+        deliver: (view, tokenAt, at, length) => {
+          const receiver = this.#receivers.find(view, tokenAt);
+          receiver?.receive(readConnectionFrame(view, receiver.from, at, length));
+        },
         violated: () => this.#counters.badFrames++,
         ended: () => this.#trunks.delete(node),
       });
@@ -128,21 +134,16 @@ export class ConnectionChannel implements Channel {
     return this.#trunk.headroom + BUNDLE_HEADER;
   }
 
-  /** Room for a frame that leaves with others at the end of this turn; undefined if it is to be posted. */
-  reserve(length: number): Uint8Array<ArrayBuffer> | undefined {
-    return this.#trunk?.reserve(this.#token, length);
+  /** Lets bytes leave with other frames at the end of this turn; false if they are to be posted. */
+  collectData(side: Side, offset: number, bytes: Uint8Array): boolean {
+    return this.#trunk?.collectData(this.#token, side, offset, bytes) === true;
   }
 
   post(frame: ArrayBuffer): void {
     if (this.#trunk === undefined) {
       this.#own.post(frame);
     } else {
-      const { headroom } = this;
-      const collected = this.reserve(frame.byteLength - headroom);
-      if (collected !== undefined) {
-        collected.set(new Uint8Array(frame, headroom));
-        return;
-      }
+      if (this.#trunk.collect(this.#token, new Uint8Array(frame, this.headroom))) return;
       beginBundle(frame, this.#token, this.#trunk.headroom);
       this.#trunk.post(frame);
     }
@@ -156,10 +157,16 @@ export class ConnectionChannel implements Channel {
 
 /** What a trunk tells those whose frames it carries. */
 interface TrunkOwner {
-  deliver(token: string, frame: DataView<ArrayBuffer>): void;
+  readonly deliver: BundledFrame;
   /** Something else than frames has arrived. */
   violated(): void;
   ended(): void;
+}
+
+/** Two views of the same buffer. */
+interface Bundle {
+  readonly bytes: Uint8Array;
+  readonly view: DataView;
 }
 
 /** The channel that the connections with one other node have in common. */
@@ -171,7 +178,7 @@ export class Trunk implements Dependent {
   #isShared = false;
   #closed = false;
   /** Frames that wait for the end of this turn of the event loop, and how many bytes they are. */
-  #bundle: DataView<ArrayBuffer> | undefined;
+  #bundle: Bundle | undefined;
   #length = 0;
   /** Frames posted in this turn, and for how many more turns several are expected. */
   #posted = 0;
@@ -196,19 +203,24 @@ export class Trunk implements Dependent {
   }
 
   /**
-   * Room for a frame, if it may be one of several: those leave together at the end of the turn.
+   * Takes a frame if it may be one of several: those leave together at the end of the turn.
    *
    * @param token - of the connection
    */
-  reserve(token: Uint8Array, length: number): Uint8Array<ArrayBuffer> | undefined {
-    const isAlone = this.#posted === 0 && this.#busyTurns === 0;
-    if (this.#closed || isAlone || length > MAX_COLLECTED) return undefined;
-    this.#count();
-    if (this.#length + BUNDLE_HEADER + length > MAX_BUNDLE) this.#flush();
-    this.#bundle ??= new DataView(new ArrayBuffer(MAX_BUNDLE));
-    const at = extendBundle(this.#bundle, this.#length, token, length);
-    this.#length = at + length;
-    return new Uint8Array(this.#bundle.buffer, at, length);
+  collect(token: Uint8Array, frame: Uint8Array): boolean {
+    const bundle = this.#reserve(token, frame.length);
+    bundle?.bytes.set(frame, this.#length - frame.length);
+    return bundle !== undefined;
+  }
+
+  /** The same for a DATA frame of these bytes. */
+  collectData(token: Uint8Array, side: Side, offset: number, bytes: Uint8Array): boolean {
+    const bundle = this.#reserve(token, DATA_HEADER + bytes.length);
+    if (bundle === undefined) return false;
+    const at = this.#length - bytes.length;
+    putDataHeader(bundle.view, at - DATA_HEADER, side, offset);
+    bundle.bytes.set(bytes, at);
+    return true;
   }
 
   /** Posts a bundle of one frame. It leaves within the call. */
@@ -231,6 +243,20 @@ export class Trunk implements Dependent {
     this.close();
   }
 
+  /** Makes room for a frame at the end of the bundle. */
+  #reserve(token: Uint8Array, length: number): Bundle | undefined {
+    const isAlone = this.#posted === 0 && this.#busyTurns === 0;
+    if (this.#closed || isAlone || length > MAX_COLLECTED) return undefined;
+    this.#count();
+    if (this.#length + BUNDLE_HEADER + length > MAX_BUNDLE) this.#flush();
+    if (this.#bundle === undefined) {
+      const bytes = new Uint8Array(MAX_BUNDLE);
+      this.#bundle = { bytes, view: new DataView(bytes.buffer) };
+    }
+    this.#length = extendBundle(this.#bundle.view, this.#length, token, length) + length;
+    return this.#bundle;
+  }
+
   #count(): void {
     if (this.#posted++ === 0) queueMicrotask(() => this.#endTurn());
   }
@@ -244,17 +270,13 @@ export class Trunk implements Dependent {
   #flush(): void {
     if (this.#length === 0 || this.#bundle === undefined) return;
     const posted = new Uint8Array(this.headroom + this.#length);
-    posted.set(new Uint8Array(this.#bundle.buffer, 0, this.#length), this.headroom);
+    posted.set(this.#bundle.bytes.subarray(0, this.#length), this.headroom);
     this.#channel.post(posted.buffer);
     this.#length = 0;
   }
 
   #receive(message: unknown): void {
-    const frames = bundledFrames(message);
-    if (frames !== undefined) {
-      for (const { token, frame } of frames) this.#owner.deliver(token, frame);
-      return;
-    }
+    if (readBundle(message, this.#owner.deliver)) return;
     const control = decodeControlFrame(message);
     if (control?.type !== 'trunk' || control.node !== this.#node) {
       this.#owner.violated();

@@ -125,12 +125,7 @@ export class ChannelWire implements Wire {
   }
 
   data(offset: number, bytes: Uint8Array): void {
-    const bundled = this.#channel.reserve(DATA_HEADER + bytes.length);
-    if (bundled !== undefined) {
-      beginData(bundled.buffer, this.#side, offset, bundled.byteOffset);
-      bundled.set(bytes, DATA_HEADER);
-      return;
-    }
+    if (this.#channel.collectData(this.#side, offset, bytes)) return;
     const { frame, payload } = dataFrame(this.#side, offset, bytes.length, this.#channel.headroom);
     payload.set(bytes);
     this.#channel.post(frame);
