@@ -58,16 +58,6 @@ function encodeFrame(
   return frame;
 }
 
-/** Returns what runs a function after the tasks that are queued. A browser's timers would add 4 ms. */
-function turnEnder(): (end: () => void) => void {
-  if (typeof setImmediate === 'function') return setImmediate;
-  const { port1, port2 } = new MessageChannel();
-  return (end) => {
-    port1.onmessage = end;
-    port2.postMessage(0);
-  };
-}
-
 const noPayload = new Uint8Array(0);
 
 /** Which directions a channel has, seen from the side that holds it. */
@@ -276,7 +266,7 @@ export class Multiplexer {
     if (this.#batcher || this.#closed) return;
     const header = encodeFrame(batchType, 0, noPayload);
     this.#transport(header);
-    this.#batcher = new Batcher(header, this.#transport, turnEnder());
+    this.#batcher = new Batcher(header, this.#transport, 'task');
   }
 
   #send(frame: Uint8Array<ArrayBuffer>): void {

@@ -41,7 +41,7 @@ export class Link {
   /** From now on, what all sockets have in one round of the event loop leaves together. */
   startBatching(): void {
     const send = (message: Uint8Array): void => this.#write(message);
-    this.#batcher = new Batcher(packetOf(packetType.batch, 0), send, setImmediate);
+    this.#batcher = new Batcher(packetOf(packetType.batch, 0), send, 'task');
   }
 
   send(packet: Uint8Array<ArrayBuffer>): void {

@@ -1,4 +1,5 @@
 /** How a guest yields to the event loop of its worker. */
+import { postTask } from '../tasks.ts';
 
 /** The delay of the timer that shows whether timers fire, in milliseconds. */
 const PROBE_DELAY_MS = 10;
@@ -48,17 +49,9 @@ export class Yielder {
   }
 }
 
-/** Who waits for a message, in order. One channel serves all: making one costs more than a message. */
-const yielded: (() => void)[] = [];
-let postTask: (() => void) | undefined;
-
 const yielder = new Yielder({
   now: () => performance.now(),
-  message: () =>
-    new Promise((resolve) => {
-      yielded.push(resolve);
-      (postTask ??= taskPoster(() => yielded.shift()?.()))();
-    }),
+  message: () => new Promise(postTask),
   setTimeout: (callback, delayMs) => void setTimeout(callback, delayMs),
 });
 
@@ -67,12 +60,4 @@ export function nextTask(): Promise<void> {
   // Node runs due timers before each round of setImmediate.
   if (typeof setImmediate === 'function') return new Promise((resolve) => setImmediate(resolve));
   return yielder.nextTask();
-}
-
-/** Returns what makes `run` a task of the event loop, again and again. */
-export function taskPoster(run: () => void): () => void {
-  if (typeof setImmediate === 'function') return () => void setImmediate(run);
-  const { port1, port2 } = new MessageChannel();
-  port1.onmessage = run;
-  return () => port2.postMessage(undefined);
 }

@@ -1,5 +1,6 @@
+import { postTask } from '../tasks.ts';
 import { Trap, WitError } from './errors.ts';
-import { nextTask, taskPoster } from './event-loop.ts';
+import { nextTask } from './event-loop.ts';
 import type { HandleTable } from './handles.ts';
 
 /** Status of a lower whose work is done. */
@@ -84,8 +85,6 @@ export class Guest {
   #lastTurn = performance.now();
   /** Since when a task waits that will tell of the event loop's next turn. */
   #askedAt: number | undefined;
-  /** Makes that task; there once it was needed. */
-  #ask: (() => void) | undefined;
 
   /** @param handles - an empty table */
   constructor(handles: HandleTable) {
@@ -103,8 +102,7 @@ export class Guest {
     const now = performance.now();
     if (this.#askedAt === undefined && now - this.#lastTurn > UNASKED) {
       this.#askedAt = now;
-      this.#ask ??= taskPoster(() => this.#hadTurn());
-      this.#ask();
+      postTask(() => this.#hadTurn());
     }
     if (this.#askedAt === undefined || now - this.#askedAt <= LONGEST_RUN) {
       this.#calls = this.#askedAt === undefined ? 0 : CALLS_PER_LOOK - CALLS_WHILE_ASKED;

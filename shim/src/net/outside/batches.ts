@@ -2,51 +2,42 @@
  * Joins the packets of one turn of the event loop into one message. A WebSocket message costs a browser
  * far more than the few bytes that a request or an answer usually has.
  */
+import { Pacer, type TurnEnd } from '../pacer.ts';
 
 /** A batch leaves without waiting for the end of the turn once it has this many bytes. */
 const FULL_BATCH = 128 * 1024;
 
-/** For so many turns after one with several packets the next may have several, too. */
-const BUSY_TURNS = 8;
-
 const LENGTH_SIZE = 4;
 
 /**
- * Sends packets in their order. While turns have one each, it leaves within the call.
+ * Sends packets in their order, when a {@link Pacer} says.
  *
  * @internal
  */
 export class Batcher {
   readonly #header: Uint8Array;
   readonly #send: (message: Uint8Array<ArrayBuffer>) => void;
-  readonly #atTurnEnd: (end: () => void) => void;
+  readonly #pacer: Pacer;
   #packets: Uint8Array<ArrayBuffer>[] = [];
   #size = 0;
-  /** Packets added in this turn, and for how many more turns several are expected. */
-  #added = 0;
-  #busyTurns = 0;
 
-  /**
-   * @param header - begins each batch; each packet follows its length (u32, little-endian)
-   * @param atTurnEnd - runs its argument when no more packets are to be expected without waiting
-   */
+  /** @param header - begins each batch; each packet follows its length (u32, little-endian) */
   constructor(
     header: Uint8Array,
     send: (message: Uint8Array<ArrayBuffer>) => void,
-    atTurnEnd: (end: () => void) => void,
+    turnEnd?: TurnEnd,
   ) {
     this.#header = header;
     this.#send = send;
-    this.#atTurnEnd = atTurnEnd;
+    this.#pacer = new Pacer(() => this.flush(), turnEnd);
   }
 
   add(packet: Uint8Array<ArrayBuffer>): void {
-    if (this.#added++ === 0) {
-      this.#atTurnEnd(this.#endTurn);
-      if (this.#busyTurns === 0) {
-        this.#send(packet);
-        return;
-      }
+    const { isAlone } = this.#pacer;
+    this.#pacer.count();
+    if (isAlone) {
+      this.#send(packet);
+      return;
     }
     this.#packets.push(packet);
     this.#size += LENGTH_SIZE + packet.length;
@@ -76,12 +67,6 @@ export class Batcher {
     }
     return batch;
   }
-
-  readonly #endTurn = (): void => {
-    this.#busyTurns = this.#added > 1 ? BUSY_TURNS : Math.max(0, this.#busyTurns - 1);
-    this.#added = 0;
-    this.flush();
-  };
 }
 
 /**

@@ -195,10 +195,8 @@ class Session {
       this.#extensions = parseInfo(payload) ?? new Set();
       this.#socket.send(infoPacket([UDP, FLOW, BATCH]));
       if (!this.#extensions.has(BATCH)) return;
-      this.#batcher ??= new Batcher(
-        packetOf(packetType.batch, 0),
-        (message) => this.#socket.send(message),
-        (end) => queueMicrotask(end),
+      this.#batcher ??= new Batcher(packetOf(packetType.batch, 0), (message) =>
+        this.#socket.send(message),
       );
     } else if (type === packetType.continue && this.#packets === undefined) {
       this.#packets = numberIn(payload) ?? 0;

@@ -21,7 +21,7 @@ export class Tunnel {
     this.#call = call;
     const socket = (this.#socket = new WebSocket(address));
     const send = (message: Uint8Array<ArrayBuffer>): void => socket.send(message);
-    this.#batcher = new Batcher(packetOf(packetType.batch, 0), send, (end) => queueMicrotask(end));
+    this.#batcher = new Batcher(packetOf(packetType.batch, 0), send);
     socket.binaryType = 'arraybuffer';
     socket.onmessage = ({ data }: MessageEvent<ArrayBuffer>) => {
       for (const packet of packetsIn(new Uint8Array(data))) this.#receive(packet);

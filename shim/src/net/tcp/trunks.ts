@@ -19,6 +19,7 @@ import {
   type Side,
 } from '../frame.ts';
 import type { Dependent, Peers } from '../directory/peers.ts';
+import { Pacer } from '../pacer.ts';
 import { Receivers } from './receivers.ts';
 
 /** Frames are collected up to so many bytes. */
@@ -26,9 +27,6 @@ const MAX_BUNDLE = 64 * 1024;
 
 /** Larger frames leave alone: copying them would cost more than a message. */
 const MAX_COLLECTED = 8 * 1024;
-
-/** For so many turns of the event loop after one with several frames the next may have several, too. */
-const BUSY_TURNS = 8;
 
 /** Takes what comes from the other end of a connection; undefined for what is no frame of that end. */
 type Receive = (frame: ConnectionFrame | undefined) => void;
@@ -180,9 +178,7 @@ export class Trunk implements Dependent {
   /** Frames that wait for the end of this turn of the event loop, and how many bytes they are. */
   #bundle: Bundle | undefined;
   #length = 0;
-  /** Frames posted in this turn, and for how many more turns several are expected. */
-  #posted = 0;
-  #busyTurns = 0;
+  readonly #pacer = new Pacer(() => this.#flush());
 
   constructor(carrier: Carrier, name: string, node: string, route: Route, owner: TrunkOwner) {
     this.#node = node;
@@ -226,7 +222,7 @@ export class Trunk implements Dependent {
   /** Posts a bundle of one frame. It leaves within the call. */
   post(frame: ArrayBuffer): void {
     if (this.#closed) return;
-    this.#count();
+    this.#pacer.count();
     this.#flush();
     this.#channel.post(frame);
   }
@@ -245,9 +241,8 @@ export class Trunk implements Dependent {
 
   /** Makes room for a frame at the end of the bundle. */
   #reserve(token: Uint8Array, length: number): Bundle | undefined {
-    const isAlone = this.#posted === 0 && this.#busyTurns === 0;
-    if (this.#closed || isAlone || length > MAX_COLLECTED) return undefined;
-    this.#count();
+    if (this.#closed || this.#pacer.isAlone || length > MAX_COLLECTED) return undefined;
+    this.#pacer.count();
     if (this.#length + BUNDLE_HEADER + length > MAX_BUNDLE) this.#flush();
     if (this.#bundle === undefined) {
       const bytes = new Uint8Array(MAX_BUNDLE);
@@ -255,16 +250,6 @@ export class Trunk implements Dependent {
     }
     this.#length = extendBundle(this.#bundle.view, this.#length, token, length) + length;
     return this.#bundle;
-  }
-
-  #count(): void {
-    if (this.#posted++ === 0) queueMicrotask(() => this.#endTurn());
-  }
-
-  #endTurn(): void {
-    this.#busyTurns = this.#posted > 1 ? BUSY_TURNS : Math.max(0, this.#busyTurns - 1);
-    this.#posted = 0;
-    this.#flush();
   }
 
   #flush(): void {
