@@ -3,6 +3,8 @@
  *
  *     backtab.mjs       the tool, for Node 20
  *     host.mjs          the process that owns a profile's browser
+ *     toolchain.mjs     what cli/launcher.mjs needs for `setup` and `port`
+ *     doctor.mjs        the same for `doctor`
  *     NAME.mjs          the package's entries for other tools, which share their chunks with this one
  *     link/             sdk/link with the packages that it uses, for where these are not installed
  *     page/             what that process serves: the page of a tab and the worker of a node
@@ -102,6 +104,8 @@ if (!upToDate()) {
       entryPoints: {
         backtab: 'cli/src/main.ts',
         host: 'cli/src/host/main.ts',
+        doctor: 'cli/src/toolchain/doctor.ts',
+        toolchain: 'cli/src/toolchain/index.ts',
         description: 'shim/src/nodejs/description.ts',
         gateway: 'shim/src/nodejs/gateway.ts',
         native: 'shim/src/nodejs/native.ts',

@@ -1,7 +1,8 @@
 # Fetching from Debian without touching the system's own apt state. To be sourced.
 #
 # Everything happens in a private apt state directory, and the mirror is the one that the system's
-# apt is already configured for, so no host is named here and proxies keep working.
+# apt is already configured for, so no host is named here and proxies keep working. On Ubuntu,
+# BACKTAB_DEBIAN_MIRROR names it.
 
 # The release whose programs the gallery ports and the tests compare with, on whichever they run.
 debian_ported=bookworm
@@ -11,13 +12,22 @@ debian_ported=bookworm
 # releases that the system uses; with `-sources` behind it for their sources.
 debian_open() {
   local keyring=/usr/share/keyrings/debian-archive-keyring.gpg suite mirror type status=0
-  if ! command -v apt-get >/dev/null || [ ! -e $keyring ]; then
-    echo "backtab: this needs Debian's apt-get and its archive keyring" >&2
+  if ! command -v apt-get >/dev/null; then
+    echo "backtab: downloading sources needs apt-get, which Debian and Ubuntu have" >&2
     return 1
   fi
   debian_state=$(mktemp -d) || return
   trap 'rm -rf "$debian_state"' EXIT
   mkdir -p "$debian_state"/{lists/partial,cache/archives/partial,parts}
+  if [ ! -e $keyring ]; then
+    # Ubuntu has Debian's keys as a package, for which its own keys vouch.
+    if ! (cd "$debian_state" && apt-get -qq download debian-archive-keyring &&
+      dpkg-deb --extract debian-archive-keyring_*.deb keys); then
+      echo "backtab: Debian's archive keys are missing; install the package debian-archive-keyring" >&2
+      return 1
+    fi
+    keyring=$debian_state/keys$keyring
+  fi
   debian_apt=(
     -o "Dir::Etc::sourcelist=$debian_state/sources.list"
     -o "Dir::Etc::sourceparts=$debian_state/parts"
@@ -30,10 +40,11 @@ debian_open() {
     -o Acquire::Languages=none
     -qq
   )
-  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' \
-    'Origin: Debian' 'Label: Debian' | sort -u | head -n 1)
+  mirror=${BACKTAB_DEBIAN_MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' \
+    'Origin: Debian' 'Label: Debian' | sort -u | head -n 1)}
   if [ -z "$mirror" ]; then
-    echo "backtab: apt has no package lists; run apt-get update as root" >&2
+    echo "backtab: apt has no package lists of Debian; run apt-get update as root, or set" \
+      "BACKTAB_DEBIAN_MIRROR to the URL of a Debian mirror" >&2
     return 1
   fi
   debian_mirror=$mirror

@@ -4,25 +4,17 @@
 # Makes ready what the project builds and runs with. Does nothing, quickly, when that is done.
 #   toolchain  (default) the C++ toolchain for WebAssembly in .toolchain/, and the JavaScript packages
 #              that it needs
-#   demo       the same and Chromium, which is all that the demo needs
+#   demo       the same and a browser, which is all that the demo needs
 #   npm        all JavaScript packages of package-lock.json in node_modules/
-#   browsers   Chromium and Firefox, which run programs and tests
-#   tests      the other Debian packages that the tests use: GoogleTest, redis-cli and so on
-#   nats       the NATS server, for tests and measurements of networks across machines
-#   libcxx-tests  what libc++'s authors test threads with
-#   llhttp     the parser of HTTP that raftd is built with
-#   mbedtls    the library whose HMAC raftd is built with
-#   etcd       Go and the source of etcd's Raft library, for the suite `raft` of `make bench`
-#   etcd-server  etcd itself, for the suite `cluster`
-#   gallery    the tools that the gallery is built with: Meson, Autotools, pkg-config and so on
-#   postgres   PostgreSQL's server, for the gallery's tests
-#   servers    nginx, memcached and wrk, for the suite `servers`
-#   newcomer   what `make newcomer` needs
+#   browsers   Chromium and Firefox
 #
 # Outside the checkout only apt-get install changes anything, beside the caches of npm and conda.
+# Without root it uses the compilers and the browser that are in PATH.
 # Environment:
-#   WASI_SDK_PATH      a wasi-sdk, 33 or newer, whose compiler to use in place of Debian's
-#   BACKTAB_TOOLCHAIN  another directory in place of .toolchain
+#   BACKTAB_LLVM           the directory of an LLVM, 22 or newer, to use in place of Debian's
+#   WASI_SDK_PATH          the same for a wasi-sdk, 33 or newer
+#   BACKTAB_TOOLCHAIN      another directory in place of .toolchain
+#   BACKTAB_DEBIAN_MIRROR  the URL of a Debian mirror, on a system whose apt has none
 set -euo pipefail
 sdk=$(dirname "$(readlink -f "$0")")
 root=$(dirname "$sdk")
@@ -33,7 +25,11 @@ wasi_sdk=${WASI_SDK_PATH-}
 link=$sdk/link
 [ -e "$root/package-lock.json" ] || link=$root/build/cli/link
 work=
-for part in packages javascript sysroot runtime driver extras; do . "$sdk/setup/$part.sh"; done
+known=(toolchain demo npm browsers)
+for part in packages llvm javascript sysroot runtime driver; do . "$sdk/setup/$part.sh"; done
+# What only the project's tests and measurements need is in a checkout, and in no package.
+development=$root/tools/setup/components.sh
+[ ! -e "$development" ] || . "$development"
 
 say() { echo "backtab: $*" >&2; }
 warn() { say "$@"; }
@@ -84,17 +80,15 @@ up_to_date() {
 }
 
 case ${1-} in
-  -h | --help) exec sed -n '1d; /^#/!q; s/^# \?//p' "$0" ;;
+  -h | --help)
+    for file in "$0" "$development"; do [ ! -e "$file" ] || sed -n '1d; /^#/!q; s/^# \?//p' "$file"; done
+    exit
+    ;;
 esac
 components=" ${*:-toolchain} "
 for component in $components; do
-  case $component in
-    toolchain | demo | npm | browsers | tests | nats | libcxx-tests | llhttp | mbedtls | etcd | etcd-server | gallery | postgres | servers | newcomer) ;;
-    *)
-      fail "setup knows no component '$component'; there are toolchain, demo, npm, browsers, tests, nats," \
-        "libcxx-tests, llhttp, mbedtls, etcd, etcd-server, gallery, postgres, servers, newcomer"
-      ;;
-  esac
+  [[ " ${known[*]} " = *" $component "* ]] ||
+    fail "setup knows no component '$component'; there are $(sed 's/ /, /g' <<<"${known[*]}")"
 done
 wants() {
   local component
@@ -129,45 +123,20 @@ fi
 
 if wants toolchain demo; then
   choose_compiler
-  need g++=/usr/bin/g++ make=/usr/bin/make
+  [ -n "$(native_compiler)" ] || missing+=(g++)
+  need_program make=make xz-utils=xz
   # A checkout is built by it, whichever the compiler.
-  [ ! -e "$root/package-lock.json" ] || command -v cmake >/dev/null || need cmake=/usr/bin/cmake
-  [ -n "$wasi_sdk" ] || need "clang-$llvm=/usr/bin/clang-$llvm" "lld-$llvm=/usr/bin/wasm-ld-$llvm" \
-    "llvm-$llvm=/usr/bin/llvm-ar-$llvm" cmake=/usr/bin/cmake xz-utils=/usr/bin/xz \
+  [ ! -e "$root/package-lock.json" ] || need_program cmake=cmake
+  [ -n "$llvm_home" ] || need "clang-$llvm=/usr/bin/clang-$llvm" "lld-$llvm=/usr/bin/wasm-ld-$llvm" \
+    "llvm-$llvm=/usr/bin/llvm-ar-$llvm" \
     "libclang-rt-$llvm-dev-wasm32=/usr/lib/llvm-$llvm/lib/clang/$llvm/lib/wasi/libclang_rt.builtins-wasm32.a"
 fi
-if wants demo browsers; then need chromium=/usr/bin/chromium; fi
-if wants browsers; then need firefox-esr=/usr/bin/firefox-esr; fi
-if wants tests; then
-  find_llvm
-  need redis-tools=/usr/bin/redis-cli xvfb=/usr/bin/Xvfb iproute2=/usr/sbin/ip \
-    clang-format-19=/usr/bin/clang-format-19 libgtest-dev=/usr/include/gtest/gtest.h \
-    cmake=/usr/bin/cmake make=/usr/bin/make g++=/usr/bin/g++ tcl=/usr/bin/tclsh tzdata=/usr/share/zoneinfo/Europe/Berlin \
-    curl=/usr/bin/curl autoconf=/usr/bin/autoconf autotools-dev=/usr/share/misc/config.sub \
-    "clang-$llvm=/usr/bin/clang-$llvm" "clang-tidy-$llvm=/usr/bin/clang-tidy-$llvm" \
-    shellcheck=/usr/bin/shellcheck liblmdb-dev=/usr/include/lmdb.h \
-    chromium-headless-shell=/usr/lib/chromium/chromium-headless-shell \
-    "libclang-rt-$llvm-dev=/usr/lib/llvm-$llvm/lib/clang/$llvm/include/fuzzer/FuzzedDataProvider.h"
+# One browser is enough to run programs, so a user who cannot install the other is not asked to.
+if wants demo browsers && { can_install || ! has_browser; }; then
+  need chromium=/usr/bin/chromium
+  if wants browsers; then need firefox-esr=/usr/bin/firefox-esr; fi
 fi
-if wants etcd; then
-  go=/usr/share/gocode/src/github.com
-  need golang-go=/usr/bin/go golang-github-gogo-protobuf-dev=$go/gogo/protobuf/proto \
-    golang-github-golang-protobuf-1-3-dev=$go/golang/protobuf/proto
-fi
-if wants tests gallery; then
-  need bzip2=/bin/bzip2 openssl=/usr/bin/openssl meson=/usr/bin/meson ninja-build=/usr/bin/ninja \
-    pkgconf=/usr/bin/pkg-config
-fi
-if wants gallery; then
-  need tcl=/usr/bin/tclsh autoconf=/usr/bin/autoreconf automake=/usr/bin/automake \
-    libtool=/usr/bin/libtoolize libzmq3-dev=/usr/include/zmq.h
-fi
-if wants postgres; then need_libraries_of "$(postgres_package)"; fi
-if wants servers; then
-  need wrk=/usr/bin/wrk
-  need_libraries_of nginx memcached
-fi
-if wants newcomer; then need debootstrap=/usr/sbin/debootstrap; fi
+[ ! -e "$development" ] || need_development_packages
 
 if [ ${#missing[@]} -gt 0 ]; then read_package_lists; fi
 if wants toolchain demo && ! sysroot_is_ready; then
@@ -178,9 +147,7 @@ if wants toolchain demo && ! sysroot_is_ready; then
   libraries_job=$!
 fi
 install_packages
-if [ -n "${llvm-}" ] && [ ! -e "$toolchain/llvm/bin/clang" ]; then
-  ln -sfn "/usr/lib/llvm-$llvm" "$toolchain/llvm"
-fi
+remember_llvm
 
 if wants toolchain demo; then
   build_driver
@@ -197,14 +164,4 @@ if wants toolchain demo; then
   set_up_runtime
   configure_driver
 fi
-if wants libcxx-tests; then set_up_libcxx_tests; fi
-if wants llhttp; then set_up_llhttp; fi
-if wants mbedtls; then set_up_mbedtls; fi
-if wants etcd; then set_up_unpacked etcd golang-etcd-server-dev; fi
-if wants etcd-server; then set_up_unpacked etcd-server etcd-server; fi
-if wants nats; then set_up_unpacked nats nats-server; fi
-if wants postgres; then set_up_unpacked postgresql "$(postgres_package)"; fi
-if wants servers; then
-  set_up_unpacked nginx nginx
-  set_up_unpacked memcached memcached
-fi
+[ ! -e "$development" ] || set_up_development_components

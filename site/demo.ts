@@ -14,6 +14,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { browserNames } from '../cli/src/browsers.ts';
+import { defaultBrowser } from '../cli/src/paths.ts';
 import { runHeadless } from './headless.ts';
 import { DEFAULT_PORT, serveDemo } from './serve.ts';
 
@@ -23,7 +24,7 @@ const { values } = parseArgs({
   options: {
     port: { type: 'string', default: String(DEFAULT_PORT) },
     headless: { type: 'boolean', default: (process.env['HEADLESS'] ?? '0') !== '0' },
-    browser: { type: 'string', default: 'chromium' },
+    browser: { type: 'string', default: defaultBrowser() },
     screenshot: { type: 'string' },
   },
 });

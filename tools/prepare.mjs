@@ -5,7 +5,7 @@
  *
  * After `npm install` in a checkout there is nothing to do: there `make` builds.
  */
-import { execFileSync } from 'node:child_process';
+import { execSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
@@ -26,7 +26,8 @@ if (!isMere && !isUnwanted) {
     // Whatever the npm that runs this was told: here, and not among the global packages.
     options.push('--no-global', '--location=project');
     // Standard output is for the name of the package's file.
-    execFileSync('npm', ['install', ...options], { stdio: ['ignore', 2, 2] });
+    // A shell runs it, since on Windows `npm` is a batch file.
+    execSync(['npm', 'install', ...options].join(' '), { stdio: ['ignore', 2, 2] });
   }
   // Not there after `npm ci --omit=dev`, which must not fail.
   const { build } = await import('esbuild');

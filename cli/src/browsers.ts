@@ -1,28 +1,23 @@
-import { accessSync, constants } from 'node:fs';
-import { delimiter, resolve } from 'node:path';
+import { closeSync, openSync, readSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { ToolError } from './errors.ts';
+import { isExecutable } from './executables.ts';
+import { thisPlatform } from './platform.ts';
 
 export const browserNames = ['chromium', 'firefox'] as const;
 export type BrowserName = (typeof browserNames)[number];
 
 const known: Record<
   BrowserName,
-  { title: string; commands: string[]; variable: string; debian: string; withJspi: string }
+  { title: string; products: string; variable: string; withJspi: number }
 > = {
   chromium: {
     title: 'Chromium',
-    commands: ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'],
+    products: 'Chrome, Edge or Chromium',
     variable: 'BACKTAB_CHROMIUM',
-    debian: 'chromium',
-    withJspi: '137',
+    withJspi: 137,
   },
-  firefox: {
-    title: 'Firefox',
-    commands: ['firefox-esr', 'firefox'],
-    variable: 'BACKTAB_FIREFOX',
-    debian: 'firefox-esr',
-    withJspi: '153',
-  },
+  firefox: { title: 'Firefox', products: 'Firefox', variable: 'BACKTAB_FIREFOX', withJspi: 153 },
 };
 
 /** The browser's name as its makers write it. */
@@ -30,36 +25,54 @@ export function browserTitle(browser: BrowserName): string {
   return known[browser].title;
 }
 
-function executable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
+/** The oldest major version that runs programs. */
+export function oldestVersion(browser: BrowserName): number {
+  return known[browser].withJspi;
+}
+
+/** How to get a browser, as the end of a sentence. */
+export function browserAdvice(browser: BrowserName): string {
+  const { products, variable, withJspi } = known[browser];
+  return `install ${products} ${withJspi} or newer, or name its executable in ${variable}`;
+}
+
+/** What BACKTAB_CHROMIUM or BACKTAB_FIREFOX names, else the first that is in PATH or in its usual place. */
+export function locateBrowser(browser: BrowserName, env: NodeJS.ProcessEnv): string | undefined {
+  const platform = thisPlatform(env);
+  const chosen = platform.variable(known[browser].variable);
+  return chosen === undefined
+    ? platform.browserPlaces(browser).find(isExecutable)
+    : resolve(chosen);
 }
 
 /**
- * Finds a browser's executable: what BACKTAB_CHROMIUM or BACKTAB_FIREFOX names, else on PATH.
+ * Finds a browser's executable.
  *
  * @throws ToolError when there is none
  */
 export function findBrowser(browser: BrowserName, env: NodeJS.ProcessEnv): string {
-  const { title, commands, variable, debian, withJspi } = known[browser];
-  const chosen = env[variable];
-  if (chosen !== undefined && chosen !== '') {
-    if (executable(chosen)) return resolve(chosen);
-    throw new ToolError(`${variable} names ${chosen}, which is not an executable file`);
+  const { title, variable } = known[browser];
+  const found = locateBrowser(browser, env);
+  if (found === undefined) throw new ToolError(`${title} was not found; ${browserAdvice(browser)}`);
+  if (isExecutable(found)) return found;
+  throw new ToolError(`${variable} names ${env[variable]}, which is not an executable file`);
+}
+
+function beginningOf(path: string): string {
+  let file;
+  try {
+    file = openSync(path, 'r');
+    const bytes = Buffer.alloc(16_384);
+    return bytes.toString('latin1', 0, readSync(file, bytes));
+  } catch {
+    return '';
+  } finally {
+    if (file !== undefined) closeSync(file);
   }
-  const directories = (env['PATH'] ?? '').split(delimiter).filter((item) => item !== '');
-  for (const command of commands) {
-    for (const directory of directories) {
-      const path = resolve(directory, command);
-      if (executable(path)) return path;
-    }
-  }
-  throw new ToolError(
-    `${title} was not found on PATH; install ${title} ${withJspi} or newer ` +
-      `(Debian: apt-get install ${debian}) or name its executable in ${variable}`,
-  );
+}
+
+/** The snap that confines the installed browser, if any. */
+export function browserSnap(browser: BrowserName, env: NodeJS.ProcessEnv): string | undefined {
+  const found = locateBrowser(browser, env);
+  return found === undefined ? undefined : thisPlatform(env).snapOf(found, beginningOf(found));
 }

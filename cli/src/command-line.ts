@@ -7,6 +7,7 @@ import { runCommand, upCommand } from './command-line/run.ts';
 import type { Ended } from './command-line/shared-options.ts';
 import {
   compilerCommand,
+  doctorCommand,
   portCommand,
   setupCommand,
   wrapperCommands,
@@ -103,6 +104,7 @@ export function commandLine(ended: Ended): Command {
     .addCommand(gatewayCommand(ended))
     .addCommand(joinCommand(ended, credentials))
     .addCommand(setupCommand())
+    .addCommand(doctorCommand())
     .addCommand(helpCommand(program));
   return reportUsageErrors(program);
 }

@@ -1,19 +1,50 @@
-import { homedir } from 'node:os';
-import { isAbsolute, join } from 'node:path';
-import type { BrowserName } from './browsers.ts';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { browserSnap, locateBrowser, type BrowserName } from './browsers.ts';
+import { thisPlatform } from './platform.ts';
 
-/** A base directory of the XDG specification, which has relative values ignored. */
-function baseDirectory(variable: string, fallback: string): string {
-  const value = process.env[variable];
-  return value !== undefined && isAbsolute(value) ? value : join(homedir(), fallback);
+function profileDirectories(browser: BrowserName): { lasting: string; temporary: string } {
+  return thisPlatform().profileDirectories(browserSnap(browser, process.env));
 }
 
 /** The profile that holds named disks unless `--profile` says otherwise: one per runtime. */
 export function defaultProfile(browser: BrowserName | 'node'): string {
-  return join(baseDirectory('XDG_DATA_HOME', '.local/share'), 'backtab', browser);
+  const parent =
+    browser === 'node' ? thisPlatform().dataDirectory : profileDirectories(browser).lasting;
+  return join(parent, browser);
+}
+
+/** The directory for a browser's temporary profiles. */
+export function temporaryProfiles(browser: BrowserName): string {
+  return profileDirectories(browser).temporary;
+}
+
+/** Exists once disks have gone to Firefox for lack of Chromium. */
+const firefoxMark = (): string => join(thisPlatform().dataDirectory, 'firefox-is-default');
+
+/**
+ * The browser unless `--browser` says otherwise: Chromium, or Firefox on a machine that has only that.
+ * Once there are disks the answer stays, so that they do not seem lost when a browser comes or goes.
+ */
+export function defaultBrowser(): BrowserName {
+  if (existsSync(firefoxMark())) return 'firefox';
+  const isInstalled = (browser: BrowserName) => locateBrowser(browser, process.env) !== undefined;
+  if (isInstalled('chromium') || !isInstalled('firefox')) return 'chromium';
+  // Earlier releases created the profile even if they then found no browser, which has a folder in it.
+  return existsSync(join(defaultProfile('chromium'), 'chromium')) ? 'chromium' : 'firefox';
+}
+
+/** {@link defaultBrowser}, for a command that may put disks into the default profile. */
+export function settleDefaultBrowser(): BrowserName {
+  const browser = defaultBrowser();
+  if (browser === 'firefox' && !existsSync(firefoxMark())) {
+    mkdirSync(dirname(firefoxMark()), { recursive: true, mode: 0o700 });
+    writeFileSync(firefoxMark(), 'Delete this file to make Chromium the default browser.\n');
+  }
+  return browser;
 }
 
 /** Where prepared programs are kept; it can be removed at any time. */
 export function cacheDirectory(): string {
-  return join(baseDirectory('XDG_CACHE_HOME', '.cache'), 'backtab');
+  return thisPlatform().cacheDirectory;
 }

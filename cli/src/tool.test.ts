@@ -233,7 +233,7 @@ suite('what a run needs', { concurrency: false }, () => {
     await fails(
       [wasm('ends')],
       { PATH: scratch, BACKTAB_CHROMIUM: '' },
-      /^backtab: Chromium was not found on PATH; .*\n$/,
+      /^backtab: Chromium was not found; .*\n$/,
     );
   });
 

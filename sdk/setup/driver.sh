@@ -1,5 +1,10 @@
 # The compiler driver and its configuration. Sourced by setup.sh.
 
+# Prints the C++ compiler for this machine, if there is one. That of a wasi-sdk has no library for it.
+native_compiler() {
+  command -v "${CXX_FOR_BUILD:-c++}" || [ -n "$wasi_sdk" ] || [ -z "$llvm_home" ] || echo "$bin/clang++"
+}
+
 build_driver() {
   local stamp=$stamps/driver
   mkdir -p "$toolchain/bin"
@@ -8,7 +13,7 @@ build_driver() {
     open_work
     # As one file, since most of the time goes into the standard headers.
     ls "$sdk"/driver/*.cc | grep -v _test | sed 's/.*/#include "&"/' >"$work/driver.cc"
-    "${CXX_FOR_BUILD:-c++}" -std=c++20 -O1 -Wall -Wextra -fno-exceptions -fno-rtti \
+    "$(native_compiler)" -std=c++20 -O1 -Wall -Wextra -fno-exceptions -fno-rtti \
       "$work/driver.cc" -o "$work/backtab-c++" ||
       fail "the compiler driver could not be built"
     mv "$work/backtab-c++" "$toolchain/bin/backtab-c++"
@@ -44,6 +49,8 @@ componentize=$link/component.mjs
 wasi-sdk=$wasi_sdk"
   if [ "$(cat "$toolchain/driver.conf" 2>/dev/null)" != "$configuration" ]; then
     link_tools
+    # The toolchain may have come from the package @backtab/sdk before.
+    rm -f "$stamps/sdk"
     echo "$configuration" >"$toolchain/driver.conf"
   fi
 }

@@ -1,4 +1,4 @@
-# The compiler, musl and libc++. Sourced by setup.sh.
+# musl, libc++ and the compiler's builtins. Sourced by setup.sh.
 
 # Raise when libraries that are already installed have to be made again.
 readonly sysroot_version=4
@@ -6,21 +6,7 @@ readonly sysroot_version=4
 readonly musl_version=1.2.6
 readonly musl_hash=SHA256:d585fd3b613c66151fc3249e8ed44f77020cb5e6c1e635a616d3f9f82460512a
 
-# Chooses the compiler; sets what driver.conf names.
-choose_compiler() {
-  local candidate
-  if [ -n "$wasi_sdk" ]; then
-    bin=$wasi_sdk/bin suffix=
-    for candidate in bin/{clang,clang++,wasm-ld,llvm-ar,llvm-nm,llvm-objcopy}; do
-      [ -e "$wasi_sdk/$candidate" ] || fail "WASI_SDK_PATH is no wasi-sdk: it has no $candidate"
-    done
-  else
-    find_llvm
-    bin=/usr/bin suffix=-$llvm
-  fi
-  clang=$bin/clang$suffix linker=$bin/wasm-ld$suffix archiver=$bin/llvm-ar$suffix
-  sysroot=$toolchain/sysroot
-}
+sysroot=$toolchain/sysroot
 
 # What the sysroot is made with. The compiler's real path is known only after it is installed.
 sysroot_key() {
@@ -135,18 +121,32 @@ download_llvm() (
   rm "$tarball"
 )
 
+download_builtins() (
+  . "$sdk/debian.sh"
+  cd "$work" && debian_open sid || exit
+  # They depend on no version of the compiler, and Debian drops old ones.
+  package=$(apt-cache "${debian_apt[@]}" depends libclang-rt-dev-wasm32 | sed -n 's/^ *Depends: //p')
+  apt-get "${debian_apt[@]}" download "libclang-rt-$llvm-dev-wasm32" || apt-get "${debian_apt[@]}" download "$package" || exit
+  dpkg-deb --extract libclang-rt-*.deb builtins
+)
+
+# Sets $builtins to compiler-rt's library for wasm32. conda-forge's clang has none, and gets Debian's.
+find_builtins() {
+  local downloaded=$toolchain/builtins/libclang_rt.builtins.a
+  for builtins in "${llvm_home:-/usr/lib/llvm-$llvm}"/lib/clang/*/lib/{wasm32-unknown-wasip2/libclang_rt.builtins.a,wasip2/libclang_rt.builtins-wasm32.a,wasi/libclang_rt.builtins-wasm32.a} "$downloaded"; do
+    [ ! -e "$builtins" ] || return 0
+  done
+  say "downloading the compiler's builtins for WebAssembly from Debian"
+  open_work
+  quietly download_builtins || fail "the builtins could not be downloaded from Debian, try again later: $reason"
+  mkdir -p "$toolchain/builtins"
+  cp "$work"/builtins/usr/share/doc/*/copyright "$toolchain/builtins"
+  mv "$work"/builtins/usr/lib/llvm-*/lib/clang/*/lib/wasi/libclang_rt.builtins-wasm32.a "$downloaded"
+}
+
 # Brings $sysroot into being; sets what driver.conf names of it.
 set_up_sysroot() {
-  local candidate
-  builtins=
-  for candidate in "${wasi_sdk:-/usr/lib/llvm-$llvm}"/lib/clang/*/lib/{wasm32-unknown-wasip2/libclang_rt.builtins.a,wasip2/libclang_rt.builtins-wasm32.a,wasi/libclang_rt.builtins-wasm32.a}; do
-    if [ -e "$candidate" ]; then
-      builtins=$candidate
-      break
-    fi
-  done
-  [ -n "$builtins" ] || fail "$clang has no builtins library for wasm32"
-
+  find_builtins
   if ! sysroot_is_ready; then
     open_work
     build_musl

@@ -160,7 +160,7 @@ executable('main', 'main.c', dependencies: dependency('answer'), install: true)
 test('what is missing is named, with the remedy', async (t) => {
   const { cwd, env } = project(t, { 'new/configure.ac': '' });
   // All that the wrappers themselves use.
-  const programs = 'bash cat chmod cksum cut dirname find ln mkdir mv readlink realpath';
+  const programs = 'bash cat chmod cksum cut dirname find ln mkdir mv node readlink';
   mkdirSync(join(cwd, 'bin'));
   for (const name of programs.split(' ')) {
     symlinkSync((await runOk('which', [name])).stdout.trim(), join(cwd, 'bin', name));

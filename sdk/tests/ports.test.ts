@@ -6,11 +6,14 @@ import { test, type TestContext } from 'node:test';
 import { isLong } from '../../tests/support/settings.ts';
 import { root, run, runOk, runProgram, temporaryDirectory } from './support.ts';
 
-/** The layout of an installed package with other recipes, whose source is already downloaded. */
+/** A checkout with other recipes, whose source is already downloaded. */
 function installation(t: TestContext, recipes: Record<string, string>) {
   const directory = temporaryDirectory(t);
   for (const path of [
     'backtab',
+    'cli/launcher.mjs',
+    'package.json',
+    'package-lock.json',
     'ports/port.sh',
     'sdk/cross',
     'sdk/debian.sh',
@@ -18,7 +21,7 @@ function installation(t: TestContext, recipes: Record<string, string>) {
   ]) {
     cpSync(join(root, path), join(directory, path), { recursive: true });
   }
-  const toolchain = join(directory, 'cache/backtab/toolchain');
+  const toolchain = join(directory, '.toolchain');
   mkdirSync(join(toolchain, 'sources/example'), { recursive: true });
   for (const name of ['bin', 'driver.conf']) {
     symlinkSync(join(root, '.toolchain', name), join(toolchain, name));

@@ -26,6 +26,7 @@ import {
   readProfile,
   type Profile,
 } from '../host/profile.ts';
+import { thisPlatform } from '../platform.ts';
 
 /** What to do about a browser that is gone. */
 const afterwards = 'try again: all synced data is still on the disks';
@@ -77,7 +78,7 @@ async function startHost(
   const child = spawn(
     process.execPath,
     [entry, profile.directory, executable, headful ? 'headful' : 'headless'],
-    { detached: true, stdio: ['ignore', 'pipe', log], cwd: '/' },
+    { detached: true, stdio: ['ignore', 'pipe', log], cwd: '/', windowsHide: true },
   );
   closeSync(log);
   return new Promise((resolve, reject) => {
@@ -104,8 +105,7 @@ async function startHost(
 
 /** @throws ToolError when there is nowhere to show a window */
 function checkDisplay(): void {
-  const { DISPLAY: x11, WAYLAND_DISPLAY: wayland } = process.env;
-  if (process.platform !== 'linux' || x11 !== undefined || wayland !== undefined) return;
+  if (thisPlatform().hasDisplay) return;
   throw new ToolError('--headful needs a display: set DISPLAY, or run under xvfb-run');
 }
 

@@ -82,7 +82,10 @@ export function addProfileOptions(
       `browser profile, which holds disks and networks (default: ${fallback})`,
     )
     .addOption(
-      new Option('--browser <browser>', 'chromium (the default) or firefox').choices(browserNames),
+      new Option(
+        '--browser <browser>',
+        'chromium (also Chrome and Edge) or firefox (default: chromium if it is installed)',
+      ).choices(browserNames),
     );
 }
 

@@ -121,6 +121,7 @@ export function portCommand(): Command {
     notes: [
       "The prefix is prefix/ in the toolchain's directory, or BACKTAB_PREFIX. CFLAGS and CXXFLAGS " +
         'replace the default -O2, and BACKTAB_JOBS limits the number of parallel compilers.',
+      'The package @backtab/sdk has the most common ports prebuilt, so adding them only copies files.',
     ],
     manual: 'reference/cli.md#port',
   })
@@ -136,15 +137,29 @@ export function setupCommand(): Command {
       'for an installed package. It skips whatever is already installed.',
     examples: [
       ['Install the toolchain', 'backtab setup'],
-      ['Install Chromium and Firefox', 'backtab setup browsers'],
+      ['Install Chromium and Firefox, on Debian as root', 'backtab setup browsers'],
     ],
     notes: [
-      "The toolchain is built from Debian's packages, and installing missing ones needs root. To use " +
-        'the compiler of a wasi-sdk, set WASI_SDK_PATH. To choose another directory, set BACKTAB_TOOLCHAIN.',
-      '"sdk/setup.sh --help" lists the components for working on backtab itself.',
+      'With the package @backtab/sdk, it needs only an LLVM of version 22 or newer, and no root. ' +
+        "Without that package, it builds the libraries from Debian's sources.",
+      'BACKTAB_LLVM or WASI_SDK_PATH chooses the compiler, and BACKTAB_TOOLCHAIN another directory. ' +
+        'In a checkout, "sdk/setup.sh --help" lists the components for working on backtab itself.',
     ],
     manual: 'reference/cli.md#setup',
   })
     .usage('[component...]')
     .argument('[component...]', 'toolchain (the default) or browsers');
+}
+
+export function doctorCommand(): Command {
+  return new DocumentedCommand('doctor', {
+    summary: 'check Node.js, the compiler and the browsers',
+    description:
+      'Reports which Node.js, compiler and browsers backtab finds, and what to do about those that ' +
+      'are missing or too old. It exits with status 0 if programs can be compiled and run.',
+    examples: [['Check this machine', 'backtab doctor']],
+    manual: 'reference/cli.md#doctor',
+  }).action(() => {
+    throw new ToolError('doctor is handled by the launcher: use ./backtab doctor');
+  });
 }

@@ -1,6 +1,6 @@
 import type { BrowserName } from '../browsers.ts';
 import { createTemporaryProfile, openProfile, type Profile } from '../host/profile.ts';
-import { defaultProfile } from '../paths.ts';
+import { defaultBrowser, defaultProfile, settleDefaultBrowser } from '../paths.ts';
 
 /**
  * The profile for a command: what `--profile` names, else the user's own when other commands are to
@@ -12,6 +12,6 @@ export function chooseProfile(
   isShared: boolean,
 ): Promise<Profile> {
   if (directory !== undefined) return openProfile(directory, browser);
-  const chosen = browser ?? 'chromium';
+  const chosen = browser ?? (isShared ? settleDefaultBrowser() : defaultBrowser());
   return isShared ? openProfile(defaultProfile(chosen), chosen) : createTemporaryProfile(chosen);
 }

@@ -1,5 +1,4 @@
 import { readdirSync, realpathSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { list } from '../../../shim/src/nodejs/description.ts';
 import { jsonOf } from '../client/remote-disk.ts';
@@ -7,6 +6,7 @@ import { commandOf } from '../host/processes.ts';
 import { isProfile, readProfile } from '../host/profile.ts';
 import { formatNodes } from '../node-listing.ts';
 import { nodeStatus, type NodeStatus } from '../node-status.ts';
+import { thisPlatform } from '../platform.ts';
 import { printJson, printLines } from './print.ts';
 import { report } from './report.ts';
 import { profileDirectory, withPage, type ProfileOptions } from './with-page.ts';
@@ -25,17 +25,19 @@ function isInUse(directory: string): boolean {
 
 /** This user's temporary profiles that are in use. */
 function temporaryProfiles(): string[] {
-  let names: string[];
-  try {
-    names = readdirSync(tmpdir()).filter((name) => name.startsWith('backtab-'));
-  } catch {
-    return [];
-  }
-  return names
-    .map((name) => join(tmpdir(), name))
+  const platform = thisPlatform();
+  return platform.temporaryProfileDirectories
+    .flatMap((parent) => {
+      try {
+        const names = readdirSync(parent).filter((name) => name.startsWith('backtab-'));
+        return names.map((name) => join(parent, name));
+      } catch {
+        return [];
+      }
+    })
     .filter((directory) => {
       try {
-        return statSync(directory).uid === process.getuid?.() && isInUse(directory);
+        return platform.isOwn(statSync(directory).uid) && isInUse(directory);
       } catch {
         // Its command has just ended and removed it.
         return false;

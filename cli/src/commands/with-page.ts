@@ -3,7 +3,7 @@ import type { PageConnection } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';
 import { ToolError } from '../errors.ts';
 import { isProfile } from '../host/profile.ts';
-import { defaultProfile } from '../paths.ts';
+import { defaultBrowser, defaultProfile } from '../paths.ts';
 import { diskDirectory, openSession, type RuntimeOptions } from '../runtime.ts';
 import { catchSignals } from './interruption.ts';
 
@@ -13,8 +13,8 @@ export interface ProfileOptions extends RuntimeOptions {
 }
 
 /** The directory of the profile that the options select, which may not exist. */
-export function profileDirectory({ profile, browser = 'chromium' }: ProfileOptions): string {
-  return profile ?? defaultProfile(browser);
+export function profileDirectory({ profile, browser }: ProfileOptions): string {
+  return profile ?? defaultProfile(browser ?? defaultBrowser());
 }
 
 /** Whether the profile that the options select exists, so that there can be disks or nodes in it. */

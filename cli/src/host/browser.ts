@@ -1,6 +1,7 @@
 import { launch, TargetType, type Browser, type Page } from 'puppeteer-core';
 import type { BrowserName } from '../browsers.ts';
 import { messageOf } from '../errors.ts';
+import { thisPlatform } from '../platform.ts';
 
 /** How to start the browser of a profile. */
 export interface LaunchOptions {
@@ -71,7 +72,7 @@ export async function launchBrowser(options: LaunchOptions): Promise<Browser> {
     return launch({ ...common, browser: 'firefox', extraPrefsFirefox });
   }
   // Chromium refuses to run its sandbox as root.
-  const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
+  const sandbox = thisPlatform().isRoot ? ['--no-sandbox'] : [];
   const browser = await launch({
     ...common,
     waitForInitialPage: false,

@@ -2,12 +2,12 @@
  * The host process: `node host.mjs PROFILE EXECUTABLE headless|headful`. Started by the first client
  * of a profile, detached from it; its stdout says only that it listens, its stderr is the log.
  */
-import { ftruncateSync } from 'node:fs';
+import { truncateSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Host } from './host.ts';
 import { listeningLine, portTakenStatus } from './messages.ts';
 import { PortTaken, serveOrigin } from './origin.ts';
-import { readProfile } from './profile.ts';
+import { hostLog, readProfile } from './profile.ts';
 
 const [directory, executable, mode] = process.argv.slice(2);
 if (directory === undefined || executable === undefined) throw new Error('missing arguments');
@@ -22,8 +22,10 @@ const port = readProfile(directory).state.port;
 try {
   const server = await serveOrigin(port, fileURLToPath(new URL('./page', import.meta.url)));
   // Other processes may have found the port taken and said so here; it is this one's log now.
-  ftruncateSync(process.stderr.fd);
-  const host = new Host(readProfile(directory), executable, mode === 'headful', server);
+  // By its path, since Windows refuses to truncate through a descriptor that appends.
+  const profile = readProfile(directory);
+  truncateSync(hostLog(profile));
+  const host = new Host(profile, executable, mode === 'headful', server);
   process.on('SIGTERM', () => void host.stop());
   host.start();
   process.stdout.write(listeningLine);

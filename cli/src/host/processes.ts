@@ -1,28 +1,23 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode } from '../errors.ts';
+import { outputOf } from '../executables.ts';
+import { thisPlatform } from '../platform.ts';
 
 /** The command line of a process as one string, or undefined when there is no such process. */
 export function commandOf(pid: number): string | undefined {
-  if (process.platform === 'linux') {
-    try {
-      // Empty for a zombie: it has ended, only its parent has not noticed yet.
-      const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ').trim();
-      return command === '' ? undefined : command;
-    } catch {
-      return undefined;
-    }
-  }
+  const source = thisPlatform().commandLineSource(pid);
+  let command;
   try {
-    const output = execFileSync('ps', ['-ww', '-o', 'args=', '-p', String(pid)], {
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-    });
-    return output.trim() === '' ? undefined : output.trim();
+    command =
+      'file' in source
+        ? readFileSync(source.file, 'utf8').replaceAll('\0', ' ').trim()
+        : outputOf(source.command);
   } catch {
     return undefined;
   }
+  // Empty for a zombie: it has ended, only its parent has not noticed yet.
+  return command === '' ? undefined : command;
 }
 
 /**
@@ -39,7 +34,7 @@ export async function killMarked(pid: number, mark: string): Promise<boolean> {
   } catch (error) {
     if (errorCode(error) !== 'ESRCH') throw error;
   }
-  for (let waited = 0; waited < 60_000; waited += 20) {
+  for (const deadline = Date.now() + 60_000; Date.now() < deadline;) {
     if (!lives()) return true;
     await delay(20);
   }

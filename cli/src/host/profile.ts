@@ -19,10 +19,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { browserNames, browserTitle, type BrowserName } from '../browsers.ts';
 import { errorCode, messageOf, ToolError } from '../errors.ts';
+import { defaultBrowser, temporaryProfiles } from '../paths.ts';
 import {
   boolean,
   integer,
@@ -160,15 +160,17 @@ async function create(
   return readProfile(directory);
 }
 
-/** A new profile below the system's directory for temporary files. */
+/** A new profile that its host removes when it ends. */
 export async function createTemporaryProfile(browser: BrowserName): Promise<Profile> {
-  return create(realpathSync(mkdtempSync(join(tmpdir(), 'backtab-'))), browser, true);
+  const parent = temporaryProfiles(browser);
+  mkdirSync(parent, { recursive: true, mode: 0o700 });
+  return create(realpathSync(mkdtempSync(join(parent, 'backtab-'))), browser, true);
 }
 
 /**
  * Opens the profile in `directory`, creating it when there is none.
  *
- * @param browser what the profile must belong to; by default what it belongs to, or Chromium
+ * @param browser what the profile must belong to; by default what it belongs to, or the default
  * @throws ToolError when the profile belongs to another browser or cannot be created
  */
 export async function openProfile(
@@ -186,7 +188,7 @@ export async function openProfile(
   }
   const profile = isProfile(real)
     ? readProfile(real)
-    : await create(real, browser ?? 'chromium', false);
+    : await create(real, browser ?? defaultBrowser(), false);
   const owner = profile.state.browser;
   if (browser !== undefined && browser !== owner) {
     throw new ToolError(

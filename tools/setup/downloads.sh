@@ -1,4 +1,16 @@
-# What single programs, tests and measurements need of others. Sourced by setup.sh.
+# What single programs, tests and measurements need of others. Sourced by components.sh.
+
+# unpack_package NAME : puts the files of a package into $work/NAME, without installing it.
+unpack_package() {
+  local download
+  say "downloading $1"
+  open_work
+  download=(env "--chdir=$work" apt-get download "$1")
+  # Old lists name versions that mirrors have dropped.
+  quietly "${download[@]}" || { read_package_lists && quietly "${download[@]}"; } ||
+    fail "$1 could not be downloaded from Debian; run apt-get update as root and try again: $reason"
+  dpkg-deb --extract "$work/$1"_*.deb "$work/$1"
+}
 
 # set_up_unpacked DIRECTORY PACKAGE : has a package's files in the toolchain. Installed, a server would
 # start as a service, and the source of etcd would bring along 150 packages.
@@ -76,4 +88,26 @@ set_up_mbedtls() {
     fail "the source of Mbed TLS could not be downloaded from Debian, try again later: $reason"
   rm -rf "$toolchain/mbedtls"
   mv "$work/mbedtls" "$toolchain/mbedtls"
+}
+
+download_webkit() (
+  . "$sdk/debian.sh"
+  debian_open sid || exit
+  # WebKit draws with OpenGL even without a display. Pages need a font.
+  apt-get "${debian_apt[@]}" install --download-only --yes --no-install-recommends \
+    libwpewebkit-2.0-1 libegl-mesa0 libgl1-mesa-dri libgles2 fonts-dejavu-core || exit
+  for package in "$debian_state"/cache/archives/*.deb; do dpkg-deb --extract "$package" "$1" || exit; done
+)
+
+# A root directory with Safari's engine. Only sid's is new enough for JSPI, and it needs sid's libraries.
+set_up_webkit() {
+  [ ! -e "$toolchain/webkit" ] || return 0
+  say "downloading WebKit from Debian sid (210 MB)"
+  open_work
+  has_package_lists || read_package_lists
+  mkdir -p "$work"/webkit/{dev,proc,profile,sys,tmp}
+  quietly download_webkit "$work/webkit" ||
+    fail "WebKit could not be downloaded from Debian, try again later: $reason"
+  ln -s usr/lib usr/lib64 "$work/webkit"
+  mv "$work/webkit" "$toolchain/webkit"
 }

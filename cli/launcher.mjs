@@ -1,0 +1,232 @@
+// @ts-check
+/**
+ * What `backtab` runs first. It is plain JavaScript, because a fresh checkout has to set itself up and
+ * compile before anything is built. It dispatches the commands of the toolchain, whose arguments belong
+ * to other programs, and leaves all others to the bundled tool.
+ */
+import { spawn } from 'node:child_process';
+import { existsSync, fstatSync } from 'node:fs';
+import { constants } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import process from 'node:process';
+import { isatty } from 'node:tty';
+import { pathToFileURL } from 'node:url';
+
+const root = dirname(import.meta.dirname);
+const isCheckout = existsSync(join(root, 'package-lock.json'));
+const { env } = process;
+
+/** A failure of backtab itself, which has the name of the tool's own class. */
+class ToolError extends Error {
+  /** @override */
+  name = 'ToolError';
+}
+
+/** @param {string} name an entry of cli/build.mjs */
+function load(name) {
+  const file = join(root, 'build/cli', `${name}.mjs`);
+  if (!existsSync(file)) throw new ToolError('the tool is not built yet; run make');
+  return import(pathToFileURL(file).href);
+}
+
+/** @returns {Promise<typeof import('./src/toolchain/index.ts')>} */
+const loadToolchain = () => load('toolchain');
+
+/** @returns {Promise<typeof import('./src/toolchain/doctor.ts')>} */
+const loadDoctor = () => load('doctor');
+
+/** A checkout has its toolchain inside. An installed package may be read-only. */
+async function toolchainDirectory() {
+  if (env['BACKTAB_TOOLCHAIN']) return resolve(env['BACKTAB_TOOLCHAIN']);
+  return isCheckout ? join(root, '.toolchain') : (await loadToolchain()).defaultToolchain();
+}
+
+/** @param {string} toolchain */
+const prefixOf = (toolchain) => resolve(env['BACKTAB_PREFIX'] || join(toolchain, 'prefix'));
+
+/** @param {string} toolchain */
+async function requireToolchain(toolchain) {
+  if (!existsSync(join(toolchain, 'bin/backtab-cc'))) {
+    const self = isCheckout ? './backtab' : 'npx backtab';
+    throw new ToolError(`the C++ toolchain is not set up; run ${self} setup`);
+  }
+  if (!isCheckout) (await loadToolchain()).checkToolchain(root, toolchain);
+}
+
+/**
+ * Node passes on only the descriptors that it is told to. Builds also use those of make's job server,
+ * and of process substitution.
+ *
+ * @param {readonly string[]} args
+ * @returns {import('node:child_process').StdioOptions}
+ */
+function inheritedDescriptors(args) {
+  const jobServer = /--jobserver-(?:auth|fds)=(\d+),(\d+)/.exec(env['MAKEFLAGS'] ?? '') ?? [];
+  const named = args.map((word) => /\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(word)?.[1]);
+  const open = [...jobServer.slice(1), ...named].map(Number).filter((descriptor) => {
+    try {
+      const file = fstatSync(descriptor);
+      return file.isFIFO() || file.isFile();
+    } catch {
+      return false;
+    }
+  });
+  return Array.from({ length: Math.max(2, ...open) + 1 }, (_, descriptor) =>
+    descriptor <= 2 || open.includes(descriptor) ? descriptor : 'ignore',
+  );
+}
+
+/**
+ * Runs a program in place of this process, as far as Node can: it gets our signals, and we end as it does.
+ *
+ * @param {string} program
+ * @param {readonly string[]} args
+ * @param {Record<string, string>} variables
+ * @returns {Promise<never>} rejects if the program cannot be started
+ */
+function become(program, args, variables = {}) {
+  const stdio = inheritedDescriptors(args);
+  const child = spawn(program, args, { stdio, env: { ...env, ...variables } });
+  for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'])) {
+    // A terminal sends these two to the child as well, and a second one would cut its cleanup short.
+    const isShared = (signal === 'SIGINT' || signal === 'SIGQUIT') && isatty(2);
+    process.on(signal, () => isShared || child.kill(signal));
+  }
+  child.on('exit', (status, signal) => {
+    if (signal === null) process.exit(status);
+    // A shell stops its script only for a child that has died of the signal.
+    if (signal === 'SIGINT') process.removeAllListeners(signal).kill(process.pid, signal);
+    process.exit(128 + constants.signals[signal]);
+  });
+  return new Promise((_, reject) => {
+    child.on('error', ({ message }) => reject(new ToolError(`cannot run ${program}: ${message}`)));
+  });
+}
+
+/**
+ * @param {string} what the command, for the message on a machine without Bash
+ * @param {string} script
+ * @param {readonly string[]} args
+ * @param {Record<string, string>} variables
+ */
+async function runScript(what, script, args, variables) {
+  if (!isCheckout) (await loadToolchain()).requireBash(what);
+  return become('bash', [script, ...args], variables);
+}
+
+/**
+ * Runs a script of the build wrappers or of the ports.
+ *
+ * @param {string} what
+ * @param {string} script
+ * @param {readonly string[]} args
+ * @param {string} toolchain
+ */
+function runCross(what, script, args, toolchain) {
+  return runScript(what, join(root, script), args, {
+    BACKTAB_TOOLCHAIN: toolchain,
+    BACKTAB_PREFIX: prefixOf(toolchain),
+    BACKTAB_LAUNCHER: join(root, 'backtab'),
+  });
+}
+
+/** @param {readonly string[]} components */
+async function setUp(components) {
+  const toolchain = await toolchainDirectory();
+  let [sdk, left] = [join(root, 'sdk'), components];
+  if (!isCheckout) {
+    const installed = await loadToolchain();
+    const wantsToolchain = components.length === 0 || components.includes('toolchain');
+    if (wantsToolchain && (await installed.setUpFromPackage(root, toolchain))) {
+      left = components.filter((component) => component !== 'toolchain');
+      if (left.length === 0) return;
+    } else if (wantsToolchain || components.includes('demo')) {
+      sdk = installed.copySources(root, toolchain);
+    }
+  }
+  const what = ['setup', ...left].join(' ');
+  await runScript(what, join(sdk, 'setup.sh'), left, { BACKTAB_TOOLCHAIN: toolchain });
+}
+
+/**
+ * @param {string} command
+ * @param {readonly string[]} given
+ */
+async function compile(command, given) {
+  const toolchain = await toolchainDirectory();
+  await requireToolchain(toolchain);
+  // The driver itself knows only the default prefix.
+  const prefix = prefixOf(toolchain);
+  const search = env['BACKTAB_PREFIX'] ? ['-isystem', `${prefix}/include`, `-L${prefix}/lib`] : [];
+  const args = [...given, ...search];
+  if (!existsSync(join(toolchain, 'stamps/sdk'))) {
+    await become(join(toolchain, 'bin', `backtab-${command}`), args);
+  }
+  // The driver of the SDK package is WebAssembly, and runs in this process.
+  const driver = await import(pathToFileURL(join(toolchain, 'driver/driver.mjs')).href);
+  process.exitCode = driver.compile(toolchain, `backtab-${command}`, args);
+}
+
+/** @param {readonly string[]} args */
+async function port(args) {
+  const toolchain = await toolchainDirectory();
+  if (args[0] === 'add') await requireToolchain(toolchain);
+  const left = isCheckout
+    ? args
+    : (await loadToolchain()).usePrebuiltPorts(root, prefixOf(toolchain), args);
+  if (left !== undefined)
+    await runCross(`port ${left.join(' ')}`, 'ports/port.sh', left, toolchain);
+}
+
+/** @param {readonly string[]} words */
+async function runTool(words) {
+  process.argv.splice(2, Infinity, ...words);
+  await load('backtab');
+}
+
+/** @param {string | undefined} word */
+const asksForHelp = (word) => word === '-h' || word === '--help';
+
+/** @param {readonly string[]} words */
+async function dispatch(words) {
+  const [command = '', ...args] = words;
+  switch (command) {
+    case 'setup':
+      return asksForHelp(args[0]) && existsSync(join(root, 'build/cli'))
+        ? runTool(['help', command])
+        : setUp(args);
+    case 'doctor':
+      if (args.length > 0) return runTool(words);
+      process.exitCode = (await loadDoctor()).doctor(root, await toolchainDirectory());
+      return;
+    case 'c++':
+    case 'cc':
+      return compile(command, args);
+    case 'configure':
+    case 'cmake':
+    case 'meson':
+    case 'make': {
+      // After the name of a script or a command, --help is for that.
+      if (asksForHelp(args[0])) return runTool(['help', command]);
+      const toolchain = await toolchainDirectory();
+      await requireToolchain(toolchain);
+      return runCross(command, 'sdk/cross/wrap.sh', words, toolchain);
+    }
+    case 'port':
+      return args.length === 0 || args[0] === 'help' || args.some(asksForHelp)
+        ? runTool(['help', command])
+        : port(args);
+    default:
+      return runTool(words);
+  }
+}
+
+try {
+  await dispatch(process.argv.slice(2));
+} catch (error) {
+  // Node's message for a failed system call names the cause and the file.
+  const isExpected = error instanceof Error && (error.name === 'ToolError' || 'syscall' in error);
+  if (isExpected) console.error(`backtab: ${error.message}`);
+  else console.error('backtab: internal error:', error);
+  process.exit(125);
+}

@@ -1,0 +1,106 @@
+/** Finds an LLVM that can compile for backtab. */
+import { readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { ToolError } from '../errors.ts';
+import { isExecutable, outputOf } from '../executables.ts';
+import type { Platform } from '../platform.ts';
+
+/** The version that the libraries are compiled with. Older ones cannot read its bitcode. */
+const oldestLlvm = 22;
+
+const companions = ['clang++', 'llvm-ar', 'llvm-nm', 'llvm-ranlib', 'llvm-strip'] as const;
+
+/** A complete LLVM. */
+export interface Llvm {
+  readonly version: string;
+  /** The paths of its programs. */
+  readonly tools: Record<'clang' | 'wasm-ld' | (typeof companions)[number], string>;
+}
+
+/** The names in a directory that match, highest version first. */
+function namesIn(directory: string, pattern: RegExp): string[] {
+  try {
+    const names = readdirSync(directory).filter((name) => pattern.test(name));
+    return names.sort((one, other) => other.localeCompare(one, 'en', { numeric: true }));
+  } catch {
+    return [];
+  }
+}
+
+/** The directories that a path with `*` at the end of a name stands for. */
+function expand(pattern: string): string[] {
+  const star = pattern.indexOf('*');
+  if (star < 0) return [pattern];
+  const head = pattern.slice(0, star + 1);
+  return namesIn(dirname(head), /./)
+    .filter((name) => name.startsWith(basename(head).slice(0, -1)))
+    .map((name) => join(dirname(head), name, pattern.slice(star + 1)));
+}
+
+/** The clangs in a directory: the plain one, then those with a version in their name. */
+function clangsIn(directory: string, platform: Platform): string[] {
+  const names = [platform.executableName('clang'), ...namesIn(directory, /^clang-\d+$/)];
+  return names.map((name) => join(directory, name)).filter(isExecutable);
+}
+
+/** Says whether a clang is of use. Returns its LLVM, or what is wrong with it. */
+function examine(clang: string, linkerDirectories: string[], platform: Platform): Llvm | string {
+  const banner = outputOf([clang, '--version']) ?? '';
+  const [, version, digits] = /clang version ((\d+)[\d.]*)/.exec(banner) ?? [];
+  if (version === undefined) return 'does not run';
+  if (outputOf([clang, '-print-targets'])?.includes('wasm32') !== true) {
+    return 'cannot compile to WebAssembly';
+  }
+  const major = Number(digits);
+  if (major < oldestLlvm) return `has version ${version}`;
+
+  // Debian's /usr/bin has links into the directory that has all tools under their plain names.
+  const own = [dirname(realpathSync(clang)), dirname(clang)];
+  const places = (tool: string, directories: string[]): string[] =>
+    directories
+      .flatMap((directory) =>
+        [`${tool}-${major}`, tool].map((name) => join(directory, platform.executableName(name))),
+      )
+      .filter(isExecutable);
+  // Homebrew has the linker in a package of its own. An older one cannot do link-time optimization.
+  const linker = places('wasm-ld', [...own, ...linkerDirectories]).find(
+    (path) => Number(/LLD (\d+)/.exec(outputOf([path, '--version']) ?? '')?.[1]) >= major,
+  );
+  if (linker === undefined) return `has no wasm-ld of version ${major}`;
+  const tools: Partial<Llvm['tools']> = { clang, 'wasm-ld': linker };
+  for (const tool of companions) {
+    const [path] = places(tool, own);
+    if (path === undefined) return `has no ${tool}`;
+    tools[tool] = path;
+  }
+  // cast: the loop has added the other keys.
+  return { version, tools: tools as Llvm['tools'] };
+}
+
+/**
+ * The LLVM that WASI_SDK_PATH or BACKTAB_LLVM names, or else the first suitable one of the machine.
+ *
+ * @param directories where to search, by default everywhere that the platform has LLVM
+ * @throws ToolError if there is none
+ */
+export function findLlvm(platform: Platform, directories = platform.llvmDirectories): Llvm {
+  const everywhere = [...new Set(directories.flatMap(expand))];
+  const variable = ['WASI_SDK_PATH', 'BACKTAB_LLVM'].find((name) => platform.variable(name));
+  const chosen = variable && platform.variable(variable);
+  const searched = chosen ? [resolve(chosen, 'bin'), resolve(chosen)] : everywhere;
+  const seen = new Set<string>();
+  const faults: string[] = [];
+  for (const clang of searched.flatMap((directory) => clangsIn(directory, platform))) {
+    if (seen.has(realpathSync(clang))) continue;
+    seen.add(realpathSync(clang));
+    const result = examine(clang, everywhere, platform);
+    if (typeof result !== 'string') return result;
+    faults.push(`${clang} ${result}`);
+  }
+  if (chosen) {
+    const fault = faults[0] ?? `${chosen} has no clang`;
+    throw new ToolError(`${variable} must name LLVM ${oldestLlvm} or newer, but ${fault}`);
+  }
+  const near = faults.length === 0 ? '' : ` (${faults.slice(0, 3).join(', ')})`;
+  throw new ToolError(`LLVM ${oldestLlvm} or newer was not found${near}; ${platform.llvmAdvice}`);
+}

@@ -1,0 +1,38 @@
+import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { errorCode } from '../errors.ts';
+
+/** No holder needs this long, in milliseconds. The id in an older lock may be another process's by now. */
+const longestHold = 600_000;
+
+function isAbandoned(file: string): boolean {
+  try {
+    const age = Date.now() - statSync(file).mtimeMs;
+    const pid = Number(readFileSync(file, 'utf8'));
+    // The file is empty for a moment after its creation.
+    if (!(pid > 0)) return age > 5000;
+    process.kill(pid, 0);
+    return age > longestHold;
+  } catch (error) {
+    return errorCode(error) === 'ESRCH';
+  }
+}
+
+/** Runs `work` while this process holds a lock file. Node has no `flock`. */
+export async function withLock<T>(file: string, work: () => T): Promise<T> {
+  for (;;) {
+    try {
+      writeFileSync(file, String(process.pid), { flag: 'wx' });
+      break;
+    } catch (error) {
+      if (errorCode(error) !== 'EEXIST') throw error;
+    }
+    if (isAbandoned(file)) rmSync(file, { force: true });
+    else await delay(100);
+  }
+  try {
+    return work();
+  } finally {
+    rmSync(file, { force: true });
+  }
+}

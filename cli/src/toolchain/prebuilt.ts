@@ -1,0 +1,175 @@
+/**
+ * Sets up a toolchain from the SDK package and the machine's LLVM. It has the layout of one that
+ * sdk/setup.sh builds, and copies of all that it needs, so builds survive the removal of `node_modules`.
+ */
+import { spawnSync } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { ToolError } from '../errors.ts';
+import { thisPlatform, type Platform } from '../platform.ts';
+import { findLlvm, type Llvm } from './llvm.ts';
+import { withLock } from './lock.ts';
+import { expectsSdk, findSdk, sdkIsMissing, type SdkPackage } from './sdk-package.ts';
+
+const triple = 'wasm32-unknown-linux-musl';
+
+/** The names of the compiler driver, as in sdk/setup/driver.sh. */
+const driverNames = [
+  'backtab-c++',
+  'backtab-cc',
+  ...['cc', 'c++', 'gcc', 'g++', 'strip'].map((name) => `${triple}-${name}`),
+];
+
+/** Written last. Its first line is the digest of the package. */
+const stampFile = 'stamps/sdk';
+
+const copied = ['sysroot', 'runtime', 'builtins', 'driver', 'licenses', 'versions'];
+
+/** What an earlier set-up of either kind may have left. The prefix is the user's, and stays. */
+const replaced = [
+  stampFile,
+  ...driverNames.map((name) => `bin/${name}`),
+  ...['driver', 'runtime', 'sysroot'].map((name) => `stamps/${name}`),
+  ...['driver.conf', 'components', 'objects', 'package'],
+  ...copied,
+];
+
+/** The toolchain of an installed package, which all projects of the user share. */
+export function defaultToolchain(): string {
+  return join(thisPlatform().cacheDirectory, 'toolchain');
+}
+
+function readStamp(toolchain: string): string {
+  const file = join(toolchain, stampFile);
+  return existsSync(file) ? readFileSync(file, 'utf8') : '';
+}
+
+/** @throws ToolError if the project has an SDK package, and the toolchain was made of something else */
+export function checkToolchain(root: string, toolchain: string): void {
+  const sdk = findSdk(root);
+  if (sdk === undefined || readStamp(toolchain).startsWith(`${sdk.digest}\n`)) return;
+  throw new ToolError(
+    `the toolchain in ${toolchain} belongs to another version of backtab; run npx backtab setup, ` +
+      'or give this project its own with BACKTAB_TOOLCHAIN',
+  );
+}
+
+/** The text of `driver.conf`; see sdk/driver/configuration.h. */
+function configuration(sdk: SdkPackage, llvm: Llvm, toolchain: string, platform: Platform): string {
+  const { tools } = llvm;
+  const paths = {
+    clang: tools.clang,
+    'clang++': tools['clang++'],
+    linker: tools['wasm-ld'],
+    archiver: tools['llvm-ar'],
+    ranlib: tools['llvm-ranlib'],
+    names: tools['llvm-nm'],
+    strip: tools['llvm-strip'],
+    sysroot: join(toolchain, 'sysroot'),
+    builtins: join(toolchain, 'builtins/libclang_rt.builtins.a'),
+    runtime: join(toolchain, 'runtime'),
+    prefix: join(toolchain, 'prefix'),
+    componentize: join(toolchain, 'package/build/cli/link/component.mjs'),
+  };
+  return [
+    '# Written by backtab setup; read by the compiler driver.',
+    ...Object.entries(paths).map(([key, path]) => `${key}=${platform.withSlashes(path)}`),
+    `flags=${readFileSync(join(sdk.directory, 'driver/flags'), 'utf8').trim()}`,
+    `wasi-sdk=${platform.variable('WASI_SDK_PATH') ?? ''}\n`,
+  ].join('\n');
+}
+
+/** Writes the commands that build systems call. */
+function writeCommands(llvm: Llvm, toolchain: string, platform: Platform): void {
+  const bin = join(toolchain, 'bin');
+  const driver = JSON.stringify(pathToFileURL(join(toolchain, 'driver/driver.mjs')).href);
+  for (const name of driverNames) {
+    // This is valid as CommonJS and as an ES module: a package.json further up may ask for either.
+    const script = `#!/usr/bin/env node
+import(${driver}).then(({ compile }) => {
+  process.exitCode = compile(${JSON.stringify(toolchain)}, '${name}', process.argv.slice(2));
+});
+`;
+    for (const [file, text] of Object.entries({ [name]: script, ...platform.commandShims(name) })) {
+      writeFileSync(join(bin, file), text, { mode: 0o755 });
+    }
+  }
+  // Only the build wrappers use these.
+  for (const name of platform.runsShellScripts ? (['ar', 'nm', 'ranlib'] as const) : []) {
+    const link = join(bin, `${triple}-${name}`);
+    rmSync(link, { force: true });
+    symlinkSync(llvm.tools[`llvm-${name}`], link);
+  }
+}
+
+/** @throws ToolError unless the toolchain makes a program */
+function tryCompiler(llvm: Llvm, toolchain: string): void {
+  const program = join(toolchain, 'driver/probe.wasm');
+  const args = [join(toolchain, 'bin/backtab-cc'), '-x', 'c', '-', '-o', program];
+  const input = '#include <stdio.h>\nint main(void) { return puts(""); }\n';
+  const { status, stderr } = spawnSync(process.execPath, args, { input, encoding: 'utf8' });
+  rmSync(program, { force: true });
+  if (status === 0) return;
+  const cause = /^.*error.*$/im.exec(stderr)?.[0] ?? stderr.trim();
+  throw new ToolError(
+    `${llvm.tools.clang} cannot build a program (${cause}); name another LLVM in BACKTAB_LLVM`,
+  );
+}
+
+function remove(toolchain: string, parts: readonly string[]): void {
+  for (const part of parts) rmSync(join(toolchain, part), { recursive: true, force: true });
+}
+
+/**
+ * Sets up the toolchain from the SDK package, and does nothing if it is up to date.
+ *
+ * @param root the directory of the package `backtab`
+ * @returns false if the libraries have to be built from source, for lack of such a package
+ */
+export async function setUpFromPackage(root: string, toolchain: string): Promise<boolean> {
+  const sdk = findSdk(root);
+  if (sdk === undefined) {
+    if (expectsSdk(root)) throw new ToolError(sdkIsMissing);
+    return false;
+  }
+  const platform = thisPlatform();
+  const llvm = findLlvm(platform);
+  const text = configuration(sdk, llvm, toolchain, platform);
+  const stamp = `${sdk.digest}\n${llvm.version}\n${text}`;
+  for (const part of ['bin', 'stamps']) mkdirSync(join(toolchain, part), { recursive: true });
+  await withLock(join(toolchain, 'setup.pid'), () => {
+    const isComplete = [...copied, 'driver.conf', 'package', 'bin/backtab-cc'].every((part) =>
+      existsSync(join(toolchain, part)),
+    );
+    if (isComplete && readStamp(toolchain) === stamp) return;
+    remove(toolchain, replaced);
+    try {
+      for (const part of copied) {
+        cpSync(join(sdk.directory, part), join(toolchain, part), { recursive: true });
+      }
+      for (const part of ['build/cli/link', 'build/cli/chunks']) {
+        cpSync(join(root, part), join(toolchain, 'package', part), { recursive: true });
+      }
+      writeFileSync(join(toolchain, 'driver.conf'), text);
+      writeCommands(llvm, toolchain, platform);
+      tryCompiler(llvm, toolchain);
+    } catch (error) {
+      remove(toolchain, replaced);
+      throw error;
+    }
+    writeFileSync(join(toolchain, stampFile), stamp);
+    console.error(
+      `backtab: set up the toolchain in ${toolchain}, with clang ${llvm.version} (${llvm.tools.clang})`,
+    );
+  });
+  return true;
+}
