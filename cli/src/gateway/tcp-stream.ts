@@ -96,6 +96,8 @@ export class TcpStream implements Stream {
     for (const bytes of this.#early) this.#write(socket, bytes);
     this.#early = [];
     if (this.#endReceived) this.#end(socket);
+    // A client of a published port may have ended while it waited for the node's start.
+    if (socket.readableEnded) this.#ended();
   }
 
   get #takesMore(): boolean {

@@ -32,8 +32,8 @@ export function dial(
       receive(packet) {
         wire.receive(packet);
         // The first one says that there is a connection.
-        if (packet.type === packetType.continue) {
-          wire.connection ??= attempt.connected(OutsideWire.firstSendLimit);
+        if (packet.type === packetType.continue && wire.connection === undefined) {
+          wire.deliverTo(attempt.connected(OutsideWire.firstSendLimit));
         }
       },
       closed(reason) {

@@ -16,8 +16,7 @@ import {
 export class OutsideWire implements Wire {
   static readonly firstSendLimit = FLOW_WINDOW;
   readonly immediate = false;
-  /** The program's end, once there is one. */
-  connection: Connection | undefined;
+  #connection: Connection | undefined;
   readonly #stream: GatewayStream;
   /** Bytes that the other end has been told it may send in all. */
   #granted = 0;
@@ -30,6 +29,17 @@ export class OutsideWire implements Wire {
 
   constructor(stream: GatewayStream) {
     this.#stream = stream;
+  }
+
+  /** The program's end, once there is one. */
+  get connection(): Connection | undefined {
+    return this.#connection;
+  }
+
+  /** Gives the program's end what arrives. Before that only the end of the stream can have come. */
+  deliverTo(connection: Connection): void {
+    this.#connection = connection;
+    if (this.#endReceived) connection.onFin(0);
   }
 
   data(_offset: number, bytes: Uint8Array): void {
@@ -72,7 +82,7 @@ export class OutsideWire implements Wire {
 
   /** A packet of the stream has arrived; none of type `close`. */
   receive({ type, payload }: Packet): void {
-    const { connection } = this;
+    const connection = this.#connection;
     if (type === packetType.continue) {
       this.#taken += numberIn(payload) ?? 0;
       this.#acknowledge();
@@ -92,6 +102,6 @@ export class OutsideWire implements Wire {
 
   #acknowledge(): void {
     const taken = Math.min(this.#taken, this.#sent);
-    this.connection?.onAck(taken, this.#taken + FLOW_WINDOW, this.#isEndTaken);
+    this.#connection?.onAck(taken, this.#taken + FLOW_WINDOW, this.#isEndTaken);
   }
 }

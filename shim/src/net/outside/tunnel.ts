@@ -59,8 +59,8 @@ export class Tunnel {
       wire: entry.wire,
       sendLimit: OutsideWire.firstSendLimit,
       accepted: (connection, window) => {
-        entry.wire.connection = connection;
         entry.wire.ack(0, window);
+        entry.wire.deliverTo(connection);
       },
       refused: () => close(closeReason.refused),
     });
