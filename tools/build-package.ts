@@ -3,7 +3,7 @@
  * below build/cli.
  */
 import { spawnSync } from 'node:child_process';
-import { build, type BuildOptions } from 'esbuild';
+import { build, type BuildOptions, type Plugin } from 'esbuild';
 import { writeNotices } from './notices.mjs';
 import { buildServiceWorker } from './service-worker.mjs';
 import { buildWorker } from './worker.mjs';
@@ -17,6 +17,15 @@ export const browser = {
   logLevel: 'warning',
 } satisfies BuildOptions;
 
+/** Leaves the code of `Network.fetch` to a file of its own, which a page loads on its first call. */
+const separateFetch: Plugin = {
+  name: 'separate-fetch',
+  setup: (bundler) =>
+    bundler.onResolve({ filter: /\/http\/fetch\.ts$/ }, ({ kind }) =>
+      kind === 'dynamic-import' ? { path: './fetch.js', external: true } : undefined,
+    ),
+};
+
 const runtime = await build({
   ...browser,
   metafile: true,
@@ -25,8 +34,10 @@ const runtime = await build({
     node: 'shim/src/nodejs/index.ts',
     adapt: 'shim/src/wasi/adapt.ts',
     nats: 'shim/src/net/carrier/nats/index.ts',
+    fetch: 'shim/src/net/http/fetch.ts',
   },
   outdir: 'shim/dist',
+  plugins: [separateFetch],
   // It finds its WebAssembly files beside its own modules, so whoever uses it bundles it.
   external: ['@bytecodealliance/jco-transpile', 'node:*'],
 });

@@ -1,6 +1,9 @@
 // @ts-check
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+
+const undici = dirname(createRequire(import.meta.url).resolve('undici/package.json'));
 
 /**
  * Writes the names and licences of the packages that bundles contain, which have to go along with them.
@@ -14,6 +17,8 @@ export function writeNotices(results, file) {
     for (const input of Object.keys(metafile?.inputs ?? {})) {
       const [directory] = /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input) ?? [];
       if (directory !== undefined) directories.add(directory);
+      // This module is made from a file of that package.
+      if (input.endsWith('generated/llhttp.ts')) directories.add(undici);
     }
   }
   const notices = [...directories].sort().map((directory) => {

@@ -1,5 +1,4 @@
 // @ts-check
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
@@ -29,21 +28,5 @@ export async function buildServiceWorker(directory) {
     outfile: join(directory, 'service-worker.js'),
     metafile: true,
     sourcemap: true,
-    plugins: [llhttp],
   });
 }
-
-/**
- * undici has llhttp as a script that gives a Buffer, which browsers lack.
- *
- * @type {import('esbuild').Plugin}
- */
-export const llhttp = {
-  name: 'llhttp',
-  setup({ onLoad }) {
-    onLoad({ filter: /llhttp-wasm\.js$/ }, ({ path }) => ({
-      contents: createRequire(import.meta.url)(path),
-      loader: 'binary',
-    }));
-  },
-};

@@ -8,7 +8,6 @@
  */
 import { join, relative, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { llhttp } from './service-worker.mjs';
 
 const WORKER = 'shim/src/worker/main.ts';
 const NODE_WORKER = 'shim/src/nodejs/worker.ts';
@@ -40,7 +39,7 @@ export async function buildWorker(directory, { forNode = false, ...options } = {
   /** @type {Map<string, Bundle>} */
   const layers = new Map();
   /** @param {Bundle[]} providers */
-  const plugins = (providers) => [llhttp, layerFiles(layers), importsFrom(providers)];
+  const plugins = (providers) => [layerFiles(layers), importsFrom(providers)];
   /** Finds out what a bundle contains. @param {Bundle} bundle @param {Bundle[]} providers */
   const scan = async (bundle, providers) => {
     const { metafile } = await build({

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { withConventions } from './conventions.ts';
 import { emitDescription } from './description.ts';
 import { emitInterfaces, emitWorld } from './interfaces.ts';
+import { emitLlhttp } from './llhttp.ts';
 import { emitAllLowers, emitLowers } from './lowers.ts';
 import { readWit } from './read-wit.ts';
 
@@ -25,6 +26,7 @@ write('world.ts', emitWorld(command));
 write('lowers.ts', emitAllLowers(command, packages));
 write('description.ts', emitDescription(command));
 write('description-http.ts', emitDescription({ http }));
+write('llhttp.ts', emitLlhttp());
 
 function write(name: string, text: string): void {
   const path = join(directory, name);

@@ -47,6 +47,7 @@ test('the packed npm package holds its modules and its types, and nothing else',
     'dist/service-worker.js',
     'dist/adapt.js',
     'dist/nats.js',
+    'dist/fetch.js',
     'package.json',
   ]) {
     assert.ok(paths.includes(path), path);

@@ -27,6 +27,16 @@ export interface NetworkOptions extends NodeLikeOptions {
 
 /** A network, as used by a page or a worker. It provides sockets and information about the nodes. */
 export interface Network extends JoiningSockets {
+  /**
+   * Sends an HTTP request to a node, like the global `fetch`: for example,
+   * `network('demo').fetch('http://web:8080/path')`. Bodies stream in both directions. CORS does not
+   * apply, any header may be set or read, and no cookies are kept.
+   *
+   * @param input - An `http:` URL whose host is a node's name or address, or a `Request` with one.
+   * @param init - The method, headers, body, signal and redirect mode.
+   * @throws TypeError if there is no response. If the connection failed, `cause` is a `NetError`.
+   */
+  fetch(input: string | URL | Request, init?: RequestInit): Promise<Response>;
   /** Lists every node with its listeners, connections and counters. */
   inspect(): Promise<readonly NodeInfo[]>;
   /**
@@ -79,8 +89,15 @@ export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): N
     const natsUrl = typeof carrier === 'object' ? natsModule() : '';
     return reachOf(carrier, { network: name, locks, broker: pagePorts, natsUrl });
   };
+  const { sockets, connect } = joiningSockets(name, reachOthers, choices);
+  let fetch: Network['fetch'] | undefined;
   return {
-    ...joiningSockets(name, reachOthers, choices),
+    ...sockets,
+    async fetch(input, init) {
+      // The HTTP parser is larger than all that most pages need.
+      const { createFetch } = await import('../net/http/fetch.ts');
+      return (fetch ??= createFetch(connect))(input, init);
+    },
     inspect: () =>
       inspectNetwork(name, {
         carrier: platform.carrier,

@@ -4,7 +4,9 @@ import {
 } from '../net/direct-sockets/direct-sockets.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import type { LockHolder } from '../net/directory/locks.ts';
+import type { Connect } from '../net/http/client.ts';
 import { Stack } from '../net/stack.ts';
+import { connectSocket } from '../net/tcp/connect.ts';
 import { platform } from '../common/platform.ts';
 import type { NetworkOptions } from './network.ts';
 
@@ -27,7 +29,7 @@ export function joiningSockets(
   network: string,
   reachOthers: (locks: LockHolder) => Promise<Reach>,
   options: Omit<NetworkOptions, 'carrier'> = {},
-): JoiningSockets {
+): { readonly sockets: JoiningSockets; readonly connect: Connect } {
   let joined: Promise<Stack> | undefined;
   let reach: Reach | undefined;
   const create = async (): Promise<Stack> => {
@@ -49,7 +51,7 @@ export function joiningSockets(
     }
     return joined;
   };
-  return {
+  const sockets: JoiningSockets = {
     ...socketConstructors(join),
     async leave() {
       const stack = joined;
@@ -57,5 +59,9 @@ export function joiningSockets(
       await (await stack)?.close('kill');
       await reach?.close();
     },
+  };
+  return {
+    sockets,
+    connect: async (origin, signal) => connectSocket(await join(), origin, signal),
   };
 }

@@ -1,12 +1,15 @@
 import { NetError } from '../net/errors.ts';
-import type { SocketConstructors } from '../net/direct-sockets/direct-sockets.ts';
-import { binaryString } from './byte-strings.ts';
-import { HttpClient } from './client.ts';
-import { codingsOf, decoded } from './codings.ts';
-import { ProtocolError, type HttpResponse } from './connection.ts';
+import { binaryString } from '../net/http/byte-strings.ts';
+import { HttpClient, type Connect } from '../net/http/client.ts';
+import { codingsOf, decoded } from '../net/http/codings.ts';
+import { HttpError } from '../net/http/errors.ts';
+import { checkStatus, statusTextOf } from '../net/http/fetch.ts';
+import { valuesOf, type HttpResponse } from '../net/http/message.ts';
+import { streamFromBody, type ByteStream } from '../net/http/web-streams.ts';
+import { ConnectionLimit } from './connection-limit.ts';
 import type { Cookies } from './cookies.ts';
 import { changeLinks, changeRefresh, type Additions } from './links.ts';
-import { allowNonce, headersOf, statusTextOf } from './response-headers.ts';
+import { allowNonce, headersOf } from './response-headers.ts';
 import { belowSite } from './root-paths.ts';
 import { authority, linkOf, locationOf, originOf, siteAt, urlOf, type Site } from './sites.ts';
 
@@ -17,8 +20,8 @@ export interface GatewayOptions {
   readonly cookies: Cookies;
   /** The bundle of `in-page/main.ts`, which runs first in every page that may run scripts. */
   readonly pageScript: string;
-  /** Takes part in a network. */
-  readonly join: (network: string) => Pick<SocketConstructors, 'TCPSocket'>;
+  /** Takes part in a network, and connects to its nodes. */
+  readonly join: (network: string) => Connect;
   /** Whether the pages of a site may run scripts. */
   readonly mayRunScripts: (site: Site) => Promise<boolean>;
 }
@@ -30,7 +33,7 @@ export class GatewayError extends Error {
   /** The errno name of the network's failure; absent when the server's answer is at fault. */
   readonly code: string | undefined;
 
-  constructor(site: Site, cause: NetError | ProtocolError) {
+  constructor(site: Site, cause: NetError | HttpError) {
     super(cause.message, { cause });
     this.site = site;
     this.code = cause instanceof NetError ? cause.code : undefined;
@@ -56,10 +59,16 @@ export interface RequestContext {
   readonly lastEventId?: string | undefined;
 }
 
+/** The connections to one site. */
+interface Server {
+  readonly client: HttpClient;
+  readonly limit: ConnectionLimit;
+}
+
 /** Answers requests of the browser with what the servers of nodes answer. */
 export class Gateway {
   readonly #options: GatewayOptions;
-  readonly #clients = new Map<string, HttpClient>();
+  readonly #servers = new Map<string, Server>();
 
   constructor(options: GatewayOptions) {
     this.#options = options;
@@ -87,52 +96,41 @@ export class Gateway {
     const cookie = usesCookies ? await cookies.get(site, path) : '';
     if (cookie !== '') headers.set('cookie', cookie);
     if (body !== undefined) headers.set('content-length', String(body.size));
-    let response: HttpResponse;
+    const { client: http, limit } = this.#serverOf(site);
+    // Browsers tell nobody that a page was left before it came: it must not keep others waiting.
+    const release = request.mode === 'navigate' ? undefined : await limit.acquire();
+    let stream: ByteStream | undefined;
     try {
-      response = await this.#clientOf(site).fetch(
-        {
-          method: request.method,
-          target: path,
-          headers: [...headers].map(([name, value]) => [capitalized(name), value]),
-          body,
-          signal,
-          isNavigation: request.mode === 'navigate',
-        },
-        over,
-      );
-    } catch (error) {
-      if (error instanceof NetError || error instanceof ProtocolError) {
-        throw new GatewayError(site, error);
-      }
-      throw error;
-    }
-    const setCookie = response.headers.filter(([name]) => name.toLowerCase() === 'set-cookie');
-    try {
-      if (usesCookies)
-        await cookies.set(
-          site,
-          path,
-          setCookie.map(([, value]) => value),
-        );
+      const fields = [...headers].map(([name, value]) => [capitalized(name), value] as const);
+      const message = { method: request.method, target: path, headers: fields, body };
+      const response = await http.send(site, message, { signal });
+      stream = streamFromBody(response.body, () => {
+        release?.();
+        over();
+      });
+      checkStatus(response);
+      if (usesCookies) await cookies.set(site, path, valuesOf(response.headers, 'set-cookie'));
       const scripts = await mayRunScripts(site);
       signal.throwIfAborted();
-      return this.#responseOf(site, path, request, response, scripts);
+      return this.#responseOf(site, path, request, response, stream, scripts);
     } catch (error) {
-      // Nobody will read it, and its connection would count as busy for ever.
-      response.body.cancel().catch(() => undefined);
-      throw error instanceof ProtocolError ? new GatewayError(site, error) : error;
+      // Nobody will read the response, and its connection would count as busy for ever.
+      if (stream === undefined) release?.();
+      else stream.cancel().catch(() => undefined);
+      const isOfServer = error instanceof NetError || error instanceof HttpError;
+      throw isOfServer ? new GatewayError(site, error) : error;
     }
   }
 
-  #clientOf(site: Site): HttpClient {
-    const { network, host, port } = site;
+  #serverOf(site: Site): Server {
     const key = urlOf('', site);
-    let client = this.#clients.get(key);
-    if (client === undefined) {
-      client = new HttpClient(() => new (this.#options.join(network).TCPSocket)(host, port));
-      this.#clients.set(key, client);
+    let server = this.#servers.get(key);
+    if (server === undefined) {
+      const client = new HttpClient(this.#options.join(site.network));
+      server = { client, limit: new ConnectionLimit() };
+      this.#servers.set(key, server);
     }
-    return client;
+    return server;
   }
 
   /** The browser adds some headers only behind service workers, for its own servers. */
@@ -165,6 +163,7 @@ export class Gateway {
     path: string,
     request: Request,
     response: HttpResponse,
+    stream: ByteStream,
     scripts: boolean,
   ): Response {
     const isNavigation = request.mode === 'navigate';
@@ -181,7 +180,7 @@ export class Gateway {
       headers.set('cache-control', 'no-store');
     }
     const { status } = response;
-    let body = bodiless.includes(status) ? null : response.body;
+    let body = bodiless.includes(status) ? null : stream;
     const codings = codingsOf(response.headers);
     const isEmpty = request.method === 'HEAD' || headers.get('content-length') === '0';
     if (body !== null && !isEmpty && codings.length > 0) {
@@ -196,7 +195,7 @@ export class Gateway {
       body = changeLinks(body, toLink, adds ? this.#additionsFor(site, headers) : undefined);
     }
     // Its connection is free only when it has been read.
-    if (body === null) response.body.pipeTo(new WritableStream()).catch(() => undefined);
+    if (body === null) stream.pipeTo(new WritableStream()).catch(() => undefined);
     return new Response(body, { status, statusText: statusTextOf(response), headers });
   }
 

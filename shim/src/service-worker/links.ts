@@ -3,7 +3,7 @@
  * and that is elsewhere in the browser.
  */
 import { Tokenizer } from 'htmlparser2';
-import { binaryString, bytesOf } from './byte-strings.ts';
+import { binaryString, bytesOf } from '../net/http/byte-strings.ts';
 
 /** Attributes that a page may be left by, and `src` for frames. */
 const linkAttributes = ['href', 'src', 'action', 'formaction'];

@@ -3,7 +3,7 @@
  * the same request. So requests that must not be repeated are noted in Cache Storage while they are in
  * flight, and the next service worker refuses one copy of each that it finds there.
  */
-import { idempotentMethods } from './client.ts';
+import { idempotentMethods } from '../net/http/client.ts';
 
 /** How long after the worker's start a request can be such a copy. */
 const REPLAY_WINDOW_MS = 10_000;

@@ -1,5 +1,5 @@
 /** Turns the head of a node's response into one that is safe to give to the browser. */
-import type { HttpResponse } from './connection.ts';
+import { escapeBytes, type HttpResponse } from '../net/http/message.ts';
 
 /** Headers that are about one connection, or that the gateway deals with. */
 const ownHeaders = [
@@ -36,15 +36,10 @@ export function headersOf(response: HttpResponse, isForScript: boolean): Headers
     } else {
       const keepsBytes =
         name === 'content-disposition' || (isForScript && !alwaysEscaped.includes(name));
-      headers.append(name, keepsBytes ? value : escaped(value));
+      headers.append(name, keepsBytes ? value : escapeBytes(value));
     }
   }
   return headers;
-}
-
-/** The status text without control characters, which `Response` rejects. */
-export function statusTextOf({ statusText }: HttpResponse): string {
-  return statusText.replace(/[^\t -~\x80-\xff]/g, '');
 }
 
 /** Lets the scripts with this nonce run under a Content-Security-Policy, and changes nothing else. */
@@ -63,9 +58,4 @@ export function allowNonce(policies: string, nonce: string): string {
     if (allowsInline || /^\s*\S+\s*('none'\s*)?$/i.test(directive)) return policy;
     return directives.with(index, `${directive} 'nonce-${nonce}'`).join(';');
   });
-}
-
-/** A header's bytes as URLs have them: whatever encoding they are in, the server gets the same back. */
-function escaped(value: string): string {
-  return value.replace(NON_ASCII, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`);
 }

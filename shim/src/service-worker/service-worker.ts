@@ -7,7 +7,8 @@ import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
 import { reachByCarrier } from '../net/carrier/reach.ts';
 import { readDirectory } from '../net/directory/directory.ts';
 import { WebLocks } from '../net/directory/locks.ts';
-import { joiningSockets, type JoiningSockets } from '../page/sockets.ts';
+import type { Connect } from '../net/http/client.ts';
+import { joiningSockets } from '../page/sockets.ts';
 import { cachedCookies, Cookies } from './cookies.ts';
 import { errorResponse, explain } from './error-page.ts';
 import { Gateway, GatewayError } from './gateway.ts';
@@ -56,7 +57,7 @@ const MAX_EVENT_MS = 4 * 60_000;
 const worker = self as unknown as ServiceWorkerScope;
 const { scope } = worker.registration;
 
-const networks = new Map<string, JoiningSockets>();
+const networks = new Map<string, Connect>();
 
 const session = new Session(async () =>
   (await worker.clients.matchAll({ includeUncontrolled: true })).map(({ id }) => id),
@@ -73,7 +74,7 @@ const gateway = new Gateway({
     if (joined === undefined) {
       joined = joiningSockets(name, (locks) =>
         Promise.resolve(reachByCarrier(broadcastChannelCarrier, locks)),
-      );
+      ).connect;
       networks.set(name, joined);
     }
     return joined;

@@ -1,8 +1,9 @@
-import { type Family, parseAddress, type SocketAddress } from '../address.ts';
+import { parseAddress, type SocketAddress } from '../address.ts';
 import { Directions } from './directions.ts';
 import { NetError } from '../errors.ts';
 import { untilReady } from '../readiness.ts';
 import type { Stack } from '../stack.ts';
+import { connectSocket, type ConnectTarget } from '../tcp/connect.ts';
 import type { Connection } from '../tcp/connection.ts';
 import type { TcpOptions } from '../tcp/options.ts';
 import type { TcpSocket } from '../tcp/socket.ts';
@@ -44,44 +45,14 @@ export interface ByteListener extends AsyncIterable<ByteConnection> {
   close(): void;
 }
 
-/** Where to connect to, and how. */
-export interface ConnectTarget {
-  /** A name or an address. */
-  readonly host: string;
-  readonly port: number;
-  /** Tries only the host's addresses of this family. */
-  readonly family?: Family | undefined;
-  readonly options?: Partial<TcpOptions>;
-}
-
 /**
  * Connects to a host and port of the stack's network, trying each address of the host in turn.
  *
  * @throws NetError why the last address could not be connected to
  */
-export async function connect(
-  stack: Stack,
-  { host, port, family, options }: ConnectTarget,
-): Promise<ByteConnection> {
-  let failure = new NetError('ENOTFOUND', `"${host}" has no ${family ?? 'IP'} address`);
-  for (const address of await stack.resolve(host)) {
-    if (family !== undefined && address.family !== family) continue;
-    const socket = stack.tcpSocket(address.family);
-    Object.assign(socket.options, options);
-    try {
-      socket.connect({ address, port });
-      await untilReady(socket.settled);
-      if (socket.connection !== undefined) return new StreamsOfSocket(socket, socket.connection);
-      throw socket.error ?? new NetError('ECONNABORTED', 'the stack was closed');
-    } catch (error) {
-      // A closed stack has no other way either.
-      const isOver = socket.state === 'closed';
-      socket.close();
-      if (isOver || !(error instanceof NetError)) throw error;
-      failure = error;
-    }
-  }
-  throw failure;
+export async function connect(stack: Stack, target: ConnectTarget): Promise<ByteConnection> {
+  const socket = await connectSocket(stack, target);
+  return new StreamsOfSocket(socket, socket.connection);
 }
 
 /**

@@ -1,8 +1,8 @@
 import { createServer, type RequestListener } from 'node:http';
 import { Duplex } from 'node:stream';
 import { test } from 'node:test';
-import { socketConstructors } from '../../net/direct-sockets/direct-sockets.ts';
 import { listen, type ByteConnection } from '../../net/direct-sockets/streams.ts';
+import { connectSocket } from '../../net/tcp/connect.ts';
 import { memoryNetwork } from '../../net/testing/placements.ts';
 import { limited, timeout } from '../../net/testing/sockets.ts';
 import { Cookies, type CookieStore } from '../cookies.ts';
@@ -44,14 +44,13 @@ export function gatewayTest(name: string, run: (servers: Servers) => Promise<voi
         return Promise.resolve(void texts.set(name, text));
       },
     });
-    const asking = socketConstructors(() => browser);
     const browser = network.node({ name: 'browser', ip: '10.0.0.99' });
     const start = (): Gateway =>
       new Gateway({
         scope,
         cookies: new Cookies({ persistent: store(saved), session: store(session) }),
         pageScript: '',
-        join: () => asking,
+        join: () => async (origin, signal) => connectSocket(await browser, origin, signal),
         mayRunScripts: ({ host }) => Promise.resolve(host === 'trusted'),
       });
     let gateway = start();

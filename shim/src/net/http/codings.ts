@@ -1,7 +1,7 @@
-/** Decompresses response bodies. Browsers do that for the network's responses, but not for a service worker's. */
-import { ProtocolError, type HttpResponse } from './connection.ts';
-
-type Body = HttpResponse['body'];
+/** Decompresses response bodies. Browsers do that only for the responses of their own network. */
+import { HttpError } from './errors.ts';
+import { listOf, type Field } from './message.ts';
+import type { ByteStream } from './web-streams.ts';
 
 /** The names that `DecompressionStream` has for HTTP's codings. Not every browser has the last two. */
 const formats = new Map([
@@ -16,13 +16,9 @@ const formats = new Map([
 const NO_CODING = /^(|identity|none|binary|[78]bit|utf-?8|(us-)?ascii|iso-8859-\d+|windows-\d+)$/;
 
 /** The content codings and transfer codings of a body, in the order in which they were applied. */
-export function codingsOf(headers: HttpResponse['headers']): string[] {
+export function codingsOf(headers: readonly Field[]): string[] {
   const listed = (wanted: string): string[] =>
-    headers
-      .filter(([name]) => name.toLowerCase() === wanted)
-      .flatMap(([, value]) => value.split(','))
-      .map((coding) => coding.trim().toLowerCase())
-      .filter((coding) => !NO_CODING.test(coding));
+    listOf(headers, wanted).filter((coding) => !NO_CODING.test(coding));
   const transfer = listed('transfer-encoding');
   // The parser has removed this one.
   if (transfer.at(-1) === 'chunked') transfer.pop();
@@ -32,9 +28,9 @@ export function codingsOf(headers: HttpResponse['headers']): string[] {
 /**
  * The body without its codings. An empty body stays empty.
  *
- * @throws ProtocolError for a coding that this browser cannot decode; the body is untouched then
+ * @throws HttpError for a coding that this browser cannot decode; the body is untouched then
  */
-export function decoded(body: Body, codings: readonly string[]): Body {
+export function decoded(body: ByteStream, codings: readonly string[]): ByteStream {
   return codings.map(formatOf).reduceRight(decompressed, body);
 }
 
@@ -45,13 +41,14 @@ function formatOf(coding: string): CompressionFormat {
     new DecompressionStream(format);
     return format;
   } catch {
-    throw new ProtocolError(
-      `it is encoded with “${coding}”, which was not requested and which this browser cannot decode in a service worker`,
+    throw new HttpError(
+      'protocol',
+      `it is encoded with “${coding}”, which was not requested and which this browser cannot decode in JavaScript`,
     );
   }
 }
 
-function decompressed(body: Body, format: CompressionFormat): Body {
+function decompressed(body: ByteStream, format: CompressionFormat): ByteStream {
   const input = body.getReader();
   let output: ReadableStreamDefaultReader<Uint8Array<ArrayBuffer>> | undefined;
   const forward = async (

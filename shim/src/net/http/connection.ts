@@ -1,0 +1,159 @@
+import type { ConnectedSocket } from '../tcp/connect.ts';
+import type { Connection } from '../tcp/connection.ts';
+import { type Body, PIECE_SIZE } from './body.ts';
+import { asError, HttpError, incomplete, stalled } from './errors.ts';
+import { MessageParser, type Head, type HttpEvent } from './parser.ts';
+import { untilAny } from './wait.ts';
+
+/** The end of the peer's stream. */
+const endOfStream = { type: 'closed' } as const;
+
+/** A TCP connection from which HTTP messages are read, one after the other, with backpressure. */
+export class HttpConnection {
+  readonly tcp: Connection;
+  /** Whether bytes have arrived since {@link expect}. */
+  hasAnswered = false;
+  readonly #socket: ConnectedSocket;
+  readonly #reads: 'request' | 'response';
+  readonly #parser: MessageParser;
+  /** Parsed, but not read yet; the next one is the last. */
+  #events: HttpEvent[] = [];
+  #hasEnded = false;
+  #isClosed = false;
+
+  /**
+   * @param socket - it now belongs to this object
+   * @param reads - the kind of the messages that arrive
+   */
+  constructor(socket: ConnectedSocket, reads: 'request' | 'response') {
+    this.tcp = socket.connection;
+    this.#socket = socket;
+    this.#reads = reads;
+    this.#parser = new MessageParser(reads);
+  }
+
+  /** Whether the peer has sent nothing after the last message that was read, not even its end. */
+  get #isIdle(): boolean {
+    return this.#events.length === 0 && this.#parser.isIdle && !this.tcp.readable.ready();
+  }
+
+  /** Prepares for the response to a request with this method. */
+  expect(method: string): void {
+    this.hasAnswered = false;
+    this.#parser.expect(method);
+  }
+
+  /** Waits until the peer sends something, the connection ends, or the timeout is over. */
+  async whileIdle(timeoutMs?: number): Promise<void> {
+    if (this.#isIdle) await untilAny([this.tcp.readable, this.#socket.over], timeoutMs);
+  }
+
+  /**
+   * Reads the head of the next message.
+   *
+   * @returns undefined if the peer has ended the connection instead
+   * @throws HttpError, NetError
+   */
+  async readHead(timeoutMs?: number): Promise<Head | undefined> {
+    let deadline: number | undefined;
+    for (;;) {
+      const event = this.#nextEvent();
+      if (event?.type === 'head') return event.head;
+      if (event !== undefined) {
+        if (this.#parser.isIdle) return undefined;
+        throw incomplete(this.#reads);
+      }
+      deadline ??= performance.now() + (timeoutMs ?? Infinity);
+      if (!(await untilAny([this.tcp.readable, this.#socket.over], deadline - performance.now()))) {
+        throw new HttpError('read-timeout', 'its headers did not arrive in time');
+      }
+    }
+  }
+
+  /**
+   * Writes the body that follows a head into `body`, and ends that. What has already arrived is
+   * there when this function returns its promise.
+   *
+   * @param options - `drains`: whether to read on if the body is cancelled. `timeoutMs`: the longest
+   *   pause of the peer.
+   * @returns whether the message was read to its end
+   */
+  async readBody(
+    body: Body,
+    { drains, timeoutMs }: { readonly drains: boolean; readonly timeoutMs?: number | undefined },
+  ): Promise<boolean> {
+    const arrival = [this.tcp.readable, this.#socket.over, ...(drains ? [] : [body.closed])];
+    try {
+      for (;;) {
+        const event = this.#nextEvent();
+        if (event?.type === 'end') {
+          body.finish(event.trailers);
+          return true;
+        }
+        if (body.isCancelled && !drains) return false;
+        if (event?.type === 'body') {
+          body.write(event.bytes, true);
+          if (body.room === 0) await untilAny([body.writable, this.#socket.over]);
+        } else if (event !== undefined) {
+          throw incomplete(this.#reads);
+        } else if (!(await untilAny(arrival, timeoutMs))) {
+          throw stalled();
+        }
+      }
+    } catch (error) {
+      body.fail(asError(error));
+      return false;
+    }
+  }
+
+  /** Closes the connection. What was sent is still delivered. */
+  close(): void {
+    if (!this.#isClosed) this.#parser.free();
+    this.#isClosed = true;
+    this.#socket.close();
+  }
+
+  /** Resets the connection. */
+  reset(): void {
+    this.tcp.reset('ECONNABORTED');
+    this.close();
+  }
+
+  /**
+   * Half-closes the connection, and closes it when the peer has done so or after the timeout. Closing
+   * with unread bytes would reset it, and the peer might lose the last response (RFC 9112, section 9.6).
+   */
+  async linger(timeoutMs: number): Promise<void> {
+    const { tcp } = this;
+    const deadline = performance.now() + timeoutMs;
+    tcp.shutdownSend();
+    while (await untilAny([tcp.readable, this.#socket.over], deadline - performance.now())) {
+      if (this.#socket.over.ready() || tcp.failed.ready() || tcp.available() < 0) break;
+      tcp.receive(new Uint8Array(tcp.available()));
+      if (performance.now() > deadline) break;
+    }
+    this.close();
+  }
+
+  /** What the peer says next; undefined until it has arrived. */
+  #nextEvent(): Exclude<HttpEvent, { type: 'error' }> | typeof endOfStream | undefined {
+    for (;;) {
+      if (this.#socket.over.ready()) throw new HttpError('aborted', 'it was cancelled');
+      const event = this.#events.pop();
+      if (event?.type === 'error') throw event.error;
+      if (event !== undefined) return event;
+      if (this.#hasEnded) return endOfStream;
+      const available = this.tcp.available();
+      if (available === 0) return undefined;
+      if (available < 0) {
+        this.#hasEnded = true;
+        this.#events = this.#parser.finish().reverse();
+      } else {
+        const chunk = new Uint8Array(Math.min(available, PIECE_SIZE));
+        this.tcp.receive(chunk);
+        this.hasAnswered = true;
+        this.#events = this.#parser.push(chunk).reverse();
+      }
+    }
+  }
+}

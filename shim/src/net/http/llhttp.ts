@@ -1,0 +1,134 @@
+/**
+ * llhttp, the HTTP parser of Node.js, which undici ships as a WebAssembly module. This file is the
+ * binding: memory, callbacks and error texts.
+ */
+import { LLHTTP } from '../../generated/llhttp.ts';
+import { binaryString, bytesOf } from './byte-strings.ts';
+
+/** What the parser finds. The arrays are parts of the input, and a text may come in several. */
+export interface Callbacks {
+  /** @returns whether to go on */
+  onText(what: 'status' | 'name' | 'value', bytes: Uint8Array): boolean;
+  /** @returns whether a body may follow */
+  onHead(head: { status: number; version: string; keepAlive: boolean }): boolean;
+  onBody(bytes: Uint8Array<ArrayBuffer>): void;
+  onEnd(): void;
+}
+
+/** The functions of the module that are used here; pointers and lengths are numbers. */
+interface Exports {
+  readonly memory: WebAssembly.Memory;
+  _initialize(): void;
+  malloc(size: number): number;
+  free(pointer: number): void;
+  llhttp_alloc(type: number): number;
+  llhttp_free(parser: number): void;
+  llhttp_reset(parser: number): void;
+  llhttp_execute(parser: number, data: number, length: number): number;
+  llhttp_finish(parser: number): number;
+  llhttp_get_http_major(parser: number): number;
+  llhttp_get_http_minor(parser: number): number;
+  llhttp_get_error_pos(parser: number): number;
+  llhttp_get_error_reason(parser: number): number;
+  llhttp_set_lenient_optional_cr_before_lf(parser: number, on: number): void;
+}
+
+const parserTypes = { request: 1, response: 2 } as const;
+
+/** The results of llhttp's functions, and of its callbacks. */
+const result = { ok: 0, noBody: 1, paused: 21, failed: -1 } as const;
+
+/** The call of llhttp that is running, with the address of its input in the module's memory. */
+let running: { callbacks: Callbacks; input: Uint8Array<ArrayBuffer>; at: number } | undefined;
+let loaded: Exports | undefined;
+
+function inputAt(at: number, length: number): Uint8Array<ArrayBuffer> {
+  if (running === undefined) throw new Error('llhttp calls back outside of a call');
+  return running.input.subarray(at - running.at, at - running.at + length);
+}
+
+function load(): Exports {
+  if (loaded !== undefined) return loaded;
+  const onText =
+    (what: 'status' | 'name' | 'value') => (_parser: number, at: number, length: number) =>
+      running?.callbacks.onText(what, inputAt(at, length)) === true ? result.ok : result.failed;
+  const { exports } = new WebAssembly.Instance(new WebAssembly.Module(bytesOf(atob(LLHTTP))), {
+    env: {
+      wasm_on_message_begin: () => result.ok,
+      wasm_on_url: () => result.ok,
+      wasm_on_status: onText('status'),
+      wasm_on_header_field: onText('name'),
+      wasm_on_header_value: onText('value'),
+      wasm_on_headers_complete(parser: number, status: number, _upgrade: number, keep: number) {
+        const version = `${llhttp.llhttp_get_http_major(parser)}.${llhttp.llhttp_get_http_minor(parser)}`;
+        const head = { status, version, keepAlive: keep === 1 };
+        return running?.callbacks.onHead(head) === true ? result.ok : result.noBody;
+      },
+      wasm_on_body(_parser: number, at: number, length: number) {
+        running?.callbacks.onBody(inputAt(at, length));
+        return result.ok;
+      },
+      wasm_on_message_complete() {
+        running?.callbacks.onEnd();
+        return result.paused;
+      },
+    },
+  });
+  // cast: the module is pinned, and these are its functions.
+  const llhttp = exports as unknown as Exports;
+  llhttp._initialize();
+  return (loaded = llhttp);
+}
+
+/** One parser of llhttp. It stops at the end of each message, and starts the next one afresh. */
+export class Llhttp {
+  readonly #exports = load();
+  readonly #callbacks: Callbacks;
+  readonly #parser: number;
+
+  constructor(kind: keyof typeof parserTypes, callbacks: Callbacks) {
+    this.#callbacks = callbacks;
+    this.#parser = this.#exports.llhttp_alloc(parserTypes[kind]);
+    // Browsers take a bare line feed for a line's end, and small servers rely on it.
+    if (kind === 'response')
+      this.#exports.llhttp_set_lenient_optional_cr_before_lf(this.#parser, 1);
+  }
+
+  /**
+   * Parses bytes.
+   *
+   * @returns how many of them belong to the current message, or why they are not HTTP
+   */
+  execute(input: Uint8Array<ArrayBuffer>): number | string {
+    const llhttp = this.#exports;
+    const at = llhttp.malloc(input.length);
+    new Uint8Array(llhttp.memory.buffer).set(input, at);
+    running = { callbacks: this.#callbacks, input, at };
+    const status = llhttp.llhttp_execute(this.#parser, at, input.length);
+    running = undefined;
+    llhttp.free(at);
+    if (status === result.ok) return input.length;
+    if (status !== result.paused) return this.#reason();
+    const used = llhttp.llhttp_get_error_pos(this.#parser) - at;
+    llhttp.llhttp_reset(this.#parser);
+    return used;
+  }
+
+  /** Takes the end of the input, which completes a response that has no length. */
+  finish(): void {
+    running = { callbacks: this.#callbacks, input: new Uint8Array(), at: 0 };
+    this.#exports.llhttp_finish(this.#parser);
+    running = undefined;
+  }
+
+  /** Frees the parser, which must not be used afterwards. */
+  free(): void {
+    this.#exports.llhttp_free(this.#parser);
+  }
+
+  #reason(): string {
+    const at = this.#exports.llhttp_get_error_reason(this.#parser);
+    const memory = new Uint8Array(this.#exports.memory.buffer);
+    return at === 0 ? 'unknown error' : binaryString(memory.slice(at, memory.indexOf(0, at)));
+  }
+}
