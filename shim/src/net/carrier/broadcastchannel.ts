@@ -1,4 +1,5 @@
 import type { Carrier, Channel } from './carrier.ts';
+import { returnBuffer } from './spare-buffers.ts';
 
 /** Opens the BroadcastChannel for a channel's name. */
 export type ChannelOpener = (name: string) => BroadcastChannel;
@@ -28,6 +29,8 @@ class BroadcastChannelChannel implements Channel {
 
   post(frame: ArrayBuffer): void {
     this.#channel.postMessage(frame);
+    // The message is a copy.
+    returnBuffer(frame);
   }
 
   close(): void {

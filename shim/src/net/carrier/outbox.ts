@@ -1,5 +1,6 @@
 import { ByteQueue } from '../tcp/byte-queue.ts';
 import { MAX_SEGMENT } from '../frame.ts';
+import { returnBuffer, takeBuffer } from './spare-buffers.ts';
 
 /** From so many bytes on they are kept as frames are sent. */
 const BULK = 64 * 1024;
@@ -59,7 +60,10 @@ export class Outbox {
     }
     into.set(first.subarray(this.#start, this.#start + into.length));
     this.#start += into.length;
-    if (this.#start === (this.#segments.length === 1 ? this.#end : MAX_SEGMENT)) this.#shift();
+    if (this.#start === (this.#segments.length === 1 ? this.#end : MAX_SEGMENT)) {
+      this.#shift();
+      returnBuffer(first.buffer);
+    }
   }
 
   /**
@@ -81,7 +85,7 @@ export class Outbox {
   }
 
   #addSegment(): Uint8Array<ArrayBuffer> {
-    const buffer = new ArrayBuffer(this.headroom + MAX_SEGMENT);
+    const buffer = takeBuffer(this.headroom + MAX_SEGMENT);
     const segment = new Uint8Array(buffer, this.headroom);
     this.#segments.push(segment);
     this.#end = 0;
