@@ -1,9 +1,16 @@
 import type { Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
+import { setImmediate, setTimeout as delay } from 'node:timers/promises';
 import type { Channel } from '../multiplexer.ts';
 
 /** How long a connection may take nothing before what is left for it is given up, in ms. */
 const deliveredWithin = 3000;
+
+let reads: Promise<void> | undefined;
+
+/** Resolves when all sockets that are ready have been read, so that their bytes can travel together. */
+function afterReads(): Promise<void> {
+  return (reads ??= setImmediate().then(() => (reads = undefined)));
+}
 
 /** The two directions of a connection of a network. */
 export type Ends = Pick<Channel, 'readable' | 'writable'>;
@@ -47,6 +54,7 @@ export class Bridges {
     upstream.closed.catch(() => socket.resetAndDestroy());
     try {
       for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
+        await afterReads();
         // cast: the socket has no encoding set, so its chunks are Buffers.
         await upstream.write(chunk as Buffer);
       }
