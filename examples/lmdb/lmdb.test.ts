@@ -45,7 +45,7 @@ async function buildLmdb(): Promise<void> {
 async function diskWith(...directories: string[]): Promise<MemoryStore> {
   const store = new MemoryStore();
   const disk = await openDisk(store);
-  for (const directory of directories) makeDirectories(disk, directory);
+  for (const directory of directories) await makeDirectories(disk, directory);
   await disk.close();
   return store;
 }
@@ -100,7 +100,7 @@ describe('LMDB', () => {
     const store = new MemoryStore();
     const disk = await openDisk(store);
     await writeFile(disk, '/readers', readFileSync(built('readers.wasm')));
-    disk.setPermissions(findInode(disk, '/readers'), 0o755, 0, 0);
+    disk.setPermissions(await findInode(disk, '/readers'), 0o755, 0, 0);
     await disk.close();
     const report = (kind: string, version: number): string => `after ${kind}
 a reader sees version ${version}

@@ -39,7 +39,7 @@ async function committed(medium: MemoryMedium): Promise<string> {
     copy.apply(medium.read(table, undefined).map((record) => ({ kind: 'put', table, ...record })));
   }
   const disk = await openDisk(new MemoryStore(copy));
-  const exists = listTree(disk, '/').length > 1;
+  const exists = (await listTree(disk, '/')).length > 1;
   const text = exists ? new TextDecoder().decode(await readFile(disk, '/file')) : '';
   await disk.close();
   return text;

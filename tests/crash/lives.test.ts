@@ -74,7 +74,7 @@ async function work(
 /** Every block belongs to a file that is there and lies within it, so that no space is lost. */
 async function assertNoLeaks(store: PowerLossStore, disk: Disk): Promise<void> {
   const blocks = new Map<number, number>();
-  for (const { inode } of listTree(disk, '/')) {
+  for (const { inode } of await listTree(disk, '/')) {
     if (inode.type === 'file') blocks.set(inode.ino, Math.ceil(inode.size / disk.blockSize));
   }
   for (const { key } of await store.read('blocks')) {

@@ -1,5 +1,6 @@
 /** The disk: a persistent file tree on a transactional store. It knows nothing of WASI. */
 export { openDisk, viewDisk } from './commit/mount.ts';
+export { openReadOnlyDisk } from './commit/read-only.ts';
 export { Disk, byteLength } from './tree/disk.ts';
 export type { DiskOptions, NewTime } from './tree/disk.ts';
 export type { CommitInfo } from './commit/committer.ts';
@@ -7,6 +8,7 @@ export { DiskError } from './error.ts';
 export type { Errno } from './error.ts';
 export { DirectoryInode, FileInode, SymlinkInode, Timestamp } from './tree/inode.ts';
 export type { Inode, InodeType } from './tree/inode.ts';
+export { whenLoaded } from './tree/loading.ts';
 export { resolve } from './tree/path.ts';
 export type { LastLink, Resolved } from './tree/path.ts';
 export {

@@ -14,6 +14,7 @@ import {
   replaceFile,
   streamOf,
   viewDisk,
+  whenLoaded,
   type DirectoryInode,
   type Disk,
   type ImportOptions,
@@ -118,7 +119,9 @@ export class NamedDisk {
 
   /** Returns the metadata of a path. It does not follow a final symbolic link. */
   stat(path: string): Promise<DiskEntry> {
-    return this.#look('tree', (disk) => entryOf(absolute(path), findInode(disk, path, 'keep')));
+    return this.#look('tree', async (disk) =>
+      entryOf(absolute(path), await findInode(disk, path, 'keep')),
+    );
   }
 
   /**
@@ -128,20 +131,22 @@ export class NamedDisk {
    * @param options.recursive - Also lists subdirectories, each followed by its contents.
    */
   list(path = '/', options: { readonly recursive?: boolean } = {}): Promise<DiskEntry[]> {
-    return this.#look('tree', (disk) => {
-      const top = findInode(disk, path);
+    return this.#look('tree', async (disk) => {
+      const top = await findInode(disk, path);
       if (top.type !== 'directory') throw new DiskError('ENOTDIR', `"${path}" is not a directory`);
       const entries: DiskEntry[] = [];
-      const add = (directory: DirectoryInode, prefix: string): void => {
-        const names = [...directory.entries].sort(([a], [b]) => (a < b ? -1 : 1));
+      const add = async (directory: DirectoryInode, prefix: string): Promise<void> => {
+        const names = [...(await whenLoaded(() => disk.entries(directory)))].sort(([a], [b]) =>
+          a < b ? -1 : 1,
+        );
         for (const [name, inode] of names) {
           entries.push(entryOf(prefix + name, inode));
           if (options.recursive === true && inode.type === 'directory') {
-            add(inode, `${prefix}${name}/`);
+            await add(inode, `${prefix}${name}/`);
           }
         }
       };
-      add(top, `${absolute(path)}/`.replace('//', '/'));
+      await add(top, `${absolute(path)}/`.replace('//', '/'));
       return entries;
     });
   }
@@ -166,10 +171,10 @@ export class NamedDisk {
    * it is read.
    */
   stream(path: string): ReadableStream<Uint8Array> {
-    return this.#stream(path, (disk) => {
-      const file = findInode(disk, path);
+    return this.#stream(path, async function* (disk) {
+      const file = await findInode(disk, path);
       if (file.type !== 'file') throw new DiskError('EISDIR', `"${path}" is not a file`);
-      return readPieces(disk, file);
+      yield* readPieces(disk, file);
     });
   }
 
@@ -185,7 +190,7 @@ export class NamedDisk {
   /** Returns usage statistics. */
   usage(): Promise<DiskUsage> {
     return this.#look('tree', async (disk, snapshot) => {
-      const usage = measure(disk, '/');
+      const usage = await measure(disk, '/');
       // Blocks at the ends of files are short, and those of holes are missing.
       const inBlocks = Math.min(usage.size, (await snapshot.count('blocks')) * disk.blockSize);
       return {
@@ -205,7 +210,10 @@ export class NamedDisk {
    * @returns A short description of each problem, with the file's name if there is one.
    */
   async check(): Promise<string[]> {
-    const fits = await this.#look('tree', (disk) => measure(disk, '/').size <= SNAPSHOT_LIMIT);
+    const fits = await this.#look(
+      'tree',
+      async (disk) => (await measure(disk, '/')).size <= SNAPSHOT_LIMIT,
+    );
     const store = fits ? diskStorage().snapshot(this.#fullName) : ownStore(this.#fullName);
     await store.open();
     try {
@@ -223,7 +231,7 @@ export class NamedDisk {
    */
   write(path: string, data: DiskData): Promise<void> {
     return this.#changes.make(true, async (disk) => {
-      if (path.endsWith('/')) makeDirectories(disk, path);
+      if (path.endsWith('/')) await makeDirectories(disk, path);
       else await replaceFile(disk, path, bytesOf(data));
     });
   }
@@ -240,9 +248,7 @@ export class NamedDisk {
    * @param options.recursive - Also removes a directory with its contents.
    */
   remove(path: string, options: { readonly recursive?: boolean } = {}): Promise<void> {
-    return this.#changes.make(false, (disk) => {
-      removeTree(disk, path, options.recursive === true);
-    });
+    return this.#changes.make(false, (disk) => removeTree(disk, path, options.recursive === true));
   }
 
   /**
@@ -310,7 +316,7 @@ export class NamedDisk {
     return streamOf(
       (async function* () {
         const copy = await look('data', async (disk) => {
-          if (measure(disk, path).size > SNAPSHOT_LIMIT) return undefined;
+          if ((await measure(disk, path)).size > SNAPSHOT_LIMIT) return undefined;
           const pieces: Uint8Array[] = [];
           const copying = async (): Promise<void> => {
             for await (const piece of read(disk)) pieces.push(piece);
@@ -383,12 +389,12 @@ function entryOf(path: string, inode: Inode): DiskEntry {
 }
 
 /** Adds up what is below a path: each file once. */
-function measure(
+async function measure(
   disk: Disk,
   path: string,
-): { files: number; directories: number; size: number; changed: number } {
+): Promise<{ files: number; directories: number; size: number; changed: number }> {
   const total = { files: 0, directories: 0, size: 0, changed: 0 };
-  for (const inode of new Set(listTree(disk, path).map((entry) => entry.inode))) {
+  for (const inode of new Set((await listTree(disk, path)).map((entry) => entry.inode))) {
     if (inode.type === 'directory') total.directories++;
     if (inode.type === 'file') {
       total.files++;

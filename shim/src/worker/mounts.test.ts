@@ -4,7 +4,8 @@ import { findInode, listTree, MemoryStore, openDisk, readFile, type Disk } from 
 import { Mounts } from './mounts.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const names = (disk: Disk): string[] => listTree(disk, '/').map(({ path }) => path);
+const names = async (disk: Disk): Promise<string[]> =>
+  (await listTree(disk, '/')).map(({ path }) => path);
 
 test('files go to the disk that is mounted deepest above them, and come back from there', async () => {
   const [root, outer, inner] = await Promise.all([
@@ -24,8 +25,8 @@ test('files go to the disk that is mounted deepest above them, and come back fro
     '/data/cache/deep/file': bytes('inner'),
     '/database': bytes('a name that only begins alike'),
   });
-  assert.deepEqual(names(root), ['', 'data', 'etc', 'database', 'etc/motd']);
-  assert.deepEqual(names(outer), ['', 'cache', 'file']);
+  assert.deepEqual(await names(root), ['', 'data', 'etc', 'database', 'etc/motd']);
+  assert.deepEqual(await names(outer), ['', 'cache', 'file']);
   assert.equal(new TextDecoder().decode(await readFile(inner, '/deep/file')), 'inner');
   const back = await mounts.read(['/data/cache', '/etc/motd', '/nothing']);
   assert.deepEqual(
@@ -45,7 +46,7 @@ test('programs and scripts become executable', async () => {
   const files = { '/program': bytes('\0asm\r'), '/script': bytes('#!sh'), '/text': bytes('# a') };
   await new Mounts([{ path: '/', disk, readOnly: false }]).write(files);
   assert.deepEqual(
-    Object.keys(files).map((path) => findInode(disk, path).mode),
+    await Promise.all(Object.keys(files).map(async (path) => (await findInode(disk, path)).mode)),
     [0o755, 0o755, 0o644],
   );
 });
@@ -58,7 +59,7 @@ test('nothing is made on a read-only disk', async () => {
     { path: '/mnt', disk, readOnly: false },
   ]);
   await mounts.makeMountPoints();
-  assert.deepEqual(names(root), ['']);
+  assert.deepEqual(await names(root), ['']);
   await mounts.close();
 });
 

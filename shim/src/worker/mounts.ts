@@ -44,10 +44,10 @@ export class Mounts {
    */
   async write(files: Readonly<Record<string, Uint8Array>>): Promise<void> {
     for (const [path, bytes] of Object.entries(files)) {
-      const { disk, below } = this.#find(this.#follow(path));
+      const { disk, below } = this.#find(await this.#follow(path));
       await writeFiles(disk, { [below]: bytes });
       if (!isExecutable(bytes)) continue;
-      const inode = findInode(disk, below);
+      const inode = await findInode(disk, below);
       disk.setPermissions(inode, inode.mode | 0o111, inode.uid, inode.gid);
     }
   }
@@ -59,10 +59,10 @@ export class Mounts {
   async read(paths: readonly string[]): Promise<(readonly [string, Uint8Array])[]> {
     const found: (readonly [string, Uint8Array])[] = [];
     for (const path of paths) {
-      const { disk, below } = this.#find(this.#follow(path));
+      const { disk, below } = this.#find(await this.#follow(path));
       let tree;
       try {
-        tree = listTree(disk, below);
+        tree = await listTree(disk, below);
       } catch (error) {
         if (error instanceof DiskError && error.code === 'ENOENT') continue;
         throw error;
@@ -88,14 +88,14 @@ export class Mounts {
   }
 
   /** The path without its symbolic links, which may lead from one disk to another. */
-  #follow(path: string): string {
+  async #follow(path: string): Promise<string> {
     const rest = path.split('/').reverse();
     let done = '';
     let links = 0;
     for (let name = rest.pop(); name !== undefined; name = rest.pop()) {
       if (name === '' || name === '.') continue;
       const next = name === '..' ? done.replace(/\/[^/]*$/, '') : `${done}/${name}`;
-      const target = this.#targetOf(next);
+      const target = await this.#targetOf(next);
       if (target === undefined) {
         done = next;
         continue;
@@ -111,10 +111,10 @@ export class Mounts {
   }
 
   /** Undefined unless the path names a symbolic link. */
-  #targetOf(path: string): string | undefined {
+  async #targetOf(path: string): Promise<string | undefined> {
     const { disk, below } = this.#find(path);
     try {
-      const inode = findInode(disk, below, 'keep');
+      const inode = await findInode(disk, below, 'keep');
       return inode.type === 'symlink' ? inode.target : undefined;
     } catch (error) {
       // The operation on the whole path reports it.

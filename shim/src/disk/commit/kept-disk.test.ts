@@ -40,7 +40,7 @@ async function check(medium: MemoryMedium): Promise<void> {
 suite('a disk made by an earlier version', () => {
   for (const version of [1]) {
     test(`format ${version} is read, changed and read again`, async () => {
-      const path = join(import.meta.dirname, `testing/kept-disk-${version}.json`);
+      const path = join(import.meta.dirname, `../testing/kept-disk-${version}.json`);
       // Written by `keep`.
       const records = JSON.parse(readFileSync(path, 'utf8')) as KeptRecord[];
       const medium = restore(records);

@@ -4,6 +4,7 @@ import type { Disk } from '../tree/disk.ts';
 import { DiskError } from '../error.ts';
 import { findInode, readPieces } from '../tree/files.ts';
 import type { DirectoryInode, Inode } from '../tree/inode.ts';
+import { whenLoaded } from '../tree/loading.ts';
 import { formatTime } from './time.ts';
 
 /**
@@ -15,18 +16,18 @@ import { formatTime } from './time.ts';
  * Of a damaged disk the archive is whole, too: zeros stand for data that cannot be read, and the stream
  * fails behind its end with EIO, which names the files.
  *
- * @throws DiskError ENOENT and what `resolve` throws; what fails later fails the stream.
+ * The stream also fails with ENOENT and with what `resolve` throws.
  */
 export function exportTar(disk: Disk, path: string): ReadableStream<Uint8Array<ArrayBuffer>> {
-  const inode = findInode(disk, path);
-  const ownName = path.split('/').findLast((name) => name !== '') ?? '';
-  const entries = inode.type === 'directory' ? below(inode, '') : [[ownName, inode] as const];
   const { readable, controller } = createTarPacker();
   /** The first name of each file that has several. */
   const names = new Map<Inode, string>();
   const damaged = new Set<string>();
   const pack = async (): Promise<void> => {
-    for (const [name, inode] of entries) {
+    const top = await findInode(disk, path);
+    const ownName = path.split('/').findLast((name) => name !== '') ?? '';
+    const entries = top.type === 'directory' ? below(disk, top, '') : [[ownName, top] as const];
+    for await (const [name, inode] of entries) {
       const first = names.get(inode);
       const body = controller.add(headerOf(name, inode, first)).getWriter();
       if (inode.type !== 'directory' && inode.nlink > 1) names.set(inode, first ?? name);
@@ -58,10 +59,14 @@ export function exportTar(disk: Disk, path: string): ReadableStream<Uint8Array<A
  * Everything below a directory with its path, each directory followed by what it holds: whoever
  * unpacks the archive in this order can tell when a directory is complete.
  */
-function* below(directory: DirectoryInode, prefix: string): Generator<readonly [string, Inode]> {
-  for (const [name, inode] of directory.entries) {
+async function* below(
+  disk: Disk,
+  directory: DirectoryInode,
+  prefix: string,
+): AsyncGenerator<readonly [string, Inode]> {
+  for (const [name, inode] of await whenLoaded(() => disk.entries(directory))) {
     yield [prefix + name, inode];
-    if (inode.type === 'directory') yield* below(inode, `${prefix}${name}/`);
+    if (inode.type === 'directory') yield* below(disk, inode, `${prefix}${name}/`);
   }
 }
 

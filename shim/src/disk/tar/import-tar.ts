@@ -1,7 +1,8 @@
 import { createTarDecoder, type TarHeader } from 'modern-tar';
 import type { Disk } from '../tree/disk.ts';
 import { DiskError } from '../error.ts';
-import { makeDirectories } from '../tree/files.ts';
+import { createDirectories, findInode } from '../tree/files.ts';
+import { whenLoaded } from '../tree/loading.ts';
 import { gunzipIfNeeded } from './gunzip.ts';
 import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
 import { streamOf } from '../streams.ts';
@@ -77,13 +78,39 @@ export async function importTar(
     // Where this ends early, whoever makes the archive can stop.
     ended.abort();
   }
-  const top = makeDirectories(disk, into);
-  for (const entry of staged) place(disk, top, entry);
-  // Last, since placing an entry changes the times of its directory.
-  for (const { path, header } of staged) {
-    if (header.type !== 'link') setMetadata(disk, find(disk, top, path), header);
-  }
+  await loadDestinations(disk, into, staged);
+  await whenLoaded(() => {
+    const top = createDirectories(disk, into);
+    for (const entry of staged) place(disk, top, entry);
+    // Last, since placing an entry changes the times of its directory.
+    for (const { path, header } of staged) {
+      if (header.type !== 'link') setMetadata(disk, find(disk, top, path), header);
+    }
+  });
   for (const { file } of staged) if (file !== undefined) disk.release(file);
+}
+
+/** Loads all that exists of the entries' paths, so that they can be placed in one turn. */
+async function loadDestinations(
+  disk: Disk,
+  into: string,
+  staged: readonly StagedEntry[],
+): Promise<void> {
+  const top = await findInode(disk, into).catch((error: unknown) => {
+    if (error instanceof DiskError && error.code === 'ENOENT') return undefined;
+    throw error;
+  });
+  const walk = (path: readonly string[]): void => {
+    let inode = top;
+    for (const name of path)
+      inode = inode?.type === 'directory' ? disk.lookup(inode, name) : undefined;
+  };
+  for (const { path, header } of staged) {
+    await whenLoaded(() => {
+      walk(path);
+      if (header.type === 'link') walk(componentsOf(header.linkname ?? '', header.name));
+    });
+  }
 }
 
 /** What a stream gives; its failure is the archive's. */

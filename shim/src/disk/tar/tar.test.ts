@@ -65,7 +65,7 @@ async function exported(disk: Disk, path: string): Promise<Buffer> {
 /** Everything that an archive has to keep of a disk. */
 async function contents(disk: Disk): Promise<unknown[]> {
   const links = new Map<unknown, string>();
-  const entries = listTree(disk, '/').toSorted((a, b) => (a.path < b.path ? -1 : 1));
+  const entries = (await listTree(disk, '/')).toSorted((a, b) => (a.path < b.path ? -1 : 1));
   return Promise.all(
     entries.slice(1).map(async ({ path, inode }) => {
       const { type, mode, uid, gid, modified } = inode;
@@ -113,8 +113,8 @@ suite('tar archives', () => {
     const again = await openDisk(new MemoryStore(), quiet);
     await importTar(again, exportTar(disk, '/directory'), '/some/where');
     assert.deepEqual(
-      listTree(again, '/some/where').map(({ path, inode }) => [path, inode.type]),
-      listTree(disk, '/directory').map(({ path, inode }) => [path, inode.type]),
+      (await listTree(again, '/some/where')).map(({ path, inode }) => [path, inode.type]),
+      (await listTree(disk, '/directory')).map(({ path, inode }) => [path, inode.type]),
     );
     assert.deepEqual(await readFile(again, 'some/where/large'), pattern(3_000_001, 1));
   });

@@ -57,7 +57,7 @@ test('files are written with their parents, replaced, listed and read', async ()
   await writeFile(disk, '/etc/app/config', text('2'));
   assert.deepEqual(await readFile(disk, 'etc/app/config'), text('2'));
   assert.deepEqual(
-    listTree(disk, '/').map(({ path, inode }) => `${path}:${inode.type}`),
+    (await listTree(disk, '/')).map(({ path, inode }) => `${path}:${inode.type}`),
     [
       ':directory',
       'etc:directory',
@@ -68,7 +68,7 @@ test('files are written with their parents, replaced, listed and read', async ()
     ],
   );
   assert.deepEqual(
-    listTree(disk, '/etc/app').map(({ path }) => path),
+    (await listTree(disk, '/etc/app')).map(({ path }) => path),
     ['', 'config'],
   );
   await rejects(() => readFile(disk, '/none'), 'ENOENT');
@@ -485,7 +485,7 @@ test('a damaged disk is read-only, keeps what is whole, and is not changed', asy
       assert.ok(damaged.readOnly);
       await rejects(() => damaged.createFile(damaged.root, 'new'), 'EROFS');
       await rejects(() => writeFile(damaged, 'new', text('x')), 'EROFS');
-      const left = listTree(damaged, '').filter(({ inode }) => inode.type === 'file');
+      const left = (await listTree(damaged, '')).filter(({ inode }) => inode.type === 'file');
       for (const { path } of left) await readFile(damaged, path);
       const lost = 3 - left.length;
       assert.ok(lost <= 2, `${lost} files lost with ${table} ${String(key)}`);

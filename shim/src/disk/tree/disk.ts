@@ -100,6 +100,11 @@ export class Disk extends FileData {
     return inode;
   }
 
+  /** The children of a directory by name. The map is valid until the directory changes. */
+  entries(directory: DirectoryInode): ReadonlyMap<string, Inode> {
+    return directory.entries;
+  }
+
   /**
    * Makes an empty file.
    *

@@ -25,6 +25,8 @@ export interface FileDataParts {
   /** What mounting has found damaged; a disk with damages is read-only. */
   readonly damages: readonly string[];
   readonly now: () => number;
+  /** Where the data is, if not in the store. */
+  readonly source?: (file: FileInode, offset: number, length: number) => Promise<Uint8Array>;
 }
 
 /**
@@ -46,6 +48,7 @@ export abstract class FileData {
   readonly #codec: Codec;
   protected readonly committer: Committer;
   readonly #cache: PageCache;
+  readonly #source: FileDataParts['source'];
   protected readonly now: () => number;
   protected closed: Promise<void> | undefined;
 
@@ -58,6 +61,7 @@ export abstract class FileData {
     this.committer = parts.committer;
     this.#cache = parts.cache;
     this.now = parts.now;
+    this.#source = parts.source;
   }
 
   /** The disk's name. */
@@ -452,6 +456,17 @@ export abstract class FileData {
   }
 
   async #readPages(file: FileInode, first: number, end: number): Promise<void> {
+    if (this.#source !== undefined) {
+      const { blockSize } = this;
+      const offset = first * blockSize;
+      const bytes = await this.#source(file, offset, Math.min(end * blockSize, file.size) - offset);
+      for (let index = end - 1; index >= first; index--) {
+        if (file.pages.has(index)) continue;
+        const at = (index - first) * blockSize;
+        this.#add(file, index).bytes.set(bytes.subarray(at, at + blockSize));
+      }
+      return;
+    }
     const { ino, truncations } = file;
     let records;
     try {

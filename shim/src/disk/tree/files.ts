@@ -1,6 +1,7 @@
 import type { Disk } from './disk.ts';
 import { DiskError } from '../error.ts';
 import type { DirectoryInode, FileInode, Inode } from './inode.ts';
+import { whenLoaded } from './loading.ts';
 import { resolve, type LastLink, type Resolved } from './path.ts';
 
 /** A file, directory or symbolic link found by {@link listTree}. */
@@ -22,8 +23,12 @@ function relative(path: string): string {
  * @param lastLink - what to do about a symbolic link at its end.
  * @throws DiskError ENOENT and what `resolve` throws.
  */
-export function findInode(disk: Disk, path: string, lastLink: LastLink = 'follow'): Inode {
-  const { inode } = resolveFromRoot(disk, relative(path), lastLink);
+export async function findInode(
+  disk: Disk,
+  path: string,
+  lastLink: LastLink = 'follow',
+): Promise<Inode> {
+  const { inode } = await whenLoaded(() => resolveFromRoot(disk, relative(path), lastLink));
   if (inode === undefined) throw missing(path);
   return inode;
 }
@@ -36,8 +41,7 @@ export function findInode(disk: Disk, path: string, lastLink: LastLink = 'follow
  * @throws DiskError EISDIR, ENOTDIR and what `resolve` and `Disk.write` throw.
  */
 export async function writeFile(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
-  const file = makeFile(disk, path);
-  disk.acquire(file);
+  const file = await whenLoaded(() => openFile(disk, path));
   try {
     await disk.truncate(file, 0);
     await disk.write(file, 0, bytes);
@@ -52,7 +56,7 @@ export async function writeFiles(
   files: Readonly<Record<string, Uint8Array>>,
 ): Promise<void> {
   for (const [path, bytes] of Object.entries(files)) {
-    if (path.endsWith('/')) makeDirectories(disk, relative(path));
+    if (path.endsWith('/')) await makeDirectories(disk, relative(path));
     else await writeFile(disk, path, bytes);
   }
 }
@@ -63,7 +67,7 @@ export async function writeFiles(
  * @throws DiskError ENOENT, EISDIR and what `resolve` and `Disk.load` throw.
  */
 export async function readFile(disk: Disk, path: string): Promise<Uint8Array> {
-  const inode = findInode(disk, path);
+  const inode = await findInode(disk, path);
   if (inode.type !== 'file') throw notFile(path);
   return readInode(disk, inode);
 }
@@ -135,13 +139,14 @@ async function loadReadable(
  *
  * @throws DiskError ENOENT and what `resolve` throws.
  */
-export function listTree(disk: Disk, path: string): TreeEntry[] {
-  const entries: TreeEntry[] = [{ path: '', inode: findInode(disk, path) }];
+export async function listTree(disk: Disk, path: string): Promise<TreeEntry[]> {
+  const entries: TreeEntry[] = [{ path: '', inode: await findInode(disk, path) }];
   for (const { path: at, inode: parent } of entries) {
     if (parent.type !== 'directory') continue;
     const prefix = at === '' ? '' : `${at}/`;
     // Appending to the list while walking it visits the children later: breadth first.
-    for (const [name, child] of parent.entries) entries.push({ path: prefix + name, inode: child });
+    for (const [name, child] of await whenLoaded(() => disk.entries(parent)))
+      entries.push({ path: prefix + name, inode: child });
   }
   return entries;
 }
@@ -159,13 +164,15 @@ export async function replaceFile(
 ): Promise<void> {
   const file = disk.createUnnamedFile();
   for await (const bytes of stream) await disk.append(file, bytes);
-  const { inode, directory, name } = resolveNew(disk, path);
-  if (name === undefined || inode?.type === 'directory') throw notFile(path);
-  if (inode !== undefined) {
-    disk.setPermissions(file, inode.mode, inode.uid, inode.gid);
-    disk.unlink(directory, name);
-  }
-  disk.link(file, directory, name);
+  await whenLoaded(() => {
+    const { inode, directory, name } = resolveNew(disk, path);
+    if (name === undefined || inode?.type === 'directory') throw notFile(path);
+    if (inode !== undefined) {
+      disk.setPermissions(file, inode.mode, inode.uid, inode.gid);
+      disk.unlink(directory, name);
+    }
+    disk.link(file, directory, name);
+  });
   disk.release(file);
 }
 
@@ -175,19 +182,24 @@ export async function replaceFile(
  * @param recursive - a directory with all that is below it, which else has to be empty
  * @throws DiskError ENOENT, ENOTEMPTY, EBUSY for the root, EROFS and what `resolve` throws.
  */
-export function removeTree(disk: Disk, path: string, recursive: boolean): void {
-  const { directory, name, inode } = resolveFromRoot(disk, relative(path), 'keep');
+export async function removeTree(disk: Disk, path: string, recursive: boolean): Promise<void> {
+  const { directory, name, inode } = await whenLoaded(() =>
+    resolveFromRoot(disk, relative(path), 'keep'),
+  );
   if (inode === undefined) throw missing(path);
   if (name === undefined) throw new DiskError('EBUSY', `"${path}" cannot be removed`);
+  // Everything is loaded first, so that the tree changes in one turn.
+  if (recursive && inode.type === 'directory') await listTree(disk, path);
   const remove = (parent: DirectoryInode, child: string, target: Inode): void => {
     if (target.type !== 'directory') {
       disk.unlink(parent, child);
       return;
     }
-    if (recursive) for (const [below, entry] of [...target.entries]) remove(target, below, entry);
+    if (recursive)
+      for (const [below, entry] of [...disk.entries(target)]) remove(target, below, entry);
     disk.removeDirectory(parent, child);
   };
-  remove(directory, name, inode);
+  await whenLoaded(() => remove(directory, name, inode));
 }
 
 /**
@@ -195,17 +207,24 @@ export function removeTree(disk: Disk, path: string, recursive: boolean): void {
  *
  * @throws DiskError ENOENT, EBUSY for the root, and what `resolve` and `Disk.rename` throw.
  */
-export function renamePath(disk: Disk, from: string, to: string): void {
-  const source = resolveFromRoot(disk, relative(from), 'keep');
-  const target = resolveFromRoot(disk, relative(to), 'keep');
-  if (source.name === undefined || target.name === undefined) {
-    throw new DiskError('EBUSY', `"${from}" cannot be renamed to "${to}"`);
-  }
-  disk.rename(source.directory, source.name, target.directory, target.name);
+export async function renamePath(disk: Disk, from: string, to: string): Promise<void> {
+  await whenLoaded(() => {
+    const source = resolveFromRoot(disk, relative(from), 'keep');
+    const target = resolveFromRoot(disk, relative(to), 'keep');
+    if (source.name === undefined || target.name === undefined) {
+      throw new DiskError('EBUSY', `"${from}" cannot be renamed to "${to}"`);
+    }
+    disk.rename(source.directory, source.name, target.directory, target.name);
+  });
 }
 
 /** The directory of that path, made with its parents where they are missing. */
-export function makeDirectories(disk: Disk, path: string): DirectoryInode {
+export async function makeDirectories(disk: Disk, path: string): Promise<DirectoryInode> {
+  return whenLoaded(() => createDirectories(disk, path));
+}
+
+/** As {@link makeDirectories}, for use inside `whenLoaded`. */
+export function createDirectories(disk: Disk, path: string): DirectoryInode {
   let made = '';
   let directory = disk.root;
   for (const name of path.split('/')) {
@@ -223,18 +242,20 @@ export function makeDirectories(disk: Disk, path: string): DirectoryInode {
   return directory;
 }
 
-function makeFile(disk: Disk, path: string): FileInode {
+/** Takes a handle on a file, which is created if it is missing. */
+function openFile(disk: Disk, path: string): FileInode {
   const { inode, directory, name } = resolveNew(disk, path);
-  if (inode === undefined && name !== undefined) return disk.createFile(directory, name);
-  if (inode?.type !== 'file') throw notFile(path);
-  return inode;
+  const file = inode === undefined && name !== undefined ? disk.createFile(directory, name) : inode;
+  if (file?.type !== 'file') throw notFile(path);
+  disk.acquire(file);
+  return file;
 }
 
 /** Resolves a path that need not exist; makes the directories on its way. */
 function resolveNew(disk: Disk, path: string): Resolved {
   const own = relative(path);
   const slash = own.lastIndexOf('/');
-  if (slash > 0) makeDirectories(disk, own.slice(0, slash));
+  if (slash > 0) createDirectories(disk, own.slice(0, slash));
   return resolveFromRoot(disk, own, 'follow');
 }
 
