@@ -21,7 +21,6 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { createHash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
@@ -36,7 +35,6 @@ const stamp = join(output, 'sources.json');
 const linkSteps = 'sdk/link';
 const html = 'cli/src/page/index.html';
 const jco = 'node_modules/@bytecodealliance/jco-transpile';
-const preview1Adapter = 'wasi_snapshot_preview1.command.wasm';
 
 /** Whether every source of the last build is unchanged since then. */
 function upToDate() {
@@ -45,19 +43,6 @@ function upToDate() {
   return JSON.parse(readFileSync(stamp, 'utf8')).every(
     (source) => existsSync(source) && statSync(source).mtimeMs < built,
   );
-}
-
-/** What decides how programs are adapted: our own sources for it, and jco's tools. */
-function adapterVersion() {
-  const hash = createHash('sha256');
-  for (const source of ['shim/src/wasi/adapt.ts', 'shim/src/wasi/program.ts']) {
-    hash.update(readFileSync(source));
-  }
-  const { dependencies } = JSON.parse(readFileSync('tools/package.json', 'utf8'));
-  for (const [name, version] of Object.entries(dependencies)) {
-    if (name.startsWith('@bytecodealliance/')) hash.update(`${name}@${version}`);
-  }
-  return hash.digest('hex').slice(0, 16);
 }
 
 /** @type {import('esbuild').BuildOptions} */
@@ -124,7 +109,6 @@ if (!upToDate()) {
       chunkNames: 'chunks/[name]-[hash]',
       define: {
         BACKTAB_VERSION: JSON.stringify(version),
-        BACKTAB_ADAPTER: JSON.stringify(adapterVersion()),
       },
       banner: {
         // CommonJS packages in an ES module bundle call a `require` that has to exist.
@@ -178,7 +162,3 @@ if (!upToDate()) {
     ]),
   );
 }
-
-// The demo alone is set up without the package that has it.
-const adapter = join('node_modules/@bytecodealliance/jco/lib', preview1Adapter);
-if (existsSync(adapter)) copyFileSync(adapter, join(output, preview1Adapter));

@@ -28,8 +28,6 @@ await build({
   format: 'esm',
   target: ['chrome137', 'firefox153', 'safari26'],
   sourcemap: true,
-  // Only what makes preview 1 commands components needs it, which is not for pages.
-  external: ['@bytecodealliance/jco-transpile'],
   logLevel: 'warning',
 });
 // The node's worker must lie beside the module that starts it.

@@ -75,7 +75,7 @@ export const suites: Suite[] = [
     name: 'wasi',
     kind: 'node',
     check: true,
-    needs: ['typescript'],
+    needs: ['typescript', 'page-programs'],
     files: ['shim/src/wasi/**/*.test.ts'],
   },
   {

@@ -38,8 +38,7 @@ const runtime = await build({
   },
   outdir: 'shim/dist',
   plugins: [separateFetch],
-  // It finds its WebAssembly files beside its own modules, so whoever uses it bundles it.
-  external: ['@bytecodealliance/jco-transpile', 'node:*'],
+  external: ['node:*'],
 });
 const worker = await buildWorker('shim/dist', { sourcemap: true, forNode: true });
 const serviceWorker = await buildServiceWorker('shim/dist');

@@ -43,8 +43,3 @@ export function settleDefaultBrowser(): BrowserName {
   }
   return browser;
 }
-
-/** Where prepared programs are kept; it can be removed at any time. */
-export function cacheDirectory(): string {
-  return thisPlatform().cacheDirectory;
-}

@@ -54,7 +54,8 @@ const toolMessages = {
     node: integer,
     /**
      * How the program's parts are to be loaded: `component` has one, a plain component or core module;
-     * `adapted` has the glue module's source and then each core module by its name.
+     * `adapted`, which only earlier releases of the tool send, has the glue module's source and then each
+     * core module by its name.
      */
     program: object({ form: oneOf('component', 'adapted'), parts: list(sizedFile) }),
     files: list(sizedFile),

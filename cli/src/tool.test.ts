@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -300,7 +300,7 @@ suite('the command line', { concurrency: false }, () => {
     }
   });
 
-  test('a preview 1 program is adapted once and runs with its own status', async () => {
+  test('a preview 1 program runs with its own status', async () => {
     // (module (import "wasi_snapshot_preview1" "proc_exit" (func (param i32)))
     //   (memory (export "memory") 1) (func (export "_start") (call 0 (i32.const 33))))
     const module = [
@@ -312,14 +312,7 @@ suite('the command line', { concurrency: false }, () => {
     ];
     const path = join(scratch, 'preview1.wasm');
     writeFileSync(path, Buffer.from(module.join('').replaceAll(' ', ''), 'hex'));
-    const cache = { XDG_CACHE_HOME: join(scratch, 'preview1-cache') };
-    const programs = join(cache.XDG_CACHE_HOME, 'backtab/programs');
-    const entries = () => readdirSync(programs).map((name) => statSync(join(programs, name)).ino);
-    assert.deepEqual(await run([path], cache), { status: 33, signal: null, out: '', err: '' });
-    const made = entries();
-    assert.equal(made.length, 1);
-    assert.deepEqual(await run([path], cache), { status: 33, signal: null, out: '', err: '' });
-    assert.deepEqual(entries(), made);
+    assert.deepEqual(await run([path]), { status: 33, signal: null, out: '', err: '' });
   });
 
   test('up: a node that waits for one that ended is told, and the first bad status counts', async () => {

@@ -11,12 +11,16 @@
 #   gallery       the tools that the gallery is built with: Meson, Autotools, pkg-config and so on
 #   postgres      PostgreSQL's server, for the gallery's tests
 #   webkit        WPE WebKit from Debian sid, with all its libraries, for the suite `webkit`
+#   rust          Rust with the target wasm32-wasip2, tokio and axum, in .toolchain/rust/bin
+#   go            Go, in .toolchain/go/bin
 #   newcomer      what `make newcomer` needs
 
 # sdk/setup.sh sources this file, and prints the comment above as part of its help.
-known+=(tests nats libcxx-tests llhttp mbedtls etcd etcd-server gallery postgres webkit newcomer)
+known+=(tests nats libcxx-tests llhttp mbedtls etcd etcd-server gallery postgres servers webkit rust go newcomer)
 # shellcheck source=/dev/null
 . "$root/tools/setup/downloads.sh"
+# shellcheck source=/dev/null
+. "$root/tools/setup/languages.sh"
 
 need_development_packages() {
   local go
@@ -49,6 +53,10 @@ need_development_packages() {
     need wrk=/usr/bin/wrk
     need_libraries_of nginx memcached
   fi
+  if wants rust; then
+    find_debian_llvm
+    need gcc=/usr/bin/cc patch=/usr/bin/patch "lld-$llvm=/usr/bin/wasm-ld-$llvm"
+  fi
   if wants newcomer; then need debootstrap=/usr/sbin/debootstrap; fi
 }
 
@@ -65,4 +73,6 @@ set_up_development_components() {
     set_up_unpacked memcached memcached
   fi
   if wants webkit; then set_up_webkit; fi
+  if wants rust; then set_up_rust; fi
+  if wants go; then set_up_go; fi
 }

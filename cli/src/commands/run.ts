@@ -78,7 +78,7 @@ export async function run(program: string, args: string[], options: RunOptions):
   const progress = new Progress(process.stderr);
   const description = describe(program, args, options);
   const files = readGuestFiles(options.file, options.dir);
-  const prepared = await prepareProgram(program, progress);
+  const prepared = prepareProgram(program);
   const published = await publishAll(options.publish, options.runtime === 'node');
 
   const isShared = namedDisksOf(description).length > 0 || description.faults === true;

@@ -53,7 +53,7 @@ export async function up(
 
   const programs = new Map<string, PreparedProgram>();
   for (const { path } of cluster.nodes) {
-    if (!programs.has(path)) programs.set(path, await prepareProgram(path, progress));
+    if (!programs.has(path)) programs.set(path, prepareProgram(path));
   }
   const published = new Map<ClusterNode, Published[]>();
   for (const node of cluster.nodes) {

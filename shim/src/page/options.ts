@@ -23,7 +23,7 @@ export interface ConsoleOptions {
 /** The options of {@link spawn}. */
 export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>> {
   /**
-   * The program: the URL of a WASI 0.2 component, its bytes, or the result of `adapt`. In Node.js it
+   * The program: the URL of a WASI component or preview 1 command, its bytes, or the result of `adapt`. In Node.js it
    * can also be a file's path.
    */
   readonly program: URL | string | Uint8Array | AdaptedProgram;

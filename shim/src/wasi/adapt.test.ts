@@ -17,7 +17,7 @@ import {
   storedCommand,
   transpile,
 } from './testing/programs.ts';
-import { fixture, runGuest } from './testing/run-guest.ts';
+import { runGuest, testProgram } from './testing/run-guest.ts';
 
 test('a preview 1 command writes and ends with 0', async () => {
   const program = await adapt(await preview1Command('hello'), loadPreview1Adapter);
@@ -72,32 +72,27 @@ test("programs that were adapted and stored with jco's JavaScript run", async ()
   assert.deepEqual(composed.outcome, { kind: 'exit', status: 1 });
 });
 
-test('what is no program is refused before jco sees it', async () => {
+test('what is no program is refused', async () => {
   await assert.rejects(adapt(new Uint8Array([1, 2, 3]), loadPreview1Adapter), ProgramError);
 });
 
-test('a plain component prints the same adapted as straight', async (t) => {
-  const binary = fixture('rust/sockets.wasm');
-  if (binary === undefined) {
-    t.skip('the folder of fixtures is absent');
-    return;
-  }
-  const straight = await runGuest(binary);
-  const adapted = await runGuest(await adapt(binary, loadPreview1Adapter));
-  assert.equal(straight.stdout, 'refused: Unsupported\n');
+test('a plain component prints the same adapted as straight', async () => {
+  const binary = testProgram('echo');
+  const straight = await runGuest(binary, { stdin: 'unchanged' });
+  const adapted = await runGuest(await adapt(binary), { stdin: 'unchanged' });
+  assert.equal(straight.stdout, 'unchanged');
   assert.deepEqual(adapted, straight);
 });
 
-test('a program with files does the same on its disk, adapted as straight', async (t) => {
-  const binary = fixture('rust/files.wasm');
-  if (binary === undefined) {
-    t.skip('the folder of fixtures is absent');
-    return;
-  }
+test('a program with files does the same on its disk, adapted as straight', async () => {
+  const binary = testProgram('records');
   const twice = async (program: Uint8Array<ArrayBuffer> | AdaptedProgram): Promise<string[]> => {
     const disk = await openDisk(new MemoryStore());
     const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
-    const runs = [await runGuest(program, { filesystem }), await runGuest(program, { filesystem })];
+    const runs = [
+      await runGuest(program, { filesystem, args: ['append', '/log', '2'] }),
+      await runGuest(program, { filesystem, args: ['check', '/log'] }),
+    ];
     await disk.close();
     return runs.map(({ stdout, stderr, outcome }) => {
       assert.deepEqual([outcome, stderr], [{ kind: 'exit', status: 0 }, '']);
@@ -105,19 +100,12 @@ test('a program with files does the same on its disk, adapted as straight', asyn
     });
   };
   const straight = await twice(binary);
-  const rest =
-    'read: term=1 vote=2\nseek: term=7 vote=2\nlen: 6\nrenamed: true\n' +
-    'removed: NotFound\nnames: ["kept.log"]\n';
-  assert.deepEqual(straight, [`kept: nothing yet\n${rest}`, `kept: term=7\n${rest}`]);
+  assert.equal(straight[1], 'intact 2\n');
   assert.deepEqual(await twice(await adapt(binary, loadPreview1Adapter)), straight);
 });
 
-test('a program with sockets serves adapted and calls straight, and the other way round', async (t) => {
-  const straight = fixture('rust/sockets.wasm');
-  if (straight === undefined) {
-    t.skip('no fixtures (BACKTAB_FIXTURES)');
-    return;
-  }
+test('a program with sockets serves adapted and calls straight, and the other way round', async () => {
+  const straight = testProgram('peer');
   const adapted = await adapt(straight, loadPreview1Adapter);
   const carrier = new MemoryCarrier();
   const locks = new MemoryLocks();
@@ -135,11 +123,11 @@ test('a program with sockets serves adapted and calls straight, and the other wa
     // The directory tells of nothing by itself.
     while (serverStack.inspect().listeners.length === 0) await setImmediate();
     const called = await runGuest(client, {
-      args: ['call', 'server:7000', 'either way'],
+      args: ['call', 'server', '7000', '10'],
       sockets: createSockets(clientStack),
     });
-    assert.equal(called.stdout, 'echo: either way\n');
-    assert.equal((await serving).stdout, 'listening 7000\nechoed 10\n');
+    assert.equal(called.stdout, 'sent 10, back 10\n');
+    assert.deepEqual((await serving).outcome, { kind: 'exit', status: 0 });
     await Promise.all([serverStack.close('exit'), clientStack.close('exit')]);
   }
 });

@@ -1,6 +1,6 @@
 /**
- * Converts WASI preview 1 commands into programs that `spawn` accepts, in Node.js or in a page. The
- * converter is loaded on first use.
+ * Checks programs before they are run. `spawn` once needed WASI preview 1 commands converted; it now
+ * takes them as they are, and these functions remain for code that calls them.
  *
  * @packageDocumentation
  */
@@ -9,11 +9,8 @@ import { COMPONENT, examineProgram, ProgramError, type AdaptedProgram } from './
 export { ProgramError };
 export type { AdaptedProgram };
 
-/** The name by which jco's adapter takes the place of preview 1. */
-const PREVIEW_1 = 'wasi_snapshot_preview1';
-
 /**
- * Returns true for a preview 1 command, which needs `adapt`, and false for a component.
+ * Returns true for a preview 1 command, and false for any other program. `spawn` accepts both.
  *
  * @throws ProgramError if the program cannot run in backtab.
  */
@@ -22,39 +19,19 @@ export function needsAdapting(binary: Uint8Array<ArrayBuffer>): boolean {
 }
 
 /**
- * Prepares a program for `spawn`. A preview 1 command is converted to a component, which takes tens
- * of milliseconds, so keep the result. A component is not changed.
+ * Wraps a copy of a program in a value that `spawn` accepts.
  *
  * @param binary - The program.
- * @param loadPreview1Adapter - Returns the bytes of `wasi_snapshot_preview1.command.wasm` from jco.
- *   It is called only for preview 1 commands.
+ * @param loadPreview1Adapter - Never called, because no adapter is needed.
  * @throws ProgramError if the program cannot run in backtab.
  */
-export async function adapt(
+export function adapt(
   binary: Uint8Array<ArrayBuffer>,
-  loadPreview1Adapter: () => Promise<Uint8Array>,
-): Promise<AdaptedProgram> {
-  const component = needsAdapting(binary)
-    ? await toComponent(binary, await loadPreview1Adapter())
-    : binary.slice();
-  return { kind: 'adapted', glue: '', modules: { [COMPONENT]: component } };
-}
-
-async function toComponent(
-  module: Uint8Array<ArrayBuffer>,
-  adapter: Uint8Array,
-): Promise<Uint8Array<ArrayBuffer>> {
-  // Large, and needed only here.
-  const { componentNew } = await import('@bytecodealliance/jco-transpile/wasm-tools');
-  try {
-    return new Uint8Array(await componentNew(module, [[PREVIEW_1, adapter]]));
-  } catch (error) {
-    throw new ProgramError(`the program cannot be converted to a component: ${messageOf(error)}`);
-  }
-}
-
-/** jco's components throw their error strings as payloads. */
-function messageOf(error: unknown): string {
-  if (error instanceof Error && 'payload' in error) return String(error.payload);
-  return error instanceof Error ? error.message : String(error);
+  loadPreview1Adapter?: () => Promise<Uint8Array>,
+): Promise<AdaptedProgram>;
+export function adapt(binary: Uint8Array<ArrayBuffer>): Promise<AdaptedProgram> {
+  return new Promise((resolve) => {
+    examineProgram(binary);
+    resolve({ kind: 'adapted', glue: '', modules: { [COMPONENT]: new Uint8Array(binary) } });
+  });
 }

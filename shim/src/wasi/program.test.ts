@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { examineProgram, loadProgram, ProgramError } from './program.ts';
-import { fixture } from './testing/run-guest.ts';
+import { testProgram } from './testing/run-guest.ts';
 import { makeComponent } from './testing/components.ts';
 import { watCommand } from './testing/wat.ts';
 
@@ -30,12 +30,8 @@ test('what is not WebAssembly is called that', () => {
   }
 });
 
-test('a truncated binary is not valid, wherever it is cut', (t) => {
-  const binary = fixture('rust/files.wasm');
-  if (binary === undefined) {
-    t.skip('the folder of fixtures is absent');
-    return;
-  }
+test('a truncated binary is not valid, wherever it is cut', () => {
+  const binary = testProgram('records');
   for (const length of [9, 100, 10_000, binary.length - 1]) {
     assert.match(refusal(binary.slice(0, length)), /^the program is not (valid WebAssembly|a )/);
   }
@@ -45,12 +41,12 @@ test('a core module that is a WASI 0.2 command runs as it is', async () => {
   assert.deepEqual(examineProgram(await watCommand({ body: '' })), { kind: 'module' });
 });
 
-test('a preview 1 command is to be adapted', async () => {
+test('a preview 1 command runs as it is', async () => {
   const binary = await assemble(`(module
     (import "wasi_snapshot_preview1" "proc_exit" (func (param i32)))
     (memory (export "memory") 1) (func (export "_start")))`);
   assert.deepEqual(examineProgram(binary), { kind: 'preview1' });
-  await assert.rejects(loadProgram(binary), /has to be adapted/);
+  assert.equal((await loadProgram(binary)).kind, 'preview1');
 });
 
 test('of a component that wit-component made, only the main module is instantiated', async () => {
@@ -126,8 +122,26 @@ test('imports that WASI 0.2 does not have are named', async () => {
   );
   assert.equal(
     refusal(await assemble('(module (import "env" "invoke" (func)) (func (export "_start")))')),
-    'the program imports env.invoke, which is not part of WASI 0.2; link the library that defines it',
+    'the program imports env.invoke, which is not part of WASI; link the library that defines it',
   );
+});
+
+test('a module for another host is refused with the import that tells, and a remedy', async () => {
+  for (const [module, name, remedy] of [
+    ['gojs', 'runtime.wasmExit', 'GOOS=wasip1'],
+    ['wbg', '__wbg_log', 'wasm32-wasip2'],
+    ['env', 'emscripten_resize_heap', 'backtab cc'],
+    ['wasi', 'thread-spawn', 'a target without them'],
+    ['wasix_32v1', 'proc_fork', 'wasm32-wasip2'],
+  ] as const) {
+    const message = refusal(
+      await assemble(
+        `(module (import "env" "other" (func)) (import "${module}" "${name}" (func)))`,
+      ),
+    );
+    assert.ok(message.startsWith(`the program imports ${module}.${name}, which `), message);
+    assert.ok(message.includes(remedy), message);
+  }
 });
 
 test('all kinds of imports and types of names are read', async () => {
@@ -148,7 +162,7 @@ test('all kinds of imports and types of names are read', async () => {
         (import "wasi:io/poll@0.2.0" "e" (tag (param i32)))
         (import "last" "f" (func)))`),
     ),
-    'the program imports last.f, which is not part of WASI 0.2; link the library that defines it',
+    'the program imports last.f, which is not part of WASI; link the library that defines it',
   );
 });
 

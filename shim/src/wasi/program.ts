@@ -10,6 +10,7 @@ import { UnsupportedError } from '../abi/read-types.ts';
 import { Shims } from '../abi/shims.ts';
 import { withExportedStart } from '../abi/start-function.ts';
 import { interfaceNames } from '../generated/lowers.ts';
+import { explainImports, isPreview1 } from './imports.ts';
 import { embeddedProgram, PROCESS_INTERFACE } from './processes/image.ts';
 
 /** The program cannot run in backtab. The message says why. */
@@ -27,20 +28,19 @@ export interface AdaptedProgram {
    * instantiates the core modules.
    */
   readonly glue: string;
-  /** The component, or the core modules by the names that `glue` uses. */
+  /** The program, or the core modules by the names that `glue` uses. */
   readonly modules: Readonly<Record<string, Uint8Array<ArrayBuffer>>>;
 }
 
 /** The part of an adapted program that is all of it. */
 export const COMPONENT = 'component';
 
-/** What a program is, and so what has to happen before it can run. */
+/** What a program is. */
 export type ProgramShape =
-  /** A core module that imports WASI 0.2 itself; it runs as it is. */
+  /** A core module that imports WASI 0.2 itself. */
   | { readonly kind: 'module' }
-  /** A component; it runs as it is. */
   | { readonly kind: 'component' }
-  /** `adapt` must make a component of it. */
+  /** A core module that starts at `_start`. */
   | { readonly kind: 'preview1' };
 
 /** A core module, with the bytes from which a trap is explained. */
@@ -71,7 +71,7 @@ export interface ComponentProgram {
 
 /** A program that can be run, any number of times, each in an instance of its own. */
 export type Program =
-  | (CompiledModule & { readonly kind: 'module'; readonly encoding: StringEncoding })
+  | (CompiledModule & { readonly kind: 'module' | 'preview1'; readonly encoding: StringEncoding })
   | ComponentProgram
   | {
       readonly kind: 'adapted';
@@ -80,7 +80,6 @@ export type Program =
       readonly modules: ReadonlyMap<string, WebAssembly.Module>;
     };
 
-const PREVIEW_1 = 'wasi_snapshot_preview1';
 const RUN_EXPORT = /^wasi:cli\/run@0\.2\.\d+#run$/;
 
 /**
@@ -107,7 +106,7 @@ export function examineProgram(binary: Uint8Array<ArrayBuffer>): ProgramShape {
 /**
  * Compiles a program.
  *
- * @throws ProgramError as {@link examineProgram}, and when the program has to be adapted first.
+ * @throws ProgramError as {@link examineProgram}.
  */
 export async function loadProgram(
   source: Uint8Array<ArrayBuffer> | AdaptedProgram,
@@ -128,21 +127,11 @@ export async function loadProgram(
 }
 
 async function loadBinary(binary: Uint8Array<ArrayBuffer>): Promise<Program> {
-  switch (examineProgram(binary).kind) {
-    case 'module':
-      return {
-        kind: 'module',
-        module: await compile(binary),
-        bytes: binary,
-        encoding: embeddedEncoding(binary),
-      };
-    case 'component':
-      return await loadComponent(binary);
-    case 'preview1':
-      throw new ProgramError(
-        'the program is a preview 1 command and has to be adapted; convert it with adapt() from backtab/adapt',
-      );
-  }
+  const { kind } = examineProgram(binary);
+  if (kind === 'component') return await loadComponent(binary);
+  // cast: whatever is no component is a core module.
+  const [, compiled] = await compileModule(outlineOf(binary) as ModuleOutline, binary);
+  return { kind, ...compiled, encoding: embeddedEncoding(binary) };
 }
 
 async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<ComponentProgram> {
@@ -204,29 +193,17 @@ function outlineOf(binary: Uint8Array<ArrayBuffer>): ModuleOutline | ComponentOu
   return outline;
 }
 
-function examineModule(outline: ModuleOutline): ProgramShape {
-  let preview1 = false;
-  for (const { module, name } of outline.imports) {
-    if (module === PREVIEW_1) preview1 = true;
-    else if (module.startsWith('wasi:')) checkImport(module);
-    else
-      throw new ProgramError(
-        `the program imports ${module}.${name}, which is not part of WASI 0.2; link the library that defines it`,
-      );
-  }
-  if (preview1) {
-    if (!outline.exports.includes('_start')) {
-      throw new ProgramError(
-        'the program is not a command: it does not export _start; build it with a main function',
-      );
-    }
-    return { kind: 'preview1' };
-  }
-  if (outline.exports.some((name) => RUN_EXPORT.test(name))) {
-    return { kind: 'module' };
-  }
+function examineModule({ imports, exports }: ModuleOutline): ProgramShape {
+  const foreign = explainImports(imports);
+  if (foreign !== undefined) throw new ProgramError(foreign);
+  for (const { module } of imports) if (!isPreview1(module)) checkImport(module);
+  const usesPreview1 = imports.some(({ module }) => isPreview1(module));
+  if (!usesPreview1 && exports.some((name) => RUN_EXPORT.test(name))) return { kind: 'module' };
+  if (exports.includes('_start')) return { kind: 'preview1' };
   throw new ProgramError(
-    'the core module is not a WASI command: it does not export wasi:cli/run; build it with a main function',
+    usesPreview1
+      ? 'the program is not a command: it does not export _start; build it with a main function'
+      : 'the core module is not a WASI command: it does not export wasi:cli/run; build it with a main function',
   );
 }
 

@@ -18,7 +18,7 @@ import { Stack } from '../net/stack.ts';
 import { timeout } from '../net/testing/sockets.ts';
 import { createSockets } from './sockets.ts';
 import { fromWitSocketAddress, toWitSocketAddress } from './sockets/network.ts';
-import { fixture, runGuest } from './testing/run-guest.ts';
+import { runGuest, testProgram } from './testing/run-guest.ts';
 
 const network = {};
 
@@ -516,24 +516,22 @@ suite('wasi:sockets/ip-name-lookup', { timeout }, () => {
   });
 });
 
-suite('The Rust program sockets', { timeout }, () => {
-  const program = fixture('rust/sockets.wasm');
-  const skip = program === undefined ? 'no fixtures (BACKTAB_FIXTURES)' : false;
+suite('The program peer', { timeout }, () => {
+  const program = testProgram('peer');
   const guest = async (
     stack: Stack | undefined,
     ...args: string[]
   ): Promise<{ stdout: string; status: number | undefined }> => {
-    if (program === undefined) assert.fail('skipped');
     const { stdout, outcome } = await runGuest(program, { args, sockets: createSockets(stack) });
     return { stdout, status: outcome.kind === 'exit' ? outcome.status : undefined };
   };
 
-  test('is refused where nothing listens', { timeout, skip }, async () => {
-    const { stdout, status } = await guest(undefined, 'refused');
-    assert.deepEqual({ stdout, status }, { stdout: 'refused: ConnectionRefused\n', status: 0 });
+  test('is refused where nothing listens', { timeout }, async () => {
+    const { stdout, status } = await guest(undefined, 'refused', '127.0.0.1', '9');
+    assert.deepEqual({ stdout, status }, { stdout: 'ECONNREFUSED\n', status: 0 });
   });
 
-  test('serves and calls between two nodes', { timeout, skip }, async () => {
+  test('serves and calls between two nodes', { timeout }, async () => {
     const carrier = new MemoryCarrier();
     const locks = new MemoryLocks();
     const join = (name: string): Promise<Stack> =>
@@ -544,15 +542,11 @@ suite('The Rust program sockets', { timeout }, () => {
     while (server.inspect().listeners.length === 0) {
       await new Promise((resolve) => void setTimeout(resolve, 1));
     }
-    const text = 'over the network '.repeat(1000);
-    for (const target of ['server:7000', '10.0.0.1:7000']) {
-      const { stdout, status } = await guest(client, 'call', target, text);
-      assert.deepEqual({ stdout, status }, { stdout: `echo: ${text}\n`, status: 0 });
+    for (const host of ['server', '10.0.0.1']) {
+      const { stdout, status } = await guest(client, 'call', host, '7000', '17000');
+      assert.deepEqual({ stdout, status }, { stdout: 'sent 17000, back 17000\n', status: 0 });
     }
-    const { stdout, status } = await serving;
-    const { length } = text;
-    const expected = `listening 7000\nechoed ${length}\nechoed ${length}\n`;
-    assert.deepEqual({ stdout, status }, { stdout: expected, status: 0 });
+    assert.equal((await serving).status, 0);
     await Promise.all([server.close('exit'), client.close('exit')]);
   });
 });

@@ -74,6 +74,6 @@ export class ProgramTracer {
 
 function modulesOf(program: Program): WebAssembly.Module[] {
   if (program.kind === 'adapted') return [];
-  const compiled = program.kind === 'module' ? [program] : [...program.modules.values()];
+  const compiled = program.kind === 'component' ? [...program.modules.values()] : [program];
   return compiled.map(({ module }) => module);
 }

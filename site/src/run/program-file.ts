@@ -33,13 +33,11 @@ export async function readProgram(file: File): Promise<Uint8Array<ArrayBuffer>> 
   if (other !== undefined) refuse(`it is ${other[1]}. ${COMPILE}`);
   if (start !== '\0asm') refuse(`it is not a WebAssembly file. ${COMPILE}`);
   try {
-    if (needsAdapting(bytes)) {
-      refuse(`it is a WASI preview 1 command. Run it with: ./backtab run ${name}`);
-    }
+    // Throws for a program that cannot run.
+    needsAdapting(bytes);
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    if (message.startsWith(name)) throw error;
-    refuse(`${message}. ${COMPILE}`);
+    refuse(`${message}.`);
   }
   return bytes;
 }

@@ -1,5 +1,4 @@
 /** The steps of the README and the pages on the APIs and libraries. */
-import { preview1Command } from '../../../shim/src/wasi/testing/programs.ts';
 import { hello, joined, prints, serveNats, servesTheRest, type Steps } from './common.ts';
 
 export const start: Steps = {
@@ -10,12 +9,6 @@ export const start: Steps = {
   },
   'docs/guide/processes.md': { './backtab cc': prints(/^total: 6$/m) },
   'docs/guide/raft.md': { 'g++ -std=c++20': prints(/^1: hello\n2: hello\n3: hello\n$/) },
-  'docs/reference/page-api.md': {
-    'npx jco': async (shell, text) => {
-      shell.write('old.wasm', await preview1Command('hello'));
-      await shell.run(`${text}./backtab run component.wasm`, hello);
-    },
-  },
   'docs/reference/tool-api.md': {
     'node check.mjs': prints(/^nodes\[0\]\.disk: expected a name \(1 to 63 characters/),
     'node echo.mjs': async (shell, text) => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, existsSync, globSync, readFileSync } from 'node:fs';
+import { appendFileSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { killTree } from '../../../site/process-tree.ts';
 import { testIn } from '../support/alike.ts';
 import { isLong } from '../../support/settings.ts';
 import { browserProcess } from '../support/browser-process.ts';
-import { fixtures, wasmProgram, type Tool } from '../support/tool.ts';
+import { wasmProgram, type Tool } from '../support/tool.ts';
 
 const KILL_ROUNDS = 3;
 
@@ -15,25 +15,11 @@ export function testDisks(tool: Tool): void {
   const records = wasmProgram('records');
   const testAlike = testIn(tool.browser);
 
-  testAlike('a Rust program reads on its second run what its first kept', async (t) => {
-    const program = join(fixtures, 'rust/files.wasm');
-    if (!existsSync(program)) {
-      t.skip(`${program} is absent`);
-      return;
-    }
-    const rest = [
-      'read: term=1 vote=2',
-      'seek: term=7 vote=2',
-      'len: 6',
-      'renamed: true',
-      'removed: NotFound',
-      'names: ["kept.log"]',
-      '',
-    ].join('\n');
-    const first = await tool.run(['--disk', 'rust-files', program]);
-    assert.deepEqual([first.stderr, first.stdout], ['', `kept: nothing yet\n${rest}`]);
-    const second = await tool.run(['--disk', 'rust-files', program]);
-    assert.deepEqual([second.stderr, second.stdout], ['', `kept: term=7\n${rest}`]);
+  testAlike('a program reads on its second run what its first kept', async () => {
+    const first = await tool.run(['--disk', 'two-runs', records, 'append', '/log', '3']);
+    assert.deepEqual([first.stderr, first.status], ['', 0]);
+    const second = await tool.run(['--disk', 'two-runs', records, 'check', '/log']);
+    assert.deepEqual([second.stderr, second.stdout], ['', 'intact 3\n']);
   });
 
   test('two nodes that ask for one disk: the second gets one clear sentence', async () => {

@@ -1,43 +1,26 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { choosePort } from '../../../cli/src/host/profile.ts';
 import { testIn } from '../support/alike.ts';
-import { fixtures, root, Running, wasmProgram, type Tool } from '../support/tool.ts';
+import { root, Running, wasmProgram, type Tool } from '../support/tool.ts';
 
 /** Nodes that talk to each other, each in a tab of its own unless said otherwise. */
 export function testNetworks(tool: Tool): void {
   const peer = wasmProgram('peer');
   const testAlike = testIn(tool.browser);
 
-  testAlike('Rust programs talk across two tabs', async (t) => {
-    const program = join(fixtures, 'rust/sockets.wasm');
-    if (!existsSync(program)) {
-      t.skip(`${program} is absent`);
-      return;
-    }
-    const server = tool.start([
-      '--network',
-      'rust',
-      '--name',
-      'server',
-      program,
-      'serve',
-      '80',
-      '2',
-    ]);
-    await server.printed(/listening 80/);
-    for (const text of ['first call', 'second call']) {
-      const call = await tool.run(['--network', 'rust', program, 'call', 'server:80', text]);
-      assert.deepEqual([call.status, call.stdout, call.stderr], [0, `echo: ${text}\n`, '']);
-    }
-    const served = await server.finished;
-    assert.deepEqual([served.status, served.stdout], [0, 'listening 80\nechoed 10\nechoed 11\n']);
-    const refused = await tool.run(['--network', 'rust', program]);
-    assert.equal(refused.stdout, 'refused: ConnectionRefused\n');
+  testAlike('programs talk across two tabs, and are refused where nothing listens', async () => {
+    const server = tool.start(['--network', 'talk', '--name', 'server', peer, 'serve', '80', '1']);
+    await server.printed(/listening/);
+    const call = await tool.run(['--network', 'talk', peer, 'call', 'server', '80', '10']);
+    assert.deepEqual([call.status, call.stdout, call.stderr], [0, 'sent 10, back 10\n', '']);
+    assert.equal((await server.finished).status, 0);
+    const refused = await tool.run(['--network', 'talk', peer, 'refused', '127.0.0.1', '80']);
+    assert.equal(refused.stdout, 'ECONNREFUSED\n');
   });
 
   test('4 MiB go both ways at once, over two connections in turn', async () => {

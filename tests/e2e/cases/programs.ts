@@ -56,7 +56,7 @@ export function testPrograms(tool: Tool): void {
     assert.equal(stderr, '1048576 bytes\n');
   });
 
-  testAlike('a preview 1 command is adapted, writes and ends with its own status', async () => {
+  testAlike('a preview 1 command writes and ends with its own status', async () => {
     const program = await parse(`(module
       (import "wasi_snapshot_preview1" "fd_write"
         (func $write (param i32 i32 i32 i32) (result i32)))

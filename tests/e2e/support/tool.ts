@@ -17,9 +17,6 @@ export const wasmProgram = (name: string): string =>
 export const nativeProgram = (name: string): string =>
   join(root, 'build/native/tests/programs', name);
 
-/** Where the ready-made programs lie, or undefined when they are absent. */
-export const fixtures = process.env['BACKTAB_FIXTURES'] ?? resolve(root, '../shared/fixtures');
-
 /** What a finished process left. */
 export interface Finished {
   readonly status: number | null;

@@ -3,6 +3,7 @@ import { GuestMemory, type Realloc } from '../../abi/guest-memory.ts';
 import { HandleTable } from '../../abi/handles.ts';
 import { browserProblem } from '../../abi/browser-problem.ts';
 import { withoutVersion, type StringEncoding } from '../../abi/link.ts';
+import { START_EXPORT } from '../../abi/start-function.ts';
 import { makeTrampolines, type Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { reportTrap } from '../../abi/trap-report.ts';
@@ -10,7 +11,10 @@ import type { ExitInterface } from '../../generated/cli.ts';
 import { lowerAll, resourceKinds } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
 import { ComponentInstance, InstantiationError } from './component-instance.ts';
+import { explainImport, isPreview1, PREVIEW_1 } from '../imports.ts';
 import { createIo } from '../io.ts';
+import { loadLayer } from '../layers.ts';
+import type { Preview1 } from '../p1/index.ts';
 import { ProcessHost } from '../processes/host.ts';
 import {
   ProgramError,
@@ -83,6 +87,7 @@ class Run {
   #reportExit: (outcome: Outcome | Promise<Outcome>) => void = () => undefined;
   /** A component, the only kind of program that has threads. */
   #component: ComponentInstance | undefined;
+  #preview1: Preview1 | undefined;
   readonly #instances: CoreInstance[] = [];
   readonly #tracer: ProgramTracer | undefined;
 
@@ -106,15 +111,16 @@ class Run {
   }
 
   async run(program: Program): Promise<Outcome> {
-    const main =
-      program.kind === 'component'
-        ? this.#prepareComponent(program)
-        : await this.#prepareModules(program);
     try {
+      const main =
+        program.kind === 'component'
+          ? this.#prepareComponent(program)
+          : await this.#prepareModules(program);
       return await Promise.race([this.#exited, this.#call(main)]);
     } finally {
       this.#component?.end();
       this.#tracer?.end();
+      this.#preview1?.close();
       for (const { handles } of this.#guests) handles.dropAll();
     }
   }
@@ -173,15 +179,21 @@ class Run {
   ): Promise<() => Promise<unknown>> {
     const guest = new Guest(new HandleTable(resourceKinds));
     this.#guests = [guest];
+    if (program.kind === 'preview1') {
+      this.#preview1 = new (await loadLayer('p1')).Preview1(this.#world);
+    }
     const instances =
-      program.kind === 'module'
-        ? [await this.#instantiate(guest, program.module, {}, program.encoding)]
-        : await this.#instantiateAdapted(guest, program);
-    if (program.kind === 'module') {
+      program.kind === 'adapted'
+        ? await this.#instantiateAdapted(guest, program)
+        : [await this.#instantiate(guest, program.module, {}, program.encoding)];
+    if (program.kind !== 'adapted') {
       for (const { exports } of instances) this.#instantiated({ bytes: program.bytes, exports });
     }
+    const isPreview1Command = program.kind === 'preview1';
     const main = instances.flatMap((instance) =>
-      Object.entries(instance.exports).filter(([name]) => RUN_EXPORT.test(name)),
+      Object.entries(instance.exports).filter(([name]) =>
+        isPreview1Command ? name === '_start' : RUN_EXPORT.test(name),
+      ),
     )[0]?.[1];
     if (typeof main !== 'function')
       throw new ProgramError(
@@ -189,9 +201,13 @@ class Run {
       );
     return async () => {
       for (const { exports } of instances) {
-        if (typeof exports._initialize === 'function') await promising(exports._initialize)();
+        for (const name of isPreview1Command ? [START_EXPORT] : [START_EXPORT, '_initialize']) {
+          const initialize = exports[name];
+          if (typeof initialize === 'function') await promising(initialize)();
+        }
       }
-      return await promising(main)();
+      const result = await promising(main)();
+      return isPreview1Command ? 0 : result;
     };
   }
 
@@ -261,11 +277,15 @@ class Run {
     const imports: CoreImports = {};
     for (const { module: from, name } of WebAssembly.Module.imports(module)) {
       const value = functions.get(importKey(from, name)) ?? others[from]?.[name];
-      if (value === undefined)
-        throw new ProgramError(`nothing provides the import ${from} ${name}`);
+      if (value === undefined) throw new ProgramError(explainImport(from, name));
       (imports[from] ??= {})[name] = value;
     }
-    const instance = await WebAssembly.instantiate(module, imports);
+    const instance = await WebAssembly.instantiate(module, imports).catch((error: unknown) => {
+      if (!(error instanceof WebAssembly.LinkError)) throw error;
+      throw new ProgramError(
+        `an import of the program has another type than in WASI (${error.message}); rebuild it with a current toolchain`,
+      );
+    });
     const { exports } = instance;
     const linear = others.env?.memory ?? exports.memory;
     const realloc = exports.cabi_import_realloc ?? exports.cabi_realloc;
@@ -280,10 +300,14 @@ class Run {
   #wantedLowers(guest: Guest, module: WebAssembly.Module, memory: GuestMemory): Map<string, Lower> {
     const wanted = new Map<string, Lower>();
     let lowers: Map<string, Lower> | undefined;
+    const ofPreview1 = new Map(
+      this.#preview1?.lowers(guest, memory) ?? [[PROC_EXIT, this.#procExit(guest)]],
+    );
     for (const { module: from, name } of WebAssembly.Module.imports(module)) {
       const key = importKey(from, name);
-      if (key === PROC_EXIT) {
-        wanted.set(key, this.#procExit(guest));
+      if (isPreview1(from)) {
+        const lower = ofPreview1.get(key);
+        if (lower !== undefined) wanted.set(key, lower);
       } else if (from.startsWith('wasi:')) {
         lowers ??= lowerAll(guest, memory, this.#world);
         const lower = lowers.get(key);
@@ -299,8 +323,8 @@ class Run {
   }
 
   /**
-   * Preview 1's proc_exit. The adapter knows only success and failure, so the call is taken before
-   * it gets there and the whole status survives.
+   * The proc_exit of a component that has preview 1's adapter inside. That knows only success and
+   * failure, so the call is taken before it gets there and the whole status survives.
    */
   #procExit(guest: Guest): Lower {
     return {
@@ -317,7 +341,7 @@ function importKey(module: string, name: string): string {
   return `${withoutVersion(module)}#${name}`;
 }
 
-const PROC_EXIT = 'wasi_snapshot_preview1#proc_exit';
+const PROC_EXIT = `${PREVIEW_1}#proc_exit`;
 
 function promising(fn: CallableFunction): (...args: unknown[]) => Promise<unknown> {
   // Exported functions take any arguments; this narrows only the static type.

@@ -19,6 +19,11 @@ export function hashWithMode(id: number, mode: number): bigint {
   return HASH_MARK | BigInt(mode * MODES + id);
 }
 
+/** The number below 65,536 in the upper half of a metadata hash, which tells mounts apart. */
+export function mountInHash(upper: bigint): bigint {
+  return BigInt.asUintN(16, upper);
+}
+
 /** The mode that advice about these bytes is meant to set, or undefined when it is advice. */
 export function modeInAdvice(offset: number, length: number): number | undefined {
   const mode = offset - MODE_ADVICE_OFFSET;

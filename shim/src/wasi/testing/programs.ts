@@ -1,4 +1,4 @@
-/** Small programs of the shapes that have to be adapted, for tests. */
+/** Small programs that are not plain components, for tests. */
 import { readFile } from 'node:fs/promises';
 import { preview1AdapterCommandPath } from '@bytecodealliance/jco';
 import { $init, generate } from '@bytecodealliance/jco-transpile/component';
@@ -6,7 +6,7 @@ import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
 import type { AdaptedProgram } from '../program.ts';
 import { compose, makeComponent } from './components.ts';
 
-/** What `adapt` needs for preview 1 commands. */
+/** jco's adapter, which components of other toolchains have inside. */
 export const loadPreview1Adapter = async (): Promise<Uint8Array> =>
   new Uint8Array(await readFile(preview1AdapterCommandPath()));
 

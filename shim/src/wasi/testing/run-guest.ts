@@ -81,16 +81,10 @@ export async function runGuest(
   return { stdout: stdout.text(), stderr: stderr.text(), stdoutBytes: stdout.bytes(), outcome };
 }
 
-/** The path of a fixture, or `undefined` where the folder of fixtures is absent. */
-export function fixture(name: string): Uint8Array<ArrayBuffer> | undefined {
-  const folder =
-    process.env.BACKTAB_FIXTURES ?? join(import.meta.dirname, '../../../../../shared/fixtures');
-  try {
-    return new Uint8Array(readFileSync(join(folder, name)));
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw error;
-  }
+/** One of the programs in tests/programs, which `make wasm` builds. */
+export function testProgram(name: string): Uint8Array<ArrayBuffer> {
+  const folder = join(import.meta.dirname, '../../../../build/wasm/tests/programs');
+  return new Uint8Array(readFileSync(join(folder, `${name}.wasm`)));
 }
 
 const always: Readiness = {
