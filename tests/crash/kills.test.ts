@@ -19,7 +19,7 @@ import { Random } from '../../shim/src/disk/testing/random.ts';
 import { KillableBrowser } from '../support/killable-browser.ts';
 import type { TabProgram, Victim } from '../support/killable-browser.ts';
 import { browserSetting, numberSetting, roundsSetting } from '../support/settings.ts';
-import { settleLog, wasLogged } from '../support/settled-log.ts';
+import { settleLog, sizeOfLogs } from '../support/settled-log.ts';
 
 const name = browserSetting();
 /** Once for each victim, or more often; Firefox takes several times as long to start. */
@@ -90,8 +90,9 @@ test(`${name}: nothing acknowledged is lost over ${rounds} kills, seed ${firstSe
   await program.kill('worker');
   const last = await startOn('opfs', 'run', '/', `${firstSeed}`);
   await last.printed(/(synced \d+\n){5}/);
-  // A file that is being written to cannot be read.
   await last.kill('worker');
   const looking = await browser.open();
-  assert.ok(await wasLogged(looking, 'crash'), 'no node has used its log');
+  assert.ok((await sizeOfLogs(looking)) > 0, 'no node has used its log');
+  assert.equal((await (await start('list', '/')).ended).status, 0);
+  assert.equal(await sizeOfLogs(looking), 0);
 });

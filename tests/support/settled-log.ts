@@ -1,42 +1,32 @@
 import type { Page } from 'puppeteer-core';
-import { areaOf, encodeHeader } from '../../shim/src/disk/store/logged/format.ts';
+import { LOG_DIRECTORY } from '../../shim/src/disk/store/logged/opfs.ts';
 
 /**
- * Gives a disk the file of its log, made long ago: a node with `storage: 'opfs'` relies on it only a
- * minute after it was made.
+ * Adds a file that was created long ago to the origin's pool of write-ahead logs. In Chromium, a node
+ * with `storage: 'opfs'` relies on a file only a minute after it was created.
  *
- * @param disk - its name, in the network `default` unless that is named before a slash
+ * @param disk - the disk that the file is meant for, which only makes its name unique
  */
 export async function settleLog(page: Page, disk: string): Promise<void> {
   await page.evaluate(
-    async (file, header) => {
+    async (directory, file) => {
       const root = await navigator.storage.getDirectory();
-      const logs = await root.getDirectoryHandle('backtab-1-logs', { create: true });
-      const log = await logs.getFileHandle(file, { create: true });
-      const writable = await log.createWritable();
-      await writable.write(new Uint8Array(header));
-      await writable.close();
+      const logs = await root.getDirectoryHandle(directory, { create: true });
+      await logs.getFileHandle(file, { create: true });
     },
-    fileOf(disk),
-    [...encodeHeader(1)],
+    LOG_DIRECTORY,
+    `1-${disk.replace('/', '_')}`,
   );
 }
 
-/** Whether a disk's log has ever been written to: its file has its whole size before that. */
-export function wasLogged(page: Page, disk: string): Promise<boolean> {
-  return page.evaluate(
-    async (file, at) => {
-      const root = await navigator.storage.getDirectory();
-      const logs = await root.getDirectoryHandle('backtab-1-logs');
-      const log = await (await logs.getFileHandle(file)).getFile();
-      const length = new Uint8Array(await log.slice(at, at + 4).arrayBuffer());
-      return length.some((byte) => byte !== 0);
-    },
-    fileOf(disk),
-    areaOf(0),
-  );
-}
-
-function fileOf(disk: string): string {
-  return encodeURIComponent(disk.includes('/') ? disk : `default/${disk}`);
+/** The size of the origin's logs in bytes. A log is empty unless its node runs or was killed. */
+export function sizeOfLogs(page: Page): Promise<number> {
+  return page.evaluate(async (directory) => {
+    const logs = await (await navigator.storage.getDirectory()).getDirectoryHandle(directory);
+    let size = 0;
+    for await (const name of logs.keys()) {
+      size += (await (await logs.getFileHandle(name)).getFile()).size;
+    }
+    return size;
+  }, LOG_DIRECTORY);
 }

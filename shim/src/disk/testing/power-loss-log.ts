@@ -1,100 +1,209 @@
-import type { LogFile, LogPlace } from '../store/logged/log-place.ts';
+import { HEADER_SIZE } from '../store/logged/format.ts';
+import type { LogDirectory, LogFile, LogPlace } from '../store/logged/log-place.ts';
 import type { Random } from './random.ts';
 
 /** What a power loss may tear a write at. */
 const SECTOR = 512;
 
-interface Write {
-  readonly at: number;
-  readonly bytes: Uint8Array;
+type Change = { readonly at: number; readonly bytes: Uint8Array } | { readonly size: number };
+
+interface StoredFile {
+  readonly createdMs: number;
+  /** Never changed in place, so devices share it. */
+  flushed: Uint8Array;
+  changes: Change[];
+  isOpen: boolean;
 }
 
 /**
- * The log of one disk on a device that loses power. What was flushed is there; of what was written since
- * any part may be, sector by sector, whatever came first.
+ * An origin's logs on a device that loses power. What was flushed is there. Of later changes, any
+ * may be, sector by sector. A file that is less than a minute old may be missing altogether.
  */
 export class PowerLossLog implements LogPlace {
-  /** How probable it is that a write finds no space, in percent. */
+  readonly settlingSeconds = 60;
+  readonly logs = new Directory(this);
+  readonly legacyLogs = new Directory(this);
+  readonly random: Random;
+  /** How probable it is that a change or a flush finds no space, in percent. */
   fullPercent = 0;
+  /** Whether open files cannot be read, as in Chromium while they change. */
+  isUnreadableWhileOpen = false;
+  /** How often a record was written at the start of a log that had records. */
+  wraps = 0;
   /** Called at each instant worth losing power at. */
   oninstant: (() => void) | undefined;
-  readonly #random: Random;
-  #flushed: Uint8Array | undefined;
-  #writes: Write[] = [];
-  #isOpen = false;
+  #nowMs = 1_700_000_000_000;
+  readonly #owners = new Map<string, () => Promise<boolean>>();
 
-  constructor(random: Random, flushed?: Uint8Array) {
-    this.#random = random;
-    this.#flushed = flushed;
+  constructor(random: Random) {
+    this.random = random;
+  }
+
+  /** The simulated clock. */
+  readonly now = (): number => this.#nowMs;
+
+  /** The size of all files. */
+  get usedBytes(): number {
+    const files = [...this.logs.files.values(), ...this.legacyLogs.files.values()];
+    return files.reduce((sum, file) => sum + contentsOf(file).length, 0);
+  }
+
+  /** Advances the clock. */
+  wait(seconds: number): void {
+    this.#nowMs += seconds * 1000;
   }
 
   /** The device as it may be when power comes back. */
   after(): PowerLossLog {
-    if (this.#flushed === undefined) return new PowerLossLog(this.#random);
-    const sectors = this.#writes.flatMap(({ at, bytes }) =>
-      Array.from({ length: Math.ceil(bytes.length / SECTOR) }, (_, i) => ({
-        at: at + i * SECTOR,
-        bytes: bytes.subarray(i * SECTOR, (i + 1) * SECTOR),
-      })),
-    );
-    const all = this.#random.below(3);
-    const left = sectors.filter(() => all === 0 || (all === 1 && this.#random.below(2) === 0));
-    return new PowerLossLog(this.#random, written(this.#flushed, left));
-  }
-
-  /** The device when its owner was killed: all that was written is there, and nobody has it open. */
-  afterKill(): PowerLossLog {
-    return new PowerLossLog(this.#random, this.#flushed && this.#current());
-  }
-
-  open(): Promise<LogFile | undefined> {
-    if (this.#isOpen) return Promise.resolve(undefined);
-    this.#isOpen = true;
-    this.#flushed ??= new Uint8Array(0);
-    return Promise.resolve({
-      // As if it was full: what is filled up has no part in what is tested.
-      getSize: () => Infinity,
-      read: (into, { at }) => {
-        const found = this.#current().subarray(at, at + into.length);
-        into.set(found);
-        return found.length;
-      },
-      write: (bytes, { at }) => {
-        const isFull = this.#random.below(100) < this.fullPercent;
-        const part = isFull ? bytes.subarray(0, this.#random.below(bytes.length)) : bytes;
-        this.#writes.push({ at, bytes: part.slice() });
-        this.oninstant?.();
-        return part.length;
-      },
-      flush: () => {
-        this.#flushed = this.#current();
-        this.#writes = [];
-        this.oninstant?.();
-      },
-      close: () => void (this.#isOpen = false),
+    const { random } = this;
+    return this.#copy((file) => {
+      const isYoung = this.#nowMs - file.createdMs < this.settlingSeconds * 1000;
+      if (isYoung && random.below(2) === 0) return undefined;
+      const all = random.below(3);
+      const survives = (): boolean => all === 0 || (all === 1 && random.below(2) === 0);
+      return contentsOf({ ...file, changes: file.changes.flatMap(sectorsOf).filter(survives) });
     });
   }
 
-  read(): Promise<Uint8Array | undefined> {
-    return Promise.resolve(this.#flushed === undefined ? undefined : this.#current());
+  /** The device when its owners were killed: everything is there, and no file is open. */
+  afterKill(): PowerLossLog {
+    return this.#copy(contentsOf);
   }
 
-  remove(): Promise<void> {
-    this.#flushed = undefined;
-    this.#writes = [];
+  syncNames(): Promise<void> {
     return Promise.resolve();
   }
 
-  #current(): Uint8Array {
-    return written(this.#flushed ?? new Uint8Array(0), this.#writes);
+  requestDrain(disk: string): Promise<boolean> {
+    return this.#owners.get(disk)?.() ?? Promise.resolve(false);
+  }
+
+  serveDrainRequests(disk: string, drain: () => Promise<boolean>): () => void {
+    this.#owners.set(disk, drain);
+    return () => this.#owners.delete(disk);
+  }
+
+  #copy(left: (file: StoredFile) => Uint8Array | undefined): PowerLossLog {
+    const copy = new PowerLossLog(this.random);
+    copy.#nowMs = this.#nowMs;
+    for (const directory of ['logs', 'legacyLogs'] as const) {
+      for (const [name, file] of this[directory].files) {
+        const bytes = left(file);
+        if (bytes !== undefined) copy[directory].put(name, bytes);
+      }
+    }
+    return copy;
   }
 }
 
-/** A copy of a file's bytes after some writes. */
-function written(bytes: Uint8Array, writes: readonly Write[]): Uint8Array {
-  const size = Math.max(bytes.length, ...writes.map((write) => write.at + write.bytes.length));
-  const file = new Uint8Array(size);
-  file.set(bytes);
-  for (const write of writes) file.set(write.bytes, write.at);
-  return file;
+class Directory implements LogDirectory {
+  readonly files = new Map<string, StoredFile>();
+  readonly #device: PowerLossLog;
+
+  constructor(device: PowerLossLog) {
+    this.#device = device;
+  }
+
+  /** Adds a file whose name and contents are durable. */
+  put(name: string, flushed: Uint8Array, createdMs = 0): void {
+    this.files.set(name, { createdMs, flushed, changes: [], isOpen: false });
+  }
+
+  list(): Promise<string[]> {
+    return Promise.resolve([...this.files.keys()]);
+  }
+
+  create(name: string): Promise<void> {
+    this.put(name, new Uint8Array(0), this.#device.now());
+    return Promise.resolve();
+  }
+
+  open(name: string): Promise<LogFile | undefined> {
+    const file = this.files.get(name);
+    return Promise.resolve(file === undefined || file.isOpen ? undefined : this.#handle(file));
+  }
+
+  read(name: string, length?: number): Promise<Uint8Array | 'missing' | 'changing'> {
+    const file = this.files.get(name);
+    if (file === undefined) return Promise.resolve('missing');
+    if (file.isOpen && this.#device.isUnreadableWhileOpen) return Promise.resolve('changing');
+    return Promise.resolve(contentsOf(file).slice(0, length));
+  }
+
+  isOpen(name: string): Promise<boolean> {
+    return Promise.resolve(this.files.get(name)?.isOpen === true);
+  }
+
+  remove(name: string): Promise<void> {
+    if (this.files.get(name)?.isOpen === false) this.files.delete(name);
+    return Promise.resolve();
+  }
+
+  #handle(file: StoredFile): LogFile {
+    const device = this.#device;
+    const isFull = (): boolean => device.random.below(100) < device.fullPercent;
+    const change = (made: Change): void => {
+      file.changes.push(made);
+      device.oninstant?.();
+    };
+    let last = 0;
+    file.isOpen = true;
+    return {
+      getSize: () => sizeOf(file),
+      write: (bytes, { at }) => {
+        if (at === HEADER_SIZE && last > at && bytes.some(Boolean)) device.wraps++;
+        if (bytes.some(Boolean)) last = at;
+        const length = isFull() ? device.random.below(bytes.length) : bytes.length;
+        change({ at, bytes: bytes.slice(0, length) });
+        return length;
+      },
+      truncate: (size) => {
+        if (size > sizeOf(file) && isFull()) throw new Error('no space');
+        change({ size });
+      },
+      flush: () => {
+        if (isFull()) throw new Error('no space');
+        file.flushed = contentsOf(file);
+        file.changes = [];
+        device.oninstant?.();
+      },
+      close: () => void (file.isOpen = false),
+    };
+  }
+}
+
+function sectorsOf(change: Change): Change[] {
+  if ('size' in change) return [change];
+  const { at, bytes } = change;
+  const sectors: Change[] = [];
+  for (let done = 0; done < bytes.length;) {
+    const end = done + SECTOR - ((at + done) % SECTOR);
+    sectors.push({ at: at + done, bytes: bytes.subarray(done, end) });
+    done = end;
+  }
+  return sectors;
+}
+
+function endOf(change: Change): number {
+  return 'size' in change ? change.size : change.at + change.bytes.length;
+}
+
+function sizeOf({ flushed, changes }: StoredFile): number {
+  return changes.reduce(
+    (size, change) => ('size' in change ? change.size : Math.max(size, endOf(change))),
+    flushed.length,
+  );
+}
+
+/** A file's bytes with all its changes. */
+function contentsOf(file: StoredFile): Uint8Array {
+  const { flushed, changes } = file;
+  if (changes.length === 0) return flushed;
+  const bytes = new Uint8Array(Math.max(flushed.length, ...changes.map(endOf)));
+  bytes.set(flushed);
+  for (const change of changes) {
+    if ('size' in change) bytes.fill(0, change.size);
+    else bytes.set(change.bytes, change.at);
+  }
+  return bytes.subarray(0, sizeOf(file));
 }

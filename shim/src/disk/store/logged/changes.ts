@@ -1,112 +1,140 @@
-import { compareKeys, MemoryMedium } from '../memory.ts';
+import { compareKeys } from '../memory.ts';
 import type { Key, KeyRange, StoreOperation, StoreRecord, Table } from '../store.ts';
 
 type Put = Extract<StoreOperation, { kind: 'put' }>;
 type Delete = Extract<StoreOperation, { kind: 'delete' }>;
-
-/** What happened to the records of a table whose keys have the same first part. */
-interface Group {
-  readonly deletes: Delete[];
-  /** What was written since, by the second part of the key. */
-  readonly puts: Map<number | string, Put>;
-}
+type Part = number | string;
 
 /**
- * What transactions that a store lacks come to, one after the other: deletions, and the last value of each
- * key that was written behind them.
+ * The net effect of transactions that a store lacks: their deletions, and the last value of each key
+ * that no later deletion covers.
  */
 export class Changes {
-  readonly #groups = new Map<string, Group>();
-  /** Deletions that concern more than one group. */
-  readonly #wide: Delete[] = [];
+  readonly #tables = new Map<Table, TableChanges>();
 
   constructor(operations: Iterable<StoreOperation> = []) {
     this.add(operations);
   }
 
   get isEmpty(): boolean {
-    return this.#groups.size === 0 && this.#wide.length === 0;
+    return this.#tables.size === 0;
   }
 
-  /** Adds transactions; their values are kept. */
+  /** Adds transactions, and keeps their buffers. */
   add(operations: Iterable<StoreOperation>): void {
     for (const operation of operations) {
-      if (operation.kind === 'delete') {
-        this.#delete(operation);
-      } else {
-        const [name, rest] = placeOf(operation.table, operation.key);
-        this.#group(name).puts.set(rest, { ...operation, kind: 'put' });
-      }
+      let table = this.#tables.get(operation.table);
+      if (table === undefined) this.#tables.set(operation.table, (table = new TableChanges()));
+      if (operation.kind === 'delete') table.delete(operation);
+      else table.put(operation.kind === 'put' ? operation : { ...operation, kind: 'put' });
     }
   }
 
-  /** The fewest operations that do the same. */
+  /** Operations with the same effect. */
   operations(): StoreOperation[] {
-    const groups = [...this.#groups.values()];
-    return [
-      ...this.#wide,
-      ...groups.flatMap(({ deletes }) => deletes),
-      ...groups.flatMap(({ puts }) => [...puts.values()]),
-    ];
+    return [...this.#tables.values()].flatMap((table) => [...table.deletes(), ...table.puts()]);
   }
 
-  /** The records of a range, as a store without these changes has them, with them. */
+  /** Applies the changes to the records that a store without them has in a range. */
   over(records: StoreRecord[], table: Table, range: KeyRange | undefined): StoreRecord[] {
-    const changes = this.#concerning(table, range);
-    if (changes.length === 0) return records;
-    const medium = new MemoryMedium();
-    medium.apply(records.map(({ key, value }) => ({ kind: 'put', table, key, value })));
-    medium.apply(changes);
-    return medium.read(table, range);
+    const changes = this.#tables.get(table);
+    if (changes === undefined) return records;
+    const kept = changes.unchanged(records, range);
+    const puts = changes.puts(range).map(({ key, value }) => ({ key, value: value.slice() }));
+    return puts.length === 0 ? kept : [...kept, ...puts].sort((a, b) => compareKeys(a.key, b.key));
   }
 
-  /** Whether something in the range may have changed. */
-  concerns(table: Table, range: KeyRange | undefined): boolean {
-    return !this.isEmpty && this.#concerning(table, range).length !== 0;
+  /** The same for keys. */
+  overKeys(keys: Key[], table: Table, range: KeyRange): Key[] {
+    const changes = this.#tables.get(table);
+    if (changes === undefined) return keys;
+    const kept = changes.unchanged(
+      keys.map((key) => ({ key })),
+      range,
+    );
+    return [...kept, ...changes.puts(range)].map(({ key }) => key).sort(compareKeys);
+  }
+}
+
+/** The changes to one table, indexed by the first part of their keys. */
+class TableChanges {
+  readonly #puts = new Map<Part, Map<Part, Put>>();
+  readonly #deletes = new Map<Part, Delete[]>();
+  /** Deletions that span several first parts. */
+  readonly #wideDeletes: Delete[] = [];
+
+  put(operation: Put): void {
+    const [first, second] = partsOf(operation.key);
+    let puts = this.#puts.get(first);
+    if (puts === undefined) this.#puts.set(first, (puts = new Map<Part, Put>()));
+    puts.set(second, operation);
   }
 
-  /** The operations that have to do with a range, and maybe others of its table. */
-  #concerning(table: Table, range: KeyRange | undefined): StoreOperation[] {
-    const [name, last] = range ? [range.from, range.to].map((key) => placeOf(table, key)[0]) : [];
-    if (name === undefined || name !== last) {
-      return this.operations().filter((operation) => operation.table === table);
+  delete(operation: Delete): void {
+    const { range } = operation;
+    for (const { key } of this.puts(range)) {
+      const [first, second] = partsOf(key);
+      const puts = this.#puts.get(first);
+      puts?.delete(second);
+      if (puts?.size === 0) this.#puts.delete(first);
     }
-    const wide = this.#wide.filter((each) => each.table === table);
-    const group = this.#groups.get(name);
-    return [...wide, ...(group?.deletes ?? []), ...(group?.puts.values() ?? [])];
+    const [first] = partsOf(range.from);
+    const isWide = first !== partsOf(range.to)[0];
+    const deletes = isWide ? this.#wideDeletes : (this.#deletes.get(first) ?? []);
+    // A file that is truncated again and again repeats its deletion.
+    const last = deletes.at(-1)?.range;
+    if (last && isWithin(last.from, range) && isWithin(last.to, range)) deletes.pop();
+    deletes.push(operation);
+    if (!isWide) this.#deletes.set(first, deletes);
   }
 
-  #delete(operation: Delete): void {
-    const { table, range } = operation;
-    const [name, first] = placeOf(table, range.from);
-    const [last, rest] = placeOf(table, range.to);
-    if (name === last) {
-      const { deletes, puts } = this.#group(name);
-      deletes.push(operation);
-      if (first === rest) puts.delete(first);
-      else for (const [key, put] of puts) if (isWithin(put.key, range)) puts.delete(key);
-      return;
-    }
-    this.#wide.push(operation);
-    for (const { puts } of this.#groups.values()) {
-      for (const [key, put] of puts) {
-        if (put.table === table && isWithin(put.key, range)) puts.delete(key);
-      }
-    }
+  deletes(): Delete[] {
+    return [...this.#wideDeletes, ...[...this.#deletes.values()].flat()];
   }
 
-  #group(name: string): Group {
-    let group = this.#groups.get(name);
-    if (group === undefined) this.#groups.set(name, (group = { deletes: [], puts: new Map() }));
-    return group;
+  /** The puts in a range, or all of them. */
+  puts(range?: KeyRange): Put[] {
+    if (range === undefined) return [...this.#puts.values()].flatMap((puts) => [...puts.values()]);
+    const [first, from] = partsOf(range.from);
+    const [last, to] = partsOf(range.to);
+    return candidates(this.#puts, first, last)
+      .flatMap((puts) => (first === last ? candidates(puts, from, to) : [...puts.values()]))
+      .filter(({ key }) => isWithin(key, range));
   }
+
+  /** Those of a store's records in `range` that were neither replaced nor deleted. */
+  unchanged<T extends { readonly key: Key }>(records: T[], range: KeyRange | undefined): T[] {
+    const wide = this.#wideDeletes.filter((each) => !range || overlap(each.range, range));
+    return records.filter(({ key }) => {
+      const [first, second] = partsOf(key);
+      const covers = (each: Delete): boolean => isWithin(key, each.range);
+      if (this.#puts.get(first)?.has(second) === true) return false;
+      return this.#deletes.get(first)?.some(covers) !== true && !wide.some(covers);
+    });
+  }
+}
+
+/** The values whose keys are from `from` to `to`, and possibly others. Numbers are integers. */
+function candidates<T>(map: ReadonlyMap<Part, T>, from: Part, to: Part): T[] {
+  const found: (T | undefined)[] = [];
+  if (from === to) {
+    found.push(map.get(from));
+  } else if (typeof from === 'number' && typeof to === 'number' && to - from < map.size) {
+    for (let key = from; key <= to; key++) found.push(map.get(key));
+  } else {
+    return [...map.values()];
+  }
+  return found.filter((value) => value !== undefined);
 }
 
 function isWithin(key: Key, { from, to }: KeyRange): boolean {
   return compareKeys(key, from) >= 0 && compareKeys(key, to) <= 0;
 }
 
-/** Where a key's value is kept: in the group of its first part. */
-function placeOf(table: Table, key: Key): [group: string, rest: number | string] {
-  return typeof key === 'object' ? [`${table} ${key[0]}`, key[1]] : [`${table} ${key}`, ''];
+function overlap(a: KeyRange, b: KeyRange): boolean {
+  return compareKeys(a.from, b.to) <= 0 && compareKeys(b.from, a.to) <= 0;
+}
+
+function partsOf(key: Key): readonly [Part, Part] {
+  return typeof key === 'object' ? key : [key, ''];
 }

@@ -2,149 +2,111 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ByteWriter } from '../../commit/bytes.ts';
 import { Random, seeds } from '../../testing/random.ts';
-import type { StoreOperation } from '../store.ts';
+import { MemoryMedium } from '../memory.ts';
+import type { KeyRange, StoreOperation } from '../store.ts';
 import { Changes } from './changes.ts';
 import {
-  areaOf,
-  decodeHeader,
+  belongsTo,
   decodeMark,
   encodeHeader,
   encodeMark,
   encodeRecord,
+  HEADER_SIZE,
   readLog,
+  type Position,
 } from './format.ts';
 
-const put = (key: number, byte: number): StoreOperation => ({
-  kind: 'put',
-  table: 'journal',
-  key,
-  value: new Uint8Array(10).fill(byte),
-});
+const start: Position = { offset: HEADER_SIZE + 500, sequence: 5, seed: 7 };
 
-/** A log of two areas, each with some records of one operation. */
-function makeLog(first: number, second: number): { file: Uint8Array; ends: number[] } {
-  const file = new Uint8Array(areaOf(1) + 10_000);
-  const ends: number[] = [];
-  let sequence = 5;
-  for (const [generation, count] of [first, second].entries()) {
-    let at = areaOf(generation);
-    for (let i = 0; i < count; i++) {
-      const writer = new ByteWriter();
-      encodeRecord(writer, { epoch: 7, generation, sequence }, at, [put(sequence, sequence)]);
-      file.set(writer.finish(), at);
-      at += writer.length;
-      ends.push(at);
-      sequence++;
-    }
+const operations: readonly StoreOperation[] = [
+  { kind: 'put', table: 'meta', key: 'ü', value: Uint8Array.of(1, 2) },
+  { kind: 'put', table: 'entries', key: [2 ** 40, 'name'], value: new Uint8Array(0) },
+  { kind: 'delete', table: 'blocks', range: { from: [3, 1], to: [9, Infinity] } },
+  { kind: 'put', table: 'inodes', key: 4, value: new Uint8Array(20).fill(9) },
+  { kind: 'add', table: 'journal', key: 1, value: Uint8Array.of(3) },
+];
+
+/** A log with one record for each operation. The last two are at the start of the file. */
+function makeLog(): { file: Uint8Array; ranges: [number, number][] } {
+  const file = new Uint8Array(HEADER_SIZE + 1000);
+  const ranges: [number, number][] = [];
+  let position = start;
+  for (const [index, operation] of operations.entries()) {
+    const at = index === 3 ? HEADER_SIZE : position.offset;
+    const writer = new ByteWriter();
+    const seed = encodeRecord(writer, position, [operation]);
+    file.set(writer.finish(), at);
+    position = { offset: at + writer.length, sequence: position.sequence + 1, seed };
+    ranges.push([at, position.offset]);
   }
-  return { file, ends };
+  return { file, ranges };
 }
 
-function keysOf(operations: readonly StoreOperation[]): unknown[] {
-  return operations.map((operation) => (operation.kind === 'delete' ? undefined : operation.key));
-}
-
-test('a log is read from its mark on, over both areas', () => {
-  const { file } = makeLog(3, 2);
-  assert.deepEqual(
-    keysOf(readLog(file, { epoch: 7, generation: 0, sequence: 5 })),
-    [5, 6, 7, 8, 9],
-  );
-  assert.deepEqual(keysOf(readLog(file, { epoch: 7, generation: 1, sequence: 8 })), [8, 9]);
-  assert.deepEqual(readLog(file, { epoch: 8, generation: 0, sequence: 5 }), []);
-  assert.deepEqual(readLog(file, { epoch: 7, generation: 2, sequence: 10 }), []);
+test('a log is read from its mark on, and around its end', () => {
+  const { file, ranges } = makeLog();
+  const replay = readLog(file, start);
+  assert.deepEqual(replay.operations, operations);
+  assert.deepEqual([replay.end.offset, replay.isWrapped], [ranges[4]?.[1], true]);
+  assert.deepEqual(readLog(file, { ...start, seed: 8 }).operations, []);
+  assert.deepEqual(readLog(file, { ...start, sequence: 6 }).operations, []);
 });
 
-test('nothing counts behind a record that is not whole', () => {
-  const { file, ends } = makeLog(3, 2);
-  const mark = { epoch: 7, generation: 0, sequence: 5 };
-  for (const [i, end] of ends.entries()) {
-    const torn = file.slice();
-    torn[end - 1] = (torn[end - 1] ?? 0) ^ 1;
-    assert.deepEqual(keysOf(readLog(torn, mark)), [5, 6, 7, 8, 9].slice(0, i), `record ${i}`);
-    assert.deepEqual(keysOf(readLog(file.slice(0, end), mark)), [5, 6, 7, 8, 9].slice(0, i + 1));
+test('a log ends before the record in which any byte has changed', () => {
+  const { file, ranges } = makeLog();
+  for (const [index, [from, to]] of ranges.entries()) {
+    for (let at = from; at < to; at++) {
+      const changed = file.with(at, (file[at] ?? 0) ^ 0x10);
+      assert.deepEqual(readLog(changed, start).operations, operations.slice(0, index));
+    }
   }
 });
 
-test('marks and headers are read back, and nothing else is taken for one', () => {
-  const mark = { epoch: 0xffffffff, generation: 2 ** 40, sequence: 2 ** 50 };
-  assert.deepEqual(decodeMark(encodeMark(mark)), mark);
-  assert.equal(decodeHeader(encodeHeader(1_700_000_000)), 1_700_000_000);
-  for (const [encoded, decode] of [
-    [encodeMark(mark), decodeMark],
-    [encodeHeader(1_700_000_000), decodeHeader],
-  ] as const) {
-    for (let at = 0; at < encoded.length; at++) {
-      const changed = encoded.slice();
-      changed[at] = (changed[at] ?? 0) ^ 0x10;
-      const found = ((): unknown => {
-        try {
-          return decode(changed);
-        } catch {
-          return undefined;
-        }
-      })();
-      assert.equal(found, undefined, `byte ${at}`);
-    }
+test('a header names one disk, and a mark is verified', () => {
+  assert.ok(belongsTo(encodeHeader('a/b'), 'a/b'));
+  assert.ok(!belongsTo(encodeHeader('a/bc'), 'a/b'));
+  assert.ok(!belongsTo(new Uint8Array(0), 'a/b'));
+  const mark = { file: '1-a', ...start };
+  const bytes = encodeMark(mark);
+  assert.deepEqual(decodeMark(bytes), mark);
+  for (const [at, byte] of bytes.entries()) {
+    assert.throws(() => decodeMark(bytes.with(at, byte ^ 1)), { code: 'EIO' });
+    assert.throws(() => decodeMark(bytes.subarray(0, at)), { code: 'EIO' });
   }
 });
 
 for (const seed of seeds(20)) {
-  test(`all operations come back, whatever their keys, seed ${seed}`, () => {
+  test(`changes have the effect of their transactions, seed ${seed}`, () => {
     const random = new Random(seed);
-    const number = (): number => random.pick([0, 1, 300, 2 ** 40, Number.MAX_SAFE_INTEGER]);
-    const name = (): string => random.pick(['a', 'ü'.repeat(100), '\ufeffb', '', '𝄞']);
-    const operations = Array.from({ length: random.below(40) }, (): StoreOperation => {
-      const value = random.bytes(random.pick([0, 1, 5000]));
-      const ino = number();
-      switch (random.below(5)) {
-        case 0:
-          return {
-            kind: 'delete',
-            table: 'blocks',
-            range: { from: [ino, 3], to: [ino, Infinity] },
-          };
-        case 1:
-          return { kind: 'delete', table: 'journal', range: { from: 3, to: number() } };
-        case 2:
-          return { kind: 'put', table: 'entries', key: [ino, name()], value };
-        case 3:
-          return { kind: 'put', table: 'meta', key: 'format', value };
-        default:
-          return { kind: 'add', table: 'journal', key: number(), value };
-      }
-    });
-    const mark = { epoch: random.below(2 ** 32), generation: random.below(9), sequence: number() };
-    const at = areaOf(mark.generation);
-    const writer = new ByteWriter();
-    encodeRecord(writer, mark, at, operations);
-    const file = new Uint8Array(at + writer.length);
-    file.set(writer.finish(), at);
-    assert.deepEqual(readLog(file, mark), operations);
+    const range = (): KeyRange => {
+      const [first, index] = [random.below(5), random.below(8)];
+      const end = random.pick([index, index + 2, Infinity]);
+      return { from: [first, index], to: [first + random.pick([0, 0, 1, 9]), end] };
+    };
+    const some = (count: number): StoreOperation[] =>
+      Array.from({ length: count }, (_, byte) =>
+        random.below(6) === 0
+          ? { kind: 'delete', table: 'blocks', range: range() }
+          : { kind: 'put', table: 'blocks', key: range().from, value: Uint8Array.of(byte) },
+      );
+    const [before, later] = [some(60), some(random.below(60))];
+    const mediumOf = (...transactions: StoreOperation[][]): MemoryMedium => {
+      const medium = new MemoryMedium();
+      for (const transaction of transactions) medium.apply(transaction);
+      return medium;
+    };
+    const changes = new Changes(later);
+    const [stale, expected] = [mediumOf(before), mediumOf(before, later)];
+    const drained = mediumOf(before, changes.operations());
+    for (const asked of [undefined, range(), range(), range()]) {
+      const records = expected.read('blocks', asked);
+      assert.deepEqual(drained.read('blocks', asked), records);
+      assert.deepEqual(changes.over(stale.read('blocks', asked), 'blocks', asked), records);
+      if (asked === undefined) continue;
+      const keys = stale.read('blocks', asked).map(({ key }) => key);
+      assert.deepEqual(
+        changes.overKeys(keys, 'blocks', asked),
+        records.map(({ key }) => key),
+      );
+    }
   });
 }
-
-test('of many changes the last ones are left, and what a deletion has come before', () => {
-  const rest = new Changes([
-    put(1, 1),
-    put(2, 2),
-    { kind: 'delete', table: 'journal', range: { from: 1, to: 2 } },
-    put(2, 3),
-    { kind: 'put', table: 'blocks', key: [1, 0], value: new Uint8Array(1) },
-    { kind: 'put', table: 'blocks', key: [1, 5], value: new Uint8Array(1) },
-    { kind: 'put', table: 'blocks', key: [2, 5], value: new Uint8Array(1) },
-    { kind: 'delete', table: 'blocks', range: { from: [1, 1], to: [1, Infinity] } },
-    put(2, 4),
-  ]).operations();
-  assert.deepEqual(
-    rest.map((each) => (each.kind === 'delete' ? each.range : [each.table, each.key])),
-    [
-      { from: 1, to: 2 },
-      { from: [1, 1], to: [1, Infinity] },
-      ['journal', 2],
-      ['blocks', [1, 0]],
-      ['blocks', [2, 5]],
-    ],
-  );
-  assert.deepEqual(rest[2], put(2, 4));
-});

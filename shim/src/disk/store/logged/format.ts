@@ -1,103 +1,104 @@
-/** How a log is written: docs/internals/disk-format.md has the whole of it. */
+/** The bytes of a write-ahead log and its mark. See docs/internals/disk-format.md. */
 import { ByteReader, ByteWriter } from '../../commit/bytes.ts';
 import { xxh32 } from '../../commit/checksum.ts';
 import { DiskError } from '../../error.ts';
-import { tables, type Key, type StoreOperation } from '../store.ts';
+import type { Key, StoreOperation, Table } from '../store.ts';
 
-/** Bytes that the header has for itself, before the first area. */
+/** The bytes reserved for the header. Records start behind them. */
 export const HEADER_SIZE = 4096;
 
-/**
- * Bytes of each of the two areas. One takes what is written while what the other has goes on to the
- * store.
- */
-export const AREA_SIZE = 8 << 20;
-
-/** Bytes before what a record holds: its length and its checksum. */
-export const RECORD_HEADER = 8;
+/** The bytes of a record's length and checksum. */
+const RECORD_HEADER = 8;
 
 const HEADER_MAGIC = 'BACKTABL';
-const HEADER_VERSION = 1;
+const HEADER_VERSION = 2;
 
+// Records contain indexes into these lists.
 const kinds = ['put', 'add', 'delete'] as const;
+const tables: readonly Table[] = ['meta', 'journal', 'inodes', 'entries', 'blocks'];
 
-/**
- * From where on a log has what its store lacks: the mark of a disk that has one in use. It changes in
- * one transaction with what the store takes over.
- */
-export interface LogMark {
-  /** Random, chosen when the disk begins to use its log: what an earlier use has left is not valid. */
-  readonly epoch: number;
-  /** Counts the areas as they are begun. All before this one are in the store. */
-  readonly generation: number;
-  /** Of the first record that the store may lack. */
+/** A place between two records. */
+export interface Position {
+  /** The end of the previous record. The next one is there, or directly behind the header. */
+  readonly offset: number;
+  /** The sequence number of the next record. */
   readonly sequence: number;
+  /** The seed of the next record's checksum, which is the previous record's checksum. */
+  readonly seed: number;
 }
 
-export function encodeMark({ epoch, generation, sequence }: LogMark): Uint8Array {
+/** The record in a store that says which log has newer commits, and where they start. */
+export interface Mark extends Position {
+  /** The name of the log's file. */
+  readonly file: string;
+}
+
+/** Encodes a mark. */
+export function encodeMark({ file, offset, sequence, seed }: Mark): Uint8Array {
   const writer = new ByteWriter();
-  writer.uint32(epoch);
-  writer.varint(generation);
+  writer.string(file);
+  writer.varint(offset);
   writer.varint(sequence);
+  writer.uint32(seed);
   writer.uint32(xxh32(writer.view(), 0, writer.length, 0));
   return writer.finish();
 }
 
-export function decodeMark(bytes: Uint8Array): LogMark {
-  const reader = new ByteReader(bytes);
-  const mark = { epoch: reader.uint32(), generation: reader.varint(), sequence: reader.varint() };
-  if (reader.uint32() !== xxh32(bytes, 0, bytes.length - 4, 0) || !reader.done) {
+/** @throws DiskError EIO */
+export function decodeMark(bytes: Uint8Array): Mark {
+  const reader = checkedMark(bytes);
+  return {
+    file: reader.string(),
+    offset: reader.varint(),
+    sequence: reader.varint(),
+    seed: reader.uint32(),
+  };
+}
+
+/**
+ * Verifies the checksum that ends a mark of any version, and returns a reader for the rest.
+ *
+ * @throws DiskError EIO
+ */
+export function checkedMark(bytes: Uint8Array): ByteReader {
+  const end = bytes.length - 4;
+  if (end < 0 || new ByteReader(bytes, end).uint32() !== xxh32(bytes, 0, end, 0)) {
     throw new DiskError(
       'EIO',
       'the write-ahead log position is damaged: restore the disk from a copy',
     );
   }
-  return mark;
+  return new ByteReader(bytes, 0, end);
 }
 
-/** @param made - when the file was made, in seconds since 1970 */
-export function encodeHeader(made: number): Uint8Array {
+/** @param disk - the full name of the disk that uses the log */
+export function encodeHeader(disk: string): Uint8Array {
   const writer = new ByteWriter();
   for (const char of HEADER_MAGIC) writer.uint8(char.charCodeAt(0));
   writer.uint32(HEADER_VERSION);
-  writer.varint(made);
+  writer.string(disk);
   writer.uint32(xxh32(writer.view(), 0, writer.length, 0));
   return writer.finish();
 }
 
-/** When the file was made; undefined for a file without an intact header of this version. */
-export function decodeHeader(bytes: Uint8Array): number | undefined {
-  try {
-    const reader = new ByteReader(bytes);
-    for (const char of HEADER_MAGIC) if (reader.uint8() !== char.charCodeAt(0)) return undefined;
-    if (reader.uint32() !== HEADER_VERSION) return undefined;
-    const made = reader.varint();
-    const { length } = encodeHeader(made);
-    return reader.uint32() === xxh32(bytes, 0, length - 4, 0) ? made : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-/** Where the area of a generation begins in the file. */
-export function areaOf(generation: number): number {
-  return HEADER_SIZE + (generation % 2) * AREA_SIZE;
+/** Whether a file starts with the header of that disk's log. */
+export function belongsTo(file: Uint8Array, disk: string): boolean {
+  return encodeHeader(disk).every((byte, index) => file[index] === byte);
 }
 
 /**
  * Writes one transaction as a record into `writer`, which is empty.
  *
- * @param at - where in the file the record will lie
+ * @returns the record's checksum
  */
 export function encodeRecord(
   writer: ByteWriter,
-  mark: LogMark,
-  at: number,
+  { sequence, seed }: Position,
   operations: readonly StoreOperation[],
-): void {
+): number {
   writer.uint32(0);
   writer.uint32(0);
-  writer.varint(mark.sequence);
+  writer.varint(sequence);
   writer.varint(operations.length);
   for (const operation of operations) {
     writer.uint8(kinds.indexOf(operation.kind) * tables.length + tables.indexOf(operation.table));
@@ -110,39 +111,60 @@ export function encodeRecord(
       writer.bytes(operation.value, 0, operation.value.length);
     }
   }
+  const checksum = xxh32(writer.view(), RECORD_HEADER, writer.length, seed);
   writer.setUint32(0, writer.length - RECORD_HEADER);
-  writer.setUint32(4, xxh32(writer.view(), RECORD_HEADER, writer.length, seedOf(mark, at)));
+  writer.setUint32(4, checksum);
+  return checksum;
 }
 
 /**
- * What a log has that its store lacks: the transactions from the mark on, in their order, up to the
- * first record that is not whole. A power loss leaves such a one only behind all that was flushed.
+ * Reads the record at exactly `position.offset`, and adds its operations to `into`.
  *
- * @param file - all of the log
+ * @returns the position behind it, or undefined unless it is intact and the expected one
  */
-export function readLog(file: Uint8Array, mark: LogMark): StoreOperation[] {
-  const found: StoreOperation[] = [];
-  let { generation, sequence } = mark;
-  for (let begun = true; begun; generation++) {
-    begun = false;
-    let at = areaOf(generation);
-    const end = Math.min(at + AREA_SIZE, file.length);
-    for (;;) {
-      const size = at + RECORD_HEADER <= end ? new ByteReader(file, at, end).uint32() : 0;
-      const next = at + RECORD_HEADER + size;
-      if (size === 0 || next > end) break;
-      const seed = seedOf({ ...mark, generation }, at);
-      const checksum = new ByteReader(file, at + 4, end).uint32();
-      if (checksum !== xxh32(file, at + RECORD_HEADER, next, seed)) break;
-      const reader = new ByteReader(file, at + RECORD_HEADER, next);
-      if (reader.varint() !== sequence) break;
-      for (let rest = reader.varint(); rest > 0; rest--) found.push(decodeOperation(reader));
-      sequence++;
-      begun = true;
-      at = next;
+export function readRecord(
+  file: Uint8Array,
+  { offset, sequence, seed }: Position,
+  into: StoreOperation[],
+): Position | undefined {
+  const start = offset + RECORD_HEADER;
+  if (start > file.length) return undefined;
+  const header = new ByteReader(file, offset, start);
+  const end = start + header.uint32();
+  const checksum = header.uint32();
+  if (end === start || end > file.length) return undefined;
+  if (checksum !== xxh32(file, start, end, seed)) return undefined;
+  const reader = new ByteReader(file, start, end);
+  if (reader.varint() !== sequence) return undefined;
+  for (let rest = reader.varint(); rest > 0; rest--) into.push(decodeOperation(reader));
+  return { offset: end, sequence: sequence + 1, seed: checksum };
+}
+
+/** What a log has from a position on. */
+export interface Replay {
+  readonly operations: StoreOperation[];
+  /** The position behind the last record. */
+  readonly end: Position;
+  /** Whether the records continue at the start of the file. */
+  readonly isWrapped: boolean;
+}
+
+/**
+ * Reads a log up to the first record that is not intact. A power loss tears only records behind
+ * the last flush.
+ */
+export function readLog(file: Uint8Array, from: Position): Replay {
+  const operations: StoreOperation[] = [];
+  let isWrapped = false;
+  for (let end = from; ;) {
+    let next = readRecord(file, end, operations);
+    if (next === undefined) {
+      next = readRecord(file, { ...end, offset: HEADER_SIZE }, operations);
+      if (next === undefined) return { operations, end, isWrapped };
+      isWrapped = true;
     }
+    end = next;
   }
-  return found;
 }
 
 function decodeOperation(reader: ByteReader): StoreOperation {
@@ -191,11 +213,6 @@ function decodePart(reader: ByteReader): number | string {
     default:
       throw damaged();
   }
-}
-
-/** A record counts only in its place: of an earlier round of its area it fails its check. */
-function seedOf({ epoch, generation }: LogMark, at: number): number {
-  return (epoch + Math.imul(generation, 0x9e3779b1) + Math.imul(at, 0x85ebca77)) >>> 0;
 }
 
 function damaged(): DiskError {

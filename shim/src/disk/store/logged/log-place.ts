@@ -1,31 +1,48 @@
-/**
- * A file that is written in place, at once and by one owner: what a `FileSystemSyncAccessHandle` offers
- * of it.
- */
+/** The part of `FileSystemSyncAccessHandle` that a log uses: a file that is open for one owner. */
 export interface LogFile {
   getSize(): number;
-  read(into: Uint8Array, options: { readonly at: number }): number;
   /** @returns how many bytes there was space for, or throws */
   write(bytes: Uint8Array, options: { readonly at: number }): number;
-  /** Returns when all that was written outlasts a power loss. */
+  /** Shortens or extends the file. It throws if there is no space. */
+  truncate(size: number): void;
+  /** Returns when everything that was written survives a power loss. */
   flush(): void;
   close(): void;
 }
 
-/** Where the logs of an origin's disks lie. */
+/** A directory of log files. */
+export interface LogDirectory {
+  list(): Promise<string[]>;
+  /** Creates an empty file. */
+  create(name: string): Promise<void>;
+  /** Undefined if the file is missing or open, or if this context cannot open files, as pages cannot. */
+  open(name: string): Promise<LogFile | undefined>;
+  /**
+   * The first `length` bytes of a file, or all of it. The result is `changing` if its owner keeps
+   * writing to it, which can make reading impossible.
+   */
+  read(name: string, length?: number): Promise<Uint8Array | 'missing' | 'changing'>;
+  /** Whether a worker has the file open. */
+  isOpen(name: string): Promise<boolean>;
+  /** Removes a file unless it is open. It never fails. */
+  remove(name: string): Promise<void>;
+}
+
+/** What write-ahead logs need from a browser. */
 export interface LogPlace {
+  readonly logs: LogDirectory;
+  /** The logs of version 2 disks. */
+  readonly legacyLogs: LogDirectory;
+  /** Seconds from a file's creation until its name survives a power loss, given `syncNames`. */
+  readonly settlingSeconds: number;
+  /** Makes the names of the files durable, as far as the browser allows. */
+  syncNames(): Promise<void>;
+  /** Asks a disk's owner to drain its log. The result is false if it has not done so in time. */
+  requestDrain(disk: string, timeoutMs: number): Promise<boolean>;
   /**
-   * Opens the log of a disk, or makes it, for this owner alone; undefined where that cannot be done: then
-   * there is none, and the disk works without.
-   */
-  open(disk: string): Promise<LogFile | undefined>;
-  /**
-   * All of a log; undefined if there is none.
+   * Answers the requests for a disk, until the returned function is called.
    *
-   * @param alone - whether it has to be certain that no owner writes to it any more; waits a while for
-   *   that, and is EBUSY then
+   * @param drain - resolves to whether the store now has all commits from before the call
    */
-  read(disk: string, alone: boolean): Promise<Uint8Array | undefined>;
-  /** Removes a log, if there is one. */
-  remove(disk: string): Promise<void>;
+  serveDrainRequests(disk: string, drain: () => Promise<boolean>): () => void;
 }

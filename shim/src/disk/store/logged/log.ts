@@ -1,154 +1,225 @@
 import { ByteWriter } from '../../commit/bytes.ts';
 import type { StoreOperation } from '../store.ts';
-import {
-  AREA_SIZE,
-  areaOf,
-  decodeHeader,
-  encodeHeader,
-  encodeRecord,
-  HEADER_SIZE,
-  type LogMark,
-} from './format.ts';
-import type { LogFile, LogPlace } from './log-place.ts';
+import { encodeHeader, encodeRecord, HEADER_SIZE, type Mark } from './format.ts';
+import type { LogFile } from './log-place.ts';
+import type { Backlog } from './marks.ts';
+import { freeFile } from './pool.ts';
 
 /**
- * How long after it was made a file is sure to outlast a power loss, in seconds. Browsers note a new
- * file's name in a database of theirs, which they leave to the system to write.
+ * The largest size of a log in bytes. It is drained in quarters: the longer data stays, the more of
+ * it is overwritten or deleted before the store has to take it.
  */
-const SETTLING_SECONDS = 60;
+export const MAX_LOG_SIZE = 64 << 20;
 
-const FILE_SIZE = HEADER_SIZE + 2 * AREA_SIZE;
+/** The other sizes of a log, as shares of its largest size. */
+const shares = {
+  /** Bytes that start a drain. */
+  drain: 1 / 4,
+  /** The least free space at the start of the file that is worth going back to. */
+  lap: 1 / 32,
+  /** The file grows in steps of this size. */
+  growth: 1 / 64,
+  /** Space that is kept for the deletions that make room in a full store. */
+  reserve: 1 / 128,
+  /** Bytes that are filled with zeros ahead of small records. */
+  zeros: 1 / 256,
+};
 
-/** What is left free at the end of an area for what makes room in a full store. */
-const RESERVE = 512 << 10;
+/** A place in the log, with the number of times that the log had gone back to its start. */
+export interface Cursor extends Mark {
+  readonly lap: number;
+}
 
-/** The log of a disk, in the hands of its owner. */
+/**
+ * A write-ahead log, as its owner writes it: a ring of records from the tail, which the store's mark
+ * refers to, to the head. The file grows only as far as the rate of writes needs.
+ */
 export class Log {
   readonly #file: LogFile;
-  /** When the file was made, in seconds since 1970. */
-  readonly #made: number;
-  readonly #now: () => number;
+  readonly #maxSize: number;
   readonly #writer = new ByteWriter();
-  /** What the next record belongs to. */
-  #next: LogMark = { epoch: 0, generation: 0, sequence: 0 };
-  /** Where it will lie. */
-  #at = 0;
+  #tail: Cursor;
+  #head: Cursor;
+  #size: number;
+  /** The file has no holes before this offset. */
+  #written = 0;
+  /** Bytes appended since the last drain began, and the bytes of that drain. */
+  #undrained = 0;
+  #lastDrain = 0;
+  /** A failed append may have left an intact record at the head, which the next one must replace. */
+  #hasFailed = false;
 
-  private constructor(file: LogFile, made: number, now: () => number) {
+  private constructor(file: LogFile, maxSize: number, tail: Cursor, head: Cursor) {
     this.#file = file;
-    this.#made = made;
-    this.#now = now;
+    this.#maxSize = maxSize;
+    this.#tail = tail;
+    this.#head = head;
+    this.#size = file.getSize();
   }
 
   /**
-   * Opens a disk's log; undefined where there can be none.
+   * Makes an empty file a disk's log.
    *
-   * @param now - milliseconds since 1970
+   * @returns undefined if there is no space
    */
-  static async open(place: LogPlace, disk: string, now: () => number): Promise<Log | undefined> {
-    const file = await place.open(disk);
-    if (file === undefined) return undefined;
-    const seconds = Math.floor(now() / 1000);
-    const header = new Uint8Array(HEADER_SIZE);
-    file.read(header, { at: 0 });
-    const made = decodeHeader(header);
-    if (made !== undefined && made <= seconds) {
-      fill(file);
-      return new Log(file, made, now);
-    }
+  static create(file: LogFile, name: string, disk: string, maxSize: number): Log | undefined {
+    const start = startOf(name, 0);
+    const log = new Log(file, maxSize, start, start);
+    const header = encodeHeader(disk);
     try {
-      const fresh = new Uint8Array(HEADER_SIZE);
-      fresh.set(encodeHeader(seconds));
-      if (file.write(fresh, { at: 0 }) !== fresh.length) throw new Error('no space');
-      fill(file);
+      if (file.write(header, { at: 0 }) !== header.length) return undefined;
+      if (!log.#grow(HEADER_SIZE + shares.reserve * maxSize)) return undefined;
       file.flush();
-      return new Log(file, seconds, now);
+      return log;
     } catch {
-      file.close();
       return undefined;
     }
   }
 
-  /** Whether the file itself outlasts a power loss. */
-  get isSettled(): boolean {
-    return this.#now() / 1000 - this.#made >= SETTLING_SECONDS;
+  /** Continues an earlier owner's log. */
+  static resume(file: LogFile, extent: NonNullable<Backlog['extent']>, maxSize: number): Log {
+    const { mark, end, isWrapped } = extent;
+    const head = { ...mark, ...end, lap: isWrapped ? 1 : 0 };
+    const log = new Log(file, maxSize, { ...mark, lap: 0 }, head);
+    log.#written = log.#size;
+    return log;
   }
 
-  /** The mark of a store that lacks what comes from now on. */
-  get mark(): LogMark {
-    return this.#next;
+  /** Where the next record goes. */
+  get head(): Cursor {
+    return this.#head;
   }
 
-  /** The same if the other area is next. */
-  get following(): LogMark {
-    return { ...this.#next, generation: this.#next.generation + 1 };
+  /** Whether a drain has to start now, so that appends need not wait for it. */
+  get needsDrain(): boolean {
+    if (this.#undrained >= shares.drain * this.#maxSize) return true;
+    return this.#isWrapped && this.#undrained >= this.#tail.offset - this.#head.offset;
   }
 
-  /** Begins anew. What the file has is void once a store has the new mark. */
-  reset(): void {
-    const [epoch = 0] = crypto.getRandomValues(new Uint32Array(1));
-    this.#next = { epoch, generation: 0, sequence: 0 };
-    this.#at = areaOf(0);
-  }
-
-  /** Goes on in the other area. */
-  turn(): void {
-    this.#next = this.following;
-    this.#at = areaOf(this.#next.generation);
-  }
-
-  /** How much of the present area is written, from 0 to 1. */
-  get fill(): number {
-    return (this.#at - areaOf(this.#next.generation)) / AREA_SIZE;
+  get #isWrapped(): boolean {
+    return this.#head.lap > this.#tail.lap;
   }
 
   /**
-   * Writes a transaction. Where it has failed, the next one takes its place.
+   * Writes a transaction.
    *
-   * @param options.flush - whether it outlasts a power loss when this returns
-   * @param options.last - whether it may take what is left free for the last
-   * @returns whether there was room in the area and on the device
+   * @param options.flush - whether it survives a power loss when this returns
+   * @param options.useReserve - whether it may take the space that is kept for deletions
+   * @returns whether there was room in the log and on the device
    */
   append(
     operations: readonly StoreOperation[],
-    { flush, last }: { readonly flush: boolean; readonly last: boolean },
+    { flush, useReserve }: { readonly flush: boolean; readonly useReserve: boolean },
   ): boolean {
     const writer = this.#writer;
     writer.clear();
-    encodeRecord(writer, this.#next, this.#at, operations);
-    const end = areaOf(this.#next.generation) + AREA_SIZE - (last ? 0 : RESERVE);
-    if (this.#at + writer.length > end) return false;
-    const record = writer.view().subarray(0, writer.length);
+    const seed = encodeRecord(writer, this.#head, operations);
+    const { length } = writer;
+    const at = this.#findRoom(length + (useReserve ? 0 : shares.reserve * this.#maxSize));
+    if (at === undefined) return false;
+    const { file, offset, sequence, lap } = this.#head;
+    const nextLap = at === offset ? lap : lap + 1;
     try {
-      if (this.#file.write(record, { at: this.#at }) !== record.length) return false;
+      this.#hasFailed = true;
+      this.#head = { file, offset: at, sequence, seed: this.#head.seed, lap: nextLap };
+      this.#writeZerosAhead(at + length, length);
+      if (this.#file.write(writer.view().subarray(0, length), { at }) !== length) return false;
       if (flush) this.#file.flush();
     } catch {
       return false;
     }
-    this.#at += record.length;
-    this.#next = { ...this.#next, sequence: this.#next.sequence + 1 };
+    this.#hasFailed = false;
+    this.#head = { file, offset: at + length, sequence: sequence + 1, seed, lap: nextLap };
+    this.#undrained += length;
     return true;
   }
 
-  /** Makes all that the file has outlast a power loss. */
-  flush(): void {
-    this.#file.flush();
+  /** Notes that everything before the head is on its way to the store, and returns the head. */
+  beginDrain(): Cursor {
+    this.#lastDrain = this.#undrained;
+    this.#undrained = 0;
+    return this.#head;
   }
 
+  /** Frees the records before a cursor, which the store's mark durably refers to. */
+  endDrain(cursor: Cursor): void {
+    this.#tail = cursor;
+  }
+
+  /** A start that no record in the file follows, for {@link restart}. */
+  newStart(): Cursor {
+    return startOf(this.#head.file, this.#head.sequence + 1);
+  }
+
+  /**
+   * Discards all records, once the store's mark durably refers to `start`.
+   *
+   * @param shrink - whether to give the file's space back to the origin
+   */
+  restart(start: Cursor, shrink: boolean): void {
+    this.#tail = this.#head = start;
+    this.#undrained = 0;
+    this.#hasFailed = false;
+    if (shrink) this.#resize(Math.min(this.#size, shares.growth * this.#maxSize));
+  }
+
+  /** Closes the file, and keeps its records for the next owner. */
   close(): void {
     this.#file.close();
   }
+
+  /** Gives the file back to the pool, once the store has no mark. */
+  free(): void {
+    freeFile(this.#file);
+  }
+
+  /** The offset at which that many bytes are free and allocated. */
+  #findRoom(length: number): number | undefined {
+    const head = this.#head.offset;
+    const tail = this.#tail.offset;
+    if (this.#isWrapped) return head + length <= tail ? head : undefined;
+    const free = tail - HEADER_SIZE;
+    const canWrap = length <= free && !this.#hasFailed;
+    // A lap has to hold the next drain, and what is appended while that runs.
+    const lap = Math.max(shares.lap * this.#maxSize, 2 * this.#lastDrain);
+    if (canWrap && free >= lap) return HEADER_SIZE;
+    if (this.#grow(head + length)) return head;
+    return canWrap ? HEADER_SIZE : undefined;
+  }
+
+  /** Takes the space from the origin's quota. */
+  #grow(size: number): boolean {
+    if (size <= this.#size) return true;
+    const step = shares.growth * this.#maxSize;
+    return size <= this.#maxSize && this.#resize(Math.ceil(size / step) * step);
+  }
+
+  #resize(size: number): boolean {
+    try {
+      this.#file.truncate(size);
+      // Some browsers report a lack of space only this way.
+      this.#size = this.#file.getSize();
+    } catch {
+      return false;
+    }
+    this.#written = Math.min(this.#written, this.#size);
+    return this.#size === size;
+  }
+
+  /**
+   * A write into a hole allocates blocks, so its flush must also commit the file system's journal.
+   * Small records share that cost.
+   */
+  #writeZerosAhead(end: number, length: number): void {
+    if (end <= this.#written) return;
+    const most = shares.zeros * this.#maxSize;
+    const count = length < most / 8 ? Math.min(most, this.#size - end) : 0;
+    if (count > 0) this.#file.write(new Uint8Array(count), { at: end });
+    this.#written = end + count;
+  }
 }
 
-/**
- * Gives a file its whole size, where there is space: a file that grows has to be noted in more places
- * with each flush.
- */
-function fill(file: LogFile): void {
-  try {
-    const size = file.getSize();
-    if (size < FILE_SIZE) file.write(new Uint8Array(FILE_SIZE - size), { at: size });
-  } catch {
-    // It grows as it is written then.
-  }
+function startOf(file: string, sequence: number): Cursor {
+  const [seed = 0] = crypto.getRandomValues(new Uint32Array(1));
+  return { file, offset: HEADER_SIZE, sequence, seed, lap: 0 };
 }

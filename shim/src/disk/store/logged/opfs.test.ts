@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { opfs, supportsLogs } from './opfs.ts';
+import { takeFile } from './pool.ts';
 
 test('without navigator.storage, a disk has no write-ahead log', async () => {
   // Node's navigator lacks it, like that of some WebKit builds.
   assert.equal('storage' in navigator, false);
   assert.equal(supportsLogs(), false);
-  assert.equal(await opfs.open('demo/disk'), undefined);
-  assert.equal(await opfs.read('demo/disk', true), undefined);
+  assert.equal(await takeFile(opfs, Date.now), undefined);
+  assert.equal(await opfs.logs.read('1-a'), 'missing');
+  assert.equal(await opfs.logs.isOpen('1-a'), false);
 });

@@ -1,13 +1,5 @@
-import { DiskError } from '../../error.ts';
 import { hasStorageMethod } from '../storage-manager.ts';
-import type { LogFile, LogPlace } from './log-place.ts';
-
-/** The directory of all logs in the origin private file system. */
-const DIRECTORY = 'backtab-1-logs';
-
-/** How long to wait for an earlier owner that is on its way out, in all and between two tries. */
-const WAIT_MS = 5000;
-const PAUSE_MS = 50;
+import type { LogDirectory, LogFile, LogPlace } from './log-place.ts';
 
 /** The types of a page's scripts lack what only workers have. */
 interface WorkerFileHandle extends FileSystemFileHandle {
@@ -19,74 +11,148 @@ export function supportsLogs(): boolean {
   return hasStorageMethod('getDirectory') && 'FileSystemSyncAccessHandle' in globalThis;
 }
 
-/** The origin private file system of this origin. */
-export const opfs: LogPlace = {
-  async open(disk) {
+/** A directory in the origin private file system. */
+class OpfsDirectory implements LogDirectory {
+  readonly #name: string;
+
+  constructor(name: string) {
+    this.#name = name;
+  }
+
+  async list(): Promise<string[]> {
+    const directory = await this.#handle(false).catch(unless('NotFoundError'));
+    const names: string[] = [];
+    for await (const name of directory?.keys() ?? []) names.push(name);
+    return names;
+  }
+
+  async create(name: string): Promise<void> {
+    await (await this.#handle(true)).getFileHandle(name, { create: true });
+  }
+
+  async open(name: string): Promise<LogFile | undefined> {
     try {
-      const directory = await logs(true);
-      const handle: WorkerFileHandle = await directory.getFileHandle(fileOf(disk), {
-        create: true,
-      });
-      return await handle.createSyncAccessHandle?.();
+      return await (await this.#file(name)).createSyncAccessHandle?.();
     } catch {
-      // Not in this browser, or not in a private window. An owner that has it no longer is on its way out.
       return undefined;
     }
-  },
+  }
 
-  async read(disk, alone) {
-    let handle: FileSystemFileHandle;
+  async read(name: string, length?: number): Promise<Uint8Array | 'missing' | 'changing'> {
+    const handle = await this.#file(name).catch(unless('NotFoundError'));
+    if (handle === undefined) return 'missing';
     try {
-      handle = await (await logs(false)).getFileHandle(fileOf(disk));
+      return new Uint8Array(await (await handle.getFile()).slice(0, length).arrayBuffer());
     } catch (error) {
-      if (isNamed(error, 'NotFoundError')) return undefined;
-      throw error;
+      // Chromium cannot read a file that has changed since `getFile`, and Firefox one that shrinks.
+      unless('NotReadableError', 'NoModificationAllowedError', 'AbortError')(error);
+      return 'changing';
     }
-    for (const end = performance.now() + WAIT_MS; ;) {
-      try {
-        // Nobody gets a writable while an owner has the file; it is not written to.
-        const writable = alone ? await handle.createWritable().catch(ifFull) : undefined;
-        try {
-          return new Uint8Array(await (await handle.getFile()).arrayBuffer());
-        } finally {
-          await writable?.abort();
-        }
-      } catch (error) {
-        // The second: Chromium cannot read a file that changes meanwhile.
-        const passes = ['NoModificationAllowedError', 'NotReadableError'];
-        if (!passes.some((name) => isNamed(error, name))) throw error;
-      }
-      if (performance.now() >= end) {
-        throw new DiskError(
-          'EBUSY',
-          `disk "${disk}" is in use by another node: stop that node first`,
-        );
-      }
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+  }
+
+  async isOpen(name: string): Promise<boolean> {
+    try {
+      // This is the only test that pages have. The file stays as it is.
+      await (await (await this.#file(name)).createWritable()).abort();
+      return false;
+    } catch (error) {
+      if (isNamed(error, 'NoModificationAllowedError')) return true;
+      // The lock comes first, so a lack of space means that the file is not open.
+      unless('NotFoundError', 'QuotaExceededError')(error);
+      return false;
     }
+  }
+
+  async remove(name: string): Promise<void> {
+    try {
+      await (await this.#handle(false)).removeEntry(name);
+    } catch {
+      // It is missing or open.
+    }
+  }
+
+  async #file(name: string): Promise<WorkerFileHandle> {
+    return (await this.#handle(false)).getFileHandle(name);
+  }
+
+  async #handle(create: boolean): Promise<FileSystemDirectoryHandle> {
+    if (!hasStorageMethod('getDirectory')) {
+      throw new DOMException('this browser has no origin private file system', 'NotFoundError');
+    }
+    return (await navigator.storage.getDirectory()).getDirectoryHandle(this.#name, { create });
+  }
+}
+
+/**
+ * Firefox records names in SQLite, and syncs each transaction. Chromium records them in LevelDB
+ * without ever syncing it, so they wait for the operating system's write-back: up to 35 s on Linux.
+ */
+function browserSyncsNames(): boolean {
+  return navigator.userAgent.includes('Firefox/') && !('userAgentData' in navigator);
+}
+
+function drainChannel(disk: string): BroadcastChannel {
+  return new BroadcastChannel(`backtab/1/drain/${encodeURIComponent(disk)}`);
+}
+
+/** The directory of the logs in the origin private file system. */
+export const LOG_DIRECTORY = 'backtab-2-logs';
+
+const logs = new OpfsDirectory(LOG_DIRECTORY);
+
+/** The origin private file system of this origin. */
+export const opfs: LogPlace = {
+  logs,
+  legacyLogs: new OpfsDirectory('backtab-1-logs'),
+
+  get settlingSeconds() {
+    return browserSyncsNames() ? 0 : 60;
   },
 
-  async remove(disk) {
-    await (await logs(false)).removeEntry(fileOf(disk));
+  async syncNames() {
+    if (!browserSyncsNames()) return;
+    // SQLite commits by deleting its journal, and only its next transaction syncs that deletion.
+    await logs.create('sync');
+    await logs.remove('sync');
+  },
+
+  async requestDrain(disk, timeoutMs) {
+    const channel = drainChannel(disk);
+    const id = crypto.randomUUID();
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const timer = setTimeout(resolve, timeoutMs, false);
+    channel.onmessage = ({ data }: MessageEvent<unknown>) => {
+      if (data === `drained ${id}`) resolve(true);
+    };
+    channel.postMessage(`drain ${id}`);
+    const isDrained = await promise;
+    clearTimeout(timer);
+    channel.close();
+    return isDrained;
+  },
+
+  serveDrainRequests(disk, drain) {
+    const channel = drainChannel(disk);
+    let isOpen = true;
+    channel.onmessage = ({ data }: MessageEvent<unknown>) => {
+      if (typeof data !== 'string' || !data.startsWith('drain ')) return;
+      void drain().then((isDrained) => {
+        if (isDrained && isOpen) channel.postMessage(data.replace('drain', 'drained'));
+      });
+    };
+    return () => {
+      isOpen = false;
+      channel.close();
+    };
   },
 };
 
-async function logs(create: boolean): Promise<FileSystemDirectoryHandle> {
-  if (!hasStorageMethod('getDirectory')) {
-    throw new DOMException('this browser has no origin private file system', 'NotFoundError');
-  }
-  const root = await navigator.storage.getDirectory();
-  return root.getDirectoryHandle(DIRECTORY, { create });
-}
-
-function fileOf(disk: string): string {
-  return encodeURIComponent(disk);
-}
-
-/** Only who could have a writable is told that there is no space for one. */
-function ifFull(error: unknown): undefined {
-  if (!isNamed(error, 'QuotaExceededError')) throw error;
-  return undefined;
+/** A handler for failures that ignores the named ones. */
+function unless(...names: readonly string[]): (error: unknown) => undefined {
+  return (error) => {
+    if (!names.some((name) => isNamed(error, name))) throw error;
+    return undefined;
+  };
 }
 
 function isNamed(error: unknown, name: string): boolean {

@@ -1,10 +1,14 @@
+import { inUse } from '../ownership.ts';
 import type { Key, KeyRange, Snapshot, StoreRecord, Table } from '../store.ts';
 import { Changes } from './changes.ts';
-import { readLog } from './format.ts';
 import type { LogPlace } from './log-place.ts';
-import { findMark, withoutMark } from './store.ts';
+import { findMark, type FoundMark } from './marks.ts';
 
-/** A store that may have a log before it, as both are at one instant. */
+/** How often to try to read a log that is being written, and how long to wait for its owner. */
+const ATTEMPTS = 10;
+const DRAIN_TIMEOUT_MS = 1000;
+
+/** A store and its write-ahead log, as they are at one instant. */
 export class LoggedSnapshot implements Snapshot {
   readonly name: string;
   onlost: undefined;
@@ -12,7 +16,7 @@ export class LoggedSnapshot implements Snapshot {
   readonly #place: LogPlace;
   #snapshot: Snapshot;
   /** What the log has and the store lacks. */
-  #lacking = new Changes();
+  #backlog = new Changes();
 
   /** @param take - makes a snapshot of the store, not yet opened */
   constructor(take: () => Snapshot, place: LogPlace) {
@@ -24,27 +28,29 @@ export class LoggedSnapshot implements Snapshot {
 
   async open(): Promise<void> {
     await this.#snapshot.open();
-    if ((await findMark(this.#snapshot)) === undefined) return;
-    // First the log, or the store could have gone on to what the log has no longer. A snapshot ends while
-    // something else is awaited, so another one is taken then.
-    await this.#snapshot.close();
-    const log = await this.#place.read(this.name, false);
-    this.#snapshot = this.#take();
-    await this.#snapshot.open();
-    const mark = await findMark(this.#snapshot);
-    if (mark === undefined) return;
-    // Without its log the disk shows what is left.
-    const rest = log === undefined ? [] : readLog(log, mark);
-    this.#lacking = new Changes([...rest, ...(await withoutMark(this.#snapshot))]);
+    let mark = await findMark(this.#snapshot, this.#place);
+    for (let attempt = 1; mark !== undefined; attempt++) {
+      // A snapshot ends when anything else is awaited. The log is read before the next one is taken,
+      // because the owner overwrites only records that the store has by then.
+      await this.#snapshot.close();
+      if (attempt > ATTEMPTS) throw inUse(this.name);
+      const { file } = mark;
+      const log = await this.#read(mark);
+      this.#snapshot = this.#take();
+      await this.#snapshot.open();
+      mark = await findMark(this.#snapshot, this.#place);
+      if (mark?.file !== file || log === undefined) continue;
+      this.#backlog = new Changes((await mark.replay(log))?.operations);
+      return;
+    }
   }
 
   async read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
-    return this.#lacking.over(await this.#snapshot.read(table, range), table, range);
+    return this.#backlog.over(await this.#snapshot.read(table, range), table, range);
   }
 
   async keys(table: Table, range: KeyRange): Promise<Key[]> {
-    if (!this.#lacking.concerns(table, range)) return this.#snapshot.keys(table, range);
-    return (await this.read(table, range)).map(({ key }) => key);
+    return this.#backlog.overKeys(await this.#snapshot.keys(table, range), table, range);
   }
 
   count(table: Table): Promise<number> {
@@ -57,5 +63,16 @@ export class LoggedSnapshot implements Snapshot {
 
   close(): Promise<void> {
     return this.#snapshot.close();
+  }
+
+  /** The log, or no bytes if the store alone will do, or undefined if it cannot be read now. */
+  async #read({ directory, file }: FoundMark): Promise<Uint8Array | undefined> {
+    const log = await directory.read(file);
+    if (typeof log !== 'string') return log;
+    // Without its log, the disk shows what is left.
+    if (log === 'missing') return new Uint8Array(0);
+    // An owner that keeps writing also keeps answering.
+    const isDrained = await this.#place.requestDrain(this.name, DRAIN_TIMEOUT_MS);
+    return isDrained ? new Uint8Array(0) : undefined;
   }
 }

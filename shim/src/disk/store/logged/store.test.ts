@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { readFile, writeFile } from '../../tree/files.ts';
+import { setImmediate } from 'node:timers/promises';
+import type { Disk } from '../../tree/disk.ts';
+import { listTree, readFile, removeTree, writeFile } from '../../tree/files.ts';
 import { openDisk, viewDisk } from '../../commit/mount.ts';
 import { PowerLossLog } from '../../testing/power-loss-log.ts';
 import { Random } from '../../testing/random.ts';
@@ -9,6 +12,7 @@ import { MemoryMedium, MemoryStore } from '../memory.ts';
 import {
   CommitError,
   type Durability,
+  type Key,
   type KeyRange,
   type Snapshot,
   type StoreOperation,
@@ -23,11 +27,12 @@ class TestStore extends FaultyStore {
   /** While set, reads that have been made are answered only when it resolves. */
   held: Promise<unknown> | undefined;
   deleted = false;
+  commits = 0;
   /** Bytes that commits may write; what they delete is free only after them, as in browsers. */
   free = Infinity;
 
-  constructor(medium: MemoryMedium) {
-    super(new MemoryStore(medium, 'test'));
+  constructor(medium: MemoryMedium, name = 'test') {
+    super(new MemoryStore(medium, name));
     this.medium = medium;
   }
 
@@ -48,6 +53,7 @@ class TestStore extends FaultyStore {
       0,
     );
     if (size > this.free) throw new CommitError('full', 'no space');
+    this.commits++;
     const before = await this.used();
     await super.commit(operations, durability);
     this.free -= (await this.used()) - before;
@@ -61,23 +67,36 @@ class TestStore extends FaultyStore {
 
 const text = new TextEncoder();
 const random = new Random(1);
-/** A time at which a log that was made at once is relied on, and every later one. */
-let minutes = 0;
-const now = (): number => 1_700_000_000_000 + minutes * 60_000;
 
-/** A disk with its log in use, which passes nothing on by itself. */
+/** A disk with its log in use, which is drained only when it fills up. */
 async function openLogged(
   medium = new MemoryMedium(),
   place = new PowerLossLog(random),
   options: { readonly log?: boolean } = {},
   journalLimit = 0,
 ) {
-  (await place.open())?.close();
   const store = new TestStore(medium);
-  const logged = new LoggedStore(store, place, { log: true, delayMs: 1e8, now, ...options });
+  const { now } = place;
+  const all = { log: true, delayMs: 1e8, maxSize: 16 << 20, now, ...options };
+  const logged = new LoggedStore(store, place, all);
   const disk = await openDisk(logged, { writeBackMs: Infinity, journalLimit, cacheSize: 1 });
-  minutes++;
+  await setImmediate();
+  place.wait(60);
   return { medium, place, store, logged, disk };
+}
+
+/** How many of ten calls of fsync are commits of the store. */
+async function commitsOf(opened: Awaited<ReturnType<typeof openLogged>>): Promise<number> {
+  const before = opened.store.commits;
+  for (let count = 0; count < 10; count++) {
+    await writeFile(opened.disk, '/a', text.encode(String(count)));
+    await opened.disk.sync();
+  }
+  return opened.store.commits - before;
+}
+
+async function namesOf(disk: Disk): Promise<string[]> {
+  return (await listTree(disk, '/')).flatMap(({ path }) => (path === '' ? [] : path)).sort();
 }
 
 /** What another process finds after the worker was killed: its locks are free. */
@@ -140,7 +159,7 @@ test('a full disk can be emptied, and used again', async () => {
   await disk.sync();
   await disk.close();
   const again = await openDisk(new MemoryStore(medium));
-  assert.deepEqual([...again.root.entries.keys()].sort(), ['kept', 'new', 'small']);
+  assert.deepEqual(await namesOf(again), ['kept', 'new', 'small']);
   assert.deepEqual(await readFile(again, '/kept'), new Uint8Array(1 << 20).fill(2));
 });
 
@@ -176,7 +195,7 @@ test('a disk that is full after a kill can be mounted where its log deletes noth
   const store = new TestStore(medium);
   store.free = 0;
   const disk = await openDisk(new LoggedStore(store, place, { log: false }));
-  assert.deepEqual([...disk.root.entries.keys()].sort(), ['a', 'first', 'second']);
+  assert.deepEqual(await namesOf(disk), ['a', 'first', 'second']);
   await disk.discard();
   await opened.disk.discard();
 });
@@ -196,19 +215,20 @@ test('what was removed before a kill makes room for the rest', async () => {
   const disk = await openDisk(new LoggedStore(store, place, { log: false }));
   await disk.close();
   const plain = await openDisk(new MemoryStore(medium));
-  assert.deepEqual([...plain.root.entries.keys()], ['kept']);
+  assert.deepEqual(await namesOf(plain), ['kept']);
   assert.deepEqual(await readFile(plain, '/kept'), new Uint8Array(300_000).fill(2));
   await opened.disk.discard();
 });
 
 test('who looks at a disk sees what its log has', async () => {
   const { disk, medium, place } = await openLogged();
-  for (const word of ['first', 'second']) {
+  for (const word of ['first', 'second', 'third, from a file that cannot be read']) {
     await writeFile(disk, '/a', text.encode(word));
     await disk.sync();
+    place.isUnreadableWhileOpen = word.startsWith('third');
     medium.owned = false;
     const take = (): Snapshot =>
-      Object.assign(new MemoryStore(medium), { count: () => Promise.resolve(0) });
+      Object.assign(new MemoryStore(medium, 'test'), { count: () => Promise.resolve(0) });
     const view = await viewDisk(new LoggedSnapshot(take, place), 'data');
     assert.deepEqual(await readFile(view, '/a'), text.encode(word));
     await view.close();
@@ -224,7 +244,7 @@ test('a disk whose log is missing says so, and can be deleted', async () => {
     await opened.disk.sync();
   }
   const [medium, place] = killed(opened);
-  await place.remove();
+  for (const name of await place.logs.list()) await place.logs.remove(name);
   const store = new TestStore(medium);
   const logged = new LoggedStore(store, place, { log: true });
   await assert.rejects(openDisk(logged), { code: 'EIO', message: /log .* is missing/ });
@@ -243,3 +263,129 @@ test('a disk that cannot be read says so as ever, and can be deleted', async () 
   await logged.delete();
   assert.ok(store.deleted);
 });
+
+test('a new log is used only once its name is durable', async () => {
+  const place = new PowerLossLog(random);
+  const store = new TestStore(new MemoryMedium());
+  const logged = new LoggedStore(store, place, { log: true, now: place.now });
+  const disk = await openDisk(logged, { writeBackMs: Infinity });
+  const opened = { medium: store.medium, place, store, logged, disk };
+  assert.equal(await commitsOf(opened), 10);
+  place.wait(59);
+  assert.equal(await commitsOf(opened), 10);
+  place.wait(1);
+  assert.equal(await commitsOf(opened), 1);
+
+  // Later disks take the files that were created in advance.
+  const second = new TestStore(new MemoryMedium(), 'second');
+  const other = await openDisk(new LoggedStore(second, place, { log: true, now: place.now }));
+  assert.equal(await commitsOf({ ...opened, store: second, disk: other }), 1);
+  await Promise.all([disk.close(), other.close()]);
+  assert.equal(place.usedBytes, 0);
+});
+
+test('the space of a log is given back after a kill', async () => {
+  const opened = await openLogged();
+  await commitsOf(opened);
+  const [medium, place] = killed(opened);
+  assert.ok(place.usedBytes > 0);
+  await (await openLogged(medium, place, { log: false })).disk.close();
+  assert.equal(place.usedBytes, 0);
+  await opened.disk.discard();
+});
+
+test('a log that no mark refers to is freed by its own disk only', async () => {
+  const opened = await openLogged();
+  await commitsOf(opened);
+  const [, place] = killed(opened);
+  for (const name of ['other', 'test']) {
+    const logged = new LoggedStore(new TestStore(new MemoryMedium(), name), place, { log: true });
+    await (await openDisk(logged)).close();
+    assert.equal(place.usedBytes === 0, name === 'test');
+  }
+  await opened.disk.discard();
+});
+
+test('data that is overwritten in the log reaches the store once', async () => {
+  const { disk, store } = await openLogged();
+  const file = disk.createFile(disk.root, 'file');
+  await disk.sync();
+  const before = store.commits;
+  for (let round = 0; round < 20; round++) {
+    await disk.write(file, 0, new Uint8Array(100_000).fill(round));
+    await disk.sync();
+  }
+  await disk.close();
+  assert.equal(store.commits - before, 1);
+});
+
+test('a disk that is full after a kill can be emptied', async () => {
+  const opened = await openLogged();
+  await writeFile(opened.disk, '/large', new Uint8Array(1 << 20).fill(1));
+  await opened.disk.sync();
+  await writeFile(opened.disk, '/kept', new Uint8Array(300_000).fill(2));
+  await opened.disk.sync();
+  const [medium, place] = killed(opened);
+  const store = new TestStore(medium);
+  store.free = 0;
+  const disk = await openDisk(new LoggedStore(store, place, { log: false }));
+  await removeTree(disk, '/large', false);
+  await disk.close();
+  const plain = await openDisk(new MemoryStore(medium));
+  assert.deepEqual(await namesOf(plain), ['kept']);
+  assert.deepEqual(await readFile(plain, '/kept'), new Uint8Array(300_000).fill(2));
+  await opened.disk.discard();
+});
+
+/** A version 2 disk that commit 694defe has left when it was killed, with records in both areas. */
+function keptDisk(): { store: TestStore; place: PowerLossLog } {
+  const path = new URL('../../testing/kept-disk-2.json', import.meta.url);
+  // cast: this is the shape of the file.
+  const { records, log } = JSON.parse(readFileSync(path, 'utf8')) as {
+    records: { table: Table; key: Key; value: string }[];
+    log: { at: number; bytes: string }[];
+  };
+  const bytesOf = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'));
+  const medium = new MemoryMedium();
+  medium.apply(records.map((record) => ({ ...record, kind: 'put', value: bytesOf(record.value) })));
+  const file = new Uint8Array(4096 + (16 << 20));
+  for (const { at, bytes } of log) file.set(bytesOf(bytes), at);
+  const place = new PowerLossLog(random);
+  place.legacyLogs.put('kept', file);
+  return { store: new TestStore(medium, 'kept'), place };
+}
+
+async function assertKept(disk: Disk): Promise<void> {
+  assert.equal(disk.damage, undefined);
+  assert.deepEqual(await namesOf(disk), ['dir', 'dir/second', 'first', 'replaced', 'stored']);
+  const contents = {
+    '/stored': 'in the tables',
+    '/first': 'in one area',
+    '/dir/second': 'in the other area',
+    '/replaced': 'new',
+  };
+  for (const [path, expected] of Object.entries(contents)) {
+    assert.deepEqual(await readFile(disk, path), text.encode(expected));
+  }
+}
+
+for (const isFull of [false, true]) {
+  const origin = isFull ? 'a full origin' : 'an origin with space';
+  test(`a version 2 disk that was killed with its log in use opens whole in ${origin}`, async () => {
+    const { store, place } = keptDisk();
+    const take = (): Snapshot =>
+      Object.assign(new MemoryStore(store.medium, 'kept'), { count: () => Promise.resolve(0) });
+    const view = await viewDisk(new LoggedSnapshot(take, place), 'data');
+    await assertKept(view);
+    await view.close();
+
+    if (isFull) store.free = 0;
+    const disk = await openDisk(new LoggedStore(store, place, { log: true }));
+    await assertKept(disk);
+    assert.deepEqual(await place.legacyLogs.list(), isFull ? ['kept'] : []);
+    store.free = Infinity;
+    await disk.close();
+    assert.equal(place.usedBytes, 0);
+    await assertKept(await openDisk(new MemoryStore(store.medium)));
+  });
+}

@@ -1,5 +1,4 @@
 import { DiskError, messageOf } from '../../error.ts';
-import { markFormat } from '../../commit/format.ts';
 import { copyOperations } from '../memory.ts';
 import {
   checkAdds,
@@ -13,39 +12,42 @@ import {
   type Table,
 } from '../store.ts';
 import { Changes } from './changes.ts';
-import { decodeMark, encodeMark, readLog, type LogMark } from './format.ts';
-import { Log } from './log.ts';
+import { legacyFileOf } from './legacy.ts';
+import { Log, MAX_LOG_SIZE } from './log.ts';
 import type { LogPlace } from './log-place.ts';
+import { deleteMarks, putMark, type FoundMark } from './marks.ts';
+import {
+  addSpares,
+  freeFile,
+  freeFilesOf,
+  freeNamedFile,
+  takeFile,
+  type FreeFile,
+} from './pool.ts';
+import { recoverLog } from './recovery.ts';
 
-/**
- * How long, in ms, what the log has waits for more before it goes on to the store: what replaces it
- * meanwhile saves the store the work.
- */
-const DELAY_MS = 1000;
-
-/** From this share of an area on it waits no longer. */
-const ENOUGH = 0.5;
-
-const MARK = 'log';
+/** How long a commit stays in the log alone, unless the log fills up. */
+const DRAIN_DELAY_MS = 5000;
 
 /** How a {@link LoggedStore} behaves. */
 export interface LoggedStoreOptions {
-  /** Whether to use a log from now on. One that an earlier owner has left is read in any case. */
+  /** Whether to use a log. One that an earlier owner has left is replayed in any case. */
   readonly log: boolean;
-  /** Milliseconds after which what the log has goes on to the store; 1,000 unless told. */
+  /** Milliseconds after which the log is drained; 5,000 by default. */
   readonly delayMs?: number | undefined;
+  /** The largest size of the log in bytes, a multiple of 256; 64 MiB by default. */
+  readonly maxSize?: number | undefined;
   /** Milliseconds since 1970. */
   readonly now?: (() => number) | undefined;
 }
 
 /**
- * A store with a log before it. What has to last is written to the log, which takes a fraction of a
- * transaction's time, and goes on to the store in the background, many transactions in one.
+ * A store with a write-ahead log. A commit is appended to the log, which takes a fraction of a
+ * transaction's time. A drain later moves the net effect of many commits to the store, in one
+ * transaction.
  *
- * While the log is in use the store has a mark that says from where on it lacks what the log has, and
- * its format record is of version 2, so that nobody uses the one without the other. The commit that sets
- * the mark meets what an earlier owner does that still runs; from then on the log's file keeps others
- * out.
+ * While the log is in use, the store has a mark that says where the newer commits are. The commit
+ * that writes the mark is fenced like any other. From then on, the open file excludes other owners.
  */
 export class LoggedStore implements NamedStore {
   readonly name: string;
@@ -53,38 +55,48 @@ export class LoggedStore implements NamedStore {
   readonly #store: NamedStore;
   readonly #place: LogPlace;
   readonly #options: LoggedStoreOptions;
-  #log: Log | undefined;
-  /** Whether the store has a mark. */
-  #isMarked = false;
-  /** Whether a journal record of this owner is in the store. */
+  readonly #now: () => number;
+  /** Whether the store has a journal record of this owner. */
   #hasMounted = false;
-  /** What the log has and the store lacks: what is on its way, and what has come since. */
-  #passing = new Changes();
+  /** The file that will be the log, and the work of getting it and tidying the pool. */
+  #free: FreeFile | undefined;
+  #taking: Promise<void> | undefined;
+  #tidying: Promise<void> | undefined;
+  /** The log that the store's mark refers to, if this owner writes to it. */
+  #log: Log | undefined;
+  /** Otherwise, an earlier owner's log that the store has no space for yet. */
+  #inherited: FoundMark | undefined;
+  /** What the log has and the store lacks: the part in flight, and what has come since. */
+  #draining = new Changes();
   #pending = new Changes();
-  #passage: Promise<void> | undefined;
-  /** Both areas may have something that the store lacks, so that neither can be begun anew. */
+  /** The drain in flight. It never rejects. */
+  #drain: Promise<void> | undefined;
+  /** The last drain has failed. Commits then go to the store itself, so that they fail too. */
   #isStuck = false;
+  #isClosed = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** Why nothing can be read of the disk. It can be deleted. */
+  #stopServing: (() => void) | undefined;
+  /** Why the disk cannot be read. It can still be deleted. */
   #unusable: Error | undefined;
   readonly #reads = new Set<Promise<unknown>>();
   /** What new reads wait for, while a commit waits for earlier ones. */
   #gate: Promise<unknown> | undefined;
 
-  /** @param store - what the disk lies in, for this owner alone */
+  /** @param store - the disk's tables, for this owner alone */
   constructor(store: NamedStore, place: LogPlace, options: LoggedStoreOptions) {
     this.name = store.name;
     this.#store = store;
     this.#place = place;
     this.#options = options;
+    this.#now = options.now ?? Date.now;
     store.onlost = (error) => this.#lose(error);
   }
 
   async open(): Promise<void> {
     await this.#store.open();
+    this.#isClosed = false;
     try {
-      if ((await findMark(this.#store)) !== undefined) await this.#recover();
-      if (this.#options.log && !this.#isMarked) this.#log = await this.#openLog();
+      await this.#recover();
     } catch (error) {
       const isBusy = error instanceof DiskError && error.code === 'EBUSY';
       if (error instanceof Error && !isBusy) {
@@ -96,60 +108,37 @@ export class LoggedStore implements NamedStore {
     }
   }
 
-  async read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
-    await this.#admission();
-    const { passing, pending } = { passing: this.#passing, pending: this.#pending };
-    const reading = this.#store
-      .read(table, range)
-      .then((found) => pending.over(passing.over(found, table, range), table, range));
-    return this.#whileReading(reading);
+  read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
+    return this.#whileReading(async (older, newer) => {
+      const records = await this.#store.read(table, range);
+      return newer.over(older.over(records, table, range), table, range);
+    });
   }
 
-  async keys(table: Table, range: KeyRange): Promise<Key[]> {
-    await this.#admission();
-    if (this.#passing.concerns(table, range) || this.#pending.concerns(table, range)) {
-      return (await this.read(table, range)).map(({ key }) => key);
-    }
-    return this.#whileReading(this.#store.keys(table, range));
+  keys(table: Table, range: KeyRange): Promise<Key[]> {
+    return this.#whileReading(async (older, newer) => {
+      const keys = await this.#store.keys(table, range);
+      return newer.overKeys(older.overKeys(keys, table, range), table, range);
+    });
   }
 
   /** Copies the operations' values before anything is awaited. */
   async commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
     checkAdds(operations);
-    if (!this.#isMarked) {
-      const isFence = durability === 'strict' && operations.at(-1)?.kind === 'add';
-      if (this.#log?.isSettled === true && isFence) {
-        await this.#begin(this.#log, copyOperations(operations));
-      } else if (this.#hasMounted) {
-        await this.#store.commit(operations, durability);
-      } else {
-        await this.#mount(copyOperations(operations), durability);
-      }
-      return;
-    }
-    const own = copyOperations(operations);
-    // No commit completes between the instant that a read shows and its result.
-    while (this.#reads.size !== 0) await (this.#gate = Promise.allSettled(this.#reads));
-    this.#gate = undefined;
-    const frees = own.some(({ kind, table }) => kind === 'delete' && table === 'blocks');
-    if (!this.#isStuck || frees) {
-      // What makes room in the store relies on the log.
-      const flush = durability === 'strict' || this.#isStuck;
-      if (this.#log?.append(own, { flush, last: this.#isStuck }) === true) {
-        this.#pending.add(own);
-        if (this.#isStuck) await this.#makeRoom();
-        else this.#schedule(this.#log);
-        return;
-      }
-    }
-    await this.#passAll(own);
+    if (this.#isClosed) throw new CommitError('failed', 'the store is closed');
+    if (this.#isMarked) return this.#commitMarked(copyOperations(operations), durability);
+    if (!this.#hasMounted) return this.#mount(copyOperations(operations), durability);
+    const isFence = durability === 'strict' && operations.at(-1)?.kind === 'add';
+    const hasFile = this.#taking !== undefined || this.#settledFile !== undefined;
+    if (isFence && hasFile) return this.#begin(copyOperations(operations));
+    return this.#store.commit(operations, durability);
   }
 
   async close(): Promise<void> {
     try {
-      if (this.#isMarked) await this.#unmark();
+      if (this.#isMarked) await this.#drainAll([], false);
     } catch {
-      // All of it is in the log, where the next owner finds it.
+      // The next owner finds everything in the log.
     } finally {
       await this.#end();
       await this.#store.close();
@@ -158,165 +147,240 @@ export class LoggedStore implements NamedStore {
 
   async delete(): Promise<void> {
     await this.#end();
+    // First, while this is the owner: afterwards, a new disk of this name may have a log.
+    await this.#freeLeftovers().catch(() => undefined);
     await this.#store.delete();
-    // Whoever has made the disk anew meanwhile keeps its log.
-    await this.#place.remove(this.name).catch(() => undefined);
   }
 
-  /** Brings what an earlier owner has left in its log into the store. */
-  async #recover(): Promise<void> {
-    const file = await this.#place.read(this.name, true);
-    // Only now it is sure that the earlier owner does not move it any more.
-    const mark = await findMark(this.#store);
-    if (mark === undefined) return;
-    if (file === undefined) throw missingLog(this.name);
-    this.#pending = new Changes(readLog(file, mark));
-    this.#isMarked = true;
+  get #isMarked(): boolean {
+    return this.#log !== undefined || this.#inherited !== undefined;
+  }
+
+  get #settledFile(): FreeFile | undefined {
+    return this.#free && this.#now() >= this.#free.settledAtMs ? this.#free : undefined;
+  }
+
+  get #maxSize(): number {
+    return this.#options.maxSize ?? MAX_LOG_SIZE;
+  }
+
+  // ---- starting ------------------------------------------------------------------------------
+
+  /**
+   * Moves an earlier owner's log into the store.
+   *
+   * @returns whether there was one
+   */
+  async #recover(): Promise<boolean> {
+    const found = await recoverLog(this.#store, this.#place);
+    if (found === undefined) return false;
+    const { mark, backlog } = found;
+    this.#inherited = mark;
+    this.#pending = new Changes(backlog.operations);
+    if (await fits(this.#drainAll([], false))) return true;
+    // The disk works with what is in the log. Only a worker can add deletions to it, or flush it.
+    const file = await mark.directory.open(mark.file);
+    if (file === undefined) return true;
     try {
-      await this.#unmark();
-    } catch (error) {
-      if (!(error instanceof CommitError) || error.reason !== 'full') throw error;
-      // It may be the log's own deletions that make room.
-      if ((await this.#flushLog()) && (await this.#makeRoom())) return;
-      // The disk can be used until there is space, and what the log has stays there.
-      this.#pending.add(await withoutMark(this.#store));
+      file.flush();
+      if (backlog.extent !== undefined) this.#use(Log.resume(file, backlog.extent, this.#maxSize));
+    } finally {
+      if (this.#log === undefined) file.close();
     }
-  }
-
-  /** Writes to the store alone, with a mark that says that from now on the log has more. */
-  async #begin(log: Log, operations: readonly StoreOperation[]): Promise<void> {
-    log.reset();
-    const format = await formatRecord(this.#store, 2);
-    await this.#store.commit([format, putMark(log.mark), ...operations], 'strict');
-    this.#isMarked = true;
+    await this.#makeRoom();
+    return true;
   }
 
   /**
-   * Commits for the first time. An earlier owner that still runs may have begun a log since this one has
-   * looked for it, and would not meet this one's commits; one that begins it later does.
+   * Commits for the first time. An earlier owner that still runs may have begun a log since this one
+   * looked for it, and then would not collide with this one's commits.
    */
   async #mount(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
-    if (this.#log === undefined && (await findMark(this.#store)) !== undefined) {
-      await this.#recover();
+    if (await this.#recover()) {
       throw new CommitError('conflict', 'an earlier owner has started a write-ahead log');
     }
     await this.#store.commit(operations, durability);
     this.#hasMounted = operations.at(-1)?.table === 'journal';
+    if (this.#hasMounted) this.#prepareLog();
   }
 
-  /** Brings everything into the store, so that it can do without the log. */
-  async #unmark(): Promise<void> {
-    // Nothing else goes to the store meanwhile.
-    this.#isStuck = true;
-    await this.#passage;
-    await this.#passWith(await withoutMark(this.#store));
-    this.#isMarked = false;
+  #prepareLog(): void {
+    if (!this.#options.log) return;
+    const taking = takeFile(this.#place, this.#now);
+    this.#taking = taking.then((free) => {
+      this.#free = free;
+      this.#taking = undefined;
+    });
+    this.#tidying = taking
+      .then((free) => this.#freeLeftovers(free?.name))
+      .then((count) => addSpares(this.#place, count, this.#now))
+      // Without spares, the next disk is slower at first.
+      .catch(() => undefined);
   }
 
-  /** Commits to the store, with all that it lacks. */
-  async #passAll(operations: readonly StoreOperation[]): Promise<void> {
-    this.#isStuck = true;
-    await this.#passage;
-    const log = this.#log;
-    // Without one there was an earlier owner's, as long as there was no space.
-    const mark = log === undefined ? await withoutMark(this.#store) : [putMark(log.following)];
-    await this.#passWith([...operations, ...mark]);
-    log?.turn();
-    this.#isMarked = log !== undefined;
+  /** @returns how many files of the pool are free */
+  async #freeLeftovers(except?: string): Promise<number> {
+    await this.#place.legacyLogs.remove(legacyFileOf(this.name));
+    return freeFilesOf(this.name, this.#place.logs, except);
   }
 
-  async #passWith(operations: readonly StoreOperation[]): Promise<void> {
-    this.#isStuck = true;
-    const { passing, pending } = { passing: this.#passing, pending: this.#pending };
-    const all = new Changes([...passing.operations(), ...pending.operations(), ...operations]);
-    this.#passing = all;
-    this.#pending = new Changes();
-    try {
-      await this.#store.commit(fenced(all), 'strict');
-      this.#passing = new Changes();
-      this.#isStuck = false;
-    } catch (error) {
-      this.#passing = passing;
-      this.#pending = pending;
-      throw error;
+  /** Commits to the store, together with a mark if a log is ready. */
+  async #begin(operations: readonly StoreOperation[]): Promise<void> {
+    await this.#taking;
+    const free = this.#settledFile;
+    const log = free && Log.create(free.file, free.name, this.name, this.#maxSize);
+    if (log !== undefined) {
+      this.#free = undefined;
+      try {
+        if (await fits(this.#store.commit([putMark(log.head), ...operations], 'strict'))) {
+          this.#use(log);
+          return;
+        }
+      } catch (error) {
+        // The store may have the mark if its connection broke, so the file keeps its header.
+        log.close();
+        throw error;
+      }
+      this.#free = free;
     }
+    // The commit may fit without the log.
+    free?.file.truncate(0);
+    await this.#store.commit(operations, 'strict');
+  }
+
+  #use(log: Log): void {
+    this.#log = log;
+    this.#inherited = undefined;
+    this.#stopServing = this.#place.serveDrainRequests(this.name, async () => {
+      await this.#drain;
+      this.#startDrain();
+      await this.#drain;
+      return !this.#isStuck;
+    });
+  }
+
+  // ---- committing ----------------------------------------------------------------------------
+
+  async #commitMarked(operations: StoreOperation[], durability: Durability): Promise<void> {
+    const append = async (flush: boolean, useReserve: boolean): Promise<boolean> => {
+      // No commit completes between the instant that a read shows and its result.
+      while (this.#reads.size !== 0) await (this.#gate = Promise.allSettled(this.#reads));
+      this.#gate = undefined;
+      if (this.#isStuck && !useReserve) return false;
+      if (this.#log?.append(operations, { flush, useReserve }) !== true) return false;
+      this.#pending.add(operations);
+      this.#scheduleDrain();
+      return true;
+    };
+    if (await append(durability === 'strict', false)) return;
+    if (this.#drain !== undefined) {
+      await this.#drain;
+      if (await append(durability === 'strict', false)) return;
+    }
+    try {
+      await this.#drainAll(operations, true);
+    } catch (error) {
+      const frees = operations.some(({ kind, table }) => kind === 'delete' && table !== 'journal');
+      if (!isFull(error) || !frees || !(await append(true, true))) throw error;
+      await this.#makeRoom();
+    }
+  }
+
+  #scheduleDrain(): void {
+    const log = this.#log;
+    if (!log || this.#drain !== undefined || this.#isStuck || this.#pending.isEmpty) return;
+    const delayMs = this.#options.delayMs ?? DRAIN_DELAY_MS;
+    if (log.needsDrain) this.#startDrain();
+    else this.#timer ??= setTimeout(() => this.#startDrain(), delayMs);
+  }
+
+  /** Drains the log in the background, while later commits are appended to it. */
+  #startDrain(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    const log = this.#log;
+    if (!log || this.#drain !== undefined || this.#isStuck || this.#pending.isEmpty) return;
+    const head = log.beginDrain();
+    this.#transfer([putMark(head)], () => log.endDrain(head)).catch((error: unknown) => {
+      if (isFull(error)) return;
+      this.#lose(new DiskError('EIO', `disk "${this.name}" is lost: ${messageOf(error)}`));
+    });
   }
 
   /**
-   * Lets a full store have the deletions first. The log has them, too, with all that belongs to them, so
-   * that who reads it later only deletes again.
+   * Commits to the store itself, with everything that it lacks.
    *
-   * @returns whether there was room for everything then
+   * @param keepLog - whether the log stays in use, if this owner has one
    */
-  async #makeRoom(): Promise<boolean> {
-    // What it brings to the store must not be deleted again.
-    await this.#passage;
-    const lacking = [...this.#passing.operations(), ...this.#pending.operations()];
-    const deletes = new Changes(lacking).operations().filter(({ kind }) => kind === 'delete');
-    try {
-      // IndexedDB takes no empty transactions.
-      if (deletes.length !== 0) await this.#store.commit(deletes, 'strict');
-      await this.#passAll([]);
-      return true;
-    } catch (error) {
-      if (!(error instanceof CommitError) || error.reason !== 'full') throw error;
-      return false;
+  async #drainAll(operations: readonly StoreOperation[], keepLog: boolean): Promise<void> {
+    while (this.#drain !== undefined) await this.#drain;
+    if (this.#isClosed) throw new CommitError('failed', 'the store is closed');
+    const log = this.#log;
+    if (keepLog && log !== undefined) {
+      const start = log.newStart();
+      // An origin that was full a moment ago needs the log's space.
+      const restart = (): void => log.restart(start, this.#isStuck);
+      await this.#transfer([...operations, putMark(start)], restart);
+      return;
+    }
+    await this.#transfer([...operations, ...deleteMarks], () => {
+      this.#log?.free();
+      this.#log = undefined;
+    });
+    const inherited = this.#inherited;
+    this.#inherited = undefined;
+    if (inherited?.directory === this.#place.logs) {
+      await freeNamedFile(inherited.directory, inherited.file);
+    } else {
+      await inherited?.directory.remove(inherited.file);
     }
   }
 
-  #schedule(log: Log): void {
-    if (this.#passage !== undefined) return;
-    if (log.fill >= ENOUGH) this.#pass(log);
-    else this.#timer ??= setTimeout(() => this.#pass(log), this.#options.delayMs ?? DELAY_MS);
-  }
-
-  /** Passes on to the store what the present area of the log has; the other one takes what comes now. */
-  #pass(log: Log): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    if (this.#passage !== undefined || this.#isStuck || this.#pending.isEmpty) return;
-    this.#passing = this.#pending;
+  /** Commits what is pending to the store, followed by `operations`. No other drain is in flight. */
+  #transfer(operations: readonly StoreOperation[], onstored: () => void): Promise<void> {
+    const pending = this.#pending;
+    this.#draining = new Changes([...pending.operations(), ...operations]);
     this.#pending = new Changes();
-    log.turn();
-    this.#passage = this.#store
-      .commit(fenced(new Changes([...this.#passing.operations(), putMark(log.mark)])), 'strict')
+    const done = this.#store
+      .commit(fenced(this.#draining.operations()), 'strict')
       .then(
-        () => void (this.#passing = new Changes()),
+        () => {
+          onstored();
+          this.#isStuck = false;
+        },
         (error: unknown) => {
           this.#isStuck = true;
-          if (error instanceof CommitError && error.reason === 'full') return;
-          this.#lose(new DiskError('EIO', `disk "${this.name}" is lost: ${messageOf(error)}`));
+          this.#pending = new Changes([...pending.operations(), ...this.#pending.operations()]);
+          throw error;
         },
       )
       .finally(() => {
-        this.#passage = undefined;
-        if (!this.#pending.isEmpty && !this.#isStuck) this.#schedule(log);
+        this.#draining = new Changes();
+        this.#drain = undefined;
+        this.#scheduleDrain();
       });
+    this.#drain = done.catch(() => undefined);
+    return done;
   }
 
-  #openLog(): Promise<Log | undefined> {
-    return Log.open(this.#place, this.name, this.#options.now ?? Date.now);
+  /**
+   * Gives a full store the deletions first, and then tries the rest. The log has durably what belongs
+   * to the deletions, and replaying it only deletes again.
+   */
+  async #makeRoom(): Promise<void> {
+    const deletes = this.#pending.operations().filter(({ kind }) => kind === 'delete');
+    // IndexedDB takes no empty transactions.
+    if (deletes.length === 0 || !(await fits(this.#store.commit(deletes, 'strict')))) return;
+    await fits(this.#drainAll([], true));
   }
 
-  /** Whether all that an earlier owner's log has outlasts a power loss now. */
-  async #flushLog(): Promise<boolean> {
-    const log = await this.#openLog();
-    try {
-      log?.flush();
-      return log !== undefined;
-    } catch {
-      return false;
-    } finally {
-      log?.close();
-    }
-  }
+  // ---- inside --------------------------------------------------------------------------------
 
-  async #admission(): Promise<void> {
+  /** Runs a read of the store, which gets the changes that the store may lack. */
+  async #whileReading<T>(read: (older: Changes, newer: Changes) => Promise<T>): Promise<T> {
     while (this.#gate !== undefined) await this.#gate;
     if (this.#unusable !== undefined) throw this.#unusable;
-  }
-
-  async #whileReading<T>(reading: Promise<T>): Promise<T> {
+    const reading = read(this.#draining, this.#pending);
     this.#reads.add(reading);
     try {
       return await reading;
@@ -326,55 +390,48 @@ export class LoggedStore implements NamedStore {
   }
 
   async #end(): Promise<void> {
-    this.#isStuck = true;
-    clearTimeout(this.#timer);
-    await this.#passage;
-    this.#log?.close();
-    this.#log = undefined;
+    while (this.#drain !== undefined) await this.#drain;
+    await this.#tidying;
+    this.#closeFiles();
   }
 
   #lose(error: DiskError): void {
-    this.#isStuck = true;
-    clearTimeout(this.#timer);
-    // The next owner may be waiting for it.
-    this.#log?.close();
-    this.#log = undefined;
+    // The next owner may be waiting for the log.
+    this.#closeFiles();
     this.onlost?.(error);
     this.onlost = undefined;
   }
+
+  #closeFiles(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.#stopServing?.();
+    this.#stopServing = undefined;
+    this.#log?.close();
+    this.#log = undefined;
+    this.#inherited = undefined;
+    if (this.#free !== undefined) freeFile(this.#free.file);
+    this.#free = undefined;
+  }
 }
 
-/** From where on a store lacks what its log has; undefined if it lacks nothing. */
-export async function findMark(store: Pick<NamedStore, 'read'>): Promise<LogMark | undefined> {
-  const [record] = await store.read('meta', { from: MARK, to: MARK });
-  return record === undefined ? undefined : decodeMark(record.value);
+function isFull(error: unknown): boolean {
+  return error instanceof CommitError && error.reason === 'full';
 }
 
-/** What makes a store's `meta` table one of a disk without a log. */
-export async function withoutMark(store: Pick<NamedStore, 'read'>): Promise<StoreOperation[]> {
-  const range = { from: MARK, to: MARK };
-  return [await formatRecord(store, 1), { kind: 'delete', table: 'meta', range }];
+/** Whether there was space for a commit. */
+async function fits(commit: Promise<void>): Promise<boolean> {
+  try {
+    await commit;
+    return true;
+  } catch (error) {
+    if (isFull(error)) return false;
+    throw error;
+  }
 }
 
-async function formatRecord(
-  store: Pick<NamedStore, 'read'>,
-  version: 1 | 2,
-): Promise<StoreOperation> {
-  const [record] = await store.read('meta', { from: 'format', to: 'format' });
-  if (record === undefined) throw new DiskError('EIO', 'the format record is missing');
-  return { kind: 'put', table: 'meta', key: 'format', value: markFormat(record.value, version) };
-}
-
-function putMark(mark: LogMark): StoreOperation {
-  return { kind: 'put', table: 'meta', key: MARK, value: encodeMark(mark) };
-}
-
-/**
- * What is to be passed on, with its newest journal record last and only if the store has none of that
- * number: an owner that has gone on from the log has.
- */
-function fenced(changes: Changes): StoreOperation[] {
-  const operations = changes.operations();
+/** Makes the newest journal record an `add`, which fails if a later owner has replayed the log. */
+function fenced(operations: StoreOperation[]): StoreOperation[] {
   let newest: Extract<StoreOperation, { kind: 'put' }> | undefined;
   for (const each of operations) {
     if (each.kind !== 'put' || each.table !== 'journal') continue;
@@ -382,12 +439,4 @@ function fenced(changes: Changes): StoreOperation[] {
   }
   if (newest === undefined) return operations;
   return [...operations.filter((each) => each !== newest), { ...newest, kind: 'add' }];
-}
-
-function missingLog(disk: string): DiskError {
-  return new DiskError(
-    'EIO',
-    `disk "${disk}": the write-ahead log with the latest writes is missing from the origin private file system; ` +
-      'export the remaining files, delete the disk and import them again',
-  );
 }

@@ -1,0 +1,44 @@
+import { DiskError } from '../../error.ts';
+import { inUse, OWNER_WAIT_MS } from '../ownership.ts';
+import type { Store } from '../store.ts';
+import type { LogPlace } from './log-place.ts';
+import { findMark, type Backlog, type FoundMark } from './marks.ts';
+
+/** The time between two looks at a log that an earlier owner's worker still has open. */
+const PAUSE_MS = 50;
+
+/**
+ * Reads the log that an earlier owner has left, once that owner can no longer write to it.
+ *
+ * @returns undefined if the store has all commits
+ * @throws DiskError EBUSY if the earlier owner keeps running, EIO if the log is missing
+ */
+export async function recoverLog(
+  store: Store,
+  place: LogPlace,
+): Promise<{ mark: FoundMark; backlog: Backlog } | undefined> {
+  const deadline = performance.now() + OWNER_WAIT_MS;
+  for (let mark = await findMark(store, place); mark !== undefined;) {
+    const { directory, file } = mark;
+    const bytes = (await directory.isOpen(file)) ? 'changing' : await directory.read(file);
+    if (bytes === 'changing') {
+      if (performance.now() >= deadline) throw inUse(store.name);
+      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    }
+    // The earlier owner may have moved or deleted the mark until now.
+    mark = await findMark(store, place);
+    if (mark?.file !== file || bytes === 'changing') continue;
+    const backlog = bytes === 'missing' ? undefined : await mark.replay(bytes);
+    if (backlog === undefined) throw missingLog(store.name);
+    return { mark, backlog };
+  }
+  return undefined;
+}
+
+function missingLog(disk: string): DiskError {
+  return new DiskError(
+    'EIO',
+    `disk "${disk}": the write-ahead log with the latest writes is missing from the origin private file system; ` +
+      'export the remaining files, delete the disk and import them again',
+  );
+}
