@@ -7,6 +7,7 @@ import {
   DiskError,
   byteLength,
   resolve,
+  whenLoaded,
   type DirectoryInode,
   type Disk,
   type FileInode,
@@ -234,8 +235,8 @@ class DiskDescriptor implements Descriptor {
     return statOf(this.#mount, this.#inode);
   }
 
-  statAt(pathFlags: number, path: string): DescriptorStat {
-    return this.#try(() => statOf(this.#mount, this.#existing(path, lastLink(pathFlags))));
+  statAt(pathFlags: number, path: string): DescriptorStat | Promise<DescriptorStat> {
+    return this.#pass(() => statOf(this.#mount, this.#existing(path, lastLink(pathFlags))));
   }
 
   setTimes(accessed: NewTimestamp, modified: NewTimestamp): void {
@@ -254,8 +255,8 @@ class DiskDescriptor implements Descriptor {
     path: string,
     accessed: NewTimestamp,
     modified: NewTimestamp,
-  ): void {
-    this.#try(() => {
+  ): void | Promise<void> {
+    return this.#pass(() => {
       const inode = this.#existing(path, lastLink(pathFlags));
       this.#checkWritable();
       this.#disk.setTimes(inode, newTime(this.#mount, accessed), newTime(this.#mount, modified));
@@ -287,13 +288,13 @@ class DiskDescriptor implements Descriptor {
       const asked = after(specialPaths.allocated, path)?.slice(1);
       if (asked !== undefined) return this.#pass(() => this.#findAllocation(pathFlags, asked));
     }
-    return this.#try(() => this.#hashOf(this.#existing(path, lastLink(pathFlags))));
+    return this.#pass(() => this.#hashOf(this.#existing(path, lastLink(pathFlags))));
   }
 
   // ---- directories ---------------------------------------------------------------------------
 
-  readDirectory(): DirectoryEntryStream {
-    return this.#try(() => new EntryStream(this.#directory()));
+  readDirectory(): DirectoryEntryStream | Promise<DirectoryEntryStream> {
+    return this.#pass(() => new EntryStream(this.#disk.entries(this.#directory())));
   }
 
   createDirectoryAt(path: string): void | Promise<void> {
@@ -347,8 +348,8 @@ class DiskDescriptor implements Descriptor {
     });
   }
 
-  readlinkAt(path: string): string {
-    return this.#try(() => {
+  readlinkAt(path: string): string | Promise<string> {
+    return this.#pass(() => {
       const marked = after(specialPaths.anyTarget, path);
       const inode = this.#existing(marked ?? path, 'followBeforeSlash');
       if (inode.type !== 'symlink') throw new DiskError('EINVAL', 'not a symbolic link');
@@ -551,7 +552,10 @@ class DiskDescriptor implements Descriptor {
   }
 
   #checkWritable(): void {
-    if (this.#mount.readOnly) throw new DiskError('EROFS', `"${this.#mount.path}" is read-only`);
+    // A disk becomes read-only when it finds damage.
+    if (this.#mount.readOnly || this.#disk.readOnly) {
+      throw new DiskError('EROFS', `"${this.#mount.path}" is read-only`);
+    }
   }
 
   #hashOf(inode: Inode): MetadataHashValue {
@@ -582,13 +586,21 @@ class DiskDescriptor implements Descriptor {
   #change<T>(operation: () => T | Promise<T>, removes = false): T | Promise<T> {
     return this.#pass(() => {
       const room = this.#disk.throttle(removes);
-      return room === undefined ? operation() : room.then(operation);
+      return room === undefined ? operation() : room.then(() => whenLoaded(operation));
     });
   }
 
-  /** Runs an operation that may wait, likewise. */
+  /**
+   * Runs an operation that may wait, likewise. It runs again after a directory has been loaded, so it
+   * must change nothing before its last lookup.
+   */
   #pass<T>(operation: () => T | Promise<T>): T | Promise<T> {
-    const result = this.#try(operation);
+    let result: T | Promise<T>;
+    try {
+      result = whenLoaded(operation);
+    } catch (error) {
+      throw fail(error);
+    }
     if (!(result instanceof Promise)) return result;
     return result.catch((error: unknown) => {
       throw fail(error);
@@ -601,8 +613,8 @@ class EntryStream implements DirectoryEntryStream {
   readonly #entries: readonly (readonly [string, Inode])[];
   #next = 0;
 
-  constructor(directory: DirectoryInode) {
-    this.#entries = [...directory.entries];
+  constructor(entries: ReadonlyMap<string, Inode>) {
+    this.#entries = [...entries];
   }
 
   readDirectoryEntry(): DirectoryEntry | undefined {
