@@ -77,6 +77,11 @@ export function emitInterfaces(packages: WitPackages, packageName: string): stri
       ([module, names]) => `import type { ${[...names].sort().join(', ')} } from './${module}.ts';`,
     );
   if (usesSink) importLines.unshift(`import type { ByteSink } from '../abi/byte-sink.ts';`);
+  for (const name of ['Future', 'Pending', 'Stream']) {
+    if (!body.some((text) => new RegExp(`\\b${name}<`).test(text))) continue;
+    // Only the modules of WASI 0.3 have these, and they are one folder deeper.
+    importLines.unshift(`import type { ${name} } from '../../abi/async/${name.toLowerCase()}.ts';`);
+  }
   return [HEADER, importLines.join('\n'), ...body]
     .filter((part) => part !== '')
     .join('\n\n')
@@ -148,8 +153,9 @@ export function makeTypeText(
           .map(([tag, payload]) => caseText(tag, payload, typeText))
           .join(' | ');
       case 'stream':
+        return `Stream<${type.element ? typeText({ kind: 'list', element: type.element }) : 'readonly []'}>`;
       case 'future':
-        throw new Error(`a ${type.kind} does not occur in WASI 0.2`);
+        return `Future<${type.element ? typeText(type.element) : 'void'}>`;
       case 'own':
       case 'borrow': {
         const module = definitions.resources.get(type.resource);
@@ -223,6 +229,7 @@ function definitionText(type: WitType, typeText: (type: WitType) => string): str
 function returnText(fn: WitFunction, typeText: (type: WitType) => string): string {
   const type = valueType(fn);
   const text = type === undefined ? 'void' : typeText(type);
+  if (fn.isAsync) return `${text} | Promise<${text}> | Pending<${text}>`;
   switch (fn.blocking) {
     case 'never':
     case 'yields':
@@ -269,7 +276,7 @@ function blockingNote(fn: WitFunction): string {
 /** The signature as WIT writes it, without `self`. */
 export function witSignature(fn: WitFunction): string {
   const params = Object.entries(fn.params).map(([name, type]) => `${name}: ${witType(type)}`);
-  const text = `func(${params.join(', ')})`;
+  const text = `${fn.isAsync ? 'async ' : ''}func(${params.join(', ')})`;
   return fn.result === undefined ? text : `${text} -> ${witType(fn.result)}`;
 }
 

@@ -10,10 +10,11 @@ import { emitDescription } from './description.ts';
 import { emitInterfaces, emitWorld } from './interfaces.ts';
 import { emitLlhttp } from './llhttp.ts';
 import { emitAllLowers, emitLowers } from './lowers.ts';
+import { emitFingerprints, withP3Conventions } from './p3.ts';
 import { readWit } from './read-wit.ts';
 
 const directory = join(import.meta.dirname, '../src/generated');
-mkdirSync(directory, { recursive: true });
+mkdirSync(join(directory, 'p3'), { recursive: true });
 
 const packages = withConventions(await readWit('0.2'));
 // wasi:http stays out of what every program loads.
@@ -27,6 +28,10 @@ write('lowers.ts', emitAllLowers(command, packages));
 write('description.ts', emitDescription(command));
 write('description-http.ts', emitDescription({ http }));
 write('llhttp.ts', emitLlhttp());
+
+const p3 = withP3Conventions(await readWit('0.3'));
+for (const name of Object.keys(p3)) write(`p3/${name}.ts`, emitInterfaces(p3, name));
+write('p3/fingerprints.ts', emitFingerprints(p3));
 
 function write(name: string, text: string): void {
   const path = join(directory, name);

@@ -1,5 +1,5 @@
 /** The canonical ABI for any type: what passes between components, which may be anything. */
-import type { ResourceType, ValueType } from './component-types.ts';
+import type { ChannelType, ResourceType, ValueType } from './component-types.ts';
 import { Trap } from './errors.ts';
 import type { GuestMemory } from './guest-memory.ts';
 import type { SharedHandleTable } from './shared-handles.ts';
@@ -42,7 +42,33 @@ export interface Side {
   readonly component: number;
   /** The number of a resource type in handle tables. */
   kindOf(resource: ResourceType): number;
+  /** Present in programs that use the asynchronous ABI. */
+  readonly asyncValues?: AsyncValues;
 }
+
+/** The types whose handles only the asynchronous ABI knows. */
+export type AsyncValueType = ChannelType | { readonly kind: 'error-context' };
+
+/** Passes streams, futures and error contexts out of a component instance and into it. */
+export interface AsyncValues {
+  lift(type: AsyncValueType, handle: number): object;
+  lower(type: AsyncValueType, value: object): number;
+}
+
+/** Parameters that take more core values than this are passed in memory. */
+export const MAX_FLAT_PARAMS = 16;
+
+/** The specification's limit. */
+const MAX_LIST_BYTES = 2 ** 28 - 1;
+
+/** Lists of lists may all point at the same bytes, so a small memory can describe a huge value. */
+const MAX_LIFTED_BYTES = 2 ** 29;
+
+/** Roughly what an item of a JavaScript array takes. */
+const ITEM_OVERHEAD = 16;
+
+/** How much the values that are being lifted take so far. */
+let liftedBytes = 0;
 
 const coreTypes: Readonly<Record<string, CoreType>> = {
   ...{ s64: 'i64', u64: 'i64', f32: 'f32', f64: 'f64' },
@@ -51,8 +77,19 @@ const sizes: Readonly<Record<string, number>> = {
   ...{ bool: 1, s8: 1, u8: 1, s16: 2, u16: 2, s64: 8, u64: 8, f64: 8 },
 };
 
+const flatTypes = new WeakMap<ValueType, readonly CoreType[]>();
+
 /** The core values that a type becomes. */
 export function flatten(type: ValueType): readonly CoreType[] {
+  let flat = flatTypes.get(type);
+  if (flat === undefined) {
+    flat = computeFlat(type);
+    flatTypes.set(type, flat);
+  }
+  return flat;
+}
+
+function computeFlat(type: ValueType): readonly CoreType[] {
   switch (type.kind) {
     case 'string':
     case 'list':
@@ -146,6 +183,54 @@ function align(offset: number, alignment: number): number {
   return Math.ceil(offset / alignment) * alignment;
 }
 
+/** Reads a value at a pointer that a program has chosen. */
+function loadAt(side: Side, type: ValueType, address: CoreValue | undefined): Value {
+  return load(side, type, checkedPointer(side, type, address));
+}
+
+/** Writes a value at a pointer that a program has chosen. */
+export function storeAt(
+  side: Side,
+  type: ValueType,
+  value: Value,
+  address: CoreValue | undefined,
+): void {
+  store(side, type, value, checkedPointer(side, type, address));
+}
+
+function checkedPointer(side: Side, type: ValueType, address: CoreValue | undefined): number {
+  if (address === undefined) throw new Trap('a call lacks its parameters');
+  const pointer = Number(address) >>> 0;
+  const { alignment, size } = layoutOf(type);
+  side.memory.check(pointer, alignment, size);
+  return pointer;
+}
+
+/** Reads a value that is passed in at most `maxFlat` core values, or else by a pointer. */
+export function liftPassed(
+  side: Side,
+  type: ValueType,
+  flat: readonly CoreValue[],
+  maxFlat: number,
+): Value {
+  liftedBytes = 0;
+  if (flatten(type).length > maxFlat) return loadAt(side, type, flat[0]);
+  return lift(side, type, flat.values());
+}
+
+/** The core arguments of a function that a component exports, given its parameters as a record. */
+export function lowerArguments(side: Side, params: ValueType, values: Value): CoreValue[] {
+  if (flatten(params).length > MAX_FLAT_PARAMS) {
+    const { alignment, size } = layoutOf(params);
+    const pointer = side.memory.allocate(alignment, size);
+    store(side, params, values, pointer);
+    return [pointer];
+  }
+  const flat: CoreValue[] = [];
+  lower(side, params, values, flat);
+  return flat;
+}
+
 /** Reads a value from memory. */
 export function load(side: Side, type: ValueType, at: number): Value {
   const { memory } = side;
@@ -175,6 +260,24 @@ export function load(side: Side, type: ValueType, at: number): Value {
     default:
       return lift(side, type, [loadUnsigned(view, at, layoutOf(type).size)].values());
   }
+}
+
+/** Reads the items of a stream or future, which lie side by side in checked memory. */
+export function loadItems(side: Side, element: ValueType, pointer: number, count: number): Value[] {
+  const { size } = layoutOf(element);
+  liftedBytes = 0;
+  charge(side, 0, count);
+  return Array.from({ length: count }, (_, i) => load(side, element, pointer + i * size));
+}
+
+/** Enforces the limits on a list or string, and on all that is lifted with it. */
+function charge({ asyncValues }: Side, bytes: number, items: number): void {
+  // Programs for WASI 0.2 are older than the limits.
+  if (asyncValues === undefined) return;
+  if (bytes > MAX_LIST_BYTES) throw new Trap('a list or string takes 256 MiB or more');
+  liftedBytes += bytes + items * ITEM_OVERHEAD;
+  if (liftedBytes > MAX_LIFTED_BYTES)
+    throw new Trap('the values of one call take more than 512 MiB');
 }
 
 function loadUnsigned(view: DataView, at: number, size: number): number {
@@ -210,8 +313,11 @@ export function lift(side: Side, type: ValueType, flat: Iterator<CoreValue>): Va
     }
     case 'flags':
       return type.count === 32 ? word(flat) : word(flat) & (2 ** type.count - 1);
-    case 'string':
-      return side.memory.loadString(word(flat), word(flat));
+    case 'string': {
+      const text = side.memory.loadString(word(flat), word(flat));
+      charge(side, text.length, 0);
+      return text;
+    }
     case 'list':
       return loadList(side, type.element, word(flat) >>> 0, word(flat) >>> 0);
     case 'record':
@@ -221,7 +327,11 @@ export function lift(side: Side, type: ValueType, flat: Iterator<CoreValue>): Va
     case 'own':
       return side.handles.take(word(flat), side.kindOf(type.resource));
     case 'borrow':
-      return side.handles.get(word(flat), side.kindOf(type.resource));
+      return side.handles.lend(word(flat), side.kindOf(type.resource));
+    case 'stream':
+    case 'future':
+    case 'error-context':
+      return asyncValuesOf(side).lift(type, word(flat));
     case 'unsupported':
       throw new RangeError(`${type.name} cannot be passed`);
   }
@@ -230,6 +340,7 @@ export function lift(side: Side, type: ValueType, flat: Iterator<CoreValue>): Va
 function loadList(side: Side, element: ValueType, pointer: number, length: number): Value {
   const { size, alignment } = layoutOf(element);
   side.memory.check(pointer, alignment, length * size);
+  charge(side, length * size, element.kind === 'u8' ? 0 : length);
   // A copy: the other side may change or move its memory before it is stored.
   if (element.kind === 'u8') return side.memory.bytes.slice(pointer, pointer + length);
   const items: Value[] = [];
@@ -338,6 +449,11 @@ export function lower(side: Side, type: ValueType, value: Value, flat: CoreValue
       }
       return;
     }
+    case 'stream':
+    case 'future':
+    case 'error-context':
+      flat.push(asyncValuesOf(side).lower(type, value as object));
+      return;
     case 's8':
       flat.push(((value as number) << 24) >> 24);
       return;
@@ -375,6 +491,11 @@ function lowerVariant(
     if (value === undefined || from === undefined) flat.push(core === 'i64' ? 0n : 0);
     else flat.push(widen(value, from, core));
   }
+}
+
+function asyncValuesOf({ asyncValues }: Side): AsyncValues {
+  if (asyncValues === undefined) throw new RangeError('the program is not asynchronous');
+  return asyncValues;
 }
 
 function caseOf(cases: readonly (ValueType | undefined)[], index: number): ValueType | undefined {

@@ -1,20 +1,17 @@
 /** Calls from one component to another: values are lifted from the caller and lowered to the callee. */
 import {
   flatten,
-  layoutOf,
-  lift,
-  load,
+  liftPassed,
   lower,
-  store,
+  lowerArguments,
+  MAX_FLAT_PARAMS,
+  storeAt,
   type CoreType,
   type CoreValue,
   type Side,
-  type Value,
 } from './canonical.ts';
 import type { FunctionType, ValueType } from './component-types.ts';
 import { Trap } from './errors.ts';
-
-const MAX_FLAT_PARAMS = 16;
 
 /** The core type of a function that a component imports. */
 export function coreType({ params, result }: FunctionType): {
@@ -54,30 +51,13 @@ export function makeComponentCall(
 ): (...args: CoreValue[]) => Promise<CoreValue | undefined> {
   const params: ValueType = { kind: 'record', fields: type.params };
   const { result } = type;
-  const paramCount = flatten(params).length;
-  const paramsInMemory = paramCount > MAX_FLAT_PARAMS;
   const resultInMemory = result !== undefined && flatten(result).length > 1;
-
-  const liftParams = (args: readonly CoreValue[]): Value =>
-    paramsInMemory ? loadAt(caller, params, args[0]) : lift(caller, params, args.values());
-  const lowerParams = (values: Value): CoreValue[] => {
-    const flat: CoreValue[] = [];
-    if (paramsInMemory) {
-      const { alignment, size } = layoutOf(params);
-      const pointer = provider.memory.allocate(alignment, size);
-      store(provider, params, values, pointer);
-      flat.push(pointer);
-    } else {
-      lower(provider, params, values, flat);
-    }
-    return flat;
-  };
 
   return async (...args) => {
     caller.memory.renew();
     provider.memory.renew();
-    const values = liftParams(args);
-    const lowered = lowerParams(values);
+    const values = liftPassed(caller, params, args, MAX_FLAT_PARAMS);
+    const lowered = lowerArguments(provider, params, values);
     const loans = provider.handles.takeLoans();
     // cast: the function has the core type that its component type prescribes.
     const returned = (await call(...lowered)) as CoreValue | undefined;
@@ -91,27 +71,14 @@ export function makeComponentCall(
       return undefined;
     }
     const flatResult = returned ?? 0;
-    const value = resultInMemory
-      ? loadAt(provider, result, flatResult)
-      : lift(provider, result, [flatResult].values());
+    const value = liftPassed(provider, result, [flatResult], 1);
     postReturn?.(flatResult);
     if (!resultInMemory) {
       const flat: CoreValue[] = [];
       lower(caller, result, value, flat);
       return flat[0];
     }
-    const pointer = Number(args[paramsInMemory ? 1 : paramCount]) >>> 0;
-    const { alignment, size } = layoutOf(result);
-    caller.memory.check(pointer, alignment, size);
-    store(caller, result, value, pointer);
+    storeAt(caller, result, value, args.at(-1));
     return undefined;
   };
-}
-
-function loadAt(side: Side, type: ValueType, address: CoreValue | undefined): Value {
-  if (address === undefined) throw new Trap('a call lacks its parameters');
-  const pointer = Number(address) >>> 0;
-  const { alignment, size } = layoutOf(type);
-  side.memory.check(pointer, alignment, size);
-  return load(side, type, pointer);
 }

@@ -5,12 +5,30 @@ import type { CoreDefinition } from './link.ts';
 export type ValueType =
   | { readonly kind: PrimitiveType }
   | { readonly kind: 'list'; readonly element: ValueType }
-  | { readonly kind: 'record'; readonly fields: readonly ValueType[] }
-  | { readonly kind: 'variant'; readonly cases: readonly (ValueType | undefined)[] }
-  | { readonly kind: 'flags'; readonly count: number }
+  /** A tuple has no `names`. */
+  | {
+      readonly kind: 'record';
+      readonly fields: readonly ValueType[];
+      readonly names?: readonly string[];
+    }
+  | {
+      readonly kind: 'variant';
+      readonly cases: readonly (ValueType | undefined)[];
+      readonly names?: readonly string[];
+      readonly form?: 'enum' | 'option' | 'result';
+    }
+  | { readonly kind: 'flags'; readonly count: number; readonly names?: readonly string[] }
+  | ChannelType
+  | { readonly kind: 'error-context' }
   | { readonly kind: 'own' | 'borrow'; readonly resource: ResourceType }
-  /** Known by name only: nothing of WASI 0.2 has it. */
+  /** Known by name only: nothing of WASI has it. */
   | { readonly kind: 'unsupported'; readonly name: string };
+
+/** The type of a stream or a future. Without `element`, only the number of items is passed. */
+export interface ChannelType {
+  readonly kind: 'stream' | 'future';
+  readonly element: ValueType | undefined;
+}
 
 /** The types without parts. */
 export type PrimitiveType =
@@ -28,13 +46,15 @@ export type PrimitiveType =
   | 'char'
   | 'string';
 
-/** A resource of the host by its name, which is unique in WASI, or one that a component defines. */
+/** A resource of the host by its name, which is unique in a version of WASI, or one that a component defines. */
 export type ResourceType = HostResource | GuestResource;
 
 /** A resource of the host. */
 export interface HostResource {
   readonly kind: 'host';
   readonly name: string;
+  /** The key of the imported interface that defines it; set when that import is read. */
+  definedBy?: string;
 }
 
 /** A resource that a component defines; each is an object of its own. */
@@ -53,6 +73,8 @@ export interface FunctionType {
   readonly kind: 'function';
   readonly params: readonly ValueType[];
   readonly result: ValueType | undefined;
+  /** Whether it is an `async` function, which may block. */
+  readonly isAsync?: boolean;
 }
 
 /** The names of what a type has in it that cannot be passed. */
@@ -61,6 +83,8 @@ export function unsupportedParts(type: ValueType | FunctionType | undefined): re
     case 'unsupported':
       return [type.name];
     case 'list':
+    case 'stream':
+    case 'future':
       return unsupportedParts(type.element);
     case 'record':
       return type.fields.flatMap(unsupportedParts);
@@ -86,6 +110,26 @@ export function hasStrings(type: ValueType | FunctionType | undefined): boolean 
       return type.cases.some(hasStrings);
     case 'function':
       return hasStrings(type.result) || type.params.some(hasStrings);
+    default:
+      return false;
+  }
+}
+
+/** Whether a type has anything that only the asynchronous ABI can pass or call. */
+export function needsAsync(type: ValueType | FunctionType | undefined): boolean {
+  switch (type?.kind) {
+    case 'stream':
+    case 'future':
+    case 'error-context':
+      return true;
+    case 'list':
+      return needsAsync(type.element);
+    case 'record':
+      return type.fields.some(needsAsync);
+    case 'variant':
+      return type.cases.some(needsAsync);
+    case 'function':
+      return type.isAsync === true || needsAsync(type.result) || type.params.some(needsAsync);
     default:
       return false;
   }

@@ -19,6 +19,7 @@ interface Droppable {
  */
 export class HandleTable {
   readonly #kindNames: readonly string[];
+  readonly #generations: number;
   // Parallel arrays instead of an object per slot: lookups are two loads and a comparison.
   readonly #objects: (Droppable | undefined)[] = [undefined];
   readonly #handles: number[] = [-1];
@@ -27,9 +28,13 @@ export class HandleTable {
   readonly #children: number[] = [0];
   readonly #free: number[] = [];
 
-  /** @param kindNames - the WIT name of each resource kind, by its number. */
-  constructor(kindNames: readonly string[]) {
+  /**
+   * @param kindNames - the WIT name of each resource kind, by its number.
+   * @param generations - 1 makes a handle the index of its slot, as in the specification.
+   */
+  constructor(kindNames: readonly string[], generations = GENERATIONS) {
     this.#kindNames = kindNames;
+    this.#generations = generations;
   }
 
   /** How many handles are alive. */
@@ -59,7 +64,7 @@ export class HandleTable {
       this.#children.push(0);
     } else {
       // A free slot keeps its last handle, negated, to know its generation.
-      const generation = ((-(this.#handles[index] ?? 0) >>> INDEX_BITS) + 1) % GENERATIONS;
+      const generation = ((-(this.#handles[index] ?? 0) >>> INDEX_BITS) + 1) % this.#generations;
       handle = (generation << INDEX_BITS) | index;
       this.#objects[index] = object;
       this.#handles[index] = handle;
@@ -116,10 +121,12 @@ export class HandleTable {
   take(handle: number, kind: number): object {
     const object = this.get(handle, kind);
     const index = handle & INDEX_MASK;
-    for (const [child, parent] of this.#parents.entries()) {
-      if (parent === index) this.#parents[child] = 0;
+    if (this.#children[index] !== 0) {
+      for (const [child, parent] of this.#parents.entries()) {
+        if (parent === index) this.#parents[child] = 0;
+      }
+      this.#children[index] = 0;
     }
-    this.#children[index] = 0;
     this.#release(index, handle);
     return object;
   }

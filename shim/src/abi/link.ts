@@ -2,17 +2,21 @@
  * Follows a component, and the components inside, down to core modules: which are instantiated, in
  * which order, and what each of their imports is. Everything is known before anything runs.
  */
+import { builtins, type BuiltinName } from './builtin-codes.ts';
 import { componentSections, readOutline, type ModuleOutline, type Reader } from './component.ts';
 import {
   hasStrings,
+  needsAsync,
   unsupportedParts,
   type FunctionType,
   type GuestResource,
   type ResourceType,
+  type ValueType,
 } from './component-types.ts';
 import {
   outerType,
   readExternalType,
+  readResultType,
   readType,
   typeAt,
   UnsupportedError,
@@ -21,6 +25,7 @@ import {
   type TypeScope,
 } from './read-types.ts';
 import type { ThreadFunction } from './threads.ts';
+import { valueType } from './wasm-encoder.ts';
 
 /** How strings lie in a program's memory. */
 export type StringEncoding = 'utf8' | 'utf16' | 'latin1+utf16';
@@ -29,10 +34,11 @@ export type StringEncoding = 'utf8' | 'utf16' | 'latin1+utf16';
 export type CoreDefinition =
   /** An export of a module's instance. */
   | { readonly kind: 'export'; readonly instance: ModuleInstance; readonly name: string }
-  /** A function of the host, by interface without version, `#` and name. */
+  /** A function of the host, by {@link interfaceKey}, `#` and name. */
   | {
       readonly kind: 'host';
       readonly name: string;
+      readonly type: FunctionType;
       readonly component: number;
       readonly options: CanonicalOptions;
     }
@@ -50,7 +56,9 @@ export type CoreDefinition =
       readonly component: number;
       /** Has the functions in which new threads start. */
       readonly table: CoreDefinition | undefined;
+      readonly isCancellable: boolean;
     }
+  | Builtin
   /** Makes a handle of a resource, drops one, or tells what it stands for. */
   | {
       readonly kind: 'new' | 'drop' | 'representation';
@@ -58,13 +66,28 @@ export type CoreDefinition =
       readonly component: number;
     };
 
+/** A built-in function of the asynchronous ABI. */
+export interface Builtin {
+  readonly kind: 'builtin';
+  readonly name: BuiltinName;
+  readonly component: number;
+  readonly options: CanonicalOptions;
+  /** The stream's or future's type, or the result's for `task.return`. */
+  readonly type: ValueType | undefined;
+  readonly isCancellable: boolean;
+  /** The slot of `context.get` and `context.set`. */
+  readonly slot: number;
+}
+
 /** How values go between a component and its module. */
 export interface CanonicalOptions {
   readonly memory: CoreDefinition | undefined;
   readonly realloc: CoreDefinition | undefined;
   readonly postReturn: CoreDefinition | undefined;
-  /** `undefined` where there are no strings. */
+  /** `undefined` where there are no strings and the default is in force. */
   readonly encoding: StringEncoding | undefined;
+  readonly isAsync?: boolean;
+  readonly callback?: CoreDefinition | undefined;
 }
 
 /** A core function as a function of its component. */
@@ -97,7 +120,11 @@ export interface Linked {
   readonly binaries: ReadonlyMap<ModuleOutline, Uint8Array<ArrayBuffer>>;
   /** How many component instances there are. */
   readonly components: number;
-  /** The functions that the component exports, by interface without version, `#` and name. */
+  /** By component instance: the one that instantiates it. */
+  readonly parents: readonly (number | undefined)[];
+  /** Whether it needs the asynchronous ABI. */
+  readonly isAsync: boolean;
+  /** The functions that the component exports, by name, after {@link interfaceKey} and `#` if in one. */
   readonly exports: ReadonlyMap<string, LiftedFunction>;
 }
 
@@ -152,19 +179,28 @@ const sorts = [undefined, 'function', undefined, 'type', 'component', 'instance'
  */
 export function linkComponent(bytes: Uint8Array<ArrayBuffer>): Linked {
   const linker = new Linker();
-  const root = new ComponentScope(linker, undefined);
+  const root = new ComponentScope(linker, undefined, undefined);
   root.read(bytes, undefined);
   const exports = new Map<string, LiftedFunction>();
   for (const [interfaceName, { sort, item }] of root.exports) {
+    if (sort === 'function' && item.kind === 'lifted') exports.set(interfaceName, item);
     if (sort !== 'instance') continue;
     for (const [name, exported] of item) {
       if (exported.sort === 'function' && exported.item.kind === 'lifted') {
-        exports.set(`${withoutVersion(interfaceName)}#${name}`, exported.item);
+        exports.set(`${interfaceKey(interfaceName)}#${name}`, exported.item);
       }
     }
   }
-  const { instances, binaries, components } = linker;
-  return { instances, binaries, components, exports };
+  const { instances, binaries, parents, isAsync } = linker;
+  return { instances, binaries, components: parents.length, parents, isAsync, exports };
+}
+
+/** What the keys of the interfaces of WASI 0.3 end with. */
+export const P3 = '@0.3';
+
+/** An interface's name without its version, but with {@link P3} if it is of WASI 0.3. */
+export function interfaceKey(name: string): string {
+  return withoutVersion(name) + (/^wasi:.*@0\.3\./.test(name) ? P3 : '');
 }
 
 /** An interface's name without its version: which one it is does not matter here. */
@@ -177,7 +213,8 @@ export function withoutVersion(name: string): string {
 class Linker {
   readonly instances: ModuleInstance[] = [];
   readonly binaries = new Map<ModuleOutline, Uint8Array<ArrayBuffer>>();
-  components = 0;
+  readonly parents: (number | undefined)[] = [];
+  isAsync = false;
   resources = 0;
 }
 
@@ -196,9 +233,9 @@ class ComponentScope implements TypeScope {
   /** Functions, tables, memories, globals and tags: each sort counts its own. */
   readonly #core = new Map<number, CoreDefinition[]>();
 
-  constructor(linker: Linker, outer: ComponentScope | undefined) {
+  constructor(linker: Linker, outer: ComponentScope | undefined, parent: number | undefined) {
     this.#linker = linker;
-    this.#component = linker.components++;
+    this.#component = linker.parents.push(parent) - 1;
     this.outer = outer;
   }
 
@@ -290,7 +327,7 @@ class ComponentScope implements TypeScope {
     for (let count = reader.unsigned(); count > 0; count--) {
       given.set(reader.name(), this.#readReference(reader));
     }
-    const scope = new ComponentScope(this.#linker, component.scope);
+    const scope = new ComponentScope(this.#linker, component.scope, this.#component);
     scope.read(component.bytes, given);
     return scope.exports;
   }
@@ -409,10 +446,13 @@ class ComponentScope implements TypeScope {
     switch (kind) {
       case 0x00: {
         reader.byte();
-        const core = this.#moduleFunction(reader.unsigned());
+        const core = this.#coreItem(coreSort.function, reader.unsigned());
+        // Only the asynchronous run time can export a function that is not a module's.
+        this.#linker.isAsync ||= core.kind !== 'export';
         const readOptions = this.#readOptions(reader);
         const type = typeAt(this, reader.unsigned());
         if (type.kind !== 'function') throw new RangeError('a function has no function type');
+        this.#linker.isAsync ||= needsAsync(type);
         this.#functions.push({ kind: 'lifted', core, type, component, options: readOptions(type) });
         break;
       }
@@ -422,10 +462,11 @@ class ComponentScope implements TypeScope {
         const options = this.#readOptions(reader)(callee.type);
         const [unsupported] = callee.kind === 'lifted' ? unsupportedParts(callee.type) : [];
         if (unsupported !== undefined) throw new UnsupportedError(unsupported);
+        this.#linker.isAsync ||= needsAsync(callee.type);
         this.#defineCore(
           coreSort.function,
           callee.kind === 'host'
-            ? { kind: 'host', name: callee.name, component, options }
+            ? { kind: 'host', name: callee.name, type: callee.type, component, options }
             : { kind: 'call', callee, component, options },
         );
         break;
@@ -458,44 +499,114 @@ class ComponentScope implements TypeScope {
         break;
       case 0x29:
       case 0x0c:
-        reader.byte(); // Whether it can be cancelled: nothing here cancels.
-        this.#defineThreadFunction(kind === 0x29 ? 'suspend' : 'yield');
+        this.#defineThreadFunction(
+          kind === 0x29 ? 'suspend' : 'yield',
+          undefined,
+          reader.byte() === 1,
+        );
         break;
       default:
-        throw new UnsupportedError(`the canonical function 0x${kind.toString(16)}`);
+        this.#linker.isAsync = true;
+        this.#defineCore(coreSort.function, this.#readBuiltin(reader, kind));
     }
   }
 
-  #defineThreadFunction(name: ThreadFunction, table?: CoreDefinition): void {
+  #defineThreadFunction(name: ThreadFunction, table?: CoreDefinition, isCancellable = false): void {
     const component = this.#component;
-    this.#defineCore(coreSort.function, { kind: 'thread', name, component, table });
+    this.#defineCore(coreSort.function, { kind: 'thread', name, component, table, isCancellable });
+  }
+
+  #readBuiltin(reader: Reader, code: number): Builtin {
+    const known = builtins.find((builtin) => builtin[0] === code);
+    if (known === undefined) {
+      throw new UnsupportedError(`the canonical function 0x${code.toString(16)}`);
+    }
+    const [, name, ...immediates] = known;
+    let options: CanonicalOptions = {
+      ...{ memory: undefined, realloc: undefined, postReturn: undefined, encoding: undefined },
+    };
+    let type: ValueType | undefined;
+    let [isCancellable, slot] = [false, 0];
+    for (const immediate of immediates) {
+      switch (immediate) {
+        case 'type': {
+          const found = typeAt(this, reader.unsigned());
+          if (found.kind !== 'value' || !name.startsWith(`${found.type.kind}.`)) {
+            throw new RangeError(`${name} has the wrong type`);
+          }
+          ({ type } = found);
+          break;
+        }
+        case 'result':
+          type = readResultType(reader, this);
+          break;
+        case 'options':
+          options = this.#readOptions(reader)(
+            name === 'task.return'
+              ? type
+              : type && 'element' in type
+                ? type.element
+                : { kind: 'string' },
+          );
+          break;
+        case 'async':
+          options = { ...options, isAsync: reader.byte() === 1 };
+          break;
+        case 'cancellable':
+          isCancellable = reader.byte() === 1;
+          break;
+        case 'memory':
+          options = { ...options, memory: this.#coreItem(coreSort.memory, reader.unsigned()) };
+          break;
+        case 'slot':
+          if (reader.byte() !== valueType.i32) throw new UnsupportedError('a 64-bit context slot');
+          slot = reader.unsigned();
+          if (slot > 1) throw new RangeError(`there is no context slot ${slot}`);
+          break;
+      }
+    }
+    const [unsupported] = unsupportedParts(type);
+    if (unsupported !== undefined) throw new UnsupportedError(unsupported);
+    return {
+      kind: 'builtin',
+      name,
+      component: this.#component,
+      options,
+      type,
+      isCancellable,
+      slot,
+    };
   }
 
   /** @returns the options for a function of a type, which may be written after them */
-  #readOptions(reader: Reader): (type: FunctionType) => CanonicalOptions {
+  #readOptions(reader: Reader): (type: FunctionType | ValueType | undefined) => CanonicalOptions {
+    let isAsync = false;
     let encoding: StringEncoding = 'utf8';
     const given: (CoreDefinition | undefined)[] = [];
     for (let count = reader.unsigned(); count > 0; count--) {
       const option = reader.byte();
       if (option <= 0x02) {
         encoding = (['utf8', 'utf16', 'latin1+utf16'] as const)[option] ?? encoding;
-      } else if (option <= 0x05) {
+      } else if (option === 0x06) {
+        isAsync = true;
+      } else if (option <= 0x07) {
         const index = reader.unsigned();
         given[option] =
           option === 0x03 ? this.#coreItem(coreSort.memory, index) : this.#moduleFunction(index);
       } else {
-        throw new UnsupportedError(
-          option === 0x06 || option === 0x07
-            ? 'an asynchronous function'
-            : `the canonical option 0x${option.toString(16)}`,
-        );
+        throw new UnsupportedError(`the canonical option 0x${option.toString(16)}`);
       }
     }
-    const [, , , memory, realloc, postReturn] = given;
-    return (type) => ({
-      ...{ memory, realloc, postReturn },
-      encoding: hasStrings(type) ? encoding : undefined,
-    });
+    const [, , , memory, realloc, postReturn, , callback] = given;
+    return (type) => {
+      if (isAsync && type?.kind === 'function' && type.isAsync !== true) {
+        throw new RangeError('the async option is used for a function that is not async');
+      }
+      return {
+        ...{ memory, realloc, postReturn, isAsync, callback },
+        encoding: encoding !== 'utf8' || hasStrings(type) ? encoding : undefined,
+      };
+    };
   }
 
   #readImport(reader: Reader, given: Instance | undefined): void {
@@ -507,7 +618,9 @@ class ComponentScope implements TypeScope {
     } else if (type?.sort === 'type') {
       this.types.push(type.type);
     } else if (given === undefined && type?.sort === 'instance') {
-      this.#instances.push(hostInstance(withoutVersion(name), type.type));
+      const key = interfaceKey(name);
+      this.#linker.isAsync ||= key.endsWith(P3);
+      this.#instances.push(hostInstance(key, type.type));
     } else {
       throw new UnsupportedError(`the unresolved import ${name}`);
     }
@@ -526,7 +639,13 @@ class ComponentScope implements TypeScope {
 function hostInstance(interfaceName: string, { exports }: InstanceType): Instance {
   const definitions = new Map<string, Definition>();
   for (const [name, exported] of exports) {
-    if (exported.sort === 'type') definitions.set(name, { sort: 'type', item: exported.type });
+    if (exported.sort === 'type') {
+      const { type } = exported;
+      if (type.kind === 'resource' && type.resource.kind === 'host') {
+        type.resource.definedBy ??= interfaceName;
+      }
+      definitions.set(name, { sort: 'type', item: type });
+    }
     if (exported.sort === 'function') {
       const item: HostFunction = {
         ...{ kind: 'host', name: `${interfaceName}#${name}` },

@@ -54,7 +54,8 @@ export function readType(
   const form = reader.byte();
   switch (form) {
     case 0x40:
-      return readFunctionType(reader, scope);
+    case 0x43:
+      return { ...readFunctionType(reader, scope), isAsync: form === 0x43 };
     case 0x41:
       readDeclarations(reader, scope);
       return { kind: 'component' };
@@ -66,8 +67,6 @@ export function readType(
         kind: 'resource',
         resource: defineResource(reader.byte() === 0x01 ? reader.unsigned() : undefined),
       };
-    case 0x43:
-      throw new UnsupportedError('an asynchronous function');
     default:
       return { kind: 'value', type: readValueDefinition(reader, scope, form) };
   }
@@ -75,17 +74,19 @@ export function readType(
 
 function readValueDefinition(reader: Reader, scope: TypeScope, form: number): ValueType {
   const many = <T>(read: () => T): T[] => Array.from({ length: reader.unsigned() }, read);
-  const named = (): ValueType => (reader.name(), readValueType(reader, scope));
+  const names: string[] = [];
+  const named = (): ValueType => (names.push(reader.name()), readValueType(reader, scope));
   const optional = (): ValueType | undefined =>
     reader.byte() === 0x00 ? undefined : readValueType(reader, scope);
   switch (form) {
     case 0x72:
-      return { kind: 'record', fields: many(named) };
+      return { kind: 'record', fields: many(named), names };
     case 0x71:
       return {
         kind: 'variant',
+        names,
         cases: many(() => {
-          reader.name();
+          names.push(reader.name());
           const payload = optional();
           reader.byte(); // Formerly which case it refines.
           return payload;
@@ -96,16 +97,26 @@ function readValueDefinition(reader: Reader, scope: TypeScope, form: number): Va
     case 0x6f:
       return { kind: 'record', fields: many(() => readValueType(reader, scope)) };
     case 0x6e: {
-      const count = many(() => reader.name()).length;
+      const count = many(() => names.push(reader.name())).length;
       if (count > 32) return { kind: 'unsupported', name: 'a type of more than 32 flags' };
-      return { kind: 'flags', count };
+      return { kind: 'flags', count, names };
     }
     case 0x6d:
-      return { kind: 'variant', cases: many(() => void reader.name()) };
+      return {
+        kind: 'variant',
+        form: 'enum',
+        names,
+        cases: many(() => void names.push(reader.name())),
+      };
     case 0x6b:
-      return { kind: 'variant', cases: [undefined, readValueType(reader, scope)] };
+      return { kind: 'variant', form: 'option', cases: [undefined, readValueType(reader, scope)] };
     case 0x6a:
-      return { kind: 'variant', cases: [optional(), optional()] };
+      return { kind: 'variant', form: 'result', cases: [optional(), optional()] };
+    case 0x63: {
+      // A map is passed as a list of pairs.
+      const fields = [readValueType(reader, scope), readValueType(reader, scope)];
+      return { kind: 'list', element: { kind: 'record', fields } };
+    }
     case 0x69:
     case 0x68: {
       const type = typeAt(scope, reader.unsigned());
@@ -118,9 +129,12 @@ function readValueDefinition(reader: Reader, scope: TypeScope, form: number): Va
       reader.unsigned();
       return { kind: 'unsupported', name: 'a list of fixed length' };
     case 0x66:
-    case 0x65:
-      optional();
-      return { kind: 'unsupported', name: form === 0x66 ? 'a stream' : 'a future' };
+    case 0x65: {
+      const element = optional();
+      if (form === 0x66 && element?.kind === 'char')
+        throw new RangeError('a stream has char items');
+      return { kind: form === 0x66 ? 'stream' : 'future', element };
+    }
     default:
       return primitive(form);
   }
@@ -129,7 +143,7 @@ function readValueDefinition(reader: Reader, scope: TypeScope, form: number): Va
 function primitive(form: number): ValueType {
   const kind = primitives[form - FIRST_PRIMITIVE];
   if (kind !== undefined) return { kind };
-  if (form === ERROR_CONTEXT) return { kind: 'unsupported', name: 'an error context' };
+  if (form === ERROR_CONTEXT) return { kind: 'error-context' };
   throw new UnsupportedError(`a type of form ${form}`);
 }
 
@@ -147,11 +161,14 @@ function readFunctionType(reader: Reader, scope: TypeScope): FunctionType {
     reader.name();
     return readValueType(reader, scope);
   });
-  if (reader.byte() === 0x00) {
-    return { kind: 'function', params, result: readValueType(reader, scope) };
-  }
+  return { kind: 'function', params, result: readResultType(reader, scope) };
+}
+
+/** Reads the type of a function's result; `undefined` where it has none. */
+export function readResultType(reader: Reader, scope: TypeScope): ValueType | undefined {
+  if (reader.byte() === 0x00) return readValueType(reader, scope);
   if (reader.unsigned() !== 0) throw new UnsupportedError('a function with named results');
-  return { kind: 'function', params, result: undefined };
+  return undefined;
 }
 
 /** The declarations in the type of an instance or a component, which have indices of their own. */

@@ -22,6 +22,11 @@ export class SharedHandleTable extends HandleTable {
     return handle;
   }
 
+  /** The object behind a handle that the component passes as a borrowed one. */
+  lend(handle: number, kind: number): object {
+    return this.get(handle, kind);
+  }
+
   /** What was borrowed since this was last called: for the call that is about to begin. */
   takeLoans(): readonly Loan[] {
     const loans = this.#loans;

@@ -8,6 +8,7 @@ import type { LayerName, LayerUrls } from '../wasi/layers.ts';
 export function layerUrls(): LayerUrls {
   const urls: Record<LayerName, URL> = {
     p1: new URL('./wasi-p1.js', import.meta.url),
+    p3: new URL('./wasi-p3.js', import.meta.url),
   };
   return Object.fromEntries(
     Object.entries(urls)

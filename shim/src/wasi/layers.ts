@@ -10,6 +10,7 @@ import { sharedModules } from './shared-modules.ts';
 /** A layer's name is the path of its entry: `./p1/index.ts` is `p1`, and `./a/b.ts` is `a-b`. */
 const entries = {
   p1: () => import('./p1/index.ts'),
+  p3: () => import('./p3/index.ts'),
 };
 
 /** The name of a layer. */

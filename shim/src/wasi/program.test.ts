@@ -88,16 +88,14 @@ test('what a component uses and cannot have is named', async () => {
     (core func (canon lower (func $f)))`;
   assert.equal(await load(''), 'loaded');
   assert.equal(await load(callWith('(flags "a" "b")')), 'loaded');
-  for (const [type, name] of [
-    ['(stream u8)', 'a stream'],
-    ['(future u8)', 'a future'],
-  ] as const) {
-    const message = `the program uses ${name}, which backtab does not support; build it as a plain WASI 0.2 command`;
-    assert.equal(await load(callWith(type)), message);
-  }
+  assert.equal(await load(callWith('(stream u8)')), 'loaded');
   assert.equal(
-    await load('(core func (canon backpressure.inc))'),
-    'the program uses the canonical function 0x24, which backtab does not support; build it as a plain WASI 0.2 command',
+    await load(callWith('(list u8 4)')),
+    'the program uses a list of fixed length, which backtab does not support; build it as a plain WASI 0.2 command',
+  );
+  assert.equal(
+    await load('(core func (canon thread.available_parallelism))'),
+    'the program uses the canonical function 0x42, which backtab does not support; build it as a plain WASI 0.2 command',
   );
 });
 
@@ -109,8 +107,8 @@ test('imports that WASI 0.2 does not have are named', async () => {
     'the program is a wasi:http program (it imports wasi:http/types@0.2.3), which backtab does not run; build it as a command that uses sockets',
   );
   assert.equal(
-    refusal(await importing('wasi:cli/stdin@0.3.0')),
-    'the program is a WASI 0.3 program (it imports wasi:cli/stdin@0.3.0); backtab runs WASI 0.2, so build it for wasm32-wasip2',
+    refusal(await assemble('(module (import "wasi:cli/stdin@0.3.0" "read-via-stream" (func)))')),
+    'the program is a core module that imports wasi:cli/stdin@0.3.0; make it a component with wasm-tools component new',
   );
   assert.equal(
     refusal(await importing('wasi:nn/graph@0.2.0')),
@@ -172,11 +170,5 @@ test('what exports nothing to run is not a command', async () => {
   assert.match(
     refusal(await assemble('(module (import "wasi_snapshot_preview1" "sched_yield" (func)))')),
     /does not export _start/,
-  );
-  assert.match(
-    refusal(
-      await assemble('(component (instance $run) (export "wasi:cli/run@0.3.0" (instance $run)))'),
-    ),
-    /WASI 0\.3 program \(it exports/,
   );
 });

@@ -2,6 +2,7 @@ import { readOutline, type ComponentOutline, type ModuleOutline } from '../abi/c
 import { embeddedEncoding } from '../abi/embedded-type.ts';
 import {
   linkComponent,
+  P3,
   type LiftedFunction,
   type ModuleInstance,
   type StringEncoding,
@@ -11,6 +12,7 @@ import { Shims } from '../abi/shims.ts';
 import { withExportedStart } from '../abi/start-function.ts';
 import { interfaceNames } from '../generated/lowers.ts';
 import { explainImports, isPreview1 } from './imports.ts';
+import { loadLayer } from './layers.ts';
 import { embeddedProgram, PROCESS_INTERFACE } from './processes/image.ts';
 
 /** The program cannot run in backtab. The message says why. */
@@ -62,6 +64,12 @@ export interface ComponentProgram {
   readonly shims: Shims;
   /** How many component instances there are. */
   readonly components: number;
+  /** By component instance: the one that instantiates it. */
+  readonly parents: readonly (number | undefined)[];
+  /** Whether it uses WASI 0.3 or the asynchronous ABI, and so runs in the layer `p3`. */
+  readonly isAsync: boolean;
+  /** The functions that it exports; see `Linked.exports`. */
+  readonly exports: ReadonlyMap<string, LiftedFunction>;
   /** What `wasi:cli/run` is. */
   readonly run: LiftedFunction;
   readonly modules: ReadonlyMap<ModuleOutline, CompiledModule>;
@@ -93,11 +101,9 @@ export function examineProgram(binary: Uint8Array<ArrayBuffer>): ProgramShape {
   const outline = outlineOf(binary);
   if (outline.kind === 'module') return examineModule(outline);
   for (const name of outline.imports) checkImport(name);
-  if (!outline.exports.some((name) => /^wasi:cli\/run@0\.2\./.test(name))) {
+  if (!outline.exports.some((name) => /^wasi:cli\/run@0\.[23]\./.test(name))) {
     throw new ProgramError(
-      outline.exports.some((name) => name.startsWith('wasi:cli/run@0.3'))
-        ? 'the program is a WASI 0.3 program (it exports wasi:cli/run@0.3); backtab runs WASI 0.2, so build it for wasm32-wasip2'
-        : 'the component is not a command: it does not export wasi:cli/run; build it with a main function',
+      'the component is not a command: it does not export wasi:cli/run; build it with a main function',
     );
   }
   return { kind: 'component' };
@@ -135,13 +141,14 @@ async function loadBinary(binary: Uint8Array<ArrayBuffer>): Promise<Program> {
 }
 
 async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<ComponentProgram> {
-  const { needed, shims, components, exports, binaries } = failClearly(() => {
+  const { needed, shims, components, parents, isAsync, exports, binaries } = failClearly(() => {
     const linked = linkComponent(binary);
     const passed = new Shims(linked.instances);
     const instances = linked.instances.filter((instance) => !passed.isIdle(instance));
     return { ...linked, shims: passed, needed: instances };
   });
-  const run = exports.get('wasi:cli/run#run');
+  // Rust's programs for 0.3 also export the `run` of 0.2, which only panics.
+  const run = exports.get(`wasi:cli/run${P3}#run`) ?? exports.get('wasi:cli/run#run');
   if (run === undefined) {
     throw new ProgramError(
       'the component is not a command: its wasi:cli/run has no function run; build it with a main function',
@@ -149,7 +156,8 @@ async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<Component
   }
   const outlines = new Set(needed.map(({ module }) => module));
   const first = failClearly(() => embeddedProgram(binary));
-  const [firstProcess, ...modules] = await Promise.all([
+  const [, firstProcess, ...modules] = await Promise.all([
+    isAsync && loadLayer('p3').then((p3) => p3.checkImports({ instances: needed, shims })),
     first && compile(first).then((module) => ({ module, bytes: first, file: binary })),
     ...Array.from(binaries).flatMap(([outline, bytes]) =>
       outlines.has(outline) ? [compileModule(outline, bytes)] : [],
@@ -157,6 +165,7 @@ async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<Component
   ]);
   return {
     ...{ kind: 'component', instances: needed, shims, components, run, firstProcess },
+    ...{ parents, isAsync, exports },
     modules: new Map(modules),
   };
 }
@@ -196,7 +205,13 @@ function outlineOf(binary: Uint8Array<ArrayBuffer>): ModuleOutline | ComponentOu
 function examineModule({ imports, exports }: ModuleOutline): ProgramShape {
   const foreign = explainImports(imports);
   if (foreign !== undefined) throw new ProgramError(foreign);
-  for (const { module } of imports) if (!isPreview1(module)) checkImport(module);
+  for (const { module } of imports) {
+    if (!isPreview1(module)) checkImport(module);
+    if (!module.includes(`${P3}.`)) continue;
+    throw new ProgramError(
+      `the program is a core module that imports ${module}; make it a component with wasm-tools component new`,
+    );
+  }
   const usesPreview1 = imports.some(({ module }) => isPreview1(module));
   if (!usesPreview1 && exports.some((name) => RUN_EXPORT.test(name))) return { kind: 'module' };
   if (exports.includes('_start')) return { kind: 'preview1' };
@@ -213,11 +228,8 @@ function checkImport(name: string): void {
   const interfaceName = at === -1 ? name : name.slice(0, at);
   const version = at === -1 ? '' : name.slice(at + 1);
   if (interfaceName === PROCESS_INTERFACE && version.startsWith('1.0.')) return;
-  if (name.startsWith('wasi:') && version.startsWith('0.3.')) {
-    throw new ProgramError(
-      `the program is a WASI 0.3 program (it imports ${name}); backtab runs WASI 0.2, so build it for wasm32-wasip2`,
-    );
-  }
+  // The layer for 0.3 checks each function when the program is loaded.
+  if (/^wasi:(cli|clocks|filesystem|random|sockets)\/.*@0\.3\./.test(name)) return;
   if (interfaceName.startsWith('wasi:http/')) {
     throw new ProgramError(
       `the program is a wasi:http program (it imports ${name}), which backtab does not run; build it as a command that uses sockets`,

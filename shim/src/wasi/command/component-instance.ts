@@ -1,6 +1,7 @@
 import { Representation, type CoreValue, type Side } from '../../abi/canonical.ts';
 import { coreType, makeComponentCall } from '../../abi/component-call.ts';
 import type { GuestResource, ResourceType } from '../../abi/component-types.ts';
+import { InstantiationError } from '../../abi/core-instances.ts';
 import { DONE, Guest, type WaitingCall } from '../../abi/guest.ts';
 import { GuestMemory, type Realloc } from '../../abi/guest-memory.ts';
 import { HandleTable } from '../../abi/handles.ts';
@@ -33,16 +34,6 @@ export interface ComponentHost {
   trap(error: unknown, thread?: string): Promise<never>;
   /** Takes each instance of a core module before any of its code runs. */
   instantiated(instance: CoreInstance): void;
-}
-
-/** The engine refused a module, which is no trap: nothing of it has run. */
-export class InstantiationError extends Error {
-  override readonly name = 'InstantiationError';
-
-  /** @param cause - what the engine threw */
-  constructor(cause: unknown) {
-    super('a module cannot be instantiated', { cause });
-  }
 }
 
 /** A call to another component. */
@@ -284,6 +275,7 @@ export class ComponentInstance {
       );
     }
     const { component } = definition;
+    if (definition.kind === 'builtin') throw new Error(`${definition.name} needs the layer p3`);
     if (definition.kind === 'thread') {
       const lower = this.#threads[component]?.lowers.get(definition.name);
       if (lower !== undefined) return [`thread.${definition.name}`, lower];

@@ -1,3 +1,5 @@
+import { InstantiationError, MalformedError } from '../../abi/core-instances.ts';
+import type { Store } from '../../abi/async/store.ts';
 import { Guest } from '../../abi/guest.ts';
 import { GuestMemory, type Realloc } from '../../abi/guest-memory.ts';
 import { HandleTable } from '../../abi/handles.ts';
@@ -10,7 +12,7 @@ import { reportTrap } from '../../abi/trap-report.ts';
 import type { ExitInterface } from '../../generated/cli.ts';
 import { lowerAll, resourceKinds } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
-import { ComponentInstance, InstantiationError } from './component-instance.ts';
+import { ComponentInstance } from './component-instance.ts';
 import { explainImport, isPreview1, PREVIEW_1 } from '../imports.ts';
 import { createIo } from '../io.ts';
 import { loadLayer } from '../layers.ts';
@@ -83,10 +85,13 @@ class Run {
   /** Those of a component's instances, or the one of any other program. */
   #guests: readonly Guest[] = [];
   readonly #world: World;
+  readonly #untracedWorld: World;
   readonly #exited: Promise<Outcome>;
   #reportExit: (outcome: Outcome | Promise<Outcome>) => void = () => undefined;
   /** A component, the only kind of program that has threads. */
   #component: ComponentInstance | undefined;
+  /** Takes its place if the component is asynchronous. */
+  #store: Store | undefined;
   #preview1: Preview1 | undefined;
   readonly #instances: CoreInstance[] = [];
   readonly #tracer: ProgramTracer | undefined;
@@ -107,18 +112,22 @@ class Run {
       ...parts,
       'wasi:cli/exit': exit,
     };
+    this.#untracedWorld = world;
     this.#world = tracer?.wrap(world, () => this.#component?.threadName) ?? world;
   }
 
   async run(program: Program): Promise<Outcome> {
     try {
       const main =
-        program.kind === 'component'
-          ? this.#prepareComponent(program)
-          : await this.#prepareModules(program);
+        program.kind !== 'component'
+          ? await this.#prepareModules(program)
+          : program.isAsync
+            ? await this.#prepareStore(program)
+            : this.#prepareComponent(program);
       return await Promise.race([this.#exited, this.#call(main)]);
     } finally {
       this.#component?.end();
+      this.#store?.end();
       this.#tracer?.end();
       this.#preview1?.close();
       for (const { handles } of this.#guests) handles.dropAll();
@@ -131,6 +140,7 @@ class Run {
     } catch (error) {
       if (error instanceof ProgramError) throw error;
       if (error instanceof InstantiationError) throw error.cause;
+      if (error instanceof MalformedError) throw new ProgramError(error.message);
       return await this.#trapOutcome(error);
     }
   }
@@ -160,6 +170,18 @@ class Run {
       const main = await component.start();
       return await main();
     };
+  }
+
+  /** @returns what runs the program */
+  async #prepareStore(program: ComponentProgram): Promise<() => Promise<unknown>> {
+    const p3 = await loadLayer('p3');
+    const store = p3.createStore(program, {
+      interfaces: p3.createInterfaces(this.#untracedWorld),
+      lower: (guest, memory) => lowerAll(guest, memory, this.#world),
+      instantiated: (instance) => this.#instantiated(instance),
+    });
+    this.#store = store;
+    return () => p3.runCommand(store, program);
   }
 
   #hostProcesses(first: FirstProcess): ProcessHost {
@@ -215,7 +237,8 @@ class Run {
   async #trapOutcome(error: unknown, thread?: string): Promise<Outcome> {
     // Other threads must not run on while the report is made.
     this.#component?.end();
-    const cause = this.#guests.find(({ trapCause }) => trapCause !== undefined)?.trapCause;
+    const sources = this.#store === undefined ? this.#guests : [this.#store];
+    const cause = sources.find(({ trapCause }) => trapCause !== undefined)?.trapCause;
     return { kind: 'trap', ...(await reportTrap({ error, cause, thread }, this.#instances)) };
   }
 

@@ -56,6 +56,11 @@ export function openDevices(id: number): Descriptor {
   return new DeviceDescriptor(undefined, flags, id);
 }
 
+/** Whether a preopened directory is that of the devices. */
+export function isDeviceDirectory(directory: Descriptor): boolean {
+  return directory instanceof DeviceDescriptor;
+}
+
 /** The `descriptor` resource of a device, or of the directory (where `device` is undefined). */
 class DeviceDescriptor implements Descriptor {
   readonly #device: Device | undefined;
