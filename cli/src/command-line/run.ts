@@ -8,6 +8,7 @@ import { up, type UpOptions } from '../commands/up.ts';
 import { ToolError } from '../errors.ts';
 import type { NatsCredentials } from '../nats-credentials.ts';
 import {
+  parseAs,
   parseMebibytes,
   parseMount,
   parsePathPair,
@@ -69,6 +70,34 @@ function addNetworkOptions(command: Command): void {
   command
     .addOption(destinationOption('--connect', 'this server outside the browser'))
     .option('--faults', 'let "backtab faults" affect this node');
+}
+
+function addHandlerOptions(command: Command): void {
+  const integerOption = (
+    flags: string,
+    description: string,
+    field: keyof typeof nodeFields,
+  ): Option =>
+    parsed(flags, description, (flag, value) =>
+      parseAs<unknown>(nodeFields[field], flag, value, /^\d+$/.test(value) ? Number(value) : value),
+    );
+  command
+    .optionsGroup('Options for wasi:http handlers:')
+    .addOption(integerOption('--http-port <port>', 'listen on this port (default: 80)', 'httpPort'))
+    .addOption(
+      integerOption(
+        '--max-instances <count>',
+        'handle at most this many requests concurrently (default: 64)',
+        'maxInstances',
+      ),
+    )
+    .addOption(
+      integerOption(
+        '--requests-per-instance <count>',
+        'replace an instance after this many requests (default: 1)',
+        'requestsPerInstance',
+      ),
+    );
 }
 
 function addAdvancedDiskOptions(command: Command): void {
@@ -162,6 +191,7 @@ export function runCommand(ended: Ended, credentials: NatsCredentials): Command 
         'Run a server that keeps its files, and reach it at localhost:6379',
         'backtab run --disk kv --publish 6379:6379 kv-server.wasm',
       ],
+      ['Serve a wasi:http handler at localhost:8080', 'backtab run --publish 8080:80 handler.wasm'],
       [
         'Copy a file in, and the result out',
         'backtab run --file /in.txt=in.txt --out /out.txt=out.txt convert.wasm',
@@ -182,6 +212,7 @@ export function runCommand(ended: Ended, credentials: NatsCredentials): Command 
   addCommonOptions(command);
   addNetworkOptions(command);
   addBrowserOptions(command.optionsGroup('Browser and debugging options:'));
+  addHandlerOptions(command);
   addAdvancedDiskOptions(command);
   addAdvancedNetworkOptions(command);
   return command.action(

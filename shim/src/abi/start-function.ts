@@ -1,10 +1,12 @@
 import { componentSections, type ModuleOutline } from './component.ts';
-import { encodeSection, name, section, unsigned } from './wasm-encoder.ts';
+import { name, section, unsigned } from './wasm-encoder.ts';
 
 /** The export under which {@link withExportedStart} leaves a module's start function. */
 export const START_EXPORT = 'backtab:start';
 
 const START_SECTION = 8;
+/** The only section with a higher number that comes before the exports. */
+const TAG_SECTION = 13;
 const HEADER_SIZE = 8;
 
 /**
@@ -20,22 +22,37 @@ export function withExportedStart(
 ): Uint8Array<ArrayBuffer> {
   if (start === undefined) return bytes;
   const entry = [...name(START_EXPORT), 0x00, ...unsigned(start)];
+  return withExports(bytes, [entry], { remove: START_SECTION });
+}
+
+/**
+ * Adds encoded entries to a module's exports.
+ *
+ * @param changes - the number of a section to leave out, and an encoded section to append
+ */
+export function withExports(
+  bytes: Uint8Array<ArrayBuffer>,
+  entries: readonly (readonly number[])[],
+  changes: { readonly remove?: number; readonly append?: readonly number[] },
+): Uint8Array<ArrayBuffer> {
   const parts: Uint8Array[] = [bytes.subarray(0, HEADER_SIZE)];
-  const hasExports = [...componentSections(bytes)].some(({ id }) => id === section.export);
+  let isAdded = false;
+  const add = (count = 0, others: Uint8Array = new Uint8Array()): void => {
+    if (isAdded) return;
+    isAdded = true;
+    const [total, added] = [unsigned(count + entries.length), Uint8Array.from(entries.flat())];
+    const size = unsigned(total.length + others.length + added.length);
+    parts.push(Uint8Array.from([section.export, ...size, ...total]), others, added);
+  };
   for (const { id, contents } of componentSections(bytes)) {
-    if (id === section.export) {
-      const count = unsigned(contents.unsigned() + 1);
-      const others = contents.rest();
-      const size = unsigned(count.length + others.length + entry.length);
-      parts.push(Uint8Array.from([id, ...size, ...count]), others, Uint8Array.from(entry));
-    } else if (id !== START_SECTION) {
-      const rest = contents.rest();
-      parts.push(Uint8Array.from([id, ...unsigned(rest.length)]), rest);
-    } else if (!hasExports) {
-      // The place of exports is right before that of the start function.
-      parts.push(Uint8Array.from(encodeSection(section.export, [1, ...entry])));
-    }
+    if (id === section.export) add(contents.unsigned(), contents.rest());
+    else if (id >= START_SECTION && id !== TAG_SECTION) add();
+    if (id === section.export || id === changes.remove) continue;
+    const rest = contents.rest();
+    parts.push(Uint8Array.from([id, ...unsigned(rest.length)]), rest);
   }
+  add();
+  parts.push(Uint8Array.from(changes.append ?? []));
   const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let offset = 0;
   for (const part of parts) {

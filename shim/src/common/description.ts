@@ -74,6 +74,16 @@ const gatewayUrl: Reader<string> = (value) => {
   throw value.error('expected the address of a WebSocket, ws: or wss:, that ends in "/"');
 };
 
+function integerFrom(what: string, least: number, most = Number.MAX_SAFE_INTEGER): Reader<number> {
+  return (value) => {
+    const { raw } = value;
+    if (typeof raw === 'number' && Number.isInteger(raw) && raw >= least && raw <= most) return raw;
+    throw value.wrong(what);
+  };
+}
+
+const positive = integerFrom('a positive integer', 1);
+
 // A new field also needs a flag in cli/src/command-line/run.ts, and a row in docs/reference/node-options.md.
 /**
  * The reader of each field of a node's description. The description contains everything about a
@@ -140,11 +150,24 @@ export const nodeFields = {
   ),
   /**
    * The servers outside the browser that the program may connect to. The `gateway` resolves their
-   * names and makes the connections. By default there are none.
+   * names and makes the connections. Requests of wasi:http need no gateway: without one, and for
+   * `https:`, they use the browser's `fetch`. By default there are none.
    */
   connect: optional(list(destination)),
   /** The WebSocket URL of the Wisp gateway, such as `wss://gateway.example/TOKEN/`. */
   gateway: optional(gatewayUrl),
+  /** The port on which a wasi:http handler listens. The default is 80. */
+  httpPort: optional(integerFrom('a port from 1 to 65535', 1, 0xffff)),
+  /**
+   * The most requests that a wasi:http handler serves concurrently, each in its own instance. Further
+   * requests wait. The default is 64, divided by the number of memories that an instance has.
+   */
+  maxInstances: optional(positive),
+  /**
+   * How many requests an instance of a wasi:http handler serves, one after the other, before a fresh
+   * one replaces it. The default is 1.
+   */
+  requestsPerInstance: optional(positive),
   /** Absolute paths of files and directory trees to read back after the program has ended. */
   outputs: optional(list(guestPath), []),
   /** Which standard streams are terminals. By default none is. */

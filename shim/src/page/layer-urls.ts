@@ -9,6 +9,7 @@ export function layerUrls(): LayerUrls {
   const urls: Record<LayerName, URL> = {
     p1: new URL('./wasi-p1.js', import.meta.url),
     p3: new URL('./wasi-p3.js', import.meta.url),
+    http: new URL('./wasi-http.js', import.meta.url),
   };
   return Object.fromEntries(
     Object.entries(urls)

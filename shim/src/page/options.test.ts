@@ -125,7 +125,6 @@ test('what is wrong is named before anything starts', () => {
   const [gateway, connect] = ['wss://gateway.example/token/', ['db.example:5432']];
   assert.deepEqual(describe({ gateway, connect }), { ...nothing, gateway, connect });
   refuses({ gateway }, 'a gateway needs the option connect');
-  refuses({ connect }, 'gateway: expected the address of a gateway');
   refuses({ connect: ['db.example:x'], gateway }, 'connect[0]: expected a destination such as ');
   for (const other of ['https://gateway.example/', 'wss://gateway.example/token', 'token']) {
     refuses({ connect, gateway: other }, 'gateway: expected the address of a WebSocket');

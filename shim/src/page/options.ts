@@ -101,11 +101,6 @@ export function describeNode(options: SpawnOptions): NodeDescription {
       trace: trace && (trace.packages ?? []),
     }),
   );
-  if (node.connect !== undefined && node.gateway === undefined) {
-    throw new JsonValue(undefined, ['gateway']).wrong(
-      'the address of a gateway, which the option connect needs',
-    );
-  }
   if (options.console && !(node.terminal.stdin && node.terminal.stdout)) {
     throw new JsonValue(undefined, ['console']).error('stdin and stdout must be terminals');
   }

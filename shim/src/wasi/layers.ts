@@ -11,6 +11,7 @@ import { sharedModules } from './shared-modules.ts';
 const entries = {
   p1: () => import('./p1/index.ts'),
   p3: () => import('./p3/index.ts'),
+  http: () => import('./http/index.ts'),
 };
 
 /** The name of a layer. */

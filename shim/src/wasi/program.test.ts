@@ -103,8 +103,10 @@ test('imports that WASI 0.2 does not have are named', async () => {
   const importing = (name: string): Promise<Uint8Array<ArrayBuffer>> =>
     assemble(`(component (import "${name}" (instance)))`);
   assert.equal(
-    refusal(await importing('wasi:http/types@0.2.3')),
-    'the program is a wasi:http program (it imports wasi:http/types@0.2.3), which backtab does not run; build it as a command that uses sockets',
+    refusal(
+      await assemble('(module (import "wasi:http/types@0.2.3" "[constructor]fields" (func)))'),
+    ),
+    'the program imports wasi:http/types@0.2.3, but is a core module; make a component of it with "jco new" or "wasm-tools component new"',
   );
   assert.equal(
     refusal(await assemble('(module (import "wasi:cli/stdin@0.3.0" "read-via-stream" (func)))')),

@@ -70,8 +70,12 @@ export interface ComponentProgram {
   readonly isAsync: boolean;
   /** The functions that it exports; see `Linked.exports`. */
   readonly exports: ReadonlyMap<string, LiftedFunction>;
-  /** What `wasi:cli/run` is. */
+  /** What the host calls: the function that handles a request, or else `wasi:cli/run`. */
   readonly run: LiftedFunction;
+  /** Whether it handles HTTP requests. If it is a command as well, its `main` is only a stub. */
+  readonly isHandler: boolean;
+  /** Whether it imports wasi:http. */
+  readonly importsHttp: boolean;
   readonly modules: ReadonlyMap<ModuleOutline, CompiledModule>;
   /** If the component is a kernel for processes: the program that it starts. */
   readonly firstProcess: FirstProcess | undefined;
@@ -89,6 +93,8 @@ export type Program =
     };
 
 const RUN_EXPORT = /^wasi:cli\/run@0\.2\.\d+#run$/;
+const ENTRY_EXPORT = /^wasi:(cli\/run@0\.[23]|http\/incoming-handler@0\.2)\./;
+const HTTP_IMPORT = /^wasi:http\/(types|outgoing-handler)@0\.2\./;
 
 /**
  * Looks at a program.
@@ -100,10 +106,10 @@ const RUN_EXPORT = /^wasi:cli\/run@0\.2\.\d+#run$/;
 export function examineProgram(binary: Uint8Array<ArrayBuffer>): ProgramShape {
   const outline = outlineOf(binary);
   if (outline.kind === 'module') return examineModule(outline);
-  for (const name of outline.imports) checkImport(name);
-  if (!outline.exports.some((name) => /^wasi:cli\/run@0\.[23]\./.test(name))) {
+  for (const name of outline.imports) if (!HTTP_IMPORT.test(name)) checkImport(name);
+  if (!outline.exports.some((name) => ENTRY_EXPORT.test(name))) {
     throw new ProgramError(
-      'the component is not a command: it does not export wasi:cli/run; build it with a main function',
+      'the component is not a command: it does not export wasi:cli/run; build it with a main function, or as a wasi:http handler',
     );
   }
   return { kind: 'component' };
@@ -147,25 +153,32 @@ async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<Component
     const instances = linked.instances.filter((instance) => !passed.isIdle(instance));
     return { ...linked, shims: passed, needed: instances };
   });
+  const handler = exports.get('wasi:http/incoming-handler#handle');
   // Rust's programs for 0.3 also export the `run` of 0.2, which only panics.
-  const run = exports.get(`wasi:cli/run${P3}#run`) ?? exports.get('wasi:cli/run#run');
+  const run = handler ?? exports.get(`wasi:cli/run${P3}#run`) ?? exports.get('wasi:cli/run#run');
   if (run === undefined) {
     throw new ProgramError(
       'the component is not a command: its wasi:cli/run has no function run; build it with a main function',
     );
   }
+  const isHandler = handler !== undefined;
+  const importsHttp = outlineOf(binary).imports.some(
+    (name) => typeof name === 'string' && name.startsWith('wasi:http/'),
+  );
+  const rewrite = isHandler ? (await loadLayer('http')).withExportedState : undefined;
   const outlines = new Set(needed.map(({ module }) => module));
   const first = failClearly(() => embeddedProgram(binary));
   const [, firstProcess, ...modules] = await Promise.all([
     isAsync && loadLayer('p3').then((p3) => p3.checkImports({ instances: needed, shims })),
     first && compile(first).then((module) => ({ module, bytes: first, file: binary })),
     ...Array.from(binaries).flatMap(([outline, bytes]) =>
-      outlines.has(outline) ? [compileModule(outline, bytes)] : [],
+      outlines.has(outline) ? [compileModule(outline, rewrite?.(bytes) ?? bytes)] : [],
     ),
   ]);
   return {
     ...{ kind: 'component', instances: needed, shims, components, run, firstProcess },
     ...{ parents, isAsync, exports },
+    ...{ isHandler, importsHttp },
     modules: new Map(modules),
   };
 }
@@ -230,9 +243,9 @@ function checkImport(name: string): void {
   if (interfaceName === PROCESS_INTERFACE && version.startsWith('1.0.')) return;
   // The layer for 0.3 checks each function when the program is loaded.
   if (/^wasi:(cli|clocks|filesystem|random|sockets)\/.*@0\.3\./.test(name)) return;
-  if (interfaceName.startsWith('wasi:http/')) {
+  if (HTTP_IMPORT.test(name)) {
     throw new ProgramError(
-      `the program is a wasi:http program (it imports ${name}), which backtab does not run; build it as a command that uses sockets`,
+      `the program imports ${name}, but is a core module; make a component of it with "jco new" or "wasm-tools component new"`,
     );
   }
   if (!interfaceNames.has(interfaceName) || !version.startsWith('0.2.')) {

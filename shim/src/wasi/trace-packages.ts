@@ -9,5 +9,6 @@ export const tracePackages: readonly string[] = [
   'cli',
   'filesystem',
   'sockets',
+  'http',
   'syscalls',
 ];

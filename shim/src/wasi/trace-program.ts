@@ -1,4 +1,5 @@
 /** Chooses between the trace of system calls and that of WASI calls, and runs both for a program. */
+import type { WitPackages } from '../abi/wit.ts';
 import type { World } from '../generated/world.ts';
 import type { ProcessHost } from './processes/host.ts';
 import type { Program } from './program.ts';
@@ -35,9 +36,10 @@ export class ProgramTracer {
    * Makes what the program gets in place of the world.
    *
    * @param threadName - of the thread that calls; undefined for the main one
+   * @param more - describes the world's interfaces beyond those of a command
    */
-  wrap(world: World, threadName: () => string | undefined): World {
-    const traced = this.#showsWasi ? traceWorld(world, this.#trace, threadName) : world;
+  wrap<W extends World>(world: W, threadName: () => string | undefined, more?: WitPackages): W {
+    const traced = this.#showsWasi ? traceWorld(world, this.#trace, threadName, more) : world;
     const clock = traced['wasi:clocks/monotonic-clock'];
     const untraced = world['wasi:clocks/monotonic-clock'];
     return {

@@ -121,5 +121,5 @@ test('only the packages asked for are shown', async () => {
 });
 
 test('the packages that can be named are those that are described', () => {
-  assert.deepEqual(tracePackages, [...Object.keys(packages), 'syscalls']);
+  assert.deepEqual(tracePackages, [...Object.keys(packages), 'http', 'syscalls']);
 });

@@ -6,6 +6,7 @@ import {
   hostName,
   type WitFunction,
   type WitInterface,
+  type WitPackages,
   type WitType,
 } from '../abi/wit.ts';
 import { packages } from '../generated/description.ts';
@@ -33,15 +34,18 @@ type HostFunction = (...args: unknown[]) => unknown;
  * is not traced is not touched at all.
  *
  * @param threadName - of the thread that calls; undefined for the main one
+ * @param more - describes the world's interfaces beyond those of a command
  */
-export function traceWorld(
-  world: World,
+export function traceWorld<W extends World>(
+  world: W,
   trace: Trace,
   threadName: () => string | undefined = () => undefined,
-): World {
-  const tracer = new Tracer(trace, threadName);
+  more: WitPackages = {},
+): W {
+  const described = { ...packages, ...more };
+  const tracer = new Tracer(trace, threadName, described);
   const traced = new Map<string, unknown>();
-  for (const [packageName, interfaces] of Object.entries(packages)) {
+  for (const [packageName, interfaces] of Object.entries(described)) {
     for (const description of interfaces) {
       // cast: the generated type of each interface has the functions that its description lists.
       const host = (world as unknown as Record<string, Record<string, HostFunction> | undefined>)[
@@ -53,7 +57,7 @@ export function traceWorld(
     }
   }
   // cast: every interface of the world has been wrapped in an object of the same functions.
-  return Object.fromEntries(traced) as unknown as World;
+  return Object.fromEntries(traced) as unknown as W;
 }
 
 interface Resource {
@@ -74,10 +78,10 @@ class Tracer {
   readonly #wrapped = new WeakMap<object, Wrapped>();
   readonly #counts = new Map<string, number>();
 
-  constructor(trace: Trace, threadName: () => string | undefined) {
+  constructor(trace: Trace, threadName: () => string | undefined, described: WitPackages) {
     this.#trace = trace;
     this.#threadName = threadName;
-    for (const [packageName, interfaces] of Object.entries(packages)) {
+    for (const [packageName, interfaces] of Object.entries(described)) {
       for (const { resources } of interfaces) {
         for (const [name, methods] of Object.entries(resources)) {
           this.#resources.set(name, { packageName, methods });
@@ -178,6 +182,12 @@ class Tracer {
               return element === undefined ? item : this.#wrap(element, item);
             })
           : value;
+      case 'result': {
+        // cast: a result inside other types is an object of this form.
+        const { tag, val } = value as { readonly tag: 'ok' | 'err'; readonly val?: unknown };
+        const payload = type[tag];
+        return payload === undefined ? value : { tag, val: this.#wrap(payload, val) };
+      }
       default:
         // No record or variant of WASI 0.2 that a host returns holds a handle.
         return value;
@@ -207,6 +217,7 @@ class Tracer {
   #unwrap(value: unknown): unknown {
     if (typeof value !== 'object' || value === null) return value;
     if (Array.isArray(value)) return value.map((item) => this.#unwrap(item));
+    if ('tag' in value && 'val' in value) return { tag: value.tag, val: this.#unwrap(value.val) };
     return this.#wrapped.get(value)?.target ?? value;
   }
 

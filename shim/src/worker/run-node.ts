@@ -4,15 +4,23 @@ import { NetError } from '../net/errors.ts';
 import type { Stack } from '../net/stack.ts';
 import { createCli, type CliOptions } from '../wasi/cli.ts';
 import { createClocks } from '../wasi/clocks.ts';
-import { runCommand, type Outcome } from '../wasi/command/run-command.ts';
+import { runCommand, type Outcome, type WorldParts } from '../wasi/command/run-command.ts';
 import { createFilesystem } from '../wasi/filesystem.ts';
+import { loadLayer } from '../wasi/layers.ts';
 import type { Outside } from '../wasi/outside.ts';
 import type { Program } from '../wasi/program.ts';
 import { createRandom } from '../wasi/random.ts';
 import { createSockets } from '../wasi/sockets.ts';
 import type { Trace } from '../wasi/trace.ts';
 import type { Mounts } from './mounts.ts';
+import type { NodeDescription } from '../common/description.ts';
 import type { WorkerOutcome } from '../common/protocol.ts';
+
+/** The options of a node that concern wasi:http. */
+type HttpOptions = Pick<
+  NodeDescription,
+  'httpPort' | 'maxInstances' | 'requestsPerInstance' | 'connect' | 'gateway'
+>;
 
 /** The parts that one node is made of, each under way; whoever calls has started them together. */
 export interface NodeParts {
@@ -29,7 +37,9 @@ export interface NodeParts {
   readonly outputs: readonly string[];
   /** Shows each call of the program. */
   readonly trace: Trace | undefined;
-  /** Called right before the program's main(). */
+  /** How a wasi:http program serves and sends requests. */
+  readonly http?: HttpOptions;
+  /** Called right before the program's main(), or when a handler's server listens. */
   onstarted(name: string, ip: string): void;
 }
 
@@ -58,7 +68,8 @@ export async function runNode(parts: NodeParts): Promise<NodeResult> {
     await mounts.makeMountPoints();
     await mounts.write(parts.files);
     const address = stack.address('ipv4');
-    parts.onstarted(stack.name ?? '', address === undefined ? '' : formatAddress(address));
+    const ip = address === undefined ? '' : formatAddress(address);
+    const onstarted = (): void => parts.onstarted(stack.name ?? '', ip);
     const world = {
       ...createCli(parts.cli, parts.outside),
       ...createClocks(parts.outside),
@@ -66,7 +77,7 @@ export async function runNode(parts: NodeParts): Promise<NodeResult> {
       ...createFilesystem({ mounts: mounts.all }),
       ...createSockets(stack),
     };
-    const ended = await runCommand(program, world, parts.trace);
+    const ended = await runProgram(program, world, { ...parts, stack, onstarted });
     outcome = describe(ended);
     outputs = await mounts.read(parts.outputs);
   } catch (error) {
@@ -84,6 +95,32 @@ export async function runNode(parts: NodeParts): Promise<NodeResult> {
   const [stack] = await Promise.allSettled([parts.stack]);
   if (stack.status === 'fulfilled') await stack.value.close('exit');
   return { outcome, outputs };
+}
+
+/** Serves a handler, or runs a command. */
+async function runProgram(
+  program: Program,
+  world: WorldParts,
+  parts: Pick<NodeParts, 'cli' | 'outside' | 'trace' | 'http'> & {
+    readonly stack: Stack;
+    readonly onstarted: () => void;
+  },
+): Promise<Outcome> {
+  const { stack, cli, outside, trace, http = {}, onstarted } = parts;
+  const reach = { stack, connect: http.connect, hasGateway: http.gateway !== undefined };
+  if (program.kind === 'component' && program.isHandler) {
+    const options = { ...http, ...reach, stderr: cli.stderr, outside, trace };
+    return (await loadLayer('http')).serve(program, world, { ...options, onlistening: onstarted });
+  }
+  const importsHttp = program.kind === 'component' && program.importsHttp;
+  if (reach.connect !== undefined && !reach.hasGateway && !importsHttp) {
+    throw new Error(
+      'the option connect needs the option gateway, because this program does not use wasi:http',
+    );
+  }
+  const extension = importsHttp ? new (await loadLayer('http')).HttpExtension(reach) : undefined;
+  onstarted();
+  return runCommand(program, world, trace, extension);
 }
 
 function describe(outcome: Outcome): WorkerOutcome {

@@ -184,6 +184,7 @@ class WorkerNode {
       trace: trace && { packages: trace, write: (line) => post({ type: 'trace', line }) },
       files,
       outputs: node.outputs,
+      http: node,
       onstarted: (name, ip) => {
         answerProcessQuestions(network, name, () => this.#outside.listProcesses());
         post({ type: 'started', name, ip });

@@ -100,6 +100,11 @@ export class Body {
     this.#close({ error });
   }
 
+  /** Fails a body that its writer has not finished, and never will. */
+  abandon(): void {
+    if (this.#end === undefined) this.fail(new HttpError('aborted', 'its body was not finished'));
+  }
+
   // For the reader.
 
   /** How many bytes can be read now. */

@@ -58,6 +58,7 @@ export class Exchange {
   readonly #head: Head;
   readonly #resolve: (sequel: Sequel) => void;
   #state: 'waiting' | 'responding' | 'done' = 'waiting';
+  #responseBody: Body | undefined;
   #hasFailed = false;
   /** Whether the client waits for `100 Continue` before it sends the body. */
   #owesContinue: boolean;
@@ -117,6 +118,7 @@ export class Exchange {
     // The handler may read the request while it writes the response.
     if (response.status < 300 && !body.isCancelled) this.#continue();
     this.#state = 'responding';
+    this.#responseBody = response.body;
     // Without `100 Continue`, the client may or may not send the body.
     const isUnclear = body.end === undefined ? this.#owesContinue : body.end.error !== undefined;
     const message = this.#framed(response);
@@ -130,6 +132,12 @@ export class Exchange {
       (error: unknown) =>
         this.#end(message.framing === 'close' ? 'reset' : 'close', asError(error)),
     );
+  }
+
+  /** Says that the handler will neither read the request nor write the response any further. */
+  release(): void {
+    this.request.body.cancel();
+    this.#responseBody?.abandon();
   }
 
   #end(sequel: Sequel, error: Error | undefined): Error | undefined {

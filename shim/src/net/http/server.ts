@@ -37,6 +37,7 @@ export class HttpServer {
   readonly closed: Promise<void>;
   readonly #listener: TcpSocket;
   readonly #options: ServerOptions;
+  readonly #inFlight = new Set<Exchange>();
 
   private constructor(listener: TcpSocket, options: ServerOptions) {
     this.#listener = listener;
@@ -69,6 +70,11 @@ export class HttpServer {
   /** Stops listening. Requests in flight are still answered, but no later ones. */
   close(): void {
     this.#listener.close();
+  }
+
+  /** Resolves when the responses to the requests that are in flight now have been sent. */
+  async answered(): Promise<void> {
+    await Promise.all([...this.#inFlight].map(({ done }) => done));
   }
 
   async #accept(): Promise<void> {
@@ -110,8 +116,10 @@ export class HttpServer {
     const reading = connection.readBody(body, { drains: true });
     // A request that is already known to be broken is not worth a handler.
     if (body.end?.error !== undefined) throw body.end.error;
+    this.#inFlight.add(exchange);
     handle(exchange);
     const sequel = await exchange.done;
+    this.#inFlight.delete(exchange);
     if (sequel === 'reset') return sequel;
     if (sequel === 'close') connection.tcp.shutdownSend();
     // The handler may still read the body after it has answered.

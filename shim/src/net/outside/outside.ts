@@ -1,13 +1,11 @@
 import {
   formatAddress,
   formatSocketAddress,
-  hostNumber,
   type IpAddress,
   ipv4,
-  isLoopback,
   type SocketAddress,
 } from '../address.ts';
-import { Destinations, LOCALHOST } from './destinations.ts';
+import { Destinations } from './destinations.ts';
 import { DatagramFlow, type DatagramEnd } from './datagram-flow.ts';
 import { type Attempt, dial } from './dial.ts';
 import { Gateway } from './gateway.ts';
@@ -60,20 +58,13 @@ export class Outside {
 
   /**
    * What the gateway is to be asked for in the place of an address; undefined when the address is not
-   * outside, or may not be reached. An address of the node or its network is outside only when the
-   * destinations say it, not by `*`.
+   * outside, or may not be reached.
    */
   hostOf(remote: SocketAddress): string | undefined {
     const { address, port } = remote;
-    const text = formatAddress(address);
-    const name = this.#names.get(text);
+    const name = this.#names.get(formatAddress(address));
     if (name !== undefined) return this.#destinations.allowsName(name, port) ? name : undefined;
-    if (isLoopback(address) && this.#destinations.saysName(LOCALHOST, port)) return LOCALHOST;
-    const isNear = isLoopback(address) || hostNumber(address) !== undefined;
-    const allowed = isNear
-      ? this.#destinations.saysAddress(remote)
-      : this.#destinations.allowsAddress(remote);
-    return allowed ? text : undefined;
+    return this.#destinations.hostOf(remote);
   }
 
   /** Connects to a host that {@link hostOf} has named. */

@@ -9,6 +9,7 @@ import {
   importOf,
   type CanonicalOptions,
   type CoreDefinition,
+  type LiftedFunction,
   type ModuleInstance,
 } from '../../abi/link.ts';
 import { SharedHandleTable } from '../../abi/shared-handles.ts';
@@ -24,6 +25,8 @@ import { ProgramError, type ComponentProgram } from '../program.ts';
 
 /** What a component's instances get from the run that they are part of. */
 export interface ComponentHost {
+  /** The class of the guests, if it is not `Guest` itself. */
+  readonly Guest?: typeof Guest;
   /** All functions of the host, by interface, `#` and name. */
   lower(guest: Guest, memory: GuestMemory): ReadonlyMap<string, Lower>;
   /**
@@ -64,6 +67,8 @@ export class ComponentInstance {
   readonly #exports = new Map<ModuleInstance, WebAssembly.Exports>();
   readonly #bindings: Binding[] = [];
   readonly #waiting = new Map<CallableFunction, WaitingFunction>();
+  /** What {@link initialize} runs. */
+  readonly #initializers: WaitingFunction[] = [];
   readonly #turns = new Turns();
   readonly #over = new WebAssembly.Global({ value: 'i32', mutable: true }, 0);
   /** By component; none in a program without threads. */
@@ -80,7 +85,7 @@ export class ComponentInstance {
     const calls = imports.flatMap((definition) => (definition.kind === 'call' ? [definition] : []));
     const Table = calls.length > 0 ? SharedHandleTable : HandleTable;
     this.guests = Array.from({ length: program.components }, () => {
-      return new Guest(new Table(resourceKinds));
+      return new (host.Guest ?? Guest)(new Table(resourceKinds));
     });
     // First of all, because a memory serves all functions whose options fit together.
     for (const definition of imports) {
@@ -117,13 +122,10 @@ export class ComponentInstance {
     return this.#host.trap(error, thread);
   }
 
-  /**
-   * Instantiates the modules and runs their start functions.
-   *
-   * @returns the function that is `wasi:cli/run`.
-   */
-  async start(): Promise<WaitingFunction> {
+  /** Instantiates the modules, and runs the start functions of all but the last. */
+  async instantiate(): Promise<void> {
     for (const instance of this.#program.instances) {
+      await this.#initializers.pop()?.();
       const compiled = this.#program.modules.get(instance.module);
       if (compiled === undefined) throw new ProgramError('the program lacks a module');
       const { module, bytes } = compiled;
@@ -138,16 +140,38 @@ export class ComponentInstance {
       this.#host.instantiated({ bytes, exports });
       const start = exports[START_EXPORT];
       if (instance.module.start !== undefined && typeof start === 'function') {
-        await this.#whenWaiting(start, instance.component)();
+        this.#initializers.push(this.#whenWaiting(start, instance.component));
       }
     }
     for (const [initialize, component] of this.#forgottenInitializers()) {
-      await this.#whenWaiting(initialize, component)();
+      this.#initializers.push(this.#whenWaiting(initialize, component));
     }
+  }
+
+  /** Runs the last start function and the constructors: once, and again after memory was reset. */
+  async initialize(): Promise<void> {
+    for (const initialize of this.#initializers) await initialize();
+  }
+
+  /**
+   * Instantiates and initializes a command.
+   *
+   * @returns the function that is `wasi:cli/run`.
+   */
+  async start(): Promise<WaitingFunction> {
+    await this.instantiate();
+    await this.initialize();
     const { core, component } = this.#program.run;
     const run = this.#function(core);
     const ending = this.#threads.length === 0 ? run : endingProgram(run, this.#over);
     return this.#whenWaiting(ending, component);
+  }
+
+  /** Calls an export that has no result, with handles from the table of its component's guest. */
+  async call({ core, component, options }: LiftedFunction, handles: number[]): Promise<void> {
+    await this.#whenWaiting(this.#function(core), component)(...handles);
+    if (options.postReturn)
+      await this.#whenWaiting(this.#function(options.postReturn), component)();
   }
 
   /**

@@ -9,7 +9,7 @@ import { START_EXPORT } from '../../abi/start-function.ts';
 import { makeTrampolines, type Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { reportTrap } from '../../abi/trap-report.ts';
-import type { ExitInterface } from '../../generated/cli.ts';
+import type { WitPackages } from '../../abi/wit.ts';
 import { lowerAll, resourceKinds } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
 import { ComponentInstance } from './component-instance.ts';
@@ -51,6 +51,15 @@ export type WorldParts = Omit<
     Pick<World, Extract<keyof World, `wasi:filesystem/${string}` | `wasi:sockets/${string}`>>
   >;
 
+/** Interfaces that a component may import beyond those of a command. */
+export interface Extension<Interfaces extends object = object> {
+  /** By name without version. */
+  readonly interfaces: Interfaces;
+  /** Their description, for the trace. */
+  readonly packages: WitPackages;
+  lower(guest: Guest, memory: GuestMemory, interfaces: Interfaces): [string, Lower][];
+}
+
 type CoreImports = Record<string, Record<string, WebAssembly.ImportValue>>;
 
 const RUN_EXPORT = /^wasi:cli\/run@0\.2\.\d+#run$/;
@@ -71,13 +80,28 @@ export async function runCommand(
   program: Program,
   world: WorldParts,
   trace?: Trace,
+  extension?: Extension,
 ): Promise<Outcome> {
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
-  if (trace === undefined) return await new Run(world, undefined).run(program);
-  // Loaded only now: it describes all of WASI, which other programs should not have to wait for.
-  const { ProgramTracer } = await import('../trace-program.ts');
-  return await new Run(world, new ProgramTracer(program, trace)).run(program);
+  const tracer = trace && new (await loadTracer())(program, trace);
+  return await new Run(world, tracer, extension).run(program);
+}
+
+/** Loads the tracer on demand: it describes all of WASI, which other programs should not wait for. */
+export async function loadTracer(): Promise<typeof ProgramTracer> {
+  return (await import('../trace-program.ts')).ProgramTracer;
+}
+
+/** Adds to the parts what is missing, and what belongs to one instance of a program. */
+export function completeWorld(parts: WorldParts, exit: (status: number) => Promise<never>): World {
+  return {
+    ...absentFilesystem,
+    ...absentSockets,
+    ...createIo(),
+    ...parts,
+    'wasi:cli/exit': { exit: (status) => exit(status.tag === 'ok' ? 0 : 1), exitWithCode: exit },
+  };
 }
 
 /** One run of one program. */
@@ -86,6 +110,7 @@ class Run {
   #guests: readonly Guest[] = [];
   readonly #world: World;
   readonly #untracedWorld: World;
+  readonly #extension: Extension | undefined;
   readonly #exited: Promise<Outcome>;
   #reportExit: (outcome: Outcome | Promise<Outcome>) => void = () => undefined;
   /** A component, the only kind of program that has threads. */
@@ -96,24 +121,19 @@ class Run {
   readonly #instances: CoreInstance[] = [];
   readonly #tracer: ProgramTracer | undefined;
 
-  constructor(parts: WorldParts, tracer: ProgramTracer | undefined) {
+  constructor(parts: WorldParts, tracer: ProgramTracer | undefined, extension?: Extension) {
+    this.#extension = extension;
     this.#tracer = tracer;
     this.#exited = new Promise((resolve) => {
       this.#reportExit = resolve;
     });
-    const exit: ExitInterface = {
-      exit: (status) => this.#exit(status.tag === 'ok' ? 0 : 1),
-      exitWithCode: (statusCode) => this.#exit(statusCode),
-    };
     const world = {
-      ...absentFilesystem,
-      ...absentSockets,
-      ...createIo(),
-      ...parts,
-      'wasi:cli/exit': exit,
+      ...completeWorld(parts, (status) => this.#exit(status)),
+      ...extension?.interfaces,
     };
     this.#untracedWorld = world;
-    this.#world = tracer?.wrap(world, () => this.#component?.threadName) ?? world;
+    const threadName = (): string | undefined => this.#component?.threadName;
+    this.#world = tracer?.wrap(world, threadName, extension?.packages) ?? world;
   }
 
   async run(program: Program): Promise<Outcome> {
@@ -152,6 +172,7 @@ class Run {
       lower: (guest, memory) =>
         new Map([
           ...lowerAll(guest, memory, this.#world),
+          ...(this.#extension?.lower(guest, memory, this.#world) ?? []),
           ...(processes?.lowers(guest) ?? []),
           [PROC_EXIT, this.#procExit(guest)],
         ]),
@@ -364,7 +385,8 @@ function importKey(module: string, name: string): string {
   return `${withoutVersion(module)}#${name}`;
 }
 
-const PROC_EXIT = `${PREVIEW_1}#proc_exit`;
+/** The key of preview 1's proc_exit among the lowers. */
+export const PROC_EXIT = `${PREVIEW_1}#proc_exit`;
 
 function promising(fn: CallableFunction): (...args: unknown[]) => Promise<unknown> {
   // Exported functions take any arguments; this narrows only the static type.

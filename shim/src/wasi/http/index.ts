@@ -1,0 +1,17 @@
+/** wasi:http 0.2, and all that 0.3 shares with it. This is the entry of the layer `http`. */
+import type { Outcome, WorldParts } from '../command/run-command.ts';
+import type { ComponentProgram } from '../program.ts';
+import { ComponentRuntime } from './p2/runtime.ts';
+import { serveWith, type ServeOptions } from './serve.ts';
+
+export { HttpExtension } from './extension.ts';
+export { withExportedState } from './reset/exported-state.ts';
+
+/** Serves a component that exports `wasi:http/incoming-handler`; see {@link serveWith}. */
+export function serve(
+  program: ComponentProgram,
+  parts: WorldParts,
+  options: ServeOptions,
+): Promise<Outcome> {
+  return serveWith(program, parts, options, () => (host) => new ComponentRuntime(program, host));
+}
