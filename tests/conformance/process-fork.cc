@@ -3,6 +3,7 @@
 #include <pthread.h>
 #include <sched.h>
 #include <semaphore.h>
+#include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -462,6 +463,46 @@ void StoppedWaiter() {
   Print("the first again", Wait(waiters[0]));
 }
 
+void StoppedExclusiveWaiter() {
+  Section("nor one of EPOLLEXCLUSIVE");
+  int ends[2];
+  Must("pipe", pipe(ends));
+  pid_t waiters[2];
+  for (pid_t& waiter : waiters) {
+    waiter = Start([&] {
+      epoll_event event = {EPOLLIN | EPOLLEXCLUSIVE, {}};
+      const int epoll = epoll_create1(0);
+      Must("epoll_ctl", epoll_ctl(epoll, EPOLL_CTL_ADD, ends[0], &event));
+      return epoll_wait(epoll, &event, 1, -1);
+    });
+    while (!IsAsleep(waiter)) sched_yield();
+  }
+  kill(waiters[0], SIGSTOP);
+  Print("the first waiter", Wait(waiters[0], WUNTRACED));
+  Must("write", static_cast<int>(write(ends[1], "x", 1)));
+  Print("the second", Wait(waiters[1]));
+  kill(waiters[0], SIGKILL);
+  Print("the first again", Wait(waiters[0]));
+  for (const int end : ends) close(end);
+}
+
+void SignalsInProc() {
+  Catch(SIGUSR1, SIG_IGN);
+  Catch(SIGUSR2, [](int) {});
+  for (const int number : {SIGUSR2, SIGALRM}) Mask(SIG_BLOCK, number);
+  raise(SIGUSR2);
+  kill(getpid(), SIGALRM);
+  char text[8192] = {};
+  const int fd = Must("open", open("/proc/self/status", O_RDONLY));
+  Must("read", static_cast<int>(read(fd, text, sizeof text - 1)));
+  for (const std::string field : {"SigPnd", "ShdPnd", "SigBlk", "SigIgn", "SigCgt"}) {
+    const char* const line = std::strstr(text, (field + ":").c_str());
+    // Signals 9 to 16, without SIGPIPE, whose action may be inherited.
+    constexpr unsigned long long kCompared = 0xef00;
+    Print(field, static_cast<int>(std::strtoull(line + field.size() + 1, nullptr, 16) & kCompared));
+  }
+}
+
 }  // namespace
 
 int main() {
@@ -472,6 +513,8 @@ int main() {
   Threads();
   Vfork();
   StoppedWaiter();
+  StoppedExclusiveWaiter();
+  InChild("signals in /proc", SignalsInProc);
   Endings();
   ChildSignals();
   Section("groups and sessions");

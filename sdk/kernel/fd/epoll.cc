@@ -144,13 +144,13 @@ class Epoll final : public File {
       epoll.Remove(item);
       return false;
     }
-    epoll.MarkReady(item);
-    return !epoll.waiters().empty();
+    return epoll.MarkReady(item);
   }
 
-  void MarkReady(Item& item) {
+  // Returns whether a thread woke.
+  bool MarkReady(Item& item) {
     if (!item.ListNode<ReadyList>::linked()) ready_.PushBack(item);
-    waiters().Notify(kReadable);
+    return waiters().Notify(kReadable);
   }
 
   // The range of `events` has been checked.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/containers.h"
 #include "fs/hooks.h"
 #include "host/clock.h"
 #include "mm/file_view.h"
@@ -54,19 +55,31 @@ void ScheduleWriteBack() {
   if (may_have_disk_stores) write_back_timer.Start(last_write_back + interval);
 }
 
+void FlushFor(const FileView& other, FileView& view) {
+  if (!view.tracks_stores()) return;
+  may_have_overlaps = true;
+  view.FlushRange(other.begin_offset(), other.end_offset());
+}
+
 void FlushOverlaps() {
   may_have_overlaps = false;
   for (MappedFile& file : MappedFiles()) {
+    // In the order of their offsets, since a program may map thousands of windows of one file.
+    Vector<FileView*> views;
     for (FileView& view : file.views) {
-      if (!view.tracks_stores()) continue;
-      for (const FileView& other : file.views) {
-        if (&other == &view || !other.source().shared ||
-            other.begin_offset() >= view.end_offset() ||
-            view.begin_offset() >= other.end_offset()) {
-          continue;
-        }
-        may_have_overlaps = true;
-        view.FlushRange(other.begin_offset(), other.end_offset());
+      if (view.source().shared) views.push_back(&view);
+    }
+    const auto begin_of = [](const FileView* view) { return view->begin_offset(); };
+    if (!std::ranges::is_sorted(views, {}, begin_of)) {
+      std::ranges::make_heap(views, {}, begin_of);
+      std::ranges::sort_heap(views, {}, begin_of);
+    }
+    for (size_t first = 0; first < views.size(); ++first) {
+      FileView& view = *views[first];
+      for (size_t next = first + 1;
+           next < views.size() && views[next]->begin_offset() < view.end_offset(); ++next) {
+        FlushFor(*views[next], view);
+        FlushFor(view, *views[next]);
       }
     }
   }

@@ -13,7 +13,8 @@ constexpr char kStatus[] =
     "Name:\t$n\nUmask:\t$u\nState:\t$S\nTgid:\t$p\nPid:\t$t\nPPid:\t$q\nTracerPid:\t0\n"
     "Uid:\t1000\t1000\t1000\t1000\nGid:\t1000\t1000\t1000\t1000\nGroups:\t1000 \n"
     "VmPeak:\t$K\nVmSize:\t$V\nVmHWM:\t$K\nVmRSS:\t$R\nVmData:\t$R\nVmSwap:\t0 kB\n"
-    "Threads:\t$T\nCapEff:\t0000000000000000\nCpus_allowed:\t1\nCpus_allowed_list:\t0\n";
+    "Threads:\t$T\nSigPnd:\t$1\nShdPnd:\t$2\nSigBlk:\t$3\nSigIgn:\t$4\nSigCgt:\t$5\n"
+    "CapEff:\t0000000000000000\nCpus_allowed:\t1\nCpus_allowed_list:\t0\n";
 
 constexpr GeneratedFile kFiles[] = {
     {"dev/fd", ">/proc/self/fd"},

@@ -16,6 +16,7 @@
 #include "process/machine.h"
 #include "process/placement.h"
 #include "process/process.h"
+#include "signal/pending.h"
 
 namespace kernel {
 namespace {
@@ -214,10 +215,32 @@ uint64_t NumberOf(char variable, const Thread& thread, Subject subject) {
   }
 }
 
+// Without those that are ignored by default.
+SignalSet IgnoredSignals() {
+  SignalSet ignored = 0;
+  for (int number = 1; const SignalAction& action : Signals().actions) {
+    if (action.handler == SignalAction::kIgnore) ignored |= SetOf(number);
+    ++number;
+  }
+  return ignored;
+}
+
+void AppendSignals(String& text, SignalSet set) { AppendNumber(text, set, 16, 16); }
+
 void AppendVariable(String& text, char variable, const Thread& thread, Subject subject) {
   static constinit Uuid boot_id = {};
   Uuid new_id = {};
   switch (variable) {
+    case '1':
+      return AppendSignals(text, thread.signals.queue.pending());
+    case '2':
+      return AppendSignals(text, Signals().queue.pending());
+    case '3':
+      return AppendSignals(text, thread.signals.mask);
+    case '4':
+      return AppendSignals(text, IgnoredSignals());
+    case '5':
+      return AppendSignals(text, Signals().handled);
     case 'u':
       return AppendNumber(text, CreationMask(), 8, 4);
     case 'w':

@@ -19,13 +19,17 @@ WaitQueue::~WaitQueue() {
   while (Waiter* const waiter = waiters_.PopFront()) waiter->callback(*waiter, kQueueDestroyed);
 }
 
-void WaitQueue::NotifyWaiters(Events events) {
+bool WaitQueue::NotifyWaiters(Events events) {
+  bool woke = false;
   bool woke_exclusive = false;
   for (Waiter& waiter : waiters_) {
     const bool exclusive = waiter.exclusive;
     if ((waiter.interest & events) == 0 || (exclusive && woke_exclusive)) continue;
-    if (waiter.callback(waiter, events) && exclusive) woke_exclusive = true;
+    if (!waiter.callback(waiter, events)) continue;
+    woke = true;
+    woke_exclusive = woke_exclusive || exclusive;
   }
+  return woke;
 }
 
 long WaitQueue::Wait(Events events, Nanoseconds deadline, const char* purpose,

@@ -45,9 +45,9 @@ class WaitQueue {
   bool empty() const { return waiters_.empty(); }
   void Add(Waiter& waiter) { waiters_.PushBack(waiter); }
 
-  // Calls the waiters that are interested in any of the events.
-  void Notify(Events events = kAllEvents & ~kQueueDestroyed) {
-    if (!empty()) NotifyWaiters(events);
+  // Calls the waiters that are interested in any of the events. Returns whether a thread woke.
+  bool Notify(Events events = kAllEvents & ~kQueueDestroyed) {
+    return !empty() && NotifyWaiters(events);
   }
 
   // Blocks until one of the events is notified; results as for Block.
@@ -55,7 +55,7 @@ class WaitQueue {
             Interruptible interruptible = Interruptible::kYes);
 
  private:
-  void NotifyWaiters(Events events);
+  bool NotifyWaiters(Events events);
 
   List<Waiter> waiters_;
 };

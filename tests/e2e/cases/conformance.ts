@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BrowserName } from '../../../cli/src/browsers.ts';
+import { compare, readDifferences } from '../../conformance/support/differences.ts';
 import { runNatively } from '../../conformance/support/programs.ts';
 import { isLong } from '../../support/settings.ts';
 import { showsAll } from '../support/alike.ts';
@@ -17,6 +18,11 @@ const programs = [
   ['cpp-threads', []],
   ['blocking', []],
 ] as const;
+
+const withProcesses = [
+  ...['process-fork', 'process-exec', 'process-random'],
+  ...['memory-sharing', 'system-v', 'terminals'],
+];
 
 /** Programs with threads or processes do in a real browser what they do on Linux. */
 export function testConformance(browser: BrowserName, pages: () => Pages): void {
@@ -35,11 +41,12 @@ export function testConformance(browser: BrowserName, pages: () => Pages): void 
 
   test('processes do what they do on Linux', async () => {
     const page = await pages().open();
-    for (const name of ['process-fork', 'process-exec', 'process-random']) {
+    for (const name of withProcesses) {
       const linux = await runNatively(name);
       const program = `/build/wasm/tests/conformance/${name}.wasm`;
       const { stdout, message } = await run(page, { program });
-      assert.deepEqual([stdout, message], [linux.stdout, ''], name);
+      const rows = readDifferences().filter((row) => row.program === name);
+      assert.deepEqual([compare(linux.stdout, stdout, rows).unexpected, message], [[], ''], name);
     }
     await page.close();
   });
