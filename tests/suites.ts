@@ -231,7 +231,11 @@ export const suites: Suite[] = [
   { name: 'redis', kind: 'node', files: ['tests/redis/*.test.ts'] },
   { name: 'raftd', kind: 'node', needs: ['native-programs'], files: ['raft-wasm/**/*.test.ts'] },
   { name: 'raft', kind: 'node', files: ['raft-sim/**/*.test.ts'] },
-  { name: 'power-loss', kind: 'node', files: ['tests/crash/{power-loss,lives,logged}.test.ts'] },
+  {
+    name: 'power-loss',
+    kind: 'node',
+    files: ['tests/crash/{power-loss,lives,logged,migration}.test.ts'],
+  },
   { name: 'sanitized', kind: 'ctest', needs: ['sanitized'], directory: 'build/sanitized' },
   {
     name: 'fuzz',

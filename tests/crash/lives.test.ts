@@ -4,18 +4,23 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DiskError, checkDisk, listTree, openDisk } from '../../shim/src/disk/index.ts';
+import { DiskError, checkDisk, listTree, openDisk, viewDisk } from '../../shim/src/disk/index.ts';
 import type { Disk, DiskOptions } from '../../shim/src/disk/index.ts';
+import { EXTENT_KEYS } from '../../shim/src/disk/commit/format.ts';
 import { Workload, describeDisk } from '../../shim/src/disk/testing/model.ts';
 import { PowerLossDevice, PowerLossStore } from '../../shim/src/disk/testing/power-loss.ts';
 import type { Survivors } from '../../shim/src/disk/testing/power-loss.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
+
+/** So small that the workload's files have extents. */
+const extentBlocks = 4;
 
 function randomOptions(random: Random): DiskOptions {
   return {
     journalLimit: random.pick([0, 5000, 100_000]),
     writeBackMs: random.pick([0, Infinity]),
     cacheSize: random.pick([1, 1 << 24]),
+    extentBlocks,
   };
 }
 
@@ -77,13 +82,13 @@ async function assertNoLeaks(store: PowerLossStore, disk: Disk): Promise<void> {
   for (const { inode } of await listTree(disk, '/')) {
     if (inode.type === 'file') blocks.set(inode.ino, Math.ceil(inode.size / disk.blockSize));
   }
-  for (const { key } of await store.read('blocks')) {
+  for (const { key, value } of await store.read('blocks')) {
     assert.ok(typeof key === 'object');
-    const [ino, index] = key;
-    assert.ok(
-      Number(index) < (blocks.get(ino) ?? 0),
-      `block ${index} of inode ${ino} is left over`,
-    );
+    const [ino, part] = key;
+    const first =
+      Number(part) < EXTENT_KEYS ? Number(part) : (Number(part) - EXTENT_KEYS) * extentBlocks;
+    const index = first + Math.ceil(value.length / (disk.blockSize + 4)) - 1;
+    assert.ok(index < (blocks.get(ino) ?? 0), `block ${index} of inode ${ino} is left over`);
   }
 }
 
@@ -99,16 +104,20 @@ for (const seed of seeds(60)) {
       const store = new PowerLossStore(device);
       const disk = await openDisk(store, randomOptions(random));
       assert.equal(disk.damage, undefined);
-      const found = await describeDisk(disk);
+      // A view of a copy, so that the workload finds nothing loaded.
+      const copy = new PowerLossStore(device.after(device.begun));
+      const view = await viewDisk(copy);
+      const found = await describeDisk(view);
       assert.ok(
         allowed?.includes(found) ?? found === '/',
         `life ${life}: no state since the last fsync`,
       );
-      assert.deepEqual(await checkDisk(store), []);
-      await assertNoLeaks(store, disk);
+      assert.deepEqual(await checkDisk(copy), []);
+      await assertNoLeaks(copy, view);
 
       const workload = new Workload(disk, random);
-      await workload.adopt(disk);
+      await workload.adopt(view);
+      workload.remounted(disk);
       allowed = await work(disk, store, workload, random);
       device = losePower(device, device.survivors(), random);
       await disk.discard();

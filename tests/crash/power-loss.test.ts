@@ -158,6 +158,31 @@ const scripts: Readonly<Record<string, readonly Step[]>> = {
     'fsync',
     (disk) => disk.write(fileOf(disk, 'f'), 20_000, new Uint8Array(10).fill(6)),
   ],
+  'small files that are written in bulk, grow, shrink and go': [
+    (disk) => {
+      for (let i = 0; i < 70; i++) {
+        void disk.append(
+          disk.createFile(disk.root, `${i}`.padEnd(120, '-')),
+          new Uint8Array(400).fill(i),
+        );
+      }
+    },
+    (disk) => disk.createFile(disk.root, 'f'),
+    append('f', 4000, 1),
+    'fsync',
+    append('f', 200, 2),
+    'fsync',
+    (disk) => disk.truncate(fileOf(disk, 'f'), 0),
+    append('f', 50, 3),
+    'fsync',
+    (disk) => disk.truncate(fileOf(disk, 'f'), 60_000),
+    'fsync',
+    append('f', 50, 4),
+    (disk) => {
+      for (let i = 0; i < 65; i++) disk.unlink(disk.root, `${i}`.padEnd(120, '-'));
+    },
+    'fsync',
+  ],
   'a file unlinked while it is open': [
     (disk) => disk.createFile(disk.root, 'f'),
     (disk) => disk.acquire(fileOf(disk, 'f')),
@@ -180,7 +205,7 @@ for (const journalLimit of [1 << 20, 20_000, 0]) {
   for (const [name, steps] of Object.entries(scripts)) {
     for (const writeBackMs of [Infinity, 0]) {
       test(`${name}; journal limit ${journalLimit}, write-back after ${writeBackMs} ms`, async (t) => {
-        const cases = await runScript(steps, { journalLimit, writeBackMs });
+        const cases = await runScript(steps, { journalLimit, writeBackMs, extentBlocks: 2 });
         assert.ok(cases > steps.length);
         t.diagnostic(`${cases} power losses`);
       });
@@ -214,6 +239,7 @@ for (const seed of seeds(60)) {
       journalLimit: random.pick([0, 5000, 100_000]),
       writeBackMs: random.pick([0, Infinity]),
       cacheSize: random.pick([1 << 14, 1 << 24]),
+      extentBlocks: random.pick([2, 4]),
     });
     const workload = new Workload(disk, random);
     witness.record(workload.describe());

@@ -76,7 +76,7 @@ export class DiskChanges {
     try {
       // Mounting it again removes what the change has written to files without names.
       const again = await this.#open();
-      if (wasMissing && again.disk.root.entries.size === 0) await again.store.delete();
+      if (wasMissing && again.disk.root.size === 0) await again.store.delete();
       await again.disk.close();
     } catch {
       // Somebody else has it by now, and has removed that; or the failure is the disk's own.

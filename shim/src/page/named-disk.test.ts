@@ -9,6 +9,7 @@ import {
   writeFile,
 } from '../disk/index.ts';
 import { pattern } from '../disk/testing/kept-disk.ts';
+import { damageBlock } from '../disk/testing/records.ts';
 import { listDisks, openDisk, type DiskData, type DiskEntry } from './named-disk.ts';
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
@@ -184,10 +185,7 @@ test('of a damaged disk comes what can be read, and then the failure', async () 
   await disk.close();
   const store = new IndexedDbStore({ name: 'default/damaged' });
   await store.open();
-  const [record] = (await store.read('blocks')).slice(150);
-  assert.ok(record !== undefined);
-  record.value[5] = (record.value[5] ?? 0) ^ 1;
-  await store.commit([{ kind: 'put', table: 'blocks', ...record }], 'relaxed');
+  await damageBlock(store, 2, 150);
   await store.close();
   const sizeOf = async (stream: ReadableStream<Uint8Array>): Promise<number> => {
     let size = 0;

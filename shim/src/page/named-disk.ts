@@ -20,7 +20,6 @@ import {
   type ImportOptions,
   type Inode,
   type InodeType,
-  type Snapshot,
 } from '../disk/index.ts';
 import { DiskChanges, ownStore } from './disk-changes.ts';
 import { checkName, DEFAULT_NETWORK } from '../common/description.ts';
@@ -119,9 +118,7 @@ export class NamedDisk {
 
   /** Returns the metadata of a path. It does not follow a final symbolic link. */
   stat(path: string): Promise<DiskEntry> {
-    return this.#look('tree', async (disk) =>
-      entryOf(absolute(path), await findInode(disk, path, 'keep')),
-    );
+    return this.#look(async (disk) => entryOf(absolute(path), await findInode(disk, path, 'keep')));
   }
 
   /**
@@ -131,7 +128,7 @@ export class NamedDisk {
    * @param options.recursive - Also lists subdirectories, each followed by its contents.
    */
   list(path = '/', options: { readonly recursive?: boolean } = {}): Promise<DiskEntry[]> {
-    return this.#look('tree', async (disk) => {
+    return this.#look(async (disk) => {
       const top = await findInode(disk, path);
       if (top.type !== 'directory') throw new DiskError('ENOTDIR', `"${path}" is not a directory`);
       const entries: DiskEntry[] = [];
@@ -189,15 +186,17 @@ export class NamedDisk {
 
   /** Returns usage statistics. */
   usage(): Promise<DiskUsage> {
-    return this.#look('tree', async (disk, snapshot) => {
+    return this.#look(async (disk) => {
       const usage = await measure(disk, '/');
-      // Blocks at the ends of files are short, and those of holes are missing.
-      const inBlocks = Math.min(usage.size, (await snapshot.count('blocks')) * disk.blockSize);
+      let stored = disk.journalBytes;
+      for (const inode of new Set((await listTree(disk, '/')).map((entry) => entry.inode))) {
+        if (inode.type === 'file') stored += await disk.allocatedSize(inode);
+      }
       return {
         files: usage.files,
         directories: usage.directories - 1,
         size: usage.size,
-        stored: inBlocks + disk.journalBytes,
+        stored,
         changed: new Date(usage.changed),
         ...(disk.damage === undefined ? {} : { damage: disk.damage }),
       };
@@ -211,7 +210,6 @@ export class NamedDisk {
    */
   async check(): Promise<string[]> {
     const fits = await this.#look(
-      'tree',
       async (disk) => (await measure(disk, '/')).size <= SNAPSHOT_LIMIT,
     );
     const store = fits ? diskStorage().snapshot(this.#fullName) : ownStore(this.#fullName);
@@ -290,14 +288,11 @@ export class NamedDisk {
   // ---- inside --------------------------------------------------------------------------------
 
   /** Looks at one instant of the disk. Nothing but the disk may be awaited meanwhile. */
-  async #look<T>(
-    what: 'tree' | 'data',
-    look: (disk: Disk, snapshot: Snapshot) => T | Promise<T>,
-  ): Promise<T> {
+  async #look<T>(look: (disk: Disk) => T | Promise<T>): Promise<T> {
     const snapshot = diskStorage().snapshot(this.#fullName);
-    const disk = await viewDisk(snapshot, what);
+    const disk = await viewDisk(snapshot);
     try {
-      return await look(disk, snapshot);
+      return await look(disk);
     } finally {
       await disk.close();
     }
@@ -315,7 +310,7 @@ export class NamedDisk {
     const name = this.#fullName;
     return streamOf(
       (async function* () {
-        const copy = await look('data', async (disk) => {
+        const copy = await look(async (disk) => {
           if ((await measure(disk, path)).size > SNAPSHOT_LIMIT) return undefined;
           const pieces: Uint8Array[] = [];
           const copying = async (): Promise<void> => {

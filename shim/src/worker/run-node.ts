@@ -62,8 +62,8 @@ export async function runNode(parts: NodeParts): Promise<NodeResult> {
   try {
     const [program, mounts, stack] = await Promise.all([parts.program, parts.mounts, parts.stack]);
     for (const { disk } of mounts.all) {
-      // Said before the program says anything; it may not even notice that it cannot write.
-      if (disk.damage !== undefined) parts.cli.stderr.write(line(`backtab: ${disk.damage}`));
+      // The program may not even notice that it cannot write.
+      disk.watchDamage((damage) => parts.cli.stderr.write(line(`backtab: ${damage}`)));
     }
     await mounts.makeMountPoints();
     await mounts.write(parts.files);

@@ -1,6 +1,8 @@
 import { DiskError } from '../error.ts';
 import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
-import type { Changes, Cut, Journal } from './journal.ts';
+import type { Changes, Cut, Unit } from './cut.ts';
+import type { Journal } from './journal.ts';
+import type { InodeTable, ReaderParts } from '../tree/inode-table.ts';
 import type { Page } from '../tree/page.ts';
 import { CommitError, type Durability, type Store } from '../store/store.ts';
 
@@ -19,6 +21,14 @@ const INODE_COST = 64;
 
 /** What a changed name counts as dirty, beside the name itself. */
 const NAME_COST = 32;
+
+/** What a committer works with. */
+export interface CommitterParts extends ReaderParts {
+  readonly inodes: InodeTable;
+  readonly journal: Journal;
+  /** Reads what a checkpoint needs of these units. */
+  readonly load: (units: readonly Unit[]) => Promise<unknown>;
+}
 
 /** How a committer behaves. */
 export interface CommitterOptions {
@@ -59,12 +69,10 @@ export class Committer {
   dirtyBytes = 0;
   /** Why the disk takes no changes any more (EIO), if so: final until it is mounted again. */
   failure: DiskError | undefined;
-  /** The next inode number. */
-  nextIno: number;
 
   readonly #store: Store;
   readonly #journal: Journal;
-  readonly #blockSize: number;
+  readonly #parts: CommitterParts;
   readonly #options: CommitterOptions;
 
   readonly #dirtyPages = new Set<Page>();
@@ -86,29 +94,29 @@ export class Committer {
   /** A relaxed commit has completed that no strict one has followed. */
   #unflushed = false;
   #checkpointing = false;
+  /** What the next checkpoint step needs is being read. */
+  #isLoading = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** When the last cut was taken, as `performance.now()` says: all that is dirty is younger. */
   #lastCutMs = -Infinity;
   #checkpointTimer: ReturnType<typeof setTimeout> | undefined;
   #closed = false;
 
-  constructor(
-    store: Store,
-    journal: Journal,
-    blockSize: number,
-    nextIno: number,
-    options: CommitterOptions,
-  ) {
-    this.#store = store;
-    this.#journal = journal;
-    this.#blockSize = blockSize;
+  constructor(parts: CommitterParts, options: CommitterOptions) {
+    this.#parts = parts;
+    this.#store = parts.store;
+    this.#journal = parts.journal;
     this.#options = options;
-    this.nextIno = nextIno;
   }
 
   /** Bytes of journal that have not been checkpointed. */
   get journalBytes(): number {
     return this.#journal.bytes;
+  }
+
+  /** Whether the journal is over its limit. */
+  get isCheckpointDue(): boolean {
+    return this.#journal.exceeds(1);
   }
 
   /**
@@ -118,8 +126,9 @@ export class Committer {
   get hasChanges(): boolean {
     return (
       this.#dirtyPages.size !== 0 ||
-      this.#dirtyDirectories.size !== 0 ||
-      [...this.#dirtyInodes, ...this.#dirtyFiles].some(({ freed }) => !freed)
+      [...this.#dirtyInodes, ...this.#dirtyFiles, ...this.#dirtyDirectories].some(
+        ({ freed }) => !freed,
+      )
     );
   }
 
@@ -133,13 +142,18 @@ export class Committer {
     );
   }
 
-  /** Notes that `page[from, to)` has changed. */
+  /** Remembers the contents of a clean page that is about to change, so that less is journaled. */
+  keepImage(page: Page): void {
+    this.#journal.images.keep(page);
+  }
+
+  /** Notes that `page[from, to)` has changed, or is about to. */
   pageChanged(page: Page, from: number, to: number): void {
     if (page.dirtyTo === 0) {
       page.dirtyFrom = from;
       page.dirtyTo = to;
       this.#dirtyPages.add(page);
-      this.dirtyBytes += this.#blockSize;
+      this.dirtyBytes += page.bytes.length;
       page.inode.allocation?.blocks.add(page.index);
       if (this.#timer === undefined) this.#startTimer();
       return;
@@ -170,6 +184,11 @@ export class Committer {
   /** Notes that a file now ends within or before block `blocks - 1`, and drops its pages beyond. */
   fileTruncated(file: FileInode, blocks: number): void {
     file.truncations++;
+    file.extentEnd = Math.min(file.extentEnd, blocks);
+    if (blocks === 0 && file.packed) {
+      file.packed = false;
+      if (file.group !== undefined) file.group.hasDeadData = true;
+    }
     const allocated = file.allocation?.blocks;
     if (allocated) for (const index of allocated) if (index >= blocks) allocated.delete(index);
     if (file.stored) {
@@ -182,13 +201,16 @@ export class Committer {
       if (this.#timer === undefined) this.#startTimer();
     }
     for (const page of file.pages.values()) if (page.index >= blocks) this.#drop(page);
+    for (const page of file.unread?.values() ?? []) if (page.index >= blocks) this.#drop(page);
   }
 
   /** Notes that an inode is gone: no links, no handles. */
   inodeFreed(inode: Inode): void {
     inode.freed = true;
     if (inode.type === 'file') this.fileTruncated(inode, 0);
+    if (inode.group !== undefined) this.#parts.inodes.remove(inode.group, inode.ino);
     if (inode.stored) {
+      if (inode.type === 'directory') this.#dirtyDirectories.add(inode);
       this.inodeChanged(inode);
     } else if (inode.dirty) {
       inode.dirty = false;
@@ -289,7 +311,7 @@ export class Committer {
 
   #begin(durability: Durability, checkpoint: boolean): Promise<void> {
     // A timer that runs stays: setting one for each commit costs 20 µs, and too early does no harm.
-    const cut = this.#journal.cut(this.#dirty, this.nextIno, checkpoint, this.#full);
+    const cut = this.#journal.cut(this.#dirty, checkpoint, this.#full);
     this.dirtyBytes = 0;
     this.#lastCutMs = performance.now();
     const done = this.#store
@@ -310,6 +332,8 @@ export class Committer {
     const waiting = this.#waiting;
     this.#waiting = undefined;
     if (waiting !== undefined) {
+      // Steps may have to ride on these commits.
+      if (this.isCheckpointDue) this.#loadForCheckpoint();
       this.#beginFor(waiting);
       return;
     }
@@ -355,27 +379,40 @@ export class Committer {
   #scheduleCheckpoint(): void {
     const limit = this.#checkpointing ? 0.5 : 1;
     this.#checkpointing = this.#journal.exceeds(limit);
-    if (!this.#checkpointing || this.#full || this.#closed || this.failure !== undefined) return;
+    if (!this.#checkpointing || !this.#mayCheckpoint || this.#loadForCheckpoint()) return;
     this.#checkpointTimer ??= setTimeout(() => {
       this.#checkpointTimer = undefined;
       // A commit under way schedules the checkpoint again when it ends.
-      if (this.#running === undefined && !this.#closed && this.failure === undefined) {
-        ignore(this.#begin('relaxed', true));
-      }
+      if (this.#running === undefined && this.#mayCheckpoint) ignore(this.#begin('relaxed', true));
     }, 0);
+  }
+
+  get #mayCheckpoint(): boolean {
+    return !this.#full && !this.#closed && this.failure === undefined && !this.#parts.damage.exists;
+  }
+
+  /** Starts to read what the next checkpoint step needs. Returns whether that has to be waited for. */
+  #loadForCheckpoint(): boolean {
+    if (this.#isLoading || !this.#mayCheckpoint) return true;
+    const units = this.#journal.unreadUnits();
+    if (units.length === 0) return false;
+    this.#isLoading = true;
+    const loading = this.#parts.load(units).finally(() => (this.#isLoading = false));
+    // After a failure, the next commit tries again.
+    ignore(loading.then(() => this.#scheduleCheckpoint()));
+    return true;
   }
 
   #drop(page: Page): void {
     if (page.dirtyTo !== 0) {
-      this.dirtyBytes -= this.#blockSize;
+      this.dirtyBytes -= page.bytes.length;
       page.dirtyTo = 0;
       this.#dirtyPages.delete(page);
     }
     // It stays in the journal: its records must last until the truncation itself is committed.
     page.dropped = true;
-    page.bytes = nothing;
-    page.inode.pages.delete(page.index);
-    if (page.inode.lastPage === page) page.inode.lastPage = undefined;
+    this.#journal.images.release(page);
+    this.#parts.cache.remove(page);
   }
 
   #succeeded(cut: Cut, durability: Durability): void {
@@ -383,6 +420,7 @@ export class Committer {
     this.#unflushed = durability === 'relaxed';
     for (const page of cut.blocks) this.#blockStored(page);
     this.#journal.stored(cut);
+    unpin(cut);
     this.#options.oncommit?.({
       durability,
       sequence: cut.lastSequence,
@@ -396,6 +434,7 @@ export class Committer {
    * to delete, and blocks that were cut off long ago would be read again.
    */
   #blockStored({ inode: file, index, dropped }: Page): void {
+    file.commits++;
     if (!dropped) {
       file.storedBlocks = Math.max(file.storedBlocks, index + 1);
       return;
@@ -407,13 +446,15 @@ export class Committer {
 
   /** Marks everything the cut held as dirty again. What is in memory is newer than the cut. */
   #failed(cut: Cut, error: unknown): DiskError {
-    for (const page of cut.movedPages) page.pins--;
+    unpin(cut);
     for (const { page, from, to } of cut.pages) {
-      page.pins--;
+      // An image made since then is not what the store has.
+      this.#journal.images.release(page);
       if (!page.dropped) this.pageChanged(page, from, to);
     }
     for (const inode of cut.inodes) this.inodeChanged(inode);
     for (const { directory, names } of cut.names) {
+      this.#dirtyDirectories.add(directory);
       for (const name of names) this.nameChanged(directory, name);
     }
     for (const { file, truncatedTo, deleteFrom } of cut.files) {
@@ -446,7 +487,10 @@ export class Committer {
   }
 }
 
-const nothing = new Uint8Array(0);
+function unpin(cut: Cut): void {
+  for (const page of cut.blocks) page.pins--;
+  for (const { page } of cut.pages) page.pins--;
+}
 
 function costOf(inode: Inode): number {
   return INODE_COST + (inode.type === 'symlink' ? inode.target.length : 0);

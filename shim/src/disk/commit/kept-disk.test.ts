@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
-import { readFile } from '../tree/files.ts';
+import { listTree, readFile } from '../tree/files.ts';
 import { openDisk } from './mount.ts';
 import { resolve } from '../tree/path.ts';
 import { MemoryMedium, MemoryStore } from '../store/memory.ts';
@@ -11,6 +11,7 @@ import { keep, keptFiles, makeKeptDisk, restore, type KeptRecord } from '../test
 /** Checks everything that `makeKeptDisk` has put on the disk. */
 async function check(medium: MemoryMedium): Promise<void> {
   const disk = await openDisk(new MemoryStore(medium));
+  await listTree(disk, '/');
   const at = (path: string) => resolve(disk, disk.root, path, 'keep').inode;
   const { accessed, modified, changed } = at('large.bin') ?? assert.fail();
   assert.deepEqual([accessed.seconds, accessed.nanoseconds], [-5, 6]);
@@ -38,7 +39,7 @@ async function check(medium: MemoryMedium): Promise<void> {
 }
 
 suite('a disk made by an earlier version', () => {
-  for (const version of [1]) {
+  for (const version of [1, 3]) {
     test(`format ${version} is read, changed and read again`, async () => {
       const path = join(import.meta.dirname, `../testing/kept-disk-${version}.json`);
       // Written by `keep`.

@@ -1,33 +1,32 @@
 import { Committer } from './committer.ts';
 import { Disk, type DiskOptions } from '../tree/disk.ts';
 import { DiskError, messageOf } from '../error.ts';
-import { Codec, encodeFormat, inodeFromRecord, ROOT_INO, type Format } from './format.ts';
-import { DirectoryInode, type FileInode, type Inode } from '../tree/inode.ts';
-import { Journal } from './journal.ts';
-import { PageCache } from '../tree/page-cache.ts';
-import type { Page } from '../tree/page.ts';
+import type { Unit } from './cut.ts';
 import {
-  bindNames,
-  readFormat,
-  readTree,
-  tolerate,
-  type Contents,
-  type Patch,
-} from './read-tree.ts';
+  decodeFormat,
+  DEFAULT_BLOCK_SIZE,
+  DEFAULT_EXTENT_BLOCKS,
+  encodeFormat,
+  FORMAT_VERSION,
+  type Format,
+} from './format.ts';
+import type { Damage } from '../tree/damage.ts';
+import { InodeGroup } from '../tree/inode.ts';
+import { Journal } from './journal.ts';
+import { Page } from '../tree/page.ts';
+import { readTree, type Tree } from './read-tree.ts';
 import { CommitError, type Store } from '../store/store.ts';
-
-/** Mount records kept as fences against earlier owners that may still be running. */
-const KEPT_MOUNTS = 64;
+import { StoredBlocks, type BlockSource } from '../tree/stored-blocks.ts';
 
 /** Other owners that may commit while this one mounts, before mounting gives up. */
 const MOUNT_ATTEMPTS = 5;
 
 /**
- * Mounts a disk, making it first if the store is empty: takes ownership, reads the tables, replays
- * the journal, removes what was unlinked while open when the last owner ended, and fences off
- * earlier owners.
+ * Mounts a disk, making it first if the store is empty: takes ownership, replays the journal,
+ * removes what was unlinked while open when the last owner ended, and fences off earlier owners. A
+ * disk of version 1 is migrated by the same commit.
  *
- * A damaged disk is mounted read-only, without what is damaged ({@link Disk.damage} tells), and
+ * A disk that is found damaged is mounted read-only, without what is damaged ({@link Disk.damage} tells), and
  * nothing in its store is changed.
  *
  * @throws DiskError EBUSY (another owner has it), ENOSPC (no room for a new disk), EINVAL (a
@@ -54,13 +53,12 @@ export async function openDisk(store: Store, options: DiskOptions = {}): Promise
  * A disk as its tables are now, to be looked at only: it takes no ownership and changes nothing. The
  * store has to keep still meanwhile, as a snapshot does. One whose making was cut short is empty.
  *
- * @param what - whether data of files will be read, too, and not only the tree
  * @throws DiskError as the store's `open` and {@link openDisk}
  */
-export async function viewDisk(store: Store, what: 'tree' | 'data'): Promise<Disk> {
+export async function viewDisk(store: Store): Promise<Disk> {
   try {
     await store.open();
-    return await mount(store, { readOnly: true, cacheSize: 8 << 20 }, what);
+    return (await mountView(store)).disk;
   } catch (error) {
     await store.close();
     throw openingError(store, error);
@@ -79,66 +77,71 @@ function isConflict(error: unknown): boolean {
   return cause instanceof CommitError && cause.reason === 'conflict';
 }
 
-async function mount(store: Store, options: DiskOptions, view?: 'tree' | 'data'): Promise<Disk> {
-  const now = options.now ?? Date.now;
-  const { format, isNew } = await readFormat(store);
-  if (isNew && view === undefined) await storeFormat(store, format);
-  const codec = new Codec(format);
-  let { contents, inodes } = await readTree(store, codec, format, options.onprogress);
-  if (contents.damages.length !== 0) {
-    // An earlier owner that still runs may have committed between the reads: look again.
-    ({ contents, inodes } = await readTree(store, codec, format));
-  }
-  const { damages } = contents;
-  let root = inodes.get(ROOT_INO);
-  const made = inodes.size === 0 && damages.length === 0;
-  if (!made && !(root instanceof DirectoryInode)) damages.push('the root directory is missing');
-  if (!(root instanceof DirectoryInode)) {
-    root = makeRoot(now());
-    inodes.set(ROOT_INO, root);
-    bindNames(root, contents.names.get(ROOT_INO), inodes, damages);
-  }
-
-  const writeBackMs = options.writeBackMs ?? 80;
-  const journal = new Journal(
-    codec,
-    {
-      nextSequence: contents.nextSequence,
-      tail: contents.recordSizes[0]?.sequence ?? contents.nextSequence,
-      mounts: [...contents.mounts.slice(1 - KEPT_MOUNTS), contents.nextSequence],
-    },
-    options.journalLimit ?? 1 << 20,
-  );
-  const committer = new Committer(store, journal, format.blockSize, contents.nextIno, {
-    durability: options.durability ?? 'strict',
-    writeBackMs: Number.isFinite(writeBackMs) ? writeBackMs : undefined,
-    oncommit: options.oncommit,
-  });
-  const cacheSize = options.cacheSize ?? 256 << 20;
-  const cache = new PageCache(Math.floor(cacheSize / format.blockSize));
+async function mount(store: Store, options: DiskOptions): Promise<Disk> {
+  const { format, isNew } = await readFormat(store, options.extentBlocks);
+  if (isNew) await storeFormat(store, format);
+  const tree = await readTwice(store, format, options);
+  const { disk, committer } = assemble(tree, options);
   store.onlost = (error) => committer.fail(error);
-
-  for (const { sequence, bytes } of contents.recordSizes) journal.recordReplayed(sequence, bytes);
-  if (view !== 'tree') await replayPages(store, codec, contents, inodes, journal, cache);
-  for (const [ino, sequence] of contents.inodeSequences) {
-    const inode = inodes.get(ino) ?? removedInode(ino, format);
-    journal.inodeReplayed(inode, sequence);
-  }
-  for (const { directory, name, sequence } of contents.nameSequences) {
-    const inode = inodes.get(directory);
-    const holder = inode instanceof DirectoryInode ? inode : new DirectoryInode(directory, 0);
-    journal.nameReplayed(holder, name, sequence);
-  }
-  // Only now all damage is known.
-  const readOnly = options.readOnly ?? false;
-  const disk = new Disk({ store, codec, committer, cache, readOnly, damages, now }, root);
-  if (damages.length !== 0 || view !== undefined) return disk;
-  if (made) committer.inodeChanged(root);
-  for (const inode of inodes.values()) {
-    if (inode.nlink === 0) committer.inodeFreed(inode);
-  }
-  await committer.mount(Math.floor(now() / 1000), options.owner ?? '');
+  if (tree.parts.damage.exists) return disk;
+  if (!tree.root.stored) committer.inodeChanged(tree.root);
+  for (const inode of tree.orphans) committer.inodeFreed(inode);
+  await committer.mount(Math.floor((options.now ?? Date.now)() / 1000), options.owner ?? '');
   return disk;
+}
+
+/** As {@link viewDisk} for a store that is open, with the list of the damage that reading finds. */
+export async function mountView(store: Store): Promise<{ disk: Disk; damage: Damage }> {
+  const options = { readOnly: true, cacheSize: 16 << 20 };
+  const tree = await readTwice(store, (await readFormat(store)).format, options);
+  return { disk: assemble(tree, options).disk, damage: tree.parts.damage };
+}
+
+/** Builds the disk around a tree that has been read. */
+export function assemble(
+  tree: Tree,
+  options: DiskOptions,
+  blocks: BlockSource = new StoredBlocks(tree.parts),
+): { disk: Disk; committer: Committer } {
+  const { parts, inodes } = tree;
+  const { writeBackMs = 80, readOnly = false, now = Date.now } = options;
+  const journal = new Journal(parts.codec, inodes, tree.journal, options.journalLimit ?? 1 << 20);
+  const load = (units: readonly Unit[]): Promise<unknown> =>
+    Promise.all([
+      inodes.load(units.filter((unit) => unit instanceof InodeGroup)),
+      ...units
+        .filter((unit) => unit instanceof Page)
+        .map(({ inode, index }) => blocks.read(inode, index, index + 1)),
+    ]);
+  const committer = new Committer(
+    { ...parts, inodes, journal, load },
+    {
+      durability: options.durability ?? 'strict',
+      writeBackMs: Number.isFinite(writeBackMs) ? writeBackMs : undefined,
+      oncommit: options.oncommit,
+    },
+  );
+  const all = { ...parts, committer, inodes, blocks, readOnly, now };
+  return { disk: new Disk(all, tree.directories, tree.root), committer };
+}
+
+/** An earlier owner that still runs may commit between the reads, which looks like damage. */
+async function readTwice(...parameters: Parameters<typeof readTree>): Promise<Tree> {
+  const tree = await readTree(...parameters);
+  return tree.parts.damage.exists ? readTree(...parameters) : tree;
+}
+
+/** What the disk was made with; if it has not been made yet, what it will be made with. */
+async function readFormat(
+  store: Store,
+  extentBlocks = DEFAULT_EXTENT_BLOCKS,
+): Promise<{ format: Format & { version: number }; isNew: boolean }> {
+  const [record] = await store.read('meta', { from: 'format', to: 'format' });
+  if (record !== undefined)
+    return { format: decodeFormat(record.value, extentBlocks), isNew: false };
+  const [diskId = 0] = crypto.getRandomValues(new Uint32Array(1));
+  const format = { version: FORMAT_VERSION, blockSize: DEFAULT_BLOCK_SIZE, extentBlocks, diskId };
+  return { format, isNew: true };
 }
 
 async function storeFormat(store: Store, format: Format): Promise<void> {
@@ -153,113 +156,4 @@ async function storeFormat(store: Store, format: Format): Promise<void> {
       { cause: error },
     );
   }
-}
-
-function makeRoot(now: number): DirectoryInode {
-  const root = new DirectoryInode(ROOT_INO, 0o755);
-  root.nlink = 2;
-  root.accessed.setMilliseconds(now);
-  root.modified.setMilliseconds(now);
-  root.changed.setMilliseconds(now);
-  return root;
-}
-
-/** Brings the blocks whose newest bytes are in the journal into memory. */
-async function replayPages(
-  store: Store,
-  codec: Codec,
-  contents: Contents,
-  inodes: ReadonlyMap<number, Inode>,
-  journal: Journal,
-  cache: PageCache,
-): Promise<void> {
-  const pages: { page: Page; sequence: number }[] = [];
-  for (const [ino, blocks] of contents.patches) {
-    const file = inodes.get(ino);
-    if (file?.type !== 'file') {
-      if (blocks.size !== 0) contents.damages.push(`file ${ino} in the journal is missing`);
-      continue;
-    }
-    const indexes = [...blocks.keys()].filter((index) => index < file.storedBlocks);
-    const partial = indexes.filter((index) => {
-      const length = Math.min(codec.blockSize, file.size - index * codec.blockSize);
-      return coveredLength(blocks.get(index) ?? []) < length;
-    });
-    const stored = await readBlocks(store, file, partial);
-    for (const index of indexes) {
-      const patches = blocks.get(index) ?? [];
-      const value = stored.get(index);
-      const page = tolerate(contents.damages, () =>
-        value === undefined ? codec.emptyPage(file, index) : codec.decodeBlock(value, file, index),
-      );
-      // Left out, so that reading it reports the block.
-      if (page === undefined) continue;
-      for (const { offset, data } of patches) page.bytes.set(data, offset);
-      // A file that has shrunk may have patches beyond its end: those bytes are zeros by rule.
-      page.bytes.fill(0, Math.min(codec.blockSize, file.size - index * codec.blockSize));
-      pages.push({ page, sequence: patches[0]?.sequence ?? 0 });
-    }
-  }
-  pages.sort((a, b) => a.sequence - b.sequence);
-  for (const { page, sequence } of pages) {
-    journal.pageReplayed(page, sequence);
-    cache.insert(page);
-  }
-}
-
-/**
- * How many bytes from the block's start on the patches replace, as far as they follow each other: a
- * file written from its start, as most are, need not be read before the journal is applied to it.
- */
-function coveredLength(patches: readonly Patch[]): number {
-  let covered = 0;
-  for (const { offset, data } of patches) {
-    if (offset <= covered) covered = Math.max(covered, offset + data.length);
-  }
-  return covered;
-}
-
-/** The stored values of the given blocks, read in runs. */
-async function readBlocks(
-  store: Store,
-  file: FileInode,
-  indexes: readonly number[],
-): Promise<Map<number, Uint8Array>> {
-  const runs: { from: number; to: number }[] = [];
-  for (const index of indexes.toSorted((a, b) => a - b)) {
-    const run = runs.at(-1);
-    if (run?.to === index - 1) run.to = index;
-    else runs.push({ from: index, to: index });
-  }
-  const values = new Map<number, Uint8Array>();
-  const reads = runs.map(({ from, to }) =>
-    store.read('blocks', { from: [file.ino, from], to: [file.ino, to] }),
-  );
-  for (const { key, value } of (await Promise.all(reads)).flat()) {
-    if (typeof key === 'object') values.set(Number(key[1]), value);
-  }
-  return values;
-}
-
-/** Stands for an inode that the journal removes and the table may still hold. */
-function removedInode(ino: number, format: Format): Inode {
-  const time = { seconds: 0, nanoseconds: 0 };
-  const inode = inodeFromRecord(
-    {
-      ino,
-      type: 'file',
-      mode: 0,
-      uid: 0,
-      gid: 0,
-      nlink: 0,
-      size: 0,
-      accessed: time,
-      modified: time,
-      changed: time,
-      target: '',
-    },
-    format.blockSize,
-  );
-  inode.freed = true;
-  return inode;
 }

@@ -1,10 +1,13 @@
 import { MemoryStore } from '../store/memory.ts';
-import { Disk } from '../tree/disk.ts';
+import { Damage } from '../tree/damage.ts';
+import { Directories } from '../tree/directories.ts';
+import type { Disk } from '../tree/disk.ts';
+import { InodeTable } from '../tree/inode-table.ts';
 import type { DirectoryInode, FileInode } from '../tree/inode.ts';
 import { PageCache } from '../tree/page-cache.ts';
-import { Committer } from './committer.ts';
-import { Codec, DEFAULT_BLOCK_SIZE } from './format.ts';
-import { Journal } from './journal.ts';
+import type { BlockSource } from '../tree/stored-blocks.ts';
+import { Codec, DEFAULT_BLOCK_SIZE, DEFAULT_EXTENT_BLOCKS } from './format.ts';
+import { assemble } from './mount.ts';
 
 /** A file tree that is kept outside a store, such as an archive. */
 export interface ReadOnlyTree {
@@ -18,22 +21,38 @@ export interface ReadOnlyTree {
   readonly read: (file: FileInode, offset: number, length: number) => Promise<Uint8Array>;
 }
 
-/** A read-only disk over a tree, with the page cache and read-ahead of any other disk. */
+/** A read-only disk over a tree, with the page cache of any other disk and read-ahead within files. */
 export function openReadOnlyDisk({ name, root, cacheSize, read }: ReadOnlyTree): Disk {
   const blockSize = DEFAULT_BLOCK_SIZE;
-  const directories = [root];
-  for (const { entries } of directories) {
+  const all = [root];
+  for (const { entries } of all) {
     for (const inode of entries.values()) {
-      if (inode.type === 'directory') directories.push(inode);
+      if (typeof inode === 'number') continue;
+      if (inode.type === 'directory') all.push(inode);
       if (inode.type === 'file') inode.storedBlocks = Math.ceil(inode.size / blockSize);
     }
   }
-  const store = new MemoryStore(undefined, name);
-  const codec = new Codec({ blockSize, diskId: 0 });
-  const journal = new Journal(codec, { nextSequence: 1, tail: 1, mounts: [] }, Infinity);
-  const options = { durability: 'relaxed', writeBackMs: undefined, oncommit: undefined } as const;
-  const committer = new Committer(store, journal, blockSize, 0, options);
-  const cache = new PageCache(Math.floor((cacheSize ?? 256 << 20) / blockSize));
-  const parts = { store, codec, committer, cache, readOnly: true, damages: [], now: Date.now };
-  return new Disk({ ...parts, source: read }, root);
+  const cache = new PageCache(cacheSize);
+  const blocks: BlockSource = {
+    async read(file, first, end) {
+      const offset = first * blockSize;
+      const bytes = await read(file, offset, Math.min(end * blockSize, file.size) - offset);
+      // The page asked for comes last, so that even a cache smaller than this read keeps it.
+      for (let index = end - 1; index >= first; index--) {
+        const at = (index - first) * blockSize;
+        if (!file.pages.has(index)) cache.add(file, index, bytes.slice(at, at + blockSize));
+      }
+    },
+    async readFiles(files) {
+      for (const file of files) await this.read(file, 0, file.storedBlocks);
+    },
+    indexes: (file) => Promise.resolve(Array.from({ length: file.storedBlocks }, (_, i) => i)),
+  };
+  const codec = new Codec({ blockSize, extentBlocks: DEFAULT_EXTENT_BLOCKS, diskId: 0 });
+  const parts = { store: new MemoryStore(undefined, name), codec, cache, damage: new Damage(name) };
+  const inodes = new InodeTable(parts, 0, 0);
+  const directories = new Directories(parts, inodes);
+  const journal = { nextSequence: 1, mounts: [], records: [], units: [] };
+  const tree = { parts, inodes, directories, root, orphans: [], journal };
+  return assemble(tree, { readOnly: true }, blocks).disk;
 }

@@ -1,270 +1,213 @@
-/** Reads what a disk's tables and journal hold, changing nothing. */
-import { DiskError } from '../error.ts';
-import {
-  decodeFormat,
-  DEFAULT_BLOCK_SIZE,
-  inodeFromRecord,
-  ROOT_INO,
-  type Codec,
-  type Format,
-  type InodeRecord,
-} from './format.ts';
-import { DirectoryInode, type Inode } from '../tree/inode.ts';
-import type { Key, Store, StoreRecord } from '../store/store.ts';
+/** Reads what mounting needs of a disk, changing nothing: the journal, and what that refers to. */
+import type { Store } from '../store/store.ts';
+import { Damage } from '../tree/damage.ts';
+import { Directories } from '../tree/directories.ts';
+import type { DiskOptions } from '../tree/disk.ts';
+import { InodeTable, type ReaderParts } from '../tree/inode-table.ts';
+import { DirectoryInode, ROOT_INO, type FileInode, type Inode } from '../tree/inode.ts';
+import { PageCache } from '../tree/page-cache.ts';
+import { applyPatches, noBytes, Page, type Patch } from '../tree/page.ts';
+import type { Unit } from './cut.ts';
+import { Codec, FORMAT_VERSION, groupIndexOf, ORPHANS, REMOVED, type Format } from './format.ts';
+import type { JournalState } from './journal.ts';
+import { Replay } from './replay.ts';
+import { migration, readVersion1 } from './version-1.ts';
 
-/** Inode numbers that are looked for at a time, at first. */
-const INODES_PER_READ = 10_000;
+/** Mount records kept as fences against earlier owners that may still be running. */
+const KEPT_MOUNTS = 64;
 
-/** Told how much of a large disk has been read, from 0 to 1. */
-type ReadProgress = ((part: number) => void) | undefined;
+/** A root directory of up to this many names is loaded by mounting: nearly every program needs it. */
+const SMALL_ROOT = 4096;
 
-/** Bytes written by a journal record, with the record they come from. */
-export interface Patch {
-  readonly sequence: number;
-  readonly offset: number;
-  readonly data: Uint8Array;
+/** A disk as mounting has found it. */
+export interface Tree {
+  readonly parts: ReaderParts;
+  readonly inodes: InodeTable;
+  readonly directories: Directories;
+  /** Not `stored` if the disk is new, or has lost it. */
+  readonly root: DirectoryInode;
+  /** Inodes without links: they were open, or unnamed, when the last owner ended. */
+  readonly orphans: readonly Inode[];
+  readonly journal: JournalState;
 }
 
-/** A disk's contents as the tables and the journal give them. */
-export interface Contents {
-  readonly inodes: Map<number, InodeRecord>;
-  /** Inode numbers by name, by directory. */
-  readonly names: Map<number, Map<string, number>>;
-  /** Bytes that are in the journal only, by inode and block, in order. */
-  readonly patches: Map<number, Map<number, Patch[]>>;
-  /** The first journal record that holds an inode, or a name, that is not in its table. */
-  readonly inodeSequences: Map<number, number>;
-  readonly nameSequences: { directory: number; name: string; sequence: number }[];
-  readonly recordSizes: { sequence: number; bytes: number }[];
-  readonly mounts: number[];
-  /** What is damaged and left out, as sentences' parts for a message. */
-  readonly damages: string[];
-  nextIno: number;
-  nextSequence: number;
-}
-
-/** What the disk was made with; if it has not been made yet, what it will be made with. */
-export async function readFormat(store: Store): Promise<{ format: Format; isNew: boolean }> {
-  const [record] = await store.read('meta', { from: 'format', to: 'format' });
-  if (record !== undefined) return { format: decodeFormat(record.value), isNew: false };
-  const [diskId = 0] = crypto.getRandomValues(new Uint32Array(1));
-  return { format: { blockSize: DEFAULT_BLOCK_SIZE, diskId }, isNew: true };
-}
-
-/** What the tables and the journal hold, and the inodes with their names bound. */
+/** Reads a disk. What is damaged is left out, and reported to `parts.damage`. */
 export async function readTree(
   store: Store,
-  codec: Codec,
-  format: Format,
-  onprogress?: ReadProgress,
-): Promise<{ contents: Contents; inodes: Map<number, Inode> }> {
-  const contents = await readContents(store, codec, onprogress);
-  return { contents, inodes: buildTree(contents, format) };
+  format: Format & { version: number },
+  options: DiskOptions,
+): Promise<Tree> {
+  const codec = new Codec(format);
+  const damage = new Damage(store.name);
+  const parts = { store, codec, damage, cache: new PageCache(options.cacheSize) };
+  const isCurrent = format.version === FORMAT_VERSION;
+  // The journal comes first: if an earlier owner that still runs commits between the reads, it takes
+  // the number that this mount needs. The other way round, a checkpoint could be missed.
+  const [records, orphanKeys] = await Promise.all([
+    store.read('journal'),
+    isCurrent ? store.keys('entries', { from: [ORPHANS, 0], to: [ORPHANS, Infinity] }) : [],
+  ]);
+  const replay = new Replay(codec);
+  if (!isCurrent) await readVersion1(parts, records, replay, options.onprogress);
+  damage.tolerate(() => replay.applyJournal(records));
+
+  // The lost part of a damaged journal may have given out more inode numbers.
+  const storedEnd = damage.exists ? Infinity : replay.nextIno;
+  const inodes = new InodeTable(parts, replay.nextIno, isCurrent ? storedEnd : 0);
+  const units: [Unit, number][] = [];
+  const journaled = restoreGroups(replay, inodes, parts, units);
+  const orphanGroups = orphanKeys.map((key) =>
+    inodes.group(typeof key === 'object' ? Number(key[1]) : 0),
+  );
+  const needed = [...replay.names.keys(), ...replay.patches.keys()]
+    .filter((ino) => inodes.find(ino) === undefined)
+    .map((ino) => inodes.group(groupIndexOf(ino)));
+  await inodes.load([inodes.group(groupIndexOf(ROOT_INO)), ...orphanGroups, ...needed]);
+
+  let root = inodes.find(ROOT_INO);
+  if (root?.type !== 'directory') {
+    const isNew = replay.nextIno === ROOT_INO + 1 && journaled.length === 0 && !damage.exists;
+    if (!isNew) damage.report('the root directory is missing');
+    root = makeRoot((options.now ?? Date.now)());
+    root.isLoaded = isNew;
+    inodes.add(root);
+  }
+  restoreNames(replay, inodes, damage, units);
+  restorePages(replay, inodes, parts, units);
+  const directories = new Directories(parts, inodes);
+  if (!isCurrent) fillDirectories([root, ...journaled], directories);
+  else if (root.size <= SMALL_ROOT) await directories.load(root);
+
+  const known = new Set([...journaled, ...orphanGroups.flatMap(({ slots }) => slots)]);
+  const { nextSequence } = replay;
+  return {
+    parts,
+    inodes,
+    directories,
+    root,
+    orphans: [...known].flatMap((inode) => (inode?.nlink === 0 ? inode : [])),
+    journal: {
+      nextSequence,
+      mounts: [...replay.mounts.slice(1 - KEPT_MOUNTS), nextSequence],
+      records: replay.records,
+      units,
+      migration: isCurrent ? undefined : migration(format, replay.nextIno),
+    },
+  };
 }
 
-/** Runs a step of reading; what is damaged is noted and gives undefined. */
-export function tolerate<T>(damages: string[], step: () => T): T | undefined {
-  try {
-    return step();
-  } catch (error) {
-    if (!(error instanceof DiskError) || error.code !== 'EIO') throw error;
-    damages.push(error.message);
-    return undefined;
+/** Puts the journal's inodes and small files into their groups, and returns those inodes. */
+function restoreGroups(
+  replay: Replay,
+  inodes: InodeTable,
+  { cache }: ReaderParts,
+  units: [Unit, number][],
+): Inode[] {
+  const restored: Inode[] = [];
+  for (const [index, { sequence, changes }] of replay.groups) {
+    const group = inodes.group(index);
+    group.journaled = true;
+    units.push([group, sequence]);
+    for (const [ino, inode] of changes.inodes) {
+      if (inode === null) continue;
+      inodes.add(inode);
+      restored.push(inode);
+      const data = changes.packed.get(ino);
+      if (data !== undefined && inode.type === 'file' && inode.packed) cache.add(inode, 0, data);
+    }
+    // Last, since a group that has become empty is forgotten.
+    for (const [ino, inode] of changes.inodes) if (inode === null) inodes.remove(group, ino);
+  }
+  return restored;
+}
+
+function restoreNames(
+  replay: Replay,
+  inodes: InodeTable,
+  damage: Damage,
+  units: [Unit, number][],
+): void {
+  for (const [ino, { sequence, changes }] of replay.names) {
+    const directory = inodes.find(ino);
+    if (directory?.type === 'directory') {
+      directory.journaledNames = changes;
+      directory.journaled = true;
+      units.push([directory, sequence]);
+    } else if ([...changes.values()].some((child) => child !== REMOVED)) {
+      // Version 1 journals the removal of names after that of their directory.
+      damage.report(`directory ${ino} is missing`);
+    }
+  }
+}
+
+/** Makes the pages whose newest bytes are in the journal. Their blocks are read on demand. */
+function restorePages(
+  replay: Replay,
+  inodes: InodeTable,
+  { codec: { blockSize }, cache, damage }: ReaderParts,
+  units: [Unit, number][],
+): void {
+  const restore = (file: FileInode, index: number, patches: Patch[]): Page => {
+    const length = Math.min(blockSize, file.size - index * blockSize);
+    // A file that has shrunk may have patches beyond its end: those bytes are zeros by rule.
+    if (patches.some(({ offset, data }) => offset + data.length > length)) {
+      patches.push({ offset: length, data: new Uint8Array(blockSize - length) });
+    }
+    if (coveredLength(patches) >= length) {
+      return cache.add(file, index, applyPatches(noBytes, patches));
+    }
+    const page = new Page(file, index);
+    page.patches = patches;
+    (file.unread ??= new Map()).set(index, page);
+    return page;
+  };
+  for (const [ino, blocks] of replay.patches) {
+    const file = inodes.find(ino);
+    if (file?.type !== 'file') {
+      damage.report(`file ${ino} in the journal is missing`);
+      continue;
+    }
+    for (const [index, { sequence, changes }] of blocks) {
+      if (index >= file.storedBlocks) continue;
+      const page = restore(file, index, changes);
+      page.journaled = true;
+      units.push([page, sequence]);
+    }
   }
 }
 
 /**
- * Reads the table of inodes, in parts, so that it can be said how far that has come.
- *
- * @param nextIno - all inode numbers are below it
+ * How many bytes from the block's start on the patches replace, as far as they follow each other: a
+ * file written from its start, as most are, need not be read before the journal is applied to it.
  */
-async function readInodes(
-  store: Store,
-  nextIno: number,
-  onprogress: ReadProgress,
-): Promise<StoreRecord[]> {
-  const parts: StoreRecord[][] = [];
-  let from = 0;
-  for (let count = INODES_PER_READ; from + count < nextIno;) {
-    const part = await store.read('inodes', { from, to: from + count - 1 });
-    parts.push(part);
-    from += count;
-    onprogress?.(from / nextIno);
-    // Where many files have gone, their numbers are passed quickly.
-    if (part.length < count / 2) count *= 2;
+function coveredLength(patches: readonly Patch[]): number {
+  let covered = 0;
+  for (const { offset, data } of patches) {
+    if (offset <= covered) covered = Math.max(covered, offset + data.length);
   }
-  parts.push(await store.read('inodes', { from, to: Infinity }));
-  return parts.flat();
+  return covered;
 }
 
-/** The next inode number, as the last record of the journal has it; 0 if that cannot be read. */
-function nextInoOf(journal: readonly StoreRecord[], codec: Codec): number {
-  const last = journal.at(-1);
-  if (last === undefined) return 0;
-  const { key, value } = last;
-  return tolerate([], () => codec.decodeJournal(numberKey(key), value).nextIno) ?? 0;
-}
-
-async function readContents(
-  store: Store,
-  codec: Codec,
-  onprogress: ReadProgress,
-): Promise<Contents> {
-  // The journal comes first: if an earlier owner that still runs commits between the reads, it takes
-  // the number that this mount needs. The other way round, a checkpoint could be missed.
-  const [journal, nameRecords] = await Promise.all([store.read('journal'), store.read('entries')]);
-  const inodeRecords = await readInodes(store, nextInoOf(journal, codec), onprogress);
-  const contents: Contents = {
-    inodes: new Map(),
-    names: new Map(),
-    patches: new Map(),
-    inodeSequences: new Map(),
-    nameSequences: [],
-    recordSizes: [],
-    mounts: [],
-    damages: [],
-    nextIno: ROOT_INO + 1,
-    nextSequence: 1,
-  };
-  for (const { key, value } of inodeRecords) {
-    tolerate(contents.damages, () => {
-      const ino = numberKey(key);
-      contents.inodes.set(ino, codec.decodeInode(ino, value));
-    });
-  }
-  for (const { key, value } of nameRecords) {
-    const directory = typeof key === 'object' ? key[0] : NaN;
-    tolerate(contents.damages, () => {
-      const { ino, name } = codec.decodeEntry(directory, value);
-      namesOf(contents, directory).set(name, ino);
-    });
-  }
-  // What follows a damaged journal record cannot be applied: it builds on that.
-  tolerate(contents.damages, () => replay(journal, codec, contents));
-  return contents;
-}
-
-function replay(journal: readonly StoreRecord[], codec: Codec, contents: Contents): void {
-  const { inodes, patches } = contents;
-  const { blockSize } = codec;
-  const nameSequences = new Map<string, { directory: number; name: string; sequence: number }>();
-  const noteInode = (ino: number, sequence: number): void => {
-    if (!contents.inodeSequences.has(ino)) contents.inodeSequences.set(ino, sequence);
-  };
-  const noteName = (directory: number, name: string, sequence: number): void => {
-    const id = `${directory}/${name}`;
-    if (!nameSequences.has(id)) nameSequences.set(id, { directory, name, sequence });
-  };
-  let previous: number | undefined;
-  for (const { key, value } of journal) {
-    const sequence = numberKey(key);
-    const record = codec.decodeJournal(sequence, value);
-    // Fences stay when the records around them go, so only records with changes must be in a row.
-    const fence = record.entries.length === 1 && record.entries[0]?.kind === 'mount';
-    if (!fence || previous !== undefined) {
-      if (previous !== undefined && sequence !== previous + 1) {
-        throw damaged(`journal record ${previous + 1} is missing`);
-      }
-      previous = sequence;
-    }
-    contents.recordSizes.push({ sequence, bytes: value.length });
-    contents.nextSequence = sequence + 1;
-    contents.nextIno = Math.max(contents.nextIno, record.nextIno);
-    for (const entry of record.entries) {
-      switch (entry.kind) {
-        case 'mount':
-          contents.mounts.push(sequence);
-          break;
-        case 'inode':
-          inodes.set(entry.inode.ino, entry.inode);
-          noteInode(entry.inode.ino, sequence);
-          break;
-        case 'removeInode':
-          inodes.delete(entry.ino);
-          patches.delete(entry.ino);
-          noteInode(entry.ino, sequence);
-          break;
-        case 'entry':
-          namesOf(contents, entry.directory).set(entry.name, entry.ino);
-          noteName(entry.directory, entry.name, sequence);
-          break;
-        case 'removeEntry':
-          namesOf(contents, entry.directory).delete(entry.name);
-          noteName(entry.directory, entry.name, sequence);
-          break;
-        case 'truncate':
-          for (const index of patches.get(entry.ino)?.keys() ?? []) {
-            if (index >= entry.blocks) patches.get(entry.ino)?.delete(index);
-          }
-          break;
-        case 'bytes': {
-          const index = Math.floor(entry.offset / blockSize);
-          const offset = entry.offset - index * blockSize;
-          if (offset + entry.data.length > blockSize)
-            throw damaged(`journal record ${sequence} is damaged`);
-          let blocks = patches.get(entry.ino);
-          if (blocks === undefined) patches.set(entry.ino, (blocks = new Map<number, Patch[]>()));
-          let list = blocks.get(index);
-          if (list === undefined) blocks.set(index, (list = []));
-          list.push({ sequence, offset, data: entry.data });
-          break;
-        }
-        case 'blocks':
-          for (let index = entry.first; index < entry.first + entry.count; index++) {
-            patches.get(entry.ino)?.delete(index);
-          }
-          break;
-      }
-    }
-  }
-  contents.nameSequences.push(...nameSequences.values());
-}
-
-/** Makes the inodes and binds their names; checks that the tree is one. */
-function buildTree(contents: Contents, format: Format): Map<number, Inode> {
-  const inodes = new Map<number, Inode>();
-  for (const [ino, record] of contents.inodes) {
-    inodes.set(ino, inodeFromRecord(record, format.blockSize));
-  }
-  for (const [number, names] of contents.names) {
-    if (names.size === 0) continue;
-    const directory = inodes.get(number);
-    if (directory instanceof DirectoryInode) bindNames(directory, names, inodes, contents.damages);
-    // Of a missing root it is said later.
-    else if (number !== ROOT_INO) contents.damages.push(`directory ${number} is missing`);
-  }
-  return inodes;
-}
-
-/** Gives a directory its children; a name without an inode is a damage. */
-export function bindNames(
-  directory: DirectoryInode,
-  names: ReadonlyMap<string, number> | undefined,
-  inodes: ReadonlyMap<number, Inode>,
-  damages: string[],
-): void {
-  for (const [name, ino] of names ?? []) {
-    const inode = inodes.get(ino);
-    if (inode === undefined) {
-      damages.push(`"${name}" refers to the missing inode ${ino}`);
-      continue;
-    }
-    directory.entries.set(name, inode);
-    if (inode.type === 'directory') inode.parent = directory;
+/**
+ * Completes the directories of a version 1 disk, all of whose names count as journaled. It looks them
+ * up too, so that all damage is known and such a disk is left as it is.
+ */
+function fillDirectories(all: readonly Inode[], directories: Directories): void {
+  for (const inode of new Set(all)) {
+    if (inode.type !== 'directory') continue;
+    for (const [name, ino] of inode.journaledNames)
+      if (ino !== REMOVED) inode.entries.set(name, ino);
+    inode.isLoaded = true;
+    inode.hasRecords = false;
+    directories.list(inode);
   }
 }
 
-function namesOf(contents: Contents, directory: number): Map<string, number> {
-  let names = contents.names.get(directory);
-  if (names === undefined) contents.names.set(directory, (names = new Map<string, number>()));
-  return names;
-}
-
-function numberKey(key: Key): number {
-  if (typeof key !== 'number') throw damaged('a key is not a number');
-  return key;
-}
-
-function damaged(what: string): DiskError {
-  return new DiskError('EIO', what);
+function makeRoot(now: number): DirectoryInode {
+  const root = new DirectoryInode(ROOT_INO, 0o755);
+  root.nlink = 2;
+  root.accessed.setMilliseconds(now);
+  root.modified.setMilliseconds(now);
+  root.changed.setMilliseconds(now);
+  return root;
 }

@@ -10,9 +10,9 @@ export type Durability = 'strict' | 'relaxed';
  * The tables of a disk (docs/internals/disk-format.md):
  * - `meta`: the format record, under the key `'format'`;
  * - `journal`: redo records by sequence number;
- * - `inodes`: inode records by inode number;
- * - `entries`: directory entries by `[directory's inode number, name]`;
- * - `blocks`: file data by `[inode number, block index]`.
+ * - `inodes`: groups of inodes, with the data of small files, by index;
+ * - `entries`: the names of directories by `[directory's inode number, part]`;
+ * - `blocks`: blocks and extents of file data by `[inode number, index]`.
  */
 export const tables = ['meta', 'journal', 'inodes', 'entries', 'blocks'] as const;
 
@@ -31,7 +31,7 @@ export interface KeyRange {
   readonly to: Key;
 }
 
-/** One change of a transaction. Values are whole buffers under 64 KiB, never subarrays of others. */
+/** One change of a transaction. Values are whole buffers, never subarrays of others. */
 export type StoreOperation =
   /**
    * Writes a new record; the whole transaction aborts if the key is taken. Allowed as the last
@@ -119,10 +119,7 @@ export interface NamedStore extends Store {
  * A disk's tables as they are at one instant: reads without owning the disk, also while a node writes
  * to it, and takes no changes. It ends by itself as soon as anything else than its reads is awaited.
  */
-export interface Snapshot extends Store {
-  /** How many records a table has. */
-  count(table: Table): Promise<number>;
-}
+export type Snapshot = Store;
 
 /** Where an origin keeps its named disks. */
 export interface DiskStorage {

@@ -32,6 +32,7 @@ import {
   type Disk,
 } from '../index.ts';
 import { formatTime, parseTime } from './time.ts';
+import { damageBlock } from '../testing/records.ts';
 import { pattern } from '../testing/kept-disk.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'backtab-tar-'));
@@ -287,7 +288,7 @@ suite('archives made of several', () => {
   async function imported(archive: Uint8Array, pieceSize?: number): Promise<string[]> {
     const disk = await openDisk(new MemoryStore(), quiet);
     await importTar(disk, streamOf(archive, pieceSize), '/');
-    for (const [name, inode] of disk.root.entries) {
+    for (const [name, inode] of disk.entries(disk.root)) {
       if (inode.type === 'file')
         assert.deepEqual(await readFile(disk, name), text(name.repeat(300)));
     }
@@ -496,16 +497,10 @@ test('all that is left of a damaged disk is exported, and it is said what is mis
   const whole = await openDisk(new MemoryStore(medium), quiet);
   await writeFiles(whole, { a: pattern(3_000_000, 1), b: pattern(100_000, 2), c: text('c') });
   await whole.close();
-  for (const [ino, index] of [
-    [2, 100],
-    [3, 0],
-  ] as const) {
-    const [record] = medium.read('blocks', { from: [ino, index], to: [ino, index] });
-    assert.ok(record !== undefined);
-    record.value[5] = (record.value[5] ?? 0) ^ 1;
-    medium.apply([{ kind: 'put', table: 'blocks', ...record }]);
-  }
-  const damaged = await openDisk(new MemoryStore(medium), quiet);
+  const store = new MemoryStore(medium);
+  const damaged = await openDisk(store, quiet);
+  await damageBlock(store, 2, 100);
+  await damageBlock(store, 3, 0);
   const pieces: Uint8Array[] = [];
   const sink = new WritableStream<Uint8Array>({ write: (piece) => void pieces.push(piece) });
   await assert.rejects(exportTar(damaged, '/').pipeTo(sink), {

@@ -1,14 +1,15 @@
 /**
  * A small disk that is kept as a file of records, so that later versions are seen to read what this
- * one has written: `kept-disk-1.json` for format 1. This module says what is on it and, run as a
+ * one has written: `kept-disk-3.json` for format 3. This module says what is on it and, run as a
  * program, makes such a file:
  *
- *     node shim/src/disk/testing/kept-disk.ts > shim/src/disk/testing/kept-disk-1.json
+ *     node shim/src/disk/testing/kept-disk.ts > shim/src/disk/testing/kept-disk-3.json
  */
-import { writeFile, writeFiles } from '../tree/files.ts';
+import { listTree, writeFile, writeFiles } from '../tree/files.ts';
 import { openDisk } from '../commit/mount.ts';
 import { resolve } from '../tree/path.ts';
 import type { FileInode } from '../tree/inode.ts';
+import { settle } from './records.ts';
 import { MemoryMedium, MemoryStore } from '../store/memory.ts';
 import { tables, type Key, type Table } from '../store/store.ts';
 
@@ -54,7 +55,11 @@ export async function makeKeptDisk(medium: MemoryMedium): Promise<void> {
   const options = { writeBackMs: Infinity, owner: 'keeper', now: () => 1_790_000_000_123 };
   const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
   // Any journal is over this limit, so that all of it is checkpointed.
-  const first = await openDisk(new MemoryStore(medium), { ...options, journalLimit: 0 });
+  const first = await openDisk(new MemoryStore(medium), {
+    ...options,
+    journalLimit: 0,
+    extentBlocks: 2,
+  });
   await writeFiles(first, {
     'small.txt': encode('first\n'),
     'large.bin': pattern(40_001, 1),
@@ -63,15 +68,12 @@ export async function makeKeptDisk(medium: MemoryMedium): Promise<void> {
     'directory/removed': pattern(5000, 6),
     'gone/': new Uint8Array(0),
   });
-  await first.flush();
-  // The root, two directories, five files.
-  while (medium.read('inodes', undefined).length < 8) {
-    await new Promise((done) => setTimeout(done, 1));
-  }
+  await settle(first);
   await first.close();
 
   const disk = await openDisk(new MemoryStore(medium), options);
   const { root } = disk;
+  await listTree(disk, '/');
   const file = (path: string): FileInode => {
     const { inode } = resolve(disk, root, path, 'follow');
     if (inode?.type !== 'file') throw new Error(`${path} is no file`);

@@ -2,6 +2,7 @@ import { DiskError } from '../error.ts';
 import type { Disk } from '../tree/disk.ts';
 import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
 import { readInode } from '../tree/files.ts';
+import { whenLoaded } from '../tree/loading.ts';
 import type { Random } from './random.ts';
 
 /** A file of the model: its bytes. */
@@ -23,8 +24,8 @@ class ModelDirectory {
 }
 
 const names = ['a', 'b', 'c', 'd', 'é'] as const;
-/** Offsets and sizes are drawn around block and limit boundaries, up to this. */
-const reach = 100_000;
+/** A file's offsets are drawn up to one of these: it stays in its group, may leave it, or has blocks. */
+const reaches = [2000, 6000, 100_000, 100_000] as const;
 
 /**
  * Does random operations on a disk and, for comparison, on a model that knows nothing of pages,
@@ -45,11 +46,11 @@ export class Workload {
   /** One random operation, with both sides' results compared; returns what it was. */
   async step(): Promise<string> {
     const random = this.#random;
-    const [diskParent, modelParent, path] = this.#directory();
+    const [diskParent, modelParent, path] = await this.#directory();
     const name = random.pick(names);
     const at = `${path}/${name}`;
     const child = modelParent.entries.get(name);
-    switch (random.below(13)) {
+    switch (random.below(16)) {
       case 0:
         return this.#both(
           `create ${at}`,
@@ -92,7 +93,7 @@ export class Workload {
           },
         );
       case 5: {
-        const [toDisk, toModel, toPath] = this.#directory();
+        const [toDisk, toModel, toPath] = await this.#directory();
         const toName = random.pick(names);
         return this.#both(
           `rename ${at} ${toPath}/${toName}`,
@@ -101,9 +102,9 @@ export class Workload {
         );
       }
       case 6: {
-        const [toDisk, toModel, toPath] = this.#directory();
+        const [toDisk, toModel, toPath] = await this.#directory();
         const toName = random.pick(names);
-        const inode = diskParent.entries.get(name);
+        const inode = await this.#lookup(diskParent, name);
         if (inode === undefined || child === undefined) return 'nothing';
         return this.#both(
           `link ${at} ${toPath}/${toName}`,
@@ -112,7 +113,7 @@ export class Workload {
         );
       }
       case 7: {
-        const inode = diskParent.entries.get(name);
+        const inode = await this.#lookup(diskParent, name);
         if (inode?.type !== 'file' || !(child instanceof ModelFile)) return 'nothing';
         if (this.#handles.length < 8) {
           this.#disk.acquire(inode);
@@ -122,6 +123,20 @@ export class Workload {
         const [closed] = this.#handles.splice(random.below(this.#handles.length), 1);
         if (closed !== undefined) this.#disk.release(closed.inode);
         return 'close';
+      }
+      case 8:
+        // Uses inode numbers up, so that the few files lie in many groups.
+        for (let i = random.below(30); i > 0; i--)
+          this.#disk.release(this.#disk.createUnnamedFile());
+        return 'skip inode numbers';
+      case 9: {
+        if (child !== undefined || this.#handles.length >= 8) return 'nothing';
+        const inode = await whenLoaded(() => this.#disk.createFile(diskParent, name));
+        const file = new ModelFile();
+        add(modelParent, name, file);
+        this.#disk.acquire(inode);
+        this.#handles.push({ inode, file });
+        return `create and open ${at}`;
       }
       default:
         return this.#data();
@@ -152,8 +167,9 @@ export class Workload {
     const random = this.#random;
     if (this.#handles.length === 0) return 'nothing';
     const { inode, file } = random.pick(this.#handles);
-    const offset = random.below(3) === 0 ? file.bytes.length : random.below(reach);
-    const length = random.below(4) === 0 ? random.below(40_000) : random.below(300);
+    const reach = reaches[inode.ino % reaches.length] ?? 0;
+    const offset = random.pick([0, file.bytes.length, random.below(reach), random.below(reach)]);
+    const length = random.below(3) === 0 ? random.below(0.6 * reach) : random.below(300);
     const what = `${inode.ino} ${offset} ${length}`;
     switch (random.below(4)) {
       case 0: {
@@ -173,6 +189,11 @@ export class Workload {
       }
       default: {
         const bytes = random.bytes(length);
+        if (random.below(3) === 0) {
+          // As a database writes a page: most of it is what was there.
+          bytes.fill(0).set(file.bytes.subarray(offset, offset + length));
+          for (let i = random.below(4); i > 0 && length > 0; i--) bytes[random.below(length)] = i;
+        }
         await this.#disk.write(inode, offset, bytes);
         if (length !== 0) file.bytes = overwrite(file.bytes, offset, bytes);
         return `write ${what}`;
@@ -181,13 +202,13 @@ export class Workload {
   }
 
   /** A random directory, on the disk and in the model. */
-  #directory(): [DirectoryInode, ModelDirectory, string] {
+  async #directory(): Promise<[DirectoryInode, ModelDirectory, string]> {
     let inode = this.#disk.root;
     let model = this.#root;
     let path = '';
     while (this.#random.below(2) === 0) {
       const name = this.#random.pick(names);
-      const child = inode.entries.get(name);
+      const child = await this.#lookup(inode, name);
       const modelChild = model.entries.get(name);
       if (child?.type !== 'directory' || !(modelChild instanceof ModelDirectory)) break;
       inode = child;
@@ -197,10 +218,18 @@ export class Workload {
     return [inode, model, path];
   }
 
-  #both(what: string, onDisk: () => void, onModel: () => string | undefined): string {
+  async #lookup(directory: DirectoryInode, name: string): Promise<Inode | undefined> {
+    return whenLoaded(() => this.#disk.lookup(directory, name));
+  }
+
+  async #both(
+    what: string,
+    onDisk: () => void,
+    onModel: () => string | undefined,
+  ): Promise<string> {
     let code: string | undefined;
     try {
-      onDisk();
+      await whenLoaded(onDisk);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       code = error.code;
@@ -226,7 +255,7 @@ async function adoptDirectory(
   model: ModelDirectory,
   known: Map<Inode, ModelNode>,
 ): Promise<void> {
-  for (const [name, inode] of directory.entries) {
+  for (const [name, inode] of await whenLoaded(() => disk.entries(directory))) {
     let node = known.get(inode);
     if (inode.type === 'directory') {
       node = new ModelDirectory();
@@ -324,18 +353,19 @@ async function describeInode(
   else if (inode.type === 'file') lines.push(line(path, await readInode(disk, inode)));
   else {
     lines.push(`${path}/`);
-    for (const name of [...inode.entries.keys()].sort()) {
-      const child = inode.entries.get(name);
+    const entries = await whenLoaded(() => disk.entries(inode));
+    for (const name of [...entries.keys()].sort()) {
+      const child = entries.get(name);
       if (child !== undefined) await describeInode(disk, child, `${path}/${name}`, lines, links);
     }
-    if (path === '') checkLinks(links);
+    if (path === '') checkLinks(disk, links);
   }
 }
 
 /** Every inode must count exactly the names that lead to it. */
-function checkLinks(links: ReadonlyMap<Inode, number>): void {
+function checkLinks(disk: Disk, links: ReadonlyMap<Inode, number>): void {
   for (const [inode, count] of links) {
-    const children = inode.type === 'directory' ? [...inode.entries.values()] : [];
+    const children = inode.type === 'directory' ? [...disk.entries(inode).values()] : [];
     const expected =
       inode.type === 'directory'
         ? 2 + children.filter((c) => c.type === 'directory').length

@@ -33,17 +33,19 @@ test('a whole disk has no damage, whoever ended how', async () => {
 });
 
 test('damaged data is told by file and bytes', async () => {
-  // The first blocks are those of this file.
-  assert.deepEqual(await checkAltered('blocks', 1), [
+  // The first records are this file's extents.
+  assert.deepEqual(await checkAltered('blocks', 0), [
+    // The journal has newer bytes of it, so the disk is read-only too.
+    'block 1 of inode 3 is damaged',
     '/large.bin: bytes 16384 to 32767 are damaged',
   ]);
 });
 
 test('damaged records are told', async () => {
-  assert.match((await checkAltered('inodes', 3)).join('\n'), /^inode \d+ is damaged$/m);
+  assert.match((await checkAltered('inodes', 0)).join('\n'), /^inode group 0 is damaged$/m);
   assert.match(
     (await checkAltered('entries', 0)).join('\n'),
-    /^an entry of directory 1 is damaged$/m,
+    /^a record of directory 1 is damaged$/m,
   );
   assert.match((await checkAltered('journal', 4)).join('\n'), /^journal record \d+ is damaged$/m);
 });

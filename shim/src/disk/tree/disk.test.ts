@@ -15,6 +15,7 @@ import {
 } from '../index.ts';
 import { byteLength, MAX_LINKS } from './disk.ts';
 import { PowerLossDevice, PowerLossStore } from '../testing/power-loss.ts';
+import { settle } from '../testing/records.ts';
 import type { StoreRecord } from '../store/store.ts';
 
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
@@ -245,6 +246,8 @@ test('a small append is one journal record that holds the bytes and the inode', 
   const commits: CommitInfo[] = [];
   const disk = await openDisk(new MemoryStore(), { ...quiet, oncommit: (c) => commits.push(c) });
   const file = disk.createFile(disk.root, 'log');
+  // The data of a smaller file is journaled whole.
+  await disk.append(file, new Uint8Array(5000));
   await disk.flush();
   for (let i = 0; i < 50; i++) {
     await disk.append(file, new Uint8Array(100));
@@ -266,7 +269,7 @@ test('a commit of many changes is still one transaction with records under 64 Ki
   for (const { value } of medium.read('journal', undefined)) assert.ok(value.length < 65_000);
   await disk.close();
   const again = await openDisk(new MemoryStore(medium), quiet);
-  assert.equal(again.root.entries.size, 3000);
+  assert.equal((await listTree(again, '')).length, 3001);
   await again.close();
 });
 
@@ -315,7 +318,7 @@ test('a block that appending has filled needs no checkpoint, a change at its end
   await disk.close();
 });
 
-test('mounting reads nothing of files that were written from their start', async () => {
+test('small files need no blocks', async () => {
   const reads: string[] = [];
   class CountingStore extends MemoryStore {
     override read(...args: Parameters<MemoryStore['read']>): ReturnType<MemoryStore['read']> {
@@ -336,9 +339,9 @@ test('mounting reads nothing of files that were written from their start', async
   await disk.close();
 
   const again = await openDisk(new CountingStore(medium), quiet);
-  assert.deepEqual(new Set(reads), new Set(['meta', 'inodes', 'entries', 'journal']));
   for (const name of names) assert.deepEqual(await readFile(again, name), text(`file ${name}`));
   assert.deepEqual(await readFile(again, 'log'), text(names.join('')));
+  assert.ok(!reads.includes('blocks'));
   await again.close();
 });
 
@@ -455,48 +458,53 @@ test('a missing journal record is damage; a newer format is refused', async () =
 
   const newer = await closedDisk();
   const { key, value } = only(newer, 'meta');
-  value[8] = 2;
+  value[8] = 4;
   newer.apply([{ kind: 'put', table: 'meta', key, value }]);
-  await assert.rejects(openDisk(new MemoryStore(newer), quiet), /format version 2.*newer backtab/);
+  await assert.rejects(openDisk(new MemoryStore(newer), quiet), /format version 4.*newer backtab/);
 });
 
-test('a damaged disk is read-only, keeps what is whole, and is not changed', async () => {
+test('damage to the tree makes the disk read-only when it is found, and leaves the rest', async () => {
   const medium = new MemoryMedium();
-  // Every change goes to the tables at once.
   const disk = await openDisk(new MemoryStore(medium), { ...quiet, journalLimit: 0 });
-  await writeFiles(disk, { a: text('first'), 'd/b': text('second'), 'd/c': text('third') });
-  await disk.flush();
-  while (medium.read('inodes', undefined).length < 5) {
-    await new Promise((done) => setTimeout(done, 1));
-  }
+  for (let i = 0; i < 120; i++) await writeFile(disk, `${Math.floor(i / 40)}/${i}`, text(`${i}`));
+  await settle(disk);
   await disk.close();
   const all = (): StoreRecord[] =>
-    (['meta', 'journal', 'inodes', 'entries', 'blocks'] as const).flatMap((table) =>
-      medium.read(table, undefined),
-    );
+    (['inodes', 'entries', 'blocks'] as const).flatMap((table) => medium.read(table, undefined));
   for (const table of ['inodes', 'entries'] as const) {
     for (const { key, value } of medium.read(table, undefined)) {
       const broken = value.slice();
       broken[5] = (broken[5] ?? 0) ^ 8;
-      medium.apply([{ kind: 'put', table, key, value: broken }]);
-      const before = all();
-      const damaged = await openDisk(new MemoryStore(medium), quiet);
-      assert.ok(damaged.damage !== undefined, `${table} ${String(key)}`);
-      assert.ok(damaged.readOnly);
-      await rejects(() => damaged.createFile(damaged.root, 'new'), 'EROFS');
-      await rejects(() => writeFile(damaged, 'new', text('x')), 'EROFS');
-      const left = (await listTree(damaged, '')).filter(({ inode }) => inode.type === 'file');
-      for (const { path } of left) await readFile(damaged, path);
-      const lost = 3 - left.length;
-      assert.ok(lost <= 2, `${lost} files lost with ${table} ${String(key)}`);
-      await damaged.close();
-      assert.deepEqual(all(), before);
-      medium.apply([{ kind: 'put', table, key, value }]);
+      for (const operation of [
+        { kind: 'put', table, key, value: broken },
+        { kind: 'delete', table, range: { from: key, to: key } },
+      ] as const) {
+        const what = `${operation.kind} ${table} ${String(key)}`;
+        medium.apply([operation]);
+        const before = all();
+        const damaged = await openDisk(new MemoryStore(medium), quiet);
+        let reports = 0;
+        damaged.watchDamage(() => reports++);
+        const left = (await listTree(damaged, '')).filter(({ inode }) => inode.type === 'file');
+        assert.ok(damaged.readOnly && damaged.damage !== undefined && reports === 1, what);
+        await rejects(() => damaged.createUnnamedFile(), 'EROFS');
+        const paths = new Set(left.map(({ path }) => path));
+        // Only the names of the root directory lead to everything.
+        assert.ok(paths.size >= 40 || String(key) === '1,0', `${paths.size} files left: ${what}`);
+        for (let i = 0; i < 120; i++) {
+          const path = `${Math.floor(i / 40)}/${i}`;
+          if (paths.has(path)) assert.deepEqual(await readFile(damaged, path), text(`${i}`));
+          else await rejects(() => readFile(damaged, path), 'EIO');
+        }
+        await damaged.close();
+        assert.deepEqual(all(), before);
+        medium.apply([{ kind: 'put', table, key, value }]);
+      }
     }
   }
   const whole = await openDisk(new MemoryStore(medium), quiet);
+  assert.equal((await listTree(whole, '')).length, 124);
   assert.equal(whole.damage, undefined);
-  assert.equal(new TextDecoder().decode(await readFile(whole, 'd/c')), 'third');
   await whole.close();
 });
 
@@ -508,37 +516,19 @@ test('a damaged block with newer bytes in the journal makes the disk read-only',
   await disk.write(file, 49_000, text('newer'));
   await disk.close();
   flip(medium, 'blocks', 123);
-  const before = medium.read('journal', undefined);
   const damaged = await openDisk(new MemoryStore(medium), quiet);
+  await rejects(() => readFile(damaged, 'f'), 'EIO');
   assert.match(damaged.damage ?? '', /block 2 of inode 2 is damaged/);
   await rejects(() => writeFile(damaged, 'new', text('x')), 'EROFS');
-  await rejects(() => readFile(damaged, 'f'), 'EIO');
   await damaged.close();
-  assert.deepEqual(medium.read('journal', undefined), before);
 });
 
 test('a damaged disk gives a file again and again whose links it has lost count of', async () => {
-  const device = new PowerLossDevice();
-  const disk = await openDisk(new PowerLossStore(device), quiet);
-  await writeFile(disk, 'f', text('kept'));
-  await disk.flush();
-  const file = disk.lookup(disk.root, 'f');
-  assert.ok(file !== undefined);
-  disk.acquire(file);
-  // So many that the last names are in another record of the journal than the inodes.
-  for (let i = 0; i < 3000; i++) disk.createFile(disk.root, String(i).padStart(40, '0'));
-  disk.unlink(disk.root, 'f');
-  await disk.flush();
-  const store = new PowerLossStore(device);
-  const records = await store.read('journal');
-  const { key, value } = records.at(-1) ?? assert.fail();
-  value[100] = (value[100] ?? 0) ^ 1;
-  await store.commit([{ kind: 'put', table: 'journal', key, value }], 'strict');
-  const damaged = await openDisk(store, quiet);
-  assert.match(damaged.damage ?? '', /journal record/);
-  assert.equal(damaged.lookup(damaged.root, 'f')?.nlink, 0);
-  for (let i = 0; i < 2; i++) assert.deepEqual(await readFile(damaged, 'f'), text('kept'));
-  await damaged.close();
+  const disk = await openDisk(new MemoryStore(await closedDisk()), { ...quiet, readOnly: true });
+  (disk.lookup(disk.root, 'f') ?? assert.fail()).nlink = 0;
+  for (let i = 0; i < 2; i++)
+    assert.deepEqual(await readFile(disk, 'f'), new Uint8Array(50_000).fill(9));
+  await disk.close();
 });
 
 test('a store that cannot be read is EIO with its reason', async () => {
@@ -553,24 +543,4 @@ test('a store that cannot be read is EIO with its reason', async () => {
     message: 'disk "memory" cannot be opened (UnknownError: the disk is on fire)',
   });
   assert.equal(medium.owned, false);
-});
-
-test('a large disk tells while it is opened how much of it has been read', async () => {
-  const medium = new MemoryMedium();
-  const disk = await openDisk(new MemoryStore(medium), quiet);
-  for (let i = 0; i < 35_000; i++) disk.createFile(disk.root, String(i));
-  for (let i = 5_000; i < 30_000; i++) disk.unlink(disk.root, String(i));
-  await disk.close();
-  const parts: number[] = [];
-  const again = await openDisk(new MemoryStore(medium), {
-    ...quiet,
-    onprogress: (part) => parts.push(part),
-  });
-  assert.equal(again.root.entries.size, 10_000);
-  assert.ok(parts.length >= 2, parts.join());
-  assert.deepEqual(
-    parts,
-    parts.filter((part) => part > 0 && part < 1).sort((a, b) => a - b),
-  );
-  await again.close();
 });

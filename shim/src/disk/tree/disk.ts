@@ -1,6 +1,8 @@
 import type { CommitInfo } from '../commit/committer.ts';
 import { DiskError } from '../error.ts';
+import type { Directories } from './directories.ts';
 import { FileData, type FileDataParts } from './file-data.ts';
+import type { InodeTable } from './inode-table.ts';
 import {
   DirectoryInode,
   FileInode,
@@ -33,13 +35,15 @@ export interface DiskOptions {
   readonly writeBackMs?: number | undefined;
   /** Bytes of journal from which on it is checkpointed in the background; 1 MiB unless told. */
   readonly journalLimit?: number | undefined;
+  /** Blocks in an extent, if the disk is new or migrated; 32 by default. */
+  readonly extentBlocks?: number | undefined;
   /** Refuses every change. Mounting still takes ownership. */
   readonly readOnly?: boolean | undefined;
   /** Who opens it: kept in the mount record, for messages. */
   readonly owner?: string | undefined;
   /** The time in milliseconds since 1970; `Date.now` unless told. */
   readonly now?: (() => number) | undefined;
-  /** Called while a large disk is being read, with how much of it has been, from 0 to 1. */
+  /** Called while a large disk of version 1 is being read, with the progress from 0 to 1. */
   readonly onprogress?: ((part: number) => void) | undefined;
   /** Called after each completed commit, for statistics. */
   readonly oncommit?: ((info: CommitInfo) => void) | undefined;
@@ -49,11 +53,12 @@ export interface DiskOptions {
 export type NewTime = 'keep' | 'now' | { readonly seconds: number; readonly nanoseconds: number };
 
 /**
- * A mounted disk: a tree of inodes in memory, file data in a page cache, everything persistent in a
+ * A mounted disk: a tree of inodes that is loaded on demand, file data in a page cache, everything persistent in a
  * {@link Store}.
  *
  * Operations name inodes, not paths (`resolve` in path.ts walks paths). They fail with
- * {@link DiskError}. Those on the tree are synchronous; those on data return a Promise only when they
+ * {@link DiskError}. Those on the tree are synchronous, and run inside `whenLoaded`: they throw
+ * `NotLoaded` before they change anything. Those on data return a Promise only when they
  * must wait for the store (a page that is not in memory, too much that is dirty) or when committing.
  * An operation is in effect when it returns, and durable after a `sync`.
  *
@@ -62,16 +67,25 @@ export type NewTime = 'keep' | 'now' | { readonly seconds: number; readonly nano
 export class Disk extends FileData {
   /** The root directory. */
   readonly root: DirectoryInode;
+  readonly #inodes: InodeTable;
+  readonly #directories: Directories;
 
   /** @internal Use `openDisk`. */
-  constructor(parts: FileDataParts, root: DirectoryInode) {
+  constructor(parts: FileDataParts, directories: Directories, root: DirectoryInode) {
     super(parts);
+    this.#inodes = parts.inodes;
+    this.#directories = directories;
     this.root = root;
   }
 
   /** Bytes in the store that are not part of the tables yet. */
   get journalBytes(): number {
     return this.committer.journalBytes;
+  }
+
+  /** Whether the journal is over its limit, so that checkpoints run in the background. */
+  get isCheckpointDue(): boolean {
+    return this.committer.isCheckpointDue;
   }
 
   // ---- handles -------------------------------------------------------------------------------
@@ -92,17 +106,17 @@ export class Disk extends FileData {
   /**
    * The child of that name, or undefined. `.` and `..` are not children.
    *
-   * @throws DiskError ENAMETOOLONG, EINVAL (a NUL or a slash in the name).
+   * @throws DiskError ENAMETOOLONG, EINVAL (a NUL or a slash in the name), EIO (damage).
    */
   lookup(directory: DirectoryInode, name: string): Inode | undefined {
-    const inode = directory.entries.get(name);
+    const inode = this.#directories.lookup(directory, name);
     if (inode === undefined) checkName(name);
     return inode;
   }
 
-  /** The children of a directory by name. The map is valid until the directory changes. */
+  /** The children of a directory by name, as they are now. Damaged ones are left out. */
   entries(directory: DirectoryInode): ReadonlyMap<string, Inode> {
-    return directory.entries;
+    return this.#directories.list(directory);
   }
 
   /**
@@ -112,7 +126,7 @@ export class Disk extends FileData {
    */
   createFile(directory: DirectoryInode, name: string, mode = 0o644): FileInode {
     this.#checkCreate(directory, name);
-    const inode = new FileInode(this.committer.nextIno++, mode);
+    const inode = new FileInode(this.#inodes.nextIno++, mode);
     this.#insertNew(directory, name, inode);
     return inode;
   }
@@ -124,7 +138,8 @@ export class Disk extends FileData {
    */
   createUnnamedFile(): FileInode {
     this.checkWritable();
-    const inode = new FileInode(this.committer.nextIno++, 0o644);
+    const inode = new FileInode(this.#inodes.nextIno++, 0o644);
+    this.#inodes.add(inode);
     inode.unnamed = true;
     this.acquire(inode);
     this.touchModified(inode, this.now());
@@ -134,7 +149,7 @@ export class Disk extends FileData {
   /** Makes an empty directory. Fails as {@link createFile}, and with EMLINK. */
   createDirectory(directory: DirectoryInode, name: string, mode = 0o755): DirectoryInode {
     this.#checkCreate(directory, name);
-    const inode = new DirectoryInode(this.committer.nextIno++, mode);
+    const inode = new DirectoryInode(this.#inodes.nextIno++, mode);
     inode.parent = directory;
     inode.nlink = 1;
     directory.nlink++;
@@ -153,7 +168,7 @@ export class Disk extends FileData {
     }
     checkText(target);
     this.#checkCreate(directory, name);
-    const inode = new SymlinkInode(this.committer.nextIno++, 0o777, target);
+    const inode = new SymlinkInode(this.#inodes.nextIno++, 0o777, target);
     this.#insertNew(directory, name, inode);
     return inode;
   }
@@ -204,7 +219,7 @@ export class Disk extends FileData {
     if (inode === undefined) throw noEntry(name);
     if (inode.type !== 'directory') throw notDirectory(name);
     this.checkWritable();
-    if (inode.entries.size !== 0) throw notEmpty(name);
+    if (inode.size !== 0) throw notEmpty(name);
     const now = this.now();
     this.#unbind(directory, name, now);
     this.#removeEmpty(directory, inode, now);
@@ -236,7 +251,7 @@ export class Disk extends FileData {
     if (replaced?.type === 'directory') {
       // A directory that holds the source is not empty, which is what Linux reports first.
       if (
-        replaced.entries.size !== 0 &&
+        replaced.size !== 0 &&
         (inode.type === 'directory' || isWithin(fromDirectory, replaced))
       ) {
         throw notEmpty(toName);
@@ -392,6 +407,7 @@ export class Disk extends FileData {
 
   #insertNew(directory: DirectoryInode, name: string, inode: Inode): void {
     const now = this.now();
+    this.#inodes.add(inode);
     inode.nlink++;
     inode.accessed.setMilliseconds(now);
     inode.modified.setMilliseconds(now);

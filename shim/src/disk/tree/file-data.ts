@@ -1,32 +1,27 @@
 import { ATOMIC_WRITE_LIMIT, type Committer } from '../commit/committer.ts';
 import { DiskError } from '../error.ts';
-import type { Codec } from '../commit/format.ts';
-import { SPARSE, type BlockRead, type FileInode, type Inode } from './inode.ts';
+import type { Damage } from './damage.ts';
+import type { InodeTable, ReaderParts } from './inode-table.ts';
+import { SPARSE, type FileInode, type Inode } from './inode.ts';
 import type { PageCache } from './page-cache.ts';
 import type { Page } from './page.ts';
-import type { Key, Store } from '../store/store.ts';
+import { ReadAhead } from './read-ahead.ts';
+import type { BlockSource } from './stored-blocks.ts';
+import type { Store } from '../store/store.ts';
 
 /** The largest file, in bytes: 16 TiB less one page, as on ext4. */
 export const MAX_FILE_SIZE = 2 ** 44 - 4096;
-
-/** Pages that one read from the store fetches at most. */
-const MAX_READ_AHEAD = 64;
 
 /** Up to this many bytes, a loop copies faster than a view of the page can be made. */
 const SHORT_READ = 32;
 
 /** What {@link FileData} is made of; see `openDisk`. */
-export interface FileDataParts {
-  readonly store: Store;
-  readonly codec: Codec;
+export interface FileDataParts extends ReaderParts {
   readonly committer: Committer;
-  readonly cache: PageCache;
+  readonly inodes: InodeTable;
+  readonly blocks: BlockSource;
   readonly readOnly: boolean;
-  /** What mounting has found damaged; a disk with damages is read-only. */
-  readonly damages: readonly string[];
   readonly now: () => number;
-  /** Where the data is, if not in the store. */
-  readonly source?: (file: FileInode, offset: number, length: number) => Promise<Uint8Array>;
 }
 
 /**
@@ -34,34 +29,48 @@ export interface FileDataParts {
  * changed in place. `Disk` extends it by the tree; a base class costs a read or write nothing.
  */
 export abstract class FileData {
-  /** Every change fails with EROFS. */
-  readonly readOnly: boolean;
-  /**
-   * What is wrong with the disk and what to do, if mounting has found it damaged: it is read-only
-   * then, and what is damaged is missing from it.
-   */
-  readonly damage: string | undefined;
   /** Bytes per block, also the preferred size of transfers. */
   readonly blockSize: number;
 
   protected readonly store: Store;
-  readonly #codec: Codec;
   protected readonly committer: Committer;
-  readonly #cache: PageCache;
-  readonly #source: FileDataParts['source'];
   protected readonly now: () => number;
   protected closed: Promise<void> | undefined;
+  readonly #extentBlocks: number;
+  readonly #cache: PageCache;
+  readonly #blocks: BlockSource;
+  readonly #readAhead: ReadAhead;
+  readonly #readOnly: boolean;
+  readonly #damage: Damage;
 
   constructor(parts: FileDataParts) {
-    this.readOnly = parts.readOnly || parts.damages.length !== 0;
-    this.damage = describeDamage(parts.store.name, parts.damages);
     this.blockSize = parts.codec.blockSize;
     this.store = parts.store;
-    this.#codec = parts.codec;
     this.committer = parts.committer;
-    this.#cache = parts.cache;
     this.now = parts.now;
-    this.#source = parts.source;
+    this.#extentBlocks = parts.codec.extentBlocks;
+    this.#cache = parts.cache;
+    this.#blocks = parts.blocks;
+    this.#readAhead = new ReadAhead(parts, parts.inodes, parts.blocks);
+    this.#readOnly = parts.readOnly;
+    this.#damage = parts.damage;
+  }
+
+  /** Every change fails with EROFS. This turns true when {@link damage} is found. */
+  get readOnly(): boolean {
+    return this.#readOnly || this.#damage.exists;
+  }
+
+  /** What is wrong with the disk and what to do, once a damaged part of its tree has been read. */
+  get damage(): string | undefined {
+    return this.#damage.description;
+  }
+
+  /** Calls back with {@link damage} when there is some, immediately or later. */
+  watchDamage(callback: (damage: string) => void): void {
+    const { description } = this.#damage;
+    if (description === undefined) this.#damage.onfound = callback;
+    else callback(description);
   }
 
   /** The disk's name. */
@@ -77,7 +86,7 @@ export abstract class FileData {
     const first = Math.floor(offset / blockSize);
     const last = Math.floor((offset + length - 1) / blockSize);
     for (let index = first; index <= last; index++) {
-      if (file.lastPage?.index !== index && index < file.storedBlocks && !file.pages.has(index)) {
+      if (file.lastPage?.index !== index && file.isStored(index) && !file.pages.has(index)) {
         return false;
       }
     }
@@ -91,22 +100,12 @@ export abstract class FileData {
   read(file: FileInode, offset: number, into: Uint8Array): void {
     const { blockSize } = this;
     const { length } = into;
-    let index = Math.floor(offset / blockSize);
-    let from = offset - index * blockSize;
-    if (from + length <= blockSize) {
-      const page = this.#find(file, index);
-      if (page === undefined) into.fill(0);
-      else if (length > SHORT_READ) into.set(page.bytes.subarray(from, from + length));
-      else for (let i = 0; i < length; i++) into[i] = page.bytes[from + i] ?? 0;
-    } else {
-      for (let done = 0; done < length; index++, from = 0) {
-        const count = Math.min(blockSize - from, length - done);
-        const page = this.#find(file, index);
-        if (page === undefined) into.fill(0, done, done + count);
-        else into.set(page.bytes.subarray(from, from + count), done);
-        done += count;
-      }
-    }
+    const index = Math.floor(offset / blockSize);
+    const from = offset - index * blockSize;
+    const bytes = this.#find(file, index)?.bytes;
+    if (bytes === undefined || from + length > bytes.length) this.#copy(file, offset, into);
+    else if (length > SHORT_READ) into.set(bytes.subarray(from, from + length));
+    else for (let i = 0; i < length; i++) into[i] = bytes[from + i] ?? 0;
     this.#touchAccessed(file);
   }
 
@@ -125,7 +124,7 @@ export abstract class FileData {
       const count = Math.min(blockSize - within, length - done);
       if (!this.isCached(file, offset + done, count)) {
         const wanted = Math.floor((offset + length - 1) / blockSize) - index + 1;
-        await this.#loadPages(file, index, wanted);
+        await this.#readAhead.load(file, index, wanted);
         continue;
       }
       this.read(file, offset + done, bytes.subarray(done, done + count));
@@ -143,7 +142,7 @@ export abstract class FileData {
     const end = Math.ceil((offset + length) / blockSize);
     for (let index = Math.floor(offset / blockSize); index < end; index++) {
       if (this.isCached(file, index * blockSize, 1)) continue;
-      await this.#loadPages(file, index, end - index);
+      await this.#readAhead.load(file, index, end - index);
     }
   }
 
@@ -190,16 +189,29 @@ export abstract class FileData {
     if (size > MAX_FILE_SIZE) throw tooLarge();
     const tail = Math.floor(size / this.blockSize);
     const within = size - tail * this.blockSize;
-    if (size < file.size && within !== 0 && !this.isCached(file, size, 1)) {
-      return this.#loadPages(file, tail, 1).then(() => this.truncate(file, size));
-    }
-    if (size < file.size) {
+    const start = this.#splitExtent(file, size);
+    if (start !== undefined) {
+      // The extent goes as a whole, and what remains of it is written again.
+      if (!this.isCached(file, start, size - start)) return this.#truncateSlowly(file, start, size);
+      const kept = new Uint8Array(size - start);
+      this.#copy(file, start, kept);
+      this.committer.fileTruncated(file, start / this.blockSize);
+      file.size = start;
+      for (let at = 0; at < kept.length; at += this.blockSize) {
+        const block = kept.subarray(at, at + this.blockSize);
+        // Holes stay holes.
+        if (!file.isSparse || block.some(Boolean)) this.#overwrite(file, start + at, block);
+      }
+    } else if (size < file.size) {
+      if (within !== 0 && !this.isCached(file, size, 1)) {
+        return this.#truncateSlowly(file, size, size);
+      }
       this.committer.fileTruncated(file, Math.ceil(size / this.blockSize));
       const page = within === 0 ? undefined : this.#find(file, tail);
-      if (page !== undefined) {
-        const end = Math.min(this.blockSize, file.size - tail * this.blockSize);
+      const end = Math.min(page?.bytes.length ?? 0, file.size - tail * this.blockSize);
+      if (page !== undefined && within < end) {
+        this.#change(page, within, end);
         page.bytes.fill(0, within, end);
-        this.committer.pageChanged(page, within, end);
       }
     }
     this.#noteHole(file, Math.ceil(size / this.blockSize));
@@ -266,33 +278,56 @@ export abstract class FileData {
   }
 
   async #findAllocation(file: FileInode): Promise<number> {
-    const { ino, truncations, storedBlocks } = file;
+    const { truncations } = file;
     // What is written from now on is added by the committer.
     const allocation = (file.allocation ??= { blocks: new Set(), isComplete: false });
     for (const { index, dirtyTo, journaled, pins } of file.pages.values()) {
       if (dirtyTo !== 0 || journaled || pins !== 0) allocation.blocks.add(index);
     }
-    let keys: readonly Key[] = [];
-    try {
-      if (storedBlocks !== 0) {
-        keys = await this.store.keys('blocks', { from: [ino, 0], to: [ino, storedBlocks - 1] });
-      }
-    } catch (error) {
-      throw this.#cannotRead(error);
-    }
+    for (const index of file.unread?.keys() ?? []) allocation.blocks.add(index);
+    if (file.packed) allocation.blocks.add(0);
+    const stored = await this.#blocks.indexes(file);
     if (file.truncations === truncations) {
-      // Keys of the blocks table are pairs of numbers.
-      for (const key of keys) if (typeof key === 'object') allocation.blocks.add(Number(key[1]));
+      for (const index of stored) allocation.blocks.add(index);
       allocation.isComplete = true;
     }
     return this.allocatedSize(file);
   }
 
-  #cannotRead(cause: unknown): DiskError {
-    return new DiskError('EIO', `disk "${this.name}" could not be read`, { cause });
+  // ---- inside --------------------------------------------------------------------------------
+
+  #copy(file: FileInode, offset: number, into: Uint8Array): void {
+    const { blockSize } = this;
+    const { length } = into;
+    let index = Math.floor(offset / blockSize);
+    for (let done = 0, from = offset - index * blockSize; done < length; index++, from = 0) {
+      const count = Math.min(blockSize - from, length - done);
+      const page = this.#find(file, index);
+      if (page === undefined) into.fill(0, done, done + count);
+      else page.copy(from, into.subarray(done, done + count));
+      done += count;
+    }
   }
 
-  // ---- inside --------------------------------------------------------------------------------
+  /** Where the extent begins that a truncation to that size would split; undefined if none. */
+  #splitExtent(file: FileInode, size: number): number | undefined {
+    const blocks = Math.ceil(size / this.blockSize);
+    const kept = blocks % this.#extentBlocks;
+    return blocks < file.extentEnd && kept !== 0 ? (blocks - kept) * this.blockSize : undefined;
+  }
+
+  /** Truncates once the pages from `start` to the new end are in memory. */
+  async #truncateSlowly(file: FileInode, start: number, size: number): Promise<void> {
+    const pinned: Page[] = [];
+    try {
+      for (let index = Math.floor(start / this.blockSize); index * this.blockSize < size; index++) {
+        await this.#pin(file, index, pinned);
+      }
+      await this.truncate(file, size);
+    } finally {
+      for (const page of pinned) page.pins--;
+    }
+  }
 
   /** The page, if it is in memory. */
   #find(file: FileInode, index: number): Page | undefined {
@@ -314,8 +349,8 @@ export abstract class FileData {
     const to = from + bytes.length;
     if (from < 0 || to > this.blockSize) return false;
     page.referenced = true;
+    this.#change(page, from, to);
     page.bytes.set(bytes, from);
-    this.committer.pageChanged(page, from, to);
     if (offset + bytes.length > file.size) file.size = offset + bytes.length;
     this.touchModified(file, this.now());
     return true;
@@ -328,11 +363,11 @@ export abstract class FileData {
     const first = Math.floor(offset / blockSize);
     const last = Math.floor((end - 1) / blockSize);
     return (
-      (first >= file.storedBlocks ||
+      (!file.isStored(first) ||
         this.#find(file, first) !== undefined ||
         this.#covers(file, first, offset, end)) &&
       (last === first ||
-        last >= file.storedBlocks ||
+        !file.isStored(last) ||
         this.#find(file, last) !== undefined ||
         this.#covers(file, last, offset, end))
     );
@@ -350,18 +385,15 @@ export abstract class FileData {
     let index = Math.floor(offset / blockSize);
     let from = offset - index * blockSize;
     if (from + length <= blockSize) {
-      const page = this.#find(file, index) ?? this.#add(file, index);
-      page.bytes.set(bytes, from);
-      this.committer.pageChanged(page, from, from + length);
+      this.#writable(file, index, from, from + length).bytes.set(bytes, from);
     } else {
       // Pages that are added on the way must not drive out the last one, which may keep its end.
       const last = this.#find(file, Math.floor((offset + length - 1) / blockSize));
       if (last !== undefined) last.pins++;
       for (let done = 0; done < length; index++, from = 0) {
         const count = Math.min(blockSize - from, length - done);
-        const page = this.#find(file, index) ?? this.#add(file, index);
+        const page = this.#writable(file, index, from, from + count);
         page.bytes.set(bytes.subarray(done, done + count), from);
-        this.committer.pageChanged(page, from, from + count);
         done += count;
       }
       if (last !== undefined) last.pins--;
@@ -408,93 +440,46 @@ export abstract class FileData {
   async #pinEnds(file: FileInode, offset: number, end: number, pinned: Page[]): Promise<void> {
     for (const at of [offset, end - 1]) {
       const index = Math.floor(at / this.blockSize);
-      if (this.#covers(file, index, offset, end)) continue;
-      let page = this.#find(file, index);
-      while (page === undefined && index < file.storedBlocks) {
-        await this.#loadPages(file, index, 1);
-        page = this.#find(file, index);
-      }
-      if (page === undefined) continue;
-      page.pins++;
-      pinned.push(page);
+      if (!this.#covers(file, index, offset, end)) await this.#pin(file, index, pinned);
     }
   }
 
-  #add(file: FileInode, index: number): Page {
-    const page = this.#codec.emptyPage(file, index);
-    this.#cache.insert(page);
-    file.lastPage = page;
+  /** Has a page in memory, unless it is a hole, and adds it to `pinned`. */
+  async #pin(file: FileInode, index: number, pinned: Page[]): Promise<void> {
+    let page = this.#find(file, index);
+    while (page === undefined && file.isStored(index)) {
+      await this.#readAhead.load(file, index, 1);
+      page = this.#find(file, index);
+    }
+    if (page === undefined) return;
+    page.pins++;
+    pinned.push(page);
+  }
+
+  /** The page whose bytes `[from, to)` are about to be written. One that is not in memory is new. */
+  #writable(file: FileInode, index: number, from: number, to: number): Page {
+    let page = this.#find(file, index);
+    if (page === undefined) {
+      // Most files end within their first block.
+      page = this.#cache.add(file, index, new Uint8Array(index === 0 ? to : this.blockSize));
+      file.lastPage = page;
+      this.committer.pageChanged(page, from, to);
+    } else {
+      this.#change(page, from, to);
+    }
     return page;
   }
 
-  /**
-   * Reads `wanted` pages from `first` on. Of a file that is read in sequence, the next and ever larger
-   * piece is on its way while the program works on this one. Whoever calls looks whether the pages are
-   * there then: what went wrong with a piece read ahead shows when its pages are read by themselves.
-   */
-  async #loadPages(file: FileInode, first: number, wanted: number): Promise<void> {
-    if (first >= file.storedBlocks || file.pages.has(first)) return;
-    const count = Math.min(wanted, MAX_READ_AHEAD);
-    const last = file.lastRead;
-    if (last === undefined || first < last.first || first > last.end) {
-      await this.#startReading(file, first, count).done;
-      return;
+  /** Prepares a page in memory for a change of its bytes `[from, to)`. */
+  #change(page: Page, from: number, to: number): void {
+    const { length } = page.bytes;
+    if (to > length) {
+      this.#cache.grow(page, Math.min(this.blockSize, Math.max(to, 2 * length)));
+      if (page.dirtyTo !== 0) this.committer.dirtyBytes += page.bytes.length - length;
     }
-    const ahead = Math.min(MAX_READ_AHEAD, 2 * Math.max(count, last.end - last.first));
-    const isOnItsWay = first < last.end;
-    const read = isOnItsWay ? last : this.#startReading(file, first, count);
-    const next = this.#startReading(file, read.end, ahead);
-    next.done.catch(() => undefined);
-    await (isOnItsWay ? read.done.catch(() => undefined) : read.done);
+    if (page.dirtyTo === 0) this.committer.keepImage(page);
+    this.committer.pageChanged(page, from, to);
   }
-
-  #startReading(file: FileInode, first: number, count: number): BlockRead {
-    const end = Math.max(first, Math.min(first + count, file.storedBlocks));
-    const done = first === end ? Promise.resolve() : this.#readPages(file, first, end);
-    file.lastRead = { first, end, done };
-    return file.lastRead;
-  }
-
-  async #readPages(file: FileInode, first: number, end: number): Promise<void> {
-    if (this.#source !== undefined) {
-      const { blockSize } = this;
-      const offset = first * blockSize;
-      const bytes = await this.#source(file, offset, Math.min(end * blockSize, file.size) - offset);
-      for (let index = end - 1; index >= first; index--) {
-        if (file.pages.has(index)) continue;
-        const at = (index - first) * blockSize;
-        this.#add(file, index).bytes.set(bytes.subarray(at, at + blockSize));
-      }
-      return;
-    }
-    const { ino, truncations } = file;
-    let records;
-    try {
-      records = await this.store.read('blocks', { from: [ino, first], to: [ino, end - 1] });
-    } catch (error) {
-      throw this.#cannotRead(error);
-    }
-    const pages = new Map<number, Page>();
-    for (const { key, value } of records) {
-      // Keys of the blocks table are pairs of numbers; anything else matches no page.
-      const index = typeof key === 'object' ? Number(key[1]) : NaN;
-      pages.set(index, this.#codec.decodeBlock(value, file, index));
-    }
-    if (file.truncations !== truncations || file.freed) return;
-    // What is in memory is newer. The page asked for comes last, so that even a cache smaller than
-    // this read keeps it.
-    for (let index = end - 1; index >= first; index--) {
-      if (file.pages.has(index)) continue;
-      this.#cache.insert(pages.get(index) ?? this.#codec.emptyPage(file, index));
-    }
-  }
-}
-
-function describeDamage(name: string, damages: readonly string[]): string | undefined {
-  const [first] = damages;
-  if (first === undefined) return undefined;
-  const others = damages.length === 1 ? '' : ` and ${damages.length - 1} more`;
-  return `disk "${name}" is damaged (${first}${others}) and read-only; save the remaining files with "backtab disk export ${name}" and import them into a new disk`;
 }
 
 function tooLarge(): DiskError {

@@ -88,13 +88,13 @@ const PIECE_SIZE = 1 << 20;
 /**
  * The data of a file, piece by piece, so that it need not fit into memory.
  *
- * @param ondamaged - called for each damaged block, which is zeros then. Without this, reading fails
+ * @param ondamaged - called with the offset of each damaged block, which is zeros then. Without this, reading fails
  *   there.
  */
 export async function* readPieces(
   disk: Disk,
   file: FileInode,
-  ondamaged?: () => void,
+  ondamaged?: (offset: number) => void,
 ): AsyncGenerator<Uint8Array> {
   disk.acquire(file);
   try {
@@ -116,7 +116,7 @@ async function loadReadable(
   file: FileInode,
   offset: number,
   length: number,
-  ondamaged: () => void,
+  ondamaged: (offset: number) => void,
 ): Promise<Uint8Array> {
   const bytes = new Uint8Array(length);
   for (let at = 0; at < length; at += disk.blockSize) {
@@ -126,7 +126,7 @@ async function loadReadable(
     } catch (error) {
       // With a cause, it is not this block that fails, but the store.
       if (!(error instanceof DiskError) || error.cause !== undefined) throw error;
-      ondamaged();
+      ondamaged(offset + at);
     }
   }
   return bytes;

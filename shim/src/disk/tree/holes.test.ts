@@ -16,7 +16,11 @@ for (const seed of seeds(10)) {
     const random = new Random(seed);
     const medium = new MemoryMedium();
     const open = (): Promise<Disk> =>
-      openDisk(new MemoryStore(medium), { writeBackMs: Infinity, cacheSize: 1 << 17 });
+      openDisk(new MemoryStore(medium), {
+        writeBackMs: Infinity,
+        cacheSize: 1 << 17,
+        extentBlocks: 2,
+      });
     let disk = await open();
     const { blockSize } = disk;
     const written = new Set<number>();
@@ -26,8 +30,9 @@ for (const seed of seeds(10)) {
       const index = random.below(40);
       const kind = random.below(10);
       if (kind < 5) {
-        await disk.write(file, index * blockSize, random.bytes(blockSize));
-        written.add(index);
+        const count = 1 + random.below(3);
+        await disk.write(file, index * blockSize, new Uint8Array(count * blockSize).fill(1));
+        for (let i = 0; i < count; i++) written.add(index + i);
       } else if (kind === 5) {
         await disk.truncate(file, index * blockSize);
         for (const other of written) if (other >= index) written.delete(other);

@@ -9,6 +9,12 @@ const TYPE_BITS = 0o170000;
 /** In the mode of a file that may have holes: that it is a regular file, which others leave out. */
 export const SPARSE = 0o100000;
 
+/** The root directory's inode number. */
+export const ROOT_INO = 1;
+
+/** Inode numbers in an {@link InodeGroup}. */
+export const GROUP_SIZE = 32;
+
 /** A point in time: whole seconds since 1970-01-01 UTC and the nanoseconds into that second. */
 export class Timestamp {
   seconds = 0;
@@ -57,6 +63,8 @@ abstract class InodeBase {
   stored = false;
   /** Neither links nor handles are left. */
   freed = false;
+  /** Undefined in a tree that is kept outside a store. */
+  group: InodeGroup | undefined;
 
   constructor(ino: number, mode: number) {
     this.ino = ino;
@@ -93,6 +101,14 @@ export class FileInode extends InodeBase {
   lastPage: Page | undefined;
   /** No block of the store counts at or beyond this index, so a page missing there is a hole. */
   storedBlocks = 0;
+  /** Block 0 is stored in the inode's group, not with the other blocks. */
+  packed = false;
+  /** No extent has a block at or beyond this index. */
+  extentEnd = 0;
+  /** Pages that the journal has patches for and that have not been read since mounting. */
+  unread: Map<number, Page> | undefined;
+  /** Counts the blocks that commits have stored, which tells whether two reads saw the same state. */
+  commits = 0;
   /** Fewest blocks the file had since the last cut, when a truncation has to be journaled. */
   truncatedTo = Infinity;
   /** The store's blocks from this index on are to be deleted by the next commit. */
@@ -108,24 +124,54 @@ export class FileInode extends InodeBase {
   get isSparse(): boolean {
     return (this.mode & TYPE_BITS) === SPARSE;
   }
+
+  /** Whether a page that is not in memory has to be read. Otherwise it is a hole. */
+  isStored(index: number): boolean {
+    return index < this.storedBlocks || (index === 0 && this.packed);
+  }
 }
 
 /** A directory. */
 export class DirectoryInode extends InodeBase {
   readonly type = 'directory';
-  /** The children by name, in order of creation. */
-  readonly entries = new Map<string, Inode>();
-  /** The directory that holds this one; the root's is itself. */
+  /**
+   * The children by name, in order of creation. A child that has not been looked up yet is its inode
+   * number. Empty until {@link isLoaded}.
+   */
+  readonly entries = new Map<string, Inode | number>();
+  isLoaded = true;
+  loading: Promise<void> | undefined;
+  /** Some of its names are lost. */
+  isDamaged = false;
+  /** The directory that holds this one; itself for the root, and until it has been looked up. */
   parent: DirectoryInode = this;
   /** Names whose binding changed since the last cut. */
   readonly dirtyNames = new Set<string>();
+  /** Bindings that are in the journal only: inode numbers by name. */
+  journaledNames = new Map<string, number>();
+  journaled = false;
+  /** The number of names as the stored inode has it. */
+  storedSize = 0;
+  /** Whether the store may have records of its names, how many are deltas, and the names in all. */
+  hasRecords = false;
+  storedDeltas = 0;
+  storedNames = 0;
+
+  /** The number of names. It is known without loading them. */
+  get size(): number {
+    return this.isLoaded && !this.isDamaged ? this.entries.size : this.storedSize;
+  }
+
+  get isRoot(): boolean {
+    return this.ino === ROOT_INO;
+  }
 }
 
 /** A symbolic link. */
 export class SymlinkInode extends InodeBase {
   readonly type = 'symlink';
-  /** The path the link holds. */
-  readonly target: string;
+  /** The path the link holds. Only decoding sets it later. */
+  target: string;
 
   constructor(ino: number, mode: number, target: string) {
     super(ino, mode);
@@ -135,3 +181,41 @@ export class SymlinkInode extends InodeBase {
 
 /** A file, directory or symbolic link. */
 export type Inode = FileInode | DirectoryInode | SymlinkInode;
+
+/** Inodes with consecutive numbers. They are stored as one record, with the data of small files. */
+export class InodeGroup {
+  /** Its first inode number, divided by {@link GROUP_SIZE}. */
+  readonly index: number;
+  /** The inodes. Null is one that was removed, and undefined one that only the record may have. */
+  readonly slots: (Inode | null | undefined)[] = new Array<undefined>(GROUP_SIZE).fill(undefined);
+  /** The inodes of its record are in {@link slots}. */
+  isLoaded: boolean;
+  loading: Promise<void> | undefined;
+  /** Its record failed the check when it was read last. */
+  isDamaged = false;
+  /** Whether the store may have its record, and the mark that it has inodes without links. */
+  isStored = false;
+  listsOrphans = false;
+  /** A small file's data was removed since the record was written. */
+  hasDeadData = false;
+  /** Some of its changes are in the journal only. */
+  journaled = false;
+
+  constructor(index: number, isLoaded: boolean) {
+    this.index = index;
+    this.isLoaded = isLoaded;
+  }
+
+  /** Whether everything that its record is written from is in memory. */
+  get isComplete(): boolean {
+    return (
+      this.isLoaded &&
+      this.slots.every((inode) => inode?.type !== 'file' || !inode.packed || inode.pages.has(0))
+    );
+  }
+
+  /** Whether it has no inodes in memory. */
+  get isEmpty(): boolean {
+    return !this.slots.some(Boolean);
+  }
+}

@@ -14,9 +14,10 @@ for (const seed of seeds(30)) {
     // A cache of a few pages on some seeds, so that eviction and reading back are part of it.
     const cacheSize = random.pick([1 << 14, 1 << 18, 1 << 26]);
     const journalLimit = random.pick([0, 20_000, 1 << 20]);
+    const extentBlocks = random.pick([2, 4, 32]);
     const store = new FaultyStore(new MemoryStore(medium), seed);
     const open = (): Promise<Disk> =>
-      openDisk(store, { cacheSize, journalLimit, writeBackMs: Infinity });
+      openDisk(store, { cacheSize, journalLimit, extentBlocks, writeBackMs: Infinity });
     let disk = await open();
     let flushing = Promise.resolve();
     const workload = new Workload(disk, random);
@@ -27,13 +28,14 @@ for (const seed of seeds(30)) {
         // The next operations find the commit under way. Now and then it fails for want of space.
         if (random.below(5) === 0) store.inject(random.below(2) === 0 ? {} : { capacity: 0 });
         if (random.below(10) === 0) flushing = disk.flush().catch(() => undefined);
-        if (random.below(150) === 0) {
+        if (random.below(80) === 0) {
           store.inject({});
           await flushing;
           await disk.close();
           disk = await open();
           workload.remounted(disk);
-          assert.equal(await describeDisk(disk), workload.describe());
+          // Otherwise the next operations find nothing loaded.
+          if (random.below(3) === 0) assert.equal(await describeDisk(disk), workload.describe());
         }
         if (random.below(50) === 0) await new Promise((resolve) => setTimeout(resolve, 1));
       }

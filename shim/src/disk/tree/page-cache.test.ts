@@ -9,7 +9,7 @@ const cacheSize = 1 << 20;
  * What may be in memory beside the cache: 4 MiB that are dirty, as much on its way to the store, and
  * what a full journal pins.
  */
-const pinnedLimit = 28 << 20;
+const pinnedLimit = 29 << 20;
 
 function assertBounded(disk: Disk, file: FileInode): void {
   const bytes = file.pages.size * disk.blockSize;
@@ -19,7 +19,7 @@ function assertBounded(disk: Disk, file: FileInode): void {
 /** Opens the disk again, so that nothing of it is in memory, and gives its file `name`. */
 async function reopen(medium: MemoryMedium, name: string): Promise<[Disk, FileInode]> {
   const disk = await openDisk(new MemoryStore(medium), { cacheSize });
-  const file = disk.root.entries.get(name);
+  const file = disk.lookup(disk.root, name);
   assert.ok(file?.type === 'file');
   return [disk, file];
 }

@@ -1,18 +1,31 @@
 import type { FileInode } from './inode.ts';
 
-/** Bytes of the checksum behind a block's data. */
-export const BLOCK_TRAILER = 4;
+/** The data of a block that is all zeros. */
+export const noBytes = new Uint8Array(0);
 
-/** One block of a file in memory, always whole. */
+/** Bytes that the journal has written into a block. */
+export interface Patch {
+  /** From the start of the block. */
+  readonly offset: number;
+  readonly data: Uint8Array;
+}
+
+/** One block of a file in memory. */
 export class Page {
   readonly inode: FileInode;
   /** The block's index in its file. */
   readonly index: number;
-  /** The block's data, followed by {@link BLOCK_TRAILER} bytes of room for its checksum. */
-  bytes: Uint8Array;
+  /** The start of the block. The rest is zeros, so that a small file takes little memory. */
+  bytes: Uint8Array = noBytes;
+  /** {@link bytes} is a view of the buffer of a whole extent. */
+  isShared = false;
   /** The bytes changed since the last cut are within `[dirtyFrom, dirtyTo)`; none if `dirtyTo` is 0. */
   dirtyFrom = 0;
   dirtyTo = 0;
+  /** Of some dirty pages, the block as of the last cut: only the difference is journaled. */
+  image: Uint8Array | undefined;
+  /** Until the block has been read after mounting: what the journal adds to it. */
+  patches: readonly Patch[] | undefined;
   /** Commits and writes under way that need this page to stay in memory. */
   pins = 0;
   /** Some of its newest bytes are in the journal only, so that it must stay in memory. */
@@ -22,10 +35,24 @@ export class Page {
   /** Used since the eviction hand came by. */
   referenced = true;
 
-  /** @param bytes - a block and its trailer, the page's own from now on */
-  constructor(inode: FileInode, index: number, bytes: Uint8Array) {
+  constructor(inode: FileInode, index: number) {
     this.inode = inode;
     this.index = index;
-    this.bytes = bytes;
   }
+
+  /** Copies the block's bytes from `from` on into all of `into`. */
+  copy(from: number, into: Uint8Array): void {
+    const part = this.bytes.subarray(from, from + into.length);
+    into.set(part);
+    if (part.length < into.length) into.fill(0, part.length);
+  }
+}
+
+/** A block after the patches, in a buffer of its own. */
+export function applyPatches(base: Uint8Array, patches: readonly Patch[]): Uint8Array {
+  const length = patches.reduce((end, { offset, data }) => Math.max(end, offset + data.length), 0);
+  const bytes = new Uint8Array(Math.max(length, base.length));
+  bytes.set(base);
+  for (const { offset, data } of patches) bytes.set(data, offset);
+  return bytes;
 }

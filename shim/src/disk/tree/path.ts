@@ -33,7 +33,7 @@ export type LastLink = 'follow' | 'followBeforeSlash' | 'keep';
  *   symbolic link brings, then is EISDIR whatever the name is bound to, as on Linux.
  * @param isRoot - absolute targets of symbolic links start at `base`; otherwise they are EPERM.
  * @throws DiskError ENOENT (an empty path, a missing directory on the way), ENOTDIR, ELOOP,
- * ENAMETOOLONG, EINVAL (a NUL), EPERM (absolute, or out of `base`), EISDIR.
+ * ENAMETOOLONG, EINVAL (a NUL), EPERM (absolute, or out of `base`), EISDIR, EIO; NotLoaded.
  */
 export function resolve(
   disk: Disk,
@@ -45,7 +45,7 @@ export function resolve(
 ): Resolved {
   // The usual case: the SDK's programs pass one name at a time.
   const child = base.entries.get(path);
-  if (child !== undefined && (child.type !== 'symlink' || lastLink !== 'follow')) {
+  if (typeof child === 'object' && (child.type !== 'symlink' || lastLink !== 'follow')) {
     return { directory: base, name: path, inode: child, dots: undefined, trailingSlash: false };
   }
   if (path === '') throw new DiskError('ENOENT', 'the path is empty');

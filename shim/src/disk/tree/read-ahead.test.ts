@@ -28,7 +28,8 @@ class SlowStore extends MemoryStore {
 
 /** A disk with nothing in memory and a file of 40 blocks that hold their own index. */
 async function diskWithFile(medium: MemoryMedium): Promise<[Disk, FileInode, SlowStore]> {
-  const disk = await openDisk(new MemoryStore(medium));
+  // Its blocks are too few for an extent.
+  const disk = await openDisk(new MemoryStore(medium), { extentBlocks: 128 });
   const file = disk.createFile(disk.root, 'file');
   for (let index = 0; index < 40; index++) {
     await disk.append(file, new Uint8Array(disk.blockSize).fill(index + 1));
@@ -36,7 +37,7 @@ async function diskWithFile(medium: MemoryMedium): Promise<[Disk, FileInode, Slo
   await disk.close();
   const store = new SlowStore(medium);
   const again = await openDisk(store, { writeBackMs: Infinity });
-  const found = again.root.entries.get('file');
+  const found = again.lookup(again.root, 'file');
   assert.ok(found?.type === 'file');
   return [again, found, store];
 }

@@ -55,10 +55,6 @@ export class IndexedDbSnapshot implements Snapshot {
     return readKeys(this.#source(table), range);
   }
 
-  count(table: Table): Promise<number> {
-    return request(this.#source(table).count());
-  }
-
   commit(): Promise<void> {
     return Promise.reject(new CommitError('failed', 'a snapshot is read-only'));
   }

@@ -19,6 +19,13 @@ import {
 /** The version of the database's layout (its object stores); the records have their own. */
 const DATABASE_VERSION = 1;
 
+/**
+ * Chromium stores a value from about this size on as a file of its own, and flushes that file only if
+ * the transaction that writes it is strict. A later strict transaction would make the reference to the
+ * file durable, but not its contents.
+ */
+const FILE_THRESHOLD = 63 << 10;
+
 /** What {@link IndexedDbStore} needs besides a name. */
 export interface IndexedDbStoreOptions extends OwnershipOptions {
   /** The disk's full name. */
@@ -93,7 +100,12 @@ export class IndexedDbStore implements NamedStore {
     this.#commits.add(reject);
     try {
       const names = [...new Set(operations.map(({ table }) => table))];
-      const transaction = this.#connection().transaction(names, 'readwrite', { durability });
+      const hasFiles = operations.some(
+        (each) => each.kind !== 'delete' && each.value.length >= FILE_THRESHOLD,
+      );
+      const transaction = this.#connection().transaction(names, 'readwrite', {
+        durability: hasFiles ? 'strict' : durability,
+      });
       transaction.oncomplete = () => resolve(undefined);
       transaction.onabort = () => reject(transaction.error ?? new Error('aborted'));
       // A failed request says more than the abort that follows from it.

@@ -53,10 +53,6 @@ export class LoggedSnapshot implements Snapshot {
     return this.#backlog.overKeys(await this.#snapshot.keys(table, range), table, range);
   }
 
-  count(table: Table): Promise<number> {
-    return this.#snapshot.count(table);
-  }
-
   commit(): Promise<void> {
     return this.#snapshot.commit([], 'relaxed');
   }

@@ -229,7 +229,7 @@ test('who looks at a disk sees what its log has', async () => {
     medium.owned = false;
     const take = (): Snapshot =>
       Object.assign(new MemoryStore(medium, 'test'), { count: () => Promise.resolve(0) });
-    const view = await viewDisk(new LoggedSnapshot(take, place), 'data');
+    const view = await viewDisk(new LoggedSnapshot(take, place));
     assert.deepEqual(await readFile(view, '/a'), text.encode(word));
     await view.close();
   }
@@ -375,7 +375,7 @@ for (const isFull of [false, true]) {
     const { store, place } = keptDisk();
     const take = (): Snapshot =>
       Object.assign(new MemoryStore(store.medium, 'kept'), { count: () => Promise.resolve(0) });
-    const view = await viewDisk(new LoggedSnapshot(take, place), 'data');
+    const view = await viewDisk(new LoggedSnapshot(take, place));
     await assertKept(view);
     await view.close();
 

@@ -127,10 +127,6 @@ export class DiskDatabase {
     return this.#select('a, b', table, range).map(keyOf);
   }
 
-  count(table: Table): number {
-    return Number(this.#prepare(`SELECT count(*) AS count FROM ${table}`).get()?.['count']);
-  }
-
   /** Fails with the code `constraint` if the key is taken. */
   add(table: Table, key: Key, value: Uint8Array): void {
     this.#prepare(`INSERT INTO ${table} VALUES (?, ?, coalesce(?, x''))`).run(

@@ -185,10 +185,6 @@ export class SqliteSnapshot extends SqliteTables implements Snapshot {
     });
   }
 
-  count(table: Table): Promise<number> {
-    return attempt(() => this.database.count(table));
-  }
-
   commit(): Promise<void> {
     return Promise.reject(new CommitError('failed', 'a snapshot is read-only'));
   }

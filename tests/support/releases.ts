@@ -1,0 +1,31 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+
+const root = join(import.meta.dirname, '../..');
+
+/** The commits of the earlier releases, oldest first. */
+export const releases = ['0a35409', '694defe'] as const;
+
+/**
+ * The directory with an earlier release's `shim/src`, taken from the repository's history. Undefined
+ * in a checkout without that history.
+ */
+export function releasedShim(commit: (typeof releases)[number]): string | undefined {
+  const parent = join(root, 'build/releases');
+  const directory = join(parent, commit);
+  if (!existsSync(directory)) {
+    const archive = spawnSync('git', ['archive', commit, 'shim/src'], {
+      cwd: root,
+      maxBuffer: 64 << 20,
+    });
+    if (archive.status !== 0) return undefined;
+    mkdirSync(parent, { recursive: true });
+    // Another test may be doing the same.
+    const own = mkdtempSync(`${directory}-`);
+    execFileSync('tar', ['-x', '-C', own], { input: archive.stdout });
+    if (existsSync(directory)) rmSync(own, { recursive: true });
+    else renameSync(own, directory);
+  }
+  return join(directory, 'shim/src');
+}
