@@ -10,6 +10,7 @@ export function layerUrls(): LayerUrls {
     p1: new URL('./wasi-p1.js', import.meta.url),
     p3: new URL('./wasi-p3.js', import.meta.url),
     http: new URL('./wasi-http.js', import.meta.url),
+    'http-p3': new URL('./wasi-http-p3.js', import.meta.url),
   };
   return Object.fromEntries(
     Object.entries(urls)

@@ -12,6 +12,7 @@ const entries = {
   p1: () => import('./p1/index.ts'),
   p3: () => import('./p3/index.ts'),
   http: () => import('./http/index.ts'),
+  'http-p3': () => import('./http/p3.ts'),
 };
 
 /** The name of a layer. */

@@ -93,7 +93,7 @@ export type Program =
     };
 
 const RUN_EXPORT = /^wasi:cli\/run@0\.2\.\d+#run$/;
-const ENTRY_EXPORT = /^wasi:(cli\/run@0\.[23]|http\/incoming-handler@0\.2)\./;
+const ENTRY_EXPORT = /^wasi:(cli\/run@0\.[23]|http\/(incoming-handler@0\.2|handler@0\.3))\./;
 const HTTP_IMPORT = /^wasi:http\/(types|outgoing-handler)@0\.2\./;
 
 /**
@@ -153,7 +153,9 @@ async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<Component
     const instances = linked.instances.filter((instance) => !passed.isIdle(instance));
     return { ...linked, shims: passed, needed: instances };
   });
-  const handler = exports.get('wasi:http/incoming-handler#handle');
+  const handler =
+    exports.get(`wasi:http/handler${P3}#handle`) ??
+    exports.get('wasi:http/incoming-handler#handle');
   // Rust's programs for 0.3 also export the `run` of 0.2, which only panics.
   const run = handler ?? exports.get(`wasi:cli/run${P3}#run`) ?? exports.get('wasi:cli/run#run');
   if (run === undefined) {
@@ -242,7 +244,7 @@ function checkImport(name: string): void {
   const version = at === -1 ? '' : name.slice(at + 1);
   if (interfaceName === PROCESS_INTERFACE && version.startsWith('1.0.')) return;
   // The layer for 0.3 checks each function when the program is loaded.
-  if (/^wasi:(cli|clocks|filesystem|random|sockets)\/.*@0\.3\./.test(name)) return;
+  if (/^wasi:(cli|clocks|filesystem|http|random|sockets)\/.*@0\.3\./.test(name)) return;
   if (HTTP_IMPORT.test(name)) {
     throw new ProgramError(
       `the program imports ${name}, but is a core module; make a component of it with "jco new" or "wasm-tools component new"`,

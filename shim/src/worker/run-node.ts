@@ -4,7 +4,12 @@ import { NetError } from '../net/errors.ts';
 import type { Stack } from '../net/stack.ts';
 import { createCli, type CliOptions } from '../wasi/cli.ts';
 import { createClocks } from '../wasi/clocks.ts';
-import { runCommand, type Outcome, type WorldParts } from '../wasi/command/run-command.ts';
+import {
+  runCommand,
+  type Extension,
+  type Outcome,
+  type WorldParts,
+} from '../wasi/command/run-command.ts';
 import { createFilesystem } from '../wasi/filesystem.ts';
 import { loadLayer } from '../wasi/layers.ts';
 import type { Outside } from '../wasi/outside.ts';
@@ -108,17 +113,19 @@ async function runProgram(
 ): Promise<Outcome> {
   const { stack, cli, outside, trace, http = {}, onstarted } = parts;
   const reach = { stack, connect: http.connect, hasGateway: http.gateway !== undefined };
-  if (program.kind === 'component' && program.isHandler) {
-    const options = { ...http, ...reach, stderr: cli.stderr, outside, trace };
-    return (await loadLayer('http')).serve(program, world, { ...options, onlistening: onstarted });
-  }
-  const importsHttp = program.kind === 'component' && program.importsHttp;
-  if (reach.connect !== undefined && !reach.hasGateway && !importsHttp) {
+  let extension: Extension | undefined;
+  if (program.kind === 'component' && (program.isHandler || program.importsHttp)) {
+    const layer = await loadLayer(program.isAsync ? 'http-p3' : 'http');
+    if (program.isHandler) {
+      const options = { ...http, ...reach, stderr: cli.stderr, outside, trace };
+      return layer.serve(program, world, { ...options, onlistening: onstarted });
+    }
+    extension = new layer.HttpExtension(reach);
+  } else if (reach.connect !== undefined && !reach.hasGateway) {
     throw new Error(
       'the option connect needs the option gateway, because this program does not use wasi:http',
     );
   }
-  const extension = importsHttp ? new (await loadLayer('http')).HttpExtension(reach) : undefined;
   onstarted();
   return runCommand(program, world, trace, extension);
 }

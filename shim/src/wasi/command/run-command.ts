@@ -55,7 +55,9 @@ export type WorldParts = Omit<
 export interface Extension<Interfaces extends object = object> {
   /** By name without version. */
   readonly interfaces: Interfaces;
-  /** Their description, for the trace. */
+  /** Those of WASI 0.3, which are bound by their types. */
+  readonly asyncInterfaces?: Readonly<Record<string, object>>;
+  /** The description of `interfaces`, for the trace. */
   readonly packages: WitPackages;
   lower(guest: Guest, memory: GuestMemory, interfaces: Interfaces): [string, Lower][];
 }
@@ -197,8 +199,15 @@ class Run {
   async #prepareStore(program: ComponentProgram): Promise<() => Promise<unknown>> {
     const p3 = await loadLayer('p3');
     const store = p3.createStore(program, {
-      interfaces: p3.createInterfaces(this.#untracedWorld),
-      lower: (guest, memory) => lowerAll(guest, memory, this.#world),
+      interfaces: {
+        ...p3.createInterfaces(this.#untracedWorld),
+        ...this.#extension?.asyncInterfaces,
+      },
+      lower: (guest, memory) =>
+        new Map([
+          ...lowerAll(guest, memory, this.#world),
+          ...(this.#extension?.lower(guest, memory, this.#world) ?? []),
+        ]),
       instantiated: (instance) => this.#instantiated(instance),
     });
     this.#store = store;

@@ -85,8 +85,8 @@ export class Handler implements HandlerInstance {
       this.#answerFor(exchange, 'returned without a response');
     } catch (error) {
       await this.#explain(exchange, error);
+      exchange.release();
     }
-    exchange.release();
   }
 
   recycle(): boolean {

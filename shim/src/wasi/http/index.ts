@@ -1,10 +1,11 @@
 /** wasi:http 0.2, and all that 0.3 shares with it. This is the entry of the layer `http`. */
 import type { Outcome, WorldParts } from '../command/run-command.ts';
 import type { ComponentProgram } from '../program.ts';
+import { HttpExtension } from './extension.ts';
 import { ComponentRuntime } from './p2/runtime.ts';
 import { serveWith, type ServeOptions } from './serve.ts';
 
-export { HttpExtension } from './extension.ts';
+export { HttpExtension, serveWith };
 export { withExportedState } from './reset/exported-state.ts';
 
 /** Serves a component that exports `wasi:http/incoming-handler`; see {@link serveWith}. */
@@ -13,5 +14,6 @@ export function serve(
   parts: WorldParts,
   options: ServeOptions,
 ): Promise<Outcome> {
-  return serveWith(program, parts, options, () => (host) => new ComponentRuntime(program, host));
+  const http = new HttpExtension(options);
+  return serveWith(program, parts, options, http, (host) => new ComponentRuntime(program, host));
 }

@@ -1,7 +1,9 @@
 /** Answers a request on behalf of a handler. */
+import type { ErrorCode } from '../../generated/http.ts';
 import { HttpError } from '../../net/http/errors.ts';
 import { textResponse, type Exchange, type ServerResponse } from '../../net/http/exchange.ts';
 import { refusalOf } from '../../net/http/server.ts';
+import { CodedError } from './error-codes.ts';
 
 /**
  * Sends a handler's response.
@@ -16,6 +18,11 @@ export async function respond(
   response.body.cancel();
   respondWithError(exchange, `gave ${response.status} as its final status`);
   return new HttpError('protocol', 'it cannot be sent');
+}
+
+/** Answers for a handler that has given an error instead of a response. */
+export function respondWithCode(exchange: Exchange, code: ErrorCode): void {
+  respondWithError(exchange, `failed with ${new CodedError(code).message}`);
 }
 
 /**

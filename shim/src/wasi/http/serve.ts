@@ -10,7 +10,7 @@ import { loadTracer, type Outcome, type WorldParts } from '../command/run-comman
 import type { Outside } from '../outside.ts';
 import type { ComponentProgram } from '../program.ts';
 import type { Trace } from '../trace.ts';
-import { HttpExtension } from './extension.ts';
+import type { HttpExtension } from './extension.ts';
 import { Handler, type Service } from './handler.ts';
 import { InstancePool } from './instance-pool.ts';
 import { Snapshots } from './reset/snapshot.ts';
@@ -51,18 +51,17 @@ export async function serveWith(
   program: ComponentProgram,
   parts: WorldParts,
   options: ServeOptions,
-  runtimeFor: (http: HttpExtension) => RuntimeFactory,
+  http: HttpExtension,
+  createRuntime: RuntimeFactory,
 ): Promise<Outcome> {
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
   const { stack, httpPort: port = 80, requestsPerInstance = 1, stderr, trace } = options;
   const report = ({ request }: Exchange, message: string): void =>
     log(stderr, `${request.method} ${request.path ?? request.authority}: ${message}`);
-  const http = new HttpExtension(options);
   const ProgramTracer = trace && (await loadTracer());
   const service: Service = {
-    ...{ parts, http, requestsPerInstance, report },
-    createRuntime: runtimeFor(http),
+    ...{ parts, http, requestsPerInstance, report, createRuntime },
     // The trace of system calls has state in the instance's memory.
     snapshots: trace ? undefined : Snapshots.of(program),
     createTracer: ProgramTracer && (() => new ProgramTracer(program, trace)),

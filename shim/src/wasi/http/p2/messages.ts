@@ -8,11 +8,11 @@ import type { Exchange, ServerRequest } from '../../../net/http/exchange.ts';
 import { contentLengthOf, type Field, type HttpResponse } from '../../../net/http/message.ts';
 import { condition, Signal } from '../../../net/readiness.ts';
 import { ReadinessPollable } from '../../io.ts';
-import { CodedError, sendErrorCodeOf, type MessageKind } from '../error-codes.ts';
+import { sendErrorCodeOf, type MessageKind } from '../error-codes.ts';
 import { Fields } from '../fields.ts';
 import type { RequestOptions } from '../request-options.ts';
 import { refused, RequestTarget } from '../request-target.ts';
-import { respond, respondWithError } from '../respond.ts';
+import { respond, respondWithCode } from '../respond.ts';
 import type { Router } from '../router.ts';
 import { IncomingBody, OutgoingBody } from './bodies.ts';
 
@@ -259,6 +259,6 @@ export class ResponseOutparam implements wit.ResponseOutparam {
   }
 
   fail(code: wit.ErrorCode): void {
-    respondWithError(this.#exchange, `failed with ${new CodedError(code).message}`);
+    respondWithCode(this.#exchange, code);
   }
 }

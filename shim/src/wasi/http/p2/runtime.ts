@@ -68,13 +68,14 @@ export class ComponentRuntime implements Runtime {
     return this.#run(this.#component.initialize());
   }
 
-  handle(exchange: Exchange): Promise<void> {
+  async handle(exchange: Exchange): Promise<void> {
     const args = this.#host.accept(exchange);
     const guest = this.#component.guests[this.#handler.component];
     const given = args.map(
       (object, index) => guest?.handles.add(object, parameterKinds[index] ?? -1, 0) ?? 0,
     );
-    return this.#run(this.#component.call(this.#handler, given));
+    await this.#run(this.#component.call(this.#handler, given));
+    exchange.release();
   }
 
   clear(): boolean {
