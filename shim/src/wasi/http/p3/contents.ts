@@ -80,7 +80,10 @@ export class ProgramContents implements Contents {
         else if (result.val instanceof Fields) return result.val.list;
         return undefined;
       },
-      () => void (body.isCancelled || body.abandon()),
+      () => {
+        if (!body.isCancelled) body.abandon();
+        return undefined;
+      },
     );
     const isAborted = await new Promise<boolean>((close) => {
       this.#stream.pipeTo({
