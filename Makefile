@@ -175,7 +175,10 @@ bench: setup-tests build
 clang_format := clang-format-19
 cpp_files = $(shell git ls-files '*.cc' '*.h' '*.c')
 lint format: | setup-tests
-lint: $(generated)
+# Tests import the package by its name.
+shim/dist/types/index.d.ts:
+	@$(MAKE) --no-print-directory typescript
+lint: $(generated) | shim/dist/types/index.d.ts
 	@$(node) node_modules/typescript/bin/tsc
 	@# This format is one line a fault, with what to do.
 	@$(node) node_modules/oxlint/bin/oxlint --format agent

@@ -8,6 +8,7 @@ const suites: Record<string, string> = {
   copies: './copies/main.ts',
   net: './net/main.ts',
   servers: './servers/main.ts',
+  nodejs: './nodejs/main.ts',
   machines: './machines/main.ts',
   capacity: './machines/capacity.ts',
   disk: './disk/main.ts',

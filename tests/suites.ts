@@ -106,6 +106,7 @@ export const suites: Suite[] = [
     needs: ['typescript'],
     files: ['shim/src/net/carrier/nats/{cluster,isolation}.test.ts'],
   },
+  { name: 'nodejs', kind: 'node', files: ['tests/nodejs/*.test.ts'] },
   { name: 'outside', kind: 'node', files: ['tests/outside/*.test.ts'] },
   {
     name: 'package',

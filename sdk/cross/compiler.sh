@@ -27,7 +27,7 @@ case $links,${BACKTAB_PROBES-} in
   *) exec "${command[@]}" ;;
 esac
 
-# The program becomes a script that runs the rest of its own file in a tab.
+# The program becomes a script that runs the rest of its own file with `backtab run`.
 if [ -f "$output" ] && cmp -s -n 8 "$output" <(printf '\0asm\r\0\1\0'); then
   # shellcheck disable=SC2016
   printf '#!/usr/bin/env bash\nexec %s <(tail -n +3 "$0") "$@"\n' "$run" | cat - "$output" >"$output.$$"

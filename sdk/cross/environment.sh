@@ -59,7 +59,7 @@ END
   done
   generate bin/run <<END
 #!/usr/bin/env bash
-exec $(printf %q "$BACKTAB_LAUNCHER") run "\$@"
+exec $(printf %q "$BACKTAB_LAUNCHER") run --runtime "\${BACKTAB_RUNTIME:-auto}" "\$@"
 END
   # There are no shared libraries, so a library's own dependencies always have to be linked.
   package_config=$(command -v pkg-config || echo pkg-config)
@@ -72,10 +72,17 @@ exec '$package_config' --static "\$@"
 END
 }
 
+# Whether there is Chromium, or a Node.js for `backtab run --runtime node`. Only a checkout has its own.
+can_run_programs() {
+  command -v "${BACKTAB_CHROMIUM:-chromium}" >/dev/null ||
+    [ -x "$cross_sources/../../node_modules/.bin/node" ] ||
+    [[ $(node --version 2>/dev/null) =~ ^v(2[4-9]|[3-9][0-9])\. ]]
+}
+
 generate_meson_file() {
   local wrapper=''
   # Meson stops if it is given a wrapper that does not work.
-  if command -v "${BACKTAB_CHROMIUM:-chromium}" >/dev/null; then wrapper="exe_wrapper = '$cross/bin/run'"; fi
+  if can_run_programs; then wrapper="exe_wrapper = '$cross/bin/run'"; fi
   generate meson.ini <<END
 [binaries]
 c = '$CC'

@@ -48,8 +48,7 @@ int main(int, char** argv) { std::cout << std::stoi(argv[1]) + part() << "\\n"; 
   const { stdout } = await runProgram(join(binary, 'sample.wasm'), { args: ['40'] });
   assert.equal(stdout, '42\n');
   // ctest runs programs with the command-line tool.
-  const tests = readFileSync(join(binary, 'CTestTestfile.cmake'), 'utf8');
-  assert.ok(
-    tests.includes(`"${join(root, 'backtab')}" "run" "${join(binary, 'sample.wasm')}" "40"`),
-  );
+  const env = { BACKTAB_CHROMIUM: '/no/browser/is/needed' };
+  const tested = await runOk('ctest', ['--test-dir', binary, '--verbose'], { env });
+  assert.match(tested.stdout, /^\d+: 42$/m);
 });

@@ -61,7 +61,7 @@ const wrappers: Record<string, Omit<HelpPage, 'manual'> & { usage: string; help:
     summary: 'run CMake for backtab',
     description:
       "Runs CMake with a toolchain file for Linux on wasm32 and backtab's compilers. Programs are " +
-      'named NAME.wasm. try_run and ctest run them in a tab.',
+      'named NAME.wasm. try_run and ctest run them in Node.js 24 or newer, or else in a tab.',
     examples: [
       ['Configure a project', 'backtab cmake -S . -B build -DCMAKE_BUILD_TYPE=Release'],
       ['Build it', 'backtab cmake --build build'],

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { usePlatform } from '../common/platform.ts';
-import { messageOf } from '../disk/error.ts';
 import { useDiskStorage } from '../disk/index.ts';
 import { sqliteStorage } from '../disk/store/sqlite/index.ts';
 import { serveNode } from '../worker/worker.ts';
@@ -27,7 +26,9 @@ function readProgram(url: string): Uint8Array<ArrayBuffer> {
     // Not the Buffer itself, whose slice() does not copy.
     return new Uint8Array(buffer, byteOffset, length);
   } catch (cause) {
-    throw new Error(`the program ${path} cannot be read (${messageOf(cause)}); check its path`, {
+    // cast: what the functions of node:fs throw.
+    const { code } = cause as NodeJS.ErrnoException;
+    throw new Error(`the program ${path} cannot be read (${code}); check its path`, {
       cause,
     });
   }

@@ -69,7 +69,7 @@ export interface Node {
   resize(columns: number, rows: number): void;
   /**
    * Forwards a port of this machine to a port of the node, so that ordinary clients can connect. It
-   * works only in Node.js. The port stays open until the node ends. Connections are reset while the
+   * works only in Node.js, and fails with `ENOTSUP` in a page. The port stays open until the node ends. Connections are reset while the
    * program does not listen.
    *
    * @param port - The port that the program listens on.

@@ -134,6 +134,7 @@ class WorkerNode {
     const result = (await host.publisher?.publish(publication, this.#published)) ?? {
       message:
         'a page cannot listen on a port of its machine; publish() works in Node.js, and "backtab run --publish" with a browser',
+      code: 'ENOTSUP',
     };
     post({ type: 'published', id, result });
   }

@@ -1,12 +1,10 @@
-/** Runs the conformance programs: natively, and as components in Node with the shim under them. */
+/** Runs the conformance programs: natively, and as components in the Node.js runtime. */
 import { execFile, spawnSync } from 'node:child_process';
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MemoryStore, openDisk } from '../../../shim/src/disk/index.ts';
-import { createFilesystem } from '../../../shim/src/wasi/filesystem.ts';
-import { createSockets } from '../../../shim/src/wasi/sockets.ts';
-import { runGuest } from '../../../shim/src/wasi/testing/run-guest.ts';
+import { text } from 'node:stream/consumers';
+import { spawn } from 'backtab';
 
 const root = join(import.meta.dirname, '../../..');
 
@@ -57,24 +55,23 @@ export function runNatively(program: string, args: readonly string[] = []): Prom
   });
 }
 
+let runs = 0;
+
 /** Runs the component on a fresh disk in memory, with a network of its own. */
 export async function runInShim(program: string, args: readonly string[] = []): Promise<Run> {
-  const bytes = readFileSync(join(root, 'build/wasm/tests/conformance', `${program}.wasm`));
-  // A cache this small makes the random program's files come back from the store all the time.
-  const disk = await openDisk(new MemoryStore(), { cacheSize: 1 << 20 });
-  try {
-    const { stdout, stderr, outcome } = await runGuest(new Uint8Array(bytes), {
-      args,
-      filesystem: createFilesystem({ mounts: [{ path: '/', disk }] }),
-      sockets: createSockets(),
-    });
-    const end = outcome.kind === 'exit' ? `status ${outcome.status}` : outcome.message;
-    return {
-      stdout,
-      end: end === 'status 0' ? end : `${end}\n${stderr}`,
-      status: outcome.kind === 'exit' ? outcome.status : 134,
-    };
-  } finally {
-    await disk.close();
-  }
+  const node = spawn({
+    program: join(root, 'build/wasm/tests/conformance', `${program}.wasm`),
+    args,
+    network: `conformance-${++runs}`,
+    // A cache this small makes the random program's files come back from the store all the time.
+    cacheSize: 1 << 20,
+  });
+  const [stdout, stderr, { status, message = `status ${status}` }] = await Promise.all([
+    text(node.stdout),
+    text(node.stderr),
+    node.exited,
+    // The program may have ended already.
+    node.stdin.close().catch(() => undefined),
+  ]);
+  return { stdout, end: message === 'status 0' ? message : `${message}\n${stderr}`, status };
 }

@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type * as Lighttpd from '../../../servers/src/lighttpd.ts';
+import { ServerProject } from '../../../servers/testing.ts';
+import { buildProgram } from '../testing.ts';
+
+test('the package @backtab/lighttpd', { skip: buildProgram('lighttpd') ?? false }, async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Lighttpd>('lighttpd');
+  const config = 'url.rewrite-once = ("^/home$" => "/index.html")';
+  await using lighttpd = await start({ site: { 'index.html': 'home' }, config, port: 8080 });
+  const response = await fetch(`${lighttpd.url}home`);
+  assert.deepEqual(
+    [response.headers.get('content-type'), await response.text()],
+    ['text/html; charset=utf-8', 'home'],
+  );
+});

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setDiskDirectory } from 'backtab/node';
+import type * as Postgres from '../../../servers/src/postgres.ts';
+import { ServerProject } from '../../../servers/testing.ts';
+import { buildProgram, native } from '../testing.ts';
+
+test('the package @backtab/postgres', { skip: buildProgram('postgres') ?? false }, async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Postgres>('postgres');
+  setDiskDirectory(join(project.directory, 'disks'));
+  const query = ({ url }: Postgres.Server, sql: string): string =>
+    native('psql', '-XAtc', sql, url).trim();
+  const options = { disk: 'data', database: 'my "app"', settings: { work_mem: '7MB' } };
+  await using first = await start(options);
+  assert.equal(
+    query(first, "select current_database(), current_setting('work_mem')"),
+    'my "app"|7MB',
+  );
+  query(first, 'create table t as select generate_series(1, 100) n');
+  first.kill();
+  await using second = await start(options);
+  assert.equal(query(second, 'select sum(n) from t'), '5050');
+  await second.stop();
+  assert.match(second.logs(), /database system is shut down/);
+});

@@ -1,0 +1,96 @@
+/** The package `@backtab/redis`, and with it what all servers' packages share. */
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, suite, test } from 'node:test';
+import { listNetworks, setDiskDirectory } from 'backtab/node';
+import type * as Redis from '../../../servers/src/redis.ts';
+import { ServerProject } from '../../../servers/testing.ts';
+import { open } from '../../../tests/nodejs/support.ts';
+import { startFreshBrowser } from '../../../tests/support/browser.ts';
+import { PageServer } from '../../../tests/support/page-server.ts';
+import { browserSetting, isLong } from '../../../tests/support/settings.ts';
+import { buildProgram, native } from '../testing.ts';
+
+/** Blocks this thread, which the server does not need. */
+const cli = ({ url }: Redis.Server, ...args: string[]): string =>
+  native('redis-cli', '-u', url.replace('//:', '//default:'), ...args).trim();
+
+suite('@backtab/redis', { skip: buildProgram('redis') ?? false }, async () => {
+  const project = new ServerProject();
+  after(() => project[Symbol.dispose]());
+  const { start } = await project.load<typeof Redis>('redis');
+  setDiskDirectory(join(project.directory, 'disks'));
+
+  test('instances are isolated, and leave nothing behind', async () => {
+    const servers = await Promise.all(Array.from({ length: isLong() ? 20 : 3 }, () => start()));
+    try {
+      for (const server of servers) assert.equal(cli(server, 'INCR', 'count'), '1');
+    } finally {
+      await Promise.all(servers.map((server) => server.stop()));
+    }
+    for (const server of servers) await assert.rejects(open(server), { code: 'ECONNREFUSED' });
+    assert.deepEqual(await listNetworks(), []);
+    assert.deepEqual(readdirSync(project.directory), ['node_modules', 'package.json']);
+  });
+
+  test('a disk keeps what was answered, and start waits until it is loaded', async () => {
+    await using crashing = await start({ disk: 'cache' });
+    cli(crashing, 'EVAL', 'for i = 1, 200 do redis.call("SET", i, i) end', '0');
+    crashing.kill();
+    // The server answers clients while it loads slowly.
+    const config = { 'key-load-delay': 1000, 'loading-process-events-interval-bytes': 1024 };
+    await using loading = await start({ disk: 'cache', password: '--a b@é' });
+    assert.equal(cli(loading, 'DBSIZE'), '200');
+    cli(loading, 'CONFIG', 'SET', 'appendonly', 'no');
+    cli(loading, 'SAVE');
+    await loading.stop();
+    assert.equal((await loading.exited).status, 0);
+    await using again = await start({
+      disk: 'cache',
+      password: 'p',
+      config: { ...config, appendonly: false },
+    });
+    assert.equal(cli(again, 'DBSIZE'), '200');
+  });
+
+  test('a failure to start has its cause, and leaves nothing running', async () => {
+    await assert.rejects(
+      start({ config: { nonsense: 1 } }),
+      /Redis could not start: .*status 1[^]*nonsense/,
+    );
+    await assert.rejects(start({ args: ['--port', '1'], timeoutMs: 300 }), { code: 'ETIMEDOUT' });
+    // @ts-expect-error The option does not exist.
+    await assert.rejects(start({ disc: 'cache' }), /unknown key "disc"/);
+    await using first = await start({ config: { save: [900, 1] } });
+    assert.equal(cli(first, 'CONFIG', 'GET', 'save'), 'save\n900 1');
+    await assert.rejects(start({ publish: { hostPort: first.port } }), { code: 'EADDRINUSE' });
+    await first.stop();
+    assert.deepEqual(await listNetworks(), []);
+  });
+
+  test('it runs in a page', async (t) => {
+    const files = await PageServer.start({ directory: project.directory });
+    t.after(() => files.stop());
+    const fresh = await startFreshBrowser(browserSetting());
+    t.after(() => fresh.close());
+    const page = await fresh.browser.newPage();
+    await page.goto(files.origin);
+    const imports = { backtab: '/node_modules/backtab/shim/dist/index.js' };
+    await page.addScriptTag({ type: 'importmap', content: JSON.stringify({ imports }) });
+    const answers = await page.evaluate(async (entry) => {
+      // cast: the package's entry.
+      const redis = (await import(entry)) as typeof Redis;
+      const count = async (): Promise<string> => {
+        const server = await redis.start({ disk: 'cache', name: 'cache' });
+        const { readable, writable } = await server.connect();
+        await writable.getWriter().write(new TextEncoder().encode('INCR visits\r\n'));
+        const { value } = await readable.getReader().read();
+        await server.stop();
+        return `${server.url} ${new TextDecoder().decode(value)}`;
+      };
+      return [await count(), await count()];
+    }, '/node_modules/@backtab/redis/index.js');
+    assert.deepEqual(answers, ['redis://cache:6379 :1\r\n', 'redis://cache:6379 :2\r\n']);
+  });
+});

@@ -1,0 +1,141 @@
+/** Writes what a server's package says about itself and owes to the projects in it. */
+import { isUtf8 } from 'node:buffer';
+import { execFileSync } from 'node:child_process';
+import {
+  copyFileSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import type { Upstream } from './catalog.ts';
+import { packageOf, root } from './stage.ts';
+
+const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? join(root, '.toolchain');
+
+/** How the BSD, MIT, ISC and zlib licenses begin. */
+const GRANT = /Redistribution and use|Permission (is (hereby )?granted|to use)/;
+
+/** The sources that the gallery has built. They are fetched again if they were removed. */
+function sourcesOf({ source, isPort }: Upstream): string {
+  const directory = join(isPort ? toolchain : join(root, 'build'), 'sources', source);
+  execFileSync(join(root, 'sdk/fetch-debian-source.sh'), [source, directory], { stdio: 'inherit' });
+  return directory;
+}
+
+/** Old sources are in Latin-1. */
+function readText(...path: string[]): string {
+  const bytes = readFileSync(join(...path));
+  return bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1');
+}
+
+function versionOf(upstream: Upstream): string {
+  const [file, pattern] = upstream.version;
+  const [, ...parts] = pattern.exec(readText(sourcesOf(upstream), file)) ?? [];
+  if (parts.length === 0)
+    throw new Error(`${file} of ${upstream.source} does not state the version`);
+  return parts.join('.');
+}
+
+/** A copyleft license requires the sources to accompany the program. */
+function isCopyleft({ license }: Upstream): boolean {
+  return license.includes('GPL');
+}
+
+function section(title: string, text: string): string {
+  return `${'='.repeat(78)}\n${title}\n${'='.repeat(78)}\n\n${text.trimEnd()}\n\n`;
+}
+
+/** A project's license files, and each different license that the comments of its code state. */
+function noticesOf(upstream: Upstream): string {
+  const sources = sourcesOf(upstream);
+  const title = `${upstream.title} ${versionOf(upstream)}`;
+  const comments = new Map<string, string>();
+  for (const file of globSync(upstream.code, { cwd: sources }).sort()) {
+    for (const [comment] of readText(sources, file).matchAll(/\/\*[^]*?\*\//g)) {
+      if (!GRANT.test(comment)) continue;
+      const key = comment.replace(/^[^]*?(?=Copyright)/, '').replace(/\W+/g, ' ');
+      if (!comments.has(key)) comments.set(key, section(`${title}: ${file}`, comment));
+    }
+  }
+  const texts = upstream.texts.map((file) => section(`${title}: ${file}`, readText(sources, file)));
+  return [...texts, ...comments.values()].join('');
+}
+
+/** Archives files with the same bytes on every machine. */
+function archive(target: string, directory: string, ...paths: string[]): void {
+  const options = [
+    '--sort=name',
+    '--mtime=@0',
+    '--owner=0',
+    '--group=0',
+    '--numeric-owner',
+    '--mode=go=rX,u+rw',
+  ];
+  const tar = execFileSync('tar', ['-c', ...options, '-C', directory, ...paths], {
+    maxBuffer: 1 << 30,
+  });
+  writeFileSync(target, gzipSync(tar, { level: 9 }));
+}
+
+function readmeOf(name: string): string {
+  const { upstreams, example } = packageOf(name);
+  const rows = upstreams.map((each) => `| ${each.title} | ${versionOf(each)} | ${each.license} |`);
+  const sources = upstreams.some(isCopyleft)
+    ? ' `source/` has the sources of the parts under the GPL, and the scripts that built them; the package `backtab` has the toolchain.'
+    : '';
+  return `# @backtab/${name}
+
+${upstreams[0].title}, compiled to WebAssembly from unmodified source. It runs in a web page, and in Node.js 24 or newer without Docker.
+
+\`\`\`js
+import { start } from '@backtab/${name}';
+
+const server = await start(${example});
+console.log(server.url);
+await server.stop();
+\`\`\`
+
+In Node.js, ordinary clients connect to \`server.url\`. In a page, \`server.connect()\` opens a TCP connection. Without the option \`disk\`, nothing is stored. \`index.d.ts\` and \`options.d.ts\` describe all options.
+
+## Licenses
+
+| Project | Version | License |
+|---|---|---|
+${rows.join('\n')}
+
+These are the upstream sources of Debian's packages. \`THIRD-PARTY-NOTICES.txt\` has their licenses, and those of the C library.${sources} backtab's own code is under Apache-2.0. The projects' authors do not maintain or endorse this package.
+`;
+}
+
+/** Adds the README, the licenses, and the sources that a license asks for. */
+export function stageNotices(name: string, directory: string): void {
+  const { upstreams } = packageOf(name);
+  const licenses = join(toolchain, 'sysroot/share/licenses');
+  const runtime = readdirSync(licenses)
+    .sort()
+    .map((file) => section(`C library and runtime: ${file}`, readText(licenses, file)));
+  writeFileSync(
+    join(directory, 'THIRD-PARTY-NOTICES.txt'),
+    [...upstreams.map(noticesOf), ...runtime].join(''),
+  );
+  writeFileSync(join(directory, 'README.md'), readmeOf(name));
+  copyFileSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
+  const copyleft = upstreams.filter(isCopyleft);
+  if (copyleft.length === 0) return;
+  mkdirSync(join(directory, 'source'));
+  for (const upstream of copyleft) {
+    archive(join(directory, `source/${upstream.source}.tar.gz`), sourcesOf(upstream), '.');
+  }
+  const recipes =
+    name === 'postgres' ? ['shell/build.sh', 'shell/omitted.txt'] : [`${name}/build.sh`];
+  archive(
+    join(directory, 'source/build-scripts.tar.gz'),
+    join(root, 'examples/gallery'),
+    'build.sh',
+    ...recipes,
+  );
+}

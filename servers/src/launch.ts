@@ -1,0 +1,222 @@
+/** What all servers' packages share: starting, waiting for readiness, publishing and stopping. */
+import {
+  DEFAULT_NETWORK,
+  network,
+  spawn,
+  type ExitStatus,
+  type Network,
+  type Node,
+  type PublishedPort,
+  type SignalName,
+  type SpawnOptions,
+  type TCPSocketOpenInfo,
+} from '../../shim/src/index.ts';
+import { spawnKeys, type Files, type ServerOptions } from './options.ts';
+import { Output } from './output.ts';
+import type { Server } from './server.ts';
+
+const DEFAULT_TIMEOUT_MS = 120_000;
+
+/** The pause between two probes grows to this, in milliseconds. */
+const LONGEST_PAUSE_MS = 50;
+
+/** How to run one kind of server. */
+export interface Recipe {
+  /** The server's name in messages. */
+  readonly title: string;
+  readonly program: URL;
+  readonly args: readonly string[];
+  readonly files?: Files;
+  /** Directories for files that are not to be stored on a named disk. */
+  readonly temporary?: readonly string[];
+  /** The port in the network. */
+  readonly port: number;
+  /** Publishes the port for UDP. Readiness still needs a TCP listener on it. */
+  readonly udp?: boolean;
+  /** The signal for a clean shutdown. */
+  readonly shutdown: SignalName;
+  /** @param authority - `HOST:PORT` */
+  url(authority: string): string;
+  /** Resolves to whether the server is ready, for one that listens before that. */
+  readonly probe?: (connection: TCPSocketOpenInfo) => Promise<boolean>;
+}
+
+/**
+ * Starts a server, and resolves when it is ready.
+ *
+ * @throws Error with the server's last output, if it ends or is not ready in time. Nothing of it is
+ *   then left running. The error's `code` is the errno name, if there is one.
+ */
+export async function launch(recipe: Recipe, options: ServerOptions): Promise<Server> {
+  const { network: networkName = DEFAULT_NETWORK, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+  const sockets = network(networkName);
+  const node = spawn(spawnOptionsOf(recipe, options));
+  const output = new Output(node, options.log);
+  node.stdin.close().catch(() => undefined);
+  const ended = new AbortController();
+  const exited = node.exited.then(async (status) => {
+    ended.abort();
+    await Promise.allSettled([output.complete, sockets.leave()]);
+    return status;
+  });
+  const failure = (what: string, code?: string): Error =>
+    Object.assign(new Error(`${recipe.title} ${what}${output.excerpt()}`), code && { code });
+
+  const starting = async (): Promise<Server> => {
+    const [published, { name, ip }] = await Promise.all([
+      publish(node, recipe, options),
+      node.started,
+    ]);
+    await untilReady(recipe, sockets, ip, ended.signal);
+    const { host, port } = published ?? { host: name, port: recipe.port };
+    let stopped: Promise<void> | undefined;
+    const stop = (): Promise<void> => (stopped ??= shutDown());
+    return {
+      host,
+      port,
+      url: recipe.url(`${host.includes(':') ? `[${host}]` : host}:${port}`),
+      node: { network: networkName, name, ip, port: recipe.port },
+      exited,
+      async connect() {
+        if (ended.signal.aborted) throw new Error(`${recipe.title} has ended`);
+        return await open(sockets, ip, recipe.port);
+      },
+      logs: () => output.text,
+      kill: (signal) => node.kill(signal),
+      stop,
+      // Safari has no such symbol.
+      ...('asyncDispose' in Symbol && { [Symbol.asyncDispose]: stop }),
+    } as Server;
+  };
+
+  /** Kills the server unless the returned function is called in time, which tells whether it was. */
+  const setDeadline = (): (() => boolean) => {
+    let isMet = true;
+    const timer = setTimeout(() => {
+      isMet = false;
+      node.kill();
+    }, timeoutMs);
+    return () => {
+      clearTimeout(timer);
+      return isMet;
+    };
+  };
+
+  const shutDown = async (): Promise<void> => {
+    if (ended.signal.aborted || !hasNamedDisk(options)) {
+      node.kill();
+      await exited;
+      return;
+    }
+    const endShutdown = setDeadline();
+    node.kill(recipe.shutdown);
+    const status = await exited;
+    if (!endShutdown()) throw failure(`did not shut down within ${timeoutMs} ms, and was killed`);
+    // A server without a handler for the signal has nothing to save.
+    if (status.status !== 0 && status.reason !== 'killed') {
+      throw failure(`failed to shut down: ${describe(status)}`, status.code);
+    }
+  };
+
+  const endStart = setDeadline();
+  try {
+    return await starting();
+  } catch (error) {
+    const hasTimedOut = !endStart();
+    node.kill();
+    const status = await exited;
+    if (hasTimedOut) {
+      throw failure(
+        `was not ready on port ${recipe.port} within ${timeoutMs} ms; check the options port and timeoutMs`,
+        'ETIMEDOUT',
+      );
+    }
+    if (status.reason === 'killed') throw error;
+    throw failure(`could not start: ${describe(status)}`, status.code);
+  } finally {
+    endStart();
+  }
+}
+
+function spawnOptionsOf(recipe: Recipe, options: ServerOptions): SpawnOptions {
+  const encoder = new TextEncoder();
+  const files = Object.entries({ ...recipe.files, ...options.files }).map(
+    ([path, data]) => [path, typeof data === 'string' ? encoder.encode(data) : data] as const,
+  );
+  const temporary = recipe.temporary ?? [];
+  const { mounts = {} } = options;
+  return {
+    ...Object.fromEntries(spawnKeys.map((key) => [key, options[key]])),
+    program: recipe.program,
+    // Bundlers rename the file.
+    argv0: recipe.title.toLowerCase(),
+    args: [...recipe.args, ...(options.args ?? [])],
+    files: Object.fromEntries(files),
+    mounts: isList(mounts)
+      ? [...temporary.map((path) => ({ path, readOnly: false })), ...mounts]
+      : { ...Object.fromEntries(temporary.map((path) => [path, 'memory' as const])), ...mounts },
+  };
+}
+
+type Mounts = NonNullable<SpawnOptions['mounts']>;
+
+function isList(mounts: Mounts): mounts is Extract<Mounts, readonly unknown[]> {
+  return Array.isArray(mounts);
+}
+
+function hasNamedDisk({ disk, mounts = {} }: ServerOptions): boolean {
+  const all = Object.values<string | { readonly disk?: string }>(mounts);
+  return (
+    disk !== undefined || all.some((mount) => typeof mount === 'object' && mount.disk !== undefined)
+  );
+}
+
+/** Resolves to undefined if the server is to have no port on this machine, or is in a page. */
+async function publish(
+  node: Node,
+  { port, udp }: Recipe,
+  { publish: where = {} }: ServerOptions,
+): Promise<PublishedPort | undefined> {
+  if (where === false) return undefined;
+  try {
+    return await node.publish(port, { ...where, udp });
+  } catch (error) {
+    if (codeOf(error) === 'ENOTSUP') return undefined;
+    throw error;
+  }
+}
+
+function codeOf(error: unknown): unknown {
+  return typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
+}
+
+function open(sockets: Network, ip: string, port: number): Promise<TCPSocketOpenInfo> {
+  const socket = new sockets.TCPSocket(ip, port);
+  // The streams report the same failure.
+  socket.closed.catch(() => undefined);
+  return socket.opened;
+}
+
+async function untilReady(
+  { port, probe }: Recipe,
+  sockets: Network,
+  ip: string,
+  signal: AbortSignal,
+): Promise<void> {
+  await sockets.waitForListener(ip, port, { signal });
+  if (probe === undefined) return;
+  for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
+    signal.throwIfAborted();
+    try {
+      if (await probe(await open(sockets, ip, port))) break;
+    } catch (error) {
+      // A server that is starting may drop connections.
+      if (!['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(String(codeOf(error)))) throw error;
+    }
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+  }
+}
+
+function describe({ status, message }: ExitStatus): string {
+  return message ?? `it exited with status ${status}`;
+}

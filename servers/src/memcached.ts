@@ -1,0 +1,31 @@
+import { optional } from '../../shim/src/json.ts';
+import { launch } from './launch.ts';
+import type { ServerOptions } from './options.ts';
+import { between, checkOptions } from './read-options.ts';
+import type { Server } from './server.ts';
+
+export type { Server, ServerOptions };
+
+/** The options of memcached. */
+export interface MemcachedOptions extends ServerOptions {
+  /** The memory for items, in MiB. The default is 64. */
+  readonly memoryMiB?: number;
+}
+
+/** Starts memcached, and resolves when it listens. */
+export async function start(options: MemcachedOptions = {}): Promise<Server> {
+  checkOptions(options, { memoryMiB: optional(between(2, 2048)) });
+  const { port = 11211, memoryMiB = 64 } = options;
+  return await launch(
+    {
+      title: 'memcached',
+      program: new URL('./memcached.wasm', import.meta.url),
+      // Threads take turns, so more would only add switches.
+      args: [`--port=${port}`, `--memory-limit=${memoryMiB}`, '--threads=1'],
+      port,
+      shutdown: 'SIGTERM',
+      url: (authority) => `memcached://${authority}`,
+    },
+    options,
+  );
+}

@@ -1,0 +1,30 @@
+import type { PublishOptions, SpawnOptions } from '../../shim/src/index.ts';
+
+/** The options of `spawn` that every server accepts too. */
+export const spawnKeys = [
+  ...(['disk', 'mounts', 'durability', 'storage', 'persist', 'cacheSize', 'env'] as const),
+  ...(['network', 'name', 'ip', 'carrier', 'domain', 'policy', 'connect', 'gateway'] as const),
+  ...(['faults', 'workerUrl'] as const),
+];
+
+/** The contents of files, by path. Strings are encoded as UTF-8. */
+export type Files = Readonly<Record<string, string | Uint8Array>>;
+
+/** The options that all servers have. Without `disk`, a server keeps its files in memory. */
+export interface ServerOptions extends Pick<SpawnOptions, (typeof spawnKeys)[number]> {
+  /** The port that the server listens on in its network. The default is its usual one. */
+  readonly port?: number;
+  /**
+   * Where clients on this machine reach the server, in Node.js. The default is a free port of
+   * `127.0.0.1`, and `false` opens none. A page ignores it.
+   */
+  readonly publish?: false | Omit<PublishOptions, 'udp'>;
+  /** More command-line arguments. */
+  readonly args?: readonly string[];
+  /** Files to write before the server starts, by absolute path. */
+  readonly files?: Files;
+  /** Receives what the server prints. */
+  readonly log?: (text: string) => void;
+  /** How long `start` and `stop` may take, in milliseconds. The default is two minutes. */
+  readonly timeoutMs?: number;
+}

@@ -1,0 +1,62 @@
+/** Validates options, since JavaScript callers have no compiler to do it. */
+import {
+  boolean,
+  dictionary,
+  integer,
+  JsonValue,
+  list,
+  object,
+  optional,
+  string,
+  type Reader,
+} from '../../shim/src/json.ts';
+import { spawnKeys, type ServerOptions } from './options.ts';
+
+/** For what `spawn` or `publish` validates. */
+const anything: Reader<unknown> = ({ raw }) => raw;
+
+/** Returns a reader of an integer in a range. */
+export function between(lowest: number, highest: number): Reader<number> {
+  return (value) => {
+    const number = integer(value);
+    if (number < lowest || number > highest) throw value.wrong(`${lowest} to ${highest}`);
+    return number;
+  };
+}
+
+/** Reads the value of a setting in a configuration file. */
+export const scalar: Reader<unknown> = (value) => {
+  if (['string', 'number', 'boolean'].includes(typeof value.raw)) return value.raw;
+  throw value.wrong('a string, a number or a boolean');
+};
+
+/** Reads the contents of files by path. */
+export const files = dictionary((value) => {
+  if (typeof value.raw === 'string' || ArrayBuffer.isView(value.raw)) return value.raw;
+  throw value.wrong('a string or a Uint8Array');
+});
+
+const commonFields = {
+  ...Object.fromEntries(spawnKeys.map((key) => [key, anything])),
+  port: optional(between(1, 65535)),
+  publish: optional((value) =>
+    value.raw === false ? boolean(value) : object({ host: anything, hostPort: anything })(value),
+  ),
+  args: optional(list(string)),
+  files: optional(files),
+  log: optional((value) => {
+    if (typeof value.raw !== 'function') throw value.wrong('a function');
+  }),
+  timeoutMs: optional(between(1, 2 ** 31 - 1)),
+};
+
+/**
+ * @param own - The reader of each option that only this server has.
+ * @throws TypeError that names an invalid or unknown option.
+ */
+export function checkOptions<Options extends ServerOptions>(
+  options: Options,
+  own: Record<Exclude<keyof Options, keyof ServerOptions>, Reader<unknown>>,
+): void {
+  object({ ...own, ...commonFields })(new JsonValue(options, ['options']));
+}
