@@ -83,18 +83,18 @@ export class CoreInstances {
   /**
    * Instantiates a module without running its start function.
    *
-   * @param provide - returns the value of an import
+   * @param values - those of its imports, in order
    * @throws InstantiationError when the engine refuses it.
    */
   async instantiate(
     instance: ModuleInstance,
-    provide: (index: number) => WebAssembly.ImportValue | undefined,
+    values: readonly (WebAssembly.ImportValue | undefined)[],
   ): Promise<CoreInstance> {
     const compiled = this.#program.modules.get(instance.module);
     if (compiled === undefined) throw malformed('lacks a module');
     const imports = record<Record<string, WebAssembly.ImportValue>>();
     for (const [index, { module, name }] of instance.module.imports.entries()) {
-      const value = provide(index);
+      const value = values[index];
       if (value !== undefined) (imports[module] ??= record())[name] = value;
     }
     const { exports } = await WebAssembly.instantiate(compiled.module, imports).catch(

@@ -32,6 +32,11 @@ export class ProgramTracer {
     }
   }
 
+  /** The trace, if it shows calls of WASI. */
+  get wasiTrace(): Trace | undefined {
+    return this.#showsWasi ? this.#trace : undefined;
+  }
+
   /**
    * Makes what the program gets in place of the world.
    *

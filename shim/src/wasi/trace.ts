@@ -11,6 +11,7 @@ import {
 } from '../abi/wit.ts';
 import { packages } from '../generated/description.ts';
 import type { World } from '../generated/world.ts';
+import { formatBytes, formatFlags, formatText } from './trace-text.ts';
 
 /** What to show, and where. */
 export interface Trace {
@@ -22,9 +23,6 @@ export interface Trace {
   /** Takes one line, without its end. */
   write(line: string): void;
 }
-
-/** Bytes and characters of data that a line shows before it says only how many there are. */
-const PREVIEW = 32;
 
 type HostFunction = (...args: unknown[]) => unknown;
 
@@ -301,25 +299,3 @@ function plainText(value: unknown): string {
   }
 }
 
-function formatFlags(names: readonly string[], bits: number): string {
-  const set = names.filter((_, i) => (bits & (1 << i)) !== 0);
-  return set.length === 0 ? '0' : set.join('|');
-}
-
-/** Bytes as a C string literal, with at most `limit` of them. */
-export function formatBytes(bytes: Uint8Array, limit = PREVIEW): string {
-  let text = '';
-  for (const byte of bytes.subarray(0, limit)) {
-    if (byte === 0x22 || byte === 0x5c) text += `\\${String.fromCharCode(byte)}`;
-    else if (byte === 0x0a) text += '\\n';
-    else if (byte === 0x0d) text += '\\r';
-    else if (byte >= 0x20 && byte < 0x7f) text += String.fromCharCode(byte);
-    else text += `\\x${byte.toString(16).padStart(2, '0')}`;
-  }
-  return bytes.length <= limit ? `"${text}"` : `"${text}"… (${bytes.length} bytes)`;
-}
-
-function formatText(text: string): string {
-  const shown = JSON.stringify(text.slice(0, 4 * PREVIEW));
-  return text.length <= 4 * PREVIEW ? shown : `${shown}… (${text.length} characters)`;
-}

@@ -40,6 +40,8 @@ export type AsyncProgram = CoreProgram & Pick<Linked, 'parents' | 'exports'>;
 export interface StoreHost {
   /** The host function with this name, if it is bound by its type. Those of WASI 0.3 are. */
   hostFunction(name: string, type: FunctionType): HostFunction | undefined;
+  /** Returns what a guest calls in place of such a function, for the trace. */
+  intercept?(name: string, type: FunctionType, callee: Callee): Callee;
   /** All other functions of the host, by interface, `#` and name. */
   lower(guest: Guest, memory: GuestMemory): ReadonlyMap<string, Lower>;
   /** The names of the resources of those lowers, by their numbers in handle tables. */
@@ -126,7 +128,7 @@ export class Store {
     const { instances } = this.#program;
     for (const instance of instances) {
       const values = this.#link(instance, instance.component, this.#importsOf(instance));
-      const instantiated = await this.#core.instantiate(instance, (index) => values[index]);
+      const instantiated = await this.#core.instantiate(instance, values);
       this.#core.attachMemories();
       this.#host.instantiated(instantiated);
       if (instance !== instances.at(-1)) await this.#runStart(instance);
@@ -315,7 +317,8 @@ export class Store {
         const { name, type } = definition;
         const fn = this.#host.hostFunction(name, type);
         if (fn === undefined) return [name, this.#lower(definition)];
-        return [name, lower(definition, type, this.#hostCalls.bind(fn, type))];
+        const callee = this.#hostCalls.bind(fn, type);
+        return [name, lower(definition, type, this.#host.intercept?.(name, type, callee) ?? callee)];
       }
       case 'call': {
         const { callee, component } = definition;

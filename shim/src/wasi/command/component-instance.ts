@@ -1,9 +1,9 @@
 import { Representation, type CoreValue, type Side } from '../../abi/canonical.ts';
 import { coreType, makeComponentCall } from '../../abi/component-call.ts';
 import type { GuestResource, ResourceType } from '../../abi/component-types.ts';
-import { InstantiationError } from '../../abi/core-instances.ts';
+import { CoreInstances, type OptionsUse } from '../../abi/core-instances.ts';
 import { DONE, Guest, type WaitingCall } from '../../abi/guest.ts';
-import { GuestMemory, type Realloc } from '../../abi/guest-memory.ts';
+import type { GuestMemory } from '../../abi/guest-memory.ts';
 import { HandleTable } from '../../abi/handles.ts';
 import {
   importOf,
@@ -13,7 +13,6 @@ import {
   type ModuleInstance,
 } from '../../abi/link.ts';
 import { SharedHandleTable } from '../../abi/shared-handles.ts';
-import { START_EXPORT } from '../../abi/start-function.ts';
 import { makeTrampolines, type Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { endingProgram, type SuspendingFunction } from '../../abi/thread-context.ts';
@@ -45,27 +44,14 @@ type ComponentCall = Extract<CoreDefinition, { kind: 'call' }>;
 /** A core function that may wait. */
 type WaitingFunction = (...args: CoreValue[]) => Promise<unknown>;
 
-/**
- * The memory of functions that agree in their canonical options. An option that a function does not
- * need is open: most programs so get along with one set of lowers.
- */
-interface Binding {
-  readonly component: number;
-  memory: CoreDefinition | undefined;
-  realloc: CoreDefinition | undefined;
-  encoding: CanonicalOptions['encoding'];
-  guestMemory: GuestMemory | undefined;
-  lowers: ReadonlyMap<string, Lower> | undefined;
-}
-
 /** One run of a component: its modules' instances, tied together as it says. */
 export class ComponentInstance {
   /** One per component instance: what one holds is out of the others' reach. */
   readonly guests: readonly Guest[];
   readonly #program: ComponentProgram;
   readonly #host: ComponentHost;
-  readonly #exports = new Map<ModuleInstance, WebAssembly.Exports>();
-  readonly #bindings: Binding[] = [];
+  readonly #core: CoreInstances;
+  readonly #lowers = new Map<GuestMemory, ReadonlyMap<string, Lower>>();
   readonly #waiting = new Map<CallableFunction, WaitingFunction>();
   /** What {@link initialize} runs. */
   readonly #initializers: WaitingFunction[] = [];
@@ -79,6 +65,7 @@ export class ComponentInstance {
   constructor(program: ComponentProgram, host: ComponentHost) {
     this.#program = program;
     this.#host = host;
+    this.#core = new CoreInstances(program, (component, realloc) => this.#threads[component]?.borrowing(realloc) ?? realloc);
     const imports = program.instances.flatMap((instance) =>
       instance.module.imports.map(({ module, name }) => this.#imported(instance, module, name)),
     );
@@ -89,9 +76,9 @@ export class ComponentInstance {
     });
     // First of all, because a memory serves all functions whose options fit together.
     for (const definition of imports) {
-      if ('options' in definition) this.#bind(definition.component, definition.options);
+      if ('options' in definition) this.#core.declare(definition);
     }
-    for (const { callee } of calls) this.#bind(callee.component, callee.options);
+    for (const { callee } of calls) this.#core.declare(callee);
     this.#callNames = new Map(calls.map((call, index) => [call, `call ${index}`]));
     const hasThreads = imports.some(({ kind }) => kind === 'thread');
     this.#threads = hasThreads
@@ -126,24 +113,14 @@ export class ComponentInstance {
   async instantiate(): Promise<void> {
     for (const instance of this.#program.instances) {
       await this.#initializers.pop()?.();
-      const compiled = this.#program.modules.get(instance.module);
-      if (compiled === undefined) throw new ProgramError('the program lacks a module');
-      const { module, bytes } = compiled;
-      const { exports } = await WebAssembly.instantiate(module, this.#importsOf(instance)).catch(
-        (cause: unknown) => {
-          throw new InstantiationError(cause);
-        },
-      );
-      this.#exports.set(instance, exports);
-      this.#bindThreads(instance, exports);
-      this.#attachMemories();
-      this.#host.instantiated({ bytes, exports });
-      const start = exports[START_EXPORT];
-      if (instance.module.start !== undefined && typeof start === 'function') {
-        this.#initializers.push(this.#whenWaiting(start, instance.component));
-      }
+      const instantiated = await this.#core.instantiate(instance, this.#importsOf(instance));
+      this.#bindThreads(instance, instantiated.exports);
+      this.#core.attachMemories();
+      this.#host.instantiated(instantiated);
+      const start = this.#core.startOf(instance);
+      if (start !== undefined) this.#initializers.push(this.#whenWaiting(start, instance.component));
     }
-    for (const [initialize, component] of this.#forgottenInitializers()) {
+    for (const [initialize, component] of this.#core.forgottenInitializers()) {
       this.#initializers.push(this.#whenWaiting(initialize, component));
     }
   }
@@ -162,39 +139,16 @@ export class ComponentInstance {
     await this.instantiate();
     await this.initialize();
     const { core, component } = this.#program.run;
-    const run = this.#function(core);
+    const run = this.#core.function(core);
     const ending = this.#threads.length === 0 ? run : endingProgram(run, this.#over);
     return this.#whenWaiting(ending, component);
   }
 
   /** Calls an export that has no result, with handles from the table of its component's guest. */
   async call({ core, component, options }: LiftedFunction, handles: number[]): Promise<void> {
-    await this.#whenWaiting(this.#function(core), component)(...handles);
+    await this.#whenWaiting(this.#core.function(core), component)(...handles);
     if (options.postReturn)
-      await this.#whenWaiting(this.#function(options.postReturn), component)();
-  }
-
-  /**
-   * The `_initialize` functions that nothing in the component calls. Tools of the first versions of
-   * WASI 0.2 left them out, and such libraries would run without their constructors.
-   */
-  #forgottenInitializers(): [initialize: CallableFunction, component: number][] {
-    const { instances, shims } = this.#program;
-    const called = new Set<ModuleInstance>();
-    for (const instance of instances) {
-      for (const { module, name } of instance.module.imports) {
-        const definition = shims.follow(importOf(instance, module, name));
-        if (definition.kind === 'export' && definition.name === INITIALIZE) {
-          called.add(definition.instance);
-        }
-      }
-    }
-    return instances.flatMap((instance) => {
-      const initialize = this.#exports.get(instance)?.[INITIALIZE];
-      return typeof initialize === 'function' && !called.has(instance)
-        ? [[initialize, instance.component]]
-        : [];
-    });
+      await this.#whenWaiting(this.#core.function(options.postReturn), component)();
   }
 
   #makeThreads(guest: Guest, component: number): Threads {
@@ -228,39 +182,29 @@ export class ComponentInstance {
     }
   }
 
-  #importsOf(instance: ModuleInstance): WebAssembly.Imports {
+  /** The values of a module's imports, in order. */
+  #importsOf(instance: ModuleInstance): (WebAssembly.ImportValue | undefined)[] {
     const lowers = new Map<string, Lower>();
-    const lowered: { module: string; name: string; key: string }[] = [];
-    const imports = record<Record<string, WebAssembly.ImportValue>>();
-    for (const { module, name } of instance.module.imports) {
+    const keys = new Map<number, string>();
+    const values = instance.module.imports.map(({ module, name }, index) => {
       const definition = this.#imported(instance, module, name);
-      const values = (imports[module] ??= record());
-      if (definition.kind === 'export') {
-        values[name] = this.#value(definition);
-        continue;
-      }
+      if (definition.kind === 'export') return this.#core.value(definition);
       const ofThreads = this.#threadFunction(definition);
-      if (ofThreads !== undefined) {
-        values[name] = ofThreads;
-      } else if (definition.kind === 'call') {
-        values[name] = this.#componentCall(definition);
-      } else {
-        const [label, lower] = this.#lower(definition, `${module} ${name}`);
-        let key = label;
-        while (lowers.has(key) && lowers.get(key) !== lower) key += "'";
-        lowers.set(key, lower);
-        lowered.push({ module, name, key });
-      }
-    }
-    if (lowers.size === 0) return imports;
+      if (ofThreads !== undefined) return ofThreads;
+      if (definition.kind === 'call') return this.#componentCall(definition);
+      const [label, lower] = this.#lower(definition, `${module} ${name}`);
+      let key = label;
+      while (lowers.has(key) && lowers.get(key) !== lower) key += "'";
+      lowers.set(key, lower);
+      keys.set(index, key);
+      return undefined;
+    });
+    if (lowers.size === 0) return values;
     const { component } = instance;
     const wait = this.#threads[component]?.functions.get('wait');
     const functions = makeTrampolines(lowers, this.#guest(component), wait);
-    for (const { module, name, key } of lowered) {
-      const value = functions.get(key);
-      if (value !== undefined) (imports[module] ??= record())[name] = value;
-    }
-    return imports;
+    for (const [index, key] of keys) values[index] = functions.get(key);
+    return values;
   }
 
   /** An import that a program with threads gets ready made, as it sets stacks aside. */
@@ -389,7 +333,7 @@ export class ComponentInstance {
   ): Promise<void> {
     const turn = this.#turns.enter(caller, callee);
     if (turn !== undefined) await turn;
-    await this.#whenWaiting(this.#function(destructor), callee)(value);
+    await this.#whenWaiting(this.#core.function(destructor), callee)(value);
     this.#turns.leave(callee);
   }
 
@@ -400,13 +344,13 @@ export class ComponentInstance {
       // cast: the canonical ABI fixes its type.
       const postReturn =
         callee.options.postReturn &&
-        (this.#function(callee.options.postReturn) as (...results: CoreValue[]) => void);
+        (this.#core.function(callee.options.postReturn) as (...results: CoreValue[]) => void);
       return makeComponentCall(
         callee.type,
         this.#side(component, options),
         this.#side(callee.component, callee.options),
         {
-          call: this.#whenWaiting(this.#function(callee.core), callee.component),
+          call: this.#whenWaiting(this.#core.function(callee.core), callee.component),
           postReturn:
             (postReturn && this.#threads[callee.component]?.borrowing(postReturn)) ?? postReturn,
         },
@@ -432,85 +376,14 @@ export class ComponentInstance {
   #side(component: number, options: CanonicalOptions): Side {
     const { handles } = this.#guest(component);
     if (!(handles instanceof SharedHandleTable)) throw new Error('handles cannot be shared');
-    return { memory: this.#memoryOf(this.#bind(component, options)), handles, component, kindOf };
+    return { memory: this.#core.memoryOf({ component, options }), handles, component, kindOf };
   }
 
-  /** The binding whose options agree with these; what it left open is settled. */
-  #bind(component: number, options: CanonicalOptions): Binding {
-    const { shims } = this.#program;
-    const memory = options.memory && shims.follow(options.memory);
-    const realloc = options.realloc && shims.follow(options.realloc);
-    const { encoding } = options;
-    const known = this.#bindings.find(
-      (binding) =>
-        binding.component === component &&
-        agree(binding.memory, memory) &&
-        agree(binding.realloc, realloc) &&
-        (binding.encoding ?? encoding) === (encoding ?? binding.encoding),
-    );
-    if (known === undefined) {
-      const binding = {
-        component,
-        memory,
-        realloc,
-        encoding,
-        guestMemory: undefined,
-        lowers: undefined,
-      };
-      this.#bindings.push(binding);
-      return binding;
-    }
-    known.memory ??= memory;
-    known.realloc ??= realloc;
-    known.encoding ??= encoding;
-    return known;
-  }
-
-  #memoryOf(binding: Binding): GuestMemory {
-    if (binding.guestMemory === undefined) {
-      binding.guestMemory = new GuestMemory(binding.encoding);
-      this.#attachMemories();
-    }
-    return binding.guestMemory;
-  }
-
-  #lowersOf(use: { component: number; options: CanonicalOptions }): ReadonlyMap<string, Lower> {
-    const binding = this.#bind(use.component, use.options);
-    return (binding.lowers ??= this.#host.lower(
-      this.#guest(use.component),
-      this.#memoryOf(binding),
-    ));
-  }
-
-  /** Hands out the memories that exist by now. */
-  #attachMemories(): void {
-    for (const { component, memory, realloc, guestMemory } of this.#bindings) {
-      const linear = memory && this.#exported(memory);
-      if (guestMemory === undefined || !(linear instanceof WebAssembly.Memory)) continue;
-      // cast: the canonical ABI fixes its type.
-      const allocate = (realloc && this.#exported(realloc)) as Realloc | undefined;
-      const threads = this.#threads[component];
-      guestMemory.attach(linear, (allocate && threads?.borrowing(allocate)) ?? allocate);
-    }
-  }
-
-  #exported(definition: CoreDefinition): WebAssembly.ExportValue | undefined {
-    if (definition.kind !== 'export') return undefined;
-    return this.#exports.get(definition.instance)?.[definition.name];
-  }
-
-  #value(definition: CoreDefinition): WebAssembly.ExportValue {
-    const value =
-      this.#exported(this.#program.shims.follow(definition)) ?? this.#exported(definition);
-    if (value === undefined) throw new ProgramError('the program uses a module before it exists');
-    return value;
-  }
-
-  #function(definition: CoreDefinition): CallableFunction {
-    const value = this.#value(definition);
-    if (typeof value !== 'function')
-      throw new ProgramError('the program uses an export as a function that is not one');
-    return value;
+  #lowersOf(use: OptionsUse): ReadonlyMap<string, Lower> {
+    const memory = this.#core.memoryOf(use);
+    const lowers = this.#lowers.get(memory) ?? this.#host.lower(this.#guest(use.component), memory);
+    this.#lowers.set(memory, lowers);
+    return lowers;
   }
 
   /**
@@ -537,21 +410,6 @@ export class ComponentInstance {
 }
 
 const PREVIEW_1 = 'wasi_snapshot_preview1';
-const INITIALIZE = '_initialize';
-
-/** An object that takes any name that a program chooses, `__proto__` too. */
-function record<T>(): Record<string, T> {
-  // cast: it has no properties yet.
-  return Object.create(null) as Record<string, T>;
-}
-
-/** Whether two options are the same, or one of them is open. */
-function agree(a: CoreDefinition | undefined, b: CoreDefinition | undefined): boolean {
-  if (a === undefined || b === undefined || a === b) return true;
-  return (
-    a.kind === 'export' && b.kind === 'export' && a.instance === b.instance && a.name === b.name
-  );
-}
 
 /** The number of a resource type in handle tables: after the host's come those of components. */
 function kindOf(resource: ResourceType): number {

@@ -203,6 +203,7 @@ class Run {
         ...p3.createInterfaces(this.#untracedWorld),
         ...this.#extension?.asyncInterfaces,
       },
+      trace: this.#tracer?.wasiTrace,
       lower: (guest, memory) =>
         new Map([
           ...lowerAll(guest, memory, this.#world),

@@ -8,11 +8,13 @@ import { resourceKinds } from '../../generated/lowers.ts';
 import { fingerprints } from '../../generated/p3/fingerprints.ts';
 import type { World } from '../../generated/world.ts';
 import { ProgramError, type ComponentProgram } from '../program.ts';
+import type { Trace } from '../trace.ts';
 import { createCli } from './cli.ts';
 import { createClocks } from './clocks.ts';
 import { createFilesystem } from './filesystem.ts';
 import { createRandom } from './random.ts';
 import { createSockets } from './sockets.ts';
+import { CallTracer } from './trace.ts';
 
 /** The objects behind the interfaces of WASI 0.3, by name without version. */
 export type Interfaces = Readonly<Record<string, object | undefined>>;
@@ -20,6 +22,8 @@ export type Interfaces = Readonly<Record<string, object | undefined>>;
 /** What an asynchronous program gets from the run that it is part of. */
 export interface AsyncHost extends Pick<StoreHost, 'lower' | 'instantiated'> {
   readonly interfaces: Interfaces;
+  /** Shows each call of these interfaces. */
+  readonly trace?: Trace | undefined;
 }
 
 /** Makes the interfaces of a command over those of WASI 0.2, which must not be traced. */
@@ -43,6 +47,12 @@ export function checkImports({
   shims,
 }: Pick<AsyncProgram, 'instances' | 'shims'>): void {
   for (const instance of instances) {
+    // Such threads block in WASI 0.2 and keep their context in globals; see abi/threads.ts.
+    if (instance.module.exports.includes('backtab:errno')) {
+      throw new ProgramError(
+        'the program combines WASI 0.3 with threads or processes of backtab cc or c++; run its parts as separate nodes',
+      );
+    }
     for (const { module, name } of instance.module.imports) {
       const definition = shims.follow(importOf(instance, module, name));
       if (definition.kind !== 'host' || !definition.name.includes(`${P3}#`)) continue;
@@ -62,9 +72,11 @@ export function checkImports({
 
 /** Makes a run of a program whose imports were checked. */
 export function createStore(program: AsyncProgram, host: AsyncHost): Store {
+  const tracer = host.trace && new CallTracer(host.trace);
   return new Store(program, {
     ...host,
     resourceKinds,
+    intercept: (name, type, callee) => tracer?.wrap(name, type, callee) ?? callee,
     hostFunction: (name) => hostFunction(host.interfaces, name),
   });
 }

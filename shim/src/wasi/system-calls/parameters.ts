@@ -1,5 +1,5 @@
 /** How the arguments of system calls are decoded, with the layouts of 32-bit RISC-V Linux. */
-import { formatBytes } from '../trace.ts';
+import { formatBytes } from '../trace-text.ts';
 import { constants, socketOptions } from './constants.ts';
 
 /** Formats the argument `value`, which is number `index` of its call. */
