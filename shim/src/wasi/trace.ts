@@ -298,4 +298,3 @@ function plainText(value: unknown): string {
       return '?';
   }
 }
-

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
+import { cat } from '../../../shim/src/wasi/p3/testing/commands.ts';
 import { testIn } from '../support/alike.ts';
 import { nativeProgram, Running, wasmProgram, type Tool } from '../support/tool.ts';
 
@@ -71,6 +72,14 @@ export function testPrograms(tool: Tool): void {
     writeFileSync(path, program);
     const { status, stdout, stderr } = await tool.run([path]);
     assert.deepEqual([status, stdout, stderr], [33, 'preview 1\n', '']);
+  });
+
+  testAlike('a WASI 0.3 command copies its input to its output', async () => {
+    const path = join(mkdtempSync(join(tmpdir(), 'backtab-wasi-0.3-')), 'cat.wasm');
+    writeFileSync(path, await cat());
+    const input = 'WASI 0.3\n'.repeat(50_000);
+    const { status, stdout, stderr } = await tool.run([path], Buffer.from(input));
+    assert.deepEqual([status, stdout === input, stderr], [0, true, '']);
   });
 
   testAlike(

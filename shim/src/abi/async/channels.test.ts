@@ -8,12 +8,14 @@ import { composed, returning, run, running, taking, type Part } from './testing/
 const [BLOCKED, COMPLETED, DROPPED, CANCELLED] = [-1, 0, 1, 2];
 
 const outcome = (result: number, count = 0): number => result | (count << 4);
-const expect = (call: string, wanted: number): string => `(call $expect ${call} (i32.const ${wanted}))`;
+const expect = (call: string, wanted: number): string =>
+  `(call $expect ${call} (i32.const ${wanted}))`;
 const read = (count: number, at = 64, how = ''): string =>
   `(call $stream.read${how} (global.get $readable) (i32.const ${at}) (i32.const ${count}))`;
 const write = (count: number, at = 32, how = ''): string =>
   `(call $stream.write${how} (global.get $writable) (i32.const ${at}) (i32.const ${count}))`;
-const on = (builtin: string, end: 'readable' | 'writable'): string => `(call $${builtin} (global.get $${end}))`;
+const on = (builtin: string, end: 'readable' | 'writable'): string =>
+  `(call $${builtin} (global.get $${end}))`;
 
 const NEW_STREAM = '(call $keep-ends (call $stream.new))';
 const NEW_FUTURE = '(call $keep-ends (call $future.new))';
@@ -42,7 +44,10 @@ function slowSink(): { sink: Sink<Uint8Array>; closed: Promise<[string, boolean]
   const sink: Sink<Uint8Array> = {
     ready: () => isReady,
     watch(callback) {
-      const turn = setImmediate(() => ((isReady = true), callback()));
+      const turn = setImmediate(() => {
+        isReady = true;
+        callback();
+      });
       return () => clearImmediate(turn);
     },
     room: () => 2,
@@ -52,7 +57,7 @@ function slowSink(): { sink: Sink<Uint8Array>; closed: Promise<[string, boolean]
   return { sink, closed: promise };
 }
 
-function textSource(text: string, close = (): void => undefined): Source<Uint8Array> {
+function textSource(text: string, close: () => unknown = () => undefined): Source<Uint8Array> {
   let rest = Buffer.from(text);
   return {
     ...always,
@@ -135,7 +140,10 @@ test('a slow sink slows the writer down, and learns whether the stream was compl
       ${expect(write(8, 32, '-sync'), outcome(COMPLETED, 2))}
       ${expect(write(6, 34), BLOCKED)} ${expect(on('await', 'writable'), outcome(COMPLETED, 2))}
       ${ending} (i32.const 0)`;
-    assert.equal(await run(withHost(body), { take: (data: Stream<Uint8Array>) => data.pipeTo(sink) }), 0);
+    assert.equal(
+      await run(withHost(body), { take: (data: Stream<Uint8Array>) => data.pipeTo(sink) }),
+      0,
+    );
     assert.deepEqual(await closed, ['abcd', ending === '']);
   }
 });
@@ -145,7 +153,7 @@ test('a source is read at once, reports its end, and is closed once', async () =
   const body = `(global.set $readable (call $give))
     ${expect(read(3), outcome(COMPLETED, 3))} ${expect(read(9, 67), outcome(COMPLETED, 1))}
     ${expect(read(9, 68), DROPPED)} ${on('stream.drop-readable', 'readable')} ${FIRST_FOUR}`;
-  const give = (): Stream<Uint8Array> => Stream.from(textSource('abcd', () => void closings++));
+  const give = (): Stream<Uint8Array> => Stream.from(textSource('abcd', () => closings++));
   assert.equal(await run(withHost(body), { give }), abcd);
   assert.equal(closings, 1);
 });

@@ -318,7 +318,10 @@ export class Store {
         const fn = this.#host.hostFunction(name, type);
         if (fn === undefined) return [name, this.#lower(definition)];
         const callee = this.#hostCalls.bind(fn, type);
-        return [name, lower(definition, type, this.#host.intercept?.(name, type, callee) ?? callee)];
+        return [
+          name,
+          lower(definition, type, this.#host.intercept?.(name, type, callee) ?? callee),
+        ];
       }
       case 'call': {
         const { callee, component } = definition;

@@ -35,7 +35,7 @@ const start = (local: string, state: number): string => `
     (i32.const ${state}))
   (local.set ${local} (call $handle-of (local.get ${local})))`;
 
-const never = (onAbort = (): void => undefined): Pending<never> =>
+const never = (onAbort: () => unknown = () => undefined): Pending<never> =>
   Pending.abortable((signal) => {
     signal.onabort = onAbort;
     return new Promise(() => undefined);
@@ -170,7 +170,9 @@ test('a cancellation ends only a wait that is cancellable', async () => {
   const binary = await assemble(composed(callee, caller));
   assert.equal(await run(binary), 0xffff_ffff);
   // The assembler has no keyword for the immediate. waitable-set.wait (0x20) begins a section (8).
-  const at = binary.findIndex((byte, i) => byte === 8 && binary[i + 3] === 0x20 && binary[i + 4] === 0);
+  const at = binary.findIndex(
+    (byte, i) => byte === 8 && binary[i + 3] === 0x20 && binary[i + 4] === 0,
+  );
   binary[at + 4] = 1;
   assert.equal(await run(binary), GAVE_UP);
 });
@@ -182,7 +184,7 @@ test('a call of the host is aborted by a cancellation and by the end of the prog
     (call $subtask.cancel (local.get $call))`,
     calling('host'),
   );
-  assert.equal(await run(part, { f: () => never(() => void aborted++) }), GAVE_UP);
+  assert.equal(await run(part, { f: () => never(() => aborted++) }), GAVE_UP);
   assert.equal(aborted, 2);
 });
 
@@ -204,7 +206,10 @@ test('a loop that only polls still sees what the event loop brings', async () =>
     (i32.load (i32.const 8))`,
     calling('host'),
   );
-  assert.equal(await run(part, { f: () => new Promise((resolve) => setTimeout(resolve, 1, 3)) }), 3);
+  assert.equal(
+    await run(part, { f: () => new Promise((resolve) => setTimeout(resolve, 1, 3)) }),
+    3,
+  );
 });
 
 test('threads switch as told, each with its own context', async () => {
@@ -288,7 +293,10 @@ test('what the specification forbids a task traps', async () => {
     [blocking(`${started} ${cancel} ${cancel}`), /after it had ended/],
     [blocking(`${started} (drop (call $set-of (local.get $call))) ${cancel}`), /synchronously/],
     [blocking(`${started} (call $waitable-set.drop (call $set-of (local.get $call)))`), /members/],
-    [blocking('(drop (call $waitable-set.poll (call $waitable-set.new) (i32.const 1)))'), /aligned/],
+    [
+      blocking('(drop (call $waitable-set.poll (call $waitable-set.new) (i32.const 1)))'),
+      /aligned/,
+    ],
     [
       {
         code: `(func (export "run") (result i32) (i32.const 3))
@@ -320,9 +328,12 @@ test('what the specification forbids a task traps', async () => {
 test('neither a trap nor the end of the program runs the handlers of a blocked stack', async () => {
   let handled = 0;
   const guarded = (body: string): Part =>
-    running(`(block (try_table (catch_all 0) ${body})) (call $g) (i32.const 0)`, calling('host', '(export "g" (func))'));
+    running(
+      `(block (try_table (catch_all 0) ${body})) (call $g) (i32.const 0)`,
+      calling('host', '(export "g" (func))'),
+    );
   const waiting = Promise.withResolvers<undefined>();
-  const host = { f: () => (waiting.resolve(undefined), never()), g: () => void handled++ };
+  const host = { f: () => (waiting.resolve(undefined), never()), g: () => handled++ };
   assert.match(String(await run(guarded('(call $subtask.drop (i32.const 9))'), host)), /^trap/);
   const store = await instantiate(await assemble(guarded('(drop (call $f-sync))')), host);
   const call = store.call('run');

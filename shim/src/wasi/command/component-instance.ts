@@ -65,7 +65,10 @@ export class ComponentInstance {
   constructor(program: ComponentProgram, host: ComponentHost) {
     this.#program = program;
     this.#host = host;
-    this.#core = new CoreInstances(program, (component, realloc) => this.#threads[component]?.borrowing(realloc) ?? realloc);
+    this.#core = new CoreInstances(
+      program,
+      (component, realloc) => this.#threads[component]?.borrowing(realloc) ?? realloc,
+    );
     const imports = program.instances.flatMap((instance) =>
       instance.module.imports.map(({ module, name }) => this.#imported(instance, module, name)),
     );
@@ -118,7 +121,8 @@ export class ComponentInstance {
       this.#core.attachMemories();
       this.#host.instantiated(instantiated);
       const start = this.#core.startOf(instance);
-      if (start !== undefined) this.#initializers.push(this.#whenWaiting(start, instance.component));
+      if (start !== undefined)
+        this.#initializers.push(this.#whenWaiting(start, instance.component));
     }
     for (const [initialize, component] of this.#core.forgottenInitializers()) {
       this.#initializers.push(this.#whenWaiting(initialize, component));

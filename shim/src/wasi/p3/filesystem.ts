@@ -4,6 +4,7 @@ import { Stream } from '../../abi/async/stream.ts';
 import { WitError } from '../../abi/errors.ts';
 import * as p2 from '../../generated/filesystem.ts';
 import type { OutputStream } from '../../generated/io.ts';
+import type { Instant } from '../../generated/p3/clocks.ts';
 import type {
   Descriptor,
   DescriptorStat,
@@ -285,7 +286,15 @@ function toType(type: p2.DescriptorType): DescriptorType {
   return type === 'unknown' ? { tag: 'other', val: undefined } : { tag: type };
 }
 
-/** The seconds of its times need no conversion: they are stored in the same 64 bits. */
 function toStat(stat: p2.DescriptorStat): DescriptorStat {
-  return { ...stat, type: toType(stat.type), size: BigInt(stat.size) };
+  const signed = (time: Instant | undefined): Instant | undefined =>
+    time && { ...time, seconds: BigInt.asIntN(64, time.seconds) };
+  return {
+    type: toType(stat.type),
+    linkCount: stat.linkCount,
+    size: BigInt(stat.size),
+    dataAccessTimestamp: signed(stat.dataAccessTimestamp),
+    dataModificationTimestamp: signed(stat.dataModificationTimestamp),
+    statusChangeTimestamp: signed(stat.statusChangeTimestamp),
+  };
 }

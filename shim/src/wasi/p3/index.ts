@@ -47,14 +47,23 @@ export function checkImports({
   shims,
 }: Pick<AsyncProgram, 'instances' | 'shims'>): void {
   for (const instance of instances) {
+    const { imports, exports } = instance.module;
+    const definitions = imports.map(({ module, name }) =>
+      shims.follow(importOf(instance, module, name)),
+    );
     // Such threads block in WASI 0.2 and keep their context in globals; see abi/threads.ts.
-    if (instance.module.exports.includes('backtab:errno')) {
+    const startsThreads = definitions.some(
+      (found) => found.kind === 'thread' && found.table !== undefined,
+    );
+    const usesSlots = definitions.some(
+      (found) => found.kind === 'builtin' && found.name === 'context.get',
+    );
+    if (startsThreads && !usesSlots && exports.includes('__stack_pointer')) {
       throw new ProgramError(
         'the program combines WASI 0.3 with threads or processes of backtab cc or c++; run its parts as separate nodes',
       );
     }
-    for (const { module, name } of instance.module.imports) {
-      const definition = shims.follow(importOf(instance, module, name));
+    for (const definition of definitions) {
       if (definition.kind !== 'host' || !definition.name.includes(`${P3}#`)) continue;
       const [interfaceName = '', functionName = ''] = definition.name.split('#');
       const known = fingerprints[interfaceName]?.[functionName];

@@ -92,7 +92,10 @@ export class CallTracer {
       }
       case 'own':
       case 'borrow':
-        return this.#label(type.resource.kind === 'host' ? type.resource.name : '', value as object);
+        return this.#label(
+          type.resource.kind === 'host' ? type.resource.name : '',
+          value as object,
+        );
       case 'stream':
       case 'future':
         return this.#label(type.kind, value as object);
