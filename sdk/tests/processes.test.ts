@@ -44,6 +44,13 @@ test('a program with processes', async (t) => {
     assert.equal(stdout, `${plain}${plain}with processes\nexit 0\n/program: Exec format error\n`);
   });
 
+  await t.test(
+    'maps a file where another process has it, so that switches copy nothing',
+    async () => {
+      assert.equal((await run('map-later')).stdout, 'same address\nexit 0\n');
+    },
+  );
+
   await t.test('survives traps in its children, which print their stacks', async () => {
     const { stdout, stderr, outcome } = await run('trap-in-children');
     assert.equal(stdout, 'Arithmetic exception\nAborted\nSegmentation fault\n');

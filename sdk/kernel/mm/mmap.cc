@@ -156,8 +156,13 @@ SYSTEM_CALL(mmap2, (UserAddress address, size_t length, int protection, int flag
   if (region.is_data() && !MayGrow(0, size - (fixed ? DataBytes(address, address + size) : 0))) {
     return -ENOMEM;
   }
-  if (address == 0 && region.shared) address = AddressInOtherProcesses(source);
-  RETURN_IF_ERROR(Place(address, size, flags));
+  // At any other address the pages would have to move at each switch between these processes.
+  const UserAddress common = address == 0 && region.shared ? AddressInOtherProcesses(source) : 0;
+  if (common != 0 && MayGrow(size, 0) && ReservePagesAt(common, size)) {
+    address = common;
+  } else {
+    RETURN_IF_ERROR(Place(address, size, flags));
+  }
   region.begin = address;
   region.end = address + size;
   if (const long result = Fill(region, source); result < 0) {

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -129,6 +130,31 @@ static void ForkMany(int count) {
   }
 }
 
+// A child maps a file above memory of its own, and then its parent, in the same instance.
+static int MapLater(void) {
+  struct Shared {
+    sem_t mapped, compared;
+    void *address;
+  } *const shared = mmap(NULL, 64 << 20, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  sem_init(&shared->mapped, 1, 0);
+  sem_init(&shared->compared, 1, 0);
+  const int file = shm_open("/later", O_CREAT | O_RDWR, 0600);
+  if (ftruncate(file, 1 << 20) != 0) abort();
+  const pid_t first = fork();
+  if (first == 0) {
+    if (mmap(NULL, 4 << 20, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) == MAP_FAILED) abort();
+    shared->address = mmap(NULL, 1 << 20, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    sem_post(&shared->mapped);
+    _exit(sem_wait(&shared->compared));
+  }
+  sem_wait(&shared->mapped);
+  const void *const address = mmap(NULL, 1 << 20, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  puts(address == shared->address ? "same address" : "another address");
+  sem_post(&shared->compared);
+  Await(first);
+  return 0;
+}
+
 int main(int count, char **arguments) {
   setvbuf(stdout, NULL, _IOLBF, 0);
   const char *const name = count > 1 ? arguments[1] : "";
@@ -140,6 +166,7 @@ int main(int count, char **arguments) {
   if (strcmp(name, "daemon") == 0) return Daemon();
   if (strcmp(name, "bomb") == 0) return Bomb();
   if (strcmp(name, "deadlock") == 0) return Deadlock();
+  if (strcmp(name, "map-later") == 0) return MapLater();
   if (strcmp(name, "spawn") == 0) Spawn("/proc/self/exe");
   if (strcmp(name, "many") == 0) ForkMany((int)strtol(arguments[2], NULL, 10));
   return 0;
