@@ -206,7 +206,7 @@ export function runCommand(ended: Ended, credentials: NatsCredentials): Command 
     ],
     manual: 'reference/cli.md#run',
   })
-    .argument('<program>', 'a WASI 0.2 component or a WASI preview 1 command')
+    .argument('<program>', 'a WASI 0.2 or 0.3 component, or a preview 1 command')
     .argument('[args...]', 'arguments for the program')
     .passThroughOptions();
   addCommonOptions(command);
