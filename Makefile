@@ -16,6 +16,8 @@
 # make fuzz     give the Raft library all kinds of messages and files, for 10 minutes: SECONDS=600; SEED=1: the same inputs each time
 # make posix-tests  run the Open POSIX Test Suite; INTERFACE='mmap sig*': some interfaces; SAMPLE=100 SEED=1: a sample
 # make newcomer run the demo from nothing on a fresh Debian, as root: RELEASE=trixie; TEST=1: the tests, too
+# make dist     write the npm packages of a release to build/dist; PORTS='zlib lz4' SERVERS=redis: only these
+# make minimal  install and use them in a root that has only Node.js, conda-forge's clang and Firefox, as root
 # make bench    measure; make bench SUITE=calls: one suite
 
 .SUFFIXES:
@@ -159,6 +161,16 @@ fuzz: sanitized
 posix-tests: typescript
 	@set -f; BACKTAB_SAMPLE=$(SAMPLE) BACKTAB_SEED=$(SEED) \
 	  $(node) --disable-warning=ExperimentalWarning tests/posix/main.ts $(INTERFACE)
+
+.PHONY: dist minimal
+dist: typescript
+	@sdk/setup.sh gallery
+	@$(node) tools/dist/main.ts $(if $(filter-out undefined,$(origin PORTS)),--ports '$(PORTS)') \
+	  $(if $(filter-out undefined,$(origin SERVERS)),--servers '$(SERVERS)')
+
+minimal: typescript
+	@sdk/setup.sh conda
+	@$(node) --disable-warning=ExperimentalWarning --test tests/package/minimal.test.ts
 
 .PHONY: newcomer
 newcomer:

@@ -113,7 +113,11 @@ export const suites: Suite[] = [
     kind: 'node',
     check: true,
     needs: ['typescript'],
-    files: ['tests/package/package.test.ts', 'tests/support/**/*.test.ts', 'tools/lint/*.test.ts'],
+    files: [
+      'tests/package/package.test.ts',
+      'tests/support/**/*.test.ts',
+      'tools/{dist,lint}/*.test.ts',
+    ],
   },
   {
     name: 'native',
@@ -198,6 +202,22 @@ export const suites: Suite[] = [
     long: true,
     files: ['raft-wasm/jepsen.test.ts'],
     env: { BACKTAB_TEST_BROWSER: 'firefox' },
+  },
+  {
+    name: 'webkit',
+    kind: 'node',
+    // Safari's engine is a download of 210 MB.
+    long: true,
+    files: ['tests/webkit/*.test.ts'],
+    concurrency: 1,
+  },
+  {
+    name: 'release',
+    kind: 'node',
+    // It builds the compiler driver as WebAssembly, and a port.
+    long: true,
+    needs: ['typescript'],
+    files: ['tests/package/release.test.ts'],
   },
   { name: 'machines', kind: 'node', files: ['tests/machines/*.test.ts'] },
   { name: 'conformance', kind: 'node', files: ['tests/conformance/**/*.test.ts'] },

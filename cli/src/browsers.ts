@@ -1,5 +1,5 @@
-import { closeSync, openSync, readSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { ToolError } from './errors.ts';
 import { isExecutable } from './executables.ts';
 import { thisPlatform } from './platform.ts';
@@ -56,6 +56,17 @@ export function findBrowser(browser: BrowserName, env: NodeJS.ProcessEnv): strin
   if (found === undefined) throw new ToolError(`${title} was not found; ${browserAdvice(browser)}`);
   if (isExecutable(found)) return found;
   throw new ToolError(`${variable} names ${env[variable]}, which is not an executable file`);
+}
+
+/**
+ * The environment to start a browser in. conda-forge's Firefox expects the system's GTK. A user who cannot
+ * install that puts one into the same conda environment.
+ */
+export function browserEnvironment(executable: string, env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const libraries = thisPlatform(env).condaLibrariesOf(executable);
+  if (libraries === undefined || !existsSync(join(libraries, 'libgtk-3.so.0'))) return env;
+  const own = env['LD_LIBRARY_PATH'];
+  return { ...env, LD_LIBRARY_PATH: own ? `${own}:${libraries}` : libraries };
 }
 
 function beginningOf(path: string): string {

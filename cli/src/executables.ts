@@ -13,8 +13,9 @@ export function isExecutable(path: string): boolean {
 }
 
 /** The standard output of a command, trimmed. Undefined if it fails, or hangs for a minute. */
-export function outputOf([program, ...args]: CommandLine): string | undefined {
+export function outputOf([program, ...args]: CommandLine, env = process.env): string | undefined {
   const { status, stdout } = spawnSync(program, args, {
+    env,
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'ignore'],
     timeout: 60_000,

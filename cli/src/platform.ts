@@ -43,7 +43,8 @@ const browserPlaces = {
     ],
   },
   firefox: {
-    commands: ['firefox-esr', 'firefox'],
+    // conda-forge's `firefox` is a Bash script that starts the one in this folder.
+    commands: ['firefox-esr', 'FirefoxApp/firefox', 'firefox'],
     linux: ['/opt/firefox/firefox', '/snap/bin/firefox'],
     darwin: ['Firefox', 'Firefox Developer Edition', 'Firefox Nightly'].map(
       (name) => `${name}.app/Contents/MacOS/firefox`,
@@ -171,6 +172,13 @@ export class Platform {
     if (!this.#isWindows) return [...inPath, ...places.linux];
     const folders = this.#directories('ProgramFiles', 'ProgramFiles(x86)', 'LOCALAPPDATA');
     return [...inPath, ...below(folders, places.win32)];
+  }
+
+  /** The libraries of the conda environment that a browser is part of, if it does not find them itself. */
+  condaLibrariesOf(executable: string): string | undefined {
+    if (this.#machine.system !== 'linux') return undefined;
+    const prefix = /^(.*)\/bin\/FirefoxApp\/firefox$/.exec(executable)?.[1];
+    return prefix === undefined ? undefined : `${prefix}/lib`;
   }
 
   /** Prints a browser's version. On Windows, Chrome opens a window for `--version`. */

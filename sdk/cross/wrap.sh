@@ -40,8 +40,9 @@ wrap_configure() {
     if grep -qsE -e '--prefix' "$script"; then options=("--prefix=$prefix"); fi
     export BACKTAB_PROBES=run
   fi
-  [ -x "$script" ] || exec sh "$script" "${options[@]}" "$@"
-  exec "$script" "${options[@]}" "$@"
+  # For Bash 3.2, which macOS has, an empty array is unset.
+  [ -x "$script" ] || exec sh "$script" ${options[@]+"${options[@]}"} "$@"
+  exec "$script" ${options[@]+"${options[@]}"} "$@"
 }
 
 wrap_cmake() {
@@ -76,7 +77,7 @@ is_configured() {
     previous=$word
   done
   (cd "$directory" && grep -qsF "$CC" "${makefiles[@]}") </dev/null 2>/dev/null && return
-  directory=$(readlink -m "$directory")
+  directory=$(cd "$directory" 2>/dev/null && pwd -P) || return 1
   while [ -n "$directory" ]; do
     if grep -qsF "$CC" "$directory/config.status"; then return; fi
     directory=${directory%/*}

@@ -13,10 +13,11 @@
 #   webkit        WPE WebKit from Debian sid, with all its libraries, for the suite `webkit`
 #   rust          Rust with the target wasm32-wasip2, tokio and axum, in .toolchain/rust/bin
 #   go            Go, in .toolchain/go/bin
+#   conda         conda-forge's Node.js 20, clang and Firefox, for `make minimal`
 #   newcomer      what `make newcomer` needs
 
 # sdk/setup.sh sources this file, and prints the comment above as part of its help.
-known+=(tests nats libcxx-tests llhttp mbedtls etcd etcd-server gallery postgres servers webkit rust go newcomer)
+known+=(tests nats libcxx-tests llhttp mbedtls etcd etcd-server gallery postgres servers webkit rust go conda newcomer)
 # shellcheck source=/dev/null
 . "$root/tools/setup/downloads.sh"
 # shellcheck source=/dev/null
@@ -72,6 +73,7 @@ set_up_development_components() {
     set_up_unpacked nginx nginx
     set_up_unpacked memcached memcached
   fi
+  if wants conda; then set_up_conda; fi
   if wants webkit; then set_up_webkit; fi
   if wants rust; then set_up_rust; fi
   if wants go; then set_up_go; fi

@@ -93,9 +93,11 @@ set_up_mbedtls() {
 download_webkit() (
   . "$sdk/debian.sh"
   debian_open sid || exit
-  # WebKit draws with OpenGL even without a display. Pages need a font.
+  # WebKit draws with OpenGL even without a display. Pages need a font. The package of its browser
+  # does not depend on all libraries that it links.
   apt-get "${debian_apt[@]}" install --download-only --yes --no-install-recommends \
-    libwpewebkit-2.0-1 libegl-mesa0 libgl1-mesa-dri libgles2 fonts-dejavu-core || exit
+    libwpewebkit-2.0-1 libwpebackend-fdo-1.0-1 libwayland-{cursor0,egl1,server0} \
+    libegl-mesa0 libgl1-mesa-dri libgles2 fonts-dejavu-core || exit
   for package in "$debian_state"/cache/archives/*.deb; do dpkg-deb --extract "$package" "$1" || exit; done
 )
 
@@ -110,4 +112,16 @@ set_up_webkit() {
     fail "WebKit could not be downloaded from Debian, try again later: $reason"
   ln -s usr/lib usr/lib64 "$work/webkit"
   mv "$work/webkit" "$toolchain/webkit"
+}
+
+# What a user without root can get. Its files name their directory, so it cannot be moved into place.
+set_up_conda() {
+  [ ! -e "$stamps/conda" ] || return 0
+  command -v micromamba >/dev/null || fail "micromamba is missing; install it and try again"
+  say "installing Node.js, clang and Firefox from conda-forge (400 MB)"
+  rm -rf "$toolchain/conda"
+  quietly micromamba create --yes --prefix "$toolchain/conda" --override-channels --channel conda-forge \
+    nodejs=20 "clang=$oldest_llvm" "lld=$oldest_llvm" "llvm-tools=$oldest_llvm" firefox gtk3 alsa-lib ||
+    fail "micromamba could not install them: $reason"
+  touch "$stamps/conda"
 }

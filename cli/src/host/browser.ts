@@ -1,5 +1,5 @@
 import { launch, TargetType, type Browser, type Page } from 'puppeteer-core';
-import type { BrowserName } from '../browsers.ts';
+import { browserEnvironment, type BrowserName } from '../browsers.ts';
 import { messageOf } from '../errors.ts';
 import { thisPlatform } from '../platform.ts';
 
@@ -54,6 +54,7 @@ const unthrottledFlags = [
 export async function launchBrowser(options: LaunchOptions): Promise<Browser> {
   const common = {
     executablePath: options.executable,
+    env: browserEnvironment(options.executable, process.env),
     userDataDir: options.directory,
     headless: !options.headful,
     defaultViewport: null,

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { runtimeProblem } from '../../../shim/src/nodejs/index.ts';
 import {
   browserAdvice,
+  browserEnvironment,
   browserNames,
   browserSnap,
   browserTitle,
@@ -76,7 +77,11 @@ function checkCompiler(root: string, toolchain: string): string {
 
 function checkBrowser(browser: BrowserName): string {
   const executable = findBrowser(browser, process.env);
-  const said = outputOf(thisPlatform().browserVersionCommand(executable)) ?? '';
+  const said =
+    outputOf(
+      thisPlatform().browserVersionCommand(executable),
+      browserEnvironment(executable, process.env),
+    ) ?? '';
   const [version, major] = /(\d+)\.[\d.]+/.exec(said) ?? [];
   if (version === undefined) {
     throw new ToolError(`${executable} does not start; run it with --version to see why`);

@@ -1,6 +1,6 @@
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../../shim/src/index.ts';
-import { PACKAGE } from './spawned.ts';
+import { PACKAGE, type Evaluator } from './spawned.ts';
 
 /** A response as a byte string. `$REQUEST` stands for the head of the request. */
 export const canned = (type: string, body: string, headers = ''): string =>
@@ -13,7 +13,7 @@ export const canned = (type: string, body: string, headers = ''): string =>
  * @returns the server's URL, whose pages may run scripts
  */
 export function serveCanned(
-  page: Page,
+  page: Evaluator,
   responses: Record<string, string>,
   nodeName = 'web',
 ): Promise<string> {
@@ -45,7 +45,7 @@ export function serveCanned(
 }
 
 /** Shows a URL as the page's only frame, and waits for it to load. */
-export function showFrame(page: Page, url: string): Promise<void> {
+export function showFrame(page: Evaluator, url: string): Promise<void> {
   return page.evaluate(async (address) => {
     const frame = Object.assign(document.createElement('iframe'), { src: address });
     document.body.replaceChildren(frame);
@@ -54,7 +54,7 @@ export function showFrame(page: Page, url: string): Promise<void> {
 }
 
 /** Evaluates a script in the page's frame. */
-export function inFrame(page: Page, script: string): Promise<unknown> {
+export function inFrame(page: Evaluator, script: string): Promise<unknown> {
   return page.evaluate(`frames[0].eval(${JSON.stringify(script)})`);
 }
 

@@ -1,6 +1,9 @@
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../../shim/src/index.ts';
 
+/** What these functions need of a tab. */
+export type Evaluator = Pick<Page, 'evaluate'>;
+
 /** The npm package, for pages to import. */
 export const PACKAGE = '/shim/dist/index.js';
 
@@ -16,7 +19,11 @@ export interface Ended {
 }
 
 /** Runs a program in the page to its end, with the package at the address `from`. */
-export function run(page: Page, options: backtab.SpawnOptions, from = PACKAGE): Promise<Ended> {
+export function run(
+  page: Evaluator,
+  options: backtab.SpawnOptions,
+  from = PACKAGE,
+): Promise<Ended> {
   return page.evaluate(
     async (url, spawnOptions) => {
       // cast: the package that the page serves is the one whose types are imported above.
@@ -37,7 +44,7 @@ export function run(page: Page, options: backtab.SpawnOptions, from = PACKAGE): 
  * Starts a program in the page; resolves to what it printed up to its first whole line. The page
  * keeps the node as `globalThis.node`.
  */
-export function start(page: Page, options: backtab.SpawnOptions): Promise<string> {
+export function start(page: Evaluator, options: backtab.SpawnOptions): Promise<string> {
   return page.evaluate(
     async (url, spawnOptions) => {
       // cast: as above.

@@ -1,0 +1,102 @@
+/** The packages of `make dist` in a project of their own, with this machine's LLVM. */
+import assert from 'node:assert/strict';
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { drivers, root, run, runOk, runProgram } from '../../sdk/tests/support.ts';
+import { Project } from './project.ts';
+
+const project = new Project();
+const { directory: cwd, env } = project;
+env['XDG_CACHE_HOME'] = join(cwd, 'my cache');
+const toolchain = join(cwd, 'my cache/backtab/toolchain');
+const backtab = (...args: string[]) => run('node_modules/.bin/backtab', args, { cwd, env });
+
+async function dist(directory: string): Promise<string> {
+  const options = ['--ports=zlib', '--servers=', join(cwd, directory)];
+  await runOk(process.execPath, [join(root, 'tools/dist/main.ts'), ...options]);
+  return readFileSync(join(cwd, directory, 'SHA256SUMS'), 'utf8');
+}
+
+const tarballs = (pattern: string): string[] => globSync(join(cwd, 'packages', pattern));
+
+let checksums: string;
+before(async () => (checksums = await dist('packages')));
+after(() => project.remove());
+
+test('a second run writes the same bytes', async () => {
+  assert.equal(await dist('again'), checksums);
+});
+
+test('without the SDK, set-up says what to install', async () => {
+  assert.deepEqual(await project.install(...tarballs('backtab-[0-9]*.tgz')), ['backtab']);
+  const { status, stderr } = await backtab('setup');
+  assert.equal(status, 125);
+  assert.match(stderr, /^backtab: .* run "npm install --save-dev @backtab\/sdk"\n$/);
+  assert.equal((await backtab('doctor')).status, 1);
+});
+
+test('two set-ups at once make one toolchain, and keep the prefix', async () => {
+  await project.install(...tarballs('backtab-sdk-*.tgz'));
+  mkdirSync(join(toolchain, 'prefix'), { recursive: true });
+  writeFileSync(join(toolchain, 'prefix/mine'), '');
+  const both = await Promise.all([backtab('setup'), backtab('setup')]);
+  assert.deepEqual(
+    both.map(({ status }) => status),
+    [0, 0],
+  );
+  assert.match(both.map(({ stderr }) => stderr).join(''), /^backtab: set up the toolchain .*\n$/);
+  assert.ok(existsSync(join(toolchain, 'prefix/mine')));
+  for (const name of ['musl', 'emscripten', 'compiler-rt', 'zlib', 'common-licenses/Apache-2.0']) {
+    assert.ok(statSync(join(cwd, 'node_modules/@backtab/sdk/licenses', name)).size > 500, name);
+  }
+});
+
+test("programs are the same as the checkout's", async () => {
+  writeFileSync(join(cwd, 'a.c'), '#include <unistd.h>\nint main(void) { return fork() < 0; }\n');
+  await runOk(drivers.cc, ['a.c', '-o', 'a.wasm'], { cwd });
+  const ours = readFileSync(join(cwd, 'a.wasm'));
+  await project.run('backtab', 'cc', 'a.c', '-o', 'a.wasm');
+  assert.ok(readFileSync(join(cwd, 'a.wasm')).equals(ours));
+  const { status, stderr } = await backtab('cc', 'none.c');
+  assert.deepEqual([status, /no such file/.test(stderr)], [1, true]);
+});
+
+test('a prebuilt port is found by pkg-config under the build wrappers, and can be removed', async () => {
+  assert.equal((await backtab('port', 'add', 'zlib')).stderr, '');
+  assert.match((await backtab('port', 'list')).stdout, /^curl +no +no [^]*^zlib +yes +yes /m);
+  writeFileSync(
+    join(cwd, 'z.c'),
+    '#include <stdio.h>\n#include <zlib.h>\nint main(void) { printf("%lx", crc32(0, (Bytef*)"a", 1)); }\n',
+  );
+  writeFileSync(
+    join(cwd, 'Makefile'),
+    'z.wasm: z.c\n\tflags=$$(pkg-config --cflags --libs zlib) && eval $(CC) z.c "$$flags" -o $@\n',
+  );
+  await project.run('backtab', 'make');
+  assert.equal((await runProgram(join(cwd, 'z.wasm'))).stdout, 'e8b7be43');
+  await project.run('backtab', 'port', 'remove', 'zlib');
+  assert.ok(!existsSync(join(toolchain, 'prefix/lib/libz.a')));
+});
+
+test('a toolchain of another SDK is refused, and one survives its package', async () => {
+  const manifest = join(cwd, 'node_modules/@backtab/sdk/package.json');
+  writeFileSync(manifest, readFileSync(manifest, 'utf8').replace('"digest": "', '$&0'));
+  assert.match(
+    (await backtab('cc', 'a.c')).stderr,
+    /belongs to another version .* npx backtab setup/,
+  );
+  await project.run('backtab', 'setup');
+
+  rmSync(join(cwd, 'node_modules'), { recursive: true });
+  rmSync(join(toolchain, 'components'), { recursive: true });
+  await runOk(join(toolchain, 'bin/backtab-cc'), ['a.c', '-o', 'a.wasm'], { cwd, env });
+});

@@ -1,0 +1,121 @@
+/** The package `@backtab/sdk`: all of a toolchain but LLVM. cli/src/toolchain/prebuilt.ts installs it. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { buildSync } from 'esbuild';
+import { sdkName } from '../../cli/src/toolchain/sdk-package.ts';
+import {
+  cache,
+  copyFile,
+  digestOf,
+  filesBelow,
+  readManifest,
+  root,
+  toolchain,
+  writeManifest,
+} from './files.ts';
+import { stagePorts } from './ports.ts';
+
+/** A value of the toolchain's driver.conf. */
+function configured(key: string): string {
+  const text = readFileSync(join(toolchain, 'driver.conf'), 'utf8');
+  return new RegExp(`^${key}=(.*)$`, 'm').exec(text)?.[1] ?? '';
+}
+
+/**
+ * Netfilter has pairs of headers such as xt_MARK.h and xt_mark.h. On macOS and Windows one would
+ * overwrite the other, so only the lower-case one is kept.
+ */
+function withoutCaseTwins(files: readonly string[]): string[] {
+  const all = new Set(files);
+  return files.filter((file) => file === file.toLowerCase() || !all.has(file.toLowerCase()));
+}
+
+function stageLibraries(sdk: string): void {
+  for (const part of ['sysroot/include', 'sysroot/lib', 'sysroot/share/libc++', 'runtime']) {
+    for (const file of withoutCaseTwins(filesBelow(join(toolchain, part)))) {
+      copyFile(join(toolchain, part, file), join(sdk, part, file));
+    }
+  }
+  copyFile(configured('builtins'), join(sdk, 'builtins/libclang_rt.builtins.a'));
+  copyFile(join(toolchain, 'versions'), join(sdk, 'versions'));
+}
+
+/** Builds the driver as WebAssembly unless that was done from the same sources and libraries. */
+function buildDriver(): string {
+  const module = join(cache, 'driver.wasm');
+  const stamp = join(cache, 'driver.inputs');
+  const inputs = digestOf(
+    join(root, 'sdk/driver'),
+    join(toolchain, 'runtime'),
+    join(toolchain, 'sysroot/lib'),
+  );
+  if (!existsSync(module) || !existsSync(stamp) || readFileSync(stamp, 'utf8') !== inputs) {
+    console.error('backtab: building the compiler driver as WebAssembly');
+    mkdirSync(cache, { recursive: true });
+    rmSync(stamp, { force: true });
+    execFileSync(join(root, 'sdk/driver/build-wasm.sh'), [module], { stdio: 'inherit' });
+    writeFileSync(stamp, inputs);
+  }
+  return module;
+}
+
+function stageDriver(sdk: string): void {
+  copyFile(buildDriver(), join(sdk, 'driver/driver.wasm'));
+  writeFileSync(join(sdk, 'driver/flags'), `${configured('flags')}\n`);
+  buildSync({
+    absWorkingDir: root,
+    entryPoints: ['cli/src/toolchain/driver.ts'],
+    outfile: join(sdk, 'driver/driver.mjs'),
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node20',
+  });
+}
+
+/** The notice of Debian's package with the builtins: downloaded by set-up, or installed. */
+function builtinsNotice(): string {
+  const builtins = configured('builtins');
+  const version = /\/llvm-(\d+)\//.exec(builtins)?.[1] ?? '';
+  const found = [
+    join(dirname(builtins), 'copyright'),
+    `/usr/share/doc/libclang-rt-${version}-dev-wasm32/copyright`,
+  ].find((path) => existsSync(path));
+  if (found === undefined) throw new Error(`${builtins} has no licence file; use Debian's LLVM`);
+  return found;
+}
+
+function stageLicenses(sdk: string): void {
+  const notices = join(toolchain, 'sysroot/share/licenses');
+  const named = readdirSync(notices).map((name) => [name, join(notices, name)] as const);
+  for (const [name, file] of [...named, ['compiler-rt', builtinsNotice()]]) {
+    copyFile(file, join(sdk, 'licenses', name));
+    // Debian's notices refer to these files for the full texts.
+    for (const [path, text = ''] of readFileSync(file, 'utf8').matchAll(
+      /\/usr\/share\/common-licenses\/([\w.-]*\w)/g,
+    )) {
+      copyFile(path, join(sdk, 'licenses/common-licenses', text));
+    }
+  }
+  copyFile(join(root, 'LICENSE'), join(sdk, 'LICENSE'));
+  copyFile(join(import.meta.dirname, 'sdk-readme.md'), join(sdk, 'README.md'));
+}
+
+/** Fills a directory with the package. The checkout's toolchain has to be up to date. */
+export function stageSdk(directory: string, ports: readonly string[]): void {
+  stageLibraries(directory);
+  stageDriver(directory);
+  stageLicenses(directory);
+  stagePorts(directory, ports);
+  const { version, engines } = readManifest(root);
+  writeManifest(directory, {
+    name: sdkName,
+    version,
+    description: "The prebuilt C and C++ libraries of backtab, for any platform's LLVM",
+    license: 'SEE LICENSE IN README.md',
+    engines,
+    peerDependencies: { backtab: version },
+    digest: digestOf(directory),
+  });
+}

@@ -1,0 +1,29 @@
+/** The package `backtab`: the runtime and the command-line tool. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { sdkName } from '../../cli/src/toolchain/sdk-package.ts';
+import { copyFile, readManifest, root, writeManifest } from './files.ts';
+
+/** Fills a directory with what the checkout's package.json lists, which has to be built. */
+export function stageTool(directory: string): void {
+  const listing = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], {
+    cwd: root,
+    encoding: 'utf8',
+  });
+  // cast: what `npm pack --json` prints, by its documentation.
+  const [{ files }] = JSON.parse(listing) as [{ files: { path: string }[] }];
+  for (const { path } of files) copyFile(join(root, path), join(directory, path));
+
+  const manifest = readManifest(root);
+  const forCheckout = ['scripts', 'workspaces', 'devDependencies', 'files'];
+  const kept = Object.entries(manifest).filter(([key]) => !forCheckout.includes(key));
+  const { name, version, peerDependencies, peerDependenciesMeta } = manifest;
+  writeManifest(directory, {
+    name,
+    version,
+    ...Object.fromEntries(kept),
+    // Optional, since a page that only runs programs needs no compiler.
+    peerDependencies: Object.assign({ [sdkName]: version }, peerDependencies),
+    peerDependenciesMeta: Object.assign({ [sdkName]: { optional: true } }, peerDependenciesMeta),
+  });
+}
