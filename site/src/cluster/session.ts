@@ -67,10 +67,12 @@ export class Session {
    */
   async ask(command: string, patienceMs: number): Promise<string> {
     let timer: number | undefined;
-    const impatience = new Promise<undefined>((resolve) => {
-      timer = window.setTimeout(resolve, patienceMs);
-    });
     try {
+      // On a busy machine the client takes long to start, and so would each one that replaced it.
+      await this.#process.started;
+      const impatience = new Promise<undefined>((resolve) => {
+        timer = window.setTimeout(resolve, patienceMs);
+      });
       await this.#input.write(new TextEncoder().encode(`${command}\n`));
       while (!this.#rest.includes('\n')) {
         const next = await Promise.race([this.#output.read(), impatience]);
