@@ -34,6 +34,7 @@ import {
 import { ToolError } from './errors.ts';
 import { chooseSecretFile, type SecretFile } from './nats-credentials.ts';
 import {
+  parseArchive,
   parseMount,
   parsePathPair,
   parsePort,
@@ -98,6 +99,12 @@ function parseEndpoint(text: string): Endpoint | undefined {
   return { host, port };
 }
 
+/** Its path is resolved later, from the cluster file's directory. */
+function checkedArchive(text: string): string {
+  parseArchive(text);
+  return text;
+}
+
 const mebibytes: Reader<number> = (value) => {
   const count = integer(value);
   if (count === 0) throw value.wrong('a number of MiB above 0');
@@ -149,6 +156,7 @@ const writtenNode = object({
   // Read later: it needs the cluster file's directory.
   carrier: (value) => value,
   mount: optional(list(written('GUEST=DISK or GUEST=DISK:ro', parseMount)), []),
+  archive: optional(list(written('GUEST=FILE or GUEST=URL', checkedArchive)), []),
   tmp: optional(list(written('an absolute path other than /', parseTemporary)), []),
   cache: optional(mebibytes),
   tab: optional(boolean, true),
@@ -235,7 +243,11 @@ export function parseCluster(
           carrier: readCarrier(node.carrier, dirname(file), authenticate),
           network,
           faults: node.faults ?? (faults && true),
-          mounts: [...mount, ...tmp],
+          mounts: [
+            ...mount,
+            ...node.archive.map((text) => parseArchive(text, dirname(file))),
+            ...tmp,
+          ],
           cacheSize: node.cache,
         };
         return {

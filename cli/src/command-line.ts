@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { version } from './build-info.ts';
-import { diskCommand } from './command-line/disk.ts';
+import { diskCommand, imageCommand } from './command-line/disk.ts';
 import { DocumentedCommand } from './command-line/help.ts';
 import { faultsCommand, gatewayCommand, joinCommand, psCommand } from './command-line/network.ts';
 import { runCommand, upCommand } from './command-line/run.ts';
@@ -100,6 +100,7 @@ export function commandLine(ended: Ended): Command {
   program
     .addCommand(portCommand())
     .commandsGroup('Other commands:')
+    .addCommand(imageCommand(ended))
     .addCommand(faultsCommand(ended))
     .addCommand(gatewayCommand(ended))
     .addCommand(joinCommand(ended, credentials))

@@ -1,6 +1,8 @@
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileProblem, ToolError } from './errors.ts';
+import { fileURLToPath } from 'node:url';
+import type { NodeDescription } from '../../shim/src/nodejs/description.ts';
+import { fileError, fileProblem, ToolError } from './errors.ts';
 import { namesIn } from './host-names.ts';
 import type { PathPair } from './options.ts';
 
@@ -47,6 +49,22 @@ export function readGuestFiles(
     }
   }
   return contents;
+}
+
+/** @throws ToolError when a node mounts an archive of this machine that cannot be read */
+export function checkArchives({ mounts }: NodeDescription): void {
+  for (const { archive } of mounts) {
+    if (archive?.startsWith('file:') !== true) continue;
+    let path = archive;
+    try {
+      path = fileURLToPath(archive);
+      accessSync(path, constants.R_OK);
+      if (statSync(path).isFile()) continue;
+    } catch (error) {
+      throw fileError(path, error);
+    }
+    throw new ToolError(`${path} is not a file; to mount a directory, use "backtab image" first`);
+  }
 }
 
 /**

@@ -1,5 +1,7 @@
 /** The values of the command line's options, checked: each error names the option and its value. */
 import { isIPv4, isIPv6 } from 'node:net';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { tracePackages } from '../../shim/src/index.ts';
 import {
   faultFields,
@@ -100,6 +102,24 @@ export function parseMount(value: string): MountOption {
   }
   parseAs(name, '--mount', value, disk);
   return { path: mountPoint('--mount', value, guest), disk, readOnly: mode === 'ro' };
+}
+
+/**
+ * Reads `GUEST=URL` or `GUEST=FILE`.
+ *
+ * @param directory that a relative path starts from
+ * @throws ToolError when a part is missing or of the wrong form
+ */
+export function parseArchive(value: string, directory = '.'): MountOption {
+  const [, guest, place] = /^([^=]+)=(.+)$/s.exec(value) ?? [];
+  const isUrl = /^(https?|file):\/\//i.test(place ?? '');
+  // The query of a URL may be secret.
+  const shown = value.replace(/\?.*/s, '');
+  if (guest === undefined || place === undefined || (isUrl && !URL.canParse(place))) {
+    throw new ToolError(`--archive ${shown}: expected GUEST=FILE or GUEST=URL`);
+  }
+  const { href } = isUrl ? new URL(place) : pathToFileURL(resolve(directory, place));
+  return { path: mountPoint('--archive', shown, guest), archive: href, readOnly: true };
 }
 
 /**

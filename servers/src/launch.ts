@@ -165,9 +165,10 @@ function isList(mounts: Mounts): mounts is Extract<Mounts, readonly unknown[]> {
 }
 
 function hasNamedDisk({ disk, mounts = {} }: ServerOptions): boolean {
-  const all = Object.values<string | { readonly disk?: string }>(mounts);
+  const all = Object.values<string | object>(mounts);
   return (
-    disk !== undefined || all.some((mount) => typeof mount === 'object' && mount.disk !== undefined)
+    disk !== undefined ||
+    all.some((mount) => typeof mount === 'object' && 'disk' in mount && mount.disk !== undefined)
   );
 }
 

@@ -1,5 +1,6 @@
 import { after, before } from 'node:test';
 import type { BrowserName } from '../../cli/src/browsers.ts';
+import { testArchives } from './cases/archives.ts';
 import { testConformance } from './cases/conformance.ts';
 import { testDeaths } from './cases/deaths.ts';
 import { testDiskCommand } from './cases/disk-command.ts';
@@ -43,6 +44,7 @@ export function testInBrowser(browser: BrowserName): void {
   testConformance(browser, () => pages);
   testDeaths(browser, () => pages);
   testNamedDisks(() => pages);
+  testArchives(tool, () => pages);
   if (showsAll(browser)) testFaults(browser);
   after(async () => {
     await pages.stop();

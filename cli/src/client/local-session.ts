@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 import { setDiskDirectory } from '../../../shim/src/nodejs/index.ts';
 import { Multiplexer } from '../multiplexer.ts';
 import { NodeRunner } from '../page/node-runner.ts';
@@ -9,7 +10,7 @@ import type { Session } from './session.ts';
 
 /** Runs nodes on worker threads of this process, with the code that runs them in a page. */
 export class LocalSession implements Pick<Session, keyof Session> {
-  readonly gateways = new Gateways([]);
+  readonly #gateways = new Gateways([]);
   readonly #runner: NodeRunner;
   readonly #connection: PageConnection;
 
@@ -30,6 +31,10 @@ export class LocalSession implements Pick<Session, keyof Session> {
     multiplexer.control({ type: 'ready', version: protocolVersion, revision: protocolRevision });
   }
 
+  complete(description: NodeDescription): Promise<NodeDescription> {
+    return this.#gateways.complete(description);
+  }
+
   /** All nodes share the one stand-in for a page. */
   async openPage(): Promise<PageConnection> {
     await this.#connection.ready;
@@ -38,7 +43,7 @@ export class LocalSession implements Pick<Session, keyof Session> {
 
   close(): Promise<void> {
     this.#runner.end();
-    this.gateways.close();
+    this.#gateways.close();
     return Promise.resolve();
   }
 }

@@ -1,8 +1,10 @@
+import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 import { browserTitle } from '../browsers.ts';
 import { deferred } from '../deferred.ts';
 import { ToolError } from '../errors.ts';
 import type { Profile } from '../host/profile.ts';
 import { protocolRevision } from '../protocol.ts';
+import { ArchiveServer } from './archive-server.ts';
 import { Gateways } from './gateways.ts';
 import { HostConnection } from './host-connection.ts';
 import type { PageConnection } from './page-connection.ts';
@@ -16,12 +18,14 @@ const pageConnectsWithin = 120_000;
 export class Session {
   readonly #host: HostConnection;
   readonly #pages: PageServer;
-  readonly gateways: Gateways;
+  readonly #gateways: Gateways;
+  readonly #archives: ArchiveServer;
 
   private constructor(host: HostConnection, pages: PageServer) {
     this.#host = host;
     this.#pages = pages;
-    this.gateways = new Gateways([host.origin]);
+    this.#gateways = new Gateways([host.origin]);
+    this.#archives = new ArchiveServer(host.origin);
   }
 
   /** Connects to the profile's browser, starting it when it does not run. */
@@ -29,6 +33,11 @@ export class Session {
     progress.show(`starting ${browserTitle(profile.state.browser)}`);
     const host = await HostConnection.open(profile, headful);
     return new Session(host, await PageServer.listen(host.origin));
+  }
+
+  /** Starts the servers that a node needs on this machine, and adds them to its description. */
+  async complete(description: NodeDescription): Promise<NodeDescription> {
+    return this.#archives.complete(await this.#gateways.complete(description));
   }
 
   /**
@@ -67,6 +76,7 @@ export class Session {
   async close(): Promise<void> {
     await this.#host.leave();
     this.#pages.close();
-    this.gateways.close();
+    this.#gateways.close();
+    this.#archives.close();
   }
 }

@@ -1,8 +1,9 @@
-/** The command `disk` and its subcommands. */
+/** The command `disk` with its subcommands, and `image`. */
 import type { Command } from 'commander';
 import { copy } from '../commands/disk-cp.ts';
 import { check, list, usage } from '../commands/disk-reports.ts';
 import { cat, exportArchive, importArchive, remove } from '../commands/disk.ts';
+import { image } from '../commands/image.ts';
 import { DocumentedCommand, type HelpPage } from './help.ts';
 import { addProfileOptions, addRuntimeOption, nodeOption, type Ended } from './shared-options.ts';
 
@@ -156,4 +157,25 @@ export function diskCommand(ended: Ended): Command {
     disk.addCommand(command);
   }
   return disk;
+}
+
+export function imageCommand(ended: Ended): Command {
+  return new DocumentedCommand('image', {
+    summary: 'make an image that programs can mount from a URL',
+    description:
+      'Makes an image of a directory or a tar archive. An image is a compressed tar archive with an ' +
+      'index, so a program that mounts it downloads only the files that it reads.',
+    examples: [
+      ['Make an image of a directory', 'backtab image site site.img'],
+      ['Mount it', 'backtab run --archive /www=site.img server.wasm'],
+      ['Make an image of a disk', 'backtab disk export data | backtab image - data.img'],
+    ],
+    manual: 'reference/cli.md#image',
+  })
+    .argument('<source>', 'a directory, a tar archive (plain or gzipped), or - for standard input')
+    .argument('<image>', 'the file to write')
+    .option('--encoding <name>', 'encoding of file names that are not UTF-8, such as windows-1252')
+    .action(async (source: string, target: string, options: { encoding?: string }) => {
+      ended(await image(source, target, options));
+    });
 }

@@ -9,6 +9,7 @@ import { ToolError } from '../errors.ts';
 import type { NatsCredentials } from '../nats-credentials.ts';
 import {
   parseAs,
+  parseArchive,
   parseMebibytes,
   parseMount,
   parsePathPair,
@@ -105,6 +106,13 @@ function addAdvancedDiskOptions(command: Command): void {
     .optionsGroup('Advanced disk options:')
     .addOption(
       repeatable('--mount <guest=disk[:ro]>', 'mount another disk; :ro is read-only', parseMount),
+    )
+    .addOption(
+      repeatable(
+        '--archive <guest=file|url>',
+        'mount an image or tar archive read-only, and load its files on demand',
+        (value) => parseArchive(value),
+      ),
     )
     .addOption(repeatable('--tmp <guest>', 'mount a temporary disk in memory', parseTemporary))
     .addOption(

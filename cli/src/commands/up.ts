@@ -11,7 +11,7 @@ import { copyOutput } from '../client/stdio.ts';
 import { parseCluster, type Cluster, type ClusterNode, type Endpoint } from '../cluster.ts';
 import { deferred } from '../deferred.ts';
 import { ToolError, toolStatus } from '../errors.ts';
-import { readGuestFiles } from '../guest-files.ts';
+import { checkArchives, readGuestFiles } from '../guest-files.ts';
 import type { NatsCredentials, SecretFile } from '../nats-credentials.ts';
 import { prepareProgram, type PreparedProgram } from '../program.ts';
 import { openSession, type AnySession, type RuntimeOptions } from '../runtime.ts';
@@ -52,7 +52,8 @@ export async function up(
   }
 
   const programs = new Map<string, PreparedProgram>();
-  for (const { path } of cluster.nodes) {
+  for (const { path, description } of cluster.nodes) {
+    checkArchives(description);
     if (!programs.has(path)) programs.set(path, prepareProgram(path));
   }
   const published = new Map<ClusterNode, Published[]>();
@@ -213,7 +214,7 @@ class ClusterRun {
   async #start(page: PageConnection, node: ClusterNode): Promise<RemoteNode> {
     const program = this.#programs.get(node.path);
     if (!program) throw new ToolError(`${node.path} was not prepared`);
-    const description = await this.#session.gateways.complete(node.description);
+    const description = await this.#session.complete(node.description);
     if (this.#signal !== undefined) throw new ToolError('the cluster is shutting down');
     const trace = this.#trace ?? description.trace;
     const remote = page.start(trace ? { ...description, trace } : description, {

@@ -35,6 +35,8 @@ const mountPoint = stringOf(
   (path) => /^(\/[^/]+)+$/.test(path) && !/\/\.\.?(\/|$)/.test(path),
 );
 
+const archive = stringOf('the URL of an image or a tar archive', (url) => url !== '');
+
 const ip = stringOf(
   'an IP address of a network (10.0.0.1 to 10.0.255.254, fd00:b7ab::1 to fd00:b7ab::fffe)',
   (text) => {
@@ -102,8 +104,21 @@ export const nodeFields = {
    * kept in memory.
    */
   disk: optional(name),
-  /** More disks to mount. A mount without a disk name is a temporary disk in memory. */
-  mounts: optional(list(object({ path: mountPoint, disk: optional(name), readOnly: boolean })), []),
+  /**
+   * More file systems to mount: a named disk, the URL of an image or tar archive, which is always
+   * read-only, or otherwise a temporary disk in memory.
+   */
+  mounts: optional(
+    list(
+      object({
+        path: mountPoint,
+        disk: optional(name),
+        archive: optional(archive),
+        readOnly: boolean,
+      }),
+    ),
+    [],
+  ),
   /**
    * What data survives once `fsync` has returned: a power loss with `strict` (the default; except
    * on macOS), or only a browser crash with `relaxed`.
@@ -205,6 +220,8 @@ export const readNode: Reader<NodeDescription> = (value) => {
   // As on Linux, what is mounted later covers what was there.
   const mounts = [...new Map(fields.mounts.map((mount) => [mount.path, mount])).values()];
   const node = { ...fields, mounts };
+  const both = mounts.find((mount) => mount.disk !== undefined && mount.archive !== undefined);
+  if (both !== undefined) throw value.error(`the mount "${both.path}" has a disk and an archive`);
   const disks = namedDisksOf(node);
   const twice = disks.find((disk, index) => disks.indexOf(disk) < index);
   // Each disk has one owner, and the node would wait for itself.

@@ -1,4 +1,7 @@
-/** The disk: a persistent file tree on a transactional store. It knows nothing of WASI. */
+/**
+ * The disk: a persistent file tree on a transactional store. It knows nothing of WASI.
+ * `tar/` and `archive/` are imported directly, so that the worker has them only in a layer.
+ */
 export { openDisk, viewDisk } from './commit/mount.ts';
 export { openReadOnlyDisk } from './commit/read-only.ts';
 export { Disk, byteLength } from './tree/disk.ts';
@@ -25,9 +28,6 @@ export {
 } from './tree/files.ts';
 export type { TreeEntry } from './tree/files.ts';
 export { checkDisk } from './tree/check.ts';
-export { exportTar } from './tar/export-tar.ts';
-export { importTar } from './tar/import-tar.ts';
-export type { ImportOptions } from './tar/import-tar.ts';
 export { streamOf } from './streams.ts';
 export { checkStoreFaults, FaultyStore } from './store/faulty.ts';
 export type { StoreFaultCounts, StoreFaults } from './store/faulty.ts';

@@ -6,6 +6,7 @@ import { usePlatform } from '../common/platform.ts';
 import { useDiskStorage } from '../disk/index.ts';
 import { sqliteStorage } from '../disk/store/sqlite/index.ts';
 import { serveNode } from '../worker/worker.ts';
+import { FileSource } from './file-source.ts';
 import { ThreadPublisher } from './publish/publisher.ts';
 import { locksOver } from './thread-locks.ts';
 import { threadPlatform, type ThreadData } from './thread-platform.ts';
@@ -40,6 +41,7 @@ supervisor.on(
     // cast: only buffers are transferred.
     post: (message, transfer = []) => supervisor.postMessage(message, transfer as ArrayBuffer[]),
     readProgram,
+    openFile: (url) => new FileSource(url),
     publisher: new ThreadPublisher(),
   }),
 );

@@ -7,6 +7,7 @@ import type { LayerName, LayerUrls } from '../wasi/layers.ts';
  */
 export function layerUrls(): LayerUrls {
   const urls: Record<LayerName, URL> = {
+    archive: new URL('./wasi-archive.js', import.meta.url),
     p1: new URL('./wasi-p1.js', import.meta.url),
     p3: new URL('./wasi-p3.js', import.meta.url),
     http: new URL('./wasi-http.js', import.meta.url),

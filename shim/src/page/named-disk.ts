@@ -2,9 +2,7 @@ import {
   DiskError,
   checkDisk,
   diskStorage,
-  exportTar,
   findInode,
-  importTar,
   listTree,
   makeDirectories,
   openDisk as mountDisk,
@@ -17,10 +15,11 @@ import {
   whenLoaded,
   type DirectoryInode,
   type Disk,
-  type ImportOptions,
   type Inode,
   type InodeType,
 } from '../disk/index.ts';
+import { exportTar } from '../disk/tar/export-tar.ts';
+import { importTar, type ImportOptions } from '../disk/tar/import-tar.ts';
 import { DiskChanges, ownStore } from './disk-changes.ts';
 import { checkName, DEFAULT_NETWORK } from '../common/description.ts';
 

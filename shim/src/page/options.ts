@@ -28,11 +28,18 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
    */
   readonly program: URL | string | Uint8Array | AdaptedProgram;
   /**
-   * More disks, by absolute mount point: a named disk, optionally read-only, or `'memory'` for a
-   * temporary one.
+   * More file systems, by absolute mount point: a named disk, optionally read-only, `'memory'` for a
+   * temporary one, or the URL of an image or tar archive, which is read-only and loaded on demand.
    */
   readonly mounts?:
-    | Readonly<Record<string, 'memory' | { readonly disk: string; readonly readOnly?: boolean }>>
+    | Readonly<
+        Record<
+          string,
+          | 'memory'
+          | { readonly disk: string; readonly readOnly?: boolean }
+          | { readonly archive: URL | string }
+        >
+      >
     | NodeDescription['mounts'];
   /**
    * Files to write before the program starts, by absolute path. Existing files are overwritten and
@@ -133,10 +140,19 @@ function isList(mounts: Mounts): mounts is readonly Mount[] {
   return Array.isArray(mounts);
 }
 
-function mountOf([path, mount]: [string, string | Partial<Mount>]): object {
+function mountOf([path, mount]: [
+  string,
+  string | (Partial<Omit<Mount, 'archive'>> & { archive?: URL | string }),
+]): object {
   if (typeof mount === 'string' && mount !== 'memory') {
-    throw new JsonValue(mount, ['mounts', path]).wrong("'memory' or { disk: 'NAME' }");
+    throw new JsonValue(mount, ['mounts', path]).wrong(
+      "'memory', { disk: 'NAME' } or { archive: 'URL' }",
+    );
   }
-  const { disk, readOnly = false } = typeof mount === 'string' ? {} : mount;
-  return { path, disk, readOnly };
+  const {
+    disk,
+    archive,
+    readOnly = archive !== undefined,
+  } = typeof mount === 'string' ? {} : mount;
+  return { path, disk, archive: archive instanceof URL ? archive.href : archive, readOnly };
 }

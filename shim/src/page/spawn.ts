@@ -125,6 +125,9 @@ class PageNode implements Node {
 
   constructor(options: SpawnOptions, node: NodeDescription) {
     const { source, argv0 } = programSource(options.program);
+    const mounts = node.mounts.map(({ archive, ...mount }) =>
+      archive === undefined ? mount : { ...mount, archive: launcher.resolveUrl(archive).href },
+    );
     const size = options.console ? readWindowSize('console', options.console) : undefined;
     this.#hasConsole = size !== undefined;
     this.#enterRawMode = options.console?.enterRawMode;
@@ -163,7 +166,7 @@ class PageNode implements Node {
     this.#post({
       type: 'start',
       program: source,
-      node: { argv0, network: DEFAULT_NETWORK, ...node },
+      node: { argv0, network: DEFAULT_NETWORK, ...node, mounts },
       files: options.files ?? {},
       natsUrl,
       layerUrls: layerUrls(),

@@ -9,6 +9,7 @@ import { sharedModules } from './shared-modules.ts';
 
 /** A layer's name is the path of its entry: `./p1/index.ts` is `p1`, and `./a/b.ts` is `a-b`. */
 const entries = {
+  archive: () => import('./archive/index.ts'),
   p1: () => import('./p1/index.ts'),
   p3: () => import('./p3/index.ts'),
   http: () => import('./http/index.ts'),

@@ -2,12 +2,14 @@
  * A node in its worker: makes the parts from the start message, runs the program, reports
  * the end. The page ends the worker.
  */
+import type { Source } from '../disk/archive/source.ts';
 import { diskStorage, MemoryStore, openDisk, type Disk } from '../disk/index.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import { Stack } from '../net/stack.ts';
 import { locateLayers } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
+import { mountArchive } from './archives.ts';
 import { FaultyParts } from './faulty-parts.ts';
 import { Mounts } from './mounts.ts';
 import {
@@ -51,6 +53,8 @@ export interface WorkerHost {
   readonly post: (message: FromWorker, transfer?: Transferable[]) => void;
   /** Reads a program from a `file:` URL. */
   readonly readProgram?: (url: string) => Uint8Array<ArrayBuffer>;
+  /** Opens an archive at a `file:` URL. */
+  readonly openFile?: (url: string) => Source;
   readonly publisher?: Publisher;
 }
 
@@ -141,17 +145,18 @@ class WorkerNode {
 
   async #run({ program, node, files, natsUrl, tunnel }: StartMessage): Promise<void> {
     const { trace, network } = node;
+    // The console of a worker is invisible on the command line.
+    const warn = (message: string): void => {
+      console.warn(message);
+      const { stderr } = this.#outputs;
+      const line = new TextEncoder().encode(`${message}\n`);
+      if ((stderr.room() ?? 0) >= line.length) stderr.write(line);
+    };
     const reaching = reachOf(node.carrier ?? 'broadcastchannel', {
       ...{ network, natsUrl },
       locks: this.#locks,
       broker: this.#ports,
-      // The console of a worker is invisible on the command line.
-      warn: (message) => {
-        console.warn(message);
-        const { stderr } = this.#outputs;
-        const line = new TextEncoder().encode(`${message}\n`);
-        if ((stderr.room() ?? 0) >= line.length) stderr.write(line);
-      },
+      warn,
     });
     // Whatever comes of it, joining tells.
     const carrierOrNone = reaching.then(
@@ -160,7 +165,7 @@ class WorkerNode {
     );
     const faults =
       node.faults === true ? await FaultyParts.create(network, await carrierOrNone) : undefined;
-    const mounts = openMounts(node, faults);
+    const mounts = openMounts(node, warn, faults);
     mounts.then(
       (opened) => (this.#mounts = opened),
       () => undefined,
@@ -221,16 +226,25 @@ class WorkerNode {
 }
 
 /** Opens all disks of a node, or none. */
-async function openMounts(node: NamedNode, faults?: FaultyParts): Promise<Mounts> {
-  const choices = [{ path: '/', disk: node.disk, readOnly: false }, ...node.mounts];
+async function openMounts(
+  node: NamedNode,
+  warn: (message: string) => void,
+  faults?: FaultyParts,
+): Promise<Mounts> {
+  const root = { path: '/', disk: node.disk, archive: undefined, readOnly: false };
+  const choices = [root, ...node.mounts];
   if (node.storage === 'opfs' && !diskStorage().hasLogs()) {
     console.warn(
       "backtab: this browser has no origin private file system for storage: 'opfs', so fsync " +
         'writes to IndexedDB, which is slower; remove the option or use another browser',
     );
   }
+  const progress = (message: string): void => post({ type: 'progress', message });
+  const parts = { cacheSize: node.cacheSize, openFile: host.openFile, progress, warn };
   const opening = await Promise.allSettled(
-    choices.map(({ disk }) => openNodeDisk(disk, node, faults)),
+    choices.map(({ disk, archive }) =>
+      archive === undefined ? openNodeDisk(disk, node, faults) : mountArchive(archive, parts),
+    ),
   );
   const opened: { path: string; disk: Disk; readOnly: boolean }[] = [];
   let failure: PromiseRejectedResult | undefined;

@@ -25,11 +25,19 @@ const foreignFormats = [
   ['PK\x03\x04', 'is a zip file: unpack it, and pack its contents with tar'],
 ] as const;
 
+const GZIP_MAGIC = '\x1f\x8b';
+
 /** Bytes that tell all formats apart. */
 const MAGIC_LENGTH = 10;
 
 /** Decompressed bytes that are passed on at a time. */
 const OUTPUT_SIZE = 64 << 10;
+
+/** Whether an archive that starts with these bytes is not a plain tar archive. */
+export function isCompressed(head: Uint8Array): boolean {
+  const magic = String.fromCharCode(...head.subarray(0, MAGIC_LENGTH));
+  return magic.startsWith(GZIP_MAGIC) || foreignFormats.some(([start]) => magic.startsWith(start));
+}
 
 /**
  * The stream itself, or decompressed where its first bytes say that gzip has made it.
@@ -51,10 +59,10 @@ export async function gunzipIfNeeded(
   const foreign = foreignFormats.find(([start]) => magic.startsWith(start));
   if (foreign !== undefined) {
     await reader.cancel();
-    throw new DiskError('EINVAL', `the archive ${foreign[1]}; nothing was imported`);
+    throw new DiskError('EINVAL', `the archive ${foreign[1]}`);
   }
   const whole = piecesOf(head, reader);
-  return streamOf(magic.startsWith('\x1f\x8b') ? gunzip(whole) : whole, reader);
+  return streamOf(magic.startsWith(GZIP_MAGIC) ? gunzip(whole) : whole, reader);
 }
 
 /** What was read already, and the rest. */

@@ -6,7 +6,8 @@ import { whenLoaded } from '../tree/loading.ts';
 import { gunzipIfNeeded } from './gunzip.ts';
 import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
 import { streamOf } from '../streams.ts';
-import { nameDecoder, plainTar, type EntryNames } from './dialects.ts';
+import { plainTar } from './dialects.ts';
+import { nameDecoder, type EntryNames } from './headers.ts';
 import { parseTime } from './time.ts';
 
 /** Options for importing an archive. */
@@ -44,7 +45,12 @@ export async function importTar(
   into: string,
   options: ImportOptions = {},
 ): Promise<void> {
-  const decode = nameDecoder(options.encoding);
+  let decode;
+  try {
+    decode = nameDecoder(options.encoding);
+  } catch (error) {
+    throw archiveError(error);
+  }
   const staged: StagedEntry[] = [];
   const ended = new AbortController();
   const names: EntryNames[] = [];
@@ -83,8 +89,8 @@ export async function importTar(
     const top = createDirectories(disk, into);
     for (const entry of staged) place(disk, top, entry);
     // Last, since placing an entry changes the times of its directory.
-    for (const { path, header } of staged) {
-      if (header.type !== 'link') setMetadata(disk, find(disk, top, path), header);
+    for (const { path, header, file } of staged) {
+      if (header.type !== 'link') setMetadata(disk, file ?? find(disk, top, path), header);
     }
   });
   for (const { file } of staged) if (file !== undefined) disk.release(file);
@@ -126,7 +132,7 @@ async function* reading<T>(stream: ReadableStream<T>): AsyncGenerator<T> {
 }
 
 function archiveError(error: unknown): DiskError {
-  if (error instanceof DiskError) return error;
+  if (error instanceof DiskError) return error.code === 'EINVAL' ? invalid(error.message) : error;
   const reason = error instanceof Error ? error.message : String(error);
   const detail = reason === '' ? '' : ` (${reason.replace(/\.$/, '')})`;
   return invalid(

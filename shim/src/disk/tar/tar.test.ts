@@ -22,8 +22,6 @@ import {
   MemoryMedium,
   MemoryStore,
   SymlinkInode,
-  exportTar,
-  importTar,
   listTree,
   openDisk,
   readFile,
@@ -31,6 +29,8 @@ import {
   writeFiles,
   type Disk,
 } from '../index.ts';
+import { exportTar } from './export-tar.ts';
+import { importTar } from './import-tar.ts';
 import { formatTime, parseTime } from './time.ts';
 import { damageBlock } from '../testing/records.ts';
 import { pattern } from '../testing/kept-disk.ts';

@@ -1,5 +1,5 @@
 import { HEADER_SIZE } from '../store/logged/format.ts';
-import type { LogDirectory, LogFile, LogPlace } from '../store/logged/log-place.ts';
+import type { DrainRequest, LogDirectory, LogFile, LogPlace } from '../store/logged/log-place.ts';
 import type { Random } from './random.ts';
 
 /** What a power loss may tear a write at. */
@@ -74,8 +74,11 @@ export class PowerLossLog implements LogPlace {
     return Promise.resolve();
   }
 
-  requestDrain(disk: string): Promise<boolean> {
-    return this.#owners.get(disk)?.() ?? Promise.resolve(false);
+  requestDrain(disk: string): DrainRequest {
+    const request = { isDone: false, close: () => undefined };
+    const drain = this.#owners.get(disk);
+    void drain?.().then((isDone) => (request.isDone = isDone));
+    return request;
   }
 
   serveDrainRequests(disk: string, drain: () => Promise<boolean>): () => void {

@@ -28,6 +28,13 @@ export interface LogDirectory {
   remove(name: string): Promise<void>;
 }
 
+/** A request that may never be answered. */
+export interface DrainRequest {
+  /** Whether the store has all commits from before the request. */
+  readonly isDone: boolean;
+  close(): void;
+}
+
 /** What write-ahead logs need from a browser. */
 export interface LogPlace {
   readonly logs: LogDirectory;
@@ -37,8 +44,8 @@ export interface LogPlace {
   readonly settlingSeconds: number;
   /** Makes the names of the files durable, as far as the browser allows. */
   syncNames(): Promise<void>;
-  /** Asks a disk's owner to drain its log. The result is false if it has not done so in time. */
-  requestDrain(disk: string, timeoutMs: number): Promise<boolean>;
+  /** Asks a disk's owner to drain its log. */
+  requestDrain(disk: string): DrainRequest;
   /**
    * Answers the requests for a disk, until the returned function is called.
    *

@@ -116,19 +116,15 @@ export const opfs: LogPlace = {
     await logs.remove('sync');
   },
 
-  async requestDrain(disk, timeoutMs) {
+  requestDrain(disk) {
     const channel = drainChannel(disk);
     const id = crypto.randomUUID();
-    const { promise, resolve } = Promise.withResolvers<boolean>();
-    const timer = setTimeout(resolve, timeoutMs, false);
+    const request = { isDone: false, close: () => channel.close() };
     channel.onmessage = ({ data }: MessageEvent<unknown>) => {
-      if (data === `drained ${id}`) resolve(true);
+      request.isDone ||= data === `drained ${id}`;
     };
     channel.postMessage(`drain ${id}`);
-    const isDrained = await promise;
-    clearTimeout(timer);
-    channel.close();
-    return isDrained;
+    return request;
   },
 
   serveDrainRequests(disk, drain) {

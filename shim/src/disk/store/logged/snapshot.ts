@@ -1,12 +1,12 @@
 import { inUse } from '../ownership.ts';
 import type { Key, KeyRange, Snapshot, StoreRecord, Table } from '../store.ts';
 import { Changes } from './changes.ts';
-import type { LogPlace } from './log-place.ts';
+import type { DrainRequest, LogPlace } from './log-place.ts';
 import { findMark, type FoundMark } from './marks.ts';
 
-/** How often to try to read a log that is being written, and how long to wait for its owner. */
-const ATTEMPTS = 10;
-const DRAIN_TIMEOUT_MS = 1000;
+/** How long to try to read a log that is being written, in all and between two tries. */
+const PATIENCE_MS = 60_000;
+const PAUSE_MS = 20;
 
 /** A store and its write-ahead log, as they are at one instant. */
 export class LoggedSnapshot implements Snapshot {
@@ -29,17 +29,16 @@ export class LoggedSnapshot implements Snapshot {
   async open(): Promise<void> {
     await this.#snapshot.open();
     let mark = await findMark(this.#snapshot, this.#place);
-    for (let attempt = 1; mark !== undefined; attempt++) {
+    while (mark !== undefined) {
       // A snapshot ends when anything else is awaited. The log is read before the next one is taken,
       // because the owner overwrites only records that the store has by then.
       await this.#snapshot.close();
-      if (attempt > ATTEMPTS) throw inUse(this.name);
       const { file } = mark;
       const log = await this.#read(mark);
       this.#snapshot = this.#take();
       await this.#snapshot.open();
       mark = await findMark(this.#snapshot, this.#place);
-      if (mark?.file !== file || log === undefined) continue;
+      if (mark?.file !== file) continue;
       this.#backlog = new Changes((await mark.replay(log))?.operations);
       return;
     }
@@ -61,14 +60,24 @@ export class LoggedSnapshot implements Snapshot {
     return this.#snapshot.close();
   }
 
-  /** The log, or no bytes if the store alone will do, or undefined if it cannot be read now. */
-  async #read({ directory, file }: FoundMark): Promise<Uint8Array | undefined> {
-    const log = await directory.read(file);
-    if (typeof log !== 'string') return log;
-    // Without its log, the disk shows what is left.
-    if (log === 'missing') return new Uint8Array(0);
-    // An owner that keeps writing also keeps answering.
-    const isDrained = await this.#place.requestDrain(this.name, DRAIN_TIMEOUT_MS);
-    return isDrained ? new Uint8Array(0) : undefined;
+  /** The log, or no bytes if the store alone will do. */
+  async #read({ directory, file }: FoundMark): Promise<Uint8Array> {
+    const deadline = performance.now() + PATIENCE_MS;
+    let request: DrainRequest | undefined;
+    try {
+      while (request?.isDone !== true) {
+        const log = await directory.read(file);
+        if (typeof log !== 'string') return log;
+        // Without its log, the disk shows what is left.
+        if (log === 'missing') break;
+        if (performance.now() >= deadline) throw inUse(this.name);
+        // An owner that never pauses long enough for a read still answers.
+        request ??= this.#place.requestDrain(this.name);
+        await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+      }
+      return new Uint8Array(0);
+    } finally {
+      request?.close();
+    }
   }
 }

@@ -1,0 +1,49 @@
+import { createReadStream, createWriteStream, renameSync, rmSync, statSync } from 'node:fs';
+import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { packTar } from 'modern-tar/fs';
+import { DiskError, makeImage, type ImportOptions } from '../../../shim/src/index.ts';
+import { fileError, ToolError } from '../errors.ts';
+import { checkNamesBelow } from '../host-names.ts';
+
+/** The tar archive of a directory, or the archive that a file or `-` is. */
+function archiveOf(source: string, target: string): Readable {
+  if (source === '-') return process.stdin;
+  if (!statSync(source).isDirectory()) return createReadStream(source);
+  const below = relative(resolve(source), resolve(target));
+  if (below.split(sep)[0] !== '..' && !isAbsolute(below)) {
+    throw new ToolError(`${target} is inside ${source}; write the image to another directory`);
+  }
+  checkNamesBelow(source);
+  return packTar(source);
+}
+
+/** Makes an image of a directory or a tar archive. */
+export async function image(
+  source: string,
+  target: string,
+  options: ImportOptions,
+): Promise<number> {
+  let made;
+  try {
+    // cast: Node's streams are the global ones, under the types of another module.
+    const archive = Readable.toWeb(archiveOf(source, target)) as ReadableStream<Uint8Array>;
+    made = await makeImage(archive, options);
+  } catch (error) {
+    throw error instanceof DiskError
+      ? new ToolError(`${source}: ${error.message}`)
+      : fileError(source, error);
+  }
+  // A server may be serving the earlier image. Anything but a file, such as a pipe, is not replaced.
+  const isFile = statSync(target, { throwIfNoEntry: false })?.isFile() ?? true;
+  const part = isFile ? `${target}.${process.pid}.part` : target;
+  try {
+    await pipeline(made.stream(), createWriteStream(part));
+    if (isFile) renameSync(part, target);
+  } catch (error) {
+    if (isFile) rmSync(part, { force: true });
+    throw fileError(target, error);
+  }
+  return 0;
+}

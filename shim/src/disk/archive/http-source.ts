@@ -1,0 +1,218 @@
+import { DiskError, messageOf } from '../error.ts';
+import {
+  changed,
+  chunksOf,
+  concatenate,
+  keep,
+  piecesOf,
+  type RandomAccess,
+  type Source,
+} from './source.ts';
+
+/** The headers by which versions of a file differ. Other origins may hide all but the date. */
+const validators = ['etag', 'last-modified'];
+
+/** How an {@link HttpSource} behaves. */
+export interface HttpOptions {
+  /** The pause before each repetition of a request that has failed, in milliseconds. */
+  readonly retryMs?: readonly number[] | undefined;
+  /** Milliseconds without a byte after which a request has failed. The default is 30,000. */
+  readonly stallMs?: number | undefined;
+  /** Called with the total of the bytes that have arrived. */
+  readonly onprogress?: ((bytes: number) => void) | undefined;
+}
+
+/** A response whose body fails when it stalls. */
+interface Answer {
+  readonly response: Response;
+  readonly body: AsyncGenerator<Uint8Array>;
+  /** Ends the transfer, if the body was not read to its end. */
+  readonly abort: () => void;
+}
+
+/** A failure that the next request may not have. */
+class TransientError extends DiskError {
+  constructor(message: string, options?: ErrorOptions) {
+    super('EIO', message, options);
+  }
+}
+
+/** A file that is read with HTTP range requests, or downloaded once if its server has none. */
+export class HttpSource implements Source {
+  readonly #url: string;
+  readonly #options: HttpOptions;
+  /** The validators and the size of the first response. */
+  #version: readonly (string | null)[] | undefined;
+  #copy: RandomAccess | undefined;
+  #received = 0;
+
+  constructor(url: string, options: HttpOptions = {}) {
+    this.#url = url;
+    this.#options = options;
+  }
+
+  get detectsChanges(): boolean {
+    const known = this.#version?.slice(0, validators.length).some((value) => value !== null);
+    return this.#copy !== undefined || known === true;
+  }
+
+  read(offset: number, length: number, hasChecksums = false): Promise<Uint8Array> {
+    return this.#withRetries(async () => {
+      if (this.#copy !== undefined) return this.#copy.read(offset, length);
+      if (this.#version !== undefined) return this.#readRange(offset, length, hasChecksums, true);
+      try {
+        return await this.#readRange(offset, length, hasChecksums, true);
+      } catch (error) {
+        if (!(error instanceof TransientError)) throw error;
+        // Some servers refuse ranges, or send a range of the compressed file, which cannot be decoded.
+        this.#version = undefined;
+        if (error.cause instanceof Response && isTransient(error.cause.status)) throw error;
+        return this.#readRange(offset, length, hasChecksums, false);
+      }
+    });
+  }
+
+  async *pieces(): AsyncGenerator<Uint8Array> {
+    if (this.#copy !== undefined) {
+      yield* piecesOf(this.#copy);
+      return;
+    }
+    const { body, abort } = await this.#withRetries(() => this.#request(undefined));
+    try {
+      yield* body;
+    } finally {
+      abort();
+    }
+  }
+
+  async #readRange(
+    offset: number,
+    length: number,
+    hasChecksums: boolean,
+    asksForRange: boolean,
+  ): Promise<Uint8Array> {
+    const range = asksForRange ? `bytes=${offset}-${offset + length - 1}` : undefined;
+    const { response, body, abort } = await this.#request(range);
+    try {
+      const { status, headers } = response;
+      // The range starts behind the end.
+      if (status === 416) return new Uint8Array(0);
+      const [, first = offset, size = null] =
+        /^bytes (\d+)-\d+\/(\d+)?/.exec(headers.get('content-range') ?? '') ?? [];
+      const version = [...validators.map((name) => headers.get(name)), size];
+      const differs = (value: string | null, index: number): boolean =>
+        value !== version[index] && (status === 206 || index < validators.length);
+      if (!hasChecksums && this.#version?.some(differs) === true) throw changed();
+      this.#version ??= version;
+      if (status !== 206) {
+        this.#copy = await keep(body);
+        return await this.#copy.read(offset, length);
+      }
+      const isEncoded = (headers.get('content-encoding') ?? 'identity') !== 'identity';
+      if (isEncoded || Number(first) !== offset) throw wrongRange();
+      const bytes = await collect(body, length);
+      if (bytes.length !== Number(headers.get('content-length') ?? bytes.length))
+        throw wrongRange();
+      // A server may send less than was asked for.
+      const end = offset + bytes.length;
+      if (bytes.length === length || end >= Number(size ?? Infinity)) return bytes;
+      if (bytes.length === 0) throw wrongRange();
+      return concatenate([bytes, await this.read(end, length - bytes.length, hasChecksums)]);
+    } finally {
+      abort();
+    }
+  }
+
+  async #request(range: string | undefined): Promise<Answer> {
+    const controller = new AbortController();
+    const { stallMs = 30_000 } = this.#options;
+    const watched = async <T>(waiting: Promise<T>): Promise<T> => {
+      const timer = setTimeout(() => controller.abort(), stallMs);
+      try {
+        return await waiting;
+      } catch (cause) {
+        throw new TransientError(
+          controller.signal.aborted
+            ? `the server has sent nothing for ${stallMs / 1000} s; check the connection`
+            : `the request failed (${reasonOf(cause)}); check the connection, and that a server of another origin allows it (CORS)`,
+          { cause },
+        );
+      } finally {
+        clearTimeout(timer);
+      }
+    };
+    const response = await watched(
+      fetch(this.#url, {
+        headers: range === undefined ? {} : { range },
+        // Otherwise the start of an earlier version could come from the browser's cache.
+        cache: this.#version === undefined ? 'no-cache' : 'default',
+        signal: controller.signal,
+      }),
+    );
+    const abort = (): void => controller.abort();
+    if (!response.ok && (response.status !== 416 || range === undefined)) {
+      abort();
+      throw statusError(response);
+    }
+    const count = (bytes: number): void => this.#options.onprogress?.((this.#received += bytes));
+    async function* body(): AsyncGenerator<Uint8Array> {
+      if (response.body === null) return;
+      const chunks = chunksOf(response.body);
+      for (let next; !(next = await watched(chunks.next())).done;) {
+        count(next.value.length);
+        yield next.value;
+      }
+    }
+    return { response, body: body(), abort };
+  }
+
+  async #withRetries<T>(attempt: () => Promise<T>): Promise<T> {
+    for (const pauseMs of this.#options.retryMs ?? [250, 1000]) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!(error instanceof TransientError)) throw error;
+      }
+      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+    }
+    return attempt();
+  }
+}
+
+/** @param most - bytes that the body may have */
+async function collect(body: AsyncIterable<Uint8Array>, most: number): Promise<Uint8Array> {
+  const pieces: Uint8Array[] = [];
+  let size = 0;
+  for await (const piece of body) {
+    pieces.push(piece);
+    size += piece.length;
+    if (size > most) throw wrongRange();
+  }
+  return concatenate(pieces);
+}
+
+function isTransient(status: number): boolean {
+  return status === 408 || status === 429 || (status >= 500 && status !== 501);
+}
+
+function statusError(response: Response): DiskError {
+  const { status } = response;
+  const message = `the server answers with HTTP ${status}; check the URL`;
+  if (status === 404 || status === 410) return new DiskError('ENOENT', message);
+  if (status === 401 || status === 403) return new DiskError('EIO', message);
+  return new TransientError(`the server answers with HTTP ${status}; try again later`, {
+    cause: response,
+  });
+}
+
+function wrongRange(): DiskError {
+  return new TransientError(
+    'the server has answered a range request with other bytes; turn off its compression for this file',
+  );
+}
+
+/** Node.js has the reason in the cause. */
+function reasonOf(error: unknown): string {
+  const cause = error instanceof Error ? error.cause : undefined;
+  return cause instanceof Error && cause.message !== '' ? cause.message : messageOf(error);
+}

@@ -1,0 +1,91 @@
+import { xxh32 } from '../commit/checksum.ts';
+import { DiskError, messageOf } from '../error.ts';
+import { gunzipIfNeeded } from '../tar/gunzip.ts';
+import { nameDecoder } from '../tar/headers.ts';
+import type { ImportOptions } from '../tar/import-tar.ts';
+import { CHUNK_SIZE } from './chunk-cache.ts';
+import { encodeIndex, gzip, type StoredChunk } from './image-format.ts';
+import { scanTar } from './scan-tar.ts';
+import { chunksOf, concatenate, type RandomAccess } from './source.ts';
+import { ArchiveTree } from './tree.ts';
+
+/**
+ * Converts a tar archive to an image, which `spawn` can mount from a URL without downloading it. The
+ * image is also a valid `.tar.gz` file. It is built in memory.
+ *
+ * @param archive - The archive, plain or compressed with gzip.
+ * @param options - The encoding of file names that are not UTF-8.
+ * @throws DiskError with the code `EINVAL` if the archive is corrupt or cannot be mounted.
+ */
+export async function makeImage(
+  archive: Uint8Array<ArrayBuffer> | Blob | ReadableStream<Uint8Array>,
+  options: ImportOptions = {},
+): Promise<Blob> {
+  const decode = nameDecoder(options.encoding);
+  const stream = archive instanceof ReadableStream ? archive : new Blob([archive]).stream();
+  const members: Blob[] = [];
+  const chunks: StoredChunk[] = [];
+  const compress = async (chunk: Uint8Array): Promise<void> => {
+    const member = await gzip(chunk);
+    members.push(new Blob([member]));
+    chunks.push({ size: member.length, checksum: xxh32(member, 0, member.length, 0) });
+  };
+  let tar;
+  try {
+    tar = chunksOf(await gunzipIfNeeded(stream));
+    const entries = await scanTar(inOnePass(inChunks(tar), compress), decode);
+    // What cannot be mounted is refused now.
+    new ArchiveTree(entries);
+    return new Blob([await encodeIndex({ chunks, entries }), ...members]);
+  } catch (cause) {
+    if (cause instanceof DiskError) throw cause;
+    const message = `the archive cannot be read to its end (${messageOf(cause)})`;
+    throw new DiskError('EINVAL', message, { cause });
+  } finally {
+    await tar?.return(undefined);
+  }
+}
+
+/** The same bytes in pieces of {@link CHUNK_SIZE}. */
+async function* inChunks(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let chunk = new Uint8Array(CHUNK_SIZE);
+  let size = 0;
+  for await (const piece of pieces) {
+    for (let at = 0; at < piece.length;) {
+      const part = piece.subarray(at, at + CHUNK_SIZE - size);
+      chunk.set(part, size);
+      at += part.length;
+      size += part.length;
+      if (size < CHUNK_SIZE) continue;
+      yield chunk;
+      [chunk, size] = [new Uint8Array(CHUNK_SIZE), 0];
+    }
+  }
+  if (size > 0) yield chunk.subarray(0, size);
+}
+
+/** Serves reads that only move forward, and shows every chunk that they pass to `onchunk`. */
+function inOnePass(
+  chunks: AsyncIterator<Uint8Array>,
+  onchunk: (chunk: Uint8Array) => Promise<void>,
+): RandomAccess {
+  let chunk: Uint8Array = new Uint8Array(0);
+  let start = 0;
+  return {
+    async read(offset, length) {
+      const parts: Uint8Array[] = [];
+      for (;;) {
+        if (offset < start + chunk.length) {
+          parts.push(chunk.subarray(Math.max(0, offset - start), offset + length - start));
+        }
+        if (offset + length <= start + chunk.length) break;
+        const next = await chunks.next();
+        if (next.done === true) break;
+        start += chunk.length;
+        chunk = next.value;
+        await onchunk(chunk);
+      }
+      return concatenate(parts);
+    },
+  };
+}

@@ -1,0 +1,108 @@
+import { xxh32 } from '../commit/checksum.ts';
+import { openReadOnlyDisk } from '../commit/read-only.ts';
+import { DiskError, messageOf } from '../error.ts';
+import { streamOf } from '../streams.ts';
+import { gunzipIfNeeded, isCompressed } from '../tar/gunzip.ts';
+import { nameDecoder } from '../tar/headers.ts';
+import type { Disk } from '../tree/disk.ts';
+import { CHUNK_SIZE, ChunkCache, plainChunks, type ChunkStore } from './chunk-cache.ts';
+import { gunzip, isImage, readIndex, type StoredChunk } from './image-format.ts';
+import { scanTar } from './scan-tar.ts';
+import { changed, chunksOf, keep, type RandomAccess, type Source } from './source.ts';
+import { ArchiveTree, type Entry } from './tree.ts';
+
+/** How an archive is mounted. */
+export interface ArchiveOptions {
+  /** The archive's name in messages. */
+  readonly name: string;
+  /** Bytes of file data to keep in memory. */
+  readonly cacheSize?: number | undefined;
+  /** Told once of each reason for which reads fail. A program sees only EIO. */
+  readonly warn?: ((message: string) => void) | undefined;
+}
+
+interface Contents {
+  readonly entries: readonly Entry[];
+  /** The uncompressed archive. */
+  readonly tar: RandomAccess;
+}
+
+/**
+ * Mounts an image or a tar archive as a read-only disk. Data is read when a program needs it. Only a
+ * gzipped tar archive, or one whose changes would go unnoticed, is read whole first.
+ *
+ * @throws DiskError ENOENT, EINVAL (it is no valid archive) or EIO
+ */
+export async function openArchive(source: Source, options: ArchiveOptions): Promise<Disk> {
+  const { name, cacheSize, warn } = options;
+  let tar, tree;
+  try {
+    const contents = await readContents(source);
+    tar = contents.tar;
+    tree = new ArchiveTree(contents.entries);
+  } catch (cause) {
+    const code = cause instanceof DiskError ? cause.code : 'EIO';
+    throw new DiskError(code, `cannot mount ${name}: ${problemOf(cause)}`, { cause });
+  }
+  const warnings = new Set<string>();
+  return openReadOnlyDisk({
+    name,
+    cacheSize,
+    root: tree.root,
+    read: async (file, offset, length) => {
+      try {
+        const bytes = await tar.read(tree.offsetOf(file) + offset, length);
+        if (bytes.length < length) throw changed();
+        return bytes;
+      } catch (cause) {
+        const message = `cannot read from ${name}: ${problemOf(cause)}`;
+        if (!warnings.has(message)) warn?.(message);
+        warnings.add(message);
+        throw new DiskError('EIO', message, { cause });
+      }
+    },
+  });
+}
+
+function problemOf(error: unknown): string {
+  return error instanceof DiskError ? error.message : messageOf(error);
+}
+
+async function readContents(source: Source): Promise<Contents> {
+  const head = await source.read(0, CHUNK_SIZE);
+  if (isImage(head)) {
+    const image: RandomAccess = { read: (offset, length) => source.read(offset, length, true) };
+    const { chunks, entries, start } = await readIndex(image, head);
+    return { entries, tar: new ChunkCache(imageChunks(image, chunks, start)) };
+  }
+  const isLazy = source.detectsChanges && !isCompressed(head);
+  const tar = new ChunkCache(
+    isLazy
+      ? plainChunks(source, head)
+      : plainChunks(await keep(chunksOf(await gunzipIfNeeded(streamOf(source.pieces()))))),
+  );
+  const remedy = 'convert the archive with "backtab image --encoding ENCODING"';
+  return { entries: await scanTar(tar, nameDecoder(undefined, remedy)), tar };
+}
+
+/** @param start - the offset of the first chunk in the image */
+function imageChunks(
+  image: RandomAccess,
+  chunks: readonly StoredChunk[],
+  start: number,
+): ChunkStore {
+  let end = start;
+  const offsets = [start, ...chunks.map(({ size }) => (end += size))];
+  return {
+    async fetch(first, last) {
+      const [from = end, to = end] = [offsets[first], offsets[last]];
+      const bytes = await image.read(from, to - from);
+      let at = 0;
+      return chunks.slice(first, last).map(({ size }) => bytes.slice(at, (at += size)));
+    },
+    decode(index, stored) {
+      if (xxh32(stored, 0, stored.length, 0) !== chunks[index]?.checksum) throw changed();
+      return gunzip(stored, CHUNK_SIZE);
+    },
+  };
+}

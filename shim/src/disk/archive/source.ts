@@ -1,0 +1,78 @@
+import { DiskError } from '../error.ts';
+
+/** Bytes that can be read at any offset. */
+export interface RandomAccess {
+  /** The result is shorter only at the end. It must not be changed. */
+  read(offset: number, length: number): Promise<Uint8Array>;
+}
+
+/** The file of an archive, wherever it is. Its failures are DiskErrors that do not name it. */
+export interface Source extends RandomAccess {
+  /** Whether a read fails if the file has changed since the first one. It is known after that one. */
+  readonly detectsChanges: boolean;
+  /** @param hasChecksums - whether the caller verifies the bytes, so that a new date does not matter */
+  read(offset: number, length: number, hasChecksums?: boolean): Promise<Uint8Array>;
+  /** Reads the whole file. */
+  pieces(): AsyncGenerator<Uint8Array>;
+}
+
+/** The bytes that are read from a Blob or a file at a time, and collected before they go to a Blob. */
+const PIECE_SIZE = 4 << 20;
+
+/** Reads everything in order. */
+export async function* piecesOf(bytes: RandomAccess): AsyncGenerator<Uint8Array> {
+  for (let offset = 0; ; offset += PIECE_SIZE) {
+    const piece = await bytes.read(offset, PIECE_SIZE);
+    if (piece.length > 0) yield piece;
+    if (piece.length < PIECE_SIZE) return;
+  }
+}
+
+/** Iterates over a stream, which Safari's streams cannot do themselves. */
+export async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const reader = stream.getReader();
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+  } finally {
+    // A stream that has failed has nothing more to say.
+    await reader.cancel().catch(() => undefined);
+  }
+}
+
+/** Joins arrays. */
+export function concatenate(pieces: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const bytes = new Uint8Array(pieces.reduce((size, { length }) => size + length, 0));
+  let at = 0;
+  for (const piece of pieces) {
+    bytes.set(piece, at);
+    at += piece.length;
+  }
+  return bytes;
+}
+
+/** Keeps a copy in a Blob, which browsers can move out of memory. */
+export async function keep(pieces: AsyncIterable<Uint8Array>): Promise<RandomAccess> {
+  const parts: Blob[] = [];
+  let batch: Uint8Array[] = [];
+  let size = 0;
+  for await (const piece of pieces) {
+    batch.push(piece);
+    size += piece.length;
+    if (size < PIECE_SIZE) continue;
+    parts.push(new Blob([concatenate(batch)]));
+    [batch, size] = [[], 0];
+  }
+  const blob = new Blob([...parts, concatenate(batch)]);
+  return {
+    read: async (offset, length) =>
+      new Uint8Array(await blob.slice(offset, offset + length).arrayBuffer()),
+  };
+}
+
+/** The failure of a read from an archive that is no longer the one that was mounted. */
+export function changed(): DiskError {
+  return new DiskError(
+    'EIO',
+    'the archive is damaged or has changed since it was mounted; restart the program, and give each version its own URL',
+  );
+}

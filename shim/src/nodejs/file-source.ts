@@ -1,0 +1,54 @@
+import { fstatSync, openSync, readSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { changed, piecesOf, type Source } from '../disk/archive/source.ts';
+import { DiskError, messageOf } from '../disk/error.ts';
+
+/**
+ * An archive in a file of this machine. It stays open until the worker thread ends, so replacing it
+ * by a rename does no harm.
+ */
+export class FileSource implements Source {
+  readonly detectsChanges = true;
+  readonly #url: string;
+  #descriptor: number | undefined;
+  #version: string | undefined;
+
+  constructor(url: string) {
+    this.#url = url;
+  }
+
+  read(offset: number, length: number, hasChecksums = false): Promise<Uint8Array> {
+    return Promise.resolve().then(() => {
+      const descriptor = (this.#descriptor ??= this.#open());
+      this.#version ??= versionOf(descriptor);
+      const bytes = new Uint8Array(length);
+      let size = 0;
+      for (let count = 1; count > 0 && size < length; size += count) {
+        count = readSync(descriptor, bytes, size, length - size, offset + size);
+      }
+      if (!hasChecksums && versionOf(descriptor) !== this.#version) throw changed();
+      return bytes.subarray(0, size);
+    });
+  }
+
+  pieces(): AsyncGenerator<Uint8Array> {
+    return piecesOf(this);
+  }
+
+  #open(): number {
+    try {
+      return openSync(fileURLToPath(this.#url), 'r');
+    } catch (cause) {
+      // cast: any member of an error can be asked for.
+      const code = (cause as NodeJS.ErrnoException).code === 'ENOENT' ? 'ENOENT' : 'EIO';
+      throw new DiskError(code, `it cannot be opened (${messageOf(cause)}); check its path`, {
+        cause,
+      });
+    }
+  }
+}
+
+function versionOf(descriptor: number): string {
+  const { size, mtimeNs } = fstatSync(descriptor, { bigint: true });
+  return `${size} ${mtimeNs}`;
+}

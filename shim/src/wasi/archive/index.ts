@@ -1,0 +1,3 @@
+/** The layer for nodes that mount an archive. */
+export { HttpSource } from '../../disk/archive/http-source.ts';
+export { openArchive } from '../../disk/archive/open-archive.ts';

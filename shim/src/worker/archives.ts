@@ -1,0 +1,42 @@
+import type { Source } from '../disk/archive/source.ts';
+import type { Disk } from '../disk/index.ts';
+import { loadLayer } from '../wasi/layers.ts';
+
+/** How long mounting may take before the page is told, in ms; then it is told as often. */
+const NOTICEABLE_MS = 500;
+
+/** What mounting an archive needs from its node. */
+export interface ArchiveParts {
+  readonly cacheSize: number | undefined;
+  /** Opens a `file:` URL, where that is possible. */
+  readonly openFile: ((url: string) => Source) | undefined;
+  readonly progress: (message: string) => void;
+  readonly warn: (message: string) => void;
+}
+
+/** Mounts the image or tar archive at an absolute URL. */
+export async function mountArchive(url: string, parts: ArchiveParts): Promise<Disk> {
+  const { HttpSource, openArchive } = await loadLayer('archive');
+  const { cacheSize, openFile, progress, warn } = parts;
+  const name = nameOf(url);
+  let received = 0;
+  const source =
+    openFile && url.startsWith('file:')
+      ? openFile(url)
+      : new HttpSource(url, { onprogress: (bytes) => (received = bytes) });
+  const notice = setInterval(() => {
+    progress(`reading ${name}: ${(received / 2 ** 20).toFixed(1)} MiB`);
+  }, NOTICEABLE_MS);
+  try {
+    return await openArchive(source, { name, cacheSize, warn: (text) => warn(`backtab: ${text}`) });
+  } finally {
+    clearInterval(notice);
+  }
+}
+
+/** The URL without its password and query, which may be secret. */
+function nameOf(url: string): string {
+  const { protocol, host, pathname } = new URL(url);
+  if (protocol === 'data:') return 'a data: URL';
+  return protocol === 'blob:' ? url : `${protocol}//${host}${pathname}`;
+}
