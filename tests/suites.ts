@@ -114,7 +114,7 @@ export const suites: Suite[] = [
     check: true,
     needs: ['typescript'],
     files: [
-      'tests/package/package.test.ts',
+      'tests/package/{package,worker-size}.test.ts',
       'tests/support/**/*.test.ts',
       'tools/{dist,lint}/*.test.ts',
     ],
@@ -168,7 +168,15 @@ export const suites: Suite[] = [
     files: ['tests/package/{bundlers,cmake,install}.test.ts'],
     env: wholeChromium,
   },
-  { name: 'examples', kind: 'node', files: ['examples/!(gallery)/**/*.test.ts'] },
+  { name: 'examples', kind: 'node', files: ['examples/!(gallery|rust)/**/*.test.ts'] },
+  {
+    name: 'languages',
+    kind: 'node',
+    // It downloads Rust and Go, and compiles their libraries.
+    long: true,
+    needs: ['typescript'],
+    files: ['tests/languages/*.test.ts', 'examples/rust/*.test.ts'],
+  },
   { name: 'firefox', kind: 'node', files: ['tests/e2e/firefox.test.ts'], concurrency: 1 },
   {
     name: 'demo',

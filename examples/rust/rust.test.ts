@@ -1,56 +1,25 @@
-/**
- * Builds the Rust programs natively and, where cargo has the target wasm32-wasip2, as WASI 0.2
- * components that must print the same in a browser tab.
- */
+/** The Rust programs must print in a browser tab what they print natively. */
 import { strict as assert } from 'node:assert';
-import { spawn, spawnSync, type ChildProcessByStdio } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { execFileSync, spawn, spawnSync, type ChildProcessByStdio } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { after, describe, test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import type * as backtab from '../../shim/src/index.ts';
 import { testPage } from '../../tests/docs/page.ts';
+import { Pages } from '../../tests/e2e/support/pages.ts';
+import { PACKAGE, start } from '../../tests/e2e/support/spawned.ts';
+import { rustExample, useCompiler } from '../../tests/support/languages.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const TARGET_DIRECTORY = join(ROOT, 'build/rust');
-const TARGET = 'wasm32-wasip2';
 
-/** Why a target cannot be built for here, or undefined when it can. */
-function missing(target?: string): string | undefined {
-  const arguments_ = ['--print', 'target-libdir', ...(target ? ['--target', target] : [])];
-  const { status, stdout } = spawnSync('rustc', arguments_, { encoding: 'utf8' });
-  if (status !== 0 || spawnSync('cargo', ['--version']).status !== 0) {
-    return 'cargo is not installed';
-  }
-  return existsSync(stdout.trim()) ? undefined : `cargo has no target ${target ?? '(host)'}`;
-}
+const native = (program: string): string => rustExample(program, 'native');
+const component = (program: string): string => rustExample(program);
 
-/** The options that skip a test, and say why, when a target is missing. */
-function needs(target?: string): { skip?: string } {
-  const reason = missing(target);
-  return reason === undefined ? {} : { skip: reason };
-}
-
-function build(target?: string): void {
-  const { status, stderr } = spawnSync(
-    'cargo',
-    [
-      ...['build', '--quiet', '--offline', '--locked', '--release'],
-      ...['--manifest-path', join(ROOT, 'examples/rust/Cargo.toml')],
-      ...['--target-dir', TARGET_DIRECTORY],
-      ...(target ? ['--target', target] : []),
-    ],
-    { encoding: 'utf8' },
-  );
-  assert.equal(status, 0, stderr);
-  assert.equal(stderr, '', 'the compiler must have nothing to say');
-}
-
-const native = (program: string): string => join(TARGET_DIRECTORY, 'release', program);
-const component = (program: string): string =>
-  join(TARGET_DIRECTORY, TARGET, 'release', `${program}.wasm`);
+useCompiler('rust');
 
 const scratch = mkdtempSync(join(tmpdir(), 'rust-test-'));
 const running = new Set<ChildProcessByStdio<null, Readable, null>>();
@@ -100,15 +69,13 @@ const FILES_OUTPUT = (run: number): string =>
 const ANSWERS = 'HELLO\nWÖRLD\nthe server closed after 0 more lines\n';
 
 describe('natively', () => {
-  test('files keeps its diary natively', needs(), () => {
-    build();
+  test('files keeps its diary natively', () => {
     const diary = join(scratch, 'diary');
     assert.equal(run(native('files'), [diary]), FILES_OUTPUT(1));
     assert.equal(run(native('files'), [diary]), FILES_OUTPUT(2));
   });
 
-  test('sockets serves and asks natively', needs(), async () => {
-    build();
+  test('sockets serves and asks natively', async () => {
     const server = await serve(native('sockets'), ['serve', '127.0.0.1:0', '1']);
     const port = /^listening on port (\d+)$/.exec(server.first)?.[1] ?? '';
     assert.equal(run(native('sockets'), ['ask', `127.0.0.1:${port}`, 'hello', 'wörld']), ANSWERS);
@@ -117,27 +84,81 @@ describe('natively', () => {
 });
 
 describe('in a browser tab', () => {
-  const backtab = join(ROOT, 'backtab');
+  const tool = join(ROOT, 'backtab');
   const options = ['run', '--profile', join(scratch, 'profile'), '--network', 'rust'];
 
-  test('files keeps its diary in a tab', needs(TARGET), () => {
-    build(TARGET);
+  test('files keeps its diary in a tab', () => {
     const args = [...options, '--disk', 'diary', component('files')];
-    assert.equal(run(backtab, args), FILES_OUTPUT(1));
-    assert.equal(run(backtab, args), FILES_OUTPUT(2));
+    assert.equal(run(tool, args), FILES_OUTPUT(1));
+    assert.equal(run(tool, args), FILES_OUTPUT(2));
   });
 
-  test('sockets serves and asks in a tab', needs(TARGET), async () => {
-    build(TARGET);
+  test('sockets serves and asks in a tab', async () => {
     const serverArgs = [...options, '--name', 'shouter', component('sockets')];
-    const server = await serve(backtab, [...serverArgs, 'serve', '0.0.0.0:7000', '1']);
+    const server = await serve(tool, [...serverArgs, 'serve', '0.0.0.0:7000', '1']);
     assert.equal(server.first, 'listening on port 7000');
     assert.equal(
-      run(backtab, [...options, component('sockets'), 'ask', 'shouter:7000', 'hello', 'wörld']),
+      run(tool, [...options, component('sockets'), 'ask', 'shouter:7000', 'hello', 'wörld']),
       ANSWERS,
     );
     assert.deepEqual(await server.rest(), ['answered 2 lines']);
   });
 });
 
-testPage('examples/rust/README.md', missing(TARGET));
+describe('notes', () => {
+  const program = '/examples/rust/notes/target/wasm32-wasip2/debug/notes.wasm';
+  before(
+    () =>
+      void execFileSync('cargo', ['build', '--quiet'], { cwd: join(import.meta.dirname, 'notes') }),
+  );
+
+  for (const browser of ['chromium', 'firefox'] as const) {
+    test(`serves another tab and its URL, and keeps notes through a kill, in ${browser}`, async (context) => {
+      const pages = await Pages.start(browser);
+      context.after(() => pages.stop());
+      const [host, other] = [await pages.open(), await pages.open()];
+      const options = { program, name: 'notes', disk: 'notes' };
+      assert.equal(await start(host, options), 'listening on port 80\n');
+
+      const names = Array.from({ length: 20 }, (_, index) => `note-${index}`);
+      const statuses = await other.evaluate(
+        async (url, all) => {
+          // cast: the package that the page serves is the one whose types are imported above.
+          const network = ((await import(url)) as typeof backtab).network();
+          await network.waitForListener('notes', 80);
+          const put = async (name: string): Promise<number> =>
+            (
+              await network.fetch(`http://notes/${name}`, {
+                method: 'PUT',
+                body: `wörld of ${name}`,
+              })
+            ).status;
+          return Promise.all([...all, '..%2Fup'].map(put));
+        },
+        PACKAGE,
+        names,
+      );
+      assert.deepEqual(statuses, [...names.map(() => 204), 400]);
+
+      await host.evaluate(async () => {
+        globalThis.node.kill();
+        await globalThis.node.exited;
+      });
+      assert.equal(await start(host, options), 'listening on port 80\n');
+      const address = await host.evaluate(async (url) => {
+        // cast: as above.
+        const network = ((await import(url)) as typeof backtab).network();
+        await network.waitForListener('notes', 80);
+        return network.url('notes', 80);
+      }, PACKAGE);
+      const shown = async (path: string): Promise<string | null> => {
+        await other.goto(address + path);
+        return other.evaluate(() => document.body.textContent);
+      };
+      assert.equal(await shown(''), `${names.toSorted().join('\n')}\n`);
+      assert.equal(await shown('note-7'), 'wörld of note-7');
+    });
+  }
+});
+
+testPage('examples/rust/README.md');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { findBrowser } from '../../cli/src/browsers.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -90,6 +90,7 @@ export class Shell {
 
   /** Makes a file that a page shows, or takes for granted. */
   write(file: string, contents: string | Uint8Array): void {
+    mkdirSync(dirname(join(this.#directory, file)), { recursive: true });
     writeFileSync(join(this.#directory, file), contents);
   }
 

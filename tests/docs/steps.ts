@@ -3,6 +3,7 @@ import { cli } from './steps/cli.ts';
 import type { Steps } from './steps/common.ts';
 import { examples } from './steps/examples.ts';
 import { internals } from './steps/internals.ts';
+import { languages } from './steps/languages.ts';
 import { machines } from './steps/machines.ts';
 import { outside } from './steps/outside.ts';
 import { raftd } from './steps/raftd.ts';
@@ -14,6 +15,7 @@ export const steps: Steps = {
   ...cli,
   ...examples,
   ...internals,
+  ...languages,
   ...machines,
   ...outside,
   ...raftd,

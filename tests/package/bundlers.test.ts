@@ -1,13 +1,14 @@
 /** A page that is made by a bundler, from the runtime's package, in Chromium. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import sirv from 'sirv';
 import { root, runOk } from '../../sdk/tests/support.ts';
+import { preview1Command } from '../../shim/src/wasi/testing/programs.ts';
 import { startFreshBrowser, type FreshBrowser } from '../support/browser.ts';
 import { Project } from './project.ts';
 
@@ -16,9 +17,13 @@ const bundlers = ['vite@8.4.4', 'webpack@5.113.0'];
 
 const page = `
 import { network, spawn } from 'backtab';
+import { adapt } from 'backtab/adapt';
 const workerUrl = new URLSearchParams(location.search).get('worker');
 const nats = new URLSearchParams(location.search).get('nats');
-const node = spawn({ program: '/echo.wasm', ...(workerUrl && { workerUrl }), ...(nats && { carrier: { nats } }) });
+const program = new URLSearchParams(location.search).has('old')
+  ? await adapt(await (await fetch('/old.wasm')).bytes())
+  : '/echo.wasm';
+const node = spawn({ program, ...(workerUrl && { workerUrl }), ...(nats && { carrier: { nats } }) });
 const input = new Response('hello').body.pipeTo(node.stdin).catch(() => undefined);
 const [printed, { message }] = await Promise.all([new Response(node.stdout).text(), node.exited]);
 // Finds the service worker, or says why not.
@@ -38,18 +43,36 @@ webpack({ mode: 'development', entry: './main.js', output }, (error, stats) => {
 suite('a page from a bundler', () => {
   const project = new Project();
   const files = sirv(project.directory, { dev: true });
-  const server = createServer((request, response) => files(request, response));
+  /** The paths that were asked for since the last page began to load. */
+  let requested: string[] = [];
+  const server = createServer((request, response) => {
+    requested.push(request.url ?? '');
+    files(request, response);
+  });
   let origin = '';
   let browser: FreshBrowser;
 
   /** Loads a page; resolves to what it made of the program. */
   async function load(url: string): Promise<string> {
+    requested = [];
     const tab = await browser.browser.newPage();
     await tab.goto(url);
     await tab.waitForFunction(() => document.title !== '');
     const title = await tab.title();
     await tab.close();
     return title;
+  }
+
+  /** Runs a component, and then a preview 1 command, which alone needs the code for preview 1. */
+  async function runBoth(directory: string): Promise<void> {
+    const layers = (): number =>
+      // Vite and webpack rename the file, so it is known by its contents.
+      requested.filter((path) => {
+        const file = join(project.directory, path);
+        return path.endsWith('.js') && /^export const needs/.test(readFileSync(file, 'utf8'));
+      }).length;
+    assert.deepEqual([await load(`${origin}/${directory}/`), layers()], ['hello', 0]);
+    assert.deepEqual([await load(`${origin}/${directory}/?old`), layers()], ['old', 1]);
   }
 
   /** The same with a NATS server that is none: only its client, once loaded, can find that out. */
@@ -79,6 +102,9 @@ suite('a page from a bundler', () => {
       const program = join(root, 'build/wasm/tests/programs/echo.wasm');
       copyFileSync(program, join(project.directory, path));
     }
+    for (const path of ['old.wasm', 'public/old.wasm']) {
+      writeFileSync(join(project.directory, path), await preview1Command('old'));
+    }
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     // cast: a server that listens on TCP has an AddressInfo.
     origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -94,7 +120,7 @@ suite('a page from a bundler', () => {
 
   test('Vite needs no configuration', async () => {
     await project.run('vite', 'build', '--outDir', 'vite', '--base', './');
-    assert.equal(await load(`${origin}/vite/`), 'hello');
+    await runBoth('vite');
     assert.match(await loadWithNats('vite'), noNatsServer);
   });
 
@@ -121,6 +147,7 @@ suite('a page from a bundler', () => {
         vite.on('exit', () => reject(new Error(printed)));
       });
       assert.equal(await load(url), 'hello');
+      assert.equal(await load(`${url}/?old`), 'old');
     } finally {
       vite.kill();
     }
@@ -129,7 +156,7 @@ suite('a page from a bundler', () => {
   test('nor does webpack', async () => {
     write('webpack.js', webpackScript);
     await runOk(process.execPath, ['webpack.js'], { cwd: project.directory });
-    assert.equal(await load(`${origin}/webpack/`), 'hello');
+    await runBoth('webpack');
     assert.match(await loadWithNats('webpack'), noNatsServer);
   });
 
@@ -138,6 +165,7 @@ suite('a page from a bundler', () => {
     const options = ['--bundle', '--format=esm', '--outdir=esbuild'];
     await esbuild('main.js', ...workers, ...options);
     assert.equal(await load(`${origin}/esbuild/`), 'hello');
+    assert.equal(await load(`${origin}/esbuild/?old`), 'old');
     assert.match(
       await loadWithNats('esbuild'),
       /esbuild\/nats\.js: serve .* entry point backtab\/nats\)$/,
@@ -157,9 +185,18 @@ suite('a page from a bundler', () => {
     );
     const elsewhere = '/node_modules/backtab/dist/worker.js';
     assert.equal(await load(`${alone}?worker=${elsewhere}`), 'hello');
+    assert.equal(await load(`${alone}?old&worker=${elsewhere}`), 'old');
     assert.match(
       await load(`${alone}?worker=http://localhost:1/`),
       /cannot start the worker .*workerUrl/,
+    );
+    copyFileSync(
+      join(project.directory, elsewhere),
+      join(project.directory, 'esbuild-alone/worker.js'),
+    );
+    assert.match(
+      await load(`${alone}?old`),
+      /serve the package's wasi-p1\.js next to its worker\.js$/,
     );
   });
 });

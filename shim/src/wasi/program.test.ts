@@ -114,11 +114,11 @@ test('imports that WASI 0.2 does not have are named', async () => {
   );
   assert.equal(
     refusal(await importing('wasi:nn/graph@0.2.0')),
-    'the program imports wasi:nn/graph@0.2.0, which the command world of WASI 0.2 does not have; rebuild it without that import',
+    'the program imports wasi:nn/graph@0.2.0, which backtab does not provide; rebuild it without that import, or compose it with a component that exports it',
   );
   assert.equal(
     refusal(await importing('acme:db/rows')),
-    'the program imports acme:db/rows, which the command world of WASI 0.2 does not have; rebuild it without that import',
+    'the program imports acme:db/rows, which backtab does not provide; rebuild it without that import, or compose it with a component that exports it',
   );
   assert.equal(
     refusal(await assemble('(module (import "env" "invoke" (func)) (func (export "_start")))')),
@@ -151,7 +151,7 @@ test('all kinds of imports and types of names are read', async () => {
         (import "a" (func)) (import "b" (type (sub resource))) (import "c" (type (eq 0)))
         (import "d" (core module)) (import "wasi:http/types@0.2.0" (instance)))`),
     ),
-    'the program imports a, which the command world of WASI 0.2 does not have; rebuild it without that import',
+    'the program imports a, which backtab does not provide; rebuild it without that import, or compose it with a component that exports it',
   );
   assert.equal(
     refusal(

@@ -237,7 +237,7 @@ function examineModule({ imports, exports }: ModuleOutline): ProgramShape {
   );
 }
 
-/** Checks that an import is of an interface that the command world of WASI 0.2 has. */
+/** Checks that an import is of an interface that backtab provides. */
 function checkImport(name: string): void {
   const at = name.indexOf('@');
   const interfaceName = at === -1 ? name : name.slice(0, at);
@@ -252,7 +252,7 @@ function checkImport(name: string): void {
   }
   if (!interfaceNames.has(interfaceName) || !version.startsWith('0.2.')) {
     throw new ProgramError(
-      `the program imports ${name}, which the command world of WASI 0.2 does not have; rebuild it without that import`,
+      `the program imports ${name}, which backtab does not provide; rebuild it without that import, or compose it with a component that exports it`,
     );
   }
 }

@@ -20,9 +20,11 @@ export const examples: Steps = {
   'examples/kv/README.md': { './backtab run': servesTheRest(kvReady, /^OK$/m) },
   'examples/leveldb/README.md': { './backtab run': prints(/^found 100$[^]*^readseq +:/m) },
   'examples/rust/README.md': {
-    './backtab run --disk': prints(/^entries: 1$[^]*^entries: 2$/m),
+    './backtab run --disk diary': prints(/^entries: 1$[^]*^entries: 2$/m),
     './backtab run --profile build/talk --name': (shell, text) => shell.start(text, /listening/),
     './backtab run --profile build/talk \\': prints(/^HELLO$/m),
+    'cd examples/rust/notes': prints(/^test result: ok\. 2 passed/m),
+    './backtab run --disk notes': servesTheRest(/listening/, /^milk$/m),
   },
   'examples/sqlite/README.md': { 'make gallery': prints(/^\d{4}-\d\d-\d\d [\d:]{8}$/m) },
 };

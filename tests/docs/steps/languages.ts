@@ -1,0 +1,11 @@
+/** The steps of the page on languages. */
+import { prints, type Steps } from './common.ts';
+
+export const languages: Steps = {
+  'docs/guide/languages.md': {
+    './backtab cc': prints(/^hello from C$/m),
+    './backtab c++': prints(/^hello from a thread$/m),
+    'cd greeter': prints(/^hello, tab$[^]*^test result: ok\. 1 passed/m),
+    'GOOS=wasip1': prints(/^visits: 1$[^]*^visits: 2$/m),
+  },
+};

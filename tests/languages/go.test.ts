@@ -1,0 +1,51 @@
+/** Go programs, which are preview 1 commands, in both browsers. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, suite, test } from 'node:test';
+import { root } from '../../sdk/tests/support.ts';
+import { missingGo } from '../support/languages.ts';
+
+const skip = missingGo() ?? false;
+const scratch = mkdtempSync(join(tmpdir(), 'backtab-go-'));
+after(() => rmSync(scratch, { recursive: true }));
+
+function build(name: string): string {
+  const program = join(scratch, `${name}.wasm`);
+  execFileSync('go', ['build', '-o', program, join(import.meta.dirname, `go/${name}.go`)], {
+    env: { ...process.env, GOOS: 'wasip1', GOARCH: 'wasm' },
+  });
+  return program;
+}
+
+for (const browser of ['chromium', 'firefox']) {
+  const run = (args: string[], input = ''): [number | null, string, string] => {
+    const options = ['run', '--browser', browser, '--profile', join(scratch, browser)];
+    const { status, stdout, stderr } = spawnSync(join(root, 'backtab'), [...options, ...args], {
+      encoding: 'utf8',
+      input,
+    });
+    return [status, stdout, stderr];
+  };
+
+  suite(`Go in ${browser}`, { skip }, () => {
+    test('files work, and persist from one run to the next', () => {
+      const args = ['--disk', 'go', build('files'), '/data'];
+      const rest =
+        'link: moved/wörld-7 1000 1000000000000000005\nsame: true\nfiles: 600 180693\nremoved: true\n';
+      assert.deepEqual(run(args, 'one '), [3, `log: "one "\n${rest}`, '']);
+      assert.deepEqual(run(args, 'two'), [3, `log: "one two"\n${rest}`, '']);
+    });
+
+    test('10,000 goroutines sleep and send', () => {
+      const printed = 'sum: 49995000\ncontext deadline exceeded\n';
+      assert.deepEqual(run([build('goroutines')]), [0, printed, '']);
+    });
+
+    test('1 GiB of allocations stays intact', () => {
+      assert.deepEqual(run([build('memory')]), [0, 'intact MiB: 1024\n', '']);
+    });
+  });
+}
