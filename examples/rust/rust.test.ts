@@ -63,7 +63,7 @@ const FILES_OUTPUT = (run: number): string =>
     `last: entry ${run}`,
     'files: count.txt diary.txt',
     'reading a missing file: Err(NotFound)',
-    'removing a directory that is not empty: Err(DirectoryNotEmpty)',
+    'creating a directory that exists: Err(AlreadyExists)',
     '',
   ].join('\n');
 const ANSWERS = 'HELLO\nWÖRLD\nthe server closed after 0 more lines\n';

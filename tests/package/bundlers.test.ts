@@ -32,6 +32,9 @@ const problem = await network().url('web', 80, serviceWorker).then(() => '', Str
 document.title = message ?? printed + problem;
 `;
 
+const html = '<!doctype html><script type="module" src="./main.js"></script>';
+const dist = '/node_modules/backtab/dist';
+
 const webpackScript = `
 import webpack from 'webpack';
 const output = { path: import.meta.dirname + '/webpack', filename: 'main.js' };
@@ -66,10 +69,10 @@ suite('a page from a bundler', () => {
   /** Runs a component, and then a preview 1 command, which alone needs the code for preview 1. */
   async function runBoth(directory: string): Promise<void> {
     const layers = (): number =>
-      // Vite and webpack rename the file, so it is known by its contents.
+      // Bundlers rename the file, so it is known by its contents.
       requested.filter((path) => {
         const file = join(project.directory, path);
-        return path.endsWith('.js') && /^export const needs/.test(readFileSync(file, 'utf8'));
+        return path.endsWith('.js') && readFileSync(file, 'utf8').includes('fd_prestat_dir_name');
       }).length;
     assert.deepEqual([await load(`${origin}/${directory}/`), layers()], ['hello', 0]);
     assert.deepEqual([await load(`${origin}/${directory}/?old`), layers()], ['old', 1]);
@@ -94,7 +97,6 @@ suite('a page from a bundler', () => {
     await project.install(runtime, ...bundlers);
     write('main.js', page);
     for (const directory of ['.', 'webpack', 'esbuild', 'esbuild-alone']) {
-      const html = '<!doctype html><script type="module" src="./main.js"></script>';
       write(join(directory, 'index.html'), html);
     }
     mkdirSync(join(project.directory, 'public'));
@@ -170,6 +172,8 @@ suite('a page from a bundler', () => {
       await loadWithNats('esbuild'),
       /esbuild\/nats\.js: serve .* entry point backtab\/nats\)$/,
     );
+    await esbuild('main.js', ...workers, ...options, '--splitting');
+    await runBoth('esbuild');
     await esbuild('nats=backtab/nats', ...options);
     assert.match(await loadWithNats('esbuild'), noNatsServer);
   });
@@ -183,7 +187,7 @@ suite('a page from a bundler', () => {
       `cannot load the worker script ${alone}worker.js: serve the package's worker.js from the ` +
         "page's origin, and pass its URL to spawn as workerUrl",
     );
-    const elsewhere = '/node_modules/backtab/dist/worker.js';
+    const elsewhere = `${dist}/worker.js`;
     assert.equal(await load(`${alone}?worker=${elsewhere}`), 'hello');
     assert.equal(await load(`${alone}?old&worker=${elsewhere}`), 'old');
     assert.match(
@@ -198,5 +202,18 @@ suite('a page from a bundler', () => {
       await load(`${alone}?old`),
       /serve the package's wasi-p1\.js next to its worker\.js$/,
     );
+    // It finds the files next to the package's index.js, though.
+    write(
+      'plain/main.js',
+      page
+        .replace("'backtab'", `'${dist}/index.js'`)
+        .replace("'backtab/adapt'", `'${dist}/adapt.js'`),
+    );
+    write('plain/index.html', html);
+    copyFileSync(
+      join(project.directory, dist, 'service-worker.js'),
+      join(project.directory, 'esbuild-alone/service-worker.js'),
+    );
+    assert.equal(await load(`${origin}/plain/?old&worker=${alone}worker.js`), 'old');
   });
 });

@@ -1,9 +1,8 @@
 import type { LayerName, LayerUrls } from '../wasi/layers.ts';
 
 /**
- * The URLs of the layers' files that a bundler has renamed. Vite and webpack copy the worker without
- * looking into it, and copy these files only because of the expressions here. A file that kept its
- * name is found by the worker itself, or is part of it.
+ * The URLs of the layers' files. Vite and webpack copy the worker without looking into it, and copy these
+ * files only because of the expressions here.
  */
 export function layerUrls(): LayerUrls {
   const urls: Record<LayerName, URL> = {
@@ -12,10 +11,7 @@ export function layerUrls(): LayerUrls {
     p3: new URL('./wasi-p3.js', import.meta.url),
     http: new URL('./wasi-http.js', import.meta.url),
     'http-p3': new URL('./wasi-http-p3.js', import.meta.url),
+    trace: new URL('./wasi-trace.js', import.meta.url),
   };
-  return Object.fromEntries(
-    Object.entries(urls)
-      .filter(([name, { pathname }]) => !pathname.endsWith(`/wasi-${name}.js`))
-      .map(([name, { href }]) => [name, href]),
-  );
+  return Object.fromEntries(Object.entries(urls).map(([name, { href }]) => [name, href]));
 }

@@ -1,5 +1,5 @@
 /**
- * The parts of WASI that only some programs need, loaded on demand.
+ * The parts of WASI that only some programs and options need, loaded on demand.
  *
  * In Node.js and in a plain bundle these are ordinary dynamic imports. For the package,
  * `tools/worker.mjs` makes each a file `wasi-NAME.js` that imports nothing, because bundlers rename
@@ -14,12 +14,13 @@ const entries = {
   p3: () => import('./p3/index.ts'),
   http: () => import('./http/index.ts'),
   'http-p3': () => import('./http/p3.ts'),
+  trace: () => import('./trace/index.ts'),
 };
 
 /** The name of a layer. */
 export type LayerName = keyof typeof entries;
 
-/** The URLs of the layers' files that are not next to the worker under their own names. */
+/** The URLs of the layers' files as the page knows them. */
 export type LayerUrls = Partial<Readonly<Record<LayerName, string>>>;
 
 type Layer<Name extends LayerName> = Awaited<ReturnType<(typeof entries)[Name]>>;
@@ -38,7 +39,7 @@ interface LayerFile {
 const loading = new Map<LayerName, Promise<unknown>>();
 let urls: LayerUrls = {};
 
-/** Says where a bundler has put the layers' files. */
+/** Says where the page's copy of the package has the layers' files. */
 export function locateLayers(located: LayerUrls): void {
   urls = located;
 }
@@ -56,24 +57,33 @@ export function loadLayer<Name extends LayerName>(name: Name): Promise<Layer<Nam
 }
 
 async function load(name: LayerName): Promise<unknown> {
-  const url = urls[name];
-  let module: object;
-  try {
-    module = await (url === undefined
-      ? entries[name]()
-      : (import(/* webpackIgnore: true */ /* @vite-ignore */ url) as Promise<object>));
-  } catch (cause) {
-    throw new Error(
-      `cannot load the code for this kind of program: serve the package's wasi-${name}.js ${url === undefined ? 'next to its worker.js' : `at ${url}`}`,
-      { cause },
-    );
-  }
+  const module = await importLayer(name);
   if (!isLayerFile(module)) return module;
   await Promise.all(module.needs.map(loadLayer));
   // A copy has plain properties, where a bundled module has getters.
   const { entry, shared } = module.link((path) => ({ ...sharedModules[path] }));
   Object.assign(sharedModules, shared);
   return entry;
+}
+
+async function importLayer(name: LayerName): Promise<object> {
+  const url = urls[name];
+  const file = `wasi-${name}.js`;
+  // cast: a module is an object.
+  const fromPage = (from: string): Promise<object> =>
+    import(/* webpackIgnore: true */ /* @vite-ignore */ from) as Promise<object>;
+  try {
+    if (url === undefined) return await entries[name]();
+    // Vite and webpack rename the file. Otherwise it is next to the worker or bundled with it, unless
+    // a site has copied the worker alone.
+    if (!url.endsWith(`/${file}`)) return await fromPage(url);
+    return await entries[name]().catch(() => fromPage(url));
+  } catch (cause) {
+    throw new Error(
+      `cannot load the code that this node needs: serve the package's ${file} next to its worker.js`,
+      { cause },
+    );
+  }
 }
 
 function isLayerFile(module: object): module is LayerFile {

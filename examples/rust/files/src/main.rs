@@ -62,8 +62,8 @@ fn run(directory: &Path) -> io::Result<()> {
 
     let missing = fs::read(directory.join("missing")).map_err(|error| error.kind());
     println!("reading a missing file: {missing:?}");
-    let full = fs::remove_dir(directory).map_err(|error| error.kind());
-    println!("removing a directory that is not empty: {full:?}");
+    let existing = fs::create_dir(directory).map_err(|error| error.kind());
+    println!("creating a directory that exists: {existing:?}");
     Ok(())
 }
 

@@ -25,7 +25,7 @@ import {
   type Program,
 } from '../program.ts';
 import type { Trace } from '../trace.ts';
-import type { ProgramTracer } from '../trace-program.ts';
+import type { ProgramTracer } from '../trace/index.ts';
 import { absentFilesystem, absentSockets } from './absent.ts';
 
 /** How a program ended. */
@@ -86,13 +86,8 @@ export async function runCommand(
 ): Promise<Outcome> {
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
-  const tracer = trace && new (await loadTracer())(program, trace);
+  const tracer = trace && new (await loadLayer('trace')).ProgramTracer(program, trace);
   return await new Run(world, tracer, extension).run(program);
-}
-
-/** Loads the tracer on demand: it describes all of WASI, which other programs should not wait for. */
-export async function loadTracer(): Promise<typeof ProgramTracer> {
-  return (await import('../trace-program.ts')).ProgramTracer;
 }
 
 /** Adds to the parts what is missing, and what belongs to one instance of a program. */

@@ -7,7 +7,7 @@ import { reportTrap } from '../../abi/trap-report.ts';
 import { lowerAll } from '../../generated/lowers.ts';
 import type { Exchange } from '../../net/http/exchange.ts';
 import { completeWorld, PROC_EXIT, type WorldParts } from '../command/run-command.ts';
-import type { ProgramTracer } from '../trace-program.ts';
+import type { ProgramTracer } from '../trace/index.ts';
 import type { HttpExtension } from './extension.ts';
 import type { HandlerInstance } from './instance-pool.ts';
 import type { Snapshots } from './reset/snapshot.ts';

@@ -6,9 +6,10 @@ import { HttpServer } from '../../net/http/server.ts';
 import { afterTimeout } from '../../net/http/wait.ts';
 import { untilReady } from '../../net/readiness.ts';
 import type { OutputSink } from '../cli.ts';
-import { loadTracer, type Outcome, type WorldParts } from '../command/run-command.ts';
+import type { Outcome, WorldParts } from '../command/run-command.ts';
 import type { Outside } from '../outside.ts';
 import type { ComponentProgram } from '../program.ts';
+import { loadLayer } from '../layers.ts';
 import type { Trace } from '../trace.ts';
 import type { HttpExtension } from './extension.ts';
 import { Handler, type Service } from './handler.ts';
@@ -59,7 +60,7 @@ export async function serveWith(
   const { stack, httpPort: port = 80, requestsPerInstance = 1, stderr, trace } = options;
   const report = ({ request }: Exchange, message: string): void =>
     log(stderr, `${request.method} ${request.path ?? request.authority}: ${message}`);
-  const ProgramTracer = trace && (await loadTracer());
+  const ProgramTracer = trace && (await loadLayer('trace')).ProgramTracer;
   const service: Service = {
     ...{ parts, http, requestsPerInstance, report, createRuntime },
     // The trace of system calls has state in the instance's memory.

@@ -1,10 +1,10 @@
 /** Chooses between the trace of system calls and that of WASI calls, and runs both for a program. */
-import type { WitPackages } from '../abi/wit.ts';
-import type { World } from '../generated/world.ts';
-import type { ProcessHost } from './processes/host.ts';
-import type { Program } from './program.ts';
-import { SystemCallTracer, TRACE_EXPORT } from './system-calls/tracer.ts';
-import { traceWorld, type Trace } from './trace.ts';
+import type { WitPackages } from '../../abi/wit.ts';
+import type { World } from '../../generated/world.ts';
+import type { ProcessHost } from '../processes/host.ts';
+import type { Program } from '../program.ts';
+import { SystemCallTracer, TRACE_EXPORT } from '../system-calls/tracer.ts';
+import { traceWorld, type Trace } from '../trace.ts';
 
 const SYSTEM_CALLS = 'syscalls';
 
