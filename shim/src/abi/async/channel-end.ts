@@ -81,6 +81,8 @@ export class ChannelEnd extends Waitable {
       report: (result) => {
         this.#result = result;
         this.notify();
+        // If nothing waits for the event, the program may be deadlocked now.
+        this.instance.scheduler.check();
       },
     };
     this.#state = 'copying';

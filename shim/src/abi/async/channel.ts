@@ -23,7 +23,7 @@ export interface Source<C extends Chunk> extends Readiness {
   /**
    * Called only while it is ready. A promise is for storage: the reader cannot cancel it.
    *
-   * @param limit - the most items to put; with 0, only the end is reported
+   * @param limit - the most items to put, at least 1
    * @returns false at the end.
    */
   read(limit: number, target: Target<C>): boolean | Promise<boolean>;
@@ -163,9 +163,13 @@ export abstract class Channel {
   /** Moves items to or from the host, as far as that is possible now. */
   #pump(): void {
     const [source, sink, copy] = [this.#source, this.#sink, this.#pending];
+    const host = source ?? sink;
     if (this.#isDropped || this.#isHostBusy) return;
     if (source !== undefined && sink !== undefined) {
       this.#step(sink.ready() ? source : sink, () => this.#forward(source, sink));
+    } else if (host !== undefined && copy?.buffer.length === 0) {
+      // It only asks for readiness. Rust's bindings would miss an end that was reported here.
+      this.#step(host, () => true);
     } else if (source !== undefined && copy !== undefined) {
       this.#step(source, () => source.read(copy.buffer.remaining, this.#targetFor(copy)));
     } else if (sink !== undefined && copy !== undefined) {
@@ -222,7 +226,6 @@ export abstract class Channel {
     const room = sink.room();
     if (room === undefined) return false;
     const count = Math.min(room, buffer.remaining);
-    if (count === 0) return true;
     const counted = (isWritten: boolean): boolean => {
       if (isWritten) buffer.progress += count;
       return isWritten;

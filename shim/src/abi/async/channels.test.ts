@@ -148,11 +148,11 @@ test('a slow sink slows the writer down, and learns whether the stream was compl
   }
 });
 
-test('a source is read at once, reports its end, and is closed once', async () => {
+test('a source is read at once, reports its end to a read that has room, and is closed once', async () => {
   let closings = 0;
   const body = `(global.set $readable (call $give))
     ${expect(read(3), outcome(COMPLETED, 3))} ${expect(read(9, 67), outcome(COMPLETED, 1))}
-    ${expect(read(9, 68), DROPPED)} ${on('stream.drop-readable', 'readable')} ${FIRST_FOUR}`;
+    ${expect(read(0), COMPLETED)} ${expect(read(9, 68), DROPPED)} ${on('stream.drop-readable', 'readable')} ${FIRST_FOUR}`;
   const give = (): Stream<Uint8Array> => Stream.from(textSource('abcd', () => closings++));
   assert.equal(await run(withHost(body), { give }), abcd);
   assert.equal(closings, 1);

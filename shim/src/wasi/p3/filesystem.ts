@@ -235,7 +235,7 @@ function list(
     read: (limit, target) =>
       take(limit).then((entries) => {
         target.put(entries);
-        return limit === 0 || entries.length > 0;
+        return entries.length > 0;
       }, fail),
     close: () => resolve({ tag: 'ok' }),
   });
