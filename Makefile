@@ -105,7 +105,7 @@ demo: pages wasm
 
 site: components := demo
 site: targets := --target kv-server kv-client raftd file-server raftlog witness simulate
-site: pages html-docs wasm
+site: pages html-docs playground wasm
 	@$(node) site/site.mjs
 
 # The generator is not among the demo's packages: the demo runs this when its docs are first opened.
@@ -113,6 +113,12 @@ site: pages html-docs wasm
 html-docs:
 	@sdk/setup.sh npm
 	@$(node) site/docs/build.mjs
+
+# The compiler of the page Playground. The demo runs this when Run is first pressed.
+.PHONY: playground
+playground: components := toolchain
+playground: | setup
+	@$(node) site/playground/build.ts
 
 .PHONY: api-reference
 api-reference: $(generated)

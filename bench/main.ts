@@ -18,6 +18,7 @@ const suites: Record<string, string> = {
   raft: './raft/main.ts',
   cluster: './cluster/main.ts',
   page: './page/main.ts',
+  playground: './playground/main.ts',
 };
 
 const wanted = process.argv.slice(2);

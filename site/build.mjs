@@ -10,6 +10,7 @@ import { build } from 'esbuild';
 import { buildServiceWorker } from '../tools/service-worker.mjs';
 import { buildWorker } from '../tools/worker.mjs';
 import { siteHeader } from './header.ts';
+import { readExamples } from './playground/examples.ts';
 
 process.chdir(dirname(dirname(fileURLToPath(import.meta.url))));
 const output = 'build/pages';
@@ -17,6 +18,7 @@ const output = 'build/pages';
 await build({
   entryPoints: {
     main: 'site/src/main.ts',
+    playground: 'site/src/playground/main.ts',
     run: 'site/src/run/main.ts',
     gallery: 'site/src/gallery/main.ts',
     cluster: 'site/src/cluster/main.ts',
@@ -28,6 +30,7 @@ await build({
   format: 'esm',
   target: ['chrome137', 'firefox153', 'safari26'],
   sourcemap: true,
+  define: { EXAMPLES: JSON.stringify(readExamples()) },
   logLevel: 'warning',
 });
 // The node's worker must lie beside the module that starts it.
@@ -36,6 +39,7 @@ await buildServiceWorker(output);
 await build({
   entryPoints: {
     main: 'site/src/main.css',
+    playground: 'site/src/playground/playground.css',
     run: 'site/src/run/run.css',
     gallery: 'site/src/gallery/gallery.css',
     cluster: 'site/src/cluster/cluster.css',
@@ -51,6 +55,7 @@ mkdirSync(output, { recursive: true });
 const pages = {
   index: 'cluster/cluster',
   server: 'index',
+  playground: 'playground/playground',
   run: 'run/run',
   gallery: 'gallery/gallery',
   simulator: 'simulator/simulator',

@@ -83,7 +83,7 @@ const server = await serveDemo(
   root,
   port,
   (path) => (path === '/raftd.wasm' ? raftd : others),
-  () => make('the docs', 'html-docs'),
+  (target) => make(target === 'html-docs' ? 'the docs' : 'the playground’s compiler', target),
 );
 if (values.headless) {
   try {

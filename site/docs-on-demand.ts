@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { siteHeader } from './header.ts';
+import { onDemand } from './on-demand.ts';
 
 /** Returns a page of the site that consists of one message. */
 function messagePage(url: string, message: string): string {
@@ -24,23 +25,19 @@ function messagePage(url: string, message: string): string {
 export function docsOnDemand(
   build: () => Promise<boolean>,
 ): (request: IncomingMessage, response: ServerResponse, next: () => void) => void {
-  let state: 'missing' | 'building' | 'failed' | 'built' = 'missing';
+  const request = onDemand(build);
   return ({ url = '' }, response, next) => {
+    const state = request();
     if (state === 'built') {
       next();
       return;
     }
     response.setHeader('content-type', 'text/html');
     if (state === 'failed') {
-      state = 'missing';
       const message =
         'The docs could not be built. The terminal that runs <code>make demo</code> shows why. Reload this page to try again.';
       response.writeHead(500).end(messagePage(url, message));
       return;
-    }
-    if (state === 'missing') {
-      state = 'building';
-      void build().then((succeeded) => (state = succeeded ? 'built' : 'failed'));
     }
     const message =
       'Building the docs. The first time, this installs their generator, which can take a minute.';

@@ -1,6 +1,7 @@
 /** The sections of the site, with their addresses relative to its root. */
 const sections = {
   Cluster: './',
+  Playground: 'playground.html',
   Run: 'run.html',
   Gallery: 'gallery.html',
   Simulator: 'simulator.html',

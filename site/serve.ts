@@ -5,6 +5,7 @@ import { createFileServer } from '../cli/src/file-server.ts';
 import { listen } from '../cli/src/listen.ts';
 import { docsOnDemand } from './docs-on-demand.ts';
 import { Gallery } from './gallery.ts';
+import { onDemand } from './on-demand.ts';
 
 /**
  * The page's usual port. It should stay the same from run to run: a browser keeps what a page
@@ -29,13 +30,13 @@ export interface DemoServer {
  * @param root - the checkout's root
  * @param port - the port to take; when it is taken, one of the next
  * @param built - resolves when a program for Raft is there, which whoever wants it awaits
- * @param buildDocs - builds the docs when they are first requested; resolves to whether it succeeded
+ * @param make - builds a target of the Makefile when it is first requested; resolves to whether it succeeded
  */
 export async function serveDemo(
   root: string,
   port: number,
   built: (path: string) => Promise<void> = () => Promise.resolve(),
-  buildDocs: () => Promise<boolean> = () => Promise.resolve(true),
+  make: (target: 'html-docs' | 'playground') => Promise<boolean> = () => Promise.resolve(true),
 ): Promise<DemoServer> {
   // `dev` looks at the files at every request, so a new build is served at once.
   const page = sirv(join(root, 'build/pages'), { dev: true });
@@ -44,7 +45,9 @@ export async function serveDemo(
   const keyValue = programs('examples/kv');
   const raft = ['raft-wasm', 'raft-sim', 'raft-storage'].map(programs);
   const docs = sirv(join(root, 'build/docs'), { dev: true });
-  const awaitDocs = docsOnDemand(buildDocs);
+  const awaitDocs = docsOnDemand(() => make('html-docs'));
+  const compiler = sirv(join(root, 'build/compiler'), { dev: true });
+  const requestCompiler = onDemand(() => make('playground'));
   const gallery = new Gallery(root);
   const server = createFileServer((request, response) => {
     const notFound = (): void => {
@@ -70,6 +73,13 @@ export async function serveDemo(
         request.url = inDocs;
         docs(request, response, notFound);
       });
+      return;
+    }
+    if (request.url?.startsWith('/compiler/') === true) {
+      const state = requestCompiler();
+      request.url = request.url.slice('/compiler'.length);
+      if (state === 'built') compiler(request, response, notFound);
+      else response.writeHead(state === 'building' ? 202 : 500).end();
       return;
     }
     const prefix = '/programs/';

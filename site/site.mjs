@@ -3,7 +3,15 @@
  * first visit they work without a network.
  */
 import { createHash } from 'node:crypto';
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
@@ -49,9 +57,13 @@ const entries = gallery
   .entries()
   .map((entry) => ({ ...entry, build: `${entry.build} && make site` }));
 writeFileSync(join(output, 'gallery.json'), JSON.stringify(entries));
-// The gallery's programs come later: they are too large to download on the first visit.
+// The gallery's programs and the compiler come later: they are too large to download on the first visit.
 const files = filesIn(output);
 for (const [address, path] of gallery.files) cpSync(path, join(output, decodeURI(address)));
+// `make site` builds the compiler; the tests do without it.
+if (existsSync('build/compiler')) {
+  cpSync('build/compiler', join(output, 'compiler'), { recursive: true });
+}
 
 const hash = createHash('sha256');
 for (const file of files) hash.update(file).update(readFileSync(join(output, file)));

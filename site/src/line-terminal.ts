@@ -42,6 +42,8 @@ const darkScheme = matchMedia('(prefers-color-scheme: dark)');
 export class LineTerminal {
   readonly #terminal: Terminal;
   readonly #events: LineTerminalEvents | undefined;
+  /** Removes the listeners on the page, which would keep a disposed terminal alive. */
+  readonly #listeners = new AbortController();
   #editor = new LineEditor();
   /** Where on the screen the typed line begins; absent while nothing is typed. */
   #origin: { readonly marker: IMarker; readonly column: number } | undefined;
@@ -69,18 +71,28 @@ export class LineTerminal {
       minimumContrastRatio: 4.5,
       theme: darkScheme.matches ? DARK : LIGHT,
     });
-    followScreenReader((on) => (this.#terminal.options.screenReaderMode = on));
-    darkScheme.addEventListener('change', ({ matches }) => {
-      this.#terminal.options.theme = matches ? DARK : LIGHT;
-    });
+    const { signal } = this.#listeners;
+    followScreenReader((on) => (this.#terminal.options.screenReaderMode = on), signal);
+    const followScheme = (): void => {
+      this.#terminal.options.theme = darkScheme.matches ? DARK : LIGHT;
+    };
+    darkScheme.addEventListener('change', followScheme, { signal });
     const fit = new FitAddon();
     this.#terminal.loadAddon(fit);
     this.#terminal.open(element);
     this.#terminal.textarea?.setAttribute('aria-label', label);
     this.#terminal.onResize(({ cols, rows }) => events?.onResize?.(cols, rows));
-    new ResizeObserver(() => fit.fit()).observe(element);
+    const sizes = new ResizeObserver(() => fit.fit());
+    sizes.observe(element);
+    signal.addEventListener('abort', () => sizes.disconnect());
     this.#terminal.attachCustomKeyEventHandler((event) => !this.#belongsToBrowser(event));
     if (events !== undefined) this.#terminal.onData((data) => this.type(data));
+  }
+
+  /** Frees the terminal, once all output is on the screen. */
+  dispose(): void {
+    this.#listeners.abort();
+    void this.#drawn.then(() => this.#terminal.dispose());
   }
 
   get size(): { columns: number; rows: number } {

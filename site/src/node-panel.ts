@@ -71,17 +71,22 @@ export class NodePanel {
     this.#finished ??= this.#run().finally(() => (this.#finished = undefined));
   }
 
-  /** Kills the node if it runs, and starts it again. */
-  async restart(): Promise<void> {
+  /** Kills the node if it runs; resolves when it has ended. */
+  async kill(): Promise<void> {
     this.#node?.kill();
     await this.#finished;
+  }
+
+  /** Kills the node if it runs, and starts it again. */
+  async restart(): Promise<void> {
+    await this.kill();
     this.start();
   }
 
   /** Kills the node if it runs, and takes the panel off the page; then its names are free. */
   async remove(): Promise<void> {
-    this.#node?.kill();
-    await this.#finished;
+    await this.kill();
+    this.#terminal.dispose();
     this.element.remove();
   }
 

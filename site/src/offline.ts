@@ -23,6 +23,8 @@ interface Fetching extends Event {
 // cast: this module is only ever a service worker's.
 const worker = self as unknown as ServiceWorkerScope;
 const PREFIX = 'backtab-site ';
+/** These are kept once they have been used. The compiler keeps its large files itself. */
+const PLAYGROUND_COMPILER = /\/compiler\/[^/]+\.(json|js|wasm)$/;
 
 async function keepFiles(): Promise<void> {
   const cache = await caches.open(PREFIX + VERSION);
@@ -41,7 +43,14 @@ async function answer(request: Request): Promise<Response> {
   const cache = await caches.open(PREFIX + VERSION);
   // An index page is requested by the path of its directory.
   const address = request.url.replace(/[?#].*/, '').replace(/\/$/, '/index.html');
-  return (await cache.match(address)) ?? fetch(request);
+  if (!PLAYGROUND_COMPILER.test(address)) return (await cache.match(address)) ?? fetch(request);
+  try {
+    const response = await fetch(request);
+    if (response.ok) await cache.put(address, response.clone()).catch(() => undefined);
+    return response;
+  } catch {
+    return (await cache.match(address)) ?? Response.error();
+  }
 }
 
 worker.addEventListener('install', (event) => event.waitUntil(keepFiles()));

@@ -24,6 +24,7 @@ const nameOf = (from: number, to: number): string => `${from}>${to}`;
 export class Links {
   readonly #faults: Faults;
   readonly #onCut: () => void;
+  readonly #hostOf: (id: number) => string;
   readonly #cuts = new Set<string>();
   /** The nodes on the other side of a split network. */
   readonly #farSide = new Set<number>();
@@ -35,8 +36,10 @@ export class Links {
   /**
    * @param usualDelayMs - how long messages take when nothing is wrong
    * @param onCut - called when ways were cut or mended
+   * @param nameOfNode - gives the name that a node has in the network
    */
-  constructor(faults: Faults, usualDelayMs: number, onCut: () => void) {
+  constructor(faults: Faults, usualDelayMs: number, onCut: () => void, nameOfNode = hostOf) {
+    this.#hostOf = nameOfNode;
     this.#faults = faults;
     this.#usualDelayMs = usualDelayMs;
     this.#onCut = onCut;
@@ -143,7 +146,7 @@ export class Links {
 
   /** Makes what the faults say of two nodes what it is here. */
   async #apply(a: number, b: number): Promise<void> {
-    const [first, second] = [hostOf(a), hostOf(b)];
+    const [first, second] = [this.#hostOf(a), this.#hostOf(b)];
     const told = [this.#faults.heal(first, second)];
     const delayMs = this.#ownDelayMs;
     if (delayMs > 0) told.push(this.#faults.delay(first, second, delayMs, Math.round(delayMs / 2)));

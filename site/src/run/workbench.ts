@@ -1,4 +1,4 @@
-import type { SpawnOptions } from '../../../shim/src/index.ts';
+import type { ExitStatus, SpawnOptions } from '../../../shim/src/index.ts';
 import { DiskPanel } from '../disk-panel.ts';
 import { NetworkPanel } from '../network-panel.ts';
 import { NodePanel } from '../node-panel.ts';
@@ -28,27 +28,45 @@ export class Workbench {
 
   /** Kills the running programs, and shows a network and one of its disks instead. */
   async show(network: string, disk: string | undefined): Promise<void> {
-    this.#removed = Promise.all([this.#removed, ...this.#panels.map((panel) => panel.remove())]);
-    this.#panels = [];
-    await this.#removed;
+    await this.#removePanels();
     select('#workbench').hidden = false;
     new NetworkPanel(this.#renewed('network'), network).show();
+    this.showDisk(network, disk);
+  }
+
+  /** Kills the running programs, and shows nothing instead. */
+  async hide(): Promise<void> {
+    select('#workbench').hidden = true;
+    this.#renewed('network');
+    this.#renewed('disk');
+    await this.#removePanels();
+  }
+
+  /** Shows another disk, or none. */
+  showDisk(network: string, disk: string | undefined): void {
     const element = this.#renewed('disk');
     if (disk !== undefined) new DiskPanel(element, disk, network).show();
   }
 
   /** Starts a program in a terminal of its own. */
-  start(title: string, options: SpawnOptions): NodePanel {
+  start(title: string, options: SpawnOptions, onExit?: (exit: ExitStatus) => void): NodePanel {
     const panel = new NodePanel(select('#nodes'), {
       title,
       interactive: true,
       spawn: { ...options, terminal: true },
       stop: (stopped) => stopped.closeInput(),
       stopTitle: 'Closes the program’s standard input, like Ctrl-D',
+      ...(onExit && { onExit }),
     });
     this.#panels.push(panel);
     panel.start();
     return panel;
+  }
+
+  #removePanels(): Promise<unknown> {
+    this.#removed = Promise.all([this.#removed, ...this.#panels.map((panel) => panel.remove())]);
+    this.#panels = [];
+    return this.#removed;
   }
 
   #renewed(which: 'disk' | 'network'): HTMLElement {

@@ -1,0 +1,191 @@
+/** The playground: an editor, a compiler in the page, and the nodes that run what it has built. */
+import { browserProblem } from '../../../shim/src/index.ts';
+import { part } from '../part.ts';
+import { report } from '../run/workbench.ts';
+import { Address } from './address.ts';
+import { Compiler } from './compiler/compiler.ts';
+import { claimNetwork, Deployment, type BuiltNode } from './deployment.ts';
+import { Editor } from './editor.ts';
+import { Messages } from './messages.ts';
+import { markOfTrap, marksOfCompiler } from './positions.ts';
+import {
+  fileNameProblem,
+  parseNodes,
+  type Example,
+  type NodeLine,
+  type Project,
+} from './project.ts';
+
+/** site/build.mjs reads them from site/playground/examples. */
+declare const EXAMPLES: readonly [Example, ...Example[]];
+
+const get = <T extends HTMLElement>(id: string, type: new () => T): T =>
+  part(document.body, `#${id}`, type);
+
+const runButton = get('run', HTMLButtonElement);
+const nodeLines = get('node-lines', HTMLTextAreaElement);
+const editor = new Editor(get('editor', HTMLElement), get('tabs', HTMLElement), edited);
+const messages = new Messages(get('messages', HTMLElement), editor);
+const compiler = new Compiler(showProgress);
+const address = new Address(get('example', HTMLSelectElement), EXAMPLES, { open, read, report });
+/** Absent until the first run. */
+let deployment: Deployment | undefined;
+/** Cancels the build that is in flight. */
+let building: AbortController | undefined;
+
+function read(): Project {
+  return { files: editor.files, nodes: nodeLines.value };
+}
+
+function open({ files, nodes }: Project): void {
+  building?.abort();
+  void deployment?.remove();
+  get('welcome', HTMLElement).hidden = false;
+  editor.open(files);
+  nodeLines.value = nodes;
+  messages.clear();
+  say('');
+  updateControls();
+}
+
+function edited(): void {
+  address.edited();
+  updateControls();
+}
+
+function updateControls(): void {
+  nodeLines.rows = Math.min(nodeLines.value.split('\n').length, 7);
+  get('remove-file', HTMLButtonElement).disabled = get('tabs', HTMLElement).childElementCount < 2;
+}
+
+function say(text: string, { failed } = { failed: false }): void {
+  const status = get('status', HTMLElement);
+  // A screen reader would repeat it.
+  if (status.textContent !== text) status.textContent = text;
+  status.toggleAttribute('data-failed', failed);
+  get('progress', HTMLElement).hidden = true;
+}
+
+function showProgress(activity: string, fraction?: number): void {
+  say(activity);
+  const bar = get('progress', HTMLProgressElement);
+  bar.hidden = false;
+  if (fraction === undefined) bar.removeAttribute('value');
+  else bar.value = fraction;
+}
+
+/** Builds each source once. Returns fewer nodes than it is given if a source has errors. */
+async function build(
+  project: Project,
+  nodes: NodeLine[],
+  signal: AbortSignal,
+): Promise<BuiltNode[]> {
+  const programs = new Map<NodeLine['source'], BuiltNode['program'] | undefined>();
+  for (const source of new Set(nodes.map((node) => node.source))) {
+    const built = await compiler.build(source, project.files, signal);
+    messages.show(source.name, built.messages, marksOfCompiler(built.messages));
+    programs.set(source, built.program);
+  }
+  return nodes.flatMap((node) => {
+    const program = programs.get(node.source);
+    return program === undefined ? [] : [{ ...node, program }];
+  });
+}
+
+function showTrap(node: string, message: string): void {
+  const mark = markOfTrap(node, message);
+  messages.show(node, `${node}: ${message}`, mark === undefined ? [] : [mark]);
+  if (building === undefined) say(`${node} crashed.`, { failed: true });
+}
+
+async function buildAndStart(signal: AbortSignal): Promise<void> {
+  const project = read();
+  const nodes = parseNodes(project);
+  messages.clear();
+  editor.beginBuild();
+  // Now, since the browser takes a while to release the disks of a busy node.
+  deployment?.kill();
+  const built = await build(project, nodes, signal);
+  if (built.length < nodes.length) {
+    say('The build failed.', { failed: true });
+    get('messages', HTMLElement).scrollIntoView({ block: 'nearest' });
+    return;
+  }
+  deployment ??= new Deployment(await claimNetwork());
+  signal.throwIfAborted();
+  await deployment.start(built, showTrap);
+  if (signal.aborted) await deployment.remove();
+  signal.throwIfAborted();
+  get('welcome', HTMLElement).hidden = true;
+  say(nodes.length === 1 ? 'Started 1 node.' : `Started ${nodes.length} nodes.`);
+  // On a narrow screen, the nodes are below the editor.
+  if (matchMedia('(width < 60rem)').matches) get('output', HTMLElement).scrollIntoView();
+}
+
+async function run(): Promise<void> {
+  if (building !== undefined || runButton.disabled) return;
+  building = new AbortController();
+  runButton.textContent = 'Cancel';
+  try {
+    await buildAndStart(building.signal);
+  } catch (error) {
+    if (building.signal.aborted) say('Cancelled.');
+    else say(error instanceof Error ? error.message : String(error), { failed: true });
+  }
+  building = undefined;
+  runButton.textContent = 'Run';
+}
+
+async function copyLink(): Promise<void> {
+  const url = await address.share();
+  history.replaceState(null, '', url);
+  try {
+    await navigator.clipboard.writeText(url);
+    say('Copied a link that contains the source.');
+  } catch {
+    say('The address bar now has a link that contains the source. Copy it from there.');
+  }
+}
+
+function listenToFileButtons(): void {
+  const dialog = get('new-file', HTMLDialogElement);
+  const input = part(dialog, 'input', HTMLInputElement);
+  get('add-file', HTMLElement).onclick = () => {
+    input.value = '';
+    dialog.showModal();
+  };
+  input.oninput = () => {
+    const names = editor.files.map(({ name }) => name);
+    input.setCustomValidity(fileNameProblem(input.value, names) ?? '');
+  };
+  part(dialog, 'button[type="button"]', HTMLElement).onclick = () => dialog.close();
+  part(dialog, 'form', HTMLFormElement).onsubmit = (event) => {
+    event.preventDefault();
+    dialog.close();
+    editor.add(input.value);
+  };
+  get('remove-file', HTMLElement).onclick = () => {
+    if (confirm(`Remove ${editor.shown} from the project?`)) editor.remove(editor.shown);
+  };
+}
+
+listenToFileButtons();
+nodeLines.oninput = edited;
+get('share', HTMLElement).onclick = () => void copyLink().catch(report);
+runButton.onclick = () => (building === undefined ? void run() : building.abort());
+addEventListener(
+  'keydown',
+  (event) => {
+    if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
+    // A terminal would take it for Enter.
+    event.stopPropagation();
+    event.preventDefault();
+    void run();
+  },
+  { capture: true },
+);
+
+await address.load();
+const problem = browserProblem();
+if (problem === undefined) runButton.disabled = false;
+else report(problem);
