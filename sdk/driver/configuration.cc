@@ -10,7 +10,7 @@ std::optional<Configuration> ParseConfiguration(std::string_view text, std::stri
   Configuration configuration;
   std::string flags;
   std::string unused;
-  const std::array<std::pair<std::string_view, std::string*>, 14> fields = {{
+  const std::array<std::pair<std::string_view, std::string*>, 15> fields = {{
       {"clang", &configuration.clang},
       {"clang++", &configuration.clangxx},
       {"linker", &configuration.linker},
@@ -26,6 +26,7 @@ std::optional<Configuration> ParseConfiguration(std::string_view text, std::stri
       {"prefix", &configuration.prefix},
       {"componentize", &configuration.componentize},
       {"wasi-sdk", &configuration.wasi_sdk},
+      {"single-process", &configuration.single_process},
   }};
 
   while (!text.empty()) {
@@ -46,7 +47,7 @@ std::optional<Configuration> ParseConfiguration(std::string_view text, std::stri
   }
 
   for (const auto& [key, value] : fields) {
-    if (value->empty() && key != "wasi-sdk") {
+    if (value->empty() && key != "wasi-sdk" && key != "single-process") {
       error = "'" + std::string(key) + "' is missing";
       return std::nullopt;
     }

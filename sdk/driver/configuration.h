@@ -22,6 +22,8 @@ struct Configuration {
   std::string prefix;              // where `backtab port` installs libraries
   std::string componentize;        // the script that turns a core module into a component
   std::string wasi_sdk;            // the wasi-sdk that set-up was told to use; empty for none
+  // Set if clang cannot start processes, as when it is WebAssembly itself.
+  std::string single_process;
 };
 
 // Reads lines `key=value`; `#` begins a comment line. Returns nothing, with one sentence in

@@ -62,13 +62,16 @@ void MoveIntermediateFiles(std::vector<Job>& jobs, const std::string& directory)
   // The argument that names each output so far.
   std::map<std::string, std::string*> outputs;
   for (Job& job : jobs) {
+    std::string* own = nullptr;
     for (std::size_t i = 1; i < job.size(); ++i) {
       if (job[i - 1] == "-o") {
-        outputs[job[i]] = &job[i];
+        own = &job[i];
       } else if (const auto output = outputs.find(job[i]); output != outputs.end()) {
         job[i] = *output->second = directory + "/" + BaseName(output->first);
       }
     }
+    // "-" is standard output here, and standard input elsewhere.
+    if (own != nullptr && *own != "-") outputs[*own] = own;
   }
 }
 

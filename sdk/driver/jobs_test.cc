@@ -39,6 +39,14 @@ TEST(Jobs, MovesOnlyFilesThatALaterJobReads) {
   EXPECT_EQ(jobs, expected);
 }
 
+TEST(Jobs, LeavesStandardStreamsAndFinalOutputsAlone) {
+  const std::vector<Job> given = {
+      {"cc", "-o", "-", "a.c"}, {"cc", "-o", "-", "-"}, {"cc", "-o", "c", "-x", "c", "b.c"}};
+  std::vector<Job> jobs = given;
+  MoveIntermediateFiles(jobs, "/own");
+  EXPECT_EQ(jobs, given);
+}
+
 TEST(Jobs, PrintsAJobAsClangDoes) {
   EXPECT_EQ(JobLine({"ld", "-L/lib", "a b"}), " \"ld\" -L/lib \"a b\"\n");
 }

@@ -129,8 +129,14 @@ class Driver {
   }
 
   int Compile(const CommandLine& command) {
-    const std::vector<std::string> clang =
-        Shorten(ClangArguments(mode_, configuration_, command, "", "", ""));
+    std::vector<std::string> clang = ClangArguments(mode_, configuration_, command, "", "", "");
+    if (!configuration_.single_process.empty() && std::ranges::count(clang, "-###") == 0) {
+      if (!MakeTemporary()) return Fail("cannot make a temporary directory");
+      std::vector<Job> jobs;
+      const int status = ListJobs(std::move(clang), jobs);
+      return status != 0 ? status : RunJobs(jobs);
+    }
+    clang = Shorten(std::move(clang));
     // A response file has to be removed afterwards.
     return Started(clang[0], temporary_.empty() ? Become(clang) : Run(clang));
   }

@@ -16,9 +16,9 @@ import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
 import { defaultBrowser } from '../paths.ts';
 import { thisPlatform } from '../platform.ts';
-import { findLlvm } from './llvm.ts';
 import { checkToolchain } from './prebuilt.ts';
 import { expectsSdk, findSdk, sdkIsMissing } from './sdk-package.ts';
+import { chooseLlvm } from './wasm-llvm.ts';
 
 interface Finding {
   readonly subject: string;
@@ -60,7 +60,7 @@ function checkCompiler(root: string, toolchain: string): string {
     if (isCheckout || findSdk(root) === undefined) {
       throw new ToolError(expectsSdk(root) ? sdkIsMissing : `not set up; ${setUp}`);
     }
-    const { version, tools } = findLlvm(thisPlatform());
+    const { version, tools } = chooseLlvm(root, toolchain, thisPlatform());
     throw new ToolError(`not set up; ${setUp}, which will use clang ${version} (${tools.clang})`);
   }
   if (!isCheckout) checkToolchain(root, toolchain);

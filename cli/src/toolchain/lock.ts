@@ -19,7 +19,7 @@ function isAbandoned(file: string): boolean {
 }
 
 /** Runs `work` while this process holds a lock file. Node has no `flock`. */
-export async function withLock<T>(file: string, work: () => T): Promise<T> {
+export async function withLock<T>(file: string, work: () => T | Promise<T>): Promise<T> {
   for (;;) {
     try {
       writeFileSync(file, String(process.pid), { flag: 'wx' });
@@ -31,7 +31,7 @@ export async function withLock<T>(file: string, work: () => T): Promise<T> {
     else await delay(100);
   }
   try {
-    return work();
+    return await work();
   } finally {
     rmSync(file, { force: true });
   }

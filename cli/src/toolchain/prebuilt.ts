@@ -16,9 +16,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ToolError } from '../errors.ts';
 import { thisPlatform, type Platform } from '../platform.ts';
-import { findLlvm, type Llvm } from './llvm.ts';
+import type { Llvm } from './llvm.ts';
 import { withLock } from './lock.ts';
 import { expectsSdk, findSdk, sdkIsMissing, type SdkPackage } from './sdk-package.ts';
+import { chooseLlvm, installWasmLlvm, wasmLlvmDirectory, type ChosenLlvm } from './wasm-llvm.ts';
 
 const triple = 'wasm32-unknown-linux-musl';
 
@@ -39,7 +40,7 @@ const replaced = [
   stampFile,
   ...driverNames.map((name) => `bin/${name}`),
   ...['driver', 'runtime', 'sysroot'].map((name) => `stamps/${name}`),
-  ...['driver.conf', 'components', 'objects', 'package'],
+  ...['driver.conf', 'components', 'objects', 'package', wasmLlvmDirectory],
   ...copied,
 ];
 
@@ -64,7 +65,12 @@ export function checkToolchain(root: string, toolchain: string): void {
 }
 
 /** The text of `driver.conf`; see sdk/driver/configuration.h. */
-function configuration(sdk: SdkPackage, llvm: Llvm, toolchain: string, platform: Platform): string {
+function configuration(
+  sdk: SdkPackage,
+  llvm: ChosenLlvm,
+  toolchain: string,
+  platform: Platform,
+): string {
   const { tools } = llvm;
   const paths = {
     clang: tools.clang,
@@ -84,6 +90,7 @@ function configuration(sdk: SdkPackage, llvm: Llvm, toolchain: string, platform:
     '# Written by backtab setup; read by the compiler driver.',
     ...Object.entries(paths).map(([key, path]) => `${key}=${platform.withSlashes(path)}`),
     `flags=${readFileSync(join(sdk.directory, 'driver/flags'), 'utf8').trim()}`,
+    ...(llvm.generated === undefined ? [] : ['single-process=1']),
     `wasi-sdk=${platform.variable('WASI_SDK_PATH') ?? ''}\n`,
   ].join('\n');
 }
@@ -142,11 +149,11 @@ export async function setUpFromPackage(root: string, toolchain: string): Promise
     return false;
   }
   const platform = thisPlatform();
-  const llvm = findLlvm(platform);
+  const llvm = chooseLlvm(root, toolchain, platform);
   const text = configuration(sdk, llvm, toolchain, platform);
   const stamp = `${sdk.digest}\n${llvm.version}\n${text}`;
   for (const part of ['bin', 'stamps']) mkdirSync(join(toolchain, part), { recursive: true });
-  await withLock(join(toolchain, 'setup.pid'), () => {
+  await withLock(join(toolchain, 'setup.pid'), async () => {
     const isComplete = [...copied, 'driver.conf', 'package', 'bin/backtab-cc'].every((part) =>
       existsSync(join(toolchain, part)),
     );
@@ -159,6 +166,7 @@ export async function setUpFromPackage(root: string, toolchain: string): Promise
       for (const part of ['build/cli/link', 'build/cli/chunks']) {
         cpSync(join(root, part), join(toolchain, 'package', part), { recursive: true });
       }
+      await installWasmLlvm(llvm, join(toolchain, 'package/build/cli/link/wasm-llvm.mjs'));
       writeFileSync(join(toolchain, 'driver.conf'), text);
       writeCommands(llvm, toolchain, platform);
       tryCompiler(llvm, toolchain);
