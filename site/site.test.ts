@@ -25,6 +25,7 @@ const pages = [
   ['', '#caption', 'is the leader'],
   ['server.html', 'section[aria-label="C++ client"] .xterm-rows', 'server:6379>'],
   ['simulator.html', '#events', 'has a majority'],
+  ['playground.html', '#editor', 'Keeps notes'],
   ['run.html', '#program', 'drop a .wasm'],
   ['gallery.html', '#cards', 'Redis'],
   ['docs/', 'article', 'make demo'],
@@ -43,7 +44,11 @@ test('every page has the header, and links only to files and headings of the sit
   const broken: string[] = [];
   for (const path of globSync('**/*.html', { cwd: site, exclude: ['programs/**'] })) {
     const html = read(new URL(path, site));
-    assert.match(html, /id="site-header".*Cluster.*Run.*Gallery.*Simulator.*Docs/s, path);
+    assert.match(
+      html,
+      /id="site-header".*Cluster.*Playground.*Run.*Gallery.*Simulator.*Docs/s,
+      path,
+    );
     for (const [, tag, link = ''] of html.matchAll(/<(\w+)\s[^>]*?(?:href|src)="([^"]*)"/g)) {
       if (link.startsWith('data:') || (tag === 'a' && /^https?:/.test(link))) continue;
       const target = new URL(link.replace(/\/$/, '/index.html'), new URL(path, site));

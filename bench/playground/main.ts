@@ -25,7 +25,13 @@ async function seconds(work: () => unknown): Promise<number> {
 }
 
 const compileNatively = (): unknown =>
-  execFileSync(join(root, 'backtab'), ['c++', ...cppFlags, path, '-o', join(output, 'server.wasm')]);
+  execFileSync(join(root, 'backtab'), [
+    'c++',
+    ...cppFlags,
+    path,
+    '-o',
+    join(output, 'server.wasm'),
+  ]);
 
 /** Times in seconds. */
 interface Figures {
@@ -67,13 +73,22 @@ const server = await serveDemo(root, 0);
 // The server answers 202 until it knows that the compiler is built.
 await fetch(`${server.url}compiler/manifest.json`);
 const results: Partial<Record<BrowserName, Figures>> = {};
-const rows = [['seconds', 'first run', 'next visit', 'after an edit', 'slowest', 'backtab c++', 'ratio']];
+const rows = [
+  ['seconds', 'first run', 'next visit', 'after an edit', 'slowest', 'backtab c++', 'ratio'],
+];
 try {
   for (const name of browserNames) {
     const figures = await measure(name, `${server.url}playground.html#example=files`);
     results[name] = figures;
     const [edit, native] = [median(figures.edits), median(figures.native)];
-    const row = [figures.first, figures.cached, edit, Math.max(...figures.edits), native, edit / native];
+    const row = [
+      figures.first,
+      figures.cached,
+      edit,
+      Math.max(...figures.edits),
+      native,
+      edit / native,
+    ];
     rows.push([name, ...row.map((value) => value.toFixed(2))]);
   }
 } finally {

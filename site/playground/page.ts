@@ -46,7 +46,9 @@ export class PlaygroundPage {
         const clipboardData = new DataTransfer();
         clipboardData.setData('text/plain', text);
         // Firefox drops the data that is passed to the constructor of a ClipboardEvent.
-        content.dispatchEvent(Object.assign(new Event('paste', { bubbles: true }), { clipboardData }));
+        content.dispatchEvent(
+          Object.assign(new Event('paste', { bubbles: true }), { clipboardData }),
+        );
       },
       source,
     );

@@ -39,7 +39,8 @@ after(async () => {
   server.close();
 });
 
-const textOf = (selector: string): Promise<string> => page.$eval(selector, (each) => each.textContent);
+const textOf = (selector: string): Promise<string> =>
+  page.$eval(selector, (each) => each.textContent);
 
 test('a link opens its source as text, and nothing is loaded or run before Run', async () => {
   const files = [{ name: 'shared.c', text: '// <b>from a link</b>' }];

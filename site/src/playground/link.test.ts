@@ -21,7 +21,8 @@ test('a link restores the project, and needs no escapes in a URL', async () => {
 });
 
 test('a link of version 1 still opens', async () => {
-  const text = 'eJyrVipLLSrOzM9TsjLUUUrLzEktVrKKrlbKS8xNVbJSStRLVtJRKkmtKAFyMvNKFHITM_M0NBWqa5VqY3WU8vJTQOqVEhVACmsBwQgYFg';
+  const text =
+    'eJyrVipLLSrOzM9TsjLUUUrLzEktVrKKrlbKS8xNVbJSStRLVtJRKkmtKAFyMvNKFHITM_M0NBWqa5VqY3WU8vJTQOqVEhVACmsBwQgYFg';
   assert.deepEqual(await decodeProject(text), {
     files: [{ name: 'a.c', text: 'int main() {}' }],
     nodes: 'a a.c',
@@ -30,7 +31,13 @@ test('a link of version 1 still opens', async () => {
 
 test('links with invalid contents are refused', async () => {
   const file = { name: 'a.c', text: '' };
-  for (const files of [[], [null], [file, file], [{ ...file, name: '../a.c' }], [{ name: 'a.c' }]]) {
+  for (const files of [
+    [],
+    [null],
+    [file, file],
+    [{ ...file, name: '../a.c' }],
+    [{ name: 'a.c' }],
+  ]) {
     await assert.rejects(decodeProject(linkOf({ version: 1, files, nodes: '' })), /corrupt/);
   }
   await assert.rejects(decodeProject(linkOf(null)), /corrupt/);

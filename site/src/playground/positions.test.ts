@@ -12,7 +12,12 @@ test('errors and warnings are marked where clang says, and their notes are not',
 /src/a.cc:7:10: fatal error: 'none.h' file not found
 `;
   assert.deepEqual(
-    marksOfCompiler(messages).map(({ file, line, column, severity }) => [file, line, column, severity]),
+    marksOfCompiler(messages).map(({ file, line, column, severity }) => [
+      file,
+      line,
+      column,
+      severity,
+    ]),
     [
       ['b.h', 2, 7, 'warning'],
       ['a.cc', 5, 3, 'error'],
@@ -58,7 +63,9 @@ test('splitting random text at positions loses none of it', () => {
       random() < 0.1 ? '/src/a.cc:7' : (pieces[Math.floor(random() * pieces.length)] ?? '');
     const text = Array.from({ length: 30 }, pick).join('');
     const joined = splitAtPositions(text).map((each) =>
-      typeof each === 'string' ? each : `/src/${each.file}:${each.line}:${each.column}`.replace(/:0$/, ''),
+      typeof each === 'string'
+        ? each
+        : `/src/${each.file}:${each.line}:${each.column}`.replace(/:0$/, ''),
     );
     assert.equal(joined.join(''), text, `seed ${seed}`);
     assert.doesNotThrow(() => marksOfCompiler(text), `seed ${seed}`);

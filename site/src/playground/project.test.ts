@@ -37,7 +37,10 @@ test('a new file needs an unused name of a source or a header', () => {
 
 test('precompiled headers are used only where they change no meaning', () => {
   const headers = [
-    { name: 'guarded.h', text: '#ifndef GUARDED_H_\n#define GUARDED_H_\n#include <string>\n#endif' },
+    {
+      name: 'guarded.h',
+      text: '#ifndef GUARDED_H_\n#define GUARDED_H_\n#include <string>\n#endif',
+    },
     { name: 'config.h', text: '#define NDEBUG' },
     { name: 'loop.h', text: '#include "loop.h"' },
   ];

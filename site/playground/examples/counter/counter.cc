@@ -25,16 +25,18 @@ using Counts = std::map<std::string, long>;
 
 std::string Encode(const Counts& counts) {
   std::string text;
-  for (const auto& [node, count] : counts)
+  for (const auto& [node, count] : counts) {
     text += node + " " + std::to_string(count) + " ";
+  }
   return text;
 }
 
 void Merge(const std::string& text, Counts& counts) {
   std::istringstream words(text);
   std::string node;
-  for (long count = 0; words >> node >> count;)
+  for (long count = 0; words >> node >> count;) {
     counts[node] = std::max(counts[node], count);
+  }
 }
 
 // After a crash, the file has either the old counts or the new ones.
@@ -86,8 +88,9 @@ int main(int argc, char** argv) {
       std::perror("cannot save the counts");
       return 1;
     }
-    if (changed)
+    if (changed) {
       std::cout << "The counter is " << total << ". Press Enter to add one.\n";
+    }
     shown = total;
     if (const auto now = std::chrono::steady_clock::now();
         changed || now >= next_gossip) {

@@ -12,8 +12,9 @@
 int main() {
   std::ifstream saved("/notes.txt");
   int count = 0;
-  for (std::string line; std::getline(saved, line);)
+  for (std::string line; std::getline(saved, line);) {
     std::cout << ++count << ". " << line << '\n';
+  }
   std::cout << "The disk has " << count << " notes. Type another one.\n";
 
   const int file = open("/notes.txt", O_WRONLY | O_CREAT | O_APPEND, 0644);

@@ -24,8 +24,9 @@ int main() {
   const auto work = [&](int id) {
     for (int first = 0; (first = next.fetch_add(kBatch)) < kLimit;) {
       int count = 0;
-      for (int number = first; number < first + kBatch; ++number)
+      for (int number = first; number < first + kBatch; ++number) {
         count += IsPrime(number) ? 1 : 0;
+      }
       const std::scoped_lock lock(mutex);
       total += count;
       std::cout << "Thread " << id << " found " << count << " from " << first

@@ -13,8 +13,9 @@
 std::string ReadRequest(int client) {
   std::string request;
   char byte = 0;
-  while (!request.ends_with("\r\n\r\n") && read(client, &byte, 1) == 1)
+  while (!request.ends_with("\r\n\r\n") && read(client, &byte, 1) == 1) {
     request += byte;
+  }
   return request;
 }
 
