@@ -138,6 +138,14 @@ export const suites: Suite[] = [
   },
   { name: 'sdk', kind: 'node', needs: ['typescript'], files: ['sdk/**/*.test.ts'] },
   {
+    name: 'http',
+    kind: 'node',
+    // It downloads Rust and jco, and each JavaScript component takes 20 s to make.
+    long: true,
+    needs: ['typescript'],
+    files: ['tests/http/*.test.ts'],
+  },
+  {
     name: 'libcxx',
     kind: 'node',
     // Most of its time goes into LLVM's sources, and other suites use all that it tests.

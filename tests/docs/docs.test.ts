@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
+import { jco } from '../http/components.ts';
 import { suites } from '../suites.ts';
 import { isLong } from '../support/settings.ts';
 import { blockOf, blocksOf } from './blocks.ts';
@@ -18,6 +19,7 @@ const blocks = written.flatMap((page) => blocksOf(page));
 
 // Pages are followed without a network, and one of them builds this port.
 execFileSync('sdk/fetch-debian-source.sh', ['zlib', '.toolchain/sources/zlib']);
+if (isLong()) jco();
 
 suite('pages', { concurrency: 2 }, () => {
   // They compile again what `make` has compiled. The other examples need more, and their own tests follow them.

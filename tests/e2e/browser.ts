@@ -7,6 +7,7 @@ import { testDiskCommand } from './cases/disk-command.ts';
 import { testDisks } from './cases/disks.ts';
 import { testFaults } from './cases/faults.ts';
 import { testFences } from './cases/fences.ts';
+import { testHandlers } from './cases/handlers.ts';
 import { testNamedDisks } from './cases/named-disks.ts';
 import { testNetworks } from './cases/networks.ts';
 import { testPages } from './cases/pages.ts';
@@ -38,6 +39,7 @@ export function testInBrowser(browser: BrowserName): void {
   testDiskCommand(tool);
   testPages(() => pages);
   testSites(() => pages);
+  testHandlers(() => pages);
   testPolicy(() => pages);
   testFences(() => pages);
   testPlacements(browser, () => pages);

@@ -28,7 +28,7 @@ export function frame(
   canChunk: boolean,
 ): Pick<WireMessage, 'headers' | 'framing'> {
   const { end } = body;
-  const isComplete = end !== undefined && end.error === undefined;
+  const isComplete = end !== undefined && end.error === undefined && !body.isCancelled;
   const declared = contentLengthOf(headers);
   const length = declared ?? (isComplete ? body.available : undefined);
   const others = headers.filter((field) => !isNamed(field, 'content-length'));
@@ -110,7 +110,8 @@ class Encoder {
     const framing = this.#framing;
     const missing = typeof framing === 'number' ? framing - this.#sent : Infinity;
     const size = Math.min(body.available, PIECE_SIZE, missing);
-    const end = size === body.available ? body.end : undefined;
+    // Cancelling drops bytes, so the end no longer follows the last one.
+    const end = size === body.available && !body.isCancelled ? body.end : undefined;
     let before = this.#head;
     let after = '';
     this.#head = '';
@@ -137,8 +138,9 @@ class Encoder {
   }
 
   #failure(): Error {
-    const { end } = this.#body;
-    if (end === undefined) return new HttpError('aborted', 'it was cancelled');
+    const { end, isCancelled } = this.#body;
+    if (end === undefined || isCancelled)
+      return end?.error ?? new HttpError('aborted', 'it was cancelled');
     const sizes = `${this.#sent} bytes, but its Content-Length is ${this.#framing}`;
     return end.error ?? new HttpError('body-size', `its body has ${sizes}`, this.#sent);
   }

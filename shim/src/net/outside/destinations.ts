@@ -1,4 +1,4 @@
-import { formatAddress, hostNumber, isLoopback, type SocketAddress } from '../address.ts';
+import type { SocketAddress } from '../address.ts';
 import { NetError } from '../errors.ts';
 import { allows, matchesName, parseRule, type Rule } from '../policy.ts';
 import { parseHostName } from '../directory/resolve.ts';
@@ -68,20 +68,6 @@ export class Destinations {
   /** Whether an entry lists this address or its range. */
   saysAddress(address: SocketAddress): boolean {
     return this.#addresses.some((rule) => rule.address !== undefined && allows(rule, address));
-  }
-
-  /**
-   * The allowed host that a node means by an address; undefined if there is none. An address of the
-   * node or its network is outside only when an entry lists it, not by `*`.
-   *
-   * @internal
-   */
-  hostOf(remote: SocketAddress): string | undefined {
-    const { address, port } = remote;
-    if (isLoopback(address) && this.saysName(LOCALHOST, port)) return LOCALHOST;
-    const isNear = isLoopback(address) || hostNumber(address) !== undefined;
-    const allowed = isNear ? this.saysAddress(remote) : this.allowsAddress(remote);
-    return allowed ? formatAddress(address) : undefined;
   }
 
   /** Patterns compare suffixes, so they must not see text such as `other.test\0.example`. */

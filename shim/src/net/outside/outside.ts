@@ -1,11 +1,13 @@
 import {
   formatAddress,
   formatSocketAddress,
+  hostNumber,
   type IpAddress,
   ipv4,
+  isLoopback,
   type SocketAddress,
 } from '../address.ts';
-import { Destinations } from './destinations.ts';
+import { Destinations, LOCALHOST } from './destinations.ts';
 import { DatagramFlow, type DatagramEnd } from './datagram-flow.ts';
 import { type Attempt, dial } from './dial.ts';
 import { Gateway } from './gateway.ts';
@@ -58,13 +60,20 @@ export class Outside {
 
   /**
    * What the gateway is to be asked for in the place of an address; undefined when the address is not
-   * outside, or may not be reached.
+   * outside, or may not be reached. An address of the node or its network is outside only when the
+   * destinations say it, not by `*`.
    */
   hostOf(remote: SocketAddress): string | undefined {
     const { address, port } = remote;
-    const name = this.#names.get(formatAddress(address));
+    const text = formatAddress(address);
+    const name = this.#names.get(text);
     if (name !== undefined) return this.#destinations.allowsName(name, port) ? name : undefined;
-    return this.#destinations.hostOf(remote);
+    if (isLoopback(address) && this.#destinations.saysName(LOCALHOST, port)) return LOCALHOST;
+    const isNear = isLoopback(address) || hostNumber(address) !== undefined;
+    const allowed = isNear
+      ? this.#destinations.saysAddress(remote)
+      : this.#destinations.allowsAddress(remote);
+    return allowed ? text : undefined;
   }
 
   /** Connects to a host that {@link hostOf} has named. */

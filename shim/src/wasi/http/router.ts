@@ -13,7 +13,7 @@ import {
   type Field,
   type HttpResponse,
 } from '../../net/http/message.ts';
-import { Destinations } from '../../net/outside/destinations.ts';
+import { Destinations, LOCALHOST } from '../../net/outside/destinations.ts';
 import type { Stack } from '../../net/stack.ts';
 import { connectSocket } from '../../net/tcp/connect.ts';
 import { CodedError } from './error-codes.ts';
@@ -106,7 +106,12 @@ export class Router {
     if (parsed.kind === 'name') {
       return this.#destinations.allowsName(parsed.name, port) && !(await this.#isNode(host));
     }
-    return parsed.addresses.some((address) => this.#destinations.hostOf({ address, port }));
+    // A gateway checks that an address is public before it lets `*` stand for it; `fetch` does not.
+    return parsed.addresses.some(
+      (address) =>
+        this.#destinations.saysAddress({ address, port }) ||
+        (isLoopback(address) && this.#destinations.saysName(LOCALHOST, port)),
+    );
   }
 
   async #isNode(host: string): Promise<boolean> {

@@ -1,5 +1,6 @@
 /** The requests and responses of wasi:http 0.2. */
 import { WitError } from '../../../abi/errors.ts';
+import { nextTask } from '../../../abi/event-loop.ts';
 import type * as wit from '../../../generated/http.ts';
 import type { Pollable } from '../../../generated/io.ts';
 import { Body } from '../../../net/http/body.ts';
@@ -12,7 +13,7 @@ import { sendErrorCodeOf, type MessageKind } from '../error-codes.ts';
 import { Fields } from '../fields.ts';
 import type { RequestOptions } from '../request-options.ts';
 import { refused, RequestTarget } from '../request-target.ts';
-import { respond, respondWithCode } from '../respond.ts';
+import { respond, respondWithCode, respondWithError } from '../respond.ts';
 import type { Router } from '../router.ts';
 import { IncomingBody, OutgoingBody } from './bodies.ts';
 
@@ -260,5 +261,10 @@ export class ResponseOutparam implements wit.ResponseOutparam {
 
   fail(code: wit.ErrorCode): void {
     respondWithCode(this.#exchange, code);
+  }
+
+  /** Waits for a turn, because a handler that ends now gets a more telling answer. */
+  [Symbol.dispose](): void {
+    void nextTask().then(() => respondWithError(this.#exchange, 'dropped its response-outparam'));
   }
 }

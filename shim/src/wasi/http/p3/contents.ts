@@ -168,8 +168,9 @@ export class NetworkContents implements Contents {
   }
 
   #trailers(): Trailers {
-    const { end } = this.#body;
-    if (end === undefined) return { tag: 'err', val: { tag: 'connection-terminated' } };
+    const { end, isCancelled } = this.#body;
+    if (end === undefined || isCancelled)
+      return { tag: 'err', val: { tag: 'connection-terminated' } };
     if (end.error !== undefined) return { tag: 'err', val: errorCodeOf(end.error, this.#kind) };
     const hasTrailers = end.trailers.length > 0;
     return { tag: 'ok', val: hasTrailers ? Fields.received('0.3', end.trailers) : undefined };

@@ -8,7 +8,8 @@
 import type { ComponentProgram } from '../../program.ts';
 import { STATE } from './exported-state.ts';
 
-const PAGE_SIZE = 65536;
+/** The unit in which memory is told from zeros, which are faster to write than a copy. */
+const PAGE_SIZE = 4096;
 
 /** How many bytes of zeros take as long to write as the rest of an instantiation. */
 const CHEAP_ZEROS = 4 * 1024 * 1024;
@@ -47,7 +48,7 @@ export class Snapshots {
       .filter((value) => value instanceof WebAssembly.Memory)
       .map((memory, index) => ({ memory, image: (this.#images[index] ??= imageOf(memory)) }));
     const runs = memories.flatMap(({ image }) => [...image.values()]);
-    const largest = CHEAP_ZEROS + 2 * runs.reduce((sum, run) => sum + run.length, 0);
+    const largest = CHEAP_ZEROS + 4 * runs.reduce((sum, run) => sum + run.length, 0);
     return () => {
       const size = memories.reduce((sum, { memory }) => sum + memory.buffer.byteLength, 0);
       if (size > largest) return false;

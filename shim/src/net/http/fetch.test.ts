@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { Stack } from '../stack.ts';
+import { connectSocket } from '../tcp/connect.ts';
+import { bytesOf, limited, netError, until } from '../testing/sockets.ts';
+import { Body } from './body.ts';
+import type { Exchange } from './exchange.ts';
+import { createFetch, type Fetch } from './fetch.ts';
+import { valuesOf, type Field } from './message.ts';
+import { HttpServer } from './server.ts';
+
+/** `/302?/next` redirects, `/gzip` is compressed, and any other path is an echo. */
+function handle(exchange: Exchange): void {
+  const { method, path = '', headers: given, body } = exchange.request;
+  const [, status, location = ''] = /^\/(\d+)\??(.*)/.exec(path) ?? [];
+  const answer = (code: number, headers: Field[], content: Body): void => {
+    if (content !== body) body.cancel();
+    void exchange.respond({ status: code, headers, body: content });
+  };
+  const seen = [method, ...valuesOf(given, 'cookie')].join(' ');
+  if (status !== undefined) answer(Number(status), [['Location', location]], Body.of());
+  else if (path === '/gzip')
+    answer(200, [['Content-Encoding', 'gzip']], Body.of(gzipSync('plain')));
+  else answer(200, [['Seen', seen]], body);
+}
+
+function fetchTest(name: string, run: (fetch: Fetch, seen: Exchange[]) => Promise<void>): void {
+  test(name, async (context) => {
+    const stack = Stack.loopback();
+    context.after(() => stack.close('kill'));
+    const seen: Exchange[] = [];
+    const record = (exchange: Exchange): void => {
+      seen.push(exchange);
+      handle(exchange);
+    };
+    await HttpServer.listen(stack, { port: 80, handle: record });
+    const fetch = createFetch((origin, signal) => connectSocket(stack, origin, signal));
+    await limited(() => run(fetch, seen));
+  });
+}
+
+fetchTest('redirects follow the rules of the Fetch standard', async (fetch) => {
+  const init = { method: 'POST', body: 'sent', headers: { cookie: 'a=b' } };
+  for (const [path, url, seen, text] of [
+    ['/307?/a#part', 'http://localhost/a', 'POST a=b', 'sent'],
+    ['/302?/308?/b', 'http://localhost/b', 'GET a=b', ''],
+    ['/303?http://127.0.0.1/c', 'http://127.0.0.1/c', 'GET', ''],
+  ]) {
+    const response = (await fetch(`http://localhost${path}`, init)).clone();
+    const got = [
+      response.redirected,
+      response.url,
+      response.headers.get('seen'),
+      await response.text(),
+    ];
+    assert.deepEqual(got, [true, url, seen, text]);
+  }
+  assert.equal((await fetch('http://localhost/302?/', { redirect: 'manual' })).status, 302);
+  await assert.rejects(fetch('http://localhost/302?/', { redirect: 'error' }), /redirects to \//);
+  await assert.rejects(fetch('http://localhost/302'), /too many redirects/);
+});
+
+fetchTest('a request may be a Request, and a response may be compressed', async (fetch) => {
+  const request = new Request('http://localhost/', { method: 'PUT', body: 'sent' });
+  assert.equal(await (await fetch(request)).text(), 'sent');
+  assert.equal(await (await fetch(new URL('http://localhost/gzip'))).text(), 'plain');
+  assert.equal((await fetch('http://localhost/204')).body, null);
+});
+
+fetchTest(
+  'a response streams while its request does, until the signal ends both',
+  async (fetch, seen) => {
+    const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>();
+    const writer = writable.getWriter();
+    const controller = new AbortController();
+    const init = { method: 'POST', body: readable, signal: controller.signal };
+    const reader = (await fetch('http://localhost/', init)).body?.getReader() ?? assert.fail();
+    void writer.write(bytesOf('one'));
+    assert.deepEqual((await reader.read()).value, bytesOf('one'));
+    controller.abort();
+    await assert.rejects(reader.read(), { name: 'AbortError' });
+    await assert.rejects(writer.closed);
+    await until(() => seen[0]?.isLost === true);
+  },
+);
+
+fetchTest('a failure is a TypeError that says why', async (fetch) => {
+  await assert.rejects(fetch('/path'), /^TypeError: fetch needs a whole URL/);
+  await assert.rejects(fetch('https://localhost/'), /^TypeError: .* by http: only/);
+  await assert.rejects(fetch('http://localhost/999'), /^TypeError: .* 999 is not an HTTP status/);
+  await assert.rejects(
+    fetch('http://localhost:81/'),
+    (error) => error instanceof TypeError && netError('ECONNREFUSED')(error.cause),
+  );
+});
