@@ -10,7 +10,8 @@ import { join, relative, resolve } from 'node:path';
 import { build } from 'esbuild';
 
 const WORKER = 'shim/src/worker/main.ts';
-const NODE_WORKER = 'shim/src/nodejs/worker.ts';
+const NODE_ENTRIES = {
+ 'node-worker': 'shim/src/nodejs/worker-loader.ts', 'node-runtime': 'shim/src/nodejs/worker.ts' };
 const WASI = 'shim/src/wasi';
 
 /**
@@ -25,7 +26,7 @@ const WASI = 'shim/src/wasi';
 /**
  * @param {string} directory where to write `worker.js` and `wasi-NAME.js`
  * @param {import('esbuild').BuildOptions & { forNode?: boolean }} [options] such as `minify`; `forNode`
- *   adds `node-worker.js`, which uses the same layers
+ *   adds `node-worker.cjs` and `node-runtime.cjs`, which use the same layers
  */
 export async function buildWorker(directory, { forNode = false, ...options } = {}) {
   const common = /** @satisfies {import('esbuild').BuildOptions} */ ({
@@ -97,10 +98,13 @@ export async function buildWorker(directory, { forNode = false, ...options } = {
     results.push(
       await build({
         ...common,
-        entryPoints: [NODE_WORKER],
+        entryPoints: NODE_ENTRIES,
         external: ['node:*'],
-        format: 'esm',
-        outfile: join(directory, 'node-worker.js'),
+        format: 'cjs',
+        // As in a module.
+        banner: { js: "'use strict';" },
+        outdir: directory,
+        outExtension: { '.js': '.cjs' },
         plugins: [...plugins([]), sharedModules(worker.shared)],
       }),
     );

@@ -73,7 +73,7 @@ export async function openSession(
   if (options.runtime === 'node') {
     return new LocalSession(
       diskDirectory(options),
-      new URL('./page/node-worker.js', import.meta.url),
+      new URL('./page/node-worker.cjs', import.meta.url),
     );
   }
   const profile = await chooseProfile(options.profile, options.browser, isShared);

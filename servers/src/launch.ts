@@ -20,6 +20,9 @@ const DEFAULT_TIMEOUT_MS = 120_000;
 /** The pause between two probes grows to this, in milliseconds. */
 const LONGEST_PAUSE_MS = 50;
 
+/** A proxy may keep an empty connection open, so {@link knock} waits no longer, in milliseconds. */
+const KNOCK_MS = 5000;
+
 /** How to run one kind of server. */
 export interface Recipe {
   /** The server's name in messages. */
@@ -38,7 +41,7 @@ export interface Recipe {
   /** @param authority - `HOST:PORT` */
   url(authority: string): string;
   /** Resolves to whether the server is ready, for one that listens before that. */
-  readonly probe?: (connection: TCPSocketOpenInfo) => Promise<boolean>;
+  readonly probe?: ((connection: TCPSocketOpenInfo) => Promise<boolean>) | undefined;
 }
 
 /**
@@ -68,6 +71,8 @@ export async function launch(recipe: Recipe, options: ServerOptions): Promise<Se
       node.started,
     ]);
     await untilReady(recipe, sockets, ip, ended.signal);
+    if (published !== undefined && recipe.udp !== true) await knock(published);
+    ended.signal.throwIfAborted();
     const { host, port } = published ?? { host: name, port: recipe.port };
     let stopped: Promise<void> | undefined;
     const stop = (): Promise<void> => (stopped ??= shutDown());
@@ -209,13 +214,25 @@ async function untilReady(
   for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
     signal.throwIfAborted();
     try {
-      if (await probe(await open(sockets, ip, port))) break;
+      if (await probe(await open(sockets, ip, port))) return;
     } catch (error) {
       // A server that is starting may drop connections.
       if (!['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(String(codeOf(error)))) throw error;
     }
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
+}
+
+/**
+ * Resolves when the server has closed an empty connection, which shows that its start is complete. Until
+ * then it may open more listeners, and needs this thread for that, which a synchronous client would block.
+ */
+function knock({ host, port }: PublishedPort): Promise<void> {
+  // Not an import, which bundlers for pages would try to resolve.
+  const socket = process.getBuiltinModule('node:net').connect(port, host);
+  socket.setTimeout(KNOCK_MS, () => socket.destroy());
+  socket.on('error', () => undefined).end().resume();
+  return new Promise((resolve) => socket.on('close', () => resolve()));
 }
 
 function describe({ status, message }: ExitStatus): string {

@@ -1,5 +1,5 @@
 import { dictionary, list, optional, string } from '../../shim/src/json.ts';
-import { converse } from './conversation.ts';
+import { converse, type Conversation } from './conversation.ts';
 import { launch } from './launch.ts';
 import type { ServerOptions } from './options.ts';
 import { checkOptions, scalar } from './read-options.ts';
@@ -37,6 +37,8 @@ export async function start(options: RedisOptions = {}): Promise<Server> {
     port,
   };
   const secret = String(config['requirepass'] ?? '');
+  // Without files to load, Redis answers as soon as it listens.
+  const mayHaveData = (options.disk ?? options.mounts ?? options.files) !== undefined;
   return await launch(
     {
       title: 'Redis',
@@ -45,23 +47,21 @@ export async function start(options: RedisOptions = {}): Promise<Server> {
       port,
       shutdown: 'SIGTERM',
       url: (authority) => `redis://${secret && `:${encodeURIComponent(secret)}@`}${authority}`,
-      probe: (connection) =>
-        converse(connection, async (redis) => {
-          const readLine = async (): Promise<string> => {
-            let line = '';
-            while (!line.endsWith('\n')) line += String.fromCharCode(...(await redis.receive(1)));
-            return line;
-          };
-          if (secret !== '') {
-            await redis.send(commandOf('AUTH', secret));
-            await readLine();
-          }
-          await redis.send(commandOf('PING'));
-          return !(await readLine()).startsWith('-LOADING');
-        }),
+      probe: mayHaveData ? (connection) => converse(connection, (redis) => hasLoaded(redis, secret)) : undefined,
     },
     options,
   );
+}
+
+async function hasLoaded(redis: Conversation, password: string): Promise<boolean> {
+  const ask = async (...words: string[]): Promise<string> => {
+    await redis.send(commandOf(...words));
+    let line = '';
+    while (!line.endsWith('\n')) line += String.fromCharCode(...(await redis.receive(1)));
+    return line;
+  };
+  if (password !== '') await ask('AUTH', password);
+  return !(await ask('PING')).startsWith('-LOADING');
 }
 
 function wordsOf(value: RedisValue): string[] {

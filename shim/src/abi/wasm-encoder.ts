@@ -54,18 +54,20 @@ export function signed(value: number): number[] {
 
 /** A vector: its length, then its items. */
 export function vector(items: readonly (readonly number[])[]): number[] {
-  return [...unsigned(items.length), ...items.flat()];
+  return unsigned(items.length).concat(...items);
 }
+
+const utf8 = new TextEncoder();
 
 /** A name: its length in bytes, then UTF-8. */
 export function name(text: string): number[] {
-  const encoded = new TextEncoder().encode(text);
+  const encoded = utf8.encode(text);
   return [...unsigned(encoded.length), ...encoded];
 }
 
 /** A section: its number, its size, its contents. */
 export function encodeSection(id: number, contents: readonly number[]): number[] {
-  return [id, ...unsigned(contents.length), ...contents];
+  return [id].concat(unsigned(contents.length), contents);
 }
 
 /** A function type. */
@@ -88,7 +90,7 @@ export function functionBody(
 
 /** A module from its sections, in order. */
 export function encodeModule(sections: readonly (readonly number[])[]): Uint8Array<ArrayBuffer> {
-  return new Uint8Array([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, ...sections.flat()]);
+  return new Uint8Array([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0].concat(...sections));
 }
 
 /** The custom section with the names of functions, which stacks show, from an index on. */

@@ -4,17 +4,20 @@ import { pathToFileURL } from 'node:url';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { pagePorts } from '../common/carriers.ts';
 import { usePlatform } from '../common/platform.ts';
+import type { FromWorker } from '../common/protocol.ts';
 import { useDiskStorage } from '../disk/index.ts';
 import { sqliteStorage } from '../disk/store/sqlite/index.ts';
 import { MemoryLocks } from '../net/directory/locks.ts';
 import { randomId } from '../net/frame.ts';
 import { useLauncher, type Launcher } from '../page/launcher.ts';
+import { CodeCache, type CacheMessage } from './code-cache.ts';
 import { enableFeatures, runtimeProblem } from './engine.ts';
 import { serveLocks } from './thread-locks.ts';
 import { threadPlatform, type ThreadData } from './thread-platform.ts';
 
 const origin = randomId();
 const locks = new MemoryLocks();
+const codeCache = new CodeCache();
 let diskDirectory: string | undefined;
 
 /**
@@ -45,8 +48,9 @@ const threadLauncher: Launcher = {
   launch(node, script, events) {
     enableFeatures();
     const { port1, port2 } = new MessageChannel();
-    const workerData: ThreadData = { origin, diskDirectory: directoryOfDisks(), locks: port2 };
-    const url = this.resolveUrl(script ?? new URL('./node-worker.js', import.meta.url));
+    const url = this.resolveUrl(script ?? new URL('./node-worker.cjs', import.meta.url));
+    const scriptCache = codeCache.forWorker(url.href);
+    const workerData: ThreadData = { origin, diskDirectory: directoryOfDisks(), locks: port2, scriptCache };
     const worker = new Worker(url, {
       name: node.name ?? 'backtab node',
       workerData,
@@ -56,7 +60,10 @@ const threadLauncher: Launcher = {
       env: { ...process.env, NODE_OPTIONS: '' },
     });
     const releaseLocks = serveLocks(locks, port1);
-    worker.on('message', events.message);
+    worker.on('message', (message: FromWorker | CacheMessage) => {
+      if (message.type === 'cache-script' || message.type === 'cache-module') codeCache.add(url.href, message);
+      else events.message(message);
+    });
     worker.on('error', (error) => {
       const reason = error instanceof Error ? error.message : String(error);
       events.failed(`the node's worker at ${url.href} failed: ${reason}`);

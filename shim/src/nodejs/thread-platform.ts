@@ -3,6 +3,7 @@ import type { Platform } from '../common/platform.ts';
 import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { Clock } from '../net/clock.ts';
 import type { LockHolder } from '../net/directory/locks.ts';
+import type { ScriptCache } from './code-cache.ts';
 
 /** What a node's worker thread is started with. */
 export interface ThreadData {
@@ -12,6 +13,7 @@ export interface ThreadData {
   readonly diskDirectory: string;
   /** Leads to the origin's locks. */
   readonly locks: MessagePort;
+  readonly scriptCache: ScriptCache;
 }
 
 /** How long a posted message keeps the process alive, in milliseconds. */

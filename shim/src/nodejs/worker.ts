@@ -1,4 +1,4 @@
-/** The entry point of a node's worker thread in Node.js. */
+/** A node's worker thread in Node.js, which worker-loader.ts runs as `node-runtime.cjs`. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -10,6 +10,9 @@ import { FileSource } from './file-source.ts';
 import { ThreadPublisher } from './publish/publisher.ts';
 import { locksOver } from './thread-locks.ts';
 import { threadPlatform, type ThreadData } from './thread-platform.ts';
+
+/** Tells the loader that the code for starting a program has run, and so has been compiled. */
+declare const warmedUp: () => void;
 
 const supervisor = parentPort;
 if (supervisor === null)
@@ -38,8 +41,11 @@ function readProgram(url: string): Uint8Array<ArrayBuffer> {
 supervisor.on(
   'message',
   serveNode({
-    // cast: only buffers are transferred.
-    post: (message, transfer = []) => supervisor.postMessage(message, transfer as ArrayBuffer[]),
+    post(message, transfer = []) {
+      if (message.type === 'output' || message.type === 'ended') warmedUp();
+      // cast: only buffers are transferred.
+      supervisor.postMessage(message, transfer as ArrayBuffer[]);
+    },
     readProgram,
     openFile: (url) => new FileSource(url),
     publisher: new ThreadPublisher(),

@@ -70,7 +70,7 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
     write(line: string): void;
   };
   /**
-   * The URL of the package's `worker.js`, or in Node.js of its `node-worker.js`. By default it is
+   * The URL of the package's `worker.js`, or in Node.js of its `node-worker.cjs`. By default it is
    * next to the module that contains `spawn`.
    */
   readonly workerUrl?: URL | string;

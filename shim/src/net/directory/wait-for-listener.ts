@@ -3,7 +3,7 @@ import { type Clock, systemClock } from '../clock.ts';
 import { checkName, nodeAddress, readDirectory } from './directory.ts';
 import type { LockHolder } from './locks.ts';
 
-/** The directory tells of changes only when it is asked, so it is asked this often, in ms. */
+/** The directory tells of changes only when it is asked, so it is asked at least this often, in ms. */
 const ASK_EVERY_MS = 20;
 
 /** Where a listener is waited for, and how. */
@@ -35,6 +35,7 @@ export async function waitForListener(
   const name = host.endsWith(suffix) ? host.slice(0, -suffix.length) : host;
   const told = parseAddress(host);
   if (told === undefined) checkName('node', name);
+  const began = clock.now();
   for (;;) {
     signal?.throwIfAborted();
     const { nodes, listeners } = await readDirectory(locks, network);
@@ -44,7 +45,8 @@ export async function waitForListener(
     if (told !== undefined && listens(told)) return;
     if (node && (listens(nodeAddress(node, 'ipv4')) || listens(nodeAddress(node, 'ipv6')))) return;
     await new Promise<void>((resolve) => {
-      clock.after(ASK_EVERY_MS, resolve);
+      // A tenth of the wait so far adds little to a quick start.
+      clock.after(Math.min((clock.now() - began) / 10, ASK_EVERY_MS), resolve);
     });
   }
 }

@@ -56,7 +56,8 @@ export class ThreadPublisher implements Publisher {
   }
 
   async #listen({ host, hostPort, port }: Publication, node: PublishedNode): Promise<AddressInfo> {
-    const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+    const options = { allowHalfOpen: true, noDelay: true, pauseOnConnect: true };
+    const server = createServer(options, (socket) => {
       // Those who have joined the socket learn of its errors.
       socket.on('error', () => undefined);
       const stack = node.stack();
@@ -73,7 +74,7 @@ export class ThreadPublisher implements Publisher {
   }
 
   async #bind({ host, hostPort, port }: Publication, node: PublishedNode): Promise<AddressInfo> {
-    const { createSocket } = await import('node:dgram');
+    const { createSocket } = process.getBuiltinModule('node:dgram');
     const relay = await this.#joinNetwork(node);
     const socket = createSocket(isIPv6(host) ? 'udp6' : 'udp4');
     try {

@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import { Socket } from 'node:net';
 import type { Outbox } from '../../net/carrier/outbox.ts';
 import type { Stack } from '../../net/stack.ts';
 import type { Connection, Wire } from '../../net/tcp/connection.ts';
@@ -6,14 +6,18 @@ import type { Connection, Wire } from '../../net/tcp/connection.ts';
 /** How many bytes may wait for the system to take them. */
 const SEND_WINDOW = 1024 * 1024;
 
+/** All sockets read into this buffer, whose bytes are copied before the next read. */
+const readBuffer = new Uint8Array(256 * 1024);
+
 /** Resets a connection. libuv cannot do that while a shutdown is in flight. */
 export function resetSocket(socket: Socket): void {
   if (socket.destroyed || (socket.writableEnded && !socket.writableFinished)) socket.destroy();
   else socket.resetAndDestroy();
 }
 
-/** Joins a socket of this machine to a TCP port of the node in this thread, or resets it. */
-export function joinSocket(socket: Socket, stack: Stack, port: number): void {
+/** Joins a paused socket of this machine to a TCP port of the node in this thread, or resets it. */
+export function joinSocket(accepted: Socket, stack: Stack, port: number): void {
+  const socket = withReadCallback(accepted, (bytes) => wire.receive(bytes));
   const wire = new SocketWire(socket);
   const withdraw = stack.call(port, {
     wire,
@@ -24,6 +28,23 @@ export function joinSocket(socket: Socket, stack: Stack, port: number): void {
   socket.on('close', withdraw);
 }
 
+/**
+ * Moves a connection to a paused socket with the option `onread`, which servers lack. That saves an
+ * allocation and a pass through `Readable` for each read, a sixth of the time of a Redis request.
+ */
+function withReadCallback(accepted: Socket, receive: (bytes: Uint8Array) => void): Socket {
+  // cast: `_handle` and the option `handle` are how Node.js itself passes connections on.
+  const holder = accepted as Socket & { _handle: unknown };
+  const callback = (length: number): boolean => {
+    receive(readBuffer.subarray(0, length));
+    return true;
+  };
+  const options = { handle: holder._handle, allowHalfOpen: true, onread: { buffer: readBuffer, callback } };
+  holder._handle = null;
+  accepted.destroy();
+  return new Socket(options).pause();
+}
+
 /** A socket as the far end of a node's connection. Half-close, resets and backpressure pass through. */
 class SocketWire implements Wire {
   readonly immediate = false;
@@ -31,23 +52,35 @@ class SocketWire implements Wire {
   #connection: Connection | undefined;
   #received = 0;
   #receiveLimit = 0;
+  /** Bytes that were read beyond the limit. The socket is paused while there are any. */
+  #excess: Uint8Array | undefined;
   #sent = 0;
   /** The value of `#sent` at the last write that reports its completion. */
   #sentAtReport = 0;
 
   constructor(socket: Socket) {
     this.#socket = socket;
+    socket.on('error', () => this.#connection?.onReset());
+    socket.on('end', () => this.#connection?.onFin(this.#received));
   }
 
   start(connection: Connection, window: number): void {
-    const socket = this.#socket;
     this.#connection = connection;
     this.#receiveLimit = window;
-    socket.on('data', (chunk: Buffer) => this.#receive(connection, chunk));
-    socket.on('error', () => connection.onReset());
-    // A client that sent nothing may have half-closed while it waited for the backlog.
-    if (socket.readableEnded) connection.onFin(0);
-    else socket.on('end', () => connection.onFin(this.#received));
+    this.#socket.resume();
+  }
+
+  /** Passes on bytes of the client, which the caller keeps. */
+  receive(bytes: Uint8Array): void {
+    const offset = this.#received;
+    const room = this.#receiveLimit - offset;
+    if (bytes.length > room) {
+      this.#excess = bytes.slice(room);
+      this.#socket.pause();
+    }
+    const taken = bytes.length > room ? bytes.subarray(0, room) : bytes;
+    this.#received += taken.length;
+    if (taken.length > 0) this.#connection?.onData(offset, taken, false);
   }
 
   data(_offset: number, bytes: Uint8Array): void {
@@ -62,7 +95,8 @@ class SocketWire implements Wire {
 
   ack(_received: number, limit: number): void {
     this.#receiveLimit = limit;
-    if (limit > this.#received && this.#socket.isPaused()) this.#socket.resume();
+    // Not within the program's call.
+    if (this.#excess !== undefined) queueMicrotask(() => this.#receiveExcess());
   }
 
   fin(): void {
@@ -81,13 +115,13 @@ class SocketWire implements Wire {
     this.#socket.destroy();
   }
 
-  #receive(connection: Connection, chunk: Buffer): void {
-    const offset = this.#received;
-    const length = Math.min(chunk.length, this.#receiveLimit - offset);
-    if (length < chunk.length) this.#socket.pause().unshift(chunk.subarray(length));
-    if (length === 0) return;
-    this.#received += length;
-    connection.onData(offset, new Uint8Array(chunk.buffer, chunk.byteOffset, length), true);
+  #receiveExcess(): void {
+    const excess = this.#excess;
+    if (excess === undefined) return;
+    this.#excess = undefined;
+    // It reads in a later turn, unless `receive` pauses it again.
+    this.#socket.resume();
+    this.receive(excess);
   }
 
   #write(bytes: Buffer): void {

@@ -1,0 +1,50 @@
+/** Compiled code that an origin keeps in memory, so that later nodes start faster. */
+
+/** How long a WebAssembly module is kept after its last compilation, in milliseconds. */
+const KEPT_FOR_MS = 60_000;
+
+const MAX_MODULES = 32;
+
+/** What a worker sends to the cache. */
+export type CacheMessage =
+  | { readonly type: 'cache-script'; readonly code: Uint8Array }
+  | { readonly type: 'cache-module'; readonly module: WebAssembly.Module; readonly size: number };
+
+/** V8's code cache of the worker's script, or whether the worker is to create it. */
+export type ScriptCache = Uint8Array | 'create' | 'none';
+
+/** The origin's side. */
+export class CodeCache {
+  /** By the script's URL. */
+  readonly #scripts = new Map<string, ScriptCache>();
+  /**
+   * By the size of their bytes, the oldest first. They are never looked up: while a module is alive,
+   * V8 gives its machine code to every thread that compiles the same bytes.
+   */
+  readonly #modules = new Map<number, { module: WebAssembly.Module; expiry: NodeJS.Timeout }>();
+
+  /** Creating the cache takes time, so a process that starts only one node does not. */
+  forWorker(script: string): ScriptCache {
+    const cache = this.#scripts.get(script);
+    if (cache === undefined) this.#scripts.set(script, 'create');
+    return cache ?? 'none';
+  }
+
+  add(script: string, message: CacheMessage): void {
+    if (message.type === 'cache-script') {
+      this.#scripts.set(script, message.code);
+      return;
+    }
+    const { module, size } = message;
+    this.#drop(size);
+    const expiry = setTimeout(() => this.#drop(size), KEPT_FOR_MS).unref();
+    this.#modules.set(size, { module, expiry });
+    const [oldest = size] = this.#modules.keys();
+    if (this.#modules.size > MAX_MODULES) this.#drop(oldest);
+  }
+
+  #drop(size: number): void {
+    clearTimeout(this.#modules.get(size)?.expiry);
+    this.#modules.delete(size);
+  }
+}
