@@ -11,7 +11,9 @@ import { build } from 'esbuild';
 
 const WORKER = 'shim/src/worker/main.ts';
 const NODE_ENTRIES = {
- 'node-worker': 'shim/src/nodejs/worker-loader.ts', 'node-runtime': 'shim/src/nodejs/worker.ts' };
+  'node-worker': 'shim/src/nodejs/worker-loader.ts',
+  'node-runtime': 'shim/src/nodejs/worker.ts',
+};
 const WASI = 'shim/src/wasi';
 
 /**

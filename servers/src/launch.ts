@@ -231,7 +231,10 @@ function knock({ host, port }: PublishedPort): Promise<void> {
   // Not an import, which bundlers for pages would try to resolve.
   const socket = process.getBuiltinModule('node:net').connect(port, host);
   socket.setTimeout(KNOCK_MS, () => socket.destroy());
-  socket.on('error', () => undefined).end().resume();
+  socket
+    .on('error', () => undefined)
+    .end()
+    .resume();
   return new Promise((resolve) => socket.on('close', () => resolve()));
 }
 

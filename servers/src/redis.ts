@@ -47,7 +47,9 @@ export async function start(options: RedisOptions = {}): Promise<Server> {
       port,
       shutdown: 'SIGTERM',
       url: (authority) => `redis://${secret && `:${encodeURIComponent(secret)}@`}${authority}`,
-      probe: mayHaveData ? (connection) => converse(connection, (redis) => hasLoaded(redis, secret)) : undefined,
+      probe: mayHaveData
+        ? (connection) => converse(connection, (redis) => hasLoaded(redis, secret))
+        : undefined,
     },
     options,
   );

@@ -5,5 +5,5 @@
  * @packageDocumentation
  */
 export * from '../index.ts';
-export { runtimeProblem } from './engine.ts';
+export { runtimeProblem, runtimeProblem as browserProblem } from './engine.ts';
 export { setDiskDirectory } from './origin.ts';

@@ -50,7 +50,12 @@ const threadLauncher: Launcher = {
     const { port1, port2 } = new MessageChannel();
     const url = this.resolveUrl(script ?? new URL('./node-worker.cjs', import.meta.url));
     const scriptCache = codeCache.forWorker(url.href);
-    const workerData: ThreadData = { origin, diskDirectory: directoryOfDisks(), locks: port2, scriptCache };
+    const workerData: ThreadData = {
+      origin,
+      diskDirectory: directoryOfDisks(),
+      locks: port2,
+      scriptCache,
+    };
     const worker = new Worker(url, {
       name: node.name ?? 'backtab node',
       workerData,
@@ -61,7 +66,8 @@ const threadLauncher: Launcher = {
     });
     const releaseLocks = serveLocks(locks, port1);
     worker.on('message', (message: FromWorker | CacheMessage) => {
-      if (message.type === 'cache-script' || message.type === 'cache-module') codeCache.add(url.href, message);
+      if (message.type === 'cache-script' || message.type === 'cache-module')
+        codeCache.add(url.href, message);
       else events.message(message);
     });
     worker.on('error', (error) => {

@@ -1,4 +1,4 @@
-import { Socket } from 'node:net';
+import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { Outbox } from '../../net/carrier/outbox.ts';
 import type { Stack } from '../../net/stack.ts';
 import type { Connection, Wire } from '../../net/tcp/connection.ts';
@@ -34,12 +34,16 @@ export function joinSocket(accepted: Socket, stack: Stack, port: number): void {
  */
 function withReadCallback(accepted: Socket, receive: (bytes: Uint8Array) => void): Socket {
   // cast: `_handle` and the option `handle` are how Node.js itself passes connections on.
-  const holder = accepted as Socket & { _handle: unknown };
+  const holder = accepted as Socket & { _handle: SocketConstructorOpts['handle'] | null };
   const callback = (length: number): boolean => {
     receive(readBuffer.subarray(0, length));
     return true;
   };
-  const options = { handle: holder._handle, allowHalfOpen: true, onread: { buffer: readBuffer, callback } };
+  const options = {
+    handle: holder._handle ?? undefined,
+    allowHalfOpen: true,
+    onread: { buffer: readBuffer, callback },
+  };
   holder._handle = null;
   accepted.destroy();
   return new Socket(options).pause();

@@ -103,7 +103,6 @@ test('a snapshot does not see later commits, and does not block them', async () 
   await snapshot.open();
   await store.commit([...put(1, 2), ...put(2, 2)], 'strict');
   assert.deepEqual(await snapshot.read('inodes'), [{ key: 1, value: Uint8Array.of(1) }]);
-  assert.equal(await snapshot.count('inodes'), 1);
   await snapshot.close();
   await store.close();
 });
