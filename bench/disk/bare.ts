@@ -14,6 +14,11 @@ export type BareRequest = { readonly database: string } & (
   | {
       /** Milliseconds to write so many bytes, durable at the end, in records of one size. */
       readonly measure: 'write';
+      /**
+       * Of all transactions but the last. Chromium does not flush large records of a `relaxed` one,
+       * not even with a later `strict` one.
+       */
+      readonly durability: IDBTransactionDurability;
       readonly recordSize: number;
       readonly bytes: number;
     }
@@ -80,7 +85,7 @@ async function commits(
   return latencies;
 }
 
-async function write(database: IDBDatabase, recordSize: number, bytes: number): Promise<number> {
+async function write(database: IDBDatabase, recordSize: number, bytes: number, durability: IDBTransactionDurability): Promise<number> {
   const perBatch = batchSize / recordSize;
   const data = randomBytes(1 << 20);
   const start = performance.now();
@@ -91,7 +96,7 @@ async function write(database: IDBDatabase, recordSize: number, bytes: number): 
       return data.slice(from, from + recordSize);
     });
     const isLast = key + perBatch >= bytes / recordSize;
-    writes.push(put(database, key, values, isLast ? 'strict' : 'relaxed'));
+    writes.push(put(database, key, values, isLast ? 'strict' : durability));
   }
   await Promise.all(writes);
   return performance.now() - start;
@@ -126,7 +131,7 @@ async function measure(request: BareRequest): Promise<number[]> {
     case 'commits':
       return commits(database, request.size, request.milliseconds);
     case 'write':
-      return [await write(database, request.recordSize, request.bytes)];
+      return [await write(database, request.recordSize, request.bytes, request.durability)];
     case 'read':
       return [await read(database, request.recordSize, request.bytes)];
   }

@@ -5,15 +5,23 @@
 //                            so: NAME NANOSECONDS
 //   files appends SIZE TIME  appends SIZE bytes and calls fsync, for TIME ms: MICROSECONDS of each
 //   files updates SIZE TIME  the same with SIZE bytes somewhere in a file of 32 MiB
+//   files log SIZE TIME      the same with a record of SIZE bytes in a log of 16 MiB that is
+//   written
+//                            in whole pages of 8 KiB, as PostgreSQL's
 //   files write MIB          milliseconds to write a new file in pieces of 64 KiB, with fsync
 //   files read               milliseconds to read that file in pieces of 64 KiB
-//   files fill COUNT         makes COUNT small files in directories of 100
+//   files fill COUNT SIZE PER_DIRECTORY
+//                            microseconds for each file to create them all and sync. SIZE 0 gives
+//                            sizes as in a source tree.
+//   files scan COUNT SIZE PER_DIRECTORY
+//                            microseconds for each file to read and verify them all
 //   files start              nothing: to time how long it takes to get here
 #include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <cstdint>
@@ -149,6 +157,26 @@ void MeasureUpdates(size_t size, Milliseconds time) {
   });
 }
 
+void MeasureLog(size_t size, Milliseconds time) {
+  constexpr size_t kPageSize = 8 << 10;
+  const std::vector<char> record = RandomBytes(size);
+  std::vector<char> log(16 << 20);
+  const int file = Open("wal", O_RDWR | O_CREAT | O_TRUNC);
+  const auto write_pages = [&](size_t from, size_t to) {
+    const ssize_t written = pwrite(file, &log[from], to - from, static_cast<off_t>(from));
+    Require(written == static_cast<ssize_t>(to - from), "pwrite");
+  };
+  for (size_t at = 0; at < log.size(); at += kPageSize) write_pages(at, at + kPageSize);
+  Require(fsync(file) == 0, "fsync");
+  size_t at = 0;
+  MeasureCommits(file, time, [&] {
+    if (at + size > log.size()) at = 0;
+    std::ranges::copy(record, &log[at]);
+    write_pages(at / kPageSize * kPageSize, (at + size + kPageSize - 1) / kPageSize * kPageSize);
+    at += size;
+  });
+}
+
 void MeasureWrite(size_t mebibytes) {
   const std::vector<char> data = RandomBytes(1 << 20);
   unlink("large");
@@ -172,15 +200,57 @@ void MeasureRead() {
   std::printf("%.1f\n", Milliseconds(Clock::now() - start).count());
 }
 
-void Fill(int count) {
-  for (int i = 0; i < count; i++) {
-    const std::string directory = "fill-" + std::to_string(i / kDirectorySize);
-    if (i % kDirectorySize == 0) Require(mkdir(directory.c_str(), 0755) == 0, "mkdir");
-    const int file = Open((directory + "/" + std::to_string(i)).c_str(), O_WRONLY | O_CREAT);
-    Require(write(file, "small", 5) == 5, "write");
-    close(file);
+// Many files with known contents, in directories of equal size.
+class Tree {
+ public:
+  Tree(int count, int size, int per_directory)
+      : count_(count), size_(size), per_directory_(per_directory) {}
+
+  void MeasureFill() const {
+    const Clock::time_point start = Clock::now();
+    for (int i = 0; i < count_; i++) {
+      if (i % per_directory_ == 0) Require(mkdir(Directory(i).c_str(), 0755) == 0, "mkdir");
+      const int file = Open(Path(i).c_str(), O_WRONLY | O_CREAT | O_EXCL);
+      Require(write(file, Data(i), Size(i)) == static_cast<ssize_t>(Size(i)), "write");
+      close(file);
+    }
+    Require(syncfs(Open(".", O_RDONLY)) == 0, "syncfs");
+    Report(start);
   }
-}
+
+  void MeasureScan() const {
+    std::vector<char> buffer(kLargest + 1);
+    const Clock::time_point start = Clock::now();
+    for (int i = 0; i < count_; i++) {
+      const int file = Open(Path(i).c_str(), O_RDONLY);
+      Require(read(file, buffer.data(), buffer.size()) == static_cast<ssize_t>(Size(i)), "read");
+      Require(std::memcmp(buffer.data(), Data(i), Size(i)) == 0, "contents");
+      close(file);
+    }
+    Report(start);
+  }
+
+ private:
+  static constexpr size_t kLargest = 64 << 10;
+
+  std::string Directory(int i) const { return "fill-" + std::to_string(i / per_directory_); }
+  std::string Path(int i) const { return Directory(i) + "/" + std::to_string(i); }
+  const char* Data(int i) const { return &data_[static_cast<size_t>(i) * 4099 % kFileSize]; }
+
+  // In a source tree, each power of two from 256 B to 64 KiB is about equally common.
+  size_t Size(int i) const {
+    return size_ != 0 ? static_cast<size_t>(size_) : (kLargest - 100) >> (i * 4 % 9);
+  }
+
+  void Report(Clock::time_point start) const {
+    std::printf("%.2f\n", Milliseconds(Clock::now() - start).count() * 1000 / count_);
+  }
+
+  const int count_;
+  const int size_;
+  const int per_directory_;
+  const std::vector<char> data_ = RandomBytes(kFileSize + kLargest);
+};
 
 }  // namespace
 
@@ -194,12 +264,16 @@ int main(int argc, char** argv) {
     MeasureAppends(static_cast<size_t>(number(2)), Milliseconds(number(3)));
   } else if (mode == "updates") {
     MeasureUpdates(static_cast<size_t>(number(2)), Milliseconds(number(3)));
+  } else if (mode == "log") {
+    MeasureLog(static_cast<size_t>(number(2)), Milliseconds(number(3)));
   } else if (mode == "write") {
     MeasureWrite(static_cast<size_t>(number(2)));
   } else if (mode == "read") {
     MeasureRead();
   } else if (mode == "fill") {
-    Fill(number(2));
+    Tree(number(2), number(3), number(4)).MeasureFill();
+  } else if (mode == "scan") {
+    Tree(number(2), number(3), number(4)).MeasureScan();
   } else if (mode != "start") {
     std::fprintf(stderr, "unknown mode %s\n", mode.c_str());
     return 2;

@@ -2,9 +2,12 @@
  * The suite `disk`: one C++ program on a disk in a tab, beside what it could cost at best: the same
  * program on Linux for calls that stay in memory, IndexedDB alone for what has to last. Prints a
  * table for each browser and writes build/bench/disk.json.
+ *
+ * `BACKTAB_PARTS` chooses among the parts below, and `BACKTAB_TEST_BROWSER` one browser.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
@@ -34,10 +37,9 @@ const rounds = 3;
 /** How long commits are timed in each round. */
 const commitMilliseconds = 1500;
 const mebibytes = 64;
-/** The disk's own record size, and candidates for the best one, which differs between browsers. */
+/** Candidates for the best record size, which differs between browsers. */
 const recordSizes = [16 << 10, 256 << 10, 1 << 20];
-const fileCount = 10_000;
-const starts = 8;
+const starts = 7;
 
 async function buildFiles(): Promise<void> {
   mkdirSync(directory, { recursive: true });
@@ -117,10 +119,12 @@ async function measureCalls(browser: KillableBrowser): Promise<Row[]> {
   }));
 }
 
+const commitNames = { appends: 'append', updates: 'update', log: 'log in pages of 8 KiB,' };
+
 /** Durable writes of `size` bytes by so many nodes at once, against bare commits by as many workers. */
 async function measureCommits(
   browser: KillableBrowser,
-  mode: 'appends' | 'updates',
+  mode: keyof typeof commitNames,
   size: number,
   owners: number,
   run = runFiles,
@@ -138,7 +142,7 @@ async function measureCommits(
     );
     for (const lines of await Promise.all(nodes)) disk.push(...numbers(lines));
   }
-  const what = `${mode === 'appends' ? 'append' : 'update'} ${size} B + fsync${owners === 1 ? '' : `, ${owners} nodes at once`}${run === runLogged ? ', opfs' : ''}`;
+  const what = `${commitNames[mode]} ${size} B + fsync${owners === 1 ? '' : `, ${owners} nodes at once`}${run === runLogged ? ', opfs' : ''}`;
   return [0.5, 0.99].map((part) => ({
     what: `${what}, ${part === 0.5 ? 'median' : 'p99'}`,
     unit: 'µs',
@@ -148,69 +152,130 @@ async function measureCommits(
 }
 
 /**
- * A large file, written and then read by another node, against IndexedDB alone: at its best record
- * size, and in records like the disk's. The best times count, of as many attempts on each side.
+ * A large file, written and then read by another node, against IndexedDB alone at its best record
+ * size. The best times count, of as many attempts on each side.
  */
 async function measureBulk(browser: KillableBrowser): Promise<Row[]> {
   const bytes = mebibytes << 20;
-  const times = {
-    write: { disk: [] as number[], bare: [] as number[] },
-    read: { disk: [] as number[], bare: [] as number[] },
+  const best = new Map<string, number>();
+  const note = (what: string, times: readonly number[]): void => {
+    best.set(what, Math.min(best.get(what) ?? Infinity, ...times));
   };
   for (const recordSize of recordSizes) {
     const name = `bulk-${recordSize}`;
-    for (const measure of ['write', 'read'] as const) {
-      const { disk, bare } = times[measure];
-      bare.push(...(await askBare(browser, { measure, database: name, recordSize, bytes })));
-      const args = measure === 'write' ? ['write', String(mebibytes)] : ['read'];
-      disk.push(...numbers(await runFiles(browser, name, ...args)));
+    for (const durability of ['strict', 'relaxed'] as const) {
+      const database = `${name}-${durability}`;
+      note(durability, await askBare(browser, { measure: 'write', database, recordSize, bytes, durability }));
     }
+    note('write', numbers(await runFiles(browser, name, 'write', String(mebibytes))));
+    const database = `${name}-strict`;
+    note('bare read', await askBare(browser, { measure: 'read', database, recordSize, bytes }));
+    note('read', numbers(await runFiles(browser, name, 'read')));
   }
-  return (['write', 'read'] as const).flatMap((measure): Row[] => {
-    const what =
-      measure === 'write' ? `write ${mebibytes} MiB + fsync` : `read ${mebibytes} MiB, cold`;
-    const disk = Math.min(...times[measure].disk);
-    const [sameRecords = NaN] = times[measure].bare;
-    return [
-      { what, unit: 'ms', disk, yardstick: Math.min(...times[measure].bare) },
-      { what: `${what}, same records`, unit: 'ms', disk, yardstick: sameRecords },
-    ];
+  const row = (what: string, disk: string, bare: string): Row => ({
+    what,
+    unit: 'ms',
+    disk: best.get(disk) ?? NaN,
+    yardstick: best.get(bare) ?? NaN,
   });
+  return [
+    row(`write ${mebibytes} MiB + fsync`, 'write', 'strict'),
+    row('the same, against one flush at the end', 'write', 'relaxed'),
+    row(`read ${mebibytes} MiB, cold`, 'read', 'bare read'),
+  ];
 }
 
-/** From `spawn()` to the program's main(), on an empty disk, one of many files, and one in use. */
-async function measureStarts(browser: KillableBrowser): Promise<Row[]> {
-  await runFiles(browser, 'many-files', 'fill', String(fileCount));
-  await runFiles(browser, 'journal', 'appends', '1000', String(commitMilliseconds));
-  const rows: Row[] = [];
-  for (const [disk, what] of [
-    ['empty', 'an empty disk'],
-    ['many-files', `a disk with ${fileCount} files`],
-    ['journal', 'a disk with a full journal'],
-  ] as const) {
-    const page = await browser.open();
-    const times = await page.evaluate(
-      async (url, options, count) => {
-        // cast: the package that the page serves is the one whose types are imported above.
-        const { spawn } = (await import(url)) as typeof backtab;
-        const measured: number[] = [];
-        for (let i = 0; i < count; i++) {
+/** Ten times the large file, which is more than the cache holds. */
+async function measureTenfoldBulk(browser: KillableBrowser): Promise<Row[]> {
+  const size = 10 * mebibytes;
+  const written = Number(await runFiles(browser, 'large', 'write', String(size)));
+  const read = Number(await runFiles(browser, 'large', 'read'));
+  return [
+    { what: `write ${size} MiB + fsync`, unit: 'ms', disk: written },
+    { what: `read ${size} MiB, cold`, unit: 'ms', disk: read },
+  ];
+}
+
+/** Milliseconds from `spawn()` to the program's main() on each disk, taking turns. */
+async function timeStarts(browser: KillableBrowser, disks: readonly string[]): Promise<number[]> {
+  const page = await browser.open();
+  const times = await page.evaluate(
+    async (url, options, names, count) => {
+      // cast: the package that the page serves is the one whose types are imported above.
+      const { spawn } = (await import(url)) as typeof backtab;
+      const measured = names.map((disk) => ({ disk, times: [] as number[] }));
+      for (let i = 0; i < count; i++) {
+        for (const each of measured) {
           const before = performance.now();
-          const node = spawn(options);
+          const node = spawn({ ...options, disk: each.disk });
           await node.started;
-          measured.push(performance.now() - before);
+          each.times.push(performance.now() - before);
           await node.exited;
         }
-        return measured;
-      },
-      '/shim/dist/index.js',
-      { program, args: ['start'], disk },
-      starts,
-    );
-    await page.close();
-    rows.push({ what: `start to main(), ${what}`, unit: 'ms', disk: median(times) });
+      }
+      return measured;
+    },
+    '/shim/dist/index.js',
+    { program, args: ['start'] },
+    disks,
+    starts,
+  );
+  await page.close();
+  return times.map((each) => median(each.times));
+}
+
+/** The start on an empty disk, and on one whose journal is full. */
+async function measureStarts(browser: KillableBrowser): Promise<Row[]> {
+  await runFiles(browser, 'journal', 'appends', '1000', String(commitMilliseconds));
+  const [empty = NaN, full = NaN] = await timeStarts(browser, ['empty', 'journal']);
+  return [
+    { what: 'start to main(), an empty disk', unit: 'ms', disk: empty },
+    { what: 'start to main(), a full journal', unit: 'ms', disk: full, yardstick: empty },
+  ];
+}
+
+/**
+ * Many files: created and synced, and read by another node, against Linux on the file system that
+ * has the browser's profile; and the start on that disk against an empty one. Linux reads them warm.
+ *
+ * @param size - of each file; 0 for the sizes of a source tree
+ */
+async function measureFiles(
+  browser: KillableBrowser,
+  count: number,
+  size: number,
+  perDirectory: number,
+): Promise<Row[]> {
+  const args = [count, size, perDirectory].map(String);
+  const times = { fill: [[], []], scan: [[], []] } as Record<'fill' | 'scan', [number[], number[]]>;
+  for (let round = 0; round < (count > 20_000 ? 1 : rounds); round++) {
+    const cwd = mkdtempSync(join(tmpdir(), 'backtab-bench-'));
+    try {
+      // Otherwise Linux's sync would write what the browser has left.
+      execFileSync('sync', ['-f', cwd]);
+      for (const mode of ['fill', 'scan'] as const) {
+        times[mode][1].push(Number(execFileSync(join(directory, 'files'), [mode, ...args], { cwd })));
+      }
+      for (const mode of ['fill', 'scan'] as const) {
+        times[mode][0].push(Number(await runFiles(browser, `files-${round}`, mode, ...args)));
+      }
+    } finally {
+      rmSync(cwd, { recursive: true });
+    }
   }
-  return rows;
+  const [empty = NaN, full = NaN] = await timeStarts(browser, ['empty', 'files-0']);
+  const files = `${count} files of ${size === 0 ? 'a source tree' : `${size} B`}, ${perDirectory} a directory`;
+  const row = (what: string, [disk, linux]: [number[], number[]]): Row => ({
+    what: `${files}: ${what}`,
+    unit: 'µs',
+    disk: median(disk),
+    yardstick: median(linux),
+  });
+  return [
+    row('create and sync', times.fill),
+    row('read after a restart', times.scan),
+    { what: `${files}: start`, unit: 'ms', disk: full, yardstick: empty },
+  ];
 }
 
 /** Measures on a profile of its own, so that what one leaves behind does not slow the next down. */
@@ -226,31 +291,56 @@ async function inBrowser<T>(
   }
 }
 
+/** The parts of the suite, except for `peers`. */
+const parts: Readonly<Record<string, readonly ((browser: KillableBrowser) => Promise<Row[]>)[]>> = {
+  calls: [measureCalls],
+  commits: [
+    (browser) => measureCommits(browser, 'appends', 100, 1),
+    (browser) => measureCommits(browser, 'log', 150, 1),
+    (browser) => measureCommits(browser, 'updates', 4096, 1),
+  ],
+  concurrent: [(browser) => measureCommits(browser, 'appends', 100, 2)],
+  opfs: [
+    (browser) => measureCommits(browser, 'appends', 100, 1, runLogged),
+    (browser) => measureCommits(browser, 'updates', 4096, 1, runLogged),
+  ],
+  bulk: [measureBulk],
+  starts: [measureStarts],
+  files: [(browser) => measureFiles(browser, 20_000, 300, 100)],
+  tree: [(browser) => measureFiles(browser, 3000, 0, 15)],
+  tenfold: [(browser) => measureFiles(browser, 200_000, 300, 100), measureTenfoldBulk],
+  flat: [(browser) => measureFiles(browser, 200_000, 300, 200_000)],
+};
+
+const chosen = process.env['BACKTAB_PARTS']?.split(' ') ?? [...Object.keys(parts), 'peers'];
+const only = process.env['BACKTAB_TEST_BROWSER'];
+for (const part of chosen) {
+  if (part !== 'peers' && !(part in parts)) {
+    throw new Error(`there is no part "${part}"; use ${Object.keys(parts).join(', ')} or peers`);
+  }
+}
+
 await buildFiles();
-await buildPeers(directory);
+if (chosen.includes('peers')) await buildPeers(directory);
 const figures: Partial<Record<BrowserName, { rows: Row[]; peers: PeerRow[] }>> = {};
-for (const name of browserNames) {
-  const rows = [
-    ...(await inBrowser(name, measureCalls)),
-    ...(await inBrowser(name, (browser) => measureCommits(browser, 'appends', 100, 1))),
-    ...(await inBrowser(name, (browser) => measureCommits(browser, 'updates', 4096, 1))),
-    ...(await inBrowser(name, (browser) => measureCommits(browser, 'appends', 100, 2))),
-    ...(await inBrowser(name, (browser) => measureCommits(browser, 'appends', 100, 1, runLogged))),
-    ...(await inBrowser(name, (browser) => measureCommits(browser, 'updates', 4096, 1, runLogged))),
-    ...(await inBrowser(name, measureBulk)),
-    ...(await inBrowser(name, measureStarts)),
-  ];
+for (const name of browserNames.filter((each) => only === undefined || each === only)) {
+  const rows: Row[] = [];
+  for (const measure of chosen.flatMap((part) => parts[part] ?? [])) {
+    rows.push(...(await inBrowser(name, measure)));
+  }
   console.log(
     table([
       [name, 'disk', 'yardstick', 'ratio'],
       ...rows.map(({ what, unit, disk, yardstick }) => [
         what,
-        `${disk.toFixed(0)} ${unit}`,
-        yardstick === undefined ? '' : `${yardstick.toFixed(0)} ${unit}`,
+        `${disk.toFixed(disk < 10 ? 1 : 0)} ${unit}`,
+        yardstick === undefined ? '' : `${yardstick.toFixed(yardstick < 10 ? 1 : 0)} ${unit}`,
         yardstick === undefined ? '' : `${(disk / yardstick).toFixed(2)}×`,
       ]),
     ]) + '\n',
   );
+  figures[name] = { rows, peers: [] };
+  if (!chosen.includes('peers')) continue;
   const peers = await inBrowser(name, (browser) =>
     measurePeers(browser, (...args) => runFiles(browser, 'peers', ...args)),
   );
