@@ -85,7 +85,12 @@ async function commits(
   return latencies;
 }
 
-async function write(database: IDBDatabase, recordSize: number, bytes: number, durability: IDBTransactionDurability): Promise<number> {
+async function write(
+  database: IDBDatabase,
+  recordSize: number,
+  bytes: number,
+  durability: IDBTransactionDurability,
+): Promise<number> {
   const perBatch = batchSize / recordSize;
   const data = randomBytes(1 << 20);
   const start = performance.now();

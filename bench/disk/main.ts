@@ -165,7 +165,10 @@ async function measureBulk(browser: KillableBrowser): Promise<Row[]> {
     const name = `bulk-${recordSize}`;
     for (const durability of ['strict', 'relaxed'] as const) {
       const database = `${name}-${durability}`;
-      note(durability, await askBare(browser, { measure: 'write', database, recordSize, bytes, durability }));
+      note(
+        durability,
+        await askBare(browser, { measure: 'write', database, recordSize, bytes, durability }),
+      );
     }
     note('write', numbers(await runFiles(browser, name, 'write', String(mebibytes))));
     const database = `${name}-strict`;
@@ -254,7 +257,9 @@ async function measureFiles(
       // Otherwise Linux's sync would write what the browser has left.
       execFileSync('sync', ['-f', cwd]);
       for (const mode of ['fill', 'scan'] as const) {
-        times[mode][1].push(Number(execFileSync(join(directory, 'files'), [mode, ...args], { cwd })));
+        times[mode][1].push(
+          Number(execFileSync(join(directory, 'files'), [mode, ...args], { cwd })),
+        );
       }
       for (const mode of ['fill', 'scan'] as const) {
         times[mode][0].push(Number(await runFiles(browser, `files-${round}`, mode, ...args)));

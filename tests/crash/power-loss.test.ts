@@ -45,7 +45,7 @@ class Witness {
   async fsync(disk: Disk): Promise<void> {
     const state = this.#states.length - 1;
     await disk.sync();
-    this.#acknowledged = state;
+    this.#acknowledged = Math.max(this.#acknowledged, state);
     this.#instant();
   }
 
@@ -264,6 +264,42 @@ for (const seed of seeds(60)) {
     await witness.fsync(disk);
     assert.equal(await describeDisk(disk), workload.describe());
     await disk.close();
+    await witness.check();
+  });
+}
+
+for (const seed of seeds(12)) {
+  test(`large writes whose commits overlap and fail, seed ${seed}`, async () => {
+    const random = new Random(seed);
+    const witness = new Witness();
+    const journalLimit = random.pick([20_000, 1 << 20]);
+    const disk = await openDisk(witness.store, {
+      writeBackMs: Infinity,
+      journalLimit,
+      extentBlocks: 4,
+    });
+    witness.record(await describeDisk(disk));
+    const file = disk.createFile(disk.root, 'f');
+    witness.record(await describeDisk(disk));
+    const syncs: Promise<void>[] = [];
+    for (let step = 0; step < 80; step++) {
+      const offset = random.below(200_000);
+      const bytes = new Uint8Array(random.pick([100, 20_000, 70_000, 70_000])).fill(step);
+      if (random.below(15) === 0) await disk.truncate(file, offset);
+      else await disk.write(file, offset, bytes);
+      witness.record(await describeDisk(disk));
+      witness.store.fault = random.below(8) === 0 ? 'full' : undefined;
+      const isFull = (error: unknown): void => {
+        assert.ok(error instanceof DiskError && error.code === 'ENOSPC');
+      };
+      if (random.below(4) !== 0) syncs.push(witness.fsync(disk).catch(isFull));
+      if (random.below(3) !== 0) await new Promise((resolve) => setTimeout(resolve, 0));
+    }
+    witness.store.fault = undefined;
+    await Promise.all(syncs);
+    await witness.fsync(disk);
+    await disk.close();
+    assert.ok(witness.store.overlaps > 0);
     await witness.check();
   });
 }

@@ -58,8 +58,8 @@ interface Waiting {
 }
 
 /**
- * Keeps what is dirty, and writes it back: one transaction per commit, one at a time, each a
- * consistent cut of the whole disk. It also checkpoints the journal, in steps that ride on commits.
+ * Keeps what is dirty, and writes it back: one transaction per commit, each a consistent cut of the
+ * whole disk. One is in flight at a time, or two while large files are written. It also checkpoints the journal, in steps that ride on commits.
  *
  * Every commit adds its journal records at the next sequence number. If an owner that mounted the
  * disk later has taken that number, the transaction aborts as a whole: a stale owner changes nothing.
@@ -87,7 +87,9 @@ export class Committer {
     files: this.#dirtyFiles,
   };
 
-  #running: { durability: Durability; done: Promise<void> } | undefined;
+  /** The newest commit in flight, and the number of them. */
+  #running: { cut: Cut; durability: Durability; done: Promise<void> } | undefined;
+  #inFlight = 0;
   #waiting: Waiting | undefined;
   /** The last commit failed for want of space. */
   #full = false;
@@ -262,7 +264,7 @@ export class Committer {
     if (this.hasRoom(bytes)) return undefined;
     if (this.failure !== undefined) throw this.failure;
     if (this.#full) return removes ? undefined : this.#commit('relaxed');
-    if (this.#running === undefined) {
+    if (this.#running === undefined || this.#mayOverlap()) {
       ignore(this.#begin('relaxed', false));
       return undefined;
     }
@@ -293,7 +295,23 @@ export class Committer {
     if (!this.#isDirty && (durability === 'relaxed' || running.durability === 'strict')) {
       return running.done;
     }
-    return this.#join(durability).done.promise;
+    return this.#mayOverlap()
+      ? this.#begin(durability, false)
+      : this.#join(durability).done.promise;
+  }
+
+  /** Whether the next commit may begin behind the one in flight. Small ones wait, and are shared. */
+  #mayOverlap(): boolean {
+    const { blockSize, extentBlocks } = this.#parts.codec;
+    return (
+      this.#inFlight === 1 &&
+      this.#waiting === undefined &&
+      this.dirtyBytes >= blockSize * extentBlocks &&
+      this.#store.canOverlap === true &&
+      !this.#full &&
+      this.failure === undefined &&
+      this.#journal.canOverlap(this.#dirty)
+    );
   }
 
   #join(durability: Durability): Waiting {
@@ -311,7 +329,7 @@ export class Committer {
 
   #begin(durability: Durability, checkpoint: boolean): Promise<void> {
     // A timer that runs stays: setting one for each commit costs 20 µs, and too early does no harm.
-    const cut = this.#journal.cut(this.#dirty, checkpoint, this.#full);
+    const cut = this.#journal.cut(this.#dirty, checkpoint, this.#full, this.#running?.cut);
     this.dirtyBytes = 0;
     this.#lastCutMs = performance.now();
     const done = this.#store
@@ -323,14 +341,20 @@ export class Committer {
         },
       )
       .finally(() => this.#ended());
-    this.#running = { durability, done };
+    this.#running = { cut, durability, done };
+    this.#inFlight++;
     return done;
   }
 
   #ended(): void {
-    this.#running = undefined;
     const waiting = this.#waiting;
     this.#waiting = undefined;
+    if (--this.#inFlight !== 0) {
+      if (waiting !== undefined && this.#mayOverlap()) this.#beginFor(waiting);
+      else this.#waiting = waiting;
+      return;
+    }
+    this.#running = undefined;
     if (waiting !== undefined) {
       // Steps may have to ride on these commits.
       if (this.isCheckpointDue) this.#loadForCheckpoint();

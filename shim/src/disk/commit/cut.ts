@@ -46,8 +46,15 @@ export class Cut {
   journalBytes = 0;
   bytes = 0;
 
-  /** @param moved - what a checkpoint step moves from the journal to the tables with it */
-  constructor(firstSequence: number, room: number, moved: Iterable<Unit>) {
+  /** What the commit that is still in flight before it writes to the tables, if there is one. */
+  readonly inFlight: ReadonlySet<Unit> | undefined;
+
+  /**
+   * @param moved - what a checkpoint step moves from the journal to the tables with it
+   * @param behind - the cut in flight before it
+   */
+  constructor(firstSequence: number, room: number, moved: Iterable<Unit>, behind: Cut | undefined) {
+    this.inFlight = behind?.written;
     this.firstSequence = firstSequence;
     this.room = room;
     this.written = new Set(moved);

@@ -114,7 +114,9 @@ export class DataWriter {
       }
       const [{ inode: file, index: first }] = all;
       // Blocks of their own would hide those of the extent.
-      if (first < file.storedBlocks) deleteBlocks(cut, file.ino, first, first + all.length - 1);
+      if (first < file.storedBlocks || all.some((page) => cut.inFlight?.has(page))) {
+        deleteBlocks(cut, file.ino, first, first + all.length - 1);
+      }
       file.extentEnd = Math.max(file.extentEnd, first + all.length);
       this.#put(cut, all, EXTENT_KEYS + extent);
     }

@@ -4,7 +4,7 @@ import { InodeGroup } from '../tree/inode.ts';
 import { Page } from '../tree/page.ts';
 import { Cut, type Changes, type Unit } from './cut.ts';
 import { DataWriter } from './data-writer.ts';
-import type { Codec } from './format.ts';
+import { PACK_LIMIT, type Codec } from './format.ts';
 import { JournalWriter } from './journal-format.ts';
 import { PageImages } from './page-images.ts';
 import { sizeOfGroup, TreeWriter } from './tree-writer.ts';
@@ -112,34 +112,48 @@ export class Journal {
   }
 
   /**
+   * Whether these changes can be cut while another cut is in flight. That holds for writes to large
+   * files. Where anything else goes depends on what the store has by then.
+   */
+  canOverlap({ inodes, directories, files }: Changes): boolean {
+    if (directories.size + files.size !== 0 || this.#mount !== undefined) return false;
+    for (const inode of inodes) {
+      if (inode.type !== 'file' || inode.freed || inode.packed || inode.size <= PACK_LIMIT)
+        return false;
+    }
+    return !this.exceeds(CHECKPOINT_FORCE);
+  }
+
+  /**
    * Takes everything that has changed, synchronously, and turns it into the operations of one
    * transaction. What a checkpoint step moves is current, as the cut holds everything dirty.
    *
    * @param checkpoint - whether a step of a checkpoint rides on it
    * @param full - whether there was no space for the last commit
+   * @param behind - a cut that is still in flight, if {@link canOverlap} allows that
    */
-  cut(changes: Changes, checkpoint: boolean, full: boolean): Cut {
+  cut(changes: Changes, checkpoint: boolean, full: boolean, behind?: Cut): Cut {
     // Where there is no space, a commit has to be as small as it can be.
     const journalFull = !full && this.exceeds(CHECKPOINT_FORCE);
     const isStep = checkpoint || journalFull || this.#migration !== undefined;
     const moved = isStep ? this.#nextStep().filter(isInMemory) : [];
-    const cut = new Cut(this.#nextSequence, journalFull ? 0 : INLINE_LIMIT, moved);
+    const sequence = behind === undefined ? this.#nextSequence : behind.lastSequence + 1;
+    const cut = new Cut(sequence, journalFull ? 0 : INLINE_LIMIT, moved, behind);
     cut.operations.push(...(this.#migration ?? []));
 
-    this.#writer.begin(this.#nextSequence, this.#inodes.nextIno);
+    this.#writer.begin(sequence, this.#inodes.nextIno);
     if (this.#mount !== undefined) this.#writer.mount(this.#mount.seconds, this.#mount.owner);
     this.#data.write(cut, changes);
     this.#tree.write(cut, changes, full);
     const records = this.#writer.finish();
     cut.lastSequence = cut.firstSequence + records.length - 1;
-    cut.tail = this.#tail;
+    cut.tail = behind?.tail ?? this.#tail;
     if (isStep) this.#trim(cut);
 
     // The first record is the fence: an owner that has mounted since has taken its number. It comes
     // last, as adds have to; the others are safe behind it.
-    for (const { sequence, value } of records.toReversed()) {
-      const kind = sequence === cut.firstSequence ? 'add' : 'put';
-      cut.operations.push({ kind, table: 'journal', key: sequence, value });
+    for (const { sequence: key, value } of records.toReversed()) {
+      cut.operations.push({ kind: key === sequence ? 'add' : 'put', table: 'journal', key, value });
       cut.journalBytes += value.length;
     }
     for (const operation of cut.operations) {

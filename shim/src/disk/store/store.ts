@@ -100,6 +100,12 @@ export interface Store {
   commit(operations: readonly StoreOperation[], durability: Durability): Promise<void>;
 
   /**
+   * Whether `commit` may be called while one other commit is in flight. It is then applied after that
+   * one, or fails with the same error. Otherwise the caller waits for each commit before the next.
+   */
+  readonly canOverlap?: boolean;
+
+  /**
    * Called at most once, when the store is lost while open (deleted, taken by a newer version, or
    * its connection broken): no later call succeeds.
    */

@@ -52,9 +52,9 @@ export class PowerLossDevice {
     return device;
   }
 
-  /** @internal */
+  /** @internal It keeps the operations. */
   begin(operations: readonly StoreOperation[], durability: Durability): void {
-    this.#apply({ operations: copyOperations(operations), durability });
+    this.#apply({ operations, durability });
   }
 
   /** @internal */
@@ -87,7 +87,11 @@ export class PowerLossStore implements Store {
   fault: Fault | undefined;
   /** Called at each instant worth losing power at: when a commit has begun, failed or completed. */
   oninstant: (() => void) | undefined;
+  readonly canOverlap = true;
+  /** Commits that began while another was in flight. */
+  overlaps = 0;
   readonly #device: PowerLossDevice;
+  #newest: Promise<void> | undefined;
 
   constructor(device: PowerLossDevice) {
     this.#device = device;
@@ -105,7 +109,17 @@ export class PowerLossStore implements Store {
     return (await this.read(table, range)).map(({ key }) => key);
   }
 
-  async commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
+  commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
+    const copies = copyOperations(operations);
+    if (this.#newest !== undefined) this.overlaps++;
+    const run = (): Promise<void> => this.#commit(copies, durability);
+    const done = (this.#newest?.then(run) ?? run()).finally(() => {
+      if (this.#newest === done) this.#newest = undefined;
+    });
+    return (this.#newest = done);
+  }
+
+  async #commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
     if (operations.length === 0)
       throw new CommitError('failed', 'IndexedDB takes no empty commits');
     if (this.fault !== undefined) {

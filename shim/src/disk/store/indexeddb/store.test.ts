@@ -272,3 +272,21 @@ test('ranges select and delete by both parts of a key', async () => {
   );
   await store.close();
 });
+
+test('a commit behind another is applied after it, or fails with it', async () => {
+  const store = new IndexedDbStore({ name: 'net/behind' });
+  await store.open();
+  const add = (key: number): Promise<void> =>
+    store.commit([{ kind: 'add', table: 'journal', key, value: new Uint8Array(1) }], 'relaxed');
+  const outcomes = async (...keys: number[]): Promise<string[]> =>
+    (await Promise.allSettled(keys.map(add))).map((result) =>
+      result.status === 'rejected' && result.reason instanceof CommitError
+        ? result.reason.reason
+        : result.status,
+    );
+  assert.deepEqual(await outcomes(1, 2), ['fulfilled', 'fulfilled']);
+  assert.deepEqual(await outcomes(2, 3), ['conflict', 'conflict']);
+  assert.deepEqual(await outcomes(4, 4), ['fulfilled', 'conflict']);
+  assert.deepEqual(await store.keys('journal', { from: 0, to: 9 }), [1, 2, 4]);
+  await store.close();
+});

@@ -34,6 +34,16 @@ export interface IndexedDbStoreOptions extends OwnershipOptions {
   readonly indexedDB?: IDBFactory | undefined;
 }
 
+/** A commit in flight. */
+interface Flight {
+  /** Undefined until its transaction has ended. */
+  isStored?: boolean;
+  /** Resolves when `commit` ends, to its error if it has one. */
+  readonly outcome: PromiseWithResolvers<CommitError | undefined>;
+  /** Resolves when the commit behind it no longer needs this thread. */
+  successor?: Promise<void>;
+}
+
 /** The full names of all disks of this origin, in alphabetical order. */
 export async function diskNames(): Promise<string[]> {
   const databases = await indexedDB.databases();
@@ -47,9 +57,12 @@ export async function diskNames(): Promise<string[]> {
 export class IndexedDbStore implements NamedStore {
   readonly name: string;
   onlost: ((error: DiskError) => void) | undefined;
+  /** Handing large values to the browser takes as long as storing them, so the two should overlap. */
+  readonly canOverlap = true;
   readonly #indexedDB: IDBFactory;
   readonly #ownership: Ownership;
   #database: IDBDatabase | undefined;
+  #newest: Flight | undefined;
   /** What makes each commit under way fail. */
   readonly #commits = new Set<(error: Error) => void>();
 
@@ -94,44 +107,25 @@ export class IndexedDbStore implements NamedStore {
   }
 
   async commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
-    const { promise, resolve, reject } = Promise.withResolvers<undefined>();
     checkAdds(operations);
-    const failures: DOMException[] = [];
-    this.#commits.add(reject);
+    const earlier = this.#newest;
+    const flight: Flight = { outcome: Promise.withResolvers() };
+    this.#newest = flight;
+    let failure: CommitError | undefined;
     try {
-      const names = [...new Set(operations.map(({ table }) => table))];
-      const hasFiles = operations.some(
-        (each) => each.kind !== 'delete' && each.value.length >= FILE_THRESHOLD,
-      );
-      const transaction = this.#connection().transaction(names, 'readwrite', {
-        durability: hasFiles ? 'strict' : durability,
-      });
-      transaction.oncomplete = () => resolve(undefined);
-      transaction.onabort = () => reject(transaction.error ?? new Error('aborted'));
-      // A failed request says more than the abort that follows from it.
-      transaction.onerror = (event) => {
-        if (event.target instanceof IDBRequest && event.target.error !== null) {
-          failures.push(event.target.error);
-        }
-      };
-      try {
-        issue(transaction, operations);
-      } catch (error) {
-        transaction.abort();
-        throw error;
-      }
-      transaction.commit();
+      await this.#transact(operations, durability, flight, earlier);
+      // The caller goes on to block this thread with its next commit, so the one behind has to be
+      // under way first.
+      if (flight.successor !== undefined) await flight.successor;
     } catch (error) {
-      reject(error);
+      flight.isStored = false;
+      failure = (await earlier?.outcome.promise) ?? (await this.#commitError(operations, error));
+      if (failure.reason === 'full') this.#endCleanup();
     }
-    try {
-      // Only `complete` says that the transaction is there to stay, not any request's success.
-      await promise;
-    } catch (error) {
-      throw await this.#commitError(operations, failures[0] ?? error);
-    } finally {
-      this.#commits.delete(reject);
-    }
+    if (earlier !== undefined) await earlier.outcome.promise;
+    if (this.#newest === flight) this.#newest = undefined;
+    flight.outcome.resolve(failure);
+    if (failure !== undefined) throw failure;
   }
 
   async delete(): Promise<void> {
@@ -149,6 +143,52 @@ export class IndexedDbStore implements NamedStore {
     this.#database = undefined;
     this.#ownership.release();
     return Promise.resolve();
+  }
+
+  /** Runs a commit's transaction, and fails with the browser's error. */
+  async #transact(
+    operations: readonly StoreOperation[],
+    durability: Durability,
+    flight: Flight,
+    earlier: Flight | undefined,
+  ): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<undefined>();
+    const names = [...new Set(operations.map(({ table }) => table))];
+    const hasFiles = operations.some(
+      (each) => each.kind !== 'delete' && each.value.length >= FILE_THRESHOLD,
+    );
+    const transaction = this.#connection().transaction(names, 'readwrite', {
+      durability: hasFiles ? 'strict' : durability,
+    });
+    let failedRequest: DOMException | null = null;
+    // Only `complete` says that the transaction is there to stay, not any request's success.
+    transaction.oncomplete = () => {
+      flight.isStored = true;
+      resolve(undefined);
+    };
+    transaction.onabort = () => reject(failedRequest ?? transaction.error ?? new Error('aborted'));
+    // A failed request says more than the abort that follows from it.
+    transaction.onerror = ({ target }) => {
+      if (target instanceof IDBRequest) failedRequest ??= target.error;
+    };
+    try {
+      if (earlier !== undefined) {
+        const decided = commitBehind(transaction, earlier);
+        earlier.successor = Promise.race([decided, promise]).catch(() => undefined);
+      }
+      issue(transaction, operations);
+    } catch (error) {
+      transaction.abort();
+      promise.catch(() => undefined);
+      throw error;
+    }
+    if (earlier === undefined) transaction.commit();
+    this.#commits.add(reject);
+    try {
+      await promise;
+    } finally {
+      this.#commits.delete(reject);
+    }
   }
 
   #openDatabase(): Promise<IDBDatabase> {
@@ -174,7 +214,6 @@ export class IndexedDbStore implements NamedStore {
   async #commitError(operations: readonly StoreOperation[], error: unknown): Promise<CommitError> {
     const name = error instanceof DOMException || error instanceof Error ? error.name : '';
     if (name === 'QuotaExceededError') {
-      this.#endCleanup();
       return new CommitError('full', 'the origin is out of space', { cause: error });
     }
     const taken = name === 'ConstraintError' || (await this.#isTaken(operations));
@@ -207,6 +246,18 @@ export class IndexedDbStore implements NamedStore {
     }
     return false;
   }
+}
+
+/**
+ * Commits a transaction once an earlier one is stored, and aborts it if that has failed. A request
+ * keeps it open until then. Resolves when it is decided.
+ */
+async function commitBehind(transaction: IDBTransaction, earlier: Flight): Promise<void> {
+  const store = transaction.objectStore(transaction.objectStoreNames[0] ?? '');
+  do await request(store.getKey(-1));
+  while (earlier.isStored === undefined);
+  if (earlier.isStored) transaction.commit();
+  else transaction.abort();
 }
 
 function issue(transaction: IDBTransaction, operations: readonly StoreOperation[]): void {

@@ -152,6 +152,11 @@ export class LoggedStore implements NamedStore {
     await this.#store.delete();
   }
 
+  get canOverlap(): boolean {
+    const isBypassed = !this.#options.log && this.#hasMounted && !this.#isMarked;
+    return isBypassed && this.#store.canOverlap === true;
+  }
+
   get #isMarked(): boolean {
     return this.#log !== undefined || this.#inherited !== undefined;
   }
