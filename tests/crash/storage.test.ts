@@ -53,36 +53,6 @@ test(`${name}: a full disk loses nothing, can be read, and takes changes again`,
   assert.deepEqual(await check(), { intact: kept, ballast: false });
 });
 
-test(`${name}: a large write that runs out of space fails with ENOSPC and leaves a prefix`, async () => {
-  // Firefox keeps the limit that it was started with.
-  await browser.limitStorage(40_000_000);
-  const page = await browser.open();
-  const result = await page.evaluate(async (url) => {
-    // cast: the module that the page serves is the one whose types are imported above.
-    const { diskStorage, openDisk, readFile, DiskError } = (await import(url)) as typeof disks;
-    const codeOf = (error: unknown): string => (error instanceof DiskError ? error.code : String(error));
-    const random = crypto.getRandomValues(new Uint8Array(65_536));
-    const piece = (index: number): Uint8Array => random.map((byte, at) => byte * (2 * index + 1) + (at >> 8) * index);
-    const disk = await openDisk(diskStorage().store('default/large', 'test'));
-    const file = disk.createFile(disk.root, 'file');
-    await disk.flush();
-    const pieces = Array.from({ length: 32 }, (_, index) => piece(index));
-    const write = async (): Promise<void> => {
-      for (let round = 0; round < 64; round++) for (const each of pieces) await disk.append(file, each);
-    };
-    const codes = [await write().catch(codeOf), await disk.flush().catch(codeOf)];
-    await disk.discard();
-    const store = diskStorage().store('default/large', 'test');
-    const again = await openDisk(store);
-    const bytes = await readFile(again, 'file');
-    await store.delete();
-    await again.discard();
-    return { codes, isPrefix: bytes.every((byte, at) => byte === pieces[(at >> 16) % 32]?.[at % 65_536]) };
-  }, '/build/tests/disk-in-page.js');
-  await page.close();
-  assert.deepEqual(result, { codes: ['ENOSPC', 'ENOSPC'], isPrefix: true });
-});
-
 /** Ways for a disk's database to go while a node has it open, each with what the node is told. */
 const losses: Record<string, [(page: Page) => Promise<unknown>, RegExp]> = {
   'another tab deletes it': [
@@ -125,3 +95,40 @@ for (const [way, [lose, message]] of Object.entries(losses)) {
     await other.close();
   });
 }
+
+// Last, since Firefox may still count the space afterwards.
+test(`${name}: a large write that runs out of space fails with ENOSPC and leaves a prefix`, async () => {
+  // Firefox keeps the limit that it was started with.
+  await browser.limitStorage(40_000_000);
+  const page = await browser.open();
+  const result = await page.evaluate(async (url) => {
+    // cast: the module that the page serves is the one whose types are imported above.
+    const { diskStorage, openDisk, readFile, DiskError } = (await import(url)) as typeof disks;
+    const codeOf = (error: unknown): string =>
+      error instanceof DiskError ? error.code : String(error);
+    const random = crypto.getRandomValues(new Uint8Array(65_536));
+    const piece = (index: number): Uint8Array =>
+      random.map((byte, at) => byte * (2 * index + 1) + (at >> 8) * index);
+    const disk = await openDisk(diskStorage().store('default/large', 'test'));
+    const file = disk.createFile(disk.root, 'file');
+    await disk.flush();
+    const pieces = Array.from({ length: 32 }, (_, index) => piece(index));
+    const write = async (): Promise<void> => {
+      for (let round = 0; round < 64; round++)
+        for (const each of pieces) await disk.append(file, each);
+    };
+    const codes = [await write().catch(codeOf), await disk.flush().catch(codeOf)];
+    await disk.discard();
+    const store = diskStorage().store('default/large', 'test');
+    const again = await openDisk(store);
+    const bytes = await readFile(again, 'file');
+    await store.delete();
+    await again.discard();
+    return {
+      codes,
+      isPrefix: bytes.every((byte, at) => byte === pieces[(at >> 16) % 32]?.[at % 65_536]),
+    };
+  }, '/build/tests/disk-in-page.js');
+  await page.close();
+  assert.deepEqual(result, { codes: ['ENOSPC', 'ENOSPC'], isPrefix: true });
+});

@@ -124,7 +124,8 @@ test('writing goes on until the dirty limit when the store is full, then fails w
   await rejects(async () => {
     for (; written < 32; written++) await disk.append(file, chunk);
   }, 'ENOSPC');
-  assert.ok(written >= 4 && written <= 9, `${written} MiB`);
+  // Two commits may be in flight when the first fails.
+  assert.ok(written >= 4 && written <= 13, `${written} MiB`);
   store.fault = undefined;
   await disk.truncate(file, 0);
   await disk.append(file, text('there is room again'));

@@ -6,10 +6,10 @@ import { Random, seeds } from '../testing/random.ts';
 const cacheSize = 1 << 20;
 
 /**
- * What may be in memory beside the cache: 4 MiB that are dirty, as much on its way to the store, and
- * what a full journal pins.
+ * What may be in memory beside the cache: 4 MiB that are dirty, as much on its way to the store, what a
+ * full journal pins, and the pages of the last commit until eviction has reached them.
  */
-const pinnedLimit = 29 << 20;
+const pinnedLimit = 33 << 20;
 
 function assertBounded(disk: Disk, file: FileInode): void {
   const bytes = file.pages.size * disk.blockSize;
