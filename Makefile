@@ -169,7 +169,10 @@ posix-tests: typescript
 	  $(node) --disable-warning=ExperimentalWarning tests/posix/main.ts $(INTERFACE)
 
 .PHONY: dist minimal
-dist: typescript
+dist: | setup
+	@# Files of earlier builds must not be packed.
+	@rm -rf build/cli shim/dist
+	@$(MAKE) --no-print-directory typescript
 	@sdk/setup.sh gallery
 	@$(node) tools/dist/main.ts $(if $(filter-out undefined,$(origin PORTS)),--ports '$(PORTS)') \
 	  $(if $(filter-out undefined,$(origin SERVERS)),--servers '$(SERVERS)')

@@ -6,7 +6,6 @@
  * The directory is build/dist by default. The options replace the lists of prebuilt ports and of the
  * servers that get a package.
  */
-import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   globSync,
@@ -24,6 +23,7 @@ import { root } from './files.ts';
 import { pack } from './pack.ts';
 import { commonPorts } from './ports.ts';
 import { stageSdk } from './sdk.ts';
+import { allServers, stageServers } from './servers.ts';
 import { stageTool } from './tool.ts';
 
 const { values, positionals } = parseArgs({
@@ -33,27 +33,11 @@ const { values, positionals } = parseArgs({
 const destination = resolve(positionals[0] ?? join(root, 'build/dist'));
 const words = (text: string): string[] => text.split(/\s+/).filter((word) => word !== '');
 
-/** Builds the gallery's servers, and makes a directory for each in `staging`. */
-function stageServers(staging: string): void {
-  const script = join(root, 'servers/build.ts');
-  const names = words(
-    values.servers ?? execFileSync(process.execPath, [script, '--list']).toString(),
-  );
-  if (names.length === 0) return;
-  const options = { cwd: root, stdio: 'inherit' } as const;
-  execFileSync(
-    'make',
-    ['--no-print-directory', '-f', 'examples/gallery/Makefile', ...names],
-    options,
-  );
-  execFileSync(process.execPath, [script, staging, ...names], options);
-}
-
 const staging = mkdtempSync(join(tmpdir(), 'backtab-dist-'));
 try {
   stageTool(join(staging, 'backtab'));
   stageSdk(join(staging, 'sdk'), values.ports === undefined ? commonPorts : words(values.ports));
-  stageServers(staging);
+  stageServers(staging, values.servers === undefined ? allServers() : words(values.servers));
 
   mkdirSync(destination, { recursive: true });
   for (const file of globSync(['backtab-*.tgz', 'SHA256SUMS'], { cwd: destination })) {

@@ -33,5 +33,5 @@ done
 # The server checks that a module's file exists before it calls dlopen.
 truncate --size=0 "${modules[@]}"
 # A page downloads one archive faster than 700 files.
-tar -cf "$built/postgresql/data.tar" --owner=0 --group=0 -C stage/usr share lib
+tar -cf "$built/postgresql/data.tar" --owner=0 --group=0 --sort=name --mtime=@0 -C stage/usr share lib
 echo build/gallery/postgresql >>built.new
