@@ -44,8 +44,15 @@ test('without the SDK, set-up says what to install', async () => {
   assert.equal((await backtab('doctor')).status, 1);
 });
 
-test('two set-ups at once make one toolchain, and keep the prefix', async () => {
+test("set-up replaces nothing in a directory of the user's", async () => {
   await project.install(...tarballs('backtab-sdk-*.tgz'));
+  mkdirSync(join(cwd, 'driver'));
+  const options = { cwd, env: { BACKTAB_TOOLCHAIN: '.' } };
+  const { stderr } = await run('node_modules/.bin/backtab', ['setup'], options);
+  assert.match(stderr, /is not a toolchain, and set-up would replace its "driver"/);
+});
+
+test('two set-ups at once make one toolchain, and keep the prefix', async () => {
   mkdirSync(join(toolchain, 'prefix'), { recursive: true });
   writeFileSync(join(toolchain, 'prefix/mine'), '');
   const both = await Promise.all([backtab('setup'), backtab('setup')]);

@@ -29,12 +29,18 @@ export function allServers(): string[] {
 /** Makes a directory in `staging` for each server. */
 export function stageServers(staging: string, names: readonly string[]): void {
   if (names.length === 0) return;
-  const namespace = ['--mount', ...(process.getuid?.() === 0 ? [] : ['--map-current-user', '--keep-caps'])];
+  const namespace = [
+    '--mount',
+    ...(process.getuid?.() === 0 ? [] : ['--map-current-user', '--keep-caps']),
+  ];
   if (spawnSync('unshare', [...namespace, 'true']).status !== 0) {
-    throw new Error('the servers are built in a mount namespace, which this machine does not allow; run "make dist SERVERS=" for the other packages');
+    throw new Error(
+      'the servers are built in a mount namespace, which this machine does not allow; run "make dist SERVERS=" for the other packages',
+    );
   }
   const gallery = join(cache, 'gallery');
-  for (const path of [fixedRoot, gallery, join(root, 'build/gallery')]) mkdirSync(path, { recursive: true });
+  for (const path of [fixedRoot, gallery, join(root, 'build/gallery')])
+    mkdirSync(path, { recursive: true });
   const env = {
     ...process.env,
     BACKTAB_PREFIX: join(fixedRoot, relative(root, cache), 'gallery-prefix'),

@@ -20,6 +20,7 @@ const neededHeaders = {
   'examples/gallery/glib/': 'glib-2.0',
   'examples/gallery/zeromq/': 'zmq.h',
   'ports/recipes/libffi/': 'ffi.h',
+  'tests/package/minimal/': 'zlib.h',
 };
 
 function targetFlags(): string[] {

@@ -132,6 +132,16 @@ function tryCompiler(llvm: Llvm, toolchain: string): void {
   );
 }
 
+/** @throws ToolError if set-up would replace files that no earlier set-up has made */
+function checkOwnership(toolchain: string): void {
+  const taken = replaced.find((part) => existsSync(join(toolchain, part)));
+  if (taken === undefined || existsSync(join(toolchain, 'stamps'))) return;
+  throw new ToolError(
+    `${toolchain} is not a toolchain, and set-up would replace its "${taken}"; ` +
+      'name an empty directory in BACKTAB_TOOLCHAIN',
+  );
+}
+
 function remove(toolchain: string, parts: readonly string[]): void {
   for (const part of parts) rmSync(join(toolchain, part), { recursive: true, force: true });
 }
@@ -152,7 +162,8 @@ export async function setUpFromPackage(root: string, toolchain: string): Promise
   const llvm = chooseLlvm(root, toolchain, platform);
   const text = configuration(sdk, llvm, toolchain, platform);
   const stamp = `${sdk.digest}\n${llvm.version}\n${text}`;
-  for (const part of ['bin', 'stamps']) mkdirSync(join(toolchain, part), { recursive: true });
+  checkOwnership(toolchain);
+  for (const part of ['stamps', 'bin']) mkdirSync(join(toolchain, part), { recursive: true });
   await withLock(join(toolchain, 'setup.pid'), async () => {
     const isComplete = [...copied, 'driver.conf', 'package', 'bin/backtab-cc'].every((part) =>
       existsSync(join(toolchain, part)),
