@@ -19,7 +19,7 @@ interface Droppable {
  */
 export class HandleTable {
   readonly #kindNames: readonly string[];
-  readonly #generations: number;
+  readonly #generationMask: number;
   // Parallel arrays instead of an object per slot: lookups are two loads and a comparison.
   readonly #objects: (Droppable | undefined)[] = [undefined];
   readonly #handles: number[] = [-1];
@@ -30,11 +30,11 @@ export class HandleTable {
 
   /**
    * @param kindNames - the WIT name of each resource kind, by its number.
-   * @param generations - 1 makes a handle the index of its slot, as in the specification.
+   * @param generations - a power of two. 1 makes a handle the index of its slot, as in the specification.
    */
   constructor(kindNames: readonly string[], generations = GENERATIONS) {
     this.#kindNames = kindNames;
-    this.#generations = generations;
+    this.#generationMask = generations - 1;
   }
 
   /** How many handles are alive. */
@@ -64,7 +64,7 @@ export class HandleTable {
       this.#children.push(0);
     } else {
       // A free slot keeps its last handle, negated, to know its generation.
-      const generation = ((-(this.#handles[index] ?? 0) >>> INDEX_BITS) + 1) % this.#generations;
+      const generation = ((-(this.#handles[index] ?? 0) >>> INDEX_BITS) + 1) & this.#generationMask;
       handle = (generation << INDEX_BITS) | index;
       this.#objects[index] = object;
       this.#handles[index] = handle;

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { assemble, lifted, partText, returning, taking } from '../../abi/async/testing/parts.ts';
+import { linkComponent } from '../../abi/link.ts';
+import { UnsupportedError } from '../../abi/read-types.ts';
+import { seededRandom, testSeeds } from '../../net/testing/random.ts';
 import { alwaysReady } from '../io.ts';
 import { loadProgram } from '../program.ts';
 import { runGuest } from '../testing/run-guest.ts';
@@ -134,4 +137,21 @@ test('threads that keep their stack pointer in a global are refused', async () =
     code: '(global (export "__stack_pointer") (mut i32) (i32.const 0))',
   });
   await assert.rejects(loadProgram(program), /combines WASI 0\.3 with threads/);
+});
+
+test('a corrupted command is linked, or refused as malformed or unsupported', async () => {
+  const original = await cat();
+  for (const seed of testSeeds(1000)) {
+    const random = seededRandom(seed);
+    const binary = original.slice();
+    for (let count = 0; count < 2; count++) {
+      binary[Math.floor(random() * binary.length)] = Math.floor(random() * 128);
+    }
+    try {
+      linkComponent(binary);
+    } catch (error) {
+      const isRefusal = error instanceof RangeError || error instanceof UnsupportedError;
+      assert.ok(isRefusal, `BACKTAB_SEED=${seed}: ${String(error)}`);
+    }
+  }
 });
