@@ -14,6 +14,7 @@ const suites: Record<string, string> = {
   capacity: './machines/capacity.ts',
   disk: './disk/main.ts',
   sqlite: './sqlite/main.ts',
+  compute: './compute/main.ts',
   threads: './threads/main.ts',
   processes: './processes/main.ts',
   raft: './raft/main.ts',

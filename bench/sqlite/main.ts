@@ -10,11 +10,12 @@ import { build } from 'esbuild';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../shim/src/index.ts';
 import { buildSqlite, programs, root } from '../../tests/load/sqlite/build.ts';
+import { settleLog } from '../../tests/support/settled-log.ts';
 import { askWorker, inBrowsers } from '../support/in-browsers.ts';
 import { median, save, table } from '../support/report.ts';
 import { makeScripts, settings } from './scripts.ts';
 import type { Script, ScriptName } from './scripts.ts';
-import { sides } from './sides.ts';
+import { REFERENCE, sides } from './sides.ts';
 import type { Journal, Side } from './sides.ts';
 import type { Request } from './worker.ts';
 
@@ -29,7 +30,7 @@ interface Figures extends Record<ScriptName, number> {
 
 const unavailable = buildSqlite('all');
 if (unavailable !== undefined) throw new Error(unavailable);
-const scripts = makeScripts(join(root, programs, 'speedtest1'));
+const scripts = makeScripts(join(root, programs, 'speedtest1'), 5);
 
 async function collectFiles(): Promise<Map<string, string | Uint8Array>> {
   const files = new Map<string, string | Uint8Array>();
@@ -63,21 +64,19 @@ function readTime(output: string, journal: Journal): number {
 
 async function runInBacktab(
   page: Page,
-  disk: string,
-  env: Readonly<Record<string, string>>,
+  options: Pick<backtab.SpawnOptions, 'disk' | 'storage' | 'env'>,
   preparation: string,
   sql: string,
 ): Promise<string> {
   return await page.evaluate(
-    async (url, name, environment, first, second) => {
+    async (url, given, first, second) => {
       // cast: the package that the page serves is the one whose types are imported above.
       const { spawn } = (await import(url)) as typeof backtab;
       const encoder = new TextEncoder();
       const node = spawn({
         program: 'script.wasm',
         args: ['/test.db', '/sql/preparation', '/sql/script'],
-        env: environment,
-        disk: name,
+        ...given,
         mounts: { '/sql': 'memory' },
         files: {
           '/sql/preparation': encoder.encode(first),
@@ -86,11 +85,12 @@ async function runInBacktab(
       });
       const stderr = new Response(node.stderr).text();
       const stdout = await new Response(node.stdout).text();
+      // Its last writes must not fall into the next measurement.
+      await node.exited;
       return stdout + (await stderr);
     },
     '/backtab/index.js',
-    disk,
-    env,
+    options,
     preparation,
     sql,
   );
@@ -117,7 +117,9 @@ async function runIn(page: Page, side: Side, journal: Journal, script: Script): 
   const { sql } = script;
   if (side.host === 'backtab') {
     const env = side.ordered ? { ORDERED_WRITES: '1' } : {};
-    return readTime(await runInBacktab(page, database, env, preparation, sql), journal);
+    const storage = side.storage === 'OPFS, flush' ? 'opfs' : 'indexeddb';
+    const options = { disk: database, storage, env } as const;
+    return readTime(await runInBacktab(page, options, preparation, sql), journal);
   }
   const request: Request = { side, database, preparation, journal, sql };
   return await askWorker<number>(page, 'worker.js', request);
@@ -126,17 +128,21 @@ async function runIn(page: Page, side: Side, journal: Journal, script: Script): 
 /** Someone who runs scripts: a side in a browser, or Linux. */
 interface Runner extends Pick<Figures, 'side' | 'storage'> {
   readonly journals: readonly Journal[];
+  readonly isSlow?: boolean | undefined;
   run(journal: Journal, script: Script): Promise<number> | number;
 }
 
 async function measureIn(page: Page): Promise<Figures[]> {
   const isFirefox = (await page.evaluate(() => navigator.userAgent)).includes('Firefox');
+  // As in an origin that has used `storage: 'opfs'` before. Every run takes this file.
+  await settleLog(page, 'sqlite');
   const runners: Runner[] = sides
     .filter(({ chromiumOnly }) => !(isFirefox && chromiumOnly === true))
     .map((side) => ({
       side: side.name,
       storage: side.storage,
       journals: side.journals,
+      isSlow: side.isSlow,
       run: (journal, script) => runIn(page, side, journal, script),
     }));
   runners.push({
@@ -157,6 +163,7 @@ async function measureIn(page: Page): Promise<Figures[]> {
     for (const script of scripts) {
       for (let repeat = 0; repeat < script.repeats; repeat++) {
         for (const { runner, journal, times } of rows) {
+          if (runner.isSlow === true && script.name === 'speedtest1' && round > 0) continue;
           times[script.name].push((await runner.run(journal, script)) / script.count);
         }
       }
@@ -175,12 +182,12 @@ const figures = await inBrowsers(await collectFiles(), measureIn);
 save('sqlite', figures);
 for (const [browser, rows] of Object.entries(figures)) {
   const ratio = (row: Figures, script: ScriptName): string => {
-    const ours = rows.find(({ side, journal }) => side === 'backtab' && journal === row.journal);
+    const ours = rows.find(({ side, journal }) => side === REFERENCE && journal === row.journal);
     return ours === undefined ? '' : `${(row[script] / ours[script]).toFixed(2)}×`;
   };
   console.log(
     table([
-      [browser, 'durable by', 'journal', 'speedtest1', '/backtab', 'one INSERT', '/backtab'],
+      [browser, 'durable by', 'journal', 'speedtest1', 'ratio', 'one INSERT', 'ratio'],
       ...rows.map((row) => [
         row.side,
         row.storage,

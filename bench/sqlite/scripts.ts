@@ -20,30 +20,31 @@ export interface Script {
   readonly repeats: number;
 }
 
-/** Relative to speedtest1's own default of 100. */
-const speedtestSize = 5;
-
 const inserts = 100;
 
-/** The pragmas that give every side the same durability. */
+/** The builds have other defaults. These are the largest sizes, which are those of sqlite-wasm. */
+const common =
+  'PRAGMA page_size = 8192; PRAGMA cache_size = -16384; ' +
+  'PRAGMA temp_store = memory; PRAGMA synchronous = full;';
+
+/** The pragmas that give every side the same memory and durability. */
 export const settings: Readonly<Record<Journal, string>> = {
-  delete: 'PRAGMA temp_store = memory; PRAGMA synchronous = full; PRAGMA journal_mode = delete;',
-  wal:
-    'PRAGMA temp_store = memory; PRAGMA synchronous = full; ' +
-    'PRAGMA locking_mode = exclusive; PRAGMA journal_mode = wal;',
+  delete: `${common} PRAGMA journal_mode = delete;`,
+  wal: `${common} PRAGMA locking_mode = exclusive; PRAGMA journal_mode = wal;`,
 };
 
 /**
  * Makes the scripts.
  *
  * @param speedtest1 - the native program of that name, which writes down its SQL
+ * @param size - of speedtest1's work, relative to its own default of 100
  */
-export function makeScripts(speedtest1: string): readonly Script[] {
+export function makeScripts(speedtest1: string, size: number): readonly Script[] {
   const insert = (id: number): string =>
     `INSERT INTO log VALUES (${id}, 'what happened at the moment ${id}');`;
   const rows = Array.from({ length: 2 * inserts }, (_, id) => insert(id));
   return [
-    { name: 'speedtest1', preparation: '', sql: recordSql(speedtest1), count: 1, repeats: 1 },
+    { name: 'speedtest1', preparation: '', sql: recordSql(speedtest1, size), count: 1, repeats: 1 },
     {
       name: 'inserts',
       // As many inserts before, so that the engine has compiled what they run.
@@ -59,11 +60,11 @@ export function makeScripts(speedtest1: string): readonly Script[] {
   ];
 }
 
-function recordSql(speedtest1: string): string {
+function recordSql(speedtest1: string, size: number): string {
   const directory = mkdtempSync(join(tmpdir(), 'backtab-speedtest1-'));
   try {
     const file = join(directory, 'sql');
-    const options = ['--size', String(speedtestSize), '--script', file];
+    const options = ['--size', String(size), '--script', file];
     execFileSync(speedtest1, [...options, join(directory, 'test.db')]);
     return readFileSync(file, 'utf8');
   } finally {

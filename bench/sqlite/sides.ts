@@ -8,6 +8,8 @@ interface SideBase {
   readonly journals: readonly Journal[];
   /** Needs what only Chromium has. */
   readonly chromiumOnly?: boolean;
+  /** Takes so long for speedtest1 that one round is enough. */
+  readonly isSlow?: boolean;
 }
 
 /** A published SQLite for browsers. */
@@ -42,23 +44,20 @@ function waSqlite(
   return { name, host: 'wa-sqlite', vfs, build, storage, journals, chromiumOnly };
 }
 
+function backtab(name: string, storage: Side['storage'], ordered: boolean): Side {
+  const journals = ordered ? (['delete'] as const) : (['delete', 'wal'] as const);
+  return { name, host: 'backtab', ordered, storage, journals };
+}
+
+/** The side whose times the others are divided by. */
+export const REFERENCE = 'backtab, opfs';
+
 /** Whom the measurement compares, in the order of the table. */
 export const sides: readonly Side[] = [
-  {
-    name: 'backtab',
-    host: 'backtab',
-    ordered: false,
-    storage: 'IndexedDB, strict',
-    journals: ['delete', 'wal'],
-  },
-  {
-    name: 'backtab, ordered writes',
-    host: 'backtab',
-    ordered: true,
-    storage: 'IndexedDB, strict',
-    journals: ['delete'],
-  },
-  waSqlite('IDBBatchAtomicVFS', 'IndexedDB, strict', ['delete']),
+  backtab(REFERENCE, 'OPFS, flush', false),
+  backtab(`${REFERENCE}, ordered writes`, 'OPFS, flush', true),
+  backtab('backtab', 'IndexedDB, strict', false),
+  { ...waSqlite('IDBBatchAtomicVFS', 'IndexedDB, strict', ['delete']), isSlow: true },
   waSqlite('IDBMirrorVFS', 'IndexedDB, relaxed', ['delete']),
   waSqlite('AccessHandlePoolVFS', 'OPFS, flush', ['delete', 'wal']),
   waSqlite('OPFSCoopSyncVFS', 'OPFS, flush', ['delete']),

@@ -7,6 +7,7 @@ export const cli: Steps = {
     './backtab up': servesAlone(/^client \| OK$/m),
     'redis-cli GET': prints(hello),
   },
+  'docs/guide/images.md': { 'mkdir -p tree': prints(/^hello\n[^]*^share\/greeting$/m) },
   'docs/guide/porting.md': {
     // The checkout's own prefix stays as it is.
     './backtab port add': (shell, text) =>

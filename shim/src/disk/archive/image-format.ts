@@ -11,7 +11,7 @@ const VERSION = 1;
 /** The bytes of the magic, the version and the two sizes of the index. */
 const PREAMBLE_SIZE = 20;
 
-/** The largest index in bytes, before compression. A million files take about a quarter of it. */
+/** The largest index in bytes, before compression. */
 export const MAX_INDEX_SIZE = 256 << 20;
 
 /**
