@@ -8,17 +8,19 @@ import type { Page } from 'puppeteer-core';
 import type * as disks from '../e2e/support/disk-in-page.ts';
 import { KillableBrowser } from '../support/killable-browser.ts';
 import type { TabProgram } from '../support/killable-browser.ts';
-import { browserSetting } from '../support/settings.ts';
+import { browserSetting, isLong } from '../support/settings.ts';
+import { settleLog } from '../support/settled-log.ts';
 
 const name = browserSetting();
 const browser = await KillableBrowser.start(name);
 after(() => browser.stop());
 
-const full = (mode: string): Promise<TabProgram> =>
-  browser.run({ program: '/build/wasm/tests/crash/full.wasm', args: [mode], disk: 'full' });
-
 const records = (...args: string[]): Promise<TabProgram> =>
   browser.run({ program: '/build/wasm/tests/programs/records.wasm', args, disk: 'lost' });
+
+async function fillAndEmpty(browser: KillableBrowser, storage: 'indexeddb' | 'opfs'): Promise<void> {
+  const program = '/build/wasm/tests/crash/full.wasm';
+  const full = (mode: string): Promise<TabProgram> => browser.run({ program, args: [mode], disk: 'full', storage });
 
 /** Blocks of the log that are intact, and whether the ballast is there. */
 async function check(): Promise<{ intact: number; ballast: boolean }> {
@@ -30,8 +32,8 @@ async function check(): Promise<{ intact: number; ballast: boolean }> {
   };
 }
 
-test(`${name}: a full disk loses nothing, can be read, and takes changes again`, async () => {
   await browser.limitStorage(12_000_000);
+  if (storage === 'opfs') await settleLog(await browser.open(), 'full');
   const writer = await full('write');
   const [, blocks] = await writer.printed(/^full (\d+)$/m);
   const acknowledged = Number(blocks) - 1;
@@ -41,7 +43,8 @@ test(`${name}: a full disk loses nothing, can be read, and takes changes again`,
   assert.deepEqual(await check(), { intact: acknowledged, ballast: true });
 
   const server = await full('free');
-  if (name === 'chromium') {
+  // A write-ahead log has a reserve for deletions.
+  if (name === 'chromium' && storage === 'indexeddb') {
     // Chromium counts what was deleted as used until it has tidied its files, so a limit is lifted.
     await server.printed(/still full/);
     await browser.limitStorage(100_000_000);
@@ -51,7 +54,17 @@ test(`${name}: a full disk loses nothing, can be read, and takes changes again`,
   const kept = Number(/^full (\d+)$/m.exec(stdout)?.[1]);
   assert.ok(kept > acknowledged, 'what did not fit is still there');
   assert.deepEqual(await check(), { intact: kept, ballast: false });
-});
+}
+
+test(`${name}: a full disk loses nothing, can be read, and takes changes again`, () => fillAndEmpty(browser, 'indexeddb'));
+
+if (isLong()) {
+  test(`${name}: so does a full disk with a write-ahead log`, async (context) => {
+    const own = await KillableBrowser.start(name);
+    context.after(() => own.stop());
+    await fillAndEmpty(own, 'opfs');
+  });
+}
 
 /** Ways for a disk's database to go while a node has it open, each with what the node is told. */
 const losses: Record<string, [(page: Page) => Promise<unknown>, RegExp]> = {
