@@ -1,6 +1,8 @@
 /** Follows the recipes of the page on languages. */
 import { testPage } from '../docs/page.ts';
+import { jco } from '../http/components.ts';
 import { missingGo, useCompiler } from '../support/languages.ts';
 
 useCompiler('rust');
+jco();
 testPage('docs/guide/languages.md', missingGo());

@@ -17,13 +17,13 @@ export function stageTool(directory: string): void {
   const manifest = readManifest(root);
   const forCheckout = ['scripts', 'workspaces', 'devDependencies', 'files'];
   const kept = Object.entries(manifest).filter(([key]) => !forCheckout.includes(key));
-  const { name, version, peerDependencies, peerDependenciesMeta } = manifest;
+  const { name, version } = manifest;
   writeManifest(directory, {
     name,
     version,
     ...Object.fromEntries(kept),
     // Optional, since a page that only runs programs needs no compiler.
-    peerDependencies: Object.assign({ [sdkName]: version }, peerDependencies),
-    peerDependenciesMeta: Object.assign({ [sdkName]: { optional: true } }, peerDependenciesMeta),
+    peerDependencies: { [sdkName]: version },
+    peerDependenciesMeta: { [sdkName]: { optional: true } },
   });
 }

@@ -6,11 +6,11 @@ import { isLong } from '../../support/settings.ts';
 import type { Shell } from '../shell.ts';
 import { servesTheRest, type Steps } from './common.ts';
 
-/** Runs commands that install and use jco. A page has no network, so docs.test.ts has installed it. */
-export function runWithJco(shell: Shell, text: string): Promise<void> {
+/** Runs commands that install and use jco. A page has no network, so its test has installed it. */
+export function runWithJco(shell: Shell, text: string, expected?: RegExp): Promise<void> {
   const installed = join(root, 'build/http/node_modules');
   const commands = text.replace(/^npm install .*\n/, '').replaceAll('node_modules', installed);
-  return shell.run(commands.replaceAll('npx jco', `${installed}/.bin/jco`));
+  return shell.run(commands.replaceAll('npx jco', `${installed}/.bin/jco`), expected);
 }
 
 export const httpHandlers: Steps = {

@@ -1,5 +1,6 @@
 /** The steps of the page on languages. */
 import { prints, type Steps } from './common.ts';
+import { runWithJco } from './http-handlers.ts';
 
 export const languages: Steps = {
   'docs/guide/languages.md': {
@@ -7,5 +8,6 @@ export const languages: Steps = {
     './backtab c++': prints(/^hello from a thread$/m),
     'cd greeter': prints(/^hello, tab$[^]*^test result: ok\. 1 passed/m),
     'GOOS=wasip1': prints(/^visits: 1$[^]*^visits: 2$/m),
+    'npm install': (shell, text) => runWithJco(shell, text, /^hello from JavaScript$/m),
   },
 };
