@@ -2,11 +2,11 @@
  * The suite `http`: wasi:http handlers under wrk, in a tab behind `--publish` and in `jco serve`. Prints a
  * table and writes build/bench/http.json. BACKTAB_TEST_BROWSER chooses the browser.
  */
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { firstAnswer } from '../../examples/gallery/testing.ts';
-import { root, Tool } from '../../tests/e2e/support/tool.ts';
-import { componentize, jco, rustHandler } from '../../tests/http/components.ts';
+import { Tool } from '../../tests/e2e/support/tool.ts';
+import { componentize, installWrk, jco, rustHandler } from '../../tests/http/components.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
 import { wrk } from '../servers/clients.ts';
 import { median, save, table } from '../support/report.ts';
@@ -17,13 +17,13 @@ const ROUNDS = 3;
 /** Starts a server on a port, and returns what ends it. */
 type Start = (port: number) => () => unknown;
 
-execFileSync('sdk/setup.sh', ['servers'], { cwd: root, stdio: 'inherit' });
+installWrk();
 const jcoCommand = jco();
 const tool = new Tool(browserSetting());
 
-function inJco(component: string): Start {
+function inJco(component: string, ...flags: string[]): Start {
   return (port) => {
-    const args = ['serve', component, '--host=127.0.0.1', `--port=${port}`];
+    const args = ['serve', component, '--host=127.0.0.1', `--port=${port}`, ...flags];
     // jco starts the server as a child, so the whole group is ended.
     const { pid } = spawn(jcoCommand, args, { stdio: 'ignore', detached: true });
     return () => pid !== undefined && process.kill(-pid);
@@ -58,24 +58,28 @@ async function measure(servers: readonly Start[]): Promise<number[]> {
 }
 
 const components = { Rust: rustHandler(), JavaScript: componentize('bench/http/handler.js') };
-const results: Record<string, { jco: number; fresh: number; reused: number }> = {};
+const results: Record<string, Record<'jco' | 'tab', number>> = {};
 try {
   for (const [language, path] of Object.entries(components)) {
-    const servers = [inJco(path), inTab(path), inTab(path, '--requests-per-instance=1000')];
-    const [baseline = NaN, fresh = NaN, reused = NaN] = await measure(servers);
-    results[language] = { jco: baseline, fresh, reused };
+    // By default, jco reuses one instance and backtab does not.
+    const [jcoFresh = NaN, fresh = NaN, jcoReused = NaN, reused = NaN] = await measure([
+      ...[inJco(path, '--isolate-requests=instance'), inTab(path)],
+      ...[inJco(path), inTab(path, '--requests-per-instance=1000')],
+    ]);
+    results[`${language}, fresh instance`] = { jco: jcoFresh, tab: fresh };
+    results[`${language}, reused instance`] = { jco: jcoReused, tab: reused };
   }
 } finally {
   await tool.dispose();
 }
 
-console.log(`\nRequests per second with ${CONNECTIONS} connections, in ${tool.browser}`);
+console.log(`\nRequests per second with ${CONNECTIONS} connections`);
 console.log(
   table([
-    ['Handler', 'jco serve', 'fresh instance', 'reused instance'],
-    ...Object.entries(results).map(([language, { jco: baseline, fresh, reused }]) => [
-      ...[language, baseline.toFixed(0)],
-      ...[fresh, reused].map((rate) => `${rate.toFixed(0)} (${(rate / baseline).toFixed(1)}×)`),
+    ['Handler', 'jco serve', tool.browser, 'ratio'],
+    ...Object.entries(results).map(([name, { jco: baseline, tab }]) => [
+      ...[name, baseline.toFixed(0), tab.toFixed(0)],
+      `${(tab / baseline).toFixed(1)}×`,
     ]),
   ]),
 );

@@ -1,5 +1,5 @@
 /** Builds wasi:http components with Rust and with `jco componentize`, below build/http. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   existsSync,
@@ -24,6 +24,12 @@ export function jco(): string {
   copyFileSync(join(import.meta.dirname, 'package.json'), join(directory, 'package.json'));
   execFileSync('npm', ['install', '--silent', '--no-package-lock'], { cwd: directory });
   return join(directory, 'node_modules/.bin/jco');
+}
+
+/** Installs the load generator, if it is missing. */
+export function installWrk(): void {
+  if (spawnSync('wrk', ['--version']).error === undefined) return;
+  execFileSync('sdk/setup.sh', ['servers'], { cwd: root, stdio: 'inherit' });
 }
 
 /** Makes a file from a source, unless it is newer than that. */

@@ -1,6 +1,5 @@
 /** Handlers and clients made by Rust and by `jco componentize`, in a browser behind the tool. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { text as readAll } from 'node:stream/consumers';
@@ -8,11 +7,11 @@ import { after, test } from 'node:test';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { firstAnswer } from '../../examples/gallery/testing.ts';
 import { wrk } from '../../bench/servers/clients.ts';
-import { root, Tool } from '../e2e/support/tool.ts';
+import { Tool } from '../e2e/support/tool.ts';
 import { browserSetting } from '../support/settings.ts';
-import { componentize, rustHandler } from './components.ts';
+import { componentize, installWrk, rustHandler } from './components.ts';
 
-execFileSync('sdk/setup.sh', ['servers'], { cwd: root, stdio: 'inherit' });
+installWrk();
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -115,6 +115,8 @@ export class InstancePool {
         instance = undefined;
       }
       if (this.#queue.size > 0 && performance.now() - lastTurn > LONGEST_RUN_MS) {
+        // Another instance is ready to run, and two would only push each other out of the CPU's cache.
+        if (this.#yielding > 0) break;
         this.#yielding++;
         await nextTask();
         this.#yielding--;
@@ -123,6 +125,7 @@ export class InstancePool {
     }
     if (instance !== undefined) this.#idle.push(instance);
     if (--this.#workers === 0) this.#onidle?.();
+    void this.#grow();
   }
 
   /** The oldest request whose client can still get an answer. */
