@@ -237,6 +237,19 @@ async function measureStarts(browser: KillableBrowser): Promise<Row[]> {
   ];
 }
 
+function measureFilesNatively(args: readonly string[]): { fill: number; scan: number } {
+  const cwd = mkdtempSync(join(tmpdir(), 'backtab-bench-'));
+  const run = (mode: string): number =>
+    Number(execFileSync(join(directory, 'files'), [mode, ...args], { cwd, encoding: 'utf8' }));
+  try {
+    // Otherwise the program's sync would write what the browser has left.
+    execFileSync('sync', ['-f', cwd]);
+    return { fill: run('fill'), scan: run('scan') };
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
 /**
  * Many files: created and synced, and read by another node, against Linux on the file system that
  * has the browser's profile; and the start on that disk against an empty one. Linux reads them warm.
@@ -250,35 +263,26 @@ async function measureFiles(
   perDirectory: number,
 ): Promise<Row[]> {
   const args = [count, size, perDirectory].map(String);
-  const times = { fill: [[], []], scan: [[], []] } as Record<'fill' | 'scan', [number[], number[]]>;
-  for (let round = 0; round < (count > 20_000 ? 1 : rounds); round++) {
-    const cwd = mkdtempSync(join(tmpdir(), 'backtab-bench-'));
-    try {
-      // Otherwise Linux's sync would write what the browser has left.
-      execFileSync('sync', ['-f', cwd]);
-      for (const mode of ['fill', 'scan'] as const) {
-        times[mode][1].push(
-          Number(execFileSync(join(directory, 'files'), [mode, ...args], { cwd })),
-        );
-      }
-      for (const mode of ['fill', 'scan'] as const) {
-        times[mode][0].push(Number(await runFiles(browser, `files-${round}`, mode, ...args)));
-      }
-    } finally {
-      rmSync(cwd, { recursive: true });
+  // The tenfold sizes are there to be compared with the others, not with Linux.
+  const isTenfold = count > 20_000;
+  const times = { fill: [] as number[], scan: [] as number[] };
+  for (let round = 0; round < (isTenfold ? 1 : rounds); round++) {
+    for (const mode of ['fill', 'scan'] as const) {
+      times[mode].push(Number(await runFiles(browser, `files-${round}`, mode, ...args)));
     }
   }
   const [empty = NaN, full = NaN] = await timeStarts(browser, ['empty', 'files-0']);
   const files = `${count} files of ${size === 0 ? 'a source tree' : `${size} B`}, ${perDirectory} a directory`;
-  const row = (what: string, [disk, linux]: [number[], number[]]): Row => ({
+  const linux = isTenfold ? undefined : measureFilesNatively(args);
+  const row = (what: string, mode: 'fill' | 'scan'): Row => ({
     what: `${files}: ${what}`,
     unit: 'µs',
-    disk: median(disk),
-    yardstick: median(linux),
+    disk: median(times[mode]),
+    ...(linux && { yardstick: linux[mode] }),
   });
   return [
-    row('create and sync', times.fill),
-    row('read after a restart', times.scan),
+    row('create and sync', 'fill'),
+    row('read after a restart', 'scan'),
     { what: `${files}: start`, unit: 'ms', disk: full, yardstick: empty },
   ];
 }

@@ -10,8 +10,15 @@ const INODE_BYTES = 40;
 /** About the bytes of a name in the journal, without the name itself. */
 const NAME_BYTES = 8;
 
-/** Changes of this many bytes to a group or a directory bypass the journal. */
-const DIRECT_BYTES = 8192;
+/** Changes of this many bytes to a group bypass the journal. */
+const DIRECT_GROUP_BYTES = 8192;
+
+/**
+ * So do this many bytes of a directory's names, and the names of a commit with more directories than
+ * this. Mounting reads the inode of each directory that has names in the journal.
+ */
+const DIRECT_NAME_BYTES = 1024;
+const JOURNALED_DIRECTORIES = 8;
 
 /** A directory of up to this many names is always written as one record. */
 const SMALL_DIRECTORY = 256;
@@ -41,6 +48,9 @@ export class TreeWriter {
       if (group !== undefined) this.#takeInodes(cut, group, its, full);
     }
     inodes.clear();
+    if (directories.size > JOURNALED_DIRECTORIES) {
+      for (const directory of directories) cut.written.add(directory);
+    }
     const changedNames = new Map<DirectoryInode, Map<string, number>>();
     for (const directory of directories)
       changedNames.set(directory, this.#takeNames(cut, directory));
@@ -65,7 +75,7 @@ export class TreeWriter {
     }
     const isBetterWhole =
       bytes > cut.room ||
-      (bytes >= DIRECT_BYTES && 2 * bytes >= sizeOfGroup(group)) ||
+      (bytes >= DIRECT_GROUP_BYTES && 2 * bytes >= sizeOfGroup(group)) ||
       // These two free space.
       (bytes === 0 && group.isEmpty) ||
       (full && group.hasDeadData);
@@ -91,7 +101,8 @@ export class TreeWriter {
     }
     directory.dirtyNames.clear();
     cut.names.push({ directory, names: [...names.keys()] });
-    if (directory.freed || bytes >= DIRECT_BYTES || bytes > cut.room) cut.written.add(directory);
+    if (directory.freed || bytes >= DIRECT_NAME_BYTES || bytes > cut.room)
+      cut.written.add(directory);
     if (cut.written.has(directory)) return names;
     cut.room -= bytes;
     cut.journaled.push(directory);

@@ -72,6 +72,18 @@ test('small files share records, and mounting reads few of them', async () => {
   await disk.close();
 });
 
+test('mounting reads little after a tree was unpacked and no checkpoint has run', async () => {
+  const medium = new MemoryMedium();
+  const [disk] = await reopen(medium);
+  for (let i = 0; i < 2000; i++)
+    await writeFile(disk, `${Math.floor(i / 40)}/${i}`, pattern(300, i));
+  await disk.close();
+  const [again, store] = await reopen(medium);
+  assert.ok(store.reads.length <= 5, store.reads.join());
+  assert.equal((await listTree(again, '')).length, 2051);
+  await again.close();
+});
+
 test('one lookup in a large directory reads its names, but not all its files', async () => {
   const [disk, store] = await reopen(await diskOfFiles(3200, 1000, Infinity));
   assert.deepEqual(await readFile(disk, '0/2050'), pattern(1000, 2050));
