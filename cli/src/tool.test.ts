@@ -312,7 +312,7 @@ suite('the command line', { concurrency: false }, () => {
     ];
     const path = join(scratch, 'preview1.wasm');
     writeFileSync(path, Buffer.from(module.join('').replaceAll(' ', ''), 'hex'));
-    assert.deepEqual(await run([path]), { status: 33, signal: null, out: '', err: '' });
+    assert.deepEqual(await run(['--runtime=node', path]), { status: 33, signal: null, out: '', err: '' });
   });
 
   test('up: a node that waits for one that ended is told, and the first bad status counts', async () => {
@@ -322,7 +322,7 @@ suite('the command line', { concurrency: false }, () => {
       { name: 'b', program: wasm('ends'), waitFor: ['a:80'] },
     ];
     writeFileSync(file, JSON.stringify({ nodes }));
-    const { status, out, err } = await start(['up', file]).result;
+    const { status, out, err } = await start(['up', '--runtime=node', file]).result;
     assert.equal(status, 9);
     assert.equal(out, 'a | atexit\na | destructor\n');
     assert.match(
@@ -344,7 +344,7 @@ suite('the command line', { concurrency: false }, () => {
       file,
       JSON.stringify({ faults: { disk: { small: { capacity: 20_000 } } }, nodes }),
     );
-    const { status, out, err } = await start(['up', '--profile', newProfile(), file]).result;
+    const { status, out, err } = await start(['up', '--runtime=node', '--profile', newProfile(), file]).result;
     assert.match(out, /^a \| Permission denied$/m);
     assert.match(err, /^b \| \w+: No space left on device$/m);
     // Its last changes cannot be written either.
@@ -451,7 +451,7 @@ suite('bytes in and out', { concurrency: false }, () => {
   });
 
   test('a reader that goes away ends the program with SIGPIPE', async () => {
-    const child = spawn(node, [tool, 'run', wasm('echo')], { stdio: ['pipe', 'pipe', 'pipe'] });
+    const child = spawn(node, [tool, 'run', '--runtime=node', wasm('echo')], { stdio: ['pipe', 'pipe', 'pipe'] });
     child.stdin.on('error', () => undefined);
     const errors = text(child.stderr);
     const exited = once(child, 'exit');
