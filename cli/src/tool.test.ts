@@ -312,7 +312,12 @@ suite('the command line', { concurrency: false }, () => {
     ];
     const path = join(scratch, 'preview1.wasm');
     writeFileSync(path, Buffer.from(module.join('').replaceAll(' ', ''), 'hex'));
-    assert.deepEqual(await run(['--runtime=node', path]), { status: 33, signal: null, out: '', err: '' });
+    assert.deepEqual(await run(['--runtime=node', path]), {
+      status: 33,
+      signal: null,
+      out: '',
+      err: '',
+    });
   });
 
   test('up: a node that waits for one that ended is told, and the first bad status counts', async () => {
@@ -344,7 +349,13 @@ suite('the command line', { concurrency: false }, () => {
       file,
       JSON.stringify({ faults: { disk: { small: { capacity: 20_000 } } }, nodes }),
     );
-    const { status, out, err } = await start(['up', '--runtime=node', '--profile', newProfile(), file]).result;
+    const { status, out, err } = await start([
+      'up',
+      '--runtime=node',
+      '--profile',
+      newProfile(),
+      file,
+    ]).result;
     assert.match(out, /^a \| Permission denied$/m);
     assert.match(err, /^b \| \w+: No space left on device$/m);
     // Its last changes cannot be written either.
@@ -451,7 +462,9 @@ suite('bytes in and out', { concurrency: false }, () => {
   });
 
   test('a reader that goes away ends the program with SIGPIPE', async () => {
-    const child = spawn(node, [tool, 'run', '--runtime=node', wasm('echo')], { stdio: ['pipe', 'pipe', 'pipe'] });
+    const child = spawn(node, [tool, 'run', '--runtime=node', wasm('echo')], {
+      stdio: ['pipe', 'pipe', 'pipe'],
+    });
     child.stdin.on('error', () => undefined);
     const errors = text(child.stderr);
     const exited = once(child, 'exit');

@@ -49,6 +49,23 @@ function withReadCallback(accepted: Socket, receive: (bytes: Uint8Array) => void
   return new Socket(options).pause();
 }
 
+const due = new Set<SocketWire>();
+
+/**
+ * Delivers once the event loop has read all sockets. The program then finds many requests with one
+ * `epoll_wait`, as on Linux, and is not resumed for each.
+ */
+function deliverSoon(wire: SocketWire): void {
+  if (due.size === 0) setImmediate(deliverAll);
+  due.add(wire);
+}
+
+function deliverAll(): void {
+  const wires = [...due];
+  due.clear();
+  for (const wire of wires) wire.deliver();
+}
+
 /** A socket as the far end of a node's connection. Half-close, resets and backpressure pass through. */
 class SocketWire implements Wire {
   readonly immediate = false;
@@ -56,16 +73,22 @@ class SocketWire implements Wire {
   #connection: Connection | undefined;
   #received = 0;
   #receiveLimit = 0;
-  /** Bytes that were read beyond the limit. The socket is paused while there are any. */
-  #excess: Uint8Array | undefined;
+  /** What was read and is not delivered yet. The socket is paused while that exceeds the limit. */
+  readonly #undelivered: Uint8Array[] = [];
+  #read = 0;
+  /** How the client's stream has ended, until that is delivered. */
+  #end: 'fin' | 'reset' | undefined;
   #sent = 0;
   /** The value of `#sent` at the last write that reports its completion. */
   #sentAtReport = 0;
 
   constructor(socket: Socket) {
     this.#socket = socket;
-    socket.on('error', () => this.#connection?.onReset());
-    socket.on('end', () => this.#connection?.onFin(this.#received));
+    const endBy = (end: 'fin' | 'reset') => (): void => {
+      this.#end = end;
+      deliverSoon(this);
+    };
+    socket.on('error', endBy('reset')).on('end', endBy('fin'));
   }
 
   start(connection: Connection, window: number): void {
@@ -74,17 +97,37 @@ class SocketWire implements Wire {
     this.#socket.resume();
   }
 
-  /** Passes on bytes of the client, which the caller keeps. */
+  /** Takes bytes of the client, which the caller keeps. */
   receive(bytes: Uint8Array): void {
-    const offset = this.#received;
-    const room = this.#receiveLimit - offset;
-    if (bytes.length > room) {
-      this.#excess = bytes.slice(room);
-      this.#socket.pause();
+    this.#undelivered.push(bytes.slice());
+    this.#read += bytes.length;
+    if (this.#read > this.#receiveLimit) this.#socket.pause();
+    deliverSoon(this);
+  }
+
+  /** Gives the connection as much of what was read as it takes. */
+  deliver(): void {
+    const connection = this.#connection;
+    if (connection === undefined) return;
+    const queue = this.#undelivered;
+    while (this.#received < this.#receiveLimit) {
+      let bytes = queue.shift();
+      if (bytes === undefined) break;
+      const offset = this.#received;
+      const room = this.#receiveLimit - offset;
+      if (bytes.length > room) {
+        queue.unshift(bytes.subarray(room));
+        bytes = bytes.subarray(0, room);
+      }
+      this.#received += bytes.length;
+      connection.onData(offset, bytes, true);
     }
-    const taken = bytes.length > room ? bytes.subarray(0, room) : bytes;
-    this.#received += taken.length;
-    if (taken.length > 0) this.#connection?.onData(offset, taken, false);
+    const end = this.#end;
+    if (end === 'reset') connection.onReset();
+    if (queue.length > 0) return;
+    this.#end = undefined;
+    if (end === 'fin') connection.onFin(this.#received);
+    else if (this.#socket.isPaused()) this.#socket.resume();
   }
 
   data(_offset: number, bytes: Uint8Array): void {
@@ -99,8 +142,7 @@ class SocketWire implements Wire {
 
   ack(_received: number, limit: number): void {
     this.#receiveLimit = limit;
-    // Not within the program's call.
-    if (this.#excess !== undefined) queueMicrotask(() => this.#receiveExcess());
+    if (this.#undelivered.length > 0) deliverSoon(this);
   }
 
   fin(): void {
@@ -117,15 +159,6 @@ class SocketWire implements Wire {
 
   close(): void {
     this.#socket.destroy();
-  }
-
-  #receiveExcess(): void {
-    const excess = this.#excess;
-    if (excess === undefined) return;
-    this.#excess = undefined;
-    // It reads in a later turn, unless `receive` pauses it again.
-    this.#socket.resume();
-    this.receive(excess);
   }
 
   #write(bytes: Buffer): void {
