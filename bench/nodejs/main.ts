@@ -115,7 +115,7 @@ async function measureThroughput({ start }: Package, native: NativeServer): Prom
     if (native?.name === 'redis') {
       await measureRedis(loaded, native, project.directory);
     } else {
-      await measureStarts(name, 3, () => loaded.start().then((server) => () => server.stop()));
+      await measureStarts(name, 2, () => loaded.start().then((server) => () => server.stop()));
     }
     // The suite `servers` gives nginx a configuration of its own.
     if (native !== undefined && native.files === undefined)
