@@ -63,6 +63,7 @@ test('edits survive a change of example and a new visit', async () => {
   await shows(page, '.cm-content', 'mine// <b>');
   await playground.open(url);
   await shows(page, '.cm-content', 'mine// <b>');
+  assert.match(await page.evaluate(() => location.hash), /^#project=/);
 
   await page.evaluate(() => (location.hash = '#project=eJyrVi'));
   await shows(page, '#problem', 'This link is incomplete');

@@ -55,6 +55,8 @@ export class Address {
     return this.#enqueue(async () => {
       const draft = localStorage.getItem(DRAFT);
       const fragment = location.hash === '' ? (draft ?? '') : location.hash;
+      // Later edits replace the draft, and Back must still lead to this one.
+      if (fragment !== location.hash) history.replaceState(null, '', fragment);
       const fields = new URLSearchParams(fragment.slice(1));
       const text = fields.get('project');
       this.#events.report();
@@ -98,8 +100,8 @@ export class Address {
     const project = this.#events.read();
     return this.#enqueue(async () => {
       const fragment = `#project=${await encodeProject(project)}`;
-      if (inUrl) history.replaceState(null, '', fragment);
       localStorage.setItem(DRAFT, fragment);
+      if (inUrl) history.replaceState(null, '', fragment);
     });
   }
 

@@ -32,19 +32,22 @@ const address = new Address(get('example', HTMLSelectElement), EXAMPLES, { open,
 let deployment: Deployment | undefined;
 /** Cancels the build that is in flight. */
 let building: AbortController | undefined;
+/** Aborted when another project is opened. That discards a build, but lets the compiler finish loading. */
+let opened = new AbortController();
 
 function read(): Project {
   return { files: editor.files, nodes: nodeLines.value };
 }
 
 function open({ files, nodes }: Project): void {
-  building?.abort();
+  opened.abort();
+  opened = new AbortController();
   void deployment?.remove();
   get('welcome', HTMLElement).hidden = false;
   editor.open(files);
   nodeLines.value = nodes;
   messages.clear();
-  say('');
+  if (building === undefined) say('');
   updateControls();
 }
 
@@ -79,10 +82,12 @@ async function build(
   project: Project,
   nodes: NodeLine[],
   signal: AbortSignal,
+  outdated: AbortSignal,
 ): Promise<BuiltNode[]> {
   const programs = new Map<NodeLine['source'], BuiltNode['program'] | undefined>();
   for (const source of new Set(nodes.map((node) => node.source))) {
     const built = await compiler.build(source, project.files, signal);
+    outdated.throwIfAborted();
     messages.show(source.name, built.messages, marksOfCompiler(built.messages));
     programs.set(source, built.program);
   }
@@ -98,24 +103,25 @@ function showTrap(node: string, message: string): void {
   if (building === undefined) say(`${node} crashed.`, { failed: true });
 }
 
-async function buildAndStart(signal: AbortSignal): Promise<void> {
+async function buildAndStart(signal: AbortSignal, outdated: AbortSignal): Promise<void> {
   const project = read();
   const nodes = parseNodes(project);
   messages.clear();
   editor.beginBuild();
   // Now, since the browser takes a while to release the disks of a busy node.
   deployment?.kill();
-  const built = await build(project, nodes, signal);
+  const built = await build(project, nodes, signal, outdated);
   if (built.length < nodes.length) {
     say('The build failed.', { failed: true });
     get('messages', HTMLElement).scrollIntoView({ block: 'nearest' });
     return;
   }
   deployment ??= new Deployment(await claimNetwork());
-  signal.throwIfAborted();
+  const unwanted = AbortSignal.any([signal, outdated]);
+  unwanted.throwIfAborted();
   await deployment.start(built, showTrap);
-  if (signal.aborted) await deployment.remove();
-  signal.throwIfAborted();
+  if (unwanted.aborted) await deployment.remove();
+  unwanted.throwIfAborted();
   get('welcome', HTMLElement).hidden = true;
   say(nodes.length === 1 ? 'Started 1 node.' : `Started ${nodes.length} nodes.`);
   // On a narrow screen, the nodes are below the editor.
@@ -125,11 +131,13 @@ async function buildAndStart(signal: AbortSignal): Promise<void> {
 async function run(): Promise<void> {
   if (building !== undefined || runButton.disabled) return;
   building = new AbortController();
+  const outdated = opened.signal;
   runButton.textContent = 'Cancel';
   try {
-    await buildAndStart(building.signal);
+    await buildAndStart(building.signal, outdated);
   } catch (error) {
     if (building.signal.aborted) say('Cancelled.');
+    else if (outdated.aborted) say('');
     else say(error instanceof Error ? error.message : String(error), { failed: true });
   }
   building = undefined;
