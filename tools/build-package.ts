@@ -40,7 +40,9 @@ const runtime = await build({
   plugins: [separateFetch],
   external: ['node:*'],
 });
-const worker = await buildWorker('shim/dist', { sourcemap: true, forNode: true });
+// Every node downloads and parses it. Names stay, for stack traces.
+const compact = { minifyWhitespace: true, lineLimit: 200 };
+const worker = await buildWorker('shim/dist', { ...compact, sourcemap: true, forNode: true });
 const serviceWorker = await buildServiceWorker('shim/dist');
 writeNotices([runtime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
 

@@ -18,19 +18,23 @@ after(() => browser.stop());
 const records = (...args: string[]): Promise<TabProgram> =>
   browser.run({ program: '/build/wasm/tests/programs/records.wasm', args, disk: 'lost' });
 
-async function fillAndEmpty(browser: KillableBrowser, storage: 'indexeddb' | 'opfs'): Promise<void> {
+async function fillAndEmpty(
+  browser: KillableBrowser,
+  storage: 'indexeddb' | 'opfs',
+): Promise<void> {
   const program = '/build/wasm/tests/crash/full.wasm';
-  const full = (mode: string): Promise<TabProgram> => browser.run({ program, args: [mode], disk: 'full', storage });
+  const full = (mode: string): Promise<TabProgram> =>
+    browser.run({ program, args: [mode], disk: 'full', storage });
 
-/** Blocks of the log that are intact, and whether the ballast is there. */
-async function check(): Promise<{ intact: number; ballast: boolean }> {
-  const { status, stdout, stderr, message } = await (await full('check')).ended;
-  assert.equal(status, 0, stderr + message);
-  return {
-    intact: Number(/intact (\d+)/.exec(stdout)?.[1]),
-    ballast: !stdout.includes('no ballast'),
-  };
-}
+  /** Blocks of the log that are intact, and whether the ballast is there. */
+  async function check(): Promise<{ intact: number; ballast: boolean }> {
+    const { status, stdout, stderr, message } = await (await full('check')).ended;
+    assert.equal(status, 0, stderr + message);
+    return {
+      intact: Number(/intact (\d+)/.exec(stdout)?.[1]),
+      ballast: !stdout.includes('no ballast'),
+    };
+  }
 
   await browser.limitStorage(12_000_000);
   if (storage === 'opfs') await settleLog(await browser.open(), 'full');
@@ -56,7 +60,8 @@ async function check(): Promise<{ intact: number; ballast: boolean }> {
   assert.deepEqual(await check(), { intact: kept, ballast: false });
 }
 
-test(`${name}: a full disk loses nothing, can be read, and takes changes again`, () => fillAndEmpty(browser, 'indexeddb'));
+test(`${name}: a full disk loses nothing, can be read, and takes changes again`, () =>
+  fillAndEmpty(browser, 'indexeddb'));
 
 if (isLong()) {
   test(`${name}: so does a full disk with a write-ahead log`, async (context) => {

@@ -11,7 +11,6 @@ export function layerUrls(): LayerUrls {
     p3: new URL('./wasi-p3.js', import.meta.url),
     http: new URL('./wasi-http.js', import.meta.url),
     'http-p3': new URL('./wasi-http-p3.js', import.meta.url),
-    trace: new URL('./wasi-trace.js', import.meta.url),
   };
   return Object.fromEntries(Object.entries(urls).map(([name, { href }]) => [name, href]));
 }

@@ -1,5 +1,5 @@
 /**
- * The parts of WASI that only some programs and options need, loaded on demand.
+ * The parts of WASI that only some programs and mounts need, loaded on demand.
  *
  * In Node.js and in a plain bundle these are ordinary dynamic imports. For the package,
  * `tools/worker.mjs` makes each a file `wasi-NAME.js` that imports nothing, because bundlers rename
@@ -14,7 +14,6 @@ const entries = {
   p3: () => import('./p3/index.ts'),
   http: () => import('./http/index.ts'),
   'http-p3': () => import('./http/p3.ts'),
-  trace: () => import('./trace/index.ts'),
 };
 
 /** The name of a layer. */

@@ -25,7 +25,7 @@ import {
   type Program,
 } from '../program.ts';
 import type { Trace } from '../trace.ts';
-import type { ProgramTracer } from '../trace/index.ts';
+import { ProgramTracer } from '../trace/index.ts';
 import { absentFilesystem, absentSockets } from './absent.ts';
 
 /** How a program ended. */
@@ -86,7 +86,7 @@ export async function runCommand(
 ): Promise<Outcome> {
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
-  const tracer = trace && new (await loadLayer('trace')).ProgramTracer(program, trace);
+  const tracer = trace && new ProgramTracer(program, trace);
   return await new Run(world, tracer, extension).run(program);
 }
 

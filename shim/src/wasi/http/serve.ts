@@ -9,7 +9,7 @@ import type { OutputSink } from '../cli.ts';
 import type { Outcome, WorldParts } from '../command/run-command.ts';
 import type { Outside } from '../outside.ts';
 import type { ComponentProgram } from '../program.ts';
-import { loadLayer } from '../layers.ts';
+import { ProgramTracer } from '../trace/index.ts';
 import type { Trace } from '../trace.ts';
 import type { HttpExtension } from './extension.ts';
 import { Handler, type Service } from './handler.ts';
@@ -60,12 +60,11 @@ export async function serveWith(
   const { stack, httpPort: port = 80, requestsPerInstance = 1, stderr, trace } = options;
   const report = ({ request }: Exchange, message: string): void =>
     log(stderr, `${request.method} ${request.path ?? request.authority}: ${message}`);
-  const ProgramTracer = trace && (await loadLayer('trace')).ProgramTracer;
   const service: Service = {
     ...{ parts, http, requestsPerInstance, report, createRuntime },
     // The trace of system calls has state in the instance's memory.
     snapshots: trace ? undefined : Snapshots.of(program),
-    createTracer: ProgramTracer && (() => new ProgramTracer(program, trace)),
+    createTracer: trace && (() => new ProgramTracer(program, trace)),
   };
   const create = (): Promise<Handler> =>
     Handler.create(service).catch((error: unknown) => {
