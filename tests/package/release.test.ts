@@ -16,8 +16,8 @@ import { Project } from './project.ts';
 
 const project = new Project();
 const { directory: cwd, env } = project;
-env['XDG_CACHE_HOME'] = join(cwd, 'my cache');
-const toolchain = join(cwd, 'my cache/backtab/toolchain');
+env['XDG_CACHE_HOME'] = join(cwd, 'cache');
+const toolchain = join(cwd, 'cache/backtab/toolchain');
 const backtab = (...args: string[]) => run('node_modules/.bin/backtab', args, { cwd, env });
 
 async function dist(directory: string): Promise<string> {
