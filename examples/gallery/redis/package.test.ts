@@ -36,12 +36,12 @@ suite('@backtab/redis', { skip: buildProgram('redis') ?? false }, async () => {
 
   test('a disk keeps what was answered, and start waits until it is loaded', async () => {
     await using crashing = await start({ disk: 'cache' });
-    cli(crashing, 'EVAL', 'for i = 1, 200 do redis.call("SET", i, i) end', '0');
+    cli(crashing, 'EVAL', 'for i = 1, 5000 do redis.call("SET", i, i) end', '0');
     crashing.kill();
     // The server answers clients while it loads slowly.
-    const config = { 'key-load-delay': 1000, 'loading-process-events-interval-bytes': 1024 };
+    const config = { 'key-load-delay': 100, 'loading-process-events-interval-bytes': 1024 };
     await using loading = await start({ disk: 'cache', password: '--a b@é' });
-    assert.equal(cli(loading, 'DBSIZE'), '200');
+    assert.equal(cli(loading, 'DBSIZE'), '5000');
     cli(loading, 'CONFIG', 'SET', 'appendonly', 'no');
     cli(loading, 'SAVE');
     await loading.stop();
@@ -51,7 +51,7 @@ suite('@backtab/redis', { skip: buildProgram('redis') ?? false }, async () => {
       password: 'p',
       config: { ...config, appendonly: false },
     });
-    assert.equal(cli(again, 'DBSIZE'), '200');
+    assert.equal(cli(again, 'DBSIZE'), '5000');
   });
 
   test('a failure to start has its cause, and leaves nothing running', async () => {
