@@ -144,8 +144,13 @@ export class Body {
     this.#changed.fire();
   }
 
-  /** Drops all bytes, and tells the writer that the reader has gone. */
-  cancel(): void {
+  /**
+   * Drops all bytes, and tells the writer that the reader has gone.
+   *
+   * @param error - becomes the end, even of a complete body, so that nobody takes a part for the whole
+   */
+  cancel(error?: Error): void {
+    if (error !== undefined) this.#end = { error };
     this.#isCancelled = true;
     this.discard();
   }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { Stack } from '../stack.ts';
 import { connectSocket } from '../tcp/connect.ts';
@@ -84,6 +85,16 @@ fetchTest(
     await until(() => seen[0]?.isLost === true);
   },
 );
+
+fetchTest('the signal fails a response that has arrived but was not read', async (fetch, seen) => {
+  const controller = new AbortController();
+  const init = { method: 'POST', body: new Uint8Array(100_000), signal: controller.signal };
+  const response = await fetch('http://localhost/', init);
+  await seen[0]?.done;
+  await setImmediate();
+  controller.abort();
+  await assert.rejects(response.arrayBuffer(), { name: 'AbortError' });
+});
 
 fetchTest('a failure is a TypeError that says why', async (fetch) => {
   await assert.rejects(fetch('/path'), /^TypeError: fetch needs a whole URL/);

@@ -117,10 +117,7 @@ function responseOf(
   signal: AbortSignal,
 ): Response {
   const { status, body } = response;
-  const abort = (): void => {
-    body.fail(asError(signal.reason));
-    body.cancel();
-  };
+  const abort = (): void => body.cancel(asError(signal.reason));
   signal.addEventListener('abort', abort);
   const stream = streamFromBody(body, () => signal.removeEventListener('abort', abort));
   try {
