@@ -2,12 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   DiskError,
+  findInode,
   MemoryMedium,
   MemoryStore,
   openDisk,
+  writeFile,
   type Disk,
   type FileInode,
 } from '../index.ts';
+import { Random } from '../testing/random.ts';
 
 /** A store whose reads of blocks end when they are told to. */
 class SlowStore extends MemoryStore {
@@ -88,6 +91,22 @@ test('a damaged block that is read ahead fails no other', async () => {
     const reading = firstByteOf(disk, file, index);
     if (index === 9) await assert.rejects(reading, DiskError);
     else assert.equal(await reading, index + 1);
+  }
+  await disk.close();
+});
+
+test('a page that is evicted while the rest of its extent is read keeps its data', async () => {
+  const medium = new MemoryMedium();
+  const blocks = 64;
+  const first = await openDisk(new MemoryStore(medium), { extentBlocks: 8 });
+  await writeFile(first, 'file', new Uint8Array(blocks * first.blockSize).fill(7));
+  await first.close();
+  const disk = await openDisk(new MemoryStore(medium), { cacheSize: 20 * first.blockSize });
+  const file = await findInode(disk, 'file');
+  assert.ok(file.type === 'file');
+  const random = new Random(1);
+  for (let step = 0; step < 500; step++) {
+    assert.equal(await firstByteOf(disk, file, random.below(blocks)), 7, `step ${step}`);
   }
   await disk.close();
 });

@@ -72,7 +72,8 @@ export class StoredBlocks implements BlockSource {
       // The cache accounts for a shared buffer only if all of it is in use.
       const shares = !parts.some((_, i) => isUnused(i));
       for (const [i, part] of parts.entries()) {
-        if (isUnused(i)) continue;
+        // A page that is in memory needs its value too: adding the others may evict it.
+        if (values.has(start + i)) continue;
         values.set(start + i, shares ? part : part.slice());
         if (shares) shared.add(start + i);
       }
