@@ -74,7 +74,8 @@ for (const seed of seeds(1)) {
     const written = new Map<number, Uint8Array>();
     for (let i = 0; i < 4000; i++) {
       // Each goes through the journal, which keeps its page in memory until a checkpoint.
-      const offset = random.below(2 ** 20) * 8192;
+      // It ends where its block does, so the page takes a whole block of memory.
+      const offset = (1 + random.below(2 ** 19)) * disk.blockSize - 50;
       const bytes = random.bytes(50);
       written.set(offset, bytes);
       const writing = disk.write(file, offset, bytes);
