@@ -188,7 +188,8 @@ addEventListener(
     // A terminal would take it for Enter.
     event.stopPropagation();
     event.preventDefault();
-    void run();
+    // The keys may still be held from opening a link.
+    if (!event.repeat) void run();
   },
   { capture: true },
 );

@@ -15,6 +15,10 @@ export class SiteView {
   #shown: { readonly host: string; readonly port: number } | undefined;
   /** The ports that have a button, as text. */
   #ports = '';
+  /** One function for each permission to run scripts, which would otherwise last as long as the page. */
+  readonly #revocations: (() => Promise<unknown>)[] = [];
+  /** Settles when the revocations in flight have taken effect. */
+  #revoked: Promise<unknown> = Promise.resolve();
 
   constructor(element: HTMLElement) {
     this.#element = element;
@@ -23,6 +27,7 @@ export class SiteView {
     this.#link = part(element, 'a[data-part="link"]', HTMLAnchorElement);
     this.#scripts = part(element, 'input[data-part="scripts"]', HTMLInputElement);
     this.#scripts.onchange = () => {
+      if (!this.#scripts.checked) this.#revokeScripts();
       if (this.#shown !== undefined) void this.open(this.#shown.host, this.#shown.port);
     };
     void this.#follow();
@@ -37,6 +42,8 @@ export class SiteView {
     this.#part('view').hidden = true;
     this.#ports = '';
     this.scripts = false;
+    // Another program may get the same name and port.
+    this.#revokeScripts();
   }
 
   /** Whether pages may run scripts, before one is opened. */
@@ -46,15 +53,24 @@ export class SiteView {
 
   /** Shows the site of a node. */
   async open(host: string, port: number): Promise<void> {
-    if (this.#network === undefined) return;
+    const followed = this.#network;
+    if (followed === undefined) return;
     this.#shown = { host, port };
-    const url = await this.#network.url(host, port, { scripts: this.#scripts.checked });
+    await this.#revoked;
+    const scripts = this.#scripts.checked;
+    if (scripts) this.#revocations.push(() => followed.url(host, port, { scripts: false }));
+    const url = await followed.url(host, port, { scripts });
     this.#element.hidden = false;
     this.#part('view').hidden = false;
     this.#link.href = url;
     this.#link.textContent = url;
     this.#frame.src = url;
     this.#frame.title = `Web site at ${host}:${port}`;
+  }
+
+  #revokeScripts(): void {
+    const started = this.#revocations.splice(0).map((revoke) => revoke());
+    this.#revoked = Promise.allSettled([this.#revoked, ...started]);
   }
 
   async #follow(): Promise<void> {
