@@ -1,4 +1,11 @@
-import { createReadStream, createWriteStream, renameSync, rmSync, statSync } from 'node:fs';
+import {
+  createReadStream,
+  createWriteStream,
+  lstatSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -16,7 +23,16 @@ function archiveOf(source: string, target: string): Readable {
     throw new ToolError(`${target} is inside ${source}; write the image to another directory`);
   }
   checkNamesBelow(source);
-  return packTar(source);
+  return packTar(source, { filter: (path) => checkName(relative(source, path)) });
+}
+
+/** The library takes every name for a Windows path: it splits at backslashes, and drops `c:`. */
+function checkName(path: string): true {
+  if (!/^[a-z]:|\\/i.test(path.replaceAll(sep, '/'))) return true;
+  throw new DiskError(
+    'EINVAL',
+    `"${path}" would get another name; rename it, or pipe a tar archive to "backtab image -"`,
+  );
 }
 
 /** Makes an image of a directory or a tar archive. */
@@ -35,8 +51,8 @@ export async function image(
       ? new ToolError(`${source}: ${error.message}`)
       : fileError(source, error);
   }
-  // A server may be serving the earlier image. Anything but a file, such as a pipe, is not replaced.
-  const isFile = statSync(target, { throwIfNoEntry: false })?.isFile() ?? true;
+  // A server may be serving the earlier image. Anything but a file, such as a link, is not replaced.
+  const isFile = lstatSync(target, { throwIfNoEntry: false })?.isFile() ?? true;
   const part = isFile ? `${target}.${process.pid}.part` : target;
   try {
     await pipeline(made.stream(), createWriteStream(part));
