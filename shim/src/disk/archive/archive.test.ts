@@ -251,6 +251,14 @@ test('a request that fails is repeated, and a read that fails can be repeated', 
   assert.deepEqual(await readFile(disk, '/first'), large);
 });
 
+test('a page that a server once sends in place of an image is not kept', async () => {
+  const { disk, file } = await mount(forms['an image']);
+  file.intercept = (response) => Boolean(response.writeHead(200).end('<!doctype html>'));
+  await assert.rejects(readFile(disk, '/dir/small'), { code: 'EIO' });
+  file.intercept = () => false;
+  assert.deepEqual(await readFile(disk, '/dir/small'), small);
+});
+
 test('a server that refuses or compresses ranges is asked for the whole file', async () => {
   const tar = gnuTar('gnu');
   const refusing = (response: ServerResponse, isRange: boolean): boolean =>

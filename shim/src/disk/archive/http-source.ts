@@ -102,11 +102,14 @@ export class HttpSource implements Source {
       const version = [...validators.map((name) => headers.get(name)), size];
       const differs = (value: string | null, index: number): boolean =>
         value !== version[index] && (status === 206 || index < validators.length);
-      if (!hasChecksums && this.#version?.some(differs) === true) throw changed();
+      const hasChanged = this.#version?.some(differs) === true;
+      if (hasChanged && !hasChecksums) throw changed();
       this.#version ??= version;
       if (status !== 206) {
-        this.#copy = await keep(body);
-        return await this.#copy.read(offset, length);
+        const copy = await keep(body);
+        // Another file, such as a maintenance page, would make all later reads fail.
+        if (!hasChanged) this.#copy = copy;
+        return await copy.read(offset, length);
       }
       const isEncoded = (headers.get('content-encoding') ?? 'identity') !== 'identity';
       if (isEncoded || Number(first) !== offset) throw wrongRange();
