@@ -81,7 +81,7 @@ native-programs:
 unit-tests:
 	@$(MAKE) --no-print-directory native targets='--target unit-tests'
 page-programs:
-	@$(MAKE) --no-print-directory wasm targets='--target busy-writer carry ends peer records'
+	@$(MAKE) --no-print-directory wasm targets='--target busy-writer carry echo ends peer records'
 
 # CMake cannot see changes of the toolchain. Programs are compiled again for another C library, and linked
 # again for another kernel.

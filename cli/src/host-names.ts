@@ -4,7 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { readdirSync, readlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { ToolError } from './errors.ts';
 
 function textOf(name: Buffer, directory: string): string {
@@ -31,4 +31,17 @@ export function checkNamesBelow(directory: string): void {
     if (entry.isDirectory()) checkNamesBelow(path);
     if (entry.isSymbolicLink()) textOf(readlinkSync(path, 'buffer'), directory);
   }
+}
+
+/**
+ * Checks a path for the library that packs tar archives. That takes every path for one of Windows: it
+ * splits at backslashes, and drops `c:`.
+ *
+ * @param command - takes an archive instead
+ */
+export function checkPackedPath(path: string, command: string): true {
+  if (!/^[a-z]:|\\/i.test(path.replaceAll(sep, '/'))) return true;
+  throw new ToolError(
+    `"${path}" would get another name; rename it, or pipe a tar archive to "${command}"`,
+  );
 }

@@ -20,7 +20,7 @@ import type { Progress } from '../client/progress.ts';
 import type { RemoteDisk } from '../client/remote-disk.ts';
 import { copyInput, through } from '../client/stdio.ts';
 import { fileError, messageOf, ToolError } from '../errors.ts';
-import { checkNamesBelow } from '../host-names.ts';
+import { checkNamesBelow, checkPackedPath } from '../host-names.ts';
 import { readDiskPath, type DiskPath } from '../options.ts';
 import { diskOf } from './disk.ts';
 import { withPage, type ProfileOptions } from './with-page.ts';
@@ -88,8 +88,12 @@ function hostFile(path: string, { recursive }: CopyOptions): HostFile {
   }
 }
 
+const IMPORT = 'backtab disk import';
+
+/** @throws ToolError for a name that cannot be copied */
 function sizeBelow(directory: string): number {
   return readdirSync(directory).reduce((sum, name) => {
+    checkPackedPath(`./${name}`, IMPORT);
     const stats = lstatSync(join(directory, name));
     return sum + (stats.isDirectory() ? sizeBelow(join(directory, name)) : stats.size);
   }, 0);
@@ -112,6 +116,7 @@ async function copyIn(
     source,
     target: isDirectory ? name : posix.basename(target),
   }));
+  for (const entry of entries) checkPackedPath(entry.target, IMPORT);
   const archive = packTar(entries);
   let failure: unknown;
   archive.once('error', (error) => (failure = error));

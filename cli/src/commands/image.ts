@@ -12,7 +12,7 @@ import { pipeline } from 'node:stream/promises';
 import { packTar } from 'modern-tar/fs';
 import { DiskError, makeImage, type ImportOptions } from '../../../shim/src/index.ts';
 import { fileError, ToolError } from '../errors.ts';
-import { checkNamesBelow } from '../host-names.ts';
+import { checkNamesBelow, checkPackedPath } from '../host-names.ts';
 
 /** The tar archive of a directory, or the archive that a file or `-` is. */
 function archiveOf(source: string, target: string): Readable {
@@ -23,16 +23,8 @@ function archiveOf(source: string, target: string): Readable {
     throw new ToolError(`${target} is inside ${source}; write the image to another directory`);
   }
   checkNamesBelow(source);
-  return packTar(source, { filter: (path) => checkName(relative(source, path)) });
-}
-
-/** The library takes every name for a Windows path: it splits at backslashes, and drops `c:`. */
-function checkName(path: string): true {
-  if (!/^[a-z]:|\\/i.test(path.replaceAll(sep, '/'))) return true;
-  throw new DiskError(
-    'EINVAL',
-    `"${path}" would get another name; rename it, or pipe a tar archive to "backtab image -"`,
-  );
+  const filter = (path: string): true => checkPackedPath(relative(source, path), 'backtab image -');
+  return packTar(source, { filter });
 }
 
 /** Makes an image of a directory or a tar archive. */

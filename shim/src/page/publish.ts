@@ -38,7 +38,11 @@ const readOptions = object({
   udp: optional(boolean, false),
 });
 
-/** A node's requests to publish ports, until its worker answers them. */
+/**
+ * A node's requests to publish ports, until its worker answers them.
+ *
+ * @internal
+ */
 export class Publications {
   readonly #post: (message: ToWorker) => void;
   readonly #pending = new Map<number, PromiseWithResolvers<PublishedPort>>();
