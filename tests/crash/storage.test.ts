@@ -60,17 +60,6 @@ async function fillAndEmpty(
   assert.deepEqual(await check(), { intact: kept, ballast: false });
 }
 
-test(`${name}: a full disk loses nothing, can be read, and takes changes again`, () =>
-  fillAndEmpty(browser, 'indexeddb'));
-
-if (isLong()) {
-  test(`${name}: so does a full disk with a write-ahead log`, async (context) => {
-    const own = await KillableBrowser.start(name);
-    context.after(() => own.stop());
-    await fillAndEmpty(own, 'opfs');
-  });
-}
-
 /** Ways for a disk's database to go while a node has it open, each with what the node is told. */
 const losses: Record<string, [(page: Page) => Promise<unknown>, RegExp]> = {
   'another tab deletes it': [
@@ -111,6 +100,18 @@ for (const [way, [lose, message]] of Object.entries(losses)) {
     const next = await (await records('append', '/records', '5')).ended;
     assert.deepEqual([next.status, next.stdout.split('\n')[0]], [0, 'intact 0']);
     await other.close();
+  });
+}
+
+// After the tests above, whose writers would fill the origin: Firefox keeps a limit once it has one.
+test(`${name}: a full disk loses nothing, can be read, and takes changes again`, () =>
+  fillAndEmpty(browser, 'indexeddb'));
+
+if (isLong()) {
+  test(`${name}: so does a full disk with a write-ahead log`, async (context) => {
+    const own = await KillableBrowser.start(name);
+    context.after(() => own.stop());
+    await fillAndEmpty(own, 'opfs');
   });
 }
 

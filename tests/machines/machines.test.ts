@@ -30,6 +30,7 @@ async function start(t: TestContext, args: readonly string[], said: string): Pro
       stream.on('data', (chunk: Buffer) => {
         output += chunk.toString();
         if (output.includes(said)) resolve();
+        if (stream === child.stderr) t.diagnostic(chunk.toString());
       });
     }
     child.on('exit', () => reject(new Error(`backtab ${args.join(' ')} has ended: ${output}`)));

@@ -93,7 +93,13 @@ export async function join(options: JoinOptions): Promise<number> {
     node = joined;
     ends.push(...(await Promise.all(options.expose.map((port) => expose(joined, port)))));
     for (const { published, host, port } of forwards) {
-      published.serve(() => joined.connect(host, port));
+      published.serve(() =>
+        joined.connect(host, port).catch((error: unknown) => {
+          // The client only sees a reset.
+          report(`cannot forward a connection to ${host}:${port}: ${messageOf(error)}`);
+          throw error;
+        }),
+      );
     }
     report(
       `"${joined.name}" (${joined.ip}) is in the network "${network}" until this command ends`,
