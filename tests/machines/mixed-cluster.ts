@@ -222,7 +222,10 @@ export class MixedCluster implements FaultyCluster<MixedNode> {
     const cluster = new MixedCluster({ hosts, engine, files });
     await Promise.all(cluster.nodes.map((node) => node.start()));
     for (const node of cluster.nodes) {
-      await until(`node ${node.id} knows the others`, async () => (await node.info())?.voters[4]);
+      await until(`node ${node.id} knows the others`, async () => {
+        if (cluster.failures.length > 0) throw new Error(cluster.failures.join('\n'));
+        return (await node.info())?.voters[4];
+      });
     }
     return cluster;
   }

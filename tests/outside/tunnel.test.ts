@@ -42,7 +42,8 @@ async function publishedNode(t: TestContext) {
   const join = joinerOf(opened, Promise.resolve(), exited.promise);
   const published = await PublishedPort.listen({ address: '127.0.0.1', hostPort: 0 });
   published.serve(
-    () => assert.fail('the way through the page was taken'),
+    // In place of the way through the page, an echo.
+    () => Promise.resolve(new TransformStream<Uint8Array, Uint8Array>()),
     (socket) => join(socket, 80),
   );
   t.after(async () => {
@@ -56,7 +57,7 @@ async function publishedNode(t: TestContext) {
     t.after(() => socket.destroy());
     return socket;
   };
-  return { stack, client, exit: () => exited.resolve(undefined) };
+  return { stack, client, opened, exit: () => exited.resolve(undefined) };
 }
 
 const pattern = (length: number, from = 0) =>
@@ -160,4 +161,10 @@ test('the clients of a killed node are reset, also before its worker has ended',
   exit();
   await wasReset(socket);
   await wasReset(client());
+});
+
+test('clients take the way through the page once the tunnel is lost', async (t) => {
+  const { client, opened } = await publishedNode(t);
+  (await opened).terminate();
+  assert.equal(textOf(await readAll(client().end('echo'))), 'echo');
 });

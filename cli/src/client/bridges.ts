@@ -24,6 +24,7 @@ export class Bridges {
 
   /** Makes a socket one of those that `close` ends. */
   add(socket: Socket): void {
+    if (this.#sockets.has(socket)) return;
     this.#sockets.add(socket);
     socket.on('close', () => this.#sockets.delete(socket));
     // The error's other half, the closed stream, ends the bridge.

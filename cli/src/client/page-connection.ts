@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import {
   JsonError,
@@ -21,7 +20,7 @@ import {
   type ToolMessage,
   type WindowSize,
 } from '../protocol.ts';
-import { joinerOf } from './tunnel.ts';
+import { joinerOf, type Joiner } from './tunnel.ts';
 
 /** How long it may take to hear why a page was lost. */
 const causeKnownWithin = 10_000;
@@ -85,8 +84,8 @@ export interface RemoteNode {
    * @throws ToolError when the connection is refused
    */
   connect(port: number, udp?: true): Promise<Channel>;
-  /** Joins a socket to a TCP port, or resets it, by a faster way than `connect` where there is one. */
-  readonly join?: ((socket: Socket, port: number) => void) | undefined;
+  /** A faster way than `connect` to a TCP port, where there is one. */
+  readonly join?: Joiner | undefined;
 }
 
 /** Something that is done with a disk in a page, seen from the tool. */

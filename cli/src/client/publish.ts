@@ -72,18 +72,17 @@ export class PublishedPort {
   readonly #server: Server;
   readonly #bridges = new Bridges();
   #connect: (() => Promise<Ends>) | undefined;
-  #join: ((socket: TcpSocket) => void) | undefined;
+  #join: ((socket: TcpSocket) => Promise<boolean>) | undefined;
 
   private constructor(server: Server) {
     this.#server = server;
-    server.on('connection', (socket) => {
-      if (this.#join === undefined) {
-        void this.#bridges.join(socket, () => this.#connect?.());
-      } else {
-        this.#bridges.add(socket);
-        this.#join(socket);
-      }
-    });
+    server.on('connection', (socket) => void this.#take(socket));
+  }
+
+  async #take(socket: TcpSocket): Promise<void> {
+    this.#bridges.add(socket);
+    if (this.#join !== undefined && (await this.#join(socket))) return;
+    await this.#bridges.join(socket, () => this.#connect?.());
   }
 
   /** @throws ToolError when the port cannot be listened on */
@@ -104,7 +103,7 @@ export class PublishedPort {
   }
 
   /** From now on connections go to `join`, or else where `connect` leads; before, they are reset. */
-  serve(connect: () => Promise<Ends>, join?: (socket: TcpSocket) => void): void {
+  serve(connect: () => Promise<Ends>, join?: (socket: TcpSocket) => Promise<boolean>): void {
     this.#join = join;
     this.#connect = connect;
   }

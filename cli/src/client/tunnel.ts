@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { WebSocket } from 'ws';
 import { connectPacket, streamType } from '../../../shim/src/nodejs/gateway.ts';
 import { Link } from '../gateway/link.ts';
@@ -27,19 +28,16 @@ class Tunnel {
     };
   }
 
-  /** Connects a socket to a port of the node, or resets it. */
-  join(socket: Socket, port: number): void {
-    if (socket.destroyed) return;
-    if (this.#socket.readyState !== this.#socket.OPEN) {
-      socket.resetAndDestroy();
-      return;
-    }
+  /** Connects a socket to a port of the node. @returns false if the tunnel has closed */
+  join(socket: Socket, port: number): boolean {
+    if (this.#socket.readyState !== this.#socket.OPEN) return false;
     const { streams } = this.#link;
     do this.#lastId = (this.#lastId % 0xffff_ffff) + 1;
     while (streams.has(this.#lastId));
     const id = this.#lastId;
     this.#link.send(connectPacket(id, streamType.tcp, 'node', port));
     streams.set(id, new TcpStream(this.#client, id, () => Promise.resolve(socket)));
+    return true;
   }
 
   /** Resets the connections that the node has not ended. */
@@ -48,22 +46,35 @@ class Tunnel {
   }
 }
 
+/** How long after a node's start its clients wait for the tunnel, in milliseconds. */
+const OPENS_WITHIN_MS = 5000;
+
+/** Joins a socket to a TCP port of a node. Resolves to false if it has to take another way. */
+export type Joiner = (socket: Socket, port: number) => Promise<boolean>;
+
 /**
  * Returns what joins sockets to a node's ports through its tunnel. Sockets wait for the node's start,
- * and are reset after its end.
+ * and are reset after its end. A browser may drop the tunnel, as when the machine's network changes.
  */
 export function joinerOf(
   opened: Promise<WebSocket>,
   started: Promise<unknown>,
   exited: Promise<unknown>,
-): (socket: Socket, port: number) => void {
-  const opening = opened.then((socket) => new Tunnel(socket));
-  void exited.then(async () => (await opening).close());
-  const ready = Promise.race([started.then(() => opening), exited.then(() => undefined)]);
-  return (socket, port) => {
-    void ready.then((tunnel) => {
-      if (tunnel !== undefined) tunnel.join(socket, port);
-      else if (!socket.destroyed) socket.resetAndDestroy();
-    });
+): Joiner {
+  let tunnel: Tunnel | undefined;
+  let hasExited = false;
+  const opening = opened.then((socket) => (tunnel = new Tunnel(socket)));
+  const ended = exited.then(() => (hasExited = true));
+  void ended.then(async () => (await opening).close());
+  const ready = Promise.race([
+    started.then(() => Promise.race([opening, delay(OPENS_WITHIN_MS, undefined, { ref: false })])),
+    ended,
+  ]);
+  return async (socket, port) => {
+    await ready;
+    if (socket.destroyed) return true;
+    if (!hasExited) return tunnel?.join(socket, port) === true;
+    socket.resetAndDestroy();
+    return true;
   };
 }
