@@ -282,16 +282,18 @@ export class BucketStream {
    * @throws Error when the connection is lost meanwhile
    */
   async #answers(): Promise<boolean> {
-    const answered = Promise.withResolvers<boolean>();
+    // Without Promise.withResolvers: `backtab join` runs this in Node.js 20.
+    let resolveAnswered: (value: boolean) => void;
+    const answered = new Promise<boolean>((resolve) => (resolveAnswered = resolve));
     const take = (answer: string | undefined): void => {
-      if (answer?.includes(`"err_code":${STREAM_OFFLINE}`) === false) answered.resolve(true);
+      if (answer?.includes(`"err_code":${STREAM_OFFLINE}`) === false) resolveAnswered(true);
     };
     for (let round = 0; round < LOST_MS / RETRY_MS; round++) {
       // Replicas answer direct reads during an election too, but an operator's bucket may allow none.
       void this.#request('DIRECT.GET', '{"seq":1}').then(take);
       void this.#request('STREAM.INFO').then(take);
       const silence = pause(RETRY_MS).then(() => this.#connection.flush());
-      if (await Promise.race([answered.promise, silence.then(() => false)])) return true;
+      if (await Promise.race([answered, silence.then(() => false)])) return true;
     }
     return false;
   }
