@@ -15,9 +15,6 @@ const name = browserSetting();
 const browser = await KillableBrowser.start(name);
 after(() => browser.stop());
 
-const records = (...args: string[]): Promise<TabProgram> =>
-  browser.run({ program: '/build/wasm/tests/programs/records.wasm', args, disk: 'lost' });
-
 async function fillAndEmpty(
   browser: KillableBrowser,
   storage: 'indexeddb' | 'opfs',
@@ -60,6 +57,17 @@ async function fillAndEmpty(
   assert.deepEqual(await check(), { intact: kept, ballast: false });
 }
 
+test(`${name}: a full disk loses nothing, can be read, and takes changes again`, () =>
+  fillAndEmpty(browser, 'indexeddb'));
+
+if (isLong()) {
+  test(`${name}: so does a full disk with a write-ahead log`, async (context) => {
+    const own = await KillableBrowser.start(name);
+    context.after(() => own.stop());
+    await fillAndEmpty(own, 'opfs');
+  });
+}
+
 /** Ways for a disk's database to go while a node has it open, each with what the node is told. */
 const losses: Record<string, [(page: Page) => Promise<unknown>, RegExp]> = {
   'another tab deletes it': [
@@ -88,10 +96,15 @@ if (name === 'chromium') {
 }
 
 for (const [way, [lose, message]] of Object.entries(losses)) {
-  test(`${name}: a node that loses its disk's database is told so (${way})`, async () => {
+  test(`${name}: a node that loses its disk's database is told so (${way})`, async (context) => {
+    // Firefox keeps the other one's limit, which the writer could reach.
+    const own = await KillableBrowser.start(name);
+    context.after(() => own.stop());
+    const records = (...args: string[]): Promise<TabProgram> =>
+      own.run({ program: '/build/wasm/tests/programs/records.wasm', args, disk: 'lost' });
     const writer = await records('append', '/records');
     await writer.printed(/^synced 10$/m);
-    const other = await browser.open();
+    const other = await own.open();
     await lose(other);
     const end = await writer.ended;
     assert.match(end.stderr, /^(pwrite|fsync): I\/O error$/m);
@@ -100,18 +113,6 @@ for (const [way, [lose, message]] of Object.entries(losses)) {
     const next = await (await records('append', '/records', '5')).ended;
     assert.deepEqual([next.status, next.stdout.split('\n')[0]], [0, 'intact 0']);
     await other.close();
-  });
-}
-
-// After the tests above, whose writers would fill the origin: Firefox keeps a limit once it has one.
-test(`${name}: a full disk loses nothing, can be read, and takes changes again`, () =>
-  fillAndEmpty(browser, 'indexeddb'));
-
-if (isLong()) {
-  test(`${name}: so does a full disk with a write-ahead log`, async (context) => {
-    const own = await KillableBrowser.start(name);
-    context.after(() => own.stop());
-    await fillAndEmpty(own, 'opfs');
   });
 }
 
