@@ -168,3 +168,20 @@ test('clients take the way through the page once the tunnel is lost', async (t) 
   (await opened).terminate();
   assert.equal(textOf(await readAll(client().end('echo'))), 'echo');
 });
+
+test('a client that ends while it waits for the backlog is seen to have ended', async (t) => {
+  const { stack, client } = await publishedNode(t);
+  const listener = await listening(stack, 'ipv4', 80, (socket) => (socket.options.backlog = 0));
+  const first = client();
+  const server = await accepted(listener);
+  client();
+  await until(() => !listener.admits);
+  await once(client().end(), 'finish');
+  // The tunnel keeps the order, so its end is in the node after a few bytes of another client.
+  for (let count = 0; count < 10; count++) {
+    first.write('x');
+    await receiveExactly(server, 1);
+  }
+  await accepted(listener);
+  assert.equal((await accepted(listener)).connection.available(), -1);
+});
