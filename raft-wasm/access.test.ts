@@ -6,7 +6,8 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { Cluster, freePorts, Node } from './testing/cluster.ts';
+import { Cluster, Node } from './testing/cluster.ts';
+import { freePorts } from '../shim/src/net/testing/ports.ts';
 import { until } from './testing/raftd-node.ts';
 import { readUntil } from './testing/recording.ts';
 

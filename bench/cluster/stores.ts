@@ -3,7 +3,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster, freePorts } from '../../raft-wasm/testing/cluster.ts';
+import { Cluster } from '../../raft-wasm/testing/cluster.ts';
+import { freePorts } from '../../shim/src/net/testing/ports.ts';
 import { until } from '../../raft-wasm/testing/raftd-node.ts';
 import { output } from '../support/report.ts';
 

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { freePorts } from '../../raft-wasm/testing/cluster.ts';
+import { freePorts } from '../../shim/src/net/testing/ports.ts';
 import { until } from '../../raft-wasm/testing/raftd-node.ts';
 import { RedisClient, RedisError, type Reply } from '../../raft-wasm/testing/redis-client.ts';
 import { root, temporaryDirectory } from '../../sdk/tests/support.ts';

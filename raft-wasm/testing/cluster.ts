@@ -1,49 +1,15 @@
 /** Clusters of real raftd processes on this machine, for tests. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePorts } from '../../shim/src/net/testing/ports.ts';
 import type { PrivateNetwork } from './private-network.ts';
 import { findLeader, RaftdNode, until } from './raftd-node.ts';
 import { RedisClient, RedisError, type Reply } from './redis-client.ts';
 
 const program = join(import.meta.dirname, '../../build/native/raft-wasm/raftd');
-
-/**
- * Takes a port for this process, if no other test has it and nobody listens there. The UDP port of the
- * same number, which nodes do not use, says so to tests in other processes until this one ends.
- */
-async function take(port: number): Promise<boolean> {
-  const claim = createSocket('udp4');
-  const server = createServer();
-  try {
-    await once(claim.bind(port, '127.0.0.1'), 'listening');
-    await once(server.listen(port, '127.0.0.1'), 'listening');
-  } catch {
-    claim.close();
-    return false;
-  }
-  claim.unref();
-  server.close();
-  await once(server, 'close');
-  return true;
-}
-
-/**
- * Ports that no other test uses, each another one. They are below those that the system gives to
- * connections, so that a node finds its own free again when it is restarted.
- */
-export async function freePorts(count: number): Promise<number[]> {
-  const ports: number[] = [];
-  while (ports.length < count) {
-    const port = 10_000 + Math.floor(Math.random() * 22_000);
-    if (await take(port)) ports.push(port);
-  }
-  return ports;
-}
 
 /** One node, whose process may end and start again. */
 export class Node extends RaftdNode {

@@ -1,14 +1,11 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
+import { freePorts } from '../../shim/src/net/testing/ports.ts';
 
 /** A port of 127.0.0.1 that nobody listens on. */
 export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  // cast: that of a server that listens on a port.
-  const { port } = server.address() as AddressInfo;
-  server.close();
+  const [port = 0] = await freePorts(1);
   return port;
 }
 
@@ -19,6 +16,6 @@ export async function echoing(t: TestContext): Promise<number> {
   }).listen(0, '127.0.0.1');
   t.after(() => server.close());
   await once(server, 'listening');
-  // cast: as above.
+  // cast: that of a server that listens on a port.
   return (server.address() as AddressInfo).port;
 }

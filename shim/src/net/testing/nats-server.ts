@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { freePorts } from './ports.ts';
 
 const program = fileURLToPath(
   new URL('../../../../.toolchain/nats/usr/sbin/nats-server', import.meta.url),
@@ -126,20 +126,16 @@ cluster { name: test, listen: "127.0.0.1:${port}", routes: [${routes}] }`),
     await ended;
   }
 
+  /** Removes the files with a stream's messages from under it. */
+  loseMessages(stream: string): void {
+    const found = globSync(`jetstream/*/streams/${stream}/msgs`, { cwd: this.#directory });
+    assert.equal(found.length, 1);
+    for (const folder of found) rmSync(join(this.#directory, folder), { recursive: true });
+  }
+
   /** Ends it and removes what it has stored. */
   async remove(): Promise<void> {
     await this.kill();
     rmSync(this.#directory, { recursive: true });
   }
-}
-
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  // cast: that of a server that listens on a port.
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(
-    servers.map((server) => new Promise<void>((resolve) => void server.close(() => resolve()))),
-  );
-  return ports;
 }
