@@ -23,6 +23,7 @@ async function account(t: TestContext, limits = 'enabled') {
   const manager = await jetstreamManager(connection);
   const { streams } = manager;
   return {
+    server,
     streams,
     connection,
     bucketOf: (network: string) => new BucketStream(connection, manager, network),
@@ -42,6 +43,21 @@ suite('the bucket of a network', { timeout, concurrency: true }, () => {
       await Promise.all([one.leave(), other.leave()]);
     });
   }
+
+  test('is replaced when the server has lost its files', async (t) => {
+    const { join, server, bucketOf, buckets } = await account(t);
+    const { created } = await bucketOf('demo').open();
+    await (await buckets.open('backtab-1-demo')).put('lost', 'other/holder');
+    // Now the server has the entry only in its file.
+    await server.kill();
+    await server.start();
+    server.loseMessages('KV_backtab-1-demo');
+    const [one, other] = await Promise.all([join('demo'), join('demo')]);
+    assert.notEqual(one.stack.name, other.stack.name);
+    await assertReaches(one, other);
+    assert.notEqual((await bucketOf('demo').info()).created, created);
+    await Promise.all([one.leave(), other.leave()]);
+  });
 
   test('is deleted by the last node that leaves', async (t) => {
     const { join, networks } = await account(t);

@@ -123,10 +123,10 @@ export class BucketStream {
     }
   }
 
-  /** Brings back a bucket that was deleted or lost with its server. Never fails. */
+  /** Brings back a bucket that was deleted, damaged, or lost with its server. Never fails. */
   repair(): Promise<void> {
     this.#repair ??= (async () => {
-      await this.#deleteIfLost();
+      await (this.#isClustered ? this.#deleteIfLost() : this.#deleteIfUnreadable());
       if ((await this.#find()) === undefined) await this.#add(true);
     })()
       // The next request that fails tries again.
@@ -255,6 +255,21 @@ export class BucketStream {
       await update({ num_replicas: REPLICAS, description: current.description ?? DESCRIPTION });
     }
     return current;
+  }
+
+  /**
+   * Deletes a bucket whose oldest entry the server cannot read. NATS 2.9.10 can remove the files of a
+   * bucket that several nodes create or delete at once, and then accepts entries without storing them.
+   */
+  async #deleteIfUnreadable(): Promise<void> {
+    const found = await this.#find();
+    if (found === undefined || found.state.messages === 0 || !isManaged(found.config)) return;
+    const { streams } = this.#manager;
+    const seq = found.state.first_seq;
+    if ((await streams.getMessage(this.#name, { seq })) !== null) return;
+    // The entry may have been renewed meanwhile, or the bucket replaced.
+    const { state, created } = await this.info();
+    if (state.first_seq === seq && created === found.created) await streams.delete(this.#name);
   }
 
   /** Deletes the bucket if the cluster works and none of its servers has a replica of it. */

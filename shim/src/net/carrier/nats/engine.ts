@@ -44,7 +44,7 @@ export interface Bucket {
   hear(take: (news: News) => void): () => void;
   /** How many entries there are, and the newest one's revision, as the leader knows them. */
   state(): Promise<BucketState>;
-  readonly stream: Pick<BucketStream, 'repair' | 'maintain' | 'deleteIfUnchanged'>;
+  readonly stream: Pick<BucketStream, 'open' | 'repair' | 'maintain' | 'deleteIfUnchanged'>;
 }
 
 /**

@@ -268,7 +268,8 @@ class NatsReach implements Reach, Carrier, LockHolder {
         else links.receive(message.data);
       },
     });
-    await this.#connection.flush();
+    // The server's refusal comes before its answer. The subscription outlasts a lost connection.
+    await this.#leases.ask(() => this.#connection.flush());
     if (problem !== undefined) {
       throw new Error(
         `the NATS server does not allow this user to join the network "${this.#network}" (${problem.message}): give the user permission for backtab.1.${this.#network}.>`,

@@ -117,12 +117,12 @@ export class Leases {
     const begun = performance.now();
     let first: number | undefined;
     while (!this.#ended) {
-      const revision = await this.#ask(() => unlessTaken(() => this.#kv.create(key, this.#holder)));
+      const revision = await this.ask(() => unlessTaken(() => this.#kv.create(key, this.#holder)));
       if (revision !== undefined) return this.#took(name, revision);
-      const entry = await this.#ask(() => this.#kv.get(key));
+      const entry = await this.ask(() => this.#kv.get(key));
       if (entry === null || entry.operation !== 'PUT') continue;
       if (this.isNear(entry.string())) {
-        const own = await this.#ask(() =>
+        const own = await this.ask(() =>
           unlessTaken(() => this.#kv.update(key, this.#holder, entry.revision)),
         );
         if (own !== undefined) return this.#took(name, own);
@@ -168,7 +168,13 @@ export class Leases {
     const deadline = performance.now() + OUTAGE_MS;
     for (;;) {
       const { skips } = this.#revisions;
-      const { messages, last_seq: last } = await this.#ask(() => this.#state());
+      const [before, knowsNothing] = [this.#created, this.#seen.size === 0];
+      const { messages, last_seq: last, created } = await this.ask(() => this.#state());
+      if (created !== before && knowsNothing && !this.#ended) {
+        // Running nodes may have yet to put their leases into the replacement.
+        await this.ask(() => this.#bucket.stream.open());
+        continue;
+      }
       if (messages === 0) break;
       const isReached = await this.#revisions.reached(last, PATIENCE_MS);
       // A lease that was skipped meanwhile may have been renewed after `last`: ask again.
@@ -176,6 +182,7 @@ export class Leases {
       if ((this.#ended && !isReached) || performance.now() >= deadline) {
         throw new Error('the NATS server does not deliver the leases: check its JetStream');
       }
+      if (!isReached) void this.#bucket.stream.repair();
     }
     return [...this.#seen.keys()].filter((name) => name.startsWith(prefix));
   }
@@ -244,7 +251,7 @@ export class Leases {
   }
 
   /** Asks the server; again if the connection was lost meanwhile, or it is just starting. */
-  async #ask<Answer>(question: () => Promise<Answer>): Promise<Answer> {
+  async ask<Answer>(question: () => Promise<Answer>): Promise<Answer> {
     const deadline = performance.now() + OUTAGE_MS;
     for (;;) {
       let end: () => void = () => undefined;
@@ -286,7 +293,7 @@ export class Leases {
       await this.#kv.delete(keyOf(name), { previousSeq: revision });
       return revision;
     };
-    const given = this.#ask(() => unlessTaken(deletion)).catch(() => undefined);
+    const given = this.ask(() => unlessTaken(deletion)).catch(() => undefined);
     this.#releases.push(given);
     return given.then(() => {
       this.#releases = this.#releases.filter((each) => each !== given);
