@@ -10,8 +10,7 @@ export type Script = 'select-only' | 'tpcb-like';
 
 /** The answer has the transactions per second of each run. */
 export interface PgliteRequest {
-  readonly runs: readonly Script[];
-  readonly seconds: number;
+  readonly runs: readonly { readonly script: Script; readonly seconds: number }[];
 }
 
 /** What `pgbench --initialize` creates. */
@@ -49,7 +48,7 @@ async function transact(database: Database, script: Script): Promise<unknown> {
   });
 }
 
-async function measure({ runs, seconds }: PgliteRequest): Promise<number[]> {
+async function measure({ runs }: PgliteRequest): Promise<number[]> {
   const address = new URL('pglite/index.js', import.meta.url).href;
   // cast: the suite serves the package at this address.
   const { PGlite } = (await import(address)) as {
@@ -60,7 +59,7 @@ async function measure({ runs, seconds }: PgliteRequest): Promise<number[]> {
   await database.exec(SCHEMA);
   await database.exec('vacuum analyze');
   const rates = [];
-  for (const script of runs) {
+  for (const { script, seconds } of runs) {
     const start = performance.now();
     let count = 0;
     for (; performance.now() - start < seconds * 1000; count++) await transact(database, script);

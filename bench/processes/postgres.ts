@@ -1,6 +1,7 @@
 /** pgbench on the gallery's PostgreSQL, on Debian's native one, and on PGlite. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { startPostgres } from '../../examples/gallery/postgres/native.ts';
@@ -10,12 +11,15 @@ import { ROUNDS, type Figures } from './figures.ts';
 import type { Script } from './pglite-worker.ts';
 import { measurePglite } from './pglite.ts';
 
-const SECONDS = 2;
+/** Reading comes first, so that the write-ahead log is in use by the time of writing. */
 const scripts: readonly Script[] = ['select-only', 'tpcb-like'];
-/** Each script runs once more at first, so that the engine optimizes the code. */
-const runs = scripts.flatMap((script) =>
-  Array.from({ length: ROUNDS + 1 }, (_, round) => ({ script, counts: round > 0 })),
-);
+/** A first run that does not count lets the engine optimize the code. */
+const runs = scripts.flatMap((script) => [
+  { script, seconds: 6, counts: false },
+  ...Array.from({ length: ROUNDS }, () => ({ script, seconds: 2, counts: true })),
+]);
+/** From when Chromium's first log can be relied on, in milliseconds after the start of its node. */
+const SETTLED_MS = 62_000;
 
 const rowOf = (script: Script, connections: number): string =>
   `${script}, ${connections === 1 ? '1 connection' : `${connections} connections`}`;
@@ -36,6 +40,7 @@ async function measureInBrowser(
     const port = await choosePort();
     const pgbench = `--file=/usr/bin/pgbench=${join(root, 'build/gallery/postgresql/pgbench')}`;
     await startServer(tool, port, { flags: ['--storage=opfs', pgbench] });
+    const settled = browser === 'chromium' ? setTimeout(SETTLED_MS) : undefined;
     const published = new Clients(port);
     await outputOf(published.pgbench('--initialize').finished);
     await published.query('checkpoint');
@@ -44,12 +49,15 @@ async function measureInBrowser(
       [browser]: (options) => pgbenchInNode(published, options),
       [`${browser}, published`]: (options) => outputOf(published.pgbench(...options).finished),
     };
-    for (const connections of [1, 10]) {
-      for (const { script, counts } of runs) {
-        const options = ['-n', `--builtin=${script}`, `--client=${connections}`, `-T${SECONDS}`];
+    for (const { script, seconds, counts } of runs) {
+      if (script === 'tpcb-like') await settled;
+      for (const connections of counts ? [1, 10] : [1]) {
+        const options = ['-n', `--builtin=${script}`, `--client=${connections}`, `-T${seconds}`];
         for (const [side, run] of Object.entries(sides)) {
+          if (!counts && side !== browser) continue;
           const rate = Number(/^tps = ([\d.]+)/m.exec(await run(options))?.[1]);
           if (counts) figures.add(rowOf(script, connections), side, rate);
+          console.error(`${rowOf(script, connections)}, ${side}: ${rate.toFixed(0)}`);
         }
       }
     }
@@ -71,7 +79,7 @@ export async function measurePostgres(figures: Figures): Promise<void> {
   } finally {
     await server.stop();
   }
-  const pglite = await measurePglite({ runs: runs.map(({ script }) => script), seconds: SECONDS });
+  const pglite = await measurePglite({ runs });
   for (const [browser, rates] of Object.entries(pglite)) {
     for (const [index, { script, counts }] of runs.entries()) {
       if (counts) figures.add(rowOf(script, 1), `${browser}, PGlite`, rates[index] ?? NaN);
