@@ -34,7 +34,8 @@ export class PostedOutput implements OutputSink {
   }
 
   room(): number | undefined {
-    return this.#closed ? undefined : this.#credit;
+    // Two streams may each have been promised the same room.
+    return this.#closed ? undefined : Math.max(0, this.#credit);
   }
 
   write(bytes: Uint8Array): void {

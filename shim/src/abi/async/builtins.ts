@@ -97,6 +97,7 @@ export function makeBuiltin(builtin: Builtin, context: BuiltinContext): CoreImpo
           return storeEvent(side, pointer, isCancelled ? cancelledEvent : set.takeEvent());
         };
         if (isCancellable && thread.task.takeCancellation()) return deliver(true);
+        scheduler.runDeferred();
         if (set.hasEvent || name === 'waitable-set.poll') return deliver(false);
         set.waiters.add(thread);
         return after(

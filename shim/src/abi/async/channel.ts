@@ -7,6 +7,7 @@ import type { Readiness } from '../readiness.ts';
 import type { Chunk, GuestBuffer } from './buffer.ts';
 import type { Instance } from './instance.ts';
 import { onceReady } from './pending.ts';
+import { isTurnDue, takeTurn } from './time-slice.ts';
 
 /** How a read or write has ended, as guests see it. */
 export const copyResult = { completed: 0, dropped: 1, cancelled: 2 } as const;
@@ -95,7 +96,7 @@ export abstract class Channel {
       copy.report(copyResult.dropped);
     } else if (other === undefined) {
       this.#pending = copy;
-      this.#pump();
+      this.#pump(true);
     } else {
       this.#meet(copy, other);
     }
@@ -160,8 +161,12 @@ export abstract class Channel {
     }
   }
 
-  /** Moves items to or from the host, as far as that is possible now. */
-  #pump(): void {
+  /**
+   * Moves items to or from the host, as far as that is possible now.
+   *
+   * @param isCalled - the guest is in its call to read or write
+   */
+  #pump(isCalled = false): void {
     const [source, sink, copy] = [this.#source, this.#sink, this.#pending];
     const host = source ?? sink;
     if (this.#isDropped || this.#isHostBusy) return;
@@ -171,7 +176,7 @@ export abstract class Channel {
       // It only asks for readiness. Rust's bindings would miss an end that was reported here.
       this.#step(host, () => true);
     } else if (source !== undefined && copy !== undefined) {
-      this.#step(source, () => source.read(copy.buffer.remaining, this.#targetFor(copy)));
+      this.#step(source, () => this.#fill(copy, source, isCalled));
     } else if (sink !== undefined && copy !== undefined) {
       this.#step(sink, () => this.#drain(copy.buffer, sink));
     }
@@ -212,6 +217,30 @@ export abstract class Channel {
     }
   }
 
+  #fill(copy: Copy, source: Source<Chunk>, isCalled: boolean): boolean | Promise<boolean> {
+    const target = this.#targetFor(copy);
+    if (copy.isPlain) return source.read(copy.buffer.remaining, target);
+    // These items may need the guest's allocator.
+    const chunks: Chunk[] = [];
+    const put = (goesOn: boolean): boolean => {
+      for (const chunk of chunks) target.put(chunk);
+      return goesOn;
+    };
+    const reading = source.read(copy.buffer.remaining, collector(chunks));
+    if (isCalled && typeof reading === 'boolean') return put(reading);
+    const putLater = (goesOn: boolean): Promise<boolean> =>
+      new Promise((resolve, reject) => {
+        copy.instance.scheduler.defer(() => {
+          try {
+            resolve(put(goesOn));
+          } catch (error) {
+            reject(error instanceof Error ? error : new Error(String(error)));
+          }
+        });
+      });
+    return typeof reading === 'boolean' ? putLater(reading) : reading.then(putLater);
+  }
+
   /** The buffer of a guest's read, for as long as that guest's program runs. */
   #targetFor({ buffer }: Copy): Target<Chunk> {
     return {
@@ -236,13 +265,11 @@ export abstract class Channel {
 
   /** Moves one chunk from the host to the host. */
   async #forward(source: Source<Chunk>, sink: Sink<Chunk>): Promise<boolean> {
+    if (isTurnDue(false)) return takeTurn().then(() => true);
     const room = sink.room();
     if (room === undefined) return false;
     const chunks: Chunk[] = [];
-    const reading = source.read(room, {
-      allocate: (length) => (chunks[0] = new Uint8Array(length)),
-      put: (chunk) => void chunks.push(chunk),
-    });
+    const reading = source.read(room, collector(chunks));
     const goesOn = typeof reading === 'boolean' ? reading : await reading;
     const [chunk] = chunks;
     return (chunk === undefined || (await sink.write(chunk))) && goesOn;
@@ -270,4 +297,11 @@ export abstract class Channel {
     source?.close();
     sink?.close(this.#isAborted);
   }
+}
+
+function collector(chunks: Chunk[]): Target<Chunk> {
+  return {
+    allocate: (length) => (chunks[0] = new Uint8Array(length)),
+    put: (chunk) => void chunks.push(chunk),
+  };
 }

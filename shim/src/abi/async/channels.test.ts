@@ -247,3 +247,17 @@ test('a small memory cannot make the host copy without bound', async () => {
   );
   assert.match(String(await run(part, { take: () => undefined })), /more than 512 MiB/);
 });
+
+test('a pipe between two ends of the host lets timers run', async () => {
+  let hasFired = false;
+  setTimeout(() => (hasFired = true));
+  const endless = Stream.from<Uint8Array>({
+    ...always,
+    read: (_, target) => (target.put(new Uint8Array(1)), !hasFired),
+    close: () => undefined,
+  });
+  await new Promise((close) =>
+    endless.pipeTo({ ...always, room: () => 1, write: () => true, close }),
+  );
+  assert(hasFired);
+});

@@ -53,6 +53,12 @@ export class AsyncHandleTable extends SharedHandleTable {
     super.drop(handle, kind);
   }
 
+  override dropAll(): void {
+    this.#lendCounts.clear();
+    this.#lent = [];
+    super.dropAll();
+  }
+
   #checkNotLent(handle: number): void {
     if (this.#lendCounts.has(handle)) {
       throw new Trap(`handle ${handle} was dropped or given away while a call borrows it`);

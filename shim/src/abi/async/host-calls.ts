@@ -52,9 +52,11 @@ export class HostCalls {
         return undefined;
       }
       if (returned instanceof Pending) {
-        const cancel = returned.start((next) =>
-          this.#complete(caller, () => void settle(caller, next)),
-        );
+        const cancel = returned.start((next) => {
+          // What is ready now may not be so later.
+          const outcome = evaluated(next);
+          this.#complete(caller, () => void settle(caller, outcome));
+        });
         this.#inFlight.set(caller, cancel);
         caller.requestCancellation = () => {
           this.#inFlight.delete(caller);
@@ -94,12 +96,33 @@ export class HostCalls {
 
   #complete(caller: Caller, deliver: () => void): void {
     this.#inFlight.delete(caller);
-    try {
-      deliver();
-    } catch (error) {
-      this.#scheduler.fail(error);
-    }
-    // If nothing waits for this call, the program may be deadlocked now.
-    this.#scheduler.check();
+    // A guest that cancels meanwhile gets the result.
+    caller.requestCancellation = () => {
+      this.#scheduler.runDeferred();
+      return caller.requestCancellation?.();
+    };
+    this.#scheduler.defer(() => {
+      // The outcome may be another wait, which sets its own.
+      delete caller.requestCancellation;
+      try {
+        deliver();
+      } catch (error) {
+        this.#scheduler.fail(error);
+      }
+      // If nothing waits for this call, the program may be deadlocked now.
+      this.#scheduler.check();
+    });
+  }
+}
+
+/** Calls a function now. Returns one that returns or throws the same. */
+function evaluated(outcome: () => unknown): () => unknown {
+  try {
+    const value = outcome();
+    return () => value;
+  } catch (error) {
+    return () => {
+      throw error;
+    };
   }
 }

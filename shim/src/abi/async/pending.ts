@@ -16,7 +16,7 @@ export class Pending<T> {
   }
 
   /**
-   * Calls `finish` as soon as something is ready. The result goes to the guest in the same step, so
+   * Calls `finish` as soon as something is ready. From then on the call cannot be cancelled, so
    * a cancellation never loses what `finish` has taken from a queue.
    *
    * @param cancel - undoes what the call has begun

@@ -62,6 +62,8 @@ export class Scheduler {
   readonly #resumers: { readonly thread: Thread | undefined; readonly goOn: () => void }[] = [];
   /** Every thread that is ready is here or waits for its instance's lock. Others may be here, too. */
   readonly #queue = new Set<Thread | Job>();
+  /** What waits until the current thread's component may be entered again. */
+  readonly #deferred = new Set<() => void>();
   #isDraining = false;
   #hasYielded = false;
   #isStopped = false;
@@ -84,7 +86,10 @@ export class Scheduler {
     };
     thread.continuation = () => {
       run().then(
-        () => this.#release(),
+        () => {
+          this.runDeferred();
+          this.#release();
+        },
         (error: unknown) => this.fail(error),
       );
     };
@@ -100,6 +105,26 @@ export class Scheduler {
   stop(): void {
     this.#isStopped = true;
     this.#queue.clear();
+    // By then, all that belongs to the program has ended.
+    queueMicrotask(() => this.runDeferred());
+  }
+
+  /**
+   * Runs an action that may call a guest's allocator, as soon as no thread can be in the middle of it.
+   *
+   * @param action - must not throw
+   */
+  defer(action: () => void): void {
+    if (this.#current === undefined || this.#isStopped) action();
+    else this.#deferred.add(action);
+  }
+
+  /** Runs what was deferred: the current thread blocks, ends, or asks for events. */
+  runDeferred(): void {
+    for (const action of this.#deferred) {
+      this.#deferred.delete(action);
+      action();
+    }
   }
 
   /** Queues a job, or a thread whose condition may have become true. */
@@ -216,6 +241,7 @@ export class Scheduler {
     const resumed = new Promise<boolean>((resolve) => {
       thread.continuation = resolve;
     });
+    this.runDeferred();
     if (next === undefined) this.#release();
     else this.#run(next, false);
     return resumed;

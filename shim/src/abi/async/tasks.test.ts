@@ -343,3 +343,59 @@ test('neither a trap nor the end of the program runs the handlers of a blocked s
   await new Promise(setImmediate);
   assert.equal(handled, 0);
 });
+
+test('a result is not stored while a thread runs, which may be in its allocator', async () => {
+  // The allocator of these parts grows the memory.
+  const part = running(
+    `(local $pages i32)
+     (drop (call $list (i32.const 8)))
+     (local.set $pages (memory.size))
+     (loop $again (br_if $again (i32.eqz (call $is-done))))
+     (i32.sub (memory.size) (local.get $pages))`,
+    {
+      declarations: `(import "host" (instance $host
+        (export "list" (func async (result (list u8))))
+        (export "is-done" (func (result bool)))))`,
+      functions: {
+        list: ['lower (func $host "list") async MEMORY', returning(1)],
+        'is-done': ['lower (func $host "is-done")', returning(0)],
+      },
+    },
+  );
+  const turn = () => new Promise((resolve) => setTimeout(resolve));
+  const list = () => turn().then(() => new Uint8Array(4));
+  const isDone = () =>
+    turn()
+      .then(turn)
+      .then(() => true);
+  assert.equal(await run(part, { list, 'is-done': isDone }), 0);
+});
+
+test('a cleared program has lent nothing', async () => {
+  const part: Part = {
+    declarations: `(import "host" (instance $host
+        (export "thing" (type $thing (sub resource)))
+        (export "make" (func (result (own $thing))))
+        (export "use" (func async (param "it" (borrow $thing))))
+        (export "nap" (func async))))
+      (alias export $host "thing" (type $thing))`,
+    functions: {
+      make: ['lower (func $host "make")', returning(0)],
+      use: ['lower (func $host "use") async', returning(1)],
+      nap: ['lower (func $host "nap")', taking(0)],
+      remove: ['resource.drop $thing', taking(1)],
+    },
+    code: `(func (export "lend") (result i32) (drop (call $use (call $make))) (call $nap) (i32.const 1))
+      (func (export "drop") (result i32) (call $remove (call $make)) (i32.const 2))`,
+    exports: lifted('lend') + lifted('drop'),
+  };
+  const store = await instantiate(await assemble(part), {
+    make: () => ({}),
+    use: () => Promise.resolve(),
+    nap: () => new Promise((resolve) => setTimeout(resolve)),
+  });
+  await store.call('lend');
+  await store.finished();
+  assert(store.clear());
+  assert.equal(await store.call('drop'), 2);
+});

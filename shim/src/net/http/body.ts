@@ -14,6 +14,8 @@ export interface BodyOptions {
   readonly capacity?: number;
   /** The `Content-Length`. Writing more or less than that fails the body. */
   readonly length?: number | undefined;
+  /** Whether its writer has said that there is a body. In WASI 0.2, every request has one. */
+  readonly isDeclared?: boolean;
 }
 
 /** The most bytes that are moved between a body and a connection or a stream at once. */
@@ -37,18 +39,25 @@ export class Body {
   readonly #changed = new Signal();
   readonly #capacity: number;
   readonly #length: number | undefined;
+  readonly #isDeclared: boolean;
   #written = 0;
   #end: BodyEnd | undefined;
   #isCancelled = false;
   #isDiscarding = false;
 
-  constructor({ capacity = PIECE_SIZE, length }: BodyOptions = {}) {
+  constructor({ capacity = PIECE_SIZE, length, isDeclared = false }: BodyOptions = {}) {
+    this.#isDeclared = isDeclared;
     this.#capacity = capacity;
     this.#length = length;
     const isClosed = (): boolean => this.#end !== undefined || this.#isCancelled;
     this.readable = condition(() => this.available > 0 || isClosed(), this.#changed);
     this.writable = condition(() => this.room > 0 || isClosed(), this.#changed);
     this.closed = condition(isClosed, this.#changed);
+  }
+
+  /** Whether a request goes without it: many programs leave the empty body of a GET open. */
+  isUnusedBy(method: string): boolean {
+    return (method === 'GET' || method === 'HEAD') && !this.#isDeclared && !this.readable.ready();
   }
 
   /** A complete body with these bytes, which it keeps. */

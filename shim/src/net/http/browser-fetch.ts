@@ -49,8 +49,7 @@ async function wholeBody(
   { method, body }: PipedRequest,
   signal: AbortSignal,
 ): Promise<Blob | null> {
-  // Many programs leave the empty body of a GET open, and wait for the response.
-  if ((method === 'GET' || method === 'HEAD') && !body.readable.ready()) {
+  if (body.isUnusedBy(method)) {
     body.cancel();
     return null;
   }

@@ -197,8 +197,7 @@ function wireMessage({ method, target, headers, body: source }: HttpRequest): Wi
   }
   const body = source ?? Body.of();
   if (bodilessMethods.includes(method) && contentLengthOf(headers) === undefined) {
-    // Many programs leave the empty body of a GET open, and wait for the response.
-    const isUnused = method === 'GET' || method === 'HEAD' ? !body.readable.ready() : false;
+    const isUnused = body.isUnusedBy(method);
     if (isUnused) body.cancel();
     if (isUnused || isEmpty(body)) return { startLine, headers, body, framing: 0 };
   }

@@ -34,6 +34,13 @@ test('a body that is passed on is cancelled when its receiver has gone', async (
   assert(source.isCancelled);
 });
 
+test('a GET has a body if the program has given a stream, even before its first write', () => {
+  const [stream, trailers] = consume(new Body());
+  assert(!new ProgramContents('request', stream, trailers).send(undefined).body.isUnusedBy('GET'));
+  const { future } = Future.withResolvers<Trailers>();
+  assert(new ProgramContents('request', undefined, future).send(undefined).body.isUnusedBy('GET'));
+});
+
 test('trailers arrive although the stream was dropped', async () => {
   const body = new Body();
   const [stream, trailers] = consume(body);

@@ -39,6 +39,7 @@ export class ProgramContents implements Contents {
   readonly #resolve: (result: Result) => void;
   readonly #kind: MessageKind;
   readonly #stream: Stream<Uint8Array>;
+  readonly #isDeclared: boolean;
   readonly #trailers: Future<Trailers>;
 
   constructor(
@@ -49,6 +50,7 @@ export class ProgramContents implements Contents {
     ({ future: this.transmitted, resolve: this.#resolve } = Future.withResolvers<Result>());
     this.#kind = kind;
     this.#stream = stream ?? Stream.empty();
+    this.#isDeclared = stream !== undefined;
     this.#trailers = trailers;
   }
 
@@ -58,7 +60,7 @@ export class ProgramContents implements Contents {
   }
 
   send(length: number | undefined): { body: Body; onsent: (error?: Error) => void } {
-    const body = new Body({ length });
+    const body = new Body({ length, isDeclared: this.#isDeclared });
     const closed = untilReady(body.closed).then(() => this.#dropEnds());
     this.#fill(body).catch((error: unknown) => body.fail(asError(error)));
     // A message with a length is on its way before its stream ends, and may still turn out too long.
