@@ -1,7 +1,7 @@
 // Clients of a key-value store, natively and in tabs alike. Each has a connection of its own, over
 // which it writes a value, waits for the answer, and writes the next.
 //
-//   load redis|etcd|memcached|http HOST PORT CLIENTS BYTES MS
+//   load redis|etcd|memcached|http HOST PORT CLIENTS BYTES MS [WARM_UP_MS]
 //
 // prints how many values of so many bytes were written in a second, and the microseconds that half
 // of the writes and 99 of 100 took at most.
@@ -84,7 +84,7 @@ double Percentile(std::vector<float>* times, double part) {
 }
 
 int Run(std::unique_ptr<Conversation> (*talk)(), const addrinfo& address, size_t count, size_t size,
-        std::chrono::milliseconds duration) {
+        std::chrono::milliseconds duration, std::chrono::milliseconds warm_up) {
   std::vector<Client> clients(count);
   std::vector<pollfd> polled;
   std::minstd_rand random(1);
@@ -100,7 +100,7 @@ int Run(std::unique_ptr<Conversation> (*talk)(), const addrinfo& address, size_t
     client.conversation = talk();
     polled.push_back({client.fd, POLLIN, 0});
   }
-  const Clock::time_point start = Clock::now() + kWarmUp;
+  const Clock::time_point start = Clock::now() + warm_up;
   const Clock::time_point end = start + duration;
   for (Client& client : clients) write(&client, Clock::now());
   std::vector<float> times;
@@ -145,9 +145,10 @@ int main(int argc, char** argv) {
       {"etcd", TalkToEtcd},
       {"memcached", TalkToMemcached},
       {"http", TalkHttp}};
-  const auto protocol = protocols.find(argc == 7 ? argv[1] : "");
+  const auto protocol = protocols.find(argc == 7 || argc == 8 ? argv[1] : "");
   if (protocol == protocols.end()) {
-    std::fputs("usage: load redis|etcd|memcached|http HOST PORT CLIENTS BYTES MS\n", stderr);
+    std::fputs("usage: load redis|etcd|memcached|http HOST PORT CLIENTS BYTES MS [WARM_UP_MS]\n",
+               stderr);
     return 2;
   }
   addrinfo hints = {};
@@ -159,5 +160,6 @@ int main(int argc, char** argv) {
     return 1;
   }
   return Run(protocol->second, *address, std::strtoul(argv[4], nullptr, 10),
-             std::strtoul(argv[5], nullptr, 10), std::chrono::milliseconds(std::atol(argv[6])));
+             std::strtoul(argv[5], nullptr, 10), std::chrono::milliseconds(std::atol(argv[6])),
+             argc == 8 ? std::chrono::milliseconds(std::atol(argv[7])) : kWarmUp);
 }

@@ -7,6 +7,9 @@ import { milliseconds, type Path } from './results.ts';
 
 const generator = 'bench/cluster/bench-cluster-load';
 
+/** A new tab's code runs unoptimized at first, and its start takes CPU time from the server. */
+const TAB_WARM_UP_MS = 1500;
+
 const argumentsFor = (protocol: string, host: string, port: number, clients: number): string[] => [
   ...[protocol, host],
   ...[port, clients, 100, milliseconds].map(String),
@@ -33,7 +36,7 @@ export function tabClients(
   return async (clients) => {
     const program = join(root, 'build/wasm', `${generator}.wasm`);
     const args = argumentsFor(protocol, host, port, clients);
-    return summarize([await outputOf(tool.run([...flags, program, ...args]))]);
+    return summarize([await outputOf(tool.run([...flags, program, ...args, `${TAB_WARM_UP_MS}`]))]);
   };
 }
 

@@ -8,6 +8,9 @@ import { PollSet } from './poll-set.ts';
 
 const NANOSECONDS_PER_MILLISECOND = 1e6;
 
+/** In a worker of Chromium, each lookup of this global is a call into the browser. */
+const clock = performance;
+
 /** Instants from here on, in 146 years, do not come. */
 const NEVER = 2 ** 62;
 
@@ -63,7 +66,7 @@ function readinessAfter(duration: number, outside: Outside | undefined): Readine
 
 /** Nanoseconds since the worker began; an integer. */
 function monotonicNow(): number {
-  return Math.floor(performance.now() * NANOSECONDS_PER_MILLISECOND);
+  return Math.floor(clock.now() * NANOSECONDS_PER_MILLISECOND);
 }
 
 /** The smallest of a few steps of the clock, in nanoseconds. */
