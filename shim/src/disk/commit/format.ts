@@ -22,6 +22,9 @@ export const DEFAULT_BLOCK_SIZE = 16384;
 /** Blocks in an extent of a new disk. */
 export const DEFAULT_EXTENT_BLOCKS = 32;
 
+/** Firefox stores a value of 1 MiB as a file, in half the time that its database takes. */
+export const FIREFOX_EXTENT_BLOCKS = 64;
+
 /** The data of a file of up to this many bytes is stored in its inode's group. */
 export const PACK_LIMIT = 4096;
 

@@ -1,3 +1,4 @@
+import { isFirefox } from '../store/firefox.ts';
 import { Committer } from './committer.ts';
 import { Disk, type DiskOptions } from '../tree/disk.ts';
 import { DiskError, messageOf } from '../error.ts';
@@ -6,6 +7,7 @@ import {
   decodeFormat,
   DEFAULT_BLOCK_SIZE,
   DEFAULT_EXTENT_BLOCKS,
+  FIREFOX_EXTENT_BLOCKS,
   encodeFormat,
   FORMAT_VERSION,
   type Format,
@@ -134,7 +136,7 @@ async function readTwice(...parameters: Parameters<typeof readTree>): Promise<Tr
 /** What the disk was made with; if it has not been made yet, what it will be made with. */
 async function readFormat(
   store: Store,
-  extentBlocks = DEFAULT_EXTENT_BLOCKS,
+  extentBlocks = isFirefox() ? FIREFOX_EXTENT_BLOCKS : DEFAULT_EXTENT_BLOCKS,
 ): Promise<{ format: Format & { version: number }; isNew: boolean }> {
   const [record] = await store.read('meta', { from: 'format', to: 'format' });
   if (record !== undefined)

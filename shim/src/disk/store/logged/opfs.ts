@@ -1,3 +1,4 @@
+import { isFirefox } from '../firefox.ts';
 import { hasStorageMethod } from '../storage-manager.ts';
 import type { LogDirectory, LogFile, LogPlace } from './log-place.ts';
 
@@ -88,7 +89,7 @@ class OpfsDirectory implements LogDirectory {
  * without ever syncing it, so they wait for the operating system's write-back: up to 35 s on Linux.
  */
 function browserSyncsNames(): boolean {
-  return navigator.userAgent.includes('Firefox/') && !('userAgentData' in navigator);
+  return isFirefox();
 }
 
 function drainChannel(disk: string): BroadcastChannel {
