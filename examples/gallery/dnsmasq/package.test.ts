@@ -3,9 +3,12 @@ import { Resolver } from 'node:dns/promises';
 import { test } from 'node:test';
 import type * as Dnsmasq from '../../../servers/src/dnsmasq.ts';
 import { ServerProject } from '../../../servers/testing.ts';
+import { answerInPage } from '../package-in-page.ts';
 import { buildProgram } from '../testing.ts';
 
-test('the package @backtab/dnsmasq', { skip: buildProgram('dnsmasq') ?? false }, async () => {
+const skip = buildProgram('dnsmasq') ?? false;
+
+test('the package @backtab/dnsmasq', { skip }, async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Dnsmasq>('dnsmasq');
   await using dnsmasq = await start({
@@ -16,4 +19,9 @@ test('the package @backtab/dnsmasq', { skip: buildProgram('dnsmasq') ?? false },
   resolver.setServers([`${dnsmasq.host}:${dnsmasq.port}`]);
   assert.deepEqual(await resolver.resolve4('db.test'), ['192.0.2.1']);
   assert.deepEqual(await resolver.resolveTxt('db.test'), [['hi']]);
+});
+
+test('@backtab/dnsmasq runs in a page', { skip }, async (t) => {
+  const answer = await answerInPage(t, 'dnsmasq', '\0\x19id\x01\0\0\x01\0\0\0\0\0\0\x02db\x04test\0\0\x01\0\x01', { hosts: { 'db.test': '192.0.2.1' } });
+  assert.ok(answer.endsWith('\xc0\0\x02\x01'));
 });

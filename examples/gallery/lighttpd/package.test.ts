@@ -2,9 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type * as Lighttpd from '../../../servers/src/lighttpd.ts';
 import { ServerProject } from '../../../servers/testing.ts';
+import { answerInPage } from '../package-in-page.ts';
 import { buildProgram } from '../testing.ts';
 
-test('the package @backtab/lighttpd', { skip: buildProgram('lighttpd') ?? false }, async () => {
+const skip = buildProgram('lighttpd') ?? false;
+
+test('the package @backtab/lighttpd', { skip }, async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Lighttpd>('lighttpd');
   const config = 'url.rewrite-once = ("^/home$" => "/index.html")';
@@ -14,4 +17,9 @@ test('the package @backtab/lighttpd', { skip: buildProgram('lighttpd') ?? false 
     [response.headers.get('content-type'), await response.text()],
     ['text/html; charset=utf-8', 'home'],
   );
+});
+
+test('@backtab/lighttpd runs in a page', { skip }, async (t) => {
+  const answer = await answerInPage(t, 'lighttpd', 'GET / HTTP/1.0\r\n\r\n', { site: { 'index.html': 'home' } });
+  assert.match(answer, /^HTTP\/1.0 200/);
 });

@@ -5,9 +5,12 @@ import { test } from 'node:test';
 import { setDiskDirectory, spawn } from 'backtab/node';
 import type * as Mosquitto from '../../../servers/src/mosquitto.ts';
 import { ServerProject } from '../../../servers/testing.ts';
+import { answerInPage } from '../package-in-page.ts';
 import { buildProgram } from '../testing.ts';
 
-test('the package @backtab/mosquitto', { skip: buildProgram('mosquitto') ?? false }, async () => {
+const skip = buildProgram('mosquitto') ?? false;
+
+test('the package @backtab/mosquitto', { skip }, async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Mosquitto>('mosquitto');
   setDiskDirectory(join(project.directory, 'disks'));
@@ -22,4 +25,10 @@ test('the package @backtab/mosquitto', { skip: buildProgram('mosquitto') ?? fals
   await first.stop();
   await using second = await start({ disk: 'broker' });
   assert.equal(await client('sub', second, '-C', '1'), '21\n');
+});
+
+test('@backtab/mosquitto runs in a page', { skip }, async (t) => {
+  const answer = await answerInPage(t, 'mosquitto', '\x10\x0c\0\x04MQTT\x04\x02\0\x3c\0\0');
+  // A CONNACK that accepts the CONNECT.
+  assert.equal(answer, '\x20\x02\0\0');
 });

@@ -2,9 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type * as Nginx from '../../../servers/src/nginx.ts';
 import { ServerProject } from '../../../servers/testing.ts';
+import { answerInPage } from '../package-in-page.ts';
 import { buildProgram } from '../testing.ts';
 
-test('the package @backtab/nginx', { skip: buildProgram('nginx') ?? false }, async () => {
+const skip = buildProgram('nginx') ?? false;
+
+test('the package @backtab/nginx', { skip }, async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Nginx>('nginx');
   await using nginx = await start({
@@ -22,4 +25,9 @@ test('the package @backtab/nginx', { skip: buildProgram('nginx') ?? false }, asy
     '/js/',
   );
   await assert.rejects(start({ server: 'nonsense;' }), /unknown directive "nonsense"/);
+});
+
+test('@backtab/nginx runs in a page', { skip }, async (t) => {
+  const answer = await answerInPage(t, 'nginx', 'GET / HTTP/1.0\r\n\r\n', { site: { 'index.html': 'home' } });
+  assert.match(answer, /^HTTP\/1.1 200/);
 });

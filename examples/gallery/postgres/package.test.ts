@@ -4,9 +4,12 @@ import { test } from 'node:test';
 import { setDiskDirectory } from 'backtab/node';
 import type * as Postgres from '../../../servers/src/postgres.ts';
 import { ServerProject } from '../../../servers/testing.ts';
+import { answerInPage } from '../package-in-page.ts';
 import { buildProgram, native } from '../testing.ts';
 
-test('the package @backtab/postgres', { skip: buildProgram('postgres') ?? false }, async () => {
+const skip = buildProgram('postgres') ?? false;
+
+test('the package @backtab/postgres', { skip }, async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Postgres>('postgres');
   setDiskDirectory(join(project.directory, 'disks'));
@@ -24,4 +27,10 @@ test('the package @backtab/postgres', { skip: buildProgram('postgres') ?? false 
   assert.equal(query(second, 'select sum(n) from t'), '5050');
   await second.stop();
   assert.match(second.logs(), /database system is shut down/);
+});
+
+test('@backtab/postgres runs in a page', { skip }, async (t) => {
+  const answer = await answerInPage(t, 'postgres', '\0\0\0\x17\0\x03\0\0user\0postgres\0\0');
+  // The answer to a startup message is about authentication.
+  assert.match(answer, /^R/);
 });

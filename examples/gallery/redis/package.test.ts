@@ -7,9 +7,8 @@ import { listNetworks, setDiskDirectory } from 'backtab/node';
 import type * as Redis from '../../../servers/src/redis.ts';
 import { ServerProject } from '../../../servers/testing.ts';
 import { open } from '../../../tests/nodejs/support.ts';
-import { startFreshBrowser } from '../../../tests/support/browser.ts';
-import { PageServer } from '../../../tests/support/page-server.ts';
-import { browserSetting, isLong } from '../../../tests/support/settings.ts';
+import { isLong } from '../../../tests/support/settings.ts';
+import { pageOf } from '../package-in-page.ts';
 import { buildProgram, native } from '../testing.ts';
 
 /** Blocks this thread, which the server does not need. */
@@ -70,14 +69,7 @@ suite('@backtab/redis', { skip: buildProgram('redis') ?? false }, async () => {
   });
 
   test('it runs in a page', async (t) => {
-    const files = await PageServer.start({ directory: project.directory });
-    t.after(() => files.stop());
-    const fresh = await startFreshBrowser(browserSetting());
-    t.after(() => fresh.close());
-    const page = await fresh.browser.newPage();
-    await page.goto(files.origin);
-    const imports = { backtab: '/node_modules/backtab/shim/dist/index.js' };
-    await page.addScriptTag({ type: 'importmap', content: JSON.stringify({ imports }) });
+    const page = await pageOf(t, project);
     const answers = await page.evaluate(async (entry) => {
       // cast: the package's entry.
       const redis = (await import(entry)) as typeof Redis;

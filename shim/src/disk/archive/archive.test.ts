@@ -25,7 +25,7 @@ import { Random, seeds } from '../testing/random.ts';
 import { HttpSource } from './http-source.ts';
 import { makeImage } from './make-image.ts';
 import { openArchive } from './open-archive.ts';
-import { piecesOf, type Source } from './source.ts';
+import { keep, piecesOf, type Source } from './source.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -339,3 +339,13 @@ for (const seed of seeds(2)) {
     }
   });
 }
+
+test('an archive that is read whole is refused at the limit, and read no further', async () => {
+  let count = 0;
+  const endless = new ReadableStream<Uint8Array>(
+    { pull: (controller) => controller.enqueue((count++, new Uint8Array(1 << 20))) },
+    { highWaterMark: 0 },
+  );
+  await assert.rejects(keep(endless, 3 << 20), { code: 'EFBIG', message: /more than 3 MiB/ });
+  assert.equal(count, 4);
+});

@@ -31,7 +31,7 @@ interface Contents {
  * Mounts an image or a tar archive as a read-only disk. Data is read when a program needs it. Only a
  * gzipped tar archive, or one whose changes would go unnoticed, is read whole first.
  *
- * @throws DiskError ENOENT, EINVAL (it is no valid archive) or EIO
+ * @throws DiskError ENOENT, EINVAL (it is no valid archive), EFBIG or EIO
  */
 export async function openArchive(source: Source, options: ArchiveOptions): Promise<Disk> {
   const { name, cacheSize, warn } = options;

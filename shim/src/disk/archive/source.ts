@@ -50,12 +50,30 @@ export function concatenate(pieces: readonly Uint8Array[]): Uint8Array<ArrayBuff
   return bytes;
 }
 
-/** Keeps a copy in a Blob, which browsers can move out of memory. */
-export async function keep(pieces: AsyncIterable<Uint8Array>): Promise<RandomAccess> {
+/** The most bytes of an archive that is read whole. A small gzip file can hold far more. */
+const MOST_KEPT = 2 ** 31;
+
+/**
+ * Keeps a copy in a Blob, which browsers can move out of memory.
+ *
+ * @throws DiskError EFBIG for more than `limit` bytes
+ */
+export async function keep(
+  pieces: AsyncIterable<Uint8Array>,
+  limit = MOST_KEPT,
+): Promise<RandomAccess> {
+  let total = 0;
   const parts: Blob[] = [];
   let batch: Uint8Array[] = [];
   let size = 0;
   for await (const piece of pieces) {
+    total += piece.length;
+    if (total > limit) {
+      throw new DiskError(
+        'EFBIG',
+        `it has to be read whole, and has more than ${limit / 2 ** 20} MiB; convert it with "backtab image", and serve it with range requests`,
+      );
+    }
     batch.push(piece);
     size += piece.length;
     if (size < PIECE_SIZE) continue;
