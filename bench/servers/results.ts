@@ -35,7 +35,9 @@ export async function compare(
     const runs = new Map<string, Writes[]>(Object.keys(paths).map((path) => [path, []]));
     for (let round = 0; round < rounds; round++) {
       for (const [path, measure] of Object.entries(paths)) {
-        runs.get(path)?.push(await measure(clients));
+        const run = await measure(clients);
+        runs.get(path)?.push(run);
+        console.error(`${server}, ${clients}, ${path}: ${run.perSecond.toFixed(0)}`);
       }
     }
     const middle = (path: string, key: keyof Writes): number =>

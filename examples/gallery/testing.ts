@@ -76,10 +76,13 @@ export function native(command: string, ...args: string[]): string {
 
 /** Repeats a request until it succeeds, because not every server says when it listens. */
 export async function firstAnswer<Answer>(request: () => Promise<Answer>): Promise<Answer> {
+  // Only a request that can never succeed takes as long.
+  const deadline = performance.now() + 300_000;
   for (;;) {
     try {
       return await request();
-    } catch {
+    } catch (error) {
+      if (performance.now() > deadline) throw error;
       await delay(50);
     }
   }
