@@ -22,6 +22,11 @@ test('the package @backtab/dnsmasq', { skip }, async () => {
 });
 
 test('@backtab/dnsmasq runs in a page', { skip }, async (t) => {
-  const answer = await answerInPage(t, 'dnsmasq', '\0\x19id\x01\0\0\x01\0\0\0\0\0\0\x02db\x04test\0\0\x01\0\x01', { hosts: { 'db.test': '192.0.2.1' } });
+  const answer = await answerInPage(
+    t,
+    'dnsmasq',
+    '\0\x19id\x01\0\0\x01\0\0\0\0\0\0\x02db\x04test\0\0\x01\0\x01',
+    { hosts: { 'db.test': '192.0.2.1' } },
+  );
   assert.ok(answer.endsWith('\xc0\0\x02\x01'));
 });

@@ -17,6 +17,8 @@ test('the package @backtab/haproxy', { skip }, async () => {
 });
 
 test('@backtab/haproxy runs in a page', { skip }, async (t) => {
-  const answer = await answerInPage(t, 'haproxy', 'GET / HTTP/1.0\r\n\r\n', { config: 'listen web\n mode http\n bind :80\n http-request return status 204' });
+  const answer = await answerInPage(t, 'haproxy', 'GET / HTTP/1.0\r\n\r\n', {
+    config: 'listen web\n mode http\n bind :80\n http-request return status 204',
+  });
   assert.match(answer, /^HTTP\/1.. 204/);
 });

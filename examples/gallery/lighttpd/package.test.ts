@@ -20,6 +20,8 @@ test('the package @backtab/lighttpd', { skip }, async () => {
 });
 
 test('@backtab/lighttpd runs in a page', { skip }, async (t) => {
-  const answer = await answerInPage(t, 'lighttpd', 'GET / HTTP/1.0\r\n\r\n', { site: { 'index.html': 'home' } });
+  const answer = await answerInPage(t, 'lighttpd', 'GET / HTTP/1.0\r\n\r\n', {
+    site: { 'index.html': 'home' },
+  });
   assert.match(answer, /^HTTP\/1.0 200/);
 });

@@ -28,6 +28,8 @@ test('the package @backtab/nginx', { skip }, async () => {
 });
 
 test('@backtab/nginx runs in a page', { skip }, async (t) => {
-  const answer = await answerInPage(t, 'nginx', 'GET / HTTP/1.0\r\n\r\n', { site: { 'index.html': 'home' } });
+  const answer = await answerInPage(t, 'nginx', 'GET / HTTP/1.0\r\n\r\n', {
+    site: { 'index.html': 'home' },
+  });
   assert.match(answer, /^HTTP\/1.1 200/);
 });
