@@ -1,4 +1,5 @@
 import { DiskError, messageOf } from '../../error.ts';
+import { isFirefox } from '../firefox.ts';
 import { diskOf, nameInOrigin } from '../names.ts';
 import { Ownership, type OwnershipOptions } from '../ownership.ts';
 import { beginNewLog } from './chromium-log.ts';
@@ -160,6 +161,7 @@ export class IndexedDbStore implements NamedStore {
     const transaction = this.#connection().transaction(names, 'readwrite', {
       durability: hasFiles ? 'strict' : durability,
     });
+    const commit = mayCommitEarly(operations) ? () => transaction.commit() : () => undefined;
     let failedRequest: DOMException | null = null;
     // Only `complete` says that the transaction is there to stay, not any request's success.
     transaction.oncomplete = () => {
@@ -173,7 +175,7 @@ export class IndexedDbStore implements NamedStore {
     };
     try {
       if (earlier !== undefined) {
-        const decided = commitBehind(transaction, earlier);
+        const decided = commitBehind(transaction, earlier, commit);
         earlier.successor = Promise.race([decided, promise]).catch(() => undefined);
       }
       issue(transaction, operations);
@@ -182,7 +184,7 @@ export class IndexedDbStore implements NamedStore {
       promise.catch(() => undefined);
       throw error;
     }
-    if (earlier === undefined) transaction.commit();
+    if (earlier === undefined) commit();
     this.#commits.add(reject);
     try {
       await promise;
@@ -252,12 +254,28 @@ export class IndexedDbStore implements NamedStore {
  * Commits a transaction once an earlier one is stored, and aborts it if that has failed. A request
  * keeps it open until then. Resolves when it is decided.
  */
-async function commitBehind(transaction: IDBTransaction, earlier: Flight): Promise<void> {
+async function commitBehind(
+  transaction: IDBTransaction,
+  earlier: Flight,
+  commit: () => void,
+): Promise<void> {
   const store = transaction.objectStore(transaction.objectStoreNames[0] ?? '');
   do await request(store.getKey(-1));
   while (earlier.isStored === undefined);
-  if (earlier.isStored) transaction.commit();
+  if (earlier.isStored) commit();
   else transaction.abort();
+}
+
+/**
+ * Whether a transaction may be committed before its requests have answered, which saves a round trip.
+ * Firefox then leaves out a request that fails, and stores the rest. Only a large transaction has
+ * requests that write to a file themselves, and so can run out of space one by one.
+ */
+function mayCommitEarly(operations: readonly StoreOperation[]): boolean {
+  if (!isFirefox()) return true;
+  let bytes = 0;
+  for (const each of operations) if (each.kind !== 'delete') bytes += each.value.length;
+  return bytes < FILE_THRESHOLD;
 }
 
 function issue(transaction: IDBTransaction, operations: readonly StoreOperation[]): void {
