@@ -6,7 +6,7 @@ import { Trap } from '../errors.ts';
 import type { Readiness } from '../readiness.ts';
 import type { Chunk, GuestBuffer } from './buffer.ts';
 import type { Instance } from './instance.ts';
-import { onceReady } from './pending.ts';
+import { disposeOf, onceReady } from './pending.ts';
 import { isTurnDue, takeTurn } from './time-slice.ts';
 
 /** How a read or write has ended, as guests see it. */
@@ -176,14 +176,21 @@ export abstract class Channel {
       // It only asks for readiness. Rust's bindings would miss an end that was reported here.
       this.#step(host, () => true);
     } else if (source !== undefined && copy !== undefined) {
-      this.#step(source, () => this.#fill(copy, source, isCalled));
+      this.#fill(copy, source, isCalled);
     } else if (sink !== undefined && copy !== undefined) {
       this.#step(sink, () => this.#drain(copy.buffer, sink));
     }
   }
 
-  /** @param move - returns whether the channel goes on */
-  #step(host: Readiness, move: () => boolean | Promise<boolean>): void {
+  /**
+   * @param move - returns whether the channel goes on
+   * @param moved - takes that outcome
+   */
+  #step(
+    host: Readiness,
+    move: () => boolean | Promise<boolean>,
+    moved = (goesOn: boolean): void => this.#moved(goesOn),
+  ): void {
     if (!host.ready()) {
       this.#stopWatching = onceReady(host, () => this.#pump());
       return;
@@ -191,11 +198,11 @@ export abstract class Channel {
     try {
       const goesOn = move();
       if (typeof goesOn === 'boolean') {
-        this.#moved(goesOn);
+        moved(goesOn);
         return;
       }
       this.#isHostBusy = true;
-      goesOn.then((outcome) => this.#moved(outcome)).catch((error: unknown) => this.#fail(error));
+      goesOn.then(moved).catch((error: unknown) => this.#fail(error));
     } catch (error) {
       this.#fail(error);
     }
@@ -217,28 +224,31 @@ export abstract class Channel {
     }
   }
 
-  #fill(copy: Copy, source: Source<Chunk>, isCalled: boolean): boolean | Promise<boolean> {
+  #fill(copy: Copy, source: Source<Chunk>, isCalled: boolean): void {
+    const { remaining } = copy.buffer;
     const target = this.#targetFor(copy);
-    if (copy.isPlain) return source.read(copy.buffer.remaining, target);
+    if (copy.isPlain) {
+      this.#step(source, () => source.read(remaining, target));
+      return;
+    }
     // These items may need the guest's allocator.
     const chunks: Chunk[] = [];
-    const put = (goesOn: boolean): boolean => {
-      for (const chunk of chunks) target.put(chunk);
-      return goesOn;
+    const store = (goesOn: boolean): void => {
+      try {
+        for (const chunk of chunks) target.put(chunk);
+        this.#moved(goesOn);
+      } catch (error) {
+        this.#fail(error);
+      }
     };
-    const reading = source.read(copy.buffer.remaining, collector(chunks));
-    if (isCalled && typeof reading === 'boolean') return put(reading);
-    const putLater = (goesOn: boolean): Promise<boolean> =>
-      new Promise((resolve, reject) => {
-        copy.instance.scheduler.defer(() => {
-          try {
-            resolve(put(goesOn));
-          } catch (error) {
-            reject(error instanceof Error ? error : new Error(String(error)));
-          }
-        });
-      });
-    return typeof reading === 'boolean' ? putLater(reading) : reading.then(putLater);
+    let isInCall = isCalled;
+    const moved = (goesOn: boolean): void => {
+      this.#isHostBusy = true;
+      if (isInCall) store(goesOn);
+      else copy.instance.scheduler.defer(() => store(goesOn));
+    };
+    this.#step(source, () => source.read(remaining, collector(chunks)), moved);
+    isInCall = false;
   }
 
   /** The buffer of a guest's read, for as long as that guest's program runs. */
@@ -247,6 +257,7 @@ export abstract class Channel {
       allocate: (length) => (this.#isAborted ? new Uint8Array(length) : buffer.allocate(length)),
       put: (chunk) => {
         if (!this.#isAborted) buffer.put(chunk);
+        else if (Array.isArray(chunk)) chunk.forEach(disposeOf);
       },
     };
   }

@@ -273,6 +273,8 @@ async function commitBehind(
  */
 function mayCommitEarly(operations: readonly StoreOperation[]): boolean {
   if (!isFirefox()) return true;
+  // The size of a truncation is unknown.
+  if (operations.some(({ kind, table }) => kind === 'delete' && table === 'blocks')) return false;
   let bytes = 0;
   for (const each of operations) if (each.kind !== 'delete') bytes += each.value.length;
   return bytes < FILE_THRESHOLD;

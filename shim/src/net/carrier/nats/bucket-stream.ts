@@ -93,10 +93,14 @@ export class BucketStream {
     return this.#manager.streams.info(this.#name);
   }
 
-  /** Makes the bucket ready for a node that joins. */
-  async open(): Promise<Pick<StreamInfo, 'config' | 'created'>> {
+  /**
+   * Makes the bucket ready for a node that joins.
+   *
+   * @param hasExisted - the node has seen an earlier bucket, so other nodes may be running
+   */
+  async open(hasExisted = false): Promise<Pick<StreamInfo, 'config' | 'created'>> {
     let deadline = performance.now() + OUTAGE_MS;
-    let isReplacement: boolean | undefined;
+    let isReplacement: boolean | undefined = hasExisted || undefined;
     let hasDeleted = false;
     for (;;) {
       try {

@@ -56,6 +56,18 @@ function slowDown(
 }
 
 suite('a query', { timeout }, () => {
+  test('of a joining node waits for the recovery of a bucket that was replaced', async (t) => {
+    const { bucket, connection, leasesOf } = await bucketWith(t, 'one', 'two');
+    const leases = leasesOf(bucket);
+    assert.deepEqual(await leases.query(''), ['one', 'two']);
+    await (await jetstreamManager(connection)).streams.delete('KV_backtab-1-demo');
+    await bucket.stream.repair();
+    await bucket.kv.put('one', HOLDER);
+    // A running node that the joining one has never seen puts its lease back within the wait.
+    t.mock.method(bucket.stream, 'open', () => bucket.kv.put('three', HOLDER));
+    assert((await leases.query('')).includes('three'));
+  });
+
   test('finds a lease that is renewed before a stalled watch delivers it', async (t) => {
     const { bucket, connection, leasesOf } = await bucketWith(t, 'one', 'two');
     const renewed = Promise.withResolvers<undefined>();

@@ -92,6 +92,7 @@ export class Leases {
   readonly #timer: ReturnType<typeof setInterval>;
   /** The newest round of renewals, while it is under way. */
   #renewal: Promise<void> | undefined;
+  #recovery: Promise<unknown> | undefined;
   #ended = false;
   #releases: Promise<unknown>[] = [];
   /** Dead holders whose leases were given back here, and when, by the server's time. */
@@ -166,19 +167,20 @@ export class Leases {
   /** The names of all leases that begin with `prefix`, none older than this call. */
   async query(prefix: string): Promise<string[]> {
     const deadline = performance.now() + OUTAGE_MS;
-    for (;;) {
+    for (let hasStalled = false; ;) {
       const { skips } = this.#revisions;
-      const [before, knowsNothing] = [this.#created, this.#seen.size === 0];
-      const { messages, last_seq: last, created } = await this.ask(() => this.#state());
-      if (created !== before && knowsNothing && !this.#ended) {
-        // Running nodes may have yet to put their leases into the replacement.
-        await this.ask(() => this.#bucket.stream.open());
+      const { messages, last_seq: last } = await this.ask(() => this.#state());
+      const recovery = this.#recovery;
+      if (recovery !== undefined && !this.#ended) {
+        await recovery;
         continue;
       }
       if (messages === 0) break;
       const isReached = await this.#revisions.reached(last, PATIENCE_MS);
-      // A lease that was skipped meanwhile may have been renewed after `last`: ask again.
-      if (isReached && this.#revisions.skips === skips) break;
+      // A lease that was skipped meanwhile may have been renewed after `last`: ask again. So too after
+      // a stall, which may have ended because the bucket was replaced.
+      if (isReached && this.#revisions.skips === skips && !hasStalled) break;
+      hasStalled = !isReached;
       if ((this.#ended && !isReached) || performance.now() >= deadline) {
         throw new Error('the NATS server does not deliver the leases: check its JetStream');
       }
@@ -282,9 +284,20 @@ export class Leases {
       this.#revisions.reset();
       this.#stopFollowing();
       this.#renewAt = 0;
+      if (!this.#ended && ![...this.#held.keys()].some(hostOf)) this.#awaitRecovery();
     }
     this.#created = state.created;
     return state;
+  }
+
+  /** Holds back the queries of a node that is joining, until running nodes have put their leases back. */
+  #awaitRecovery(): void {
+    const recovery = this.ask(() => this.#bucket.stream.open(true)).finally(() => {
+      if (this.#recovery === recovery) this.#recovery = undefined;
+    });
+    // The queries report it.
+    recovery.catch(() => undefined);
+    this.#recovery = recovery;
   }
 
   /** Frees a lease of that revision. One that cannot be given back expires. */
