@@ -40,7 +40,7 @@ if(NOT CMAKE_CROSSCOMPILING)
   if(BACKTAB_SANITIZE)
     # With sanitizers a process takes longer to start than most tests take, so all of a program are one.
     function(gtest_discover_tests target)
-      add_test(NAME ${target} COMMAND ${target} --gtest_brief=1)
+      add_test(NAME ${target} COMMAND ${target})
     endfunction()
   endif()
   add_subdirectory(sdk/driver)

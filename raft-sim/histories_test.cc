@@ -103,11 +103,12 @@ TEST(Histories, OfOthersAreJudgedAsTheyWere) {
   const char* told = std::getenv("BACKTAB_HISTORIES");
   const fs::path directory = told != nullptr ? told : RAFT_SHARED_HISTORIES;
   std::error_code error;
-  if (!fs::is_directory(directory, error)) {
-    GTEST_SKIP() << directory << " is absent";
+  if (told == nullptr && !fs::is_directory(directory, error)) {
+    GTEST_SKIP() << "the recorded histories are optional; set BACKTAB_HISTORIES to their directory";
   }
   int judged = 0;
   std::ifstream verdicts(directory / "verdicts.tsv");
+  ASSERT_TRUE(verdicts.is_open()) << directory << " has no verdicts.tsv; check BACKTAB_HISTORIES";
   for (std::string name, verdict; verdicts >> name >> verdict; judged++) {
     EXPECT_EQ(Judge(ReadFile(directory / name)), verdict) << name;
   }

@@ -14,7 +14,7 @@ import { Random } from '../shim/src/disk/testing/random.ts';
 import { showsAll } from '../tests/e2e/support/alike.ts';
 import { browserSetting, isSet, numberSetting, roundsSetting } from '../tests/support/settings.ts';
 import { runRound, type Round } from './testing/chaos.ts';
-import { canCut, canFill, FaultyProcesses } from './testing/faulty-processes.ts';
+import { FaultyProcesses } from './testing/faulty-processes.ts';
 import { FaultyTabs } from './testing/faulty-tabs.ts';
 import { findLeader, until } from './testing/raftd-node.ts';
 import { RedisError } from './testing/redis-client.ts';
@@ -79,11 +79,4 @@ if (browser !== undefined && showsAll(browser)) {
       await tabs.close();
     }
   });
-}
-
-if (browser === undefined) {
-  const reason = 'this machine lets nobody make namespaces for it, or lacks `ip`';
-  for (const [fault, can] of Object.entries({ 'full disks': canFill, 'cut links': canCut })) {
-    if (!can) test(`the same with ${fault}`, { skip: reason }, () => undefined);
-  }
 }

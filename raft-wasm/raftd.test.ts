@@ -10,7 +10,7 @@ import { test, type TestContext } from 'node:test';
 import { Cluster, type Node, type Place } from './testing/cluster.ts';
 import { until } from './testing/raftd-node.ts';
 import { RedisClient } from './testing/redis-client.ts';
-import { canHaveSmallDisks, SmallDisks } from './testing/small-disks.ts';
+import { SmallDisks } from './testing/small-disks.ts';
 
 const program = join(import.meta.dirname, '../build/native/raft-wasm/raftd');
 
@@ -130,28 +130,22 @@ test('a node joins by snapshot, is found, takes over, and is removed', async (co
   assert.match(String(again), /was removed; start it with an empty directory under a new id/);
 });
 
-const needsSmallDisks = canHaveSmallDisks() ? {} : { skip: 'this machine allows no namespaces' };
-
-test(
-  'a full disk refuses writes, and takes them when it has space',
-  needsSmallDisks,
-  async (context) => {
-    const disks = await SmallDisks.mount(1, 4);
-    context.after(() => disks.unmount());
-    const cluster = await start(context, 1, ['--request-timeout-ms', '500'], disks);
-    const [node] = cluster.nodes;
-    assert.ok(node);
-    assert.equal(await cluster.ask(node, 'SET', 'a', '1'), 'OK');
-    disks.fill(node.id);
-    // Small ones still fit into what the log has prepared for them.
-    const large = '2'.repeat(300_000);
-    const set = async (): Promise<string> => String(await node.ask('SET', 'a', large));
-    await until('writes are refused', async () => (await set()).includes('MISCONF'));
-    assert.match(String(await node.ask('GET', 'a')), /^(1|2+)$/);
-    disks.free(node.id);
-    await until('writes are taken', async () => (await set()) === 'OK');
-  },
-);
+test('a full disk refuses writes, and takes them when it has space', async (context) => {
+  const disks = await SmallDisks.mount(1, 4);
+  context.after(() => disks.unmount());
+  const cluster = await start(context, 1, ['--request-timeout-ms', '500'], disks);
+  const [node] = cluster.nodes;
+  assert.ok(node);
+  assert.equal(await cluster.ask(node, 'SET', 'a', '1'), 'OK');
+  disks.fill(node.id);
+  // Small ones still fit into what the log has prepared for them.
+  const large = '2'.repeat(300_000);
+  const set = async (): Promise<string> => String(await node.ask('SET', 'a', large));
+  await until('writes are refused', async () => (await set()).includes('MISCONF'));
+  assert.match(String(await node.ask('GET', 'a')), /^(1|2+)$/);
+  disks.free(node.id);
+  await until('writes are taken', async () => (await set()) === 'OK');
+});
 
 test('clients leave a node the descriptors that it needs', async (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'raftd-descriptors-'));

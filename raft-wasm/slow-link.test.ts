@@ -3,12 +3,18 @@ import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
 import { isLong } from '../tests/support/settings.ts';
 import { Cluster, type Node } from './testing/cluster.ts';
-import { canHavePrivateNetwork, canLimitRate, PrivateNetwork } from './testing/private-network.ts';
+import {
+  PrivateNetwork,
+  requirePrivateNetwork,
+  requireRateLimits,
+} from './testing/private-network.ts';
 import { until } from './testing/raftd-node.ts';
 import type { Reply } from './testing/redis-client.ts';
 import { SmallDisks } from './testing/small-disks.ts';
 
-const skip = !(canHavePrivateNetwork() && canLimitRate()) && 'this machine cannot limit a link';
+requirePrivateNetwork();
+requireRateLimits();
+
 const args = ['--tick-ms', '100', '--request-timeout-ms', '200000'];
 
 interface Setup {
@@ -91,7 +97,7 @@ for (const kbit of isLong() ? [256, 1000, 8000] : [1000]) {
   /** The kilobytes that the link carries in so many seconds. */
   const kilobytes = (seconds: number): number => (kbit / 8) * seconds;
 
-  suite(`an uplink of ${kbit} kbit/s`, { skip, concurrency: 2 }, () => {
+  suite(`an uplink of ${kbit} kbit/s`, { concurrency: 2 }, () => {
     test('the leader stays and serves reads during a burst of writes', async (context) => {
       const { network, leader } = await start(context);
       await network.limitUplink(leader.id, kbit);

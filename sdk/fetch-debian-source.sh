@@ -50,7 +50,7 @@ trap 'rm -rf "$part"' EXIT
 mkdir "$part/files"
 # In a shell of its own, which removes apt's state when it exits.
 ("unpack_$form") || {
-  echo "backtab: the $form of Debian package $package could not be fetched" >&2
+  echo "backtab: the $form of Debian package $package could not be fetched; check that apt can reach its mirror (apt-get update), and try again" >&2
   exit 1
 }
 mv -T "$part/files" "$directory"

@@ -43,7 +43,7 @@ export type Suite = {
 const crashTests = (...names: string[]): string[] =>
   names.map((name) => `tests/crash/${name}.test.ts`);
 
-/** Chromium as people have it, which most suites do without (see run.ts). */
+/** Chromium as people have it, which most suites do without (see support/runner.ts). */
 const wholeChromium = { BACKTAB_CHROMIUM: process.env['BACKTAB_CHROMIUM'] ?? '' };
 
 /**

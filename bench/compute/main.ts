@@ -38,8 +38,7 @@ function build(): void {
     const variables = [`out=${OUT}/${directory}`, `compiler=${compiler}`, `flags=${options}`];
     run('make', '--silent', '-f', 'bench/compute/Makefile', ...variables);
   };
-  const unavailable = buildSqlite('all');
-  if (unavailable !== undefined) throw new Error(unavailable);
+  buildSqlite('all');
   for (const name of ['lua5.4', 'zlib']) {
     run('sdk/fetch-debian-source.sh', name, `build/sources/${name}`);
   }

@@ -28,8 +28,7 @@ interface Figures extends Record<ScriptName, number> {
   readonly journal: Journal;
 }
 
-const unavailable = buildSqlite('all');
-if (unavailable !== undefined) throw new Error(unavailable);
+buildSqlite('all');
 const scripts = makeScripts(join(root, programs, 'speedtest1'), 5);
 
 async function collectFiles(): Promise<Map<string, string | Uint8Array>> {

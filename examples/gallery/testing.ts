@@ -8,13 +8,12 @@ import { root, type Running, type Tool } from '../../tests/e2e/support/tool.ts';
 /**
  * Builds a program of the gallery if it is not up to date.
  *
- * @returns why there is nothing to build, where its source cannot be fetched
- * @throws Error with the compiler's output
+ * @throws Error when its source cannot be downloaded or compiled
  */
-export function buildProgram(name: string): string | undefined {
+export function buildProgram(name: string): void {
   // Tests that run at the same time build it once.
   const makefile = 'examples/gallery/Makefile';
-  const { status, stdout, stderr } = spawnSync(
+  const { error, status, stdout, stderr } = spawnSync(
     'flock',
     [makefile, 'make', '-f', makefile, name, 'QUICK=1'],
     {
@@ -22,11 +21,8 @@ export function buildProgram(name: string): string | undefined {
       encoding: 'utf8',
     },
   );
-  if (status === 0) return undefined;
-  const output = stdout + stderr;
-  const missing = /^backtab: (the \w+ of .* could not be fetched)$/m.exec(output)?.[1];
-  if (missing === undefined) throw new Error(output);
-  return missing;
+  if (error !== undefined) throw error;
+  if (status !== 0) throw new Error(`${name} could not be built:\n${stdout}${stderr}`);
 }
 
 /** What of a cluster file depends on where it lies and what else uses this machine. */

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { root, run, runOk } from '../../sdk/tests/support.ts';
+import { root, runOk } from '../../sdk/tests/support.ts';
 import { FaultyStore, MemoryMedium, MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
 import { createFilesystem } from '../../shim/src/wasi/filesystem.ts';
@@ -17,7 +17,7 @@ import {
   type TabProgram,
   type Victim,
 } from '../../tests/support/killable-browser.ts';
-import { isLong } from '../../tests/support/settings.ts';
+import { isLong, longOnly } from '../../tests/support/settings.ts';
 
 const BUILD = 'build/leveldb-tests';
 const LEDGER = { program: `/${BUILD}/ledger.wasm`, disk: 'ledger' };
@@ -28,17 +28,12 @@ const ROUNDS = isLong() ? 3 : 1;
 /** Other suites kill programs in Firefox. */
 const BROWSERS = isLong() ? (['chromium', 'firefox'] as const) : (['chromium'] as const);
 
-/** Why the source of a package cannot be had, or undefined when it is there. */
-async function fetchSource(name: string): Promise<string | undefined> {
-  const directory = join(root, 'build/sources', name);
-  const fetched = await run(join(root, 'sdk/fetch-debian-source.sh'), [name, directory]);
-  return fetched.status === 0 ? undefined : fetched.stderr.trim();
+async function fetchSource(name: string): Promise<void> {
+  await runOk(join(root, 'sdk/fetch-debian-source.sh'), [name, join(root, 'build/sources', name)]);
 }
 
-/** The reason why LevelDB cannot be built here, or undefined when it is built. */
-async function buildLevelDb(): Promise<string | undefined> {
-  const reason = await fetchSource('leveldb');
-  if (reason !== undefined) return reason;
+async function buildLevelDb(): Promise<void> {
+  await fetchSource('leveldb');
   const configure = ['-S', 'examples/leveldb', '-B', BUILD, '-DCMAKE_BUILD_TYPE=Release'];
   const settings = [
     // Of the Debian package that the tests in C++ use.
@@ -47,7 +42,6 @@ async function buildLevelDb(): Promise<string | undefined> {
   ];
   await runOk(join(root, 'backtab'), ['cmake', ...configure, ...settings], { cwd: root });
   await runOk('cmake', ['--build', BUILD, '--parallel', '2'], { cwd: root });
-  return undefined;
 }
 
 /** What db_bench has to print for each benchmark that it ran. */
@@ -56,12 +50,13 @@ function assertBenchmarks(stdout: string, benchmarks: readonly string[]): void {
   assert.deepEqual(ran, benchmarks, stdout);
 }
 
-const missing = await buildLevelDb();
+await buildLevelDb();
 
 // It compiles all of LevelDB again.
-if (isLong()) testPage('examples/leveldb/README.md', missing ?? (await fetchSource('googletest')));
+if (isLong()) await fetchSource('googletest');
+testPage('examples/leveldb/README.md', longOnly);
 
-describe('LevelDB', { skip: missing ?? false }, () => {
+describe('LevelDB', () => {
   const writing = ['fillseq', 'fillsync', 'fillrandom', 'overwrite', 'readrandom', 'readseq'];
   const reading = ['readrandom', 'readseq'];
 

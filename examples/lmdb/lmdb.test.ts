@@ -12,7 +12,7 @@ import { MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
 import { testPage } from '../../tests/docs/page.ts';
 import { KillableBrowser, type Victim } from '../../tests/support/killable-browser.ts';
-import { isLong } from '../../tests/support/settings.ts';
+import { isLong, longOnly } from '../../tests/support/settings.ts';
 
 const BUILD = 'build/lmdb-test';
 const SOURCE = join(root, 'build/sources/lmdb');
@@ -62,7 +62,7 @@ async function succeed(store: MemoryStore, name: string, args: string[], stdin =
 
 await buildLmdb();
 
-if (isLong()) testPage('examples/lmdb/README.md');
+testPage('examples/lmdb/README.md', longOnly);
 
 describe('LMDB', () => {
   for (const name of TESTS) {

@@ -4,8 +4,8 @@
 //
 // Without --dir: the project's own (raft-core/testdata) and the ones of etcd-io/raft, which are not
 // a part of the project. Those are looked for where the environment variable BACKTAB_TRANSCRIPTS
-// says, or else in shared/transcripts next to the checkout; where there are none, a skipped test
-// says so. With --dir: all .txt files under DIR, which must exist.
+// says, or else in shared/transcripts next to the checkout. If the variable is unset and there
+// are none, a skipped test says so. With --dir: all .txt files under DIR, which must exist.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -19,7 +19,6 @@
 #include <vector>
 
 #include "raft-core/testing/transcripts.h"
-#include "raft-core/text.h"
 
 namespace raft::testing {
 namespace {
@@ -83,25 +82,28 @@ size_t RegisterFiles(const char* suite, const fs::path& directory) {
   return files.size();
 }
 
+// Like RegisterFiles, but reports a directory without transcripts and returns false.
+bool RegisterRequiredFiles(const char* suite, const char* directory) {
+  if (RegisterFiles(suite, directory) > 0) return true;
+  std::fprintf(stderr, "transcript_test: no .txt files under %s\n", directory);
+  return false;
+}
+
 int Main(int argc, char** argv) {
   ::testing::InitGoogleTest(&argc, argv);
   if (argc == 3 && std::string_view(argv[1]) == "--dir") {
-    if (RegisterFiles("Directory", argv[2]) == 0) {
-      std::fprintf(stderr, "transcript_test: no .txt files under %s\n", argv[2]);
-      return 1;
-    }
-    return RUN_ALL_TESTS();
+    return RegisterRequiredFiles("Directory", argv[2]) ? RUN_ALL_TESTS() : 1;
   }
   if (argc != 1) {
     std::fprintf(stderr, "usage: transcript_test [--dir DIR]\n");
     return 1;
   }
-  RegisterFiles("Own", RAFT_TESTDATA);
-  const char* configured = std::getenv("BACKTAB_TRANSCRIPTS");
-  const std::string shared = configured != nullptr ? configured : RAFT_SHARED_TRANSCRIPTS;
-  if (RegisterFiles("EtcdRaft", shared) == 0) {
+  if (!RegisterRequiredFiles("Own", RAFT_TESTDATA)) return 1;
+  if (const char* configured = std::getenv("BACKTAB_TRANSCRIPTS")) {
+    if (!RegisterRequiredFiles("EtcdRaft", configured)) return 1;
+  } else if (RegisterFiles("EtcdRaft", RAFT_SHARED_TRANSCRIPTS) == 0) {
     const std::string reason =
-        Cat("no transcripts of etcd-io/raft in ", shared, "; set BACKTAB_TRANSCRIPTS to run them");
+        "the transcripts of etcd-io/raft are optional; set BACKTAB_TRANSCRIPTS to their directory";
     ::testing::RegisterTest("EtcdRaft", "transcripts", nullptr, nullptr, __FILE__, __LINE__,
                             [reason]() -> ::testing::Test* { return new SkippedTest(reason); });
   }

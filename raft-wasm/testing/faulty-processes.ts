@@ -6,18 +6,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '../../shim/src/disk/testing/random.ts';
 import type { FaultyCluster } from './chaos.ts';
 import { Cluster, type Node } from './cluster.ts';
-import { canHavePrivateNetwork, PrivateNetwork } from './private-network.ts';
-import { canHaveSmallDisks, SmallDisks } from './small-disks.ts';
+import { PrivateNetwork, requirePrivateNetwork } from './private-network.ts';
+import { SmallDisks } from './small-disks.ts';
 
 /** The most nodes that there can be, the removed ones too. */
 const mostNodes = 8;
 const diskMegabytes = 4;
 
 const args = ['--tick-ms', '20', '--request-timeout-ms', '1000', '--snapshot-bytes', '20000'];
-
-/** Whether this machine lets disks be filled, and links be cut. The rest is tested all the same. */
-export const canFill = canHaveSmallDisks();
-export const canCut = canFill && canHavePrivateNetwork();
 
 export class FaultyProcesses implements FaultyCluster<Node> {
   readonly faults: FaultyCluster<Node>['faults'] = [
@@ -30,36 +26,26 @@ export class FaultyProcesses implements FaultyCluster<Node> {
     ['join', (node) => this.#join(node)],
     ['remove', (node, random) => this.#remove(node, random)],
   ];
-  readonly cut?: (from: Node, to: Node) => Promise<void>;
   readonly #cluster: Cluster;
-  readonly #disks: SmallDisks | undefined;
-  readonly #network: PrivateNetwork | undefined;
+  readonly #disks: SmallDisks;
+  readonly #network: PrivateNetwork;
   readonly #stopped = new Set<Node>();
   readonly #full = new Set<Node>();
   readonly #removed = new Set<Node>();
   /** What is cut: from whom to whom. */
   #cuts: (readonly [from: Node, to: Node])[] = [];
 
-  private constructor(
-    cluster: Cluster,
-    disks: SmallDisks | undefined,
-    network: PrivateNetwork | undefined,
-  ) {
+  private constructor(cluster: Cluster, disks: SmallDisks, network: PrivateNetwork) {
     this.#cluster = cluster;
     this.#disks = disks;
     this.#network = network;
-    if (network === undefined) return;
-    this.cut = async (from, to) => {
-      this.#cuts.push([from, to]);
-      await network.cut(from.id, to.id);
-    };
   }
 
   static async start(size: number): Promise<FaultyProcesses> {
-    const disks = canFill ? await SmallDisks.mount(mostNodes, diskMegabytes) : undefined;
-    const network =
-      canCut && disks ? await PrivateNetwork.make(mostNodes, disks.launcher) : undefined;
-    const place = disks && { directory: disks.directory, launcher: disks.launcher, network };
+    requirePrivateNetwork();
+    const disks = await SmallDisks.mount(mostNodes, diskMegabytes);
+    const network = await PrivateNetwork.make(mostNodes, disks.launcher);
+    const place = { directory: disks.directory, launcher: disks.launcher, network };
     return new FaultyProcesses(await Cluster.start(size, args, place), disks, network);
   }
 
@@ -80,12 +66,17 @@ export class FaultyProcesses implements FaultyCluster<Node> {
     return this.#removed.has(node);
   }
 
+  readonly cut = async (from: Node, to: Node): Promise<void> => {
+    this.#cuts.push([from, to]);
+    await this.#network.cut(from.id, to.id);
+  };
+
   async heal(node: Node): Promise<void> {
-    if (this.#full.delete(node)) this.#disks?.free(node.id);
+    if (this.#full.delete(node)) this.#disks.free(node.id);
     if (this.#stopped.delete(node)) await node.signal('SIGCONT');
     const mended = this.#cuts.filter((way) => way.includes(node));
     this.#cuts = this.#cuts.filter((way) => !way.includes(node));
-    await Promise.all(mended.map(async ([from, to]) => await this.#network?.mend(from.id, to.id)));
+    await Promise.all(mended.map(async ([from, to]) => await this.#network.mend(from.id, to.id)));
     if (!node.running && !this.#removed.has(node)) this.#cluster.restart(node);
   }
 
@@ -96,8 +87,8 @@ export class FaultyProcesses implements FaultyCluster<Node> {
 
   async close(): Promise<void> {
     await this.#cluster.close();
-    this.#network?.end();
-    this.#disks?.unmount();
+    this.#network.end();
+    this.#disks.unmount();
   }
 
   async #kill(node: Node): Promise<void> {
@@ -110,7 +101,7 @@ export class FaultyProcesses implements FaultyCluster<Node> {
   }
 
   #fill(node: Node): Promise<void> {
-    if (this.#disks !== undefined && !this.#full.has(node)) {
+    if (!this.#full.has(node)) {
       this.#full.add(node);
       this.#disks.fill(node.id);
     }

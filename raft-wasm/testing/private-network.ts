@@ -2,13 +2,14 @@
  * A network whose links can be cut: each node has a network namespace of its own, and a bridge joins
  * them. A cut way loses all packets, and neither end is told.
  */
-import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { requireNamespaces, requireProgram } from '../../tests/support/requirements.ts';
 import { Disconnected, RedisClient } from './redis-client.ts';
 
 const run = promisify(execFile);
@@ -31,17 +32,19 @@ done
 shift 2
 exec "$@"`;
 
-/** Whether this machine lets users make networks, and has the programs for it. */
-export function canHavePrivateNetwork(): boolean {
+/** @throws Error unless this machine lets users make networks, and has the programs for it */
+export function requirePrivateNetwork(): void {
+  requireProgram('ip', 'iproute2');
   const attempt = 'ip link add hub type bridge && ip link add port1 type veth peer name port2';
-  const options = ['--map-root-user', '--mount', '--net', 'sh', '-c', attempt];
-  return spawnSync('unshare', options).status === 0;
+  requireNamespaces(['--mount', '--net'], attempt);
 }
 
-/** Whether this machine can also limit the rate of a link. */
-export function canLimitRate(): boolean {
-  const attempt = 'tc qdisc add dev lo root tbf rate 1mbit burst 8kb latency 100ms';
-  return spawnSync('unshare', ['--map-root-user', '--net', 'sh', '-c', attempt]).status === 0;
+/** @throws Error unless this machine can also limit the rate of a link */
+export function requireRateLimits(): void {
+  // Debian has tc outside the PATH of ordinary users.
+  process.env['PATH'] = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
+  requireProgram('tc', 'iproute2');
+  requireNamespaces(['--net'], 'tc qdisc add dev lo root tbf rate 1mbit burst 8kb latency 100ms');
 }
 
 const clientPort = 6379;

@@ -1,16 +1,12 @@
 /** Disks that can be filled: small ones in memory, in a namespace that ends with the test. */
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, rmSync, unlinkSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { requireNamespaces } from '../../tests/support/requirements.ts';
 
 const megabyte = Buffer.alloc(1 << 20);
-
-/** Whether this machine lets users make namespaces. */
-export function canHaveSmallDisks(): boolean {
-  return spawnSync('unshare', ['--map-root-user', '--mount', 'true']).status === 0;
-}
 
 /** One disk for each node, below one directory that only programs started here see. */
 export class SmallDisks {
@@ -29,6 +25,7 @@ export class SmallDisks {
   }
 
   static async mount(count: number, megabytes: number): Promise<SmallDisks> {
+    requireNamespaces(['--mount']);
     const disks = new SmallDisks(count, megabytes);
     const { stdout } = disks.#holder;
     if (stdout === null) throw new Error('a program with a pipe has one');

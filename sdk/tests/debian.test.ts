@@ -32,7 +32,7 @@ case "$*" in *download*) cp '${directory}/some_1_all.deb' . ;; esac
 
   const busy = await fetch('E: 503 Service Unavailable');
   assert.equal(busy.status, 1);
-  assert.match(busy.stderr, /503 Service Unavailable\n.* package some could not be fetched\n$/);
+  assert.match(busy.stderr, /503 Service Unavailable\n.* package some could not be fetched; .*\n$/);
   assert.ok(!existsSync(fetched));
 
   const gone = await fetch("E: The repository 'bookworm Release' does not have a Release file.");

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { isLong } from '../../tests/support/settings.ts';
+import { longOnly } from '../../tests/support/settings.ts';
 import { runDriver } from '../link/driver.mjs';
 import { nodeSystem } from '../link/node-system.mjs';
 import { drivers, root, runOk, temporaryDirectory } from './support.ts';
@@ -17,29 +17,25 @@ int main(void) {
 }
 `;
 
-test(
-  'the driver as a module links the same bytes as the native one',
-  { skip: !isLong() },
-  async (t) => {
-    const directory = temporaryDirectory(t);
-    const path = (name: string) => join(directory, name);
-    await runOk(join(root, 'sdk/driver/build-wasm.sh'), [path('driver.wasm')]);
-    const bytes = readFileSync(path('driver.wasm'));
-    assert.ok(!bytes.includes(join(root, 'sdk')), 'the module must not name the checkout');
-    const module = new WebAssembly.Module(bytes);
-    writeFileSync(path('a.c'), source);
+test('the driver as a module links the same bytes as the native one', longOnly, async (t) => {
+  const directory = temporaryDirectory(t);
+  const path = (name: string) => join(directory, name);
+  await runOk(join(root, 'sdk/driver/build-wasm.sh'), [path('driver.wasm')]);
+  const bytes = readFileSync(path('driver.wasm'));
+  assert.ok(!bytes.includes(join(root, 'sdk')), 'the module must not name the checkout');
+  const module = new WebAssembly.Module(bytes);
+  writeFileSync(path('a.c'), source);
 
-    for (const call of ['0', 'pthread_create(&thread, 0, run, 0)', 'fork()']) {
-      const args = [`-DCALL=${call}`, path('a.c'), '-o', path('a.wasm')];
-      await runOk(drivers.cc, args);
-      const native = readFileSync(path('a.wasm'));
-      assert.equal(runDriver(module, nodeSystem(), [drivers.cc, ...args]), 0);
-      assert.ok(readFileSync(path('a.wasm')).equals(native), call);
-    }
+  for (const call of ['0', 'pthread_create(&thread, 0, run, 0)', 'fork()']) {
+    const args = [`-DCALL=${call}`, path('a.c'), '-o', path('a.wasm')];
+    await runOk(drivers.cc, args);
+    const native = readFileSync(path('a.wasm'));
+    assert.equal(runDriver(module, nodeSystem(), [drivers.cc, ...args]), 0);
+    assert.ok(readFileSync(path('a.wasm')).equals(native), call);
+  }
 
-    let printed = '';
-    const print = (_: number, text: Uint8Array) => (printed += Buffer.from(text).toString());
-    assert.equal(runDriver(module, { ...nodeSystem(), print }, [drivers.cc, path('none.c')]), 1);
-    assert.match(printed, /^clang.*: error: no such file or directory: .*none\.c'\n$/);
-  },
-);
+  let printed = '';
+  const print = (_: number, text: Uint8Array) => (printed += Buffer.from(text).toString());
+  assert.equal(runDriver(module, { ...nodeSystem(), print }, [drivers.cc, path('none.c')]), 1);
+  assert.match(printed, /^clang.*: error: no such file or directory: .*none\.c'\n$/);
+});

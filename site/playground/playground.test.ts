@@ -6,7 +6,7 @@ import { after, before, suite, test } from 'node:test';
 import { promisify } from 'node:util';
 import type { Page } from 'puppeteer-core';
 import { startFreshBrowser, type FreshBrowser } from '../../tests/support/browser.ts';
-import { browserSetting, isLong } from '../../tests/support/settings.ts';
+import { browserSetting, longOnly } from '../../tests/support/settings.ts';
 import { shows, siteShows } from '../demo-page.ts';
 import { serveDemo, type DemoServer } from '../serve.ts';
 import { encodeProject } from '../src/playground/link.ts';
@@ -81,7 +81,7 @@ test('the keyboard can leave the editor and add a file', async () => {
   await shows(page, '.cm-content', 'int answer;');
 });
 
-suite('with the compiler', { skip: !isLong() }, () => {
+suite('with the compiler', longOnly, () => {
   const click = (selector: string): Promise<void> => page.locator(selector).click();
   const marked = async (): Promise<string | undefined> =>
     (await page.waitForSelector('.cm-lintRange-error'))?.evaluate((each) => each.textContent);

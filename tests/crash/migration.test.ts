@@ -38,9 +38,8 @@ class DeletableStore extends PowerLossStore {
   }
 }
 
-async function load(commit: (typeof releases)[number]): Promise<Release | undefined> {
+async function load(commit: (typeof releases)[number]): Promise<Release> {
   const shim = releasedShim(commit);
-  if (shim === undefined) return undefined;
   const files = ['index.ts', 'testing/model.ts'];
   if (commit !== '0a35409') files.push('store/logged/store.ts', 'testing/power-loss-log.ts');
   const modules = await Promise.all<object>(files.map((file) => import(join(shim, 'disk', file))));
@@ -93,10 +92,7 @@ async function assertWhole(open: () => Store, expected: string, random: Random):
 
 for (const commit of releases) {
   const release = await load(commit);
-  const skip = release === undefined && 'this checkout does not have the history';
-  suite(`release ${commit}`, { skip }, () => {
-    if (release === undefined) return;
-
+  suite(`release ${commit}`, () => {
     /** A disk whose owner was killed. */
     const killed = async (random: Random): Promise<[PowerLossDevice, string]> => {
       const device = new PowerLossDevice();

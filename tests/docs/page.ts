@@ -1,7 +1,8 @@
 /** The test that a page can be followed. */
-import { execFile, spawnSync } from 'node:child_process';
-import { test } from 'node:test';
+import { execFile } from 'node:child_process';
+import { test, type TestOptions } from 'node:test';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
+import { requireNamespaces } from '../support/requirements.ts';
 
 /** Follows a page on a machine of its own. @throws Error with the block that failed, and all it showed */
 function follow(page: string, home: string): Promise<void> {
@@ -19,15 +20,10 @@ function follow(page: string, home: string): Promise<void> {
   });
 }
 
-/**
- * Adds a test that does what a page says. Nothing can be downloaded there.
- *
- * @param missing - what this machine lacks for it, if anything
- */
-export function testPage(page: string, missing?: string): void {
-  const namespaces = ['--map-root-user', '--net', '--pid', '--fork', '--mount-proc', 'true'];
-  const skip =
-    missing ??
-    (spawnSync('unshare', namespaces).status !== 0 && 'this machine allows no namespaces');
-  test(page, { skip }, (t) => follow(page, temporaryDirectory(t)));
+/** Adds a test that does what a page says. Nothing can be downloaded there. */
+export function testPage(page: string, options: TestOptions = {}): void {
+  test(page, options, (t) => {
+    requireNamespaces(['--net', '--pid', '--fork', '--mount-proc']);
+    return follow(page, temporaryDirectory(t));
+  });
 }

@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, suite, test } from 'node:test';
 import { root } from '../../sdk/tests/support.ts';
-import { missingGo } from '../support/languages.ts';
+import { useCompiler } from '../support/languages.ts';
 
-const skip = missingGo() ?? false;
+useCompiler('go');
 const scratch = mkdtempSync(join(tmpdir(), 'backtab-go-'));
 after(() => rmSync(scratch, { recursive: true }));
 
@@ -30,7 +30,7 @@ for (const browser of ['chromium', 'firefox']) {
     return [status, stdout, stderr];
   };
 
-  suite(`Go in ${browser}`, { skip }, () => {
+  suite(`Go in ${browser}`, () => {
     test('files work, and persist from one run to the next', () => {
       const args = ['--disk', 'go', build('files'), '/data'];
       const rest =

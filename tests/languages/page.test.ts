@@ -1,8 +1,9 @@
 /** Follows the recipes of the page on languages. */
 import { testPage } from '../docs/page.ts';
 import { jco } from '../http/components.ts';
-import { missingGo, useCompiler } from '../support/languages.ts';
+import { useCompiler } from '../support/languages.ts';
 
 useCompiler('rust');
+useCompiler('go');
 jco();
-testPage('docs/guide/languages.md', missingGo());
+testPage('docs/guide/languages.md');

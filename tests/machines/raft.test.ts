@@ -10,7 +10,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { canHavePrivateNetwork } from '../../raft-wasm/testing/private-network.ts';
+import { requirePrivateNetwork } from '../../raft-wasm/testing/private-network.ts';
 import { isLong, isSet, numberSetting, roundsSetting } from '../support/settings.ts';
 
 const judge = join(import.meta.dirname, '../../build/native/raft-sim/judge_history');
@@ -56,12 +56,10 @@ async function runRound(seed: number, files: string): Promise<string> {
   return faults;
 }
 
-const skip = canHavePrivateNetwork()
-  ? false
-  : 'this machine lets nobody make namespaces for it, or lacks `ip`';
+requirePrivateNetwork();
 
 for (let seed = firstSeed; seed < firstSeed + rounds; seed++) {
-  test(`tabs and native nodes are one store, seed ${seed}`, { skip }, async (t) => {
+  test(`tabs and native nodes are one store, seed ${seed}`, async (t) => {
     const files = mkdtempSync(join(tmpdir(), 'backtab-mixed-'));
     try {
       t.diagnostic(await runRound(seed, files));

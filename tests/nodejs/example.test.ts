@@ -8,9 +8,9 @@ import { root, runOk } from '../../sdk/tests/support.ts';
 import { Project } from '../package/project.ts';
 import { startFreshBrowser } from '../support/browser.ts';
 import { PageServer } from '../support/page-server.ts';
-import { isLong } from '../support/settings.ts';
+import { isLong, longOnly } from '../support/settings.ts';
 
-const skip = isLong() ? (buildProgram('redis') ?? false) : 'installs Vitest; LONG=1 runs it';
+if (isLong()) buildProgram('redis');
 
 const CONSUMER = `
 import { start, type Server } from '@backtab/redis';
@@ -20,7 +20,7 @@ export const url: string = redis.url;
 await start({ disk: 1 });
 `;
 
-suite('a project with the packed packages', { skip }, () => {
+suite('a project with the packed packages', longOnly, () => {
   let project: Project;
   const write = (name: string, text: string): void =>
     writeFileSync(join(project.directory, name), text);

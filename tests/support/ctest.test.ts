@@ -33,7 +33,7 @@ test('results of ctest say which tests failed, how and why', (t) => {
   });
   assert.deepEqual(readCTestResults(stdout, readFileSync(report, 'utf8')), {
     passed: 8,
-    skipped: 1,
+    skipped: [{ test: 'left-out', reason: 'Disabled' }],
     failures: [
       { test: 'Bad<int>.Sum', message: 'Failed\na.cc:3: Failure\n1 < 2 && "3"' },
       { test: 'crash', message: 'SEGFAULT' },

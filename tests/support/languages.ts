@@ -1,5 +1,5 @@
 /** The compilers of Rust and Go, which long runs download when they first need them. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -11,14 +11,6 @@ export function useCompiler(language: 'rust' | 'go'): void {
   if (process.env['PATH']?.split(':').includes(directory)) return;
   execFileSync(join(root, 'sdk/setup.sh'), [language], { stdio: ['ignore', 2, 2] });
   process.env['PATH'] = `${directory}:${process.env['PATH'] ?? ''}`;
-}
-
-/** Sets Go up. @returns why there is none, if so. */
-export function missingGo(): string | undefined {
-  useCompiler('go');
-  return spawnSync('go', ['version']).status === 0
-    ? undefined
-    : 'neither go nor micromamba is installed';
 }
 
 /** Builds `files` or `sockets` of examples/rust, for a tab or natively. @returns its path. */

@@ -8,10 +8,11 @@ const root = join(import.meta.dirname, '../..');
 export const releases = ['0a35409', '694defe'] as const;
 
 /**
- * The directory with an earlier release's `shim/src`, taken from the repository's history. Undefined
- * in a checkout without that history.
+ * The directory with an earlier release's `shim/src`, taken from the repository's history.
+ *
+ * @throws Error in a checkout without that history
  */
-export function releasedShim(commit: (typeof releases)[number]): string | undefined {
+export function releasedShim(commit: (typeof releases)[number]): string {
   const parent = join(root, 'build/releases');
   const directory = join(parent, commit);
   if (!existsSync(directory)) {
@@ -19,7 +20,12 @@ export function releasedShim(commit: (typeof releases)[number]): string | undefi
       cwd: root,
       maxBuffer: 64 << 20,
     });
-    if (archive.status !== 0) return undefined;
+    if (archive.status !== 0) {
+      const cause = archive.error?.message ?? archive.stderr.toString().trim();
+      throw new Error(
+        `Release ${commit} is not in this checkout's history (${cause}); use a full clone, or run git fetch --unshallow.`,
+      );
+    }
     mkdirSync(parent, { recursive: true });
     // Another test may be doing the same.
     const own = mkdtempSync(`${directory}-`);

@@ -6,7 +6,7 @@ import type { TestEvent } from 'node:test/reporters';
 /** What one run of the test runner adds to the results; one JSON line per run in the file that `BACKTAB_TALLY` names. */
 export interface Tally {
   passed: number;
-  skipped: number;
+  skipped: Skip[];
   failures: Failure[];
 }
 
@@ -16,14 +16,20 @@ export interface Failure {
   message: string;
 }
 
+/** A test, or a group of tests, that does not apply. */
+export interface Skip {
+  test: string;
+  reason: string;
+}
+
 /**
  * A reporter for node:test that is quiet when all is well: it prints only failures, in full, with
- * what the failing file wrote, and each skipped test with its reason. Totals go to `BACKTAB_TALLY`.
+ * what the failing file wrote. The results go to `BACKTAB_TALLY`.
  */
 export default async function* quietReporter(
   source: AsyncIterable<TestEvent>,
 ): AsyncGenerator<string> {
-  const tally: Tally = { passed: 0, skipped: 0, failures: [] };
+  const tally: Tally = { passed: 0, skipped: [], failures: [] };
   const output = new Map<string, string>();
   const failedFiles = new Set<string>();
   for await (const event of source) {
@@ -34,18 +40,24 @@ export default async function* quietReporter(
         output.set(file, (output.get(file) ?? '') + event.data.message);
         break;
       }
-      case 'test:pass':
-        if (event.data.details.type === 'suite') break;
-        if (event.data.skip !== undefined && event.data.skip !== false) {
-          tally.skipped++;
-          const reason = typeof event.data.skip === 'string' ? event.data.skip : 'no reason given';
-          yield `  skipped: ${event.data.name}: ${reason}\n`;
-        } else {
+      case 'test:pass': {
+        const { name, file, details } = event.data;
+        // `test.todo` passes without a body.
+        const skip = [event.data.skip, event.data.todo].find((each) => (each ?? false) !== false);
+        if (skip !== undefined) {
+          const reason = typeof skip === 'string' ? skip : 'no reason given';
+          tally.skipped.push({ test: name, reason });
+        } else if (resolve(name) === file) {
+          // The runner reports a file as a test only if the file itself reported none.
+          const message = 'The file ran no test; it defines none, or exits before the first.';
+          tally.failures.push({ test: name, message });
+          yield `  FAILED: ${name}\n${indent(message)}`;
+        } else if (details.type !== 'suite') {
           tally.passed++;
         }
         break;
+      }
       case 'test:fail': {
-        if (event.data.details.type === 'suite') break;
         const error = event.data.details.error;
         // Its tests have been counted.
         if ('failureType' in error && error.failureType === 'subtestsFailed') break;

@@ -31,6 +31,9 @@ export function isLong(): boolean {
   return isSet('BACKTAB_LONG');
 }
 
+/** The options of a test that only a long run includes. */
+export const longOnly = { skip: !isLong() && 'it takes long; LONG=1 runs it' };
+
 /** How often a test breaks something: `BACKTAB_ROUNDS`, or else a few times, and often in a long run. */
 export function roundsSetting(few: number, many: number): number {
   return numberSetting('BACKTAB_ROUNDS', isLong() ? many : few);

@@ -75,5 +75,5 @@ set_up_go() {
     touch "$stamps/go"
     return
   done
-  say "micromamba is missing, so the tests of Go programs use the go in PATH, or are skipped"
+  command -v go >/dev/null || fail "neither Go nor micromamba is installed; install one of them and try again"
 }

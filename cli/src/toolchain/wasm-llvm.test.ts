@@ -10,7 +10,7 @@ import {
   runProgram,
   temporaryDirectory,
 } from '../../../sdk/tests/support.ts';
-import { isLong } from '../../../tests/support/settings.ts';
+import { longOnly } from '../../../tests/support/settings.ts';
 import { thisPlatform } from '../platform.ts';
 import { chooseLlvm, installWasmLlvm, wasmLlvmPackage } from './wasm-llvm.ts';
 
@@ -22,7 +22,7 @@ test('without any LLVM, the advice names the package that has one', (t) => {
   );
 });
 
-test('LLVM as WebAssembly builds a program from relative paths', { skip: !isLong() }, async (t) => {
+test('LLVM as WebAssembly builds a program from relative paths', longOnly, async (t) => {
   const project = temporaryDirectory(t);
   await runOk('npm', ['install', '--prefix', project, '--ignore-scripts', wasmLlvmPackage]);
   const toolchain = join(project, 'tool chain');

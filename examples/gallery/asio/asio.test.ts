@@ -6,11 +6,11 @@ import { Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, startCluster } from '../testing.ts';
 
-const skip = buildProgram('asio') ?? false;
+buildProgram('asio');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test('one thread sends the time to all, and goes on when some leave', { skip }, async () => {
+test('one thread sends the time to all, and goes on when some leave', async () => {
   const port = await choosePort();
   const server = startCluster(tool, 'asio', port);
   await server.printed(/listening on port 80/);

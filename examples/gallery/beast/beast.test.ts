@@ -7,11 +7,11 @@ import { Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, startCluster } from '../testing.ts';
 
-const skip = buildProgram('beast') ?? false;
+buildProgram('beast');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test('it echoes the messages of concurrent clients, and closes cleanly', { skip }, async () => {
+test('it echoes the messages of concurrent clients, and closes cleanly', async () => {
   const port = await choosePort();
   await startCluster(tool, 'beast', port).printed(/listening on port 80/);
   const echo = async (text: string): Promise<void> => {

@@ -5,11 +5,11 @@ import { Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, startCluster } from '../testing.ts';
 
-const skip = buildProgram('curl') ?? false;
+buildProgram('curl');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test('it gets a page over TLS, and refuses a certificate for another name', { skip }, async () => {
+test('it gets a page over TLS, and refuses a certificate for another name', async () => {
   await startCluster(tool, 'curl').printed(/^client \| Hello over TLSv1/m);
   const { status, stderr } = await tool.run([
     ...['--network', 'curl', '--file', '/ca.pem=build/gallery/https-certificate.pem'],

@@ -7,11 +7,11 @@ import { Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, firstAnswer, startCluster } from '../testing.ts';
 
-const skip = buildProgram('dnsmasq') ?? false;
+buildProgram('dnsmasq');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test('it answers queries for its domain', { skip }, async () => {
+test('it answers queries for its domain', async () => {
   const port = await choosePort();
   startCluster(tool, 'dnsmasq', port);
   const resolver = new Resolver({ timeout: 1000, tries: 1 });

@@ -6,9 +6,9 @@ import { ServerProject } from '../../../servers/testing.ts';
 import { answerInPage } from '../package-in-page.ts';
 import { buildProgram } from '../testing.ts';
 
-const skip = buildProgram('dnsmasq') ?? false;
+buildProgram('dnsmasq');
 
-test('the package @backtab/dnsmasq', { skip }, async () => {
+test('the package @backtab/dnsmasq', async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Dnsmasq>('dnsmasq');
   await using dnsmasq = await start({
@@ -21,7 +21,7 @@ test('the package @backtab/dnsmasq', { skip }, async () => {
   assert.deepEqual(await resolver.resolveTxt('db.test'), [['hi']]);
 });
 
-test('@backtab/dnsmasq runs in a page', { skip }, async (t) => {
+test('@backtab/dnsmasq runs in a page', async (t) => {
   const answer = await answerInPage(
     t,
     'dnsmasq',

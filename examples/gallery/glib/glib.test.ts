@@ -13,7 +13,7 @@ import { root, Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, startCluster } from '../testing.ts';
 
-const skip = buildProgram('glib') ?? false;
+buildProgram('glib');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
@@ -46,7 +46,7 @@ async function makeDisk(): Promise<MemoryStore> {
   return new MemoryStore(medium);
 }
 
-test("GLib's tests pass", { skip }, async (t) => {
+test("GLib's tests pass", async (t) => {
   const files = readdirSync(programs);
   assert(files.length > 40);
   for (const file of files) {
@@ -67,7 +67,7 @@ test("GLib's tests pass", { skip }, async (t) => {
   }
 });
 
-test('its echo server serves several connections concurrently', { skip }, async () => {
+test('its echo server serves several connections concurrently', async () => {
   const port = await choosePort();
   await startCluster(tool, 'glib', port).printed(/listening on port/);
   const clients = [0, 1, 2].map(() => connect(port, '127.0.0.1'));

@@ -6,11 +6,11 @@ import { Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, firstResponse, startCluster } from '../testing.ts';
 
-const skip = buildProgram('haproxy') ?? false;
+buildProgram('haproxy');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test('it balances requests between backends that pass their checks', { skip }, async () => {
+test('it balances requests between backends that pass their checks', async () => {
   const port = await choosePort();
   startCluster(tool, 'haproxy', port);
   const url = `http://127.0.0.1:${port}`;

@@ -5,9 +5,9 @@ import { ServerProject } from '../../../servers/testing.ts';
 import { answerInPage } from '../package-in-page.ts';
 import { buildProgram } from '../testing.ts';
 
-const skip = buildProgram('haproxy') ?? false;
+buildProgram('haproxy');
 
-test('the package @backtab/haproxy', { skip }, async () => {
+test('the package @backtab/haproxy', async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Haproxy>('haproxy');
   const listen = (line: string): string => `listen web\n mode http\n bind :80\n ${line}`;
@@ -16,7 +16,7 @@ test('the package @backtab/haproxy', { skip }, async () => {
   assert.equal((await fetch(proxy.url)).status, 204);
 });
 
-test('@backtab/haproxy runs in a page', { skip }, async (t) => {
+test('@backtab/haproxy runs in a page', async (t) => {
   const answer = await answerInPage(t, 'haproxy', 'GET / HTTP/1.0\r\n\r\n', {
     config: 'listen web\n mode http\n bind :80\n http-request return status 204',
   });

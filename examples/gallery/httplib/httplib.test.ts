@@ -6,11 +6,11 @@ import { Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, startCluster } from '../testing.ts';
 
-const skip = buildProgram('httplib') ?? false;
+buildProgram('httplib');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test('it keeps what several guests write at once', { skip }, async () => {
+test('it keeps what several guests write at once', async () => {
   const port = await choosePort();
   const server = startCluster(tool, 'httplib', port);
   await server.printed(/listening on port 80/);

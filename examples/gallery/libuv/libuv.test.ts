@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { root, runProgram } from '../../../sdk/tests/support.ts';
 import { buildProgram } from '../testing.ts';
 
-const skip = buildProgram('libuv') ?? false;
+buildProgram('libuv');
 const program = join(root, 'build/gallery/uv_run_tests_a.wasm');
 const run = (...args: string[]) => runProgram(program, { args, env: { UV_RUN_AS_ROOT: '1' } });
 
@@ -27,7 +27,7 @@ const excluded = {
   'set a file time before 1970': /^fs_utime_round$/,
 };
 
-test("libuv's tests pass", { skip }, async (t) => {
+test("libuv's tests pass", async (t) => {
   // The lines with more than a name are those of tests that need a helper process.
   const names = (await run('--list')).stdout.match(/^\w+$/gm) ?? [];
   assert(names.length > 300);

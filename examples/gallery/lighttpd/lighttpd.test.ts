@@ -8,11 +8,11 @@ import { Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, firstResponse, startCluster } from '../testing.ts';
 
-const skip = buildProgram('lighttpd') ?? false;
+buildProgram('lighttpd');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test('it serves files and ranges, and rewrites URLs', { skip }, async () => {
+test('it serves files and ranges, and rewrites URLs', async () => {
   const port = await choosePort();
   startCluster(tool, 'lighttpd', port);
   const url = `http://127.0.0.1:${port}`;

@@ -5,9 +5,9 @@ import { ServerProject } from '../../../servers/testing.ts';
 import { answerInPage } from '../package-in-page.ts';
 import { buildProgram } from '../testing.ts';
 
-const skip = buildProgram('lighttpd') ?? false;
+buildProgram('lighttpd');
 
-test('the package @backtab/lighttpd', { skip }, async () => {
+test('the package @backtab/lighttpd', async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Lighttpd>('lighttpd');
   const config = 'url.rewrite-once = ("^/home$" => "/index.html")';
@@ -19,7 +19,7 @@ test('the package @backtab/lighttpd', { skip }, async () => {
   );
 });
 
-test('@backtab/lighttpd runs in a page', { skip }, async (t) => {
+test('@backtab/lighttpd runs in a page', async (t) => {
   const answer = await answerInPage(t, 'lighttpd', 'GET / HTTP/1.0\r\n\r\n', {
     site: { 'index.html': 'home' },
   });

@@ -5,12 +5,12 @@ import { Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, startCluster } from '../testing.ts';
 
-const skip = buildProgram('lua') ?? false;
+buildProgram('lua');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 const program = 'build/gallery/lua.wasm';
 
-test('it runs a script, and what it is given to read', { skip }, async () => {
+test('it runs a script, and what it is given to read', async () => {
   const script = ['--file', '/words.lua=examples/gallery/lua/words.lua'];
   const text = ['--file', '/text=examples/gallery/lua/words.lua'];
   const words = await tool.run([...script, ...text, program, '/words.lua', '/text', '2']);
@@ -25,7 +25,7 @@ test('it runs a script, and what it is given to read', { skip }, async () => {
   assert.match((await tool.run([program, '-i'], session)).stdout, /false\tcaught\n.*1024\.0\n/s);
 });
 
-test('its cluster file runs the script', { skip }, async () => {
+test('its cluster file runs the script', async () => {
   const { status, stdout } = await startCluster(tool, 'lua').finished;
   assert.equal(status, 0);
   assert.match(stdout, /^lua \| \d+\tcounts$/m);

@@ -60,11 +60,11 @@ class Client {
   }
 }
 
-const skip = buildProgram('memcached') ?? false;
+buildProgram('memcached');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test(`${WORKERS} workers answer ${CLIENTS} clients`, { skip, timeout: 120_000 }, async () => {
+test(`${WORKERS} workers answer ${CLIENTS} clients`, { timeout: 120_000 }, async () => {
   const port = await choosePort();
   startCluster(tool, 'memcached', port);
   const first = await Client.first(port);

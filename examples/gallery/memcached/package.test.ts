@@ -6,9 +6,9 @@ import { exchange } from '../../../tests/nodejs/support.ts';
 import { answerInPage } from '../package-in-page.ts';
 import { buildProgram } from '../testing.ts';
 
-const skip = buildProgram('memcached') ?? false;
+buildProgram('memcached');
 
-test('the package @backtab/memcached', { skip }, async () => {
+test('the package @backtab/memcached', async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Memcached>('memcached');
   await using memcached = await start({ memoryMiB: 16 });
@@ -16,7 +16,7 @@ test('the package @backtab/memcached', { skip }, async () => {
   assert.match(String(answer), /^STORED\r\nVALUE key 0 2\r\nhi\r\nEND\r\nSTAT maxbytes 16777216\r/);
 });
 
-test('@backtab/memcached runs in a page', { skip }, async (t) => {
+test('@backtab/memcached runs in a page', async (t) => {
   const answer = await answerInPage(t, 'memcached', 'version\r\n');
   assert.match(answer, /^VERSION 1/);
 });

@@ -6,11 +6,11 @@ import { Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, startCluster } from '../testing.ts';
 
-const skip = buildProgram('mosquitto') ?? false;
+buildProgram('mosquitto');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test('what one tab publishes, another receives through the broker', { skip }, async () => {
+test('what one tab publishes, another receives through the broker', async () => {
   const cluster = startCluster(tool, 'mosquitto', await choosePort());
   await cluster.printed(/^subscriber \| room\/temperature 21$/m);
   cluster.child.kill('SIGHUP');

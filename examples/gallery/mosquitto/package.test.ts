@@ -8,9 +8,9 @@ import { ServerProject } from '../../../servers/testing.ts';
 import { answerInPage } from '../package-in-page.ts';
 import { buildProgram } from '../testing.ts';
 
-const skip = buildProgram('mosquitto') ?? false;
+buildProgram('mosquitto');
 
-test('the package @backtab/mosquitto', { skip }, async () => {
+test('the package @backtab/mosquitto', async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Mosquitto>('mosquitto');
   setDiskDirectory(join(project.directory, 'disks'));
@@ -27,7 +27,7 @@ test('the package @backtab/mosquitto', { skip }, async () => {
   assert.equal(await client('sub', second, '-C', '1'), '21\n');
 });
 
-test('@backtab/mosquitto runs in a page', { skip }, async (t) => {
+test('@backtab/mosquitto runs in a page', async (t) => {
   const answer = await answerInPage(t, 'mosquitto', '\x10\x0c\0\x04MQTT\x04\x02\0\x3c\0\0');
   // A CONNACK that accepts the CONNECT.
   assert.equal(answer, '\x20\x02\0\0');

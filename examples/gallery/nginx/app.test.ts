@@ -40,7 +40,9 @@ const CONFIGURATION = `daemon off; error_log stderr; pid /nginx/nginx.pid; event
     server { listen 80; root /site; try_files $uri /index.html; }
   }`;
 
-suite('a Vite build with a router', { skip: buildProgram('nginx') ?? false }, () => {
+buildProgram('nginx');
+
+suite('a Vite build with a router', () => {
   const files: Record<string, string> = { '/nginx/conf/nginx.conf': CONFIGURATION };
   let project: Project;
 

@@ -9,11 +9,12 @@ import { root, Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, firstResponse, startCluster, until } from '../testing.ts';
 
-const skip = buildProgram('nginx') ?? buildProgram('shell') ?? false;
+buildProgram('nginx');
+buildProgram('shell');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test('it serves files, whole, in part and not at all', { skip }, async () => {
+test('it serves files, whole, in part and not at all', async () => {
   const port = await choosePort();
   startCluster(tool, 'nginx', port);
   const url = `http://127.0.0.1:${port}`;
@@ -42,7 +43,7 @@ function ask(port: number, path: string): Promise<{ status: number; worker: stri
   });
 }
 
-test('it runs as a daemon with workers, which a shell controls', { skip }, async (t) => {
+test('it runs as a daemon with workers, which a shell controls', async (t) => {
   const port = await choosePort();
   const built = join(root, 'build/gallery');
   const shell = tool.start([

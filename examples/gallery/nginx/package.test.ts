@@ -5,9 +5,9 @@ import { ServerProject } from '../../../servers/testing.ts';
 import { answerInPage } from '../package-in-page.ts';
 import { buildProgram } from '../testing.ts';
 
-const skip = buildProgram('nginx') ?? false;
+buildProgram('nginx');
 
-test('the package @backtab/nginx', { skip }, async () => {
+test('the package @backtab/nginx', async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Nginx>('nginx');
   await using nginx = await start({
@@ -27,7 +27,7 @@ test('the package @backtab/nginx', { skip }, async () => {
   await assert.rejects(start({ server: 'nonsense;' }), /unknown directive "nonsense"/);
 });
 
-test('@backtab/nginx runs in a page', { skip }, async (t) => {
+test('@backtab/nginx runs in a page', async (t) => {
   const answer = await answerInPage(t, 'nginx', 'GET / HTTP/1.0\r\n\r\n', {
     site: { 'index.html': 'home' },
   });

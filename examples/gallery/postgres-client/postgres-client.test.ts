@@ -7,11 +7,11 @@ import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram } from '../testing.ts';
 import { startPostgres } from '../postgres/native.ts';
 
-const skip = buildProgram('postgres-client') ?? false;
+buildProgram('postgres-client');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
-test('it writes, reads and is told what is wrong', { skip }, async () => {
+test('it writes, reads and is told what is wrong', async () => {
   const port = await choosePort();
   const server = await startPostgres(port, 'secret');
   try {

@@ -9,7 +9,7 @@ import { browserSetting, roundsSetting } from '../../../tests/support/settings.t
 import { buildProgram, until } from '../testing.ts';
 import { Clients, outputOf, startServer } from './testing.ts';
 
-const skip = buildProgram('postgres') ?? false;
+buildProgram('postgres');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
@@ -24,7 +24,7 @@ const CHECK = `
     select sum(tbalance) from pgbench_tellers union all
     select sum(bbalance) from pgbench_branches)`;
 
-test('no committed transaction is lost, and amcheck finds nothing', { skip }, async (t) => {
+test('no committed transaction is lost, and amcheck finds nothing', async (t) => {
   const port = await choosePort();
   const clients = new Clients(port);
   // With few buffers, data pages are written all the time.

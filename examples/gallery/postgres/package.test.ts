@@ -7,9 +7,9 @@ import { ServerProject } from '../../../servers/testing.ts';
 import { answerInPage } from '../package-in-page.ts';
 import { buildProgram, native } from '../testing.ts';
 
-const skip = buildProgram('postgres') ?? false;
+buildProgram('postgres');
 
-test('the package @backtab/postgres', { skip }, async () => {
+test('the package @backtab/postgres', async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Postgres>('postgres');
   setDiskDirectory(join(project.directory, 'disks'));
@@ -29,7 +29,7 @@ test('the package @backtab/postgres', { skip }, async () => {
   assert.match(second.logs(), /database system is shut down/);
 });
 
-test('@backtab/postgres runs in a page', { skip }, async (t) => {
+test('@backtab/postgres runs in a page', async (t) => {
   const answer = await answerInPage(t, 'postgres', '\0\0\0\x17\0\x03\0\0user\0postgres\0\0');
   // The answer to a startup message is about authentication.
   assert.match(answer, /^R/);

@@ -8,9 +8,9 @@ import { startFreshBrowser } from '../../../tests/support/browser.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram } from '../testing.ts';
 
-const skip = buildProgram('postgres') ?? false;
+buildProgram('postgres');
 
-test('one click starts the server and psql, and a table survives a reload', { skip }, async (t) => {
+test('one click starts the server and psql, and a table survives a reload', async (t) => {
   const server = await serveDemo(root, 0);
   t.after(() => server.close());
   const fresh = await startFreshBrowser(browserSetting());

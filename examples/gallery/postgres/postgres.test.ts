@@ -7,7 +7,7 @@ import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, startCluster, until } from '../testing.ts';
 import { Clients, outputOf, runInClientTab, startServer } from './testing.ts';
 
-const skip = buildProgram('postgres') ?? false;
+buildProgram('postgres');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
@@ -20,7 +20,7 @@ async function send(session: Running, sql: string): Promise<void> {
   await session.printed(new RegExp(marker));
 }
 
-test('PostgreSQL', { skip }, async (t) => {
+test('PostgreSQL', async (t) => {
   const port = await choosePort();
   const clients = new Clients(port);
   const server = await startServer(tool, port);

@@ -14,7 +14,7 @@ import { buildProgram } from '../testing.ts';
 import { nobody } from './native.ts';
 import { clientPackage, startServer } from './testing.ts';
 
-const skip = buildProgram('postgres') ?? false;
+buildProgram('postgres');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
@@ -25,7 +25,7 @@ function expectedFailures(): string[] {
   return Array.from(section.matchAll(/^\| `([\w.]+)` \|/gm), ([, name = '']) => name).sort();
 }
 
-test('all regression tests pass, except those in the README', { skip }, async (t) => {
+test('all regression tests pass, except those in the README', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'postgres-regress-'));
   t.after(() => rmSync(directory, { recursive: true }));
   cpSync(join(root, 'build/sources/postgresql-15/src/test/regress'), directory, {

@@ -15,7 +15,9 @@ import { buildProgram, native } from '../testing.ts';
 const cli = ({ url }: Redis.Server, ...args: string[]): string =>
   native('redis-cli', '-u', url.replace('//:', '//default:'), ...args).trim();
 
-suite('@backtab/redis', { skip: buildProgram('redis') ?? false }, async () => {
+buildProgram('redis');
+
+suite('@backtab/redis', async () => {
   const project = new ServerProject();
   after(() => project[Symbol.dispose]());
   const { start } = await project.load<typeof Redis>('redis');

@@ -10,7 +10,7 @@ import { root, Running, Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, native, startCluster, until } from '../testing.ts';
 
-const skip = buildProgram('redis') ?? false;
+buildProgram('redis');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
@@ -28,7 +28,7 @@ const clientOf =
   (...args: string[]): string =>
     native('redis-cli', '-p', `${port}`, ...args);
 
-test('Redis', { skip }, async (t) => {
+test('Redis', async (t) => {
   const port = await choosePort();
   const cli = clientOf(port);
   let server = startCluster(tool, 'redis', port);

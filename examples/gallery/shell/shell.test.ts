@@ -9,7 +9,7 @@ import { root, Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram } from '../testing.ts';
 
-const skip = buildProgram('shell') ?? false;
+buildProgram('shell');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
@@ -18,7 +18,7 @@ const scripts = join(import.meta.dirname, 'scripts');
 const home = join(import.meta.dirname, 'home');
 
 for (const name of readdirSync(scripts)) {
-  test(`${name} prints what it prints on Linux`, { skip }, async (t) => {
+  test(`${name} prints what it prints on Linux`, async (t) => {
     const script = readFileSync(join(scripts, name), 'utf8');
     const cwd = temporaryDirectory(t);
     cpSync(home, cwd, { recursive: true });

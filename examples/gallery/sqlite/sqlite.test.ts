@@ -7,12 +7,12 @@ import { Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, startCluster } from '../testing.ts';
 
-const skip = buildProgram('sqlite') ?? false;
+buildProgram('sqlite');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 const shell = ['--disk', 'notes', 'build/gallery/sqlite3.wasm', '-bail', '/notes.db'];
 
-test('what one session writes, the next one and other programs read', { skip }, async () => {
+test('what one session writes, the next one and other programs read', async () => {
   const words = ['--file', '/words.csv=examples/gallery/sqlite/words.csv'];
   const written = await tool.run(
     [...words, ...shell],
@@ -44,7 +44,7 @@ test('what one session writes, the next one and other programs read', { skip }, 
   database.close();
 });
 
-test('its cluster file adds a row at each start', { skip }, async () => {
+test('its cluster file adds a row at each start', async () => {
   for (const count of [1, 2]) {
     const { stdout } = await startCluster(tool, 'sqlite').finished;
     assert.match(stdout, new RegExp(`visits so far: ${count}$`, 'm'));

@@ -1,6 +1,5 @@
 /** ZeroMQ between tabs, and with Debian's own build of the library at the other end. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { choosePort } from '../../../cli/src/host/profile.ts';
@@ -8,8 +7,7 @@ import { Running, Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, native, startCluster } from '../testing.ts';
 
-const skip =
-  buildProgram('zeromq') ?? (!existsSync('/usr/include/zmq.h') && 'libzmq3-dev is not installed');
+buildProgram('zeromq');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
@@ -23,7 +21,7 @@ function buildNatively(name: string): string {
   return program;
 }
 
-test('a server in a tab answers another tab and a native client', { skip }, async () => {
+test('a server in a tab answers another tab and a native client', async () => {
   const port = await choosePort();
   const cluster = startCluster(tool, 'zeromq', port);
   await cluster.printed(/^client \| desserts\nclient \| reward$/m);
@@ -32,7 +30,7 @@ test('a server in a tab answers another tab and a native client', { skip }, asyn
   await cluster.finished;
 });
 
-test('a client in a tab is answered by a native server', { skip }, async (t) => {
+test('a client in a tab is answered by a native server', async (t) => {
   const address = `127.0.0.1:${await choosePort()}`;
   const server = new Running(buildNatively('server'), [`tcp://${address}`], '');
   t.after(() => server.child.kill());

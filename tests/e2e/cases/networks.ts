@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { choosePort } from '../../../cli/src/host/profile.ts';
+import { requireProgram } from '../../support/requirements.ts';
 import { testIn } from '../support/alike.ts';
 import { root, Running, wasmProgram, type Tool } from '../support/tool.ts';
 
@@ -172,17 +173,12 @@ export function testNetworks(tool: Tool): void {
     assert.deepEqual([status, stdout], [0, 'server | listening 7\nserver | echoed 16\n']);
   });
 
-  test('redis-cli talks to the C++ server in a tab, whose data outlast the tab', async (t) => {
+  test('redis-cli talks to the C++ server in a tab, whose data outlast the tab', async () => {
     const redis = async (port: string, ...args: string[]): Promise<string> => {
       const { stdout, stderr } = await new Running('redis-cli', ['-p', port, ...args], '').finished;
       return stdout + stderr;
     };
-    try {
-      await new Running('redis-cli', ['--version'], '').finished;
-    } catch {
-      t.skip('redis-cli (Debian: redis-tools) is absent');
-      return;
-    }
+    requireProgram('redis-cli', 'redis-tools');
     const port = String(await choosePort());
     const options = ['--disk', 'redis', '--network', 'redis', '--name', 'server'];
     const start = async (): Promise<Running> => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { test, type TestContext } from 'node:test';
+import { test, type TestContext, type TestOptions } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Page } from 'puppeteer-core';
-import { isLong } from '../../support/settings.ts';
+import { longOnly } from '../../support/settings.ts';
 import { canned, inFrame, serveCanned, showFrame, shows } from '../support/canned-site.ts';
 import type { Pages } from '../support/pages.ts';
 
@@ -28,9 +28,9 @@ export function testSitePages(pages: () => Pages): void {
     name: string,
     responses: Record<string, string>,
     run: (page: Page, url: string, context: TestContext) => Promise<void>,
-    skip = false,
+    options: TestOptions = {},
   ): void => {
-    test(name, { skip }, async (context) => {
+    test(name, options, async (context) => {
       const page = await pages().open();
       try {
         const url = await serveCanned(page, { '*': html('$REQUEST'), ...responses });
@@ -219,6 +219,6 @@ export function testSitePages(pages: () => Pages): void {
       await page.evaluate(() => endSlowResponse());
       assert.equal(await inFrame(page, 'body'), 'whole');
     },
-    !isLong(),
+    longOnly,
   );
 }

@@ -19,7 +19,7 @@ const rounds = roundsSetting(3, victims.length);
 const seed = numberSetting('BACKTAB_SEED', Date.now() % 1e6);
 
 const name = browserSetting();
-const skip = buildSqlite('tests');
+buildSqlite('tests');
 let browser: KillableBrowser;
 before(async () => {
   browser = await KillableBrowser.start(name);
@@ -27,7 +27,7 @@ before(async () => {
 after(() => browser.stop());
 
 if (showsAll(name)) {
-  test('speedtest1 completes on a disk', { skip }, async () => {
+  test('speedtest1 completes on a disk', async () => {
     const run = await browser.run({
       program: `/${testPrograms}/speedtest1.wasm`,
       args: ['--size', isLong() ? '2' : '1', '/test.db'],
@@ -39,7 +39,7 @@ if (showsAll(name)) {
     await run.page.close();
   });
 
-  test('4 threads change a database', { skip }, async () => {
+  test('4 threads change a database', async () => {
     const run = await browser.run({
       program: `/${testPrograms}/threads.wasm`,
       args: ['/bank.db', 'wal', 'own', '4', '25'],
@@ -71,7 +71,7 @@ const modes = isLong() ? many : few;
 for (const { journal, synchronous, mayLose, ordered = false } of modes) {
   const setting = `${journal}, ${synchronous}${ordered ? ', ordered writes' : ''}`;
   const title = `${setting}: ${rounds} kills lose nothing`;
-  test(`${title} (BACKTAB_SEED=${seed})`, { skip }, async () => {
+  test(`${title} (BACKTAB_SEED=${seed})`, async () => {
     const random = new Random(seed);
     const start = (...count: string[]) =>
       browser.run({

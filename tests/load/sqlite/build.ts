@@ -1,5 +1,5 @@
 /** Builds SQLite and the programs over it, for the tests and the measurements alike. */
-import { spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 
 /** The root of the checkout. */
@@ -15,21 +15,16 @@ export const testPrograms = 'build/sqlite/tests';
  * Builds what is not up to date: minutes the first time, nothing after that.
  *
  * @param target - what is measured, or the programs of the tests
- * @returns why there is nothing to build, where the source cannot be fetched
- * @throws Error with the compiler's output
+ * @throws Error when the source cannot be downloaded or compiled
  */
-export function buildSqlite(target: 'all' | 'tests'): string | undefined {
-  const run = (command: string, ...args: string[]): string | undefined => {
-    const { status, stderr } = spawnSync(command, args, { cwd: root, encoding: 'utf8' });
-    return status === 0 ? undefined : `${command} ended with ${status}: ${stderr}`;
+export function buildSqlite(target: 'all' | 'tests'): void {
+  const run = (command: string, ...args: string[]): void => {
+    execFileSync(command, args, { cwd: root, encoding: 'utf8', stdio: 'pipe' });
   };
-  const missing = run('sdk/fetch-debian-source.sh', 'sqlite3', 'build/sources/sqlite3');
-  if (missing !== undefined) return `the source of Debian's sqlite3 cannot be had: ${missing}`;
+  run('sdk/fetch-debian-source.sh', 'sqlite3', 'build/sources/sqlite3');
   // Suites that run at the same time build it once.
   const makefile = 'tests/load/sqlite/Makefile';
-  const failure = run('flock', makefile, 'make', '--silent', '-f', makefile, target);
-  if (failure !== undefined) throw new Error(failure);
-  return undefined;
+  run('flock', makefile, 'make', '--silent', '-f', makefile, target);
 }
 
 /** What threads.cc prints when every transfer of every thread is in the database. */

@@ -11,30 +11,26 @@ import { createFilesystem } from '../../../shim/src/wasi/filesystem.ts';
 import { runGuest } from '../../../shim/src/wasi/testing/run-guest.ts';
 import { buildSqlite, testPrograms, root, threadsOutput } from './build.ts';
 
-const skip = buildSqlite('tests');
+buildSqlite('tests');
 const program = (name: string): string => join(root, testPrograms, name);
 
-test(
-  'the shell keeps a database, in a rollback journal and in a write-ahead log',
-  { skip },
-  async () => {
-    const statements = [
-      'CREATE TABLE numbers(value)',
-      "INSERT INTO numbers VALUES (1), (2), ('three')",
-      'PRAGMA journal_mode = WAL',
-      'BEGIN; DELETE FROM numbers; ROLLBACK',
-      "SELECT count(*), group_concat(value, '-') FROM numbers",
-      'PRAGMA integrity_check',
-    ];
-    const { stdout, outcome } = await runProgram(program('sqlite3.wasm'), {
-      args: ['/test.db', statements.join(';')],
-    });
-    assert.equal(stdout, 'wal\n3|1-2-three\nok\n');
-    assert.deepEqual(outcome, { kind: 'exit', status: 0 });
-  },
-);
+test('the shell keeps a database, in a rollback journal and in a write-ahead log', async () => {
+  const statements = [
+    'CREATE TABLE numbers(value)',
+    "INSERT INTO numbers VALUES (1), (2), ('three')",
+    'PRAGMA journal_mode = WAL',
+    'BEGIN; DELETE FROM numbers; ROLLBACK',
+    "SELECT count(*), group_concat(value, '-') FROM numbers",
+    'PRAGMA integrity_check',
+  ];
+  const { stdout, outcome } = await runProgram(program('sqlite3.wasm'), {
+    args: ['/test.db', statements.join(';')],
+  });
+  assert.equal(stdout, 'wal\n3|1-2-three\nok\n');
+  assert.deepEqual(outcome, { kind: 'exit', status: 0 });
+});
 
-test('speedtest1 gives the results that it gives on Linux', { skip }, async (t) => {
+test('speedtest1 gives the results that it gives on Linux', async (t) => {
   const options = ['--size', '5', '--verify'];
   const directory = mkdtempSync(join(tmpdir(), 'backtab-sqlite-'));
   t.after(() => rmSync(directory, { recursive: true }));
@@ -54,7 +50,7 @@ for (const [journal, connections] of [
   ['wal', 'own'],
   ['wal', 'shared'],
 ] as const) {
-  test(`4 threads change a database, ${journal}, ${connections} connection`, { skip }, async () => {
+  test(`4 threads change a database, ${journal}, ${connections} connection`, async () => {
     const { stdout, stderr, outcome } = await runProgram(program('threads.wasm'), {
       args: ['/bank.db', journal, connections, '4', '50'],
     });
@@ -74,7 +70,7 @@ const modes = [
 
 for (const { journal, synchronous, fsyncs, ordered, lost } of modes) {
   const title = `${journal}, ${synchronous}: ${fsyncs} fsyncs a transaction, ${ordered} with ordered writes`;
-  test(`${title}; ${lost} lost when killed at once`, { skip }, async () => {
+  test(`${title}; ${lost} lost when killed at once`, async () => {
     for (const env of [{}, { ORDERED_WRITES: '1' }]) {
       const transact = async (medium: MemoryMedium, count: number) => {
         let commits = 0;
