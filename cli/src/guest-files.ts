@@ -1,10 +1,20 @@
-import { accessSync, constants, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { NodeDescription } from '../../shim/src/nodejs/description.ts';
 import { fileError, fileProblem, ToolError } from './errors.ts';
 import { namesIn } from './host-names.ts';
+import { HostTree } from './host-tree.ts';
 import type { PathPair } from './options.ts';
+import { thisPlatform, type Platform } from './platform.ts';
 
 function failure(option: string, { guest, host }: PathPair, error: unknown): ToolError {
   return new ToolError(`${option} ${guest}=${host}: ${fileProblem(error)}`);
@@ -69,37 +79,57 @@ export function checkArchives({ mounts }: NodeDescription): void {
 
 /**
  * Writes what `--out` names from what a node left: a file to the host's path, a directory's whole
- * tree below it.
+ * tree below it. The node's files may be lost afterwards, so one failure does not stop the rest.
  *
- * @throws ToolError when the program left nothing there or the host's path cannot be written
+ * @throws ToolError for the first of which the program left nothing, or that cannot be written
  */
 export function writeOutputs(
   pairs: readonly PathPair[],
   outputs: ReadonlyMap<string, Uint8Array>,
+  platform = thisPlatform(),
 ): void {
+  let firstFailure: ToolError | undefined;
   for (const pair of pairs) {
-    const { guest, host } = pair;
     try {
-      const file = outputs.get(guest);
-      if (file) {
-        mkdirSync(dirname(host), { recursive: true });
-        writeFileSync(host, file);
-        continue;
-      }
-      const prefix = guest === '/' ? guest : `${guest}/`;
-      const below = [...outputs].filter(([path]) => path.startsWith(prefix));
-      if (below.length === 0) throw new Error('the program did not create this file');
-      for (const [path, bytes] of below) {
-        const target = join(host, path.slice(prefix.length));
-        if (path.endsWith('/')) {
-          mkdirSync(target, { recursive: true });
-        } else {
-          mkdirSync(dirname(target), { recursive: true });
-          writeFileSync(target, bytes);
-        }
-      }
+      writeOutput(pair, outputs, platform);
     } catch (error) {
-      throw failure('--out', pair, error);
+      firstFailure ??= failure('--out', pair, error);
     }
+  }
+  if (firstFailure !== undefined) throw firstFailure;
+}
+
+function writeOutput(
+  { guest, host }: PathPair,
+  outputs: ReadonlyMap<string, Uint8Array>,
+  platform: Platform,
+): void {
+  const file = guest === '/' ? undefined : outputs.get(guest);
+  if (file) {
+    mkdirSync(dirname(host), { recursive: true });
+    writeFileSync(host, file);
+    return;
+  }
+  const prefix = guest === '/' ? guest : `${guest}/`;
+  const below = [...outputs].filter(([path]) => path.startsWith(prefix));
+  if (below.length === 0) throw new Error('the program did not create this file');
+  const tree = new HostTree(host, platform);
+  for (const [path, bytes] of below) {
+    const name = path.slice(prefix.length);
+    try {
+      if (name.endsWith('/')) tree.makeDirectory(name.slice(0, -1));
+      else if (name !== '') writeAndClose(tree.openFile(name).fd, bytes);
+    } catch (error) {
+      tree.skip(path, error);
+    }
+  }
+  tree.checkComplete();
+}
+
+function writeAndClose(fd: number, bytes: Uint8Array): void {
+  try {
+    writeFileSync(fd, bytes);
+  } finally {
+    closeSync(fd);
   }
 }

@@ -63,7 +63,10 @@ function subcommands(ended: Ended): Command[] {
         ['Copy a file into a directory of a disk', 'backtab disk cp server.conf data:/etc/'],
         ['Copy a directory from a disk', 'backtab disk cp -r data:/log ./log'],
       ],
-      notes: [pathsNote, 'Write a local file with a colon in its name as ./a:b.'],
+      notes: [
+        pathsNote,
+        'Write a local file with a colon in its name as ./a:b. On Windows, c:\\x is a local file.',
+      ],
     })
       .usage('[options] <source...> <target>')
       .argument('<path...>')

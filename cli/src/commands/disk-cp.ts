@@ -1,10 +1,7 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import {
   createWriteStream,
   fstatSync,
   lstatSync,
-  mkdirSync,
   openSync,
   readdirSync,
   realpathSync,
@@ -14,25 +11,41 @@ import {
 import { basename, join, posix, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { packTar } from 'modern-tar/fs';
 import { RemoteError, type DiskRequest, type PageConnection } from '../client/page-connection.ts';
 import type { Progress } from '../client/progress.ts';
 import type { RemoteDisk } from '../client/remote-disk.ts';
 import { copyInput, through } from '../client/stdio.ts';
 import { fileError, messageOf, ToolError } from '../errors.ts';
 import { checkNamesBelow, checkPackedPath } from '../host-names.ts';
+import { HostTree } from '../host-tree.ts';
 import { readDiskPath, type DiskPath } from '../options.ts';
+import { packFiles } from '../pack-files.ts';
+import { thisPlatform } from '../platform.ts';
+import { unpackArchive } from '../unpack-archive.ts';
 import { diskOf } from './disk.ts';
 import { withPage, type ProfileOptions } from './with-page.ts';
 
 type CopyOptions = ProfileOptions & { recursive?: boolean };
 
 /**
- * A path on a disk, if an argument of `cp` names one: only those have a colon. A file of this machine
- * with a colon in its name is written `./a:b`.
+ * The path on a disk that each argument of `cp` names, if it does: only those have a colon. A file of
+ * this machine with a colon in its name is written `./a:b`.
+ *
+ * On Windows, `c:` may be a drive or a disk. It is a drive before a backslash, or if the other side of
+ * the copy is on a disk.
  */
-function diskSide(argument: string): DiskPath | undefined {
-  return argument.includes(':') ? readDiskPath(argument) : undefined;
+export function diskPathsOf(
+  args: readonly string[],
+  platform = thisPlatform(),
+): (DiskPath | undefined)[] {
+  const read = (text: string) => (text.includes(':') ? readDiskPath(text) : undefined);
+  const isOnDisk = (text: string) => !platform.hasDrive(text) && read(text) !== undefined;
+  const isOutOfDisk = args.slice(0, -1).some(isOnDisk);
+  const isIntoDisk = args.slice(-1).some(isOnDisk);
+  return args.map((text, index) => {
+    const isHostSide = index === args.length - 1 ? isOutOfDisk : isIntoDisk;
+    return platform.hasDrive(text) && (isHostSide || text[2] === '\\') ? undefined : read(text);
+  });
 }
 
 /** Copies files and trees between this machine and a disk, with the rules of cp. */
@@ -43,8 +56,9 @@ export function copy(args: readonly string[], options: CopyOptions): Promise<num
     throw new ToolError(
       `missing target after ${target}; the usage is backtab disk cp SOURCE... TARGET`,
     );
-  const to = diskSide(target);
-  const from = sources.map(diskSide).filter((path) => path !== undefined);
+  const paths = diskPathsOf(args);
+  const to = paths.pop();
+  const from = paths.filter((path) => path !== undefined);
   if (to && from.length === 0) {
     const files = sources.map((source) => hostFile(source, options));
     return withPage(options, true, async (page, progress) => {
@@ -117,7 +131,7 @@ async function copyIn(
     target: isDirectory ? name : posix.basename(target),
   }));
   for (const entry of entries) checkPackedPath(entry.target, IMPORT);
-  const archive = packTar(entries);
+  const archive = packFiles(entries);
   let failure: unknown;
   archive.once('error', (error) => (failure = error));
   const { input, done } = disk.write('import', isDirectory ? target : posix.dirname(target));
@@ -153,60 +167,53 @@ async function copyOut(
 ): Promise<void> {
   const isDirectory = statSync(target, { throwIfNoEntry: false })?.isDirectory() === true;
   if (!isDirectory && sources.length > 1) throw new ToolError(`${target} is not a directory`);
-  for (const source of sources) {
-    const { path = '/' } = source;
-    const disk = diskOf(page, source, options);
-    const { type, mode, size } = await disk.stat(path);
-    const to = isDirectory ? join(target, posix.basename(path) || source.disk) : target;
-    if (type === 'directory' && options.recursive !== true) {
-      throw needsRecursion(`${source.disk}:${path}`);
-    }
-    const { output, done } = disk.read(type === 'directory' ? 'export' : 'stream', path);
-    const meter = progress.transfer('copying', type === 'file' ? size : undefined);
-    const request = { output: output.pipeThrough(meter), done };
-    if (type === 'directory') await unpack(request, to);
-    // A symbolic link's own mode is not that of the file.
-    else await save(request, to, type === 'file' ? mode : 0o666);
-  }
-}
-
-/** Writes a file, or leaves none. What cannot be opened, or is no file but a device, stays. */
-async function save({ output, done }: DiskRequest, to: string, mode: number): Promise<void> {
+  let tree: HostTree | undefined;
   try {
-    const fd = openSync(to, 'w', mode);
-    const isFile = fstatSync(fd).isFile();
-    try {
-      await pipeline(Readable.from(output), createWriteStream(to, { fd }));
-      await done;
-    } catch (error) {
-      if (isFile) rmSync(realpathSync(to), { force: true });
-      throw error;
+    for (const source of sources) {
+      const { path = '/' } = source;
+      const disk = diskOf(page, source, options);
+      const { type, mode, size } = await disk.stat(path);
+      if (type === 'directory' && options.recursive !== true) {
+        throw needsRecursion(`${source.disk}:${path}`);
+      }
+      const name = posix.basename(path) || source.disk;
+      const { output, done } = disk.read(type === 'directory' ? 'export' : 'stream', path);
+      const meter = progress.transfer('copying', type === 'file' ? size : undefined);
+      const request = { output: output.pipeThrough(meter), done };
+      if (type === 'directory') {
+        tree ??= new HostTree(target);
+        // As with cp, `.` and `..` stand for what is in them.
+        const hasName = isDirectory && name !== '.' && name !== '..';
+        await unpackArchive(request.output, tree, hasName ? name : undefined);
+        await done;
+        continue;
+      }
+      // A symbolic link's own mode is not that of the file.
+      const permissions = type === 'file' ? mode & 0o777 : 0o666;
+      if (!isDirectory) {
+        await save(request, { fd: openSync(target, 'w', permissions), path: target });
+        continue;
+      }
+      tree ??= new HostTree(target);
+      await save(request, tree.openFile(name, permissions));
     }
   } catch (error) {
-    throw fileError(to, error);
+    throw fileError(target, error);
   }
+  tree?.checkComplete();
 }
 
-/**
- * Unpacks an archive into a directory with this machine's tar: it keeps symbolic links that lead
- * elsewhere and never writes through them.
- */
-async function unpack({ output, done }: DiskRequest, to: string): Promise<void> {
+/** Writes a file, or leaves none. What is no file but a device stays. */
+async function save(
+  { output, done }: DiskRequest,
+  { fd, path }: { fd: number; path: string },
+): Promise<void> {
+  const isFile = fstatSync(fd).isFile();
   try {
-    mkdirSync(to, { recursive: true });
+    await pipeline(Readable.from(output), createWriteStream(path, { fd }));
+    await done;
   } catch (error) {
-    throw fileError(to, error);
+    if (isFile) rmSync(realpathSync(path), { force: true });
+    throw fileError(path, error);
   }
-  const tar = spawn('tar', ['-x', '-f', '-', '--no-same-owner', '-C', to], {
-    stdio: ['pipe', 'inherit', 'inherit'],
-  });
-  const [copied] = await Promise.allSettled([
-    pipeline(Readable.from(output), tar.stdin),
-    once(tar, 'close'),
-  ]);
-  // Why the archive is not whole says more than that tar misses the rest.
-  if (copied.status === 'fulfilled') await done;
-  else if (copied.reason instanceof ToolError) throw copied.reason;
-  // It says itself what is wrong; a pipe that it closes early is part of that.
-  if (tar.exitCode !== 0) throw new ToolError(`tar could not unpack all files to ${to}`);
 }

@@ -9,10 +9,10 @@ import {
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { packTar } from 'modern-tar/fs';
 import { DiskError, makeImage, type ImportOptions } from '../../../shim/src/index.ts';
 import { fileError, ToolError } from '../errors.ts';
-import { checkNamesBelow, checkPackedPath } from '../host-names.ts';
+import { checkNamesBelow } from '../host-names.ts';
+import { packDirectory } from '../pack-files.ts';
 
 /** The tar archive of a directory, or the archive that a file or `-` is. */
 function archiveOf(source: string, target: string): Readable {
@@ -23,8 +23,7 @@ function archiveOf(source: string, target: string): Readable {
     throw new ToolError(`${target} is inside ${source}; write the image to another directory`);
   }
   checkNamesBelow(source);
-  const filter = (path: string): true => checkPackedPath(relative(source, path), 'backtab image -');
-  return packTar(source, { filter });
+  return packDirectory(source, 'backtab image -');
 }
 
 /** Makes an image of a directory or a tar archive. */

@@ -30,6 +30,7 @@ export {
   readNode,
   type NodeDescription,
 } from '../common/description.ts';
+export { startsAsProgram } from '../common/executable.ts';
 export { faultFields, type FaultList } from '../common/fault-list.ts';
 export { processList } from '../common/process-questions.ts';
 export { signalNames } from '../common/signals.ts';

@@ -1,13 +1,8 @@
+import { startsAsProgram } from '../common/executable.ts';
 import { DiskError, findInode, listTree, readFile, writeFiles, type Disk } from '../disk/index.ts';
 
 /** Symbolic links followed in one path, as on Linux. */
 const MAX_LINKS_FOLLOWED = 40;
-
-/** Whether a file is WebAssembly or a script. */
-function isExecutable(bytes: Uint8Array): boolean {
-  const start = String.fromCharCode(...bytes.subarray(0, 4));
-  return start === '\0asm' || start.startsWith('#!');
-}
 
 /** A disk in the program's file tree. */
 export interface MountedDisk {
@@ -46,7 +41,7 @@ export class Mounts {
     for (const [path, bytes] of Object.entries(files)) {
       const { disk, below } = this.#find(await this.#follow(path));
       await writeFiles(disk, { [below]: bytes });
-      if (!isExecutable(bytes)) continue;
+      if (!startsAsProgram(bytes)) continue;
       const inode = await findInode(disk, below);
       disk.setPermissions(inode, inode.mode | 0o111, inode.uid, inode.gid);
     }

@@ -29,7 +29,7 @@ export function exportTar(disk: Disk, path: string): ReadableStream<Uint8Array<A
     const entries = top.type === 'directory' ? below(disk, top, '') : [[ownName, top] as const];
     for await (const [name, inode] of entries) {
       const first = names.get(inode);
-      const body = controller.add(headerOf(name, inode, first)).getWriter();
+      const body = controller.add(keepingMarks(headerOf(name, inode, first))).getWriter();
       if (inode.type !== 'directory' && inode.nlink > 1) names.set(inode, first ?? name);
       if (inode.type === 'file' && first === undefined) {
         const pieces = readPieces(disk, inode, () => damaged.add(name));
@@ -91,4 +91,11 @@ function headerOf(name: string, inode: Inode, first: string | undefined): TarHea
     case 'symlink':
       return { ...common, type: 'symlink', linkname: inode.target };
   }
+}
+
+/** Readers in JavaScript drop a U+FEFF at the start of a header's field, but not in a pax record. */
+function keepingMarks(header: TarHeader): TarHeader {
+  const { name, linkname = '', pax } = header;
+  if (!(name + linkname).includes('\ufeff')) return header;
+  return { ...header, pax: { ...pax, path: name, ...(linkname !== '' && { linkpath: linkname }) } };
 }
