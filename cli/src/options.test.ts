@@ -4,6 +4,7 @@ import { nodeFields } from '../../shim/src/nodejs/description.ts';
 import { commandLine, completeArguments } from './command-line.ts';
 import { ToolError } from './errors.ts';
 import {
+  parseArchive,
   parseAs,
   parseDiskFaults,
   parseDiskPath,
@@ -40,6 +41,18 @@ suite('option values', () => {
       assert.equal(parse(name), name);
     }
     refuses('--disk', ['', 'A', 'a.b', 'a/b', 'ä', ' a', `${longest}a`], parse);
+  });
+
+  test('a URL of an archive is refused without its secrets', () => {
+    for (const value of [
+      'usr=https://me:hunter2@a/x?hunter2',
+      '/=https://hunter2@a/x',
+      '/usr=https://me:hunter2/x@a/x',
+      '/usr=ftp://me:hunter2@a/x',
+      'https://me:hunter2@a/x?token=hunter2',
+    ]) {
+      assert.throws(() => parseArchive(value), { message: /^--archive (?!.*hunter2)/ });
+    }
   });
 
   test('paths on disks', () => {

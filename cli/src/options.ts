@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { tracePackages } from '../../shim/src/index.ts';
 import {
   faultFields,
+  hideCredentials,
   isName,
   JsonError,
   JsonValue,
@@ -112,10 +113,11 @@ export function parseMount(value: string): MountOption {
  */
 export function parseArchive(value: string, directory = '.'): MountOption {
   const [, guest, place] = /^([^=]+)=(.+)$/s.exec(value) ?? [];
-  const isUrl = /^(https?|file):\/\//i.test(place ?? '');
-  // The query of a URL may be secret.
-  const shown = value.replace(/\?.*/s, '');
-  if (guest === undefined || place === undefined || (isUrl && !URL.canParse(place))) {
+  // A single letter is a drive of Windows.
+  const isUrl = /^[a-z][a-z0-9+.-]+:\/\//i.test(place ?? '');
+  const isValid = !isUrl || (/^(https?|file):/i.test(place ?? '') && URL.canParse(place ?? ''));
+  const shown = hideCredentials(value);
+  if (guest === undefined || place === undefined || !isValid || guest.includes('://')) {
     throw new ToolError(`--archive ${shown}: expected GUEST=FILE or GUEST=URL`);
   }
   const { href } = isUrl ? new URL(place) : pathToFileURL(resolve(directory, place));

@@ -2,6 +2,7 @@
  * Checked reading of what comes from elsewhere: files, messages, a caller's options. What a value must
  * be is written once, as a {@link Reader}; its type follows from that.
  */
+import { hideCredentials } from './urls.ts';
 
 /** The keys and indices that lead from a document to one of its values. */
 export type JsonPath = readonly (string | number)[];
@@ -31,7 +32,7 @@ function describe(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === null) return 'null';
   if (Array.isArray(value)) return 'an array';
-  if (typeof value === 'string') return `the string ${JSON.stringify(value)}`;
+  if (typeof value === 'string') return `the string ${JSON.stringify(hideCredentials(value))}`;
   if (typeof value === 'number' || typeof value === 'boolean')
     return `the ${typeof value} ${value}`;
   return typeof value === 'object' ? 'an object' : `a ${typeof value}`;

@@ -4,7 +4,11 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { fileURLToPath } from 'node:url';
-import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
+import {
+  fetchUrl,
+  isCompressedResponse,
+  type NodeDescription,
+} from '../../../shim/src/nodejs/description.ts';
 import { errorCode } from '../errors.ts';
 import { listen } from '../listen.ts';
 
@@ -103,11 +107,11 @@ async function forward(
   const controller = new AbortController();
   response.on('close', () => controller.abort());
   const { signal } = controller;
-  let answer = await fetch(url, { headers: range === undefined ? {} : { range }, signal });
-  if (answer.status === 206 && answer.headers.has('content-encoding')) {
+  let answer = await fetchUrl(url, { headers: range === undefined ? {} : { range }, signal });
+  if (answer.status === 206 && isCompressedResponse(answer)) {
     // A range of a compressed file cannot be decoded.
     await answer.body?.cancel();
-    answer = await fetch(url, { signal });
+    answer = await fetchUrl(url, { signal });
   }
   const headers = [...answer.headers].filter(([name]) => forwardedHeaders.includes(name));
   response.writeHead(answer.status, Object.fromEntries(headers));

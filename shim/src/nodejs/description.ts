@@ -35,4 +35,5 @@ export { faultFields, type FaultList } from '../common/fault-list.ts';
 export { processList } from '../common/process-questions.ts';
 export { signalNames } from '../common/signals.ts';
 export { nativeNatsServer } from '../common/nats-options.ts';
-export { hideCredentials } from '../net/carrier/nats/address.ts';
+export { isCompressedResponse } from '../disk/archive/compression.ts';
+export { fetchUrl, hideCredentials } from '../urls.ts';

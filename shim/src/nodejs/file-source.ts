@@ -1,6 +1,6 @@
 import { fstatSync, openSync, readSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { changed, piecesOf, type Source } from '../disk/archive/source.ts';
+import { ChangedError, piecesOf, type Source } from '../disk/archive/source.ts';
 import { DiskError, messageOf } from '../disk/error.ts';
 
 /**
@@ -26,13 +26,19 @@ export class FileSource implements Source {
       for (let count = 1; count > 0 && size < length; size += count) {
         count = readSync(descriptor, bytes, size, length - size, offset + size);
       }
-      if (!hasChecksums && versionOf(descriptor) !== this.#version) throw changed();
+      if (!hasChecksums && versionOf(descriptor) !== this.#version) throw new ChangedError();
       return bytes.subarray(0, size);
     });
   }
 
-  pieces(): AsyncGenerator<Uint8Array> {
-    return piecesOf(this);
+  readWhole<T>(consume: (pieces: AsyncGenerator<Uint8Array>) => Promise<T>): Promise<T> {
+    return consume(piecesOf(this));
+  }
+
+  reopen(): Source {
+    const next = new FileSource(this.#url);
+    next.#descriptor = this.#descriptor;
+    return next;
   }
 
   #open(): number {

@@ -10,6 +10,7 @@ import { sqliteStorage } from '../disk/store/sqlite/index.ts';
 import { MemoryLocks } from '../net/directory/locks.ts';
 import { randomId } from '../net/frame.ts';
 import { useLauncher, type Launcher } from '../page/launcher.ts';
+import { nameOfUrl, parseUrl } from '../urls.ts';
 import { CodeCache, type CacheMessage } from './code-cache.ts';
 import { enableFeatures, runtimeProblem } from './engine.ts';
 import { serveLocks } from './thread-locks.ts';
@@ -42,8 +43,8 @@ function checkVersion(): void {
 const threadLauncher: Launcher = {
   check: checkVersion,
   resolveUrl: (url) =>
-    typeof url !== 'string' || /^(file|https?|data|blob):/.test(url)
-      ? new URL(url)
+    typeof url !== 'string' || /^(file:|https?:|data:|blob:|[a-z][a-z0-9+.-]+:\/\/)/i.test(url)
+      ? parseUrl(url)
       : pathToFileURL(url),
   launch(node, script, events) {
     enableFeatures();
@@ -72,7 +73,7 @@ const threadLauncher: Launcher = {
     });
     worker.on('error', (error) => {
       const reason = error instanceof Error ? error.message : String(error);
-      events.failed(`the node's worker at ${url.href} failed: ${reason}`);
+      events.failed(`the node's worker at ${nameOfUrl(url)} failed: ${reason}`);
     });
     return {
       ports: pagePorts,

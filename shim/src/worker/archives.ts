@@ -1,5 +1,6 @@
 import type { Source } from '../disk/archive/source.ts';
 import type { Disk } from '../disk/index.ts';
+import { nameOfUrl } from '../urls.ts';
 import { loadLayer } from '../wasi/layers.ts';
 
 /** How long mounting may take before the page is told, in ms; then it is told as often. */
@@ -18,7 +19,7 @@ export interface ArchiveParts {
 export async function mountArchive(url: string, parts: ArchiveParts): Promise<Disk> {
   const { HttpSource, openArchive } = await loadLayer('archive');
   const { cacheSize, openFile, progress, warn } = parts;
-  const name = nameOf(url);
+  const name = nameOfUrl(url);
   let received = 0;
   const source =
     openFile && url.startsWith('file:')
@@ -32,11 +33,4 @@ export async function mountArchive(url: string, parts: ArchiveParts): Promise<Di
   } finally {
     clearInterval(notice);
   }
-}
-
-/** The URL without its password and query, which may be secret. */
-function nameOf(url: string): string {
-  const { protocol, host, pathname } = new URL(url);
-  if (protocol === 'data:') return 'a data: URL';
-  return protocol === 'blob:' ? url : `${protocol}//${host}${pathname}`;
 }

@@ -16,6 +16,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { inspect } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { packTar, type TarHeader } from 'modern-tar';
 import { DiskError, listTree, MemoryStore, openDisk, readFile, writeFile } from '../index.ts';
@@ -44,7 +45,7 @@ interface Served {
 
 const served: Served[] = [];
 const server = createServer((request, response) => {
-  const file = served[Number(request.url?.slice(1))];
+  const file = served[parseInt(request.url?.slice(1) ?? '')];
   if (file === undefined) return void response.writeHead(404).end();
   file.requests++;
   const [, first, last] = /^bytes=(\d+)-(\d+)$/.exec(request.headers.range ?? '') ?? [];
@@ -86,7 +87,8 @@ function mountBytes(bytes: Uint8Array): Promise<Disk> {
   const source: Source = {
     detectsChanges: true,
     read: (offset, length) => Promise.resolve(bytes.slice(offset, offset + length)),
-    pieces: () => piecesOf(source),
+    readWhole: (consume) => consume(piecesOf(source)),
+    reopen: () => source,
   };
   return openArchive(source, { name: 'x' });
 }
@@ -206,7 +208,8 @@ for (const [form, bytes] of Object.entries(forms)) {
 
   test(`reads fail with EIO and one warning when ${form} changes`, async () => {
     const { disk, file, warnings } = await mount(bytes);
-    file.bytes = bytes.with(-100_000, (bytes.at(-100_000) ?? 0) ^ 1);
+    const at = bytes === mixed ? 1000 : -100_000;
+    file.bytes = bytes.with(at, (bytes.at(at) ?? 0) ^ 1);
     // An image does not depend on the server to tell.
     if (bytes === mixed) file.headers = { etag: '"2"' };
     for (let count = 0; count < 2; count++) {
@@ -224,6 +227,83 @@ test('an image may get another date, and a change in an archive without one is n
   const plain = await mount(mixed, { headers: {} });
   plain.file.bytes = new Uint8Array(mixed.length);
   assert.deepEqual(await readFile(plain.disk, '/last'), large);
+});
+
+test('a plain archive may get another ETag, also during concurrent reads', async () => {
+  const { disk, file, warnings } = await mount(mixed);
+  const deployment = file.requests + 2;
+  file.intercept = () => {
+    if (file.requests === deployment) file.headers = { etag: '"2"' };
+    return false;
+  };
+  const read = await Promise.all(['/first', '/last'].map((name) => readFile(disk, name)));
+  assert.deepEqual([read, warnings, file.headers], [[large, large], [], { etag: '"2"' }]);
+});
+
+test('a program never reads parts of two versions of a plain archive', async () => {
+  const flipped = (at: number): Uint8Array => mixed.with(at, (mixed.at(at) ?? 0) ^ 1);
+  const appended = Buffer.concat([mixed, await tarOf({ name: 'last', body: small })]);
+  // In the middle of a file that was read, in the last header, and in the size.
+  for (const bytes of [flipped(2 << 20), flipped((3 << 20) + 1536), appended]) {
+    const { disk, file } = await mount(mixed);
+    await readFile(disk, '/first');
+    Object.assign(file, { bytes, headers: { etag: '"2"' } });
+    await assert.rejects(readFile(disk, '/last'), { code: 'EIO', message: /has changed/ });
+    Object.assign(file, { bytes: mixed, headers: { etag: '"3"' } });
+    assert.deepEqual(await readFile(disk, '/last'), large);
+  }
+  // Nothing that was read differs, so it is as if the new version had been mounted.
+  const { disk, file } = await mount(mixed);
+  Object.assign(file, { bytes: flipped(1 << 20), headers: { etag: '"2"' } });
+  assert.deepEqual(await readFile(disk, '/first'), file.bytes.subarray(512, 512 + large.length));
+});
+
+test('reads fail if a plain archive loses its ETag, or has another in each response', async () => {
+  for (const headersOf of [() => ({}), (count: number) => ({ etag: `"x${count}"` })]) {
+    const { disk, file } = await mount(mixed);
+    file.intercept = () => ((file.headers = headersOf(file.requests)), false);
+    await assert.rejects(readFile(disk, '/last'), { code: 'EIO', message: /has changed/ });
+  }
+});
+
+test('a whole download that breaks starts again, twice', async () => {
+  const tar = gnuTar('gnu');
+  const breaking =
+    (count: number, bytes: Uint8Array) => (response: ServerResponse, isRange: boolean) => {
+      if (isRange || count-- <= 0) return false;
+      response.writeHead(200).write(bytes.subarray(0, 100_000), () => response.destroy());
+      return true;
+    };
+  // The part that arrives first is of another version.
+  for (const pack of [gzipSync, (bytes: Uint8Array) => bytes]) {
+    const how = (count: number) => ({ headers: {}, intercept: breaking(count, pack(mixed)) });
+    assert.deepEqual(await describe((await mount(pack(tar), how(2))).disk), await imported(tar));
+    await assert.rejects(mount(pack(tar), how(3)), { code: 'EIO', message: /request failed/ });
+  }
+});
+
+test('a Content-Encoding that is no compression does not prevent ranges', async () => {
+  for (const coding of ['', 'aws-chunked', 'Identity', 'UTF-8', 'none, binary']) {
+    const { disk, file } = await mount(mixed, {
+      headers: { etag: '"1"', 'content-encoding': coding },
+    });
+    assert.deepEqual(await readFile(disk, '/dir/small'), small);
+    assert.ok(file.sent < 300_000, `${file.sent} bytes with "${coding}"`);
+  }
+});
+
+test('a URL may have a password, and no error has it or the query', async () => {
+  const { file } = await mount(mixed);
+  const url = `${origin.replace('//', '//me:hunter2@')}/${served.length - 1}?hunter2`;
+  const open = () => openArchive(new HttpSource(url, { retryMs: [] }), { name: 'x' });
+  file.intercept = (response) =>
+    response.req.headers.authorization !== `Basic ${btoa('me:hunter2')}` &&
+    Boolean(response.writeHead(401).end());
+  assert.deepEqual(await readFile(await open(), '/last'), large);
+  for (const status of [302, 401, 404, 503]) {
+    file.intercept = (response) => Boolean(response.writeHead(status, { location: '//[' }).end());
+    await assert.rejects(open(), (error) => !inspect(error, { depth: null }).includes('hunter2'));
+  }
 });
 
 test('files that are read in order share requests', async () => {

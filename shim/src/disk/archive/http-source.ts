@@ -1,6 +1,8 @@
-import { DiskError, messageOf } from '../error.ts';
+import { fetchUrl, reasonOf } from '../../urls.ts';
+import { DiskError } from '../error.ts';
+import { isCompressedResponse } from './compression.ts';
 import {
-  changed,
+  ChangedError,
   chunksOf,
   concatenate,
   keep,
@@ -32,8 +34,12 @@ interface Answer {
 
 /** A failure that the next request may not have. */
 class TransientError extends DiskError {
-  constructor(message: string, options?: ErrorOptions) {
-    super('EIO', message, options);
+  /** The response's, if that is the failure. */
+  readonly status: number | undefined;
+
+  constructor(message: string, status?: number) {
+    super('EIO', message);
+    this.status = status;
   }
 }
 
@@ -66,23 +72,27 @@ export class HttpSource implements Source {
         if (!(error instanceof TransientError)) throw error;
         // Some servers refuse ranges, or send a range of the compressed file, which cannot be decoded.
         this.#version = undefined;
-        if (error.cause instanceof Response && isTransient(error.cause.status)) throw error;
+        if (error.status !== undefined && isTransient(error.status)) throw error;
         return this.#readRange(offset, length, hasChecksums, false);
       }
     });
   }
 
-  async *pieces(): AsyncGenerator<Uint8Array> {
-    if (this.#copy !== undefined) {
-      yield* piecesOf(this.#copy);
-      return;
-    }
-    const { body, abort } = await this.#withRetries(() => this.#request(undefined));
-    try {
-      yield* body;
-    } finally {
-      abort();
-    }
+  readWhole<T>(consume: (pieces: AsyncGenerator<Uint8Array>) => Promise<T>): Promise<T> {
+    if (this.#copy !== undefined) return consume(piecesOf(this.#copy));
+    // A broken transfer is not resumed, because the rest could be of another version.
+    return this.#withRetries(async () => {
+      const { body, abort } = await this.#request(undefined);
+      try {
+        return await consume(body);
+      } finally {
+        abort();
+      }
+    });
+  }
+
+  reopen(): Source {
+    return new HttpSource(this.#url, this.#options);
   }
 
   async #readRange(
@@ -103,7 +113,7 @@ export class HttpSource implements Source {
       const differs = (value: string | null, index: number): boolean =>
         value !== version[index] && (status === 206 || index < validators.length);
       const hasChanged = this.#version?.some(differs) === true;
-      if (hasChanged && !hasChecksums) throw changed();
+      if (hasChanged && !hasChecksums) throw new ChangedError();
       this.#version ??= version;
       if (status !== 206) {
         const copy = await keep(body);
@@ -111,8 +121,7 @@ export class HttpSource implements Source {
         if (!hasChanged) this.#copy = copy;
         return await copy.read(offset, length);
       }
-      const isEncoded = (headers.get('content-encoding') ?? 'identity') !== 'identity';
-      if (isEncoded || Number(first) !== offset) throw wrongRange();
+      if (isCompressedResponse(response) || Number(first) !== offset) throw wrongRange();
       const bytes = await collect(body, length);
       if (bytes.length !== Number(headers.get('content-length') ?? bytes.length))
         throw wrongRange();
@@ -138,14 +147,13 @@ export class HttpSource implements Source {
           controller.signal.aborted
             ? `the server has sent nothing for ${stallMs / 1000} s; check the connection`
             : `the request failed (${reasonOf(cause)}); check the connection, and that a server of another origin allows it (CORS)`,
-          { cause },
         );
       } finally {
         clearTimeout(timer);
       }
     };
     const response = await watched(
-      fetch(this.#url, {
+      fetchUrl(this.#url, {
         headers: range === undefined ? {} : { range },
         // Otherwise the start of an earlier version could come from the browser's cache.
         cache: this.#version === undefined ? 'no-cache' : 'default',
@@ -155,7 +163,7 @@ export class HttpSource implements Source {
     const abort = (): void => controller.abort();
     if (!response.ok && (response.status !== 416 || range === undefined)) {
       abort();
-      throw statusError(response);
+      throw statusError(response.status);
     }
     const count = (bytes: number): void => this.#options.onprogress?.((this.#received += bytes));
     async function* body(): AsyncGenerator<Uint8Array> {
@@ -198,24 +206,17 @@ function isTransient(status: number): boolean {
   return status === 408 || status === 429 || (status >= 500 && status !== 501);
 }
 
-function statusError(response: Response): DiskError {
-  const { status } = response;
-  const message = `the server answers with HTTP ${status}; check the URL`;
-  if (status === 404 || status === 410) return new DiskError('ENOENT', message);
-  if (status === 401 || status === 403) return new DiskError('EIO', message);
-  return new TransientError(`the server answers with HTTP ${status}; try again later`, {
-    cause: response,
-  });
+function statusError(status: number): DiskError {
+  const answer = `the server answers with HTTP ${status}`;
+  if (status === 404 || status === 410) return new DiskError('ENOENT', `${answer}; check the URL`);
+  if (status === 401 || status === 403) {
+    return new DiskError('EIO', `${answer}; check the URL, and its password or token`);
+  }
+  return new TransientError(`${answer}; try again later`, status);
 }
 
 function wrongRange(): DiskError {
   return new TransientError(
     'the server has answered a range request with other bytes; turn off its compression for this file',
   );
-}
-
-/** Node.js has the reason in the cause. */
-function reasonOf(error: unknown): string {
-  const cause = error instanceof Error ? error.cause : undefined;
-  return cause instanceof Error && cause.message !== '' ? cause.message : messageOf(error);
 }

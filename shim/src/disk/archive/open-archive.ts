@@ -8,8 +8,9 @@ import type { Disk } from '../tree/disk.ts';
 import { CHUNK_SIZE, ChunkCache, plainChunks, type ChunkStore } from './chunk-cache.ts';
 import { gunzip, isImage, readIndex, type StoredChunk } from './image-format.ts';
 import { scanTar } from './scan-tar.ts';
-import { changed, chunksOf, keep, type RandomAccess, type Source } from './source.ts';
+import { ChangedError, chunksOf, keep, type RandomAccess, type Source } from './source.ts';
 import { ArchiveTree, type Entry } from './tree.ts';
+import { VersionFollower } from './version-follower.ts';
 
 /** How an archive is mounted. */
 export interface ArchiveOptions {
@@ -52,7 +53,7 @@ export async function openArchive(source: Source, options: ArchiveOptions): Prom
     read: async (file, offset, length) => {
       try {
         const bytes = await tar.read(tree.offsetOf(file) + offset, length);
-        if (bytes.length < length) throw changed();
+        if (bytes.length < length) throw new ChangedError();
         return bytes;
       } catch (cause) {
         const message = `cannot read from ${name}: ${problemOf(cause)}`;
@@ -78,11 +79,15 @@ async function readContents(source: Source): Promise<Contents> {
   const isLazy = source.detectsChanges && !isCompressed(head);
   const tar = new ChunkCache(
     isLazy
-      ? plainChunks(source, head)
-      : plainChunks(await keep(chunksOf(await gunzipIfNeeded(streamOf(source.pieces()))))),
+      ? plainChunks(new VersionFollower(source, head), head)
+      : plainChunks(await source.readWhole(keepDecompressed)),
   );
   const remedy = 'convert the archive with "backtab image --encoding ENCODING"';
   return { entries: await scanTar(tar, nameDecoder(undefined, remedy)), tar };
+}
+
+async function keepDecompressed(pieces: AsyncGenerator<Uint8Array>): Promise<RandomAccess> {
+  return keep(chunksOf(await gunzipIfNeeded(streamOf(pieces))));
 }
 
 /** @param start - the offset of the first chunk in the image */
@@ -101,7 +106,7 @@ function imageChunks(
       return chunks.slice(first, last).map(({ size }) => bytes.slice(at, (at += size)));
     },
     decode(index, stored) {
-      if (xxh32(stored, 0, stored.length, 0) !== chunks[index]?.checksum) throw changed();
+      if (xxh32(stored, 0, stored.length, 0) !== chunks[index]?.checksum) throw new ChangedError();
       return gunzip(stored, CHUNK_SIZE);
     },
   };

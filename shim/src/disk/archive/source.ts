@@ -12,8 +12,10 @@ export interface Source extends RandomAccess {
   readonly detectsChanges: boolean;
   /** @param hasChecksums - whether the caller verifies the bytes, so that a new date does not matter */
   read(offset: number, length: number, hasChecksums?: boolean): Promise<Uint8Array>;
-  /** Reads the whole file. */
-  pieces(): AsyncGenerator<Uint8Array>;
+  /** Passes the whole file to `consume`, and again from its start if the transfer breaks. */
+  readWhole<T>(consume: (pieces: AsyncGenerator<Uint8Array>) => Promise<T>): Promise<T>;
+  /** The same file, in the version that it has at the first read from the result. */
+  reopen(): Source;
 }
 
 /** The bytes that are read from a Blob or a file at a time, and collected before they go to a Blob. */
@@ -88,9 +90,11 @@ export async function keep(
 }
 
 /** The failure of a read from an archive that is no longer the one that was mounted. */
-export function changed(): DiskError {
-  return new DiskError(
-    'EIO',
-    'the archive is damaged or has changed since it was mounted; restart the program, and give each version its own URL',
-  );
+export class ChangedError extends DiskError {
+  constructor() {
+    super(
+      'EIO',
+      'the archive is damaged or has changed since it was mounted; restart the program, and give each version its own URL',
+    );
+  }
 }

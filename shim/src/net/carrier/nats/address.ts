@@ -1,4 +1,5 @@
 /** Addresses of NATS servers, which may begin with `user:password@` or `token@`. */
+import { hideCredentials } from '../../../urls.ts';
 import type { NatsOptions } from './options.ts';
 
 /** A comma separates two addresses only before a scheme: a password may contain commas. */
@@ -46,12 +47,6 @@ function decoded(text: string): string {
   } catch {
     return text;
   }
-}
-
-/** Replaces the credentials of every address in a text with `***`. */
-export function hideCredentials(text: string): string {
-  // A password may contain spaces and quotes, so only a line end or another address ends it.
-  return text.replaceAll(/\b((?:wss?|nats|tls):\/\/)(?:(?!:\/\/).)*@/gi, '$1***@');
 }
 
 /** The addresses for a message: without their queries, where proxies take tokens. */
