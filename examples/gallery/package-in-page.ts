@@ -20,7 +20,7 @@ export async function pageOf(t: TestContext, project: ServerProject): Promise<Pa
   return page;
 }
 
-/** Starts a server in a page, and resolves to the first bytes of its answer. Both texts are Latin-1. */
+/** Starts a server in a page, sends a request and half-closes. Resolves to all that comes back. Both texts are Latin-1. */
 export async function answerInPage(
   t: TestContext,
   name: string,
@@ -36,10 +36,12 @@ export async function answerInPage(
       const { start } = (await import(entry)) as { start: (options: object) => Promise<Server> };
       const server = await start(given);
       const { readable, writable } = await server.connect();
-      await writable.getWriter().write(Uint8Array.from(sent, (each) => each.charCodeAt(0)));
-      const { value = [] } = await readable.getReader().read();
+      const writer = writable.getWriter();
+      await writer.write(Uint8Array.from(sent, (each) => each.charCodeAt(0)));
+      await writer.close();
+      const answer = await new Response(readable).bytes();
       await server.stop();
-      return String.fromCharCode(...value);
+      return String.fromCharCode(...answer);
     },
     `/node_modules/@backtab/${name}/index.js`,
     options,

@@ -21,16 +21,33 @@ export async function start(options: DnsmasqOptions = {}): Promise<Server> {
   checkOptions(options, { hosts: optional(dictionary(address)), config: optional(string) });
   const { port = 53, hosts = {} } = options;
   const records = Object.entries(hosts).map(([name, ip]) => `--host-record=${name},${ip}`);
+  const { config = '', args = [], files = {} } = options;
+  // The node's own /etc/resolv.conf names no real server. The flag would override the user's file too.
+  const hasResolvFile =
+    '/etc/resolv.conf' in files ||
+    /^\s*resolv-file\s*=/m.test(config) ||
+    args.some((word) => /^(-r|--resolv-file)/.test(word));
   return await launch(
     {
       title: 'dnsmasq',
       program: new URL('./dnsmasq.wasm', import.meta.url),
-      args: ['--no-daemon', '--no-resolv', `--port=${port}`, ...records],
-      files: { '/etc/dnsmasq.conf': `${options.config ?? ''}\n` },
+      args: [
+        '--no-daemon',
+        ...(hasResolvFile ? [] : ['--no-resolv']),
+        `--port=${port}`,
+        ...records,
+      ],
+      files: { '/etc/dnsmasq.conf': `${config}\n` },
       port,
       udp: true,
       shutdown: 'SIGTERM',
       url: (authority) => `dns://${authority}`,
+      // It listens early, and can still fail. Only its main loop closes an empty connection.
+      async probe({ readable, writable }) {
+        await writable.close();
+        await readable.getReader().read();
+        return true;
+      },
     },
     options,
   );

@@ -11,9 +11,12 @@ import {
   type SpawnOptions,
   type TCPSocketOpenInfo,
 } from '../../shim/src/index.ts';
+import { codeOf } from './errors.ts';
 import { spawnKeys, type Files, type ServerOptions } from './options.ts';
 import { Output } from './output.ts';
 import type { Server } from './server.ts';
+import { isList, Storage } from './storage.ts';
+import { bytesOf } from './text.ts';
 
 const DEFAULT_TIMEOUT_MS = 120_000;
 
@@ -38,6 +41,8 @@ export interface Recipe {
   readonly udp?: boolean;
   /** The signal for a clean shutdown. */
   readonly shutdown: SignalName;
+  /** What the server prints if it cannot save its data, for one that then exits with status 0. */
+  readonly saveFailure?: RegExp;
   /** @param authority - `HOST:PORT` */
   url(authority: string): string;
   /** Resolves to whether the server is ready, for one that listens before that. */
@@ -108,12 +113,13 @@ export async function launch(recipe: Recipe, options: ServerOptions): Promise<Se
   };
 
   const shutDown = async (): Promise<void> => {
-    if (ended.signal.aborted || !hasNamedDisk(options)) {
+    if (ended.signal.aborted || new Storage(options).persistentDirectories.length === 0) {
       node.kill();
       await exited;
       return;
     }
     const endShutdown = setDeadline();
+    const before = output.length;
     node.kill(recipe.shutdown);
     const status = await exited;
     if (!endShutdown()) throw failure(`did not shut down within ${timeoutMs} ms, and was killed`);
@@ -121,6 +127,7 @@ export async function launch(recipe: Recipe, options: ServerOptions): Promise<Se
     if (status.status !== 0 && status.reason !== 'killed') {
       throw failure(`failed to shut down: ${describe(status)}`, status.code);
     }
+    if (recipe.saveFailure?.test(output.since(before))) throw failure('could not save its data');
   };
 
   const endStart = setDeadline();
@@ -144,9 +151,8 @@ export async function launch(recipe: Recipe, options: ServerOptions): Promise<Se
 }
 
 function spawnOptionsOf(recipe: Recipe, options: ServerOptions): SpawnOptions {
-  const encoder = new TextEncoder();
   const files = Object.entries({ ...recipe.files, ...options.files }).map(
-    ([path, data]) => [path, typeof data === 'string' ? encoder.encode(data) : data] as const,
+    ([path, data]) => [path, bytesOf(data)] as const,
   );
   const temporary = recipe.temporary ?? [];
   const { mounts = {} } = options;
@@ -163,20 +169,6 @@ function spawnOptionsOf(recipe: Recipe, options: ServerOptions): SpawnOptions {
   };
 }
 
-type Mounts = NonNullable<SpawnOptions['mounts']>;
-
-function isList(mounts: Mounts): mounts is Extract<Mounts, readonly unknown[]> {
-  return Array.isArray(mounts);
-}
-
-function hasNamedDisk({ disk, mounts = {} }: ServerOptions): boolean {
-  const all = Object.values<string | object>(mounts);
-  return (
-    disk !== undefined ||
-    all.some((mount) => typeof mount === 'object' && 'disk' in mount && mount.disk !== undefined)
-  );
-}
-
 /** Resolves to undefined if the server is to have no port on this machine, or is in a page. */
 async function publish(
   node: Node,
@@ -190,10 +182,6 @@ async function publish(
     if (codeOf(error) === 'ENOTSUP') return undefined;
     throw error;
   }
-}
-
-function codeOf(error: unknown): unknown {
-  return typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
 }
 
 function open(sockets: Network, ip: string, port: number): Promise<TCPSocketOpenInfo> {

@@ -18,6 +18,15 @@ export interface LighttpdOptions extends ServerOptions {
 /** Starts lighttpd, and resolves when it listens. */
 export async function start(options: LighttpdOptions = {}): Promise<Server> {
   checkOptions(options, { site: optional(files), config: optional(string) });
+  // lighttpd only warns of the settings of a module that it lacks.
+  const guard = /^[^#\n]*?\b(auth\.require|url\.access-(?:deny|allow))\s*[+:]?=/m.exec(
+    options.config ?? '',
+  );
+  if (guard !== null) {
+    throw new TypeError(
+      `options.config: this lighttpd has no module for ${guard[1]}, and would serve everything to every client; use @backtab/nginx for access control`,
+    );
+  }
   const { port = 80 } = options;
   const types = mediaTypes.map(([extension, type]) => `".${extension}" => "${type}"`).join(', ');
   const config = `server.document-root = "${SITE}"

@@ -16,6 +16,7 @@ export interface MemcachedOptions extends ServerOptions {
 export async function start(options: MemcachedOptions = {}): Promise<Server> {
   checkOptions(options, { memoryMiB: optional(between(2, 2048)) });
   const { port = 11211, memoryMiB = 64 } = options;
+  const hasMemoryFile = options.args?.some((word) => /^(-e|--memory-file)/.test(word));
   return await launch(
     {
       title: 'memcached',
@@ -23,7 +24,8 @@ export async function start(options: MemcachedOptions = {}): Promise<Server> {
       // Threads take turns, so more would only add switches.
       args: [`--port=${port}`, `--memory-limit=${memoryMiB}`, '--threads=1'],
       port,
-      shutdown: 'SIGTERM',
+      // Only the graceful shutdown saves what a restart from a memory file needs.
+      shutdown: hasMemoryFile ? 'SIGUSR1' : 'SIGTERM',
       url: (authority) => `memcached://${authority}`,
     },
     options,

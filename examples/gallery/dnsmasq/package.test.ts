@@ -21,6 +21,21 @@ test('the package @backtab/dnsmasq', async () => {
   assert.deepEqual(await resolver.resolveTxt('db.test'), [['hi']]);
 });
 
+test('@backtab/dnsmasq forwards to the servers of a resolv-file', async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Dnsmasq>('dnsmasq');
+  await using upstream = await start({ hosts: { 'db.test': '192.0.2.1' } });
+  await using forwarder = await start({
+    config: 'resolv-file=/etc/upstream',
+    files: { '/etc/upstream': `nameserver ${upstream.node.ip}\n` },
+  });
+  const resolver = new Resolver();
+  resolver.setServers([`${forwarder.host}:${forwarder.port}`]);
+  assert.deepEqual(await resolver.resolve4('db.test'), ['192.0.2.1']);
+  // dnsmasq listens before it finds this out.
+  await assert.rejects(start({ config: 'resolv-file=/no/file' }), /could not start[^]*is missing/);
+});
+
 test('@backtab/dnsmasq runs in a page', async (t) => {
   const answer = await answerInPage(
     t,

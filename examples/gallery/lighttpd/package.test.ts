@@ -19,9 +19,18 @@ test('the package @backtab/lighttpd', async () => {
   );
 });
 
+test('@backtab/lighttpd refuses access rules that it would ignore', async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Lighttpd>('lighttpd');
+  for (const config of ['auth.require = ()', '$HTTP["url"] == "/" { url.access-deny += ("") }']) {
+    await assert.rejects(async () => (await start({ config })).stop(), /has no module for/);
+  }
+  await (await start({ config: '# url.access-deny = ("")' })).stop();
+});
+
 test('@backtab/lighttpd runs in a page', async (t) => {
   const answer = await answerInPage(t, 'lighttpd', 'GET / HTTP/1.0\r\n\r\n', {
     site: { 'index.html': 'home' },
   });
-  assert.match(answer, /^HTTP\/1.0 200/);
+  assert.match(answer, /^HTTP\/1.0 200[^]*\r\n\r\nhome$/);
 });

@@ -31,5 +31,5 @@ test('@backtab/nginx runs in a page', async (t) => {
   const answer = await answerInPage(t, 'nginx', 'GET / HTTP/1.0\r\n\r\n', {
     site: { 'index.html': 'home' },
   });
-  assert.match(answer, /^HTTP\/1.1 200/);
+  assert.match(answer, /^HTTP\/1.1 200[^]*\r\n\r\nhome$/);
 });

@@ -29,8 +29,22 @@ test('the package @backtab/postgres', async () => {
   assert.match(second.logs(), /database system is shut down/);
 });
 
+test('@backtab/postgres stores its data on a disk in mounts', async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Postgres>('postgres');
+  setDiskDirectory(join(project.directory, 'disks'));
+  await using first = await start({ mounts: { '/var/lib/postgresql/data': { disk: 'mounted' } } });
+  native('psql', '-Xc', 'create table t as select 7 n', first.url);
+  await first.stop();
+  await using second = await start({
+    mounts: { '/my db': { disk: 'mounted' } },
+    env: { PGDATA: '/my db' },
+  });
+  assert.equal(native('psql', '-XAtc', 'select n from t', second.url), '7\n');
+});
+
 test('@backtab/postgres runs in a page', async (t) => {
   const answer = await answerInPage(t, 'postgres', '\0\0\0\x17\0\x03\0\0user\0postgres\0\0');
-  // The answer to a startup message is about authentication.
-  assert.match(answer, /^R/);
+  // AuthenticationOk comes first, and ReadyForQuery last.
+  assert.deepEqual([answer.slice(0, 9), answer.slice(-6)], ['R\0\0\0\x08\0\0\0\0', 'Z\0\0\0\x05I']);
 });

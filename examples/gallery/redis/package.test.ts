@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, suite, test } from 'node:test';
-import { listNetworks, setDiskDirectory } from 'backtab/node';
+import { listNetworks, openDisk, setDiskDirectory } from 'backtab/node';
 import type * as Redis from '../../../servers/src/redis.ts';
 import { ServerProject } from '../../../servers/testing.ts';
 import { open } from '../../../tests/nodejs/support.ts';
@@ -53,6 +53,48 @@ suite('@backtab/redis', async () => {
       config: { ...config, appendonly: false },
     });
     assert.equal(cli(again, 'DBSIZE'), '5000');
+  });
+
+  test('a disk in mounts keeps what was answered', async () => {
+    const ways: Record<string, Redis.RedisOptions> = {
+      config: { config: { DIR: '/data' } },
+      args: { args: ['--dir', 'data/'] },
+      neither: {},
+    };
+    for (const [disk, way] of Object.entries(ways)) {
+      const options = { ...way, mounts: { '/tmp': 'memory', '/data': { disk } } } as const;
+      await using crashing = await start(options);
+      cli(crashing, 'SET', 'way', disk);
+      crashing.kill();
+      await using again = await start({ disk });
+      assert.equal(cli(again, 'GET', 'way'), disk);
+    }
+  });
+
+  test('stop saves a snapshot if the append-only file is off, and a later one starts from it', async () => {
+    const mounts = [{ path: '/data', disk: 'snapshot', readOnly: false }];
+    await using saving = await start({ mounts, config: { appendonly: false } });
+    cli(saving, 'INCR', 'count');
+    await saving.stop();
+    const snapshot = await openDisk('snapshot').read('/dump.rdb');
+    for (const count of ['2', '3']) {
+      await using appending = await start({ mounts });
+      assert.equal(cli(appending, 'INCR', 'count'), count);
+    }
+    await using seeded = await start({ disk: 'seeded', files: { '/dump.rdb': snapshot } });
+    assert.equal(cli(seeded, 'GET', 'count'), '1');
+    await using reading = await start({
+      mounts: { '/seed': { disk: 'snapshot', readOnly: true }, '/other': { disk: 'seeded-too' } },
+      config: { dir: '/seed' },
+    });
+    assert.equal(cli(reading, 'GET', 'count'), '1');
+  });
+
+  test('a password applies however it is given, or the start fails', async () => {
+    await using server = await start({ args: ['--requirepass', 'secret'] });
+    assert.equal(cli(server, 'PING'), 'PONG');
+    const acl = { config: { aclfile: '/acl' }, files: { '/acl': 'user other on >x\n' } };
+    await assert.rejects(start({ ...acl, password: 'p' }), /admits clients without the password/);
   });
 
   test('a failure to start has its cause, and leaves nothing running', async () => {
