@@ -35,6 +35,7 @@ test('all nodes have the same hash after the same entry, and another one after t
 });
 
 test('both ends tell of a message, with the time of day', async (context) => {
+  const before = Date.now();
   const cluster = await start(context);
   const leader = await cluster.leader();
   const follower = cluster.nodes.find((node) => node !== leader);
@@ -46,7 +47,8 @@ test('both ends tell of a message, with the time of day', async (context) => {
   const message = sent.find((line) => line.message?.to === follower.id);
   assert.equal(message?.message?.from, leader.id);
   assert.ok(arrived.some(({ arrival }) => arrival?.type === message.message?.type));
-  assert.ok(Math.abs(Date.now() - message.time_us / 1000) < 60_000);
+  const time = Math.floor(message.time_us / 1000);
+  assert.ok(before <= time && time <= Date.now());
 });
 
 test('an election is told with its reasons, and each role on the way', async (context) => {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { testSeeds } from '../../tests/support/random.ts';
 import { drivers, programs, runOk, runProgram, temporaryDirectory } from './support.ts';
 
 const source = join(programs, 'continuations.cc');
@@ -24,11 +25,11 @@ function lineOf(text: string): number {
 for (const flags of [['-O0'], ['-O3', '-flto'], ['-O2', '-g', '-fprocesses']]) {
   test(`capturing and resuming the stack changes no result, with ${flags.join(' ')}`, async (t) => {
     const path = await compile(t, flags);
-    const seed = process.env['SEED'] ?? String(Math.floor(Math.random() * 2 ** 31));
-    t.diagnostic(`SEED=${seed}`);
-    const { stdout, outcome } = await runProgram(path, { args: [seed] });
-    assert.equal(stdout, 'done\n');
-    assert.deepEqual(outcome, { kind: 'exit', status: 0 });
+    for (const seed of testSeeds(3)) {
+      const { stdout, outcome } = await runProgram(path, { args: [String(seed)] });
+      const expected = ['done\n', { kind: 'exit', status: 0 }];
+      assert.deepEqual([stdout, outcome], expected, `BACKTAB_SEED=${seed}: ${stdout}`);
+    }
 
     if (!flags.includes('-g')) return;
     await t.test('a trap in a resumed stack has source lines', async () => {

@@ -161,15 +161,14 @@ void Signals() {
   VALUE(epoll_pwait(epoll.get(), &event, 1, -1, &none));
   Print("handled", handled);
   sigprocmask(SIG_SETMASK, &none, nullptr);
-  // Not before the program waits, or it would wait for ever.
-  soon.it_value.tv_usec = 300'000;
-  setitimer(ITIMER_REAL, &soon, nullptr);
+  // The timer repeats, since a signal may come before the program waits.
+  const itimerval often{soon.it_value, soon.it_value};
+  setitimer(ITIMER_REAL, &often, nullptr);
   VALUE(epoll_wait(epoll.get(), &event, 1, -1));
-  setitimer(ITIMER_REAL, &soon, nullptr);
   VALUE(poll(nullptr, 0, 30'000));
-  setitimer(ITIMER_REAL, &soon, nullptr);
   VALUE(select(0, nullptr, nullptr, nullptr, nullptr));
-  Print("handled", handled);
+  alarm(0);
+  Print("each was handled", handled >= 4 ? "yes" : "no");
 
   Section("a handler that ends a read");
   counter = eventfd(0, 0);
@@ -184,12 +183,9 @@ void Signals() {
   action.sa_flags = 0;
   sigaction(SIGALRM, &action, nullptr);
   const int timer = timerfd_create(CLOCK_MONOTONIC, 0);
-  // Again and again, should the first one come before the program waits.
-  soon.it_interval = soon.it_value;
-  setitimer(ITIMER_REAL, &soon, nullptr);
+  setitimer(ITIMER_REAL, &often, nullptr);
   VALUE(read(timer, &value, sizeof value));
-  soon = {};
-  setitimer(ITIMER_REAL, &soon, nullptr);
+  alarm(0);
   close(timer);
 }
 

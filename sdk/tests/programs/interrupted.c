@@ -30,6 +30,13 @@ static void set_alarm(void) {
   setitimer(ITIMER_REAL, &soon, NULL);
 }
 
+// For a call that has to be interrupted: the first signal may come before it.
+static void repeat_alarm(void) {
+  const struct itimerval often = {.it_interval = {.tv_usec = 20000},
+                                  .it_value = {.tv_usec = 20000}};
+  setitimer(ITIMER_REAL, &often, NULL);
+}
+
 static int ends[2];
 
 static void on_data_wanted(int number) {
@@ -48,8 +55,9 @@ static void receive(void) {
   struct sigaction action = {.sa_handler = on_alarm};
   socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
   sigaction(SIGALRM, &action, NULL);
-  set_alarm();
+  repeat_alarm();
   const ssize_t none = read(ends[0], text, 4);
+  alarm(0);
   printf("read %zd %d\n", none, errno == EINTR);
   signal(SIGALRM, on_data_wanted);
   set_alarm();
@@ -58,8 +66,9 @@ static void receive(void) {
   const struct timeval limit = {.tv_sec = 30};
   setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
   signal(SIGALRM, on_alarm);
-  set_alarm();
+  repeat_alarm();
   const ssize_t limited = recv(ends[0], text, 4, 0);
+  alarm(0);
   printf("recv with a time limit %zd %d\n", limited, errno == EINTR);
   const struct timeval none_any_more = {0};
   setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &none_any_more, sizeof none_any_more);
@@ -73,11 +82,14 @@ int main(void) {
   receive();
   signal(SIGALRM, on_alarm);
   struct timespec time = {.tv_sec = 30};
-  set_alarm();
+  repeat_alarm();
   const int slept = nanosleep(&time, &time);
+  alarm(0);
   printf("nanosleep %d %d, more than 20 s left: %d\n", slept, errno == EINTR, time.tv_sec > 20);
-  set_alarm();
-  printf("sleep: %d\n", sleep(30) > 20);
+  repeat_alarm();
+  const unsigned left = sleep(30);
+  alarm(0);
+  printf("sleep: %d\n", left > 20);
 
   signal(SIGALRM, on_limit);
   for (int round = 0; round < 2; ++round) {

@@ -35,9 +35,12 @@ static void on_alarm(int number) {
 }
 
 static void wait_for_alarm(void) {
-  const struct itimerval soon = {.it_value = {.tv_usec = 20000}};
-  setitimer(ITIMER_REAL, &soon, NULL);
+  // It repeats, since the first signal may come before the call.
+  const struct itimerval often = {.it_interval = {.tv_usec = 20000},
+                                  .it_value = {.tv_usec = 20000}};
+  setitimer(ITIMER_REAL, &often, NULL);
   pause();
+  alarm(0);
 }
 
 static void *rest(void *unused) {

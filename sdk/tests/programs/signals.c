@@ -21,6 +21,9 @@ static const char *name(int number) {
 
 static void on_signal(int number) { printf("handler %s\n", name(number)); }
 
+static volatile sig_atomic_t ticked;
+static void on_tick(int number) { ticked = number; }
+
 static void on_information(int number, siginfo_t *information, void *context) {
   (void)context;
   printf("information %s %d %d\n", name(number), information->si_signo == number,
@@ -75,17 +78,22 @@ int main(void) {
   raise(SIGUSR2);
   printf("was ignored: %d\n", signal(SIGUSR2, SIG_DFL) == SIG_IGN);
 
+  // The timer repeats, since its first signal may come before the program waits.
+  signal(SIGALRM, on_tick);
+  const struct itimerval ticks = {.it_interval = {.tv_usec = 1000}, .it_value = {.tv_usec = 1000}};
+  setitimer(ITIMER_REAL, &ticks, NULL);
+  const int paused = pause();
+  const int error = errno;
+  alarm(0);
   signal(SIGALRM, on_signal);
-  const struct itimerval soon = {.it_value = {.tv_usec = 1000}};
-  setitimer(ITIMER_REAL, &soon, NULL);
-  printf("pause: %d", pause());
-  printf(" %d\n", errno == EINTR);
+  printf("handler %s\npause: %d %d\n", name(ticked), paused, error == EINTR);
   printf("alarm: %u", alarm(100));
   printf(" %u\n", alarm(0));
 
   sigemptyset(&set);
   sigaddset(&set, SIGALRM);
   sigprocmask(SIG_BLOCK, &set, NULL);
+  const struct itimerval soon = {.it_value = {.tv_usec = 1000}};
   setitimer(ITIMER_REAL, &soon, NULL);
   int number = 0;
   printf("sigwait: %d", sigwait(&set, &number));

@@ -124,11 +124,13 @@ export function testPrograms(tool: Tool): void {
 
   testAlike('--timeout ends a program that sleeps for ever, with status 124', async () => {
     // The time counts from the tool's start, and how long a program takes to start is up to the machine.
-    const start = performance.now();
-    await tool.run([ends, 'return', '0']);
-    const seconds = String(Math.ceil((4 * (performance.now() - start)) / 1000));
-    const { status, stdout } = await tool.run(['--timeout', seconds, ends, 'sleep']);
-    assert.deepEqual([status, stdout], [124, 'asleep\n']);
+    for (let seconds = 2; ; seconds *= 2) {
+      const { status, stdout } = await tool.run(['--timeout', String(seconds), ends, 'sleep']);
+      assert.equal(status, 124);
+      if (stdout === '' && seconds < 100) continue;
+      assert.equal(stdout, 'asleep\n');
+      break;
+    }
   });
 
   testAlike('--file, --dir, --env and --out carry data in and out', async () => {

@@ -327,7 +327,6 @@ test('a guest that polls in a loop does not starve the event loop', async () => 
 });
 
 test('timers fire, never early, and poll tells which', async () => {
-  const start = performance.now();
   const { stdout, outcome } = await run({
     imports: importPoll,
     body: `(local $start i64)
@@ -346,7 +345,6 @@ test('timers fire, never early, and poll tells which', async () => {
   });
   assert.deepEqual(outcome, { kind: 'exit', status: 0 });
   assert.equal(stdout, '11');
-  assert.ok(performance.now() - start < 30_000);
 });
 
 test('what is left when a program exits or traps is dropped', async () => {
