@@ -90,7 +90,7 @@ export const suites: Suite[] = [
     kind: 'node',
     check: true,
     needs: ['typescript'],
-    files: ['shim/src/net/**/!(cluster|isolation).test.ts'],
+    files: ['shim/src/net/**/!(cluster|isolation|restart).test.ts'],
   },
   {
     name: 'node',
@@ -104,7 +104,7 @@ export const suites: Suite[] = [
     kind: 'node',
     // Mostly waits for elections.
     needs: ['typescript'],
-    files: ['shim/src/net/carrier/nats/{cluster,isolation}.test.ts'],
+    files: ['shim/src/net/carrier/nats/{cluster,isolation,restart}.test.ts'],
   },
   { name: 'nodejs', kind: 'node', files: ['tests/nodejs/*.test.ts'] },
   { name: 'outside', kind: 'node', files: ['tests/outside/*.test.ts'] },

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { MemoryCarrier } from '../carrier/memory.ts';
+import type { Connect } from '../carrier/nats/engine.ts';
 import { reachByNats } from '../carrier/nats/index.ts';
 import type { NatsOptions } from '../carrier/nats/options.ts';
 import { randomId } from '../frame.ts';
@@ -30,6 +31,7 @@ export async function natsNode(
   network: string,
   options: NatsOptions,
   name?: string,
+  connect?: Connect,
 ): Promise<NatsNode> {
   const messages: string[] = [];
   const log = (message: string): void => void messages.push(message);
@@ -38,7 +40,7 @@ export async function natsNode(
     carrier: new MemoryCarrier(),
     locks: new MemoryLocks().holder(),
   };
-  const reach = await reachByNats(network, machine, options, undefined, log);
+  const reach = await reachByNats(network, machine, options, connect, log);
   const creating = Stack.create({ network, name, log, carrier: reach.carrier, locks: reach.locks });
   let leaving: Promise<void> | undefined;
   const leave = (): Promise<void> =>
