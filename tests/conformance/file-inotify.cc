@@ -3,6 +3,7 @@
 #include <poll.h>
 #include <sys/inotify.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -10,6 +11,7 @@
 #include <string>
 
 #include "support/files.h"
+#include "support/inotify.h"
 #include "support/report.h"
 
 namespace {
@@ -21,24 +23,7 @@ void Restart() {
   watcher = inotify_init1(IN_NONBLOCK);
 }
 
-// Prints the events since the last call: watch, mask and name, and whether a cookie is new.
-void Events(const char* label) {
-  alignas(inotify_event) char bytes[4096];
-  const ssize_t size = read(watcher, bytes, sizeof bytes);
-  std::string text;
-  uint32_t cookie = 0;
-  for (ssize_t at = 0; at < size;) {
-    const auto* event = reinterpret_cast<const inotify_event*>(bytes + at);
-    char line[300];
-    std::snprintf(line, sizeof line, "[%d %x %s", event->wd, event->mask,
-                  event->len > 0 ? event->name : "-");
-    text += line;
-    text += event->cookie == 0 ? "]" : event->cookie == cookie ? " same]" : " new]";
-    cookie = event->cookie;
-    at += static_cast<ssize_t>(sizeof *event + event->len);
-  }
-  Print(label, text);
-}
+void Events(const char* label) { Print(label, ReadEvents(watcher)); }
 
 #define EVENTS(call) (static_cast<void>(!(call)), Events(#call))
 
@@ -120,10 +105,94 @@ void Files() {
   EVENTS(rename("settings.new", "settings"));
 }
 
+// Watches a new file (2) and its directory (1).
+void WatchNewFile(const char* title, uint32_t flags = 0) {
+  Section(title);
+  Restart();
+  mkdir("held", 0755);
+  WriteFile("held/file", "text");
+  inotify_add_watch(watcher, "held", IN_ALL_EVENTS | flags);
+  inotify_add_watch(watcher, "held/file", IN_ALL_EVENTS | flags);
+}
+
+void RemovedWhileOpen(const char* title, uint32_t flags) {
+  WatchNewFile(title, flags);
+  const int reader = open("held/file", O_RDONLY);
+  const int writer = open("held/file", O_WRONLY);
+  const int duplicate = dup(writer);
+  EVENTS(unlink("held/file"));
+  EVENTS(write(writer, "x", 1));
+  EVENTS(fchmod(writer, 0600));
+  EVENTS(ftruncate(writer, 1));
+  EVENTS(close(reader));
+  EVENTS(close(writer));
+  EVENTS(close(duplicate));
+}
+
+void Removed() {
+  RemovedWhileOpen("removed while open", 0);
+  RemovedWhileOpen("IN_EXCL_UNLINK", IN_EXCL_UNLINK);
+
+  WatchNewFile("replaced while open");
+  int file = open("held/file", O_WRONLY);
+  WriteFile("new");
+  EVENTS(rename("new", "held/file"));
+  EVENTS(close(file));
+
+  WatchNewFile("O_PATH");
+  file = open("held/file", O_PATH);
+  // Whether opening and closing it is reported depends on the kernel's version.
+  inotify_add_watch(watcher, "held", IN_DELETE);
+  inotify_add_watch(watcher, "held/file", IN_ATTRIB | IN_DELETE_SELF);
+  ReadEvents(watcher);
+  EVENTS(unlink("held/file"));
+  EVENTS(close(file));
+
+  WatchNewFile("two names");
+  file = open("held/file", O_WRONLY);
+  EVENTS(link("held/file", "held/twin"));
+  EVENTS(unlink("held/file"));
+  EVENTS(close(file));
+  EVENTS(unlink("held/twin"));
+
+  WatchNewFile("the directory goes, too");
+  file = open("held/file", O_WRONLY);
+  EVENTS(unlink("held/file"));
+  EVENTS(rmdir("held"));
+  EVENTS(close(file));
+
+  WatchNewFile("a working directory");
+  EVENTS(unlink("held/file"));
+  EVENTS(chdir("held"));
+  EVENTS(rmdir("../held"));
+  EVENTS(chdir(".."));
+
+  Section("memfd_create");
+  Restart();
+  inotify_add_watch(watcher, "/", IN_CLOSE_WRITE);
+  close(memfd_create("unnamed", 0));
+  Print("is in the root", ReadEvents(watcher).find("unnamed") != std::string::npos);
+}
+
+void Fifos() {
+  Section("FIFOs");
+  Restart();
+  mkfifo("fifo", 0600);
+  inotify_add_watch(watcher, "fifo", IN_ALL_EVENTS);
+  const int fifo = open("fifo", O_RDWR);
+  char byte = 0;
+  EVENTS(write(fifo, "x", 1));
+  EVENTS(read(fifo, &byte, 1));
+  EVENTS(unlink("fifo"));
+  EVENTS(close(fifo));
+}
+
 }  // namespace
 
 int main() {
   Arguments();
   Directories();
   Files();
+  Removed();
+  Fifos();
 }

@@ -30,6 +30,8 @@ bool File::CanPoll() const { return true; }
 
 Events File::Readiness(Events) { return kReadable | kWritable; }
 
+long File::OpenAgain(int, Ref<File>&) { return -ENXIO; }
+
 void File::DescriptorClosed() {}
 
 long File::WaitFor(Events events, const char* purpose, Nanoseconds deadline) {

@@ -101,6 +101,10 @@ class File : public RefCounted {
   // that held already. By default the file is always readable and writable.
   virtual Events Readiness(Events interest);
 
+  // For a file that is not of Kind::kPath: opens its object anew, as through /proc/self/fd. By
+  // default ENXIO. The result for O_PATH holds nothing open, and for a FIFO it is a PathFile.
+  virtual long OpenAgain(int flags, Ref<File>& file);
+
   // Called whenever one of its descriptors is closed, which releases POSIX locks.
   virtual void DescriptorClosed();
 

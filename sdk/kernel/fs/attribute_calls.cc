@@ -104,7 +104,8 @@ SYSTEM_CALL(utimensat_time64, (int directory, UserAddress path, User<Timespec> t
   RETURN_IF_ERROR(FindForChange(directory, path, flags, entry));
   if (!IsValid(accessed) || !IsValid(modified)) return -EINVAL;
   RETURN_IF_ERROR(entry->inode().SetTimes(accessed, modified));
-  ReportChange(*entry, !sets_accessed ? IN_MODIFY : sets_modified ? IN_ATTRIB : IN_ACCESS);
+  const uint32_t event = !sets_accessed ? IN_MODIFY : sets_modified ? IN_ATTRIB : IN_ACCESS;
+  ReportChange(*entry, event | kAttributeSet);
   return 0;
 }
 

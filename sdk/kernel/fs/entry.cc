@@ -4,6 +4,7 @@
 
 #include <iterator>
 
+#include "fs/hooks.h"
 #include "system_call.h"
 
 namespace kernel {
@@ -12,6 +13,8 @@ namespace {
 // The directories that were looked up last. A path through them costs no call to the host.
 constinit Ref<Entry> cached_directories[64];
 constinit size_t next_cached = 0;
+
+constinit List<Entry, Entry> removed_entries;
 
 // Whether programs create files in this default directory of the root.
 bool MayBeStored(std::string_view name) {
@@ -23,6 +26,13 @@ bool MayBeStored(std::string_view name) {
 Entry::Entry(Entry* parent, std::string_view name, Ref<Inode> inode) : inode_(std::move(inode)) {
   if (parent != nullptr) Attach(*parent, name);
 }
+
+Entry::~Entry() {
+  Unlink();
+  if (removed_) ReportChange(*this, kRemovedNameReleased);
+}
+
+List<Entry, Entry>& Entry::Removed() { return removed_entries; }
 
 void Entry::Attach(Entry& parent, std::string_view name) {
   parent_ = &parent;
@@ -39,7 +49,7 @@ String Entry::Path() const {
     size -= at->name_.size();
     std::copy(at->name_.begin(), at->name_.end(), &path[size--]);
   }
-  if (removed_) path.append(" (deleted)");
+  if (removed()) path.append(" (deleted)");
   return path;
 }
 
@@ -56,10 +66,21 @@ Entry* Entry::FindDirectory(std::string_view name) {
   return nullptr;
 }
 
+bool Entry::HasFileEntry(std::string_view name) {
+  for (const Entry& child : files_) {
+    if (child.name() == name) return true;
+  }
+  return false;
+}
+
 long Entry::Lookup(std::string_view name, int intent, Ref<Entry>& child) {
+  RETURN_IF_ERROR(inode_->Revalidate());
   if (Entry* const known = FindDirectory(name)) {
-    child = known;
-    return 0;
+    if (!known->removed()) {
+      child = known;
+      return 0;
+    }
+    known->MarkRemoved();
   }
   if (removed_) return -ENOENT;
   if (defaults_ && intent != Inode::kNoOpen && (intent & O_CREAT) != 0) {
@@ -118,7 +139,7 @@ void Entry::TakeChildren(std::string_view name, List<Entry, Entry>& taken) {
 
 void Entry::MarkRemoved() {
   removed_ = true;
-  Unlink();
+  removed_entries.PushBack(*this);
   if (!inode_->is_directory()) return;
   // This may destroy the entry.
   for (Ref<Entry>& cached : cached_directories) {

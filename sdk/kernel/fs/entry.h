@@ -20,11 +20,15 @@ class Entry final : public RefCounted, public ListNode<Entry> {
  public:
   // Without a parent: the root, or a file that is in no directory.
   Entry(Entry* parent, std::string_view name, Ref<Inode> inode);
+  ~Entry() override;
+
+  // The entries that are still in use after MarkRemoved.
+  static List<Entry, Entry>& Removed();
 
   Inode& inode() const { return *inode_; }
   Entry* parent() const { return parent_.get(); }
   std::string_view name() const { return name_; }
-  bool removed() const { return removed_; }
+  bool removed() const { return removed_ || inode_->Revalidate() < 0; }
   bool is_mount() const { return is_mount_; }
 
   // The absolute path, followed by " (deleted)" if the name has been removed.
@@ -38,6 +42,9 @@ class Entry final : public RefCounted, public ListNode<Entry> {
 
   // The child directory of that name, if it has an entry.
   Entry* FindDirectory(std::string_view name);
+
+  // Whether another kind of child of that name has an entry.
+  bool HasFileEntry(std::string_view name);
 
   // Whether the name is a directory that only the defaults have.
   bool HasDefaultDirectory(std::string_view name);

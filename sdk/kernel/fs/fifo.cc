@@ -16,9 +16,9 @@ constinit List<Fifo> fifos;
 
 }  // namespace
 
-long OpenFifo(Inode& inode, int flags, Ref<File>& file) {
+long OpenFifo(Entry& entry, int flags, Ref<File>& file) {
   Status status;
-  RETURN_IF_ERROR(inode.Stat(status));
+  RETURN_IF_ERROR(entry.inode().Stat(status));
   const FileId id{status.device, status.inode};
   Ref<Pipe> pipe;
   for (const Fifo& fifo : fifos) {
@@ -34,7 +34,9 @@ long OpenFifo(Inode& inode, int flags, Ref<File>& file) {
     fifo->pipe = pipe = MakeRef<Pipe>(status);
     fifos.PushBack(*fifo);
   }
-  return pipe->Open(flags, file);
+  RETURN_IF_ERROR(pipe->Open(flags, file));
+  static_cast<PipeEnd&>(*file).set_fifo(*MakeRef<PathFile>(entry, flags));
+  return 0;
 }
 
 SYSTEM_CALL(mknodat, (int directory, UserAddress path, uint32_t mode)) {

@@ -5,12 +5,12 @@
 
 #include "base/ref.h"
 #include "fd/file.h"
-#include "fs/inode.h"
+#include "fs/entry.h"
 
 namespace kernel {
 
 // Null in a program that is not linked with mknodat, which then needs no pipes either.
-__attribute__((weak)) long OpenFifo(Inode& inode, int flags, Ref<File>& file);
+__attribute__((weak)) long OpenFifo(Entry& entry, int flags, Ref<File>& file);
 
 }  // namespace kernel
 

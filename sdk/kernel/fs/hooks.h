@@ -29,11 +29,15 @@ extern constinit MappingHooks mapping_hooks;
 // Gets inotify's events (IN_MODIFY and so on) with the name that they happened to.
 // IN_DELETE, IN_MOVED_FROM and IN_MOVED_TO get an entry that has the respective name.
 using ChangeHook = void (*)(Entry& entry, uint32_t event);
-extern constinit ChangeHook change_hook;
+inline constinit ChangeHook change_hook = nullptr;
 
-// More events for change_hook. The file's link count has changed; a name of it has been removed.
+// More events for change_hook. The file's link count has changed; the entry of a removed name is
+// being destroyed.
 inline constexpr uint32_t kLinksChanged = 1U << 16;
-inline constexpr uint32_t kNameRemoved = 1U << 17;
+inline constexpr uint32_t kRemovedNameReleased = 1U << 17;
+
+// Added to the event of a call that sets a size or a time, which IN_EXCL_UNLINK does not hide.
+inline constexpr uint32_t kAttributeSet = 1U << 18;
 
 inline void ReportChange(Entry& entry, uint32_t event) {
   if (change_hook != nullptr) change_hook(entry, event);

@@ -9,7 +9,6 @@
 namespace kernel {
 
 constinit MappingHooks mapping_hooks = {};
-constinit ChangeHook change_hook = nullptr;
 
 namespace {
 
@@ -33,7 +32,7 @@ FileId Inode::id() {
 }
 
 long Inode::Open(Entry& entry, int flags, Ref<File>& file) {
-  if (type_ == S_IFIFO && OpenFifo != nullptr) return OpenFifo(*this, flags, file);
+  if (type_ == S_IFIFO && OpenFifo != nullptr) return OpenFifo(entry, flags, file);
   if (is_directory()) {
     file = MakeRef<DirectoryFile>(entry, flags);
   } else if (is_regular()) {
@@ -48,9 +47,10 @@ long Inode::SetMode(uint32_t) { return -EPERM; }
 long Inode::SetTimes(Timespec, Timespec) { return -EPERM; }
 long Inode::GetSpace(Space&) { return 0; }
 bool Inode::IsReadOnly() const { return false; }
+long Inode::Revalidate() { return 0; }
 
 long Inode::ReadLink(String&) { return -EINVAL; }
-Ref<File> Inode::LinkedFile() { return nullptr; }
+Ref<Entry> Inode::LinkedEntry() { return nullptr; }
 
 long Inode::Read(Bytes, int64_t, MayUnlock) { return -EINVAL; }
 long Inode::Write(ConstBytes, int64_t, MayUnlock) { return -EINVAL; }

@@ -80,12 +80,15 @@ class Inode : public RefCounted {
   virtual long SetTimes(Timespec accessed, Timespec modified);
   virtual long GetSpace(Space& space);
   virtual bool IsReadOnly() const;
+  // Returns 0, unless the inode has vanished without a call to Remove, as those of a process in
+  // /proc do. Lookups in it then fail with the result.
+  virtual long Revalidate();
 
   // Symbolic links.
 
   virtual long ReadLink(String& target);
-  // For a link such as /proc/self/fd/1: the open file that it leads to, whatever ReadLink says.
-  virtual Ref<File> LinkedFile();
+  // For a link such as /proc/self/fd/1: where it leads, whatever ReadLink says.
+  virtual Ref<Entry> LinkedEntry();
 
   // Regular files. These call no hooks (hooks.h) and check no limits.
 

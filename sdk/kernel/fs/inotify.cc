@@ -7,7 +7,6 @@
 
 #include "fd/table.h"
 #include "fs/hooks.h"
-#include "fs/path_file.h"
 #include "fs/path_walk.h"
 #include "system_call.h"
 
@@ -157,20 +156,17 @@ void Deliver(FileId file, uint32_t event, std::string_view name, bool is_unlinke
   }
 }
 
-bool IsOpen(FileId file) {
-  for (int descriptor = 0; descriptor < Descriptors().size(); ++descriptor) {
-    const PathFile* const opened = PathFile::From(Descriptors().Find(descriptor));
-    if (opened != nullptr && opened->inode().id() == file) return true;
-  }
-  return false;
-}
-
-// A file's watches end when it has neither a name nor a descriptor.
+// A file's watches end when it has no name, and nothing holds it by a name that it had: no open
+// file, mapping, working directory or running program.
 void EndWatchesIfGone(Inode& inode) {
   const FileId file = inode.id();
   if (BucketOf(file).empty()) return;
+  // A symbolic link's inode looks its name up again, which may be another file's by now.
   Status status;
-  if ((inode.Stat(status) == 0 && status.links > 0) || IsOpen(file)) return;
+  if (inode.Stat(status) == 0 && status.inode == file.inode && status.links > 0) return;
+  for (const Entry& held : Entry::Removed()) {
+    if (held.inode().id() == file) return;
+  }
   Deliver(file, IN_DELETE_SELF, "");
   for (const Watch& watch : BucketOf(file)) {
     if (watch.file == file) watch.owner->Remove(watch);
@@ -180,7 +176,7 @@ void EndWatchesIfGone(Inode& inode) {
 void Report(Entry& entry, uint32_t event) {
   Inode& inode = entry.inode();
   const uint32_t kind = inode.is_directory() ? IN_ISDIR : 0;
-  if (event == kNameRemoved) {
+  if (event == kRemovedNameReleased) {
     EndWatchesIfGone(inode);
   } else if (event == kLinksChanged) {
     Deliver(inode.id(), IN_ATTRIB | kind, "");
@@ -189,12 +185,15 @@ void Report(Entry& entry, uint32_t event) {
   } else {
     if (event == IN_MOVED_FROM) ++last_cookie;
     const bool is_about_name = (event & (IN_CREATE | IN_DELETE | IN_MOVE)) != 0;
-    const bool is_unlinked = entry.removed() && !is_about_name;
-    if (entry.parent() != nullptr && !entry.is_mount()) {
-      Deliver(entry.parent()->inode().id(), event | kind, entry.name(), is_unlinked);
+    const bool is_unlinked =
+        entry.removed() && !is_about_name && (event & (IN_ATTRIB | kAttributeSet)) == 0;
+    const uint32_t mask = (event & ~kAttributeSet) | kind;
+    // Neither a mount nor a file of memfd_create belongs to its parent's file system.
+    if (entry.parent() != nullptr && entry.parent()->inode().volume() == inode.volume() &&
+        !entry.is_mount()) {
+      Deliver(entry.parent()->inode().id(), mask, entry.name(), is_unlinked);
     }
-    if (!is_about_name) Deliver(inode.id(), event | kind, "", is_unlinked);
-    if (is_unlinked && (event & IN_CLOSE) != 0) EndWatchesIfGone(inode);
+    if (!is_about_name) Deliver(inode.id(), mask, "", is_unlinked);
   }
 }
 

@@ -15,11 +15,23 @@ namespace {
 constexpr unsigned kRenameNoReplace = 1;
 constexpr unsigned kRenameExchange = 2;
 
-// The file at the walk's name, if inotify needs it. It keeps its identity when the name changes.
-Ref<Entry> FindForReport(const PathWalk& walk) {
+// The file at the walk's name, or null. It keeps its identity when the name changes.
+Ref<Entry> Identify(const PathWalk& walk) {
   Ref<Entry> entry;
-  if (change_hook != nullptr && walk.Lookup(O_PATH, entry) == 0) entry->inode().id();
+  if (walk.Lookup(O_PATH, entry) == 0) entry->inode().id();
   return entry;
+}
+
+// The same if inotify needs it.
+Ref<Entry> FindForReport(const PathWalk& walk) {
+  return change_hook != nullptr ? Identify(walk) : nullptr;
+}
+
+bool HasFileEntry(const PathWalk& walk) { return walk.directory().HasFileEntry(walk.name()); }
+
+// Reports an event about a name that the file no longer has.
+void ReportFormerName(const PathWalk& walk, Inode& inode, uint32_t event) {
+  ReportChange(*MakeRef<Entry>(&walk.directory(), walk.name(), &inode), event);
 }
 
 void ReportCreation(const PathWalk& walk) {
@@ -27,12 +39,10 @@ void ReportCreation(const PathWalk& walk) {
 }
 
 void ReportMove(const PathWalk& from, Entry& moved, Entry* replaced) {
-  const Ref<Entry> old = MakeRef<Entry>(&from.directory(), from.name(), &moved.inode());
-  ReportChange(*old, IN_MOVED_FROM);
+  ReportFormerName(from, moved.inode(), IN_MOVED_FROM);
   ReportChange(moved, IN_MOVED_TO);
   if (replaced != nullptr) ReportChange(*replaced, kLinksChanged);
   ReportChange(moved, IN_MOVE_SELF);
-  if (replaced != nullptr) ReportChange(*replaced, kNameRemoved);
 }
 
 bool IsMount(const Entry* entry) { return entry != nullptr && entry->is_mount(); }
@@ -88,13 +98,15 @@ SYSTEM_CALL(unlinkat, (int directory, UserAddress path, int flags)) {
     if (walk.name() == "..") return -ENOTEMPTY;
     if (walk.name().empty() || IsMount(walk.directory().FindDirectory(walk.name()))) return -EBUSY;
   }
-  const Ref<Entry> removed = FindForReport(walk);
+  Ref<Entry> removed = FindForReport(walk);
   RETURN_IF_ERROR(walk.directory().inode().Remove(walk.name(), flags != 0));
   walk.directory().ChildRemoved(walk.name());
   if (removed) {
     if (flags == 0) ReportChange(*removed, kLinksChanged);
-    ReportChange(*removed, kNameRemoved);
-    ReportChange(*removed, IN_DELETE);
+    const Ref<Inode> inode = &removed->inode();
+    // If nothing else holds the file, its own watches end before its directory's hear of it.
+    removed = nullptr;
+    ReportFormerName(walk, *inode, IN_DELETE);
   }
   return 0;
 }
@@ -118,8 +130,9 @@ SYSTEM_CALL(renameat2, (int directory, UserAddress path, int new_directory, User
   if (!to.has_name()) return flags == kRenameNoReplace ? -EEXIST : -EBUSY;
   RETURN_IF_ERROR(CheckRename(from, to, flags));
 
-  const Ref<Entry> moved = FindForReport(from);
-  const Ref<Entry> other = FindForReport(to);
+  const bool is_observed = change_hook != nullptr || HasFileEntry(from) || HasFileEntry(to);
+  const Ref<Entry> moved = is_observed ? Identify(from) : nullptr;
+  const Ref<Entry> other = is_observed ? Identify(to) : nullptr;
   RETURN_IF_ERROR(source.Rename(from.name(), target, to.name(), exchange));
   // Nothing happens between two names of one file.
   if (moved && other && moved->inode().id() == other->inode().id()) return 0;

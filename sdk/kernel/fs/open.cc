@@ -9,6 +9,8 @@
 #include "fs/path_file.h"
 #include "fs/path_walk.h"
 #include "fs/regular_file.h"
+#include "fs/write_access.h"
+#include "procfs/text.h"
 #include "system_call.h"
 
 namespace kernel {
@@ -26,10 +28,13 @@ long CreateIn(Entry& directory, std::string_view name, uint32_t permissions, Ref
   RETURN_IF_ERROR(directory.PrepareToAdd());
   Ref<Inode> inode;
   RETURN_IF_ERROR(directory.inode().Create(name, S_IFREG | permissions, inode));
-  entry = MakeRef<Entry>(&directory, name.empty() ? "#" : name, inode);
   if (name.empty()) {
+    String label = "#";
+    AppendNumber(label, inode->id().inode);
+    entry = MakeRef<Entry>(&directory, label, inode);
     entry->MarkRemoved();
   } else {
+    entry = MakeRef<Entry>(&directory, name, inode);
     ReportChange(*entry, IN_CREATE);
   }
   return 0;
@@ -97,8 +102,10 @@ long Open(Entry& entry, int flags, bool is_new, Ref<File>& file) {
   Inode& inode = entry.inode();
   if (inode.type() == S_IFLNK) return -ELOOP;
   if (inode.is_directory() && (Writes(flags) || (flags & O_CREAT) != 0)) return -EISDIR;
+  if (inode.is_regular() && Writes(flags)) RETURN_IF_ERROR(CheckWriteAccess(inode));
   RETURN_IF_ERROR(inode.Open(entry, flags & ~(kCreationFlags & ~(O_TRUNC | O_NOCTTY)), file));
   file->set_flags(file->flags() & ~(O_TRUNC | O_NOCTTY));
+  if (inode.is_regular() && file->writable()) TakeWriteAccess(static_cast<PathFile&>(*file));
   ReportChange(entry, IN_OPEN);
   return (flags & O_TRUNC) != 0 && !is_new && inode.is_regular() ? ResizeFile(entry, 0) : 0;
 }

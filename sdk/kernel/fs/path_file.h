@@ -4,13 +4,15 @@
 #ifndef BACKTAB_KERNEL_FS_PATH_FILE_H_
 #define BACKTAB_KERNEL_FS_PATH_FILE_H_
 
+#include "base/list.h"
 #include "fd/file.h"
 #include "fs/entry.h"
 #include "fs/inode.h"
 
 namespace kernel {
 
-class PathFile : public File {
+// Its list node belongs to write_access.cc.
+class PathFile : public File, public ListNode<PathFile> {
  public:
   PathFile(Entry& entry, int flags) : File(Kind::kPath, flags), entry_(&entry) {}
   ~PathFile() override;

@@ -5,46 +5,56 @@
 #include "fd/table.h"
 #include "fs/context.h"
 #include "fs/path_file.h"
+#include "process/standard_streams.h"
 #include "system_call.h"
 
 namespace kernel {
 namespace {
 
-uint32_t TypeOf(File& file) {
-  Status status;
-  file.Stat(status);
-  // A regular file's inode has data; this one has none, whatever the host's stream really is.
-  return S_ISREG(status.mode) || S_ISDIR(status.mode) ? 0 : status.mode & S_IFMT;
+long OpenAgain(File& source, int flags, Ref<File>& file) {
+  if (source.kind() != File::Kind::kStream) return source.OpenAgain(flags, file);
+  return OpenStreamAgain(static_cast<StreamFile&>(source).stream(), flags, file);
 }
 
-// The inode of a file that was not opened through a path.
-class OpenFileInode final : public Inode {
+// The inode of a file that was not opened through a path. It does not keep that file open.
+class AnonymousInode final : public Inode {
  public:
-  explicit OpenFileInode(File& file) : Inode(TypeOf(file)), file_(&file) {}
+  // `source` is null unless the file can be opened again.
+  AnonymousInode(uint32_t type, const Status& status, Ref<File> source)
+      : Inode(type), status_(status), source_(std::move(source)) {}
 
-  long Stat(Status& status) override { return file_->Stat(status); }
+  long Stat(Status& status) override {
+    status = status_;
+    return 0;
+  }
 
   long Open(Entry&, int flags, Ref<File>& file) override {
-    if (file_->kind() != File::Kind::kStream && file_->kind() != File::Kind::kPipe) return -ENXIO;
-    const bool writes = (flags & 3) != O_RDONLY;
-    if (!file_->writable() && (flags & 3) == O_WRONLY) return -EACCES;
-    if (!file_->readable() && !writes) return -EACCES;
-    file = file_;
-    return 0;
+    return source_ ? OpenAgain(*source_, flags, file) : -ENXIO;
   }
 
   // Programs set the mode of a socket before they bind it. Modes are not enforced.
   long SetMode(uint32_t) override { return 0; }
 
  private:
-  Ref<File> file_;
+  Status status_;
+  Ref<File> source_;
 };
 
 }  // namespace
 
 Ref<Entry> EntryOf(File& file) {
-  if (const PathFile* const opened = PathFile::From(&file)) return &opened->entry();
-  return MakeRef<Entry>(nullptr, "", MakeRef<OpenFileInode>(file));
+  Ref<File> source;
+  if (file.kind() == File::Kind::kPath) {
+    source = &file;
+  } else {
+    OpenAgain(file, O_PATH, source);
+  }
+  if (const PathFile* const opened = PathFile::From(source.get())) return &opened->entry();
+  Status status;
+  file.Stat(status);
+  // A regular file's inode has data; this one has none, whatever its status says.
+  const uint32_t type = S_ISREG(status.mode) ? 0 : status.mode & S_IFMT;
+  return MakeRef<Entry>(nullptr, "", MakeRef<AnonymousInode>(type, status, std::move(source)));
 }
 
 long ResolveDescriptor(int descriptor, Ref<Entry>& entry) {
@@ -109,8 +119,8 @@ long PathWalk::Lookup(int intent, Ref<Entry>& entry) const {
 long PathWalk::Follow(Entry& link) {
   if (links_left_-- == 0) return -ELOOP;
   String target;
-  if (const Ref<File> file = link.inode().LinkedFile()) {
-    directory_ = EntryOf(*file);
+  if (Ref<Entry> entry = link.inode().LinkedEntry()) {
+    directory_ = std::move(entry);
   } else {
     RETURN_IF_ERROR(link.inode().ReadLink(target));
     if (target.empty()) return -ENOENT;

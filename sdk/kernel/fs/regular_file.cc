@@ -155,7 +155,7 @@ long ResizeFile(Entry& entry, int64_t size) {
   }
   if (size > kLargestFile) return -EFBIG;
   RETURN_IF_ERROR(inode.Resize(size));
-  ReportChange(entry, IN_MODIFY);
+  ReportChange(entry, IN_MODIFY | kAttributeSet);
   return mapping_hooks.after_resize != nullptr ? mapping_hooks.after_resize(inode, size) : 0;
 }
 

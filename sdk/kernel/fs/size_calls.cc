@@ -8,6 +8,7 @@
 #include "fs/path_file.h"
 #include "fs/path_walk.h"
 #include "fs/regular_file.h"
+#include "fs/write_access.h"
 #include "system_call.h"
 
 namespace kernel {
@@ -36,6 +37,7 @@ SYSTEM_CALL(truncate64, (UserAddress path, uint32_t low, uint32_t high)) {
   RETURN_IF_ERROR(ResolvePath(AT_FDCWD, path, 0, entry, O_WRONLY));
   Inode& inode = entry->inode();
   if (!inode.is_regular()) return inode.is_directory() ? -EISDIR : -EINVAL;
+  RETURN_IF_ERROR(CheckWriteAccess(inode));
   Ref<File> file;
   // Opening checks that the file may be written. O_PATH keeps inotify from seeing it closed.
   RETURN_IF_ERROR(inode.Open(*entry, O_WRONLY | O_PATH, file));

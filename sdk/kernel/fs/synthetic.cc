@@ -46,6 +46,7 @@ long TextInode::Open(Entry& entry, int flags, Ref<File>& file) {
 
 long TextInode::Read(Bytes to, int64_t offset, MayUnlock) {
   if (offset == 0 || text_.empty()) {
+    if (Revalidate() < 0) return -ESRCH;
     text_.clear();
     Generate(text_);
   }

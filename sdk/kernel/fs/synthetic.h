@@ -12,7 +12,7 @@
 
 namespace kernel {
 
-// Derive from this and override Lookup and List for a directory, ReadLink and perhaps LinkedFile
+// Derive from this and override Lookup and List for a directory, ReadLink and perhaps LinkedEntry
 // for a link, or Open for a device, which may return any File, also an existing one. As it is, it
 // is an empty directory.
 class SyntheticInode : public Inode {

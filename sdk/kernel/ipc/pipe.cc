@@ -1,6 +1,7 @@
 #include "ipc/pipe.h"
 
 #include <signal.h>
+#include <sys/inotify.h>
 #include <sys/ioctl.h>
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 #include <new>
 #include <utility>
 
+#include "fs/hooks.h"
 #include "signal/send.h"
 #include "system_call.h"
 
@@ -87,7 +89,33 @@ PipeEnd::~PipeEnd() {
   Unlink();
   if (readable() && --pipe_->readers_ == 0) pipe_->Notify(kWritable | POLLERR);
   if (writable() && --pipe_->writers_ == 0) pipe_->Notify(kReadable | POLLHUP);
-  if (pipe_->ends_.empty()) pipe_->Clear();
+  if (pipe_->readers_ == 0 && pipe_->writers_ == 0) pipe_->Clear();
+}
+
+// Unlike a FIFO, a pipe does not wait for its other end, and hangs up whenever it has no writer.
+long PipeEnd::OpenAgain(int flags, Ref<File>& file) {
+  if (fifo_) {
+    file = fifo_;
+    return 0;
+  }
+  if ((flags & 3) == 3) return -EINVAL;
+  const Ref<PipeEnd> end = pipe_->AddEnd(flags);
+  end->earlier_writer_opens_ = 0;
+  file = end;
+  return 0;
+}
+
+long PipeEnd::ReportTransfer(long result, uint32_t event) {
+  if (result > 0 && fifo_) ReportChange(fifo_->entry(), event);
+  return result;
+}
+
+long PipeEnd::Read(IoVector& vector) {
+  return ReportTransfer(Take(vector, nonblocking()), IN_ACCESS);
+}
+
+long PipeEnd::Write(IoVector& vector) {
+  return ReportTransfer(Put(vector, nonblocking()), IN_MODIFY);
 }
 
 long PipeEnd::AwaitData(bool nonblocking) {
@@ -177,6 +205,7 @@ long PipeEnd::Duplicate(PipeEnd& to, size_t size, bool nonblocking) {
 }
 
 long PipeEnd::Stat(Status& status) {
+  if (fifo_) return fifo_->Stat(status);
   status = pipe_->status_;
   return 0;
 }

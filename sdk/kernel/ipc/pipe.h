@@ -8,6 +8,7 @@
 #include "base/list.h"
 #include "base/ref.h"
 #include "fd/file.h"
+#include "fs/path_file.h"
 
 namespace kernel {
 
@@ -72,12 +73,16 @@ class PipeEnd : public File, public ListNode<> {
 
   Pipe& pipe() const { return *pipe_; }
 
-  long Read(IoVector& vector) override { return Take(vector, nonblocking()); }
-  long Write(IoVector& vector) override { return Put(vector, nonblocking()); }
+  // For the end of a FIFO: the same open file as the file system sees it.
+  void set_fifo(PathFile& fifo) { fifo_ = &fifo; }
+
+  long Read(IoVector& vector) override;
+  long Write(IoVector& vector) override;
   long Stat(Status& status) override;
   long Ioctl(uint32_t request, UserAddress argument) override;
   long Control(int command, UserAddress argument) override;
   Events Readiness(Events interest) override;
+  long OpenAgain(int flags, Ref<File>& file) override;
 
   // Read and Write for calls that have their own flag for blocking.
   long Take(IoVector& vector, bool nonblocking);
@@ -98,7 +103,11 @@ class PipeEnd : public File, public ListNode<> {
 
   long SetCapacity(uint32_t bytes);
 
+  // Tells inotify of a transfer through a FIFO. Returns `result`.
+  long ReportTransfer(long result, uint32_t event);
+
   Ref<Pipe> pipe_;
+  Ref<PathFile> fifo_;
   // A FIFO that is opened before any writer reports no hang-up until one has come and gone.
   uint32_t earlier_writer_opens_;
 };

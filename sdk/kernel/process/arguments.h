@@ -11,9 +11,6 @@
 
 namespace kernel {
 
-// Where the first program seems to be.
-inline constexpr std::string_view kFirstProgramDirectory = "/.program/";
-
 // They never change, and a child shares them with its parent.
 struct Arguments : RefCounted {
   // The arguments and then the environment, each string with its null byte. They lie next to each
@@ -24,8 +21,6 @@ struct Arguments : RefCounted {
   size_t variable_count = 0;
   // The name by which the program was started.
   String path;
-  // The absolute path of its file; empty for the node's first program, which has none.
-  String executable;
 };
 
 // Gets those of the node's first program from the host.

@@ -22,6 +22,8 @@ std::span<Process* const> Processes() { return kProcesses; }
 
 void BeginProgram() {
   StartScheduler();
+  // All time before the start counts as idle.
+  first_process.thread.started = IdleTime();
   first_process.main_stack = {host::MainStackBegin(), host::MainStackSize()};
   PrepareFirstProcess();
 }

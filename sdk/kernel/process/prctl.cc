@@ -49,10 +49,10 @@ SYSTEM_CALL(prctl, (int option, unsigned long value)) {
       return GetName(value);
     case PR_SET_PDEATHSIG:
       if (value > 64) return -EINVAL;
-      settings.death_signal = static_cast<int>(value);
+      CurrentThread().death_signal = static_cast<uint8_t>(value);
       return 0;
     case PR_GET_PDEATHSIG:
-      return User<int>(value).Write(settings.death_signal);
+      return User<int>(value).Write(CurrentThread().death_signal);
     case PR_SET_DUMPABLE:
       return SetFlag(settings.dumpable, value);
     case PR_GET_DUMPABLE:

@@ -27,7 +27,6 @@ struct CpuLimitTimer;
 struct ProcessSettings {
   static constexpr unsigned long kDefaultTimerSlack = 50'000;
 
-  int death_signal = 0;
   unsigned long timer_slack = kDefaultTimerSlack;
   bool dumpable = true;
   bool keeps_capabilities = false;
@@ -45,12 +44,16 @@ struct Process {
   // The oldest first. Empty once the process has ended.
   List<Thread, Thread> threads;
   int thread_count = 0;
+  // Null while the main thread lives.
+  Ref<ZombieThread> zombie_thread;
 
   // Null before the start of the first program.
   Ref<Arguments> arguments;
   // Where the program has its copy of them; 0 until it has started.
   UserAddress arguments_address = 0;
   StackRange main_stack;
+  // The file of its program. Null for the node's first program, and for a zombie.
+  Ref<File> executable;
 
   DescriptorTable descriptors;
   // Null for the root.

@@ -154,4 +154,27 @@ Events StreamFile::Readiness(Events interest) {
   return events;
 }
 
+// The other end of a stream is the host's, so its direction stays unless it is a terminal.
+long OpenStreamAgain(Stream stream, int flags, Ref<File>& file) {
+  const int access = stream == Stream::kInput ? O_RDONLY : O_WRONLY;
+  if ((flags & O_PATH) == 0 && (flags & 3) != access) {
+    if (host::IsTerminal(stream) && OpenHostTerminal(flags, file) == 0) return 0;
+    if ((flags & 3) != O_RDWR) return -EACCES;
+  }
+  file = new StreamFile(stream, (flags & (O_APPEND | O_NONBLOCK)) | access);
+  return 0;
+}
+
+long OpenHostTerminal(int flags, Ref<File>& file) {
+  const Stream output = host::IsTerminal(Stream::kError) ? Stream::kError : Stream::kOutput;
+  const int access = flags & 3;
+  if ((access != O_WRONLY && !host::IsTerminal(Stream::kInput)) ||
+      (access != O_RDONLY && !host::IsTerminal(output))) {
+    return -ENXIO;
+  }
+  file = new StreamFile(access == O_RDONLY ? Stream::kInput : output,
+                        flags & (3 | O_APPEND | O_NONBLOCK));
+  return 0;
+}
+
 }  // namespace kernel

@@ -34,6 +34,12 @@ class StreamFile final : public File {
   HostEvent room_{waiters(), kWritable};
 };
 
+// File::OpenAgain for a stream. As an override, it would be linked into programs that open no file.
+long OpenStreamAgain(host::Stream stream, int flags, Ref<File>& file);
+
+// Opens the terminal behind the standard streams, or returns -ENXIO.
+long OpenHostTerminal(int flags, Ref<File>& file);
+
 }  // namespace kernel
 
 #endif  // BACKTAB_KERNEL_PROCESS_STANDARD_STREAMS_H_

@@ -5,16 +5,13 @@
 namespace kernel {
 namespace {
 
-constexpr char kStat[] =
-    "$t ($n) $s $q $j $J 0 -1 0 0 0 0 0 $c 0 0 0 $P $N $T 0 0 $b $r 4294967295"
-    " 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n";
-
 constexpr char kStatus[] =
-    "Name:\t$n\nUmask:\t$u\nState:\t$S\nTgid:\t$p\nPid:\t$t\nPPid:\t$q\nTracerPid:\t0\n"
-    "Uid:\t1000\t1000\t1000\t1000\nGid:\t1000\t1000\t1000\t1000\nGroups:\t1000 \n"
-    "VmPeak:\t$K\nVmSize:\t$V\nVmHWM:\t$K\nVmRSS:\t$R\nVmData:\t$R\nVmSwap:\t0 kB\n"
+    "Name:\t$E\n$?Umask:\t$u\nState:\t$S\nTgid:\t$p\nNgid:\t0\nPid:\t$t\nPPid:\t$q\nTracerPid:\t0\n"
+    "Uid:\t1000\t1000\t1000\t1000\nGid:\t1000\t1000\t1000\t1000\nFDSize:\t$f\nGroups:\t1000 \n"
+    "NStgid:\t$p\nNSpid:\t$t\nNSpgid:\t$j\nNSsid:\t$J\n"
+    "$?VmPeak:\t$K\n$?VmSize:\t$V\n$?VmHWM:\t$K\n$?VmRSS:\t$R\n$?VmData:\t$R\n$?VmSwap:\t0 kB\n"
     "Threads:\t$T\nSigPnd:\t$1\nShdPnd:\t$2\nSigBlk:\t$3\nSigIgn:\t$4\nSigCgt:\t$5\n"
-    "CapEff:\t0000000000000000\nCpus_allowed:\t1\nCpus_allowed_list:\t0\n";
+    "CapEff:\t0000000000000000\nNoNewPrivs:\t$N\nCpus_allowed:\t1\nCpus_allowed_list:\t0\n";
 
 constexpr GeneratedFile kFiles[] = {
     {"dev/fd", ">/proc/self/fd"},
@@ -43,30 +40,27 @@ constexpr GeneratedFile kFiles[] = {
      "postgresql 5432/tcp\nredis 6379/tcp\nhttp-alt 8080/tcp\n"},
 
     {"/proc/#/cgroup", "0::/\n"},
-    {"/proc/#/cmdline", "$a"},
+    {"/proc/#/cmdline", "$?$a"},
     {"/proc/#/comm", "$n\n"},
-    {"/proc/#/cwd", ">$w"},
-    {"/proc/#/environ", "$e"},
-    {"/proc/#/exe", ">$x"},
-    {"/proc/#/fd/*", ">$d"},
+    {"/proc/#/cwd", "=w"},
+    {"/proc/#/environ", "$?$e"},
+    {"/proc/#/exe", "=x"},
+    {"/proc/#/fd/*", "=d"},
     {"/proc/#/limits", "$l"},
-    {"/proc/#/maps", "$m"},
+    {"/proc/#/maps", "$?$m"},
     {"/proc/#/mountinfo",
-     "$E241 1 0:241 / /proc rw - proc proc rw\n240 1 0:240 / /dev/shm rw - tmpfs tmpfs rw\n"},
+     "$d241 1 0:241 / /proc rw - proc proc rw\n240 1 0:240 / /dev/shm rw - tmpfs tmpfs rw\n"},
     {"/proc/#/mounts", "$Dproc /proc proc rw 0 0\ntmpfs /dev/shm tmpfs rw 0 0\n"},
-    {"/proc/#/root", ">/"},
-    {"/proc/#/smaps", "$M"},
-    {"/proc/#/stat", kStat},
+    {"/proc/#/root", "=/"},
+    {"/proc/#/smaps", "$?$M"},
+    {"/proc/#/stat", "$t ($n) $s$z\n"},
     {"/proc/#/statm", "$v $r 0 0 0 $r 0\n"},
     {"/proc/#/status", kStatus},
-    {"/proc/#/task/@/comm", "$n\n"},
-    {"/proc/#/task/@/fd/*", ">$d"},
-    {"/proc/#/task/@/stat", kStat},
-    {"/proc/#/task/@/status", kStatus},
+    {"/proc/#/task/@/", ""},
     {"/proc/cpuinfo",
      "processor\t: 0\nmodel name\t: WebAssembly\nphysical id\t: 0\nsiblings\t: 1\n"
      "core id\t\t: 0\ncpu cores\t: 1\n\n"},
-    {"/proc/loadavg", "$L $L $L 1/$T $p\n"},
+    {"/proc/loadavg", "$L $L $L $w\n"},
     {"/proc/meminfo",
      "MemTotal: $A\nMemFree: $F\nMemAvailable: $F\nBuffers: 0 kB\nCached: 0 kB\n"
      "SwapTotal: 0 kB\nSwapFree: 0 kB\n"},
@@ -83,7 +77,7 @@ constexpr GeneratedFile kFiles[] = {
     {"/proc/sys/kernel/random/uuid", "$g\n"},
     {"/proc/sys/net/core/somaxconn", "4096\n"},
     {"/proc/sys/vm/overcommit_memory", "1\n"},
-    {"/proc/thread-self", ">$p/task/$o"},
+    {"/proc/thread-self", ">$p/task/$t"},
     {"/proc/uptime", "$U $I\n"},
     {"/proc/version", "Linux version " KERNEL_RELEASE " " KERNEL_VERSION "\n"},
 

@@ -9,7 +9,8 @@
 
 namespace kernel {
 
-// Components of a path that stand for a number.
+// Components of a path that stand for a number. A thread's directory has the files of a process's,
+// except for `task`.
 inline constexpr char kProcessComponent = '#';
 inline constexpr char kThreadComponent = '@';
 inline constexpr char kDescriptorComponent = '*';
@@ -19,6 +20,8 @@ inline constexpr std::string_view kProgramComponent = "&";
 
 // The first character of the text of a symbolic link, whose target follows.
 inline constexpr char kLinkMark = '>';
+// The same for a link of links.h, whose LinkKind follows.
+inline constexpr char kProcessLinkMark = '=';
 
 struct GeneratedFile {
   // Begins with "/", or with "dev/" for what MachineDevices holds. Directories exist because files

@@ -3,11 +3,11 @@
 #include <sys/mman.h>
 
 #include <algorithm>
+#include <bit>
+#include <cstdlib>
 #include <string_view>
 
-#include "fd/table.h"
 #include "fs/context.h"
-#include "fs/path_file.h"
 #include "host/clock.h"
 #include "host/memory.h"
 #include "host/random.h"
@@ -16,17 +16,13 @@
 #include "process/machine.h"
 #include "process/placement.h"
 #include "process/process.h"
+#include "procfs/job.h"
 #include "signal/pending.h"
 
 namespace kernel {
 namespace {
 
 constexpr Nanoseconds kTick = kSecond / 100;
-
-// Not inlined: String's own functions are large.
-[[gnu::noinline]] void Append(String& text, std::string_view more) {
-  text.append(more.data(), more.size());
-}
 
 void AppendKilobytes(String& text, size_t pages) {
   AppendNumber(text, pages * (kPageSize / 1024));
@@ -54,25 +50,6 @@ void AppendUuid(String& text, Uuid& uuid) {
     if (i >= 4 && i <= 10 && i % 2 == 0) Append(text, "-");
     AppendNumber(text, uuid.bytes[i], 16, 2);
   }
-}
-
-void AppendTarget(String& text, File& file) {
-  if (const PathFile* const opened = PathFile::From(&file)) {
-    return Append(text, opened->entry().Path());
-  }
-  if (file.kind() >= File::Kind::kEpoll) {
-    static constexpr const char* kNames[] = {"[eventpoll]", "[eventfd]", "[timerfd]",
-                                             "[signalfd]",  "inotify",   "[mqueue]"};
-    Append(text, "anon_inode:");
-    return Append(text,
-                  kNames[static_cast<int>(file.kind()) - static_cast<int>(File::Kind::kEpoll)]);
-  }
-  Status status;
-  file.Stat(status);
-  if (S_ISCHR(status.mode)) return Append(text, "/dev/tty");
-  Append(text, file.kind() == File::Kind::kSocket ? "socket:[" : "pipe:[");
-  AppendNumber(text, status.inode);
-  Append(text, "]");
 }
 
 void AppendLimits(String& text) {
@@ -124,7 +101,6 @@ void AppendMapping(String& text, const Region& region, const char* name, bool wi
 
 // What mmap has not returned is the main stack, the program's data, or its heap.
 void AppendMappings(String& text, bool with_sizes) {
-  if (ThreadCount() == 0) return;
   const StackRange main_stack = CurrentProcess().main_stack;
   const uintptr_t stack = main_stack.low & ~(kPageSize - 1);
   const uintptr_t stack_end = WholePages(main_stack.low + main_stack.size);
@@ -152,55 +128,55 @@ void AppendMappings(String& text, bool with_sizes) {
   }
 }
 
-void AppendExecutable(String& text) {
-  const String& path = CurrentProcess().arguments->executable;
-  if (!path.empty()) return Append(text, path);
-  Append(text, kFirstProgramDirectory);
-  Append(text, ProgramName(FirstArguments()));
-}
-
 std::string_view StateName(const Thread& thread) {
-  const char state = StateOf(thread.process);
-  if (state != 0) return state == 'Z' ? "Z (zombie)" : "T (stopped)";
+  if (IsZombie(thread)) return "Z (zombie)";
+  if (StateOf(thread.process) == 'T') return "T (stopped)";
   return thread.task.blocked ? "S (sleeping)" : "R (running)";
 }
 
-uint64_t NumberOf(char variable, const Thread& thread, Subject subject) {
+void AppendEscapedName(String& text, const Thread& thread) {
+  for (const char letter : ThreadName(thread)) {
+    if (letter == '\n' || letter == '\\') Append(text, "\\");
+    Append(text, {letter == '\n' ? "n" : &letter, 1});
+  }
+}
+
+MemoryUse MemoryOf(const Thread& thread) {
+  return IsZombie(thread) ? MemoryUse{} : MeasureMemory();
+}
+
+uint64_t NumberOf(char variable, const Thread& thread) {
+  const Process& process = thread.process;
   switch (variable) {
     case 'p':
-      return ProcessId();
+      return process.id;
     case 'q':
-      return CurrentProcess().parent_id;
+      return process.parent_id;
     case 'j':
-      return CurrentProcess().group;
+      return process.group;
     case 'J':
-      return CurrentProcess().session;
+      return process.session;
     case 'T':
-      return ThreadCount();
-    case 'o':
-      return CurrentThread().id;
+      return CountThreadsAndZombie(process);
+    case 'f':
+      if (IsZombie(thread)) return 0;
+      return std::bit_ceil<unsigned>(std::max(process.descriptors.size(), 64));
+    case 'N':
+      return process.settings.no_new_privileges;
     case 'v':
     case 'V':
-      return MeasureMemory().mapped;
+      return MemoryOf(thread).mapped;
     case 'r':
     case 'R':
-      return MeasureMemory().resident;
-    case 'b':
-      return MeasureMemory().mapped * kPageSize;
+      return MemoryOf(thread).resident;
     case 'K':
-      return MeasureMemory().peak;
+      return MemoryOf(thread).peak;
     case 'A':
       return MeasureMemory().total;
     case 'F':
       return MeasureMemory().total - MeasureMemory().mapped;
     case 't':
       return thread.id;
-    case 'N':
-      return thread.niceness;
-    case 'P':
-      return 20 + thread.niceness;
-    case 'c':
-      return (subject.thread != 0 ? CpuTime(thread.task) : ProcessCpuTime()) / kTick;
     case 'C':
       return (host::Now() - IdleTime()) / kTick;
     case 'i':
@@ -211,7 +187,7 @@ uint64_t NumberOf(char variable, const Thread& thread, Subject subject) {
     case 'L':
       return LoadAverage(100);
     default:
-      return (host::WallClock() - host::Now()) / kSecond;
+      return BootTime() / kSecond;
   }
 }
 
@@ -226,6 +202,67 @@ SignalSet IgnoredSignals() {
 }
 
 void AppendSignals(String& text, SignalSet set) { AppendNumber(text, set, 16, 16); }
+
+// Fields 4 to 52 of proc(5). There are no page faults, and all CPU time is user time.
+void AppendStatNumbers(String& text, const Thread& thread, bool is_task) {
+  const Process& process = thread.process;
+  const JobFields job = CurrentJobFields();
+  const MemoryUse memory = MemoryOf(thread);
+  const auto address = [&](uintptr_t base, size_t offset) -> int64_t {
+    return base != 0 && !IsZombie(thread) ? base + offset : 0;
+  };
+  // The sets are from before the real-time signals.
+  const auto signals = [](SignalSet set) { return static_cast<int64_t>(set & INT32_MAX); };
+  const bool is_alone = is_task || CountThreadsAndZombie(process) == 1;
+
+  int64_t fields[53] = {};
+  fields[4] = process.parent_id;
+  fields[5] = process.group;
+  fields[6] = process.session;
+  fields[7] = job.terminal;
+  fields[8] = job.foreground_group;
+  fields[9] = job.flags;
+  fields[14] = (is_task ? CpuTime(thread.task) : ProcessCpuTime()) / kTick;
+  fields[16] = process.children_cpu_time / kTick;
+  fields[18] = 20 + thread.niceness;
+  fields[19] = thread.niceness;
+  fields[20] = CountThreadsAndZombie(process);
+  fields[22] = thread.started / kTick;
+  fields[23] = static_cast<int64_t>(uint64_t{memory.mapped} * kPageSize);
+  fields[24] = static_cast<int64_t>(memory.resident);
+  fields[25] = static_cast<int64_t>(std::min<uint64_t>(SoftLimit(RLIMIT_RSS), UINT32_MAX));
+  fields[28] = address(process.main_stack.low + process.main_stack.size, 0);
+  fields[31] = signals(thread.signals.queue.pending());
+  fields[32] = signals(thread.signals.mask);
+  fields[33] = signals(IgnoredSignals());
+  fields[34] = signals(Signals().handled);
+  fields[35] = is_alone && StateName(thread)[0] != 'R';
+  fields[38] = thread.id == process.id ? job.exit_signal : -1;
+  fields[41] = thread.policy;
+  fields[48] = address(process.arguments_address, 0);
+  fields[49] = fields[50] =
+      address(process.arguments_address, process.arguments->environment_start);
+  fields[51] = address(process.arguments_address, process.arguments->strings.size());
+  fields[52] = job.exit_code;
+  for (const int64_t field : std::span(fields).subspan(4)) {
+    Append(text, field < 0 ? " -" : " ");
+    AppendNumber(text, std::abs(field));
+  }
+}
+
+void AppendThreadCounts(String& text) {
+  int running = 0;
+  int total = 0;
+  for (Process* const process : Processes()) {
+    total += CountThreadsAndZombie(*process);
+    for (const Thread& thread : process->threads) running += thread.task.blocked ? 0 : 1;
+  }
+  AppendNumber(text, running);
+  Append(text, "/");
+  AppendNumber(text, total);
+  Append(text, " ");
+  AppendNumber(text, LastThreadId());
+}
 
 void AppendVariable(String& text, char variable, const Thread& thread, Subject subject) {
   static constinit Uuid boot_id = {};
@@ -244,13 +281,11 @@ void AppendVariable(String& text, char variable, const Thread& thread, Subject s
     case 'u':
       return AppendNumber(text, CreationMask(), 8, 4);
     case 'w':
-      return Append(text, WorkingDirectory().Path());
+      return AppendThreadCounts(text);
     case 'a':
       return AppendArgumentBlock(text);
     case 'e':
       return AppendEnvironmentBlock(text);
-    case 'x':
-      return AppendExecutable(text);
     case 'l':
       return AppendLimits(text);
     case 'm':
@@ -258,13 +293,14 @@ void AppendVariable(String& text, char variable, const Thread& thread, Subject s
       return AppendMappings(text, variable == 'M');
     case 'n':
       return Append(text, ThreadName(thread));
+    case 'E':
+      return AppendEscapedName(text, thread);
     case 's':
       return Append(text, StateName(thread).substr(0, 1));
     case 'S':
       return Append(text, StateName(thread));
-    case 'd':
-      if (File* const file = Descriptors().Find(subject.descriptor)) AppendTarget(text, *file);
-      return;
+    case 'z':
+      return AppendStatNumbers(text, thread, subject.is_task);
     case 'h':
       return Append(text, Hostname());
     case 'D':
@@ -274,7 +310,7 @@ void AppendVariable(String& text, char variable, const Thread& thread, Subject s
         Append(text, " backtab rw 0 0\n");
       }
       return;
-    case 'E':
+    case 'd':
       for (uint64_t device = 1; const Ref<Entry>& disk : Disks()) {
         // The device's number is also the mount's id.
         AppendNumber(text, device);
@@ -293,38 +329,49 @@ void AppendVariable(String& text, char variable, const Thread& thread, Subject s
     case 'K':
     case 'A':
     case 'F':
-      return AppendKilobytes(text, NumberOf(variable, thread, subject));
+      return AppendKilobytes(text, NumberOf(variable, thread));
     case 'U':
     case 'I':
     case 'L':
-      return AppendHundredths(text, NumberOf(variable, thread, subject));
+      return AppendHundredths(text, NumberOf(variable, thread));
     default:
-      return AppendNumber(text, NumberOf(variable, thread, subject));
+      return AppendNumber(text, NumberOf(variable, thread));
   }
 }
 
 }  // namespace
+
+[[gnu::noinline]] void Append(String& text, std::string_view more) {
+  text.append(more.data(), more.size());
+}
 
 void AppendNumber(String& text, uint64_t number, unsigned base, int digits) {
   if (number >= base || digits > 1) AppendNumber(text, number / base, base, digits - 1);
   Append(text, {&"0123456789abcdef"[number % base], 1});
 }
 
+Nanoseconds BootTime() {
+  // The clocks are read one after the other. Only a real step of the wall clock moves the result.
+  constexpr Nanoseconds kJitter = 100 * kMillisecond;
+  static constinit Nanoseconds known = 0;
+  const Nanoseconds measured = host::WallClock() - host::Now();
+  if (std::abs(measured - known) > kJitter) known = measured;
+  return known;
+}
+
 void Expand(String& text, const char* pattern, Subject subject) {
-  Process* const process = FindProcess(subject.process);
-  if (process == nullptr) return;
-  const ActingAs owner(*process);
-  // A zombie has no threads.
-  Task idle;
-  const Thread ended(*process, idle, process->id);
-  const Thread* thread = FindOwnThread(subject.thread != 0 ? subject.thread : process->id);
-  if (thread == nullptr && subject.thread != 0) return;
-  if (thread == nullptr) thread = &ended;
-  for (; *pattern != '\0'; ++pattern) {
-    if (*pattern == '$') {
-      AppendVariable(text, *++pattern, *thread, subject);
-    } else {
+  const Thread* const thread = subject.Find();
+  if (thread == nullptr) return;
+  const ActingAs owner(thread->process);
+  for (bool drops = false; *pattern != '\0'; ++pattern) {
+    if (drops) {
+      drops = *pattern != '\n';
+    } else if (*pattern != '$') {
       Append(text, {pattern, 1});
+    } else if (*++pattern == '?') {
+      drops = IsZombie(*thread);
+    } else {
+      AppendVariable(text, *pattern, *thread, subject);
     }
   }
 }

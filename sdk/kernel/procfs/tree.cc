@@ -3,24 +3,21 @@
 #include <algorithm>
 #include <string_view>
 
-#include "fd/table.h"
 #include "fs/synthetic.h"
 #include "process/process.h"
 #include "process/standard_streams.h"
 #include "process/terminal.h"
 #include "procfs/executable.h"
 #include "procfs/files.h"
+#include "procfs/links.h"
 #include "procfs/text.h"
 #include "thread/thread.h"
 
 namespace kernel {
 namespace {
 
-// Null if the process or its descriptor is gone.
-File* FileOf(Subject subject) {
-  const Process* const process = FindProcess(subject.process);
-  return process != nullptr ? process->descriptors.Find(subject.descriptor) : nullptr;
-}
+constexpr std::string_view kProcessPrefix = "/proc/#/";
+constexpr std::string_view kTasksPrefix = "/proc/#/task/";
 
 class Text final : public TextInode {
  public:
@@ -29,10 +26,13 @@ class Text final : public TextInode {
         pattern_(file.text),
         subject_(subject) {}
 
-  // Only a thread's name can be written.
+  long Revalidate() override { return subject_.Find() != nullptr ? 0 : -ENOENT; }
+
+  // Only a thread's name can be written, and only by its own process.
   long Write(ConstBytes from, int64_t, MayUnlock) override {
-    Thread* const thread = FindThread(subject_.thread != 0 ? subject_.thread : subject_.process);
+    Thread* const thread = subject_.Find();
     if (thread == nullptr) return -ESRCH;
+    if (&thread->process != &CurrentProcess()) return -EINVAL;
     SetThreadName(*thread, {reinterpret_cast<const char*>(from.data()), from.size()});
     return static_cast<long>(from.size());
   }
@@ -48,20 +48,17 @@ class Text final : public TextInode {
 
 class SymbolicLink final : public SyntheticInode {
  public:
-  SymbolicLink(const char* pattern, uint64_t number, Subject subject)
-      : SyntheticInode(S_IFLNK | 0777, number), pattern_(pattern), subject_(subject) {}
+  SymbolicLink(const char* pattern, uint64_t number)
+      : SyntheticInode(S_IFLNK | 0777, number), pattern_(pattern) {}
 
   long ReadLink(String& target) override {
     target.clear();
-    Expand(target, pattern_, subject_);
-    return target.empty() ? -ENOENT : 0;
+    Expand(target, pattern_, {});
+    return 0;
   }
-
-  Ref<File> LinkedFile() override { return FileOf(subject_); }
 
  private:
   const char* pattern_;
-  Subject subject_;
 };
 
 class Terminal final : public SyntheticInode {
@@ -73,18 +70,7 @@ class Terminal final : public SyntheticInode {
     return 0;
   }
 
-  long Open(Entry&, int flags, Ref<File>& file) override {
-    using host::Stream;
-    const Stream output = host::IsTerminal(Stream::kError) ? Stream::kError : Stream::kOutput;
-    const int access = flags & 3;
-    if ((access != O_WRONLY && !host::IsTerminal(Stream::kInput)) ||
-        (access != O_RDONLY && !host::IsTerminal(output))) {
-      return -ENXIO;
-    }
-    file = new StreamFile(access == O_RDONLY ? Stream::kInput : output,
-                          flags & (3 | O_APPEND | O_NONBLOCK));
-    return 0;
-  }
+  long Open(Entry&, int flags, Ref<File>& file) override { return OpenHostTerminal(flags, file); }
 };
 
 // The number that a name stands for, or -1.
@@ -118,15 +104,20 @@ class Directory final : public SyntheticInode {
       if (component.empty() || !Matches(component, name, subject)) continue;
       const uint64_t number = SyntheticNumber(number_, name);
       switch (TypeOf(file, component)) {
-        case S_IFDIR:
-          child =
-              new Directory({file.path, prefix_.size() + component.size() + 1}, number, subject);
+        case S_IFDIR: {
+          const std::string_view prefix(file.path, prefix_.size() + component.size() + 1);
+          child = new Directory(prefix_ == kTasksPrefix ? kProcessPrefix : prefix, number, subject);
           break;
+        }
         case S_IFCHR:
           child = new Terminal;
           break;
         case S_IFLNK:
-          child = new SymbolicLink(file.text + 1, number, subject);
+          if (file.text[0] == kLinkMark) {
+            child = new SymbolicLink(file.text + 1, number);
+          } else {
+            child = NewProcessLink(static_cast<LinkKind>(file.text[1]), number, subject);
+          }
           break;
         default:
           if (file.text[0] == '\0') {
@@ -140,10 +131,26 @@ class Directory final : public SyntheticInode {
     return -ENOENT;
   }
 
+  long Stat(Status& status) override {
+    SyntheticInode::Stat(status);
+    const Thread* const thread = subject_.thread != 0 ? subject_.Find() : nullptr;
+    if (thread == nullptr) return 0;
+    // Programs take these for a process's start and its number of threads.
+    status.accessed = status.modified = status.changed = ToTimespec(BootTime() + thread->started);
+    if (prefix_ == kTasksPrefix) status.links += CountThreadsAndZombie(thread->process);
+    return 0;
+  }
+
+  long Revalidate() override {
+    if (subject_.Find() != nullptr) return 0;
+    const bool is_process = prefix_ == kProcessPrefix && !subject_.is_task;
+    return is_process || prefix_ == kTasksPrefix ? -ESRCH : -ENOENT;
+  }
+
   long List(Vector<DirectoryEntry>& entries) override {
-    Process* const process = FindProcess(subject_.process);
-    if (process == nullptr) return -ENOENT;
-    const ActingAs owner(*process);
+    const Thread* const owner = subject_.Find();
+    if (owner == nullptr) return -ENOENT;
+    Process& process = owner->process;
     std::string_view previous;
     for (const GeneratedFile& file : GeneratedFiles()) {
       const std::string_view component = ComponentOf(file);
@@ -159,10 +166,14 @@ class Directory final : public SyntheticInode {
         entries.push_back(std::move(entry));
       };
       if (component[0] == kThreadComponent) {
-        for (const Thread& thread : Threads()) add(thread.id);
+        add(process.id);
+        for (const Thread& thread : process.threads) {
+          if (thread.id != process.id) add(thread.id);
+        }
       } else if (component[0] == kDescriptorComponent) {
-        for (int descriptor = 0; descriptor < Descriptors().size(); ++descriptor) {
-          if (Descriptors().Find(descriptor) != nullptr) add(descriptor);
+        const int size = IsZombie(*owner) ? 0 : process.descriptors.size();
+        for (int descriptor = 0; descriptor < size; ++descriptor) {
+          if (process.descriptors.Find(descriptor) != nullptr) add(descriptor);
         }
       } else if (component[0] == kProcessComponent) {
         for (const Process* const listed : Processes()) add(listed->id);
@@ -177,7 +188,8 @@ class Directory final : public SyntheticInode {
   // The component of the file's path that lies in this directory; empty if there is none.
   std::string_view ComponentOf(const GeneratedFile& file) const {
     std::string_view rest = file.path;
-    if (!rest.starts_with(prefix_)) return {};
+    if (!rest.starts_with(prefix_) || (subject_.is_task && rest.starts_with(kTasksPrefix)))
+      return {};
     rest.remove_prefix(prefix_.size());
     rest.remove_suffix(rest.size() - std::min(rest.find('/'), rest.size()));
     return rest;
@@ -185,20 +197,23 @@ class Directory final : public SyntheticInode {
 
   uint32_t TypeOf(const GeneratedFile& file, std::string_view component) const {
     if (file.path[prefix_.size() + component.size()] == '/') return S_IFDIR;
-    return file.text == nullptr ? S_IFCHR : file.text[0] == kLinkMark ? S_IFLNK : S_IFREG;
+    if (file.text == nullptr) return S_IFCHR;
+    return file.text[0] == kLinkMark || file.text[0] == kProcessLinkMark ? S_IFLNK : S_IFREG;
   }
 
   // Notes in `subject` the number that the name stands for.
   static bool Matches(std::string_view component, std::string_view name, Subject& subject) {
     const int number = ParseNumber(name);
     switch (component[0]) {
+      // As on Linux, /proc does not list the id of any but a main thread, yet finds it.
       case kProcessComponent:
-        subject.process = number;
-        return number > 0 && FindProcess(number) != nullptr;
       case kThreadComponent: {
-        subject.thread = number;
-        const Thread* const thread = number > 0 ? FindThread(number) : nullptr;
-        return thread != nullptr && thread->process.id == subject.process;
+        const Thread* const outer = subject.Find();
+        const Thread* const thread = number > 0 ? FindThreadOrZombie(number) : nullptr;
+        if (outer == nullptr || thread == nullptr) return false;
+        const bool is_task = component[0] == kThreadComponent;
+        subject = {.thread = number, .started = thread->started, .is_task = is_task};
+        return !is_task || &thread->process == &outer->process;
       }
       case kDescriptorComponent:
         subject.descriptor = number;

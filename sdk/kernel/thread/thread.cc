@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "host/clock.h"
 #include "process/process.h"
 #include "system_call.h"
 #include "thread/futex.h"
@@ -11,6 +12,8 @@ namespace {
 
 // Linux's default for kernel.pid_max.
 constexpr int kIdLimit = 1 << 22;
+
+constinit int last_id = kFirstProcessId;
 
 Thread* FindIn(Process& process, int id) {
   for (Thread& thread : process.threads) {
@@ -25,6 +28,18 @@ bool IsIdInUse(int id) {
   }
   return FindThread(id) != nullptr;
 }
+
+void CopySettings(Thread& to, const Thread& from) {
+  if (from.named) SetThreadName(to, from.name);
+  to.policy = from.policy;
+  to.niceness = from.niceness;
+  to.signals.mask = from.signals.mask;
+}
+
+void KeepZombie(Thread& thread) { thread.process.zombie_thread = MakeRef<ZombieThread>(thread); }
+
+// AddThread sets it, so that a program without threads links no zombies.
+constinit void (*keep_zombie)(Thread& thread) = nullptr;
 
 }  // namespace
 
@@ -42,16 +57,37 @@ Thread* FindThread(int id) {
   return nullptr;
 }
 
+ZombieThread::ZombieThread(const Thread& original) : thread(original.process, task, original.id) {
+  task.cpu_time = CpuTime(original.task);
+  CopySettings(thread, original);
+  thread.death_signal = original.death_signal;
+  thread.started = original.started;
+}
+
+Thread& MainThreadOf(Process& process) {
+  return process.zombie_thread ? process.zombie_thread->thread : *FindIn(process, process.id);
+}
+
+Thread* FindThreadOrZombie(int id) {
+  Process* const process = id != 0 ? FindProcess(id) : nullptr;
+  return process != nullptr ? &MainThreadOf(*process) : FindThread(id);
+}
+
+int CountThreadsAndZombie(const Process& process) {
+  return process.thread_count + (process.zombie_thread ? 1 : 0);
+}
+
+int LastThreadId() { return last_id; }
+
 int NewThreadId() {
-  static constinit int last = kFirstProcessId;
   static constinit bool wrapped = false;
   do {
-    if (++last == kIdLimit) {
-      last = kFirstProcessId + 1;
+    if (++last_id == kIdLimit) {
+      last_id = kFirstProcessId + 1;
       wrapped = true;
     }
-  } while (wrapped && IsIdInUse(last));
-  return last;
+  } while (wrapped && IsIdInUse(last_id));
+  return last_id;
 }
 
 void Become(Thread& thread) {
@@ -73,17 +109,16 @@ void SetThreadName(Thread& thread, std::string_view name) {
 }
 
 void AddThread(Thread& thread) {
-  const Thread& creator = CurrentThread();
-  if (creator.named) SetThreadName(thread, creator.name);
-  thread.policy = creator.policy;
-  thread.niceness = creator.niceness;
-  thread.signals.mask = creator.signals.mask;
+  CopySettings(thread, CurrentThread());
+  thread.started = host::Now();
+  keep_zombie = KeepZombie;
   thread.process.threads.PushBack(thread);
   ++thread.process.thread_count;
 }
 
 void RetireThread() {
   Thread& thread = CurrentThread();
+  if (thread.id == thread.process.id) keep_zombie(thread);
   --thread.process.thread_count;
   thread.Unlink();
   SetSignalMask(thread, ~SignalSet{0});

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/list.h"
+#include "base/ref.h"
 #include "base/stack_range.h"
 #include "base/user_memory.h"
 #include "signal/queue.h"
@@ -46,11 +47,25 @@ struct Thread : ListNode<Thread> {
   bool named = false;
   uint8_t policy = 0;
   uint8_t niceness = 0;
+  // What its process gets when the thread that is its parent ends; see PR_SET_PDEATHSIG.
+  uint8_t death_signal = 0;
+  // On the monotonic clock. With the id, it tells the thread from any other that has ever been.
+  Nanoseconds started = 0;
   // The word that is cleared, and woken as a futex, when the thread exits.
   UserAddress exit_word = 0;
   UserAddress robust_list = 0;
   ThreadSignals signals;
 };
+
+// What remains of a main thread that has exited, until its process is reaped. It is in no list.
+struct ZombieThread : RefCounted {
+  explicit ZombieThread(const Thread& original);
+
+  Task task;
+  Thread thread;
+};
+
+inline bool IsZombie(const Thread& thread) { return !thread.linked(); }
 
 extern constinit thread_local Thread* current_thread;
 
@@ -77,8 +92,17 @@ Thread* FindThread(int id);
 // The same among the threads of the calling process.
 Thread* FindOwnThread(int id);
 
+// These also find a zombie.
+Thread& MainThreadOf(Process& process);
+Thread* FindThreadOrZombie(int id);
+
+// The threads of a process, a zombie included.
+int CountThreadsAndZombie(const Process& process);
+
 // An id that no thread, process, process group or session has.
 int NewThreadId();
+// The one that it has returned last.
+int LastThreadId();
 
 // Makes the host's calling thread this one.
 void Become(Thread& thread);

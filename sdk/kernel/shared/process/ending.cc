@@ -51,17 +51,35 @@ void AnnounceEnd(SharedProcess& zombie) {
   }
 }
 
+// Each of the child's threads may have asked for a signal to its process.
+void SendDeathSignals(SharedProcess& child) {
+  const auto send = [&](const Thread& thread) {
+    if (thread.death_signal == 0) return;
+    const SignalInfo info = OwnSignal(thread.death_signal, SI_USER);
+    const ActingAs receiver(child);
+    SendSignal(nullptr, info);
+  };
+  if (child.zombie_thread) send(child.zombie_thread->thread);
+  for (const Thread& thread : child.threads) send(thread);
+}
+
+// Another thread adopts the children of the calling one, which has retired.
+void PassChildrenOn(SharedProcess& process) {
+  for (SharedProcess& child : process.children) {
+    if (child.parent_thread != &CurrentThread()) continue;
+    child.parent_thread = &HeirThread(process);
+    // The children of an ending process get one signal, when they have their new parent.
+    if (process.state != State::kEnding) SendDeathSignals(child);
+  }
+}
+
 void GiveUpChildren(SharedProcess& process) {
   SharedProcess* reaper = process.parent;
   while (reaper != nullptr && !reaper->settings.subreaper) reaper = reaper->parent;
   while (SharedProcess* const child = process.children.front()) {
     SetParent(*child, reaper);
     child->exit_signal = SIGCHLD;
-    if (const int number = child->settings.death_signal; number != 0) {
-      const SignalInfo info = OwnSignal(number, SI_USER);
-      const ActingAs receiver(*child);
-      SendSignal(nullptr, info);
-    }
+    SendDeathSignals(*child);
     if (TiesGroup(process, *child)) HangUpIfOrphaned(child->group);
     if (child->state == State::kZombie) AnnounceEnd(*child);
   }
@@ -70,17 +88,22 @@ void GiveUpChildren(SharedProcess& process) {
 // These steps may block, and need the process's memory and a thread.
 void ReleaseResources(SharedProcess& process) {
   Thread& thread = CurrentThread();
+  const SignalSet mask = thread.signals.mask;
   SetSignalMask(thread, ~SignalSet{0});
   thread.task.killed = thread.task.interrupted = false;
   for (SignalTimer*& timer : process.interval_timers) delete std::exchange(timer, nullptr);
   DeletePosixTimers(process);
   delete std::exchange(process.cpu_limit_timer, nullptr);
   RunExitHooks();
-  for (int descriptor = 0; descriptor < process.descriptors.size(); ++descriptor) {
+  // In Linux's order, which inotify shows.
+  for (int descriptor = process.descriptors.size() - 1; descriptor >= 0; --descriptor) {
     process.descriptors.Close(descriptor);
   }
   ReleaseAllProcessLocks();
   process.working_directory = nullptr;
+  process.executable = nullptr;
+  // The zombie shows the program's mask.
+  thread.signals.mask = mask;
 }
 
 void BecomeZombie(SharedProcess& process) {
@@ -125,6 +148,7 @@ void EndThread() {
   if (is_last) {
     BecomeZombie(process);
   } else {
+    PassChildrenOn(process);
     process.changes.Notify();
   }
 }

@@ -31,7 +31,7 @@ long ReadStrings(User<UserAddress> list, size_t& space, Vector<String>& strings)
   return 0;
 }
 
-Ref<Arguments> ToArguments(Command& command, Executable& executable) {
+Ref<Arguments> ToArguments(Command& command) {
   Ref<Arguments> result = MakeRef<Arguments>();
   const auto append = [&](const Vector<String>& strings) {
     for (const String& text : strings) result->strings.append(text.c_str(), text.size() + 1);
@@ -41,7 +41,6 @@ Ref<Arguments> ToArguments(Command& command, Executable& executable) {
   result->environment_start = result->strings.size();
   result->variable_count = append(command.environment);
   result->path = std::move(command.path);
-  result->executable = std::move(executable.path);
   return result;
 }
 
@@ -62,6 +61,9 @@ void ResetThread(Thread& thread) {
   ReleaseRobustFutexes(thread);
   thread.robust_list = thread.exit_word = 0;
   thread.id = ProcessId();
+  if (const Ref<ZombieThread> replaced = std::exchange(thread.process.zombie_thread, nullptr)) {
+    thread.started = replaced->thread.started;
+  }
   thread.named = false;
   thread.signals.alternate_stack = thread.signals.handler_stack = {};
   thread.signals.disarms_alternate_stack = false;
@@ -100,7 +102,8 @@ long Execute(int descriptor, UserAddress path, User<UserAddress> arguments,
   Thread& thread = CurrentThread();
   ResetThread(thread);
   DeletePosixTimers(process);
-  process.arguments = ToArguments(command, executable);
+  process.arguments = ToArguments(command);
+  process.executable = std::move(executable.file);
   process.has_called_exec = true;
   process.exit_signal = SIGCHLD;
   const ProgramEntry entry = InstallMemory(process, std::move(memory));

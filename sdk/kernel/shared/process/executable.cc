@@ -1,12 +1,15 @@
 #include "shared/process/executable.h"
 
 #include <fcntl.h>
+#include <sys/inotify.h>
 
 #include <algorithm>
 #include <string_view>
 
 #include "fs/hooks.h"
 #include "fs/path_walk.h"
+#include "fs/write_access.h"
+#include "procfs/links.h"
 #include "procfs/text.h"
 #include "shared/process/images.h"
 #include "system_call.h"
@@ -55,6 +58,17 @@ String NameFor(int descriptor, const String& path) {
   return path.empty() ? name : name + "/" + path;
 }
 
+bool IsFirstProgram(Inode& file) {
+  return file.volume() == nullptr && file.id() == FirstProgramEntry().inode().id();
+}
+
+// The file cannot be written while `opened` exists.
+long OpenToExecute(Entry& entry, Ref<File>& opened) {
+  RETURN_IF_ERROR(entry.inode().Open(entry, O_RDONLY, opened));
+  ReportChange(entry, IN_OPEN);
+  return DenyWriteAccess(static_cast<PathFile&>(*opened));
+}
+
 }  // namespace
 
 long FindExecutable(int descriptor, int flags, Command& command, Executable& executable) {
@@ -63,11 +77,10 @@ long FindExecutable(int descriptor, int flags, Command& command, Executable& exe
   for (int scripts = 0; scripts <= kMostScripts; ++scripts) {
     Ref<Entry> entry;
     const long error = Resolve(descriptor, path, flags, entry);
-    if (error == 0) executable.path = entry->Path();
     // The first program has no file, yet it may start itself again by the name that it was given.
-    if (error == 0 ? executable.path.starts_with(kFirstProgramDirectory)
+    if (error == 0 ? IsFirstProgram(entry->inode())
                    : error == -ENOENT && !path.empty() && path == FirstArguments().path) {
-      executable = {&FirstImage(), String()};
+      executable = {&FirstImage(), nullptr};
       return 0;
     }
     RETURN_IF_ERROR(error);
@@ -79,10 +92,12 @@ long FindExecutable(int descriptor, int flags, Command& command, Executable& exe
     Status status;
     RETURN_IF_ERROR(file.Stat(status));
     if (!file.is_regular() || (status.mode & 0111) == 0) return -EACCES;
+    RETURN_IF_ERROR(OpenToExecute(*entry, executable.file));
 
     uint8_t start[kLineSize];
     const long count = file.Read(start, 0, MayUnlock::kYes);
     RETURN_IF_ERROR(count);
+    ReportChange(*entry, IN_ACCESS);
     const std::string_view line(reinterpret_cast<const char*>(start), count);
     if (line.starts_with(std::string_view("\0asm", 4))) {
       return ImageOf(file, status, executable.image);

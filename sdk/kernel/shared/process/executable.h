@@ -17,8 +17,8 @@ struct Command {
 
 struct Executable {
   Ref<Image> image;
-  // As in Arguments.
-  String path;
+  // As in Process.
+  Ref<File> file;
 };
 
 // Takes the descriptor and the flags of execveat. For a script, puts the interpreter and the

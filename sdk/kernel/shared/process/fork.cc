@@ -20,6 +20,7 @@ void Inherit(SharedProcess& child, const SharedProcess& parent) {
   child.arguments = parent.arguments;
   child.arguments_address = parent.arguments_address;
   child.main_stack = parent.main_stack;
+  child.executable = parent.executable;
   child.descriptors = parent.descriptors;
   child.working_directory = parent.working_directory;
   child.creation_mask = parent.creation_mask;
@@ -28,7 +29,6 @@ void Inherit(SharedProcess& child, const SharedProcess& parent) {
   child.signals.actions = parent.signals.actions;
   child.limits = parent.limits;
   child.settings = parent.settings;
-  child.settings.death_signal = 0;
   child.settings.subreaper = false;
 }
 

@@ -26,8 +26,11 @@ String CommandLine(const Process& process) {
   command.resize(std::min(command.size(), kLongestCommand));
   std::replace(command.begin(), command.end(), '\0', ' ');
   command.resize(command.find_last_not_of(' ') + 1);
-  if (command.empty()) command.append("[").append(ProgramName(*process.arguments)).append("]");
-  return command;
+  if (!command.empty()) return command;
+  const ZombieThread* const zombie = process.zombie_thread.get();
+  command.append("[");
+  command.append(zombie != nullptr ? ThreadName(zombie->thread) : ProgramName(*process.arguments));
+  return command.append("]");
 }
 
 }  // namespace

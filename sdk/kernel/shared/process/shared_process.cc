@@ -40,7 +40,17 @@ void SetParent(SharedProcess& process, SharedProcess* parent) {
   process.Unlink();
   process.parent = parent;
   process.parent_id = parent != nullptr ? parent->id : kInitProcessId;
-  if (parent != nullptr) parent->children.PushBack(process);
+  process.parent_thread = nullptr;
+  if (parent == nullptr) return;
+  parent->children.PushBack(process);
+  process.parent_thread = parent == &Self() ? &CurrentThread() : &HeirThread(*parent);
+}
+
+const Thread& HeirThread(SharedProcess& process) {
+  for (const Thread& thread : process.threads) {
+    if (!thread.task.killed) return thread;
+  }
+  return *process.threads.front();
 }
 
 bool IsOrphanedGroup(int group) {

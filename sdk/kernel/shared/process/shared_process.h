@@ -36,6 +36,8 @@ struct SharedProcess : Process, ListNode<SharedProcess>, Allocated {
 
   State state = State::kRunning;
   SharedProcess* parent = nullptr;
+  // The thread of the parent that has created or adopted it.
+  const Thread* parent_thread = nullptr;
   List<SharedProcess, SharedProcess> children;
   // Notified when a child has an event, and when one of the process's own threads has ended.
   WaitQueue changes;
@@ -66,8 +68,12 @@ inline SharedProcess& Self() { return Shared(CurrentProcess()); }
 void AddProcess(SharedProcess& process);
 void DeleteProcess(SharedProcess& process);
 
-// With null, init becomes the parent.
+// With null, init becomes the parent. The calling thread becomes the parent thread if it belongs to
+// `parent`, and otherwise that one's HeirThread does.
 void SetParent(SharedProcess& process, SharedProcess* parent);
+
+// The thread of a living process that adopts children: the oldest that is not about to end, if any.
+const Thread& HeirThread(SharedProcess& process);
 
 // Whether no process of the group has a parent in another group of its session. The first process
 // counts as started by a shell, so its group is no orphan while it lives.

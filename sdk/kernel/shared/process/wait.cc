@@ -18,6 +18,7 @@ Nanoseconds CpuTimeOf(SharedProcess& process) {
 bool Selects(int kind, int id, unsigned options, const SharedProcess& child) {
   if (kind == P_PID && child.id != id) return false;
   if (kind == P_PGID && child.group != id) return false;
+  if ((options & kWaitForOwn) != 0 && child.parent_thread != &CurrentThread()) return false;
   return (options & kWaitForAll) != 0 ||
          (child.exit_signal != SIGCHLD) == ((options & kWaitForClones) != 0);
 }

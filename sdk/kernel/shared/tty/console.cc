@@ -5,6 +5,7 @@
 
 #include "host/streams.h"
 #include "shared/tty/outside.h"
+#include "shared/tty/terminal_inode.h"
 
 namespace kernel {
 
@@ -24,6 +25,8 @@ void Console::TakeOver() {
   keys_.Reset(host::Subscribe(Stream::kInput));
   keys_.Arm();
 }
+
+uint32_t Console::device() const { return DeviceNumber(5, 1); }
 
 void Console::NoteInteraction() { TakeOver(); }
 

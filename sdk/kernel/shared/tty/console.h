@@ -20,6 +20,8 @@ class Console final : public Terminal {
   // Begins to take keys from the host, and to process output.
   void TakeOver();
 
+  uint32_t device() const override;
+
  private:
   class StreamWatch : public host::Watch {
    public:

@@ -16,6 +16,10 @@ constexpr uint32_t kSlaveMajor = 136;
 
 class PseudoTerminal final : public Terminal {
  public:
+  explicit PseudoTerminal(size_t number) : number_(static_cast<uint32_t>(number)) {}
+
+  uint32_t device() const override { return DeviceNumber(kSlaveMajor, number_); }
+
   long Open(Entry& entry, int flags, Ref<File>& file) override {
     if (locked_) return -EIO;
     was_opened_ = true;
@@ -37,6 +41,7 @@ class PseudoTerminal final : public Terminal {
     if (master_ != nullptr) master_->waiters().Notify(MasterEvents());
   }
 
+  uint32_t number_;
   File* master_ = nullptr;
   bool locked_ = true;
   bool was_opened_ = false;
@@ -47,13 +52,14 @@ constinit Vector<PseudoTerminal*> terminals;
 
 class MasterFile final : public PathFile {
  public:
-  MasterFile(Entry& entry, int flags, size_t number) : PathFile(entry, flags), number_(number) {
+  MasterFile(Entry& entry, int flags, size_t number)
+      : PathFile(entry, flags), terminal_(MakeRef<PseudoTerminal>(number)) {
     terminal_->master_ = this;
     terminals[number] = terminal_.get();
   }
 
   ~MasterFile() override {
-    terminals[number_] = nullptr;
+    terminals[terminal_->number_] = nullptr;
     terminal_->master_ = nullptr;
     terminal_->HangUp();
   }
@@ -94,7 +100,7 @@ class MasterFile final : public PathFile {
     const User<int> number(argument);
     switch (request) {
       case TIOCGPTN:
-        return number.Write(static_cast<int>(number_));
+        return number.Write(static_cast<int>(terminal_->number_));
       case TIOCGPTLCK:
         return number.Write(terminal_->locked_ ? 1 : 0);
       case TIOCSPTLCK: {
@@ -130,8 +136,7 @@ class MasterFile final : public PathFile {
     return 0;
   }
 
-  Ref<PseudoTerminal> terminal_ = MakeRef<PseudoTerminal>();
-  size_t number_;
+  Ref<PseudoTerminal> terminal_;
 };
 
 class MultiplexerInode final : public CharacterDevice {

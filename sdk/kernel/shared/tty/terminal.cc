@@ -24,7 +24,7 @@ class TerminalFile final : public PathFile, private Waiter {
   }
 
   ~TerminalFile() override {
-    Unlink();
+    Waiter::Unlink();
     --terminal_->open_files_;
     terminal_->Changed();
   }

@@ -34,6 +34,9 @@ class Terminal : public RefCounted {
   // Whether the other side has gone for good.
   bool hung_up() const { return hung_up_; }
 
+  // The st_rdev of the programs' side.
+  virtual uint32_t device() const = 0;
+
   // These belong to sessions.cc. Both are 0 unless it is a controlling terminal.
   int session = 0;
   int foreground_group = 0;

@@ -12,12 +12,16 @@
 
 namespace kernel {
 
+// As by makedev.
+constexpr uint32_t DeviceNumber(uint32_t major, uint32_t minor) {
+  return major << 8 | (minor & 0xff) | (minor & ~0xffU) << 12;
+}
+
 // A character device, whose inode number follows from its device number.
 class CharacterDevice : public SyntheticInode {
  public:
   CharacterDevice(uint32_t permissions, uint32_t major, uint32_t minor)
-      : SyntheticInode(S_IFCHR | permissions, major << 20 | minor,
-                       major << 8 | (minor & 0xff) | (minor & ~0xffU) << 12) {}
+      : SyntheticInode(S_IFCHR | permissions, major << 20 | minor, DeviceNumber(major, minor)) {}
 };
 
 class TerminalInode final : public CharacterDevice {
