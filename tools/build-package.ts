@@ -3,6 +3,7 @@
  * below build/cli.
  */
 import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { build, type BuildOptions, type Plugin } from 'esbuild';
 import { writeNotices } from './notices.mjs';
 import { buildServiceWorker } from './service-worker.mjs';
@@ -43,6 +44,11 @@ const runtime = await build({
 // Every node downloads and parses it. Names stay, for stack traces.
 const compact = { minifyWhitespace: true, lineLimit: 200 };
 const worker = await buildWorker('shim/dist', { ...compact, sourcemap: true, forNode: true });
+// Sites' build scripts copy it by name.
+writeFileSync(
+  'shim/dist/wasi-p1.js',
+  '// Nothing loads this file: WASI preview 1 is part of worker.js.\n',
+);
 const serviceWorker = await buildServiceWorker('shim/dist');
 writeNotices([runtime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
 

@@ -23,7 +23,8 @@ const nats = new URLSearchParams(location.search).get('nats');
 const program = new URLSearchParams(location.search).has('old')
   ? await adapt(await (await fetch('/old.wasm')).bytes())
   : '/echo.wasm';
-const node = spawn({ program, ...(workerUrl && { workerUrl }), ...(nats && { carrier: { nats } }) });
+const mounts = new URLSearchParams(location.search).has('archive') ? { '/a': { archive: '/empty.tar' } } : {};
+const node = spawn({ program, mounts, ...(workerUrl && { workerUrl }), ...(nats && { carrier: { nats } }) });
 const input = new Response('hello').body.pipeTo(node.stdin).catch(() => undefined);
 const [printed, { message }] = await Promise.all([new Response(node.stdout).text(), node.exited]);
 // Finds the service worker, or says why not.
@@ -66,16 +67,17 @@ suite('a page from a bundler', () => {
     return title;
   }
 
-  /** Runs a component, and then a preview 1 command, which alone needs the code for preview 1. */
-  async function runBoth(directory: string): Promise<void> {
+  /** Runs a component and a preview 1 command, and then a node that alone needs the layer for archives. */
+  async function runAll(directory: string): Promise<void> {
     const layers = (): number =>
       // Bundlers rename the file, so it is known by its contents.
       requested.filter((path) => {
         const file = join(project.directory, path);
-        return path.endsWith('.js') && readFileSync(file, 'utf8').includes('fd_prestat_dir_name');
+        return path.endsWith('.js') && readFileSync(file, 'utf8').includes('content-range');
       }).length;
     assert.deepEqual([await load(`${origin}/${directory}/`), layers()], ['hello', 0]);
-    assert.deepEqual([await load(`${origin}/${directory}/?old`), layers()], ['old', 1]);
+    assert.deepEqual([await load(`${origin}/${directory}/?old`), layers()], ['old', 0]);
+    assert.deepEqual([await load(`${origin}/${directory}/?archive`), layers()], ['hello', 1]);
   }
 
   /** The same with a NATS server that is none: only its client, once loaded, can find that out. */
@@ -107,6 +109,7 @@ suite('a page from a bundler', () => {
     for (const path of ['old.wasm', 'public/old.wasm']) {
       writeFileSync(join(project.directory, path), await preview1Command('old'));
     }
+    for (const path of ['empty.tar', 'public/empty.tar']) write(path, '\0'.repeat(1024));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     // cast: a server that listens on TCP has an AddressInfo.
     origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -122,7 +125,7 @@ suite('a page from a bundler', () => {
 
   test('Vite needs no configuration', async () => {
     await project.run('vite', 'build', '--outDir', 'vite', '--base', './');
-    await runBoth('vite');
+    await runAll('vite');
     assert.match(await loadWithNats('vite'), noNatsServer);
   });
 
@@ -149,7 +152,7 @@ suite('a page from a bundler', () => {
         vite.on('exit', () => reject(new Error(printed)));
       });
       assert.equal(await load(url), 'hello');
-      assert.equal(await load(`${url}/?old`), 'old');
+      assert.equal(await load(`${url}/?old&archive`), 'old');
     } finally {
       vite.kill();
     }
@@ -158,7 +161,7 @@ suite('a page from a bundler', () => {
   test('nor does webpack', async () => {
     write('webpack.js', webpackScript);
     await runOk(process.execPath, ['webpack.js'], { cwd: project.directory });
-    await runBoth('webpack');
+    await runAll('webpack');
     assert.match(await loadWithNats('webpack'), noNatsServer);
   });
 
@@ -167,13 +170,13 @@ suite('a page from a bundler', () => {
     const options = ['--bundle', '--format=esm', '--outdir=esbuild'];
     await esbuild('main.js', ...workers, ...options);
     assert.equal(await load(`${origin}/esbuild/`), 'hello');
-    assert.equal(await load(`${origin}/esbuild/?old`), 'old');
+    assert.equal(await load(`${origin}/esbuild/?old&archive`), 'old');
     assert.match(
       await loadWithNats('esbuild'),
       /esbuild\/nats\.js: serve .* entry point backtab\/nats\)$/,
     );
     await esbuild('main.js', ...workers, ...options, '--splitting');
-    await runBoth('esbuild');
+    await runAll('esbuild');
     await esbuild('nats=backtab/nats', ...options);
     assert.match(await loadWithNats('esbuild'), noNatsServer);
   });
@@ -189,7 +192,7 @@ suite('a page from a bundler', () => {
     );
     const elsewhere = `${dist}/worker.js`;
     assert.equal(await load(`${alone}?worker=${elsewhere}`), 'hello');
-    assert.equal(await load(`${alone}?old&worker=${elsewhere}`), 'old');
+    assert.equal(await load(`${alone}?old&archive&worker=${elsewhere}`), 'old');
     assert.match(
       await load(`${alone}?worker=http://localhost:1/`),
       /cannot start the worker .*workerUrl/,
@@ -199,8 +202,8 @@ suite('a page from a bundler', () => {
       join(project.directory, 'esbuild-alone/worker.js'),
     );
     assert.match(
-      await load(`${alone}?old`),
-      /serve the package's wasi-p1\.js next to its worker\.js$/,
+      await load(`${alone}?archive`),
+      /serve the package's wasi-archive\.js next to its worker\.js$/,
     );
     // It finds the files next to the package's index.js, though.
     write(
@@ -214,6 +217,6 @@ suite('a page from a bundler', () => {
       join(project.directory, dist, 'service-worker.js'),
       join(project.directory, 'esbuild-alone/service-worker.js'),
     );
-    assert.equal(await load(`${origin}/plain/?old&worker=${alone}worker.js`), 'old');
+    assert.equal(await load(`${origin}/plain/?old&archive&worker=${alone}worker.js`), 'old');
   });
 });

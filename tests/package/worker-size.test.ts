@@ -14,11 +14,11 @@ test('the worker is at most 10 % larger than before it ran other versions of WAS
   assert.ok(size <= BASELINE * 1.1, `${size} bytes: load what few programs need by wasi/layers.ts`);
 });
 
-test('the worker has none of the code for preview 1, wasi:http and WASI 0.3', () => {
+test('the worker has none of the code for archives, wasi:http and WASI 0.3', () => {
   // cast: a source map.
   const { sources } = JSON.parse(readFileSync(`${worker}.map`, 'utf8')) as { sources: string[] };
   assert.ok(sources.some((path) => path.endsWith('/wasi/filesystem.ts')));
-  const optional = /\/(wasi\/(p1|p3|http)|abi\/async)\/|\/generated\/.*(http|p3)/;
+  const optional = /\/(wasi\/(archive|p3|http)|abi\/async)\/|\/generated\/.*(http|p3)/;
   assert.deepEqual(
     sources.filter((path) => optional.test(path)),
     [],

@@ -5,12 +5,14 @@
  * `tools/worker.mjs` makes each a file `wasi-NAME.js` that imports nothing, because bundlers rename
  * the worker. It gets the modules that it shares with the worker by a call of its `link`.
  */
+import * as p1 from './p1/index.ts';
 import { sharedModules } from './shared-modules.ts';
 
-/** A layer's name is the path of its entry: `./p1/index.ts` is `p1`, and `./a/b.ts` is `a-b`. */
+/** A layer's name is the path of its entry: `./p3/index.ts` is `p3`, and `./a/b.ts` is `a-b`. */
 const entries = {
   archive: () => import('./archive/index.ts'),
-  p1: () => import('./p1/index.ts'),
+  // Part of the worker, because sites that run such programs may serve no file but worker.js.
+  p1: () => Promise.resolve(p1),
   p3: () => import('./p3/index.ts'),
   http: () => import('./http/index.ts'),
   'http-p3': () => import('./http/p3.ts'),
@@ -18,6 +20,9 @@ const entries = {
 
 /** The name of a layer. */
 export type LayerName = keyof typeof entries;
+
+/** The name of a layer that has a file of its own. */
+export type LayerFileName = Exclude<LayerName, 'p1'>;
 
 /** The URLs of the layers' files as the page knows them. */
 export type LayerUrls = Partial<Readonly<Record<LayerName, string>>>;
