@@ -83,7 +83,8 @@ long InetSocket::Bind(const SocketAddress& address) {
   }
   RETURN_IF_ERROR(Parse(address, local));
   if (bound_ || (local.address.family == AF_INET && ipv6_only())) return -EINVAL;
-  if (local.address.IsMulticast() && type() == SOCK_STREAM) return -EADDRNOTAVAIL;
+  const bool is_for_many = local.address.IsMulticast() || local.address.IsBroadcast();
+  if (is_for_many && type() == SOCK_STREAM) return -EADDRNOTAVAIL;
   if (local.address.family != host_.family()) RETURN_IF_ERROR(Reopen(local.address.family));
   return BindTo(local);
 }
