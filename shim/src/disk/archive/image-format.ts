@@ -1,9 +1,9 @@
 /** The bytes of an image: a gzipped tar archive with an index. See docs/internals/image-format.md. */
 import { ByteReader, ByteWriter } from '../commit/bytes.ts';
 import { DiskError } from '../error.ts';
+import { entryTypes, type Entry } from '../tar/read-tar.ts';
 import { CHUNK_SIZE } from './chunk-cache.ts';
 import { chunksOf, concatenate, type RandomAccess } from './source.ts';
-import { entryTypes, type Entry } from './tree.ts';
 
 const MAGIC = 'BACKTABI';
 const VERSION = 1;
@@ -158,7 +158,7 @@ function decodeIndex(bytes: Uint8Array): Index {
   const chunks: StoredChunk[] = [];
   for (let count = reader.varint(); count > 0; count--) {
     const [size, checksum] = [reader.varint(), reader.uint32()];
-    if (size > 2 * CHUNK_SIZE) throw damaged();
+    if (!(size <= 2 * CHUNK_SIZE)) throw damaged();
     chunks.push({ size, checksum });
   }
   const names = reader.string();
@@ -177,8 +177,8 @@ function decodeIndex(bytes: Uint8Array): Index {
     const [mode, uid, gid] = [reader.varint(), reader.varint() >>> 0, reader.varint() >>> 0];
     const [nanoseconds, seconds] = [reader.varint(), reader.signed()];
     end = offset + size;
-    if (type === undefined || end > chunks.length * CHUNK_SIZE || nanoseconds >= 1e9)
-      throw damaged();
+    const isValid = end <= chunks.length * CHUNK_SIZE && nanoseconds < 1e9 && !isNaN(seconds);
+    if (type === undefined || !isValid) throw damaged();
     const [name, linkname] = [nextName(), nextName()];
     entries.push({ name, type, linkname, offset, size, mode, uid, gid, seconds, nanoseconds });
   }

@@ -3,10 +3,10 @@ import { DiskError, messageOf } from '../error.ts';
 import { gunzipIfNeeded } from '../tar/gunzip.ts';
 import { nameDecoder } from '../tar/headers.ts';
 import type { ImportOptions } from '../tar/import-tar.ts';
+import { listTar } from '../tar/read-tar.ts';
 import { CHUNK_SIZE } from './chunk-cache.ts';
 import { encodeIndex, gzip, type StoredChunk } from './image-format.ts';
-import { scanTar } from './scan-tar.ts';
-import { chunksOf, concatenate, type RandomAccess } from './source.ts';
+import { chunksOf, inOnePass } from './source.ts';
 import { ArchiveTree } from './tree.ts';
 
 /**
@@ -33,7 +33,7 @@ export async function makeImage(
   let tar;
   try {
     tar = chunksOf(await gunzipIfNeeded(stream));
-    const entries = await scanTar(inOnePass(inChunks(tar), compress), decode);
+    const entries = await listTar(inOnePass(inChunks(tar), compress), decode);
     // What cannot be mounted is refused now.
     new ArchiveTree(entries);
     return new Blob([await encodeIndex({ chunks, entries }), ...members]);
@@ -62,30 +62,4 @@ async function* inChunks(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
     }
   }
   if (size > 0) yield chunk.subarray(0, size);
-}
-
-/** Serves reads that only move forward, and shows every chunk that they pass to `onchunk`. */
-function inOnePass(
-  chunks: AsyncIterator<Uint8Array>,
-  onchunk: (chunk: Uint8Array) => Promise<void>,
-): RandomAccess {
-  let chunk: Uint8Array = new Uint8Array(0);
-  let start = 0;
-  return {
-    async read(offset, length) {
-      const parts: Uint8Array[] = [];
-      for (;;) {
-        if (offset < start + chunk.length) {
-          parts.push(chunk.subarray(Math.max(0, offset - start), offset + length - start));
-        }
-        if (offset + length <= start + chunk.length) break;
-        const next = await chunks.next();
-        if (next.done === true) break;
-        start += chunk.length;
-        chunk = next.value;
-        await onchunk(chunk);
-      }
-      return concatenate(parts);
-    },
-  };
 }

@@ -4,12 +4,12 @@ import { DiskError, messageOf } from '../error.ts';
 import { streamOf } from '../streams.ts';
 import { gunzipIfNeeded, isCompressed } from '../tar/gunzip.ts';
 import { nameDecoder } from '../tar/headers.ts';
+import { listTar, type Entry } from '../tar/read-tar.ts';
 import type { Disk } from '../tree/disk.ts';
 import { CHUNK_SIZE, ChunkCache, plainChunks, type ChunkStore } from './chunk-cache.ts';
 import { gunzip, isImage, readIndex, type StoredChunk } from './image-format.ts';
-import { scanTar } from './scan-tar.ts';
 import { ChangedError, chunksOf, keep, type RandomAccess, type Source } from './source.ts';
-import { ArchiveTree, type Entry } from './tree.ts';
+import { ArchiveTree } from './tree.ts';
 import { VersionFollower } from './version-follower.ts';
 
 /** How an archive is mounted. */
@@ -83,7 +83,7 @@ async function readContents(source: Source): Promise<Contents> {
       : plainChunks(await source.readWhole(keepDecompressed)),
   );
   const remedy = 'convert the archive with "backtab image --encoding ENCODING"';
-  return { entries: await scanTar(tar, nameDecoder(undefined, remedy)), tar };
+  return { entries: await listTar(tar, nameDecoder(undefined, remedy)), tar };
 }
 
 async function keepDecompressed(pieces: AsyncGenerator<Uint8Array>): Promise<RandomAccess> {
@@ -107,7 +107,7 @@ function imageChunks(
     },
     decode(index, stored) {
       if (xxh32(stored, 0, stored.length, 0) !== chunks[index]?.checksum) throw new ChangedError();
-      return gunzip(stored, CHUNK_SIZE);
+      return gunzip(stored, CHUNK_SIZE).catch(() => Promise.reject(new ChangedError()));
     },
   };
 }

@@ -41,6 +41,32 @@ export async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenera
   }
 }
 
+/** Serves reads that only move forward, and shows every chunk that they pass to `onchunk`. */
+export function inOnePass(
+  chunks: AsyncIterator<Uint8Array>,
+  onchunk?: (chunk: Uint8Array) => Promise<void>,
+): RandomAccess {
+  let chunk: Uint8Array = new Uint8Array(0);
+  let start = 0;
+  return {
+    async read(offset, length) {
+      const parts: Uint8Array[] = [];
+      for (;;) {
+        if (offset < start + chunk.length) {
+          parts.push(chunk.subarray(Math.max(0, offset - start), offset + length - start));
+        }
+        if (offset + length <= start + chunk.length) break;
+        const next = await chunks.next();
+        if (next.done === true) break;
+        start += chunk.length;
+        chunk = next.value;
+        await onchunk?.(chunk);
+      }
+      return concatenate(parts);
+    },
+  };
+}
+
 /** Joins arrays. */
 export function concatenate(pieces: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(pieces.reduce((size, { length }) => size + length, 0));

@@ -1,27 +1,8 @@
 import { DiskError } from '../error.ts';
+import { quoted } from '../tar/headers.ts';
+import type { Entry } from '../tar/read-tar.ts';
 import { byteLength, MAX_NAME_LENGTH, MAX_PATH_LENGTH } from '../tree/disk.ts';
 import { DirectoryInode, FileInode, SymlinkInode, type Inode } from '../tree/inode.ts';
-
-/** The kinds of entries. `link` is a hard link. */
-export const entryTypes = ['file', 'directory', 'symlink', 'link'] as const;
-
-/** An entry of a tar archive. */
-export interface Entry {
-  /** The path, as the archive has it. */
-  readonly name: string;
-  readonly type: (typeof entryTypes)[number];
-  /** The target of a link, or empty. */
-  readonly linkname: string;
-  /** Where the data is in the uncompressed archive. */
-  readonly offset: number;
-  readonly size: number;
-  readonly mode: number;
-  readonly uid: number;
-  readonly gid: number;
-  /** The time of the last modification. */
-  readonly seconds: number;
-  readonly nanoseconds: number;
-}
 
 /** The inodes that unpacking an archive would create. */
 export class ArchiveTree {
@@ -97,7 +78,10 @@ export class ArchiveTree {
       inode = inode?.type === 'directory' ? childOf(inode, name) : undefined;
     }
     if (inode !== undefined && inode.type !== 'directory') return inode;
-    throw invalid(entry, `is a hard link to "${entry.linkname}", which is not an earlier file`);
+    throw invalid(
+      entry,
+      `is a hard link to ${quoted(entry.linkname)}, which is not an earlier file`,
+    );
   }
 }
 
@@ -135,8 +119,5 @@ function isValid(text: string, maxBytes: number): boolean {
 }
 
 function invalid({ name }: Entry, problem: string): DiskError {
-  return new DiskError(
-    'EINVAL',
-    `"${name.slice(0, 300)}" ${problem}; repack the archive without it`,
-  );
+  return new DiskError('EINVAL', `${quoted(name)} ${problem}; repack the archive without it`);
 }

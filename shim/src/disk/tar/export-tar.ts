@@ -72,15 +72,16 @@ async function* below(
 
 function headerOf(name: string, inode: Inode, first: string | undefined): TarHeader {
   const { mode, uid, gid, modified } = inode;
+  const fitsHeader = modified.seconds >= 0 && modified.seconds < 8 ** 11;
   const common = {
     name: inode.type === 'directory' ? `${name}/` : name,
     size: 0,
     mode: mode & 0o7777,
     uid,
     gid,
-    mtime: new Date(modified.seconds * 1000),
+    mtime: new Date(fitsHeader ? modified.seconds * 1000 : 0),
     // The header itself holds whole seconds only.
-    ...(modified.nanoseconds === 0 ? {} : { pax: { mtime: formatTime(modified) } }),
+    ...(fitsHeader && modified.nanoseconds === 0 ? {} : { pax: { mtime: formatTime(modified) } }),
   };
   if (first !== undefined) return { ...common, type: 'link', linkname: first };
   switch (inode.type) {

@@ -11,6 +11,7 @@ import {
 } from 'pako';
 import { DiskError } from '../error.ts';
 import { streamOf } from '../streams.ts';
+import { DamagedTarError } from './headers.ts';
 
 /** How the formats begin that are often taken for a tar archive, and what makes one of them. */
 const foreignFormats = [
@@ -115,11 +116,11 @@ async function* gunzip(
       if (zlib.next_out > 0) yield zlib.output.slice(0, zlib.next_out);
       if (status === Z_STREAM_END) inMember = false;
       else if (status !== Z_OK && status !== Z_BUF_ERROR) {
-        throw new Error(`damaged gzip data: ${zlib.msg}`);
+        throw new DamagedTarError(`damaged gzip data: ${zlib.msg}`);
       }
       // It had room left, so it has taken all that there was.
       else if (zlib.avail_out > 0) break;
     }
   }
-  if (inMember) throw new Error('the gzip data is truncated');
+  if (inMember) throw new DamagedTarError('the gzip data is truncated');
 }

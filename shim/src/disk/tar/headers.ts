@@ -28,8 +28,21 @@ export const TYPES_WITHOUT_DATA = '123456';
 /** Entries that are no files: GNU's label of a volume, and Solaris' access control lists. */
 export const SKIPPED_TYPES = 'VA';
 
-/** The most that such a header may hold, as in the library. */
+/** The most that such a header may hold. */
 export const MAX_DESCRIPTION = 8 << 20;
+
+/** The most characters of a name that a message shows. */
+const MAX_QUOTED = 300;
+
+/** Bytes that are no intact tar archive. */
+export class DamagedTarError extends DiskError {
+  readonly reason: string;
+
+  constructor(reason: string, remedy = 'check that it is a complete tar file') {
+    super('EINVAL', `${reason}; ${remedy}`);
+    this.reason = reason;
+  }
+}
 
 /** What an entry is called, from wherever its headers say it. */
 export interface EntryNames {
@@ -63,14 +76,21 @@ export function describe(described: Description, type: string, contents: Uint8Ar
   else if (type === 'K') described.linkname = beforeNul(contents);
   else {
     for (const [key, value] of paxRecords(contents)) {
+      // An empty value stands for the header's own.
+      if (value.length === 0) continue;
       if (key === 'path') described.name = value;
       else if (key === 'linkpath') described.linkname = value;
-      else if (key === 'size') described.size = Number(/^\d+$/.exec(latin1(value)) ?? 0);
+      else if (key === 'size') described.size = sizeIn(latin1(value));
       else if (key === 'uid' || key === 'gid' || key === 'mtime') described[key] = latin1(value);
       else if (key.startsWith('GNU.sparse.')) described.sparse = true;
       else if (key === 'GNU.volume.filename') throw partOf(latin1(value), 'continued');
     }
   }
+}
+
+function sizeIn(record: string): number {
+  if (/^\d+$/.test(record)) return Number(record);
+  throw new DamagedTarError('a size is not a number');
 }
 
 /** The records of a pax header, each `LENGTH KEY=VALUE` and a line feed; values may hold anything. */
@@ -127,7 +147,18 @@ export function numberIn(header: Uint8Array, field: readonly [number, number]): 
   const bytes = fieldOf(header, field);
   const first = bytes[0] ?? 0;
   if (first < 0x80) return Math.max(0, parseInt(latin1(beforeNul(bytes)), 8) || 0);
+  // GNU tar writes a negative number, such as a time before 1970, in two's complement.
+  if (first === 0xff) return -1 - bytes.reduce((sum, byte) => sum * 256 + (0xff - byte), 0);
   return bytes.subarray(1).reduce((sum, byte) => sum * 256 + byte, first & 0x7f);
+}
+
+/** The size that a header tells. Unlike its other numbers, a wrong one would give wrong data. */
+export function sizeOf(header: Uint8Array): number {
+  const bytes = fieldOf(header, fields.size);
+  if (bytes[0] === 0x80 || /^ *[0-7]* *$/.test(latin1(beforeNul(bytes)))) {
+    return numberIn(header, fields.size);
+  }
+  throw new DamagedTarError('a size is not a number');
 }
 
 /** The sum of a header's bytes, with blanks in the place of the sum itself. */
@@ -178,7 +209,7 @@ export function nameDecoder(
         // The next may know it.
       }
     }
-    const shown = latin1(bytes).replace(
+    const shown = latin1(bytes.subarray(0, MAX_QUOTED)).replace(
       /[^ -~]/g,
       (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,
     );
@@ -190,11 +221,16 @@ export function nameDecoder(
   };
 }
 
+/** A name from an archive, for a message. */
+export function quoted(name: string): string {
+  return `"${name.length > MAX_QUOTED ? `${name.slice(0, MAX_QUOTED)}…` : name}"`;
+}
+
 /** The refusal of an archive that holds a file in part. */
 export function partOf(name: string, how: 'sparse' | 'continued'): DiskError {
   const what =
     how === 'sparse'
       ? 'is stored as a sparse file: create the archive without --sparse'
       : 'begins in another volume: unpack all volumes with tar --multi-volume, and pack them as one';
-  return new DiskError('EINVAL', `"${name}" ${what}`);
+  return new DiskError('EINVAL', `${quoted(name)} ${what}`);
 }

@@ -1,14 +1,15 @@
-import { createTarDecoder, type TarHeader } from 'modern-tar';
+import { chunksOf, inOnePass, type RandomAccess } from '../archive/source.ts';
 import type { Disk } from '../tree/disk.ts';
 import { DiskError } from '../error.ts';
 import { createDirectories, findInode } from '../tree/files.ts';
 import { whenLoaded } from '../tree/loading.ts';
 import { gunzipIfNeeded } from './gunzip.ts';
 import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
-import { streamOf } from '../streams.ts';
-import { plainTar } from './dialects.ts';
-import { nameDecoder, type EntryNames } from './headers.ts';
-import { parseTime } from './time.ts';
+import { DamagedTarError, nameDecoder, quoted } from './headers.ts';
+import { readTar, type Entry } from './read-tar.ts';
+
+/** The bytes of a file that are written at a time. */
+const PIECE_SIZE = 256 << 10;
 
 /** Options for importing an archive. */
 export interface ImportOptions {
@@ -24,7 +25,7 @@ export interface ImportOptions {
 interface StagedEntry {
   /** The components of its path; none for the top itself. */
   readonly path: readonly string[];
-  readonly header: TarHeader;
+  readonly header: Entry;
   readonly file: FileInode | undefined;
 }
 
@@ -49,48 +50,36 @@ export async function importTar(
   try {
     decode = nameDecoder(options.encoding);
   } catch (error) {
-    throw archiveError(error);
+    refuse(error);
   }
   const staged: StagedEntry[] = [];
-  const ended = new AbortController();
-  const names: EntryNames[] = [];
-  const rawNames = new Map<string, string>();
-  const unzipped = await gunzipIfNeeded(archive).catch((error: unknown) => {
-    throw archiveError(error);
-  });
-  const tar = unzipped.getReader();
-  const entries = streamOf(plainTar(tar, names, decode), tar).pipeThrough(
-    createTarDecoder({ strict: true }),
-    { signal: ended.signal },
-  );
+  const chunks = chunksOf(await gunzipIfNeeded(archive).catch(refuse));
+  const tar = inOnePass(chunks);
   try {
-    for await (const { header, body } of reading(entries)) {
-      const known = names[staged.length];
-      if (known === undefined) throw new Error('an entry came before its names');
-      const { name, linkname, rawName } = known;
-      // The library takes them for UTF-8 whatever they are.
-      Object.assign(header, { name, linkname });
-      const path = componentsOf(name, name);
-      const rawPath = componentsOf(rawName, name).join('/');
-      if ((rawNames.get(path.join('/')) ?? rawPath) !== rawPath) {
-        throw invalid(
-          `two files would be called "${name}" after conversion to UTF-8, so rename one of them`,
-        );
+    const entries = readTar(tar, decode);
+    for (let next; !(next = await entries.next().catch(refuse)).done;) {
+      const header = next.value;
+      const path = componentsOf(header.name, header.name);
+      if (header.type === 'symlink' && header.linkname === '') {
+        throw invalid(`${quoted(header.name)} is a symbolic link without a target`);
       }
-      rawNames.set(path.join('/'), rawPath);
-      staged.push({ path, header, file: await stage(disk, header, body) });
+      const file = header.type === 'file' ? await stage(disk, tar, header) : undefined;
+      staged.push({ path, header, file });
     }
   } finally {
     // Where this ends early, whoever makes the archive can stop.
-    ended.abort();
+    await chunks.return(undefined);
   }
   await loadDestinations(disk, into, staged);
   await whenLoaded(() => {
     const top = createDirectories(disk, into);
-    for (const entry of staged) place(disk, top, entry);
+    const inodes = staged.map((entry) => place(disk, top, entry));
     // Last, since placing an entry changes the times of its directory.
-    for (const { path, header, file } of staged) {
-      if (header.type !== 'link') setMetadata(disk, file ?? find(disk, top, path), header);
+    for (const [index, { header }] of staged.entries()) {
+      const inode = inodes[index];
+      if (header.type === 'link' || inode === undefined || inode.nlink === 0) continue;
+      disk.setPermissions(inode, header.mode, header.uid, header.gid);
+      disk.setTimes(inode, 'now', header);
     }
   });
   for (const { file } of staged) if (file !== undefined) disk.release(file);
@@ -114,90 +103,73 @@ async function loadDestinations(
   for (const { path, header } of staged) {
     await whenLoaded(() => {
       walk(path);
-      if (header.type === 'link') walk(componentsOf(header.linkname ?? '', header.name));
+      if (header.type === 'link') walk(componentsOf(header.linkname, header.name));
     });
   }
 }
 
-/** What a stream gives; its failure is the archive's. */
-async function* reading<T>(stream: ReadableStream<T>): AsyncGenerator<T> {
-  const reader = stream.getReader();
-  for (;;) {
-    const { done, value } = await reader.read().catch((error: unknown) => {
-      throw archiveError(error);
-    });
-    if (done) return;
-    yield value;
+/** Reports a failure to read as the archive's. */
+function refuse(error: unknown): never {
+  if (error instanceof DiskError && !(error instanceof DamagedTarError)) {
+    throw error.code === 'EINVAL' ? invalid(error.message) : error;
   }
-}
-
-function archiveError(error: unknown): DiskError {
-  if (error instanceof DiskError) return error.code === 'EINVAL' ? invalid(error.message) : error;
-  const reason = error instanceof Error ? error.message : String(error);
+  let reason = error instanceof Error ? error.message : String(error);
+  if (error instanceof DamagedTarError) ({ reason } = error);
   const detail = reason === '' ? '' : ` (${reason.replace(/\.$/, '')})`;
-  return invalid(
+  throw invalid(
     `the archive cannot be read to its end${detail}, so check that it is a complete tar file`,
   );
 }
 
-/** Puts an entry's data on the disk, without a name yet. */
-async function stage(
-  disk: Disk,
-  { type, name }: TarHeader,
-  body: ReadableStream<Uint8Array>,
-): Promise<FileInode | undefined> {
-  switch (type) {
-    case 'file':
-      break;
-    case 'directory':
-    case 'symlink':
-    case 'link':
-      await body.cancel();
-      return undefined;
-    default:
-      throw invalid(
-        `"${name}" is a ${type ?? 'special file'}, which a disk cannot hold, so leave it out of the archive`,
-      );
-  }
+/** Puts a file's data on the disk, without a name yet. */
+async function stage(disk: Disk, tar: RandomAccess, { offset, size }: Entry): Promise<FileInode> {
   const file = disk.createUnnamedFile();
-  for await (const bytes of reading(body)) await disk.append(file, bytes);
+  for (let done = 0; done < size; done += PIECE_SIZE) {
+    const length = Math.min(PIECE_SIZE, size - done);
+    const bytes = await tar.read(offset + done, length).catch(refuse);
+    if (bytes.length < length) refuse(new DamagedTarError('it is truncated'));
+    await disk.append(file, bytes);
+  }
   return file;
 }
 
-/** Gives an entry its place in the tree. */
-function place(disk: Disk, top: DirectoryInode, { path, header, file }: StagedEntry): void {
+/** Gives an entry its place in the tree, and returns what is there then. */
+function place(disk: Disk, top: DirectoryInode, { path, header, file }: StagedEntry): Inode {
   const name = path.at(-1);
-  if (name === undefined) return;
   let directory = top;
   for (const component of path.slice(0, -1)) {
     const next = disk.lookup(directory, component) ?? disk.createDirectory(directory, component);
     if (next.type === 'symlink') {
-      throw invalid(`"${header.name}" leads through the symbolic link "${component}"`);
+      throw invalid(`${quoted(header.name)} leads through the symbolic link ${quoted(component)}`);
     }
     if (next.type !== 'directory') {
-      throw new DiskError('ENOTDIR', `"${component}" in "${header.name}" is not a directory`);
+      throw new DiskError(
+        'ENOTDIR',
+        `${quoted(component)} in ${quoted(header.name)} is not a directory`,
+      );
     }
     directory = next;
   }
-  const existing = disk.lookup(directory, name);
-  if (existing?.type === 'directory') {
-    if (header.type === 'directory') return;
-    throw new DiskError('EISDIR', `"${header.name}" is a directory on the disk`);
+  const existing = name === undefined ? top : disk.lookup(directory, name);
+  if (name === undefined || existing?.type === 'directory') {
+    if (header.type === 'directory') return existing ?? top;
+    throw new DiskError('EISDIR', `${quoted(header.name)} is a directory on the disk`);
   }
   const linked = header.type === 'link' ? linkTarget(disk, top, header) : file;
   if (existing !== undefined) {
-    if (existing === linked) return;
+    if (existing === linked) return existing;
     disk.unlink(directory, name);
   }
-  if (linked !== undefined) disk.link(linked, directory, name);
-  else if (header.type === 'directory') disk.createDirectory(directory, name);
-  else disk.createSymlink(directory, name, header.linkname ?? '');
+  if (header.type === 'directory') return disk.createDirectory(directory, name);
+  if (linked === undefined) return disk.createSymlink(directory, name, header.linkname);
+  disk.link(linked, directory, name);
+  return linked;
 }
 
-function linkTarget(disk: Disk, top: DirectoryInode, { name, linkname = '' }: TarHeader): Inode {
+function linkTarget(disk: Disk, top: DirectoryInode, { name, linkname }: Entry): Inode {
   const target = find(disk, top, componentsOf(linkname, name));
   if (target.type !== 'directory') return target;
-  throw invalid(`"${name}" is a hard link to the directory "${linkname}"`);
+  throw invalid(`${quoted(name)} is a hard link to the directory ${quoted(linkname)}`);
 }
 
 /** What a path names, without following links. */
@@ -207,18 +179,10 @@ function find(disk: Disk, top: DirectoryInode, path: readonly string[]): Inode {
     const next: Inode | undefined =
       inode.type === 'directory' ? disk.lookup(inode, component) : undefined;
     if (next === undefined)
-      throw invalid(`"${path.join('/')}", the target of a hard link, is missing`);
+      throw invalid(`${quoted(path.join('/'))}, the target of a hard link, is missing`);
     inode = next;
   }
   return inode;
-}
-
-function setMetadata(disk: Disk, inode: Inode, header: TarHeader): void {
-  const { mode = inode.mode, uid = 0, gid = 0, mtime, pax } = header;
-  disk.setPermissions(inode, mode & 0o7777, uid, gid);
-  const seconds = Math.floor((mtime?.getTime() ?? 0) / 1000);
-  const modified = parseTime(pax?.['mtime'] ?? '') ?? { seconds, nanoseconds: 0 };
-  disk.setTimes(inode, 'now', modified);
 }
 
 /**
@@ -230,7 +194,7 @@ function componentsOf(path: string, entry: string): string[] {
   const components = path.split('/').filter((name) => name !== '' && name !== '.');
   if (path.startsWith('/') || components.includes('..')) {
     throw invalid(
-      `"${entry}" leads out of the target directory, so repack it with a relative path without ".."`,
+      `${quoted(entry)} leads out of the target directory, so repack it with a relative path without ".."`,
     );
   }
   return components;

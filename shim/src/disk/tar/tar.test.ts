@@ -559,3 +559,17 @@ test('times keep their nanoseconds, before 1970 as well', () => {
   assert.equal(parseTime('yesterday'), undefined);
   assert.equal(parseTime(''), undefined);
 });
+
+test('times that no Date can hold are exported and imported', async () => {
+  const disk = await openDisk(new MemoryStore(), quiet);
+  await writeFiles(disk, { a: text('a') });
+  const copy = await openDisk(new MemoryStore(), quiet);
+  for (const seconds of [9e14, -9e14]) {
+    disk.setTimes(disk.lookup(disk.root, 'a') ?? assert.fail(), 'keep', {
+      seconds,
+      nanoseconds: 0,
+    });
+    await importTar(copy, exportTar(disk, '/'), '/');
+    assert.equal(copy.lookup(copy.root, 'a')?.modified.seconds, seconds);
+  }
+});
