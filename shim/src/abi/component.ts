@@ -201,6 +201,13 @@ export class Reader {
     throw new RangeError('a number is too long');
   }
 
+  /** The length of a vector. Each element has at least one byte. */
+  count(): number {
+    const count = this.unsigned();
+    if (count > this.#bytes.length - this.#offset) throw new RangeError('the binary is truncated');
+    return count;
+  }
+
   take(length: number): Uint8Array<ArrayBuffer> {
     const start = this.#offset;
     this.#offset += length;

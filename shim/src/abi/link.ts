@@ -14,6 +14,7 @@ import {
   type ValueType,
 } from './component-types.ts';
 import {
+  checkDepth,
   outerType,
   readExternalType,
   readResultType,
@@ -150,6 +151,8 @@ type Definition =
   | { readonly sort: 'instance'; readonly item: Instance };
 type Instance = ReadonlyMap<string, Definition>;
 
+const MAX_COMPONENTS = 10_000;
+
 const section = {
   coreModule: 1,
   coreInstance: 2,
@@ -236,6 +239,13 @@ class ComponentScope implements TypeScope {
   constructor(linker: Linker, outer: ComponentScope | undefined, parent: number | undefined) {
     this.#linker = linker;
     this.#component = linker.parents.push(parent) - 1;
+    // Each level of nesting can double the number.
+    if (this.#component >= MAX_COMPONENTS) {
+      throw new UnsupportedError(`more than ${MAX_COMPONENTS} instances of components`);
+    }
+    let depth = 0;
+    for (let next = parent; next !== undefined; next = linker.parents[next]) depth++;
+    checkDepth(depth, 'components');
     this.outer = outer;
   }
 

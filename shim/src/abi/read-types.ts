@@ -41,6 +41,12 @@ const primitives: readonly PrimitiveType[] = [
 const FIRST_PRIMITIVE = 0x73;
 const ERROR_CONTEXT = 0x64;
 
+const MAX_TYPE_SIZE = 1_000_000;
+const MAX_DEPTH = 200;
+
+/** The number of parts of each defined type when it is written out, and how deeply they are nested. */
+const extents = new WeakMap<ValueType | FunctionType, { size: number; depth: number }>();
+
 /**
  * Reads the definition of a type.
  *
@@ -55,7 +61,7 @@ export function readType(
   switch (form) {
     case 0x40:
     case 0x43:
-      return { ...readFunctionType(reader, scope), isAsync: form === 0x43 };
+      return withinLimits({ ...readFunctionType(reader, scope), isAsync: form === 0x43 });
     case 0x41:
       readDeclarations(reader, scope);
       return { kind: 'component' };
@@ -68,12 +74,38 @@ export function readType(
         resource: defineResource(reader.byte() === 0x01 ? reader.unsigned() : undefined),
       };
     default:
-      return { kind: 'value', type: readValueDefinition(reader, scope, form) };
+      return { kind: 'value', type: withinLimits(readValueDefinition(reader, scope, form)) };
   }
 }
 
+/** Types share their parts, so a few bytes can describe one that takes for ever to walk. */
+function withinLimits<T extends ValueType | FunctionType>(type: T): T {
+  let [size, depth] = [1, 1];
+  for (const part of partsOf(type)) {
+    const extent = part && extents.get(part);
+    size += extent?.size ?? 1;
+    depth = Math.max(depth, 1 + (extent?.depth ?? 0));
+  }
+  if (size > MAX_TYPE_SIZE) throw new UnsupportedError('a type of more than a million parts');
+  checkDepth(depth, 'types');
+  extents.set(type, { size, depth });
+  return type;
+}
+
+function partsOf(type: ValueType | FunctionType): readonly (ValueType | undefined)[] {
+  if (type.kind === 'function') return [...type.params, type.result];
+  if (type.kind === 'record') return type.fields;
+  if (type.kind === 'variant') return type.cases;
+  return 'element' in type ? [type.element] : [];
+}
+
+/** @throws UnsupportedError before nesting would overflow the stack */
+export function checkDepth(depth: number, what: string): void {
+  if (depth > MAX_DEPTH) throw new UnsupportedError(`${what} that are nested ${depth} deep`);
+}
+
 function readValueDefinition(reader: Reader, scope: TypeScope, form: number): ValueType {
-  const many = <T>(read: () => T): T[] => Array.from({ length: reader.unsigned() }, read);
+  const many = <T>(read: () => T): T[] => Array.from({ length: reader.count() }, read);
   const names: string[] = [];
   const named = (): ValueType => (names.push(reader.name()), readValueType(reader, scope));
   const optional = (): ValueType | undefined =>
@@ -115,7 +147,7 @@ function readValueDefinition(reader: Reader, scope: TypeScope, form: number): Va
     case 0x63: {
       // A map is passed as a list of pairs.
       const fields = [readValueType(reader, scope), readValueType(reader, scope)];
-      return { kind: 'list', element: { kind: 'record', fields } };
+      return { kind: 'list', element: withinLimits({ kind: 'record', fields }) };
     }
     case 0x69:
     case 0x68: {
@@ -157,7 +189,7 @@ function readValueType(reader: Reader, scope: TypeScope): ValueType {
 }
 
 function readFunctionType(reader: Reader, scope: TypeScope): FunctionType {
-  const params = Array.from({ length: reader.unsigned() }, () => {
+  const params = Array.from({ length: reader.count() }, () => {
     reader.name();
     return readValueType(reader, scope);
   });
@@ -173,6 +205,9 @@ export function readResultType(reader: Reader, scope: TypeScope): ValueType | un
 
 /** The declarations in the type of an instance or a component, which have indices of their own. */
 function readDeclarations(reader: Reader, outer: TypeScope): Map<string, InstanceTypeExport> {
+  let depth = 1;
+  for (let next = outer.outer; next !== undefined; next = next.outer) depth++;
+  checkDepth(depth, 'types');
   const exports = new Map<string, InstanceTypeExport>();
   const instances: InstanceType[] = [];
   const scope: TypeScope = {
@@ -269,7 +304,7 @@ export function typeAt(scope: TypeScope, index: number): Type {
 /** A type of an enclosing component; 0 is the scope itself. */
 export function outerType(scope: TypeScope, levels: number, index: number): Type {
   let from: TypeScope | undefined = scope;
-  for (let level = 0; level < levels; level++) from = from?.outer;
+  for (let level = 0; level < levels && from !== undefined; level++) from = from.outer;
   if (from === undefined) throw new RangeError('an alias refers to a missing outer scope');
   return typeAt(from, index);
 }

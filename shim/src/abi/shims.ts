@@ -30,9 +30,14 @@ export class Shims {
 
   /** What a definition is in the end, whether or not it exists already when it is imported. */
   follow(definition: CoreDefinition): CoreDefinition {
-    if (definition.kind !== 'export') return definition;
-    const behind = this.#behind.get(definition.instance)?.get(definition.name);
-    return behind === undefined ? definition : this.follow(behind);
+    const passed = new Set<CoreDefinition>();
+    let current = definition;
+    // A slot may lead back to itself.
+    while (current.kind === 'export' && !passed.has(current)) {
+      passed.add(current);
+      current = this.#behind.get(current.instance)?.get(current.name) ?? current;
+    }
+    return current;
   }
 
   /** What can be imported in place of a definition. */

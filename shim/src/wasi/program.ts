@@ -143,7 +143,7 @@ async function loadBinary(binary: Uint8Array<ArrayBuffer>): Promise<Program> {
   if (kind === 'component') return await loadComponent(binary);
   // cast: whatever is no component is a core module.
   const [, compiled] = await compileModule(outlineOf(binary) as ModuleOutline, binary);
-  return { kind, ...compiled, encoding: embeddedEncoding(binary) };
+  return { kind, ...compiled, encoding: failClearly(() => embeddedEncoding(binary)) };
 }
 
 async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<ComponentProgram> {

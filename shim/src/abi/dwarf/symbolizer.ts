@@ -1,5 +1,5 @@
 /** Translates addresses of code into source positions, with the functions that were inlined there. */
-import { Cursor, type Sections } from './cursor.ts';
+import { Cursor, unlessCorrupt, type Sections } from './cursor.ts';
 import { numberOf } from './forms.ts';
 import { LineTable } from './line-table.ts';
 import { covers } from './ranges.ts';
@@ -100,13 +100,4 @@ function qualifiedName(unit: Unit, entry: Entry): string | undefined {
 
 function isFunction({ tag }: Entry): boolean {
   return tag === FUNCTION || tag === INLINED_FUNCTION;
-}
-
-function unlessCorrupt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
 }
