@@ -13,7 +13,7 @@
 # make jepsen   stop, kill, part and change clusters of raftd while clients write: ROUNDS=100 SEED=1; in tabs: BROWSER=chromium|firefox
 # make machines do that to tabs and native nodes on machines of their own, joined by NATS: ROUNDS=20 SEED=1
 # make crash    kill a browser at work, again and again: ROUNDS=100 SEED=1 BROWSER=chromium|firefox
-# make fuzz     give the Raft library all kinds of messages and files, for 10 minutes: SECONDS=600; SEED=1: the same inputs each time
+# make fuzz     give the Raft library and the parsers all kinds of input, for 10 minutes: SECONDS=600; SEED=1: the same inputs each time
 # make posix-tests  run the Open POSIX Test Suite; INTERFACE='mmap sig*': some interfaces; SAMPLE=100 SEED=1: a sample
 # make newcomer run the demo from nothing on a fresh Debian, as root: RELEASE=trixie; TEST=1: the tests, too
 # make dist     write the npm packages of a release to build/dist; PORTS='zlib lz4' SERVERS=redis: only these
@@ -160,7 +160,7 @@ machines: setup-tests build
 	@BACKTAB_ROUNDS=$(or $(ROUNDS),20) BACKTAB_SEED=$(or $(SEED),1) \
 	  $(node) --disable-warning=ExperimentalWarning --test tests/machines/raft.test.ts
 
-fuzz: sanitized
+fuzz: sanitized $(generated)
 	@$(node) tests/fuzz/main.ts $(or $(SECONDS),600) $(SEED)
 
 .PHONY: posix-tests

@@ -277,7 +277,7 @@ export const suites: Suite[] = [
   {
     name: 'fuzz',
     kind: 'commands',
-    needs: ['sanitized'],
+    needs: ['sanitized', 'typescript'],
     // With the same inputs each time: what is new is found by longer runs.
     commands: [['make', '--silent', 'fuzz', `SECONDS=${isLong() ? 30 : 10}`, 'SEED=1']],
   },

@@ -8,6 +8,8 @@
  * machine is.
  */
 import { spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 
 const [seconds = '', seed] = process.argv.slice(2);
@@ -65,7 +67,24 @@ async function fuzz(name: string, speed: number): Promise<boolean> {
   return false;
 }
 
-const quiet = await Promise.all(
-  Object.entries(inputsPerSecond).map(([name, speed]) => fuzz(name, speed)),
-);
+/** The same for the parsers in TypeScript. These do not learn from coverage, so a seed gives them fewer inputs. */
+const parserInputsPerSecond = { tar: 20, image: 50, program: 150, dwarf: 100 };
+
+/** Runs one of their fuzzers, which prints its own report. */
+async function fuzzParser(name: string, speed: number): Promise<boolean> {
+  const args =
+    seed === undefined
+      ? [String(randomInt(2 ** 31)), `${seconds}s`]
+      : [seed, String(Number(seconds) * speed)];
+  const child = spawn(process.execPath, ['tests/fuzz/parsers/main.ts', name, ...args], {
+    stdio: 'inherit',
+  });
+  await once(child, 'close');
+  return child.exitCode === 0;
+}
+
+const quiet = await Promise.all([
+  ...Object.entries(inputsPerSecond).map(([name, speed]) => fuzz(name, speed)),
+  ...Object.entries(parserInputsPerSecond).map(([name, speed]) => fuzzParser(name, speed)),
+]);
 process.exitCode = quiet.every(Boolean) ? 0 : 1;
