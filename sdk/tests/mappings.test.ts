@@ -77,6 +77,15 @@ test('a large mapping takes memory by the size of its file', async (t) => {
   assert.ok(faults < 100_000, `${faults} page faults`);
 });
 
+for (const flags of [[], ['-DPROCESSES']]) {
+  const kernel = flags.length > 0 ? 'shared' : 'linked';
+  // It takes about a second, and many minutes if each call visits every mapping.
+  test(`50,000 mappings of one file, on a ${kernel} kernel`, { timeout: 120_000 }, async (t) => {
+    const { stdout, outcome } = await runProgram(await build(t, 'many_mappings.c', flags));
+    assert.deepEqual([stdout, outcome], ['50000', { kind: 'exit', status: 0 }]);
+  });
+}
+
 test('a mapping keeps its stores while the disk is full', async (t) => {
   const program = await build(t, 'full_mapping.c');
   const store = new FaultyStore(new MemoryStore());

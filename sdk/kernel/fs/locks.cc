@@ -171,6 +171,13 @@ long ControlLocks(PathFile& file, int command, UserAddress argument) {
   return Acquire(wanted, command == F_SETLKW || command == F_OFD_SETLKW);
 }
 
+bool HoldsLocks(const File& file) {
+  for (const HeldLock& held : held_locks) {
+    if (held.owner == &file) return true;
+  }
+  return false;
+}
+
 void ReleaseProcessLocks(PathFile& file) {
   for (HeldLock& held : held_locks) {
     if (held.owner != &CurrentProcess() || held.file != file.inode().id()) continue;

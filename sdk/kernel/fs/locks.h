@@ -12,6 +12,9 @@ namespace kernel {
 // The lock commands of fcntl; -EINVAL for other commands.
 long ControlLocks(PathFile& file, int command, UserAddress argument);
 
+// Whether the open file description has a lock of its own.
+bool HoldsLocks(const File& file);
+
 // When any descriptor of the file is closed.
 void ReleaseProcessLocks(PathFile& file);
 

@@ -14,7 +14,10 @@ namespace {
 
 constexpr size_t kLargestRead = size_t{256} << 10;
 
-constinit List<MappedFile> mapped_files;
+// Each has the one place of its inode number.
+constinit IntervalTree<MappedFile> mapped_files;
+
+int64_t KeyOf(FileId id) { return static_cast<int64_t>(id.inode % INT64_MAX); }
 
 void FreeCopy(Bytes copy) {
   if (!copy.empty()) FreePages(copy.data(), copy.size());
@@ -22,60 +25,75 @@ void FreeCopy(Bytes copy) {
 
 }  // namespace
 
-List<MappedFile>& MappedFiles() { return mapped_files; }
-
 MappedFile* MappedFile::Find(Inode& inode) {
   if (mapped_files.empty()) return nullptr;
   const FileId id = inode.id();
-  for (MappedFile& file : mapped_files) {
-    if (file.id == id) return &file;
+  for (MappedFile& file : mapped_files.In(KeyOf(id), KeyOf(id) + 1)) {
+    if (file.id_ == id) return &file;
   }
   return nullptr;
 }
 
-long MappedFile::Flush(int64_t begin, int64_t end) {
-  for (FileView& view : views) RETURN_IF_ERROR(view.FlushRange(begin, end));
+MappedFile::MappedFile(FileId id) : id_(id) {
+  mapped_files.Insert(*this, KeyOf(id), KeyOf(id) + 1);
+}
+
+MappedFile::~MappedFile() { mapped_files.Remove(*this); }
+
+long MappedFile::Flush(int64_t begin, int64_t end) const {
+  for (FileView& view : storing_views().In(begin, end)) {
+    RETURN_IF_ERROR(view.FlushRange(begin, end));
+  }
   return 0;
 }
 
-FileView::FileView(MappedFile& file, Source source, PageHandle pages, size_t size)
-    : file_(&file), source_(std::move(source)), pages_(pages), size_(size) {
-  file.views.PushBack(*this);
+FileView::FileView(MappedFile& file, Source source, PageHandle pages, size_t size, bool writable)
+    : file_(&file), source_(std::move(source)), pages_(pages), size_(size), writable_(writable) {
+  Enter();
 }
 
 FileView::~FileView() {
-  Unlink();
+  Leave();
   FreeCopy(clean_);
 }
+
+void FileView::Enter() {
+  file_->views(source_.shared, writable_).Insert(*this, begin_offset(), end_offset());
+  WatchView(*this);
+}
+
+void FileView::Leave() { file_->views(source_.shared, writable_).Remove(*this); }
 
 long FileView::Create(const Source& source, PageHandle pages, size_t size, bool writable,
                       Ref<Backing>& backing) {
   Ref<MappedFile> file = MappedFile::Find(*source.inode);
-  if (!file) {
-    file = MakeRef<MappedFile>();
-    file->id = source.inode->id();
-    mapped_files.PushBack(*file);
-  }
+  if (!file) file = MakeRef<MappedFile>(source.inode->id());
   file->size = source.inode->Size();
   RETURN_IF_ERROR(file->size);
-  const Ref<FileView> view = new FileView(*file, source, pages, size);
+  const Ref<FileView> view = new FileView(*file, source, pages, size, false);
   RETURN_IF_ERROR(file->Flush(view->begin_offset(), view->end_offset()));
   RETURN_IF_ERROR(view->ShowSize());
   RETURN_IF_ERROR(view->Load(0, view->backed_));
   if (writable) RETURN_IF_ERROR(view->AllowWrites());
-  WatchViews();
   backing = view;
   return 0;
 }
 
+Ref<FileView> FileView::PartAt(size_t at, PageHandle pages, size_t size) const {
+  Source source = source_;
+  source.offset += static_cast<int64_t>(at);
+  Ref<FileView> part = new FileView(*file_, std::move(source), pages, size, writable_);
+  part->backed_ = std::min(size, backed_ - std::min(at, backed_));
+  return part;
+}
+
 Ref<Backing> FileView::Split(UserAddress address) {
   const size_t at = address - pages_.start;
-  const Ref<FileView> upper = new FileView(*file_, source_, {pages_.segment, address}, size_ - at);
-  upper->source_.offset += static_cast<int64_t>(at);
-  upper->writable_ = writable_;
-  upper->backed_ = backed_ - std::min(at, backed_);
+  const Ref<FileView> upper = PartAt(at, {pages_.segment, address}, size_ - at);
   upper->clean_ = clean_.subspan(std::min(at, clean_.size()));
+  Leave();
   size_ = at;
+  Enter();
   backed_ -= upper->backed_;
   clean_ = clean_.first(clean_.size() - upper->clean_.size());
   return upper;
@@ -93,18 +111,8 @@ long FileView::MapAgain(UserAddress from, size_t /*leaving*/, UserAddress to, si
   return Create(source, PageHandle::At(to), size, writable_, backing);
 }
 
-UserAddress FileView::AddressOf(const MappedFile& file, int64_t offset) const {
-  const bool has_it = &file == file_.get() && offset >= begin_offset() && offset < end_offset();
-  return has_it ? pages_.start + PlaceOf(offset, size_) : 0;
-}
-
 Ref<Backing> FileView::Duplicate(PageHandle copy, size_t size) const {
-  const size_t at = copy.start - pages_.start;
-  const Ref<FileView> view = new FileView(*file_, source_, copy, size);
-  view->source_.offset += static_cast<int64_t>(at);
-  view->writable_ = writable_;
-  view->backed_ = std::min(size, backed_ - std::min(at, backed_));
-  return view;
+  return PartAt(copy.start - pages_.start, copy, size);
 }
 
 void FileView::GrantWriting(Inode& inode) {
@@ -113,15 +121,17 @@ void FileView::GrantWriting(Inode& inode) {
 }
 
 long FileView::AllowWrites() {
-  if (source_.shared && !writable_) {
+  if (writable_) return 0;
+  if (source_.shared) {
     if (!source_.may_write) return -EACCES;
     RETURN_IF_ERROR(ReserveClean(backed_));
     for (size_t at = 0; at < backed_; at += kPageSize) {
       CopySparsely(&clean_[at], pages_.Peek(at, std::min(kPageSize, backed_ - at)));
     }
-    WatchViews();
   }
+  Leave();
   writable_ = true;
+  Enter();
   return 0;
 }
 
@@ -139,7 +149,8 @@ long FileView::Reload(UserAddress begin, UserAddress end) {
   const size_t from = begin - pages_.start;
   const size_t to = std::min(end - pages_.start, WholePages(backed_));
   if (from >= to) return 0;
-  RETURN_IF_ERROR(file_->Flush(begin_offset(), end_offset()));
+  RETURN_IF_ERROR(file_->Flush(begin_offset() + static_cast<int64_t>(from),
+                               begin_offset() + static_cast<int64_t>(to)));
   if (to > backed_) pages_.Zero(backed_, to - backed_);
   return Load(from, std::min(to, backed_));
 }
@@ -231,8 +242,10 @@ long FileView::StorePage(size_t from, size_t to) {
     if (count <= 0) return count < 0 ? count : -EIO;
     done += static_cast<size_t>(count);
   }
-  for (FileView& other : file_->views) {
-    if (&other != this && other.follows_file()) other.ShowStores(offset, now, &clean_[from]);
+  for (const FileViews& views : file_->following_views()) {
+    for (FileView& other : views.In(offset, offset + static_cast<int64_t>(now.size()))) {
+      if (&other != this) other.ShowStores(offset, now, &clean_[from]);
+    }
   }
   std::memcpy(&clean_[from], snapshot, now.size());
   return 0;

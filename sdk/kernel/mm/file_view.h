@@ -7,8 +7,11 @@
 #ifndef BACKTAB_KERNEL_MM_FILE_VIEW_H_
 #define BACKTAB_KERNEL_MM_FILE_VIEW_H_
 
+#include <array>
 #include <cstdint>
+#include <span>
 
+#include "base/interval_tree.h"
 #include "base/list.h"
 #include "base/ref.h"
 #include "fs/inode.h"
@@ -19,22 +22,47 @@ namespace kernel {
 
 class FileView;
 
+// By their ranges of the file.
+using FileViews = IntervalTree<FileView>;
+
 // A file that has views. They keep it alive.
-struct MappedFile : RefCounted, ListNode<> {
+class MappedFile final : public RefCounted, public IntervalNode {
+ public:
   // Null if the file has no views.
   static MappedFile* Find(Inode& inode);
 
-  // Writes the stores of all views in a range of the file.
-  long Flush(int64_t begin, int64_t end);
+  explicit MappedFile(FileId id);
+  ~MappedFile() override;
 
-  FileId id;
+  FileId id() const { return id_; }
+
+  // Each kind of view has a tree, so that a search passes over none that it has no use for.
+  FileViews& views(bool shared, bool writable) {
+    return shared ? views_[writable ? 2 : 3] : views_[writable ? 0 : 1];
+  }
+  std::span<const FileViews> all_views() const { return views_; }
+  std::span<const FileViews> following_views() const { return all_views().subspan(1); }
+  std::span<const FileViews> shared_views() const { return all_views().subspan(2); }
+  const FileViews& storing_views() const { return views_[2]; }
+
+  // Writes the stores of all views in a range of the file.
+  long Flush(int64_t begin, int64_t end) const;
+
   int64_t size = 0;
-  List<FileView> views;
+
+ private:
+  const FileId id_;
+  std::array<FileViews, 4> views_;
 };
 
-List<MappedFile>& MappedFiles();
+// The lists of mm/write_back.cc.
+struct OnDisk;
+struct Overlapping;
 
-class FileView final : public Backing, public ListNode<> {
+class FileView final : public Backing,
+                       public IntervalNode,
+                       public ListNode<OnDisk>,
+                       public ListNode<Overlapping> {
  public:
   struct Source {
     Ref<Inode> inode;
@@ -53,7 +81,6 @@ class FileView final : public Backing, public ListNode<> {
   bool IsContinuedBy(const Backing& next) const override;
   long MapAgain(UserAddress from, size_t leaving, UserAddress to, size_t size,
                 Ref<Backing>& backing) override;
-  UserAddress AddressOf(const MappedFile& file, int64_t offset) const override;
   void GrantWriting(Inode& inode) override;
   long AllowWrites() override;
   long Flush(UserAddress begin, UserAddress end) override;
@@ -82,7 +109,14 @@ class FileView final : public Backing, public ListNode<> {
   long ShowSize();
 
  private:
-  FileView(MappedFile& file, Source source, PageHandle pages, size_t size);
+  FileView(MappedFile& file, Source source, PageHandle pages, size_t size, bool writable);
+
+  // A view like a part of this one, in the given pages.
+  Ref<FileView> PartAt(size_t at, PageHandle pages, size_t size) const;
+
+  // A view leaves its file's tree while its range or its kind changes.
+  void Enter();
+  void Leave();
 
   // Nothing tells which pages of a private view the program has changed.
   bool follows_file() const { return source_.shared || !writable_; }
@@ -100,7 +134,7 @@ class FileView final : public Backing, public ListNode<> {
   Source source_;
   PageHandle pages_;
   size_t size_;
-  bool writable_ = false;
+  bool writable_;
   // The bytes that the file covers. Pages after them are not committed, and so cost nothing.
   size_t backed_ = 0;
   // What the file has in those bytes, followed by zeros, if the view tracks stores.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/containers.h"
 #include "mm/heap_pages.h"
 #include "mm/pages.h"
 #include "system_call.h"
@@ -12,16 +11,19 @@ namespace kernel {
 namespace {
 
 // The first region that ends after the address.
-Vector<Region>::iterator FirstAfter(UserAddress address) {
-  Vector<Region>& regions = RegionTable();
+Region* FirstAfter(UserAddress address) {
+  RelocatingArray<Region>& regions = RegionTable();
   return std::partition_point(regions.begin(), regions.end(),
                               [&](const Region& region) { return region.end <= address; });
 }
 
-void Insert(Region region) { RegionTable().insert(FirstAfter(region.begin), std::move(region)); }
+void Insert(Region region) {
+  Region* const next = FirstAfter(region.begin);
+  RegionTable().Insert(next, std::move(region));
+}
 
 void SplitAt(UserAddress address) {
-  const auto lower = FirstAfter(address);
+  Region* const lower = FirstAfter(address);
   if (lower == RegionTable().end() || lower->begin >= address) return;
   Region upper = *lower;
   upper.begin = lower->end = address;
@@ -31,9 +33,9 @@ void SplitAt(UserAddress address) {
 
 // Removes those of the regions in the range that have no users.
 void RemoveUnused(UserAddress begin, UserAddress end) {
-  const auto first = FirstAfter(begin);
-  const auto last = first + static_cast<ptrdiff_t>(RegionsIn(begin, end).size());
-  RegionTable().erase(
+  Region* const first = FirstAfter(begin);
+  Region* const last = first + RegionsIn(begin, end).size();
+  RegionTable().Erase(
       std::remove_if(first, last, [](const Region& each) { return each.users == 0; }), last);
 }
 
@@ -67,11 +69,18 @@ size_t CountBytes(UserAddress address, size_t size, PageOwner owner) {
 
 }  // namespace
 
+void Region::AddUser(int wanted_protection, bool may_write, File* file) {
+  ++users;
+  protection |= static_cast<uint8_t>(wanted_protection);
+  write_access.AddMapping(may_write, (wanted_protection & PROT_WRITE) != 0);
+  if (file != nullptr) files = MakeRef<HeldFile>(*file, std::move(files));
+}
+
 std::span<const Region> Regions() { return RegionTable(); }
 
 std::span<Region> RegionsIn(UserAddress begin, UserAddress end) {
-  const auto first = FirstAfter(begin);
-  auto last = first;
+  Region* const first = FirstAfter(begin);
+  Region* last = first;
   while (last != RegionTable().end() && last->begin < end) ++last;
   return {first, last};
 }
@@ -86,7 +95,8 @@ void MergeRegions(UserAddress begin, UserAddress end) {
   Region* lower = nullptr;
   for (Region& region : RegionsIn(begin - 1, end + 1)) {
     if (lower != nullptr && !region.backing && Continues(*lower, region) &&
-        lower->needs_zeroing == region.needs_zeroing) {
+        lower->needs_zeroing == region.needs_zeroing &&
+        lower->write_access.has_read_only() == region.write_access.has_read_only()) {
       region.begin = lower->begin;
       lower->users = 0;
     }
@@ -156,7 +166,11 @@ long Unmap(UserAddress address, size_t size) {
   if (address % kPageSize != 0 || end <= address) return -EINVAL;
   RETURN_IF_ERROR(FlushRegions(address, end));
   for (Region& region : IsolateRegions(address, end)) {
-    if (--region.users > 0) continue;
+    if (--region.users > 0) {
+      region.write_access.KeepMappings(region.users);
+      if (region.files) region.files = region.files->older;
+      continue;
+    }
     ReleasePages(region.begin, region.size());
     KeepForMappings(region.begin, region.size());
   }

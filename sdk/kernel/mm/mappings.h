@@ -14,12 +14,14 @@
 #include <span>
 
 #include "base/ref.h"
+#include "base/relocating_array.h"
 #include "base/user_memory.h"
+#include "mm/held_file.h"
+#include "mm/write_access.h"
 
 namespace kernel {
 
 class Inode;
-struct MappedFile;
 
 // The file behind one region (mm/file_view.h), or memory that processes share
 // (shared/mm/shared_mapping.h). Only mmap2 links the implementation. Addresses lie in the region,
@@ -37,9 +39,6 @@ class Backing : public RefCounted {
   // bytes from there on.
   virtual long MapAgain(UserAddress from, size_t leaving, UserAddress to, size_t size,
                         Ref<Backing>& backing) = 0;
-
-  // The address at which it has this offset of the file, or 0.
-  virtual UserAddress AddressOf(const MappedFile& file, int64_t offset) const = 0;
 
   // Lets pages that several mappings use be written through another open file.
   virtual void GrantWriting(Inode& inode) = 0;
@@ -69,8 +68,14 @@ struct Region {
   // How many calls of mmap have returned these pages. Shared mappings of one range of a file are
   // the same memory.
   uint32_t users = 1;
+  WriteAccess write_access{};
+  // Null for anonymous memory. It is destroyed after the backing, which writes its stores then.
+  Ref<HeldFile> files{};
   // Null for anonymous memory that no other process can see.
   Ref<Backing> backing{};
+
+  // For a call of mmap or shmat that returns these pages. `file` is null for anonymous memory.
+  void AddUser(int wanted_protection, bool may_write, File* file);
 
   size_t size() const { return end - begin; }
   // Whether RLIMIT_DATA counts it.
@@ -78,7 +83,7 @@ struct Region {
 };
 
 // The table of the calling process, for the functions below.
-Vector<Region>& RegionTable();
+RelocatingArray<Region>& RegionTable();
 
 // All regions, in the order of their addresses.
 std::span<const Region> Regions();
@@ -108,7 +113,8 @@ long FlushRegions(UserAddress begin, UserAddress end);
 long ReplaceRegions(UserAddress address, size_t size);
 
 // As munmap. If stores cannot be written to their file, it fails and keeps the mapping. It does not
-// write to the pages, but the next allocation may.
+// write to the pages, but the next allocation may. Of mappings that share pages, it ends the
+// newest.
 long Unmap(UserAddress address, size_t size);
 
 }  // namespace kernel

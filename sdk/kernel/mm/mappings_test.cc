@@ -54,7 +54,10 @@ class MappingsModel {
         break;
       case 3:
         ASSERT_EQ(Call(__kernel_mprotect, address, size, protection), mapped < count ? -ENOMEM : 0);
-        for (Page& page : pages.first(mapped < count ? 0 : count)) page.protection = protection;
+        for (Page& page : pages) {
+          if (!page.mapped) break;
+          page.protection = protection;
+        }
         break;
       case 4:
         ASSERT_EQ(Call(__kernel_madvise, address, size, MADV_DONTNEED),

@@ -35,13 +35,16 @@ void Zero(UserAddress begin, UserAddress end) {
 }
 
 long Protect(Region& region, int protection) {
-  if ((protection & PROT_WRITE) != 0) {
+  const bool writable = (protection & PROT_WRITE) != 0;
+  if (writable) {
+    if (!region.write_access.MayBecomeWritable()) return -EACCES;
     if (!region.shared && !region.is_data() && !MayGrow(0, region.size())) return -ENOMEM;
     if (region.backing) RETURN_IF_ERROR(region.backing->AllowWrites());
   }
   if (protection != PROT_NONE && std::exchange(region.needs_zeroing, false)) {
     CommitPages(region.begin, region.size(), Contents::kZeros);
   }
+  region.write_access.SetWritable(writable);
   region.protection = static_cast<uint8_t>(protection | (region.users > 1 ? region.protection : 0));
   return 0;
 }
@@ -117,15 +120,24 @@ SYSTEM_CALL(munmap, (UserAddress address, size_t size)) { return Unmap(address, 
 
 SYSTEM_CALL(mprotect, (UserAddress address, size_t size, int protection)) {
   constexpr int kAccess = PROT_READ | PROT_WRITE | PROT_EXEC;
-  if ((protection & ~(kAccess | kProtectSemaphore)) != 0) return -EINVAL;
-  RETURN_IF_ERROR(CheckRange(address, size));
+  constexpr int kGrows = PROT_GROWSDOWN | PROT_GROWSUP;
+  if ((protection & kGrows) == kGrows || address % kPageSize != 0) return -EINVAL;
   if (size == 0) return 0;
+  const UserAddress end = address + WholePages(size);
+  if (end <= address) return -ENOMEM;
+  if ((protection & ~(kAccess | kProtectSemaphore | kGrows)) != 0) return -EINVAL;
+  const PageRun run = PageRunAt(address, end - address);
+  if (address == 0 || run.owner != PageOwner::kProgram) return -ENOMEM;
+  // No mapping grows by itself.
+  if ((protection & kGrows) != 0) return -EINVAL;
+  // As on Linux, the pages before an error are changed.
+  const UserAddress mapped_end = address + run.size;
   long result = 0;
-  for (Region& region : IsolateRegions(address, address + size)) {
+  for (Region& region : IsolateRegions(address, mapped_end)) {
     if (result == 0) result = Protect(region, protection & kAccess);
   }
-  MergeRegions(address, address + size);
-  return result;
+  MergeRegions(address, mapped_end);
+  return result == 0 && mapped_end < end ? -ENOMEM : result;
 }
 
 SYSTEM_CALL(madvise, (UserAddress address, size_t size, int advice)) {

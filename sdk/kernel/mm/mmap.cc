@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "fd/table.h"
+#include "fs/locks.h"
 #include "fs/path_file.h"
 #include "mm/file_view.h"
 #include "mm/heap_pages.h"
@@ -37,46 +38,60 @@ long CheckFile(File& file, bool writable, FileView::Source& source) {
   const PathFile* const opened = PathFile::From(&file);
   if (opened == nullptr) return -ENODEV;
   Inode& inode = opened->inode();
+  const int* const seals = inode.seals();
+  const bool sealed = seals != nullptr && (*seals & (F_SEAL_WRITE | F_SEAL_FUTURE_WRITE)) != 0;
+  source.may_write = file.writable() && !sealed;
   if (!inode.is_regular()) {
     Status status;
     RETURN_IF_ERROR(file.Stat(status));
     return S_ISCHR(status.mode) && status.special_device == makedev(1, 5) ? 0 : -ENODEV;
   }
   if (inode.id().device == kSyntheticDevice) return -ENODEV;
-  const int* const seals = inode.seals();
-  const bool sealed = seals != nullptr && (*seals & (F_SEAL_WRITE | F_SEAL_FUTURE_WRITE)) != 0;
   if (writes_file && sealed) return -EPERM;
   source.inode = &inode;
-  source.may_write = file.writable() && !sealed;
   return 0;
 }
 
+// Mappings at one address cannot be told apart by mprotect and munmap. Where those calls would
+// treat them differently, they share their pages only if there may be stores to show.
+bool MayShare(const Region& region, const File& file, bool may_write, int protection) {
+  if (((region.protection | protection) & PROT_WRITE) != 0) return true;
+  if (region.write_access.has_read_only() == may_write) return false;
+  const File& other = *region.files->file;
+  return &other == &file || (!HoldsLocks(other) && !HoldsLocks(file));
+}
+
 // The address at which shared mappings have the whole range of the file already, or 0.
-UserAddress FindSharedCopy(const FileView::Source& source, size_t size) {
-  MappedFile* const file =
-      source.inode && source.shared ? MappedFile::Find(*source.inode) : nullptr;
-  if (file == nullptr) return 0;
-  for (const Region& region : Regions()) {
-    if (!region.shared || !region.backing) continue;
-    const UserAddress address = region.backing->AddressOf(*file, source.offset);
-    if (address == 0) continue;
-    if (address + size > address && IsOneMapping(address, address + size)) return address;
+UserAddress FindSharedCopy(const File& file, const FileView::Source& source, size_t size,
+                           int protection) {
+  MappedFile* const mapped = MappedFile::Find(*source.inode);
+  if (mapped == nullptr) return 0;
+  const auto may_share = [&](const Region& region) {
+    return MayShare(region, file, source.may_write, protection);
+  };
+  for (const FileViews& views : mapped->shared_views()) {
+    for (const FileView& view : views.In(source.offset, source.offset + 1)) {
+      const UserAddress address = AddressInThisProcess(view, source.offset);
+      const UserAddress end = address + size;
+      if (address != 0 && end > address && IsOneMapping(address, end) &&
+          std::ranges::all_of(RegionsIn(address, end), may_share)) {
+        return address;
+      }
+    }
   }
   return 0;
 }
 
 // Uses such a copy for one more mapping. Only the same memory shows stores immediately.
-long Share(UserAddress address, size_t size, int protection, const FileView::Source& source) {
+long Share(UserAddress address, size_t size, int protection, File& file,
+           const FileView::Source& source) {
   const std::span<Region> regions = IsolateRegions(address, address + size);
   for (const Region& region : regions) {
     if (region.users == kMostMappings) return -ENOMEM;
     if (source.may_write) region.backing->GrantWriting(*source.inode);
     if ((protection & PROT_WRITE) != 0) RETURN_IF_ERROR(region.backing->AllowWrites());
   }
-  for (Region& region : regions) {
-    ++region.users;
-    region.protection |= static_cast<uint8_t>(protection);
-  }
+  for (Region& region : regions) region.AddUser(protection, source.may_write, &file);
   return static_cast<long>(address);
 }
 
@@ -143,12 +158,16 @@ SYSTEM_CALL(mmap2, (UserAddress address, size_t length, int protection, int flag
   if (type == MAP_SHARED_VALIDATE && (flags & ~kKnownFlags) != 0) return -EOPNOTSUPP;
 
   protection &= PROT_READ | PROT_WRITE | PROT_EXEC;
-  Region region{.protection = static_cast<uint8_t>(protection), .shared = type != MAP_PRIVATE};
+  Region region{.shared = type != MAP_PRIVATE, .users = 0};
   FileView::Source source{nullptr, int64_t{first_page} * int64_t{kPageSize}, region.shared};
   if (file) RETURN_IF_ERROR(CheckFile(*file, (protection & PROT_WRITE) != 0, source));
+  region.AddUser(protection, !file || !region.shared || source.may_write,
+                 source.inode ? file.get() : nullptr);
 
-  if (const UserAddress copy = FindSharedCopy(source, size); copy != 0) {
-    if (!fixed) return Share(copy, size, protection, source);
+  const UserAddress copy =
+      source.inode && region.shared ? FindSharedCopy(*file, source, size, protection) : 0;
+  if (copy != 0) {
+    if (!fixed) return Share(copy, size, protection, *file, source);
     // A ring buffer that maps its pages twice relies on stores showing at both addresses at once.
     const bool stays = copy + size <= address || address + size <= copy;
     if (stays && (protection & PROT_WRITE) != 0) return -EINVAL;

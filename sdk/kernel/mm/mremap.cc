@@ -20,6 +20,9 @@ constexpr int kKeepOld = 4;
 long Prepare(const Region& model, UserAddress from, size_t leaving, UserAddress to, size_t size,
              Region& region) {
   region = {.begin = to, .end = to + size, .protection = model.protection, .shared = model.shared};
+  region.write_access = model.write_access;
+  region.write_access.KeepMappings(1);
+  if (model.files) region.files = MakeRef<HeldFile>(*model.files->file, nullptr);
   SetForkAdvice(to, size, ForkAdviceAt(std::min(from, model.end - kPageSize)), true);
   if (!model.backing) {
     CommitPages(to, size, Contents::kZeros);

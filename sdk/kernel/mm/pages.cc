@@ -45,8 +45,8 @@ size_t StaticBytes() { return host::SpareMemoryBegin(); }
 
 size_t ProgramMemorySize() { return host::MemorySize(); }
 
-Vector<Region>& RegionTable() {
-  static constinit Vector<Region> regions;
+RelocatingArray<Region>& RegionTable() {
+  static constinit RelocatingArray<Region> regions;
   return regions;
 }
 

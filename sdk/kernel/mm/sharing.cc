@@ -4,6 +4,10 @@
 
 namespace kernel {
 
+UserAddress AddressInThisProcess(const FileView& view, int64_t offset) {
+  return view.pages().start + static_cast<size_t>(offset - view.begin_offset());
+}
+
 UserAddress AddressInOtherProcesses(const FileView::Source& /*source*/) { return 0; }
 
 long ShareWithProcesses(Region& /*region*/, const FileView::Source& /*source*/) { return 0; }

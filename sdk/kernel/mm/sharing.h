@@ -8,6 +8,10 @@
 
 namespace kernel {
 
+// The address at which the calling process has this offset of a shared view's file in that view, or
+// 0.
+UserAddress AddressInThisProcess(const FileView& view, int64_t offset);
+
 // The address at which a new mapping of the source would need no copies, or 0.
 UserAddress AddressInOtherProcesses(const FileView::Source& source);
 

@@ -1,8 +1,9 @@
 #include "mm/write_back.h"
 
 #include <algorithm>
+#include <utility>
 
-#include "base/containers.h"
+#include "base/list.h"
 #include "fs/hooks.h"
 #include "host/clock.h"
 #include "mm/file_view.h"
@@ -17,19 +18,17 @@ namespace {
 constexpr Nanoseconds kShortestInterval = 20 * kMillisecond;
 constexpr Nanoseconds kIntervalPerKibibyte = 10 * kMillisecond / 1024;
 
-// Whether some view may have stores that belong on a disk, or that another view has to show. Each
-// is cleared when a search finds no such view.
-constinit bool may_have_disk_stores = false;
-constinit bool may_have_overlaps = false;
+// Views that track stores: those of files on a disk, and those whose stores another shared view may
+// have to show.
+constinit List<FileView, OnDisk> disk_views;
+constinit List<FileView, Overlapping> overlapping_views;
 
 constinit Nanoseconds last_write_back = 0;
 
 // Stores that cannot be written are tried again later; fsync and msync report the error.
 long FlushDiskFiles() {
   long result = 0;
-  for (MappedFile& file : MappedFiles()) {
-    if (file.id.device != kMemoryDevice) result = std::min(result, file.Flush(0, kLargestFile));
-  }
+  for (FileView& view : disk_views) result = std::min(result, view.FlushRange(0, kLargestFile));
   return result;
 }
 
@@ -43,51 +42,34 @@ constinit Timer write_back_timer(WriteBack, Timer::Urgency::kPrompt);
 constinit ExitHook exit_hook{[] { FlushDiskFiles(); }};
 
 void ScheduleWriteBack() {
-  may_have_disk_stores = false;
   Nanoseconds interval = kShortestInterval;
-  for (MappedFile& file : MappedFiles()) {
-    for (const FileView& view : file.views) {
-      if (!view.tracks_stores() || file.id.device == kMemoryDevice) continue;
-      may_have_disk_stores = true;
-      interval += static_cast<Nanoseconds>(view.backed() / 1024) * kIntervalPerKibibyte;
-    }
+  for (const FileView& view : disk_views) {
+    interval += static_cast<Nanoseconds>(view.backed() / 1024) * kIntervalPerKibibyte;
   }
-  if (may_have_disk_stores) write_back_timer.Start(last_write_back + interval);
+  write_back_timer.Start(last_write_back + interval);
 }
 
-void FlushFor(const FileView& other, FileView& view) {
-  if (!view.tracks_stores()) return;
-  may_have_overlaps = true;
-  view.FlushRange(other.begin_offset(), other.end_offset());
-}
-
-void FlushOverlaps() {
-  may_have_overlaps = false;
-  for (MappedFile& file : MappedFiles()) {
-    // In the order of their offsets, since a program may map thousands of windows of one file.
-    Vector<FileView*> views;
-    for (FileView& view : file.views) {
-      if (view.source().shared) views.push_back(&view);
-    }
-    const auto begin_of = [](const FileView* view) { return view->begin_offset(); };
-    if (!std::ranges::is_sorted(views, {}, begin_of)) {
-      std::ranges::make_heap(views, {}, begin_of);
-      std::ranges::sort_heap(views, {}, begin_of);
-    }
-    for (size_t first = 0; first < views.size(); ++first) {
-      FileView& view = *views[first];
-      for (size_t next = first + 1;
-           next < views.size() && views[next]->begin_offset() < view.end_offset(); ++next) {
-        FlushFor(*views[next], view);
-        FlushFor(view, *views[next]);
-      }
-    }
+// Flushes what the view has in common with others, each byte once. Returns whether there is any.
+bool FlushOverlaps(FileView& view, const FileViews& others) {
+  for (int64_t done = view.begin_offset();;) {
+    auto matches = others.In(done, view.end_offset());
+    if (matches.front() == &view) ++matches;
+    const FileView* const other = matches.front();
+    if (other == nullptr) return done > view.begin_offset();
+    view.FlushRange(std::max(done, other->begin_offset()), other->end_offset());
+    done = other->end_offset();
   }
 }
 
 void BeforeCall() {
-  if (may_have_overlaps) FlushOverlaps();
-  if (may_have_disk_stores && write_back_timer.deadline() == kNever) ScheduleWriteBack();
+  for (FileView& view : overlapping_views) {
+    bool overlaps = false;
+    for (const FileViews& others : view.file().shared_views()) {
+      overlaps = FlushOverlaps(view, others) || overlaps;
+    }
+    if (!overlaps) view.ListNode<Overlapping>::Unlink();
+  }
+  if (!disk_views.empty() && write_back_timer.deadline() == kNever) ScheduleWriteBack();
 }
 
 int64_t EndOf(int64_t offset, size_t size) {
@@ -104,18 +86,26 @@ long AfterWrite(Inode& inode, int64_t offset, size_t size) {
   MappedFile* const file = MappedFile::Find(inode);
   if (file == nullptr || size == 0) return 0;
   const int64_t end = EndOf(offset, size);
-  file->size = std::max(file->size, end);
+  const int64_t old_size = std::exchange(file->size, std::max(file->size, end));
   long result = 0;
-  for (FileView& view : file->views) result = std::min(result, view.ShowWrite(offset, end));
+  for (const FileViews& views : file->all_views()) {
+    for (FileView& view : views.In(std::min(old_size, offset), end)) {
+      result = std::min(result, view.ShowWrite(offset, end));
+    }
+  }
   return result;
 }
 
 long AfterResize(Inode& inode, int64_t size) {
   MappedFile* const file = MappedFile::Find(inode);
   if (file == nullptr) return 0;
-  file->size = size;
+  const int64_t old_size = std::exchange(file->size, size);
   long result = 0;
-  for (FileView& view : file->views) result = std::min(result, view.ShowSize());
+  for (const FileViews& views : file->all_views()) {
+    for (FileView& view : views.In(std::min(old_size, size), std::max(old_size, size))) {
+      result = std::min(result, view.ShowSize());
+    }
+  }
   return result;
 }
 
@@ -128,16 +118,23 @@ long BeforeSync(Inode* inode) {
 bool IsMappedForWriting(Inode& inode) {
   MappedFile* const file = MappedFile::Find(inode);
   if (file == nullptr) return false;
-  for (const FileView& view : file->views) {
-    if (view.source().shared && view.source().may_write) return true;
+  for (const FileViews& views : file->shared_views()) {
+    for (const FileView& view : views.All()) {
+      if (view.source().may_write) return true;
+    }
   }
   return false;
 }
 
 }  // namespace
 
-void WatchViews() {
-  may_have_disk_stores = may_have_overlaps = true;
+void WatchView(FileView& view) {
+  if (view.tracks_stores() && view.file().id().device != kMemoryDevice) disk_views.PushBack(view);
+  if (view.source().shared) {
+    for (FileView& each : view.file().storing_views().In(view.begin_offset(), view.end_offset())) {
+      overlapping_views.PushBack(each);
+    }
+  }
   mapping_hooks = {BeforeAccess, AfterWrite, AfterResize, BeforeSync, IsMappedForWriting};
   call_hooks.before_call = BeforeCall;
   AddExitHook(exit_hook);

@@ -8,8 +8,10 @@
 
 namespace kernel {
 
-// Call this when a view has been created or has become writable.
-void WatchViews();
+class FileView;
+
+// Call this when a view has been created or has changed its range or its kind.
+void WatchView(FileView& view);
 
 }  // namespace kernel
 

@@ -77,7 +77,7 @@ SharedMemory* FindSegment(const Segment* segment) {
 
 uint32_t CountAttachments(Segment& segment) {
   uint32_t count = 0;
-  for (const Extent& extent : segment.extents()) {
+  for (const Extent& extent : segment.extents().All()) {
     for (const Region& region : extent.residence.space->regions()) {
       if (region.begin == extent.begin) count += region.users;
     }
@@ -87,7 +87,7 @@ uint32_t CountAttachments(Segment& segment) {
 
 // The first address at which the calling process has a part of the segment, or 0.
 UserAddress OwnAttachment(Segment& segment) {
-  for (const Extent& extent : segment.extents()) {
+  for (const Extent& extent : segment.extents().All()) {
     if (extent.residence.space == &CurrentAddressSpace()) return extent.AddressOf(0);
   }
   return 0;
@@ -100,10 +100,10 @@ long AttachAgain(UserAddress address, size_t size, int protection, Segment& segm
       !IsOneMapping(address, address + size)) {
     return -EINVAL;
   }
+  const bool writes = (protection & PROT_WRITE) != 0;
   for (Region& region : IsolateRegions(address, address + size)) {
-    ++region.users;
-    region.protection |= static_cast<uint8_t>(protection);
-    if ((protection & PROT_WRITE) != 0) static_cast<SharedMapping&>(*region.backing).GrantWriting();
+    region.AddUser(protection, writes, nullptr);
+    if (writes) static_cast<SharedMapping&>(*region.backing).GrantWriting();
   }
   return 0;
 }
@@ -192,12 +192,10 @@ SYSTEM_CALL(shmat, (int id, UserAddress address, int flags)) {
     RETURN_IF_ERROR(AttachAgain(address, size, protection, *segment));
   } else {
     RETURN_IF_ERROR(Reserve(address, size, flags, *segment));
-    AddRegion(
-        {.begin = address,
-         .end = address + size,
-         .protection = static_cast<uint8_t>(protection),
-         .shared = true,
-         .backing = SharedMapping::OfSegment({address, address + size}, *segment, 0, writes)});
+    Region region{.begin = address, .end = address + size, .shared = true, .users = 0};
+    region.AddUser(protection, writes, nullptr);
+    region.backing = SharedMapping::OfSegment({address, address + size}, *segment, 0, writes);
+    AddRegion(std::move(region));
   }
   memory->attached = Time::Now();
   memory->last_process = ProcessId();

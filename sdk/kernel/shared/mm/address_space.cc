@@ -31,7 +31,7 @@ AddressSpace::AddressSpace(Image& image, Instance& instance)
 }
 
 AddressSpace::~AddressSpace() {
-  regions_.clear();
+  regions_.Erase(regions_.begin(), regions_.end());
   Instance& instance = *residence_.instance;
   AdoptGrowth(instance);
   if (instance.running == this) instance.running = nullptr;
@@ -112,7 +112,7 @@ void AddressSpace::InheritRegions(AddressSpace& parent, Range range) {
   for (const Region& original : parent.regions_) {
     const Range part = Intersect({original.begin, original.end}, range);
     if (part.empty()) continue;
-    Region& region = regions_.emplace_back(original);
+    Region& region = regions_.Insert(regions_.end(), original);
     region.begin = part.begin;
     region.end = part.end;
     if (region.shared) {
@@ -149,13 +149,17 @@ void AddressSpace::AddStack(Stack& stack) {
 bool AddressSpace::SwapIn() {
   AdoptGrowth(*residence_.instance);
   residence_.instance->running = this;
-  private_segment().Place(private_, kAllAddresses);
-  bool lost = private_segment().lost();
-  for (Extent& extent : shared_extents_) {
-    extent.segment->Place(extent, extent.offsets());
-    lost = lost || extent.segment->lost();
+  // While mremap moves a mapping, two extents compete for the same bytes. One stays misplaced.
+  List<Extent, Extent> waiting;
+  while (Extent* const extent = residence_.misplaced.front()) waiting.PushBack(*extent);
+  bool lost = false;
+  while (Extent* const extent = waiting.front()) {
+    extent->segment->Place(*extent, extent->offsets());
+    extent->ListNode<Extent>::Unlink();
+    if (!extent->segment->lost()) continue;
+    lost = true;
+    residence_.misplaced.PushBack(*extent);
   }
-  residence_.in_place = !lost;
   return !lost;
 }
 

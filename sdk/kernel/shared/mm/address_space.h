@@ -39,7 +39,7 @@ class AddressSpace final : public RefCounted {
   // Brings all its pages to their addresses in its instance. Call it before every return to the
   // program; it needs no kernel lock. Returns false if pages were lost for lack of swap space. The
   // process must then be killed, as by Linux's OOM killer.
-  bool Activate() { return residence_.in_place || SwapIn(); }
+  bool Activate() { return residence_.misplaced.empty() || SwapIn(); }
 
   // Whether it has all addresses of the range, which does not begin at null.
   bool Contains(UserAddress address, size_t size);
@@ -69,7 +69,7 @@ class AddressSpace final : public RefCounted {
 
   size_t static_size() const { return WholePages(image_->layout().heap_begin); }
   size_t memory_size() const { return residence_.instance->size(); }
-  Vector<Region>& regions() { return regions_; }
+  RelocatingArray<Region>& regions() { return regions_; }
   RangeMap& fork_advice() { return fork_advice_; }
   Segment& private_segment() const { return *private_.segment; }
   Residence& residence() { return residence_; }
@@ -101,7 +101,7 @@ class AddressSpace final : public RefCounted {
   size_t reserved_bytes_ = 0;
   Range kept_;
   RangeMap fork_advice_;
-  Vector<Region> regions_;
+  RelocatingArray<Region> regions_;
 };
 
 // The calling thread's.

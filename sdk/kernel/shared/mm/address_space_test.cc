@@ -166,6 +166,20 @@ TEST_F(AddressSpaceTest, KeepsTheMainStackDeadAfterItsThreadHasEnded) {
   EXPECT_EQ(value, 5);
 }
 
+TEST_F(AddressSpaceTest, KeepsManyWindowsOfAFileInPlace) {
+  constexpr size_t kWindows = 50;
+  const int file = Process::NewFile(kWindows * kPageSize);
+  const auto stranger = Process::Execute(*image_);
+  const UserAddress whole = stranger->Map(kWindows * kPageSize, MAP_SHARED, file);
+  for (uint32_t page = 0; page < kWindows; ++page) {
+    parent_->Store(parent_->Map(kPageSize, MAP_SHARED, file, page), page + 1);
+  }
+  for (uint32_t page = 0; page < kWindows; ++page) {
+    EXPECT_EQ(stranger->Load(whole + page * kPageSize), page + 1);
+  }
+  stranger->Call(__kernel_close, file);
+}
+
 TEST_F(AddressSpaceTest, RefusesAddressesOfOtherProcesses) {
   const auto child = parent_->Fork();
   const UserAddress address = child->Map(kPageSize, MAP_PRIVATE);

@@ -62,6 +62,6 @@ size_t StaticBytes() { return CurrentAddressSpace().static_size(); }
 
 size_t ProgramMemorySize() { return CurrentAddressSpace().memory_size(); }
 
-Vector<Region>& RegionTable() { return CurrentAddressSpace().regions(); }
+RelocatingArray<Region>& RegionTable() { return CurrentAddressSpace().regions(); }
 
 }  // namespace kernel

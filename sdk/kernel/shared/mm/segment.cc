@@ -38,18 +38,25 @@ bool LiesAt(const Piece& piece, const Extent& extent) {
          piece.address == extent.AddressOf(piece.begin);
 }
 
+void AddToSegment(Extent& extent) {
+  extent.segment->extents().Insert(extent, static_cast<int64_t>(extent.offset),
+                                   static_cast<int64_t>(extent.offsets().end));
+}
+
 }  // namespace
 
 Extent::Extent(Residence& owner, Range addresses, Segment& mapped, size_t first_offset)
     : Range(addresses), residence(owner), segment(&mapped), offset(first_offset) {
-  mapped.extents().PushBack(*this);
-  residence.in_place = false;
+  AddToSegment(*this);
+  residence.misplaced.PushBack(*this);
 }
 
-Extent::~Extent() {
-  // While mremap moves a mapping, two extents compete for the same bytes.
-  residence.in_place = false;
-  ListNode<Segment>::Unlink();
+Extent::~Extent() { segment->extents().Remove(*this); }
+
+void Extent::CutAt(uintptr_t address) {
+  segment->extents().Remove(*this);
+  end = address;
+  AddToSegment(*this);
 }
 
 Segment::Segment() : serial_(NextSerial()) {}
@@ -162,9 +169,9 @@ void Segment::Leave(Piece& piece, State state) {
 
 // Tells the address spaces that have the piece elsewhere than where it lies now.
 void Segment::Displace(const Piece& piece) {
-  for (Extent& extent : extents_) {
-    if (!Intersect(extent.offsets(), piece).empty() && !LiesAt(piece, extent)) {
-      extent.residence.in_place = false;
+  for (Extent& extent : ExtentsIn(piece)) {
+    if (!extent.ListNode<Extent>::linked() && !LiesAt(piece, extent)) {
+      extent.residence.misplaced.PushBack(extent);
     }
   }
 }
@@ -228,7 +235,7 @@ void Segment::Commit(Range range, Contents contents) {
     if (gap.empty()) continue;
     Piece& piece = Add(gap, contents == Contents::kZeros ? State::kZeros : State::kAny);
     // Placing it right away spares a growing heap the walk over all its pieces.
-    Extent* const first = extents_.front();
+    Extent* const first = ExtentsIn(gap).front();
     if (first != nullptr && Intersect(first->offsets(), gap).size() == gap.size()) {
       Place(*first, gap);
     } else {

@@ -9,6 +9,7 @@
 #include <cstdint>
 
 #include "base/containers.h"
+#include "base/interval_tree.h"
 #include "base/list.h"
 #include "base/ref.h"
 #include "mm/pages.h"
@@ -20,6 +21,7 @@
 namespace kernel {
 
 class Segment;
+struct Extent;
 
 // Committed offsets of a segment that lie in one place.
 struct Piece : Range, Allocated {
@@ -45,14 +47,17 @@ struct Piece : Range, Allocated {
 struct Residence {
   AddressSpace* space;
   Instance* instance;
-  // Whether all their bytes lie at their addresses.
-  bool in_place = false;
+  // Those whose bytes may not all lie at their addresses.
+  List<Extent, Extent> misplaced{};
 };
 
 // Addresses at which an address space has a part of a segment.
-struct Extent : Range, ListNode<Segment>, ListNode<Residence> {
+struct Extent : Range, IntervalNode, ListNode<Extent>, ListNode<Residence> {
   Extent(Residence& owner, Range addresses, Segment& mapped, size_t first_offset);
   ~Extent();
+
+  // Gives up the addresses from this one on.
+  void CutAt(uintptr_t address);
 
   size_t OffsetOf(uintptr_t address) const { return offset + (address - begin); }
   uintptr_t AddressOf(size_t at) const { return begin + (at - offset); }
@@ -73,7 +78,11 @@ class Segment : public RefCounted {
   bool lost() const { return lost_; }
 
   uint32_t serial() const { return serial_; }
-  List<Extent, Segment>& extents() { return extents_; }
+  // By their offsets.
+  IntervalTree<Extent>& extents() { return extents_; }
+  IntervalTree<Extent>::Matches ExtentsIn(Range range) const {
+    return extents_.In(static_cast<int64_t>(range.begin), static_cast<int64_t>(range.end));
+  }
 
   // Stacks that lie in it. Only a private segment has any, and its offsets are addresses.
   List<ThreadStack, ThreadStack>& stacks() { return stacks_; }
@@ -146,7 +155,7 @@ class Segment : public RefCounted {
   bool lost_ = false;
   // In the order of their offsets.
   Vector<Piece*> pieces_;
-  List<Extent, Segment> extents_;
+  IntervalTree<Extent> extents_;
   List<ThreadStack, ThreadStack> stacks_;
 };
 

@@ -13,15 +13,17 @@ namespace {
 // one is mapped again, since the calls that change a file keep all its views equal at no cost.
 constexpr size_t kLargestMovedView = size_t{64} << 10;
 
-bool HasOffset(const FileView& view, int64_t offset) {
-  return view.source().shared && view.begin_offset() <= offset && offset < view.end_offset();
+// The offsets of a view's segment for at most `size` bytes from an offset of the file on.
+Range OffsetsIn(const FileView& view, int64_t offset, size_t size) {
+  const auto first = static_cast<size_t>(offset - view.begin_offset());
+  return {first, first + static_cast<size_t>(std::min<uint64_t>(size, view.end_offset() - offset))};
 }
 
 // Bytes can be at only one address of an address space.
 bool HasElsewhere(AddressSpace& space, const Segment& segment, Range offsets, Range moving) {
-  for (const Extent& extent : space.shared_extents()) {
+  for (const Extent& extent : segment.ExtentsIn(offsets)) {
+    if (extent.residence.space != &space) continue;
     const Range common = Intersect(extent.offsets(), offsets);
-    if (extent.segment.get() != &segment || common.empty()) continue;
     const Range addresses = {extent.AddressOf(common.begin), extent.AddressOf(common.end)};
     if (Intersect(addresses, moving).size() != addresses.size()) return true;
   }
@@ -68,27 +70,39 @@ long SharedMapping::OfFile(Range addresses, const FileView::Source& source, bool
   return 0;
 }
 
+// Whether the beginning of `addresses` should be mapped from this view, which has the offset.
+bool SharedMapping::CanUse(const FileView& view, int64_t offset, Range addresses,
+                           Range moving) const {
+  Segment& segment = *view.pages().segment;
+  const Range offsets = OffsetsIn(view, offset, addresses.size());
+  if (HasElsewhere(space_, segment, offsets, moving)) return false;
+  return writable_ || view.tracks_stores() || view.backed() <= kLargestMovedView ||
+         PresentAddress(segment, offsets.begin) == addresses.begin;
+}
+
 // Maps the beginning of `rest`, from a view that exists if possible, and removes it from `rest`.
 long SharedMapping::AddFilePart(Range& rest, const FileView::Source& source, Range moving) {
   size_t size = rest.size();
-  if (MappedFile* const file = MappedFile::Find(*source.inode)) {
-    for (FileView& view : file->views) {
-      if (view.source().shared && view.begin_offset() > source.offset) {
-        size = static_cast<size_t>(std::min<uint64_t>(size, view.begin_offset() - source.offset));
+  // All processes choose the oldest view, so that they get the same memory.
+  FileView* oldest = nullptr;
+  const MappedFile* const file = MappedFile::Find(*source.inode);
+  for (const FileViews& views : file != nullptr ? file->shared_views() : std::span<FileViews>()) {
+    for (FileView& view : views.In(source.offset, source.offset + static_cast<int64_t>(size))) {
+      if (view.begin_offset() > source.offset) {
+        size = static_cast<size_t>(view.begin_offset() - source.offset);
+        break;
       }
-      if (!HasOffset(view, source.offset)) continue;
-      Segment& segment = *view.pages().segment;
-      const auto offset = static_cast<size_t>(source.offset - view.begin_offset());
-      const auto common =
-          static_cast<size_t>(std::min<uint64_t>(rest.size(), view.end_offset() - source.offset));
-      const bool moves = PresentAddress(segment, offset) != rest.begin;
-      if (HasElsewhere(space_, segment, {offset, offset + common}, moving) ||
-          (moves && !writable_ && !view.tracks_stores() && view.backed() > kLargestMovedView)) {
-        continue;
+      if ((oldest == nullptr || view.IsOlderThan(*oldest)) &&
+          CanUse(view, source.offset, rest, moving)) {
+        oldest = &view;
       }
-      rest.begin = AddPart({rest.begin, rest.begin + common}, segment, offset, &view).end;
-      return 0;
     }
+  }
+  if (oldest != nullptr) {
+    const Range offsets = OffsetsIn(*oldest, source.offset, rest.size());
+    const Range addresses = {rest.begin, rest.begin + offsets.size()};
+    rest.begin = AddPart(addresses, *oldest->pages().segment, offsets.begin, oldest).end;
+    return 0;
   }
   Part& part = AddPart({rest.begin, rest.begin + size}, *MakeRef<Segment>(), 0, nullptr);
   Ref<Backing> view;
@@ -102,19 +116,18 @@ UserAddress SharedMapping::PresentAddress(Segment& segment, size_t offset) {
   const Instance* const instance = CurrentAddressSpace().residence().instance;
   const Segment::Location location = segment.Locate(offset);
   if (location.instance == instance) return location.address;
-  for (const Extent& extent : segment.extents()) {
-    if (extent.residence.instance == instance && extent.offsets().Contains(offset)) {
-      return extent.AddressOf(offset);
-    }
+  for (const Extent& extent : segment.ExtentsIn({offset, offset + 1})) {
+    if (extent.residence.instance == instance) return extent.AddressOf(offset);
   }
   return 0;
 }
 
 UserAddress SharedMapping::PresentAddress(MappedFile& file, int64_t offset) {
-  for (const FileView& view : file.views) {
-    if (!HasOffset(view, offset)) continue;
-    const auto at = static_cast<size_t>(offset - view.begin_offset());
-    if (const UserAddress address = PresentAddress(*view.pages().segment, at)) return address;
+  for (const FileViews& views : file.shared_views()) {
+    for (const FileView& view : views.In(offset, offset + 1)) {
+      const auto at = static_cast<size_t>(offset - view.begin_offset());
+      if (const UserAddress address = PresentAddress(*view.pages().segment, at)) return address;
+    }
   }
   return 0;
 }
@@ -149,7 +162,7 @@ SharedMapping::Origin SharedMapping::OriginOf(UserAddress address) const {
 Ref<Backing> SharedMapping::Split(UserAddress address) {
   const Ref<Backing> upper = Duplicate(space_, {address, UINTPTR_MAX});
   for (; parts_.back()->begin >= address; parts_.pop_back()) delete parts_.back();
-  parts_.back()->end = address;
+  parts_.back()->CutAt(address);
   return upper;
 }
 
@@ -174,14 +187,6 @@ long SharedMapping::MapAgain(UserAddress from, size_t leaving, UserAddress to, s
   }
   backing = OfSegment({to, to + size}, *origin.segment, offset, may_write_);
   return 0;
-}
-
-UserAddress SharedMapping::AddressOf(const MappedFile& file, int64_t offset) const {
-  const Range addresses = {parts_.front()->begin, parts_.back()->end};
-  const Origin first = OriginOf(addresses.begin);
-  const uint64_t distance = static_cast<uint64_t>(offset) - first.offset;
-  if (first.file != &file || distance >= addresses.size()) return 0;
-  return addresses.begin + static_cast<size_t>(distance);
 }
 
 void SharedMapping::GrantWriting(Inode& inode) {

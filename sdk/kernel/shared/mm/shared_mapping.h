@@ -55,7 +55,6 @@ class SharedMapping final : public Backing {
   bool IsContinuedBy(const Backing& next) const override;
   long MapAgain(UserAddress from, size_t leaving, UserAddress to, size_t size,
                 Ref<Backing>& backing) override;
-  UserAddress AddressOf(const MappedFile& file, int64_t offset) const override;
   void GrantWriting(Inode& inode) override;
   long AllowWrites() override;
   long Flush(UserAddress begin, UserAddress end) override;
@@ -75,6 +74,7 @@ class SharedMapping final : public Backing {
   SharedMapping(AddressSpace& space, bool may_write) : space_(space), may_write_(may_write) {}
 
   Part& AddPart(Range addresses, Segment& segment, size_t offset, FileView* view);
+  bool CanUse(const FileView& view, int64_t offset, Range addresses, Range moving) const;
   long AddFilePart(Range& rest, const FileView::Source& source, Range moving);
 
   AddressSpace& space_;
