@@ -173,7 +173,7 @@ export const suites: Suite[] = [
   {
     name: 'install',
     kind: 'node',
-    files: ['tests/package/{bundlers,cmake,install}.test.ts'],
+    files: ['tests/package/{bundlers,cmake,install,worker-alone}.test.ts'],
     env: wholeChromium,
   },
   { name: 'examples', kind: 'node', files: ['examples/!(gallery|rust)/**/*.test.ts'] },
