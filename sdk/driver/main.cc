@@ -21,6 +21,7 @@
 #include "failing_calls.h"
 #include "jobs.h"
 #include "link_step.h"
+#include "module_check.h"
 #include "passes.h"
 #include "placement.h"
 #include "response_file.h"
@@ -355,10 +356,11 @@ class Driver {
 
   // Does what is left to do in a core module after the linker.
   int Complete(const std::string& path, const std::string& link_map, PassSwitches switches) const {
-    std::string problem;
-    const std::optional<std::string> module =
-        RunPasses(ReadFile(path).value_or(""), link_map,
-                  {.libraries = Libraries(), .switches = switches}, problem);
+    std::string linked = ReadFile(path).value_or("");
+    std::string problem = CheckModule(linked, link_map);
+    if (!problem.empty()) return Fail(problem);
+    const std::optional<std::string> module = RunPasses(
+        std::move(linked), link_map, {.libraries = Libraries(), .switches = switches}, problem);
     if (!module) return Fail(problem);
     return WriteFile(path, *module) ? 0 : Fail("cannot write " + path);
   }

@@ -11,6 +11,7 @@ import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
+import { writeWasmSeeds } from './wasm-seeds.ts';
 
 const [seconds = '', seed] = process.argv.slice(2);
 if (![seconds, seed ?? '0'].every((text) => /^\d+$/.test(text))) {
@@ -18,7 +19,14 @@ if (![seconds, seed ?? '0'].every((text) => /^\d+$/.test(text))) {
 }
 
 /** How many inputs each fuzzer tries in a second, with all of them on two cores. */
-const inputsPerSecond = { message: 500, log: 100, snapshot: 4000, redis: 500, peer: 5000 };
+const inputsPerSecond = {
+  message: 500,
+  log: 100,
+  snapshot: 4000,
+  redis: 500,
+  peer: 5000,
+  wasm: 200,
+};
 
 /** Runs one fuzzer; resolves to whether it found nothing. */
 async function fuzz(name: string, speed: number): Promise<boolean> {
@@ -26,6 +34,7 @@ async function fuzz(name: string, speed: number): Promise<boolean> {
   const corpus = `build/sanitized/corpus/${name}`;
   const findings = `build/sanitized/findings/${name}`;
   for (const directory of [corpus, findings]) mkdirSync(directory, { recursive: true });
+  const firstInputs = name === 'wasm' ? writeWasmSeeds('build/sanitized/seeds') : [];
   const child = spawn(
     program,
     [
@@ -43,6 +52,7 @@ async function fuzz(name: string, speed: number): Promise<boolean> {
       `-malloc_limit_mb=${name === 'redis' ? 256 : 64}`,
       '-print_final_stats=1',
       `-artifact_prefix=${findings}/`,
+      ...(firstInputs.length > 0 ? [`-seed_inputs=${firstInputs.join()}`] : []),
       ...(seed === undefined ? [corpus, findings] : []),
     ],
     { stdio: ['ignore', 'ignore', 'pipe'] },
