@@ -13,7 +13,8 @@ export function binaryString(bytes: Uint8Array): string {
   const PIECE = 8192;
   let text = '';
   for (let at = 0; at < bytes.length; at += PIECE) {
-    text += String.fromCharCode(...bytes.subarray(at, at + PIECE));
+    // cast: its result. Spreading the bytes takes several times as long.
+    text += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + PIECE)) as string;
   }
   return text;
 }

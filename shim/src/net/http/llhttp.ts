@@ -7,8 +7,7 @@ import { binaryString, bytesOf } from './byte-strings.ts';
 
 /** What the parser finds. The arrays are parts of the input, and a text may come in several. */
 export interface Callbacks {
-  /** @returns whether to go on */
-  onText(what: 'status' | 'name' | 'value', bytes: Uint8Array): boolean;
+  onText(what: 'status' | 'name' | 'value', bytes: Uint8Array): void;
   /** @returns whether a body may follow */
   onHead(head: { status: number; version: string; keepAlive: boolean }): boolean;
   onBody(bytes: Uint8Array<ArrayBuffer>): void;
@@ -36,7 +35,7 @@ interface Exports {
 const parserTypes = { request: 1, response: 2 } as const;
 
 /** The results of llhttp's functions, and of its callbacks. */
-const result = { ok: 0, noBody: 1, paused: 21, failed: -1 } as const;
+const result = { ok: 0, noBody: 1, paused: 21 } as const;
 
 /** The call of llhttp that is running, with the address of its input in the module's memory. */
 let running: { callbacks: Callbacks; input: Uint8Array<ArrayBuffer>; at: number } | undefined;
@@ -50,8 +49,10 @@ function inputAt(at: number, length: number): Uint8Array<ArrayBuffer> {
 function load(): Exports {
   if (loaded !== undefined) return loaded;
   const onText =
-    (what: 'status' | 'name' | 'value') => (_parser: number, at: number, length: number) =>
-      running?.callbacks.onText(what, inputAt(at, length)) === true ? result.ok : result.failed;
+    (what: 'status' | 'name' | 'value') => (_parser: number, at: number, length: number) => {
+      running?.callbacks.onText(what, inputAt(at, length));
+      return result.ok;
+    };
   const { exports } = new WebAssembly.Instance(new WebAssembly.Module(bytesOf(atob(LLHTTP))), {
     env: {
       wasm_on_message_begin: () => result.ok,

@@ -28,11 +28,11 @@ function parse(kind: Kind, text: string, pieceSize = (): number => Infinity): un
 const samples: Record<Kind, string> = {
   request:
     '\r\nBREW /caf\xc3\xa9?a=b HTTP/1.1\r\nHost: web\r\nEmpty:\r\nX: \xc3\xa0 \t\r\nTransfer-Encoding: chunked\r\n\r\n' +
-    '3;name=value\r\nabc\r\n1\r\nd\r\n0\r\nSum: 1\r\n\r\n' +
+    '3 ; name="a;b"\r\nabc\r\n1\r\nd\r\n0\r\nSum: 1\r\n\r\n' +
     'POST / HTTP/1.1\r\nConnection: upgrade\r\nUpgrade: h2c\r\nContent-Length: 2\r\n\r\nok' +
     'GET / HTTP/1.0\r\n\r\n',
   response:
-    'HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.1 200 OK\nContent-Length: 2, 2\n\nok' +
+    'HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.1 200 OK\nA: 1\n\t2\nContent-Length: 2, 2\n\nok' +
     'HTTP/1.1 404 Not Found\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\nSum: 1\r\n\r\n',
 };
 
@@ -55,6 +55,86 @@ test('requests may have any method, bytes above 127, trailers, and an upgrade th
     { ...request, method: 'GET', target: '/', version: '1.0', keepAlive: false, headers: [] },
     [],
   ]);
+});
+
+const starts = { request: 'POST / HTTP/1.1\r\n', response: 'HTTP/1.1 200 OK\r\n' };
+const kinds = ['request', 'response'] as const;
+
+/** What follows the head of a message. It must not depend on how the message is split. */
+function afterHead(kind: Kind, fields: string, body: string): unknown[] {
+  const text = `${starts[kind]}${fields}\r\n\r\n${body}`;
+  const found = parse(kind, text);
+  assert.deepEqual(
+    parse(kind, text, () => 1),
+    found,
+  );
+  return found.length === 1 ? found : found.slice(1);
+}
+
+const CHUNKED = 'Transfer-Encoding: chunked';
+const refused = { failure: 'protocol' };
+
+test('the headers and trailers of a response are unfolded', () => {
+  const fields = 'A: 1 \r\n \t2\r\n \r\n\t3\r\nB:\r\n b\r\nTransfer-Encoding:\r\n chunked\r\n';
+  const headers = [
+    ['A', '1 2 3'],
+    ['B', 'b'],
+    ['Transfer-Encoding', 'chunked'],
+  ];
+  const head = { method: '', target: '', status: 200, statusText: 'OK', version: '1.1' };
+  assert.deepEqual(
+    parse('response', `\r\n${starts.response}${fields}\r\n2\r\nhi\r\n0\r\nC: 1\r\n 2\r\n\r\n`),
+    [{ ...head, keepAlive: true, headers }, 'hi', [['C', '1 2']]],
+  );
+  // A continuation is part of a value, whatever it looks like.
+  const hidden = 'A: 1\r\n Content-Length: 1\r\nContent-Length:\r\n 2';
+  assert.deepEqual(afterHead('response', hidden, 'hi'), ['hi', []]);
+});
+
+test('spaces and tabs may surround values, list elements and chunk extensions', () => {
+  for (const kind of kinds) {
+    assert.deepEqual(afterHead(kind, 'Content-Length:\t2 \t', 'hi'), ['hi', []]);
+    for (const value of ['chunked\t', '\tChunked \t ', 'gzip\t,\tchunked', ', chunked,']) {
+      const found = afterHead(kind, `Transfer-Encoding:${value}`, '2\r\nhi\r\n0\r\n\r\n');
+      assert.deepEqual(found, ['hi', []], value);
+    }
+    for (const extension of [' ;a=b', '\t;\ta\t=\tb', '; a ; b = "\\" ;"']) {
+      const found = afterHead(kind, CHUNKED, `2${extension}\r\nhi\r\n0${extension}\r\n\r\n`);
+      assert.deepEqual(found, ['hi', []], extension);
+    }
+  }
+  assert.deepEqual(afterHead('response', CHUNKED, '2 \t\r\nhi\r\n0 \r\n\r\n'), ['hi', []]);
+  const [head] = parse('request', `${starts.request}Connection: close\t\r\n\r\n`);
+  assert.partialDeepStrictEqual(head, { keepAlive: false });
+});
+
+test('framing that two parsers could read differently is refused', () => {
+  const isRefused = (kind: Kind, fields: string, body = ''): void =>
+    assert.deepEqual(afterHead(kind, fields, body).at(-1), refused, JSON.stringify(fields + body));
+  for (const kind of kinds) {
+    for (const fields of [
+      ...[` ${CHUNKED}`, 'Transfer-Encoding\t: chunked', 'Transfer-Encoding\r\n : chunked'],
+      ...[`${CHUNKED}\t\r\nContent-Length: 2`, `Content-Length: 2\r\n${CHUNKED}\t`],
+      ...['Content-Length: 1\r\n 2', 'Content-Length: 2\xa0', `A: 1\r${CHUNKED}`, 'A: 1\r\n\r \n'],
+    ]) {
+      isRefused(kind, fields);
+    }
+    for (const line of [' 2', '2 2', '0x2', '+2', '2;a b', '2;a="\n"', '2;a\rb', '2;a="b', '']) {
+      isRefused(kind, CHUNKED, `${line}\r\nhi\r\n0\r\n\r\n`);
+    }
+    isRefused(kind, CHUNKED, `${'f'.repeat(15)}\r\n`);
+    isRefused(kind, CHUNKED, '2\r\nhi!\r\n0\r\n\r\n');
+    const endless = `${starts[kind]}${CHUNKED}\r\n\r\n2${' ;a'.repeat(100_000)}`;
+    assert.deepEqual(parse(kind, endless).at(-1), refused);
+  }
+  for (const fields of ['Transfer-Encoding:\r\n chunked', 'A: 1\r\n ', `A: 1\n${CHUNKED}`]) {
+    isRefused('request', fields);
+  }
+  isRefused('request', `${CHUNKED}\xa0`, '0\r\n\r\n');
+  for (const body of ['2 \r\nhi\r\n', '2\nhi\r\n', '2;a\nhi\r\n', '2\r\nhi\n']) {
+    isRefused('request', CHUNKED, `${body}0\r\n\r\n`);
+  }
+  isRefused('request', CHUNKED, '0\r\nA: 1\r\n 2\r\n\r\n');
 });
 
 test('a head may be as large as the limit, and no larger', () => {

@@ -1,6 +1,7 @@
 /** Parses the HTTP/1.1 messages of a connection with llhttp, within limits on their size. */
 import { binaryString, bytesOf } from './byte-strings.ts';
 import { HttpError, type HttpFailure } from './errors.ts';
+import { FieldSection, isChunked, readChunkLine } from './lines.ts';
 import { Llhttp } from './llhttp.ts';
 import { escapeBytes, isToken, type Field } from './message.ts';
 
@@ -33,10 +34,10 @@ export const maxHeadSize = { request: 64 * 1024, response: 256 * 1024 } as const
 /** The longest method, in bytes. */
 const MAX_METHOD = 64;
 
-/** The bytes of a field's line that are neither its name nor its value. */
-const FIELD_OVERHEAD = ': \r\n'.length;
-
 const LINE_FEED = 0x0a;
+
+/** The parts of a message. `body` is one without chunks, and `chunk-end` the line end after a chunk. */
+type Part = 'start' | 'headers' | 'body' | 'chunk-size' | 'chunk' | 'chunk-end' | 'trailers';
 
 /** Parses the requests, or the responses, that arrive on one connection. */
 export class MessageParser {
@@ -44,10 +45,13 @@ export class MessageParser {
   readonly #llhttp: Llhttp;
   #events: HttpEvent[] = [];
   #hasFailed = false;
-  /** The part of the message that the next bytes belong to. Trailers count as the body. */
-  #part: 'start' | 'headers' | 'body' = 'start';
-  /** The bytes of the head so far, and later those of the trailers. */
+  /** The part of the message that the next bytes belong to. */
+  #part: Part = 'start';
+  /** The bytes so far of the head, of a chunk's first line, or of the trailers. */
   #size = 0;
+  /** The bytes of the chunk that have not arrived. */
+  #missing = 0;
+  #section: FieldSection;
   /** The start of a line whose end has not arrived. */
   #line = '';
   /** The method of the request, or of the request that the response answers. */
@@ -57,13 +61,12 @@ export class MessageParser {
   #fields: [string, string][] = [];
   /** Whether a field's value has begun, so that the next name is another field's. */
   #inValue = true;
-  /** The response's first `Content-Length`. */
-  #length: string | undefined;
   /** Whether the response is a 1xx, which the final one follows. */
   #isInformational = false;
 
   constructor(kind: 'request' | 'response') {
     this.#kind = kind;
+    this.#section = new FieldSection(kind);
     this.#llhttp = new Llhttp(kind, {
       onText: (what, bytes) => this.#onText(what, bytes),
       onHead: (head) => this.#onHead(head),
@@ -84,8 +87,13 @@ export class MessageParser {
 
   /** Takes what has arrived. The bodies in the result are parts of `chunk`. */
   push(chunk: Uint8Array<ArrayBuffer>): HttpEvent[] {
-    for (let rest = chunk; rest.length > 0 && !this.#hasFailed;) {
-      rest = rest.subarray(this.#part === 'body' ? this.#execute(rest) : this.#pushHead(rest));
+    try {
+      for (let rest = chunk; rest.length > 0 && !this.#hasFailed;) {
+        rest = rest.subarray(this.#pushPart(rest));
+      }
+    } catch (error) {
+      if (!(error instanceof HttpError)) throw error;
+      this.#fail(error.failure, error.message);
     }
     return this.#takeEvents();
   }
@@ -101,27 +109,92 @@ export class MessageParser {
     this.#llhttp.free();
   }
 
-  /** @returns how many of the bytes it has taken */
-  #pushHead(bytes: Uint8Array<ArrayBuffer>): number {
-    const isRequest = this.#kind === 'request';
-    const isStart = this.#part === 'start';
-    const allowed = bytes.subarray(0, maxHeadSize[this.#kind] - this.#size);
-    if (allowed.length === 0) {
-      if (isRequest && isStart) this.#failSize('target-too-long', 'request line is');
-      else this.#failSize('head-too-large', 'headers are');
-      return 0;
+  /** @returns how many of the bytes it has taken, as the methods that it calls do */
+  #pushPart(bytes: Uint8Array<ArrayBuffer>): number {
+    switch (this.#part) {
+      case 'start':
+        return this.#pushStartLine(bytes);
+      case 'headers':
+      case 'trailers':
+        return this.#pushFields(bytes);
+      case 'body':
+        return this.#execute(bytes);
+      case 'chunk-size':
+        return this.#pushChunkSize(bytes);
+      case 'chunk': {
+        const data = bytes.subarray(0, this.#missing);
+        this.#missing -= data.length;
+        if (this.#missing === 0) this.#part = 'chunk-end';
+        return this.#execute(data);
+      }
+      case 'chunk-end':
+        if (bytes[0] === LINE_FEED) this.#part = 'chunk-size';
+        return this.#execute(bytes.subarray(0, 1));
     }
-    const lineEnd = isRequest && !isStart ? 0 : allowed.indexOf(LINE_FEED) + 1;
-    const piece = lineEnd === 0 ? allowed : allowed.subarray(0, lineEnd);
+  }
+
+  /**
+   * The first of the bytes, up to the end of their line.
+   *
+   * @throws HttpError if the current part has reached its limit
+   */
+  #firstLine(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
+    const room = maxHeadSize[this.#kind] - this.#size;
+    if (room === 0) throw this.#tooLarge();
+    const piece = bytes.subarray(0, Math.min(room, bytes.indexOf(LINE_FEED) + 1 || room));
     this.#size += piece.length;
-    if (isRequest && !isStart) return this.#execute(piece);
-    if (isRequest) {
-      this.#pushRequestLine(piece, lineEnd > 0);
-    } else if (isStart) {
-      if (lineEnd > 0) this.#part = 'headers';
-      this.#execute(piece);
+    return piece;
+  }
+
+  /** The whole line, if the piece completes it. */
+  #completed(piece: Uint8Array): string | undefined {
+    const line = this.#line + binaryString(piece);
+    const isComplete = piece.at(-1) === LINE_FEED;
+    this.#line = isComplete ? '' : line;
+    return isComplete ? line : undefined;
+  }
+
+  #pushStartLine(bytes: Uint8Array<ArrayBuffer>): number {
+    const piece = this.#firstLine(bytes);
+    const isComplete = piece.at(-1) === LINE_FEED;
+    if (this.#kind === 'request') {
+      this.#pushRequestLine(piece, isComplete);
     } else {
-      this.#pushResponseHeader(piece, lineEnd > 0);
+      // llhttp skips empty lines before a response.
+      const line = this.#completed(piece);
+      if (line !== undefined && /[^\r\n]/.test(line)) this.#part = 'headers';
+      this.#execute(piece);
+    }
+    return piece.length;
+  }
+
+  #pushFields(bytes: Uint8Array<ArrayBuffer>): number {
+    const section = this.#section;
+    let taken = 0;
+    let text = '';
+    try {
+      while (taken < bytes.length && !section.isComplete) {
+        const piece = this.#firstLine(bytes.subarray(taken));
+        const line = this.#completed(piece);
+        if (line !== undefined) text += section.push(line);
+        taken += piece.length;
+      }
+    } finally {
+      // An error in an earlier line comes first.
+      if (text !== '') this.#execute(bytesOf(text));
+    }
+    return taken;
+  }
+
+  #pushChunkSize(bytes: Uint8Array<ArrayBuffer>): number {
+    const piece = this.#firstLine(bytes);
+    const line = this.#completed(piece);
+    if (line !== undefined) {
+      const { size, plain } = readChunkLine(line, this.#kind);
+      this.#size = 0;
+      this.#missing = size;
+      this.#part = size === 0 ? 'trailers' : 'chunk';
+      this.#execute(bytesOf(plain));
     }
     return piece.length;
   }
@@ -152,26 +225,6 @@ export class MessageParser {
     this.#execute(bytesOf((this.#method === 'CONNECT' ? 'CONNECT' : 'POST') + rest));
   }
 
-  /** llhttp rejects every repeated length, but browsers accept equal ones (RFC 9110, section 8.6). */
-  #pushResponseHeader(piece: Uint8Array, isComplete: boolean): void {
-    const line = this.#line + binaryString(piece);
-    this.#line = isComplete ? '' : line;
-    if (!isComplete) return;
-    const [, list] = /^content-length:(.*)/i.exec(line) ?? [];
-    if (list === undefined) {
-      this.#execute(bytesOf(line));
-      return;
-    }
-    const lengths = list.split(',').map((length) => length.trim());
-    const isFirst = this.#length === undefined;
-    this.#length ??= lengths[0];
-    if (lengths.some((length) => length !== this.#length)) {
-      this.#fail('protocol', 'it has conflicting Content-Length headers');
-    } else if (isFirst) {
-      this.#execute(bytesOf(`Content-Length: ${this.#length}\r\n`));
-    }
-  }
-
   /** @returns how many of the bytes belong to the current message */
   #execute(bytes: Uint8Array<ArrayBuffer>): number {
     const used = this.#llhttp.execute(bytes);
@@ -180,28 +233,23 @@ export class MessageParser {
     return bytes.length;
   }
 
-  #onText(what: 'status' | 'name' | 'value', bytes: Uint8Array): boolean {
+  #onText(what: 'status' | 'name' | 'value', bytes: Uint8Array): void {
     const text = binaryString(bytes);
     if (what === 'status') {
       this.#statusText += text;
-      return true;
+      return;
     }
     const field = what === 'name' && this.#inValue ? undefined : this.#fields.at(-1);
     if (field === undefined) this.#fields.push([text, '']);
     else field[what === 'name' ? 0 : 1] += text;
     this.#inValue = what === 'value';
-    if (this.#part !== 'body') return true;
-    this.#size += text.length + (field === undefined ? FIELD_OVERHEAD : 0);
-    if (this.#size <= maxHeadSize[this.#kind]) return true;
-    this.#failSize('trailers-too-large', 'trailers are');
-    return false;
   }
 
   #onHead(parsed: Pick<Head, 'status' | 'version' | 'keepAlive'>): boolean {
     const { status, version } = parsed;
     const [method, target, statusText] = [this.#method, this.#target, this.#statusText];
     const headers = this.#takeFields();
-    this.#part = 'body';
+    this.#part = isChunked(headers) ? 'chunk-size' : 'body';
     const isResponse = this.#kind === 'response';
     this.#isInformational = isResponse && status < 200;
     if (isResponse && (status < 100 || status === 101)) {
@@ -225,12 +273,11 @@ export class MessageParser {
 
   #takeFields(): Field[] {
     const fields = this.#fields;
-    for (const field of fields) field[1] = withoutTrailingSpace(field[1]);
     this.#fields = [];
     this.#inValue = true;
     this.#size = 0;
     this.#statusText = '';
-    this.#length = undefined;
+    this.#section = new FieldSection(this.#kind);
     return fields;
   }
 
@@ -240,8 +287,14 @@ export class MessageParser {
     return events;
   }
 
-  #failSize(failure: HttpFailure, subject: string): void {
-    this.#fail(failure, `its ${subject} larger than ${maxHeadSize[this.#kind] / 1024} KiB`);
+  #tooLarge(): HttpError {
+    const error = (failure: HttpFailure, subject: string): HttpError =>
+      new HttpError(failure, `${subject} larger than ${maxHeadSize[this.#kind] / 1024} KiB`);
+    if (this.#part === 'trailers') return error('trailers-too-large', 'its trailers are');
+    if (this.#part === 'chunk-size') return error('protocol', "a chunk's extensions are");
+    return this.#part === 'start' && this.#kind === 'request'
+      ? error('target-too-long', 'its request line is')
+      : error('head-too-large', 'its headers are');
   }
 
   #fail(failure: HttpFailure, reason: string): void {
@@ -249,11 +302,4 @@ export class MessageParser {
       this.#events.push({ type: 'error', error: new HttpError(failure, reason) });
     this.#hasFailed = true;
   }
-}
-
-/** `trimEnd` would also remove the byte 0xa0, which can be part of a UTF-8 character. */
-function withoutTrailingSpace(value: string): string {
-  let end = value.length;
-  while (value[end - 1] === ' ' || value[end - 1] === '\t') end--;
-  return value.slice(0, end);
 }
