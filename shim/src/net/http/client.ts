@@ -136,7 +136,7 @@ export class HttpClient {
       if (head === undefined) throw incomplete('response');
       void sending.then(onsent);
       const body = new Body();
-      const reading = { drains: false, timeoutMs: timeouts?.betweenBytesMs };
+      const reading = { timeoutMs: timeouts?.betweenBytesMs };
       void connection.readBody(body, reading).then(async (isRead) => {
         // After a success, the server may still read the upload; after an error, it will not.
         if (isRead && isSending && head.status < 300) await sending;

@@ -43,9 +43,9 @@ export class HttpConnection {
     this.#parser.expect(method);
   }
 
-  /** Waits until the peer sends something, the connection ends, or the timeout is over. */
-  async whileIdle(timeoutMs?: number): Promise<void> {
-    if (this.#isIdle) await untilAny([this.tcp.readable, this.#socket.over], timeoutMs);
+  /** Waits until the peer sends something or the connection ends. Returns false after the timeout. */
+  async whileIdle(timeoutMs: number): Promise<boolean> {
+    return !this.#isIdle || (await untilAny([this.tcp.readable, this.#socket.over], timeoutMs));
   }
 
   /**
@@ -64,7 +64,9 @@ export class HttpConnection {
         throw incomplete(this.#reads);
       }
       deadline ??= performance.now() + (timeoutMs ?? Infinity);
-      if (!(await untilAny([this.tcp.readable, this.#socket.over], deadline - performance.now()))) {
+      const leftMs = deadline - performance.now();
+      // Empty lines and 1xx responses may keep arriving.
+      if (leftMs < 0 || !(await untilAny([this.tcp.readable, this.#socket.over], leftMs))) {
         throw new HttpError('read-timeout', 'its headers did not arrive in time');
       }
     }
@@ -74,15 +76,15 @@ export class HttpConnection {
    * Writes the body that follows a head into `body`, and ends that. What has already arrived is
    * there when this function returns its promise.
    *
-   * @param options - `drains`: whether to read on if the body is cancelled. `timeoutMs`: the longest
-   *   pause of the peer.
+   * @param options - `timeoutMs`: the longest pause of the peer. `drainTimeoutMs`: the same once the
+   *   body is cancelled; without it, reading stops then.
    * @returns whether the message was read to its end
    */
   async readBody(
     body: Body,
-    { drains, timeoutMs }: { readonly drains: boolean; readonly timeoutMs?: number | undefined },
+    { timeoutMs, drainTimeoutMs }: { timeoutMs?: number | undefined; drainTimeoutMs?: number },
   ): Promise<boolean> {
-    const arrival = [this.tcp.readable, this.#socket.over, ...(drains ? [] : [body.closed])];
+    const arrival = [this.tcp.readable, this.#socket.over];
     try {
       for (;;) {
         const event = this.#nextEvent();
@@ -90,14 +92,17 @@ export class HttpConnection {
           body.finish(event.trailers);
           return true;
         }
-        if (body.isCancelled && !drains) return false;
+        if (body.isCancelled && drainTimeoutMs === undefined) return false;
         if (event?.type === 'body') {
           body.write(event.bytes, true);
           if (body.room === 0) await untilAny([body.writable, this.#socket.over]);
         } else if (event !== undefined) {
           throw incomplete(this.#reads);
-        } else if (!(await untilAny(arrival, timeoutMs))) {
-          throw stalled();
+        } else {
+          const continues = body.isCancelled
+            ? untilAny(arrival, drainTimeoutMs)
+            : untilAny([...arrival, body.closed], timeoutMs);
+          if (!(await continues)) throw stalled();
         }
       }
     } catch (error) {

@@ -7,7 +7,7 @@ import { Body } from './body.ts';
 import { bytesOf } from './byte-strings.ts';
 import type { Exchange } from './exchange.ts';
 import type { Field } from './message.ts';
-import { HttpServer } from './server.ts';
+import { HttpServer, type ServerOptions } from './server.ts';
 import { RawClient } from './testing/raw-client.ts';
 
 type Open = (text: string) => Promise<RawClient>;
@@ -16,13 +16,14 @@ function serverTest(
   name: string,
   handle: (exchange: Exchange) => unknown,
   run: (open: Open, seen: Exchange[]) => Promise<void>,
+  timeouts: Pick<ServerOptions, 'idleTimeoutMs'> = {},
 ): void {
   test(name, async (context) => {
     const stack = Stack.loopback();
     context.after(() => stack.close('kill'));
     const seen: Exchange[] = [];
     const record = (exchange: Exchange): void => void (seen.push(exchange), handle(exchange));
-    await HttpServer.listen(stack, { port: 80, handle: record, headTimeoutMs: 50 });
+    await HttpServer.listen(stack, { port: 80, handle: record, headTimeoutMs: 50, ...timeouts });
     await limited(() => run((text) => RawClient.open(stack, '127.0.0.1', text), seen));
   });
 }
@@ -213,4 +214,47 @@ serverTest(
     assert(body.isCancelled && exchange.seemsAbandoned);
     assert.match(String(exchange.request.body.end?.error), /reset/);
   },
+);
+
+serverTest(
+  'a client that is silent before a request, or in a body that is not wanted, is disconnected',
+  sayWhere,
+  async (open) => {
+    assert.equal(await (await open('')).read(), '');
+    for (const request of [get('/'), `${post('Content-Length: 9')}abc`]) {
+      assert.match(await (await open(request)).read(), /^HTTP\/1.1 200 [^]*http web \/$/);
+    }
+  },
+  { idleTimeoutMs: 20 },
+);
+
+serverTest('a head that trickles in does not extend its timeout', echo, async (open) => {
+  for (const [start, more] of [
+    ['\r\n', '\r\n'],
+    ['GET / HTTP/1.1\r\n', 'A: b\r\n'],
+  ] as const) {
+    const client = await open(start);
+    const trickle = setInterval(() => client.tcp.send(bytesOf(more)), 5);
+    assert.match(await client.read().finally(() => clearInterval(trickle)), /^HTTP\/1.1 408 /);
+  }
+});
+
+serverTest(
+  'requests and responses in flight may be silent for longer than the idle timeout',
+  () => undefined,
+  async (open, seen) => {
+    const unfinished = `${post('Content-Length: 2')}a`;
+    const clients = [await open(get('/')), await open(unfinished), await open(unfinished)];
+    const outlastTimeout = async (): Promise<string> => (await open('')).read();
+    await until(() => seen.length === 3);
+    seen[2]?.request.body.cancel();
+    await outlastTimeout();
+    const bodies = seen.map((exchange) => begin(exchange));
+    await outlastTimeout();
+    await clients[1]?.send('b');
+    for (const body of bodies) body.finish();
+    for (const client of clients) assert.match(await client.read(), /\r\nab\r\n0\r\n\r\n$/);
+    assert.deepEqual(seen[1]?.request.body.take(), bytesOf('ab'));
+  },
+  { idleTimeoutMs: 20 },
 );

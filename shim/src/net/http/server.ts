@@ -26,6 +26,11 @@ export interface ServerOptions {
   readonly handle: (exchange: Exchange) => void;
   /** How long a request's head may take from its first byte on, in ms (default: a minute). */
   readonly headTimeoutMs?: number;
+  /**
+   * How long a client may be silent before a request, or in a body that its handler does not want,
+   * in ms (default: a minute).
+   */
+  readonly idleTimeoutMs?: number;
 }
 
 /** How long a client may go on sending after the server has ended the connection, in ms. */
@@ -107,13 +112,13 @@ export class HttpServer {
   }
 
   async #serveRequest(connection: HttpConnection): Promise<Sequel> {
-    const { handle, headTimeoutMs = 60_000 } = this.#options;
-    await connection.whileIdle();
+    const { handle, headTimeoutMs = 60_000, idleTimeoutMs = 60_000 } = this.#options;
+    if (!(await connection.whileIdle(idleTimeoutMs))) return 'close';
     const head = await connection.readHead(headTimeoutMs);
     if (head === undefined || this.#listener.state !== 'listening') return 'close';
     const exchange = new Exchange(connection.tcp, head);
     const { body } = exchange.request;
-    const reading = connection.readBody(body, { drains: true });
+    const reading = connection.readBody(body, { drainTimeoutMs: idleTimeoutMs });
     // A request that is already known to be broken is not worth a handler.
     if (body.end?.error !== undefined) throw body.end.error;
     this.#inFlight.add(exchange);

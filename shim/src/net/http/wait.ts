@@ -7,7 +7,7 @@ const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 /** Calls back after a timeout in milliseconds, if there is one. Returns a function that prevents it. */
 export function afterTimeout(timeoutMs: number | undefined, callback: () => void): () => void {
   if (timeoutMs === undefined || timeoutMs > LONGEST_TIMEOUT_MS) return () => undefined;
-  return systemClock.after(timeoutMs, callback);
+  return systemClock.after(Math.max(0, timeoutMs), callback);
 }
 
 /** Calls back once, when one of the conditions may have become true. Returns a function that prevents it. */
