@@ -16,6 +16,16 @@ test('an output takes what its credit allows and is ready again when more is gra
   assert.deepEqual(posted, [Uint8Array.of(1, 2, 3), Uint8Array.of(4)]);
 });
 
+test('two writers that were promised the same room leave none, and a debt', () => {
+  const output = new PostedOutput(() => undefined, 4);
+  for (const room of [output.room(), output.room()]) output.write(new Uint8Array(room ?? 0));
+  assert.deepEqual([output.ready(), output.room()], [false, 0]);
+  output.grant(4);
+  assert.deepEqual([output.ready(), output.room()], [false, 0]);
+  output.grant(1);
+  assert.deepEqual([output.ready(), output.room()], [true, 1]);
+});
+
 test('what an output posts is its own copy', () => {
   const posted: Uint8Array[] = [];
   const output = new PostedOutput((bytes) => posted.push(bytes), 4);

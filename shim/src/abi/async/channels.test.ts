@@ -251,13 +251,77 @@ test('a small memory cannot make the host copy without bound', async () => {
 test('a pipe between two ends of the host lets timers run', async () => {
   let hasFired = false;
   setTimeout(() => (hasFired = true));
+  // A pipe that keeps timers out also keeps out the test's timeout.
+  const deadline = performance.now() + 10_000;
   const endless = Stream.from<Uint8Array>({
     ...always,
-    read: (_, target) => (target.put(new Uint8Array(1)), !hasFired),
+    read: (_, target) => (target.put(new Uint8Array(1)), !hasFired && performance.now() < deadline),
     close: () => undefined,
   });
   await new Promise((close) =>
     endless.pipeTo({ ...always, room: () => 1, write: () => true, close }),
   );
   assert(hasFired);
+});
+
+/**
+ * A part that starts to read one item of a stream of the host, whose items need the guest's allocator.
+ * The host's `pause` blocks the whole program.
+ */
+const readingItems = (item: string, rest: string): Part =>
+  running(
+    `(local $pages i32)
+     (global.set $readable (call $give))
+     (local.set $pages (memory.size))
+     ${expect('(call $read-items (global.get $readable) (i32.const 64) (i32.const 1))', BLOCKED)}
+     ${rest}`,
+    {
+      declarations: `(import "host" (instance $host
+          (export "thing" (type $thing (sub resource)))
+          (export "give" (func (result (stream ${item}))))
+          (export "pause" (func))))
+        (alias export $host "thing" (type $thing))
+        (type $items (stream ${item}))`,
+      functions: {
+        give: ['lower (func $host "give")', returning(0)],
+        pause: ['lower (func $host "pause")', taking(0)],
+        'read-items': ['stream.read $items async MEMORY', returning(3)],
+      },
+    },
+  );
+
+/** The host's functions for {@link readingItems}: the item arrives during the pause. */
+function itemDuringPause(item: unknown) {
+  const arrival = Promise.withResolvers<undefined>();
+  const source: Source<readonly unknown[]> = {
+    ...always,
+    read: (_, target) => arrival.promise.then(() => (target.put([item]), true)),
+    close: () => undefined,
+  };
+  return {
+    give: () => Stream.from(source),
+    pause: () => (arrival.resolve(undefined), new Promise(setImmediate)),
+  };
+}
+
+test('an item that arrives while a thread runs is stored and reported by its next poll', async () => {
+  // The allocator of these parts grows the memory.
+  const part = readingItems(
+    '(list u8)',
+    `(call $pause)
+     ${expect('(i32.sub (memory.size) (local.get $pages))', 0)}
+     (drop (call $waitable-set.poll (call $set-of (global.get $readable)) (i32.const 0)))
+     ${expect('(i32.sub (memory.size) (local.get $pages))', 1)}
+     (i32.load (i32.const 4))`,
+  );
+  assert.equal(await run(part, itemDuringPause(Uint8Array.of(7))), outcome(COMPLETED, 1));
+});
+
+test('a resource that arrives for a program which then traps is disposed of', async () => {
+  let disposals = 0;
+  const host = itemDuringPause({ [Symbol.dispose]: () => disposals++ });
+  const part = readingItems('(own $thing)', '(call $pause) unreachable');
+  assert.match(String(await run(part, host)), /^trap: .*unreachable/);
+  await new Promise(setImmediate);
+  assert.equal(disposals, 1);
 });

@@ -371,6 +371,41 @@ test('a result is not stored while a thread runs, which may be in its allocator'
   assert.equal(await run(part, { list, 'is-done': isDone }), 0);
 });
 
+test('a result that is ready while a thread runs is taken then, and outlives a cancellation', async () => {
+  const RETURNED = 2;
+  const part = running(
+    `(local $call i32)
+     (local.set $call (call $handle-of (call $receive (i32.const 8))))
+     (call $pause)
+     (call $expect (call $subtask.cancel (local.get $call)) (i32.const ${RETURNED}))
+     (i32.load (i32.const 8))`,
+    {
+      declarations: `(import "host" (instance $host
+        (export "receive" (func async (result u32)))
+        (export "pause" (func))))`,
+      functions: {
+        receive: ['lower (func $host "receive") async MEMORY', returning(1)],
+        pause: ['lower (func $host "pause")', taking(0)],
+      },
+    },
+  );
+  const queue: number[] = [];
+  let notify = (): void => undefined;
+  const arrival = {
+    ready: () => queue.length > 0,
+    watch: (callback: () => void) => ((notify = callback), () => undefined),
+  };
+  const receive = () => Pending.when(arrival, () => queue.shift() ?? 0);
+  const pause = async (): Promise<void> => {
+    queue.push(7);
+    notify();
+    await new Promise(setImmediate);
+    // Another receiver takes what is left.
+    queue.length = 0;
+  };
+  assert.equal(await run(part, { receive, pause }), 7);
+});
+
 test('a cleared program has lent nothing', async () => {
   const part: Part = {
     declarations: `(import "host" (instance $host
