@@ -66,6 +66,8 @@ export interface Copy {
 export abstract class Channel {
   /** How many of its two ends are in the tables of guests. */
   guestEnds = 0;
+  /** Called when no more items can pass. */
+  onclose: (() => void) | undefined;
   /** Whether it carries one item in all, as a future does. */
   protected abstract readonly isSingle: boolean;
   #isDropped = false;
@@ -307,6 +309,7 @@ export abstract class Channel {
     this.#finish(copyResult.dropped);
     source?.close();
     sink?.close(this.#isAborted);
+    this.onclose?.();
   }
 }
 

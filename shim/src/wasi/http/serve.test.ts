@@ -2,9 +2,19 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse, print } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { RawClient } from '../../net/http/testing/raw-client.ts';
-import { limited, until } from '../../net/testing/sockets.ts';
+import {
+  accepted,
+  bytesOf,
+  limited,
+  listening,
+  receiveAll,
+  receiveExactly,
+  sendAll,
+  textOf,
+  until,
+} from '../../net/testing/sockets.ts';
 import { withHandlers, type HandlerNetwork } from './testing/handler-node.ts';
-import { handler, service } from './testing/programs.ts';
+import { handler, piper, service } from './testing/programs.ts';
 
 const program = await handler();
 const FRESH = '1111\n';
@@ -162,3 +172,28 @@ handlerTest(
     }
   },
 );
+
+for (const requestsPerInstance of [1, 2]) {
+  handlerTest(
+    `a trap closes the pipes of its instance, which has ${requestsPerInstance} requests, and no others`,
+    async (handlers, text) => {
+      const peer = await handlers.client;
+      const listener = await listening(peer, 'ipv4', 7);
+      const binary = await piper(peer.address('ipv4')?.parts ?? []);
+      await handlers.serve(binary, { requestsPerInstance, maxInstances: 1 });
+      const upload = await beginEcho(handlers);
+      assert.match(await upload.read(/x/), /^HTTP\/1.1 200 /);
+      const earlier = await accepted(listener);
+      assert.equal(await text('/trap'), '500 The handler trapped.\n');
+      assert.equal(textOf(await receiveAll(await accepted(listener))), '');
+      if (requestsPerInstance === 1) {
+        await sendAll(earlier, bytesOf('ping'));
+        assert.equal(textOf(await receiveExactly(earlier, 4)), 'ping');
+      } else {
+        assert.equal(textOf(await receiveAll(earlier)), '');
+      }
+      await upload.send('1\r\ny\r\n0\r\n\r\n');
+      await upload.read(/y\r\n0\r\n\r\n/);
+    },
+  );
+}

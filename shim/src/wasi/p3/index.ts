@@ -12,6 +12,7 @@ import type { Trace } from '../trace.ts';
 import { createCli } from './cli.ts';
 import { createClocks } from './clocks.ts';
 import { createFilesystem } from './filesystem.ts';
+import type { Pipes } from './pipes.ts';
 import { createRandom } from './random.ts';
 import { createSockets } from './sockets.ts';
 import { CallTracer } from './trace.ts';
@@ -24,6 +25,8 @@ export interface AsyncHost extends Pick<StoreHost, 'lower' | 'instantiated'> {
   readonly interfaces: Interfaces;
   /** Shows each call of these interfaces. */
   readonly trace?: Trace | undefined;
+  /** For a program whose node outlives it. */
+  readonly pipes?: Pipes;
 }
 
 /** Makes the interfaces of a command over those of WASI 0.2, which must not be traced. */
@@ -86,7 +89,12 @@ export function createStore(program: AsyncProgram, host: AsyncHost): Store {
     ...host,
     resourceKinds,
     intercept: (name, type, callee) => tracer?.wrap(name, type, callee) ?? callee,
-    hostFunction: (name) => hostFunction(host.interfaces, name),
+    hostFunction(name, { params }) {
+      const fn = hostFunction(host.interfaces, name);
+      // The body of an HTTP message ends with its exchange instead.
+      const isPipe = params.some(({ kind }) => kind === 'stream') && !name.startsWith('wasi:http/');
+      return fn && isPipe && host.pipes ? host.pipes.recording(fn) : fn;
+    },
   });
 }
 

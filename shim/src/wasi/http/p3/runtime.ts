@@ -4,6 +4,7 @@ import { P3 } from '../../../abi/link.ts';
 import type { ErrorCode } from '../../../generated/http.ts';
 import type { Exchange } from '../../../net/http/exchange.ts';
 import { createInterfaces, createStore, type Interfaces } from '../../p3/index.ts';
+import { Pipes } from '../../p3/pipes.ts';
 import type { ComponentProgram } from '../../program.ts';
 import { respondWithCode } from '../respond.ts';
 import type { Runtime, RuntimeHost } from '../runtime.ts';
@@ -18,6 +19,7 @@ export class StoreRuntime implements Runtime {
   readonly #store: Store;
   readonly #host: RuntimeHost;
   readonly #isService: boolean;
+  readonly #pipes = new Pipes();
 
   /** @param http - the interfaces of wasi:http 0.3 */
   constructor(program: ComponentProgram, http: Interfaces, host: RuntimeHost) {
@@ -25,6 +27,7 @@ export class StoreRuntime implements Runtime {
     this.#isService = program.exports.has(HANDLE);
     this.#store = createStore(program, {
       interfaces: { ...createInterfaces(host.world), ...http },
+      pipes: this.#pipes,
       lower: (guest, memory) => host.lower(guest, memory),
       instantiated: (instance) => host.instantiated(instance),
     });
@@ -39,10 +42,20 @@ export class StoreRuntime implements Runtime {
   }
 
   initialize(): Promise<void> {
-    return this.#store.initialize();
+    return this.#store.initialize().catch(this.#trapped);
   }
 
-  async handle(exchange: Exchange): Promise<void> {
+  handle(exchange: Exchange): Promise<void> {
+    return this.#call(exchange).catch(this.#trapped);
+  }
+
+  /** Pipes end with a trap, but not with {@link end}: those of a handler that has returned run on. */
+  readonly #trapped = (error: unknown): never => {
+    this.#pipes.abort();
+    throw error;
+  };
+
+  async #call(exchange: Exchange): Promise<void> {
     const store = this.#store;
     if (this.#isService) {
       // cast: the function's type in WIT.
@@ -59,6 +72,7 @@ export class StoreRuntime implements Runtime {
   }
 
   clear(): boolean {
+    this.#pipes.forget();
     return this.#store.clear();
   }
 

@@ -13,6 +13,7 @@ import { loadLayer } from '../../layers.ts';
 import { Outside } from '../../outside.ts';
 import { loadProgram } from '../../program.ts';
 import { createRandom } from '../../random.ts';
+import { createSockets } from '../../sockets.ts';
 import type { ServeOptions } from '../serve.ts';
 
 /** A handler that is being served. */
@@ -52,6 +53,7 @@ export class HandlerNetwork {
       ...createCli({ args: [], env: [], cwd: '/', terminals, ...streams }),
       ...createClocks(),
       ...createRandom(),
+      ...createSockets(stack),
       ...createFilesystem({ mounts: [{ path: '/', disk, readOnly: false }] }),
     };
     const outside = new Outside(() => undefined);

@@ -184,3 +184,60 @@ export function service(authority = 'backend', path = '/'): Promise<Uint8Array<A
       (i32.const 32)))`,
   );
 }
+
+/** A service for wasi:http 0.3 that sends each request on as it is, to the server that it names. */
+export function proxy(): Promise<Uint8Array<ArrayBuffer>> {
+  return component(
+    '0.3.0',
+    'include wasi:http/service@VERSION;',
+    `(module
+    ${imports('wasi:http/client', { send: ['send', 'ii'] })}
+    (memory (export "memory") 1)
+    ${ALLOCATOR}
+    (func (export "wasi:http/handler@VERSION#handle") (param $request i32) (result i32)
+      (call $send (local.get $request) (i32.const 32))
+      (i32.const 32)))`,
+  );
+}
+
+/**
+ * A service for wasi:http 0.3 that connects to port 7 of an IPv4 address, and leaves it to the host to
+ * echo what arrives there. It then answers with the request's body, or traps for `/trap`.
+ */
+export function piper(address: readonly number[]): Promise<Uint8Array<ArrayBuffer>> {
+  const constants = (values: readonly number[]): string =>
+    values.map((value) => `(i32.const ${value})`).join(' ');
+  return component(
+    '0.3.0',
+    'include wasi:http/service@VERSION; import wasi:sockets/types@VERSION;',
+    `(module
+    ${imports('wasi:http/types', {
+      fields: ['[constructor]fields', ':i'],
+      path: ['[method]request.get-path-with-query', 'ii'],
+      future: ['[future-new-0][static]request.consume-body', ':I'],
+      consume: ['[static]request.consume-body', 'iii'],
+      response: ['[static]response.new', 'iiiii'],
+    })}
+    ${imports('wasi:sockets/types', {
+      create: ['[static]tcp-socket.create', 'ii'],
+      connect: ['[method]tcp-socket.connect', 'i'.repeat(14)],
+      receive: ['[method]tcp-socket.receive', 'ii'],
+      send: ['[method]tcp-socket.send', 'ii:i'],
+    })}
+    (memory (export "memory") 1)
+    ${ALLOCATOR}
+    (func (export "wasi:http/handler@VERSION#handle") (param $request i32) (result i32)
+      (local $letter i32) (local $socket i32)
+      (call $create (i32.const 0) (i32.const 0))
+      (call $connect (local.tee $socket (i32.load (i32.const 4)))
+        ${constants([0, 7, ...address, 0, 0, 0, 0, 0, 0])} (i32.const 0))
+      (call $receive (local.get $socket) (i32.const 0))
+      (drop (call $send (local.get $socket) (i32.load (i32.const 0))))
+      (call $path (local.get $request) (i32.const 0))
+      (local.set $letter (i32.load8_u offset=1 (i32.load (i32.const 4))))
+      ${on('t', '(unreachable)')}
+      (call $consume (local.get $request) (i32.wrap_i64 (call $future)) (i32.const 16))
+      (call $response (call $fields) (i32.const 1) (i32.load (i32.const 16)) (i32.load (i32.const 20)) (i32.const 40))
+      (i32.const 32)))`,
+  );
+}
