@@ -2,12 +2,20 @@
 import { Body } from './body.ts';
 import type { SendOptions } from './client.ts';
 import { asError, HttpError } from './errors.ts';
-import { isNamed, type HttpRequest, type HttpResponse } from './message.ts';
+import { codingsLeft } from './fetched-codings.ts';
+import { isNamed, listOf, type Field, type HttpRequest, type HttpResponse } from './message.ts';
 import { afterTimeout } from './wait.ts';
 import { bodyFromStream, streamFromBody } from './web-streams.ts';
 
 /** A request whose body is a pipe. */
 type PipedRequest = HttpRequest & { readonly body: Body };
+
+/**
+ * The headers that the browser may drop or replace without changing what is requested: those about the
+ * transfer, and those that describe the client.
+ */
+const BROWSERS_OWN =
+  /^(accept-(charset|encoding)|content-length|expect|te|trailer|dnt|origin|referer|sec-.*|user-agent)$/i;
 
 /**
  * Sends a request as `HttpClient.send` does, without the browser's cookies and cache. The request's
@@ -26,15 +34,16 @@ export async function sendByFetch(
   let stopTimer: (() => void) | undefined;
   try {
     signal?.throwIfAborted();
-    const body = await wholeBody(request, controller.signal);
+    const exact = exactRequest(origin, request, await wholeBody(request, controller.signal));
     // `fetch` does not say when it has connected, so there is one deadline for both steps.
     const { connectMs = 0, firstByteMs = Infinity } = timeouts;
     stopTimer = afterTimeout(connectMs + firstByteMs, () => {
       controller.abort(new HttpError('read-timeout', 'its headers did not arrive in time'));
     });
-    const response = await fetchOnce(origin, request, body, controller.signal);
+    const fetched = await fetchOnce(origin, exact, controller.signal);
+    const response = await responseOf(fetched, timeouts.betweenBytesMs);
     onsent?.();
-    return responseOf(response, timeouts.betweenBytesMs);
+    return response;
   } catch (error) {
     request.body.cancel();
     onsent?.(asError(error));
@@ -65,22 +74,43 @@ async function wholeBody(
   return blob.size === 0 ? null : blob;
 }
 
-async function fetchOnce(
+/** @throws Error if the browser would send another request, or none */
+function exactRequest(
   origin: string,
   { method, target, headers }: HttpRequest,
   body: Blob | null,
-  signal: AbortSignal,
-): Promise<Response> {
-  if (!target.startsWith('/')) throw new Error("the browser's fetch needs a path");
+): Request {
+  const cannot = (what: string): Error =>
+    new Error(
+      `the browser's fetch cannot send ${what}; use a gateway, the command-line tool or Node.js`,
+    );
+  if (/^(CONNECT|TRACE|TRACK)$/i.test(method)) throw cannot(`the method ${method}`);
+  if (!target.startsWith('/')) throw cannot('a request without a path');
+  if (body !== null && /^(GET|HEAD)$/i.test(method)) throw cannot(`a ${method} with a body`);
+  const fields = headers.filter((field) => !isNamed(field, 'host'));
+  const request = new Request(origin + target, {
+    ...{ method, body, headers: fields.map(([name, value]) => [name, value]) },
+    ...{ credentials: 'omit', cache: 'no-store', referrerPolicy: 'no-referrer' },
+    // A redirect could lead to a server that the node may not reach.
+    redirect: 'manual',
+  });
+  if (request.method !== method) throw cannot(`the method ${method} in this case`);
+  const [path = ''] = target.split('?', 1);
+  // Browsers also percent-encode some characters, which does not change their meaning.
+  if (/\\|\/(\.|%2e){1,2}(\/|$)/i.test(path)) {
+    throw cannot(`the path ${path}, which it changes to ${new URL(request.url).pathname}`);
+  }
+  const [dropped] =
+    fields.find(([name]) => !request.headers.has(name) && !BROWSERS_OWN.test(name)) ?? [];
+  if (dropped !== undefined) throw cannot(`the header ${dropped}`);
+  return request;
+}
+
+async function fetchOnce(origin: string, request: Request, signal: AbortSignal): Promise<Response> {
   let response: Response;
   try {
-    response = await fetch(origin + target, {
-      ...{ method, body, signal },
-      headers: headers.flatMap((field) => (isNamed(field, 'host') ? [] : [[field[0], field[1]]])),
-      ...{ credentials: 'omit', cache: 'no-store', referrerPolicy: 'no-referrer' },
-      // A redirect could lead to a server that the node may not reach.
-      redirect: 'manual',
-    });
+    // Any options reset the request's referrer policy.
+    response = await fetch(request, { signal, referrerPolicy: request.referrerPolicy });
   } catch (cause) {
     signal.throwIfAborted();
     throw new Error(
@@ -96,12 +126,20 @@ async function fetchOnce(
   return response;
 }
 
-function responseOf(response: Response, timeoutMs: number | undefined): HttpResponse {
-  const { status, statusText, body } = response;
-  if (body === null) return { status, statusText, headers: [...response.headers], body: Body.of() };
-  // The browser has decoded the body, and CORS may hide that it was encoded.
-  const headers = [...response.headers].filter(
+async function responseOf(
+  response: Response,
+  timeoutMs: number | undefined,
+): Promise<HttpResponse> {
+  const { status, statusText } = response;
+  const all = [...response.headers];
+  if (response.body === null) return { status, statusText, headers: all, body: Body.of() };
+  const { left, stream } = await codingsLeft(listOf(all, 'content-encoding'), response.body);
+  const body = bodyFromStream(stream, undefined, timeoutMs);
+  if (left === 'all') return { status, statusText, headers: all, body };
+  // The length is that of the encoded body, and CORS may hide that it was encoded.
+  const headers: Field[] = all.filter(
     ([name]) => name !== 'content-encoding' && name !== 'content-length',
   );
-  return { status, statusText, headers, body: bodyFromStream(body, undefined, timeoutMs) };
+  if (left.length > 0) headers.push(['content-encoding', left.join(', ')]);
+  return { status, statusText, headers, body };
 }

@@ -12,13 +12,26 @@ const formats = new Map([
   ['zstd', 'zstd'],
 ]);
 
-/** Values that mean no coding. Some servers put a character set here, which browsers ignore. */
-const NO_CODING = /^(|identity|none|binary|[78]bit|utf-?8|(us-)?ascii|iso-8859-\d+|windows-\d+)$/;
+const NO_CODING =
+  /^(|identity|none|binary|aws-chunked|[78]bit|utf-?8|(us-)?ascii|iso-8859-\d+|windows-\d+)$/;
+
+/**
+ * Whether a lower-case value means no coding. Some servers put a character set there, and object stores
+ * the framing of the upload. Browsers ignore both.
+ */
+export function isNoCoding(coding: string): boolean {
+  return NO_CODING.test(coding);
+}
+
+/** Whether browsers know this lower-case coding. */
+export function isDecodable(coding: string): boolean {
+  return formats.has(coding);
+}
 
 /** The content codings and transfer codings of a body, in the order in which they were applied. */
 export function codingsOf(headers: readonly Field[]): string[] {
   const listed = (wanted: string): string[] =>
-    listOf(headers, wanted).filter((coding) => !NO_CODING.test(coding));
+    listOf(headers, wanted).filter((coding) => !isNoCoding(coding));
   const transfer = listed('transfer-encoding');
   // The parser has removed this one.
   if (transfer.at(-1) === 'chunked') transfer.pop();

@@ -22,7 +22,7 @@ function handle(exchange: Exchange): void {
   const seen = [method, ...valuesOf(given, 'cookie')].join(' ');
   if (status !== undefined) answer(Number(status), [['Location', location]], Body.of());
   else if (path === '/gzip')
-    answer(200, [['Content-Encoding', 'gzip']], Body.of(gzipSync('plain')));
+    answer(200, [['Content-Encoding', 'aws-chunked,gzip']], Body.of(gzipSync('plain')));
   else answer(200, [['Seen', seen]], body);
 }
 
