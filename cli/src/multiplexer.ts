@@ -17,7 +17,7 @@
  * Both sides create a channel by itself, at the same control message, and ids only grow; so a frame
  * for an id that was in use is late and ignored, and one for an id never used is an error.
  */
-import { Batcher, splitBatch } from '../../shim/src/nodejs/gateway.ts';
+import { Batcher, splitBatch } from '../../shim/src/nodejs/description.ts';
 
 /** Bytes that may be under way in one direction of one channel. */
 export const window = 256 * 1024;

@@ -4,9 +4,9 @@ import { createConnection, createServer, type AddressInfo, type Socket } from 'n
 import { memoryNetwork } from '../../shim/src/net/testing/placements.ts';
 import type { Stack } from '../../shim/src/net/stack.ts';
 import { limited } from '../../shim/src/net/testing/sockets.ts';
-import { guardedConnector, type Dial } from '../../cli/src/gateway/connect.ts';
+import { guardedConnector, type Dial } from '../../shim/src/nodejs/outside/connect.ts';
 import { GatewayServer } from '../../cli/src/gateway/gateway-server.ts';
-import { Guard, type GuardParts } from '../../cli/src/gateway/guard.ts';
+import { Guard, type GuardParts } from '../../shim/src/nodejs/outside/guard.ts';
 
 export const origin = 'https://app.example';
 export const token = 'secret';

@@ -39,7 +39,7 @@ async function publishedNode(t: TestContext) {
     tunnel: `ws://127.0.0.1:${(server.address() as AddressInfo).port}`,
   });
   const exited = Promise.withResolvers<undefined>();
-  const join = joinerOf(opened, Promise.resolve(), exited.promise);
+  const join = joinerOf(opened, Promise.resolve(), exited.promise, () => undefined);
   const published = await PublishedPort.listen({ address: '127.0.0.1', hostPort: 0 });
   published.serve(
     // In place of the way through the page, an echo.

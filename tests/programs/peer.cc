@@ -9,6 +9,9 @@
 //   peer spin HOST PORT        the same, and computes for ever instead of sleeping
 //   peer watch PORT            accepts one connection and prints how it ends: "end of file" or
 //                              "reset"
+//   peer flood PORT CLIENTS    accepts CLIENTS connections, sends until each is full, prints how
+//   many
+//                              bytes each has taken, and exits
 //   peer datagrams PORT        answers each datagram with its source port, a space and its bytes
 //   peer resolve NAME          prints the addresses of NAME, or the error
 #include <arpa/inet.h>
@@ -210,6 +213,35 @@ int Watch(int port) {
   }
 }
 
+int Flood(int port, int clients) {
+  const int listener = Listen(port);
+  std::puts("listening");
+  std::vector<pollfd> fds;
+  for (int index = 0; index < clients; index++) {
+    std::fflush(stdout);
+    const int fd = accept(listener, nullptr, nullptr);
+    if (fd < 0) Die("accept");
+    // More than the machine's own buffers hold, so that data is left at the exit.
+    const int size = 4 << 20;
+    setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &size, sizeof size);
+    fds.push_back({fd, POLLOUT, 0});
+    std::printf("accepted %d\n", index);
+  }
+  const std::vector<char> bytes(1 << 16, 'x');
+  std::vector<size_t> totals(fds.size());
+  while (poll(fds.data(), fds.size(), 500) > 0) {
+    for (size_t index = 0; index < fds.size(); index++) {
+      const ssize_t sent = send(fds[index].fd, bytes.data(), bytes.size(), MSG_DONTWAIT);
+      if (sent < 0 && errno != EAGAIN) Die("send");
+      if (sent > 0) totals[index] += static_cast<size_t>(sent);
+    }
+  }
+  for (size_t index = 0; index < fds.size(); index++) {
+    std::printf("sent %zu: %zu\n", index, totals[index]);
+  }
+  return 0;
+}
+
 int Resolve(const char* name) {
   addrinfo hints{};
   hints.ai_family = AF_INET;
@@ -257,6 +289,7 @@ int main(int argc, char** argv) {
   if (mode == "call" && argc == 5)
     return Call(argv[2], argv[3], std::strtoul(argv[4], nullptr, 10));
   if (mode == "watch" && argc == 3) return Watch(std::atoi(argv[2]));
+  if (mode == "flood" && argc == 4) return Flood(std::atoi(argv[2]), std::atoi(argv[3]));
   if (mode == "datagrams" && argc == 3) return AnswerDatagrams(std::atoi(argv[2]));
   if (mode == "resolve" && argc == 3) return Resolve(argv[2]);
   if ((mode == "refused" || mode == "hold" || mode == "spin") && argc == 4) {

@@ -1,9 +1,7 @@
 import type { Socket } from 'node:net';
-import { setImmediate, setTimeout as delay } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
+import { deliverOrReset, resetSocket } from '../../../shim/src/nodejs/gateway.ts';
 import type { Channel } from '../multiplexer.ts';
-
-/** How long a connection may take nothing before what is left for it is given up, in ms. */
-const deliveredWithin = 3000;
 
 let reads: Promise<void> | undefined;
 
@@ -18,9 +16,6 @@ export type Ends = Pick<Channel, 'readable' | 'writable'>;
 /** Connections of this machine that are joined to connections of a network, half-closes and resets included. */
 export class Bridges {
   readonly #sockets = new Set<Socket>();
-  /** One promise per connection that the network may still send on. */
-  readonly #deliveries = new Set<Promise<void>>();
-  #chunksDelivered = 0;
 
   /** Makes a socket one of those that `close` ends. */
   add(socket: Socket): void {
@@ -45,14 +40,12 @@ export class Bridges {
       // Refused: reported below in the only way a connection that was accepted allows.
     }
     if (!ends) {
-      socket.resetAndDestroy();
+      resetSocket(socket);
       return;
     }
-    const delivered = this.#deliver(ends.readable, socket);
-    this.#deliveries.add(delivered);
-    void delivered.then(() => this.#deliveries.delete(delivered));
+    void this.#deliver(ends.readable, socket);
     const upstream = ends.writable.getWriter();
-    upstream.closed.catch(() => socket.resetAndDestroy());
+    upstream.closed.catch(() => resetSocket(socket));
     try {
       for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
         await afterReads();
@@ -72,33 +65,23 @@ export class Bridges {
         await new Promise<void>((resolve, reject) => {
           socket.write(chunk, (error) => (error ? reject(error) : resolve()));
         });
-        this.#chunksDelivered++;
       }
       await new Promise<void>((resolve) => socket.end(resolve));
     } catch {
-      socket.resetAndDestroy();
+      resetSocket(socket);
     }
   }
 
-  /**
-   * Resolves when all that the network sent before its end has been delivered, or when a connection
-   * takes nothing for three seconds.
-   */
-  async delivered(): Promise<void> {
-    let before = -1;
-    while (this.#deliveries.size > 0 && this.#chunksDelivered !== before) {
-      before = this.#chunksDelivered;
-      const waited = new AbortController();
-      await Promise.race([
-        Promise.all(this.#deliveries),
-        delay(deliveredWithin, undefined, { signal: waited.signal }).catch(() => undefined),
-      ]);
-      waited.abort();
-    }
+  /** Resolves when all that the network sent before its end has been delivered, or its client reset. */
+  delivered(): Promise<void> {
+    return deliverOrReset(this.#sockets);
   }
 
-  /** Ends the joined connections. */
+  /** Ends the joined connections, by a reset unless they have all their data. */
   close(): void {
-    for (const socket of this.#sockets) socket.destroy();
+    for (const socket of this.#sockets) {
+      if (socket.writableFinished) socket.destroy();
+      else resetSocket(socket);
+    }
   }
 }

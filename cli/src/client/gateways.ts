@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
-import { guardedConnector } from '../gateway/connect.ts';
+import { Guard, guardedConnector, TLS_SUFFIX } from '../../../shim/src/nodejs/gateway.ts';
 import { GatewayServer } from '../gateway/gateway-server.ts';
-import { Guard } from '../gateway/guard.ts';
 
 /** The gateways that this process runs for its nodes. */
 export class Gateways {
@@ -24,7 +23,7 @@ export class Gateways {
     const origins = this.#origins;
     const server = await GatewayServer.listen({ host, port: 0, origins, token, connector });
     this.#servers.push(server);
-    return { ...description, gateway: `ws://${host}:${server.port}/${token}/` };
+    return { ...description, gateway: `ws://${host}:${server.port}/${token}${TLS_SUFFIX}` };
   }
 
   close(): void {

@@ -71,6 +71,8 @@ export interface RemoteNode {
   readonly stderr: ReadableStream<Uint8Array>;
   /** Resolves when the program enters main(); never when it does not get there. */
   readonly started: Promise<{ name: string; ip: string }>;
+  /** Resolves when the program has ended, and the node waits for the clients of its published ports. */
+  readonly exiting: Promise<undefined>;
   /** Resolves, never rejects, when the node has ended; also when its page was lost. */
   readonly exited: Promise<NodeExit>;
   kill(): void;
@@ -376,10 +378,12 @@ export class PageConnection {
     const { form, parts } = options.program;
     const consoleSize = this.#revision >= 1 ? options.console?.size : undefined;
     const { publish = [] } = options;
-    // Faults are made in the network, which a tunnel bypasses.
-    const hasTunnel =
-      publish.some(({ udp }) => udp !== true) && this.#revision >= 2 && description.faults !== true;
+    const hasTunnel = publish.some(({ udp }) => udp !== true) && this.#revision >= 2;
     const tunnel = hasTunnel ? this.#expectSocket?.() : undefined;
+    const exiting = deferred<undefined>();
+    const join =
+      tunnel &&
+      joinerOf(tunnel.socket, started.promise, exited.promise, () => exiting.resolve(undefined));
     const sized = (list: readonly (readonly [string, Uint8Array])[]) =>
       list.map(([path, bytes]) => ({ path, size: bytes.length }));
     this.#send({
@@ -408,6 +412,7 @@ export class PageConnection {
       stdout: stdout.channel.readable,
       stderr: stderr.channel.readable,
       started: started.promise,
+      exiting: exiting.promise,
       exited: exited.promise,
       kill: () => this.#send({ type: 'kill', node }),
       signal: (signal) => {
@@ -427,7 +432,8 @@ export class PageConnection {
         await answered.promise;
         return channel;
       },
-      join: tunnel && joinerOf(tunnel.socket, started.promise, exited.promise),
+      // Faults are made in the network, which a tunnel bypasses.
+      join: description.faults === true ? undefined : join,
     };
   }
 }

@@ -41,11 +41,12 @@ export async function publishAll(
 
 /** Leads the clients of a node's published ports, listed in the order of `publications`, to it. */
 export function servePorts(
-  node: Pick<RemoteNode, 'connect' | 'join'>,
+  node: Pick<RemoteNode, 'connect' | 'join' | 'exiting'>,
   publications: readonly Publication[],
   published: readonly Published[],
 ): void {
   const { join } = node;
+  void node.exiting.then(() => Promise.all(published.map((port) => port.delivered())));
   publications.forEach(({ port, udp }, index) => {
     published[index]?.serve(
       () => node.connect(port, udp),
@@ -108,10 +109,7 @@ export class PublishedPort {
     this.#connect = connect;
   }
 
-  /**
-   * Resolves when all that the node sent before its end has been delivered, or when a connection
-   * takes nothing for three seconds.
-   */
+  /** Resolves when all that the node sent before its end has been delivered, or its client reset. */
   delivered(): Promise<void> {
     return this.#bridges.delivered();
   }

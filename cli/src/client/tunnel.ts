@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { WebSocket } from 'ws';
-import { connectPacket, streamType } from '../../../shim/src/nodejs/gateway.ts';
+import { connectPacket, packetType, streamType } from '../../../shim/src/nodejs/gateway.ts';
 import { Link } from '../gateway/link.ts';
 import { TcpStream } from '../gateway/tcp-stream.ts';
 import type { Client } from '../gateway/wisp-server.ts';
@@ -13,9 +13,12 @@ class Tunnel {
   readonly #client: Client;
   #lastId = 0;
 
-  constructor(socket: WebSocket) {
+  constructor(socket: WebSocket, onexiting: () => void) {
     this.#socket = socket;
-    const link: Link = new Link(socket, (packet) => link.deliver(packet));
+    const link: Link = new Link(socket, (packet) => {
+      if (packet.stream === 0 && packet.type === packetType.end) onexiting();
+      else link.deliver(packet);
+    });
     link.startBatching();
     this.#link = link;
     this.#client = {
@@ -55,15 +58,18 @@ export type Joiner = (socket: Socket, port: number) => Promise<boolean>;
 /**
  * Returns what joins sockets to a node's ports through its tunnel. Sockets wait for the node's start,
  * and are reset after its end. A browser may drop the tunnel, as when the machine's network changes.
+ *
+ * @param onexiting - called when the node begins to wait for its clients in order to exit
  */
 export function joinerOf(
   opened: Promise<WebSocket>,
   started: Promise<unknown>,
   exited: Promise<unknown>,
+  onexiting: () => void,
 ): Joiner {
   let tunnel: Tunnel | undefined;
   let hasExited = false;
-  const opening = opened.then((socket) => (tunnel = new Tunnel(socket)));
+  const opening = opened.then((socket) => (tunnel = new Tunnel(socket, onexiting)));
   const ended = exited.then(() => (hasExited = true));
   void ended.then(async () => (await opening).close());
   const ready = Promise.race([

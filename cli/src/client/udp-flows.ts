@@ -1,25 +1,21 @@
 import type { RemoteInfo, Socket } from 'node:dgram';
+import { FlowTable, type FlowTableLimits } from '../../../shim/src/nodejs/gateway.ts';
 import { frameDatagram, splitDatagrams } from '../datagram-frames.ts';
 import type { Ends } from './bridges.ts';
 
 /** The limits of one published UDP port. */
-export interface FlowLimits {
-  /** A flow ends after this long without a datagram in either direction. */
-  readonly idleMs: number;
-  /** A further client ends the flow that has been idle for longest. */
-  readonly flows: number;
+export interface FlowLimits extends Partial<FlowTableLimits> {
   /** The bytes that may wait for the browser, in all flows together. Further datagrams are dropped. */
   readonly queuedBytes: number;
 }
 
-const defaultLimits: FlowLimits = { idleMs: 90_000, flows: 1024, queuedBytes: 4 * 1024 * 1024 };
+const defaultLimits: FlowLimits = { queuedBytes: 4 * 1024 * 1024 };
 
 /** What a waiting datagram counts beyond its payload, in bytes. */
 const overhead = 256;
 
 interface Flow {
   readonly writer: WritableStreamDefaultWriter<Uint8Array>;
-  readonly idle: NodeJS.Timeout;
   readonly ended: AbortController;
 }
 
@@ -30,31 +26,31 @@ interface Flow {
 export class UdpFlows {
   readonly #socket: Socket;
   readonly #limits: FlowLimits;
-  /** By client, the least recently used first. */
-  readonly #flows = new Map<string, Flow>();
+  readonly #flows: FlowTable<Flow>;
   #connect: (() => Promise<Ends>) | undefined;
   #queuedBytes = 0;
 
   constructor(socket: Socket, limits = defaultLimits) {
     this.#socket = socket;
     this.#limits = limits;
+    this.#flows = new FlowTable(({ ended }) => ended.abort(), limits);
     socket.on('message', (payload, client) => this.#forward(payload, client));
   }
 
   /** From now on flows go where `connect` leads. Earlier flows end; without any, datagrams are dropped. */
   serve(connect: (() => Promise<Ends>) | undefined): void {
-    for (const [key, flow] of this.#flows) this.#end(key, flow);
+    this.#flows.clear();
     this.#connect = connect;
   }
 
   #forward(payload: Uint8Array, client: RemoteInfo): void {
     const cost = payload.length + overhead;
+    const connect = this.#connect;
     // Nothing can be sent back to port 0.
-    if (this.#connect === undefined || client.port === 0) return;
+    if (connect === undefined || client.port === 0) return;
     if (this.#queuedBytes + cost > this.#limits.queuedBytes) return;
     const key = `${client.address} ${client.port}`;
-    const flow = this.#flows.get(key) ?? this.#open(key, client, this.#connect);
-    this.#touch(key, flow);
+    const flow = this.#flows.use(key, () => this.#open(key, client, connect));
     this.#queuedBytes += cost;
     void flow.writer
       .write(frameDatagram(payload))
@@ -63,18 +59,12 @@ export class UdpFlows {
   }
 
   #open(key: string, client: RemoteInfo, connect: () => Promise<Ends>): Flow {
-    const [oldest] = this.#flows;
-    if (oldest && this.#flows.size >= this.#limits.flows) this.#end(...oldest);
     const { readable: requests, writable } = new TransformStream<Uint8Array, Uint8Array>();
-    const flow: Flow = {
-      writer: writable.getWriter(),
-      idle: setTimeout(() => this.#end(key, flow), this.#limits.idleMs).unref(),
-      ended: new AbortController(),
-    };
+    const flow: Flow = { writer: writable.getWriter(), ended: new AbortController() };
     const answers = new WritableStream<Uint8Array>({
       write: (payload) => {
         if (flow.ended.signal.aborted) return;
-        this.#touch(key, flow);
+        this.#flows.touch(key);
         // A datagram that cannot be sent is lost, as on any network.
         return new Promise((resolve) => {
           this.#socket.send(payload, client.port, client.address, () => resolve());
@@ -93,19 +83,7 @@ export class UdpFlows {
       )
       // The node has refused the flow or has gone. The client's next datagram opens a new one.
       .catch(() => undefined)
-      .finally(() => this.#end(key, flow));
+      .finally(() => this.#flows.end(key, flow));
     return flow;
-  }
-
-  #touch(key: string, flow: Flow): void {
-    this.#flows.delete(key);
-    this.#flows.set(key, flow);
-    flow.idle.refresh();
-  }
-
-  #end(key: string, flow: Flow): void {
-    if (this.#flows.get(key) === flow) this.#flows.delete(key);
-    clearTimeout(flow.idle);
-    flow.ended.abort();
   }
 }

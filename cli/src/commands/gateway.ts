@@ -1,9 +1,8 @@
 import { randomBytes } from 'node:crypto';
+import { Guard, guardedConnector } from '../../../shim/src/nodejs/gateway.ts';
 import { isIPv6 } from 'node:net';
 import { errorCode, messageOf, ToolError } from '../errors.ts';
-import { guardedConnector } from '../gateway/connect.ts';
 import { GatewayServer } from '../gateway/gateway-server.ts';
-import { Guard } from '../gateway/guard.ts';
 import type { Place } from '../options.ts';
 import { catchSignals } from './interruption.ts';
 

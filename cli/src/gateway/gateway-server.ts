@@ -1,10 +1,10 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { WebSocketServer } from 'ws';
-import { VERSION_2 } from '../../../shim/src/nodejs/gateway.ts';
+import { TLS_SUFFIX, VERSION_2, type Connector } from '../../../shim/src/nodejs/gateway.ts';
 import { listen } from '../listen.ts';
 import { refuseUpgrade } from '../refuse-upgrade.ts';
-import { WispSession, type Connector } from './wisp-server.ts';
+import { WispSession } from './wisp-server.ts';
 
 /** The most bytes of one message of a client. */
 const maximumMessage = 2 ** 20;
@@ -17,7 +17,7 @@ export interface GatewayOptions {
   port: number;
   /** The origins of the pages that may connect. */
   origins: readonly string[];
-  /** What a client has to know: the path of its WebSocket is `/TOKEN/`. */
+  /** What a client has to know: the path of its WebSocket is `/TOKEN/` or `/TOKEN/tls/`. */
   token: string;
   connector: Connector;
 }
@@ -44,7 +44,10 @@ export class GatewayServer {
       // Browsers always say whose page it is; who says nothing is none, and needs the token as well.
       const { origin } = request.headers;
       const isKnown = origin === undefined || options.origins.includes(origin);
-      if (!isKnown || !isSame(request.url ?? '', `/${options.token}/`)) {
+      const hasToken = ['/', TLS_SUFFIX].some((end) =>
+        isSame(request.url ?? '', `/${options.token}${end}`),
+      );
+      if (!isKnown || !hasToken) {
         refuseUpgrade(socket);
         return;
       }

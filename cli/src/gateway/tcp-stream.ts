@@ -6,11 +6,12 @@ import {
   packetOf,
   packetOfNumber,
   packetType,
+  Refusal,
+  resetSocket,
   type Packet,
 } from '../../../shim/src/nodejs/gateway.ts';
 import { errorCode } from '../errors.ts';
 import { ByteCredits, PacketCredits, type Credits } from './credits.ts';
-import { Refusal } from './guard.ts';
 import type { Stream } from './link.ts';
 import type { Client } from './wisp-server.ts';
 
@@ -77,7 +78,7 @@ export class TcpStream implements Stream {
     this.#attempt.abort();
     // What was sent before its end still arrives.
     if (this.#endReceived) this.#socket?.destroySoon();
-    else this.#socket?.resetAndDestroy();
+    else if (this.#socket !== undefined) resetSocket(this.#socket);
   }
 
   #connected(socket: Socket): void {
@@ -86,6 +87,7 @@ export class TcpStream implements Stream {
       const isStalled = errorCode(error) === 'ETIMEDOUT';
       this.#fail(isStalled ? closeReason.stalled : closeReason.network);
     });
+    socket.on('close', () => this.#fail(closeReason.network));
     if (this.#isOver) {
       socket.destroy();
       return;

@@ -3,10 +3,10 @@ import {
   closeReason,
   packetOf,
   packetType,
+  Refusal,
   type Packet,
 } from '../../../shim/src/nodejs/gateway.ts';
 import { errorCode } from '../errors.ts';
-import { Refusal } from './guard.ts';
 import type { Stream } from './link.ts';
 import type { Client } from './wisp-server.ts';
 

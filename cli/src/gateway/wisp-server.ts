@@ -1,9 +1,8 @@
-import type { Socket as UdpSocket } from 'node:dgram';
-import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import {
   BATCH,
   closeReason,
+  connectTo,
   FLOW,
   infoPacket,
   packetOf,
@@ -14,19 +13,13 @@ import {
   streamType,
   UDP,
   VERSION_2,
+  type Connector,
   type Packet,
 } from '../../../shim/src/nodejs/gateway.ts';
 import { PacketCredits } from './credits.ts';
 import { Link, maximumWaiting, type Stream } from './link.ts';
 import { TcpStream } from './tcp-stream.ts';
 import { UdpStream } from './udp-stream.ts';
-
-/** Makes the connections that clients ask for. Both reject with a Refusal that says why not. */
-export interface Connector {
-  /** @param signal - ends an attempt that nobody waits for any more */
-  tcp(host: string, port: number, signal: AbortSignal): Promise<Socket>;
-  udp(host: string, port: number): Promise<UdpSocket>;
-}
 
 /** What the streams of a client see of it. */
 export interface Client {
@@ -140,9 +133,11 @@ export class WispSession implements Client {
     const request = parseConnect(payload);
     const refuse = (reason: number): void => this.send(packetOf(packetType.close, id, [reason]));
     if (this.#link.streams.size >= maximumStreams) refuse(closeReason.throttled);
-    else if (request?.type === streamType.tcp) {
-      const { host, port } = request;
-      const connect = (signal: AbortSignal) => this.#connector.tcp(host, port, signal);
+    else if (request?.type === streamType.tcp || request?.type === streamType.tls) {
+      const { type, port } = request;
+      const [host = '', serverName = host] = request.host.split(' ');
+      const target = type === streamType.tls ? { host, port, serverName } : request;
+      const connect = (signal: AbortSignal) => connectTo(this.#connector, target, signal);
       this.#link.streams.set(id, new TcpStream(this, id, connect));
     } else if (request?.type === streamType.udp) {
       const connecting = this.#connector.udp(request.host, request.port);

@@ -165,11 +165,14 @@ export const nodeFields = {
   ),
   /**
    * The servers outside the browser that the program may connect to. The `gateway` resolves their
-   * names and makes the connections. Requests of wasi:http need no gateway: without one, and for
-   * `https:`, they use the browser's `fetch`. By default there are none.
+   * names and makes the connections. Requests of wasi:http need no gateway: a page can send them by
+   * `fetch`, and Node.js connects by itself. By default there are none.
    */
   connect: optional(list(destination)),
-  /** The WebSocket URL of the Wisp gateway, such as `wss://gateway.example/TOKEN/`. */
+  /**
+   * The WebSocket URL of the Wisp gateway, such as `wss://gateway.example/TOKEN/`. If it ends in `/tls/`,
+   * the `https:` requests of wasi:http use the gateway, too.
+   */
   gateway: optional(gatewayUrl),
   /** The port on which a wasi:http handler listens. The default is 80. */
   httpPort: optional(integerFrom('a port from 1 to 65535', 1, 0xffff)),

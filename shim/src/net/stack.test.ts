@@ -4,6 +4,7 @@ import { formatAddress } from './address.ts';
 import { connectionChannel, nodeChannel } from './directory/directory.ts';
 import { encodeReset, encodeSyn, randomId } from './frame.ts';
 import type { Stack } from './stack.ts';
+import { FaultyNetwork } from './testing/faults.ts';
 import { memoryNetwork, type TestNetwork, webNetwork } from './testing/placements.ts';
 import {
   accepted,
@@ -418,4 +419,28 @@ test('a stack without a network has loopback alone', { timeout }, async () => {
   await assert.rejects(stack.resolve('server'), netError('ENOTFOUND'));
   assert.deepEqual(stack.inspect().addresses, []);
   await stack.close('exit');
+});
+
+test('an exit waits for a peer that reads slowly, and resets one that does not read', async (context) => {
+  const network = new FaultyNetwork();
+  context.after(() => network.close());
+  const [server, client] = [await network.node(), await network.node()];
+  const listener = await network.passing(listening(server, 'ipv4', 7000));
+  const open = () => network.passing(connected(client, at('10.0.0.1', 7000)));
+  const [slow, stalled] = [await open(), await open()];
+  const [piece, pieces] = [1 << 18, 6];
+  for (let count = 0; count < 2; count++) {
+    await network.passing(sendAll(await accepted(listener), new Uint8Array(piece * pieces)));
+  }
+  let hasExited = false;
+  void server.close('exit').then(() => (hasExited = true));
+  for (let count = 0; count < 2; count++) {
+    await network.advance(50_000);
+    assert(!hasExited);
+    await network.passing(receiveExactly(slow, piece));
+  }
+  await network.advance(1000);
+  assert(hasExited);
+  assert.equal((await receiveAll(slow)).length, piece * (pieces - 2));
+  await assert.rejects(receiveAll(stalled), netError('ECONNRESET'));
 });

@@ -14,6 +14,7 @@ import { NetError } from './errors.ts';
 import type { NodeFrame } from './frame.ts';
 import { answerInspections, type StackInfo } from './directory/inspection.ts';
 import type { LockHolder } from './directory/locks.ts';
+import type { Gateway } from './outside/gateway.ts';
 import { Outside, type OutsideOptions } from './outside/outside.ts';
 import { Tunnel } from './outside/tunnel.ts';
 import type { Caller } from './tcp/callers.ts';
@@ -29,7 +30,7 @@ import { Uplink } from './carrier/uplink.ts';
  * program that asks may stand still meanwhile, and the line to other machines may be lost.
  */
 const KNOWN_NODE_MS = 500;
-/** How long an ending node waits for peers that take nothing, in milliseconds. */
+/** How long an ending node waits for peers that do not answer, in milliseconds. */
 const LINGER_MS = 3000;
 
 /** What a stack is created with. */
@@ -74,6 +75,9 @@ export class Stack {
   readonly network: string | undefined;
   /** The node's name in the network; undefined without a network. */
   readonly name: string | undefined;
+  /** Resolves when the node has closed its connections to exit, and waits for its peers. */
+  readonly exiting: Promise<void>;
+  #beginExit: () => void = () => undefined;
   readonly #uplink: Uplink | undefined;
   /** Where the node is asked what it knows of itself. */
   readonly #inspections: Channel | undefined;
@@ -98,6 +102,7 @@ export class Stack {
     },
   ) {
     const { directory, options, outside } = joined ?? {};
+    this.exiting = new Promise((resolve) => (this.#beginExit = resolve));
     this.#access = access;
     this.#carrier = options?.carrier;
     this.#outside = outside;
@@ -159,6 +164,11 @@ export class Stack {
     return this.#uplink?.address(family);
   }
 
+  /** The way to servers outside of the browser, if the node has one. */
+  get gateway(): Gateway | undefined {
+    return this.#outside?.gateway;
+  }
+
   /** A new TCP socket. */
   tcpSocket(family: Family): TcpSocket {
     const socket = this.#tcp.socket(family);
@@ -206,14 +216,16 @@ export class Stack {
    * Leaves the network.
    *
    * @param how - 'exit' as the end of a process: peers get what was sent and then end-of-file
-   *   (resolves when they have it, or take nothing for 3 seconds); 'kill': everything ends at once
-   *   and peers see a reset
+   *   (resolves when they have it, have been reset for not reading, or do not answer for 3 seconds);
+   *   'kill': everything ends at once and peers see a reset
    */
   async close(how: 'exit' | 'kill'): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
     if (how === 'exit') {
       this.#tcp.closeAll();
+      this.#beginExit();
+      this.#tunnel?.announceExit();
       await this.#drained();
     }
     this.#stopTicking();
@@ -284,7 +296,7 @@ export class Stack {
     if (this.#uplink?.busy) this.#uplink.tick(this.#tcp.hasPeers);
   }
 
-  /** Resolves when every peer has what was sent, or none takes anything for too long. */
+  /** Resolves when every peer has what was sent, or none answers for too long. */
   async #drained(): Promise<void> {
     const undrained = (): boolean => {
       for (const connection of this.#tcp.connections) if (!connection.drained) return true;

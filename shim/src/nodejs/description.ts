@@ -37,3 +37,5 @@ export { signalNames } from '../common/signals.ts';
 export { nativeNatsServer } from '../common/nats-options.ts';
 export { isCompressedResponse } from '../disk/archive/compression.ts';
 export { fetchUrl, hideCredentials } from '../urls.ts';
+/** @internal */
+export { Batcher, splitBatch } from '../net/outside/batches.ts';

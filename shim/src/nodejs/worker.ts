@@ -5,6 +5,8 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { usePlatform } from '../common/platform.ts';
 import { useDiskStorage } from '../disk/index.ts';
 import { sqliteStorage } from '../disk/store/sqlite/index.ts';
+import type { OutsideConnector } from '../net/outside/connector.ts';
+import { useDirectConnector } from '../net/outside/outside.ts';
 import { serveNode } from '../worker/worker.ts';
 import { FileSource } from './file-source.ts';
 import { ThreadPublisher } from './publish/publisher.ts';
@@ -22,6 +24,14 @@ if (supervisor === null)
 const { origin, diskDirectory, locks } = workerData as ThreadData;
 usePlatform(threadPlatform(origin, locksOver(locks)));
 useDiskStorage(() => sqliteStorage(diskDirectory));
+useDirectConnector((connect) => {
+  let connector: Promise<OutsideConnector> | undefined;
+  return async (target, signal) => {
+    // Most nodes do without the guard and the modules of Node.js that it loads.
+    connector ??= import('./outside/direct.ts').then(({ connectorOf }) => connectorOf(connect));
+    return (await connector)(target, signal);
+  };
+});
 
 function readProgram(url: string): Uint8Array<ArrayBuffer> {
   const path = fileURLToPath(url);

@@ -1,7 +1,6 @@
 /** An HTTP/1.1 client with a pool of idle connections. */
-import type { ConnectedSocket } from '../tcp/connect.ts';
 import { Body } from './body.ts';
-import { HttpConnection } from './connection.ts';
+import { HttpConnection, type HttpSocket } from './connection.ts';
 import { asError, HttpError, incomplete } from './errors.ts';
 import { contentLengthOf, listOf, type HttpRequest, type HttpResponse } from './message.ts';
 import { frame, sendMessage, type WireMessage } from './send.ts';
@@ -16,7 +15,7 @@ export interface Origin {
 }
 
 /** Makes a connected socket, or rejects with the signal's reason. */
-export type Connect = (origin: Origin, signal: AbortSignal) => Promise<ConnectedSocket>;
+export type Connect = (origin: Origin, signal: AbortSignal) => Promise<HttpSocket>;
 
 /** Timeouts in milliseconds. By default there are none. */
 export interface Timeouts {

@@ -5,6 +5,9 @@ import { asError, HttpError, incomplete, stalled } from './errors.ts';
 import { MessageParser, type Head, type HttpEvent } from './parser.ts';
 import { untilAny } from './wait.ts';
 
+/** What HTTP needs of a socket. */
+export type HttpSocket = Pick<ConnectedSocket, 'connection' | 'over' | 'close'>;
+
 /** The end of the peer's stream. */
 const endOfStream = { type: 'closed' } as const;
 
@@ -13,7 +16,7 @@ export class HttpConnection {
   readonly tcp: Connection;
   /** Whether bytes have arrived since {@link expect}. */
   hasAnswered = false;
-  readonly #socket: ConnectedSocket;
+  readonly #socket: HttpSocket;
   readonly #reads: 'request' | 'response';
   readonly #parser: MessageParser;
   /** Parsed, but not read yet; the next one is the last. */
@@ -25,7 +28,7 @@ export class HttpConnection {
    * @param socket - it now belongs to this object
    * @param reads - the kind of the messages that arrive
    */
-  constructor(socket: ConnectedSocket, reads: 'request' | 'response') {
+  constructor(socket: HttpSocket, reads: 'request' | 'response') {
     this.tcp = socket.connection;
     this.#socket = socket;
     this.#reads = reads;

@@ -1,4 +1,11 @@
-import type { SocketAddress } from '../address.ts';
+import {
+  formatAddress,
+  hostNumber,
+  isLoopback,
+  loopbacks,
+  sameAddress,
+  type SocketAddress,
+} from '../address.ts';
 import { NetError } from '../errors.ts';
 import { allows, matchesName, parseRule, type Rule } from '../policy.ts';
 import { parseHostName } from '../directory/resolve.ts';
@@ -68,6 +75,21 @@ export class Destinations {
   /** Whether an entry lists this address or its range. */
   saysAddress(address: SocketAddress): boolean {
     return this.#addresses.some((rule) => rule.address !== undefined && allows(rule, address));
+  }
+
+  /**
+   * The host that an address of a node's program leads to; undefined if it is not outside, or not
+   * allowed. An address of the node or its network is outside only if it is listed, not by `*`.
+   *
+   * @internal
+   */
+  hostOf(remote: SocketAddress): string | undefined {
+    const { address, port } = remote;
+    const isLocalhost = sameAddress(address, loopbacks[address.family]);
+    if (isLocalhost && this.saysName(LOCALHOST, port)) return LOCALHOST;
+    const isNear = isLoopback(address) || hostNumber(address) !== undefined;
+    const isAllowed = isNear ? this.saysAddress(remote) : this.allowsAddress(remote);
+    return isAllowed ? formatAddress(address) : undefined;
   }
 
   /** Patterns compare suffixes, so they must not see text such as `other.test\0.example`. */

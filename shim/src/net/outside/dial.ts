@@ -4,11 +4,21 @@ import type { Gateway } from './gateway.ts';
 import { OutsideWire } from './tcp-wire.ts';
 import { closeReason, connectPacket, packetType, streamType } from './wisp.ts';
 
+/** A server outside of the browser. */
+export interface Target {
+  /** A name or an address. */
+  readonly host: string;
+  readonly port: number;
+  /** Asks for TLS, with a certificate for this name or address. */
+  readonly serverName?: string | undefined;
+}
+
 /** What becomes of an attempt to connect. */
 export interface Attempt {
   /** The server has accepted, and so many bytes may be sent to it. Returns the program's end. */
   connected(sendLimit: number): Connection;
-  failed(error: NetError): void;
+  /** @param reason - the gateway's, as one of {@link closeReason} */
+  failed(error: NetError, reason: number): void;
 }
 
 /**
@@ -18,7 +28,7 @@ export interface Attempt {
  */
 export function dial(
   gateway: Gateway,
-  target: { readonly host: string; readonly port: number },
+  target: Target,
   window: number,
   attempt: Attempt,
 ): OutsideWire {
@@ -26,7 +36,12 @@ export function dial(
     gateway.open({
       isStream: true,
       ready(stream) {
-        stream.send(connectPacket(stream.id, streamType.tcp, target.host, target.port));
+        const { host, port, serverName } = target;
+        stream.send(
+          serverName === undefined
+            ? connectPacket(stream.id, streamType.tcp, host, port)
+            : connectPacket(stream.id, streamType.tls, `${host} ${serverName}`, port),
+        );
         wire.ack(0, window);
       },
       receive(packet) {
@@ -38,7 +53,7 @@ export function dial(
       },
       closed(reason) {
         const { connection } = wire;
-        if (connection === undefined) attempt.failed(errorOf(reason, target));
+        if (connection === undefined) attempt.failed(errorOf(reason, target), reason);
         else if (reason === closeReason.stalled) connection.reset('ETIMEDOUT');
         else connection.onReset();
       },
@@ -48,7 +63,7 @@ export function dial(
 }
 
 /** Why there is no connection, as Linux says it. */
-function errorOf(reason: number, { host, port }: { host: string; port: number }): NetError {
+export function errorOf(reason: number, { host, port }: Target): NetError {
   const where = `${host}:${port}`;
   switch (reason) {
     case closeReason.refused:

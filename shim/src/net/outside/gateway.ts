@@ -12,6 +12,7 @@ import {
   packetsIn,
   packetType,
   parseInfo,
+  TLS_SUFFIX,
   UDP,
   VERSION_2,
 } from './wisp.ts';
@@ -51,6 +52,11 @@ export class Gateway {
   constructor(address: string, log: (message: string) => void) {
     this.#address = address;
     this.#log = log;
+  }
+
+  /** Whether its address says that it is to make the node's connections with TLS, too. */
+  get addsTls(): boolean {
+    return this.#address.endsWith(TLS_SUFFIX);
   }
 
   /**

@@ -1,13 +1,12 @@
 import {
   formatAddress,
   formatSocketAddress,
-  hostNumber,
   type IpAddress,
   ipv4,
-  isLoopback,
   type SocketAddress,
 } from '../address.ts';
-import { Destinations, LOCALHOST } from './destinations.ts';
+import type { OutsideConnector } from './connector.ts';
+import { Destinations } from './destinations.ts';
 import { DatagramFlow, type DatagramEnd } from './datagram-flow.ts';
 import { type Attempt, dial } from './dial.ts';
 import { Gateway } from './gateway.ts';
@@ -21,6 +20,14 @@ export interface OutsideOptions {
   readonly connect: readonly string[];
 }
 
+/** Makes what connects to these destinations without a gateway. A browser has no such thing. */
+export let directConnector: ((connect: readonly string[]) => OutsideConnector) | undefined;
+
+/** Sets {@link directConnector}. A worker of Node.js calls it before its node starts. */
+export function useDirectConnector(create: typeof directConnector): void {
+  directConnector = create;
+}
+
 /** How many names can have an address of 198.18.0.0/15, where the first is no host's. */
 const MAX_NAMES = 0x1ffff;
 
@@ -30,8 +37,8 @@ const MAX_NAMES = 0x1ffff;
  * leads nowhere else (RFC 2544 keeps that range for tests of routers).
  */
 export class Outside {
+  readonly gateway: Gateway;
   readonly #destinations: Destinations;
-  readonly #gateway: Gateway;
   readonly #addresses = new Map<string, IpAddress>();
   /** By the text of the address that stands for them. */
   readonly #names = new Map<string, string>();
@@ -43,7 +50,7 @@ export class Outside {
    */
   constructor({ gateway, connect }: OutsideOptions, log: (message: string) => void) {
     this.#destinations = new Destinations(connect);
-    this.#gateway = new Gateway(gateway, log);
+    this.gateway = new Gateway(gateway, log);
   }
 
   /** The address that stands for a name; undefined for one that may not be reached. */
@@ -60,25 +67,17 @@ export class Outside {
 
   /**
    * What the gateway is to be asked for in the place of an address; undefined when the address is not
-   * outside, or may not be reached. An address of the node or its network is outside only when the
-   * destinations say it, not by `*`.
+   * outside, or may not be reached.
    */
   hostOf(remote: SocketAddress): string | undefined {
-    const { address, port } = remote;
-    const text = formatAddress(address);
-    const name = this.#names.get(text);
-    if (name !== undefined) return this.#destinations.allowsName(name, port) ? name : undefined;
-    if (isLoopback(address) && this.#destinations.saysName(LOCALHOST, port)) return LOCALHOST;
-    const isNear = isLoopback(address) || hostNumber(address) !== undefined;
-    const allowed = isNear
-      ? this.#destinations.saysAddress(remote)
-      : this.#destinations.allowsAddress(remote);
-    return allowed ? text : undefined;
+    const name = this.#names.get(formatAddress(remote.address));
+    if (name === undefined) return this.#destinations.hostOf(remote);
+    return this.#destinations.allowsName(name, remote.port) ? name : undefined;
   }
 
   /** Connects to a host that {@link hostOf} has named. */
   connect(host: string, port: number, window: number, attempt: Attempt): OutsideWire {
-    return dial(this.#gateway, { host, port }, window, attempt);
+    return dial(this.gateway, { host, port }, window, attempt);
   }
 
   /**
@@ -96,7 +95,7 @@ export class Outside {
     const key = `${source.port} ${formatSocketAddress(destination)}`;
     let flow = this.#flows.get(key);
     if (flow === undefined) {
-      flow = new DatagramFlow(this.#gateway, host, destination.port, {
+      flow = new DatagramFlow(this.gateway, host, destination.port, {
         deliver: (datagram) => end.deliver(datagram),
         refused: () => end.refused(),
         over: () => this.#flows.delete(key),
@@ -113,6 +112,6 @@ export class Outside {
 
   /** Ends all that is left. */
   close(): void {
-    this.#gateway.close();
+    this.gateway.close();
   }
 }

@@ -31,6 +31,11 @@ export class Tunnel {
     };
   }
 
+  /** Tells the server that the node exits, so that it resets the clients that do not read. */
+  announceExit(): void {
+    if (this.#socket.readyState === WebSocket.OPEN) this.#batcher.add(packetOf(packetType.end, 0));
+  }
+
   close(): void {
     this.#batcher.flush();
     this.#socket.close();

@@ -20,10 +20,10 @@ export const packetType = {
   end: 0x46,
 } as const;
 
-/** The protocols that a stream can carry. */
-export const streamType = { tcp: 1, udp: 2 } as const;
+/** The protocols that a stream can carry. `tls` is TCP to which backtab's gateway adds TLS. */
+export const streamType = { tcp: 1, udp: 2, tls: 0x54 } as const;
 
-/** The reasons for closing a stream. */
+/** The reasons for closing a stream. `handshake` and `certificate` belong to streams with TLS. */
 export const closeReason = {
   voluntary: 0x02,
   network: 0x03,
@@ -34,7 +34,24 @@ export const closeReason = {
   stalled: 0x47,
   blocked: 0x48,
   throttled: 0x49,
+  handshake: 0x54,
+  certificate: 0x55,
 } as const;
+
+/** A connection that was not made. @internal */
+export class Refusal extends Error {
+  override readonly name = 'Refusal';
+  /** One of {@link closeReason}. */
+  readonly reason: number;
+
+  constructor(reason: number, message: string) {
+    super(message);
+    this.reason = reason;
+  }
+}
+
+/** The end of a gateway's URL by which a node is told to use it for `https:`. @internal */
+export const TLS_SUFFIX = '/tls/';
 
 /** The ID of the Wisp extension that announces UDP support. */
 export const UDP = 0x01;

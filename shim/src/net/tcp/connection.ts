@@ -34,6 +34,9 @@ const STALL_TICKS = 60;
 /** How long a connection that its program has closed waits for the peer's end, in ticks of a second. */
 const ORPHAN_TICKS = 60;
 
+/** How long an exiting node waits for a peer that reads nothing, in ticks of a second. */
+const UNREAD_TICKS = 60;
+
 /** What a connection tells the stack it belongs to. */
 export interface ConnectionOwner {
   /** The connection is over on both ends; nothing of it is left to do. */
@@ -107,6 +110,8 @@ export class Connection {
   #stalled = 0;
   /** Seconds in which only the peer's end of the stream was missing. */
   #orphaned = 0;
+  /** Seconds in which the peer has read nothing; undefined while that may last for ever. */
+  #unread: number | undefined;
   /** Whether a frame arrived since the last tick; seconds of silence; probes sent in it. */
   #heard = true;
   #silence = 0;
@@ -282,6 +287,11 @@ export class Connection {
     }
   }
 
+  /** From now on, resets the connection if the peer stops reading. The node's exit waits for it. */
+  limitPatience(): void {
+    this.#unread = 0;
+  }
+
   /** Ends the connection at once and tells the peer. */
   reset(error: NetErrno): void {
     if (this.#ended) return;
@@ -346,6 +356,7 @@ export class Connection {
       return;
     }
     this.#progressed = true;
+    if (limit > this.#sendLimit) this.#unread &&= 0;
     this.#acknowledged = Math.max(this.#acknowledged, received);
     this.#sendLimit = limit;
     if (fin) this.#finAcknowledged = true;
@@ -407,7 +418,8 @@ export class Connection {
     const stalls = this.#awaitsPeer() && !this.#progressed;
     this.#progressed = false;
     this.#stalled = stalls ? this.#stalled + 1 : 0;
-    if (this.#stalled >= STALL_TICKS) {
+    if (this.#unread !== undefined && this.#awaitsPeer()) this.#unread++;
+    if (this.#stalled >= STALL_TICKS || this.#unread === UNREAD_TICKS) {
       this.reset('ETIMEDOUT');
       return;
     }

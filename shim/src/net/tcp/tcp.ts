@@ -148,7 +148,11 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   closeAll(): void {
     this.#closedListeners.end();
     for (const socket of [...this.#ports.owners()]) socket.close();
-    for (const connection of [...this.#connections.keys()]) connection.close();
+    for (const [connection, remote] of [...this.#connections]) {
+      connection.close();
+      // The owner of a published port sees better whether a client still reads, and resets it.
+      if (remote !== 'caller') connection.limitPatience();
+    }
   }
 
   /** Ends every socket and connection without a word to anybody. */

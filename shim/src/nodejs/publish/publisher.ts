@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { createServer, isIPv6, type AddressInfo, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { ReadableWritablePair } from 'node:stream/web';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { platform } from '../../common/platform.ts';
 import type { Publication, PublishedMessage } from '../../common/protocol.ts';
 import { messageOf } from '../../disk/error.ts';
@@ -10,11 +9,10 @@ import { formatAddress } from '../../net/address.ts';
 import { connect } from '../../net/direct-sockets/streams.ts';
 import { Stack } from '../../net/stack.ts';
 import type { PublishedNode, Publisher } from '../../worker/worker.ts';
+import { joinSocket } from '../socket-wire.ts';
+import { errorCode, resetSocket } from '../sockets.ts';
 import { relayDatagrams } from './datagram-flows.ts';
-import { joinSocket, resetSocket } from './socket-wire.ts';
-
-/** How long an ended node waits for clients that read nothing, in milliseconds. */
-const LINGER_MS = 3000;
+import { deliverOrReset } from './last-data.ts';
 
 /**
  * Listens on ports of this machine in the node's own thread, so that no request crosses threads, and
@@ -23,8 +21,8 @@ const LINGER_MS = 3000;
 export class ThreadPublisher implements Publisher {
   /** A second member of the network, for traffic that has to cross it: UDP, and TCP under faults. */
   #relay: Promise<Stack> | undefined;
-  /** The relayed sockets that the node may still have data for. */
-  readonly #undelivered = new Set<Socket>();
+  readonly #clients = new Set<Socket>();
+  #watchesExit = false;
 
   async publish(
     publication: Publication,
@@ -37,22 +35,22 @@ export class ThreadPublisher implements Publisher {
         : this.#listen(publication, node));
       return { host: address, port };
     } catch (error) {
-      // cast: any member of an error can be asked for.
-      const { code } = error as NodeJS.ErrnoException;
+      const code = errorCode(error);
       const where = `${isIPv6(host) ? `[${host}]` : host}:${hostPort}${udp ? '/udp' : ''}`;
       const why = code === 'EADDRINUSE' ? 'it is in use; choose another port' : messageOf(error);
       return { message: `cannot listen on ${where} to publish it: ${why}`, code };
     }
   }
 
-  async drained(): Promise<void> {
-    const progress = (): number =>
-      [...this.#undelivered].reduce((sum, socket) => sum + socket.bytesWritten, 0);
-    for (let idleMs = 0; this.#undelivered.size > 0 && idleMs < LINGER_MS;) {
-      const before = progress();
-      await sleep(10);
-      idleMs = progress() === before ? idleMs + 10 : 0;
-    }
+  drained(): Promise<void> {
+    return deliverOrReset(this.#clients);
+  }
+
+  #addClient(socket: Socket, stack: Stack): void {
+    this.#clients.add(socket.on('close', () => this.#clients.delete(socket)));
+    // The stack waits for the clients before the worker asks for `drained`.
+    if (!this.#watchesExit) void stack.exiting.then(() => this.drained());
+    this.#watchesExit = true;
   }
 
   async #listen({ host, hostPort, port }: Publication, node: PublishedNode): Promise<AddressInfo> {
@@ -61,10 +59,14 @@ export class ThreadPublisher implements Publisher {
       // Those who have joined the socket learn of its errors.
       socket.on('error', () => undefined);
       const stack = node.stack();
-      if (stack === undefined) resetSocket(socket);
-      else if (node.hasFaults)
+      if (stack === undefined) {
+        resetSocket(socket);
+      } else if (node.hasFaults) {
+        this.#addClient(socket, stack);
         this.#relaySocket(socket, stack, port, node).catch(() => resetSocket(socket));
-      else joinSocket(socket, stack, port);
+      } else {
+        this.#addClient(joinSocket(socket, stack, port), stack);
+      }
     });
     await once(server.listen(hostPort, host), 'listening');
     // A failure to accept loses one connection.
@@ -112,10 +114,9 @@ export class ThreadPublisher implements Publisher {
       remote.destroy(new Error('the client has gone'));
       return;
     }
-    const delivered = (): void => void this.#undelivered.delete(socket);
-    this.#undelivered.add(socket);
-    socket.on('finish', delivered).on('close', delivered);
-    socket.on('error', (error) => remote.destroy(error));
+    socket.on('close', (hadError) => {
+      if (hadError || !socket.writableFinished) remote.destroy(new Error('the client has gone'));
+    });
     socket.pipe(remote).pipe(socket);
   }
 

@@ -1,5 +1,8 @@
-/** Decides how a program's request reaches its server: over the node's TCP, or by the browser's `fetch`. */
-import { hostNumber, isLoopback } from '../../net/address.ts';
+/**
+ * Decides how a program's request reaches its server: over the node's TCP, over a connection that the
+ * guard has allowed, or by the browser's `fetch`.
+ */
+import { formatAddress, hostNumber, isLoopback } from '../../net/address.ts';
 import { parseHostName } from '../../net/directory/resolve.ts';
 import { NetError } from '../../net/errors.ts';
 import type { Body } from '../../net/http/body.ts';
@@ -9,11 +12,16 @@ import { HttpClient, type Origin, type SendOptions } from '../../net/http/client
 import { asError } from '../../net/http/errors.ts';
 import {
   escapeBytes,
+  isNamed,
   parseAuthority,
   type Field,
   type HttpResponse,
 } from '../../net/http/message.ts';
+import { gatewayConnector, type OutsideConnector } from '../../net/outside/connector.ts';
 import { Destinations, LOCALHOST } from '../../net/outside/destinations.ts';
+import { errorOf } from '../../net/outside/dial.ts';
+import { directConnector } from '../../net/outside/outside.ts';
+import { closeReason, Refusal } from '../../net/outside/wisp.ts';
 import type { Stack } from '../../net/stack.ts';
 import { connectSocket } from '../../net/tcp/connect.ts';
 import { CodedError } from './error-codes.ts';
@@ -24,24 +32,31 @@ export interface Reach {
   readonly stack: Stack;
   /** The node's option `connect`: the servers outside the browser. */
   readonly connect?: readonly string[] | undefined;
-  /** Whether the stack has a gateway to those servers. */
-  readonly hasGateway?: boolean;
 }
 
 const defaultPorts = { http: 80, https: 443 } as const;
+
+type Scheme = keyof typeof defaultPorts;
 
 /** Sends the requests of all instances of one node. */
 export class Router {
   readonly #stack: Stack;
   readonly #client: HttpClient;
   readonly #destinations: Destinations;
-  readonly #hasGateway: boolean;
+  /** The clients for outside servers. Without one, requests go to `fetch`. */
+  readonly #outside: Readonly<Record<Scheme, HttpClient | undefined>>;
 
-  constructor({ stack, connect = [], hasGateway = false }: Reach) {
+  /** @param direct - connects to outside servers without a gateway */
+  constructor({ stack, connect = [] }: Reach, direct = directConnector?.(connect)) {
     this.#stack = stack;
     this.#client = new HttpClient((origin, signal) => connectSocket(stack, origin, signal));
     this.#destinations = new Destinations(connect);
-    this.#hasGateway = hasGateway;
+    const { gateway } = stack;
+    const secure = gateway?.addsTls === true ? gatewayConnector(gateway) : direct;
+    this.#outside = {
+      http: gateway === undefined ? direct && this.#clientOver(direct, 'http') : this.#client,
+      https: secure && this.#clientOver(secure, 'https'),
+    };
   }
 
   /**
@@ -69,15 +84,19 @@ export class Router {
       headers: [['Host', host] as const, ...headers],
       body,
     };
-    const originFor = (chosen: keyof typeof defaultPorts): Origin => ({
+    const originFor = (chosen: Scheme): Origin => ({
       host: server.host,
       port: server.port ?? defaultPorts[chosen],
     });
     return this.#route(scheme, originFor).then(
-      (way) =>
-        way === 'tcp'
-          ? this.#client.send(originFor('http'), request, options)
-          : sendByFetch(`${way}://${host}`, request, options),
+      ([chosen, client]) => {
+        if (client === undefined) return sendByFetch(`${chosen}://${host}`, request, options);
+        // Public APIs refuse a request without it, and a program that works with `fetch` must work here.
+        if (chosen === 'https' && !headers.some((field) => isNamed(field, 'user-agent'))) {
+          request.headers.push(['User-Agent', 'backtab']);
+        }
+        return client.send(originFor(chosen), request, options);
+      },
       (error: unknown) => {
         body.cancel();
         options.onsent?.(asError(error));
@@ -86,32 +105,67 @@ export class Router {
     );
   }
 
-  /** @returns `tcp`, or the scheme for the browser's `fetch` */
+  /** @returns the scheme, and the client unless it is the browser's `fetch` */
   async #route(
-    scheme: 'http' | 'https' | undefined,
-    originFor: (scheme: 'http' | 'https') => Origin,
-  ): Promise<'tcp' | 'http' | 'https'> {
+    scheme: Scheme | undefined,
+    originFor: (scheme: Scheme) => Origin,
+  ): Promise<[Scheme, HttpClient | undefined]> {
     // Nodes have no TLS. As in wasmtime, a request without a scheme uses it where it can.
-    if (scheme !== 'http' && (await this.#isOutside(originFor('https')))) return 'https';
+    if (scheme !== 'http' && (await this.#isOutside(originFor('https'), 'https'))) {
+      return ['https', this.#outside.https];
+    }
     if (scheme === 'https') {
       const isNode = await this.#isNode(originFor('https').host);
       throw new CodedError({ tag: isNode ? 'TLS-protocol-error' : 'HTTP-request-denied' });
     }
-    return !this.#hasGateway && (await this.#isOutside(originFor('http'))) ? 'http' : 'tcp';
+    const origin = originFor('http');
+    if (await this.#isOutside(origin, 'http')) return ['http', this.#outside.http];
+    // The stack sees only the address, and would take such a name for `localhost`.
+    if (isBelowLocalhost(origin.host) && this.#destinations.saysName(LOCALHOST, origin.port)) {
+      throw new CodedError({ tag: 'HTTP-request-denied' });
+    }
+    return ['http', this.#client];
   }
 
   /** Whether `connect` lists the server. The name of a node takes precedence, as for sockets. */
-  async #isOutside({ host, port }: Origin): Promise<boolean> {
+  async #isOutside(origin: Origin, scheme: Scheme): Promise<boolean> {
+    if (this.#listedHost(origin, this.#outside[scheme] !== undefined) === undefined) return false;
+    return parseHostName(origin.host).kind !== 'name' || !(await this.#isNode(origin.host));
+  }
+
+  /**
+   * The name or address under which `connect` lists the server.
+   *
+   * @param isGuarded - whether addresses are checked to be public, so that `*` may stand for them
+   */
+  #listedHost({ host, port }: Origin, isGuarded: boolean): string | undefined {
+    const destinations = this.#destinations;
     const parsed = parseHostName(host);
     if (parsed.kind === 'name') {
-      return this.#destinations.allowsName(parsed.name, port) && !(await this.#isNode(host));
+      return destinations.allowsName(parsed.name, port) ? parsed.name : undefined;
     }
-    // A gateway checks that an address is public before it lets `*` stand for it; `fetch` does not.
-    return parsed.addresses.some(
-      (address) =>
-        this.#destinations.saysAddress({ address, port }) ||
-        (isLoopback(address) && this.#destinations.saysName(LOCALHOST, port)),
-    );
+    for (const address of parsed.addresses) {
+      const listed = destinations.hostOf({ address, port });
+      if (listed === LOCALHOST ? !isBelowLocalhost(host) : isGuarded && listed !== undefined) {
+        return listed;
+      }
+      if (destinations.saysAddress({ address, port })) return formatAddress(address);
+    }
+    return undefined;
+  }
+
+  #clientOver(connector: OutsideConnector, scheme: Scheme): HttpClient {
+    return new HttpClient(async (origin, signal) => {
+      const host = this.#listedHost(origin, true);
+      if (host === undefined) throw new CodedError({ tag: 'HTTP-request-denied' });
+      const serverName = scheme === 'https' ? serverNameOf(origin.host) : undefined;
+      try {
+        return await connector({ host, port: origin.port, serverName }, signal);
+      } catch (error) {
+        signal.throwIfAborted();
+        throw error instanceof Refusal ? failureOf(error, origin) : error;
+      }
+    });
   }
 
   async #isNode(host: string): Promise<boolean> {
@@ -123,6 +177,23 @@ export class Router {
       throw error;
     }
   }
+}
+
+function isBelowLocalhost(host: string): boolean {
+  return Destinations.canonicalName(host)?.endsWith(`.${LOCALHOST}`) === true;
+}
+
+/** The host of a URL as certificates spell it. */
+function serverNameOf(host: string): string | undefined {
+  const parsed = parseHostName(host);
+  if (parsed.kind === 'name') return parsed.name;
+  return Destinations.canonicalName(host) ?? parsed.addresses.map(formatAddress)[0];
+}
+
+function failureOf({ reason }: Refusal, origin: Origin): Error {
+  if (reason === closeReason.certificate) return new CodedError({ tag: 'TLS-certificate-error' });
+  if (reason === closeReason.handshake) return new CodedError({ tag: 'TLS-protocol-error' });
+  return errorOf(reason, origin);
 }
 
 /** The path and query as they are sent: never empty, without a fragment, and in ASCII. */

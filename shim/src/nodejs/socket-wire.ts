@@ -1,22 +1,21 @@
 import { Socket, type SocketConstructorOpts } from 'node:net';
-import type { Outbox } from '../../net/carrier/outbox.ts';
-import type { Stack } from '../../net/stack.ts';
-import type { Connection, Wire } from '../../net/tcp/connection.ts';
+import type { Outbox } from '../net/carrier/outbox.ts';
+import type { Stack } from '../net/stack.ts';
+import type { Connection, Wire } from '../net/tcp/connection.ts';
+import { resetSocket } from './sockets.ts';
 
 /** How many bytes may wait for the system to take them. */
-const SEND_WINDOW = 1024 * 1024;
+export const SEND_WINDOW = 1024 * 1024;
 
 /** All sockets read into this buffer, whose bytes are copied before the next read. */
 const readBuffer = new Uint8Array(256 * 1024);
 
-/** Resets a connection. libuv cannot do that while a shutdown is in flight. */
-export function resetSocket(socket: Socket): void {
-  if (socket.destroyed || (socket.writableEnded && !socket.writableFinished)) socket.destroy();
-  else socket.resetAndDestroy();
-}
-
-/** Joins a paused socket of this machine to a TCP port of the node in this thread, or resets it. */
-export function joinSocket(accepted: Socket, stack: Stack, port: number): void {
+/**
+ * Joins a paused socket of this machine to a TCP port of the node in this thread, or resets it.
+ *
+ * @returns the socket that takes its place
+ */
+export function joinSocket(accepted: Socket, stack: Stack, port: number): Socket {
   const socket = withReadCallback(accepted, (bytes) => wire.receive(bytes));
   const wire = new SocketWire(socket);
   const withdraw = stack.call(port, {
@@ -25,7 +24,7 @@ export function joinSocket(accepted: Socket, stack: Stack, port: number): void {
     accepted: (connection, window) => wire.start(connection, window),
     refused: () => resetSocket(socket),
   });
-  socket.on('close', withdraw);
+  return socket.on('close', withdraw);
 }
 
 /**
@@ -67,7 +66,7 @@ function deliverAll(): void {
 }
 
 /** A socket as the far end of a node's connection. Half-close, resets and backpressure pass through. */
-class SocketWire implements Wire {
+export class SocketWire implements Wire {
   readonly immediate = false;
   readonly #socket: Socket;
   #connection: Connection | undefined;
@@ -76,7 +75,7 @@ class SocketWire implements Wire {
   /** What was read and is not delivered yet. The socket is paused while that exceeds the limit. */
   readonly #undelivered: Uint8Array[] = [];
   #read = 0;
-  /** How the client's stream has ended, until that is delivered. */
+  /** How the peer's stream has ended, until that is delivered. */
   #end: 'fin' | 'reset' | undefined;
   #sent = 0;
   /** The value of `#sent` at the last write that reports its completion. */
@@ -89,6 +88,9 @@ class SocketWire implements Wire {
       deliverSoon(this);
     };
     socket.on('error', endBy('reset')).on('end', endBy('fin'));
+    socket.on('close', () => {
+      if (!socket.writableFinished) endBy('reset')();
+    });
   }
 
   start(connection: Connection, window: number): void {
@@ -97,9 +99,9 @@ class SocketWire implements Wire {
     this.#socket.resume();
   }
 
-  /** Takes bytes of the client, which the caller keeps. */
+  /** Takes bytes of the peer, which the caller keeps. */
   receive(bytes: Uint8Array): void {
-    this.#undelivered.push(bytes.slice());
+    this.#undelivered.push(new Uint8Array(bytes));
     this.#read += bytes.length;
     if (this.#read > this.#receiveLimit) this.#socket.pause();
     deliverSoon(this);
@@ -158,7 +160,8 @@ class SocketWire implements Wire {
   }
 
   close(): void {
-    this.#socket.destroy();
+    if (this.#socket.writableFinished) this.#socket.destroy();
+    else resetSocket(this.#socket);
   }
 
   #write(bytes: Buffer): void {
@@ -174,7 +177,7 @@ class SocketWire implements Wire {
 
   readonly #acknowledge = (): void => {
     const socket = this.#socket;
-    if (socket.errored !== null) return;
+    if (socket.errored !== null || (socket.destroyed && !socket.writableFinished)) return;
     const taken = this.#sent - socket.writableLength;
     this.#connection?.onAck(taken, taken + SEND_WINDOW, socket.writableFinished);
   };

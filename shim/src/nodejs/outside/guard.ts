@@ -1,20 +1,11 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { closeReason, Destinations, parseAddress } from '../../../shim/src/nodejs/gateway.ts';
-import { errorCode } from '../errors.ts';
+import { parseAddress } from '../../net/address.ts';
+import { Destinations } from '../../net/outside/destinations.ts';
+import { closeReason, Refusal } from '../../net/outside/wisp.ts';
+import { errorCode } from '../sockets.ts';
 import { isPublicAddress } from './public-address.ts';
-
-/** A client does not get what it has asked for: why, in Wisp's numbers. */
-export class Refusal extends Error {
-  override readonly name = 'Refusal';
-  readonly reason: number;
-
-  constructor(reason: number, message: string) {
-    super(message);
-    this.reason = reason;
-  }
-}
 
 /** How a {@link Guard} learns of the world; tests have their own. */
 export interface GuardParts {
@@ -36,6 +27,8 @@ const systemParts: GuardParts = {
  * Decides what is connected to. A name leads only to public addresses, outside this machine's subnets,
  * unless the destinations say the address; all addresses of a name have to pass, and only those that
  * have passed are connected to.
+ *
+ * @internal
  */
 export class Guard {
   readonly #destinations: Destinations;

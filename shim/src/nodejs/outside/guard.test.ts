@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { closeReason } from '../../../shim/src/nodejs/gateway.ts';
+import { closeReason, Refusal } from '../../net/outside/wisp.ts';
 import { guardedConnector } from './connect.ts';
-import { Guard, Refusal } from './guard.ts';
+import { Guard } from './guard.ts';
 
 const names: Readonly<Record<string, readonly string[]>> = {
   'public.example': ['93.184.216.34', '2606:2800:21f::1'],

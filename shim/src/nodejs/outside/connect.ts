@@ -1,10 +1,18 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { connect, isIPv6, type Socket } from 'node:net';
-import { closeReason } from '../../../shim/src/nodejs/gateway.ts';
-import { errorCode, messageOf } from '../errors.ts';
-import { Refusal, type Guard } from './guard.ts';
-import type { Connector } from './wisp-server.ts';
+import { connect, isIP, isIPv6, type Socket } from 'node:net';
+import { messageOf } from '../../disk/error.ts';
+import type { Target } from '../../net/outside/dial.ts';
+import { closeReason, Refusal } from '../../net/outside/wisp.ts';
+import { errorCode } from '../sockets.ts';
+import type { Guard } from './guard.ts';
+
+/** Makes the connections that programs ask for. Both reject with a Refusal that says why not. @internal */
+export interface Connector {
+  /** @param signal - ends an attempt that nobody waits for any more */
+  tcp(host: string, port: number, signal: AbortSignal): Promise<Socket>;
+  udp(host: string, port: number): Promise<UdpSocket>;
+}
 
 /** Opens a socket that is connected to one address. Rejects with the system's error. */
 export interface Dial {
@@ -36,7 +44,7 @@ const systemDial: Dial = {
   },
 };
 
-/** Connects to what the guard lets through, and to the very addresses that it has checked. */
+/** Connects to what the guard lets through, and to the very addresses that it has checked. @internal */
 export function guardedConnector(guard: Guard, dial: Dial = systemDial): Connector {
   const reach = async <T>(
     host: string,
@@ -61,6 +69,34 @@ export function guardedConnector(guard: Guard, dial: Dial = systemDial): Connect
       }),
     udp: (host, port) => reach(host, port, dial.udp),
   };
+}
+
+/**
+ * Makes a TCP connection, with TLS on that same connection if the target asks for it.
+ *
+ * @throws Refusal
+ * @internal
+ */
+export async function connectTo(
+  connector: Connector,
+  { host, port, serverName }: Target,
+  signal: AbortSignal,
+): Promise<Socket> {
+  if (serverName === undefined) return connector.tcp(host, port, signal);
+  const tls = await import('node:tls');
+  const socket = await connector.tcp(host, port, signal);
+  // `host` only says which certificate is expected. RFC 6066 allows no address in `servername`.
+  const names = { host: serverName, ...(isIP(serverName) === 0 && { servername: serverName }) };
+  let secure;
+  try {
+    secure = tls.connect({ socket, ...names });
+    await once(secure, 'secureConnect', { signal });
+    return secure;
+  } catch (error) {
+    const reason = secure?.authorizationError ? closeReason.certificate : closeReason.handshake;
+    (secure ?? socket).destroy();
+    throw new Refusal(reason, messageOf(error));
+  }
 }
 
 function reasonOf(error: unknown): number {

@@ -1,5 +1,5 @@
 import ipaddr from 'ipaddr.js';
-import { formatAddress, parseAddress } from '../../../shim/src/nodejs/gateway.ts';
+import { formatAddress, parseAddress } from '../../net/address.ts';
 
 /** The only IPv6 range that IANA assigns global unicast addresses from (RFC 4291). */
 const globalUnicast = ipaddr.IPv6.parseCIDR('2000::/3');

@@ -1,0 +1,19 @@
+import { DetachedSocket, type OutsideConnector } from '../../net/outside/connector.ts';
+import { SEND_WINDOW, SocketWire } from '../socket-wire.ts';
+import { type Connector, connectTo, guardedConnector } from './connect.ts';
+import { Guard } from './guard.ts';
+
+/** Connects from this thread to what a node's option `connect` allows, as the tool's gateway would. */
+export function connectorOf(
+  destinations: readonly string[],
+  connector: Connector = guardedConnector(new Guard(destinations, { trustsNames: true })),
+): OutsideConnector {
+  return async (target, signal) => {
+    const socket = (await connectTo(connector, target, signal)).pause();
+    const wire = new SocketWire(socket);
+    const detached = new DetachedSocket(wire, SEND_WINDOW);
+    socket.on('data', (bytes: Buffer) => wire.receive(bytes));
+    wire.start(detached.connection, DetachedSocket.window);
+    return detached;
+  };
+}
