@@ -7,7 +7,7 @@ export function hideCredentials(text: string): string {
       // A password may contain spaces and quotes, so only a line end or another URL ends it.
       .replaceAll(/\b((?:wss?|nats|tls):\/\/)(?:(?!:\/\/).)*@/gi, '$1***@')
       // Other URLs often have an `@` in their paths. A colon that starts no port starts a password.
-      .replaceAll(/:\/\/[^\s/:[]*:(?!\s|\d+(?:[\s/?#:;,'")]|$))(?:(?!:\/\/).)*@/g, '://***@')
+      .replaceAll(/:\/\/[^\s/:[]*:(?!\s|\/\/|\d+(?:[\s/?#:;,'")]|$))(?:(?!:\/\/).)*@/g, '://***@')
       .replaceAll(/:\/\/[^\s/]*@/g, '://***@')
       .replaceAll(/(:\/\/(?:(?!:\/\/)[^\s?])*\?)(?:(?![:;,'"]*(?:\s|$)|,[a-z]+:\/\/).)+/g, '$1***')
   );
