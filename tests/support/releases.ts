@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '../..');
 
-/** The commits of the earlier releases, oldest first. */
+/** The commits of the releases with earlier disk formats, oldest first. */
 export const releases = ['0a35409', '694defe'] as const;
 
 /**
@@ -12,7 +12,7 @@ export const releases = ['0a35409', '694defe'] as const;
  *
  * @throws Error in a checkout without that history
  */
-export function releasedShim(commit: (typeof releases)[number]): string {
+export function releasedShim(commit: (typeof releases)[number] | '6db0209'): string {
   const parent = join(root, 'build/releases');
   const directory = join(parent, commit);
   if (!existsSync(directory)) {

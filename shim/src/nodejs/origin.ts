@@ -6,7 +6,7 @@ import { pagePorts } from '../common/carriers.ts';
 import { usePlatform } from '../common/platform.ts';
 import type { FromWorker } from '../common/protocol.ts';
 import { useDiskStorage } from '../disk/index.ts';
-import { sqliteStorage } from '../disk/store/sqlite/index.ts';
+import { fileStorage } from '../disk/store/file/index.ts';
 import { MemoryLocks } from '../net/directory/locks.ts';
 import { randomId } from '../net/frame.ts';
 import { useLauncher, type Launcher } from '../page/launcher.ts';
@@ -95,6 +95,6 @@ usePlatform(
 );
 useDiskStorage(() => {
   checkVersion();
-  return sqliteStorage(directoryOfDisks());
+  return fileStorage(directoryOfDisks());
 });
 useLauncher(threadLauncher);

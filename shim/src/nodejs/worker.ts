@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { usePlatform } from '../common/platform.ts';
 import { useDiskStorage } from '../disk/index.ts';
-import { sqliteStorage } from '../disk/store/sqlite/index.ts';
+import { fileStorage } from '../disk/store/file/index.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
 import { useDirectConnector } from '../net/outside/outside.ts';
 import { serveNode } from '../worker/worker.ts';
@@ -23,7 +23,7 @@ if (supervisor === null)
 // cast: origin.ts starts this worker.
 const { origin, diskDirectory, locks } = workerData as ThreadData;
 usePlatform(threadPlatform(origin, locksOver(locks)));
-useDiskStorage(() => sqliteStorage(diskDirectory));
+useDiskStorage(() => fileStorage(diskDirectory));
 useDirectConnector((connect) => {
   let connector: Promise<OutsideConnector> | undefined;
   return async (target, signal) => {

@@ -1,5 +1,6 @@
 import { DiskError } from '../error.ts';
-import { compareKeys, copyOperations } from './memory.ts';
+import { copyOperations } from './memory.ts';
+import { compareKeys } from './record-table.ts';
 import {
   CommitError,
   tables,

@@ -10,20 +10,21 @@ import {
   type Table,
 } from './store.ts';
 import { DiskError } from '../error.ts';
+import { RecordTable } from './record-table.ts';
 
 /**
  * What a memory store keeps: it outlives the store, as a device outlives a mount. Transactions are
  * applied whole and at once.
  */
 export class MemoryMedium {
-  readonly #tables = new Map<Table, MemoryTable>(tables.map((name) => [name, new MemoryTable()]));
+  readonly #tables = new Map(tables.map((name) => [name, new RecordTable<StoreRecord>()]));
   /** A store has it open. */
   owned = false;
 
   /** All records of the range in key order. */
   read(table: Table, range: KeyRange | undefined): StoreRecord[] {
     return this.#table(table)
-      .records(range)
+      .ordered(range)
       .map(({ key, value }) => ({ key, value: value.slice() }));
   }
 
@@ -35,17 +36,17 @@ export class MemoryMedium {
   apply(operations: readonly StoreOperation[]): void {
     checkAdds(operations);
     const last = operations.at(-1);
-    if (last?.kind === 'add' && this.#table(last.table).has(last.key)) {
+    if (last?.kind === 'add' && this.#table(last.table).get(last.key) !== undefined) {
       throw new CommitError('conflict', `the key ${String(last.key)} of "${last.table}" is taken`);
     }
     for (const operation of operations) {
       const table = this.#table(operation.table);
       if (operation.kind === 'delete') table.delete(operation.range);
-      else table.set(operation.key, operation.value);
+      else table.set(operation);
     }
   }
 
-  #table(name: Table): MemoryTable {
+  #table(name: Table): RecordTable<StoreRecord> {
     const table = this.#tables.get(name);
     if (table === undefined) throw new Error(`no table "${name}"`);
     return table;
@@ -111,83 +112,4 @@ export class MemoryStore implements Store {
     this.#open = false;
     return Promise.resolve();
   }
-}
-
-type Part = number | string;
-
-/** Records by key: by the first part of the key, then by the second ('' for keys of one part). */
-class MemoryTable {
-  readonly #groups = new Map<Part, Map<Part, StoreRecord>>();
-
-  has(key: Key): boolean {
-    const [first, second] = parts(key);
-    return this.#groups.get(first)?.has(second) ?? false;
-  }
-
-  set(key: Key, value: Uint8Array): void {
-    const [first, second] = parts(key);
-    let group = this.#groups.get(first);
-    if (group === undefined) this.#groups.set(first, (group = new Map<Part, StoreRecord>()));
-    group.set(second, { key, value });
-  }
-
-  delete(range: KeyRange): void {
-    for (const { key } of this.records(range)) {
-      const [first, second] = parts(key);
-      const group = this.#groups.get(first);
-      group?.delete(second);
-      if (group?.size === 0) this.#groups.delete(first);
-    }
-  }
-
-  records(range: KeyRange | undefined): StoreRecord[] {
-    let found: StoreRecord[];
-    if (range === undefined) {
-      found = [...this.#groups.values()].flatMap((group) => [...group.values()]);
-    } else {
-      const [from, first] = parts(range.from);
-      const [to, last] = parts(range.to);
-      const group = from === to ? this.#groups.get(from) : undefined;
-      if (
-        typeof first === 'number' &&
-        typeof last === 'number' &&
-        group &&
-        last - first < group.size
-      ) {
-        // A few blocks of a file that may have very many.
-        const indexes = Array.from({ length: last - first + 1 }, (_, i) => first + i);
-        return indexes.flatMap((index) => group.get(index) ?? []);
-      }
-      // Most ranges lie within one group: one file's blocks, one record.
-      const groups =
-        from === to
-          ? [this.#groups.get(from)]
-          : [...this.#groups]
-              .filter(([key]) => order(key, from) >= 0 && order(key, to) <= 0)
-              .map(([, group]) => group);
-      found = groups.flatMap((group) =>
-        [...(group?.values() ?? [])].filter(
-          ({ key }) => compareKeys(key, range.from) >= 0 && compareKeys(key, range.to) <= 0,
-        ),
-      );
-    }
-    return found.sort((a, b) => compareKeys(a.key, b.key));
-  }
-}
-
-function parts(key: Key): readonly [Part, Part] {
-  return typeof key === 'object' ? key : [key, ''];
-}
-
-/** Negative, zero or positive as `a` orders before, with or after `b`. */
-export function compareKeys(a: Key, b: Key): number {
-  const [a0, a1] = parts(a);
-  const [b0, b1] = parts(b);
-  return order(a0, b0) || order(a1, b1);
-}
-
-/** Numbers before strings, as in IndexedDB. */
-function order(a: Part, b: Part): number {
-  if (typeof a !== typeof b) return typeof a === 'number' ? -1 : 1;
-  return a < b ? -1 : a > b ? 1 : 0;
 }

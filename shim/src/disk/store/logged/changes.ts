@@ -1,9 +1,8 @@
-import { compareKeys } from '../memory.ts';
+import { compareKeys, isWithin, partsOf, RecordTable, type Part } from '../record-table.ts';
 import type { Key, KeyRange, StoreOperation, StoreRecord, Table } from '../store.ts';
 
 type Put = Extract<StoreOperation, { kind: 'put' }>;
 type Delete = Extract<StoreOperation, { kind: 'delete' }>;
-type Part = number | string;
 
 /**
  * The net effect of transactions that a store lacks: their deletions, and the last value of each key
@@ -58,26 +57,18 @@ export class Changes {
 
 /** The changes to one table, indexed by the first part of their keys. */
 class TableChanges {
-  readonly #puts = new Map<Part, Map<Part, Put>>();
+  readonly #puts = new RecordTable<Put>();
   readonly #deletes = new Map<Part, Delete[]>();
   /** Deletions that span several first parts. */
   readonly #wideDeletes: Delete[] = [];
 
   put(operation: Put): void {
-    const [first, second] = partsOf(operation.key);
-    let puts = this.#puts.get(first);
-    if (puts === undefined) this.#puts.set(first, (puts = new Map<Part, Put>()));
-    puts.set(second, operation);
+    this.#puts.set(operation);
   }
 
   delete(operation: Delete): void {
     const { range } = operation;
-    for (const { key } of this.puts(range)) {
-      const [first, second] = partsOf(key);
-      const puts = this.#puts.get(first);
-      puts?.delete(second);
-      if (puts?.size === 0) this.#puts.delete(first);
-    }
+    this.#puts.delete(range);
     const [first] = partsOf(range.from);
     const isWide = first !== partsOf(range.to)[0];
     const deletes = isWide ? this.#wideDeletes : (this.#deletes.get(first) ?? []);
@@ -94,47 +85,21 @@ class TableChanges {
 
   /** The puts in a range, or all of them. */
   puts(range?: KeyRange): Put[] {
-    if (range === undefined) return [...this.#puts.values()].flatMap((puts) => [...puts.values()]);
-    const [first, from] = partsOf(range.from);
-    const [last, to] = partsOf(range.to);
-    return candidates(this.#puts, first, last)
-      .flatMap((puts) => (first === last ? candidates(puts, from, to) : [...puts.values()]))
-      .filter(({ key }) => isWithin(key, range));
+    return this.#puts.unordered(range);
   }
 
   /** Those of a store's records in `range` that were neither replaced nor deleted. */
   unchanged<T extends { readonly key: Key }>(records: T[], range: KeyRange | undefined): T[] {
     const wide = this.#wideDeletes.filter((each) => !range || overlap(each.range, range));
     return records.filter(({ key }) => {
-      const [first, second] = partsOf(key);
+      const [first] = partsOf(key);
       const covers = (each: Delete): boolean => isWithin(key, each.range);
-      if (this.#puts.get(first)?.has(second) === true) return false;
+      if (this.#puts.get(key) !== undefined) return false;
       return this.#deletes.get(first)?.some(covers) !== true && !wide.some(covers);
     });
   }
 }
 
-/** The values whose keys are from `from` to `to`, and possibly others. Numbers are integers. */
-function candidates<T>(map: ReadonlyMap<Part, T>, from: Part, to: Part): T[] {
-  const found: (T | undefined)[] = [];
-  if (from === to) {
-    found.push(map.get(from));
-  } else if (typeof from === 'number' && typeof to === 'number' && to - from < map.size) {
-    for (let key = from; key <= to; key++) found.push(map.get(key));
-  } else {
-    return [...map.values()];
-  }
-  return found.filter((value) => value !== undefined);
-}
-
-function isWithin(key: Key, { from, to }: KeyRange): boolean {
-  return compareKeys(key, from) >= 0 && compareKeys(key, to) <= 0;
-}
-
 function overlap(a: KeyRange, b: KeyRange): boolean {
   return compareKeys(a.from, b.to) <= 0 && compareKeys(b.from, a.to) <= 0;
-}
-
-function partsOf(key: Key): readonly [Part, Part] {
-  return typeof key === 'object' ? key : [key, ''];
 }

@@ -2,7 +2,8 @@
 import { ByteReader, ByteWriter } from '../../commit/bytes.ts';
 import { xxh32 } from '../../commit/checksum.ts';
 import { DiskError } from '../../error.ts';
-import type { Key, StoreOperation, Table } from '../store.ts';
+import { decodeKey, encodeKey } from '../key-format.ts';
+import type { StoreOperation, Table } from '../store.ts';
 
 /** The bytes reserved for the header. Records start behind them. */
 export const HEADER_SIZE = 4096;
@@ -175,44 +176,6 @@ function decodeOperation(reader: ByteReader): StoreOperation {
   const key = decodeKey(reader);
   if (kind === 'delete') return { kind, table, range: { from: key, to: decodeKey(reader) } };
   return { kind, table, key, value: reader.bytes(reader.varint()) };
-}
-
-/** A key of two parts has another tag for its second part; numbers are whole ones or `Infinity`. */
-function encodeKey(writer: ByteWriter, key: Key): void {
-  const parts = typeof key === 'object' ? key : [key];
-  writer.uint8(parts.length);
-  for (const part of parts) {
-    if (typeof part === 'string') {
-      writer.uint8(2);
-      writer.string(part);
-    } else if (part === Infinity) {
-      writer.uint8(1);
-    } else {
-      writer.uint8(0);
-      writer.varint(part);
-    }
-  }
-}
-
-function decodeKey(reader: ByteReader): Key {
-  const count = reader.uint8();
-  const first = decodePart(reader);
-  if (count === 1) return first;
-  if (typeof first !== 'number') throw damaged();
-  return [first, decodePart(reader)];
-}
-
-function decodePart(reader: ByteReader): number | string {
-  switch (reader.uint8()) {
-    case 0:
-      return reader.varint();
-    case 1:
-      return Infinity;
-    case 2:
-      return reader.string();
-    default:
-      throw damaged();
-  }
 }
 
 function damaged(): DiskError {

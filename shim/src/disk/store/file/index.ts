@@ -1,13 +1,16 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NamedDisks } from '../storage.ts';
-import { ownerOfFile, SqliteSnapshot, SqliteStore } from './store.ts';
+import { FileSnapshot, FileStore, ownerOfFile } from './store.ts';
 
-/** `NETWORK+DISK.sqlite`. With a dot between them, Windows would take `aux.data` for a device. */
+/**
+ * `NETWORK+DISK.sqlite`. With a dot between them, Windows would take `aux.data` for a device. The
+ * extension is that of version 1, because users' scripts name these files.
+ */
 const FILE_NAME = /^([a-z0-9-]+)\+([a-z0-9-]+)\.sqlite$/;
 
 /** The disks in a directory, given by its absolute path. The first disk creates the directory. */
-export function sqliteStorage(directory: string): NamedDisks {
+export function fileStorage(directory: string): NamedDisks {
   const pathOf = (name: string): string => join(directory, `${name.replace('/', '+')}.sqlite`);
   return {
     names() {
@@ -15,10 +18,10 @@ export function sqliteStorage(directory: string): NamedDisks {
       const disks = files.filter((file) => FILE_NAME.test(file));
       return Promise.resolve(disks.map((file) => file.replace(FILE_NAME, '$1/$2')).sort());
     },
-    store: (name, owner) => new SqliteStore(name, pathOf(name), owner),
-    snapshot: (name) => new SqliteSnapshot(name, pathOf(name)),
-    ownerOf: (name) => Promise.resolve(ownerOfFile(pathOf(name))),
-    // SQLite's own.
+    store: (name, owner) => new FileStore(name, pathOf(name), owner),
+    snapshot: (name) => new FileSnapshot(name, pathOf(name)),
+    ownerOf: (name) => ownerOfFile(pathOf(name)),
+    // The file is one.
     hasLogs: () => true,
   };
 }

@@ -1,0 +1,65 @@
+/** The few file operations that need more than one call of node:fs. */
+import { closeSync, fsyncSync, mkdirSync, openSync, readSync, writevSync } from 'node:fs';
+import { constants } from 'node:os';
+import { dirname } from 'node:path';
+
+/** Reads `length` bytes, or fewer at the end of the file. */
+export function readAt(fd: number, offset: number, length: number): Uint8Array {
+  const bytes = new Uint8Array(length);
+  for (let done = 0; done < length;) {
+    const count = readSync(fd, bytes, done, length - done, offset + done);
+    if (count === 0) return bytes.slice(0, done);
+    done += count;
+  }
+  return bytes;
+}
+
+/** Writes all pieces, one behind the other. */
+export function writeAt(fd: number, offset: number, pieces: readonly Uint8Array[]): void {
+  let rest = pieces.filter(({ length }) => length !== 0);
+  for (let at = offset; rest.length !== 0;) {
+    let count = writevSync(fd, rest, at);
+    at += count;
+    rest = rest.flatMap((piece) => {
+      const written = Math.min(count, piece.length);
+      count -= written;
+      return written === piece.length ? [] : [piece.subarray(written)];
+    });
+  }
+}
+
+/** The errno name of an error of node:fs or node:net. */
+export function codeOf(error: unknown): unknown {
+  return error instanceof Object && 'code' in error ? error.code : undefined;
+}
+
+/** Whether the device is full, or a quota or the largest size of a file is reached. */
+export function isNoSpace(error: unknown): boolean {
+  if (['ENOSPC', 'EDQUOT', 'EFBIG'].includes(String(codeOf(error)))) return true;
+  // libuv has no name for EDQUOT.
+  return error instanceof Object && 'errno' in error && error.errno === -constants.errno.EDQUOT;
+}
+
+/** Makes the names in a directory durable. */
+export function syncDirectory(path: string): void {
+  // Windows cannot sync a directory.
+  if (process.platform === 'win32') return;
+  const fd = openSync(path, 'r');
+  try {
+    fsyncSync(fd);
+  } catch (error) {
+    // Neither can some file systems of shared folders.
+    if (codeOf(error) !== 'EINVAL' && codeOf(error) !== 'ENOTSUP') throw error;
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** Creates a directory and its missing parents, and syncs their names. */
+export function makeDirectoryDurably(directory: string): void {
+  const first = mkdirSync(directory, { recursive: true, mode: 0o700 });
+  if (first === undefined) return;
+  for (let made = directory; made.length >= first.length; made = dirname(made)) {
+    syncDirectory(dirname(made));
+  }
+}

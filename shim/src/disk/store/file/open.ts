@@ -1,0 +1,30 @@
+import { closeSync, openSync } from 'node:fs';
+import { isSqlite } from './format.ts';
+import { codeOf, readAt } from './io.ts';
+import type { Records } from './records.ts';
+import { SqliteRecords } from './sqlite.ts';
+
+/**
+ * Opens a disk's file of either version. Returns undefined if there is no such disk.
+ *
+ * @param load - Takes over the descriptor of a file of the current version.
+ */
+export function openRecords(
+  path: string,
+  flags: 'r' | 'r+',
+  load: (fd: number) => Records,
+): Records | undefined {
+  let fd, records;
+  try {
+    fd = openSync(path, flags);
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT') return undefined;
+    throw error;
+  }
+  try {
+    if (!isSqlite(readAt(fd, 0, 16))) return (records = load(fd));
+  } finally {
+    if (records === undefined) closeSync(fd);
+  }
+  return SqliteRecords.open(path);
+}

@@ -1,0 +1,140 @@
+import {
+  closeSync,
+  fchmodSync,
+  fchownSync,
+  fdatasyncSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import type { StoreOperation } from '../store.ts';
+import {
+  encodeIndex,
+  encodeMagic,
+  encodeSlot,
+  HEADER_SIZE,
+  randomSeed,
+  slotOffset,
+} from './format.ts';
+import { writeAt } from './io.ts';
+import { RecordIndex } from './record-index.ts';
+import type { TableRecord } from './records.ts';
+
+/** Bytes that are collected for one write. */
+const BATCH_BYTES = 1 << 20;
+
+/** Bytes after which the new file is synced, so that the last sync is short. */
+const SYNC_BYTES = 16 << 20;
+
+/** The name of a disk's next file while it is being written. */
+export function rewritePathOf(path: string): string {
+  return `${path}-new`;
+}
+
+/**
+ * A new file with only the current records of a disk, written in steps. It creates, migrates and
+ * compacts disks. Readers of the old file keep their snapshot when the new one takes its name.
+ */
+export class Rewrite {
+  readonly #path: string;
+  readonly #source: Iterator<TableRecord, undefined>;
+  readonly #index = new RecordIndex();
+  #fd: number | undefined;
+  #batch: Uint8Array[] = [];
+  /** The ends of what is synced, what is written, and the batch. */
+  #synced = HEADER_SIZE;
+  #written = HEADER_SIZE;
+  #end = HEADER_SIZE;
+
+  /** @param path - The disk's file, which need not exist. */
+  constructor(path: string, source: Iterator<TableRecord, undefined>) {
+    this.#path = path;
+    this.#source = source;
+    const old = statSync(path, { throwIfNoEntry: false });
+    this.#fd = openSync(rewritePathOf(path), 'wx', old?.mode ?? 0o644);
+    if (old === undefined) return;
+    try {
+      fchmodSync(this.#fd, old.mode);
+      fchownSync(this.#fd, old.uid, old.gid);
+    } catch {
+      // Only root can give a file away, and some file systems have no owners.
+    }
+  }
+
+  /** Copies about that many bytes from the source. Returns whether all are copied. */
+  copy(bytes: number): boolean {
+    for (const end = this.#end + bytes; this.#end < end;) {
+      const record = this.#source.next().value;
+      if (record === undefined) return true;
+      this.#put(record);
+    }
+    return false;
+  }
+
+  /** Repeats a commit to the old file. Returns the number of its bytes. */
+  follow(operations: readonly StoreOperation[]): number {
+    const start = this.#end;
+    for (const operation of operations) {
+      if (operation.kind === 'delete') this.#index.apply(operation);
+      else this.#put(operation);
+    }
+    // The caller may change its buffers.
+    this.#flush();
+    return this.#end - start;
+  }
+
+  /** Copies the rest, and makes the new file complete and durable. */
+  finish(): void {
+    this.copy(Infinity);
+    this.#flush();
+    const index = { offset: this.#end, seed: randomSeed() };
+    const frame = encodeIndex(this.#index.all(), index.seed);
+    const syncedEnd = index.offset + frame.length;
+    const header = new Uint8Array(HEADER_SIZE);
+    header.set(encodeMagic());
+    header.set(encodeSlot({ generation: 0, epoch: 0, index, syncedEnd, owner: '' }), slotOffset(0));
+    writeAt(this.#file, index.offset, [frame]);
+    writeAt(this.#file, 0, [header]);
+    fdatasyncSync(this.#file);
+    this.#close();
+  }
+
+  /** Gives the finished file the disk's name. The directory is not synced yet. */
+  install(): void {
+    renameSync(rewritePathOf(this.#path), this.#path);
+  }
+
+  abandon(): void {
+    this.#source.return?.();
+    this.#close();
+    rmSync(rewritePathOf(this.#path), { force: true });
+  }
+
+  get #file(): number {
+    if (this.#fd === undefined) throw new Error('the new file is closed');
+    return this.#fd;
+  }
+
+  #put({ table, key, value }: TableRecord): void {
+    this.#index.apply({ table, key, offset: this.#end, length: value.length });
+    this.#batch.push(value);
+    this.#end += value.length;
+    if (this.#end - this.#written >= BATCH_BYTES) this.#flush();
+  }
+
+  #flush(): void {
+    writeAt(this.#file, this.#written, this.#batch);
+    this.#batch = [];
+    this.#written = this.#end;
+    if (this.#written - this.#synced < SYNC_BYTES) return;
+    fdatasyncSync(this.#file);
+    this.#synced = this.#written;
+  }
+
+  #close(): void {
+    const fd = this.#fd;
+    this.#fd = undefined;
+    if (fd !== undefined) closeSync(fd);
+  }
+}

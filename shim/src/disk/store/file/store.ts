@@ -1,0 +1,225 @@
+import { existsSync, realpathSync, rmSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { DiskError, messageOf } from '../../error.ts';
+import { inUse, OWNER_WAIT_MS } from '../ownership.ts';
+import {
+  checkAdds,
+  CommitError,
+  type Durability,
+  type Key,
+  type KeyRange,
+  type NamedStore,
+  type Snapshot,
+  type StoreOperation,
+  type StoreRecord,
+  type Table,
+} from '../store.ts';
+import { isNoSpace, makeDirectoryDurably, syncDirectory } from './io.ts';
+import { isLocked, takeLock, type Release } from './lock.ts';
+import { openRecords } from './open.ts';
+import { compactionSizes, OwnedFile, type CompactionSizes } from './owned-file.ts';
+import { FileReader } from './reader.ts';
+import type { Records } from './records.ts';
+import { sqliteCompanionsOf } from './sqlite.ts';
+
+/** How often a lock that another owner holds is tried, in milliseconds. */
+const RETRY_MS = 20;
+
+/** Runs `work` now, and reports its outcome as a promise. */
+function attempt<T>(work: () => T): Promise<T> {
+  return new Promise((resolve) => resolve(work()));
+}
+
+/** Locks and new files belong beside the file itself, not beside a symbolic link to it. */
+function targetOf(path: string): string {
+  return existsSync(path) ? realpathSync(path) : path;
+}
+
+function view(path: string): Records | undefined {
+  return openRecords(targetOf(path), 'r', (fd) => new FileReader(fd));
+}
+
+/** Who uses the disk in this file: undefined if it is free, and '' if the name is unknown. */
+export async function ownerOfFile(path: string): Promise<string | undefined> {
+  if (!(await isLocked(targetOf(path)))) return undefined;
+  try {
+    const records = view(path);
+    records?.close();
+    return records?.owner ?? '';
+  } catch {
+    return '';
+  }
+}
+
+/** What stores and snapshots share. */
+abstract class FileTables {
+  readonly name: string;
+  onlost: ((error: DiskError) => void) | undefined;
+  protected readonly path: string;
+
+  /** @param name - The disk's full name. */
+  constructor(name: string, path: string) {
+    this.name = name;
+    this.path = path;
+  }
+
+  read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
+    return this.#reading((records) => records.read(table, range));
+  }
+
+  keys(table: Table, range: KeyRange): Promise<Key[]> {
+    return this.#reading((records) => records.keys(table, range));
+  }
+
+  /** Undefined while the store is closed. */
+  protected abstract get records(): Records | undefined;
+
+  protected failure(cause: unknown, verb: 'opened' | 'read' | 'closed'): DiskError {
+    if (cause instanceof DiskError && cause.code !== 'EIO') return cause;
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    const message = `disk "${this.name}": ${this.path} cannot be ${verb} (${reason})`;
+    return new DiskError(isNoSpace(cause) ? 'ENOSPC' : 'EIO', message, { cause });
+  }
+
+  #reading<T>(read: (records: Records) => T): Promise<T> {
+    return attempt(() => {
+      const { records } = this;
+      if (records === undefined) throw new CommitError('failed', 'the store is closed');
+      try {
+        return read(records);
+      } catch (error) {
+        throw this.failure(error, 'read');
+      }
+    });
+  }
+}
+
+/** How a {@link FileStore} behaves. */
+export interface FileStoreOptions {
+  /** How long `open` waits for another owner to end. */
+  readonly waitMs?: number;
+  readonly sizes?: CompactionSizes;
+}
+
+/** A store in one file. Each commit blocks its thread. */
+export class FileStore extends FileTables implements NamedStore {
+  readonly #owner: string;
+  readonly #options: FileStoreOptions;
+  #release: Release | undefined;
+  #file: OwnedFile | undefined;
+  /** Whether a commit has failed in a way that leaves the file's state unknown. */
+  #hasFailed = false;
+
+  constructor(name: string, path: string, owner: string, options: FileStoreOptions = {}) {
+    super(name, path);
+    this.#owner = owner;
+    this.#options = options;
+  }
+
+  async open(): Promise<void> {
+    const { waitMs = OWNER_WAIT_MS, sizes = compactionSizes } = this.#options;
+    const deadline = performance.now() + waitMs;
+    try {
+      makeDirectoryDurably(dirname(this.path));
+      const path = targetOf(this.path);
+      while ((this.#release = await takeLock(path)) === undefined) {
+        if (performance.now() >= deadline) throw inUse(this.name, await ownerOfFile(path));
+        await sleep(RETRY_MS);
+      }
+      this.#hasFailed = false;
+      this.#file = new OwnedFile(path, this.#owner, sizes, (error) => this.#lose(error));
+    } catch (error) {
+      await this.close();
+      throw this.failure(error, 'opened');
+    }
+  }
+
+  commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
+    return attempt(() => {
+      checkAdds(operations);
+      const file = this.#hasFailed ? undefined : this.#file;
+      if (file === undefined) throw new CommitError('failed', 'the store is closed');
+      try {
+        file.commit(operations, durability);
+      } catch (cause) {
+        if (isNoSpace(cause)) throw new CommitError('full', messageOf(cause), { cause });
+        if (cause instanceof CommitError && cause.reason === 'conflict') throw cause;
+        this.#hasFailed = true;
+        if (cause instanceof CommitError) throw cause;
+        throw new CommitError('failed', messageOf(cause), { cause });
+      }
+    });
+  }
+
+  async delete(): Promise<void> {
+    try {
+      const path = targetOf(this.path);
+      this.#file?.discard();
+      this.#file = undefined;
+      // SQLite discards a log without a database, but a database without its log has lost commits.
+      for (const each of [path, this.path, ...sqliteCompanionsOf(path)])
+        rmSync(each, { force: true });
+      syncDirectory(dirname(path));
+    } finally {
+      await this.close();
+    }
+  }
+
+  close(): Promise<void> {
+    return attempt(() => {
+      const [file, release] = [this.#file, this.#release];
+      this.#file = this.#release = undefined;
+      try {
+        if (this.#hasFailed) file?.discard();
+        else file?.close();
+      } catch (error) {
+        // Every commit is as durable as it was asked to be, and a later owner has the file.
+        if (!(error instanceof CommitError)) throw this.failure(error, 'closed');
+      } finally {
+        release?.();
+      }
+    });
+  }
+
+  protected get records(): Records | undefined {
+    return this.#file?.records;
+  }
+
+  #lose(cause: unknown): void {
+    this.#hasFailed = true;
+    const message = `disk "${this.name}" is lost: ${messageOf(cause)}`;
+    this.onlost?.(new DiskError('EIO', message, { cause }));
+    this.onlost = undefined;
+  }
+}
+
+/** A disk's file as of one commit. It does not block the owner. */
+export class FileSnapshot extends FileTables implements Snapshot {
+  protected records: Records | undefined;
+
+  /** @throws DiskError ENOENT if there is no such disk. */
+  open(): Promise<void> {
+    return attempt(() => {
+      try {
+        this.records = view(this.path);
+      } catch (error) {
+        throw this.failure(error, 'opened');
+      }
+      if (this.records === undefined)
+        throw new DiskError('ENOENT', `there is no disk "${this.name}"`);
+    });
+  }
+
+  commit(): Promise<void> {
+    return Promise.reject(new CommitError('failed', 'a snapshot is read-only'));
+  }
+
+  close(): Promise<void> {
+    return attempt(() => {
+      const { records } = this;
+      this.records = undefined;
+      records?.close();
+    });
+  }
+}

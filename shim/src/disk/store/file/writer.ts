@@ -1,0 +1,265 @@
+import { fdatasyncSync, fstatSync, ftruncateSync, statSync } from 'node:fs';
+import { CommitError, type Durability, type StoreOperation } from '../store.ts';
+import {
+  corrupt,
+  decodeFrame,
+  encodeCommit,
+  encodeIndex,
+  encodeSlot,
+  FRAME_PREFIX_SIZE,
+  HEADER_SIZE,
+  indexedSize,
+  positionAfter,
+  randomSeed,
+  slotOffset,
+  type Position,
+  type Slot,
+} from './format.ts';
+import { isNoSpace, writeAt } from './io.ts';
+import { FileReader, readSlot } from './reader.ts';
+import { planRelocation } from './relocate.ts';
+
+/** The file grows by this many zeros at once, so that most syncs need not store a new size. */
+const GROWTH_BYTES = 256 << 10;
+
+/** The most bytes that are kept for the commits that free space on a full device. */
+const DELETION_RESERVE_BYTES = 256 << 10;
+
+/** Opening verifies the values behind the slot's synced end. A sync moves that end after this many. */
+const UNMARKED_BYTES = 4 << 20;
+
+/** A relaxed commit syncs after this many of those bytes. */
+const UNSYNCED_BYTES = 32 << 20;
+
+/** Changes that are replayed in a few milliseconds, and so need no new index frame. */
+const QUICK_REPLAY_CHANGES = 2048;
+
+/**
+ * A disk's file as its owner has it. Commits are appended as frames. Behind the last one, the file
+ * keeps a reserve that is enough to delete data and to compact it when the device is full.
+ */
+export class FileWriter extends FileReader {
+  /** The size of the file. */
+  #size: number;
+  /** The newest index frame, which the slot names after the next sync. */
+  #index: Position;
+  #isSynced = false;
+  /** Some file systems report no links for any file. */
+  readonly #hadLinks: boolean;
+
+  /** Takes over the descriptor, unless it throws, and fences off earlier owners. */
+  constructor(fd: number, owner: string) {
+    super(fd);
+    this.#index = this.slot.index;
+    this.#sync();
+    // A copy-on-write file system needs space even for this. The disk can still be deleted.
+    fits(() => this.#writeSlot({ owner }));
+    // An earlier owner that has lost its lock may have committed until it saw that slot.
+    this.replay();
+    this.#isSynced = false;
+    const { size, nlink } = fstatSync(fd);
+    this.#size = size;
+    this.#hadLinks = nlink !== 0;
+    this.#tryReserve(false);
+  }
+
+  /** Bytes that compaction would free. */
+  get deadBytes(): number {
+    return this.tail.offset - HEADER_SIZE - this.index.liveBytes;
+  }
+
+  /** Whether `path` is still a name of this file. */
+  isAt(path: string): boolean {
+    const named = statSync(path, { bigint: true, throwIfNoEntry: false });
+    return named?.ino === fstatSync(this.fd, { bigint: true }).ino;
+  }
+
+  /** @throws CommitError `conflict` if another owner has opened the file, or it was overwritten. */
+  checkOwned(): void {
+    const slot = readSlot(this.fd);
+    const { generation, index } = this.slot;
+    if (slot?.generation === generation && slot.index.seed === index.seed) return;
+    throw new CommitError('conflict', 'another process has written to its file');
+  }
+
+  /**
+   * Appends a transaction, or nothing. Only after {@link isNoSpace} may another commit follow.
+   *
+   * @throws CommitError, and the errors of node:fs
+   */
+  commit(operations: readonly StoreOperation[], durability: Durability): void {
+    const last = operations.at(-1);
+    if (last?.kind === 'add' && this.index.get(last.table, last.key) !== undefined) {
+      throw new CommitError('conflict', `the key ${String(last.key)} of "${last.table}" is taken`);
+    }
+    this.checkOwned();
+    if (this.replayed > 2 * this.index.count + QUICK_REPLAY_CHANGES) this.#tryIndex();
+    const puts = operations.filter((operation) => operation.kind !== 'delete');
+    const head = encodeCommit(operations, this.tail.seed);
+    const frame = decodeFrame(head, this.tail);
+    if (frame === undefined) throw corrupt();
+    const indexGrowth = puts.reduce((sum, { key }) => sum + indexedSize(key), 0);
+    const frees = operations.some(({ kind, table }) => kind === 'delete' && table !== 'journal');
+    const reserve = this.#reserve(frees) + 2 * indexGrowth;
+    const syncs =
+      durability === 'strict' || frame.end.offset - this.slot.syncedEnd > UNSYNCED_BYTES;
+    this.#append([head, ...puts.map(({ value }) => value)], reserve, syncs);
+    this.apply(frame);
+    this.checkOwned();
+    if (!syncs) return;
+    if (this.#hadLinks && fstatSync(this.fd).nlink === 0) {
+      throw new CommitError('failed', 'its file was deleted or replaced');
+    }
+    const isFar = this.tail.offset - this.slot.syncedEnd > UNMARKED_BYTES;
+    if (isFar || this.#index !== this.slot.index) this.#tryMark();
+  }
+
+  /**
+   * Compacts the file without using more space. This disturbs readers, so it is a last resort.
+   *
+   * @returns whether any space was freed
+   */
+  compactInPlace(): boolean {
+    if (this.deadBytes <= this.index.frameBytes) return false;
+    const { rounds, end } = planRelocation(this.index.all());
+    const [reserve, { frameBytes }] = [this.tail.offset, this.index];
+    if (end + frameBytes >= reserve) return false;
+    this.checkOwned();
+    if (!this.#tryReserve(true)) return false;
+    // Each index makes the bytes that the next step overwrites unnecessary for recovery. They
+    // alternate between the two halves of the reserve.
+    this.#switchToIndex(reserve);
+    for (const [round, moves] of rounds.entries()) {
+      for (const { from, to } of moves) {
+        writeAt(this.fd, to.offset, [this.value(from)]);
+        this.index.apply(to);
+      }
+      this.#switchToIndex(reserve + (round % 2 === 0 ? frameBytes : 0));
+    }
+    this.#switchToIndex(end);
+    this.#trim();
+    return true;
+  }
+
+  /** Makes everything durable, and leaves the file quick to open. */
+  seal(): void {
+    this.checkOwned();
+    if (this.replayed > this.index.count + QUICK_REPLAY_CHANGES) this.#tryIndex();
+    if (!this.#isSynced) this.#sync();
+    this.#tryMark();
+    this.#trim();
+  }
+
+  /** The bytes to keep behind the tail: two index frames for compaction, and room for deletions. */
+  #reserve(forDeletion: boolean): number {
+    const { frameBytes, liveBytes } = this.index;
+    return 2 * frameBytes + (forDeletion ? 0 : Math.min(liveBytes, DELETION_RESERVE_BYTES));
+  }
+
+  #tryReserve(forDeletion: boolean): boolean {
+    const [size, needed] = [this.#size, this.tail.offset + this.#reserve(forDeletion)];
+    if (needed <= size || fits(() => this.#grow(size, needed))) return true;
+    this.#resize(size);
+    return false;
+  }
+
+  #append(pieces: readonly Uint8Array[], reserve: number, syncs: boolean): void {
+    const { offset } = this.tail;
+    const end = pieces.reduce((sum, { length }) => sum + length, offset);
+    const [size, wasSynced] = [this.#size, this.#isSynced];
+    try {
+      if (end + reserve > size) this.#grow(Math.max(end, size), end + reserve);
+      writeAt(this.fd, offset, pieces);
+      this.#isSynced = false;
+    } catch (error) {
+      // A frame is written from its start, so a partial one fails its check.
+      this.#resize(size);
+      throw error;
+    }
+    if (!syncs) return;
+    try {
+      this.#sync();
+    } catch (cause) {
+      writeAt(this.fd, offset, [new Uint8Array(FRAME_PREFIX_SIZE)]);
+      // The system may have dropped all unsynced bytes. Only those of this frame can be written again.
+      if (wasSynced && isNoSpace(cause)) {
+        this.#resize(size);
+        this.#isSynced = true;
+        throw cause;
+      }
+      throw new CommitError('failed', `its file cannot be synced (${String(cause)})`, { cause });
+    }
+  }
+
+  /** Allocates the bytes from `from` to `to`, and some more if there is space. */
+  #grow(from: number, to: number): void {
+    writeAt(this.fd, from, [new Uint8Array(to - from)]);
+    if (fits(() => writeAt(this.fd, to, [new Uint8Array(GROWTH_BYTES)]))) {
+      this.#size = to + GROWTH_BYTES;
+    } else {
+      this.#resize(to);
+    }
+  }
+
+  #trim(): void {
+    const size = this.tail.offset + this.#reserve(false);
+    if (size < this.#size) this.#resize(size);
+  }
+
+  #resize(size: number): void {
+    ftruncateSync(this.fd, size);
+    this.#size = size;
+  }
+
+  /** Appends an index frame if there is space. Without it, opening only takes longer. */
+  #tryIndex(): void {
+    fits(() => this.#writeIndex(this.tail, this.#reserve(false)));
+  }
+
+  #writeIndex(at: Position, reserve: number): void {
+    const frame = encodeIndex(this.index.all(), at.seed);
+    this.tail = at;
+    this.#append([frame], reserve, false);
+    this.#index = at;
+    this.tail = positionAfter(frame, at.offset);
+    this.replayed = this.index.count;
+  }
+
+  /** Starts a new chain of frames. Recovery finds it only once it is durable, with its values. */
+  #switchToIndex(offset: number): void {
+    const at = { offset, seed: randomSeed() };
+    this.#writeIndex(at, 0);
+    this.#sync();
+    this.#writeSlot({ epoch: this.slot.epoch + 1, index: at, syncedEnd: this.tail.offset });
+    this.#sync();
+  }
+
+  /** Records in the slot what was just synced, if there is space. */
+  #tryMark(): void {
+    fits(() => this.#writeSlot({ index: this.#index, syncedEnd: this.tail.offset }));
+  }
+
+  /** The other slot must be durable, because a power loss can tear this one. */
+  #writeSlot(changes: Partial<Slot>): void {
+    const slot = { ...this.slot, ...changes, generation: this.slot.generation + 1 };
+    writeAt(this.fd, slotOffset(slot.generation), [encodeSlot(slot)]);
+    this.slot = slot;
+    this.#isSynced = false;
+  }
+
+  #sync(): void {
+    fdatasyncSync(this.fd);
+    this.#isSynced = true;
+  }
+}
+
+/** Whether there was space for a write. */
+function fits(write: () => void): boolean {
+  try {
+    write();
+    return true;
+  } catch (error) {
+    if (isNoSpace(error)) return false;
+    throw error;
+  }
+}
