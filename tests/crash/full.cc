@@ -1,8 +1,9 @@
 // Writes until the disk is full and then goes on as a server should.
 //
 //   full write      makes /ballast, then appends blocks to /log with fsync until there is no space
-//   full free       appends until there is no space, deletes /ballast, and tries fsync until it
-//   succeeds full check      prints how many blocks of /log are intact, and whether /ballast exists
+//   full free       appends until there is no space, deletes /ballast, and syncs until that
+//   succeeds full flood      writes /flood without fsync until there is no space, and deletes /log
+//   full check      prints how many blocks of /log are intact, and whether /ballast exists
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -85,6 +86,14 @@ int main(int argc, char** argv) {
     for (int i = 0; i < kBallastBlocks; ++i) {
       if (pwrite(ballast, Block(-i).data(), kBlockSize, i * kBlockSize) < 0) Fail("pwrite");
     }
+  }
+  if (mode == "flood") {
+    const int flood = Open("/flood");
+    for (long number = 0; write(flood, Block(number).data(), kBlockSize) >= 0;) ++number;
+    if (errno != ENOSPC) Fail("write");
+    if (unlink("/log") != 0) Fail("unlink");
+    if (fsync(flood) != 0) Fail("fsync");
+    return 0;
   }
   const int log = Open("/log");
   const long blocks = Fill(log);

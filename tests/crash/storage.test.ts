@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
+import type * as backtab from 'backtab';
 import type * as disks from '../e2e/support/disk-in-page.ts';
 import { KillableBrowser } from '../support/killable-browser.ts';
 import type { TabProgram } from '../support/killable-browser.ts';
@@ -44,10 +45,9 @@ async function fillAndEmpty(
   assert.deepEqual(await check(), { intact: acknowledged, ballast: true });
 
   const server = await full('free');
-  // A write-ahead log has a reserve for deletions.
   if (name === 'chromium' && storage === 'indexeddb') {
-    // Chromium counts what was deleted as used until it has tidied its files, so a limit is lifted.
-    await server.printed(/still full/);
+    // LevelDB's overhead can exceed so small a quota by more than the reserve, so the limit is lifted.
+    await server.printed(/^full \d+$/m);
     await browser.limitStorage(100_000_000);
   }
   const { status, stdout, stderr, message } = await server.ended;
@@ -65,6 +65,39 @@ if (isLong()) {
     const own = await KillableBrowser.start(name);
     context.after(() => own.stop());
     await fillAndEmpty(own, 'opfs');
+  });
+}
+
+// How far Chromium's IndexedDB exceeds the quota depends on the timing of LevelDB's compactions.
+for (const storage of name === 'firefox' ? (['opfs', 'indexeddb'] as const) : (['opfs'] as const)) {
+  test(`${name}: files can be removed in a full origin, with storage ${storage}`, async (context) => {
+    const own = await KillableBrowser.start(name);
+    context.after(() => own.stop());
+    // Firefox gives an origin a fifth.
+    await own.limitStorage(name === 'firefox' ? 100_000_000 : 20_000_000);
+    const page = await own.open();
+    if (storage === 'opfs') await settleLog(page, 'full');
+    const program = '/build/wasm/tests/crash/full.wasm';
+    const full = (mode: string): Promise<TabProgram> =>
+      own.run({ program, args: [mode], disk: 'full', storage });
+    const writer = await full('write');
+    const [, blocks] = await writer.printed(/^full (\d+)$/m);
+    await writer.kill('worker');
+
+    // The log that the program has left does not fit into IndexedDB.
+    await page.evaluate(async (url) => {
+      // cast: the package that the page serves is the one whose types are imported above.
+      const disk = ((await import(url)) as typeof backtab).openDisk('full');
+      await disk.remove('/ballast');
+      await disk.close();
+    }, '/shim/dist/index.js');
+    const checked = await (await full('check')).ended;
+    assert.equal(checked.stdout, `intact ${Number(blocks) - 1}\nno ballast\n`);
+
+    if (storage === 'indexeddb') return;
+    // This removal is committed together with the most dirty data that there can be.
+    const { status, stderr, message } = await (await full('flood')).ended;
+    assert.equal(status, 0, stderr + message);
   });
 }
 

@@ -21,7 +21,8 @@ async function run(mode: string, pattern = /still full/): Promise<string> {
   const node = spawn({ program, args: [mode], disk: 'data' });
   let output = '';
   for await (const piece of node.stdout.pipeThrough(new TextDecoderStream())) {
-    if (pattern.test((output += piece))) node.kill();
+    output += piece;
+    if (pattern.test(output)) node.kill();
   }
   await node.exited;
   return output + (await text(node.stderr));
@@ -29,7 +30,7 @@ async function run(mode: string, pattern = /still full/): Promise<string> {
 
 // A program fills the device, and makes room by removing a file.
 const blocks = Number(/^full (\d+)\n/m.exec(await run('write', /^full \d+\n/m))?.[1]) - 1;
-assert.ok(blocks > 150, `only ${blocks} blocks of 50 kB fit`);
+assert.ok(blocks > 100, `only ${blocks} blocks of 50 kB fit`);
 fillDevice();
 assert.equal(await run('check'), `intact ${blocks}\nballast\n`);
 const freeing = await run('free');

@@ -38,3 +38,5 @@ export { nameInOrigin } from './store/names.ts';
 export { diskStorage, useDiskStorage } from './store/storage.ts';
 export type { Durability, NamedStore, Snapshot, Store } from './store/store.ts';
 export { hasStorageMethod } from './store/storage-manager.ts';
+export type { LogWriter, WriteLogMessage } from './store/logged/log-place.ts';
+export { writeLog } from './store/logged/opfs.ts';

@@ -1,4 +1,5 @@
 import { DiskError, diskStorage, openDisk, type Disk, type NamedStore } from '../disk/index.ts';
+import { writeLogInWorker } from './log-writer.ts';
 
 /** Milliseconds that the disk is kept for a next change; a node that wants it waits far longer. */
 const KEPT_FOR_MS = 200;
@@ -8,7 +9,7 @@ const OWNER = 'a page';
 
 /** An owner's store for a disk of this origin, not yet opened. */
 export function ownStore(name: string): NamedStore {
-  return diskStorage().store(name, OWNER);
+  return diskStorage().store(name, OWNER, { writeLog: writeLogInWorker });
 }
 
 /**

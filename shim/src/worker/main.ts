@@ -1,5 +1,6 @@
 /** The entry point of a node's worker in a browser. */
 import type { ToWorker } from '../common/protocol.ts';
+import { writeLog, type WriteLogMessage } from '../disk/index.ts';
 import { sharePorts } from './shared-ports.ts';
 import { serveNode } from './worker.ts';
 
@@ -8,7 +9,10 @@ const receive = serveNode({
   post: (message, transfer = []) => postMessage(message, { transfer }),
 });
 // `self` is typed as a window; both have message events.
-self.addEventListener('message', (event: MessageEvent<ToWorker>) => receive(event.data));
+self.addEventListener('message', ({ data }: MessageEvent<ToWorker | WriteLogMessage>) => {
+  if (data.type !== 'write-log') receive(data);
+  else void writeLog(data.file, data.writes).then((isWritten) => postMessage(isWritten));
+});
 
 // Pages run this script as a shared worker, too.
 if ('onconnect' in self) sharePorts(self);

@@ -93,6 +93,8 @@ export class Committer {
   #waiting: Waiting | undefined;
   /** The last commit failed for want of space. */
   #full = false;
+  /** About the stored bytes that uncommitted removals free. Undefined if nothing was removed. */
+  #freedBytes: number | undefined;
   /** A relaxed commit has completed that no strict one has followed. */
   #unflushed = false;
   #checkpointing = false;
@@ -179,6 +181,7 @@ export class Committer {
       directory.dirtyNames.add(name);
       this.dirtyBytes += NAME_COST + name.length;
     }
+    if (!directory.entries.has(name)) this.#freedBytes ??= 0;
     this.#dirtyDirectories.add(directory);
     if (this.#timer === undefined) this.#startTimer();
   }
@@ -195,6 +198,8 @@ export class Committer {
     if (allocated) for (const index of allocated) if (index >= blocks) allocated.delete(index);
     if (file.stored) {
       file.truncatedTo = Math.min(file.truncatedTo, blocks);
+      const freed = Math.max(0, file.storedBlocks - blocks) * this.#parts.codec.blockSize;
+      this.#freedBytes = (this.#freedBytes ?? 0) + freed;
       if (file.storedBlocks > blocks) {
         file.deleteFrom = Math.min(file.deleteFrom, blocks);
         file.storedBlocks = blocks;
@@ -244,7 +249,7 @@ export class Committer {
    * @throws DiskError ENOSPC (the changes stay in memory, the next call tries again) or EIO (final).
    */
   sync(): Promise<void> | undefined {
-    return this.#commit(this.#options.durability);
+    return this.#commitOrUseReserve(this.#options.durability);
   }
 
   /** Whether that many more bytes may become dirty before the next cut. */
@@ -268,7 +273,11 @@ export class Committer {
       ignore(this.#begin('relaxed', false));
       return undefined;
     }
-    return this.#join('relaxed').begun.promise;
+    const { promise } = this.#join('relaxed').begun;
+    if (!removes) return promise;
+    return promise.catch((error: unknown) => {
+      if (this.failure !== undefined) throw error;
+    });
   }
 
   /** Ends background work. Everything that matters has been synced before. */
@@ -283,6 +292,24 @@ export class Committer {
   /** The store is lost: nothing can be written any more. */
   fail(error: DiskError): void {
     this.failure ??= error;
+  }
+
+  /** The first commit that finds no space is repeated if its removals entitle it to the reserve. */
+  #commitOrUseReserve(durability: Durability): Promise<void> | undefined {
+    const mayRepeat = this.#freedBytes !== undefined || this.#running !== undefined;
+    const wasFull = this.#full;
+    const committed = this.#commit(durability);
+    if (wasFull || !mayRepeat) return committed;
+    return committed?.catch((error: unknown) => {
+      if (this.#mayUseReserve) return this.#commit(durability);
+      throw error;
+    });
+  }
+
+  /** Whether there is no space, and the next commit frees at least as much as its data takes. */
+  get #mayUseReserve(): boolean {
+    const dataBytes = this.#dirtyPages.size * this.#parts.codec.blockSize;
+    return this.#full && (this.#freedBytes ?? -1) >= dataBytes;
   }
 
   #commit(durability: Durability): Promise<void> | undefined {
@@ -328,15 +355,19 @@ export class Committer {
   }
 
   #begin(durability: Durability, checkpoint: boolean): Promise<void> {
+    const useReserve = this.#mayUseReserve;
+    const freedBytes = this.#freedBytes;
+    this.#freedBytes = undefined;
     // A timer that runs stays: setting one for each commit costs 20 µs, and too early does no harm.
     const cut = this.#journal.cut(this.#dirty, checkpoint, this.#full, this.#running?.cut);
     this.dirtyBytes = 0;
     this.#lastCutMs = performance.now();
     const done = this.#store
-      .commit(cut.operations, durability)
+      .commit(cut.operations, durability, useReserve)
       .then(
         () => this.#succeeded(cut, durability),
         (error: unknown) => {
+          if (freedBytes !== undefined) this.#freedBytes = (this.#freedBytes ?? 0) + freedBytes;
           throw this.#failed(cut, error);
         },
       )

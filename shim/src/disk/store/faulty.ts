@@ -158,11 +158,15 @@ export class FaultyStore implements Store {
     return this.#store.keys(table, range);
   }
 
-  commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
+  commit(
+    operations: readonly StoreOperation[],
+    durability: Durability,
+    useReserve = false,
+  ): Promise<void> {
     // The caller may change its buffers as soon as this returns.
     const copies = copyOperations(operations);
     const delay = this.#delay();
-    const done = this.#last.then(() => this.#commit(copies, durability, delay));
+    const done = this.#last.then(() => this.#commit(copies, durability, useReserve, delay));
     this.#last = done.catch(() => undefined);
     return done;
   }
@@ -181,6 +185,7 @@ export class FaultyStore implements Store {
   async #commit(
     operations: readonly StoreOperation[],
     durability: Durability,
+    useReserve: boolean,
     delay: Promise<void>,
   ): Promise<void> {
     await delay;
@@ -193,7 +198,7 @@ export class FaultyStore implements Store {
     const { capacity } = this.#faults;
     const held = capacity === undefined ? this.#held : await this.#count();
     if (held === undefined) {
-      await this.#store.commit(operations, durability);
+      await this.#store.commit(operations, durability, useReserve);
       return;
     }
     const { changes, growth } = changesBy(held, operations);
@@ -202,7 +207,7 @@ export class FaultyStore implements Store {
       this.counts.refusedCommits++;
       throw new CommitError('full', `the store is limited to ${capacity} bytes`);
     }
-    await this.#store.commit(operations, durability);
+    await this.#store.commit(operations, durability, useReserve);
     for (const [id, record] of changes) {
       if (record === undefined) held.delete(id);
       else held.set(id, record);

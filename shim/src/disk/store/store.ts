@@ -1,4 +1,5 @@
 import type { DiskError } from '../error.ts';
+import type { LogWriter } from './logged/log-place.ts';
 
 /**
  * How long a commit must last before it counts as done: `strict` survives a power loss (the browser
@@ -95,9 +96,14 @@ export interface Store {
    * `commit` returns, so the caller may go on changing its buffers. Resolves when the transaction
    * is complete with the durability asked for; a strict commit makes every earlier one durable too.
    *
+   * @param useReserve - whether it may use the space that the store keeps for removals
    * @throws CommitError (as a rejection) when the transaction was aborted.
    */
-  commit(operations: readonly StoreOperation[], durability: Durability): Promise<void>;
+  commit(
+    operations: readonly StoreOperation[],
+    durability: Durability,
+    useReserve?: boolean,
+  ): Promise<void>;
 
   /**
    * Whether `commit` may be called while one other commit is in flight. It is then applied after that
@@ -136,8 +142,13 @@ export interface DiskStorage {
    *
    * @param owner - who opens it, for the message to whoever wants the disk meanwhile
    * @param options.log - whether what has to last goes to a log first, where that is quicker
+   * @param options.writeLog - how a page writes to the log that an earlier owner has left
    */
-  store(name: string, owner: string, options?: { readonly log?: boolean }): NamedStore;
+  store(
+    name: string,
+    owner: string,
+    options?: { readonly log?: boolean; readonly writeLog?: LogWriter },
+  ): NamedStore;
   /** A disk to look at; to open it fails with ENOENT where there is none. */
   snapshot(name: string): Snapshot;
 }

@@ -1,5 +1,13 @@
 /** The few file operations that need more than one call of node:fs. */
-import { closeSync, fsyncSync, mkdirSync, openSync, readSync, writevSync } from 'node:fs';
+import {
+  closeSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readSync,
+  statfsSync,
+  writevSync,
+} from 'node:fs';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
 
@@ -38,6 +46,16 @@ export function isNoSpace(error: unknown): boolean {
   if (['ENOSPC', 'EDQUOT', 'EFBIG'].includes(String(codeOf(error)))) return true;
   // libuv has no name for EDQUOT.
   return error instanceof Object && 'errno' in error && error.errno === -constants.errno.EDQUOT;
+}
+
+/** The free space of a directory's device, or 0 if that is unknown. */
+export function freeBytesAt(directory: string): number {
+  try {
+    const { bavail, bsize } = statfsSync(directory);
+    return bavail * bsize;
+  } catch {
+    return 0;
+  }
 }
 
 /** Makes the names in a directory durable. */

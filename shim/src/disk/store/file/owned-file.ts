@@ -1,7 +1,7 @@
-import { rmSync, statfsSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { CommitError, type Durability, type StoreOperation } from '../store.ts';
-import { isNoSpace, syncDirectory } from './io.ts';
+import { freeBytesAt, isNoSpace, syncDirectory } from './io.ts';
 import { openRecords } from './open.ts';
 import type { Records } from './records.ts';
 import { Rewrite, rewritePathOf } from './rewrite.ts';
@@ -69,16 +69,16 @@ export class OwnedFile {
   }
 
   /** See {@link FileWriter.commit}. */
-  commit(operations: readonly StoreOperation[], durability: Durability): void {
+  commit(operations: readonly StoreOperation[], durability: Durability, useReserve = false): void {
     if (!(this.records instanceof FileWriter)) this.#convert();
     try {
-      this.#writer.commit(operations, durability);
+      this.#writer.commit(operations, durability, useReserve);
     } catch (error) {
       if (!isNoSpace(error)) throw error;
       const wasRewriting = this.#rewrite !== undefined;
       this.#abandon();
       if (!this.#compactInPlace() && !wasRewriting) throw error;
-      this.#writer.commit(operations, durability);
+      this.#writer.commit(operations, durability, useReserve);
     }
     try {
       if (this.#rewrite !== undefined) {
@@ -122,7 +122,7 @@ export class OwnedFile {
       // The file may have just got its name, from this process or from one that was killed.
       syncDirectory(dirname(this.#path));
       for (const path of sqliteCompanionsOf(this.#path)) rmSync(path, { force: true });
-      return new FileWriter(fd, this.#owner);
+      return new FileWriter(fd, this.#owner, () => freeBytesAt(dirname(this.#path)));
     });
   }
 
@@ -199,8 +199,7 @@ export class OwnedFile {
 
   /** A copy must not fill the device that other programs use. */
   #hasSpaceFor({ index }: FileWriter): boolean {
-    const { bavail, bsize } = statfsSync(dirname(this.#path));
-    return bavail * bsize > 2 * index.liveBytes;
+    return freeBytesAt(dirname(this.#path)) > 2 * index.liveBytes;
   }
 
   #compactInPlace(): boolean {

@@ -135,13 +135,17 @@ export class FileStore extends FileTables implements NamedStore {
     }
   }
 
-  commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
+  commit(
+    operations: readonly StoreOperation[],
+    durability: Durability,
+    useReserve = false,
+  ): Promise<void> {
     return attempt(() => {
       checkAdds(operations);
       const file = this.#hasFailed ? undefined : this.#file;
       if (file === undefined) throw new CommitError('failed', 'the store is closed');
       try {
-        file.commit(operations, durability);
+        file.commit(operations, durability, useReserve);
       } catch (cause) {
         if (isNoSpace(cause)) throw new CommitError('full', messageOf(cause), { cause });
         if (cause instanceof CommitError && cause.reason === 'conflict') throw cause;

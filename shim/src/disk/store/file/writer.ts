@@ -22,8 +22,13 @@ import { planRelocation } from './relocate.ts';
 /** The file grows by this many zeros at once, so that most syncs need not store a new size. */
 const GROWTH_BYTES = 256 << 10;
 
-/** The most bytes that are kept for the commits that free space on a full device. */
-const DELETION_RESERVE_BYTES = 256 << 10;
+/**
+ * The most bytes that are kept for the commits that free space on a full device. Such a commit also
+ * has all dirty data. Room for that slows large writes, so it is kept only while space is low.
+ */
+const REMOVAL_RESERVE_BYTES = 256 << 10;
+const LARGE_REMOVAL_RESERVE_BYTES = 5 << 20;
+const LOW_SPACE_BYTES = 256 << 20;
 
 /** Opening verifies the values behind the slot's synced end. A sync moves that end after this many. */
 const UNMARKED_BYTES = 4 << 20;
@@ -46,10 +51,17 @@ export class FileWriter extends FileReader {
   #isSynced = false;
   /** Some file systems report no links for any file. */
   readonly #hadLinks: boolean;
+  readonly #freeBytes: () => number;
+  #isSpaceLow = false;
 
-  /** Takes over the descriptor, unless it throws, and fences off earlier owners. */
-  constructor(fd: number, owner: string) {
+  /**
+   * Takes over the descriptor, unless it throws, and fences off earlier owners.
+   *
+   * @param freeBytes - Returns the free space of the device.
+   */
+  constructor(fd: number, owner: string, freeBytes: () => number) {
     super(fd);
+    this.#freeBytes = freeBytes;
     this.#index = this.slot.index;
     this.#sync();
     // A copy-on-write file system needs space even for this. The disk can still be deleted.
@@ -87,7 +99,7 @@ export class FileWriter extends FileReader {
    *
    * @throws CommitError, and the errors of node:fs
    */
-  commit(operations: readonly StoreOperation[], durability: Durability): void {
+  commit(operations: readonly StoreOperation[], durability: Durability, useReserve: boolean): void {
     const last = operations.at(-1);
     if (last?.kind === 'add' && this.index.get(last.table, last.key) !== undefined) {
       throw new CommitError('conflict', `the key ${String(last.key)} of "${last.table}" is taken`);
@@ -99,8 +111,7 @@ export class FileWriter extends FileReader {
     const frame = decodeFrame(head, this.tail);
     if (frame === undefined) throw corrupt();
     const indexGrowth = puts.reduce((sum, { key }) => sum + indexedSize(key), 0);
-    const frees = operations.some(({ kind, table }) => kind === 'delete' && table !== 'journal');
-    const reserve = this.#reserve(frees) + 2 * indexGrowth;
+    const reserve = this.#reserve(useReserve) + 2 * indexGrowth;
     const syncs =
       durability === 'strict' || frame.end.offset - this.slot.syncedEnd > UNSYNCED_BYTES;
     this.#append([head, ...puts.map(({ value }) => value)], reserve, syncs);
@@ -150,14 +161,18 @@ export class FileWriter extends FileReader {
     this.#trim();
   }
 
-  /** The bytes to keep behind the tail: two index frames for compaction, and room for deletions. */
-  #reserve(forDeletion: boolean): number {
+  /** The bytes to keep behind the tail: two index frames for compaction, and room for removals. */
+  #reserve(forRemoval: boolean): number {
     const { frameBytes, liveBytes } = this.index;
-    return 2 * frameBytes + (forDeletion ? 0 : Math.min(liveBytes, DELETION_RESERVE_BYTES));
+    const small = Math.min(liveBytes, REMOVAL_RESERVE_BYTES);
+    const large = this.#isSpaceLow
+      ? Math.min(Math.floor(liveBytes / 4), LARGE_REMOVAL_RESERVE_BYTES)
+      : 0;
+    return 2 * frameBytes + (forRemoval ? 0 : Math.max(small, large));
   }
 
-  #tryReserve(forDeletion: boolean): boolean {
-    const [size, needed] = [this.#size, this.tail.offset + this.#reserve(forDeletion)];
+  #tryReserve(forRemoval: boolean): boolean {
+    const [size, needed] = [this.#size, this.tail.offset + this.#reserve(forRemoval)];
     if (needed <= size || fits(() => this.#grow(size, needed))) return true;
     this.#resize(size);
     return false;
@@ -194,6 +209,7 @@ export class FileWriter extends FileReader {
   /** Allocates the bytes from `from` to `to`, and some more if there is space. */
   #grow(from: number, to: number): void {
     writeAt(this.fd, from, [new Uint8Array(to - from)]);
+    this.#isSpaceLow = this.#freeBytes() < LOW_SPACE_BYTES;
     if (fits(() => writeAt(this.fd, to, [new Uint8Array(GROWTH_BYTES)]))) {
       this.#size = to + GROWTH_BYTES;
     } else {

@@ -7,8 +7,8 @@ import { LoggedStore } from './store.ts';
 export function withLogs(storage: DiskStorage, place: LogPlace): DiskStorage {
   return {
     names: () => storage.names(),
-    store: (name, owner, { log = false } = {}) =>
-      new LoggedStore(storage.store(name, owner), place, { log }),
+    store: (name, owner, { log = false, writeLog } = {}) =>
+      new LoggedStore(storage.store(name, owner), place, { log, writeLog }),
     snapshot: (name) => new LoggedSnapshot(() => storage.snapshot(name), place),
   };
 }

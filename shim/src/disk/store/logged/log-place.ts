@@ -10,6 +10,30 @@ export interface LogFile {
   close(): void;
 }
 
+/** Bytes to write at an offset of a log. */
+export interface LogWrite {
+  readonly at: number;
+  readonly bytes: Uint8Array;
+}
+
+/** Writes to a log that is not open, and flushes it. Resolves to whether that has succeeded. */
+export type LogWriter = (file: string, writes: readonly LogWrite[]) => Promise<boolean>;
+
+/** A page's request to a worker to act as its {@link LogWriter}. */
+export interface WriteLogMessage {
+  readonly type: 'write-log';
+  readonly file: string;
+  readonly writes: readonly LogWrite[];
+}
+
+/** Space that all disks of an origin keep for removals. Neither method fails. */
+export interface Reserve {
+  /** Takes the space, if it is free. */
+  keep(): Promise<void>;
+  /** Frees the space. Resolves to whether there was any. */
+  release(): Promise<boolean>;
+}
+
 /** A directory of log files. */
 export interface LogDirectory {
   list(): Promise<string[]>;
@@ -40,6 +64,7 @@ export interface LogPlace {
   readonly logs: LogDirectory;
   /** The logs of version 2 disks. */
   readonly legacyLogs: LogDirectory;
+  readonly reserve?: Reserve;
   /** Seconds from a file's creation until its name survives a power loss, given `syncNames`. */
   readonly settlingSeconds: number;
   /** Makes the names of the files durable, as far as the browser allows. */

@@ -19,8 +19,8 @@ const shares = {
   lap: 1 / 32,
   /** The file grows in steps of this size. */
   growth: 1 / 64,
-  /** Space that is kept for the deletions that make room in a full store. */
-  reserve: 1 / 128,
+  /** Space that is kept for removals in a full store, whose commit can have 4 MiB of dirty data. */
+  reserve: 5 / 64,
   /** Bytes that are filled with zeros ahead of small records. */
   zeros: 1 / 256,
 };
@@ -93,7 +93,14 @@ export class Log {
   /** Whether a drain has to start now, so that appends need not wait for it. */
   get needsDrain(): boolean {
     if (this.#undrained >= shares.drain * this.#maxSize) return true;
-    return this.#isWrapped && this.#undrained >= this.#tail.offset - this.#head.offset;
+    return (
+      this.#isWrapped &&
+      this.#undrained >= this.#tail.offset - this.#head.offset - this.#reserveBytes
+    );
+  }
+
+  get #reserveBytes(): number {
+    return shares.reserve * this.#maxSize;
   }
 
   get #isWrapped(): boolean {
@@ -115,7 +122,7 @@ export class Log {
     writer.clear();
     const seed = encodeRecord(writer, this.#head, operations);
     const { length } = writer;
-    const at = this.#findRoom(length + (useReserve ? 0 : shares.reserve * this.#maxSize));
+    const at = this.#findRoom(length + (useReserve ? 0 : this.#reserveBytes));
     if (at === undefined) return false;
     const { file, offset, sequence, lap } = this.#head;
     const nextLap = at === offset ? lap : lap + 1;
@@ -160,7 +167,8 @@ export class Log {
     this.#tail = this.#head = start;
     this.#undrained = 0;
     this.#hasFailed = false;
-    if (shrink) this.#resize(Math.min(this.#size, shares.growth * this.#maxSize));
+    const least = shares.growth * this.#maxSize + this.#reserveBytes;
+    if (shrink) this.#resize(Math.min(this.#size, least));
   }
 
   /** Closes the file, and keeps its records for the next owner. */
@@ -182,7 +190,7 @@ export class Log {
     const canWrap = length <= free && !this.#hasFailed;
     // A lap has to hold the next drain, and what is appended while that runs.
     const lap = Math.max(shares.lap * this.#maxSize, 2 * this.#lastDrain);
-    if (canWrap && free >= lap) return HEADER_SIZE;
+    if (canWrap && free >= lap + this.#reserveBytes) return HEADER_SIZE;
     if (this.#grow(head + length)) return head;
     return canWrap ? HEADER_SIZE : undefined;
   }

@@ -15,7 +15,10 @@ const LEGACY_KEY = 'log';
 export interface Backlog {
   readonly operations: readonly StoreOperation[];
   /** Where the operations are in the file, unless the log is a legacy one, which cannot grow. */
-  readonly extent?: { readonly mark: Mark } & Pick<Replay, 'end' | 'isWrapped'>;
+  readonly extent?: { readonly mark: Mark; readonly size: number } & Pick<
+    Replay,
+    'end' | 'isWrapped'
+  >;
 }
 
 /** A mark that a store has. */
@@ -59,7 +62,7 @@ export async function findMark(store: Store, place: LogPlace): Promise<FoundMark
     const replay = (bytes: Uint8Array): Backlog | undefined => {
       if (!belongsTo(bytes, store.name)) return undefined;
       const { operations, ...extent } = readLog(bytes, mark);
-      return { operations, extent: { mark, ...extent } };
+      return { operations, extent: { mark, size: bytes.length, ...extent } };
     };
     return {
       directory: place.logs,

@@ -1,6 +1,7 @@
 import { isFirefox } from '../firefox.ts';
 import { hasStorageMethod } from '../storage-manager.ts';
-import type { LogDirectory, LogFile, LogPlace } from './log-place.ts';
+import type { LogDirectory, LogFile, LogPlace, LogWriter } from './log-place.ts';
+import { originReserve } from './origin-reserve.ts';
 
 /** The types of a page's scripts lack what only workers have. */
 interface WorkerFileHandle extends FileSystemFileHandle {
@@ -101,10 +102,25 @@ export const LOG_DIRECTORY = 'backtab-2-logs';
 
 const logs = new OpfsDirectory(LOG_DIRECTORY);
 
+/** The {@link LogWriter} of a worker. */
+export const writeLog: LogWriter = async (name, writes) => {
+  const file = await logs.open(name);
+  try {
+    const isWritten = writes.every(({ at, bytes }) => file?.write(bytes, { at }) === bytes.length);
+    file?.flush();
+    return isWritten;
+  } catch {
+    return false;
+  } finally {
+    file?.close();
+  }
+};
+
 /** The origin private file system of this origin. */
 export const opfs: LogPlace = {
   logs,
   legacyLogs: new OpfsDirectory('backtab-1-logs'),
+  reserve: originReserve,
 
   get settlingSeconds() {
     return browserSyncsNames() ? 0 : 60;

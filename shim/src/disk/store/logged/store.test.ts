@@ -389,3 +389,36 @@ for (const isFull of [false, true]) {
     await assertKept(await openDisk(new MemoryStore(store.medium)));
   });
 }
+
+test('a removal that waits for a commit without space goes on, and only removals get the reserve', async () => {
+  const { disk, store } = await openLogged();
+  await writeFile(disk, '/small', text.encode('a'));
+  await disk.sync();
+  await writeFile(disk, '/other', text.encode('b'));
+  await disk.sync();
+  store.free = 0;
+  const flood = disk.createFile(disk.root, 'flood');
+  const removals: unknown[] = [];
+  await assert.rejects(
+    async () => {
+      for (;;) {
+        await disk.append(flood, new Uint8Array(1 << 20).fill(3));
+        // Metadata takes what is left of the room for dirty data.
+        for (let count = 0; count < 700; count++) {
+          disk.createFile(disk.root, `${flood.size}-${count}`);
+        }
+        removals.push(disk.throttle(true));
+      }
+    },
+    { code: 'ENOSPC' },
+  );
+  await Promise.all(removals);
+  disk.unlink(disk.root, 'small');
+  await assert.rejects(disk.flush(), { code: 'ENOSPC' });
+  disk.unlink(disk.root, 'flood');
+  await disk.flush();
+  // A small file's removal deletes no record.
+  disk.unlink(disk.root, 'other');
+  await disk.flush();
+  await disk.discard();
+});

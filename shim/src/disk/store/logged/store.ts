@@ -12,9 +12,10 @@ import {
   type Table,
 } from '../store.ts';
 import { Changes } from './changes.ts';
+import { DeferredFile } from './deferred-file.ts';
 import { legacyFileOf } from './legacy.ts';
 import { Log, MAX_LOG_SIZE } from './log.ts';
-import type { LogPlace } from './log-place.ts';
+import type { LogPlace, LogWriter } from './log-place.ts';
 import { deleteMarks, putMark, type FoundMark } from './marks.ts';
 import {
   addSpares,
@@ -29,6 +30,14 @@ import { recoverLog } from './recovery.ts';
 /** How long a commit stays in the log alone, unless the log fills up. */
 const DRAIN_DELAY_MS = 5000;
 
+/** An owner takes the origin's reserve after committing this many bytes, and then at intervals. */
+const FIRST_RESERVE_BYTES = 1 << 20;
+const RESERVE_INTERVAL_BYTES = 16 << 20;
+
+/** How often and at what interval a removal is tried after the reserve was released for it. */
+const REMOVAL_ATTEMPTS = 20;
+const REMOVAL_INTERVAL_MS = 250;
+
 /** How a {@link LoggedStore} behaves. */
 export interface LoggedStoreOptions {
   /** Whether to use a log. One that an earlier owner has left is replayed in any case. */
@@ -37,6 +46,8 @@ export interface LoggedStoreOptions {
   readonly delayMs?: number | undefined;
   /** The largest size of the log in bytes, a multiple of 256; 64 MiB by default. */
   readonly maxSize?: number | undefined;
+  /** How a page adds removals to an earlier owner's log that does not fit into the store. */
+  readonly writeLog?: LogWriter | undefined;
   /** Milliseconds since 1970. */
   readonly now?: (() => number) | undefined;
 }
@@ -66,6 +77,11 @@ export class LoggedStore implements NamedStore {
   #log: Log | undefined;
   /** Otherwise, an earlier owner's log that the store has no space for yet. */
   #inherited: FoundMark | undefined;
+  /** That log, if this context cannot open it. */
+  #deferred: { readonly log: Log; readonly file: DeferredFile } | undefined;
+  /** Bytes to commit until the origin's reserve is taken, and the work of taking it. */
+  #bytesUntilReserve = FIRST_RESERVE_BYTES;
+  #reserving: Promise<void> | undefined;
   /** What the log has and the store lacks: the part in flight, and what has come since. */
   #draining = new Changes();
   #pending = new Changes();
@@ -123,20 +139,21 @@ export class LoggedStore implements NamedStore {
   }
 
   /** Copies the operations' values before anything is awaited. */
-  async commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
+  async commit(
+    operations: readonly StoreOperation[],
+    durability: Durability,
+    useReserve = false,
+  ): Promise<void> {
     checkAdds(operations);
-    if (this.#isClosed) throw new CommitError('failed', 'the store is closed');
-    if (this.#isMarked) return this.#commitMarked(copyOperations(operations), durability);
-    if (!this.#hasMounted) return this.#mount(copyOperations(operations), durability);
-    const isFence = durability === 'strict' && operations.at(-1)?.kind === 'add';
-    const hasFile = this.#taking !== undefined || this.#settledFile !== undefined;
-    if (isFence && hasFile) return this.#begin(copyOperations(operations));
-    return this.#store.commit(operations, durability);
+    if (useReserve) return this.#commitRemoval(copyOperations(operations), durability);
+    await this.#commit(operations, durability, false);
+    this.#keepReserve(operations);
   }
 
   async close(): Promise<void> {
     try {
       if (this.#isMarked) await this.#drainAll([], false);
+      this.#keepReserve([]);
     } catch {
       // The next owner finds everything in the log.
     } finally {
@@ -149,6 +166,8 @@ export class LoggedStore implements NamedStore {
     await this.#end();
     // First, while this is the owner: afterwards, a new disk of this name may have a log.
     await this.#freeLeftovers().catch(() => undefined);
+    // Other disks take it again when they grow.
+    await this.#place.reserve?.release();
     await this.#store.delete();
   }
 
@@ -185,7 +204,12 @@ export class LoggedStore implements NamedStore {
     if (await fits(this.#drainAll([], false))) return true;
     // The disk works with what is in the log. Only a worker can add deletions to it, or flush it.
     const file = await mark.directory.open(mark.file);
-    if (file === undefined) return true;
+    if (file === undefined) {
+      if (backlog.extent === undefined) return true;
+      const deferred = new DeferredFile(backlog.extent.size);
+      this.#deferred = { file: deferred, log: Log.resume(deferred, backlog.extent, this.#maxSize) };
+      return true;
+    }
     try {
       file.flush();
       if (backlog.extent !== undefined) this.#use(Log.resume(file, backlog.extent, this.#maxSize));
@@ -266,13 +290,61 @@ export class LoggedStore implements NamedStore {
 
   // ---- committing ----------------------------------------------------------------------------
 
-  async #commitMarked(operations: StoreOperation[], durability: Durability): Promise<void> {
+  #commit(
+    operations: readonly StoreOperation[],
+    durability: Durability,
+    useReserve: boolean,
+  ): Promise<void> {
+    if (this.#isClosed) throw new CommitError('failed', 'the store is closed');
+    if (this.#isMarked)
+      return this.#commitMarked(copyOperations(operations), durability, useReserve);
+    if (!this.#hasMounted) return this.#mount(copyOperations(operations), durability);
+    const isFence = durability === 'strict' && operations.at(-1)?.kind === 'add';
+    const hasFile = this.#taking !== undefined || this.#settledFile !== undefined;
+    // A new log would take the space that was just released.
+    if (isFence && hasFile && !useReserve) return this.#begin(copyOperations(operations));
+    return this.#store.commit(operations, durability);
+  }
+
+  async #commitRemoval(operations: StoreOperation[], durability: Durability): Promise<void> {
+    await this.#reserving;
+    const { reserve } = this.#place;
+    if ((await reserve?.release()) !== true) return this.#commit(operations, durability, true);
+    try {
+      // For a few seconds, Chromium counts both the input and the output of a compaction.
+      for (let attempt = 1; attempt < REMOVAL_ATTEMPTS; attempt++) {
+        if (await fits(this.#commit(operations, durability, true))) return;
+        await new Promise((resolve) => setTimeout(resolve, REMOVAL_INTERVAL_MS));
+      }
+      await this.#commit(operations, durability, true);
+    } finally {
+      // Before other commits take the space, and again if the browser is slow to free it.
+      await reserve?.keep();
+      this.#bytesUntilReserve = FIRST_RESERVE_BYTES;
+    }
+  }
+
+  #keepReserve(committed: readonly StoreOperation[]): void {
+    for (const each of committed)
+      this.#bytesUntilReserve -= each.kind === 'delete' ? 0 : each.value.length;
+    // A log has a reserve of its own.
+    if (this.#bytesUntilReserve > 0 || this.#isMarked) return;
+    this.#bytesUntilReserve = RESERVE_INTERVAL_BYTES;
+    this.#reserving ??= this.#place.reserve?.keep().finally(() => (this.#reserving = undefined));
+  }
+
+  async #commitMarked(
+    operations: StoreOperation[],
+    durability: Durability,
+    isRemoval: boolean,
+  ): Promise<void> {
     const append = async (flush: boolean, useReserve: boolean): Promise<boolean> => {
+      const isWritten = useReserve && (await this.#appendDeferred(operations));
       // No commit completes between the instant that a read shows and its result.
       while (this.#reads.size !== 0) await (this.#gate = Promise.allSettled(this.#reads));
       this.#gate = undefined;
       if (this.#isStuck && !useReserve) return false;
-      if (this.#log?.append(operations, { flush, useReserve }) !== true) return false;
+      if (!isWritten && this.#log?.append(operations, { flush, useReserve }) !== true) return false;
       this.#pending.add(operations);
       this.#scheduleDrain();
       return true;
@@ -282,13 +354,21 @@ export class LoggedStore implements NamedStore {
       await this.#drain;
       if (await append(durability === 'strict', false)) return;
     }
-    try {
-      await this.#drainAll(operations, true);
-    } catch (error) {
-      const frees = operations.some(({ kind, table }) => kind === 'delete' && table !== 'journal');
-      if (!isFull(error) || !frees || !(await append(true, true))) throw error;
-      await this.#makeRoom();
-    }
+    // The log comes first, because a transaction that fails can use up the reserve in Firefox.
+    if (isRemoval && (await append(true, true))) await this.#makeRoom();
+    else await this.#drainAll(operations, true);
+  }
+
+  async #appendDeferred(operations: readonly StoreOperation[]): Promise<boolean> {
+    const { writeLog } = this.#options;
+    const deferred = this.#inherited && this.#deferred;
+    if (deferred === undefined || writeLog === undefined) return false;
+    const { log, file } = deferred;
+    if (!log.append(operations, { flush: true, useReserve: true })) return false;
+    if (await writeLog(log.head.file, file.takeWrites())) return true;
+    // The next record would follow one that may be missing.
+    this.#deferred = undefined;
+    return false;
   }
 
   #scheduleDrain(): void {
@@ -397,6 +477,7 @@ export class LoggedStore implements NamedStore {
   async #end(): Promise<void> {
     while (this.#drain !== undefined) await this.#drain;
     await this.#tidying;
+    await this.#reserving;
     this.#closeFiles();
   }
 
