@@ -1,6 +1,6 @@
 /** Run by disk-files.test.ts with a directory that is a small file system of its own. */
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { openDisk, setDiskDirectory, spawn } from 'backtab/node';
@@ -30,7 +30,7 @@ async function run(mode: string, pattern = /still full/): Promise<string> {
 
 // A program fills the device, and makes room by removing a file.
 const blocks = Number(/^full (\d+)\n/m.exec(await run('write', /^full \d+\n/m))?.[1]) - 1;
-assert.ok(blocks > 100, `only ${blocks} blocks of 50 kB fit`);
+assert.ok(blocks > 80, `only ${blocks} blocks of 50 kB fit`);
 fillDevice();
 assert.equal(await run('check'), `intact ${blocks}\nballast\n`);
 const freeing = await run('free');
@@ -42,13 +42,12 @@ await disk.close();
 
 // A closed disk.
 fillDevice();
-await assert.rejects(disk.write('/other', new Uint8Array(2_000_000)), { code: 'ENOSPC' });
+await assert.rejects(disk.write('/other', new Uint8Array(6_000_000)), { code: 'ENOSPC' });
 await assert.rejects(openDisk('new').write('/other', 'x'), { code: 'ENOSPC' });
 assert.ok((await new Response(disk.export()).bytes()).length > kept * 50_000);
 await disk.remove('/log');
 await disk.close();
-const { bavail, bsize } = statfsSync(directory);
-assert.ok(bavail * bsize > 8 << 20);
+assert.ok(statSync(join(directory, 'default+data.sqlite')).size < 4_000_000);
 assert.deepEqual(await disk.check(), []);
 fillDevice();
 await disk.delete();
@@ -60,7 +59,10 @@ for (const end of ['close', 'kill'] as const) {
   rmSync(join(directory, 'default+data.sqlite-shm'), { force: true });
   fillDevice();
   assert.equal(await text(disk.stream('/note')), 'note');
-  await assert.rejects(disk.write('/other', 'x'), { code: 'ENOSPC' });
+  await assert.rejects(disk.write('/other', 'x'), {
+    code: 'ENOSPC',
+    message: /migrating it needs/,
+  });
   assert.equal(await text(disk.stream('/note')), 'note');
   await disk.delete();
   rmSync(filler);

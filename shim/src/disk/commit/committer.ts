@@ -189,6 +189,7 @@ export class Committer {
   /** Notes that a file now ends within or before block `blocks - 1`, and drops its pages beyond. */
   fileTruncated(file: FileInode, blocks: number): void {
     file.truncations++;
+    const packedBytes = blocks === 0 && file.packed ? file.cutSize : 0;
     file.extentEnd = Math.min(file.extentEnd, blocks);
     if (blocks === 0 && file.packed) {
       file.packed = false;
@@ -199,7 +200,7 @@ export class Committer {
     if (file.stored) {
       file.truncatedTo = Math.min(file.truncatedTo, blocks);
       const freed = Math.max(0, file.storedBlocks - blocks) * this.#parts.codec.blockSize;
-      this.#freedBytes = (this.#freedBytes ?? 0) + freed;
+      this.#freedBytes = (this.#freedBytes ?? 0) + Math.max(freed, packedBytes);
       if (file.storedBlocks > blocks) {
         file.deleteFrom = Math.min(file.deleteFrom, blocks);
         file.storedBlocks = blocks;
@@ -523,7 +524,7 @@ export class Committer {
       this.#timer = undefined;
       return new DiskError(
         'ENOSPC',
-        `disk "${this.#store.name}": no space left for this origin; delete files or other disks, then sync again`,
+        `disk "${this.#store.name}": ${error.advice ?? 'no space left for this origin; delete files or other disks'}, then sync again`,
         { cause: error },
       );
     }

@@ -60,9 +60,17 @@ export class CommitError extends Error {
    */
   readonly reason: 'full' | 'conflict' | 'failed';
 
-  constructor(reason: 'full' | 'conflict' | 'failed', message: string, options?: ErrorOptions) {
+  /** For `full`: the cause and the remedy, unless it is the origin's quota. */
+  readonly advice: string | undefined;
+
+  constructor(
+    reason: 'full' | 'conflict' | 'failed',
+    message: string,
+    options?: ErrorOptions & { readonly advice?: string },
+  ) {
     super(message, options);
     this.reason = reason;
+    this.advice = options?.advice;
   }
 }
 
@@ -151,6 +159,18 @@ export interface DiskStorage {
   ): NamedStore;
   /** A disk to look at; to open it fails with ENOENT where there is none. */
   snapshot(name: string): Snapshot;
+}
+
+/**
+ * The share of a store's reserve that a commit has to leave. Removals that delete no data get only a
+ * little, so that a loop of them cannot take the room of one that frees space.
+ */
+export function shareToLeave(operations: readonly StoreOperation[], useReserve: boolean): number {
+  if (!useReserve) return 1;
+  const frees = operations.some(
+    ({ kind, table }) => kind === 'delete' && (table === 'blocks' || table === 'inodes'),
+  );
+  return frees ? 0 : 7 / 8;
 }
 
 /** Refuses an `add` that is not the last operation, see {@link StoreOperation}. */

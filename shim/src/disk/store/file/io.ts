@@ -5,6 +5,7 @@ import {
   mkdirSync,
   openSync,
   readSync,
+  renameSync,
   statfsSync,
   writevSync,
 } from 'node:fs';
@@ -48,13 +49,27 @@ export function isNoSpace(error: unknown): boolean {
   return error instanceof Object && 'errno' in error && error.errno === -constants.errno.EDQUOT;
 }
 
-/** The free space of a directory's device, or 0 if that is unknown. */
+/** The free space of a directory's device, or Infinity if that is unknown. */
 export function freeBytesAt(directory: string): number {
   try {
-    const { bavail, bsize } = statfsSync(directory);
-    return bavail * bsize;
+    const { bavail, blocks, bsize } = statfsSync(directory);
+    return blocks === 0 ? Infinity : bavail * bsize;
   } catch {
-    return 0;
+    return Infinity;
+  }
+}
+
+/** Renames a file over another. Windows refuses while a reader or a scanner has either open. */
+export function replaceFile(from: string, to: string): void {
+  for (let waitMs = 10; ; waitMs *= 2) {
+    try {
+      renameSync(from, to);
+      return;
+    } catch (error) {
+      const isOpen = ['EPERM', 'EACCES', 'EBUSY'].includes(String(codeOf(error)));
+      if (process.platform !== 'win32' || !isOpen || waitMs > 1000) throw error;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, waitMs);
+    }
   }
 }
 

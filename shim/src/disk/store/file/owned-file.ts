@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { CommitError, type Durability, type StoreOperation } from '../store.ts';
 import { freeBytesAt, isNoSpace, syncDirectory } from './io.ts';
@@ -70,7 +70,7 @@ export class OwnedFile {
 
   /** See {@link FileWriter.commit}. */
   commit(operations: readonly StoreOperation[], durability: Durability, useReserve = false): void {
-    if (!(this.records instanceof FileWriter)) this.#convert();
+    if (!(this.records instanceof FileWriter)) this.#migrate();
     try {
       this.#writer.commit(operations, durability, useReserve);
     } catch (error) {
@@ -96,8 +96,10 @@ export class OwnedFile {
   close(): void {
     try {
       if (!(this.#records instanceof FileWriter)) return;
+      this.#stuckBytes = 0;
       if (this.#rewrite !== undefined || this.#isWasteful(this.#sizes.deadBytesAtClose)) {
         this.#advance(() => true);
+        if (this.#writer.deadBytes > freeBytesAt(dirname(this.#path))) this.#compactInPlace();
       }
       this.#writer.seal();
     } finally {
@@ -130,6 +132,20 @@ export class OwnedFile {
     const records = this.#records;
     this.#records = undefined;
     records?.close();
+  }
+
+  #migrate(): void {
+    const { size } = statSync(this.#path);
+    try {
+      if (freeBytesAt(dirname(this.#path)) > size) {
+        this.#convert();
+        return;
+      }
+    } catch (error) {
+      if (!isNoSpace(error)) throw error;
+    }
+    const advice = `its file is of an earlier release, and migrating it needs ${Math.ceil(size / 2 ** 20)} MiB; free that much in ${dirname(this.#path)}`;
+    throw new CommitError('full', advice, { advice });
   }
 
   /** Replaces a missing file, or one of version 1. */
@@ -177,14 +193,15 @@ export class OwnedFile {
         writer.checkOwned();
         this.#install(rewrite);
         this.#stuckBytes = 0;
-        return this.#abandon();
+        this.#abandon();
+        return;
       }
     } catch (error) {
       // Otherwise the old file is open and intact.
       if (this.#records === undefined) throw error;
     }
+    // Compacting in place disturbs readers, so it waits until the space is needed.
     this.#abandon();
-    this.#compactInPlace();
     this.#stuckBytes = this.#writer.deadBytes;
   }
 
@@ -199,7 +216,7 @@ export class OwnedFile {
 
   /** A copy must not fill the device that other programs use. */
   #hasSpaceFor({ index }: FileWriter): boolean {
-    return freeBytesAt(dirname(this.#path)) > 2 * index.liveBytes;
+    return freeBytesAt(dirname(this.#path)) > 1.25 * index.liveBytes + index.frameBytes;
   }
 
   #compactInPlace(): boolean {

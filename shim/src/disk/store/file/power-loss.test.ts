@@ -32,7 +32,7 @@ function transaction(random: Random): StoreOperation[] {
 
 for (const [device, capacity] of [
   ['with space', Infinity],
-  ['that is often full', 190_000],
+  ['that is often full', 170_000],
 ] as const) {
   for (const seed of seeds(2)) {
     test(`a power loss keeps every synced commit on a device ${device}, seed ${seed}`, (t) => {
@@ -77,7 +77,7 @@ for (const [device, capacity] of [
         allowed.push(digest(next.read('inodes', undefined)));
         const durability = random.pick(['strict', 'relaxed'] as const);
         try {
-          file.commit(operations, durability);
+          file.commit(operations, durability, true);
           model = next;
           if (durability === 'strict') allowed = allowed.slice(-1);
         } catch (error) {

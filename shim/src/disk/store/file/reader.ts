@@ -38,6 +38,8 @@ export class FileReader implements Records {
   protected slot: Slot;
   /** The end of the last frame. */
   protected tail: Position;
+  /** The start of the last frame. */
+  protected lastFrameOffset = 0;
   /** Changes in the frames from the newest index frame on. Opening the file replays them. */
   protected replayed = 0;
 
@@ -49,10 +51,6 @@ export class FileReader implements Records {
     this.slot = slot;
     this.tail = slot.index;
     this.#unlessRelocated(() => this.replay());
-  }
-
-  get owner(): string {
-    return this.slot.owner;
   }
 
   read(table: Table, range: KeyRange | undefined): StoreRecord[] {
@@ -109,6 +107,7 @@ export class FileReader implements Records {
   protected apply({ changes, end }: Frame): void {
     for (const change of changes) this.index.apply(change);
     this.replayed += changes.length + 1;
+    this.lastFrameOffset = this.tail.offset;
     this.tail = end;
   }
 

@@ -7,8 +7,6 @@ export interface TableRecord extends StoreRecord {
 
 /** The tables in an open file of either version. */
 export interface Records {
-  /** The last owner's name. */
-  readonly owner: string;
   read(table: Table, range: KeyRange | undefined): StoreRecord[];
   keys(table: Table, range: KeyRange): Key[];
   /** Each record that exists at the first step, unless it is changed before it is reached. */

@@ -4,7 +4,6 @@ import {
   fchownSync,
   fdatasyncSync,
   openSync,
-  renameSync,
   rmSync,
   statSync,
 } from 'node:fs';
@@ -17,7 +16,7 @@ import {
   randomSeed,
   slotOffset,
 } from './format.ts';
-import { writeAt } from './io.ts';
+import { replaceFile, writeAt } from './io.ts';
 import { RecordIndex } from './record-index.ts';
 import type { TableRecord } from './records.ts';
 
@@ -102,7 +101,7 @@ export class Rewrite {
 
   /** Gives the finished file the disk's name. The directory is not synced yet. */
   install(): void {
-    renameSync(rewritePathOf(this.#path), this.#path);
+    replaceFile(rewritePathOf(this.#path), this.#path);
   }
 
   abandon(): void {

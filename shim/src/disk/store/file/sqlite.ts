@@ -61,6 +61,7 @@ function keyOf({ a, b }: Row): Key {
 
 /** A read-only transaction, which never moves commits out of SQLite's log or deletes that log. */
 export class SqliteRecords implements Records {
+  /** The last owner's name. */
   readonly owner: string;
   readonly #connection: DatabaseSync;
 

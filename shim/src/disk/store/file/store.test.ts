@@ -1,6 +1,16 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, lstatSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
-import { chmodSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
@@ -166,11 +176,10 @@ test('a file of a newer version, or of another program, is refused and left unch
 
 test('compaction bounds the file, keeps its mode and a link to it, and leaves snapshots alone', async () => {
   const [path, link] = [freshPath(), freshPath()];
-  writeFileSync(path, '');
-  chmodSync(path, 0o660);
   symlinkSync(path, link);
   const store = smallStore(link);
   await store.open();
+  chmodSync(path, 0o660);
   await store.commit(put(1, 0, 5000), 'relaxed');
   const snapshot = new FileSnapshot('net/disk', link);
   await snapshot.open();
@@ -250,4 +259,17 @@ test('an owner whose file is deleted, overwritten or taken over commits nothing 
     await store.close();
     if (reason === 'conflict') assert.deepEqual(await contentsOf(path), []);
   }
+});
+
+test('an owner notices a restored backup that was made while it ran', async () => {
+  const [path, backup] = [freshPath(), freshPath()];
+  const store = smallStore(path);
+  await store.open();
+  await store.commit(put(1, 1), 'strict');
+  copyFileSync(path, backup);
+  await store.commit(put(1, 2), 'strict');
+  copyFileSync(backup, path);
+  await assert.rejects(store.commit(put(1, 3), 'strict'), { reason: 'conflict' });
+  await store.close();
+  assert.deepEqual(await contentsOf(path), [{ key: 1, value: Uint8Array.of(1) }]);
 });

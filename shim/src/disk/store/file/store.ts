@@ -1,5 +1,5 @@
-import { existsSync, realpathSync, rmSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { closeSync, lstatSync, openSync, readlinkSync, realpathSync, rmSync } from 'node:fs';
+import { dirname, resolve as resolvePath } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DiskError, messageOf } from '../../error.ts';
 import { inUse, OWNER_WAIT_MS } from '../ownership.ts';
@@ -19,12 +19,15 @@ import { isNoSpace, makeDirectoryDurably, syncDirectory } from './io.ts';
 import { isLocked, takeLock, type Release } from './lock.ts';
 import { openRecords } from './open.ts';
 import { compactionSizes, OwnedFile, type CompactionSizes } from './owned-file.ts';
-import { FileReader } from './reader.ts';
+import { FileReader, readSlot } from './reader.ts';
 import type { Records } from './records.ts';
-import { sqliteCompanionsOf } from './sqlite.ts';
+import { sqliteCompanionsOf, SqliteRecords } from './sqlite.ts';
 
 /** How often a lock that another owner holds is tried, in milliseconds. */
 const RETRY_MS = 20;
+
+/** Symbolic links that are followed to a disk's file, as on Linux. */
+const MAX_LINKS = 40;
 
 /** Runs `work` now, and reports its outcome as a promise. */
 function attempt<T>(work: () => T): Promise<T> {
@@ -33,7 +36,13 @@ function attempt<T>(work: () => T): Promise<T> {
 
 /** Locks and new files belong beside the file itself, not beside a symbolic link to it. */
 function targetOf(path: string): string {
-  return existsSync(path) ? realpathSync(path) : path;
+  let target = path;
+  // Unlike realpath, this follows a link to a file that does not exist yet.
+  for (let links = 0; links < MAX_LINKS; links++) {
+    if (lstatSync(target, { throwIfNoEntry: false })?.isSymbolicLink() !== true) break;
+    target = resolvePath(realpathSync(dirname(target)), readlinkSync(target));
+  }
+  return target;
 }
 
 function view(path: string): Records | undefined {
@@ -44,7 +53,14 @@ function view(path: string): Records | undefined {
 export async function ownerOfFile(path: string): Promise<string | undefined> {
   if (!(await isLocked(targetOf(path)))) return undefined;
   try {
-    const records = view(path);
+    const fd = openSync(path, 'r');
+    try {
+      const slot = readSlot(fd);
+      if (slot !== undefined) return slot.owner;
+    } finally {
+      closeSync(fd);
+    }
+    const records = SqliteRecords.open(targetOf(path));
     records?.close();
     return records?.owner ?? '';
   } catch {
@@ -147,8 +163,11 @@ export class FileStore extends FileTables implements NamedStore {
       try {
         file.commit(operations, durability, useReserve);
       } catch (cause) {
-        if (isNoSpace(cause)) throw new CommitError('full', messageOf(cause), { cause });
-        if (cause instanceof CommitError && cause.reason === 'conflict') throw cause;
+        if (isNoSpace(cause)) {
+          const advice = `no space left on the device of ${this.path}; delete files or other disks`;
+          throw new CommitError('full', messageOf(cause), { cause, advice });
+        }
+        if (cause instanceof CommitError && cause.reason !== 'failed') throw cause;
         this.#hasFailed = true;
         if (cause instanceof CommitError) throw cause;
         throw new CommitError('failed', messageOf(cause), { cause });

@@ -1,5 +1,5 @@
 import { fdatasyncSync, fstatSync, ftruncateSync, statSync } from 'node:fs';
-import { CommitError, type Durability, type StoreOperation } from '../store.ts';
+import { CommitError, shareToLeave, type Durability, type StoreOperation } from '../store.ts';
 import {
   corrupt,
   decodeFrame,
@@ -15,7 +15,7 @@ import {
   type Position,
   type Slot,
 } from './format.ts';
-import { isNoSpace, writeAt } from './io.ts';
+import { isNoSpace, readAt, writeAt } from './io.ts';
 import { FileReader, readSlot } from './reader.ts';
 import { planRelocation } from './relocate.ts';
 
@@ -52,7 +52,7 @@ export class FileWriter extends FileReader {
   /** Some file systems report no links for any file. */
   readonly #hadLinks: boolean;
   readonly #freeBytes: () => number;
-  #isSpaceLow = false;
+  #isSpaceLow: boolean;
 
   /**
    * Takes over the descriptor, unless it throws, and fences off earlier owners.
@@ -62,6 +62,7 @@ export class FileWriter extends FileReader {
   constructor(fd: number, owner: string, freeBytes: () => number) {
     super(fd);
     this.#freeBytes = freeBytes;
+    this.#isSpaceLow = freeBytes() < LOW_SPACE_BYTES;
     this.#index = this.slot.index;
     this.#sync();
     // A copy-on-write file system needs space even for this. The disk can still be deleted.
@@ -72,7 +73,7 @@ export class FileWriter extends FileReader {
     const { size, nlink } = fstatSync(fd);
     this.#size = size;
     this.#hadLinks = nlink !== 0;
-    this.#tryReserve(false);
+    this.#tryReserve(1);
   }
 
   /** Bytes that compaction would free. */
@@ -90,7 +91,11 @@ export class FileWriter extends FileReader {
   checkOwned(): void {
     const slot = readSlot(this.fd);
     const { generation, index } = this.slot;
-    if (slot?.generation === generation && slot.index.seed === index.seed) return;
+    // A backup that was made while this owner ran has the same slot, but lacks the last frame.
+    const last = readAt(this.fd, this.lastFrameOffset, FRAME_PREFIX_SIZE);
+    const hasLast =
+      last.length === FRAME_PREFIX_SIZE && positionAfter(last, 0).seed === this.tail.seed;
+    if (hasLast && slot?.generation === generation && slot.index.seed === index.seed) return;
     throw new CommitError('conflict', 'another process has written to its file');
   }
 
@@ -111,7 +116,7 @@ export class FileWriter extends FileReader {
     const frame = decodeFrame(head, this.tail);
     if (frame === undefined) throw corrupt();
     const indexGrowth = puts.reduce((sum, { key }) => sum + indexedSize(key), 0);
-    const reserve = this.#reserve(useReserve) + 2 * indexGrowth;
+    const reserve = this.#reserve(shareToLeave(operations, useReserve)) + 2 * indexGrowth;
     const syncs =
       durability === 'strict' || frame.end.offset - this.slot.syncedEnd > UNSYNCED_BYTES;
     this.#append([head, ...puts.map(({ value }) => value)], reserve, syncs);
@@ -136,7 +141,7 @@ export class FileWriter extends FileReader {
     const [reserve, { frameBytes }] = [this.tail.offset, this.index];
     if (end + frameBytes >= reserve) return false;
     this.checkOwned();
-    if (!this.#tryReserve(true)) return false;
+    if (!this.#tryReserve(0)) return false;
     // Each index makes the bytes that the next step overwrites unnecessary for recovery. They
     // alternate between the two halves of the reserve.
     this.#switchToIndex(reserve);
@@ -162,17 +167,17 @@ export class FileWriter extends FileReader {
   }
 
   /** The bytes to keep behind the tail: two index frames for compaction, and room for removals. */
-  #reserve(forRemoval: boolean): number {
+  #reserve(removalShare: number): number {
     const { frameBytes, liveBytes } = this.index;
     const small = Math.min(liveBytes, REMOVAL_RESERVE_BYTES);
     const large = this.#isSpaceLow
-      ? Math.min(Math.floor(liveBytes / 4), LARGE_REMOVAL_RESERVE_BYTES)
+      ? Math.min(Math.floor(liveBytes / 2), LARGE_REMOVAL_RESERVE_BYTES)
       : 0;
-    return 2 * frameBytes + (forRemoval ? 0 : Math.max(small, large));
+    return 2 * frameBytes + Math.floor(removalShare * Math.max(small, large));
   }
 
-  #tryReserve(forRemoval: boolean): boolean {
-    const [size, needed] = [this.#size, this.tail.offset + this.#reserve(forRemoval)];
+  #tryReserve(removalShare: number): boolean {
+    const [size, needed] = [this.#size, this.tail.offset + this.#reserve(removalShare)];
     if (needed <= size || fits(() => this.#grow(size, needed))) return true;
     this.#resize(size);
     return false;
@@ -218,7 +223,7 @@ export class FileWriter extends FileReader {
   }
 
   #trim(): void {
-    const size = this.tail.offset + this.#reserve(false);
+    const size = this.tail.offset + this.#reserve(1);
     if (size < this.#size) this.#resize(size);
   }
 
@@ -229,7 +234,7 @@ export class FileWriter extends FileReader {
 
   /** Appends an index frame if there is space. Without it, opening only takes longer. */
   #tryIndex(): void {
-    fits(() => this.#writeIndex(this.tail, this.#reserve(false)));
+    fits(() => this.#writeIndex(this.tail, this.#reserve(1)));
   }
 
   #writeIndex(at: Position, reserve: number): void {
@@ -237,6 +242,7 @@ export class FileWriter extends FileReader {
     this.tail = at;
     this.#append([frame], reserve, false);
     this.#index = at;
+    this.lastFrameOffset = at.offset;
     this.tail = positionAfter(frame, at.offset);
     this.replayed = this.index.count;
   }

@@ -28,10 +28,10 @@ export interface WriteLogMessage {
 
 /** Space that all disks of an origin keep for removals. Neither method fails. */
 export interface Reserve {
-  /** Takes the space, if it is free. */
-  keep(): Promise<void>;
-  /** Frees the space. Resolves to whether there was any. */
-  release(): Promise<boolean>;
+  /** Takes up to that many more parts of the space, if they are free. */
+  keep(parts: number): Promise<void>;
+  /** Frees the space. Resolves to the number of its parts. */
+  release(): Promise<number>;
 }
 
 /** A directory of log files. */

@@ -1,5 +1,5 @@
 import { ByteWriter } from '../../commit/bytes.ts';
-import type { StoreOperation } from '../store.ts';
+import { shareToLeave, type StoreOperation } from '../store.ts';
 import { encodeHeader, encodeRecord, HEADER_SIZE, type Mark } from './format.ts';
 import type { LogFile } from './log-place.ts';
 import type { Backlog } from './marks.ts';
@@ -122,7 +122,9 @@ export class Log {
     writer.clear();
     const seed = encodeRecord(writer, this.#head, operations);
     const { length } = writer;
-    const at = this.#findRoom(length + (useReserve ? 0 : this.#reserveBytes));
+    const at = this.#findRoom(
+      length + Math.floor(shareToLeave(operations, useReserve) * this.#reserveBytes),
+    );
     if (at === undefined) return false;
     const { file, offset, sequence, lap } = this.#head;
     const nextLap = at === offset ? lap : lap + 1;

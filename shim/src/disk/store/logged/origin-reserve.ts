@@ -18,18 +18,20 @@ const MAX_FILES = 16;
  * even a transaction that deletes more than it writes, but count a removed file immediately.
  */
 export const originReserve: Reserve = {
-  async keep() {
+  async keep(parts) {
     try {
       if (!hasStorageMethod('getDirectory')) return;
       const { usage = 0 } = await navigator.storage.estimate();
       const root = await navigator.storage.getDirectory();
       const directory = await root.getDirectoryHandle(DIRECTORY, { create: true });
-      for (let index = 0; index < MAX_FILES && index * USED_BYTES_PER_FILE <= usage; index++) {
+      const count = Math.min(MAX_FILES, 1 + Math.floor(usage / USED_BYTES_PER_FILE));
+      for (let index = 0, added = 0; index < count && added < parts; index++) {
         const file = await directory.getFileHandle(String(index), { create: true });
         if ((await file.getFile()).size === FILE_BYTES) continue;
         const stream = await file.createWritable();
         await stream.truncate(FILE_BYTES);
         await stream.close();
+        added++;
       }
     } catch {
       // There is no space yet, or another disk's owner is doing the same.
@@ -38,11 +40,14 @@ export const originReserve: Reserve = {
 
   async release() {
     try {
-      await (await navigator.storage.getDirectory()).removeEntry(DIRECTORY, { recursive: true });
-      return true;
+      const root = await navigator.storage.getDirectory();
+      const names = [];
+      for await (const name of (await root.getDirectoryHandle(DIRECTORY)).keys()) names.push(name);
+      await root.removeEntry(DIRECTORY, { recursive: true });
+      return names.length;
     } catch {
       // It was released before, or this browser has no such file system.
-      return false;
+      return 0;
     }
   },
 };

@@ -30,7 +30,7 @@ import { recoverLog } from './recovery.ts';
 /** How long a commit stays in the log alone, unless the log fills up. */
 const DRAIN_DELAY_MS = 5000;
 
-/** An owner takes the origin's reserve after committing this many bytes, and then at intervals. */
+/** An owner takes a part of the origin's reserve after committing this many bytes, and then at intervals. */
 const FIRST_RESERVE_BYTES = 1 << 20;
 const RESERVE_INTERVAL_BYTES = 16 << 20;
 
@@ -309,7 +309,8 @@ export class LoggedStore implements NamedStore {
   async #commitRemoval(operations: StoreOperation[], durability: Durability): Promise<void> {
     await this.#reserving;
     const { reserve } = this.#place;
-    if ((await reserve?.release()) !== true) return this.#commit(operations, durability, true);
+    const parts = (await reserve?.release()) ?? 0;
+    if (parts === 0) return this.#commit(operations, durability, true);
     try {
       // For a few seconds, Chromium counts both the input and the output of a compaction.
       for (let attempt = 1; attempt < REMOVAL_ATTEMPTS; attempt++) {
@@ -319,7 +320,7 @@ export class LoggedStore implements NamedStore {
       await this.#commit(operations, durability, true);
     } finally {
       // Before other commits take the space, and again if the browser is slow to free it.
-      await reserve?.keep();
+      await reserve?.keep(parts);
       this.#bytesUntilReserve = FIRST_RESERVE_BYTES;
     }
   }
@@ -330,7 +331,7 @@ export class LoggedStore implements NamedStore {
     // A log has a reserve of its own.
     if (this.#bytesUntilReserve > 0 || this.#isMarked) return;
     this.#bytesUntilReserve = RESERVE_INTERVAL_BYTES;
-    this.#reserving ??= this.#place.reserve?.keep().finally(() => (this.#reserving = undefined));
+    this.#reserving ??= this.#place.reserve?.keep(1).finally(() => (this.#reserving = undefined));
   }
 
   async #commitMarked(
