@@ -72,6 +72,16 @@ test('a program that is built later starts with its client and replaces the runn
   assert.equal(await page.$('#site:not([hidden])'), null);
 });
 
+test('the scroll bar of a terminal covers no column', async () => {
+  await page.waitForSelector('.xterm-screen');
+  const text = await page.$eval('.xterm-screen', (screen) => screen.getBoundingClientRect().right);
+  const bar = await page.$eval(
+    '.xterm .scrollbar.vertical',
+    (it) => it.getBoundingClientRect().left,
+  );
+  assert.ok(text <= bar, `the text ends at ${text}, and the bar begins at ${bar}`);
+});
+
 test('a bad request or cluster file fails one response, and the server keeps running', async (t) => {
   t.mock.method(console, 'error', () => undefined);
   const status = async (path: string, headers = {}): Promise<number> =>
