@@ -149,8 +149,12 @@ test('the network is shown: the server listens, the client is connected, and bot
   await tab.ready();
   await tab.networkShows(/^server\s+listening\s+0\.0\.0\.0:6379/);
   await tab.networkShows(/^client\s+established\s+10\.0\.0\.\d+:\d+\s+10\.0\.0\.1:6379/);
+  const placeOfButtons = () =>
+    tab.page.$eval('#disk .buttons', (buttons) => buttons.getBoundingClientRect().top + scrollY);
+  const place = await placeOfButtons();
   await tab.press('C++ server', 'kill');
   await tab.networkShows(/^client\s+idle/);
+  assert.equal(await placeOfButtons(), place, 'a click would miss buttons that move');
 });
 
 test('the line is edited in the terminal as in any other', async () => {
