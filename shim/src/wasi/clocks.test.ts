@@ -42,10 +42,8 @@ test('the wall clock is the wall clock', () => {
   const { seconds, nanoseconds } = clocks['wasi:clocks/wall-clock'].now();
   assert.ok(Number(seconds) >= before && Number(seconds) <= before + 60);
   assert.ok(Number.isInteger(nanoseconds) && nanoseconds >= 0 && nanoseconds < 1e9);
-  assert.deepEqual(clocks['wasi:clocks/wall-clock'].resolution(), {
-    seconds: 0n,
-    nanoseconds: 1_000_000,
-  });
+  const resolution = clocks['wasi:clocks/wall-clock'].resolution();
+  assert.ok(resolution.seconds === 0n && resolution.nanoseconds >= 1000);
 });
 
 test('the time zone is that of the browser, and dates beyond JavaScript are UTC', () => {

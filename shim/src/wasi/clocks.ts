@@ -5,6 +5,7 @@ import { OUTSIDE_DURATION, POLL_SET_DURATION } from './extensions.ts';
 import { ReadinessPollable } from './io.ts';
 import type { Outside } from './outside.ts';
 import { PollSet } from './poll-set.ts';
+import { WallClock } from './wall-clock.ts';
 
 const NANOSECONDS_PER_MILLISECOND = 1e6;
 
@@ -17,6 +18,21 @@ const NEVER = 2 ** 62;
 /** The longest delay of a timer, in milliseconds: it is kept in 31 bits. */
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
 
+let measuredResolution: number | undefined;
+
+/** A worker runs one node, whose threads, processes and disks all have this clock. */
+const wallClock = new WallClock({
+  system: () => Date.now(),
+  monotonic: () => clock.now(),
+  origin: clock.timeOrigin,
+  resolution: monotonicResolution,
+});
+
+/** The time for a file that changes now, in milliseconds since 1970. */
+export function fileTime(): number {
+  return wallClock.coarse() / 1000;
+}
+
 /**
  * Makes the interfaces of wasi:clocks. The monotonic clock counts from the creation of the worker;
  * browsers round it to between 5 µs and 1 ms.
@@ -24,9 +40,6 @@ const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
  * @param outside - signals for the program, which subscribes to them by a special duration
  */
 export function createClocks(outside?: Outside): ClocksInterfaces {
-  // Steps of the clock can be seen only by waiting for one, so that is put off until asked for.
-  let resolution: number | undefined;
-  const monotonicResolution = (): number => (resolution ??= measureResolution());
   return {
     'wasi:clocks/monotonic-clock': {
       now: monotonicNow,
@@ -35,8 +48,8 @@ export function createClocks(outside?: Outside): ClocksInterfaces {
       subscribeDuration: (when) => new ReadinessPollable(readinessAfter(when, outside)),
     },
     'wasi:clocks/wall-clock': {
-      now: () => toDatetime(Date.now()),
-      resolution: () => toDatetime(1),
+      now: () => toDatetime(wallClock.now()),
+      resolution: () => toDatetime(wallClock.resolution()),
     },
     'wasi:clocks/timezone': {
       display(when) {
@@ -67,6 +80,11 @@ function readinessAfter(duration: number, outside: Outside | undefined): Readine
 /** Nanoseconds since the worker began; an integer. */
 function monotonicNow(): number {
   return Math.floor(clock.now() * NANOSECONDS_PER_MILLISECOND);
+}
+
+/** Steps of the clock can be seen only by waiting for one, so that is put off until asked for. */
+function monotonicResolution(): number {
+  return (measuredResolution ??= measureResolution());
 }
 
 /** The smallest of a few steps of the clock, in nanoseconds. */
@@ -119,13 +137,9 @@ class Timer implements Readiness {
   }
 }
 
-function toDatetime(milliseconds: number): Datetime {
-  const seconds = Math.floor(milliseconds / 1000);
-  const rest = milliseconds - seconds * 1000;
-  return {
-    seconds: BigInt(seconds),
-    nanoseconds: Math.floor(rest * NANOSECONDS_PER_MILLISECOND),
-  };
+function toDatetime(microseconds: number): Datetime {
+  const seconds = Math.floor(microseconds / 1e6);
+  return { seconds: BigInt(seconds), nanoseconds: (microseconds - seconds * 1e6) * 1000 };
 }
 
 function toDate(when: Datetime): Date {

@@ -24,7 +24,8 @@ export class Timestamp {
   /** Sets the time from milliseconds since 1970. */
   setMilliseconds(milliseconds: number): void {
     this.seconds = Math.floor(milliseconds / 1000);
-    this.nanoseconds = Math.floor((milliseconds - this.seconds * 1000) * 1e6);
+    // Such a number has room for microseconds, but not exactly.
+    this.nanoseconds = Math.round((milliseconds - this.seconds * 1000) * 1000) * 1000;
   }
 
   set(seconds: number, nanoseconds: number): void {
