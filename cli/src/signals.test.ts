@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   newProfile,
   scratch,
@@ -52,6 +53,16 @@ suite('one process', () => {
     assert.deepEqual(await ending(run), [130, 'shutdown is ready\nsignal 2\n']);
   });
 
+  test('a second SIGTERM kills', async () => {
+    const run = await ready('shutdown', 'stay');
+    run.process.kill('SIGTERM');
+    await run.said('signal 15\n');
+    // Any sooner, it would count as the duplicate that `timeout` sends.
+    await sleep(150);
+    run.process.kill('SIGTERM');
+    assert.deepEqual(await ending(run), [143, 'shutdown is ready\nsignal 15\n']);
+  });
+
   test('up signals every node, and kills a busy one that has no handler', async () => {
     const file = join(scratch, 'cluster.json');
     const program = wasm('shutdown');
@@ -83,6 +94,12 @@ suite('several processes', () => {
     run.process.kill('SIGTERM');
     const [status, text] = await ending(run);
     assert.deepEqual([status, text.match(/.* got 15/g)], [7, ['parent got 15']]);
+  });
+
+  test('SIGTERM ends them while one never yields', async () => {
+    const run = await ready('stuck', 'child');
+    run.process.kill('SIGTERM');
+    assert.deepEqual(await ending(run), [143, 'ready\n']);
   });
 
   test('SIGTERM goes to a daemon', async () => {

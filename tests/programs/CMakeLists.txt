@@ -1,10 +1,13 @@
 # Programs that the end-to-end tests run in real browsers. They may throw: they stand for other
 # people's code.
 foreach(program IN ITEMS bulk busy-writer carry echo ends event-loop exceptions family launch metronome peer
-        records ring shutdown threads)
+        records ring shutdown stuck threads)
   add_executable(${program} ${program}.cc)
   # Natively tests run a few, to compare with, or as a server outside the browser.
   if(NOT CMAKE_CROSSCOMPILING AND NOT program MATCHES "^(ends|event-loop|exceptions)$")
     set_target_properties(${program} PROPERTIES EXCLUDE_FROM_ALL ON)
   endif()
 endforeach()
+if(CMAKE_CROSSCOMPILING)
+  target_link_options(stuck PRIVATE -fno-preempt-loops)
+endif()

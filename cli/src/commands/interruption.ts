@@ -8,11 +8,17 @@ export const signalStatus = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const;
 /** The signals that programs get to see. After SIGHUP no user is left to end one that stays. */
 export type ForwardedSignal = 'SIGINT' | 'SIGTERM';
 
+/** `timeout` sends its signal to the tool and then to the tool's group. Within this time they are one. */
+const DUPLICATE_MS = 100;
+
+/** How long programs that have outlived a SIGINT may take to end after a SIGTERM. */
+const LAST_CHANCE_MS = 5000;
+
 /**
  * Catches the signals that ask the tool to end.
  *
- * @param forward - offers a signal to the running programs, and returns whether there are any. A
- *   SIGINT after that is not offered. A repeated SIGTERM is, since `timeout` sends each signal twice.
+ * @param forward - offers a signal to the running programs, and returns whether there are any. Of
+ *   the signals after that, only a first SIGTERM is offered, and it has a deadline.
  * @returns a promise of the exit status, resolved by the first signal that is not forwarded; a further
  *   one ends the process at once (the host closes what is left)
  */
@@ -20,16 +26,24 @@ export function catchSignals(
   forward: (signal: ForwardedSignal) => boolean = () => false,
 ): Promise<number> {
   const { promise, resolve } = deferred<number>();
-  let hasForwarded = false;
+  let forwarded: ForwardedSignal | undefined;
+  let terminatedAt = -Infinity;
   let isEnding = false;
-  onEndingSignal((signal) => {
-    if (isEnding) process.exit(signalStatus[signal]);
-    if ((signal === 'SIGTERM' || (signal === 'SIGINT' && !hasForwarded)) && forward(signal)) {
-      hasForwarded = true;
-      return;
-    }
+  const end = (status: number): void => {
     isEnding = true;
-    resolve(signalStatus[signal]);
+    resolve(status);
+  };
+  onEndingSignal((signal) => {
+    if (signal === 'SIGTERM') {
+      if (performance.now() - terminatedAt < DUPLICATE_MS) return;
+      terminatedAt = performance.now();
+    }
+    const status = signalStatus[signal];
+    if (isEnding) process.exit(status);
+    const isOffered = forwarded === undefined || (forwarded === 'SIGINT' && signal === 'SIGTERM');
+    if (signal === 'SIGHUP' || !isOffered || !forward(signal)) return end(status);
+    if (forwarded !== undefined) setTimeout(() => end(status), LAST_CHANCE_MS).unref();
+    forwarded = signal;
   });
   return promise;
 }

@@ -46,11 +46,14 @@ constinit OutsideWatch watch;
 }  // namespace
 
 void ClaimOutside(uint32_t claims, const OutsideListener& new_listener) {
-  if ((claims & ~claimed) == 0) return;
-  claimed |= claims;
+  if (claims == claimed) return;
+  claimed = claims;
   if (!HasPollSet()) return;
+  const Pollable pollable = wasi_subscribe_duration(kOutsideDuration + (uint64_t{claims} << 16));
+  // All of these pollables are ready for the same events.
+  if (listener != nullptr) return DropPollable(pollable);
   listener = &new_listener;
-  watch.Reset(wasi_subscribe_duration(kOutsideDuration + (uint64_t{claimed} << 16)));
+  watch.Reset(pollable);
   watch.Arm();
   SetBackgroundWatch(watch, listener->expects_event);
 }

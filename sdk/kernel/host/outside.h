@@ -39,7 +39,7 @@ struct OutsideListener {
   bool (*expects_event)();
 };
 
-// Adds to the claims. There is one listener, which must be a global.
+// Replaces the claims. There is one listener, which must be a global.
 void ClaimOutside(uint32_t claims, const OutsideListener& listener);
 
 // Passes the events that have arrived to the listener. Collect does that, too.

@@ -8,6 +8,7 @@ namespace kernel {
 namespace {
 
 constinit bool claims_blocked = false;
+constinit SignalSet blocked = 0;
 
 void Receive(host::OutsideEvent event) {
   // As on Linux, a sender in an outer PID namespace has the id 0.
@@ -33,8 +34,9 @@ bool ExpectsSignal() {
 constexpr host::OutsideListener kListener = {Receive, ExpectsSignal};
 
 void AfterCall() {
-  SignalSet claims = Signals().handled | (Signals().ignored & ~kIgnoredByDefault);
-  if (claims_blocked) claims |= CurrentThread().signals.mask;
+  // The claims must not change with every switch between threads whose masks differ.
+  if (claims_blocked) blocked = CurrentThread().signals.mask | (ThreadCount() > 1 ? blocked : 0);
+  const SignalSet claims = Signals().handled | (Signals().ignored & ~kIgnoredByDefault) | blocked;
   host::ClaimOutside(claims & host::kAllOutsideSignals, kListener);
   host::PollOutside();
 }

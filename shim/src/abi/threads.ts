@@ -54,6 +54,8 @@ export class Threads {
   /** The threads whose next trap starts them again, and what each has trapped with last. */
   readonly #catching = new Set<number>();
   readonly #caught = new Map<number, unknown>();
+  /** The turn of the event loop that yielding threads wait for. */
+  #turn: Promise<null> | undefined;
   #names = new ThreadNames({});
   #newStack: ((stack: number, thread: number) => Promise<unknown>) | undefined;
 
@@ -226,7 +228,14 @@ export class Threads {
   }
 
   #yield(): Promise<number | null> {
-    return this.#guest.idleTurnDue() ? this.#guest.turn() : NOW;
+    // A thread that spins must not keep out one that has only yielded to the event loop.
+    if (this.#turn === undefined && this.#guest.idleTurnDue()) {
+      this.#turn = this.#guest.turn().then(() => {
+        this.#turn = undefined;
+        return null;
+      });
+    }
+    return this.#turn ?? NOW;
   }
 
   #start(thread: number): void {

@@ -69,6 +69,8 @@ export type ToWorker =
   | { readonly type: 'stdin-end' }
   /** A signal that the program has claimed. */
   | { readonly type: 'signal'; readonly number: number }
+  /** Asks for a `pong`, which shows that the worker's event loop runs. */
+  | { readonly type: 'ping' }
   | { readonly type: 'resize'; readonly size: WindowSize }
   /** The page's consumer took this many bytes of an output. */
   | { readonly type: 'credit'; readonly stream: OutputName; readonly bytes: number }
@@ -99,6 +101,11 @@ export type FromWorker =
   /** The program closed its stdin. */
   | { readonly type: 'stdin-closed' }
   | { readonly type: 'claims'; readonly claims: Claims }
+  /** The signals that the program survives from now on, in the form of claims. */
+  | { readonly type: 'catches'; readonly signals: number }
+  /** The program has survived the arrival of a signal. */
+  | { readonly type: 'caught'; readonly number: number }
+  | { readonly type: 'pong' }
   /** What takes noticeable time before the program starts. */
   | { readonly type: 'progress'; readonly message: string }
   | { readonly type: 'trace'; readonly line: string }

@@ -35,6 +35,11 @@ export type SignalName = keyof typeof signalNumbers;
 // cast: Object.keys forgets the keys' type.
 export const signalNames = Object.keys(signalNumbers) as SignalName[];
 
+/** The set that has only this signal: bit n - 1 stands for signal n. */
+export function signalBit(signal: SignalName): number {
+  return 1 << (signalNumbers[signal] - 1);
+}
+
 /** Whether a signal ends a program with one process that does not handle it. */
 export function isFatal(signal: SignalName): boolean {
   return !/^SIG(CHLD|CONT|STOP|TSTP|TTIN|TTOU|URG|WINCH)$/.test(signal);

@@ -6,10 +6,17 @@ import { layerUrls } from './layer-urls.ts';
 import { natsModule } from './nats-module.ts';
 import { describeNode, readWindowSize, type SpawnOptions } from './options.ts';
 import { Publications, type PublishedPort, type PublishOptions } from './publish.ts';
+import { SignalWatchdog } from './signal-watchdog.ts';
 import { InputWriter, OutputReader } from './streams.ts';
 import type { FromWorker, ProgramSource, ToWorker } from '../common/protocol.ts';
 import { reportDeath } from '../common/reach.ts';
-import { isFatal, signalNames, signalNumbers, type SignalName } from '../common/signals.ts';
+import {
+  isFatal,
+  signalBit,
+  signalNames,
+  signalNumbers,
+  type SignalName,
+} from '../common/signals.ts';
 
 /** How a node ended. */
 export interface ExitStatus {
@@ -55,7 +62,7 @@ export interface Node {
    * back, and peers see a reset.
    *
    * Any other signal goes to the program's handler, so that a server can shut down cleanly. A
-   * program without a handler gets the default action, which for `SIGTERM` is the same as a kill.
+   * program without a handler gets the default action, so `SIGTERM` ends it, also in an endless loop.
    * `SIGINT` goes to the foreground process group, like Ctrl-C, and other signals go to the first
    * process.
    *
@@ -120,6 +127,10 @@ class PageNode implements Node {
   #enterRawMode: (() => void) | undefined;
   /** The signals that the program wants to be sent: bit n - 1 stands for signal n. */
   #claimedSignals = 0;
+  readonly #watchdog = new SignalWatchdog(
+    () => this.#post({ type: 'ping' }),
+    (signal) => this.#killBy(signal),
+  );
   readonly #publications = new Publications((message) => this.#post(message));
   #ended = false;
 
@@ -179,16 +190,12 @@ class PageNode implements Node {
     // A page may use the method as an event listener, which gets the event.
     const given: unknown = typeof signal === 'object' ? undefined : signal;
     const name = oneOf(...signalNames)(new JsonValue(given ?? 'SIGKILL', ['signal']));
-    const number = signalNumbers[name];
-    if (name !== 'SIGKILL' && (this.#claimedSignals & (1 << (number - 1))) !== 0) {
-      this.#post({ type: 'signal', number });
+    if (this.#ended) return;
+    if (name !== 'SIGKILL' && (this.#claimedSignals & signalBit(name)) !== 0) {
+      this.#post({ type: 'signal', number: signalNumbers[name] });
+      if (isFatal(name)) this.#watchdog.watch(name);
     } else if (isFatal(name)) {
-      // The page does this itself, since the worker may be too busy to take a message.
-      const message = name === 'SIGKILL' ? 'killed' : `killed by ${name}`;
-      this.#end(
-        { status: 128 + number, reason: 'killed', message, outputs: {} },
-        this.#reportDeath,
-      );
+      this.#killBy(name);
     }
   }
 
@@ -199,6 +206,13 @@ class PageNode implements Node {
 
   publish(port: number, options: PublishOptions = {}): Promise<PublishedPort> {
     return this.#publications.request(port, options);
+  }
+
+  /** The page does this itself, since the worker may be too busy to take a message. */
+  #killBy(signal: SignalName): void {
+    const status = 128 + signalNumbers[signal];
+    const message = signal === 'SIGKILL' ? 'killed' : `killed by ${signal}`;
+    this.#end({ status, reason: 'killed', message, outputs: {} }, this.#reportDeath);
   }
 
   #onPageHide(): void {
@@ -239,11 +253,21 @@ class PageNode implements Node {
         break;
       case 'claims':
         this.#claimedSignals = message.claims.signals;
+        if (message.claims.shutdownMs) this.#watchdog.patienceMs = message.claims.shutdownMs;
         if (message.claims.rawTerminal) {
           const enter = this.#enterRawMode;
           this.#enterRawMode = undefined;
           enter?.();
         }
+        break;
+      case 'catches':
+        this.#watchdog.caught = message.signals;
+        break;
+      case 'caught':
+        this.#watchdog.forget(1 << (message.number - 1));
+        break;
+      case 'pong':
+        this.#watchdog.answered();
         break;
       case 'progress':
         this.#progress?.(message.message);
@@ -314,6 +338,7 @@ class PageNode implements Node {
   #end(status: ExitStatus, report?: () => Promise<void>): void {
     if (this.#ended) return;
     this.#ended = true;
+    this.#watchdog.stop();
     const terminated = this.#worker?.terminate();
     this.#locks.releaseAll();
     for (const channel of [...this.#portRequests.keys()]) this.#withdrawPort(channel);

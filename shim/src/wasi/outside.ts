@@ -12,12 +12,17 @@ import type { WindowSize } from './window-size.ts';
 /** The most rows or columns that an event has room for. */
 const LARGEST_SIDE = 0xfff;
 
+/** How often the host hears that a program catches fewer signals, within the interval. */
+const REDUCTIONS = { most: 32, intervalMs: 100 };
+
 /** What a program's kernel has asked for. Claims only grow. */
 export interface Claims {
   /** The signals that it wants to be sent: bit n - 1 stands for signal n. */
   readonly signals: number;
   /** Whether it wants the terminal in raw mode. */
   readonly rawTerminal: boolean;
+  /** The time that a shutdown may take, if the shim has claimed the signals for that. */
+  readonly shutdownMs?: number;
 }
 
 /** The events that wait for one program; ready while there are any. */
@@ -26,13 +31,42 @@ export class Outside implements Readiness {
   readonly #events = new Map<number, number>();
   readonly #watchers = new Set<() => void>();
   readonly #onclaim: (claims: Claims) => void;
+  readonly #oncatch: ((signals: number) => void) | undefined;
+  #claims = 0;
+  #caught = 0;
+  /** What `#oncatch` got last, which includes `#caught`. */
+  #reported = 0;
+  #reductions = 0;
   #hasProcesses = false;
   /** The answer that the program owes. */
   #listing: PromiseWithResolvers<readonly ProcessInfo[]> | undefined;
 
-  /** @param onclaim - called whenever the program claims more */
-  constructor(onclaim: (claims: Claims) => void) {
+  /**
+   * @param onclaim - called whenever the program claims more
+   * @param oncatch - takes the signals that the program survives, when those change
+   */
+  constructor(onclaim: (claims: Claims) => void, oncatch?: (signals: number) => void) {
     this.#onclaim = onclaim;
+    this.#oncatch = oncatch;
+  }
+
+  /** Whether the program handles, ignores, blocks or waits for a signal. */
+  catches(number: number): boolean {
+    return (this.#caught & (1 << (number - 1))) !== 0;
+  }
+
+  /**
+   * Sets the signals that the program catches. The host hears of them immediately, since the program
+   * may never yield again. One that keeps changing them must not flood it, so reductions can be late.
+   */
+  setCaught(signals: number): void {
+    this.#caught = signals;
+    const isReduction = (this.#reported & ~signals) !== 0;
+    const isDeferred = isReduction && !this.#countReduction();
+    const reported = isDeferred ? this.#reported | signals : signals;
+    if (reported === this.#reported) return;
+    this.#reported = reported;
+    this.#oncatch?.(reported);
   }
 
   /** Sends a signal, 1 to 31, that the program has claimed. */
@@ -68,10 +102,21 @@ export class Outside implements Readiness {
     });
   }
 
-  /** Takes the program's claims, as its kernel encodes them. */
+  /**
+   * Takes the program's claims, as its kernel encodes them. A linked kernel claims the signals that
+   * it catches. It is still sent those that it has given up, so that it can end in an orderly way.
+   */
   claim(bits: number): void {
     this.#hasProcesses = (bits & PROCESSES_CLAIM) !== 0;
-    this.#onclaim({ signals: bits % RAW_TERMINAL_CLAIM, rawTerminal: bits >= RAW_TERMINAL_CLAIM });
+    if (!this.#hasProcesses) this.setCaught(bits % RAW_TERMINAL_CLAIM);
+    if ((bits & ~this.#claims) === 0) return;
+    const all = (this.#claims = (this.#claims | bits) >>> 0);
+    this.#onclaim({ signals: all % RAW_TERMINAL_CLAIM, rawTerminal: all >= RAW_TERMINAL_CLAIM });
+  }
+
+  /** Claims signals on which the shim ends the program within this time, if the program yields. */
+  claimForShutdown(signals: number, shutdownMs: number): void {
+    this.#onclaim({ signals, rawTerminal: false, shutdownMs });
   }
 
   /** Removes the waiting events and returns them for the program. */
@@ -88,6 +133,17 @@ export class Outside implements Readiness {
   watch(callback: () => void): () => void {
     this.#watchers.add(callback);
     return () => this.#watchers.delete(callback);
+  }
+
+  /** Returns false if there have been too many. The last one is then reported after the interval. */
+  #countReduction(): boolean {
+    if (this.#reductions === 0) {
+      setTimeout(() => {
+        this.#reductions = 0;
+        this.setCaught(this.#caught);
+      }, REDUCTIONS.intervalMs);
+    }
+    return ++this.#reductions <= REDUCTIONS.most;
   }
 
   #add(kind: number, value = 0): void {

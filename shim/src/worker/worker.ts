@@ -6,6 +6,7 @@ import type { Source } from '../disk/archive/source.ts';
 import { diskStorage, MemoryStore, openDisk, type Disk } from '../disk/index.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import { Stack } from '../net/stack.ts';
+import { fileTime } from '../wasi/clocks.ts';
 import { locateLayers } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
@@ -67,10 +68,13 @@ const post: WorkerHost['post'] = (message, transfer) => host.post(message, trans
 class WorkerNode {
   readonly #locks = new RemoteLocks(post, platform.locks());
   readonly #ports = new RemotePorts(post);
-  readonly #outside = new Outside((claims) => {
-    if (claims.rawTerminal) this.#outputs.stdout.joinWrites();
-    post({ type: 'claims', claims });
-  });
+  readonly #outside = new Outside(
+    (claims) => {
+      if (claims.rawTerminal) this.#outputs.stdout.joinWrites();
+      post({ type: 'claims', claims });
+    },
+    (signals) => post({ type: 'catches', signals }),
+  );
   readonly #stdin: ReceivedInput;
   readonly #outputs: { readonly stdout: PostedOutput; readonly stderr: PostedOutput };
   #mounts: Mounts | undefined;
@@ -107,7 +111,11 @@ class WorkerNode {
         this.#stdin.end();
         break;
       case 'signal':
+        if (this.#outside.catches(message.number)) post({ type: 'caught', number: message.number });
         this.#outside.signal(message.number);
+        break;
+      case 'ping':
+        post({ type: 'pong' });
         break;
       case 'resize':
         this.#outside.resize(message.size);
@@ -268,7 +276,7 @@ async function openNodeDisk(
   faults: FaultyParts | undefined,
 ): Promise<Disk> {
   const { cacheSize, durability = 'strict', storage } = node;
-  if (disk === undefined) return openDisk(new MemoryStore(), { cacheSize });
+  if (disk === undefined) return openDisk(new MemoryStore(), { cacheSize, now: fileTime });
   const name = `${node.network}/${disk}`;
   const owner = node.name ?? node.argv0;
   const store = diskStorage().store(name, owner, { log: storage === 'opfs' });
@@ -282,7 +290,7 @@ async function openNodeDisk(
     post({ type: 'progress', message });
   }, NOTICEABLE_MS);
   try {
-    const options = { durability, cacheSize, owner, onprogress };
+    const options = { durability, cacheSize, owner, onprogress, now: fileTime };
     return await openDisk(faults?.store(store) ?? store, options);
   } finally {
     clearInterval(notice);

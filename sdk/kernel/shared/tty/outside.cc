@@ -89,7 +89,9 @@ void StartTerminals() {
   if (entry) AttachConsole(*entry);
 }
 
-void RequestRawTerminal() { host::ClaimOutside(host::kRawTerminalClaim, kListener); }
+void RequestRawTerminal() {
+  host::ClaimOutside(host::kAllOutsideSignals | host::kRawTerminalClaim, kListener);
+}
 
 // All signals are claimed from the start.
 void AcceptOutsideSignals() {}

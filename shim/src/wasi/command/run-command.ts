@@ -16,6 +16,7 @@ import { ComponentInstance } from './component-instance.ts';
 import { explainImport, isPreview1, PREVIEW_1 } from '../imports.ts';
 import { createIo } from '../io.ts';
 import { loadLayer } from '../layers.ts';
+import type { Outside } from '../outside.ts';
 import type { Preview1 } from '../p1/index.ts';
 import { ProcessHost } from '../processes/host.ts';
 import {
@@ -75,6 +76,7 @@ const RUN_EXPORT = /^wasi:cli\/run@0\.2\.\d+#run$/;
  * @param program - from `loadProgram`.
  * @param world - objects of this run alone: they may refer to each other's resources.
  * @param trace - shows each call; costs nothing when left out.
+ * @param outside - learns which signals a program with processes catches.
  * @returns how it ended; a program that neither returns nor exits never settles.
  * @throws ProgramError when it imports what is not here, Error when the browser lacks JSPI.
  */
@@ -83,11 +85,12 @@ export async function runCommand(
   world: WorldParts,
   trace?: Trace,
   extension?: Extension,
+  outside?: Outside,
 ): Promise<Outcome> {
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
   const tracer = trace && new ProgramTracer(program, trace);
-  return await new Run(world, tracer, extension).run(program);
+  return await new Run(world, tracer, extension, outside).run(program);
 }
 
 /** Adds to the parts what is missing, and what belongs to one instance of a program. */
@@ -108,6 +111,7 @@ class Run {
   readonly #world: World;
   readonly #untracedWorld: World;
   readonly #extension: Extension | undefined;
+  readonly #outside: Outside | undefined;
   readonly #exited: Promise<Outcome>;
   #reportExit: (outcome: Outcome | Promise<Outcome>) => void = () => undefined;
   /** A component, the only kind of program that has threads. */
@@ -118,7 +122,13 @@ class Run {
   readonly #instances: CoreInstance[] = [];
   readonly #tracer: ProgramTracer | undefined;
 
-  constructor(parts: WorldParts, tracer: ProgramTracer | undefined, extension?: Extension) {
+  constructor(
+    parts: WorldParts,
+    tracer: ProgramTracer | undefined,
+    extension?: Extension,
+    outside?: Outside,
+  ) {
+    this.#outside = outside;
     this.#extension = extension;
     this.#tracer = tracer;
     this.#exited = new Promise((resolve) => {
@@ -213,6 +223,7 @@ class Run {
   #hostProcesses(first: FirstProcess): ProcessHost {
     return new ProcessHost(first, {
       threads: () => this.#component?.threads,
+      setCaught: (signals) => this.#outside?.setCaught(signals),
       endWithTrap: (report) => {
         this.#component?.end();
         this.#reportExit(report.then((trap) => ({ kind: 'trap', ...trap })));

@@ -92,7 +92,8 @@ export async function serveWith(
 function shutdownSignal(outside: Outside | undefined): Promise<void> {
   if (outside === undefined) return new Promise(() => undefined);
   const numbers = Object.values(shutdownSignals);
-  outside.claim(numbers.reduce((bits, number) => bits | (1 << (number - 1)), 0));
+  const signals = numbers.reduce((bits, number) => bits | (1 << (number - 1)), 0);
+  outside.claimForShutdown(signals, SHUTDOWN_MS);
   return untilReady({
     ready: () => outside.take().some((event) => numbers.includes(event)),
     watch: (callback) => outside.watch(callback),

@@ -9,6 +9,7 @@ import { reportTrap, type Failure } from '../../abi/trap-report.ts';
 import type { CompiledModule, FirstProcess } from '../program.ts';
 import { compileImage, ENTER_EXPORT, PROCESS_INTERFACE } from './image.ts';
 import { Instances, type ProgramInstance } from './instances.ts';
+import { SignalTap } from './signal-tap.ts';
 
 const signal = { illegalInstruction: 4, abort: 6, arithmetic: 8, segmentation: 11 } as const;
 
@@ -22,6 +23,8 @@ export interface TrapReport {
 export interface ProcessRun {
   /** The kernel's threads. */
   threads(): Threads | undefined;
+  /** Takes the signals from outside that the node survives. */
+  setCaught(signals: number): void;
   /** Ends the node, and never settles. */
   endWithTrap(report: Promise<TrapReport>): Promise<never>;
 }
@@ -31,6 +34,7 @@ export class ProcessHost {
   readonly #run: ProcessRun;
   readonly #images: Map<number, CompiledModule>;
   readonly #firstFile: Uint8Array<ArrayBuffer>;
+  readonly #tap: SignalTap;
   #nextImage = 1;
   #instances: Instances | undefined;
   #kept: Promise<TrapReport> | undefined;
@@ -40,11 +44,17 @@ export class ProcessHost {
     this.#images = new Map([[0, first]]);
     this.#firstFile = first.file;
     this.#run = run;
+    this.#tap = new SignalTap({
+      thread: () => run.threads()?.current ?? 0,
+      title: (thread) => run.threads()?.nameOf(thread) ?? '',
+      report: (caught) => run.setCaught(caught),
+    });
   }
 
   /** Takes the exports of each core instance of the kernel's component before it runs. */
   attach(exports: WebAssembly.Exports): void {
-    if ('backtab:call' in exports) this.#instances = new Instances(exports);
+    const call = exports['backtab:call'];
+    if (call !== undefined) this.#instances = new Instances(exports, call, this.#tap);
   }
 
   /** The memory of an instance. */
@@ -81,7 +91,10 @@ export class ProcessHost {
       zero: action(guest, 3, (to, address, size) =>
         instances().zero(to, address >>> 0, size >>> 0),
       ),
-      'catch-next-trap': action(guest, 0, () => this.#run.threads()?.catchNextTrap()),
+      'catch-next-trap': action(guest, 0, () => {
+        this.#run.threads()?.catchNextTrap();
+        this.#tap.noteStart();
+      }),
       'signal-of-trap': query(guest, 0, () => signalOf(this.#run.threads()?.caught)),
       'describe-trap': waiting(guest, 3, async (instance, address, capacity) => {
         const { message, stack } = await this.#report(guest, instance, undefined);

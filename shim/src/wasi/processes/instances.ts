@@ -2,6 +2,7 @@
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import type { CompiledModule } from '../program.ts';
 import { ENTER_EXPORT } from './image.ts';
+import type { SignalTap } from './signal-tap.ts';
 
 const MEMORY_UNIT = 65_536;
 const PAGE_SIZE = 4096;
@@ -42,7 +43,8 @@ export interface ProgramInstance extends CoreInstance {
 
 /** The instances of one kernel, by their numbers. */
 export class Instances {
-  readonly #call: WebAssembly.ExportValue | undefined;
+  readonly #call: WebAssembly.ExportValue;
+  readonly #tap: SignalTap;
   readonly #table: WebAssembly.Table;
   /** An instance's entry is at this index in the kernel's table, plus its number. */
   readonly #firstEntry: number;
@@ -50,9 +52,13 @@ export class Instances {
   readonly #programs: (ProgramInstance | undefined)[] = [undefined];
   readonly #free: number[] = [];
 
-  /** @param kernel - the exports of the kernel's core instance */
-  constructor(kernel: WebAssembly.Exports) {
-    this.#call = kernel['backtab:call'];
+  /**
+   * @param kernel - the exports of the kernel's core instance
+   * @param call - its entry for programs
+   */
+  constructor(kernel: WebAssembly.Exports, call: WebAssembly.ExportValue, tap: SignalTap) {
+    this.#call = call;
+    this.#tap = tap;
     this.#table = tableOf(kernel);
     this.#firstEntry = this.#table.grow(1);
     this.#memories = [memoryOf(kernel)];
@@ -72,7 +78,10 @@ export class Instances {
     // cast: the export returns an address.
     const layout = (exports['backtab:layout'] as () => number)() >>> 0;
     const slot = new DataView(memory.linear.buffer).getUint32(layout, true);
-    tableOf(exports).set(slot, this.#call);
+    tableOf(exports).set(
+      slot,
+      this.#tap.wrap(this.#call, () => memory.bytes),
+    );
 
     const instance = this.#free.pop() ?? this.#table.grow(1) - this.#firstEntry;
     this.#table.set(this.entryIndex(instance), exports[ENTER_EXPORT]);

@@ -77,7 +77,8 @@ export async function runGuest(
     ...options.filesystem,
     ...options.sockets,
   };
-  const outcome = await runCommand(await loadProgram(program), world, options.trace);
+  const { trace, outside } = options;
+  const outcome = await runCommand(await loadProgram(program), world, trace, undefined, outside);
   return { stdout: stdout.text(), stderr: stderr.text(), stdoutBytes: stdout.bytes(), outcome };
 }
 

@@ -1,0 +1,180 @@
+/**
+ * Tells which signals from outside a node with processes survives, so that the page can end one that
+ * never yields. A shared kernel claims all signals and does not say. The calls of its programs do, and
+ * those are the same in all releases (sdk/kernel/gate/interface.h).
+ *
+ * Where the calls leave doubt, a signal counts as caught.
+ */
+import {
+  encodeModule,
+  encodeSection,
+  functionBody,
+  functionNames,
+  functionType,
+  name,
+  section,
+  signed,
+  valueType,
+  vector,
+} from '../../abi/wasm-encoder.ts';
+
+/** The FNV-1a hash of a call's name. */
+function callNumber(call: string): number {
+  let hash = 0x81_1c_9d_c5;
+  for (const byte of new TextEncoder().encode(call)) hash = Math.imul(hash ^ byte, 0x1_00_01_93);
+  return hash;
+}
+
+const calls = {
+  sigaction: callNumber('set_signal_action'),
+  sigprocmask: callNumber('rt_sigprocmask'),
+  sigtimedwait: callNumber('rt_sigtimedwait_time64'),
+  signalfd: callNumber('signalfd4'),
+  exit: callNumber('exit_group'),
+};
+
+const handler = { default: 0, ignore: 1 };
+const how = { block: 0, unblock: 1, set: 2 };
+
+/** Signals 1 to 31. In each set here, bit n - 1 stands for signal n. */
+const ALL_SIGNALS = 0x7f_ff_ff_ff;
+
+/** How `backtab:thread-title` names the threads of the first process. */
+const FIRST_PROCESS = /^(thread \d+ of )?process 42 /;
+
+/** What a {@link SignalTap} needs of its node. */
+export interface TappedNode {
+  /** The number of the running thread. */
+  thread(): number;
+  title(thread: number): string;
+  /** Takes the signals that the node handles, ignores, blocks or waits for. */
+  report(caught: number): void;
+}
+
+/** Sits between the programs and their kernel, and sees the calls about signals. */
+export class SignalTap {
+  readonly #node: TappedNode;
+  #module: WebAssembly.Module | undefined;
+  #mainThread: number | undefined;
+  /** By thread, for those that have been looked up. */
+  readonly #isOfFirstProcess = new Map<number, boolean>();
+  readonly #first = { handled: 0, ignored: 0, blocked: 0, awaited: 0, hasExited: false };
+  /** What any other process has ever caught. Daemons get the signals once the first has exited. */
+  #others = 0;
+
+  constructor(node: TappedNode) {
+    this.#node = node;
+  }
+
+  /** Returns the entry for the instance that has this memory. Other calls stay in WebAssembly. */
+  wrap(kernel: WebAssembly.ExportValue, memory: () => Uint8Array): WebAssembly.ExportValue {
+    this.#module ??= new WebAssembly.Module(encodeTap());
+    const note = (call: number, a: number, b: number): void => this.#note(memory(), call, a, b);
+    const { exports } = new WebAssembly.Instance(this.#module, { tap: { kernel, note } });
+    return exports['call'] ?? kernel;
+  }
+
+  /** The running thread enters a program: it is new, or has called `exec`. */
+  noteStart(): void {
+    const thread = this.#node.thread();
+    this.#isOfFirstProcess.delete(thread);
+    this.#mainThread ??= thread;
+    if (thread !== this.#mainThread || !this.#isFirst(thread)) return;
+    this.#first.handled = this.#first.awaited = 0;
+    this.#report();
+  }
+
+  #note(memory: Uint8Array, call: number, a: number, b: number): void {
+    const thread = this.#node.thread();
+    const first = this.#first;
+    if (call === calls.exit) {
+      first.hasExited ||= this.#isFirst(thread);
+    } else {
+      const word = wordAt(memory, call === calls.sigtimedwait ? a : b);
+      if (word === undefined) return;
+      if (call === calls.sigaction) this.#noteAction(thread, a, word);
+      else if (call === calls.sigprocmask) this.#noteMask(thread, a, word & ALL_SIGNALS);
+      else if (this.#isFirst(thread)) first.awaited |= word;
+      else this.#others |= word;
+    }
+    this.#report();
+  }
+
+  #noteAction(thread: number, number: number, action: number): void {
+    if (number < 1 || number > 31) return;
+    const signal = 1 << (number - 1);
+    const first = this.#first;
+    if (this.#isFirst(thread)) {
+      first.handled &= ~signal;
+      first.ignored &= ~signal;
+      if (action === handler.ignore) first.ignored |= signal;
+      else if (action !== handler.default) first.handled |= signal;
+    } else if (action !== handler.default) {
+      this.#others |= signal;
+    }
+  }
+
+  #noteMask(thread: number, change: number, set: number): void {
+    if (thread !== this.#mainThread) return;
+    const first = this.#first;
+    if (change === how.unblock) first.blocked &= ~set;
+    // fork and pthread_create block all signals, and a child that never yields can keep them there.
+    else if (set === ALL_SIGNALS) return;
+    else if (change === how.block) first.blocked |= set;
+    else if (change === how.set) first.blocked = set;
+  }
+
+  #isFirst(thread: number): boolean {
+    if (this.#first.hasExited) return false;
+    const isFirst =
+      this.#isOfFirstProcess.get(thread) ?? FIRST_PROCESS.test(this.#node.title(thread));
+    this.#isOfFirstProcess.set(thread, isFirst);
+    return isFirst;
+  }
+
+  #report(): void {
+    const { handled, ignored, blocked, awaited, hasExited } = this.#first;
+    const caught = handled | ignored | blocked | awaited | (hasExited ? this.#others : 0);
+    this.#node.report(caught & ALL_SIGNALS);
+  }
+}
+
+/** Undefined for a null or invalid pointer. */
+function wordAt(memory: Uint8Array, pointer: number): number | undefined {
+  const address = pointer >>> 0;
+  if (address === 0 || address + 4 > memory.length) return undefined;
+  let word = 0;
+  for (let i = 0; i < 4; i++) word |= (memory[address + i] ?? 0) << (8 * i);
+  return word;
+}
+
+/** A function with the type of `backtab:call`: six arguments, the call's number, a stack pointer. */
+function encodeTap(): Uint8Array<ArrayBuffer> {
+  const op = { if: 0x04, end: 0x0b, call: 0x10, get: 0x20, constant: 0x41, equal: 0x46, or: 0x72 };
+  const [KERNEL, NOTE, OWN] = [0, 1, 2];
+  const [NUMBER, EMPTY_BLOCK, FUNCTION] = [6, 0x40, 0x00];
+  const { i32, i64 } = valueType;
+  const params = Array.from({ length: 8 }, () => i32);
+  const isNoted = Object.values(calls).flatMap((call, index) => [
+    ...[op.get, NUMBER, op.constant, ...signed(call), op.equal],
+    ...(index > 0 ? [op.or] : []),
+  ]);
+  const code = [
+    ...[...isNoted, op.if, EMPTY_BLOCK],
+    ...[op.get, NUMBER, op.get, 0, op.get, 1, op.call, NOTE, op.end],
+    ...[...params.flatMap((_, index) => [op.get, index]), op.call, KERNEL],
+  ];
+  const imports = ['kernel', 'note'].map((field, type) => [
+    ...[...name('tap'), ...name(field)],
+    ...[FUNCTION, type],
+  ]);
+  const types = [functionType(params, [i64]), functionType([i32, i32, i32], [])];
+  return encodeModule([
+    encodeSection(section.type, vector(types)),
+    encodeSection(section.import, vector(imports)),
+    encodeSection(section.function, vector([[KERNEL]])),
+    encodeSection(section.export, vector([[...name('call'), FUNCTION, OWN]])),
+    encodeSection(section.code, vector([functionBody([], code)])),
+    functionNames(OWN, ['backtab:tap']),
+  ]);
+}
