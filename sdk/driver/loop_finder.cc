@@ -8,66 +8,76 @@ namespace backtab {
 void LoopFinder::ReadFunction(std::size_t place, std::size_t end) {
   skipped_ = {false};
   loops_.clear();
-  sources_.clear();
   ModuleReader::ReadFunction(place, end);
 }
 
 void LoopFinder::ReadInstruction(std::size_t place, std::uint8_t opcode) {
-  if (ReadControl(place, opcode)) {
-    sources_.clear();
-  } else if (loops_.empty()) {
-    Operands(opcode);
-  } else {
-    ReadInLoop(place, opcode);
+  LoopInstruction instruction = {opcode};
+  if (!loops_.empty()) {
+    const auto inner = skipped_.begin() + static_cast<std::ptrdiff_t>(loops_.back().depth);
+    instruction.runs_always = std::find(inner, skipped_.end(), true) == skipped_.end();
   }
+  ReadOperands(place, instruction);
+  if (!loops_.empty()) NoteInLoop(place, instruction);
 }
 
-// Returns whether the instruction is one that structures the code or branches.
-bool LoopFinder::ReadControl(std::size_t place, std::uint8_t opcode) {
-  if (!loops_.empty() && (opcode == kIf || opcode == kBranchIf || opcode == kBranchTable)) {
-    loops_.back().has_condition = true;
-  }
-  switch (opcode) {
+void LoopFinder::ReadOperands(std::size_t place, LoopInstruction& instruction) {
+  switch (const std::uint8_t opcode = instruction.opcode) {
     case kLoop:
       Type();
-      if (!loops_.empty()) loops_.back().has_inner_loop = true;
+      if (!loops_.empty()) loops_.back().loop.has_inner_loop = true;
       loops_.emplace_back().depth = skipped_.size();
       loops_.back().loop.begin = place;
       loops_.back().loop.body = position_;
-      skipped_.push_back(false);
-      return true;
+      return skipped_.push_back(false);
     case kBlock:
     case kIf:
     case kTryTable:
       Operands(opcode);
-      skipped_.push_back(opcode == kIf);
-      return true;
+      return skipped_.push_back(opcode == kIf);
     case kBranchTable:
-      ReadBranchTable();
-      return true;
+      instruction.ends_iteration = ReadBranchTable();
+      return;
     case kBranch:
     case kBranchIf:
-      ReadBranchTarget();
-      return true;
+      instruction.ends_iteration = ReadBranchTarget();
+      return;
+    case kReturn:
+    case kUnreachable:
+      instruction.ends_iteration = true;
+      return;
     case kEnd:
-      CloseBlock();
-      return true;
+      return CloseBlock();
+    case kLocalGet:
+    case kLocalSet:
+    case kLocalTee:
+    case kBulkPrefix:
+    case kVectorPrefix:
+      instruction.operand = Number();
+      position_ = place + 1;
+      [[fallthrough]];
     default:
-      return false;
+      return Operands(opcode);
   }
 }
 
-void LoopFinder::ReadBranchTable() {
+// These two return whether the branch can end an iteration of the innermost loop.
+bool LoopFinder::ReadBranchTable() {
   constexpr std::uint64_t kCasesOfInterpreter = 32;
   const std::uint64_t cases = Number();
-  for (std::uint64_t i = 0; understood_ && i <= cases; ++i) ReadBranchTarget();
+  bool ends_iteration = false;
+  for (std::uint64_t i = 0; understood_ && i <= cases; ++i) ends_iteration |= ReadBranchTarget();
   if (!loops_.empty() && cases >= kCasesOfInterpreter) loops_.back().loop.is_interpreter = true;
+  return ends_iteration;
 }
 
-void LoopFinder::ReadBranchTarget() {
+bool LoopFinder::ReadBranchTarget() {
   const std::uint64_t depth = Number();
   if (depth >= skipped_.size()) understood_ = false;
-  if (understood_) skipped_[skipped_.size() - 1 - depth] = true;
+  if (!understood_) return false;
+  const std::size_t target = skipped_.size() - 1 - depth;
+  skipped_[target] = true;
+  return !loops_.empty() && target <= loops_.back().depth;
 }
 
 void LoopFinder::CloseBlock() {
@@ -77,44 +87,30 @@ void LoopFinder::CloseBlock() {
   if (loops_.empty() || loops_.back().depth != skipped_.size()) return;
   OpenLoop open = std::move(loops_.back());
   loops_.pop_back();
-  const bool polls = !std::ranges::includes(open.assigned, open.read_at);
-  open.loop.is_bounded =
-      open.has_condition && !open.has_inner_loop && !open.loop.has_calls && !polls;
-  open.loop.end = position_;
-  Found(open.loop);
+  Loop& loop = open.loop;
+  if (!loop.has_inner_loop && !loop.has_calls) loop.shape = ShapeOf(open.instructions);
+  if (!loops_.empty()) loops_.back().loop.reads |= loop.reads;
+  loop.end = position_;
+  Found(loop);
 }
 
-void LoopFinder::ReadInLoop(std::size_t place, std::uint8_t opcode) {
-  OpenLoop& open = loops_.back();
-  const bool has_local = opcode >= kLocalGet && opcode <= kLocalTee;
-  const std::uint64_t local = has_local ? Number() : 0;
-  if (!has_local) Operands(opcode);
-
+void LoopFinder::NoteInLoop(std::size_t place, const LoopInstruction& instruction) {
+  Loop& loop = loops_.back().loop;
+  const std::uint8_t opcode = instruction.opcode;
   const bool calls = opcode == kCall || opcode == kCallIndirect;
   const bool loads = opcode >= kFirstLoadOpcode && opcode < kFirstStoreOpcode;
   const bool stores = opcode >= kFirstStoreOpcode && opcode <= kLastStoreOpcode;
-  open.loop.has_calls |= calls;
-  if (has_local && opcode != kLocalGet) open.assigned.insert(local);
-  if (loads && !sources_.empty()) open.read_at.insert(sources_.back());
-  if (calls || loads || stores || opcode == kI32Constant || opcode == kI64Constant) {
-    const auto inner = skipped_.begin() + static_cast<std::ptrdiff_t>(open.depth);
-    open.loop.movables.push_back(
-        {place, position_, std::find(inner, skipped_.end(), true) == skipped_.end()});
+  loop.has_calls |= calls;
+  loop.reads |= calls || loads || opcode == kVectorPrefix;
+  if (instruction.runs_always &&
+      (calls || loads || stores || opcode == kI32Constant || opcode == kI64Constant)) {
+    loop.movables.push_back({place, position_});
   }
-  TrackAddresses(opcode, local);
-}
-
-void LoopFinder::TrackAddresses(std::uint8_t opcode, std::uint64_t local) {
-  if (opcode == kLocalGet) return sources_.push_back(local);
-  if (opcode == kI32Constant || opcode == kGlobalGet) return sources_.push_back(kOnlyConstants);
-  if (opcode == kNop || opcode == kLocalTee) return;
-  if (opcode == kI32Add && sources_.size() >= 2) {
-    const std::uint64_t right = sources_.back();
-    sources_.pop_back();
-    if (right == kOnlyConstants) return;
-    if (std::exchange(sources_.back(), right) == kOnlyConstants) return;
-  }
-  sources_.clear();
+  if (loop.has_inner_loop || loop.has_calls) return;
+  OpenLoop& open = loops_.back();
+  open.instructions.push_back(instruction);
+  const bool repeats = opcode == kBranchIf && instruction.runs_always && skipped_[open.depth];
+  if (repeats && ShapeOf(open.instructions) == LoopShape::kPolling) loop.polling_branch = place;
 }
 
 }  // namespace backtab

@@ -6,10 +6,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string_view>
 #include <vector>
 
+#include "loop_shape.h"
 #include "module_editor.h"
 
 namespace backtab {
@@ -20,7 +20,6 @@ class LoopFinder : protected ModuleEditor {
   struct Movable {
     std::size_t begin;
     std::size_t end;
-    bool runs_always;  // in every iteration
   };
 
   struct Loop {
@@ -28,12 +27,16 @@ class LoopFinder : protected ModuleEditor {
     std::size_t body = 0;
     std::size_t end = 0;
     bool has_calls = false;
-    // Whether its end depends only on its own progress, as in a counted loop or a scan of a string:
-    // it has a condition, no call, no inner loop, and it reads no address that stays the same.
-    bool is_bounded = false;
+    bool has_inner_loop = false;
+    // Whether it or an inner loop has a call or a load, by which it can wait for something.
+    bool reads = false;
+    LoopShape shape = LoopShape::kOther;
+    // Where its first branch to the head is, if it only polls until there. Compilers merge an inner
+    // loop that comes first with the outer one.
+    std::optional<std::size_t> polling_branch;
     // Whether it holds a large switch, as the main loop of an interpreter does.
     bool is_interpreter = false;
-    std::vector<Movable> movables;  // without those of inner loops
+    std::vector<Movable> movables;  // those that run in every iteration
   };
 
   using ModuleEditor::ModuleEditor;
@@ -44,30 +47,22 @@ class LoopFinder : protected ModuleEditor {
   void ReadFunction(std::size_t place, std::size_t end) override;
 
  private:
-  // What an address on the operand stack is computed from: a local plus a constant, or this.
-  static constexpr std::uint64_t kOnlyConstants = UINT64_MAX;
-
   struct OpenLoop {
     Loop loop;
-    std::size_t depth = 0;  // its index in `skipped_`
-    bool has_condition = false;
-    bool has_inner_loop = false;
-    std::set<std::uint64_t> assigned;  // locals
-    std::set<std::uint64_t> read_at;   // the sources of the addresses of loads
+    std::size_t depth = 0;                      // its index in `skipped_`
+    std::vector<LoopInstruction> instructions;  // as long as its shape can be told
   };
 
   void ReadInstruction(std::size_t place, std::uint8_t opcode) override;
-  bool ReadControl(std::size_t place, std::uint8_t opcode);
-  void ReadBranchTable();
-  void ReadBranchTarget();
+  void ReadOperands(std::size_t place, LoopInstruction& instruction);
+  bool ReadBranchTable();
+  bool ReadBranchTarget();
   void CloseBlock();
-  void ReadInLoop(std::size_t place, std::uint8_t opcode);
-  void TrackAddresses(std::uint8_t opcode, std::uint64_t local);
+  void NoteInLoop(std::size_t place, const LoopInstruction& instruction);
 
   // For each open block, whether a branch may have skipped the rest of it.
   std::vector<bool> skipped_;
   std::vector<OpenLoop> loops_;
-  std::vector<std::uint64_t> sources_;  // of the values on top of the operand stack, where known
 };
 
 }  // namespace backtab

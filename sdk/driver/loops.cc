@@ -12,9 +12,9 @@
 namespace backtab {
 namespace {
 
-// The kernel reads the clock, so it is called only after some tens of microseconds of the fastest
-// loops. An iteration with a call probably takes longer and counts more.
+// Where counters start. The kernel chooses the later values of the global one.
 constexpr std::int32_t kIterationsPerCheck = 32'768;
+// An iteration with a call or an inner loop probably takes longer, and counts more.
 constexpr std::int32_t kWeightOfCalls = 16;
 
 // The types of the values of loads and stores, in the order of their opcodes.
@@ -28,36 +28,90 @@ class LoopPreempter : LoopFinder {
                 bool may_move_code)
       : LoopFinder(module), points_(points), all_loops_(all_loops), may_move_code_(may_move_code) {}
 
+  // Whether Run has failed because a loop that can wait had no room for a point.
+  bool lacks_room() const { return lacks_room_; }
+
   std::optional<std::string> Run() {
     if (!points_.preempt || !Open()) return std::nullopt;
     counter_ = AddGlobal(kIterationsPerCheck);
     std::string body = {0};
-    AppendConstant(body, kIterationsPerCheck);
-    AppendInstruction(body, kGlobalSet, counter_);
     AppendInstruction(body, kCall, *points_.preempt);
+    AppendInstruction(body, kGlobalSet, counter_);
     AppendBytes(body, {kEnd});
     expired_ = AddFunction("preempt", {}, body);
-    if (!ReadFunctions() || !edited()) return std::nullopt;
+    if (!ReadFunctions() || !edited() || lacks_room_) return std::nullopt;
     return Write();
   }
 
  private:
   void ReadFunction(std::size_t place, std::size_t end) override {
-    if (points_.allowed.contains(function_)) {
-      LoopFinder::ReadFunction(place, end);
-    } else {
-      position_ = end;
-    }
+    const std::size_t begin = position_;
+    if (!points_.allowed.contains(function_)) return Skip(end - begin);
+    const std::uint64_t groups = Number();
+    const std::size_t after_count = std::exchange(position_, begin);
+    first_new_local_ = SignatureOf(function_).parameters.size() + ReadLocals();
+    const std::size_t after_locals = std::exchange(position_, begin);
+    new_locals_ = 0;
+    LoopFinder::ReadFunction(place, end);
+    if (new_locals_ == 0) return;
+    std::string declaration;
+    AppendNumber(declaration, groups + 1);
+    declaration.append(module_, after_count, after_locals - after_count);
+    AppendNumber(declaration, new_locals_);
+    Splice(begin, after_locals, declaration + static_cast<char>(kI32));
   }
 
   void Found(const Loop& loop) override {
-    if ((loop.is_bounded || loop.is_interpreter) && !all_loops_) return;
-    const std::string count = Count(loop.has_calls ? kWeightOfCalls : 1);
-    if (keeps_offsets() && !may_move_code_) {
-      CountInPlace(loop, count);
+    if (loop.shape == LoopShape::kBounded && !all_loops_) return;
+    const bool polls = loop.shape == LoopShape::kPolling && points_.poll;
+    const bool is_hot = loop.is_interpreter || (!loop.has_calls && !loop.has_inner_loop);
+    std::string point;
+    if (polls) {
+      AppendInstruction(point, kCall, *points_.poll);
     } else {
-      Splice(loop.body, loop.body, count);
+      point = Count(is_hot ? 1 : kWeightOfCalls);
     }
+    if (keeps_offsets() && !may_move_code_) {
+      lacks_room_ |= !CountInPlace(loop, point) && loop.reads;
+      return;
+    }
+    if (loop.polling_branch && points_.poll && !polls) PollAt(*loop.polling_branch);
+    if (is_hot && !polls) {
+      CountInLocal(loop);
+    } else {
+      // With the header, because an inner loop's edit can begin right behind it.
+      const std::string header(module_.substr(loop.begin, loop.body - loop.begin));
+      Splice(loop.begin, loop.body, header + point);
+    }
+  }
+
+  // Calls the kernel whenever the conditional branch at `place` is taken.
+  void PollAt(std::size_t place) {
+    const std::size_t resume = std::exchange(position_, place + 1);
+    std::string code = {kIf, kNoResult};
+    AppendInstruction(code, kCall, points_.poll.value_or(0));
+    AppendInstruction(code, kBranch, Number() + 1);
+    Replace(place, code + static_cast<char>(kEnd));
+    position_ = resume;
+  }
+
+  // A local can stay in a register. It starts again with each run of the loop, and many short runs
+  // are counted by the loop that makes them.
+  void CountInLocal(const Loop& loop) {
+    // Innermost loops share the first one. An interpreter's is live during its inner loops.
+    new_locals_ = std::max<std::uint64_t>(new_locals_, 1) + (loop.has_inner_loop ? 1 : 0);
+    const std::uint64_t local = first_new_local_ + (loop.has_inner_loop ? new_locals_ - 1 : 0);
+    std::string reset;
+    AppendConstant(reset, kIterationsPerCheck);
+    AppendInstruction(reset, kLocalSet, local);
+    std::string code = reset;
+    code.append(module_, loop.begin, loop.body - loop.begin);
+    AppendInstruction(code, kLocalGet, local);
+    AppendBytes(code, {kI32Constant, 1, kI32Subtract});
+    AppendInstruction(code, kLocalTee, local);
+    AppendBytes(code, {kI32IsZero, kIf, kNoResult});
+    AppendInstruction(code, kCall, expired_);
+    Splice(loop.begin, loop.body, code + reset + static_cast<char>(kEnd));
   }
 
   std::string Count(std::int32_t weight) const {
@@ -73,25 +127,17 @@ class LoopPreempter : LoopFinder {
     return code;
   }
 
-  void CountInPlace(const Loop& loop, const std::string& count) {
+  // Returns whether the loop has room.
+  bool CountInPlace(const Loop& loop, const std::string& count) {
     const std::string empty_body = {kBranch, 0, kEnd};
     if (module_.substr(loop.body, loop.end - loop.body) == empty_body) {
       const std::string forever = std::string{kLoop, kNoResult} + count + empty_body;
-      if (MoveOut(loop.begin, loop.end - 1, {}, forever)) {
-        Splice(loop.end - 1, loop.end, {kUnreachable});
-      }
-      return;
+      if (!MoveOut(loop.begin, loop.end - 1, {}, forever)) return false;
+      Splice(loop.end - 1, loop.end, {kUnreachable});
+      return true;
     }
-    for (const Movable& movable : loop.movables) {
-      if (movable.runs_always && CountAt(movable, count)) return;
-    }
-    // Every instruction that is large enough can be skipped. A loop's condition is usually at its
-    // beginning or at its end.
     const auto counts = [&](const Movable& movable) { return CountAt(movable, count); };
-    const auto first = std::ranges::find_if(loop.movables, counts);
-    for (auto last = loop.movables.end(); last - first > 1; --last) {
-      if (counts(last[-1])) return;
-    }
+    return std::ranges::any_of(loop.movables, counts);
   }
 
   // Returns whether the instruction has room for a call.
@@ -156,6 +202,10 @@ class LoopPreempter : LoopFinder {
   const PreemptionPoints& points_;
   const bool all_loops_;
   const bool may_move_code_;
+  bool lacks_room_ = false;
+  // The counters of the function that is being read.
+  std::uint64_t first_new_local_ = 0;
+  std::uint64_t new_locals_ = 0;
   std::uint64_t counter_ = 0;                   // a global
   std::uint64_t expired_ = 0;                   // the function that resets it and calls the kernel
   std::map<std::string, std::uint64_t> moved_;  // added functions, by their code
@@ -166,7 +216,9 @@ class LoopPreempter : LoopFinder {
 std::optional<std::string> WithPreemptedLoops(std::string_view module,
                                               const PreemptionPoints& points, bool all_loops,
                                               bool may_move_code) {
-  return LoopPreempter(module, points, all_loops, may_move_code).Run();
+  LoopPreempter preempter(module, points, all_loops, may_move_code);
+  std::optional<std::string> preempted = preempter.Run();
+  return preempter.lacks_room() ? LoopPreempter(module, points, all_loops, true).Run() : preempted;
 }
 
 }  // namespace backtab

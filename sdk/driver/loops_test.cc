@@ -42,11 +42,29 @@ TEST(Loops, ThatEndByTheirOwnProgressArePreemptedOnlyOnRequest) {
   EXPECT_TRUE(IsPreempted(kScan, true));
 }
 
-TEST(Loops, OfInterpretersArePreemptedOnlyOnRequest) {
+TEST(Loops, ArePreemptedWhereAnAddressCanComeBack) {
+  EXPECT_TRUE(IsPreempted({0x20, 0, 0x41, 1, 0x6a, 0x41, 7, 0x71, 0x22, 0, 0x2d, 0, 0, 0x0d, 0}))
+      << "an index that wraps";
+  EXPECT_TRUE(IsPreempted({0x20, 0, 0x28, 2, 0, 0x22, 0, 0x0d, 0})) << "a list";
+  EXPECT_TRUE(IsPreempted({0x20, 0, 0x20, 1, 0x6a, 0x22, 0, 0x2d, 0, 0, 0x0d, 0}))
+      << "a stride that may be zero";
+}
+
+TEST(Loops, ThatCountArePreemptedOnlyIfMemoryCanEndThem) {
+  const auto counted = [](Bytes body) {
+    body.insert(body.end(), {0x20, 0, 0x41, 1, 0x6a, 0x22, 0, 0x41, 60, 0x48, 0x0d, 0});
+    return body;
+  };
+  EXPECT_FALSE(IsPreempted(counted({0x20, 1, 0x28, 2, 0, 0x21, 1})));
+  EXPECT_FALSE(IsPreempted(counted({0x02, 0x40, 0x20, 1, 0x28, 2, 0, 0x0d, 0, 0x0b})));
+  EXPECT_TRUE(IsPreempted(counted({0x20, 1, 0x28, 2, 0, 0x0d, 1})));
+  EXPECT_TRUE(IsPreempted(counted({0x02, 0x40, 0x20, 1, 0x28, 2, 0, 0x0d, 0, 0x0f, 0x0b})));
+}
+
+TEST(Loops, OfInterpretersArePreempted) {
   Bytes dispatch = {0x10, 0, 0x20, 0, 0x0e, 40};
   dispatch.resize(dispatch.size() + 41);
-  EXPECT_FALSE(IsPreempted(dispatch));
-  EXPECT_TRUE(IsPreempted(dispatch, true));
+  EXPECT_TRUE(IsPreempted(dispatch));
 }
 
 TEST(Loops, AreNotPreemptedInOtherFunctions) {
@@ -66,6 +84,16 @@ TEST(Loops, WithoutRoomForACallMoveCodeOnlyIfThatIsAllowed) {
   const std::string module = WithLoop({0x20, 0, 0x21, 1, 0x0c, 0}, true);
   EXPECT_FALSE(WithPreemptedLoops(module, {0, {1}}, false));
   EXPECT_NE(WithPreemptedLoops(module, {0, {1}}, false, true).value_or("").find("backtab:origins"),
+            std::string::npos);
+}
+
+TEST(Loops, ThatCanWaitMoveCodeIfTheyHaveNoRoom) {
+  // The only load is in the inner loop, which gets no point.
+  Bytes nested = {0x03, 0x40};
+  nested.insert(nested.end(), kScan.begin(), kScan.end());
+  nested.insert(nested.end(), {0x0b, 0x0c, 0});
+  const std::string module = WithLoop(nested, true);
+  EXPECT_NE(WithPreemptedLoops(module, {0, {1}}, false).value_or("").find("backtab:origins"),
             std::string::npos);
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "atomics.h"
+#include "branch_hints.h"
 #include "continuations.h"
 #include "dynamic_calls.h"
 #include "exceptions.h"
@@ -53,14 +54,15 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   if (!has_threads) apply(WithoutExceptions(module, link_map, options.libraries));
   apply(WithThreadLocalStorage(module, symbols));
 
-  // The kernel's function is linked if the program has threads or timers that send signals.
+  // The kernel's function is linked if the program may wait for something; see LinkPreemption.
   const std::optional<std::uint64_t> preempt_now = symbols.FindFunction("__kernel_preempt_now");
+  const std::optional<std::uint64_t> poll = symbols.FindFunction("__kernel_preempt");
   std::set<std::uint64_t> interruptible;
   if (has_threads || preempt_now) interruptible = InterruptibleFunctions(module, symbols);
 
   PreemptionPoints at_atomics;
   if (has_threads) {
-    at_atomics = {symbols.FindFunction("__kernel_preempt"), interruptible};
+    at_atomics = {poll, interruptible};
     if (!apply(WithThreads(module, symbols, interruptible))) {
       problem =
           "cannot add threads to a module with unknown instructions or imports other than "
@@ -78,7 +80,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
       });
     });
     // One process must be able to kill another, and the rewrite for fork moves code anyway.
-    apply(WithPreemptedLoops(module, {preempt_now, std::move(interruptible)},
+    apply(WithPreemptedLoops(module, {preempt_now, std::move(interruptible), poll},
                              options.switches.loops == PreemptedLoops::kAll,
                              IsLinkedWithStubs(link_map)));
   }
@@ -91,6 +93,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
     return std::nullopt;
   }
   apply(WithShortNames(module));
+  if (preempt_now) apply(WithPreemptionHints(module, *preempt_now));
   return module;
 }
 

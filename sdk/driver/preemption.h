@@ -19,6 +19,8 @@ namespace backtab {
 struct PreemptionPoints {
   std::optional<std::uint64_t> preempt;  // the function to call
   std::set<std::uint64_t> allowed;       // the functions that may call it
+  // The function for each iteration of a loop that only polls.
+  std::optional<std::uint64_t> poll = std::nullopt;
 };
 
 // The functions in which a call of the kernel may be inserted. Left out are:

@@ -23,14 +23,14 @@ function lineOf(source: string, text: string): number {
 }
 
 /** Runs a program in a worker, which the test's timeout can end if the program spins for ever. */
-async function outputInWorker(t: TestContext, path: string, ...args: string[]): Promise<unknown> {
+async function outputInWorker(t: TestContext, path: string): Promise<unknown> {
   const worker = new Worker(
-    `const { parentPort, workerData: { support, path, args } } = require('node:worker_threads');
+    `const { parentPort, workerData: { support, path } } = require('node:worker_threads');
     import(support).then(async ({ runProgram }) => {
-      const { stdout, outcome } = await runProgram(path, { args });
+      const { stdout, outcome } = await runProgram(path);
       parentPort.postMessage(stdout + (outcome.message ?? ''));
     });`,
-    { eval: true, workerData: { support: import.meta.resolve('./support.ts'), path, args } },
+    { eval: true, workerData: { support: import.meta.resolve('./support.ts'), path } },
   );
   t.after(() => worker.terminate());
   const messages: unknown[] = await once(worker, 'message');
@@ -64,28 +64,24 @@ test('with -fno-function-casts, a cast traps and the message names the option', 
   assert.match(message, /called as \(i32, f64\) -> void, .*-fno-function-casts/);
 });
 
-const endedByTimer = ['flag', 'pointer', 'call', 'array', 'empty']
+const endedByTimer = ['flag', 'pointer', 'call', 'array', 'empty', 'computation']
   .map((loop) => `timer ends ${loop}\n`)
   .join('');
 const endedByThread = 'cleanup\nthread ends pointer\n';
 
-for (const [flags, args, rest] of [
-  [['-O2'], [], ''],
-  [['-O2', '-g', '-DTHREADS'], [], endedByThread],
-  [['-O0', '-g'], [], ''],
-  [
-    ['-O2', '-fpreempt-loops=all', '-DTHREADS'],
-    ['all'],
-    `timer ends computation\n${endedByThread}`,
-  ],
+for (const [flags, rest] of [
+  [['-O2'], ''],
+  [['-O2', '-g', '-DTHREADS'], endedByThread],
+  [['-O0', '-g'], ''],
+  [['-O2', '-fpreempt-loops=all', '-DTHREADS'], endedByThread],
 ] as const) {
   test(`busy loops are preempted with ${flags.join(' ')}`, { timeout: 120_000 }, async (t) => {
     const path = await build(t, 'busy_loops.c', flags);
-    assert.equal(await outputInWorker(t, path, ...args), endedByTimer + rest);
+    assert.equal(await outputInWorker(t, path), endedByTimer + rest);
   });
 }
 
-test('only programs with threads or timers get preemption points in loops', async (t) => {
+test('only programs that can wait in a loop get preemption points', async (t) => {
   const hasPoints = async (source: string, ...flags: string[]): Promise<boolean> =>
     readFileSync(await build(t, source, flags)).includes('backtab:preempt');
   assert.equal(await hasPoints('busy_loops.c'), true);

@@ -2,6 +2,8 @@
 
 #include "thread/preemption.h"
 
+#include <algorithm>
+
 #include "gate/forward.h"
 
 DECLARE_CALL(is_turn_over);
@@ -12,27 +14,41 @@ namespace {
 
 constexpr int kPollsPerTurn = 1000;
 
-constinit int polls_left = kPollsPerTurn;
+// The iterations between two checks. A check reads the clock, so the fastest loops run for some
+// tens of microseconds. An iteration can also take milliseconds, and checks then come sooner.
+constexpr int kFewestIterations = 64;
+constexpr int kMostIterations = 32'768;
 
-void Preempt(bool is_polling) {
-  if (__kernel_is_turn_over(is_polling, 0, 0, 0, 0, 0) != 0) __kernel_end_turn(0, 0, 0, 0, 0, 0);
+constinit int polls_left = kPollsPerTurn;
+constinit int iterations = kMostIterations;
+
+long Preempt(bool is_polling) {
+  const long state = __kernel_is_turn_over(is_polling, 0, 0, 0, 0, 0);
+  if (state != kTurnGoesOn) __kernel_end_turn(0, 0, 0, 0, 0, 0);
+  return state;
 }
 
 }  // namespace
 
-// Before an atomic load. A thread that makes many probably waits for another.
+// Before an atomic load, or in a loop that only polls. A thread that makes many probably waits for
+// another.
 extern "C" [[gnu::noinline]] void __kernel_preempt() {
   if (--polls_left > 0) return;
   polls_left = kPollsPerTurn;
   Preempt(true);
 }
 
-// In a loop, which has a counter of its own.
-extern "C" [[gnu::noinline]] void __kernel_preempt_now() { Preempt(false); }
+// In any other loop, when its counter has run out. Returns the counter's next value.
+extern "C" [[gnu::noinline]] int __kernel_preempt_now() {
+  const bool is_overdue = Preempt(false) == kCheckOverdue;
+  iterations =
+      std::clamp(is_overdue ? iterations / 8 : iterations * 2, kFewestIterations, kMostIterations);
+  return iterations;
+}
 
 void LinkPreemption() {
-  [[maybe_unused]] void (*volatile entry)() = __kernel_preempt;
-  entry = __kernel_preempt_now;
+  [[maybe_unused]] void (*volatile poll)() = __kernel_preempt;
+  [[maybe_unused]] int (*volatile count)() = __kernel_preempt_now;
 }
 
 }  // namespace kernel

@@ -8,6 +8,7 @@
 
 #include "gate/forward.h"
 #include "gate/stack_check.h"
+#include "thread/preemption.h"
 
 DECLARE_CALL(set_signal_action);
 DECLARE_CALL(has_signal);
@@ -89,6 +90,7 @@ bool DeliverSignals() {
 
 extern "C" long __kernel_rt_sigaction(long number, long change, long old, long size, long, long) {
   deliver_signals = DeliverSignals;
+  LinkPreemption();
   return __kernel_set_signal_action(number, change, old, size, 0, 0);
 }
 

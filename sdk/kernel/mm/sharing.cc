@@ -2,6 +2,8 @@
 
 #include "mm/sharing.h"
 
+#include "thread/preemption.h"
+
 namespace kernel {
 
 UserAddress AddressInThisProcess(const FileView& view, int64_t offset) {
@@ -10,6 +12,10 @@ UserAddress AddressInThisProcess(const FileView& view, int64_t offset) {
 
 UserAddress AddressInOtherProcesses(const FileView::Source& /*source*/) { return 0; }
 
-long ShareWithProcesses(Region& /*region*/, const FileView::Source& /*source*/) { return 0; }
+long ShareWithProcesses(Region& /*region*/, const FileView::Source& /*source*/) {
+  // A program that exec has started may spin on a file that another process has mapped.
+  LinkPreemption();
+  return 0;
+}
 
 }  // namespace kernel

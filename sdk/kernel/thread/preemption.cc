@@ -1,5 +1,7 @@
 #include "thread/preemption.h"
 
+#include <utility>
+
 #include "host/clock.h"
 #include "system_call.h"
 #include "wait/scheduler.h"
@@ -8,17 +10,24 @@
 namespace kernel {
 namespace {
 
+// Checks that are further apart than this, without the time in which all threads wait, are too
+// rare.
+constexpr Nanoseconds kLongestInterval = 4 * kTimeSlice;
+
 constinit Nanoseconds slice_end = 0;
+constinit Nanoseconds last_check = 0;
 
 }  // namespace
 
 DIRECT_CALL(is_turn_over, (int is_polling)) {
-  if (InKernel()) return 0;
-  if (is_polling != 0) return 1;
+  if (InKernel()) return kTurnGoesOn;
+  if (is_polling != 0) return kTurnOver;
   const Nanoseconds now = host::Now();
-  if (now < slice_end && now < EarliestDeadline() && !current_task->interrupted) return 0;
+  const Nanoseconds busy = now - IdleTime();
+  const Nanoseconds interval = busy - std::exchange(last_check, busy);
+  if (now < slice_end && now < EarliestDeadline() && !current_task->interrupted) return kTurnGoesOn;
   slice_end = now + kTimeSlice;
-  return 1;
+  return interval > kLongestInterval ? kCheckOverdue : kTurnOver;
 }
 
 SYSTEM_CALL(end_turn, ()) {

@@ -4,13 +4,19 @@
 #ifndef BACKTAB_KERNEL_THREAD_PREEMPTION_H_
 #define BACKTAB_KERNEL_THREAD_PREEMPTION_H_
 
+#include <cstdint>
+
 #include "base/time.h"
 
 namespace kernel {
 
 inline constexpr Nanoseconds kTimeSlice = 2 * kMillisecond;
 
-// Calls that create threads or timers with signals call this, so that the linker keeps the entries.
+// What is_turn_over returns. A kernel of an earlier release knows no kCheckOverdue.
+enum TurnState : uint8_t { kTurnGoesOn, kTurnOver, kCheckOverdue };
+
+// Makes the linker keep the entries. It is called where a program gets something that a loop can
+// wait for: threads, processes, signal handlers, timers with signals, and mapped files.
 void LinkPreemption();
 
 }  // namespace kernel

@@ -1,5 +1,4 @@
-// Loops that make no system call and that only another thread or a signal handler can end. With an
-// argument, also those that need -fpreempt-loops=all.
+// Loops that make no system call and that only another thread or a signal handler can end.
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -86,14 +85,13 @@ static void with_thread(void) {
 }
 #endif
 
-int main(int count, char **arguments) {
-  (void)arguments;
+int main(void) {
   with_timer("flag", spin, set_flag);
   with_timer("pointer", spin_on_pointer, set_flag);
   with_timer("call", spin_on_call, set_flag);
   with_timer("array", spin_with_array, set_flag);
   with_timer("empty", for_ever, jump_out);
-  if (count > 1) with_timer("computation", compute, jump_out);
+  with_timer("computation", compute, jump_out);
 #ifdef THREADS
   with_thread();
 #endif

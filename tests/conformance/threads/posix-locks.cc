@@ -22,7 +22,8 @@ void Elsewhere(const char* label, Call call) {
 timespec In(clockid_t clock, int milliseconds) {
   timespec time;
   clock_gettime(clock, &time);
-  time.tv_nsec += milliseconds * 1'000'000L;
+  time.tv_sec += milliseconds / 1000;
+  time.tv_nsec += milliseconds % 1000 * 1'000'000L;
   time.tv_sec += time.tv_nsec / 1'000'000'000;
   time.tv_nsec %= 1'000'000'000;
   return time;

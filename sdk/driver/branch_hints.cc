@@ -1,0 +1,114 @@
+#include "branch_hints.h"
+
+#include <cstddef>
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "module_reader.h"
+#include "module_writer.h"
+
+namespace backtab {
+namespace {
+
+class HintWriter : ModuleReader {
+ public:
+  HintWriter(std::string_view module, std::uint64_t preempt)
+      : ModuleReader(module), preempt_(preempt) {}
+
+  std::optional<std::string> Run() {
+    if (!ReadModule()) return std::nullopt;
+    bool has_added = false;
+    for (const GuardedCall& call : guarded_) {
+      if (!rare_functions_.contains(call.callee)) continue;
+      hints_[call.function][call.offset] = kNotTaken;
+      has_added = true;
+    }
+    if (!has_added) return std::nullopt;
+    std::string module(module_.substr(0, replaced_begin_));
+    AppendBytes(module, {kCustom});
+    AppendText(module, Contents());
+    return module.append(module_, replaced_end_);
+  }
+
+ private:
+  static constexpr std::string_view kName = "metadata.code.branch_hint";
+  static constexpr std::uint8_t kNotTaken = 0;
+
+  // An `if` whose first instruction is a call.
+  struct GuardedCall {
+    std::uint64_t function;
+    std::size_t offset;
+    std::uint64_t callee;
+  };
+
+  void ReadSection(const Section& section) override {
+    if (section.id == kImports) ReadImports();
+    if (section.id == kCustom && Text() == kName) {
+      replaced_begin_ = section.start;
+      replaced_end_ = section.end;
+      ReadHints();
+    }
+    if (section.id != kCode) return;
+    if (replaced_end_ == 0) replaced_begin_ = replaced_end_ = section.start;
+    ReadCode();
+  }
+
+  void ReadHints() {
+    List([&] {
+      std::map<std::uint64_t, std::uint8_t>& hints = hints_[Number()];
+      List([&] {
+        const std::uint64_t offset = Number();
+        Number();  // the size, which is 1
+        hints[offset] = Byte();
+      });
+    });
+  }
+
+  void ReadFunction(std::size_t place, std::size_t end) override {
+    body_ = position_;
+    ModuleReader::ReadFunction(place, end);
+  }
+
+  void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
+    const std::size_t guard = std::exchange(last_if_, opcode == kIf ? place : 0);
+    if (opcode != kCall) return Operands(opcode);
+    const std::uint64_t callee = Number();
+    if (callee == preempt_) rare_functions_.insert(function_);
+    if (guard != 0) guarded_.push_back({function_, guard - body_, callee});
+  }
+
+  std::string Contents() const {
+    std::string contents;
+    AppendText(contents, kName);
+    AppendNumber(contents, hints_.size());
+    for (const auto& [function, hints] : hints_) {
+      AppendNumber(contents, function);
+      AppendNumber(contents, hints.size());
+      for (const auto& [offset, hint] : hints) {
+        AppendNumber(contents, offset);
+        AppendBytes(contents, {1, hint});
+      }
+    }
+    return contents;
+  }
+
+  const std::uint64_t preempt_;
+  // The earlier hints, or else the empty range in front of the code.
+  std::size_t replaced_begin_ = 0;
+  std::size_t replaced_end_ = 0;
+  std::map<std::uint64_t, std::map<std::uint64_t, std::uint8_t>> hints_;  // by function and offset
+  std::vector<GuardedCall> guarded_;
+  std::set<std::uint64_t> rare_functions_;
+  std::size_t body_ = 0;
+  std::size_t last_if_ = 0;  // the previous instruction, if it was one
+};
+
+}  // namespace
+
+std::optional<std::string> WithPreemptionHints(std::string_view module, std::uint64_t preempt) {
+  return HintWriter(module, preempt).Run();
+}
+
+}  // namespace backtab

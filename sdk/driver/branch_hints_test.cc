@@ -1,0 +1,38 @@
+#include "branch_hints.h"
+
+#include <gtest/gtest.h>
+
+#include "module_testing.h"
+
+namespace backtab {
+namespace {
+
+// Function 0 is the kernel's, and function 2 calls it. Function 1 calls that and itself, each in an
+// `if`.
+std::string WithHints(const Bytes& hints) {
+  std::string module = EmptyModule();
+  AppendSection(module, 1, {1, 0x60, 0, 0});
+  AppendSection(module, 3, {3, 0, 0, 0});
+  if (!hints.empty()) {
+    const std::string_view name = "\031metadata.code.branch_hint";
+    Bytes section(name.begin(), name.end());
+    section.insert(section.end(), hints.begin(), hints.end());
+    AppendSection(module, 0, section);
+  }
+  const Bytes guarded = {0,    0x41, 0,    0x04, 0x40, 0x10, 2,    0x0b,
+                         0x41, 0,    0x04, 0x40, 0x10, 1,    0x0b, 0x0b};
+  AppendSection(module, 10, Bodies({{0, 0x0b}, guarded, {0, 0x10, 0, 0x0b}}));
+  return module;
+}
+
+TEST(BranchHints, MarkOnlyPreemptionPoints) {
+  EXPECT_EQ(WithPreemptionHints(WithHints({}), 0), WithHints({1, 1, 1, 3, 1, 0}));
+}
+
+TEST(BranchHints, AreMergedInOrder) {
+  EXPECT_EQ(WithPreemptionHints(WithHints({1, 1, 1, 10, 1, 1}), 0),
+            WithHints({1, 1, 2, 3, 1, 0, 10, 1, 1}));
+}
+
+}  // namespace
+}  // namespace backtab
