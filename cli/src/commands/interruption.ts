@@ -41,7 +41,10 @@ export function catchSignals(
     const status = signalStatus[signal];
     if (isEnding) process.exit(status);
     const isOffered = forwarded === undefined || (forwarded === 'SIGINT' && signal === 'SIGTERM');
-    if (signal === 'SIGHUP' || !isOffered || !forward(signal)) return end(status);
+    if (signal === 'SIGHUP' || !isOffered || !forward(signal)) {
+      end(status);
+      return;
+    }
     if (forwarded !== undefined) setTimeout(() => end(status), LAST_CHANCE_MS).unref();
     forwarded = signal;
   });

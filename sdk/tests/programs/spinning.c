@@ -104,18 +104,20 @@ LOOP(library) {
   while (strspn(r->text, "-") != 0) atomic_signal_fence(memory_order_seq_cst);
 }
 
-#define CASE(n)                                  \
-  case n:                                        \
-    r->spins ^= n * 77;                          \
-    if (n == 9) state = r->flag ? 99 : 0;        \
-    r->ring[n % kSlots].next = (n + 1) % kSlots; \
+#define CASE(n)                                      \
+  case n:                                            \
+    r->spins ^= (n) * 77;                            \
+    if ((n) == 9) state = r->flag ? 99 : 0;          \
+    r->ring[(n) % kSlots].next = ((n) + 1) % kSlots; \
     break;
 #define CASES(n) \
   CASE(n##0) CASE(n##1) CASE(n##2) CASE(n##3) CASE(n##4) CASE(n##5) CASE(n##6) CASE(n##7)
 
 LOOP(interpreter) {
   for (int state = 0; state < 99;) {
-    switch (state++ + r->step) { CASES() CASE(9) CASES(1) CASES(2) CASES(3) CASES(4) CASES(5) }
+    switch (state++ + r->step) {
+      CASES() CASE(9) CASES(1) CASES(2) CASES(3) CASES(4) CASES(5) default : break;
+    }
   }
 }
 
@@ -146,7 +148,7 @@ static void map_room(int file) {
 
 static void *spin(void *loop) {
   room->entered = 1;
-  loops[(intptr_t)loop].run(room);
+  loops[*(const intptr_t *)loop].run(room);
   return NULL;
 }
 
@@ -154,7 +156,7 @@ static void *spin(void *loop) {
 // It has neither processes, threads nor signals.
 int main(int count, char **arguments) {
   map_room(open("room", O_RDWR));
-  spin((void *)(intptr_t)atoi(arguments[count - 1]));
+  spin(&(intptr_t){strtol(arguments[count - 1], NULL, 10)});
   return 0;
 }
 #else
@@ -184,7 +186,7 @@ static void release(intptr_t loop) {
 
 static void in_thread(intptr_t loop) {
   pthread_t thread;
-  pthread_create(&thread, NULL, spin, (void *)loop);
+  pthread_create(&thread, NULL, spin, &loop);
   release(loop);
   pthread_join(thread, NULL);
 }
@@ -196,7 +198,7 @@ static void in_child(intptr_t loop) {
   snprintf(number, sizeof number, "%d", (int)loop);
   if (fork() == 0) {
     if (waiter != NULL) execl(waiter, waiter, number, NULL);
-    if (waiter == NULL) spin((void *)loop);
+    if (waiter == NULL) spin(&loop);
     _exit(waiter != NULL);
   }
   release(loop);

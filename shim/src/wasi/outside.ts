@@ -13,7 +13,7 @@ import type { WindowSize } from './window-size.ts';
 const LARGEST_SIDE = 0xfff;
 
 /** How often the host hears that a program catches fewer signals, within the interval. */
-const REDUCTIONS = { most: 32, intervalMs: 100 };
+const reductionLimit = { most: 32, intervalMs: 100 };
 
 /** What a program's kernel has asked for. Claims only grow. */
 export interface Claims {
@@ -141,9 +141,9 @@ export class Outside implements Readiness {
       setTimeout(() => {
         this.#reductions = 0;
         this.setCaught(this.#caught);
-      }, REDUCTIONS.intervalMs);
+      }, reductionLimit.intervalMs);
     }
-    return ++this.#reductions <= REDUCTIONS.most;
+    return ++this.#reductions <= reductionLimit.most;
   }
 
   #add(kind: number, value = 0): void {
