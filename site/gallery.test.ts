@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { openTab } from '../cli/src/host/browser.ts';
+import { drivers, runOk } from '../sdk/tests/support.ts';
 import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
 import { browserSetting } from '../tests/support/settings.ts';
 import { shows, siteShows } from './demo-page.ts';
@@ -70,6 +71,22 @@ test('a program that is built later starts with its client and replaces the runn
   await shows(page, '.node[aria-label="client"]', 'PONG');
   assert.equal(await page.$$eval('#nodes .node', (all) => all.length), 2);
   assert.equal(await page.$('#site:not([hidden])'), null);
+});
+
+test('lines before and after the switch to raw mode begin where they do on Linux', async () => {
+  const folder = join(root, 'examples/gallery/redis');
+  const source = join(import.meta.dirname, 'prompt.c');
+  await runOk(drivers.cc, ['-fprocesses', source, '-o', join(folder, 'prompt.wasm')]);
+  const nodes = [{ name: 'psql', program: 'prompt.wasm' }];
+  await writeFile(join(folder, 'cluster.json'), JSON.stringify({ nodes }));
+  await page.reload();
+  await start('redis');
+  await shows(page, '.xterm-rows', 'down');
+  const rows = await page.$$eval('.xterm-rows > div', (all) =>
+    all.map((row) => row.textContent.replaceAll('\u00a0', ' ').trimEnd()),
+  );
+  const banner = ['psql (15)', 'Type "help" for help.', ''];
+  assert.deepEqual(rows.slice(-5), [...banner, 'postgres=#', '          down']);
 });
 
 test('the scroll bar of a terminal covers no column', async () => {

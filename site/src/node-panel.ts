@@ -93,7 +93,11 @@ export class NodePanel {
   /** Runs a node until it has ended and everything it printed is shown. */
   async #run(): Promise<void> {
     this.#show('starting', 'starting');
-    const enterRawMode = () => this.#terminal.setRaw((keys) => this.#send(keys));
+    let rawOffset = Infinity;
+    const enterRawMode = (outputOffset: number): void => {
+      rawOffset = outputOffset;
+      this.#terminal.setRaw((keys) => this.#send(keys));
+    };
     const node = spawn({
       ...this.#options.spawn,
       ...(this.#options.interactive && { console: { ...this.#terminal.size, enterRawMode } }),
@@ -104,8 +108,9 @@ export class NodePanel {
     // Writing to a program that has ended fails; the panel says that it has ended anyway.
     this.#input.closed.catch(() => undefined);
     const shown = Promise.all([
-      this.#follow(node.stdout),
-      this.#follow(node.stderr.pipeThrough(carriageReturns())),
+      this.#follow(node.stdout, (offset) => offset >= rawOffset),
+      // backtab's own messages do not pass through a kernel's terminal driver.
+      this.#follow(node.stderr, () => false),
     ]);
     node.started.then(
       ({ name, ip }) => {
@@ -149,14 +154,20 @@ export class NodePanel {
     this.#input?.write(new TextEncoder().encode(text)).catch(() => undefined);
   }
 
-  /** Shows a stream until it ends. Held up while the terminal is busy, as a slow reader would. */
-  #follow(stream: ReadableStream<Uint8Array>): Promise<void> {
+  /**
+   * Shows a stream until it ends. Held up while the terminal is busy, as a slow reader would.
+   *
+   * @param isRaw - whether the chunk at an offset has the carriage returns that it needs
+   */
+  #follow(stream: ReadableStream<Uint8Array>, isRaw: (offset: number) => boolean): Promise<void> {
+    let offset = 0;
     const decoder = new TextDecoder();
     return stream
       .pipeTo(
         new WritableStream({
           write: async (bytes) => {
-            await this.#terminal.write(bytes);
+            await this.#terminal.write(isRaw(offset) ? bytes : withCarriageReturns(bytes));
+            offset += bytes.length;
             this.#options.onOutput?.(decoder.decode(bytes, { stream: true }));
           },
         }),
@@ -173,15 +184,15 @@ export class NodePanel {
   }
 }
 
-/** Ends lines with "\r\n". backtab's own messages do not pass through a kernel's terminal driver. */
-function carriageReturns(): TransformStream<Uint8Array, Uint8Array> {
-  return new TransformStream({
-    transform(bytes, output) {
-      output.enqueue(
-        Uint8Array.from([...bytes].flatMap((byte) => (byte === 10 ? [13, 10] : byte))),
-      );
-    },
-  });
+/** Ends lines with "\r\n", which the terminal does not do by itself once it is in raw mode. */
+function withCarriageReturns(bytes: Uint8Array): Uint8Array {
+  const result = new Uint8Array(2 * bytes.length);
+  let size = 0;
+  for (const byte of bytes) {
+    if (byte === 10) result[size++] = 13;
+    result[size++] = byte;
+  }
+  return result.subarray(0, size);
 }
 
 /** How a node ended, in a few words. */

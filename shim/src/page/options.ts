@@ -16,8 +16,10 @@ export interface ConsoleOptions {
    * For a terminal that edits and echoes lines by itself. It is called once, when a program first
    * reads from the console or changes its settings; the terminal must then switch to raw mode.
    * Without it, the terminal is taken to be raw from the start, as an emulator is.
+   * `outputOffset` is the number of bytes of `stdout` that precede the switch. They may be unread, and
+   * their line feeds still need a carriage return.
    */
-  readonly enterRawMode?: () => void;
+  readonly enterRawMode?: (outputOffset: number) => void;
 }
 
 /** The options of {@link spawn}. */

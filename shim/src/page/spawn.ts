@@ -124,7 +124,7 @@ class PageNode implements Node {
   #reportDeath: (() => Promise<void>) | undefined;
   readonly #hasConsole: boolean;
   /** Undefined once it has been called. */
-  #enterRawMode: (() => void) | undefined;
+  #enterRawMode: ((outputOffset: number) => void) | undefined;
   /** The signals that the program wants to be sent: bit n - 1 stands for signal n. */
   #claimedSignals = 0;
   readonly #watchdog = new SignalWatchdog(
@@ -257,7 +257,7 @@ class PageNode implements Node {
         if (message.claims.rawTerminal) {
           const enter = this.#enterRawMode;
           this.#enterRawMode = undefined;
-          enter?.();
+          enter?.(this.#outputs.stdout.received);
         }
         break;
       case 'catches':

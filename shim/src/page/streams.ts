@@ -9,6 +9,7 @@ export class OutputReader {
   /** What the consumer reads; ends when the node has ended and everything was read. */
   readonly readable: ReadableStream<Uint8Array<ArrayBuffer>>;
   readonly #queue: Uint8Array<ArrayBuffer>[] = [];
+  #received = 0;
   #ended = false;
   #wake: (() => void) | undefined;
 
@@ -41,8 +42,14 @@ export class OutputReader {
     );
   }
 
+  /** How many bytes have come from the worker, read or not. */
+  get received(): number {
+    return this.#received;
+  }
+
   /** Takes bytes from the worker. */
   push(bytes: Uint8Array<ArrayBuffer>): void {
+    this.#received += bytes.byteLength;
     this.#queue.push(bytes);
     this.#notify();
   }
