@@ -44,6 +44,14 @@ test('a program with processes', async (t) => {
     assert.equal(stdout, `${plain}${plain}with processes\nexit 0\n/program: Exec format error\n`);
   });
 
+  await t.test('keeps its own file when another takes its name', async () => {
+    const path = '/.program/program';
+    assert.equal(
+      (await run('upgrade')).stdout,
+      `${path} (deleted)\nwith processes\nexit 0\n${path}: Exec format error\n`,
+    );
+  });
+
   await t.test(
     'maps a file where another process has it, so that switches copy nothing',
     async () => {

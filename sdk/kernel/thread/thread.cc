@@ -118,7 +118,7 @@ void AddThread(Thread& thread) {
 
 void RetireThread() {
   Thread& thread = CurrentThread();
-  if (thread.id == thread.process.id) keep_zombie(thread);
+  if (keep_zombie != nullptr && thread.id == thread.process.id) keep_zombie(thread);
   --thread.process.thread_count;
   thread.Unlink();
   SetSignalMask(thread, ~SignalSet{0});

@@ -20,6 +20,9 @@ int main(void) {
     dprintf(terminal, "to the terminal\n");
   }
 
+  const int again = open("/dev/stdin", O_RDONLY | O_NONBLOCK);
+  if ((fcntl(again, F_GETFL) & ~fcntl(0, F_GETFL) & O_NONBLOCK) == 0) puts("shared status flags");
+
   char first[4] = "";
   int waiting = 0;
   if (read(open("/dev/stdin", O_RDONLY), first, 3) != 3 || ioctl(0, FIONREAD, &waiting)) return 1;

@@ -55,6 +55,19 @@ static int Execute(void) {
   return 0;
 }
 
+// Puts another file at the path that the first program seems to have.
+static int Upgrade(void) {
+  char path[100] = "";
+  char later[100] = "";
+  if (readlink("/proc/self/exe", path, sizeof path - 1) < 0) abort();
+  Copy(open("/proc/self/exe", O_RDONLY), "/new", 1000);
+  if (rename("/new", path) < 0 || readlink("/proc/self/exe", later, sizeof later - 1) < 0) abort();
+  puts(later);
+  Spawn("/proc/self/exe");
+  Spawn(path);
+  return 0;
+}
+
 __attribute__((noinline)) static int Divide(int divisor) {
   volatile int zero = divisor;
   // NOLINTNEXTLINE(clang-analyzer-core.DivideZero)
@@ -160,6 +173,7 @@ int main(int count, char **arguments) {
   const char *const name = count > 1 ? arguments[1] : "";
   if (strcmp(name, "greet") == 0) return puts("with processes") < 0;
   if (strcmp(name, "execute") == 0) return Execute();
+  if (strcmp(name, "upgrade") == 0) return Upgrade();
   if (strcmp(name, "trap-in-children") == 0) return TrapInChildren();
   if (strcmp(name, "trap") == 0) return LeaveChild(Divide);
   if (strcmp(name, "leave-child") == 0) return LeaveChild(abs);

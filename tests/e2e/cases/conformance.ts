@@ -20,7 +20,7 @@ const programs = [
 ] as const;
 
 const withProcesses = [
-  ...['process-fork', 'process-exec', 'process-random'],
+  ...['process-fork', 'process-exec', 'process-files', 'process-proc', 'process-random'],
   ...['memory-sharing', 'system-v', 'terminals'],
 ];
 
