@@ -60,6 +60,8 @@ std::string Contents(const std::string& path) {
   return text;
 }
 
+long long Number(const std::string& text) { return std::strtoll(text.c_str(), nullptr, 10); }
+
 class Stat {
  public:
   explicit Stat(const std::string& directory) {
@@ -73,7 +75,7 @@ class Stat {
   }
 
   std::string Text(Field field) const { return field <= fields_.size() ? fields_[field - 1] : "-"; }
-  long long operator[](Field field) const { return std::atoll(Text(field).c_str()); }
+  long long operator[](Field field) const { return Number(Text(field)); }
 
   std::string Texts(std::initializer_list<Field> fields) const {
     std::string text;
@@ -138,7 +140,7 @@ void StartTimes() {
   const long long started = Stat(DirectoryOf(child))[kStartTime];
   Print("a child's is the time of fork",
         YesOrNo(own < before && before <= started && started <= Ticks(CLOCK_BOOTTIME)));
-  const double uptime = std::atof(Contents("/proc/uptime").c_str());
+  const double uptime = std::stod(Contents("/proc/uptime"));
   Print("it is before the uptime", YesOrNo(static_cast<double>(started) <= uptime * 100 + 0.5));
   AwaitNextTick();
   kill(child, SIGKILL);
@@ -222,11 +224,11 @@ void Memory() {
   const pid_t child = Start(PauseForever);
   const std::string directory = DirectoryOf(child);
   AwaitState(directory, "S");
-  const long long pages = std::atoll(Contents(directory + "/statm").c_str());
+  const long long pages = Number(Contents(directory + "/statm"));
   const long long bytes = pages * sysconf(_SC_PAGESIZE);
   Print("stat, statm and status agree",
         YesOrNo(Stat(directory)[kSize] == bytes &&
-                std::atoll(StatusOf(directory, "VmSize").c_str()) * 1024 == bytes));
+                Number(StatusOf(directory, "VmSize")) * 1024 == bytes));
   kill(child, SIGSTOP);
   AwaitState(directory, "T");
   Print("stopped", StatusOf(directory, "State"));
@@ -329,8 +331,8 @@ void Reaped() {
   PrintGone("its thread", thread, "stat");
   PrintGone("fd", descriptors, "1");
   TRY(openat(directory, "fd", O_RDONLY));
-  for (const std::string& below : {std::string(), std::string("fd"), std::string("stat"), task}) {
-    PrintOutcome("by its path", access((path + "/" + below).c_str(), F_OK));
+  for (const std::string& below : {path, path + "/fd", path + "/stat", path + "/" + task}) {
+    PrintOutcome("by its path", access(below.c_str(), F_OK));
   }
   Print("listed", YesOrNo(Lists("/proc", child)));
   for (const auto& [name, file] : files) Print("reading " + name, ReadOnce(file));

@@ -208,8 +208,8 @@ void AppendStatNumbers(String& text, const Thread& thread, bool is_task) {
   const Process& process = thread.process;
   const JobFields job = CurrentJobFields();
   const MemoryUse memory = MemoryOf(thread);
-  const auto address = [&](uintptr_t base, size_t offset) -> int64_t {
-    return base != 0 && !IsZombie(thread) ? base + offset : 0;
+  const auto address = [&](uintptr_t base, size_t offset) {
+    return static_cast<int64_t>(base != 0 && !IsZombie(thread) ? base + offset : 0);
   };
   // The sets are from before the real-time signals.
   const auto signals = [](SignalSet set) { return static_cast<int64_t>(set & INT32_MAX); };
