@@ -212,6 +212,19 @@ void LastClose() {
   Wait(child);
   Print("at the child's end", ReadEvents(watcher));
 
+  for (const int sharing : {MAP_SHARED, MAP_PRIVATE}) {
+    WriteProgram("mapped");
+    const int mapped = open("mapped", O_RDWR);
+    void* const mapping = mmap(nullptr, 1, PROT_READ, sharing, mapped, 0);
+    inotify_add_watch(watcher, "mapped", IN_CLOSE_WRITE | IN_DELETE_SELF);
+    close(mapped);
+    Print("a mapping is its writer", Run("./mapped"));
+    unlink("mapped");
+    Print("while it is mapped", ReadEvents(watcher));
+    munmap(mapping, 1);
+    Print("munmap", ReadEvents(watcher));
+  }
+
   WriteFile("first");
   WriteFile("second");
   inotify_add_watch(watcher, "first", IN_CLOSE);

@@ -311,10 +311,10 @@ void Reaped() {
   Section("a reaped process");
   const pid_t child = Start(PauseForever);
   const std::string path = DirectoryOf(child);
-  const std::string task = "task/" + std::to_string(child);
+  const std::string task_path = path + "/task/" + std::to_string(child);
   const int directory = Must("open", open(path.c_str(), O_RDONLY));
   const int tasks = openat(directory, "task", O_RDONLY);
-  const int thread = openat(directory, task.c_str(), O_RDONLY);
+  const int thread = open(task_path.c_str(), O_RDONLY);
   const int descriptors = openat(directory, "fd", O_RDONLY);
   std::vector<std::pair<std::string, int>> files;
   for (const char* name : {"stat", "status", "statm", "comm", "cmdline", "limits", "maps"}) {
@@ -331,7 +331,7 @@ void Reaped() {
   PrintGone("its thread", thread, "stat");
   PrintGone("fd", descriptors, "1");
   TRY(openat(directory, "fd", O_RDONLY));
-  for (const std::string& below : {path, path + "/fd", path + "/stat", path + "/" + task}) {
+  for (const std::string& below : {path, path + "/fd", path + "/stat", task_path}) {
     PrintOutcome("by its path", access(below.c_str(), F_OK));
   }
   Print("listed", YesOrNo(Lists("/proc", child)));

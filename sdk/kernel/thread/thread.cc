@@ -38,10 +38,11 @@ void CopySettings(Thread& to, const Thread& from) {
 
 void KeepZombie(Thread& thread) { thread.process.zombie_thread = MakeRef<ZombieThread>(thread); }
 
-// AddThread sets it, so that a program without threads links no zombies.
-constinit void (*keep_zombie)(Thread& thread) = nullptr;
-
 }  // namespace
+
+// AddThread sets it, so that a program without threads links no zombies. With internal linkage, the
+// compiler would call its only value directly.
+constinit void (*keep_zombie)(Thread& thread) = nullptr;
 
 List<Thread, Thread>& Threads() { return CurrentProcess().threads; }
 
@@ -118,7 +119,7 @@ void AddThread(Thread& thread) {
 
 void RetireThread() {
   Thread& thread = CurrentThread();
-  if (keep_zombie != nullptr && thread.id == thread.process.id) keep_zombie(thread);
+  if (thread.id == thread.process.id) keep_zombie(thread);
   --thread.process.thread_count;
   thread.Unlink();
   SetSignalMask(thread, ~SignalSet{0});
