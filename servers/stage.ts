@@ -3,8 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { build } from 'esbuild';
+import { build, type BuildOptions } from 'esbuild';
 import manifest from '../package.json' with { type: 'json' };
+import { entryConditions, nodeModule, nodeScript } from '../tools/node-bundle.ts';
 import { catalog, type ServerPackage } from './catalog.ts';
 
 /** The root of the checkout. */
@@ -28,22 +29,29 @@ export async function stageCode(name: string, directory: string): Promise<void> 
   for (const [file, path] of Object.entries(assets)) {
     copyFileSync(join(root, path), join(directory, file));
   }
-  await build({
-    absWorkingDir: root,
-    entryPoints: [`servers/src/${name}.ts`],
-    outfile: join(directory, 'index.js'),
-    ...{ bundle: true, format: 'esm', target: 'es2022', logLevel: 'warning' },
-    plugins: [
-      {
-        name: 'runtime',
-        setup(plugin) {
-          plugin.onResolve({ filter: /index\.ts$/ }, ({ path }) =>
-            path === RUNTIME ? { path: 'backtab', external: true } : undefined,
-          );
+  const bundle = (entry: string, runtime: string, options: BuildOptions): Promise<unknown> =>
+    build({
+      ...options,
+      absWorkingDir: root,
+      entryPoints: { [entry]: `servers/src/${name}.ts` },
+      outdir: directory,
+      ...{ bundle: true, target: 'es2022', logLevel: 'warning' },
+      plugins: [
+        {
+          name: 'runtime',
+          setup(plugin) {
+            plugin.onResolve({ filter: /index\.ts$/ }, ({ path }) =>
+              path === RUNTIME ? { path: runtime, external: true } : undefined,
+            );
+          },
         },
-      },
-    ],
-  });
+      ],
+    });
+  await Promise.all([
+    bundle('index', 'backtab', { format: 'esm' }),
+    bundle('node', 'backtab/node', nodeModule),
+    bundle('node', 'backtab/node', nodeScript),
+  ]);
   const licenses = [
     manifest.license,
     'MIT',
@@ -56,7 +64,9 @@ export async function stageCode(name: string, directory: string): Promise<void> 
     type: 'module',
     license: [...new Set(licenses)].join(' AND '),
     sideEffects: false,
-    exports: { '.': { types: './index.d.ts', default: './index.js' } },
+    // A node's worker reads the program, and cannot look into the archives of Yarn PnP.
+    preferUnplugged: true,
+    exports: { '.': { types: './index.d.ts', ...entryConditions('.') } },
     // Servers share a network only if they share one copy of the runtime.
     peerDependencies: { backtab: `^${manifest.version}` },
   };

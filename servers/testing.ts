@@ -24,7 +24,7 @@ export class ServerProject implements Disposable {
 
   /** Installs a server and imports it. The caller states the type, which is that of src/NAME.ts. */
   async load<Module>(name: string): Promise<Module> {
-    const entry = join(await this.install(name), 'index.js');
+    const entry = join(await this.install(name), 'node.js');
     // cast: it is the bundle of that source.
     return (await import(pathToFileURL(entry).href)) as Module;
   }

@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { build, type BuildOptions, type Plugin } from 'esbuild';
+import { nodeModule, nodeScript } from './node-bundle.ts';
 import { writeNotices } from './notices.mjs';
 import { buildServiceWorker } from './service-worker.mjs';
 import { buildWorker } from './worker.mjs';
@@ -19,28 +20,42 @@ export const browser = {
 } satisfies BuildOptions;
 
 /** Leaves the code of `Network.fetch` to a file of its own, which a page loads on its first call. */
-const separateFetch: Plugin = {
+const separateFetch = (path: string): Plugin => ({
   name: 'separate-fetch',
   setup: (bundler) =>
     bundler.onResolve({ filter: /\/http\/fetch\.ts$/ }, ({ kind }) =>
-      kind === 'dynamic-import' ? { path: './fetch.js', external: true } : undefined,
+      kind === 'dynamic-import' ? { path, external: true } : undefined,
     ),
-};
+});
+
+const FETCH = 'shim/src/net/http/fetch.ts';
 
 const runtime = await build({
   ...browser,
   metafile: true,
   entryPoints: {
     index: 'shim/src/index.ts',
-    node: 'shim/src/nodejs/index.ts',
     adapt: 'shim/src/wasi/adapt.ts',
     nats: 'shim/src/net/carrier/nats/index.ts',
-    fetch: 'shim/src/net/http/fetch.ts',
+    fetch: FETCH,
   },
   outdir: 'shim/dist',
-  plugins: [separateFetch],
+  plugins: [separateFetch('./fetch.js')],
   external: ['node:*'],
 });
+const forNode = { ...browser, metafile: true, outdir: 'shim/dist' };
+const nodeRuntime = await Promise.all([
+  ...[nodeModule, nodeScript].map((format) =>
+    build({
+      ...forNode,
+      ...format,
+      entryPoints: { node: 'shim/src/nodejs/index.ts' },
+      plugins: [separateFetch('./node-fetch.cjs')],
+    }),
+  ),
+  // The platform makes esbuild list the exports, so that an ES module can import them.
+  build({ ...forNode, ...nodeScript, platform: 'node', entryPoints: { 'node-fetch': FETCH } }),
+]);
 // Every node downloads and parses it. Names stay, for stack traces.
 const compact = { minifyWhitespace: true, lineLimit: 200 };
 const worker = await buildWorker('shim/dist', { ...compact, sourcemap: true, forNode: true });
@@ -50,7 +65,7 @@ writeFileSync(
   '// Nothing loads this file: WASI preview 1 is part of worker.js.\n',
 );
 const serviceWorker = await buildServiceWorker('shim/dist');
-writeNotices([runtime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
+writeNotices([runtime, ...nodeRuntime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
 
 for (const command of [['cli/build.mjs'], ['node_modules/typescript/bin/tsc', '-p', 'shim']]) {
   const { status } = spawnSync(process.execPath, command, { stdio: 'inherit' });

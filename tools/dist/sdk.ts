@@ -115,6 +115,8 @@ export function stageSdk(directory: string, ports: readonly string[]): void {
     description: "The prebuilt C and C++ libraries of backtab, for any platform's LLVM",
     license: 'SEE LICENSE IN README.md',
     engines,
+    // Compilers read its files, and cannot look into the archives of Yarn PnP.
+    preferUnplugged: true,
     peerDependencies: { backtab: version },
     digest: digestOf(directory),
   });

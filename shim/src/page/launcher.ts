@@ -42,7 +42,7 @@ export let launcher: Launcher = {
   check() {
     if (typeof Worker !== 'undefined') return;
     throw new Error(
-      "this is backtab's build for browsers, and there is no Worker here; in Node.js, import 'backtab/node'",
+      "this is backtab's build for browsers, and there is no Worker here; in Node.js, import 'backtab/node', or resolve packages with the export condition 'node' instead of 'browser'",
     );
   },
   resolveUrl(url) {

@@ -402,6 +402,10 @@ async function measure(
 
 function bytesOf(data: DiskData): ReadableStream<Uint8Array> {
   if (data instanceof ReadableStream) return data;
+  // A Response would hold the text "[object Blob]".
+  if (/ (Blob|File)\]$/.test(Object.prototype.toString.call(data)) && !('stream' in Object(data))) {
+    throw new TypeError("this Blob is an imitation, such as jsdom's; write its bytes instead");
+  }
   const { body } = new Response(data);
   if (body === null) throw new TypeError('expected a string, bytes, a Blob or a stream to write');
   return body;

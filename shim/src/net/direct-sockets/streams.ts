@@ -209,8 +209,13 @@ export function bytesIn(chunk: unknown): Uint8Array {
   if (ArrayBuffer.isView(chunk)) {
     return new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength);
   }
-  if (chunk instanceof ArrayBuffer) return new Uint8Array(chunk);
+  if (isArrayBuffer(chunk)) return new Uint8Array(chunk);
   throw new TypeError('only bytes can be sent: make them of a text with a TextEncoder');
+}
+
+/** Not instanceof: test runners have their own ArrayBuffer. */
+function isArrayBuffer(value: unknown): value is ArrayBuffer {
+  return Object.prototype.toString.call(value) === '[object ArrayBuffer]';
 }
 
 function changed(socket: TcpSocket): Promise<void> {

@@ -37,16 +37,21 @@ export function writeAt(fd: number, offset: number, pieces: readonly Uint8Array[
   }
 }
 
+/** Not instanceof: under Jest, the errors of Node.js belong to another realm. */
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
 /** The errno name of an error of node:fs or node:net. */
 export function codeOf(error: unknown): unknown {
-  return error instanceof Object && 'code' in error ? error.code : undefined;
+  return isObject(error) && 'code' in error ? error.code : undefined;
 }
 
 /** Whether the device is full, or a quota or the largest size of a file is reached. */
 export function isNoSpace(error: unknown): boolean {
   if (['ENOSPC', 'EDQUOT', 'EFBIG'].includes(String(codeOf(error)))) return true;
   // libuv has no name for EDQUOT.
-  return error instanceof Object && 'errno' in error && error.errno === -constants.errno.EDQUOT;
+  return isObject(error) && 'errno' in error && error.errno === -constants.errno.EDQUOT;
 }
 
 /** The free space of a directory's device, or Infinity if that is unknown. */

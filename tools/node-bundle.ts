@@ -1,0 +1,46 @@
+/** How `backtab` and the servers' packages are bundled for Node.js, and its test runners. */
+import { resolve } from 'node:path';
+import type { BuildOptions } from 'esbuild';
+
+/** Globals that no module of Node.js exports. Most load much code, so they are looked up at each use. */
+const ofMainRealm = [
+  ...['AbortController', 'AbortSignal', 'DOMException', 'crypto', 'structuredClone'],
+  ...['fetch', 'Headers', 'Request', 'Response', 'WebSocket'],
+];
+
+/** The options for an ES module. */
+export const nodeModule = {
+  format: 'esm',
+  external: ['node:*'],
+  inject: [resolve(import.meta.dirname, '../shim/src/nodejs/globals.ts')],
+  define: Object.fromEntries(ofMainRealm.map((name) => [name, `mainRealm.${name}`])),
+} satisfies BuildOptions;
+
+/** The options for CommonJS, which is all that Jest loads without a flag. */
+export const nodeScript = {
+  ...nodeModule,
+  format: 'cjs',
+  outExtension: { '.js': '.cjs' },
+  supported: { 'dynamic-import': false },
+  define: { ...nodeModule.define, 'import.meta.url': '__fileUrl' },
+  banner: {
+    js: "'use strict';\nconst __fileUrl = require('node:url').pathToFileURL(__filename).href;",
+  },
+} satisfies BuildOptions;
+
+/**
+ * The export conditions that select among `index.js`, `node.js` and `node.cjs` in a directory.
+ *
+ * Jest with jsdom asks for `browser`, as bundlers do, but only they ask for `module`. Whatever can
+ * `require` an ES module asks for `module-sync`, and so has only one copy of the package.
+ */
+export function entryConditions(directory: string): object {
+  const [browser, module, script] = ['index.js', 'node.js', 'node.cjs'].map(
+    (file) => `${directory}/${file}`,
+  );
+  return {
+    browser: { module: browser, 'module-sync': module, require: script, default: browser },
+    node: { 'module-sync': module, require: script, default: module },
+    default: browser,
+  };
+}
