@@ -6,12 +6,13 @@ import { test } from 'node:test';
 
 const worker = join(import.meta.dirname, '../../shim/dist/worker.js');
 
-/** The worker's size in bytes when it ran nothing but WASI 0.2 commands. */
-const BASELINE = 744_328;
+/** In bytes. When you change it, make it 3 % more than the worker's size. */
+const LIMIT = 663_000;
 
-test('the worker is at most 10 % larger than before it ran other versions of WASI', () => {
+test('the worker is within its size limit, and the limit is tight', () => {
   const { size } = statSync(worker);
-  assert.ok(size <= BASELINE * 1.1, `${size} bytes: load what few programs need by wasi/layers.ts`);
+  assert.ok(size <= LIMIT, `${size} bytes: load what few programs need by wasi/layers.ts`);
+  assert.ok(size * 1.06 >= LIMIT, `${size} bytes: lower the limit, so that it notices growth`);
 });
 
 test('the worker has none of the code for archives, wasi:http and WASI 0.3', () => {
