@@ -11,6 +11,7 @@ import { locateLayers } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
 import { mountArchive } from './archives.ts';
+import { downloadProgram } from './download-program.ts';
 import { FaultyParts } from './faulty-parts.ts';
 import { Mounts } from './mounts.ts';
 import {
@@ -308,13 +309,7 @@ async function fetchProgram(source: ProgramSource): Promise<Program> {
       if (host.readProgram && source.url.startsWith('file:')) {
         return loadProgram(host.readProgram(source.url));
       }
-      const response = await fetch(source.url);
-      if (!response.ok) {
-        throw new Error(
-          `the program ${source.url} cannot be fetched: HTTP ${response.status}; check its URL`,
-        );
-      }
-      return loadProgram(new Uint8Array(await response.arrayBuffer()));
+      return loadProgram(await downloadProgram(source.url));
     }
   }
 }
