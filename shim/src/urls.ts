@@ -22,10 +22,13 @@ export function nameOfUrl(url: URL | string): string {
 
 /** Like `new URL`, whose error has the whole text. @throws TypeError */
 export function parseUrl(url: URL | string, base?: string): URL {
-  if (URL.canParse(url, base)) return new URL(url, base);
-  throw new TypeError(
-    `${hideCredentials(String(url))} is not a valid URL; percent-encode the special characters of a password`,
-  );
+  try {
+    return new URL(url, base);
+  } catch {
+    throw new TypeError(
+      `${hideCredentials(String(url))} is not a valid URL; percent-encode the special characters of a password`,
+    );
+  }
 }
 
 /**

@@ -5,6 +5,7 @@ import type { FromWorker, ToWorker } from '../common/protocol.ts';
 import type { PortBroker } from '../net/carrier/port.ts';
 import { originPorts } from './origin-ports.ts';
 import { askForPersistence } from './persistence.ts';
+import { hideCredentials, parseUrl } from '../urls.ts';
 
 /** A node's worker, as seen by the thread that supervises it. */
 export interface NodeWorker {
@@ -47,7 +48,7 @@ export let launcher: Launcher = {
   },
   resolveUrl(url) {
     // A worker can spawn nodes, too, and has no document.
-    return new URL(url, typeof document === 'undefined' ? location.href : document.baseURI);
+    return parseUrl(url, typeof document === 'undefined' ? location.href : document.baseURI);
   },
   launch: launchWebWorker,
 };
@@ -84,8 +85,8 @@ function launchWebWorker(
     const { message } = event as Partial<ErrorEvent>;
     events.failed(
       message === undefined || message === ''
-        ? `cannot load the worker script ${String(workerUrl)}: ${WORKER_REMEDY}`
-        : `the node's worker at ${String(workerUrl)} failed: ${message}`,
+        ? `cannot load the worker script ${hideCredentials(String(workerUrl))}: ${WORKER_REMEDY}`
+        : `the node's worker at ${hideCredentials(String(workerUrl))} failed: ${message}`,
     );
   };
   const onPageHide = (): void => events.pagehide();
