@@ -177,7 +177,7 @@ function decodeIndex(bytes: Uint8Array): Index {
     const [mode, uid, gid] = [reader.varint(), reader.varint() >>> 0, reader.varint() >>> 0];
     const [nanoseconds, seconds] = [reader.varint(), reader.signed()];
     end = offset + size;
-    const isValid = end <= chunks.length * CHUNK_SIZE && nanoseconds < 1e9 && !isNaN(seconds);
+    const isValid = end <= chunks.length * CHUNK_SIZE && nanoseconds < 1e9;
     if (type === undefined || !isValid) throw damaged();
     const [name, linkname] = [nextName(), nextName()];
     entries.push({ name, type, linkname, offset, size, mode, uid, gid, seconds, nanoseconds });

@@ -133,7 +133,7 @@ export class ByteReader {
     for (;;) {
       const byte = this.uint8();
       value += (byte & 0x7f) * scale;
-      if (value > Number.MAX_SAFE_INTEGER) throw damaged();
+      if (!Number.isSafeInteger(value)) throw damaged();
       if (byte < 0x80) return value;
       scale *= 0x80;
     }
