@@ -48,6 +48,8 @@ void CopyPages(uintptr_t to, uintptr_t from, size_t size);
 // What a forked child gets of pages, as a sum of bits. Releasing the pages clears them.
 inline constexpr unsigned kOmitOnFork = 1;
 inline constexpr unsigned kWipeOnFork = 2;
+// The C library's stack for a thread. The child gets nothing below the thread's stack pointer.
+inline constexpr unsigned kThreadStack = 4;
 unsigned ForkAdviceAt(uintptr_t address);
 void SetForkAdvice(uintptr_t address, size_t size, unsigned bits, bool set);
 

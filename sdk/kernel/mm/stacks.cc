@@ -13,6 +13,7 @@ SYSTEM_CALL(mmap_stack, (UserAddress /*address*/, size_t size)) {
   const UserAddress address = MayGrow(size, size) ? ReservePages(size) : 0;
   if (address == 0) return -ENOMEM;
   CommitPages(address, size, Contents::kAny);
+  SetForkAdvice(address, size, kThreadStack, true);
   AddRegion({.begin = address, .end = address + size, .protection = PROT_READ | PROT_WRITE});
   return static_cast<long>(address);
 }

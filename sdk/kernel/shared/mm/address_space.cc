@@ -50,7 +50,7 @@ Ref<AddressSpace> AddressSpace::Create(Image& image) {
   space->Claim({0, space->static_size()});
   const bool created =
       space->private_segment().CopyFrom(image.initial_memory(), kAllAddresses, nullptr) &&
-      (instance->spaces == 1 || HasSwapFor(space->PrivateBytes()));
+      (instance->spaces == 1 || space->HasSwapForCopies(1));
   return created ? space : nullptr;
 }
 
@@ -63,7 +63,7 @@ Ref<AddressSpace> AddressSpace::Fork() {
 // In the parent's instance each switch copies the private bytes out and in; in another one it moves
 // the shared bytes.
 Instance& AddressSpace::InstanceForChild() {
-  const size_t private_bytes = PrivateBytes();
+  const size_t private_bytes = private_segment().CountLive();
   Instance* instance = nullptr;
   if (SharedBytes() < private_bytes / 2) {
     instance = image_->IdleInstance();
@@ -84,7 +84,7 @@ bool AddressSpace::InheritFrom(AddressSpace& parent) {
   const bool alone = instance.spaces == 1;
   if (alone) {
     instance.Vacate(kAllAddresses);
-  } else if (!HasSwapFor(2 * std::min(parent.PrivateBytes(), host::kMostMemory / 2))) {
+  } else if (!parent.HasSwapForCopies(2)) {
     return false;
   }
   idle_main_stack_.pointer = parent.private_segment().DeadPartOf(parent.idle_main_stack_).end;
@@ -105,7 +105,18 @@ bool AddressSpace::InheritFrom(AddressSpace& parent) {
       private_segment().CopyZerosFrom(parent.private_segment(), run);
     }
   });
+  OmitDeadStacks(parent.private_segment());
   return copied;
+}
+
+// No thread of the child runs on these, unless AddStack says so. A stack that the program has
+// provided stays whole, because the child may use it for something else.
+void AddressSpace::OmitDeadStacks(Segment& original) {
+  for (const Stack& stack : original.stacks()) {
+    fork_advice_.ForEach(original.DeadPartOf(stack), [&](RangeMap::Run run) {
+      if ((run.value & kThreadStack) != 0) private_segment().Discard(run);
+    });
+  }
 }
 
 void AddressSpace::InheritRegions(AddressSpace& parent, Range range) {
@@ -124,11 +135,12 @@ void AddressSpace::InheritRegions(AddressSpace& parent, Range range) {
   }
 }
 
-// In a child, the stacks of the parent's other threads are ordinary memory, so they count.
-size_t AddressSpace::PrivateBytes() {
-  const Segment& segment = private_segment();
-  return segment.CountCommitted(kAllAddresses) -
-         segment.CountCommitted(private_segment().DeadPartOf(idle_main_stack_));
+// Pages that are zero now are overcommitted. Finding them takes time, and is seldom needed.
+bool AddressSpace::HasSwapForCopies(size_t count) {
+  const auto fits = [count](size_t size) {
+    return HasSwapFor(count * std::min(size, host::kMostMemory / count));
+  };
+  return fits(private_segment().CountLive()) || fits(private_segment().CountData());
 }
 
 size_t AddressSpace::SharedBytes() {
@@ -139,11 +151,14 @@ size_t AddressSpace::SharedBytes() {
   return bytes;
 }
 
-size_t AddressSpace::resident_size() { return PrivateBytes() + SharedBytes(); }
+size_t AddressSpace::resident_size() { return private_segment().CountLive() + SharedBytes(); }
 
 void AddressSpace::AddStack(Stack& stack) {
   stack.successor = stack.low == idle_main_stack_.low ? &idle_main_stack_ : nullptr;
   private_segment().stacks().PushBack(stack);
+  fork_advice_.ForEach({stack.low, stack.top}, [&](RangeMap::Run run) {
+    if ((run.value & kThreadStack) != 0) private_segment().AddDead(run);
+  });
 }
 
 bool AddressSpace::SwapIn() {
@@ -223,7 +238,7 @@ uintptr_t AddressSpace::Reserve(size_t size, Purpose purpose) {
   if (reserve(first)) return first;
   const uintptr_t contested = reserved_.FirstGap(0, size);
   if (contested == first || contested > host::kMostMemory - size) return 0;
-  const size_t swapped = residence_.instance->CountOccupied({contested, contested + size});
+  const size_t swapped = residence_.instance->CountData({contested, contested + size});
   return HasSwapFor(swapped) && reserve(contested) ? contested : 0;
 }
 

@@ -52,7 +52,7 @@ class AddressSpace final : public RefCounted {
   // The bytes that it has reserved, with the static data and the main stack.
   size_t size() const { return static_size() + reserved_bytes_; }
 
-  // The bytes that are committed, without the dead part of the main stack.
+  // The bytes that are committed, without the dead parts of stacks.
   size_t resident_size();
 
   // The stack must be destroyed before its memory is used for anything else.
@@ -83,10 +83,11 @@ class AddressSpace final : public RefCounted {
 
   bool SwapIn();
   void Claim(Range range);
-  size_t PrivateBytes();
   size_t SharedBytes();
+  bool HasSwapForCopies(size_t count);
   Instance& InstanceForChild();
   bool InheritFrom(AddressSpace& parent);
+  void OmitDeadStacks(Segment& original);
   void InheritRegions(AddressSpace& parent, Range range);
 
   const Ref<Image> image_;

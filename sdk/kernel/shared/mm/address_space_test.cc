@@ -10,6 +10,8 @@
 #include "mm/futex_key.h"
 #include "shared/testing/process.h"
 
+DECLARE_CALL(mmap_stack);
+
 namespace kernel {
 namespace {
 
@@ -41,6 +43,10 @@ class AddressSpaceTest : public testing::Test {
     return state.copied_bytes + state.zeroed_bytes - before;
   }
 
+  static void Touch(Process& process, UserAddress address, size_t size) {
+    for (size_t at = 0; at < size; at += kPageSize) process.Store(address + at, 1);
+  }
+
   static FutexKey KeyOf(Process& process, UserAddress address) {
     process.Run();
     return KeyOfFutex(address);
@@ -60,7 +66,7 @@ TEST_F(AddressSpaceTest, SwapsOnlyWhatExistedBeforeTheFork) {
 TEST_F(AddressSpaceTest, NeverCopiesReservationsOrSharedMemoryWithinAnInstance) {
   parent_->Map(1000 * kMebibyte, MAP_PRIVATE, -1, 0, 0, PROT_NONE);
   parent_->Map(38 * kMebibyte, MAP_SHARED);
-  parent_->Map(kMebibyte, MAP_PRIVATE);
+  Touch(*parent_, parent_->Map(kMebibyte, MAP_PRIVATE), kMebibyte);
   const auto child = parent_->Fork();
   ASSERT_EQ(child->space().instance(), parent_->space().instance());
   const int file = Process::NewFile(4 * kMebibyte);
@@ -132,21 +138,68 @@ TEST_F(AddressSpaceTest, ForksInTurnWithoutGrowth) {
 
 TEST_F(AddressSpaceTest, RefusesAForkThatSwapSpaceCannotHold) {
   state.most_instances = 1;
-  ASSERT_NE(parent_->Map(600 * kMebibyte, MAP_PRIVATE), 0);
+  const Ref<SwapBlock> taken = SwapBlock::Create(1000 * kMebibyte, 0);
+  const UserAddress heap = parent_->Map(20 * kMebibyte, MAP_PRIVATE);
+  EXPECT_NE(parent_->Fork(), nullptr) << "pages that were never touched do not count";
+  Touch(*parent_, heap, 20 * kMebibyte);
+  const size_t before = state.copied_bytes;
   EXPECT_EQ(parent_->Fork(), nullptr);
-  EXPECT_LT(state.copied_bytes, kMebibyte);
+  EXPECT_LT(state.copied_bytes - before, kMebibyte);
+}
+
+TEST_F(AddressSpaceTest, SwapsOutOnlyThePagesThatWereTouched) {
+  state.most_instances = 1;
+  // With little in use, short runs of zeros are copied.
+  const Ref<SwapBlock> taken = SwapBlock::Create(100 * kMebibyte, 0);
+  const UserAddress heap = parent_->Map(2 * kMebibyte, MAP_PRIVATE);
+  const auto place = [&](uint32_t i) { return heap + i * 70'000; };
+  for (uint32_t i = 1; i < 15; i += 2) parent_->Store(place(i), i);
+  const auto child = parent_->Fork();
+  for (uint32_t i = 2; i < 15; i += 2) child->Store(place(i), i);
+  for (uint32_t i = 1; i < 15; ++i) {
+    EXPECT_EQ(parent_->Load(place(i)), i % 2 == 1 ? i : 0);
+    EXPECT_EQ(child->Load(place(i)), i);
+    EXPECT_LT(SwapInUse(), 100 * kMebibyte + 2 * kSmall);
+  }
+}
+
+TEST_F(AddressSpaceTest, GivesAChildOnlyTheLivePartOfAnotherThreadsStack) {
+  AddressSpace::Stack stack;
+  stack.low = parent_->Call(__kernel_mmap_stack, 0, 8 * kMebibyte);
+  stack.top = stack.low + 8 * kMebibyte;
+  stack.pointer = stack.top - 1000;
+  parent_->space().AddStack(stack);
+  Touch(*parent_, stack.low, 8 * kMebibyte);
+  parent_->Store(stack.pointer, 7);
+  const auto child = parent_->Fork();
+  ASSERT_EQ(child->space().instance(), parent_->space().instance());
+  EXPECT_EQ(child->Load(stack.pointer), 7);
+  EXPECT_LT(CostOfSwitches(*parent_, *child), 4 * kSmall);
 }
 
 TEST_F(AddressSpaceTest, ReportsPagesThatWereLostForLackOfSwapSpace) {
   const auto child = parent_->Fork();
-  const size_t size = 2100 * kMebibyte;
-  const UserAddress address = child->Map(size, MAP_PRIVATE);
+  const Ref<SwapBlock> taken[] = {SwapBlock::Create(1020 * kMebibyte, 0),
+                                  SwapBlock::Create(1020 * kMebibyte, 0)};
+  const UserAddress address = child->Map(10 * kMebibyte, MAP_PRIVATE);
   ASSERT_NE(address, 0);
-  EXPECT_EQ(parent_->Map(size, MAP_PRIVATE), 0) << "it would have to swap the child's pages out";
+  Touch(*child, address, 10 * kMebibyte);
   parent_->Run();
-  child->space().private_segment().SwapOut({address, address + size});
+  child->space().private_segment().SwapOut({address, address + 10 * kMebibyte});
   EXPECT_FALSE(child->space().Activate());
   EXPECT_TRUE(parent_->space().Activate());
+}
+
+TEST_F(AddressSpaceTest, RefusesAddressesWhoseBytesSwapSpaceCannotHold) {
+  const auto child = parent_->Fork();
+  const Ref<SwapBlock> taken = SwapBlock::Create(1020 * kMebibyte, 0);
+  const UserAddress address = child->Map(2100 * kMebibyte, MAP_PRIVATE, -1, 0, 0, PROT_NONE);
+  ASSERT_EQ(child->Map(10 * kMebibyte, MAP_PRIVATE | MAP_FIXED, -1, 0, address), address);
+  const UserAddress same = parent_->Map(2100 * kMebibyte, MAP_PRIVATE, -1, 0, 0, PROT_NONE);
+  ASSERT_EQ(same, address);
+  parent_->Call(__kernel_munmap, same, 2100 * kMebibyte);
+  Touch(*child, address, 10 * kMebibyte);
+  EXPECT_EQ(parent_->Map(2100 * kMebibyte, MAP_PRIVATE, -1, 0, 0, PROT_NONE), 0);
 }
 
 TEST_F(AddressSpaceTest, KeepsTheMainStackDeadAfterItsThreadHasEnded) {

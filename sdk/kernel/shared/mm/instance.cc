@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "host/memory.h"
+#include "mm/sparse.h"
 #include "shared/mm/segment.h"
 
 namespace kernel {
@@ -12,6 +13,36 @@ namespace {
 // Each growth makes the host replace its views of the memory, so small steps are avoided.
 constexpr size_t kSmallestGrowth = size_t{1} << 20;
 constexpr size_t kLargestSpareGrowth = size_t{64} << 20;
+
+// Fewer zero pages are not worth a piece of their own.
+constexpr size_t kShortestZeroRun = 4 * kPageSize;
+
+// The bytes are valid until the next call.
+ConstBytes Peek(host::InstanceId instance, Range range) {
+  alignas(kCacheLine) static constinit uint8_t buffer[kShortestZeroRun] = {};
+  const size_t size = std::min(range.size(), sizeof buffer);
+  host::Copy({host::kKernelInstance, reinterpret_cast<uintptr_t>(buffer)}, {instance, range.begin},
+             size);
+  return {buffer, size};
+}
+
+// Most pages that are in use show it in their first bytes.
+bool IsZeroPage(host::InstanceId instance, uintptr_t address) {
+  constexpr size_t kSample = 16;
+  return IsZero(Peek(instance, {address, address + kSample})) &&
+         IsZero(Peek(instance, {address, address + kPageSize}));
+}
+
+// The first of the pages that is not all zeros, or their end.
+uintptr_t EndOfZeros(host::InstanceId instance, Range pages) {
+  while (!pages.empty()) {
+    for (ConstBytes rest = Peek(instance, pages); !rest.empty(); rest = rest.subspan(kPageSize)) {
+      if (!IsZero(rest.first(kPageSize))) return pages.begin;
+      pages.begin += kPageSize;
+    }
+  }
+  return pages.begin;
+}
 
 }  // namespace
 
@@ -51,10 +82,36 @@ Piece* Instance::FirstPieceIn(Range range) const {
   return index < pieces_.size() && pieces_[index]->address < range.end ? pieces_[index] : nullptr;
 }
 
-size_t Instance::CountOccupied(Range range) const {
+Instance::Run Instance::FirstRunIn(Range range) const {
+  const Range pages = {WholePages(range.begin), range.end - range.end % kPageSize};
+  // Every run that is long enough has one of these pages.
+  for (uintptr_t at = pages.begin; at < pages.end;
+       at += std::min(kShortestZeroRun, pages.end - at)) {
+    if (!IsZeroPage(id_, at)) continue;
+    Range zeros = {at, at};
+    while (zeros.begin > pages.begin && IsZeroPage(id_, zeros.begin - kPageSize)) {
+      zeros.begin -= kPageSize;
+    }
+    // A run that follows other bytes is measured by the next call.
+    const bool is_first = zeros.begin == range.begin;
+    const size_t most = pages.end - zeros.begin;
+    zeros.end =
+        EndOfZeros(id_, {at, zeros.begin + (is_first ? most : std::min(most, kShortestZeroRun))});
+    if (zeros.size() < kShortestZeroRun) continue;
+    return is_first ? Run{zeros, true} : Run{{range.begin, zeros.begin}, false};
+  }
+  return {range, false};
+}
+
+size_t Instance::CountData(Range range) const {
   size_t bytes = 0;
   for (size_t i = IndexAfter(range.begin); i < pieces_.size(); ++i) {
-    bytes += Intersect(pieces_[i]->addresses(), range).size();
+    if (pieces_[i]->address >= range.end) break;
+    for (Range rest = Intersect(pieces_[i]->addresses(), range); !rest.empty();) {
+      const Run run = FirstRunIn(rest);
+      bytes += run.zeros ? 0 : run.size();
+      rest.begin = run.end;
+    }
   }
   return bytes;
 }

@@ -38,7 +38,15 @@ class Instance : public Allocated, public ListNode<> {
   // The first piece that lies in the range, at least in part; or null.
   Piece* FirstPieceIn(Range range) const;
 
-  size_t CountOccupied(Range range) const;
+  // The first part of the range that is either a run of zero pages, which needs no copy, or not.
+  // Nothing else tells which pages the program has never touched.
+  struct Run : Range {
+    bool zeros;
+  };
+  Run FirstRunIn(Range range) const;
+
+  // The bytes of pieces in the range that would take swap space.
+  size_t CountData(Range range) const;
 
   // Pieces do not overlap. They may shrink and grow at their ends while they are in the instance.
   void AddPiece(Piece& piece);

@@ -38,6 +38,20 @@ bool LiesAt(const Piece& piece, const Extent& extent) {
          piece.address == extent.AddressOf(piece.begin);
 }
 
+// Cuts a part of a piece to its first run of zeros or of other bytes, and returns whether it is
+// zeros.
+bool BeginsWithZeros(const Piece& piece, Range& part) {
+  // Small parts are quicker to copy than to search, so that waits until swap space fills up.
+  constexpr size_t kLargestSmallPart = size_t{256} << 10;
+  constexpr size_t kLittleSwap = size_t{32} << 20;
+  if (piece.instance == nullptr) return false;
+  if (part.size() <= kLargestSmallPart && SwapInUse() < kLittleSwap) return false;
+  const uintptr_t address = LocationOf(piece, part.begin).address;
+  const Instance::Run run = piece.instance->FirstRunIn({address, address + part.size()});
+  part.end = part.begin + run.size();
+  return run.zeros;
+}
+
 void AddToSegment(Extent& extent) {
   extent.segment->extents().Insert(extent, static_cast<int64_t>(extent.offset),
                                    static_cast<int64_t>(extent.offsets().end));
@@ -81,6 +95,25 @@ void Segment::ForEachPart(Range range, Visit visit) const {
     const Range part = Intersect(*piece, range);
     visit(*piece, part);
     range.begin = part.end;
+  }
+}
+
+template <typename Visit>
+void Segment::ForEachLivePart(Visit visit) {
+  for (const Piece* const piece : pieces_) {
+    for (Range part = *piece; !part.empty(); part = {part.end, piece->end}) {
+      if (!BeginsDead(part)) visit(*piece, part);
+    }
+  }
+}
+
+template <typename Visit>
+void Segment::ForEachGap(Range range, Visit visit) {
+  while (!range.empty()) {
+    const Piece* const next = FirstIn(range);
+    const Range gap = {range.begin, next != nullptr ? next->begin : range.end};
+    range.begin = next != nullptr ? next->end : range.end;
+    if (!gap.empty()) visit(gap);
   }
 }
 
@@ -214,25 +247,25 @@ void Segment::SwapOut(Range range) {
   while (Piece* const first = FirstIn(range)) {
     Range part = Intersect(*first, range);
     const bool dead = BeginsDead(part);
+    const bool zeros = !dead && BeginsWithZeros(*first, part);
     range.begin = part.end;
     if (first->instance == nullptr) continue;
     Piece& piece = Isolate(*first, part);
-    Ref<SwapBlock> block = dead ? nullptr : SwapBlock::Create(part.size(), part.begin);
+    Instance& instance = *piece.instance;
+    const Range addresses = piece.addresses();
+    Ref<SwapBlock> block = dead || zeros ? nullptr : SwapBlock::Create(part.size(), part.begin);
     if (block)
       host::Copy(InKernelMemory(block->data()), LocationOf(piece, part.begin), part.size());
-    lost_ = lost_ || (!dead && !block);
-    Leave(piece, block ? State::kSwapped : State::kDead);
+    lost_ = lost_ || (!dead && !zeros && !block);
+    Leave(piece, block ? State::kSwapped : zeros ? State::kZeros : State::kDead);
+    if (zeros) instance.leftovers.Assign(addresses, 0);
     piece.block = std::move(block);
     Displace(piece);
   }
 }
 
 void Segment::Commit(Range range, Contents contents) {
-  while (!range.empty()) {
-    const Piece* const next = FirstIn(range);
-    const Range gap = {range.begin, next != nullptr ? next->begin : range.end};
-    range.begin = next != nullptr ? next->end : range.end;
-    if (gap.empty()) continue;
+  ForEachGap(range, [&](Range gap) {
     Piece& piece = Add(gap, contents == Contents::kZeros ? State::kZeros : State::kAny);
     // Placing it right away spares a growing heap the walk over all its pieces.
     Extent* const first = ExtentsIn(gap).front();
@@ -241,7 +274,7 @@ void Segment::Commit(Range range, Contents contents) {
     } else {
       Displace(piece);
     }
-  }
+  });
 }
 
 void Segment::Discard(Range range) {
@@ -254,8 +287,25 @@ size_t Segment::CountCommitted(Range range) const {
   return bytes;
 }
 
+size_t Segment::CountLive() {
+  size_t bytes = 0;
+  ForEachLivePart([&](const Piece&, Range part) { bytes += part.size(); });
+  return bytes;
+}
+
+size_t Segment::CountData() {
+  size_t bytes = 0;
+  ForEachLivePart([&](const Piece& piece, Range part) {
+    if (piece.block) bytes += part.size();
+    if (piece.instance == nullptr) return;
+    const uintptr_t address = LocationOf(piece, part.begin).address;
+    bytes += piece.instance->CountData({address, address + part.size()});
+  });
+  return bytes;
+}
+
 void Segment::AddDead(Range range) {
-  if (!range.empty()) Add(range, State::kDead);
+  ForEachGap(range, [&](Range gap) { Displace(Add(gap, State::kDead)); });
 }
 
 void Segment::Adopt(Range range, Instance& instance, uintptr_t address) {
@@ -271,8 +321,11 @@ bool Segment::CopyFrom(Segment& source, Range range, Instance* direct) {
   while (const Piece* const original = source.FirstIn(range)) {
     Range part = Intersect(*original, range);
     const bool dead = source.BeginsDead(part);
+    const bool zeros = !dead && BeginsWithZeros(*original, part);
     range.begin = part.end;
-    if (dead || !HasBytes(*original)) {
+    if (zeros) {
+      Add(part, State::kZeros);
+    } else if (dead || !HasBytes(*original)) {
       Add(part, dead ? State::kDead : original->state);
     } else if (direct != nullptr) {
       host::Copy({direct->id(), part.begin}, LocationOf(*original, part.begin), part.size());

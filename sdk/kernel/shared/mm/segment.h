@@ -1,6 +1,7 @@
 // A segment is a memory object: the private memory of one address space, or one piece of shared
 // memory. Each of its bytes is in exactly one place, in an instance or in swap space, so all
-// processes that map it see the same. No function here lets another thread run.
+// processes that map it see the same. Runs of zeros take no swap space. No function here lets
+// another thread run.
 
 #ifndef BACKTAB_KERNEL_SHARED_MM_SEGMENT_H_
 #define BACKTAB_KERNEL_SHARED_MM_SEGMENT_H_
@@ -96,7 +97,12 @@ class Segment : public RefCounted {
   void Discard(Range range);
   size_t CountCommitted(Range range) const;
 
-  // Adds bytes whose values do not matter.
+  // The committed bytes that are not dead, and those of them that would take swap space. The second
+  // reads the memory.
+  size_t CountLive();
+  size_t CountData();
+
+  // Adds the bytes of the range that it does not have yet, as ones whose values do not matter.
   void AddDead(Range range);
 
   // Adds bytes that lie in an instance already.
@@ -135,6 +141,14 @@ class Segment : public RefCounted {
   // Calls `visit` with each piece and its part of the range. It may split and join pieces.
   template <typename Visit>
   void ForEachPart(Range range, Visit visit) const;
+
+  // The same for all parts that are not dead. It must not change pieces.
+  template <typename Visit>
+  void ForEachLivePart(Visit visit);
+
+  // Calls `visit` with each part of the range that has no piece.
+  template <typename Visit>
+  void ForEachGap(Range range, Visit visit);
 
   // Splits the piece so that one has exactly the range.
   Piece& Isolate(Piece& piece, Range range);
