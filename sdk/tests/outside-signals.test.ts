@@ -9,10 +9,15 @@ const SIGTERM = 15;
 /** Runs the program, and sends SIGTERM a little after it has claimed that. */
 async function terminate(program: string, args: string[]) {
   const claimed: number[] = [];
+  let timer: NodeJS.Timeout | undefined;
   const outside = new Outside(({ signals }) => {
-    if (claimed.push(signals) === 1) setTimeout(() => outside.signal(SIGTERM), 50);
+    if (claimed.push(signals) > 1) return;
+    const send = (): void => outside.signal(SIGTERM);
+    // A signal that comes before the read cannot interrupt it.
+    timer = args[0] === 'read' ? setInterval(send, 50) : setTimeout(send, 50);
   });
-  return { claimed, ...(await runProgram(program, { args, outside })) };
+  const result = await runProgram(program, { args, outside }).finally(() => clearTimeout(timer));
+  return { claimed, ...result };
 }
 
 test('signals from outside', async (t) => {
