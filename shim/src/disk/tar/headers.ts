@@ -161,6 +161,18 @@ export function sizeOf(header: Uint8Array): number {
   throw new DamagedTarError('a size is not a number');
 }
 
+/** @throws DamagedTarError if the mode, the owner, the group or the time is not a number */
+export function checkMetadata(header: Uint8Array): void {
+  for (const key of ['mode', 'uid', 'gid', 'mtime'] as const) {
+    const bytes = fieldOf(header, fields[key]);
+    const isNumber =
+      bytes[0] === 0x80 || bytes[0] === 0xff
+        ? Number.isSafeInteger(numberIn(header, fields[key]))
+        : /^[ 0-7]*$/.test(latin1(beforeNul(bytes)));
+    if (!isNumber) throw new DamagedTarError(`the ${key} in a header is not a number`);
+  }
+}
+
 /** The sum of a header's bytes, with blanks in the place of the sum itself. */
 export function sumOf(header: Uint8Array): number {
   const [offset, length] = fields.checksum;

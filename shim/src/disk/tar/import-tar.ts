@@ -5,7 +5,7 @@ import { createDirectories, findInode } from '../tree/files.ts';
 import { whenLoaded } from '../tree/loading.ts';
 import { gunzipIfNeeded } from './gunzip.ts';
 import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
-import { DamagedTarError, nameDecoder, quoted } from './headers.ts';
+import { checkMetadata, DamagedTarError, nameDecoder, quoted } from './headers.ts';
 import { readTar, type Entry } from './read-tar.ts';
 
 /** The bytes of a file that are written at a time. */
@@ -56,7 +56,8 @@ export async function importTar(
   const chunks = chunksOf(await gunzipIfNeeded(archive).catch(refuse));
   const tar = inOnePass(chunks);
   try {
-    const entries = readTar(tar, decode);
+    // Unlike a mount, an import stores what it has read.
+    const entries = readTar(tar, decode, checkMetadata);
     for (let next; !(next = await entries.next().catch(refuse)).done;) {
       const header = next.value;
       const path = componentsOf(header.name, header.name);

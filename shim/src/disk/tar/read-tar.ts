@@ -80,11 +80,13 @@ export async function listTar(
  * and stay before an entry's data until the next one is asked for. Missing data is noticed then.
  *
  * @param decode - makes text of a name's bytes
+ * @param check - may refuse the header of an entry
  * @throws DiskError EINVAL
  */
 export async function* readTar(
   tar: RandomAccess,
   decode: (bytes: Uint8Array) => string,
+  check?: (header: Uint8Array) => void,
 ): AsyncGenerator<Entry> {
   const rawPaths = new Map<string, string>();
   const global: Description = {};
@@ -118,6 +120,7 @@ export async function* readTar(
       size = TYPES_WITHOUT_DATA.includes(flag) ? 0 : (description.size ?? sizeOf(header));
       if (at + size > MAX_ARCHIVE_SIZE) throw new DamagedTarError('a file is too large');
       if (!SKIPPED_TYPES.includes(flag)) {
+        check?.(header);
         const { name, linkname, rawName } = namesOf(header, description, decode);
         checkDistinct(rawPaths, name, rawName);
         const type = typeOf(name, flag, description);

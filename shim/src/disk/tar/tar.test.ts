@@ -30,6 +30,7 @@ import {
   type Disk,
 } from '../index.ts';
 import { exportTar } from './export-tar.ts';
+import { fields, sumOf } from './headers.ts';
 import { importTar } from './import-tar.ts';
 import { formatTime, parseTime } from './time.ts';
 import { damageBlock } from '../testing/records.ts';
@@ -571,5 +572,29 @@ test('times that no Date can hold are exported and imported', async () => {
     });
     await importTar(copy, exportTar(disk, '/'), '/');
     assert.equal(copy.lookup(copy.root, 'a')?.modified.seconds, seconds);
+  }
+});
+
+test('a mode, an owner or a time that is not a number is refused', async () => {
+  const disk = await openDisk(new MemoryStore(), quiet);
+  await writeFiles(disk, { a: text('a') });
+  disk.setTimes(disk.lookup(disk.root, 'a') ?? assert.fail(), 'keep', {
+    seconds: 1,
+    nanoseconds: 0,
+  });
+  const intact = await exported(disk, '/');
+  for (const [key, value] of [
+    ['mode', '0000648'],
+    ['uid', '0000NaN'],
+    ['gid', '-1'],
+    ['mtime', '\x80\xff'],
+  ] as const) {
+    const archive = Buffer.from(intact);
+    archive.write(value, fields[key][0], 'latin1');
+    archive.write(`${sumOf(archive.subarray(0, 512)).toString(8)}\0`, fields.checksum[0]);
+    await assert.rejects(importTar(disk, streamOf(archive), '/'), {
+      code: 'EINVAL',
+      message: new RegExp(`the ${key} in a header is not a number`),
+    });
   }
 });
