@@ -1,12 +1,4 @@
-import {
-  accessSync,
-  closeSync,
-  constants,
-  mkdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { accessSync, constants, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { NodeDescription } from '../../shim/src/nodejs/description.ts';
@@ -118,18 +110,10 @@ function writeOutput(
     const name = path.slice(prefix.length);
     try {
       if (name.endsWith('/')) tree.makeDirectory(name.slice(0, -1));
-      else if (name !== '') writeAndClose(tree.openFile(name).fd, bytes);
+      else if (name !== '') tree.writeFile(name, bytes);
     } catch (error) {
       tree.skip(path, error);
     }
   }
   tree.checkComplete();
-}
-
-function writeAndClose(fd: number, bytes: Uint8Array): void {
-  try {
-    writeFileSync(fd, bytes);
-  } finally {
-    closeSync(fd);
-  }
 }

@@ -131,17 +131,33 @@ for (const [command, writer] of Object.entries(writers)) {
       }
     });
 
-    test('writes through no link that is in the target', async (t) => {
+    test('writes through no link that leads out of the target', async (t) => {
       const { target, outside } = newTarget(t);
       fs.symlinkSync(outside, join(target, 'directory'));
       fs.symlinkSync(join(outside, 'mine'), join(target, 'file'));
       fs.symlinkSync(join(outside, 'new'), join(target, 'dangling'));
-      for (const name of ['directory/mine', 'directory/sub/new', 'file', 'dangling']) {
-        await assert.rejects(write(target, [name]), /is a symbolic link; remove it/);
+      for (const name of ['directory/mine', 'directory/sub/new']) {
+        await assert.rejects(write(target, [name]), /is a symbolic link that leads out/);
       }
       fs.linkSync(join(outside, 'mine'), join(target, 'hard'));
-      await write(target, ['hard']);
-      assert.deepEqual(filesIn(target), { hard: 'hard' });
+      const names = ['hard', 'dangling', 'file'];
+      if (command === '--out') {
+        await assert.rejects(write(target, names), /link to nothing.*\(1 more not copied\)$/);
+        assert.deepEqual(filesIn(target), { hard: 'hard' });
+      } else {
+        await write(target, names);
+        assert.deepEqual(filesIn(target), { hard: 'hard', dangling: 'dangling', file: 'file' });
+      }
+    });
+
+    test('writes to a directory that cannot be listed', async (t) => {
+      const { target } = newTarget(t);
+      // Permissions do not stop root.
+      const denied = t.mock.method(fs, 'readdirSync', () => {
+        throw Object.assign(new Error('denied'), { code: 'EACCES' });
+      });
+      await write(target, ['a']).finally(() => denied.mock.restore());
+      assert.deepEqual(filesIn(target), { a: 'a' });
     });
 
     test('follows a target that is a link, and replaces files of the same name', async (t) => {
@@ -154,6 +170,48 @@ for (const [command, writer] of Object.entries(writers)) {
     });
   });
 }
+
+test('--out follows links that stay in the target, and writes no file twice', (t) => {
+  const { target } = newTarget(t);
+  const write = (...names: string[]) => writers['--out']?.(target, names, 'linux');
+  fs.mkdirSync(join(target, '..run'));
+  fs.writeFileSync(join(target, '..run/log'), 'earlier');
+  fs.symlinkSync('..run', join(target, 'latest'));
+  fs.symlinkSync(join(target, 'latest/log'), join(target, 'log'));
+  fs.symlinkSync('.', join(target, 'self'));
+  write('latest/a', 'log', 'self/b');
+  assert.deepEqual(filesIn(target), { b: 'self/b' });
+  assert.throws(() => write('..run/c', 'latest/c'), /would overwrite another file/);
+  assert.deepEqual(filesIn(join(target, '..run')), { a: 'latest/a', c: '..run/c', log: 'log' });
+});
+
+test('--out keeps a private file private, also if it has another hard link', (t) => {
+  const { target } = newTarget(t);
+  fs.writeFileSync(join(target, 'key'), '', { mode: 0o600 });
+  fs.linkSync(join(target, 'key'), join(target, 'backup'));
+  writers['--out']?.(target, ['key'], 'linux');
+  assert.equal(fs.statSync(join(target, 'key')).mode & 0o777, 0o600);
+});
+
+test('unpacking replaces an entry whose type has changed, but no directory with files', async (t) => {
+  const { target, outside } = newTarget(t);
+  await unpack(target, [
+    { name: 'link', type: 'symlink', linkname: outside },
+    { name: 'file' },
+    { name: 'empty/', type: 'directory' },
+    { name: 'full/a' },
+  ]);
+  const later: Entry[] = [
+    { name: 'link/', type: 'directory' },
+    { name: 'link/mine' },
+    { name: 'file/', type: 'directory' },
+    { name: 'empty' },
+    { name: 'full' },
+  ];
+  await assert.rejects(unpack(target, later), /"full" was not copied.*another directory$/);
+  assert.deepEqual(filesIn(target), { empty: 'empty' });
+  assert.deepEqual(filesIn(join(target, 'link')), { mine: 'link/mine' });
+});
 
 test("a disk's symbolic links are kept, and never followed", async (t) => {
   const { target, outside } = newTarget(t);

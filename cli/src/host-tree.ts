@@ -3,7 +3,7 @@
  * anything that Linux allows, and may have been chosen to reach a file of the user.
  */
 import fs from 'node:fs';
-import { join } from 'node:path';
+import { basename, isAbsolute, join, relative, sep } from 'node:path';
 import { errorCode, fileProblem, ToolError } from './errors.ts';
 import { thisPlatform, type Platform } from './platform.ts';
 import { printable } from './terminal.ts';
@@ -24,12 +24,18 @@ interface Place {
   readonly existing: fs.Stats | undefined;
 }
 
+/**
+ * What happens to an entry of the same name. As with cp, `reuse` empties a file, which keeps its mode,
+ * and follows a symbolic link. As with tar, `replace` removes a file, a link or an empty directory.
+ */
+type Existing = 'reuse' | 'replace';
+
 const { O_CREAT, O_EXCL, O_NOFOLLOW, O_TRUNC, O_WRONLY } = fs.constants;
 
 /**
- * Writes below one directory, and nowhere else. It follows no symbolic link below that directory, and
- * replaces a file only if it has exactly the same name and was there before. Paths are relative, with
- * `/` between their names. Directories on the way are created.
+ * Writes below one directory, and nowhere else. It follows no symbolic link that leads out of that
+ * directory, and replaces a file only if it has exactly the same name and was there before. Paths are
+ * relative, with `/` between their names. Directories on the way are created.
  *
  * A method that throws has refused one entry; the others can still be written.
  */
@@ -49,34 +55,37 @@ export class HostTree {
   }
 
   /** @returns its path on this machine */
-  makeDirectory(path: string, mode = 0o777): string {
+  makeDirectory(path: string, mode = 0o777, existing: Existing = 'reuse'): string {
     const [parent, name] = this.#parentOf(path);
-    return this.#child(parent, name, mode).path;
+    return this.#child(parent, name, mode, existing).path;
   }
 
-  /**
-   * Opens a file for writing. As with cp, an existing one is emptied and keeps its mode.
-   *
-   * @param existing - `replace` removes an existing file first, as tar does
-   * @returns the descriptor, and the path on this machine
-   */
-  openFile(
-    path: string,
-    mode = 0o666,
-    existing: 'empty' | 'replace' = 'empty',
-  ): { fd: number; path: string } {
-    const place = this.#placeOfFile(path);
+  /** Opens a file for writing. @returns the descriptor, and the path on this machine */
+  openFile(path: string, mode = 0o666, existing: Existing = 'reuse'): { fd: number; path: string } {
+    const place = this.#claim(...this.#parentOf(path));
+    const reused = existing === 'reuse' ? place.existing : undefined;
+    if (reused?.isSymbolicLink() === true) return this.openFile(this.#follow(place), mode);
+    if (reused?.isFile() === false) throw inTheWay(place, 'is not a regular file');
     // Its other hard links may be outside the directory.
-    const isKept = existing === 'empty' && place.existing?.nlink === 1;
+    const isKept = reused?.nlink === 1;
     if (!isKept) remove(place);
     const flags = O_WRONLY | (isKept ? O_TRUNC | O_NOFOLLOW : O_CREAT | O_EXCL);
-    const fd = fs.openSync(place.path, flags, mode & 0o777);
+    const fd = fs.openSync(place.path, flags, (reused?.mode ?? mode) & 0o777);
     this.#linkers.set(path, (other) => {
-      const link = this.#placeOfFile(other);
+      const link = this.#claim(...this.#parentOf(other));
       remove(link);
       fs.linkSync(place.path, link.path);
     });
     return { fd, path: place.path };
+  }
+
+  writeFile(path: string, bytes: Uint8Array): void {
+    const { fd } = this.openFile(path);
+    try {
+      fs.writeFileSync(fd, bytes);
+    } finally {
+      fs.closeSync(fd);
+    }
   }
 
   /** Makes a symbolic link, which may lead anywhere. @returns its path on this machine */
@@ -85,7 +94,6 @@ export class HostTree {
       throw new Error(`Windows would misread its target, ${target}; change it`);
     }
     const place = this.#claim(...this.#parentOf(path));
-    if (place.existing?.isSymbolicLink() !== true) checkIsFile(place);
     remove(place);
     fs.symlinkSync(target, place.path);
     // On macOS, link(2) would follow it.
@@ -120,30 +128,35 @@ export class HostTree {
       if (problem !== undefined) throw new Error(`${problem}; rename it`);
     }
     const name = names.pop() ?? '';
-    return [names.reduce((parent, next) => this.#child(parent, next, 0o777), this.#root), name];
+    return [this.#directoryAt(names), name];
   }
 
-  #child(parent: Directory, name: string, mode: number): Directory {
+  #directoryAt(names: readonly string[]): Directory {
+    return names.reduce((parent, name) => this.#child(parent, name, 0o777, 'reuse'), this.#root);
+  }
+
+  #child(parent: Directory, name: string, mode: number, existing: Existing): Directory {
     const known = parent.children.get(name);
     if (known !== undefined) return known;
     const place = this.#claim(parent, name);
-    try {
-      if (place.existing === undefined) fs.mkdirSync(place.path, mode);
-    } catch (error) {
-      // Another run may be writing to the same directory.
-      if (errorCode(error) !== 'EEXIST') throw error;
+    let child;
+    if (existing === 'reuse' && place.existing?.isSymbolicLink() === true) {
+      child = this.#directoryAt(this.#follow(place).split('/').filter(Boolean));
+    } else {
+      if (existing === 'replace' && place.existing?.isDirectory() === false) remove(place);
+      child = enterOrCreate(place, mode);
     }
-    const existing = fs.lstatSync(place.path);
-    if (!existing.isDirectory()) throw inTheWay({ ...place, existing }, 'a directory');
-    const child = enter(place.path);
     parent.children.set(name, child);
     return child;
   }
 
-  #placeOfFile(path: string): Place {
-    const place = this.#claim(...this.#parentOf(path));
-    checkIsFile(place);
-    return place;
+  /** Where a symbolic link leads, as a path of this tree without links. */
+  #follow(link: Place): string {
+    if (!fs.existsSync(link.path)) throw inTheWay(link, 'is a symbolic link to nothing');
+    const path = relative(fs.realpathSync(this.#root.path), fs.realpathSync(link.path));
+    const names = path.split(sep);
+    if (!isAbsolute(path) && names[0] !== '..') return names.join('/');
+    throw inTheWay(link, 'is a symbolic link that leads out of the target');
   }
 
   /**
@@ -152,6 +165,8 @@ export class HostTree {
    */
   #claim({ path: parent, untouched, written }: Directory, name: string): Place {
     const path = join(parent, name);
+    // Whatever the rules for names have missed.
+    if (basename(path) !== name) throw new Error(`"${name}" is not a file name; rename it`);
     const existing = fs.lstatSync(path, { throwIfNoEntry: false });
     const isFree =
       existing === undefined ||
@@ -169,20 +184,50 @@ export class HostTree {
   }
 }
 
+/**
+ * Tells which file an entry of exactly this name is or leads to, if there is one. Two calls give the
+ * same only if it has not been replaced meanwhile.
+ */
+export function identityOf(directory: string, name: string): string | undefined {
+  const path = join(directory, name);
+  if (!fs.existsSync(path) || !listing(directory).includes(name)) return undefined;
+  const { dev, ino } = fs.statSync(path, { bigint: true });
+  return `${dev} ${ino}`;
+}
+
+function listing(directory: string): string[] {
+  try {
+    return fs.readdirSync(directory);
+  } catch (error) {
+    // A directory may take new files without allowing a list of them.
+    if (errorCode(error) === 'EACCES') return [];
+    throw error;
+  }
+}
+
 function enter(path: string): Directory {
-  const untouched = new Set(fs.readdirSync(path));
-  return { path, untouched, written: new Set(), children: new Map() };
+  return { path, untouched: new Set(listing(path)), written: new Set(), children: new Map() };
 }
 
-function remove({ path, existing }: Place): void {
-  if (existing !== undefined) fs.unlinkSync(path);
+function enterOrCreate(place: Place, mode: number): Directory {
+  try {
+    if (place.existing?.isDirectory() !== true) fs.mkdirSync(place.path, mode);
+  } catch (error) {
+    // Another run may be writing to the same directory.
+    if (errorCode(error) !== 'EEXIST') throw error;
+  }
+  if (!fs.lstatSync(place.path).isDirectory()) throw inTheWay(place, 'is not a directory');
+  return enter(place.path);
 }
 
-function checkIsFile(place: Place): void {
-  if (place.existing?.isFile() === false) throw inTheWay(place, 'a regular file');
+function remove(place: Place): void {
+  const { path, existing } = place;
+  if (existing === undefined) return;
+  if (existing.isFile() || existing.isSymbolicLink()) fs.unlinkSync(path);
+  else if (existing.isDirectory() && fs.readdirSync(path).length === 0) fs.rmdirSync(path);
+  else throw inTheWay(place, 'is not a regular file');
 }
 
-function inTheWay({ path, existing }: Place, wanted: string): Error {
-  const what = existing?.isSymbolicLink() === true ? 'a symbolic link' : `not ${wanted}`;
-  return new Error(`${path} is ${what}; remove it, or copy to another directory`);
+function inTheWay({ path }: Place, problem: string): Error {
+  return new Error(`${path} ${problem}; remove it, or copy to another directory`);
 }

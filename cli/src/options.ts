@@ -16,6 +16,7 @@ import {
   type Reader,
 } from '../../shim/src/nodejs/description.ts';
 import { ToolError } from './errors.ts';
+import { thisPlatform } from './platform.ts';
 
 /** A path in the program's file tree and one on this machine. */
 export interface PathPair {
@@ -334,8 +335,9 @@ export interface DiskPath {
   path?: string | undefined;
 }
 
-/** Reads `[NETWORK/]DISK[:PATH]`; undefined when it is none. */
-export function readDiskPath(value: string): DiskPath | undefined {
+/** Reads `[NETWORK/]DISK[:PATH]`; undefined when it is none, such as `c:\data` on Windows. */
+export function readDiskPath(value: string, platform = thisPlatform()): DiskPath | undefined {
+  if (platform.hasDrive(value) && value[2] === '\\') return undefined;
   const [, network, disk = '', path] = /^(?:([^/:]*)\/)?([^/:]*)(?::(.*))?$/s.exec(value) ?? [];
   if (!isName(disk) || (network !== undefined && !isName(network))) return undefined;
   return { network, disk, path: path === undefined ? undefined : `/${path.replace(/^\/+/, '')}` };

@@ -26,8 +26,9 @@ export async function unpackArchive(
   const write = async (name: string, { header, body }: ParsedTarEntry): Promise<void> => {
     const { type, linkname = '' } = header;
     const mode = modeOf(header);
-    if (type === 'directory') directories.push([tree.makeDirectory(name, mode | 0o700), header]);
-    else if (type === 'symlink') setTime(tree.makeSymlink(name, linkname), header);
+    if (type === 'directory') {
+      directories.push([tree.makeDirectory(name, mode | 0o700, 'replace'), header]);
+    } else if (type === 'symlink') setTime(tree.makeSymlink(name, linkname), header);
     else if (type === 'link') tree.makeLink(name, prefix + linkname);
     else {
       const { fd, path } = tree.openFile(name, mode, 'replace');

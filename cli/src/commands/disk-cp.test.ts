@@ -43,11 +43,29 @@ test('a tree comes back with its names, and nothing is written outside the targe
   assert.deepEqual(fs.readdirSync(at('parent/target')), names);
   const through = await cp('data:/tree/sub/link', at('parent/target'));
   assert.equal(through.status, 125);
-  assert.match(through.err, /target\/link is a symbolic link; remove it/);
+  assert.match(through.err, /target\/link is a symbolic link to nothing; remove it/);
   assert.deepEqual(fs.readdirSync(at('parent')), ['target']);
 
   assert.equal((await cp('-r', 'data:/tree/sub', 'data:', at('merged'))).status, 0);
   assert.deepEqual(fs.readdirSync(at('merged/data/tree')), names);
+
+  // A later source replaces the files of an earlier one, and does not follow its links.
+  fs.writeFileSync(at('parent/outside'), 'mine');
+  fs.rmSync(at('parent/target/link'));
+  fs.writeFileSync(at('parent/target/link'), 'mine');
+  const planted = await cp('-r', 'data:/tree/.', 'data:/tree/sub/link', at('parent/target'));
+  assert.match(planted.err, /target\/link is a symbolic link that leads out/);
+  assert.equal((await cp('-r', 'data:/tree/.', 'data:/tree/sub/.', at('parent/target'))).status, 0);
+  assert.equal(fs.readFileSync(at('parent/target/link'), 'utf8'), 'sub/link');
+  assert.equal(fs.readFileSync(at('parent/outside'), 'utf8'), 'mine');
+
+  // The user's own links are followed for the names that the user gives.
+  for (const path of ['linked', 'elsewhere']) fs.mkdirSync(at(path));
+  fs.symlinkSync('../elsewhere', at('linked/sub'));
+  fs.symlinkSync('../parent/outside', at('linked/link'));
+  assert.equal((await cp('-r', 'data:/tree/sub', 'data:/tree/sub/link', at('linked'))).status, 0);
+  for (const path of ['elsewhere/link', 'parent/outside'])
+    assert.equal(fs.readFileSync(at(path), 'utf8'), 'sub/link');
 
   const run = ['run', ...options, '--disk', 'data', '--out', `/=${at('root')}`, wasm('carry')];
   assert.equal((await start([...run, '/tree/sub/link', '/copy']).result).status, 0);

@@ -17,7 +17,7 @@ import type { RemoteDisk } from '../client/remote-disk.ts';
 import { copyInput, through } from '../client/stdio.ts';
 import { fileError, messageOf, ToolError } from '../errors.ts';
 import { checkNamesBelow, checkPackedPath } from '../host-names.ts';
-import { HostTree } from '../host-tree.ts';
+import { HostTree, identityOf } from '../host-tree.ts';
 import { readDiskPath, type DiskPath } from '../options.ts';
 import { packFiles } from '../pack-files.ts';
 import { thisPlatform } from '../platform.ts';
@@ -38,13 +38,13 @@ export function diskPathsOf(
   args: readonly string[],
   platform = thisPlatform(),
 ): (DiskPath | undefined)[] {
-  const read = (text: string) => (text.includes(':') ? readDiskPath(text) : undefined);
+  const read = (text: string) => (text.includes(':') ? readDiskPath(text, platform) : undefined);
   const isOnDisk = (text: string) => !platform.hasDrive(text) && read(text) !== undefined;
   const isOutOfDisk = args.slice(0, -1).some(isOnDisk);
   const isIntoDisk = args.slice(-1).some(isOnDisk);
   return args.map((text, index) => {
     const isHostSide = index === args.length - 1 ? isOutOfDisk : isIntoDisk;
-    return platform.hasDrive(text) && (isHostSide || text[2] === '\\') ? undefined : read(text);
+    return platform.hasDrive(text) && isHostSide ? undefined : read(text);
   });
 }
 
@@ -167,40 +167,55 @@ async function copyOut(
 ): Promise<void> {
   const isDirectory = statSync(target, { throwIfNoEntry: false })?.isDirectory() === true;
   if (!isDirectory && sources.length > 1) throw new ToolError(`${target} is not a directory`);
-  let tree: HostTree | undefined;
+  const nameOf = ({ disk, path = '/' }: DiskPath): string => posix.basename(path) || disk;
+  // One for each source, which may replace the files of those before it.
+  const trees: HostTree[] = [];
   try {
-    for (const source of sources) {
+    const before = sources.map((source) => isDirectory && identityOf(target, nameOf(source)));
+    for (const [index, source] of sources.entries()) {
       const { path = '/' } = source;
       const disk = diskOf(page, source, options);
       const { type, mode, size } = await disk.stat(path);
       if (type === 'directory' && options.recursive !== true) {
         throw needsRecursion(`${source.disk}:${path}`);
       }
-      const name = posix.basename(path) || source.disk;
+      const name = nameOf(source);
+      // The user has chosen this name, so it is followed as by cp, unless an earlier source made it a link.
+      const isUsers =
+        typeof before[index] === 'string' && before[index] === identityOf(target, name);
+      const to = isUsers ? join(target, name) : target;
+      const isInside = isDirectory && !isUsers;
       const { output, done } = disk.read(type === 'directory' ? 'export' : 'stream', path);
       const meter = progress.transfer('copying', type === 'file' ? size : undefined);
       const request = { output: output.pipeThrough(meter), done };
       if (type === 'directory') {
-        tree ??= new HostTree(target);
+        const tree = new HostTree(to);
+        trees.push(tree);
         // As with cp, `.` and `..` stand for what is in them.
-        const hasName = isDirectory && name !== '.' && name !== '..';
+        const hasName = isInside && name !== '.' && name !== '..';
         await unpackArchive(request.output, tree, hasName ? name : undefined);
         await done;
         continue;
       }
       // A symbolic link's own mode is not that of the file.
       const permissions = type === 'file' ? mode & 0o777 : 0o666;
-      if (!isDirectory) {
-        await save(request, { fd: openSync(target, 'w', permissions), path: target });
-        continue;
-      }
-      tree ??= new HostTree(target);
-      await save(request, tree.openFile(name, permissions));
+      const file = isInside
+        ? new HostTree(to).openFile(name, permissions)
+        : { fd: openFile(to, permissions), path: to };
+      await save(request, file);
     }
   } catch (error) {
     throw fileError(target, error);
   }
-  tree?.checkComplete();
+  for (const tree of trees) tree.checkComplete();
+}
+
+function openFile(path: string, mode: number): number {
+  try {
+    return openSync(path, 'w', mode);
+  } catch (error) {
+    throw fileError(path, error);
+  }
 }
 
 /** Writes a file, or leaves none. What is no file but a device stays. */
