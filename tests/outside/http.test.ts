@@ -106,7 +106,7 @@ async function client(t: TestContext, way: 'direct' | 'gateway', allowed: readon
   let router;
   if (way === 'direct') {
     const direct = connectorOf(allowed, connector);
-    router = new Router({ stack: await network.node(), connect: allowed }, direct);
+    router = new Router({ stack: await network.node(), connect: allowed, direct });
   } else {
     const options = { host: '127.0.0.1', port: 0, origins: [], token: 'secret', connector };
     const server = await GatewayServer.listen(options);

@@ -6,7 +6,6 @@ import { usePlatform } from '../common/platform.ts';
 import { useDiskStorage } from '../disk/index.ts';
 import { fileStorage } from '../disk/store/file/index.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
-import { useDirectConnector } from '../net/outside/outside.ts';
 import { serveNode } from '../worker/worker.ts';
 import { FileSource } from './file-source.ts';
 import { ThreadPublisher } from './publish/publisher.ts';
@@ -24,14 +23,15 @@ if (supervisor === null)
 const { origin, diskDirectory, locks } = workerData as ThreadData;
 usePlatform(threadPlatform(origin, locksOver(locks)));
 useDiskStorage(() => fileStorage(diskDirectory));
-useDirectConnector((connect) => {
+
+function directConnector(connect: readonly string[]): OutsideConnector {
   let connector: Promise<OutsideConnector> | undefined;
   return async (target, signal) => {
     // Most nodes do without the guard and the modules of Node.js that it loads.
     connector ??= import('./outside/direct.ts').then(({ connectorOf }) => connectorOf(connect));
     return (await connector)(target, signal);
   };
-});
+}
 
 function readProgram(url: string): Uint8Array<ArrayBuffer> {
   const path = fileURLToPath(url);
@@ -57,6 +57,7 @@ supervisor.on(
       supervisor.postMessage(message, transfer as ArrayBuffer[]);
     },
     readProgram,
+    directConnector,
     openFile: (url) => new FileSource(url),
     publisher: new ThreadPublisher(),
   }),

@@ -1,6 +1,7 @@
 import { DiskError } from '../disk/index.ts';
 import { formatAddress } from '../net/address.ts';
 import { NetError } from '../net/errors.ts';
+import type { OutsideConnector } from '../net/outside/connector.ts';
 import type { Stack } from '../net/stack.ts';
 import { createCli, type CliOptions } from '../wasi/cli.ts';
 import { createClocks } from '../wasi/clocks.ts';
@@ -44,6 +45,8 @@ export interface NodeParts {
   readonly trace: Trace | undefined;
   /** How a wasi:http program serves and sends requests. */
   readonly http?: HttpOptions;
+  /** Connects wasi:http to outside servers without a gateway. */
+  readonly direct?: OutsideConnector | undefined;
   /** Called right before the program's main(), or when a handler's server listens. */
   onstarted(name: string, ip: string): void;
 }
@@ -106,13 +109,13 @@ export async function runNode(parts: NodeParts): Promise<NodeResult> {
 async function runProgram(
   program: Program,
   world: WorldParts,
-  parts: Pick<NodeParts, 'cli' | 'outside' | 'trace' | 'http'> & {
+  parts: Pick<NodeParts, 'cli' | 'outside' | 'trace' | 'http' | 'direct'> & {
     readonly stack: Stack;
     readonly onstarted: () => void;
   },
 ): Promise<Outcome> {
-  const { stack, cli, outside, trace, http = {}, onstarted } = parts;
-  const reach = { stack, connect: http.connect, hasGateway: http.gateway !== undefined };
+  const { stack, cli, outside, trace, http = {}, direct, onstarted } = parts;
+  const reach = { stack, connect: http.connect, direct };
   let extension: Extension | undefined;
   if (program.kind === 'component' && (program.isHandler || program.importsHttp)) {
     const layer = await loadLayer(program.isAsync ? 'http-p3' : 'http');
@@ -121,7 +124,7 @@ async function runProgram(
       return layer.serve(program, world, { ...options, onlistening: onstarted });
     }
     extension = new layer.HttpExtension(reach);
-  } else if (reach.connect !== undefined && !reach.hasGateway) {
+  } else if (reach.connect !== undefined && http.gateway === undefined) {
     throw new Error(
       'the option connect needs the option gateway, because this program does not use wasi:http',
     );

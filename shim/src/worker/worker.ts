@@ -5,6 +5,7 @@
 import type { Source } from '../disk/archive/source.ts';
 import { diskStorage, MemoryStore, openDisk, type Disk } from '../disk/index.ts';
 import type { Reach } from '../net/carrier/reach.ts';
+import type { OutsideConnector } from '../net/outside/connector.ts';
 import { Stack } from '../net/stack.ts';
 import { fileTime } from '../wasi/clocks.ts';
 import { locateLayers } from '../wasi/layers.ts';
@@ -58,6 +59,8 @@ export interface WorkerHost {
   /** Opens an archive at a `file:` URL. */
   readonly openFile?: (url: string) => Source;
   readonly publisher?: Publisher;
+  /** Makes what connects to these destinations without a gateway. */
+  readonly directConnector?: (connect: readonly string[]) => OutsideConnector;
 }
 
 /** A worker runs one node, so it has one host. */
@@ -200,6 +203,7 @@ class WorkerNode {
       files,
       outputs: node.outputs,
       http: node,
+      direct: host.directConnector?.(node.connect ?? []),
       onstarted: (name, ip) => {
         answerProcessQuestions(network, name, () => this.#outside.listProcesses());
         post({ type: 'started', name, ip });

@@ -5,7 +5,6 @@ import {
   ipv4,
   type SocketAddress,
 } from '../address.ts';
-import type { OutsideConnector } from './connector.ts';
 import { Destinations } from './destinations.ts';
 import { DatagramFlow, type DatagramEnd } from './datagram-flow.ts';
 import { type Attempt, dial } from './dial.ts';
@@ -18,14 +17,6 @@ export interface OutsideOptions {
   readonly gateway: string;
   /** What may be reached, as for {@link Destinations}. */
   readonly connect: readonly string[];
-}
-
-/** Makes what connects to these destinations without a gateway. A browser has no such thing. */
-export let directConnector: ((connect: readonly string[]) => OutsideConnector) | undefined;
-
-/** Sets {@link directConnector}. A worker of Node.js calls it before its node starts. */
-export function useDirectConnector(create: typeof directConnector): void {
-  directConnector = create;
 }
 
 /** How many names can have an address of 198.18.0.0/15, where the first is no host's. */

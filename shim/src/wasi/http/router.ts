@@ -20,7 +20,6 @@ import {
 import { gatewayConnector, type OutsideConnector } from '../../net/outside/connector.ts';
 import { Destinations, LOCALHOST } from '../../net/outside/destinations.ts';
 import { errorOf } from '../../net/outside/dial.ts';
-import { directConnector } from '../../net/outside/outside.ts';
 import { closeReason, Refusal } from '../../net/outside/wisp.ts';
 import type { Stack } from '../../net/stack.ts';
 import { connectSocket } from '../../net/tcp/connect.ts';
@@ -32,6 +31,8 @@ export interface Reach {
   readonly stack: Stack;
   /** The node's option `connect`: the servers outside the browser. */
   readonly connect?: readonly string[] | undefined;
+  /** Connects to those servers without a gateway. A browser has no such thing. */
+  readonly direct?: OutsideConnector | undefined;
 }
 
 const defaultPorts = { http: 80, https: 443 } as const;
@@ -46,8 +47,7 @@ export class Router {
   /** The clients for outside servers. Without one, requests go to `fetch`. */
   readonly #outside: Readonly<Record<Scheme, HttpClient | undefined>>;
 
-  /** @param direct - connects to outside servers without a gateway */
-  constructor({ stack, connect = [] }: Reach, direct = directConnector?.(connect)) {
+  constructor({ stack, connect = [], direct }: Reach) {
     this.#stack = stack;
     this.#client = new HttpClient((origin, signal) => connectSocket(stack, origin, signal));
     this.#destinations = new Destinations(connect);
