@@ -131,6 +131,16 @@ for (const faults of [false, true]) {
     socket.resetAndDestroy();
     assert.match(await text(node.stdout), /reset/);
   });
+
+  test(`a killed node resets the clients of its published port, ${path}`, async (t) => {
+    const { node, published } = await serve(t, ['serve', '7', '1'], { faults });
+    const socket = await open(published);
+    socket.write('ping');
+    await once(socket, 'data');
+    node.kill();
+    await assert.rejects(buffer(socket), { code: 'ECONNRESET' });
+    assert.equal((await node.exited).status, 137);
+  });
 }
 
 test('faults affect the clients of a published port', async (t) => {

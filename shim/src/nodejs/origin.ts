@@ -13,6 +13,7 @@ import { useLauncher, type Launcher } from '../page/launcher.ts';
 import { nameOfUrl, parseUrl } from '../urls.ts';
 import { CodeCache, type CacheMessage } from './code-cache.ts';
 import { enableFeatures, runtimeProblem } from './engine.ts';
+import { createClientState, resetClients } from './publish/reset-on-kill.ts';
 import { serveLocks } from './thread-locks.ts';
 import { threadPlatform, type ThreadData } from './thread-platform.ts';
 
@@ -56,6 +57,7 @@ const threadLauncher: Launcher = {
       diskDirectory: directoryOfDisks(),
       locks: port2,
       scriptCache,
+      clients: createClientState(),
     };
     const worker = new Worker(url, {
       name: node.name ?? 'backtab node',
@@ -80,6 +82,7 @@ const threadLauncher: Launcher = {
       // cast: only buffers and ports are transferred, which Node.js has too.
       post: (message, transfer) => worker.postMessage(message, transfer as ArrayBuffer[]),
       terminate() {
+        resetClients(workerData.clients, (message) => worker.postMessage(message));
         releaseLocks();
         return worker.terminate();
       },

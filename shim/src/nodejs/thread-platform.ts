@@ -14,6 +14,8 @@ export interface ThreadData {
   /** Leads to the origin's locks. */
   readonly locks: MessagePort;
   readonly scriptCache: ScriptCache;
+  /** The shared state of the clients of published ports. */
+  readonly clients: Int32Array;
 }
 
 /** How long a posted message keeps the process alive, in milliseconds. */

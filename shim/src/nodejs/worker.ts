@@ -3,12 +3,14 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { usePlatform } from '../common/platform.ts';
+import type { ToWorker } from '../common/protocol.ts';
 import { useDiskStorage } from '../disk/index.ts';
 import { fileStorage } from '../disk/store/file/index.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
 import { serveNode } from '../worker/worker.ts';
 import { FileSource } from './file-source.ts';
 import { ThreadPublisher } from './publish/publisher.ts';
+import { UnfinishedClients, type KillMessage } from './publish/reset-on-kill.ts';
 import { locksOver } from './thread-locks.ts';
 import { threadPlatform, type ThreadData } from './thread-platform.ts';
 
@@ -20,7 +22,7 @@ if (supervisor === null)
   throw new Error('this script is the worker of a node; start it with spawn');
 
 // cast: origin.ts starts this worker.
-const { origin, diskDirectory, locks } = workerData as ThreadData;
+const { origin, diskDirectory, locks, clients } = workerData as ThreadData;
 usePlatform(threadPlatform(origin, locksOver(locks)));
 useDiskStorage(() => fileStorage(diskDirectory));
 
@@ -48,17 +50,19 @@ function readProgram(url: string): Uint8Array<ArrayBuffer> {
   }
 }
 
-supervisor.on(
-  'message',
-  serveNode({
-    post(message, transfer = []) {
-      if (message.type === 'output' || message.type === 'ended') warmedUp();
-      // cast: only buffers are transferred.
-      supervisor.postMessage(message, transfer as ArrayBuffer[]);
-    },
-    readProgram,
-    directConnector,
-    openFile: (url) => new FileSource(url),
-    publisher: new ThreadPublisher(),
-  }),
-);
+const unfinished = new UnfinishedClients(clients);
+const receive = serveNode({
+  post(message, transfer = []) {
+    if (message.type === 'output' || message.type === 'ended') warmedUp();
+    // cast: only buffers are transferred.
+    supervisor.postMessage(message, transfer as ArrayBuffer[]);
+  },
+  readProgram,
+  directConnector,
+  openFile: (url) => new FileSource(url),
+  publisher: new ThreadPublisher(unfinished),
+});
+supervisor.on('message', (message: ToWorker | KillMessage) => {
+  if (message.type === 'kill') unfinished.resetAndHalt();
+  else receive(message);
+});

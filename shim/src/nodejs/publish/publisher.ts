@@ -13,6 +13,7 @@ import { joinSocket } from '../socket-wire.ts';
 import { errorCode, resetSocket } from '../sockets.ts';
 import { relayDatagrams } from './datagram-flows.ts';
 import { deliverOrReset } from './last-data.ts';
+import type { UnfinishedClients } from './reset-on-kill.ts';
 
 /**
  * Listens on ports of this machine in the node's own thread, so that no request crosses threads, and
@@ -22,7 +23,12 @@ export class ThreadPublisher implements Publisher {
   /** A second member of the network, for traffic that has to cross it: UDP, and TCP under faults. */
   #relay: Promise<Stack> | undefined;
   readonly #clients = new Set<Socket>();
+  readonly #unfinished: UnfinishedClients;
   #watchesExit = false;
+
+  constructor(unfinished: UnfinishedClients) {
+    this.#unfinished = unfinished;
+  }
 
   async publish(
     publication: Publication,
@@ -48,6 +54,7 @@ export class ThreadPublisher implements Publisher {
 
   #addClient(socket: Socket, stack: Stack): void {
     this.#clients.add(socket.on('close', () => this.#clients.delete(socket)));
+    this.#unfinished.add(socket);
     // The stack waits for the clients before the worker asks for `drained`.
     if (!this.#watchesExit) void stack.exiting.then(() => this.drained());
     this.#watchesExit = true;

@@ -1,0 +1,56 @@
+/**
+ * Resets the clients of a killed node. Node.js closes the sockets of a terminated thread with an
+ * end-of-file, by which a client would take a part of a response for all of it. Only the sockets' own
+ * thread can reset them.
+ */
+import type { Socket } from 'node:net';
+import { resetSocket } from '../sockets.ts';
+
+/** How long a kill waits for a thread that does not yield, in milliseconds. */
+const PATIENCE_MS = 1000;
+
+/** The indices in the shared state: the clients that lack their end, and whether they have been reset. */
+const [UNFINISHED, IS_RESET] = [0, 1];
+
+/** Asks a node's thread for {@link UnfinishedClients.resetAndHalt}. */
+export interface KillMessage {
+  readonly type: 'kill';
+}
+
+/** Creates the state that a node's thread shares with its supervisor. */
+export function createClientState(): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(8));
+}
+
+/** Has a node's thread reset its clients. It blocks, so that the program does not outlive `kill()`. */
+export function resetClients(state: Int32Array, post: (message: KillMessage) => void): void {
+  if (Atomics.load(state, UNFINISHED) === 0) return;
+  post({ type: 'kill' });
+  Atomics.wait(state, IS_RESET, 0, PATIENCE_MS);
+}
+
+/** The clients to which the node of this thread has not sent everything yet. */
+export class UnfinishedClients {
+  readonly #state: Int32Array;
+  readonly #sockets = new Set<Socket>();
+
+  constructor(state: Int32Array) {
+    this.#state = state;
+  }
+
+  add(socket: Socket): void {
+    const remove = (): void => {
+      if (this.#sockets.delete(socket)) Atomics.sub(this.#state, UNFINISHED, 1);
+    };
+    this.#sockets.add(socket.on('finish', remove).on('close', remove));
+    Atomics.add(this.#state, UNFINISHED, 1);
+  }
+
+  /** Resets them all, and blocks until the thread is terminated. */
+  resetAndHalt(): void {
+    for (const socket of this.#sockets) resetSocket(socket);
+    Atomics.store(this.#state, IS_RESET, 1);
+    Atomics.notify(this.#state, IS_RESET);
+    Atomics.wait(this.#state, IS_RESET, 1);
+  }
+}
