@@ -20,6 +20,9 @@ export interface Dial {
   readonly udp: (address: string, port: number) => Promise<UdpSocket>;
 }
 
+/** How long an attempt to connect runs alone, in milliseconds (RFC 8305, section 5). */
+const ATTEMPT_DELAY_MS = 250;
+
 const systemDial: Dial = {
   tcp: async (host, port, signal) => {
     const socket = connect({ host, port, allowHalfOpen: true, noDelay: true });
@@ -46,29 +49,77 @@ const systemDial: Dial = {
 
 /** Connects to what the guard lets through, and to the very addresses that it has checked. @internal */
 export function guardedConnector(guard: Guard, dial: Dial = systemDial): Connector {
-  const reach = async <T>(
-    host: string,
-    port: number,
-    open: (address: string, port: number) => Promise<T>,
-  ): Promise<T> => {
-    let failure = new Refusal(closeReason.unreachable, `${host} has no address`);
-    for (const address of await guard.addressesOf(host, port)) {
-      try {
-        return await open(address, port);
-      } catch (error) {
-        failure = new Refusal(reasonOf(error), messageOf(error));
-      }
-    }
-    throw failure;
+  const addressesOf = async (host: string, port: number): Promise<readonly string[]> => {
+    const addresses = await guard.addressesOf(host, port);
+    if (addresses.length === 0)
+      throw new Refusal(closeReason.unreachable, `${host} has no address`);
+    return addresses;
   };
   return {
-    tcp: (host, port, signal) =>
-      reach(host, port, (address) => {
-        signal.throwIfAborted();
-        return dial.tcp(address, port, signal);
-      }),
-    udp: (host, port) => reach(host, port, dial.udp),
+    async tcp(host, port, signal) {
+      const addresses = await unlessAborted(addressesOf(host, port), signal);
+      return firstConnection(addresses, (address, own) => dial.tcp(address, port, own), signal);
+    },
+    async udp(host, port) {
+      let failure: unknown;
+      for (const address of await addressesOf(host, port)) {
+        try {
+          return await dial.udp(address, port);
+        } catch (error) {
+          failure = error;
+        }
+      }
+      throw refusalOf(failure);
+    },
   };
+}
+
+/** A lookup cannot be cancelled, but a timeout must not wait for it. */
+function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(refusalOf(signal.reason));
+    if (signal.aborted) abort();
+    signal.addEventListener('abort', abort);
+    void promise.then(resolve, reject).then(() => signal.removeEventListener('abort', abort));
+  });
+}
+
+/** Tries the next address when an attempt fails or is slow, and gives up the others when one succeeds. */
+function firstConnection(
+  addresses: readonly string[],
+  open: (address: string, signal: AbortSignal) => Promise<Socket>,
+  signal: AbortSignal,
+): Promise<Socket> {
+  const won = new AbortController();
+  const over = AbortSignal.any([signal, won.signal]);
+  const untried = [...addresses];
+  let running = 0;
+  let timer: NodeJS.Timeout | undefined;
+  return new Promise((resolve, reject) => {
+    const tryNext = (failure?: unknown): void => {
+      clearTimeout(timer);
+      const address = over.aborted ? undefined : untried.shift();
+      if (address === undefined) {
+        if (running === 0) reject(refusalOf(failure ?? signal.reason));
+        return;
+      }
+      running++;
+      timer = setTimeout(tryNext, ATTEMPT_DELAY_MS);
+      open(address, over).then(
+        (socket) => {
+          clearTimeout(timer);
+          if (won.signal.aborted) socket.destroy();
+          won.abort();
+          resolve(socket);
+        },
+        (error: unknown) => {
+          running--;
+          tryNext(error);
+        },
+      );
+    };
+    tryNext();
+  });
 }
 
 /**
@@ -97,6 +148,10 @@ export async function connectTo(
     (secure ?? socket).destroy();
     throw new Refusal(reason, messageOf(error));
   }
+}
+
+function refusalOf(error: unknown): Refusal {
+  return new Refusal(reasonOf(error), messageOf(error));
 }
 
 function reasonOf(error: unknown): number {

@@ -3,6 +3,8 @@
  * nothing is sent anywhere.
  */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { Socket } from 'node:net';
 import { suite, test } from 'node:test';
 import { closeReason, Refusal } from '../../net/outside/wisp.ts';
 import { guardedConnector } from './connect.ts';
@@ -65,6 +67,35 @@ suite('the guard of gateways', () => {
     );
     assert.deepEqual(await dialled(['*.example:80'], 'public.example'), names['public.example']);
     assert.deepEqual(await dialled(['*'], '93.184.216.34'), ['93.184.216.34']);
+  });
+
+  test('tries the next address while one does not answer', { timeout: 30_000 }, async () => {
+    const socket = new Socket();
+    let silent: AbortSignal | undefined;
+    const connector = guardedConnector(new Guard(['*'], { parts }), {
+      tcp: async (address, _port, signal) => {
+        if (address.includes(':')) return socket;
+        silent = signal;
+        await once(signal, 'abort');
+        throw new Error('given up');
+      },
+      udp: () => assert.fail(),
+    });
+    assert.equal(await connector.tcp('public.example', 80, new AbortController().signal), socket);
+    assert.equal(silent?.aborted, true);
+  });
+
+  test('gives up without waiting for the resolver', { timeout: 30_000 }, async () => {
+    const resolve = (): Promise<never> => new Promise(() => undefined);
+    const guard = new Guard(['*'], { parts: { ...parts, resolve } });
+    const connector = guardedConnector(guard, {
+      tcp: () => assert.fail(),
+      udp: () => assert.fail(),
+    });
+    const timeout = new AbortController();
+    const connecting = connector.tcp('public.example', 80, timeout.signal);
+    timeout.abort();
+    await assert.rejects(connecting, Refusal);
   });
 
   test('refuses what no destination says', async () => {
