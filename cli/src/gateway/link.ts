@@ -1,6 +1,11 @@
 import type { WebSocket } from 'ws';
-import { Batcher } from '../../../shim/src/nodejs/description.ts';
-import { packetOf, packetsIn, packetType, type Packet } from '../../../shim/src/nodejs/gateway.ts';
+import {
+  Batcher,
+  packetOf,
+  packetsIn,
+  packetType,
+  type Packet,
+} from '../../../shim/src/nodejs/gateway.ts';
 
 /** One stream of a client, seen from its connection. */
 export interface Stream {

@@ -5,6 +5,8 @@
  */
 export { formatAddress, parseAddress, type IpAddress, type SocketAddress } from '../net/address.ts';
 export { Destinations } from '../net/outside/destinations.ts';
+/** @internal */
+export { Batcher, splitBatch } from '../net/outside/batches.ts';
 export {
   BATCH,
   closeReason,
