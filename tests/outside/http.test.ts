@@ -19,6 +19,7 @@ import { choosePort } from '../../cli/src/host/profile.ts';
 import { Body } from '../../shim/src/net/http/body.ts';
 import { valuesOf, type Field } from '../../shim/src/net/http/message.ts';
 import { streamFromBody } from '../../shim/src/net/http/web-streams.ts';
+import { gatewayConnector } from '../../shim/src/net/outside/connector.ts';
 import { memoryNetwork } from '../../shim/src/net/testing/placements.ts';
 import { guardedConnector, type Dial } from '../../shim/src/nodejs/outside/connect.ts';
 import { connectorOf } from '../../shim/src/nodejs/outside/direct.ts';
@@ -60,6 +61,9 @@ const answer: RequestListener = (request, response) => {
     request.pipe(response);
   } else if (url === '/encoded') {
     response.writeHead(200, { 'content-encoding': 'aws-chunked,gzip' }).end(gzipSync('plain'));
+  } else if (url.startsWith('/gzip/')) {
+    const fields = { 'content-encoding': 'gzip', 'content-length': gzipSync('plain').length };
+    response.writeHead(Number(url.slice('/gzip/'.length)), fields).end(gzipSync('plain'));
   } else if (url === '/moved') {
     response.writeHead(302, { location: 'http://inside.example/' }).end();
   } else if (url === '/cut') {
@@ -101,7 +105,6 @@ async function client(t: TestContext, way: 'direct' | 'gateway', allowed: readon
   const guard = new Guard(allowed, { trustsNames: true, parts: { resolve, own: () => [] } });
   const connector = guardedConnector(guard, dial);
   const network = memoryNetwork();
-  t.after(() => network.close());
   t.mock.method(globalThis, 'fetch', () => assert.fail('fetch has no guard'));
   let router;
   if (way === 'direct') {
@@ -110,10 +113,19 @@ async function client(t: TestContext, way: 'direct' | 'gateway', allowed: readon
   } else {
     const options = { host: '127.0.0.1', port: 0, origins: [], token: 'secret', connector };
     const server = await GatewayServer.listen(options);
-    t.after(() => server.close());
     const reach = { connect: allowed, gateway: `ws://127.0.0.1:${server.port}/secret/tls/` };
-    router = new Router({ stack: await network.node({ outside: reach }), connect: allowed });
+    const stack = await network.node({ outside: reach, log: () => undefined });
+    router = new Router({ stack, connect: allowed });
+    t.after(async () => {
+      server.close();
+      // When this fails, the idle connections have ended too. Their timers would keep the process alive.
+      const reconnect = gatewayConnector(stack.gateway ?? assert.fail());
+      await assert.rejects(
+        reconnect({ host: 'none.example', port: 1 }, new AbortController().signal),
+      );
+    });
   }
+  t.after(() => network.close());
   const send = (url: string, methodName = 'GET', headers: Field[] = [], body = Body.of()) => {
     const [, schemeName, authority, path] = /^(\w+):\/\/([^/]+)(.*)/.exec(url) ?? [];
     const parts = { methodName, schemeName, authority, path };
@@ -137,6 +149,7 @@ for (const way of ['direct', 'gateway'] as const) {
     ['https', 443],
   ] as const) {
     suite(`${scheme}, ${way}`, { timeout: 60_000 }, () => {
+      const replacesFetch = scheme === 'https' || way === 'direct';
       const reached = (address: string, host: string): string =>
         `${address} ${host} ${scheme === 'https' && /[a-z]/.test(host) ? host : '-'}`;
 
@@ -166,10 +179,37 @@ for (const way of ['direct', 'gateway'] as const) {
         assert.equal(await outcome(`${scheme}://a.localhost/`), scheme === 'http' ? DENIED : own);
       });
 
+      test('in the place of fetch, a coding that was not requested is decoded', async (t) => {
+        const { send } = await client(t, way, ['public.example']);
+        for (const [accepted, status, isUnrequested] of [
+          [undefined, 200, true],
+          ['identity', 404, true],
+          ['br, gzip;q=0', 200, true],
+          ['br, GZIP;q=0.5', 200, false],
+          ['*', 200, false],
+          [undefined, 206, false],
+        ] as const) {
+          const fields: Field[] = accepted === undefined ? [] : [['Accept-Encoding', accepted]];
+          const url = `${scheme}://public.example/gzip/${status}`;
+          const { headers, body } = await send(url, 'GET', fields);
+          const stored = gzipSync('plain');
+          assert.deepEqual(
+            [
+              await buffer(streamFromBody(body)),
+              ...['content-encoding', 'content-length'].flatMap((name) => valuesOf(headers, name)),
+            ],
+            isUnrequested && replacesFetch
+              ? [Buffer.from('plain')]
+              : [stored, 'gzip', String(stored.length)],
+            `${accepted} ${status}`,
+          );
+        }
+      });
+
       test('requests and responses pass as they are', async (t) => {
         const { send, outcome } = await client(t, way, ['public.example']);
         const url = `${scheme}://public.example`;
-        const agent = scheme === 'https' ? 'User-Agent backtab ' : '';
+        const agent = replacesFetch ? 'User-Agent backtab ' : '';
         const headers: Field[] = [['Expect', '100-continue']];
         assert.equal(
           await outcome(`${url}/a/../%2e\\b`, 'PUT', headers, Body.of(Buffer.from('sent'))),

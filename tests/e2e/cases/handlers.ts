@@ -113,7 +113,7 @@ export function testHandlers(pages: () => Pages): void {
       [/cannot send the path \/a\/\.\.\/b, which it changes to \/b;/, 'DELETE /a/../b'],
       [/cannot send the path .* changes to \/;/, 'GET /a/%2E%2e?b'],
       [/cannot send the path .* changes to \/a\/b;/, 'GET /a\\b'],
-      [/cannot send the header cookie;/i, 'GET /', 'Cookie: a=b\r\n\r\n'],
+      [/from outside$/, 'GET /dropped', 'Cookie: a=b\r\nDate: now\r\nVia: 1.1 a\r\n\r\n'],
       [/cannot send the method TRACE;/, 'TRACE /'],
       [/cannot send the method put in this case;/, 'put /'],
       [/cannot send a GET with a body;/, 'GET /', withBody],
@@ -123,7 +123,13 @@ export function testHandlers(pages: () => Pages): void {
       cases.map(([, ...request]) => request),
     );
     cases.forEach(([expected], index) => assert.match(answers[index] ?? '', expected));
-    assert.deepEqual(seen, ['GET /a..b/.c?d=/../', 'PUT /', 'GET /closed', 'GET /moved']);
+    assert.deepEqual(seen, [
+      'GET /a..b/.c?d=/../',
+      'PUT /',
+      'GET /closed',
+      'GET /moved',
+      'GET /dropped',
+    ]);
   });
 
   test("a body from the browser's fetch has the codings that its header names", async (context) => {

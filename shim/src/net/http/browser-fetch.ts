@@ -11,13 +11,6 @@ import { bodyFromStream, streamFromBody } from './web-streams.ts';
 type PipedRequest = HttpRequest & { readonly body: Body };
 
 /**
- * The headers that the browser may drop or replace without changing what is requested: those about the
- * transfer, and those that describe the client.
- */
-const BROWSERS_OWN =
-  /^(accept-(charset|encoding)|content-length|expect|te|trailer|dnt|origin|referer|sec-.*|user-agent)$/i;
-
-/**
  * Sends a request as `HttpClient.send` does, without the browser's cookies and cache. The request's
  * body is sent when it is complete, because browsers stream only over HTTP/2, if at all.
  *
@@ -74,7 +67,7 @@ async function wholeBody(
   return blob.size === 0 ? null : blob;
 }
 
-/** @throws Error if the browser would send another request, or none */
+/** @throws Error if the browser would send another method, path or body, or no request */
 function exactRequest(
   origin: string,
   { method, target, headers }: HttpRequest,
@@ -100,9 +93,6 @@ function exactRequest(
   if (/\\|\/(\.|%2e){1,2}(\/|$)/i.test(path)) {
     throw cannot(`the path ${path}, which it changes to ${new URL(request.url).pathname}`);
   }
-  const [dropped] =
-    fields.find(([name]) => !request.headers.has(name) && !BROWSERS_OWN.test(name)) ?? [];
-  if (dropped !== undefined) throw cannot(`the header ${dropped}`);
   return request;
 }
 

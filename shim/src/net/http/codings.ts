@@ -47,18 +47,29 @@ export function decoded(body: ByteStream, codings: readonly string[]): ByteStrea
   return codings.map(formatOf).reduceRight(decompressed, body);
 }
 
-function formatOf(coding: string): CompressionFormat {
+/** Whether {@link decoded} can remove this lower-case coding here. */
+export function canDecompress(coding: string): boolean {
+  return supportedFormat(coding) !== undefined;
+}
+
+function supportedFormat(coding: string): CompressionFormat | undefined {
   // cast: the constructor rejects names that are not formats.
   const format = formats.get(coding) as CompressionFormat;
   try {
     new DecompressionStream(format);
     return format;
   } catch {
-    throw new HttpError(
-      'protocol',
-      `it is encoded with “${coding}”, which was not requested and which this browser cannot decode in JavaScript`,
-    );
+    return undefined;
   }
+}
+
+function formatOf(coding: string): CompressionFormat {
+  const format = supportedFormat(coding);
+  if (format !== undefined) return format;
+  throw new HttpError(
+    'protocol',
+    `it is encoded with “${coding}”, which was not requested and which this browser cannot decode in JavaScript`,
+  );
 }
 
 function decompressed(body: ByteStream, format: CompressionFormat): ByteStream {

@@ -17,6 +17,7 @@ import {
   type Field,
   type HttpResponse,
 } from '../../net/http/message.ts';
+import { withoutUnrequestedCodings } from '../../net/http/unrequested-codings.ts';
 import { gatewayConnector, type OutsideConnector } from '../../net/outside/connector.ts';
 import { Destinations, LOCALHOST } from '../../net/outside/destinations.ts';
 import { errorOf } from '../../net/outside/dial.ts';
@@ -91,11 +92,15 @@ export class Router {
     return this.#route(scheme, originFor).then(
       ([chosen, client]) => {
         if (client === undefined) return sendByFetch(`${chosen}://${host}`, request, options);
-        // Public APIs refuse a request without it, and a program that works with `fetch` must work here.
-        if (chosen === 'https' && !headers.some((field) => isNamed(field, 'user-agent'))) {
+        if (client === this.#client) return client.send(originFor(chosen), request, options);
+        // A page would use `fetch` here, and a program that works with that must work with this client.
+        if (!headers.some((field) => isNamed(field, 'user-agent'))) {
+          // Public APIs refuse a request without it.
           request.headers.push(['User-Agent', 'backtab']);
         }
-        return client.send(originFor(chosen), request, options);
+        return client
+          .send(originFor(chosen), request, options)
+          .then((response) => withoutUnrequestedCodings(request, response));
       },
       (error: unknown) => {
         body.cancel();
