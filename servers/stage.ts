@@ -5,7 +5,13 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { build, type BuildOptions } from 'esbuild';
 import manifest from '../package.json' with { type: 'json' };
-import { entryConditions, nodeModule, nodeScript } from '../tools/node-bundle.ts';
+import {
+  browserField,
+  entryConditions,
+  nodeModule,
+  nodeScript,
+  writeRequireEntry,
+} from '../tools/node-bundle.ts';
 import { catalog, type ServerPackage } from './catalog.ts';
 
 /** The root of the checkout. */
@@ -52,6 +58,7 @@ export async function stageCode(name: string, directory: string): Promise<void> 
     bundle('node', 'backtab/node', nodeModule),
     bundle('node', 'backtab/node', nodeScript),
   ]);
+  writeRequireEntry(directory);
   const licenses = [
     manifest.license,
     'MIT',
@@ -67,6 +74,7 @@ export async function stageCode(name: string, directory: string): Promise<void> 
     // A node's worker reads the program, and cannot look into the archives of Yarn PnP.
     preferUnplugged: true,
     exports: { '.': { types: './index.d.ts', ...entryConditions('.') } },
+    browser: browserField('.'),
     // Servers share a network only if they share one copy of the runtime.
     peerDependencies: { backtab: `^${manifest.version}` },
   };

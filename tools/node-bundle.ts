@@ -1,5 +1,6 @@
 /** How `backtab` and the servers' packages are bundled for Node.js, and its test runners. */
-import { resolve } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import type { BuildOptions } from 'esbuild';
 
 /** Globals that no module of Node.js exports. Most load much code, so they are looked up at each use. */
@@ -35,12 +36,28 @@ export const nodeScript = {
  * `require` an ES module asks for `module-sync`, and so has only one copy of the package.
  */
 export function entryConditions(directory: string): object {
-  const [browser, module, script] = ['index.js', 'node.js', 'node.cjs'].map(
+  const [browser, module, script, either] = ['index.js', 'node.js', 'node.cjs', EITHER].map(
     (file) => `${directory}/${file}`,
   );
   return {
-    browser: { module: browser, 'module-sync': module, require: script, default: browser },
+    browser: { module: browser, 'module-sync': module, require: either, default: browser },
     node: { 'module-sync': module, require: script, default: module },
     default: browser,
   };
+}
+
+/**
+ * A bundler with conditions of its own asks for the same ones as Jest with jsdom. Only the bundler
+ * applies {@link browserField}, and esbuild only to relative imports, such as the one in this file.
+ */
+const EITHER = 'require.cjs';
+
+/** Writes the file that `require` gets under the condition `browser`. */
+export function writeRequireEntry(directory: string): void {
+  writeFileSync(join(directory, EITHER), "module.exports = require('./node.cjs');\n");
+}
+
+/** The field `browser` of the manifest. */
+export function browserField(directory: string): object {
+  return { [`${directory}/node.cjs`]: `${directory}/index.js` };
 }

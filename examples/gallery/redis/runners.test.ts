@@ -2,13 +2,14 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { compileFunction, createContext, runInContext } from 'node:vm';
+import { build } from 'esbuild';
 import { buildProgram } from '../testing.ts';
 import { root, runOk } from '../../../sdk/tests/support.ts';
 import { ServerProject } from '../../../servers/testing.ts';
-import { entryConditions } from '../../../tools/node-bundle.ts';
+import { browserField, entryConditions } from '../../../tools/node-bundle.ts';
 import { Project } from '../../../tests/package/project.ts';
 import { longOnly } from '../../../tests/support/settings.ts';
 
@@ -77,6 +78,23 @@ test('timers that were fake during the import are real after their reset', async
   await runOk(process.execPath, ['--input-type=module', '-e', script], { cwd: project.directory });
 });
 
+test("a bundler without the condition 'module' gets the builds for browsers", async () => {
+  using project = new ServerProject();
+  await project.install('redis');
+  const { metafile } = await build({
+    stdin: {
+      contents: "console.log(require('backtab'), require('@backtab/redis'))",
+      resolveDir: project.directory,
+    },
+    ...{ bundle: true, format: 'esm', conditions: ['production'], write: false, metafile: true },
+  });
+  const entries = Object.keys(metafile.inputs).filter((path) => /\/(index|node)\.c?js$/.test(path));
+  assert.deepEqual(
+    entries.map((path) => basename(path)),
+    ['index.js', 'index.js'],
+  );
+});
+
 test("all packages select their builds alike, and stay out of Yarn's archives", async () => {
   using project = new ServerProject();
   const packages = [
@@ -88,6 +106,7 @@ test("all packages select their builds alike, and stay out of Yarn's archives", 
     // cast: a manifest.
     const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as {
       exports: { '.': object };
+      browser?: object;
       preferUnplugged?: boolean;
     };
     // As text, since the order of conditions matters.
@@ -95,6 +114,7 @@ test("all packages select their builds alike, and stay out of Yarn's archives", 
       JSON.stringify({ ...manifest.exports['.'], types: undefined }),
       JSON.stringify(entryConditions(builds)),
     );
+    assert.deepEqual(manifest.browser, browserField(builds));
     assert.equal(manifest.preferUnplugged, true);
   }
 });
