@@ -4,10 +4,11 @@ import type { Files, ServerOptions } from './options.ts';
 import { checkOptions, files } from './read-options.ts';
 import type { Server } from './server.ts';
 import { mediaTypes, SITE, siteFiles } from './site.ts';
+import { textOf } from './text.ts';
 
 export type { Server, ServerOptions };
 
-/** The options of lighttpd. It has the modules `rewrite`, `redirect`, `indexfile` and `staticfile`. */
+/** The options of lighttpd. It has the modules `rewrite`, `redirect`, `access`, `indexfile` and `staticfile`. */
 export interface LighttpdOptions extends ServerOptions {
   /** The files to serve, by their path below the document root `/site`. */
   readonly site?: Files;
@@ -19,19 +20,18 @@ export interface LighttpdOptions extends ServerOptions {
 export async function start(options: LighttpdOptions = {}): Promise<Server> {
   checkOptions(options, { site: optional(files), config: optional(string) });
   // lighttpd only warns of the settings of a module that it lacks.
-  const guard = /^[^#\n]*?\b(auth\.require|url\.access-(?:deny|allow))\s*[+:]?=/m.exec(
-    options.config ?? '',
-  );
-  if (guard !== null) {
+  const included = Object.entries(options.files ?? {}).filter(([path]) => path.endsWith('.conf'));
+  const texts = [options.config ?? '', ...included.map(([, data]) => textOf(data))];
+  if (texts.some((text) => /^[^#\n]*?\bauth\.require\s*[+:]?=/m.test(text))) {
     throw new TypeError(
-      `options.config: this lighttpd has no module for ${guard[1]}, and would serve everything to every client; use @backtab/nginx for access control`,
+      'this lighttpd has no module for auth.require, and would serve everything to every client; use @backtab/nginx for passwords',
     );
   }
   const { port = 80 } = options;
   const types = mediaTypes.map(([extension, type]) => `".${extension}" => "${type}"`).join(', ');
   const config = `server.document-root = "${SITE}"
 server.port = ${port}
-server.modules = ("mod_rewrite", "mod_redirect", "mod_indexfile", "mod_staticfile")
+server.modules = ("mod_rewrite", "mod_redirect", "mod_access", "mod_indexfile", "mod_staticfile")
 server.compat-module-load = "disable"
 index-file.names = ("index.html")
 mimetype.assign = (${types})

@@ -1,7 +1,7 @@
 port pcre2
 fetch lighttpd
 # A static build of lighttpd takes the list of its modules from this file.
-[ -e plugin-static.h ] || printf 'PLUGIN_INIT(mod_%s)\n' rewrite redirect indexfile staticfile >plugin-static.h
+printf 'PLUGIN_INIT(mod_%s)\n' rewrite redirect access indexfile staticfile >plugin-static.h
 [ -e out/build.ninja ] || backtab meson setup out "$sources/lighttpd" --buildtype=plain -Dbuild_static=true \
   -Dwith_zlib=disabled "-Dc_args=$CFLAGS -I.."
 backtab meson compile -C out "$MAKEFLAGS" src/lighttpd:executable

@@ -19,13 +19,22 @@ test('the package @backtab/lighttpd', async () => {
   );
 });
 
-test('@backtab/lighttpd refuses access rules that it would ignore', async () => {
+test('@backtab/lighttpd applies access rules, and refuses those that it would ignore', async () => {
   using project = new ServerProject();
   const { start } = await project.load<typeof Lighttpd>('lighttpd');
-  for (const config of ['auth.require = ()', '$HTTP["url"] == "/" { url.access-deny += ("") }']) {
-    await assert.rejects(async () => (await start({ config })).stop(), /has no module for/);
+  await using lighttpd = await start({
+    site: { 'a.txt': '', 'a.inc': '' },
+    config: '# auth.require = ()\nurl.access-deny = ("~", ".inc")',
+  });
+  const status = async (path: string): Promise<number> => (await fetch(lighttpd.url + path)).status;
+  assert.deepEqual([await status('a.txt'), await status('a.inc')], [200, 403]);
+  const config = '$HTTP["url"] == "/" { auth.require += () }';
+  for (const options of [
+    { config },
+    { config: 'include "/a.conf"', files: { '/a.conf': config } },
+  ]) {
+    await assert.rejects(async () => (await start(options)).stop(), /has no module for/);
   }
-  await (await start({ config: '# url.access-deny = ("")' })).stop();
 });
 
 test('@backtab/lighttpd runs in a page', async (t) => {
