@@ -31,3 +31,13 @@ export async function converse<T>(
     await Promise.allSettled([writer.close(), reader.cancel()]);
   }
 }
+
+/** The probe for a server that listens early, and can still fail: only its main loop closes connections. */
+export async function closesEmptyConnection({
+  readable,
+  writable,
+}: TCPSocketOpenInfo): Promise<boolean> {
+  await writable.close();
+  await readable.getReader().read();
+  return true;
+}

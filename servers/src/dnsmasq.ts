@@ -1,4 +1,5 @@
 import { dictionary, optional, string, stringOf } from '../../shim/src/json.ts';
+import { closesEmptyConnection } from './conversation.ts';
 import { launch } from './launch.ts';
 import type { ServerOptions } from './options.ts';
 import { checkOptions } from './read-options.ts';
@@ -42,12 +43,7 @@ export async function start(options: DnsmasqOptions = {}): Promise<Server> {
       udp: true,
       shutdown: 'SIGTERM',
       url: (authority) => `dns://${authority}`,
-      // It listens early, and can still fail. Only its main loop closes an empty connection.
-      async probe({ readable, writable }) {
-        await writable.close();
-        await readable.getReader().read();
-        return true;
-      },
+      probe: closesEmptyConnection,
     },
     options,
   );

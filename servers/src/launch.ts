@@ -41,8 +41,8 @@ export interface Recipe {
   readonly udp?: boolean;
   /** The signal for a clean shutdown. */
   readonly shutdown: SignalName;
-  /** What the server prints if it cannot save its data, for one that then exits with status 0. */
-  readonly saveFailure?: RegExp;
+  /** The file that a shutdown replaces, for a server that exits with status 0 even if it cannot. */
+  readonly savedFile?: string | undefined;
   /** @param authority - `HOST:PORT` */
   url(authority: string): string;
   /** Resolves to whether the server is ready, for one that listens before that. */
@@ -113,13 +113,16 @@ export async function launch(recipe: Recipe, options: ServerOptions): Promise<Se
   };
 
   const shutDown = async (): Promise<void> => {
-    if (ended.signal.aborted || new Storage(options).persistentDirectories.length === 0) {
+    const storage = new Storage(options);
+    if (ended.signal.aborted || !storage.hasNamedDisk) {
       node.kill();
       await exited;
       return;
     }
+    const { savedFile } = recipe;
+    // A disk that cannot be read must not keep the server running.
+    const before = savedFile && (await versionOf(storage, savedFile).catch(() => undefined));
     const endShutdown = setDeadline();
-    const before = output.length;
     node.kill(recipe.shutdown);
     const status = await exited;
     if (!endShutdown()) throw failure(`did not shut down within ${timeoutMs} ms, and was killed`);
@@ -127,7 +130,10 @@ export async function launch(recipe: Recipe, options: ServerOptions): Promise<Se
     if (status.status !== 0 && status.reason !== 'killed') {
       throw failure(`failed to shut down: ${describe(status)}`, status.code);
     }
-    if (recipe.saveFailure?.test(output.since(before))) throw failure('could not save its data');
+    // One that the signal has killed had not yet served a client.
+    if (savedFile && status.status === 0 && (await versionOf(storage, savedFile)) === before) {
+      throw failure(`could not save its data in ${savedFile}`);
+    }
   };
 
   const endStart = setDeadline();
@@ -148,6 +154,12 @@ export async function launch(recipe: Recipe, options: ServerOptions): Promise<Se
   } finally {
     endStart();
   }
+}
+
+/** A value that changes when a stored file is replaced. */
+async function versionOf(storage: Storage, path: string): Promise<string | undefined> {
+  const entry = await storage.stat(path);
+  return entry && `${entry.ino} ${entry.modified.getTime()}`;
 }
 
 function spawnOptionsOf(recipe: Recipe, options: ServerOptions): SpawnOptions {

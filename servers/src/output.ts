@@ -12,7 +12,6 @@ export class Output {
   readonly complete: Promise<unknown>;
   readonly #log: ((text: string) => void) | undefined;
   #text = '';
-  #length = 0;
 
   constructor(node: Node, log: ((text: string) => void) | undefined) {
     this.#log = log;
@@ -21,16 +20,6 @@ export class Output {
 
   get text(): string {
     return this.#text.slice(-KEPT);
-  }
-
-  /** How many characters have been printed in all. */
-  get length(): number {
-    return this.#length;
-  }
-
-  /** What is kept of the output that followed the first `length` characters. */
-  since(length: number): string {
-    return this.#text.slice(Math.max(0, this.#text.length - (this.#length - length)));
   }
 
   /** The last lines, as the end of an error message. */
@@ -45,7 +34,6 @@ export class Output {
     for (let read = await reader.read(); !read.done; read = await reader.read()) {
       const text = decoder.decode(read.value, { stream: true });
       this.#text = (this.#text.length > 2 * KEPT ? this.text : this.#text) + text;
-      this.#length += text.length;
       // An exception of the user's function must not end the reading.
       queueMicrotask(() => this.#log?.(text));
     }

@@ -2,9 +2,9 @@ import { dictionary, optional, stringOf } from '../../shim/src/json.ts';
 import { converse, type Conversation } from './conversation.ts';
 import { launch } from './launch.ts';
 import type { ServerOptions } from './options.ts';
+import { dataDirectoryOf, temporary } from './postgres-directories.ts';
 import { checkOptions, scalar } from './read-options.ts';
 import type { Server } from './server.ts';
-import { absolute, isWithin, Storage } from './storage.ts';
 
 export type { Server, ServerOptions };
 
@@ -21,12 +21,6 @@ const applets = ['cat', 'mv', 'rm', 'sync', 'tar'];
 
 /** The longest name, in bytes. PostgreSQL would truncate a longer one. */
 const MAX_NAME = 63;
-
-/** The data directory by default. */
-const DATA = '/data';
-
-/** Where Debian and the Docker image have theirs, and so where users mount a disk for it. */
-const USUAL_HOME = '/var/lib/postgresql';
 
 const encoder = new TextEncoder();
 
@@ -68,7 +62,7 @@ export async function start(options: PostgresOptions = {}): Promise<Server> {
         ...Object.fromEntries(files),
         ...Object.fromEntries(applets.map((name) => [`/bin/${name}`, '#!/bin/busybox\n'])),
       },
-      temporary: ['/bin', '/usr', '/tmp'],
+      temporary,
       port,
       // The fast shutdown, which does not wait for clients.
       shutdown: 'SIGINT',
@@ -77,22 +71,6 @@ export async function start(options: PostgresOptions = {}): Promise<Server> {
     },
     { ...options, env: { ...options.env, PGDATA: await dataDirectoryOf(options) } },
   );
-}
-
-/** Other mounts do not get the data, since they may be meant for `COPY`, tablespaces or backups. */
-async function dataDirectoryOf(options: PostgresOptions): Promise<string> {
-  const storage = new Storage(options);
-  const hasCluster = async (directory: string): Promise<boolean> =>
-    storage.given(`${directory}/PG_VERSION`).length > 0 ||
-    (await storage.isStored(`${directory}/PG_VERSION`));
-  // Stored data is never left behind for a new, empty directory.
-  if (await hasCluster(DATA)) return DATA;
-  const mountPoints = storage.persistentDirectories;
-  const usual = mountPoints.find((path) => path === DATA || isWithin(path, USUAL_HOME));
-  const directory = absolute(options.env?.['PGDATA'] || (usual ?? DATA));
-  // start.sh renames a new directory into place, which a mount point does not allow.
-  const needsSubdirectory = mountPoints.includes(directory) && !(await hasCluster(directory));
-  return needsSubdirectory ? absolute(`${directory}${DATA}`) : directory;
 }
 
 async function readAsset(url: URL): Promise<Uint8Array> {

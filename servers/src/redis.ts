@@ -5,6 +5,7 @@ import type { ServerOptions } from './options.ts';
 import { checkOptions, scalar } from './read-options.ts';
 import type { Server } from './server.ts';
 import { Storage } from './storage.ts';
+import { argumentsOf, valueOf, withIncluded, type Directive } from './redis-directives.ts';
 import { bytesOf } from './text.ts';
 
 export type { Server, ServerOptions };
@@ -20,6 +21,9 @@ export interface RedisOptions extends ServerOptions {
   readonly config?: Readonly<Record<string, RedisValue>>;
 }
 
+/** Where Debian and the Docker image have the data, and so where users mount a disk for it. */
+const USUAL_DIRECTORY = /^(\/data|\/var\/lib\/redis)$/;
+
 /** Starts Redis, and resolves when it has loaded its data and answers commands. */
 export async function start(options: RedisOptions = {}): Promise<Server> {
   checkOptions(options, {
@@ -28,15 +32,19 @@ export async function start(options: RedisOptions = {}): Promise<Server> {
       dictionary((value) => (Array.isArray(value.raw) ? list(scalar) : scalar)(value)),
     ),
   });
-  const { password, port = Number(directiveOf('port', options.config) ?? 6379) } = options;
+  const { password, port = Number(valueOf('port', directivesOf(options.config)) ?? 6379) } =
+    options;
   const chosen = { ...options.config, ...(password !== undefined && { requirepass: password }) };
-  const setting = (name: string): string | undefined =>
-    argumentOf(name, options.args) ?? directiveOf(name, chosen);
   const storage = new Storage(options);
+  const directives = await withIncluded(
+    [...directivesOf(chosen), ...argumentsOf(options.args)],
+    storage,
+  );
+  const setting = (name: string): string | undefined => valueOf(name, directives);
   const config = {
     // Clients of the network and of a published port are not local to the server.
     'protected-mode': false,
-    ...(await persistenceOf(storage, setting)),
+    ...(await persistenceOf(storage, directives)),
     ...chosen,
     port,
   };
@@ -66,60 +74,45 @@ export async function start(options: RedisOptions = {}): Promise<Server> {
   );
 }
 
-/** The last value of a directive in the option `config`. Redis ignores the case of names. */
-function directiveOf(name: string, config: RedisOptions['config'] = {}): string | undefined {
-  const [, value] = Object.entries(config).findLast(([key]) => key.toLowerCase() === name) ?? [];
-  return value === undefined ? undefined : wordsOf(value).join(' ');
+function directivesOf(config: RedisOptions['config'] = {}): Directive[] {
+  return Object.entries(config).map(([name, value]) => [name, wordsOf(value).join(' ')]);
 }
 
-/** The last value of a directive in the option `args`. */
-function argumentOf(name: string, args: readonly string[] = []): string | undefined {
-  const index = args.findLastIndex((word) => word.toLowerCase() === `--${name}`);
-  return index === -1 ? undefined : args[index + 1];
-}
-
-/**
- * Prepares the data directory, and returns the default directives for it.
- *
- * @param setting - Returns the value that the user has given to a directive.
- */
+/** Prepares the data directory, and returns the default directives for it, given the user's. */
 async function persistenceOf(
   storage: Storage,
-  setting: (name: string) => string | undefined,
+  directives: readonly Directive[],
 ): Promise<Record<string, RedisValue>> {
+  const setting = (name: string): string | undefined => valueOf(name, directives);
   const chosen = setting('dir');
-  const dir = chosen ?? storage.persistentDirectories[0];
+  const dir = chosen ?? storage.defaultDirectory(USUAL_DIRECTORY);
   if (dir === undefined || !storage.isPersistent(dir)) return { save: '' };
   const defaults = { ...(chosen === undefined && { dir }), appendfsync: 'always' };
+  // Save points on a mount are a choice of snapshots, and a file in an archive may make that choice.
+  const mayWantSnapshots =
+    Boolean(setting('save')) ||
+    directives.some(([name, path]) => /^include$/i.test(name) && storage.isInArchive(path));
+  const appends =
+    setting('appendonly') ?? (mayWantSnapshots && !storage.isPersistent('/') ? 'no' : 'yes');
   // Redis's own save points remain, since it saves at shutdown only if it has some.
-  if (setting('appendonly')?.toLowerCase() === 'no') return defaults;
+  if (appends.toLowerCase() === 'no') return defaults;
 
   // With an append-only file, Redis ignores a snapshot and starts empty. It does load a snapshot that has
   // the name of the append-only file of Redis 6, and moves that into its directory of such files.
   const name = setting('appendfilename') ?? 'appendonly.aof';
   const log = `${dir}/${name}`;
   const manifest = `${dir}/${setting('appenddirname') ?? 'appendonlydir'}/${name}.manifest`;
-  const exists = async (path: string): Promise<boolean> =>
-    storage.given(path).length > 0 || (await storage.isStored(path));
-  if (!(await exists(manifest)) && !(await exists(log))) {
-    const snapshot = await snapshotOf(storage, dir, chosen, setting('dbfilename') ?? 'dump.rdb');
-    if (snapshot) await storage.onDisk(log, (disk, path) => disk.write(path, snapshot));
+  if (!(await storage.exists(manifest)) && !(await storage.exists(log))) {
+    const dump = setting('dbfilename') ?? 'dump.rdb';
+    const snapshot =
+      storage.given(`${chosen ?? ''}/${dump}`) ?? (await storage.read(`${dir}/${dump}`));
+    if (snapshot !== undefined) {
+      await storage.onDisk(log, (disk, path) =>
+        disk.write(path, new Uint8Array(bytesOf(snapshot))),
+      );
+    }
   }
   return { ...defaults, save: '', appendonly: true };
-}
-
-/** The snapshot that Redis would load without an append-only file. */
-async function snapshotOf(
-  storage: Storage,
-  dir: string,
-  chosenDir: string | undefined,
-  name: string,
-): Promise<Uint8Array<ArrayBuffer> | undefined> {
-  const path = `${dir}/${name}`;
-  const [given] = [...storage.given(path), ...storage.given(`${chosenDir ?? ''}/${name}`)];
-  if (given !== undefined) return new Uint8Array(bytesOf(given));
-  if (!(await storage.isStored(path))) return undefined;
-  return await storage.onDisk(path, (disk, inside) => disk.read(inside));
 }
 
 /** Sends a command, and resolves to the first line of the answer. */

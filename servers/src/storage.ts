@@ -2,11 +2,13 @@
 import {
   DEFAULT_NETWORK,
   openDisk,
+  type DiskEntry,
   type NamedDisk,
   type SpawnOptions,
 } from '../../shim/src/index.ts';
 import { codeOf } from './errors.ts';
 import type { ServerOptions } from './options.ts';
+import { textOf } from './text.ts';
 
 type Mounts = NonNullable<SpawnOptions['mounts']>;
 
@@ -33,7 +35,7 @@ export function absolute(path: string): string {
 }
 
 /** Whether a path is a directory or lies below it. Both are {@link absolute}. */
-export function isWithin(path: string, directory: string): boolean {
+function isWithin(path: string, directory: string): boolean {
   return directory === '/' || `${path}/`.startsWith(`${directory}/`);
 }
 
@@ -43,7 +45,8 @@ export class Storage {
   readonly #root: Mount;
   readonly #mounts: readonly Mount[];
 
-  constructor(options: ServerOptions) {
+  /** @param temporary - The directories that the package keeps in memory. */
+  constructor(options: ServerOptions, temporary: readonly string[] = []) {
     const { disk } = options;
     // `spawn` validates them later, and takes null for none.
     const mounts = options.mounts ?? {};
@@ -56,12 +59,21 @@ export class Storage {
     this.#options = options;
     this.#root = { path: '/', disk };
     // A later mount covers an earlier one at the same path.
-    this.#mounts = [...new Map([this.#root, ...listed].map((each) => [each.path, each])).values()];
+    const all = [this.#root, ...temporary.map((path) => ({ path })), ...listed];
+    this.#mounts = [...new Map(all.map((each) => [each.path, each])).values()];
   }
 
-  /** The mount points of the writable named disks: `/` for `disk`, and then those of `mounts`. */
-  get persistentDirectories(): readonly string[] {
-    return this.#mounts.filter(isPersistent).map(({ path }) => path);
+  get hasNamedDisk(): boolean {
+    return this.#mounts.some(({ disk }) => disk !== undefined);
+  }
+
+  /**
+   * Where the data goes unless the user says: `/` if that is on a named disk, or else a disk that is mounted
+   * where the server usually has its data. Other mounts may be meant for logs, fixtures or backups.
+   */
+  defaultDirectory(usual: RegExp): string | undefined {
+    return this.#mounts.filter(isPersistent).find(({ path }) => path === '/' || usual.test(path))
+      ?.path;
   }
 
   /** Whether what the server writes at this path is stored on a named disk. */
@@ -69,29 +81,51 @@ export class Storage {
     return isPersistent(this.#mountOf(path));
   }
 
-  /** Whether this path is in memory, where the option `files` is the only source of files. */
-  isInMemory(path: string): boolean {
-    const { disk, archive } = this.#mountOf(path);
-    return disk === undefined && archive === undefined;
+  /** @param path - An {@link absolute} path. */
+  isMountPoint(path: string): boolean {
+    return this.#mountOf(path).path === path;
   }
 
-  /** The contents that the option `files` gives to a path, or to the files below it. */
-  given(path: string): (string | Uint8Array)[] {
-    return Object.entries(this.#options.files ?? {})
-      .filter(([name]) => isWithin(absolute(name), absolute(path)))
-      .map(([, data]) => data);
+  /** Whether this path is in an archive, whose files only a node can read. */
+  isInArchive(path: string): boolean {
+    return this.#mountOf(path).archive !== undefined;
   }
 
-  /** Whether a path exists on a named disk. */
-  async isStored(path: string): Promise<boolean> {
-    if (this.#mountOf(path).disk === undefined) return false;
-    try {
-      await this.onDisk(path, (disk, inside) => disk.stat(inside));
-      return true;
-    } catch (error) {
-      if (codeOf(error) === 'ENOENT' || codeOf(error) === 'ENOTDIR') return false;
-      throw error;
-    }
+  /** The contents that the option `files` gives to a path. */
+  given(path: string): string | Uint8Array | undefined {
+    return this.#givenFiles().findLast(([name]) => name === absolute(path))?.[1];
+  }
+
+  /** Whether the server will find a file at this path, from `files` or on a named disk. */
+  async exists(path: string): Promise<boolean> {
+    return this.given(path) !== undefined || (await this.stat(path)) !== undefined;
+  }
+
+  /** The contents of such a file. */
+  async read(path: string): Promise<string | Uint8Array | undefined> {
+    return this.given(path) ?? (await this.#ifStored(path, (disk, inside) => disk.read(inside)));
+  }
+
+  /** The text of such a file, or `''` if there is none. */
+  async text(path: string): Promise<string> {
+    return textOf((await this.read(path)) ?? '');
+  }
+
+  /** The sorted paths of such files directly in a directory. */
+  async list(directory: string): Promise<string[]> {
+    const stored = (await this.#ifStored(directory, (disk, inside) => disk.list(inside))) ?? [];
+    const paths = [
+      ...stored.map(({ path }) => absolute(`${directory}/${path.split('/').at(-1)}`)),
+      ...this.#givenFiles()
+        .map(([path]) => path)
+        .filter((path) => absolute(`${path}/..`) === absolute(directory)),
+    ];
+    return [...new Set(paths)].sort();
+  }
+
+  /** The metadata of a path, if it exists on a named disk. */
+  stat(path: string): Promise<DiskEntry | undefined> {
+    return this.#ifStored(path, (disk, inside) => disk.stat(inside));
   }
 
   /** Calls `use` with the named disk that holds a path, and the path on that disk. */
@@ -103,6 +137,23 @@ export class Storage {
     } finally {
       await disk.close();
     }
+  }
+
+  async #ifStored<T>(
+    path: string,
+    use: (disk: NamedDisk, inside: string) => Promise<T>,
+  ): Promise<T | undefined> {
+    if (this.#mountOf(path).disk === undefined) return undefined;
+    try {
+      return await this.onDisk(path, use);
+    } catch (error) {
+      if (['ENOENT', 'ENOTDIR', 'EISDIR'].includes(String(codeOf(error)))) return undefined;
+      throw error;
+    }
+  }
+
+  #givenFiles(): (readonly [path: string, data: string | Uint8Array])[] {
+    return Object.entries(this.#options.files ?? {}).map(([path, data]) => [absolute(path), data]);
   }
 
   #mountOf(path: string): Mount {

@@ -43,6 +43,7 @@ suite('the package @backtab/mosquitto', async () => {
     'a mount': mounted('plain'),
     'a new directory on a mount': mounted('location', 'persistence_location /data/a/b/'),
     'a file on a mount': mounted('file', 'persistence_file /data/broker.db'),
+    'a relative file on a mount': mounted('relative', 'persistence_file data/broker.db'),
   };
   for (const [way, options] of Object.entries(disks)) {
     test(`retained messages are stored with ${way}`, async () => {
@@ -60,8 +61,23 @@ suite('the package @backtab/mosquitto', async () => {
   }
 
   test('stop fails if the data cannot be saved', async () => {
-    const server = await start({ disk: 'broken', files: { '/mosquitto.db.new/file': '' } });
-    await assert.rejects(server.stop(), /could not save its data[^]*Error saving/);
+    const broken = { disk: 'broken', files: { '/mosquitto.db.new/file': '' } };
+    await (await start({ disk: 'broken' })).stop();
+    await assert.rejects((await start(broken)).stop(), /could not save its data[^]*Error saving/);
+    const silent = await start({ ...broken, config: 'log_dest none' });
+    await assert.rejects(silent.stop(), /could not save its data/);
+    await (await start({ ...broken, config: 'persistence false' })).stop();
+    const files = { ...broken.files, '/etc/mosquitto.conf': 'listener 1883\n' };
+    await (await start({ ...broken, files })).stop();
+  });
+
+  test('a mount for another purpose gets no data', async () => {
+    const mounts = { '/logs': { disk: 'logs' } };
+    await (await start({ mounts, config: 'log_dest file /logs/log' })).stop();
+    assert.deepEqual(
+      (await openDisk('logs').list()).map(({ path }) => path),
+      ['/log'],
+    );
   });
 
   const files = {
@@ -93,9 +109,32 @@ suite('the package @backtab/mosquitto', async () => {
 
   test('so does one in an included file on a disk', async () => {
     await openDisk('conf').write('/auth.conf', 'password_file /passwords\n');
-    const mounts = { '/etc/conf.d': { disk: 'conf', readOnly: true } };
-    await using server = await start({ mounts, files, config: 'include_dir /etc/conf.d' });
+    await using server = await start({
+      mounts: { '/etc/conf.d': { disk: 'conf' } },
+      files: { ...files, '/etc/conf.d/other.conf': 'max_keepalive 600\n' },
+      config: 'include_dir /etc/conf.d',
+    });
     assert.equal(await logIn(server), NOT_AUTHORIZED);
+  });
+
+  test('a second configuration file cannot replace the listener', async () => {
+    // Mosquitto would admit anonymous clients, because the first file has none.
+    const second = { ...files, '/second.conf': 'listener 1883\npassword_file /passwords\n' };
+    await assert.rejects(
+      async () => (await start({ files: second, args: ['-c', '/second.conf'] })).stop(),
+      /could not start/,
+    );
+  });
+
+  test('included files without authentication admit anonymous clients', async () => {
+    await openDisk('open').write('/conf.d/limits.conf', 'per_listener_settings false\n');
+    const ignored = { '/conf.d/auth.conf.off': 'password_file /passwords\n' };
+    await using server = await start({
+      disk: 'open',
+      files: ignored,
+      config: 'include_dir conf.d',
+    });
+    assert.equal(await logIn(server), ACCEPTED);
   });
 
   test('anonymous clients are admitted without a password file, or on request', async () => {
@@ -107,7 +146,10 @@ suite('the package @backtab/mosquitto', async () => {
 });
 
 test('@backtab/mosquitto runs in a page', async (t) => {
-  const answer = await answerInPage(t, 'mosquitto', connectPacket());
+  const answer = await answerInPage(t, 'mosquitto', connectPacket(), {
+    disk: 'broker',
+    storage: 'opfs',
+  });
   // A CONNACK that accepts the CONNECT.
   assert.equal(answer, '\x20\x02\0\0');
 });

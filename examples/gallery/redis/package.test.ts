@@ -90,6 +90,46 @@ suite('@backtab/redis', async () => {
     assert.equal(cli(reading, 'GET', 'count'), '1');
   });
 
+  test('a mount for another purpose gets no data', async () => {
+    const mounts = { '/logs': { disk: 'logs' } };
+    await (await start({ mounts, config: { logfile: '/logs/log' } })).stop();
+    assert.deepEqual(
+      (await openDisk('logs').list()).map(({ path }) => path),
+      ['/log'],
+    );
+    const reading = await start({ mounts: { '/logs': { disk: 'logs', readOnly: true } } });
+    await reading.stop();
+    assert.equal((await reading.exited).status, 0);
+  });
+
+  test('save points on a mount keep a snapshot as the only file', async () => {
+    const options = {
+      mounts: { '/db': { disk: 'points' } },
+      config: { dir: '/db', save: [60, 1] },
+    };
+    await (await start(options)).stop();
+    assert.deepEqual(
+      (await openDisk('points').list()).map(({ path }) => path),
+      ['/dump.rdb'],
+    );
+  });
+
+  test('the directives of an included file count', async () => {
+    const mounts = { '/db': { disk: 'included' } };
+    await using saving = await start({
+      mounts,
+      config: { dir: '/db', dbfilename: 'my db.rdb', appendonly: false },
+    });
+    cli(saving, 'INCR', 'count');
+    await saving.stop();
+    await openDisk('included').write('/names.conf', 'DBFILENAME "my db.rdb"\n');
+    const files = { '/redis.conf': '# dir /\ndir /db\ninclude /db/names.conf\n' };
+    for (const count of ['2', '3']) {
+      await using server = await start({ mounts, files, config: { include: '/redis.conf' } });
+      assert.equal(cli(server, 'INCR', 'count'), count);
+    }
+  });
+
   test('a password applies however it is given, or the start fails', async () => {
     await using server = await start({ args: ['--requirepass', 'secret'] });
     assert.equal(cli(server, 'PING'), 'PONG');
