@@ -36,12 +36,10 @@ void LoopFinder::ReadOperands(std::size_t place, LoopInstruction& instruction) {
       Operands(opcode);
       return skipped_.push_back(opcode == kIf);
     case kBranchTable:
-      instruction.ends_iteration = ReadBranchTable();
-      return;
+      return ReadBranchTable(instruction);
     case kBranch:
     case kBranchIf:
-      instruction.ends_iteration = ReadBranchTarget();
-      return;
+      return ReadBranchTarget(instruction);
     case kReturn:
     case kUnreachable:
       instruction.ends_iteration = true;
@@ -61,23 +59,22 @@ void LoopFinder::ReadOperands(std::size_t place, LoopInstruction& instruction) {
   }
 }
 
-// These two return whether the branch can end an iteration of the innermost loop.
-bool LoopFinder::ReadBranchTable() {
+void LoopFinder::ReadBranchTable(LoopInstruction& instruction) {
   constexpr std::uint64_t kCasesOfInterpreter = 32;
   const std::uint64_t cases = Number();
-  bool ends_iteration = false;
-  for (std::uint64_t i = 0; understood_ && i <= cases; ++i) ends_iteration |= ReadBranchTarget();
+  for (std::uint64_t i = 0; understood_ && i <= cases; ++i) ReadBranchTarget(instruction);
   if (!loops_.empty() && cases >= kCasesOfInterpreter) loops_.back().loop.is_interpreter = true;
-  return ends_iteration;
 }
 
-bool LoopFinder::ReadBranchTarget() {
+void LoopFinder::ReadBranchTarget(LoopInstruction& instruction) {
   const std::uint64_t depth = Number();
   if (depth >= skipped_.size()) understood_ = false;
-  if (!understood_) return false;
+  if (!understood_) return;
   const std::size_t target = skipped_.size() - 1 - depth;
   skipped_[target] = true;
-  return !loops_.empty() && target <= loops_.back().depth;
+  if (loops_.empty()) return;
+  instruction.ends_iteration |= target <= loops_.back().depth;
+  instruction.repeats |= target == loops_.back().depth;
 }
 
 void LoopFinder::CloseBlock() {
@@ -89,27 +86,35 @@ void LoopFinder::CloseBlock() {
   loops_.pop_back();
   Loop& loop = open.loop;
   if (!loop.has_inner_loop && !loop.has_calls) loop.shape = ShapeOf(open.instructions);
-  if (!loops_.empty()) loops_.back().loop.reads |= loop.reads;
+  if (!loops_.empty() && loop.shape == LoopShape::kBounded && !loops_.back().follows_read) {
+    std::vector<Movable>& outer = loops_.back().loop.reads;
+    outer.insert(outer.end(), loop.reads.begin(), loop.reads.end());
+  }
   loop.end = position_;
   Found(loop);
 }
 
 void LoopFinder::NoteInLoop(std::size_t place, const LoopInstruction& instruction) {
-  Loop& loop = loops_.back().loop;
+  constexpr std::uint64_t kLastVectorLoad = 0x0a;
+  OpenLoop& open = loops_.back();
+  Loop& loop = open.loop;
   const std::uint8_t opcode = instruction.opcode;
   const bool calls = opcode == kCall || opcode == kCallIndirect;
-  const bool loads = opcode >= kFirstLoadOpcode && opcode < kFirstStoreOpcode;
+  const bool loads = (opcode >= kFirstLoadOpcode && opcode < kFirstStoreOpcode) ||
+                     (opcode == kVectorPrefix && instruction.operand <= kLastVectorLoad);
   const bool stores = opcode >= kFirstStoreOpcode && opcode <= kLastStoreOpcode;
   loop.has_calls |= calls;
-  loop.reads |= calls || loads || opcode == kVectorPrefix;
+  if (opcode == kEnd || opcode == kElse) open.follows_read = false;
+  if ((calls || loads) && !std::exchange(open.follows_read, true)) {
+    loop.reads.push_back({place, position_});
+  }
   if (instruction.runs_always &&
       (calls || loads || stores || opcode == kI32Constant || opcode == kI64Constant)) {
     loop.movables.push_back({place, position_});
   }
   if (loop.has_inner_loop || loop.has_calls) return;
-  OpenLoop& open = loops_.back();
   open.instructions.push_back(instruction);
-  const bool repeats = opcode == kBranchIf && instruction.runs_always && skipped_[open.depth];
+  const bool repeats = opcode == kBranchIf && instruction.runs_always && instruction.repeats;
   if (repeats && ShapeOf(open.instructions) == LoopShape::kPolling) loop.polling_branch = place;
 }
 

@@ -28,8 +28,6 @@ class LoopFinder : protected ModuleEditor {
     std::size_t end = 0;
     bool has_calls = false;
     bool has_inner_loop = false;
-    // Whether it or an inner loop has a call or a load, by which it can wait for something.
-    bool reads = false;
     LoopShape shape = LoopShape::kOther;
     // Where its first branch to the head is, if it only polls until there. Compilers merge an inner
     // loop that comes first with the outer one.
@@ -37,6 +35,9 @@ class LoopFinder : protected ModuleEditor {
     // Whether it holds a large switch, as the main loop of an interpreter does.
     bool is_interpreter = false;
     std::vector<Movable> movables;  // those that run in every iteration
+    // Calls and loads. An iteration that has any, outside inner loops that are not bounded, also
+    // has one of these.
+    std::vector<Movable> reads;
   };
 
   using ModuleEditor::ModuleEditor;
@@ -51,12 +52,13 @@ class LoopFinder : protected ModuleEditor {
     Loop loop;
     std::size_t depth = 0;                      // its index in `skipped_`
     std::vector<LoopInstruction> instructions;  // as long as its shape can be told
+    bool follows_read = false;                  // on every path to this place
   };
 
   void ReadInstruction(std::size_t place, std::uint8_t opcode) override;
   void ReadOperands(std::size_t place, LoopInstruction& instruction);
-  bool ReadBranchTable();
-  bool ReadBranchTarget();
+  void ReadBranchTable(LoopInstruction& instruction);
+  void ReadBranchTarget(LoopInstruction& instruction);
   void CloseBlock();
   void NoteInLoop(std::size_t place, const LoopInstruction& instruction);
 

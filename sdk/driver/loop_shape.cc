@@ -17,8 +17,8 @@ enum class Change : std::uint8_t {
   kInvariant,
   kStepping,  // by a constant
   kStriding,  // by an invariant, which may be zero
-  kDerived,   // some function of these
-  kProgress,  // a counter's comparison with its bound, or loaded from a stepping address
+  kDerived,   // some function of these, or loaded from a stepping address
+  kProgress,  // a counter's comparison with its bound
   kPolled,    // loaded from an address that does not depend on the iteration
   kUnknown,
 };
@@ -29,6 +29,9 @@ struct LoopValue {
   // the largest change of those.
   std::optional<std::uint64_t> base = std::nullopt;
   std::optional<Change> step = std::nullopt;
+  // The result that a comparison may have for every value of its counter. Compilers turn
+  // `n == 0 || i < n` into `i <= n - 1`.
+  std::optional<bool> always = std::nullopt;
 };
 
 bool IsInvariant(Change change) { return change <= Change::kInvariant; }
@@ -56,7 +59,8 @@ class Iteration {
 
   LoopShape Shape() const {
     const Change deciding = std::max(ending_, ends_conditionally_ ? inner_ : Change::kConstant);
-    if (has_progress_ && deciding < Change::kPolled) return LoopShape::kBounded;
+    const bool progresses = has_progress_ || counter_repeats_;
+    if (progresses && deciding < Change::kPolled) return LoopShape::kBounded;
     return deciding == Change::kPolled && only_polls_ ? LoopShape::kPolling : LoopShape::kOther;
   }
 
@@ -64,6 +68,7 @@ class Iteration {
   void Evaluate(const LoopInstruction& instruction) {
     const std::uint8_t opcode = instruction.opcode;
     ends_conditionally_ |= instruction.ends_iteration && !instruction.runs_always;
+    counter_repeats_ &= !instruction.repeats;
     if (opcode == kNop) return;
     if (opcode >= kLocalGet && opcode <= kLocalTee) return AccessLocal(instruction);
     if (opcode == kIf || opcode == kBranchIf || opcode == kBranchTable) return Branch(instruction);
@@ -71,13 +76,15 @@ class Iteration {
     if (opcode >= kI32Constant && opcode <= kF64Constant) {
       return stack_.push_back({Change::kConstant});
     }
-    if (opcode >= kFirstLoadOpcode && opcode < kFirstStoreOpcode) return Load();
+    if (opcode >= kFirstLoadOpcode && opcode < kFirstStoreOpcode) return Load(instruction);
     if (opcode == kSelect || opcode == kTypedSelect) return Combine(3);
     const std::optional<StackEffect> effect = EffectOf(opcode, instruction.operand);
     if (!effect) return stack_.clear();
     if (opcode >= kI32IsZero && opcode < kReferencePrefix) return Compute(opcode, effect->operands);
     only_polls_ &= opcode == kDrop;
-    for (int i = 0; i < effect->operands; ++i) Pop();
+    Change first = Change::kUnknown;
+    for (int i = 0; i < effect->operands; ++i) first = Pop().change;
+    if (opcode >= kFirstStoreOpcode && opcode <= kLastStoreOpcode) Access(instruction, first);
     if (effect->result != kNoResult) stack_.emplace_back();
   }
 
@@ -91,22 +98,33 @@ class Iteration {
   }
 
   void Branch(const LoopInstruction& instruction) {
-    const Change condition = Pop().change;
+    const LoopValue value = Pop();
+    const Change condition = value.change;
     Change& joined = instruction.ends_iteration ? ending_ : inner_;
     joined = std::max(joined, condition);
-    has_progress_ |= instruction.ends_iteration && instruction.runs_always &&
-                     (IsCounter(condition) || condition == Change::kProgress);
+    const bool counts = instruction.opcode == kBranchIf && instruction.ends_iteration &&
+                        instruction.runs_always && value.always != instruction.repeats &&
+                        (IsCounter(condition) || condition == Change::kProgress);
+    (instruction.repeats ? counter_repeats_ : has_progress_) |= counts;
   }
 
-  void Load() {
+  // An address that always moves on reaches the end of the memory at the latest.
+  void Access(const LoopInstruction& instruction, Change address) {
+    has_progress_ |= instruction.runs_always && address == Change::kStepping;
+  }
+
+  void Load(const LoopInstruction& instruction) {
     const Change address = Pop().change;
+    Access(instruction, address);
     const bool polls = IsInvariant(address) || address == Change::kPolled;
     only_polls_ &= polls;
     if (polls) return stack_.push_back({Change::kPolled});
-    stack_.push_back({address == Change::kStepping ? Change::kProgress : Change::kUnknown});
+    stack_.push_back({address == Change::kStepping ? Change::kDerived : Change::kUnknown});
   }
 
   void Compute(std::uint8_t opcode, int operands) {
+    constexpr std::uint8_t kI32LessUnsigned = 0x49;
+    constexpr std::uint8_t kI32AtMostUnsigned = 0x4d;
     constexpr std::uint8_t kLastI32Comparison = 0x4f;
     constexpr std::uint8_t kI32ShiftLeft = 0x74;
     if (stack_.size() < static_cast<std::size_t>(operands)) return Combine(operands);
@@ -115,8 +133,14 @@ class Iteration {
     Combine(operands);
     LoopValue& result = stack_.back();
     const auto [low, high] = std::minmax(left.change, right.change);
-    if (opcode <= kLastI32Comparison) {
+    if (low == Change::kProgress && high == Change::kProgress) {
+      result.change = Change::kProgress;
+      result.always = left.always ? left.always : right.always;
+      if (opcode == kI32IsZero && result.always) result.always = !*result.always;
+    } else if (opcode <= kLastI32Comparison) {
       if (IsCounter(high)) result.change = Change::kProgress;
+      const bool is_unsigned = opcode >= kI32LessUnsigned && opcode % 2 == 1;
+      if (is_unsigned && low != Change::kConstant) result.always = opcode >= kI32AtMostUnsigned;
     } else if (opcode == kI32Add || opcode == kI32Subtract) {
       if (IsInvariant(low)) result.change = high;
       if (IsInvariant(right.change)) Advance(result, left, right.change);
@@ -134,7 +158,9 @@ class Iteration {
   void Combine(int operands) {
     Change change = Change::kConstant;
     for (int i = 0; i < operands; ++i) change = std::max(change, Pop().change);
-    stack_.push_back({IsCounter(change) ? Change::kDerived : change});
+    // In `endless || i < n`, the counter does not decide.
+    const bool is_derived = IsCounter(change) || change == Change::kProgress;
+    stack_.push_back({is_derived ? Change::kDerived : change});
   }
 
   LoopValue Pop() {
@@ -152,6 +178,9 @@ class Iteration {
   Change inner_ = Change::kConstant;
   bool ends_conditionally_ = false;
   bool has_progress_ = false;
+  // Whether a counter decides the last branch to the head so far. The loop ends only behind the
+  // last.
+  bool counter_repeats_ = false;
   bool only_polls_ = true;
 };
 

@@ -19,6 +19,8 @@ struct LoopInstruction {
   bool runs_always = false;
   // Whether it ends the iteration: a return, or a branch to the loop's head or out of the loop.
   bool ends_iteration = false;
+  // Whether it can branch to the loop's head.
+  bool repeats = false;
 };
 
 enum class LoopShape : std::uint8_t {

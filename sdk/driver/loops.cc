@@ -72,7 +72,7 @@ class LoopPreempter : LoopFinder {
       point = Count(is_hot ? 1 : kWeightOfCalls);
     }
     if (keeps_offsets() && !may_move_code_) {
-      lacks_room_ |= !CountInPlace(loop, point) && loop.reads;
+      lacks_room_ |= !CountInPlace(loop, point) && !loop.reads.empty();
       return;
     }
     if (loop.polling_branch && points_.poll && !polls) PollAt(*loop.polling_branch);
@@ -137,7 +137,8 @@ class LoopPreempter : LoopFinder {
       return true;
     }
     const auto counts = [&](const Movable& movable) { return CountAt(movable, count); };
-    return std::ranges::any_of(loop.movables, counts);
+    // An iteration that reads nothing cannot wait for anything.
+    return std::ranges::any_of(loop.movables, counts) || std::ranges::all_of(loop.reads, counts);
   }
 
   // Returns whether the instruction has room for a call.
@@ -178,6 +179,7 @@ class LoopPreempter : LoopFinder {
       if (!understood_) return {};
       return {types()[operand].parameters + static_cast<char>(kI32), types()[operand].results};
     }
+    if (opcode == kVectorPrefix) return {{kI32}, {kV128}};
     if (opcode == kI32Constant) return {{}, {kI32}};
     if (opcode == kI64Constant) return {{}, {kI64}};
     const char type = kAccessTypes[opcode - kFirstLoadOpcode];

@@ -18,7 +18,8 @@ namespace backtab {
 //
 // Unless `may_move_code`, code with debug information keeps its offsets. One instruction of the
 // loop then moves to a function that also counts. A loop that only computes in locals may have no
-// room for that call, and gets no point. If any other has no room, code is moved after all.
+// room for that call, and gets no point. If not even a load has room, which takes more than
+// 16,383 functions, code is moved after all.
 std::optional<std::string> WithPreemptedLoops(std::string_view module,
                                               const PreemptionPoints& points, bool all_loops,
                                               bool may_move_code = false);

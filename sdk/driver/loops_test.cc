@@ -61,6 +61,31 @@ TEST(Loops, ThatCountArePreemptedOnlyIfMemoryCanEndThem) {
   EXPECT_TRUE(IsPreempted(counted({0x02, 0x40, 0x20, 1, 0x28, 2, 0, 0x0d, 0, 0x0f, 0x0b})));
 }
 
+TEST(Loops, ArePreemptedIfTheirCounterDoesNotDecideTheEnd) {
+  // ++i < 60
+  const Bytes compare = {0x20, 0, 0x41, 1, 0x6a, 0x22, 0, 0x41, 60, 0x48};
+  const auto followed_by = [&](Bytes rest) {
+    rest.insert(rest.begin(), compare.begin(), compare.end());
+    return rest;
+  };
+  EXPECT_FALSE(IsPreempted(followed_by({0x45, 0x0d, 1, 0x0c, 0}))) << "leaves by the counter";
+  EXPECT_TRUE(IsPreempted(followed_by({0x0d, 0, 0x0c, 0}))) << "repeats either way";
+  EXPECT_TRUE(IsPreempted(followed_by({0x0d, 0, 0x20, 1, 0x0d, 0}))) << "or while a flag is set";
+  EXPECT_TRUE(IsPreempted(followed_by({0x20, 1, 0x72, 0x0d, 0}))) << "the same in one condition";
+}
+
+TEST(Loops, ArePreemptedIfTheirBoundCanBeTheLargestNumber) {
+  const auto comparing = [](Bytes rest) {
+    rest.insert(rest.begin(), {0x20, 0, 0x41, 1, 0x6a, 0x22, 0, 0x20, 1});
+    return rest;
+  };
+  EXPECT_FALSE(IsPreempted(comparing({0x49, 0x0d, 0}))) << "repeats if ++i < n";
+  EXPECT_TRUE(IsPreempted(comparing({0x4d, 0x0d, 0}))) << "repeats if ++i <= n";
+  EXPECT_TRUE(IsPreempted(comparing({0x4b, 0x45, 0x0d, 0}))) << "repeats unless ++i > n";
+  EXPECT_FALSE(IsPreempted(comparing({0x4f, 0x0d, 1, 0x0c, 0}))) << "leaves if ++i >= n";
+  EXPECT_TRUE(IsPreempted(comparing({0x4b, 0x0d, 1, 0x0c, 0}))) << "leaves if ++i > n";
+}
+
 TEST(Loops, OfInterpretersArePreempted) {
   Bytes dispatch = {0x10, 0, 0x20, 0, 0x0e, 40};
   dispatch.resize(dispatch.size() + 41);
@@ -87,14 +112,27 @@ TEST(Loops, WithoutRoomForACallMoveCodeOnlyIfThatIsAllowed) {
             std::string::npos);
 }
 
-TEST(Loops, ThatCanWaitMoveCodeIfTheyHaveNoRoom) {
-  // The only load is in the inner loop, which gets no point.
+TEST(Loops, WithoutRoomInEveryIterationCountAtTheirLoads) {
+  // The only load is in the inner loop, which needs no point.
   Bytes nested = {0x03, 0x40};
   nested.insert(nested.end(), kScan.begin(), kScan.end());
   nested.insert(nested.end(), {0x0b, 0x0c, 0});
-  const std::string module = WithLoop(nested, true);
-  EXPECT_NE(WithPreemptedLoops(module, {0, {1}}, false).value_or("").find("backtab:origins"),
-            std::string::npos);
+  // Each branch has a load.
+  const Bytes branching = {0x20, 1,    0x04, 0x40, 0x20, 0, 0x2d, 0, 0,    0x0d, 2,
+                           0x05, 0x20, 1,    0x2d, 0,    0, 0x0d, 2, 0x0b, 0x0c, 0};
+  for (const Bytes& body : {nested, branching}) {
+    const std::string module =
+        WithPreemptedLoops(WithLoop(body, true), {0, {1}}, false).value_or("");
+    std::string expected;
+    Append(expected, body);
+    const std::string load = {0x2d, 0, 0};
+    const std::string call = {0x10, 3, 1};
+    for (std::size_t at = 0; (at = expected.find(load)) != std::string::npos;) {
+      expected.replace(at, load.size(), call);
+    }
+    EXPECT_NE(module.find(expected), std::string::npos);
+    EXPECT_EQ(module.find("backtab:origins"), std::string::npos);
+  }
 }
 
 }  // namespace
