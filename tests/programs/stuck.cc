@@ -45,11 +45,11 @@ int main(int argc, char** argv) {
   if (way == "ignoring") SetAction(SIG_IGN);
   if (way == "blocking" || way == "unblocked") sigprocmask(SIG_BLOCK, &set, nullptr);
   if (way == "unblocked") sigprocmask(SIG_UNBLOCK, &set, nullptr);
-  if (way == "signalfd") {
-    sigfillset(&set);
-    sigprocmask(SIG_BLOCK, &set, nullptr);
-    signalfd(-1, &set, 0);
-  }
+  sigfillset(&set);
+  if (way == "signalfd" || way.starts_with("blocking-all")) sigprocmask(SIG_BLOCK, &set, nullptr);
+  if (way == "masking-all") sigprocmask(SIG_SETMASK, &set, nullptr);
+  if (way == "blocking-all-parent") WaitForChild();
+  if (way == "signalfd") signalfd(-1, &set, 0);
   dprintf(1, "ready\n");
   for (volatile bool spins = true; spins;) continue;
 }

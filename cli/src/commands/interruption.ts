@@ -11,14 +11,11 @@ export type ForwardedSignal = 'SIGINT' | 'SIGTERM';
 /** `timeout` sends its signal to the tool and then to the tool's group. Within this time they are one. */
 const DUPLICATE_MS = 100;
 
-/** How long programs that have outlived a SIGINT may take to end after a SIGTERM. */
-const LAST_CHANCE_MS = 5000;
-
 /**
  * Catches the signals that ask the tool to end.
  *
  * @param forward - offers a signal to the running programs, and returns whether there are any. Of
- *   the signals after that, only a first SIGTERM is offered, and it has a deadline.
+ *   the signals after that, only a first SIGTERM is offered.
  * @returns a promise of the exit status, resolved by the first signal that is not forwarded; a further
  *   one ends the process at once (the host closes what is left)
  */
@@ -29,10 +26,6 @@ export function catchSignals(
   let forwarded: ForwardedSignal | undefined;
   let terminatedAt = -Infinity;
   let isEnding = false;
-  const end = (status: number): void => {
-    isEnding = true;
-    resolve(status);
-  };
   onEndingSignal((signal) => {
     if (signal === 'SIGTERM') {
       if (performance.now() - terminatedAt < DUPLICATE_MS) return;
@@ -42,10 +35,10 @@ export function catchSignals(
     if (isEnding) process.exit(status);
     const isOffered = forwarded === undefined || (forwarded === 'SIGINT' && signal === 'SIGTERM');
     if (signal === 'SIGHUP' || !isOffered || !forward(signal)) {
-      end(status);
+      isEnding = true;
+      resolve(status);
       return;
     }
-    if (forwarded !== undefined) setTimeout(() => end(status), LAST_CHANCE_MS).unref();
     forwarded = signal;
   });
   return promise;

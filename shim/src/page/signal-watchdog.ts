@@ -9,12 +9,15 @@ const TICK_MS = 250;
 /** How long a worker may be silent after a fatal signal, unless its node asks for longer. */
 const PATIENCE_MS = 1000;
 
+/** A node with a disk has data to lose, and its worker is also silent while it syncs that disk. */
+const DISK_PATIENCE_MS = 5000;
+
 /** Watches a worker from a signal that ends its program until the node has ended. */
 export class SignalWatchdog {
   /** The signals that the program survives, as the worker has last reported. */
   caught = 0;
-  patienceMs = PATIENCE_MS;
 
+  #patienceMs = PATIENCE_MS;
   readonly #ping: () => void;
   readonly #kill: (signal: SignalName) => void;
   readonly #signals = new Set<SignalName>();
@@ -26,6 +29,11 @@ export class SignalWatchdog {
   constructor(ping: () => void, kill: (signal: SignalName) => void) {
     this.#ping = ping;
     this.#kill = kill;
+  }
+
+  /** Lets the worker be silent for at least this long, by default the time for a node with a disk. */
+  allow(patienceMs = DISK_PATIENCE_MS): void {
+    this.#patienceMs = Math.max(this.#patienceMs, patienceMs);
   }
 
   /** Notes that a signal whose default action is to terminate was posted to the worker. */
@@ -56,7 +64,7 @@ export class SignalWatchdog {
   #tick(): void {
     if (this.#silentMs === 0) this.#ping();
     this.#silentMs += TICK_MS;
-    if (this.#silentMs <= this.patienceMs) return;
+    if (this.#silentMs <= this.#patienceMs) return;
     const fatal = [...this.#signals].find((signal) => (this.caught & signalBit(signal)) === 0);
     if (fatal !== undefined) this.#kill(fatal);
   }

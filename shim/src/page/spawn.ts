@@ -142,6 +142,7 @@ class PageNode implements Node {
     const size = options.console ? readWindowSize('console', options.console) : undefined;
     this.#hasConsole = size !== undefined;
     this.#enterRawMode = options.console?.enterRawMode;
+    if ([node, ...mounts].some(({ disk }) => disk !== undefined)) this.#watchdog.allow();
     this.#trace = options.trace;
     this.#progress = options.progress;
     this.started = this.#startedResolvers.promise;
@@ -253,7 +254,7 @@ class PageNode implements Node {
         break;
       case 'claims':
         this.#claimedSignals = message.claims.signals;
-        if (message.claims.shutdownMs) this.#watchdog.patienceMs = message.claims.shutdownMs;
+        if (message.claims.shutdownMs) this.#watchdog.allow(message.claims.shutdownMs);
         if (message.claims.rawTerminal) {
           const enter = this.#enterRawMode;
           this.#enterRawMode = undefined;

@@ -69,6 +69,11 @@ export class Outside implements Readiness {
     this.#oncatch?.(reported);
   }
 
+  /** Says that the program has ended. No signal may interrupt the write-back of its disks. */
+  noteEnd(): void {
+    this.setCaught(RAW_TERMINAL_CLAIM - 1);
+  }
+
   /** Sends a signal, 1 to 31, that the program has claimed. */
   signal(number: number): void {
     this.#add(number);

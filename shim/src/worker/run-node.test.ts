@@ -9,6 +9,7 @@ import {
   type Disk,
 } from '../disk/index.ts';
 import { Stack } from '../net/stack.ts';
+import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
 import { watCommand } from '../wasi/testing/wat.ts';
 import { Mounts } from './mounts.ts';
@@ -20,6 +21,7 @@ async function run(
   program: Promise<Program>,
   medium: MemoryMedium,
   disk: Promise<Disk> = openDisk(new MemoryStore(medium)),
+  outside = new Outside(() => undefined),
 ): Promise<NodeResult & { stderr: string }> {
   let stderr = '';
   const output = (take: (bytes: Uint8Array) => void): PostedOutput => new PostedOutput(take, 65536);
@@ -36,6 +38,7 @@ async function run(
       stderr: output((bytes) => (stderr += new TextDecoder().decode(bytes))),
       terminals: { stdin: false, stdout: false, stderr: false },
     },
+    outside,
     files: {},
     outputs: ['/kept'],
     trace: undefined,
@@ -61,6 +64,17 @@ test('a program ends, its files come back, its disk is given up', async () => {
   assert.deepEqual(outputs, [['/kept', Uint8Array.of(1, 2, 3)]]);
   assert.equal(stderr, '');
   assert.equal(medium.owned, false);
+});
+
+test('no signal is fatal while the disks of an ended program are written back', async () => {
+  const medium = await mediumWithFile();
+  const reports: [signals: number, hasDisk: boolean][] = [];
+  const outside = new Outside(
+    () => undefined,
+    (signals) => reports.push([signals, medium.owned]),
+  );
+  await run(idle(), medium, undefined, outside);
+  assert.deepEqual(reports, [[0x7f_ff_ff_ff, true]]);
 });
 
 test('a program that cannot be loaded is an error, and the disk is given up', async () => {

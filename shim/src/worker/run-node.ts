@@ -86,6 +86,7 @@ export async function runNode(parts: NodeParts): Promise<NodeResult> {
       ...createSockets(stack),
     };
     const ended = await runProgram(program, world, { ...parts, stack, onstarted });
+    parts.outside?.noteEnd();
     outcome = describe(ended);
     outputs = await mounts.read(parts.outputs);
   } catch (error) {

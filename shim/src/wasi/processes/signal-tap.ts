@@ -39,6 +39,9 @@ const how = { block: 0, unblock: 1, set: 2 };
 /** Signals 1 to 31. In each set here, bit n - 1 stands for signal n. */
 const ALL_SIGNALS = 0x7f_ff_ff_ff;
 
+/** SIGINT, which goes to a whole process group. */
+const GROUP_SIGNALS = 1 << 1;
+
 /** How `backtab:thread-title` names the threads of the first process. */
 const FIRST_PROCESS = /^(thread \d+ of )?process 42 /;
 
@@ -61,6 +64,13 @@ export class SignalTap {
   readonly #first = { handled: 0, ignored: 0, blocked: 0, awaited: 0, hasExited: false };
   /** What any other process has ever caught. Daemons get the signals once the first has exited. */
   #others = 0;
+  /**
+   * Whether the main thread blocks all signals. So does the C library while it starts a process or a
+   * thread, and one that never yields can keep it there. But that one first restores the real mask.
+   */
+  #blocksAll = false;
+  /** Whether that was its last change. If it then sets a full mask, it only restores one. */
+  #hasJustBlockedAll = false;
 
   constructor(node: TappedNode) {
     this.#node = node;
@@ -115,13 +125,21 @@ export class SignalTap {
   }
 
   #noteMask(thread: number, change: number, set: number): void {
+    const isFull = set === ALL_SIGNALS;
+    if (change === how.set && !isFull) this.#blocksAll = false;
     if (thread !== this.#mainThread) return;
     const first = this.#first;
-    if (change === how.unblock) first.blocked &= ~set;
-    // fork and pthread_create block all signals, and a child that never yields can keep them there.
-    else if (set === ALL_SIGNALS) return;
-    else if (change === how.block) first.blocked |= set;
-    else if (change === how.set) first.blocked = set;
+    if (change === how.unblock) {
+      first.blocked = (this.#blocksAll ? ALL_SIGNALS : first.blocked) & ~set;
+      this.#blocksAll = false;
+    } else if (isFull) {
+      this.#blocksAll ||= change === how.block || !this.#hasJustBlockedAll;
+    } else if (change === how.block) {
+      first.blocked |= set;
+    } else if (change === how.set) {
+      first.blocked = set;
+    }
+    this.#hasJustBlockedAll = change === how.block && isFull;
   }
 
   #isFirst(thread: number): boolean {
@@ -134,8 +152,9 @@ export class SignalTap {
 
   #report(): void {
     const { handled, ignored, blocked, awaited, hasExited } = this.#first;
-    const caught = handled | ignored | blocked | awaited | (hasExited ? this.#others : 0);
-    this.#node.report(caught & ALL_SIGNALS);
+    const others = this.#others & (hasExited ? ALL_SIGNALS : GROUP_SIGNALS);
+    const caught = handled | ignored | blocked | awaited | others;
+    this.#node.report(this.#blocksAll && !hasExited ? ALL_SIGNALS : caught & ALL_SIGNALS);
   }
 }
 
