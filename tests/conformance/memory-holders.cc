@@ -126,6 +126,29 @@ void SameRangeTwice(const char* title, int protection) {
   close(fd);
 }
 
+void Windows() {
+  Section("windows into a mapping");
+  const int fd = open("file", O_RDONLY);
+  char* const whole = MapLocked(kReadWrite, MAP_SHARED);
+  char* const small = Map(fd, kPage, PROT_READ, MAP_SHARED);
+  char* const large = Map(fd, 2 * kPage, PROT_READ, MAP_SHARED);
+  munmap(small, kPage);
+  PrintLocks("without the earlier window");
+  munmap(whole, 4 * kPage);
+  PrintLocks("with only the later window");
+  munmap(large, 2 * kPage);
+
+  char* const plain = Map(fd, 4 * kPage, PROT_READ, MAP_SHARED);
+  const int locked = OpenLocked();
+  char* const window = Map(locked, kPage, kReadWrite, MAP_SHARED);
+  close(locked);
+  munmap(plain, 4 * kPage);
+  PrintLocks("with only a locked window");
+  munmap(window, kPage);
+  PrintLocks("without that window");
+  close(fd);
+}
+
 void OtherProcess() {
   Section("two processes map the file by descriptions of their own");
   const int fd = open("file", O_RDWR);
@@ -195,6 +218,7 @@ int main(int count, char** arguments) {
   Lifetime("private", kReadWrite, MAP_PRIVATE);
   SameRangeTwice("two read-only mappings of a range", PROT_READ);
   SameRangeTwice("two writable mappings of a range", kReadWrite);
+  Windows();
   OtherProcess();
   RecordLocks();
   CloseEvents();

@@ -48,6 +48,12 @@ std::string ProtectionAt(const char* address) {
   return "unmapped";
 }
 
+void TryStore(const volatile char* reads, volatile char* writes) {
+  *writes = 'x';
+  const bool shows = *reads == 'x';
+  Print("a store shows immediately", shows);
+}
+
 // `reads` may never write, and `writes` is a writable mapping of the same bytes.
 void TryBoth(char* reads, char* writes) {
   TRY(mprotect(reads, kSize, kReadWrite));
@@ -56,8 +62,7 @@ void TryBoth(char* reads, char* writes) {
   TRY(mprotect(writes, kSize, PROT_READ));
   TRY(mprotect(writes, kSize, kReadWrite));
   TRY(mprotect(reads, kSize, kReadWrite));
-  *static_cast<volatile char*>(writes) = 'x';
-  Print("a store shows immediately", *static_cast<volatile char*>(reads) == 'x');
+  TryStore(reads, writes);
 }
 
 void SameRangeTwice() {
@@ -82,11 +87,8 @@ void SameRangeTwice() {
   const TwoWays third("third");
   writes = Map(third.writer, PROT_READ);
   reads = Map(third.reader, PROT_READ);
-  TRY(mprotect(reads, kSize, kReadWrite));
   TRY(mprotect(writes, kSize, kReadWrite));
-  writes[0] = 'x';
-  TRY(munmap(writes, kSize));
-  Print("the store", reads[0] == 'x');
+  TryStore(reads, writes);
 
   Section("both may write");
   const TwoWays fourth("fourth");

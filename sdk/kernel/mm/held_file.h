@@ -7,12 +7,14 @@
 #include <utility>
 
 #include "base/ref.h"
+#include "base/user_memory.h"
 #include "fd/file.h"
 
 namespace kernel {
 
 struct HeldFile final : RefCounted {
-  HeldFile(File& held, Ref<HeldFile> rest) : file(&held), older(std::move(rest)) {}
+  HeldFile(File& held, UserAddress from, UserAddress to, Ref<HeldFile> rest)
+      : file(&held), begin(from), end(to), older(std::move(rest)) {}
 
   // A chain may be too long for recursion.
   ~HeldFile() override {
@@ -20,6 +22,9 @@ struct HeldFile final : RefCounted {
   }
 
   const Ref<File> file;
+  // The whole mapping, as it was made.
+  const UserAddress begin;
+  const UserAddress end;
   Ref<HeldFile> older;
 };
 

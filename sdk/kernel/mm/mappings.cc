@@ -67,13 +67,29 @@ size_t CountBytes(UserAddress address, size_t size, PageOwner owner) {
   return bytes;
 }
 
+// The chain without the mapping that munmap of the range ends. Other regions may have the same
+// chain, so the links before that one are copied.
+Ref<HeldFile> WithoutUnmapped(const HeldFile& newest, UserAddress begin, UserAddress end) {
+  const HeldFile* ended = &newest;
+  while (ended != nullptr && (ended->begin != begin || ended->end != end))
+    ended = ended->older.get();
+  if (ended == nullptr) return newest.older;
+  Ref<HeldFile> chain;
+  Ref<HeldFile>* link = &chain;
+  for (const HeldFile* kept = &newest; kept != ended; kept = kept->older.get()) {
+    *link = MakeRef<HeldFile>(*kept->file, kept->begin, kept->end, nullptr);
+    link = &(*link)->older;
+  }
+  *link = ended->older;
+  return chain;
+}
+
 }  // namespace
 
-void Region::AddUser(int wanted_protection, bool may_write, File* file) {
+void Region::AddUser(int wanted_protection, bool may_write) {
   ++users;
   protection |= static_cast<uint8_t>(wanted_protection);
   write_access.AddMapping(may_write, (wanted_protection & PROT_WRITE) != 0);
-  if (file != nullptr) files = MakeRef<HeldFile>(*file, std::move(files));
 }
 
 std::span<const Region> Regions() { return RegionTable(); }
@@ -168,7 +184,7 @@ long Unmap(UserAddress address, size_t size) {
   for (Region& region : IsolateRegions(address, end)) {
     if (--region.users > 0) {
       region.write_access.KeepMappings(region.users);
-      if (region.files) region.files = region.files->older;
+      if (region.files) region.files = WithoutUnmapped(*region.files, address, end);
       continue;
     }
     ReleasePages(region.begin, region.size());

@@ -74,8 +74,8 @@ struct Region {
   // Null for anonymous memory that no other process can see.
   Ref<Backing> backing{};
 
-  // For a call of mmap or shmat that returns these pages. `file` is null for anonymous memory.
-  void AddUser(int wanted_protection, bool may_write, File* file);
+  // For a call of mmap or shmat that returns these pages.
+  void AddUser(int wanted_protection, bool may_write);
 
   size_t size() const { return end - begin; }
   // Whether RLIMIT_DATA counts it.
@@ -114,7 +114,7 @@ long ReplaceRegions(UserAddress address, size_t size);
 
 // As munmap. If stores cannot be written to their file, it fails and keeps the mapping. It does not
 // write to the pages, but the next allocation may. Of mappings that share pages, it ends the
-// newest.
+// newest that was made with this range, or else the newest.
 long Unmap(UserAddress address, size_t size);
 
 }  // namespace kernel

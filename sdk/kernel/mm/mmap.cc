@@ -52,11 +52,10 @@ long CheckFile(File& file, bool writable, FileView::Source& source) {
   return 0;
 }
 
-// Mappings at one address cannot be told apart by mprotect and munmap. Where those calls would
-// treat them differently, they share their pages only if there may be stores to show.
-bool MayShare(const Region& region, const File& file, bool may_write, int protection) {
+// munmap cannot tell equal mappings at one address apart. Where it could release the wrong locks,
+// they share their pages only if there are stores to show.
+bool MayShare(const Region& region, const File& file, int protection) {
   if (((region.protection | protection) & PROT_WRITE) != 0) return true;
-  if (region.write_access.has_read_only() == may_write) return false;
   const File& other = *region.files->file;
   return &other == &file || (!HoldsLocks(other) && !HoldsLocks(file));
 }
@@ -66,9 +65,7 @@ UserAddress FindSharedCopy(const File& file, const FileView::Source& source, siz
                            int protection) {
   MappedFile* const mapped = MappedFile::Find(*source.inode);
   if (mapped == nullptr) return 0;
-  const auto may_share = [&](const Region& region) {
-    return MayShare(region, file, source.may_write, protection);
-  };
+  const auto may_share = [&](const Region& region) { return MayShare(region, file, protection); };
   for (const FileViews& views : mapped->shared_views()) {
     for (const FileView& view : views.In(source.offset, source.offset + 1)) {
       const UserAddress address = AddressInThisProcess(view, source.offset);
@@ -91,7 +88,10 @@ long Share(UserAddress address, size_t size, int protection, File& file,
     if (source.may_write) region.backing->GrantWriting(*source.inode);
     if ((protection & PROT_WRITE) != 0) RETURN_IF_ERROR(region.backing->AllowWrites());
   }
-  for (Region& region : regions) region.AddUser(protection, source.may_write, &file);
+  for (Region& region : regions) {
+    region.AddUser(protection, source.may_write);
+    region.files = MakeRef<HeldFile>(file, address, address + size, std::move(region.files));
+  }
   return static_cast<long>(address);
 }
 
@@ -161,8 +161,7 @@ SYSTEM_CALL(mmap2, (UserAddress address, size_t length, int protection, int flag
   Region region{.shared = type != MAP_PRIVATE, .users = 0};
   FileView::Source source{nullptr, int64_t{first_page} * int64_t{kPageSize}, region.shared};
   if (file) RETURN_IF_ERROR(CheckFile(*file, (protection & PROT_WRITE) != 0, source));
-  region.AddUser(protection, !file || !region.shared || source.may_write,
-                 source.inode ? file.get() : nullptr);
+  region.AddUser(protection, !file || !region.shared || source.may_write);
 
   const UserAddress copy =
       source.inode && region.shared ? FindSharedCopy(*file, source, size, protection) : 0;
@@ -184,6 +183,7 @@ SYSTEM_CALL(mmap2, (UserAddress address, size_t length, int protection, int flag
   }
   region.begin = address;
   region.end = address + size;
+  if (source.inode) region.files = MakeRef<HeldFile>(*file, region.begin, region.end, nullptr);
   if (const long result = Fill(region, source); result < 0) {
     ReleasePages(address, size);
     return result;

@@ -22,7 +22,7 @@ long Prepare(const Region& model, UserAddress from, size_t leaving, UserAddress 
   region = {.begin = to, .end = to + size, .protection = model.protection, .shared = model.shared};
   region.write_access = model.write_access;
   region.write_access.KeepMappings(1);
-  if (model.files) region.files = MakeRef<HeldFile>(*model.files->file, nullptr);
+  if (model.files) region.files = MakeRef<HeldFile>(*model.files->file, to, to + size, nullptr);
   SetForkAdvice(to, size, ForkAdviceAt(std::min(from, model.end - kPageSize)), true);
   if (!model.backing) {
     CommitPages(to, size, Contents::kZeros);
