@@ -56,12 +56,12 @@ void TryStore(const volatile char* reads, volatile char* writes) {
 
 // `reads` may never write, and `writes` is a writable mapping of the same bytes.
 void TryBoth(char* reads, char* writes) {
-  TRY(mprotect(writes, kSize, kReadWrite));
-  TRY(mprotect(writes + kPage, kPage, kReadWrite));
-  InChild([&] { TRY(mprotect(writes, kSize, kReadWrite)); });
+  TRY(mprotect(reads, kSize, kReadWrite));
+  TRY(mprotect(reads + kPage, kPage, PROT_WRITE));
+  InChild([&] { TRY(mprotect(reads, kSize, kReadWrite)); });
   TRY(mprotect(writes, kSize, PROT_READ));
   TRY(mprotect(writes, kSize, kReadWrite));
-  PrintOutcome("writing for a read-only twin", mprotect(reads, kSize, kReadWrite));
+  TRY(mprotect(reads, kSize, kReadWrite));
   TryStore(reads, writes);
 }
 
@@ -71,17 +71,17 @@ void SameRangeTwice() {
   char* writes = Map(first.writer, kReadWrite);
   char* reads = Map(first.reader, PROT_READ);
   TryBoth(reads, writes);
-  munmap(reads, kSize);
-  TRY(mprotect(writes, kSize, kReadWrite));
+  PrintOutcome("asking again for what the writable one has", mprotect(writes, kSize, kReadWrite));
+  munmap(writes, kSize);
+  TRY(mprotect(reads, kSize, kReadWrite));
 
   Section("the read-only mapping first");
   const TwoWays second("second");
   reads = Map(second.reader, PROT_READ);
-  TRY(mprotect(reads, kSize, kReadWrite));
   writes = Map(second.writer, kReadWrite);
   TryBoth(reads, writes);
   munmap(writes, kSize);
-  PrintOutcome("writing for a read-only twin that is left", mprotect(reads, kSize, kReadWrite));
+  TRY(mprotect(reads, kSize, kReadWrite));
 
   Section("neither is writable at first");
   const TwoWays third("third");
@@ -135,8 +135,8 @@ void SystemV() {
   auto* const writes = static_cast<char*>(shmat(id, nullptr, 0));
   shmctl(id, IPC_RMID, nullptr);
   TryBoth(reads, writes);
-  shmdt(reads);
-  TRY(mprotect(writes, kSize, kReadWrite));
+  shmdt(writes);
+  TRY(mprotect(reads, kSize, kReadWrite));
 }
 
 void Arguments() {

@@ -86,9 +86,10 @@ Ref<HeldFile> WithoutUnmapped(const HeldFile& newest, UserAddress begin, UserAdd
 
 }  // namespace
 
-void Region::AddUser(int wanted_protection) {
+void Region::AddUser(int wanted_protection, bool may_write) {
   ++users;
   protection |= static_cast<uint8_t>(wanted_protection);
+  write_access.AddMapping(may_write, (wanted_protection & PROT_WRITE) != 0);
 }
 
 std::span<const Region> Regions() { return RegionTable(); }
@@ -110,7 +111,8 @@ void MergeRegions(UserAddress begin, UserAddress end) {
   Region* lower = nullptr;
   for (Region& region : RegionsIn(begin - 1, end + 1)) {
     if (lower != nullptr && !region.backing && Continues(*lower, region) &&
-        lower->needs_zeroing == region.needs_zeroing && lower->read_only == region.read_only) {
+        lower->needs_zeroing == region.needs_zeroing &&
+        lower->write_access.has_read_only() == region.write_access.has_read_only()) {
       region.begin = lower->begin;
       lower->users = 0;
     }
@@ -181,6 +183,7 @@ long Unmap(UserAddress address, size_t size) {
   RETURN_IF_ERROR(FlushRegions(address, end));
   for (Region& region : IsolateRegions(address, end)) {
     if (--region.users > 0) {
+      region.write_access.KeepMappings(region.users);
       if (region.files) region.files = WithoutUnmapped(*region.files, address, end);
       continue;
     }

@@ -17,6 +17,7 @@
 #include "base/relocating_array.h"
 #include "base/user_memory.h"
 #include "mm/held_file.h"
+#include "mm/write_access.h"
 
 namespace kernel {
 
@@ -64,18 +65,17 @@ struct Region {
   bool shared = false;
   // Anonymous memory is zeroed when it first becomes accessible, so reserving is cheap.
   bool needs_zeroing = false;
-  // Whether anonymous memory may never become writable. For a file, the backing knows.
-  bool read_only = false;
   // How many calls of mmap have returned these pages. Shared mappings of one range of a file are
   // the same memory.
   uint32_t users = 1;
+  WriteAccess write_access{};
   // Null for anonymous memory. It is destroyed after the backing, which writes its stores then.
   Ref<HeldFile> files{};
   // Null for anonymous memory that no other process can see.
   Ref<Backing> backing{};
 
-  // For another call of mmap or shmat that returns these pages.
-  void AddUser(int wanted_protection);
+  // For a call of mmap or shmat that returns these pages.
+  void AddUser(int wanted_protection, bool may_write);
 
   size_t size() const { return end - begin; }
   // Whether RLIMIT_DATA counts it.

@@ -34,17 +34,17 @@ void Zero(UserAddress begin, UserAddress end) {
   if (begin < end) ZeroPages(begin, end - begin);
 }
 
-// The call does not say which of several mappings at one address it means. It may do what any of
-// them may, since a correct program must not fail.
 long Protect(Region& region, int protection) {
-  if ((protection & PROT_WRITE) != 0) {
-    if (region.read_only) return -EACCES;
+  const bool writable = (protection & PROT_WRITE) != 0;
+  if (writable) {
+    if (!region.write_access.MayBecomeWritable()) return -EACCES;
     if (!region.shared && !region.is_data() && !MayGrow(0, region.size())) return -ENOMEM;
     if (region.backing) RETURN_IF_ERROR(region.backing->AllowWrites());
   }
   if (protection != PROT_NONE && std::exchange(region.needs_zeroing, false)) {
     CommitPages(region.begin, region.size(), Contents::kZeros);
   }
+  region.write_access.SetWritable(writable);
   region.protection = static_cast<uint8_t>(protection | (region.users > 1 ? region.protection : 0));
   return 0;
 }

@@ -20,7 +20,8 @@ constexpr int kKeepOld = 4;
 long Prepare(const Region& model, UserAddress from, size_t leaving, UserAddress to, size_t size,
              Region& region) {
   region = {.begin = to, .end = to + size, .protection = model.protection, .shared = model.shared};
-  region.read_only = model.read_only;
+  region.write_access = model.write_access;
+  region.write_access.KeepMappings(1);
   if (model.files) region.files = MakeRef<HeldFile>(*model.files->file, to, to + size, nullptr);
   SetForkAdvice(to, size, ForkAdviceAt(std::min(from, model.end - kPageSize)), true);
   if (!model.backing) {
