@@ -30,12 +30,16 @@ export {
   readNode,
   type NodeDescription,
 } from '../common/description.ts';
+/** @internal */
 export { startsAsProgram } from '../common/executable.ts';
 export { faultFields, type FaultList } from '../common/fault-list.ts';
 export { processList } from '../common/process-questions.ts';
 export { signalNames } from '../common/signals.ts';
 export { nativeNatsServer } from '../common/nats-options.ts';
+/** @internal */
 export { isCompressedResponse } from '../disk/archive/compression.ts';
-export { fetchUrl, hideCredentials } from '../urls.ts';
+export { hideCredentials } from '../urls.ts';
+/** @internal */
+export { fetchUrl } from '../urls.ts';
 /** @internal */
 export { Batcher, splitBatch } from '../net/outside/batches.ts';
