@@ -1,7 +1,7 @@
-# The compiler driver's unit tests. The driver itself is built by sdk/setup.sh, which must not need
-# more than a C++ compiler.
-file(GLOB sources CONFIGURE_DEPENDS *.cc)
-file(GLOB tests CONFIGURE_DEPENDS *_test.cc)
+# The unit tests of the compiler driver and the rewriter. Set-up builds the driver itself, and must
+# not need more than a C++ compiler.
+file(GLOB sources CONFIGURE_DEPENDS *.cc ../rewrite/*.cc)
+file(GLOB tests CONFIGURE_DEPENDS *_test.cc ../rewrite/*_test.cc)
 list(FILTER sources EXCLUDE REGEX "_test\\.cc$|/main\\.cc$")
 
 add_library(driver-parts STATIC EXCLUDE_FROM_ALL ${sources})

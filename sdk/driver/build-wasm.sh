@@ -8,7 +8,7 @@ driver=$(dirname "$(readlink -f "$0")")
 output=${1:?usage: build-wasm.sh OUTPUT}
 
 # As one file, since most of the time goes into the standard headers.
-for source in "$driver"/*.cc; do
-  [[ $source == *_test.cc ]] || echo "#include \"${source##*/}\""
+for source in "$driver"/*.cc "$driver"/../rewrite/*.cc; do
+  [[ $source == *_test.cc ]] || echo "#include \"${source#"$driver"/}\""
 done | "$driver/../../backtab" c++ -std=c++20 -Os -Wall -Wextra -Werror -fno-exceptions -fno-rtti \
   -I"$driver" -x c++ - --no-component -nostartfiles -Wl,--no-entry -o "$output"

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "passes.h"
+#include "../rewrite/passes.h"
 #include "placement.h"
 
 namespace backtab {

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "module_reader.h"
-#include "module_writer.h"
+#include "../rewrite/module_reader.h"
+#include "../rewrite/module_writer.h"
 
 namespace backtab {
 namespace {

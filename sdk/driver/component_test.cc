@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "module_testing.h"
+#include "../rewrite/module_testing.h"
 
 namespace backtab {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "link_map.h"
+#include "../rewrite/link_map.h"
 #include "link_step.h"
 
 namespace backtab {

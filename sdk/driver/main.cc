@@ -13,6 +13,9 @@
 #include <string>
 #include <vector>
 
+#include "../rewrite/link_map.h"
+#include "../rewrite/module_check.h"
+#include "../rewrite/passes.h"
 #include "clang_arguments.h"
 #include "command_line.h"
 #include "component.h"
@@ -21,8 +24,6 @@
 #include "failing_calls.h"
 #include "jobs.h"
 #include "link_step.h"
-#include "module_check.h"
-#include "passes.h"
 #include "placement.h"
 #include "response_file.h"
 #include "shared_objects.h"

@@ -3,8 +3,8 @@
 #include <map>
 #include <utility>
 
-#include "module_reader.h"
-#include "module_writer.h"
+#include "../rewrite/module_reader.h"
+#include "../rewrite/module_writer.h"
 
 namespace backtab {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
-#include "link_map.h"
-#include "module_reader.h"
-#include "module_writer.h"
-#include "symbols.h"
-#include "threads.h"
+#include "../rewrite/link_map.h"
+#include "../rewrite/module_reader.h"
+#include "../rewrite/module_writer.h"
+#include "../rewrite/symbols.h"
+#include "../rewrite/threads.h"
 
 namespace backtab {
 namespace {
@@ -66,10 +66,6 @@ std::vector<std::string> WithStubs(std::vector<std::string> arguments, const std
 }
 
 bool HasImports(std::string_view module) { return SectionFilter(module).has_imports(); }
-
-bool IsLinkedWithStubs(std::string_view link_map) {
-  return link_map.find("/gate/libkernel.a(") != std::string_view::npos;
-}
 
 std::vector<std::string> SharedKernelCommand(const Configuration& configuration,
                                              const std::string& output, const std::string& map) {

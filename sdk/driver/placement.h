@@ -37,9 +37,6 @@ std::vector<std::string> WithStubs(std::vector<std::string> arguments, const std
 // A process has no imports, so a program that calls its host directly keeps its own kernel.
 bool HasImports(std::string_view module);
 
-// By the map of the last link.
-bool IsLinkedWithStubs(std::string_view link_map);
-
 // The command that links a shared kernel, and what is left to do in its core module.
 std::vector<std::string> SharedKernelCommand(const Configuration& configuration,
                                              const std::string& output, const std::string& map);

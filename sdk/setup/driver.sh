@@ -8,11 +8,11 @@ native_compiler() {
 build_driver() {
   local stamp=$stamps/driver
   mkdir -p "$toolchain/bin"
-  if ! up_to_date "$stamp" "$sdk/driver"; then
+  if ! up_to_date "$stamp" "$sdk/driver" "$sdk/rewrite"; then
     say "building the compiler driver"
     open_work
     # As one file, since most of the time goes into the standard headers.
-    ls "$sdk"/driver/*.cc | grep -v _test | sed 's/.*/#include "&"/' >"$work/driver.cc"
+    ls "$sdk"/{driver,rewrite}/*.cc | grep -v _test | sed 's/.*/#include "&"/' >"$work/driver.cc"
     "$(native_compiler)" -std=c++20 -O1 -Wall -Wextra -fno-exceptions -fno-rtti \
       "$work/driver.cc" -o "$work/backtab-c++" ||
       fail "the compiler driver could not be built"

@@ -141,7 +141,8 @@ const readLlvm = (): Uint8Array<ArrayBuffer> => fs.readFileSync(`${clang}/llvm.c
 const llvm = await step('llvm', digest(CLANG_SHA512), (path) =>
   fs.writeFileSync(path, gzipSync(readLlvm())),
 );
-const driver = await step('driver', digest(...filesIn('sdk/driver').flat()), (path) => {
+const driverSources = ['sdk/driver', 'sdk/rewrite'].flatMap(filesIn).flat();
+const driver = await step('driver', digest(...driverSources), (path) => {
   console.log('backtab: building the compiler driver for the playground');
   execFileSync('sdk/driver/build-wasm.sh', [path], { stdio: 'inherit' });
 });

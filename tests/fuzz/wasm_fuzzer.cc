@@ -15,12 +15,12 @@
 #include "sdk/driver/archives.h"
 #include "sdk/driver/component.h"
 #include "sdk/driver/earlier_objects.h"
-#include "sdk/driver/module_check.h"
-#include "sdk/driver/module_reader.h"
-#include "sdk/driver/module_writer.h"
 #include "sdk/driver/object_file.h"
-#include "sdk/driver/passes.h"
 #include "sdk/driver/placement.h"
+#include "sdk/rewrite/module_check.h"
+#include "sdk/rewrite/module_reader.h"
+#include "sdk/rewrite/module_writer.h"
+#include "sdk/rewrite/passes.h"
 
 extern "C" std::size_t LLVMFuzzerMutate(std::uint8_t* data, std::size_t size, std::size_t limit);
 

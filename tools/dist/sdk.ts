@@ -47,6 +47,7 @@ function buildDriver(): string {
   const stamp = join(cache, 'driver.inputs');
   const inputs = digestOf(
     join(root, 'sdk/driver'),
+    join(root, 'sdk/rewrite'),
     join(toolchain, 'runtime'),
     join(toolchain, 'sysroot/lib'),
   );

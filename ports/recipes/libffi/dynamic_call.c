@@ -1,5 +1,5 @@
 // The linker redirects calls of this function to one that it generates; see
-// sdk/driver/dynamic_calls.h. It has a file of its own so that it is not inlined.
+// sdk/rewrite/dynamic_calls.h. It has a file of its own so that it is not inlined.
 
 #include <stdint.h>
 

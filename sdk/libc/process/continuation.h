@@ -1,5 +1,5 @@
 // Captures a thread's WebAssembly stack, and resumes it any number of times. fork and vfork are
-// built on this. The compiler driver's rewrite (sdk/driver/continuations.h) does most of the work.
+// built on this. The compiler driver's rewrite (sdk/rewrite/continuations.h) does most of the work.
 
 #ifndef BACKTAB_LIBC_PROCESS_CONTINUATION_H_
 #define BACKTAB_LIBC_PROCESS_CONTINUATION_H_

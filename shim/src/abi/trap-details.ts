@@ -11,7 +11,7 @@ export interface CoreInstance {
   readonly exports: WebAssembly.Exports;
 }
 
-/** The global in which sdk/driver/function_casts.h keeps the pointer of a call with another type. */
+/** The global in which sdk/rewrite/function_casts.h keeps the pointer of a call with another type. */
 const CALLEE = 'backtab:callee';
 
 interface Located {

@@ -1,4 +1,4 @@
-/** The section in which sdk/driver/code_origins.h records where code was before the driver moved it. */
+/** The section in which sdk/rewrite/code_origins.h records where code was before the driver moved it. */
 import { Cursor } from './cursor.ts';
 
 export const ORIGINS_SECTION = 'backtab:origins';

@@ -1,0 +1,33 @@
+// Calls through cast function pointers.
+//
+// WebAssembly traps when a function is called through a pointer of another type. C libraries do
+// that all the time, relying on calling conventions that ignore extra arguments and results.
+//
+// Each `call_indirect` stays where it is, but its table index first goes through a small function
+// that engines inline. That function compares the call's type with a table in memory, which has one
+// byte for each function pointer. If the types differ but are compatible, it substitutes an
+// adapter. Otherwise the call traps as before, and the exported global `backtab:callee` tells the
+// host which function was called. Pointers keep their values.
+//
+// Two types are compatible if their parameters agree as far as both go, and their results agree or
+// one has none. Missing arguments and results are zero.
+
+#ifndef BACKTAB_SDK_REWRITE_FUNCTION_CASTS_H_
+#define BACKTAB_SDK_REWRITE_FUNCTION_CASTS_H_
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "symbols.h"
+
+namespace backtab {
+
+// Returns nothing for a module that has no indirect calls or is not understood. The byte table is
+// taken from the top of the main thread's stack. Code keeps its offsets if it has debug
+// information.
+std::optional<std::string> WithFunctionCasts(std::string_view module, const Symbols& symbols);
+
+}  // namespace backtab
+
+#endif  // BACKTAB_SDK_REWRITE_FUNCTION_CASTS_H_

@@ -1,0 +1,99 @@
+#include "passes.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "atomics.h"
+#include "branch_hints.h"
+#include "continuations.h"
+#include "dynamic_calls.h"
+#include "exceptions.h"
+#include "function_casts.h"
+#include "loops.h"
+#include "preemption.h"
+#include "recursion.h"
+#include "short_names.h"
+#include "symbols.h"
+#include "threads.h"
+
+namespace backtab {
+
+bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
+  if (argument == "-ffunction-casts") {
+    switches.function_casts = true;
+  } else if (argument == "-fno-function-casts") {
+    switches.function_casts = false;
+  } else if (argument == "-frecursion-frames") {
+    switches.recursion_frames = true;
+  } else if (argument == "-fpreempt-loops") {
+    switches.loops = PreemptedLoops::kDefault;
+  } else if (argument == "-fpreempt-loops=all") {
+    switches.loops = PreemptedLoops::kAll;
+  } else if (argument == "-fno-preempt-loops") {
+    switches.loops = PreemptedLoops::kNone;
+  } else {
+    return false;
+  }
+  return true;
+}
+
+std::optional<std::string> RunPasses(std::string module, std::string_view link_map,
+                                     const PassOptions& options, std::string& problem) {
+  const auto apply = [&module](std::optional<std::string> changed) {
+    if (changed) module = std::move(*changed);
+    return changed.has_value();
+  };
+  const Symbols symbols(module, link_map);
+  // First, since the other passes have to see the calls that it adds.
+  apply(WithDynamicCalls(module, symbols));
+  if (options.switches.recursion_frames) apply(WithRecursionFrames(module, symbols));
+  const bool has_threads = HasThreads(link_map);
+  // A thread ends by unwinding its stack.
+  if (!has_threads) apply(WithoutExceptions(module, link_map, options.libraries));
+  apply(WithThreadLocalStorage(module, symbols));
+
+  // The kernel's function is linked if the program may wait for something; see LinkPreemption.
+  const std::optional<std::uint64_t> preempt_now = symbols.FindFunction("__kernel_preempt_now");
+  const std::optional<std::uint64_t> poll = symbols.FindFunction("__kernel_preempt");
+  std::set<std::uint64_t> interruptible;
+  if (has_threads || preempt_now) interruptible = InterruptibleFunctions(module, symbols);
+
+  PreemptionPoints at_atomics;
+  if (has_threads) {
+    at_atomics = {poll, interruptible};
+    if (!apply(WithThreads(module, symbols, interruptible))) {
+      problem =
+          "cannot add threads to a module with unknown instructions or imports other than "
+          "functions; remove the -m or -Wl, option that causes them";
+      return std::nullopt;
+    }
+  }
+  apply(WithoutAtomics(module, at_atomics));
+
+  if (options.switches.loops != PreemptedLoops::kNone) {
+    // Loops in the C and C++ libraries end by themselves.
+    std::erase_if(interruptible, [&](std::uint64_t function) {
+      return std::ranges::any_of(options.libraries, [&](const std::string& library) {
+        return symbols.functions().at(function).file.starts_with(library);
+      });
+    });
+    // One process must be able to kill another, and the rewrite for fork moves code anyway.
+    apply(WithPreemptedLoops(module, {preempt_now, std::move(interruptible), poll},
+                             options.switches.loops == PreemptedLoops::kAll,
+                             IsLinkedWithStubs(link_map)));
+  }
+  if (options.switches.function_casts) apply(WithFunctionCasts(module, symbols));
+  // This comes last, because the functions that the other passes add are on the stack, too.
+  if (symbols.FindFunction("__with_continuation") && !apply(WithContinuations(module, symbols))) {
+    problem =
+        "cannot add fork to a module with unknown instructions or imports other than functions; "
+        "remove the -m or -Wl, option that causes them, or link with -fno-processes";
+    return std::nullopt;
+  }
+  apply(WithShortNames(module));
+  if (preempt_now) apply(WithPreemptionHints(module, *preempt_now));
+  return module;
+}
+
+}  // namespace backtab

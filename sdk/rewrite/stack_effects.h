@@ -1,0 +1,22 @@
+// What instructions do to the operand stack.
+
+#ifndef BACKTAB_SDK_REWRITE_STACK_EFFECTS_H_
+#define BACKTAB_SDK_REWRITE_STACK_EFFECTS_H_
+
+#include <cstdint>
+#include <optional>
+
+namespace backtab {
+
+struct StackEffect {
+  std::uint8_t operands;
+  std::uint8_t result;  // a ValueType, or kNoResult
+};
+
+// For the instructions whose effect follows from the opcode alone. `second` is the number behind a
+// prefix.
+std::optional<StackEffect> EffectOf(std::uint8_t opcode, std::uint64_t second = 0);
+
+}  // namespace backtab
+
+#endif  // BACKTAB_SDK_REWRITE_STACK_EFFECTS_H_
