@@ -97,7 +97,7 @@ export const suites: Suite[] = [
     kind: 'node',
     check: true,
     needs: ['typescript'],
-    files: ['shim/src/{common,page,worker,service-worker,nodejs}/**/*.test.ts'],
+    files: ['shim/src/{host,common,page,worker,service-worker,nodejs}/**/*.test.ts'],
   },
   {
     name: 'nats',

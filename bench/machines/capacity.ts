@@ -7,7 +7,7 @@ import { type NatsConnection, wsconnect } from '@nats-io/nats-core';
 import { MemoryCarrier } from '../../shim/src/net/carrier/memory.ts';
 import { reachByNats } from '../../shim/src/net/carrier/nats/index.ts';
 import { randomId } from '../../shim/src/net/frame.ts';
-import { MemoryLocks } from '../../shim/src/net/directory/locks.ts';
+import { MemoryLocks } from '../../shim/src/host/locks.ts';
 import { Stack } from '../../shim/src/net/stack.ts';
 import { NatsServer } from '../../shim/src/net/testing/nats-server.ts';
 import { save, table } from '../support/report.ts';

@@ -9,7 +9,7 @@ import { PublishedPort } from '../../cli/src/client/publish.ts';
 import { joinerOf } from '../../cli/src/client/tunnel.ts';
 import { formatAddress } from '../../shim/src/net/address.ts';
 import { MemoryCarrier } from '../../shim/src/net/carrier/memory.ts';
-import { MemoryLocks } from '../../shim/src/net/directory/locks.ts';
+import { MemoryLocks } from '../../shim/src/host/locks.ts';
 import { untilReady } from '../../shim/src/net/readiness.ts';
 import { Stack } from '../../shim/src/net/stack.ts';
 import { seededRandom, testSeeds } from '../../shim/src/net/testing/random.ts';

@@ -13,7 +13,7 @@ import {
 import { MemoryStore, openDisk, writeFile } from '../../../shim/src/disk/index.ts';
 import { findInode, makeDirectories } from '../../../shim/src/disk/tree/files.ts';
 import { MemoryCarrier } from '../../../shim/src/net/carrier/memory.ts';
-import { MemoryLocks } from '../../../shim/src/net/directory/locks.ts';
+import { MemoryLocks } from '../../../shim/src/host/locks.ts';
 import { Stack } from '../../../shim/src/net/stack.ts';
 import { createSockets } from '../../../shim/src/wasi/sockets.ts';
 import { buildProgram } from '../testing.ts';

@@ -1,6 +1,6 @@
 import { postTask } from '../tasks.ts';
 import { Trap, WitError } from './errors.ts';
-import { nextTask } from './event-loop.ts';
+import { nextTask } from '../host/event-loop.ts';
 import type { HandleTable } from './handles.ts';
 
 /** Status of a lower whose work is done. */

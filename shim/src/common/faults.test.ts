@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
 import { type Disk, MemoryStore, openDisk, writeFile } from '../disk/index.ts';
 import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
-import { WebLocks } from '../net/directory/locks.ts';
+import { WebLocks } from '../host/locks.ts';
 import { Stack } from '../net/stack.ts';
 import {
   accepted,

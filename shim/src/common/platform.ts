@@ -1,9 +1,9 @@
 import { broadcastChannelCarrier, type ChannelOpener } from '../net/carrier/broadcastchannel.ts';
 import type { Carrier } from '../net/carrier/carrier.ts';
-import { type Clock, systemClock } from '../net/clock.ts';
-import { type LockHolder, WebLocks } from '../net/directory/locks.ts';
-import { machineId } from './machine-id.ts';
-import { machineSecret } from './machine-secret.ts';
+import { type Clock, systemClock } from '../host/clock.ts';
+import { type LockHolder, WebLocks } from '../host/locks.ts';
+import { machineId } from '../host/machine-id.ts';
+import { machineSecret } from '../host/machine-secret.ts';
 
 /**
  * How the threads of one origin find each other. In Node.js, the origin is the thread that imported

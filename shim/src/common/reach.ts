@@ -2,7 +2,7 @@ import type { NatsOptions } from '../net/carrier/nats/options.ts';
 import type { PortBroker } from '../net/carrier/port.ts';
 import { type Machine, type Reach, reachByCarrier } from '../net/carrier/reach.ts';
 import { NetError } from '../net/errors.ts';
-import type { LockHolder } from '../net/directory/locks.ts';
+import type { LockHolder } from '../host/locks.ts';
 import { carrierOf, type CarrierChoice } from './carriers.ts';
 import { platform } from './platform.ts';
 

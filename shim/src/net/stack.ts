@@ -7,13 +7,13 @@ import {
   loopbacks,
 } from './address.ts';
 import type { Carrier, Channel } from './carrier/carrier.ts';
-import { type Clock, every, systemClock } from './clock.ts';
+import { type Clock, every, systemClock } from '../host/clock.ts';
 import { newCounters } from './counters.ts';
 import { checkDomain, Directory, type DirectoryNode } from './directory/directory.ts';
 import { NetError } from './errors.ts';
 import type { NodeFrame } from './frame.ts';
 import { answerInspections, type StackInfo } from './directory/inspection.ts';
-import type { LockHolder } from './directory/locks.ts';
+import type { LockHolder } from '../host/locks.ts';
 import type { Gateway } from './outside/gateway.ts';
 import { Outside, type OutsideOptions } from './outside/outside.ts';
 import { Tunnel } from './outside/tunnel.ts';

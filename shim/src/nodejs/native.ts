@@ -9,7 +9,7 @@ import { MemoryCarrier } from '../net/carrier/memory.ts';
 import { reachByNats } from '../net/carrier/nats/index.ts';
 import type { NatsOptions } from '../net/carrier/nats/options.ts';
 import { randomId } from '../net/frame.ts';
-import { MemoryLocks } from '../net/directory/locks.ts';
+import { MemoryLocks } from '../host/locks.ts';
 import { Stack, type StackOptions } from '../net/stack.ts';
 import {
   type ByteConnection,

@@ -7,7 +7,7 @@ import { usePlatform } from '../common/platform.ts';
 import type { FromWorker } from '../common/protocol.ts';
 import { useDiskStorage } from '../disk/index.ts';
 import { fileStorage } from '../disk/store/file/index.ts';
-import { MemoryLocks } from '../net/directory/locks.ts';
+import { MemoryLocks } from '../host/locks.ts';
 import { randomId } from '../net/frame.ts';
 import { useLauncher, type Launcher } from '../page/launcher.ts';
 import { nameOfUrl, parseUrl } from '../urls.ts';

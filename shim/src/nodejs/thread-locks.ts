@@ -4,7 +4,7 @@
  * a test runner may run several origins.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { LockHolder, MemoryLocks } from '../net/directory/locks.ts';
+import type { LockHolder, MemoryLocks } from '../host/locks.ts';
 
 /** `id` identifies the request in its answer. */
 type Request = { readonly holder: number } & (

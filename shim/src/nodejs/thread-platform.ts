@@ -1,8 +1,8 @@
 import { BroadcastChannel as NodeChannel, type MessagePort } from 'node:worker_threads';
 import type { Platform } from '../common/platform.ts';
 import { carrierOver } from '../net/carrier/broadcastchannel.ts';
-import type { Clock } from '../net/clock.ts';
-import type { LockHolder } from '../net/directory/locks.ts';
+import type { Clock } from '../host/clock.ts';
+import type { LockHolder } from '../host/locks.ts';
 import type { ScriptCache } from './code-cache.ts';
 
 /** What a node's worker thread is started with. */

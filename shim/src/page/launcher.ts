@@ -1,6 +1,6 @@
 import { browserProblem } from '../abi/browser-problem.ts';
 import { namedDisksOf, type NodeDescription } from '../common/description.ts';
-import { machineId } from '../common/machine-id.ts';
+import { machineId } from '../host/machine-id.ts';
 import type { FromWorker, ToWorker } from '../common/protocol.ts';
 import type { PortBroker } from '../net/carrier/port.ts';
 import { originPorts } from './origin-ports.ts';

@@ -1,7 +1,7 @@
 import type { Reach } from '../net/carrier/reach.ts';
 import { checkName } from '../net/directory/directory.ts';
 import { inspectNetwork, type NodeInfo } from '../net/directory/inspection.ts';
-import type { LockHolder } from '../net/directory/locks.ts';
+import type { LockHolder } from '../host/locks.ts';
 import { waitForListener } from '../net/directory/wait-for-listener.ts';
 import type { ProcessInfo } from '../wasi/process-info.ts';
 import { pagePorts } from '../common/carriers.ts';

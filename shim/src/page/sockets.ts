@@ -3,7 +3,7 @@ import {
   type SocketConstructors,
 } from '../net/direct-sockets/direct-sockets.ts';
 import type { Reach } from '../net/carrier/reach.ts';
-import type { LockHolder } from '../net/directory/locks.ts';
+import type { LockHolder } from '../host/locks.ts';
 import type { Connect } from '../net/http/client.ts';
 import { Stack } from '../net/stack.ts';
 import { connectSocket } from '../net/tcp/connect.ts';

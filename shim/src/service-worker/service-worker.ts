@@ -6,7 +6,7 @@
 import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
 import { reachByCarrier } from '../net/carrier/reach.ts';
 import { readDirectory } from '../net/directory/directory.ts';
-import { WebLocks } from '../net/directory/locks.ts';
+import { WebLocks } from '../host/locks.ts';
 import type { Connect } from '../net/http/client.ts';
 import { joiningSockets } from '../page/sockets.ts';
 import { cachedCookies, Cookies } from './cookies.ts';

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { componentNew } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { MemoryStore, openDisk } from '../disk/index.ts';
 import { MemoryCarrier } from '../net/carrier/memory.ts';
-import { MemoryLocks } from '../net/directory/locks.ts';
+import { MemoryLocks } from '../host/locks.ts';
 import { Stack } from '../net/stack.ts';
 import { adapt, needsAdapting } from './adapt.ts';
 import { createFilesystem } from './filesystem.ts';

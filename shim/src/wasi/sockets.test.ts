@@ -13,7 +13,7 @@ import type {
 } from '../generated/sockets.ts';
 import { formatAddress, type IpAddress, parseAddress } from '../net/address.ts';
 import { MemoryCarrier } from '../net/carrier/memory.ts';
-import { MemoryLocks } from '../net/directory/locks.ts';
+import { MemoryLocks } from '../host/locks.ts';
 import { Stack } from '../net/stack.ts';
 import { timeout } from '../net/testing/sockets.ts';
 import { createSockets } from './sockets.ts';

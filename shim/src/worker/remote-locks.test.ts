@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
-import { WebLocks } from '../net/directory/locks.ts';
+import { WebLocks } from '../host/locks.ts';
 import type { FromWorker } from '../common/protocol.ts';
 import { RemoteLocks } from './remote-locks.ts';
 

@@ -1,4 +1,4 @@
-import type { LockHolder } from '../net/directory/locks.ts';
+import type { LockHolder } from '../host/locks.ts';
 import type { FromWorker } from '../common/protocol.ts';
 
 /**

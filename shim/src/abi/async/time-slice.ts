@@ -4,7 +4,7 @@
  * event loop, and so this state.
  */
 import { postTask } from '../../tasks.ts';
-import { nextTask } from '../event-loop.ts';
+import { nextTask } from '../../host/event-loop.ts';
 
 /** How long after the last known turn a program asks whether there has been another. */
 const UNASKED_MS = 4;

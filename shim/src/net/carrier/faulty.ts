@@ -1,5 +1,5 @@
 import { formatAddress, hostAddress, hostNumber, type SocketAddress } from '../address.ts';
-import { type Clock, systemClock } from '../clock.ts';
+import { type Clock, systemClock } from '../../host/clock.ts';
 import { connectionChannel, isTrunk } from '../directory/directory.ts';
 import { decodeConnectionFrame, decodeControlFrame } from '../frame.ts';
 import { type Carrier, type Channel, withHeadroom } from './carrier.ts';

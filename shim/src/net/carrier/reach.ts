@@ -1,4 +1,4 @@
-import type { LockHolder } from '../directory/locks.ts';
+import type { LockHolder } from '../../host/locks.ts';
 import type { Carrier } from './carrier.ts';
 
 /** What the nodes of one machine share: one browser profile and origin, or one process. */

@@ -13,7 +13,7 @@ import {
 } from '../address.ts';
 import { NetError } from '../errors.ts';
 import { randomId } from '../frame.ts';
-import type { Gone, LockHolder } from './locks.ts';
+import type { Gone, LockHolder } from '../../host/locks.ts';
 
 /** What the names of networks and nodes look like. */
 const NAME = /^[a-z0-9-]{1,63}$/;

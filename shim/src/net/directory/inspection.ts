@@ -4,11 +4,11 @@
  */
 import { formatAddress, parseSocketAddress, sameAddress } from '../address.ts';
 import type { Carrier, Channel } from '../carrier/carrier.ts';
-import { type Clock, systemClock } from '../clock.ts';
+import { type Clock, systemClock } from '../../host/clock.ts';
 import { type Counters, newCounters } from '../counters.ts';
 import { nodeAddress, readDirectory, resourceName } from './directory.ts';
 import { randomId } from '../frame.ts';
-import type { LockHolder } from './locks.ts';
+import type { LockHolder } from '../../host/locks.ts';
 
 /** How long a node may take to answer, in milliseconds; a busy or frozen one does not. */
 const PATIENCE_MS = 250;

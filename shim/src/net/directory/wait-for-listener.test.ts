@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { systemClock } from '../clock.ts';
+import { systemClock } from '../../host/clock.ts';
 import { listen } from '../direct-sockets/streams.ts';
 import { memoryNetwork } from '../testing/placements.ts';
 import { limited, timeout } from '../testing/sockets.ts';

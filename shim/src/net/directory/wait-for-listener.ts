@@ -1,7 +1,7 @@
 import { formatSocketAddress, type IpAddress, parseAddress } from '../address.ts';
-import { type Clock, systemClock } from '../clock.ts';
+import { type Clock, systemClock } from '../../host/clock.ts';
 import { checkName, nodeAddress, readDirectory } from './directory.ts';
-import type { LockHolder } from './locks.ts';
+import type { LockHolder } from '../../host/locks.ts';
 
 /** The directory tells of changes only when it is asked, so it is asked at least this often, in ms. */
 const ASK_EVERY_MS = 20;

@@ -1,4 +1,4 @@
-import { systemClock } from '../clock.ts';
+import { systemClock } from '../../host/clock.ts';
 import type { Readiness } from '../readiness.ts';
 
 /** The longest delay of a timer, in milliseconds: almost 25 days. */

@@ -1,6 +1,6 @@
 /** Connections to outside servers that the host makes for a program, and that no stack knows of. */
 import { wildcards } from '../address.ts';
-import { systemClock } from '../clock.ts';
+import { systemClock } from '../../host/clock.ts';
 import { condition, type Readiness, Signal } from '../readiness.ts';
 import { Connection, type Wire } from '../tcp/connection.ts';
 import { defaultTcpOptions } from '../tcp/options.ts';

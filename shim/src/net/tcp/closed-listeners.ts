@@ -1,5 +1,5 @@
 import { formatSocketAddress, type SocketAddress } from '../address.ts';
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../../host/clock.ts';
 import type { Directory } from '../directory/directory.ts';
 
 /**

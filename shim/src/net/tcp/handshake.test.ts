@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
 import { MemoryCarrier } from '../carrier/memory.ts';
-import { type LockHolder, MemoryLocks } from '../directory/locks.ts';
+import { type LockHolder, MemoryLocks } from '../../host/locks.ts';
 import { Stack } from '../stack.ts';
 import { FaultyNetwork } from '../testing/faults.ts';
 import {

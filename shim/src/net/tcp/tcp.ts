@@ -11,7 +11,7 @@ import {
   sameAddress,
   type SocketAddress,
 } from '../address.ts';
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../../host/clock.ts';
 import { type Caller, CallerPorts } from './callers.ts';
 import { ClosedListeners } from './closed-listeners.ts';
 import type { Counters } from '../counters.ts';

@@ -3,7 +3,7 @@ import { suite, test } from 'node:test';
 import type { Carrier } from '../carrier/carrier.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
 import { hasTwoEnds, isTrunk } from '../directory/directory.ts';
-import { MemoryLocks } from '../directory/locks.ts';
+import { MemoryLocks } from '../../host/locks.ts';
 import type { Stack } from '../stack.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { memoryNetwork, TestNetwork } from '../testing/placements.ts';

@@ -5,7 +5,7 @@ import { bucketOptions } from '../carrier/nats/bucket-stream.ts';
 import { reachByNats } from '../carrier/nats/index.ts';
 import type { Reach } from '../carrier/reach.ts';
 import { randomId } from '../frame.ts';
-import { type LockHolder, MemoryLocks } from '../directory/locks.ts';
+import { type LockHolder, MemoryLocks } from '../../host/locks.ts';
 import { Stack, type StackOptions } from '../stack.ts';
 import { Line } from './line.ts';
 import type { NatsServer } from './nats-server.ts';

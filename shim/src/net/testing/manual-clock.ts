@@ -1,4 +1,4 @@
-import type { Clock } from '../clock.ts';
+import type { Clock } from '../../host/clock.ts';
 
 /** A clock that stands still until a test moves it. */
 export class ManualClock implements Clock {

@@ -5,7 +5,7 @@ import type { Connect } from '../carrier/nats/engine.ts';
 import { reachByNats } from '../carrier/nats/index.ts';
 import type { NatsOptions } from '../carrier/nats/options.ts';
 import { randomId } from '../frame.ts';
-import { MemoryLocks } from '../directory/locks.ts';
+import { MemoryLocks } from '../../host/locks.ts';
 import { Stack } from '../stack.ts';
 import {
   accepted,

@@ -1,6 +1,6 @@
 /** Gives each request an instance of the handler, within the browser's limit on memories. */
-import { nextTask } from '../../abi/event-loop.ts';
-import { every, systemClock, type Clock } from '../../net/clock.ts';
+import { nextTask } from '../../host/event-loop.ts';
+import { every, systemClock, type Clock } from '../../host/clock.ts';
 import { asError } from '../../net/http/errors.ts';
 import { textResponse, type Exchange } from '../../net/http/exchange.ts';
 

@@ -1,5 +1,5 @@
 import { resourceName } from '../../directory/directory.ts';
-import type { LockHolder } from '../../directory/locks.ts';
+import type { LockHolder } from '../../../host/locks.ts';
 import type { Leases } from './leases.ts';
 
 /**

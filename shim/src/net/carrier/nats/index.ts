@@ -6,7 +6,7 @@
 import { errors, type NatsConnection, type Subscription } from '@nats-io/nats-core';
 import { connectionChannel } from '../../directory/directory.ts';
 import { decodeControlFrame, hex, randomId, WIDE_WINDOW } from '../../frame.ts';
-import type { Gone, LockHolder } from '../../directory/locks.ts';
+import type { Gone, LockHolder } from '../../../host/locks.ts';
 import { type Carrier, type Channel, withHeadroom } from '../carrier.ts';
 import type { Machine, Reach } from '../reach.ts';
 import { DeadNodes } from './dead-nodes.ts';

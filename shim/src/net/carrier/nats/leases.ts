@@ -2,7 +2,7 @@ import { JetStreamApiCodes, JetStreamApiError } from '@nats-io/jetstream';
 import type { KV, KvEntry } from '@nats-io/kv';
 import { errors } from '@nats-io/nats-core';
 import { resourceName } from '../../directory/directory.ts';
-import type { Gone } from '../../directory/locks.ts';
+import type { Gone } from '../../../host/locks.ts';
 import { OUTAGE_MS, RETRY_MS } from './bucket-stream.ts';
 import type { Bucket, BucketState } from './engine.ts';
 import { type Change, followKeys } from './follow-keys.ts';

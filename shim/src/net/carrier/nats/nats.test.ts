@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, suite, test } from 'node:test';
 import { formatAddress, wildcards } from '../../address.ts';
 import { randomId } from '../../frame.ts';
-import { MemoryLocks } from '../../directory/locks.ts';
+import { MemoryLocks } from '../../../host/locks.ts';
 import { untilReady } from '../../readiness.ts';
 import { Stack } from '../../stack.ts';
 import { permissionsFor } from '../../testing/nats-permissions.ts';

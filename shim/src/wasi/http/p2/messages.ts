@@ -1,6 +1,6 @@
 /** The requests and responses of wasi:http 0.2. */
 import { WitError } from '../../../abi/errors.ts';
-import { nextTask } from '../../../abi/event-loop.ts';
+import { nextTask } from '../../../host/event-loop.ts';
 import type * as wit from '../../../generated/http.ts';
 import type { Pollable } from '../../../generated/io.ts';
 import { Body } from '../../../net/http/body.ts';

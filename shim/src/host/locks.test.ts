@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { randomId } from '../frame.ts';
+import { randomId } from '../net/frame.ts';
 import { type LockHolder, MemoryLocks, WebLocks } from './locks.ts';
-import { timeout, turns, until } from '../testing/sockets.ts';
+import { timeout, turns, until } from '../net/testing/sockets.ts';
 
 const memory = new MemoryLocks();
 const kinds: Readonly<Record<string, () => LockHolder>> = {
