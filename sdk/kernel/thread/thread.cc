@@ -42,7 +42,7 @@ void KeepZombie(Thread& thread) { thread.process.zombie_thread = MakeRef<ZombieT
 
 // AddThread sets it, so that a program without threads links no zombies. With internal linkage, the
 // compiler would call its only value directly.
-constinit void (*keep_zombie)(Thread& thread) = nullptr;
+constinit decltype(&KeepZombie) keep_zombie = nullptr;
 
 List<Thread, Thread>& Threads() { return CurrentProcess().threads; }
 
