@@ -7,7 +7,7 @@ import { WitError } from '../../shim/src/abi/errors.ts';
 import type { Descriptor } from '../../shim/src/generated/filesystem.ts';
 import type { InputStream, OutputStream, Pollable } from '../../shim/src/generated/io.ts';
 import type { World } from '../../shim/src/generated/world.ts';
-import type { WorldParts } from '../../shim/src/wasi/command/run-command.ts';
+import type { WorldParts } from '../../shim/src/wasi/command/world.ts';
 
 class PayloadError extends Error {
   readonly payload: unknown;

@@ -3,6 +3,9 @@
 /** The module that preview 1 programs import from. */
 export const PREVIEW_1 = 'wasi_snapshot_preview1';
 
+/** The key of preview 1's proc_exit among the lowers. */
+export const PROC_EXIT = `${PREVIEW_1}#proc_exit`;
+
 /** The module of the version before it. */
 export const UNSTABLE = 'wasi_unstable';
 

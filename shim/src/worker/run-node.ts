@@ -5,12 +5,8 @@ import type { OutsideConnector } from '../net/outside/connector.ts';
 import type { Stack } from '../net/stack.ts';
 import { createCli, type CliOptions } from '../wasi/cli.ts';
 import { createClocks } from '../wasi/clocks.ts';
-import {
-  runCommand,
-  type Extension,
-  type Outcome,
-  type WorldParts,
-} from '../wasi/command/run-command.ts';
+import { runCommand, type Outcome } from '../wasi/command/run-command.ts';
+import type { Extension, WorldParts } from '../wasi/command/world.ts';
 import { createFilesystem } from '../wasi/filesystem.ts';
 import { loadLayer } from '../wasi/layers.ts';
 import type { Outside } from '../wasi/outside.ts';

@@ -4,7 +4,7 @@ import { packages } from '../../generated/description-http.ts';
 import type { HttpInterfaces } from '../../generated/http.ts';
 import { lowerHttp } from '../../generated/lowers-http.ts';
 import type { Exchange } from '../../net/http/exchange.ts';
-import type { Extension } from '../command/run-command.ts';
+import type { Extension } from '../command/world.ts';
 import { createHttp } from './p2/interfaces.ts';
 import { IncomingRequest, ResponseOutparam } from './p2/messages.ts';
 import { Router, type Reach } from './router.ts';

@@ -1,5 +1,6 @@
 /** wasi:http 0.2, and all that 0.3 shares with it. This is the entry of the layer `http`. */
-import type { Outcome, WorldParts } from '../command/run-command.ts';
+import type { Outcome } from '../command/run-command.ts';
+import type { WorldParts } from '../command/world.ts';
 import type { ComponentProgram } from '../program.ts';
 import { HttpExtension } from './extension.ts';
 import { ComponentRuntime } from './p2/runtime.ts';

@@ -1,5 +1,6 @@
 /** wasi:http for programs that use WASI 0.3. This is the entry of the layer `http-p3`. */
-import type { Outcome, WorldParts } from '../command/run-command.ts';
+import type { Outcome } from '../command/run-command.ts';
+import type { WorldParts } from '../command/world.ts';
 import type { ComponentProgram } from '../program.ts';
 import { HttpExtension as SyncExtension, serveWith } from './index.ts';
 import { createHttp } from './p3/interfaces.ts';
