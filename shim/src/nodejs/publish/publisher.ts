@@ -8,7 +8,7 @@ import { messageOf } from '../../disk/error.ts';
 import { formatAddress } from '../../net/address.ts';
 import { connect } from '../../net/direct-sockets/streams.ts';
 import { Stack } from '../../net/stack.ts';
-import type { PublishedNode, Publisher } from '../../worker/worker.ts';
+import type { PublishedNode, Publisher } from '../../worker/worker-node.ts';
 import { joinSocket } from '../socket-wire.ts';
 import { errorCode, resetSocket } from '../sockets.ts';
 import { relayDatagrams } from './datagram-flows.ts';

@@ -1,0 +1,250 @@
+/** A node that is driven by messages: makes the parts from the start message, runs the program, reports the end. */
+import type { Source } from '../disk/archive/source.ts';
+import type { Reach } from '../net/carrier/reach.ts';
+import type { OutsideConnector } from '../net/outside/connector.ts';
+import { Stack } from '../net/stack.ts';
+import { locateLayers } from '../wasi/layers.ts';
+import { Outside } from '../wasi/outside.ts';
+import { loadProgram, type Program } from '../wasi/program.ts';
+import { downloadProgram } from './download-program.ts';
+import { FaultyParts } from './faulty-parts.ts';
+import type { Mounts } from './mounts.ts';
+import { openMounts } from './open-mounts.ts';
+import {
+  CONSOLE_WINDOW,
+  STREAM_WINDOW,
+  type FromWorker,
+  type NamedNode,
+  type ProgramSource,
+  type Publication,
+  type PublishedMessage,
+  type StartMessage,
+  type ToWorker,
+} from '../common/protocol.ts';
+import { platform } from '../common/platform.ts';
+import { answerProcessQuestions } from '../common/process-questions.ts';
+import { reachOf } from '../common/reach.ts';
+import { RemoteLocks } from './remote-locks.ts';
+import { RemotePorts } from './remote-ports.ts';
+import { runNode } from './run-node.ts';
+import { PostedOutput, ReceivedInput } from './streams.ts';
+
+/** What a {@link Publisher} knows of its node. */
+export interface PublishedNode {
+  readonly network: string;
+  /** Whether fault injection affects the node. */
+  readonly hasFaults: boolean;
+  /** Returns the node's stack, once it has joined its network. */
+  stack(): Stack | undefined;
+}
+
+/** Forwards ports of this machine to a node. */
+export interface Publisher {
+  publish(publication: Publication, node: PublishedNode): Promise<PublishedMessage['result']>;
+  /** Resolves when the clients have received what the node sent before its end, or have stalled. */
+  drained(): Promise<void>;
+}
+
+/** What differs between the workers of a browser and of Node.js. */
+export interface WorkerHost {
+  /** Sends a message to the thread that supervises the node. */
+  readonly post: (message: FromWorker, transfer?: Transferable[]) => void;
+  /** Reads a program from a `file:` URL. */
+  readonly readProgram?: (url: string) => Uint8Array<ArrayBuffer>;
+  /** Opens an archive at a `file:` URL. */
+  readonly openFile?: (url: string) => Source;
+  readonly publisher?: Publisher;
+  /** Makes what connects to these destinations without a gateway. */
+  readonly directConnector?: (connect: readonly string[]) => OutsideConnector;
+}
+
+/** A node under way in this worker. */
+export class WorkerNode {
+  readonly #shell: WorkerHost;
+  readonly #post: WorkerHost['post'] = (message, transfer) => this.#shell.post(message, transfer);
+  readonly #locks = new RemoteLocks(this.#post, platform.locks());
+  readonly #ports = new RemotePorts(this.#post);
+  readonly #outside = new Outside(
+    (claims) => {
+      if (claims.rawTerminal) this.#outputs.stdout.joinWrites();
+      this.#post({ type: 'claims', claims });
+    },
+    (signals) => this.#post({ type: 'catches', signals }),
+  );
+  readonly #stdin: ReceivedInput;
+  readonly #outputs: { readonly stdout: PostedOutput; readonly stderr: PostedOutput };
+  #mounts: Mounts | undefined;
+  /** Undefined until the node has joined its network. */
+  #stack: Stack | undefined;
+  readonly #published: PublishedNode;
+
+  constructor(start: StartMessage, shell: WorkerHost) {
+    this.#shell = shell;
+    const output = (stream: 'stdout' | 'stderr', window: number): PostedOutput =>
+      new PostedOutput((bytes) => {
+        this.#post({ type: 'output', stream, bytes }, [bytes.buffer]);
+      }, window);
+    this.#outputs = {
+      stdout: output('stdout', start.console === undefined ? STREAM_WINDOW : CONSOLE_WINDOW),
+      stderr: output('stderr', STREAM_WINDOW),
+    };
+    this.#stdin = new ReceivedInput((bytes) => {
+      this.#post({ type: 'stdin-credit', bytes });
+    }, STREAM_WINDOW);
+    if (start.console !== undefined) this.#outside.resize(start.console.size);
+    if (start.console?.isRaw === true) this.#outside.reportRawTerminal();
+    locateLayers(start.layerUrls);
+    const { network, faults: hasFaults = false } = start.node;
+    this.#published = { network, hasFaults, stack: () => this.#stack };
+    void this.#run(start);
+  }
+
+  receive(message: Exclude<ToWorker, StartMessage>): void {
+    switch (message.type) {
+      case 'stdin':
+        this.#stdin.push(message.bytes);
+        break;
+      case 'stdin-end':
+        this.#stdin.end();
+        break;
+      case 'signal':
+        if (this.#outside.catches(message.number))
+          this.#post({ type: 'caught', number: message.number });
+        this.#outside.signal(message.number);
+        break;
+      case 'ping':
+        this.#post({ type: 'pong' });
+        break;
+      case 'resize':
+        this.#outside.resize(message.size);
+        break;
+      case 'credit':
+        this.#outputs[message.stream].grant(message.bytes);
+        break;
+      case 'output-closed':
+        this.#outputs[message.stream].close();
+        break;
+      case 'lock-result':
+        this.#locks.settle(message.id, message.held);
+        break;
+      case 'port':
+        this.#ports.settle(message.channel, message.port);
+        break;
+      case 'publish':
+        void this.#publish(message.id, message.publication);
+        break;
+      case 'flush':
+        // Best effort by design: the worker is being ended, nobody is there to be told of a failure.
+        for (const { disk } of this.#mounts?.all ?? []) disk.flush().catch(() => undefined);
+        break;
+    }
+  }
+
+  async #publish(id: number, publication: Publication): Promise<void> {
+    const result = (await this.#shell.publisher?.publish(publication, this.#published)) ?? {
+      message:
+        'a page cannot listen on a port of its machine; publish() works in Node.js, and "backtab run --publish" with a browser',
+      code: 'ENOTSUP',
+    };
+    this.#post({ type: 'published', id, result });
+  }
+
+  async #run({ program, node, files, natsUrl, tunnel }: StartMessage): Promise<void> {
+    const { trace, network } = node;
+    // The console of a worker is invisible on the command line.
+    const warn = (message: string): void => {
+      console.warn(message);
+      const { stderr } = this.#outputs;
+      const line = new TextEncoder().encode(`${message}\n`);
+      if ((stderr.room() ?? 0) >= line.length) stderr.write(line);
+    };
+    const reaching = reachOf(node.carrier ?? 'broadcastchannel', {
+      ...{ network, natsUrl },
+      locks: this.#locks,
+      broker: this.#ports,
+      warn,
+    });
+    // Whatever comes of it, joining tells.
+    const carrierOrNone = reaching.then(
+      ({ carrier }) => carrier,
+      () => platform.carrier,
+    );
+    const faults =
+      node.faults === true ? await FaultyParts.create(network, await carrierOrNone) : undefined;
+    const progress = (message: string): void => this.#post({ type: 'progress', message });
+    const mounts = openMounts(node, { openFile: this.#shell.openFile, progress, warn }, faults);
+    mounts.then(
+      (opened) => (this.#mounts = opened),
+      () => undefined,
+    );
+    const { outcome, outputs } = await runNode({
+      program: fetchProgram(program, this.#shell),
+      mounts,
+      stack: this.#join(node, reaching, tunnel, faults),
+      cli: {
+        args: [node.argv0, ...node.args],
+        // The kernel takes its host name from this variable, which containers have, too.
+        env: Object.entries({
+          ...(node.name !== undefined && { HOSTNAME: node.name }),
+          ...node.env,
+        }),
+        cwd: '/',
+        stdin: this.#stdin,
+        ...this.#outputs,
+        terminals: node.terminal,
+      },
+      outside: this.#outside,
+      trace: trace && { packages: trace, write: (line) => this.#post({ type: 'trace', line }) },
+      files,
+      outputs: node.outputs,
+      http: node,
+      direct: this.#shell.directConnector?.(node.connect ?? []),
+      onstarted: (name, ip) => {
+        answerProcessQuestions(network, name, () => this.#outside.listProcesses());
+        this.#post({ type: 'started', name, ip });
+      },
+    });
+    await this.#shell.publisher?.drained();
+    faults?.close();
+    await reaching.then(
+      (reach) => reach.close(),
+      () => undefined,
+    );
+    this.#post({ type: 'ended', outcome, outputs });
+  }
+
+  async #join(
+    node: NamedNode,
+    reaching: Promise<Reach>,
+    tunnel: string | undefined,
+    faults?: FaultyParts,
+  ): Promise<Stack> {
+    const { network, name, ip, domain, policy, gateway, connect = [] } = node;
+    const { carrier, locks } = await reaching;
+    const stack = await Stack.create({
+      ...{ network, name, ip, domain, policy, tunnel },
+      outside: gateway === undefined ? undefined : { gateway, connect },
+      carrier: faults?.carrier ?? carrier,
+      locks,
+    });
+    await faults?.announce();
+    this.#stack = stack;
+    return stack;
+  }
+}
+
+async function fetchProgram(source: ProgramSource, host: WorkerHost): Promise<Program> {
+  switch (source.kind) {
+    case 'bytes':
+      // cast: bytes that were posted between threads lie in a buffer of their own, not a shared one.
+      return loadProgram(source.bytes as Uint8Array<ArrayBuffer>);
+    case 'adapted':
+      return loadProgram(source.program);
+    case 'url': {
+      if (host.readProgram && source.url.startsWith('file:')) {
+        return loadProgram(host.readProgram(source.url));
+      }
+      return loadProgram(await downloadProgram(source.url));
+    }
+  }
+}
