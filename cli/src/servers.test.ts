@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, test, type TestContext } from 'node:test';
 import { PageServer } from './client/page-server.ts';
-import { PublishedPort } from './client/publish.ts';
+import { openPort } from '../../shim/src/nodejs/gateway.ts';
 import { GatewayServer } from './gateway/gateway-server.ts';
 import { Host } from './host/host.ts';
 import { serveOrigin } from './host/origin.ts';
@@ -166,13 +166,13 @@ suite("The tool's servers", { timeout: 120_000 }, () => {
   });
 
   test('a published port survives resets before and after its node listens', async (context) => {
-    const published = await PublishedPort.listen({ address: '127.0.0.1', hostPort: 0 });
+    const published = await openPort('127.0.0.1', 0);
     context.after(() => published.close());
-    await resetDuring(published.port, 'hello');
-    published.serve(() => Promise.resolve(new TransformStream<Uint8Array, Uint8Array>()));
-    await resetDuring(published.port, 'hello');
+    await resetDuring(published.address.port, 'hello');
+    published.serve({ connect: () => Promise.resolve(new TransformStream()) });
+    await resetDuring(published.address.port, 'hello');
     for (let round = 0; round < 2; round++) {
-      assert.equal(await statusOf(published.port, 'echo 200'), 200);
+      assert.equal(await statusOf(published.address.port, 'echo 200'), 200);
     }
   });
 

@@ -5,7 +5,7 @@ import { connect, type AddressInfo, type Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { PublishedPort } from '../../cli/src/client/publish.ts';
+import { openPort } from '../../shim/src/nodejs/gateway.ts';
 import { joinerOf } from '../../cli/src/client/tunnel.ts';
 import { formatAddress } from '../../shim/src/net/address.ts';
 import { MemoryCarrier } from '../../shim/src/net/carrier/memory.ts';
@@ -40,12 +40,12 @@ async function publishedNode(t: TestContext) {
   });
   const exited = Promise.withResolvers<undefined>();
   const join = joinerOf(opened, Promise.resolve(), exited.promise, () => undefined);
-  const published = await PublishedPort.listen({ address: '127.0.0.1', hostPort: 0 });
-  published.serve(
+  const published = await openPort('127.0.0.1', 0);
+  published.serve({
     // In place of the way through the page, an echo.
-    () => Promise.resolve(new TransformStream<Uint8Array, Uint8Array>()),
-    (socket) => join(socket, 80),
-  );
+    connect: () => Promise.resolve(new TransformStream<Uint8Array, Uint8Array>()),
+    join: (socket) => join(socket, 80),
+  });
   t.after(async () => {
     exited.resolve(undefined);
     published.close();
@@ -53,7 +53,11 @@ async function publishedNode(t: TestContext) {
     server.close();
   });
   const client = (): Socket => {
-    const socket = connect({ port: published.port, host: '127.0.0.1', allowHalfOpen: true });
+    const socket = connect({
+      port: published.address.port,
+      host: '127.0.0.1',
+      allowHalfOpen: true,
+    });
     t.after(() => socket.destroy());
     return socket;
   };

@@ -52,8 +52,8 @@ class Tunnel {
 /** How long after a node's start its clients wait for the tunnel, in milliseconds. */
 const OPENS_WITHIN_MS = 5000;
 
-/** Joins a socket to a TCP port of a node. Resolves to false if it has to take another way. */
-export type Joiner = (socket: Socket, port: number) => Promise<boolean>;
+/** Joins a socket to a TCP port of a node. Resolves to undefined if it has to take another way. */
+export type Joiner = (socket: Socket, port: number) => Promise<Socket | undefined>;
 
 /**
  * Returns what joins sockets to a node's ports through its tunnel. Sockets wait for the node's start,
@@ -77,10 +77,11 @@ export function joinerOf(
     ended,
   ]);
   return async (socket, port) => {
+    // The socket stays paused, but notices its client's end or reset while it waits.
+    socket.read(0);
     await ready;
-    if (socket.destroyed) return true;
-    if (!hasExited) return tunnel?.join(socket, port) === true;
-    socket.resetAndDestroy();
-    return true;
+    if (socket.destroyed) return socket;
+    if (hasExited) return socket.resetAndDestroy();
+    return tunnel?.join(socket, port) === true ? socket : undefined;
   };
 }

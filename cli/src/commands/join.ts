@@ -2,9 +2,8 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { hostname } from 'node:os';
 import { DEFAULT_NETWORK, type NatsOptions } from '../../../shim/src/index.ts';
+import { Bridges, openPort } from '../../../shim/src/nodejs/gateway.ts';
 import type { NativeNode } from '../../../shim/src/nodejs/native.ts';
-import { Bridges } from '../client/bridges.ts';
-import { PublishedPort } from '../client/publish.ts';
 import { deferred } from '../deferred.ts';
 import { messageOf, ToolError } from '../errors.ts';
 import type { Exposure, Forward } from '../options.ts';
@@ -69,7 +68,7 @@ export async function join(options: JoinOptions): Promise<number> {
     // Ports of this machine first: whoever sees the node may use it.
     const forwards = await Promise.all(
       options.forward.map(async (forward) => {
-        const port = await PublishedPort.listen(forward);
+        const port = await openPort(forward.address, forward.hostPort);
         ends.push(port);
         return { ...forward, published: port };
       }),
@@ -93,13 +92,14 @@ export async function join(options: JoinOptions): Promise<number> {
     node = joined;
     ends.push(...(await Promise.all(options.expose.map((port) => expose(joined, port)))));
     for (const { published, host, port } of forwards) {
-      published.serve(() =>
-        joined.connect(host, port).catch((error: unknown) => {
-          // The client only sees a reset.
-          report(`cannot forward a connection to ${host}:${port}: ${messageOf(error)}`);
-          throw error;
-        }),
-      );
+      published.serve({
+        connect: () =>
+          joined.connect(host, port).catch((error: unknown) => {
+            // The client only sees a reset.
+            report(`cannot forward a connection to ${host}:${port}: ${messageOf(error)}`);
+            throw error;
+          }),
+      });
     }
     report(
       `"${joined.name}" (${joined.ip}) is in the network "${network}" until this command ends`,

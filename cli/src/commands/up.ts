@@ -4,9 +4,10 @@ import {
   type NodeDescription,
 } from '../../../shim/src/nodejs/description.ts';
 import { LinePrefixer } from '../client/line-prefixer.ts';
+import type { ListeningPort } from '../../../shim/src/nodejs/gateway.ts';
 import type { NodeExit, PageConnection, RemoteNode } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';
-import { publishAll, servePorts, type Published } from '../client/publish.ts';
+import { publishAll, servePorts } from '../client/publish.ts';
 import { copyOutput } from '../client/stdio.ts';
 import { parseCluster, type Cluster, type ClusterNode, type Endpoint } from '../cluster.ts';
 import { deferred } from '../deferred.ts';
@@ -56,7 +57,7 @@ export async function up(
     checkArchives(description);
     if (!programs.has(path)) programs.set(path, prepareProgram(path));
   }
-  const published = new Map<ClusterNode, Published[]>();
+  const published = new Map<ClusterNode, ListeningPort[]>();
   for (const node of cluster.nodes) {
     published.set(node, await publishAll(node.publish, options.runtime === 'node'));
   }
@@ -85,7 +86,7 @@ class ClusterRun {
   readonly #cluster: Cluster;
   readonly #session: AnySession;
   readonly #programs: ReadonlyMap<string, PreparedProgram>;
-  readonly #published: ReadonlyMap<ClusterNode, Published[]>;
+  readonly #published: ReadonlyMap<ClusterNode, ListeningPort[]>;
   /** Each node's end, by its name; resolves to its exit status. */
   readonly #ends = new Map<string, Promise<number>>();
   readonly #trace: readonly string[] | undefined;
@@ -106,7 +107,7 @@ class ClusterRun {
     cluster: Cluster,
     session: AnySession,
     programs: ReadonlyMap<string, PreparedProgram>,
-    published: ReadonlyMap<ClusterNode, Published[]>,
+    published: ReadonlyMap<ClusterNode, ListeningPort[]>,
     trace: readonly string[] | undefined,
   ) {
     this.#cluster = cluster;

@@ -35,8 +35,10 @@ export { connectTo, guardedConnector, type Connector } from './outside/connect.t
 /** @internal */
 export { Guard } from './outside/guard.ts';
 /** @internal */
-export { FlowTable, type FlowTableLimits } from './publish/flow-table.ts';
+export { Bridges, type Ends } from './publish/bridges.ts';
 /** @internal */
-export { deliverOrReset } from './publish/last-data.ts';
+export { openPort, type ListeningPort } from './publish/port.ts';
+/** @internal */
+export { UdpFlows, type OpenFlow } from './publish/udp-flows.ts';
 /** @internal */
 export { resetSocket } from './sockets.ts';

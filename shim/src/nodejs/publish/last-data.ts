@@ -16,8 +16,6 @@ const POLL_MS = 10;
 /**
  * Resolves when the system has taken all data of each socket, and its end. A client that stops reading
  * before that is reset, and the socket emits `close`.
- *
- * @internal
  */
 export async function deliverOrReset(
   sockets: ReadonlySet<Socket>,

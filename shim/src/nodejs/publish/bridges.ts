@@ -1,21 +1,23 @@
 import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
-import { deliverOrReset, resetSocket } from '../../../shim/src/nodejs/gateway.ts';
-import type { Channel } from '../multiplexer.ts';
+import { resetSocket } from '../sockets.ts';
+import { deliverOrReset } from './last-data.ts';
 
-let reads: Promise<void> | undefined;
-
-/** Resolves when all sockets that are ready have been read, so that their bytes can travel together. */
-function afterReads(): Promise<void> {
-  return (reads ??= setImmediate().then(() => (reads = undefined)));
+/** The two directions of a connection of a network. @internal */
+export interface Ends {
+  readonly readable: ReadableStream<Uint8Array>;
+  readonly writable: WritableStream<Uint8Array>;
 }
 
-/** The two directions of a connection of a network. */
-export type Ends = Pick<Channel, 'readable' | 'writable'>;
-
-/** Connections of this machine that are joined to connections of a network, half-closes and resets included. */
+/**
+ * Connections of this machine that are joined to connections of a network, half-closes and resets included.
+ *
+ * @internal
+ */
 export class Bridges {
   readonly #sockets = new Set<Socket>();
+  /** Resolves when all sockets that are ready have been read, so that their bytes can travel together. */
+  #reads: Promise<void> | undefined;
 
   /** Makes a socket one of those that `close` ends. */
   add(socket: Socket): void {
@@ -48,7 +50,7 @@ export class Bridges {
     upstream.closed.catch(() => resetSocket(socket));
     try {
       for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
-        await afterReads();
+        await (this.#reads ??= setImmediate().then(() => (this.#reads = undefined)));
         // cast: the socket has no encoding set, so its chunks are Buffers.
         await upstream.write(chunk as Buffer);
       }

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { test, type TestContext } from 'node:test';
+import { UdpFlows } from '../../../shim/src/nodejs/gateway.ts';
 import { frameDatagram, splitDatagrams } from '../datagram-frames.ts';
-import type { Ends } from './bridges.ts';
-import { UdpFlows, type FlowLimits } from './udp-flows.ts';
+import { channelFlows } from './channel-flows.ts';
 
 async function bound(t: TestContext): Promise<Socket> {
   const socket = createSocket('udp4');
@@ -14,17 +14,22 @@ async function bound(t: TestContext): Promise<Socket> {
 }
 
 /** A port whose flows echo once `opening` has resolved. `ends` has a promise for the end of each. */
-async function echoPort(t: TestContext, limits: Partial<FlowLimits>, opening = Promise.resolve()) {
+async function echoPort(
+  t: TestContext,
+  { idleMs = 600_000, flows: count = 9, queuedBytes = 1e6 },
+  opening = Promise.resolve(),
+) {
   const socket = await bound(t);
-  const flows = new UdpFlows(socket, { idleMs: 600_000, flows: 9, queuedBytes: 1e6, ...limits });
+  const flows = new UdpFlows(socket, { idleMs, flows: count });
   const ends: Promise<unknown>[] = [];
-  flows.serve(async (): Promise<Ends> => {
+  const connect = async () => {
     const requests = new TransformStream<Uint8Array, Uint8Array>();
     const answers = new TransformStream<Uint8Array, Uint8Array>();
     ends.push(requests.readable.pipeTo(answers.writable).catch(() => undefined));
     await opening;
     return { writable: requests.writable, readable: answers.readable };
-  });
+  };
+  flows.serve(channelFlows(connect, queuedBytes));
   const send = (client: Socket, text: string) =>
     client.send(text, socket.address().port, '127.0.0.1');
   const ask = async (client: Socket, text: string) => {
@@ -83,7 +88,9 @@ test('datagrams beyond the queue are dropped, and a refused flow frees its share
   assert.equal(await ask(client, 'c'), 'c');
 
   let attempts = 0;
-  flows.serve(() => Promise.reject(new Error(`refused ${++attempts}`)));
-  for (let count = 0; count < 3; count++) await arrive('d'.repeat(1000));
-  assert.equal(attempts, 3);
+  const refuseTwice = () =>
+    ++attempts < 3 ? Promise.reject(new Error('refused')) : Promise.resolve(new TransformStream());
+  flows.serve(channelFlows(refuseTwice, 1500));
+  for (let count = 0; count < 2; count++) await arrive('d'.repeat(1000));
+  assert.equal(await ask(client, 'e'.repeat(1000)), 'e'.repeat(1000));
 });
