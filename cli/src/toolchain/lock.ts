@@ -1,8 +1,8 @@
-import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode } from '../errors.ts';
 
-/** No holder needs this long, in milliseconds. The id in an older lock may be another process's by now. */
+/** A holder renews its lock sooner, in milliseconds. The id in an older lock may be another process's by now. */
 const longestHold = 600_000;
 
 function isAbandoned(file: string): boolean {
@@ -30,9 +30,11 @@ export async function withLock<T>(file: string, work: () => T | Promise<T>): Pro
     if (isAbandoned(file)) rmSync(file, { force: true });
     else await delay(100);
   }
+  const renewal = setInterval(() => utimesSync(file, new Date(), new Date()), longestHold / 10);
   try {
     return await work();
   } finally {
+    clearInterval(renewal);
     rmSync(file, { force: true });
   }
 }
