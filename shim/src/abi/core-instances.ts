@@ -9,6 +9,7 @@ import {
 } from './link.ts';
 import type { Shims } from './shims.ts';
 import { START_EXPORT } from './start-function.ts';
+import type { Suspensions } from './suspensions.ts';
 import type { CoreInstance } from './trap-details.ts';
 
 /** A component that is linked and compiled. */
@@ -55,14 +56,23 @@ const INITIALIZE = '_initialize';
 /** Instantiates a component's core modules, and finds what its definitions stand for. */
 export class CoreInstances {
   readonly #program: CoreProgram;
+  readonly #suspensions: Suspensions;
   readonly #wrapRealloc: (component: number, realloc: Realloc) => Realloc;
   readonly #exports = new Map<ModuleInstance, WebAssembly.Exports>();
   readonly #bindings: Binding[] = [];
 
   /** @param wrapRealloc - makes an allocator one that the host can call at any time */
-  constructor(program: CoreProgram, wrapRealloc: (component: number, realloc: Realloc) => Realloc) {
+  constructor(
+    program: CoreProgram,
+    suspensions: Suspensions,
+    wrapRealloc: (component: number, realloc: Realloc) => Realloc,
+  ) {
     this.#program = program;
+    this.#suspensions = suspensions;
     this.#wrapRealloc = wrapRealloc;
+    suspensions.onEnd(() => {
+      for (const { guestMemory } of this.#bindings) guestMemory?.detachAllocator();
+    });
   }
 
   /** Notes canonical options. All must be noted before the first {@link CoreInstances.memoryOf}. */
@@ -102,6 +112,7 @@ export class CoreInstances {
         throw new InstantiationError(cause);
       },
     );
+    this.#suspensions.throwIfEnded();
     this.#exports.set(instance, exports);
     return { bytes: compiled.bytes, exports };
   }

@@ -55,6 +55,11 @@ export class GuestMemory {
     this.refresh();
   }
 
+  /** Keeps a result that arrives after the program's end from calling its allocator. */
+  detachAllocator(): void {
+    this.#realloc = undefined;
+  }
+
   /** How many bytes there are now. */
   get size(): number {
     return this.#memory?.buffer.byteLength ?? 0;

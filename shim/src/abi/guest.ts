@@ -2,6 +2,7 @@ import { postTask } from '../tasks.ts';
 import { Trap, WitError } from './errors.ts';
 import { nextTask } from '../host/event-loop.ts';
 import type { HandleTable } from './handles.ts';
+import { Suspensions, type ENDED } from './suspensions.ts';
 
 /** Status of a lower whose work is done. */
 export const DONE = 0;
@@ -33,23 +34,23 @@ const LONGEST_IDLE_RUN = 0.25;
  */
 export class WaitingCall<Value, Sink = undefined> {
   readonly sink: Sink;
-  /** Resolves with this call when the host has returned or thrown. */
-  readonly settled: Promise<this>;
+  /** Gets this call when the host has returned or thrown. */
+  onsettled: ((call: WaitingCall<unknown, unknown>) => void) | undefined;
   #value: Value | undefined;
   #error: unknown;
   #failed = false;
 
   constructor(returned: Promise<Value>, sink: Sink) {
     this.sink = sink;
-    this.settled = returned.then(
+    returned.then(
       (value) => {
         this.#value = value;
-        return this;
+        this.onsettled?.(this);
       },
       (error: unknown) => {
         this.#error = error;
         this.#failed = true;
-        return this;
+        this.onsettled?.(this);
       },
     );
   }
@@ -70,6 +71,9 @@ export class Guest {
   /** The program's handles. */
   readonly handles: HandleTable;
 
+  /** Shared by all components of the program. */
+  readonly suspensions: Suspensions;
+
   /** Why the program traps: what the host or a lower threw. */
   trapCause: unknown;
 
@@ -87,7 +91,8 @@ export class Guest {
   #askedAt: number | undefined;
 
   /** @param handles - an empty table */
-  constructor(handles: HandleTable) {
+  constructor(handles: HandleTable, suspensions = new Suspensions()) {
+    this.suspensions = suspensions;
     this.handles = handles;
   }
 
@@ -131,10 +136,11 @@ export class Guest {
    * @returns the call for the lower's second half; `null` after a turn of the event loop, when the
    *   call has yet to begin.
    */
-  wait(): Promise<WaitingCall<unknown, unknown> | null> {
+  wait(): Promise<WaitingCall<unknown, unknown> | null | typeof ENDED> {
     const call = this.#next;
     this.#next = undefined;
-    return call === undefined ? this.turn() : call.settled;
+    if (call === undefined) return this.turn();
+    return this.suspensions.suspend((resume) => (call.onsettled = resume));
   }
 
   /** Records why the program traps and returns the status that makes the trampoline trap. */
@@ -153,10 +159,13 @@ export class Guest {
    * Lets the event loop run its waiting tasks once. Each stack waits for a turn of its own: of those
    * that go on in the same, the first would use it up, always.
    */
-  async turn(): Promise<null> {
-    await nextTask();
-    this.#hadTurn();
-    return null;
+  turn(): Promise<null | typeof ENDED> {
+    return this.suspensions.suspend((resume) => {
+      void nextTask().then(() => {
+        this.#hadTurn();
+        resume(null);
+      });
+    });
   }
 
   #hadTurn(): void {

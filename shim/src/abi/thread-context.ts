@@ -7,6 +7,7 @@
  * The globals exist only after the program has been given its imports. So the functions that it
  * imports are made twice: as forwarders that call through a table, then as what fills the table.
  */
+import { trapIfSet } from './suspensions.ts';
 import {
   encodeModule,
   encodeSection,
@@ -23,7 +24,6 @@ import {
 import { OWN_FRAME } from './wasm-stack.ts';
 
 const op = {
-  unreachable: 0x00,
   loop: 0x03,
   if: 0x04,
   end: 0x0b,
@@ -244,7 +244,7 @@ const fixed = { functionOf: 0, argumentOf: 1, ended: 2 } as const;
 
 const get = (index: number): number[] => [op.globalGet, index];
 const set = (index: number): number[] => [op.globalSet, index];
-const trapIfOver = [...get(global.over), op.if, EMPTY_BLOCK, op.unreachable, op.end];
+const trapIfOver = trapIfSet(global.over);
 const keepMain = [
   ...[...get(global.stack), ...set(global.mainStack)],
   ...[...get(global.tls), ...set(global.mainTls)],

@@ -22,8 +22,6 @@ export type ThreadFunction = 'index' | 'new-indirect' | 'suspend' | 'resume-late
 
 /** What a component's threads need of the program that they are part of. */
 export interface ThreadHost {
-  /** An i32, not 0 once the program has ended. */
-  readonly over: WebAssembly.Global;
   /** Ends the program because of what a thread threw; its name is undefined for the main thread. */
   trap(error: unknown, thread?: string): void;
 }
@@ -83,8 +81,12 @@ export class Threads {
         argumentOf: (thread) => this.#arguments[thread] ?? 0,
         ended: suspending((stack) => this.#ended(stack)),
       },
-      host.over,
+      guest.suspensions.over,
     );
+    // These waits are not `guest.suspensions.suspend`, which would slow down every switch.
+    guest.suspensions.onEnd(() => {
+      for (const resume of [...this.#spare.splice(0), ...this.#resumptions.splice(0)]) resume?.(0);
+    });
     this.functions = this.#context.functions;
     this.lowers = new Map<ThreadFunction, Lower>([
       [
@@ -239,6 +241,7 @@ export class Threads {
   }
 
   #start(thread: number): void {
+    if (this.#guest.suspensions.isEnded) return;
     const spare = this.#spare.pop();
     if (spare !== undefined) {
       spare(thread);
@@ -252,8 +255,10 @@ export class Threads {
     queueMicrotask(() => {
       run(stack, thread).catch((error: unknown) => {
         this.#context.abandon();
+        // `main` sets this as it returns, before the host hears of it.
+        if (this.#guest.suspensions.over.value !== 0) return;
         const trapped = this.#served[stack] ?? thread;
-        if (this.#host.over.value === 0 && this.#catching.delete(trapped)) {
+        if (this.#catching.delete(trapped)) {
           this.#caught.set(trapped, error);
           this.#endedStacks.push(stack);
           this.#start(trapped);
@@ -293,7 +298,7 @@ export class Threads {
       this.#catching.delete(thread);
     }
     this.#sleepOne();
-    if (this.#spare.length >= SPARE_STACKS) {
+    if (this.#spare.length >= SPARE_STACKS || this.#guest.suspensions.isEnded) {
       this.#endedStacks.push(stack);
       return NOW;
     }

@@ -1,5 +1,6 @@
 import { DONE, WAIT, type Guest } from './guest.ts';
 import type {} from './jspi.ts';
+import { trapIfSet } from './suspensions.ts';
 import {
   encodeModule,
   encodeSection,
@@ -79,7 +80,6 @@ const op = {
   drop: 0x1a,
   localGet: 0x20,
   localTee: 0x22,
-  globalGet: 0x23,
   i32Const: 0x41,
   i32Ne: 0x47,
   i32LtS: 0x48,
@@ -92,8 +92,8 @@ const I32_TRUNC_SAT_F64_S = 2;
 const I64_TRUNC_SAT_F64_U = 7;
 const EMPTY_BLOCK = 0x40;
 
-/** A lower that is never allowed to return a bigint and trap has no other way than this flag. */
-const TRAP_FLAG_IMPORT = 'trapped';
+/** The indices of the imported globals: `Guest.trapFlag` and `Suspensions.over`. */
+const global = { trapped: 0, over: 1 } as const;
 
 /**
  * Joins each lower's halves into one core function, by a few bytes of wasm made on the spot.
@@ -121,7 +121,8 @@ export function makeTrampolines(
   const exports: number[][] = [];
   const bodies: number[][] = [];
   const importObject: Record<string, WebAssembly.ImportValue> = {
-    [TRAP_FLAG_IMPORT]: guest.trapFlag,
+    trapped: guest.trapFlag,
+    over: guest.suspensions.over,
   };
 
   const addType = (params: readonly number[], results: readonly number[]): number =>
@@ -152,7 +153,9 @@ export function makeTrampolines(
     exports.push([...name(key), 0x00, ...unsigned(index)]);
     bodies.push(trampolineBody(lower, { begin, end, wait }));
   }
-  imports.push([...name(''), ...name(TRAP_FLAG_IMPORT), 0x03, valueType.i32, 0x01]);
+  for (const key of Object.keys(global)) {
+    imports.push([...name(''), ...name(key), 0x03, valueType.i32, 0x01]);
+  }
 
   const module = new WebAssembly.Module(
     encodeModule([
@@ -191,10 +194,11 @@ function trampolineBody(lower: Lower, { begin, end, wait }: Callees): number[] {
   ]);
   const result = unsigned(lower.params.length);
   const trap = [op.if, EMPTY_BLOCK, op.unreachable, op.end];
-  const callBegin = [...args, op.call, ...unsigned(begin)];
+  // The program can end during a call: by `exit`, or by a kill that the call sets off.
+  const callBegin = [...args, op.call, ...unsigned(begin), ...trapIfSet(global.over)];
 
   if (lower.result === 'u64') {
-    return functionBody([], [...callBegin, op.globalGet, 0, ...trap]);
+    return functionBody([], [...callBegin, ...trapIfSet(global.trapped)]);
   }
   if (lower.result === 's32' || lower.result === 'count') {
     const isNaN = [op.localTee, ...result, op.localGet, ...result, op.f64Ne];
@@ -219,7 +223,7 @@ function trampolineBody(lower: Lower, { begin, end, wait }: Callees): number[] {
   const handleStatus = [
     ...[op.loop, EMPTY_BLOCK],
     ...[op.localGet, ...result, op.i32Const, ...signed(WAIT), op.i32Ne, ...trap],
-    ...[op.call, ...unsigned(wait), ...goOn, ...isStatus, op.brIf, 0],
+    ...[op.call, ...unsigned(wait), ...trapIfSet(global.over), ...goOn, ...isStatus, op.brIf, 0],
     op.end,
   ];
   return functionBody(

@@ -127,7 +127,7 @@ async function runProgram(
     );
   }
   onstarted();
-  return runCommand(program, world, trace, extension, outside);
+  return runCommand(program, world, { trace, extension, outside });
 }
 
 function describe(outcome: Outcome): WorkerOutcome {

@@ -5,6 +5,7 @@
  */
 import type { CoreType, CoreValue } from '../canonical.ts';
 import type {} from '../jspi.ts';
+import { ENDED, type Suspensions } from '../suspensions.ts';
 import {
   encodeModule,
   encodeSection,
@@ -60,20 +61,19 @@ const { i32, funcref } = valueType;
 /** Compiled trampolines, for programs that are instantiated many times. */
 const compiled = new WeakMap<object, WebAssembly.Module>();
 
-/** The imports of one program, and its stacks while they are suspended. */
+/** The imports of one program. */
 export class CoreImports {
   /** Why the program traps, if an import has thrown. */
   trapCause: unknown;
   readonly #status = new WebAssembly.Global({ value: 'i32', mutable: true }, status.done);
   /** What the call that is about to wait has returned. Its trampoline asks for it at once. */
   #waiting: Promise<CoreValue | undefined> = Promise.resolve(undefined);
-  /** One for each suspended stack: makes it go on without a result. */
-  readonly #interrupts = new Set<() => void>();
+  readonly #suspensions: Suspensions;
   #calls = 0;
-  #isAborted = false;
 
-  get suspendedCount(): number {
-    return this.#interrupts.size;
+  constructor(suspensions: Suspensions) {
+    this.#suspensions = suspensions;
+    suspensions.onEnd(() => (this.#status.value = status.trap));
   }
 
   /**
@@ -92,44 +92,16 @@ export class CoreImports {
       module = new WebAssembly.Module(encodeTrampolines(imports));
       compiled.set(key, module);
     }
-    const wait = this.suspending(() => this.#takeWaiting(), 0);
-    const wait64 = this.suspending(() => this.#takeWaiting(), 0n);
+    // cast: TypeScript's library does not know that it is taken for a function.
+    const wait = new WebAssembly.Suspending(() =>
+      this.#wait(),
+    ) as unknown as WebAssembly.ImportValue;
     const values: WebAssembly.ModuleImports = { status: this.#status };
     for (const [index, imported] of [...imports.values()].entries()) {
       values[`begin${index}`] = this.#begin(imported, checkMayLeave);
-      values[`wait${index}`] = imported.results[0] === 'i64' ? wait64 : wait;
+      values[`wait${index}`] = wait;
     }
     return new WebAssembly.Instance(module, { '': values }).exports;
-  }
-
-  /**
-   * Makes an import that suspends its stack until a promise settles or the program is aborted.
-   *
-   * @param failure - what the import returns when its caller has to trap
-   */
-  suspending(wait: () => Promise<unknown>, failure: unknown): WebAssembly.ImportValue {
-    const suspend = (): Promise<unknown> =>
-      new Promise((resolve) => {
-        const resume = (result: unknown = failure): void => {
-          this.#interrupts.delete(resume);
-          resolve(result);
-        };
-        this.#interrupts.add(resume);
-        wait().then(resume, (error: unknown) => {
-          this.#trap(error);
-          resume();
-        });
-        if (this.#isAborted) resume();
-      });
-    // cast: TypeScript's library does not know that it is taken for a function.
-    return new WebAssembly.Suspending(suspend) as unknown as WebAssembly.ImportValue;
-  }
-
-  /** Makes every stack trap at its import. A stack that stayed suspended would keep its memory. */
-  abort(): void {
-    this.#isAborted = true;
-    this.#status.value = status.trap;
-    for (const interrupt of this.#interrupts) interrupt();
   }
 
   #begin(
@@ -139,10 +111,10 @@ export class CoreImports {
     const placeholder = results[0] === 'i64' ? 0n : 0;
     const afterTurn = async (args: never[]): Promise<CoreValue | undefined> => {
       await takeTurn();
-      return this.#isAborted ? undefined : await call(...args);
+      return this.#suspensions.isEnded ? undefined : await call(...args);
     };
     return (...args) => {
-      if (this.#isAborted) return placeholder;
+      if (this.#suspensions.isEnded) return placeholder;
       try {
         if (!staysInside) checkMayLeave();
         const result = !staysInside && this.#isTurnDue() ? afterTurn(args) : call(...args);
@@ -162,18 +134,23 @@ export class CoreImports {
     return isTurnDue(false);
   }
 
-  #takeWaiting(): Promise<unknown> {
+  #wait(): Promise<unknown> {
     this.#setStatus(status.done);
-    return this.#waiting;
+    return this.#suspensions.suspend((resume) => {
+      this.#waiting.then(resume, (error: unknown) => {
+        this.#trap(error);
+        resume(ENDED);
+      });
+    });
   }
 
   #trap(cause: unknown): void {
-    if (!this.#isAborted) this.trapCause ??= cause;
+    if (!this.#suspensions.isEnded) this.trapCause ??= cause;
     this.#status.value = status.trap;
   }
 
   #setStatus(value: number): void {
-    if (!this.#isAborted) this.#status.value = value;
+    if (!this.#suspensions.isEnded) this.#status.value = value;
   }
 }
 

@@ -1,6 +1,7 @@
 import { Trap } from '../errors.ts';
 import { Guest } from '../guest.ts';
 import { HandleTable } from '../handles.ts';
+import type { Suspensions } from '../suspensions.ts';
 import { AsyncHandleTable } from './handle-table.ts';
 import type { Scheduler, Thread } from './scheduler.ts';
 
@@ -32,10 +33,15 @@ export class Instance {
   readonly #lockWaiters = new Set<Thread>();
 
   /** @param kindNames - the name of each kind of handle, by its number */
-  constructor(scheduler: Scheduler, kindNames: readonly string[], kinds: AsyncKinds) {
+  constructor(
+    scheduler: Scheduler,
+    suspensions: Suspensions,
+    kindNames: readonly string[],
+    kinds: AsyncKinds,
+  ) {
     this.scheduler = scheduler;
     this.handles = new AsyncHandleTable(kindNames);
-    this.guest = new Guest(this.handles);
+    this.guest = new Guest(this.handles, suspensions);
     this.kinds = kinds;
   }
 

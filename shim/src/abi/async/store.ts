@@ -19,6 +19,7 @@ import {
   type Linked,
   type ModuleInstance,
 } from '../link.ts';
+import { Suspensions } from '../suspensions.ts';
 import { makeTrampolines, type Lower } from '../trampolines.ts';
 import type { CoreInstance } from '../trap-details.ts';
 import { makeBuiltin, makeResourceBuiltin, makeThreadBuiltin } from './builtins.ts';
@@ -38,6 +39,8 @@ export type AsyncProgram = CoreProgram & Pick<Linked, 'parents' | 'exports'>;
 
 /** What a store gets from the run that it is part of. */
 export interface StoreHost {
+  /** For a host that stops the program before it calls {@link Store.end}. */
+  readonly suspensions?: Suspensions;
   /** The host function with this name, if it is bound by its type. Those of WASI 0.3 are. */
   hostFunction(name: string, type: FunctionType): HostFunction | undefined;
   /** Returns what a guest calls in place of such a function, for the trace. */
@@ -65,7 +68,8 @@ export class Store {
   readonly #host: StoreHost;
   readonly #scheduler: Scheduler;
   readonly #core: CoreInstances;
-  readonly #imports = new CoreImports();
+  readonly #suspensions: Suspensions;
+  readonly #imports: CoreImports;
   readonly #hostCalls: HostCalls;
   readonly #instances: readonly Instance[];
   readonly #kindNames: string[];
@@ -86,12 +90,15 @@ export class Store {
   constructor(program: AsyncProgram, host: StoreHost) {
     this.#program = program;
     this.#host = host;
+    this.#suspensions = host.suspensions ?? new Suspensions();
+    this.#imports = new CoreImports(this.#suspensions);
     this.#scheduler = new Scheduler({
       fail: (error) => this.end(error),
       stepped: () => this.#deliver(),
       idle: () => this.#idle(),
       checkStacks: () => this.#checkStacks(),
     });
+    this.#suspensions.onEnd(() => this.#scheduler.stop());
     this.#hostCalls = new HostCalls(this.#scheduler);
     this.#kindNames = [...host.resourceKinds];
     const kinds = {
@@ -100,9 +107,9 @@ export class Store {
       errorContext: this.#kindNamed('error context'),
     };
     this.#instances = program.parents.map(
-      () => new Instance(this.#scheduler, this.#kindNames, kinds),
+      () => new Instance(this.#scheduler, this.#suspensions, this.#kindNames, kinds),
     );
-    this.#core = new CoreInstances(program, (component, realloc) => {
+    this.#core = new CoreInstances(program, this.#suspensions, (component, realloc) => {
       const instance = this.#instance(component);
       return (...args) =>
         instance.confine(() => this.#scheduler.withFreshContext(() => realloc(...args)));
@@ -191,8 +198,7 @@ export class Store {
     this.#endReason = reason;
     const sources = [this.#imports, ...this.#instances.map(({ guest }) => guest)];
     this.#trapCause = sources.find(({ trapCause }) => trapCause !== undefined)?.trapCause;
-    this.#scheduler.stop();
-    this.#imports.abort();
+    this.#suspensions.end();
     this.#hostCalls.abort();
     for (const reject of this.#calls) reject(reason);
     this.#finish();
@@ -251,7 +257,7 @@ export class Store {
   }
 
   #checkStacks(): void {
-    if (this.#imports.suspendedCount >= MOST_STACKS) {
+    if (this.#suspensions.size >= MOST_STACKS) {
       throw new Trap(`more than ${MOST_STACKS} threads and tasks are blocked; use a thread pool`);
     }
   }
@@ -296,9 +302,7 @@ export class Store {
       for (const [key, value] of Object.entries(exports)) made.set(key, value);
     }
     if (lowers.size > 0) {
-      const { guest } = instance;
-      const wait = this.#imports.suspending(() => guest.wait(), null);
-      for (const [key, value] of makeTrampolines(lowers, guest, wait)) made.set(key, value);
+      for (const [key, value] of makeTrampolines(lowers, instance.guest)) made.set(key, value);
     }
     return found.map((item) =>
       typeof item === 'object' && 'key' in item ? made.get(item.key) : item,
@@ -382,7 +386,7 @@ export class Store {
     const { begin } = lower;
     return {
       ...lower,
-      begin: (...args) => (instance.mayLeave && !this.#isOver ? begin(...args) : refuse()),
+      begin: (...args) => (instance.mayLeave ? begin(...args) : refuse()),
     };
   }
 
@@ -441,7 +445,10 @@ export class Store {
       callback: callback && this.#onOwnStack(this.#core.function(callback)),
       // cast: the canonical ABI fixes its type.
       postReturn:
-        postReturn && (this.#core.function(postReturn) as (...results: CoreValue[]) => void),
+        postReturn &&
+        this.#suspensions.guarded(
+          this.#core.function(postReturn) as (...results: CoreValue[]) => void,
+        ),
     };
   }
 
@@ -449,8 +456,7 @@ export class Store {
   #onOwnStack(fn: CallableFunction): StackFunction {
     let promising = this.#stackFunctions.get(fn);
     if (promising === undefined) {
-      // cast: exported functions take any arguments.
-      promising = WebAssembly.promising(fn as (...args: never[]) => unknown);
+      promising = this.#suspensions.promising(fn);
       this.#stackFunctions.set(fn, promising);
     }
     return promising;

@@ -13,6 +13,7 @@ import {
   type ModuleInstance,
 } from '../../abi/link.ts';
 import { SharedHandleTable } from '../../abi/shared-handles.ts';
+import { ENDED, type Suspensions } from '../../abi/suspensions.ts';
 import { makeTrampolines, type Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { endingProgram, type SuspendingFunction } from '../../abi/thread-context.ts';
@@ -20,20 +21,21 @@ import { Threads } from '../../abi/threads.ts';
 import { Turns } from '../../abi/turns.ts';
 import { valueType } from '../../abi/wasm-encoder.ts';
 import { resourceKinds } from '../../generated/lowers.ts';
+import { PREVIEW_1, PROC_EXIT } from '../imports.ts';
 import { ProgramError, type ComponentProgram } from '../program.ts';
 
 /** What a component's instances get from the run that they are part of. */
 export interface ComponentHost {
-  /** The class of the guests, if it is not `Guest` itself. */
-  readonly Guest?: typeof Guest;
+  /** Ending these stops all components. */
+  readonly suspensions: Suspensions;
   /** All functions of the host, by interface, `#` and name. */
   lower(guest: Guest, memory: GuestMemory): ReadonlyMap<string, Lower>;
   /**
-   * Ends the program because of what was thrown, and never settles.
+   * Takes what was thrown on a stack other than the caller's. The program has been stopped.
    *
    * @param thread - the thread that threw; undefined for the main one
    */
-  trap(error: unknown, thread?: string): Promise<never>;
+  trap(error: unknown, thread?: string): void;
   /** Takes each instance of a core module before any of its code runs. */
   instantiated(instance: CoreInstance): void;
 }
@@ -56,7 +58,6 @@ export class ComponentInstance {
   /** What {@link initialize} runs. */
   readonly #initializers: WaitingFunction[] = [];
   readonly #turns = new Turns();
-  readonly #over = new WebAssembly.Global({ value: 'i32', mutable: true }, 0);
   /** By component; none in a program without threads. */
   readonly #threads: readonly Threads[];
   /** What threads call the calls between components. */
@@ -67,6 +68,7 @@ export class ComponentInstance {
     this.#host = host;
     this.#core = new CoreInstances(
       program,
+      host.suspensions,
       (component, realloc) => this.#threads[component]?.borrowing(realloc) ?? realloc,
     );
     const imports = program.instances.flatMap((instance) =>
@@ -74,9 +76,10 @@ export class ComponentInstance {
     );
     const calls = imports.flatMap((definition) => (definition.kind === 'call' ? [definition] : []));
     const Table = calls.length > 0 ? SharedHandleTable : HandleTable;
-    this.guests = Array.from({ length: program.components }, () => {
-      return new (host.Guest ?? Guest)(new Table(resourceKinds));
-    });
+    this.guests = Array.from(
+      { length: program.components },
+      () => new Guest(new Table(resourceKinds), host.suspensions),
+    );
     // First of all, because a memory serves all functions whose options fit together.
     for (const definition of imports) {
       if ('options' in definition) this.#core.declare(definition);
@@ -100,16 +103,12 @@ export class ComponentInstance {
     return threads?.nameOf(threads.current);
   }
 
-  /** Ends the program: no thread of it runs on, whatever it waited for. */
-  end(): void {
-    this.#over.value = 1;
-  }
-
   /** Ends the program because of what was thrown, unless it has ended: then it does not matter. */
-  #trap(error: unknown, thread?: string): Promise<never> {
-    if (this.#over.value === 1) return new Promise(() => undefined);
-    this.end();
-    return this.#host.trap(error, thread);
+  #trap(error: unknown, thread?: string): void {
+    const { suspensions } = this.#host;
+    if (suspensions.over.value !== 0) return;
+    suspensions.end();
+    this.#host.trap(error, thread);
   }
 
   /** Instantiates the modules, and runs the start functions of all but the last. */
@@ -144,7 +143,8 @@ export class ComponentInstance {
     await this.initialize();
     const { core, component } = this.#program.run;
     const run = this.#core.function(core);
-    const ending = this.#threads.length === 0 ? run : endingProgram(run, this.#over);
+    const ending =
+      this.#threads.length === 0 ? run : endingProgram(run, this.#host.suspensions.over);
     return this.#whenWaiting(ending, component);
   }
 
@@ -158,20 +158,9 @@ export class ComponentInstance {
   #makeThreads(guest: Guest, component: number): Threads {
     const calls = Array.from(this.#callNames).flatMap(([call, name]): SuspendingFunction[] => {
       if (call.component !== component) return [];
-      const { params, results } = coreType(call.callee.type);
-      return [
-        {
-          name,
-          params: params.map((type) => valueType[type]),
-          results: results.map((type) => valueType[type]),
-          suspending: this.#componentCall(call),
-        },
-      ];
+      return [{ name, ...codesOf(call), suspending: this.#componentCall(call) }];
     });
-    return new Threads(guest, calls, {
-      over: this.#over,
-      trap: (error, thread) => void this.#trap(error, thread),
-    });
+    return new Threads(guest, calls, { trap: (error, thread) => this.#trap(error, thread) });
   }
 
   /** Gives a component's threads what its module exports for them. */
@@ -195,7 +184,10 @@ export class ComponentInstance {
       if (definition.kind === 'export') return this.#core.value(definition);
       const ofThreads = this.#threadFunction(definition);
       if (ofThreads !== undefined) return ofThreads;
-      if (definition.kind === 'call') return this.#componentCall(definition);
+      if (definition.kind === 'call') {
+        const { params, results } = codesOf(definition);
+        return this.#host.suspensions.trapping(this.#componentCall(definition), params, results);
+      }
       const [label, lower] = this.#lower(definition, `${module} ${name}`);
       let key = label;
       while (lowers.has(key) && lowers.get(key) !== lower) key += "'";
@@ -230,7 +222,7 @@ export class ComponentInstance {
         (wanted) => wanted.module.startsWith('wasi:cli/exit@') && wanted.name === 'exit',
       );
       const told = exit && shims.follow(importOf(target.instance, exit.module, exit.name));
-      if (told?.kind === 'host') return { ...told, name: `${PREVIEW_1}#proc_exit` };
+      if (told?.kind === 'host') return { ...told, name: PROC_EXIT };
     }
     return shims.bypass(definition);
   }
@@ -342,13 +334,16 @@ export class ComponentInstance {
   }
 
   #componentCall({ callee, component, options }: ComponentCall): WebAssembly.ImportValue {
+    const { suspensions } = this.#host;
     let call: ReturnType<typeof makeComponentCall> | undefined;
     // Made at the first call: the other component may not be whole yet.
     const make = (): ReturnType<typeof makeComponentCall> => {
       // cast: the canonical ABI fixes its type.
       const postReturn =
         callee.options.postReturn &&
-        (this.#core.function(callee.options.postReturn) as (...results: CoreValue[]) => void);
+        suspensions.guarded(
+          this.#core.function(callee.options.postReturn) as (...results: CoreValue[]) => void,
+        );
       return makeComponentCall(
         callee.type,
         this.#side(component, options),
@@ -360,19 +355,23 @@ export class ComponentInstance {
         },
       );
     };
-    const suspending = new WebAssembly.Suspending(async (...args: CoreValue[]) => {
+    const run = async (args: CoreValue[], resume: (result: unknown) => void): Promise<void> => {
       try {
         call ??= make();
         const turn = this.#turns.enter(component, callee.component);
         if (turn !== undefined) await turn;
         const result = await call(...args);
         this.#turns.leave(callee.component);
-        return result;
+        resume(result);
       } catch (error) {
         // Thrown on, it would run the destructors and handlers of the caller.
-        return await this.#trap(error);
+        this.#trap(error);
+        resume(ENDED);
       }
-    });
+    };
+    const suspending = new WebAssembly.Suspending((...args: CoreValue[]) =>
+      suspensions.suspend((resume) => void run(args, resume)),
+    );
     // cast: TypeScript's library does not know that it is taken for a function.
     return suspending as unknown as WebAssembly.ImportValue;
   }
@@ -398,8 +397,7 @@ export class ComponentInstance {
   #whenWaiting(fn: CallableFunction, component: number): WaitingFunction {
     let waiting = this.#waiting.get(fn);
     if (waiting === undefined) {
-      // cast: exported functions take any arguments.
-      waiting = WebAssembly.promising(fn as (...args: never[]) => unknown);
+      waiting = this.#host.suspensions.promising(fn);
       waiting = this.#threads[component]?.entrance(waiting) ?? waiting;
       this.#waiting.set(fn, waiting);
     }
@@ -413,7 +411,14 @@ export class ComponentInstance {
   }
 }
 
-const PREVIEW_1 = 'wasi_snapshot_preview1';
+/** The core type of a call, in the codes of the binary format. */
+function codesOf({ callee }: ComponentCall): Pick<SuspendingFunction, 'params' | 'results'> {
+  const { params, results } = coreType(callee.type);
+  return {
+    params: params.map((type) => valueType[type]),
+    results: results.map((type) => valueType[type]),
+  };
+}
 
 /** The number of a resource type in handle tables: after the host's come those of components. */
 function kindOf(resource: ResourceType): number {

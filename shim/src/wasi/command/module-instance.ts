@@ -4,6 +4,7 @@ import { GuestMemory, type Realloc } from '../../abi/guest-memory.ts';
 import { HandleTable } from '../../abi/handles.ts';
 import { withoutVersion, type StringEncoding } from '../../abi/link.ts';
 import { START_EXPORT } from '../../abi/start-function.ts';
+import type { Suspensions } from '../../abi/suspensions.ts';
 import { makeTrampolines, type Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { lowerAll, resourceKinds } from '../../generated/lowers.ts';
@@ -19,6 +20,7 @@ const RUN_EXPORT = /^wasi:cli\/run@0\.2\.\d+#run$/;
 /** What the modules get from the run that they are part of. */
 export interface ModuleHost {
   readonly world: World;
+  readonly suspensions: Suspensions;
   /** Makes the `proc_exit` of modules that have preview 1's adapter among them. */
   procExit(guest: Guest): Lower;
   /** Takes each instance of a core module before any of its code runs. */
@@ -27,11 +29,12 @@ export interface ModuleHost {
 
 /** One run of such a program. */
 export class ModuleInstance {
-  readonly guest = new Guest(new HandleTable(resourceKinds));
+  readonly guest: Guest;
   readonly #host: ModuleHost;
   #preview1: Preview1 | undefined;
 
   constructor(host: ModuleHost) {
+    this.guest = new Guest(new HandleTable(resourceKinds), host.suspensions);
     this.#host = host;
   }
 
@@ -70,10 +73,10 @@ export class ModuleInstance {
       for (const { exports } of instances) {
         for (const name of isPreview1Command ? [START_EXPORT] : [START_EXPORT, '_initialize']) {
           const initialize = exports[name];
-          if (typeof initialize === 'function') await promising(initialize)();
+          if (typeof initialize === 'function') await guest.suspensions.promising(initialize)();
         }
       }
-      const result = await promising(main)();
+      const result = await guest.suspensions.promising(main)();
       return isPreview1Command ? 0 : result;
     };
   }
@@ -100,6 +103,8 @@ export class ModuleInstance {
         `an import of the program has another type than in WASI (${error.message}); rebuild it with a current toolchain`,
       );
     });
+    guest.suspensions.throwIfEnded();
+    guest.suspensions.onEnd(() => memory.detachAllocator());
     const { exports } = instance;
     const linear = others.env?.memory ?? exports.memory;
     const realloc = exports.cabi_import_realloc ?? exports.cabi_realloc;
@@ -140,9 +145,4 @@ export class ModuleInstance {
 /** The key of a core import among the lowers: its version does not matter. */
 function importKey(module: string, name: string): string {
   return `${withoutVersion(module)}#${name}`;
-}
-
-function promising(fn: CallableFunction): (...args: unknown[]) => Promise<unknown> {
-  // Exported functions take any arguments; this narrows only the static type.
-  return WebAssembly.promising(fn as (...args: never[]) => unknown);
 }

@@ -2,6 +2,7 @@ import { InstantiationError, MalformedError } from '../../abi/core-instances.ts'
 import type { Store } from '../../abi/async/store.ts';
 import type { Guest } from '../../abi/guest.ts';
 import { browserProblem } from '../../abi/browser-problem.ts';
+import { Suspensions } from '../../abi/suspensions.ts';
 import type { Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { reportTrap } from '../../abi/trap-report.ts';
@@ -33,30 +34,38 @@ export type Outcome =
    */
   | { readonly kind: 'trap'; readonly message: string; readonly stack: string };
 
+/** What a command can be run with. */
+export interface RunOptions {
+  /** Shows each call; costs nothing when left out. */
+  readonly trace?: Trace | undefined;
+  readonly extension?: Extension | undefined;
+  /** Learns which signals a program with processes catches. */
+  readonly outside?: Outside | undefined;
+  /** Kills the program: none of its code runs after the abort. */
+  readonly signal?: AbortSignal | undefined;
+}
+
 /**
  * Runs a command to its end, in a fresh instance.
  *
- * All handles are dropped when it ends, however it ends, so sockets are closed and streams
+ * However it ends, all its stacks are ended and all handles dropped, so sockets are closed and streams
  * disposed of; nothing is flushed that the program did not flush.
  *
  * @param program - from `loadProgram`.
  * @param world - objects of this run alone: they may refer to each other's resources.
- * @param trace - shows each call; costs nothing when left out.
- * @param outside - learns which signals a program with processes catches.
  * @returns how it ended; a program that neither returns nor exits never settles.
- * @throws ProgramError when it imports what is not here, Error when the browser lacks JSPI.
+ * @throws ProgramError when it imports what is not here, Error when the browser lacks JSPI, and
+ *   the signal's reason after a kill.
  */
 export async function runCommand(
   program: Program,
   world: WorldParts,
-  trace?: Trace,
-  extension?: Extension,
-  outside?: Outside,
+  options: RunOptions = {},
 ): Promise<Outcome> {
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
-  const tracer = trace && new ProgramTracer(program, trace);
-  return await new Run(world, tracer, extension, outside).run(program);
+  options.signal?.throwIfAborted();
+  return await new Run(program, world, options).run(program, options.signal);
 }
 
 /** One run of one program. */
@@ -67,8 +76,9 @@ class Run {
   readonly #untracedWorld: World;
   readonly #extension: Extension | undefined;
   readonly #outside: Outside | undefined;
-  readonly #exited: Promise<Outcome>;
-  #reportExit: (outcome: Outcome | Promise<Outcome>) => void = () => undefined;
+  readonly #suspensions = new Suspensions();
+  /** Undefined once the outcome is decided. */
+  #decide: ((outcome: Outcome | Promise<Outcome>) => void) | undefined;
   /** A component, the only kind of program that has threads. */
   #component: ComponentInstance | undefined;
   /** Takes its place if the component is asynchronous. */
@@ -77,18 +87,11 @@ class Run {
   readonly #instances: CoreInstance[] = [];
   readonly #tracer: ProgramTracer | undefined;
 
-  constructor(
-    parts: WorldParts,
-    tracer: ProgramTracer | undefined,
-    extension?: Extension,
-    outside?: Outside,
-  ) {
+  constructor(program: Program, parts: WorldParts, { trace, extension, outside }: RunOptions) {
+    const tracer = trace && new ProgramTracer(program, trace);
     this.#outside = outside;
     this.#extension = extension;
     this.#tracer = tracer;
-    this.#exited = new Promise((resolve) => {
-      this.#reportExit = resolve;
-    });
     const world = {
       ...completeWorld(parts, (status) => this.#exit(status)),
       ...extension?.interfaces,
@@ -98,17 +101,15 @@ class Run {
     this.#world = tracer?.wrap(world, threadName, extension?.packages) ?? world;
   }
 
-  async run(program: Program): Promise<Outcome> {
+  async run(program: Program, signal: AbortSignal | undefined): Promise<Outcome> {
+    const outcome = new Promise<Outcome>((resolve) => (this.#decide = resolve));
+    const kill = (): void => this.#end(() => Promise.reject(signal?.reason as Error));
+    signal?.addEventListener('abort', kill);
+    void this.#execute(program);
     try {
-      const main =
-        program.kind !== 'component'
-          ? await this.#prepareModules(program)
-          : program.isAsync
-            ? await this.#prepareStore(program)
-            : this.#prepareComponent(program);
-      return await Promise.race([this.#exited, this.#call(main)]);
+      return await outcome;
     } finally {
-      this.#component?.end();
+      signal?.removeEventListener('abort', kill);
       this.#store?.end();
       this.#tracer?.end();
       this.#modules?.end();
@@ -116,14 +117,33 @@ class Run {
     }
   }
 
-  async #call(main: () => Promise<unknown>): Promise<Outcome> {
+  /** Stops the program. The first end counts: later ones are the traps of the stacks that it ends. */
+  #end(outcome: () => Outcome | Promise<Outcome>): void {
+    const decide = this.#decide;
+    this.#decide = undefined;
+    this.#suspensions.end();
+    decide?.(outcome());
+  }
+
+  async #execute(program: Program): Promise<void> {
+    let main;
     try {
-      return { kind: 'exit', status: (await main()) === 0 ? 0 : 1 };
+      main =
+        program.kind !== 'component'
+          ? await this.#prepareModules(program)
+          : program.isAsync
+            ? await this.#prepareStore(program)
+            : this.#prepareComponent(program);
+      const status = (await main()) === 0 ? 0 : 1;
+      this.#end(() => ({ kind: 'exit', status }));
     } catch (error) {
-      if (error instanceof ProgramError) throw error;
-      if (error instanceof InstantiationError) throw error.cause;
-      if (error instanceof MalformedError) throw new ProgramError(error.message);
-      return await this.#trapOutcome(error);
+      const hasBegun = main !== undefined;
+      this.#end(async () => {
+        if (!hasBegun || error instanceof ProgramError) throw error;
+        if (error instanceof InstantiationError) throw error.cause;
+        if (error instanceof MalformedError) throw new ProgramError(error.message);
+        return await this.#trapOutcome(error);
+      });
     }
   }
 
@@ -131,6 +151,7 @@ class Run {
   #prepareComponent(program: ComponentProgram): () => Promise<unknown> {
     const processes = program.firstProcess && this.#hostProcesses(program.firstProcess);
     const component = new ComponentInstance(program, {
+      suspensions: this.#suspensions,
       lower: (guest, memory) =>
         new Map([
           ...lowerAll(guest, memory, this.#world),
@@ -138,10 +159,7 @@ class Run {
           ...(processes?.lowers(guest) ?? []),
           [PROC_EXIT, this.#procExit(guest)],
         ]),
-      trap: (error, thread) => {
-        this.#reportExit(this.#trapOutcome(error, thread));
-        return new Promise(() => undefined);
-      },
+      trap: (error, thread) => this.#end(() => this.#trapOutcome(error, thread)),
       instantiated: (instance) => {
         processes?.attach(instance.exports);
         this.#instantiated(instance, processes);
@@ -158,7 +176,9 @@ class Run {
   /** @returns what runs the program */
   async #prepareStore(program: ComponentProgram): Promise<() => Promise<unknown>> {
     const p3 = await loadLayer('p3');
+    this.#suspensions.throwIfEnded();
     const store = p3.createStore(program, {
+      suspensions: this.#suspensions,
       interfaces: {
         ...p3.createInterfaces(this.#untracedWorld),
         ...this.#extension?.asyncInterfaces,
@@ -179,11 +199,7 @@ class Run {
     return new ProcessHost(first, {
       threads: () => this.#component?.threads,
       setCaught: (signals) => this.#outside?.setCaught(signals),
-      endWithTrap: (report) => {
-        this.#component?.end();
-        this.#reportExit(report.then((trap) => ({ kind: 'trap', ...trap })));
-        return new Promise(() => undefined);
-      },
+      endWithTrap: (report) => this.#end(async () => ({ kind: 'trap', ...(await report) })),
     });
   }
 
@@ -191,6 +207,7 @@ class Run {
   #prepareModules(program: Exclude<Program, ComponentProgram>): Promise<() => Promise<unknown>> {
     this.#modules = new ModuleInstance({
       world: this.#world,
+      suspensions: this.#suspensions,
       procExit: (guest) => this.#procExit(guest),
       instantiated: (instance) => this.#instantiated(instance),
     });
@@ -200,8 +217,6 @@ class Run {
 
   /** @param thread - the thread that trapped, unless it was the main one */
   async #trapOutcome(error: unknown, thread?: string): Promise<Outcome> {
-    // Other threads must not run on while the report is made.
-    this.#component?.end();
     const sources = this.#store === undefined ? this.#guests : [this.#store];
     const cause = sources.find(({ trapCause }) => trapCause !== undefined)?.trapCause;
     return { kind: 'trap', ...(await reportTrap({ error, cause, thread }, this.#instances)) };
@@ -212,10 +227,9 @@ class Run {
     this.#tracer?.attach(instance.exports, processes);
   }
 
-  /** Ends the program: the guest is suspended and never resumed, so that nothing unwinds. */
+  /** Ends the program. The calling stack traps when the call returns, so that nothing unwinds. */
   #exit(status: number): Promise<never> {
-    this.#component?.end();
-    this.#reportExit({ kind: 'exit', status });
+    this.#end(() => ({ kind: 'exit', status }));
     return new Promise(() => undefined);
   }
 

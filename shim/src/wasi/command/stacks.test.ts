@@ -7,6 +7,7 @@ import type { ByteSink } from '../../abi/byte-sink.ts';
 import { WitError } from '../../abi/errors.ts';
 import type { Descriptor } from '../../generated/filesystem.ts';
 import type { InputStream, Pollable } from '../../generated/io.ts';
+import { Suspensions } from '../../abi/suspensions.ts';
 import { lowerAll } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
 import { createCli, type OutputSink } from '../cli.ts';
@@ -191,7 +192,8 @@ async function outputOf(
   const instance = new ComponentInstance(program, {
     lower: (guest, memory) => lowerAll(guest, memory, worldOf(gate, stdout)),
     instantiated: () => undefined,
-    trap: (error) => Promise.reject(error instanceof Error ? error : new Error(inspect(error))),
+    suspensions: new Suspensions(),
+    trap: (error) => assert.fail(inspect(error)),
   });
   const run = await instance.start();
   const stacks = order.map(() => run());

@@ -21,7 +21,7 @@ import { CallTracer } from './trace.ts';
 export type Interfaces = Readonly<Record<string, object | undefined>>;
 
 /** What an asynchronous program gets from the run that it is part of. */
-export interface AsyncHost extends Pick<StoreHost, 'lower' | 'instantiated'> {
+export interface AsyncHost extends Pick<StoreHost, 'suspensions' | 'lower' | 'instantiated'> {
   readonly interfaces: Interfaces;
   /** Shows each call of these interfaces. */
   readonly trace?: Trace | undefined;

@@ -25,8 +25,8 @@ export interface ProcessRun {
   threads(): Threads | undefined;
   /** Takes the signals from outside that the node survives. */
   setCaught(signals: number): void;
-  /** Ends the node, and never settles. */
-  endWithTrap(report: Promise<TrapReport>): Promise<never>;
+  /** Ends the node. */
+  endWithTrap(report: Promise<TrapReport>): void;
 }
 
 /** The host of one kernel. */
@@ -106,13 +106,10 @@ export class ProcessHost {
         const threads = this.#run.threads();
         this.#kept = this.#report(guest, instance, threads?.nameOf(threads.current));
       }),
-      'end-with-kept-trap': {
-        ...{ params: [], result: 'none', end: undefined },
-        begin: () =>
-          this.#kept === undefined
-            ? guest.trap(new Error('the kernel has kept no trap'))
-            : guest.waitFor(this.#run.endWithTrap(this.#kept)),
-      },
+      'end-with-kept-trap': action(guest, 0, () => {
+        if (this.#kept === undefined) throw new Error('the kernel has kept no trap');
+        this.#run.endWithTrap(this.#kept);
+      }),
     };
     return new Map(
       Object.entries(lowers).map(([name, lower]) => [`${PROCESS_INTERFACE}#${name}`, lower]),

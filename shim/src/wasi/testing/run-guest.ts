@@ -78,7 +78,7 @@ export async function runGuest(
     ...options.sockets,
   };
   const { trace, outside } = options;
-  const outcome = await runCommand(await loadProgram(program), world, trace, undefined, outside);
+  const outcome = await runCommand(await loadProgram(program), world, { trace, outside });
   return { stdout: stdout.text(), stderr: stderr.text(), stdoutBytes: stdout.bytes(), outcome };
 }
 

@@ -1,7 +1,6 @@
 /** Runs a handler that uses only WASI 0.2. */
-import { Guest, type WaitingCall } from '../../../abi/guest.ts';
 import type { LiftedFunction } from '../../../abi/link.ts';
-import { encodeModule, encodeSection, functionBody, section } from '../../../abi/wasm-encoder.ts';
+import { Suspensions } from '../../../abi/suspensions.ts';
 import { resourceKinds } from '../../../generated/lowers.ts';
 import type { Exchange } from '../../../net/http/exchange.ts';
 import { ComponentInstance } from '../../command/component-instance.ts';
@@ -12,30 +11,9 @@ const parameterKinds = ['incoming-request', 'response-outparam'].map((name) =>
   resourceKinds.indexOf(name),
 );
 
-/** A guest whose suspended stacks can be ended. In Chromium, each would keep its memory for ever. */
-class StoppableGuest extends Guest {
-  readonly #waits = new Set<(error: Error) => void>();
-  #isStopped = false;
-
-  override wait(): Promise<WaitingCall<unknown, unknown> | null> {
-    if (this.#isStopped) return Promise.reject(uncatchable());
-    return new Promise((resolve, reject) => {
-      this.#waits.add(reject);
-      void super.wait().then((call) => {
-        this.#waits.delete(reject);
-        resolve(call);
-      });
-    });
-  }
-
-  stop(): void {
-    this.#isStopped = true;
-    for (const reject of this.#waits) reject(uncatchable());
-  }
-}
-
 /** An instance of a component that exports `wasi:http/incoming-handler`. */
 export class ComponentRuntime implements Runtime {
+  readonly #suspensions = new Suspensions();
   readonly #component: ComponentInstance;
   readonly #host: RuntimeHost;
   readonly #handler: LiftedFunction;
@@ -46,13 +24,10 @@ export class ComponentRuntime implements Runtime {
     this.#host = host;
     this.#handler = program.run;
     this.#component = new ComponentInstance(program, {
-      Guest: StoppableGuest,
+      suspensions: this.#suspensions,
       lower: (guest, memory) => host.lower(guest, memory),
       instantiated: (instance) => host.instantiated(instance),
-      trap: (error) => {
-        this.#fail(error);
-        return Promise.reject(uncatchable());
-      },
+      trap: (error) => this.#fail(error),
     });
   }
 
@@ -84,9 +59,8 @@ export class ComponentRuntime implements Runtime {
   }
 
   end(): void {
-    this.#component.end();
-    this.#fail(uncatchable());
-    for (const guest of this.#component.guests) if (guest instanceof StoppableGuest) guest.stop();
+    this.#suspensions.end();
+    this.#fail(new Error('the handler was stopped'));
     this.clear();
   }
 
@@ -96,24 +70,4 @@ export class ComponentRuntime implements Runtime {
       call.then(() => resolve(), reject);
     });
   }
-}
-
-let trap: Error | undefined;
-
-/** The error of a real trap, which unwinds a stack without running its destructors and handlers. */
-function uncatchable(): Error {
-  if (trap !== undefined) return trap;
-  const [UNREACHABLE, START_SECTION] = [0x00, 8];
-  const module = encodeModule([
-    encodeSection(section.type, [1, 0x60, 0, 0]),
-    encodeSection(section.function, [1, 0]),
-    encodeSection(START_SECTION, [0]),
-    encodeSection(section.code, [1, ...functionBody([], [UNREACHABLE])]),
-  ]);
-  try {
-    new WebAssembly.Instance(new WebAssembly.Module(module));
-  } catch (error) {
-    if (error instanceof WebAssembly.RuntimeError) return (trap = error);
-  }
-  throw new Error('unreachable did not trap');
 }
