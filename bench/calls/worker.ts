@@ -1,6 +1,7 @@
 /** The worker that runs the guest, once for each message, and answers with what it printed. */
 import type { Readiness } from '../../shim/src/abi/readiness.ts';
 import { MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { createCli } from '../../shim/src/wasi/cli.ts';
 import type { OutputSink } from '../../shim/src/wasi/cli.ts';
 import { createClocks } from '../../shim/src/wasi/clocks.ts';
@@ -46,7 +47,7 @@ async function measure({ binding, operation }: Request): Promise<number> {
     write: (bytes) => (printed += decoder.decode(bytes.slice())),
   };
   const discard: OutputSink = { ...always, room: () => 65536, write: () => undefined };
-  const disk = await openDisk(new MemoryStore());
+  const disk = await openDisk(testHost, new MemoryStore());
   const world = {
     ...createIo(),
     ...createCli({
@@ -58,7 +59,7 @@ async function measure({ binding, operation }: Request): Promise<number> {
       stderr: discard,
       terminals: { stdin: false, stdout: false, stderr: false },
     }),
-    ...createClocks(),
+    ...createClocks(testHost),
     ...createRandom(),
     ...createFilesystem({ mounts: [{ path: '/', disk }] }),
   };

@@ -4,9 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { type NatsConnection, wsconnect } from '@nats-io/nats-core';
+import { randomId } from '../../shim/src/host/random.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { MemoryCarrier } from '../../shim/src/net/carrier/memory.ts';
 import { reachByNats } from '../../shim/src/net/carrier/nats/index.ts';
-import { randomId } from '../../shim/src/net/frame.ts';
 import { MemoryLocks } from '../../shim/src/host/locks.ts';
 import { Stack } from '../../shim/src/net/stack.ts';
 import { NatsServer } from '../../shim/src/net/testing/nats-server.ts';
@@ -41,13 +42,20 @@ async function watched(
 
 async function node(server: NatsServer, network: string): Promise<() => Promise<void>> {
   const machine = {
-    id: randomId(),
-    carrier: new MemoryCarrier(),
-    locks: new MemoryLocks().holder(),
+    host: testHost,
+    id: randomId(testHost),
+    carrier: new MemoryCarrier(testHost),
+    locks: new MemoryLocks(testHost).holder(),
   };
   const reach = await reachByNats(network, machine, { nats: server.url });
   const { carrier, locks } = reach;
-  const stack = await Stack.create({ network, carrier, locks, log: () => undefined });
+  const stack = await Stack.create({
+    host: testHost,
+    network,
+    carrier,
+    locks,
+    log: () => undefined,
+  });
   return async () => {
     await stack.close('kill');
     await reach.close();

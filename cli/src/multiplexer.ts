@@ -266,7 +266,7 @@ export class Multiplexer {
     if (this.#batcher || this.#closed) return;
     const header = encodeFrame(batchType, 0, noPayload);
     this.#transport(header);
-    this.#batcher = new Batcher(header, this.#transport, 'task');
+    this.#batcher = new Batcher({ post: setImmediate }, header, this.#transport, 'task');
   }
 
   #send(frame: Uint8Array<ArrayBuffer>): void {

@@ -9,6 +9,7 @@ import { after, before, describe, test } from 'node:test';
 import { root, runOk } from '../../sdk/tests/support.ts';
 import { FaultyStore, MemoryMedium, MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { createFilesystem } from '../../shim/src/wasi/filesystem.ts';
 import { runGuest } from '../../shim/src/wasi/testing/run-guest.ts';
 import { testPage } from '../../tests/docs/page.ts';
@@ -64,7 +65,7 @@ describe('LevelDB', () => {
     const program = new Uint8Array(readFileSync(join(root, BUILD, 'db_bench.wasm')));
     const store = new MemoryStore();
     const runBenchmarks = async (benchmarks: string[], ...options: string[]): Promise<string> => {
-      const disk = await openDisk(store);
+      const disk = await openDisk(testHost, store);
       const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
       const sizes = ['--num=20000', '--write_buffer_size=262144'];
       const args = ['--db=/bench', `--benchmarks=${benchmarks.join()}`, ...sizes, ...options];
@@ -88,8 +89,8 @@ describe('LevelDB', () => {
       const random = new Random(seed);
       let acknowledged = 0;
       for (let round = 0; round < 12; round++) {
-        const store = new FaultyStore(new MemoryStore(medium), random.below(1e9) + 1);
-        const disk = await openDisk(store);
+        const store = new FaultyStore(testHost, new MemoryStore(medium), random.below(1e9) + 1);
+        const disk = await openDisk(testHost, store);
         const room = (await store.used()) + random.below(1_000_000);
         store.inject(random.pick([{ commitError: 0.01 }, { capacity: room }]));
         const { stdout, stderr } = await runGuest(program, {

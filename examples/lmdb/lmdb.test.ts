@@ -10,6 +10,7 @@ import { drivers, root, runOk, runProgram } from '../../sdk/tests/support.ts';
 import { findInode, makeDirectories, writeFile } from '../../shim/src/disk/tree/files.ts';
 import { MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { testPage } from '../../tests/docs/page.ts';
 import { KillableBrowser, type Victim } from '../../tests/support/killable-browser.ts';
 import { isLong, longOnly } from '../../tests/support/settings.ts';
@@ -54,7 +55,7 @@ async function buildLmdb(): Promise<void> {
 
 async function diskWith(...directories: string[]): Promise<MemoryStore> {
   const store = new MemoryStore();
-  const disk = await openDisk(store);
+  const disk = await openDisk(testHost, store);
   for (const directory of directories) await makeDirectories(disk, directory);
   await disk.close();
   return store;
@@ -108,7 +109,7 @@ describe('LMDB', () => {
 
   test('readers and writers in other processes are isolated, and may be killed', async () => {
     const store = new MemoryStore();
-    const disk = await openDisk(store);
+    const disk = await openDisk(testHost, store);
     await writeFile(disk, '/readers', readFileSync(built('readers.wasm')));
     disk.setPermissions(await findInode(disk, '/readers'), 0o755, 0, 0);
     await disk.close();

@@ -11,6 +11,7 @@ import {
   writeFile,
   type Disk,
 } from '../../shim/src/disk/index.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { createFilesystem } from '../../shim/src/wasi/filesystem.ts';
 import { build, runProgram } from './support.ts';
 
@@ -20,7 +21,7 @@ test('mounts and stored files', async (t) => {
   const program = await build(t, 'mounts.c');
 
   await t.test('paths and links cross mounts, and renames do not', async () => {
-    const fresh = (): Promise<Disk> => openDisk(new MemoryStore());
+    const fresh = (): Promise<Disk> => openDisk(testHost, new MemoryStore());
     const [root, data, fixed] = await Promise.all([fresh(), fresh(), fresh()]);
     await writeFile(fixed, '/given', Buffer.from('on fixed'));
     const mounts = [
@@ -68,8 +69,8 @@ test('mounts and stored files', async (t) => {
       'modes: 10600 41777',
     ]);
     const store = new MemoryStore(medium);
-    const disk = await openDisk(store);
-    assert.deepEqual(await checkDisk(store), []);
+    const disk = await openDisk(testHost, store);
+    assert.deepEqual(await checkDisk(testHost, store), []);
     assert.equal(Buffer.from(await readFile(disk, '/tmp/link')).toString(), 'below');
     await disk.close();
   });
@@ -82,12 +83,12 @@ test(
     const program = await build(t, 'slow_store.c');
     const medium = new MemoryMedium();
     // Without a journal to replay, the file's data is not in the cache after mounting.
-    const first = await openDisk(new MemoryStore(medium), { journalLimit: 0 });
+    const first = await openDisk(testHost, new MemoryStore(medium), { journalLimit: 0 });
     await writeFile(first, '/stored', Buffer.alloc(1 << 20, 'stored\0'));
     await first.close();
 
     const store = new MemoryStore(medium);
-    const disk = await openDisk(store, { writeBackMs: Infinity });
+    const disk = await openDisk(testHost, store, { writeBackMs: Infinity });
     const waitForProgram = async (sign: string, answer: string): Promise<void> => {
       if (!disk.root.entries.has(sign)) disk.createFile(disk.root, sign);
       while (!disk.root.entries.has(answer)) await setTimeout(1, undefined, { signal: t.signal });

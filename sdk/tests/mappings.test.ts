@@ -12,6 +12,7 @@ import {
   readFile,
 } from '../../shim/src/disk/index.ts';
 import { tables } from '../../shim/src/disk/store/store.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { build, runProgram } from './support.ts';
 
 /** Standard input that ends when it is told to. */
@@ -38,7 +39,7 @@ async function committed(medium: MemoryMedium): Promise<string> {
   for (const table of tables) {
     copy.apply(medium.read(table, undefined).map((record) => ({ kind: 'put', table, ...record })));
   }
-  const disk = await openDisk(new MemoryStore(copy));
+  const disk = await openDisk(testHost, new MemoryStore(copy));
   const exists = (await listTree(disk, '/')).length > 1;
   const text = exists ? new TextDecoder().decode(await readFile(disk, '/file')) : '';
   await disk.close();
@@ -88,7 +89,7 @@ for (const flags of [[], ['-DPROCESSES']]) {
 
 test('a mapping keeps its stores while the disk is full', async (t) => {
   const program = await build(t, 'full_mapping.c');
-  const store = new FaultyStore(new MemoryStore());
+  const store = new FaultyStore(testHost, new MemoryStore());
   store.inject({ capacity: 1 << 20 });
   const { stdout, outcome } = await runProgram(program, {}, store);
   assert.deepEqual(stdout.trimEnd().split('\n'), [

@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { FaultyStore, MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import type { OutputSink } from '../../shim/src/wasi/cli.ts';
 import { createFilesystem } from '../../shim/src/wasi/filesystem.ts';
 import { build, drivers, programs, run, runOk, runProgram, temporaryDirectory } from './support.ts';
@@ -108,7 +109,7 @@ test('terminal settings follow isatty, and the system log is standard error', as
 });
 
 test('a full disk is ENOSPC, loses nothing, and goes on when there is room', async (t) => {
-  const store = new FaultyStore(new MemoryStore());
+  const store = new FaultyStore(testHost, new MemoryStore());
   store.inject({ capacity: 2 << 20 });
   const { stdout } = await runProgram(await build(t, 'full.c'), {}, store);
   assert.deepEqual(stdout.trimEnd().split('\n'), [
@@ -158,7 +159,10 @@ test('standard input that must not wait does not', async (t) => {
 
 test('files of two disks are not taken for one', async (t) => {
   const program = await build(t, 'two_disks.c');
-  const [root, other] = [await openDisk(new MemoryStore()), await openDisk(new MemoryStore())];
+  const [root, other] = [
+    await openDisk(testHost, new MemoryStore()),
+    await openDisk(testHost, new MemoryStore()),
+  ];
   const mounts = [
     { path: '/', disk: root },
     { path: '/other', disk: other },

@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
 import type { Store } from '../../shim/src/disk/index.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
+import { Stack } from '../../shim/src/net/stack.ts';
 import { createFilesystem } from '../../shim/src/wasi/filesystem.ts';
 import { createSockets } from '../../shim/src/wasi/sockets.ts';
 import { runGuest } from '../../shim/src/wasi/testing/run-guest.ts';
@@ -123,11 +125,11 @@ export async function runProgram(
   options: GuestOptions = {},
   store: Store = new MemoryStore(),
 ): Promise<GuestResult> {
-  const disk = await openDisk(store);
+  const disk = await openDisk(testHost, store);
   try {
     return await runGuest(new Uint8Array(readFileSync(path)), {
       filesystem: createFilesystem({ mounts: [{ path: '/', disk }] }),
-      sockets: createSockets(),
+      sockets: createSockets(Stack.loopback(testHost)),
       ...options,
     });
   } finally {

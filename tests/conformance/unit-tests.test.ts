@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { root, runOk, runProgram } from '../../sdk/tests/support.ts';
 import { MemoryStore, openDisk, writeFiles } from '../../shim/src/disk/index.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { isLong } from '../support/settings.ts';
 
 const programs = ['raft-storage/raft-storage-test'];
@@ -25,7 +26,7 @@ if (isLong()) {
 /** A disk with the files that the tests read, where they are on this machine. */
 async function makeStore(): Promise<MemoryStore> {
   const store = new MemoryStore();
-  const disk = await openDisk(store);
+  const disk = await openDisk(testHost, store);
   const paths = globSync('raft-*/testdata/*', { cwd: root }).map((path) => join(root, path));
   await writeFiles(disk, Object.fromEntries(paths.map((path) => [path, readFileSync(path)])));
   await disk.close();

@@ -11,6 +11,7 @@ import { Workload, describeDisk } from '../../shim/src/disk/testing/model.ts';
 import { PowerLossDevice, PowerLossStore } from '../../shim/src/disk/testing/power-loss.ts';
 import type { Survivors } from '../../shim/src/disk/testing/power-loss.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 
 /** So small that the workload's files have extents. */
 const extentBlocks = 4;
@@ -41,7 +42,7 @@ async function loseWhileMounting(
   const store = new PowerLossStore(device);
   const instants = [device.survivors()];
   store.oninstant = () => instants.push(device.survivors());
-  const disk = await openDisk(store, randomOptions(random));
+  const disk = await openDisk(testHost, store, randomOptions(random));
   const left = losePower(device, random.pick(instants), random);
   await disk.discard();
   return left;
@@ -102,17 +103,17 @@ for (const seed of seeds(60)) {
         device = await loseWhileMounting(device, random);
       }
       const store = new PowerLossStore(device);
-      const disk = await openDisk(store, randomOptions(random));
+      const disk = await openDisk(testHost, store, randomOptions(random));
       assert.equal(disk.damage, undefined);
       // A view of a copy, so that the workload finds nothing loaded.
       const copy = new PowerLossStore(device.after(device.begun));
-      const view = await viewDisk(copy);
+      const view = await viewDisk(testHost, copy);
       const found = await describeDisk(view);
       assert.ok(
         allowed?.includes(found) ?? found === '/',
         `life ${life}: no state since the last fsync`,
       );
-      assert.deepEqual(await checkDisk(copy), []);
+      assert.deepEqual(await checkDisk(testHost, copy), []);
       await assertNoLeaks(copy, view);
 
       const workload = new Workload(disk, random);
@@ -129,7 +130,7 @@ test('an earlier owner that commits while the disk is being mounted loses nothin
   for (let interrupted = 0; interrupted < 8; interrupted++) {
     const device = new PowerLossDevice();
     const quiet: DiskOptions = { writeBackMs: Infinity, journalLimit: 0 };
-    const earlier = await openDisk(new PowerLossStore(device), quiet);
+    const earlier = await openDisk(testHost, new PowerLossStore(device), quiet);
     earlier.createFile(earlier.root, 'old');
     await earlier.flush();
     // Its commit moves what is in the journal only to the tables, and deletes it there.
@@ -144,7 +145,7 @@ test('an earlier owner that commits while the disk is being mounted loses nothin
       if (reads++ === interrupted) late = earlier.flush();
       return read(table, range);
     };
-    const disk = await openDisk(store, quiet);
+    const disk = await openDisk(testHost, store, quiet);
     await late?.catch(() => undefined);
     const names = [...disk.root.entries.keys()];
     const expected = late === undefined ? ['old'] : ['old', 'new'];

@@ -15,6 +15,7 @@ import { Workload, describeDisk } from '../../shim/src/disk/testing/model.ts';
 import { PowerLossLog } from '../../shim/src/disk/testing/power-loss-log.ts';
 import { PowerLossDevice, PowerLossStore } from '../../shim/src/disk/testing/power-loss.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 
 class DeletableStore extends PowerLossStore {
   delete(): Promise<void> {
@@ -46,18 +47,17 @@ for (const seed of seeds(15)) {
     ): Promise<[Disk, LoggedStore]> => {
       const store = new DeletableStore(machine.device);
       onstore?.(store);
-      const logged = new LoggedStore(store, machine.log, {
+      const logged = new LoggedStore(machine.log.host, store, machine.log, {
         log: random.below(4) !== 0,
         delayMs: random.pick([0, 2, 1000]),
         maxSize: random.pick([1 << 16, 1 << 20]),
-        now: machine.log.now,
       });
       const options: DiskOptions = {
         journalLimit: random.pick([0, 5000, 100_000]),
         writeBackMs: random.pick([0, Infinity]),
         cacheSize: random.pick([1, 1 << 24]),
       };
-      return [await openDisk(logged, options), logged];
+      return [await openDisk(testHost, logged, options), logged];
     };
 
     for (let life = 0; life < 8; life++) {
@@ -82,7 +82,7 @@ for (const seed of seeds(15)) {
         allowed?.includes(found) ?? found === '/',
         `life ${life}: no state since the last fsync`,
       );
-      assert.deepEqual(await checkDisk(logged), []);
+      assert.deepEqual(await checkDisk(testHost, logged), []);
 
       const workload = new Workload(disk, random);
       await workload.adopt(disk);
@@ -154,8 +154,8 @@ for (const seed of seeds(3)) {
     const random = new Random(seed);
     const machine = { device: new PowerLossDevice(), log: new PowerLossLog(random) };
     const store = new DeletableStore(machine.device);
-    const options = { log: true, delayMs: 2, maxSize: 16 << 10, now: machine.log.now };
-    const logged = new LoggedStore(store, machine.log, options);
+    const options = { log: true, delayMs: 2, maxSize: 16 << 10 };
+    const logged = new LoggedStore(machine.log.host, store, machine.log, options);
     const model = new MemoryMedium();
     /** The states that may be found: the last durable one, and those of later commits. */
     let allowed = [''];
@@ -194,7 +194,7 @@ for (const seed of seeds(3)) {
     assert.ok(machine.log.wraps > 0, 'the log has not wrapped around');
     const recoveries = losses.map(async (loss, instant) => {
       const { device, log } = loss.machine;
-      const recovered = new LoggedStore(new DeletableStore(device), log, { log: false });
+      const recovered = new LoggedStore(testHost, new DeletableStore(device), log, { log: false });
       await recovered.open();
       const found = describeBlocks(await recovered.read('blocks'));
       assert.ok(loss.allowed.includes(found), `power loss ${instant} of ${losses.length}`);

@@ -13,11 +13,12 @@ import { Workload, describeDisk } from '../../shim/src/disk/testing/model.ts';
 import { PowerLossLog } from '../../shim/src/disk/testing/power-loss-log.ts';
 import { PowerLossDevice, PowerLossStore } from '../../shim/src/disk/testing/power-loss.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { releasedShim, releases } from '../support/releases.ts';
 
 /** What these tests use of a release. Its interfaces agree with today's that far. */
 interface Release {
-  readonly openDisk: typeof openDisk;
+  readonly openDisk: (store: Store, options?: DiskOptions) => Promise<Disk>;
   readonly writeFile: typeof writeFile;
   readonly viewDisk: (store: Store, what: 'data') => Promise<Disk>;
   readonly Workload: typeof Workload;
@@ -76,7 +77,7 @@ async function fill(release: Release, store: Store, random: Random): Promise<[Di
 async function assertWhole(open: () => Store, expected: string, random: Random): Promise<void> {
   const options = { ...quiet, journalLimit: random.pick([0, 1 << 20]), extentBlocks: 2 };
   const store = open();
-  const disk = await openDisk(store, options);
+  const disk = await openDisk(testHost, store, options);
   assert.equal(await describeDisk(disk), expected);
   assert.equal(disk.damage, undefined);
   const workload = new Workload(disk, random);
@@ -84,9 +85,9 @@ async function assertWhole(open: () => Store, expected: string, random: Random):
   for (let step = 0; step < 40; step++) await workload.step();
   await disk.close();
   const later = open();
-  const again = await openDisk(later, quiet);
+  const again = await openDisk(testHost, later, quiet);
   assert.equal(await describeDisk(again), workload.describe());
-  assert.deepEqual(await checkDisk(later), []);
+  assert.deepEqual(await checkDisk(testHost, later), []);
   await again.close();
 }
 
@@ -108,11 +109,14 @@ for (const commit of releases) {
         const random = new Random(seed);
         const [device, expected] = await killed(random);
         const before = device.begun;
-        assert.equal(await describeDisk(await viewDisk(new PowerLossStore(device))), expected);
-        assert.deepEqual(await checkDisk(new PowerLossStore(device)), []);
+        assert.equal(
+          await describeDisk(await viewDisk(testHost, new PowerLossStore(device))),
+          expected,
+        );
+        assert.deepEqual(await checkDisk(testHost, new PowerLossStore(device)), []);
         assert.equal(device.begun, before);
 
-        const disk = await openDisk(new PowerLossStore(device), {
+        const disk = await openDisk(testHost, new PowerLossStore(device), {
           ...quiet,
           journalLimit: 100 << 10,
         });
@@ -130,11 +134,11 @@ for (const commit of releases) {
         const before = recordsOf(device);
         const store = new PowerLossStore(device);
         store.fault = 'full';
-        const reader = await openDisk(store, quiet);
+        const reader = await openDisk(testHost, store, quiet);
         assert.equal(await describeDisk(reader), expected);
         await reader.close();
 
-        const disk = await openDisk(store, { ...quiet, cacheSize: 1 });
+        const disk = await openDisk(testHost, store, { ...quiet, cacheSize: 1 });
         const workload = new Workload(disk, random);
         await workload.adopt(disk);
         for (let round = 0; round < 3; round++) {
@@ -153,7 +157,7 @@ for (const commit of releases) {
       const device = new PowerLossDevice();
       const random = new Random(1);
       const [earlier, expected] = await fill(release, new PowerLossStore(device), random);
-      await (await openDisk(new PowerLossStore(device), quiet)).close();
+      await (await openDisk(testHost, new PowerLossStore(device), quiet)).close();
       const late = release.writeFile(earlier, 'late', new Uint8Array(50_000));
       await assert.rejects(
         late.then(() => earlier.flush()),
@@ -178,7 +182,7 @@ for (const commit of releases) {
         'strict',
       );
       const before = recordsOf(device);
-      const disk = await openDisk(store, quiet);
+      const disk = await openDisk(testHost, store, quiet);
       assert.match(disk.damage ?? '', /an entry of directory 1 is damaged/);
       assert.deepEqual(await readFile(disk, 'b'), new Uint8Array(10).fill(1));
       await disk.close();
@@ -189,7 +193,7 @@ for (const commit of releases) {
 
     test('it refuses a disk of today and changes nothing', async () => {
       const device = new PowerLossDevice();
-      const disk = await openDisk(new PowerLossStore(device), quiet);
+      const disk = await openDisk(testHost, new PowerLossStore(device), quiet);
       await writeFile(disk, 'file', new Uint8Array(100));
       await disk.close();
       const { begun } = device;
@@ -233,7 +237,8 @@ for (const commit of releases) {
         const store = new DeletableStore(device);
         store.fault = seed % 2 === 0 ? undefined : 'full';
         const disk = await openDisk(
-          new LoggedStore(store, left.afterKill(), { log: false }),
+          testHost,
+          new LoggedStore(testHost, store, left.afterKill(), { log: false }),
           quiet,
         );
         assert.equal(await describeDisk(disk), expected);
@@ -243,7 +248,7 @@ for (const commit of releases) {
         for (let count = before; count <= device.begun; count++) {
           const [rest, restOfLog] = [device.after(count), left.afterKill()];
           const open = (): Store =>
-            new LoggedStore(new DeletableStore(rest), restOfLog, { log: false });
+            new LoggedStore(testHost, new DeletableStore(rest), restOfLog, { log: false });
           await assertWhole(open, expected, random);
         }
       });
@@ -254,10 +259,11 @@ for (const commit of releases) {
       const log = new PowerLossLog(random);
       log.logs.put('1-settled', new Uint8Array(0));
       log.wait(1000);
-      const options = { log: true, delayMs: 3_600_000, now: log.now };
+      const options = { log: true, delayMs: 3_600_000 };
       const original = new PowerLossDevice();
       const disk = await openDisk(
-        new LoggedStore(new DeletableStore(original), log, options),
+        testHost,
+        new LoggedStore(log.host, new DeletableStore(original), log, options),
         quiet,
       );
       for (const name of ['first', 'second']) {
@@ -268,13 +274,17 @@ for (const commit of releases) {
       const device = original.after(original.begun);
       const left = log.afterKill();
       await disk.discard();
-      assert.notEqual(await describeDisk(await viewDisk(new PowerLossStore(device))), expected);
+      assert.notEqual(
+        await describeDisk(await viewDisk(testHost, new PowerLossStore(device))),
+        expected,
+      );
 
       const { begun } = device;
       const [old] = await releasedLog(device, random);
       await assert.rejects(release.openDisk(old), refusal);
       assert.equal(device.begun, begun);
-      const open = (): Store => new LoggedStore(new DeletableStore(device), left, { log: false });
+      const open = (): Store =>
+        new LoggedStore(testHost, new DeletableStore(device), left, { log: false });
       await assertWhole(open, expected, random);
     });
   });

@@ -14,6 +14,7 @@ import { Workload, describeDisk } from '../../shim/src/disk/testing/model.ts';
 import { PowerLossDevice, PowerLossStore } from '../../shim/src/disk/testing/power-loss.ts';
 import type { Survivors } from '../../shim/src/disk/testing/power-loss.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 
 /** An instant at which power may be lost. */
 interface Instant extends Survivors {
@@ -83,10 +84,10 @@ function digest(description: string): string {
 
 /** Mounts what is left, twice, since mounting writes too; both must give the same. */
 async function recover(device: PowerLossDevice): Promise<string> {
-  const first = await openDisk(new PowerLossStore(device), { writeBackMs: Infinity });
+  const first = await openDisk(testHost, new PowerLossStore(device), { writeBackMs: Infinity });
   const description = await describeDisk(first);
   await first.close();
-  const second = await openDisk(new PowerLossStore(device), { writeBackMs: Infinity });
+  const second = await openDisk(testHost, new PowerLossStore(device), { writeBackMs: Infinity });
   assert.equal(await describeDisk(second), description);
   await second.close();
   return description;
@@ -97,7 +98,7 @@ type Step = ((disk: Disk) => unknown) | 'fsync';
 
 async function runScript(steps: readonly Step[], options: DiskOptions): Promise<number> {
   const witness = new Witness();
-  const disk = await openDisk(witness.store, options);
+  const disk = await openDisk(testHost, witness.store, options);
   witness.record(await describeDisk(disk));
   for (const step of steps) {
     if (step === 'fsync') {
@@ -235,7 +236,7 @@ for (const seed of seeds(60)) {
   test(`random operations and fsyncs, seed ${seed}`, async () => {
     const random = new Random(seed);
     const witness = new Witness();
-    const disk = await openDisk(witness.store, {
+    const disk = await openDisk(testHost, witness.store, {
       journalLimit: random.pick([0, 5000, 100_000]),
       writeBackMs: random.pick([0, Infinity]),
       cacheSize: random.pick([1 << 14, 1 << 24]),
@@ -273,7 +274,7 @@ for (const seed of seeds(12)) {
     const random = new Random(seed);
     const witness = new Witness();
     const journalLimit = random.pick([20_000, 1 << 20]);
-    const disk = await openDisk(witness.store, {
+    const disk = await openDisk(testHost, witness.store, {
       writeBackMs: Infinity,
       journalLimit,
       extentBlocks: 4,

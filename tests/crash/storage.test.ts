@@ -156,13 +156,15 @@ test(`${name}: a large write that runs out of space fails with ENOSPC and leaves
   const page = await browser.open();
   const result = await page.evaluate(async (url) => {
     // cast: the module that the page serves is the one whose types are imported above.
-    const { diskStorage, openDisk, readFile, DiskError } = (await import(url)) as typeof disks;
+    const { browserStorage, host, openDisk, readFile, DiskError } = (await import(
+      url
+    )) as typeof disks;
     const codeOf = (error: unknown): string =>
       error instanceof DiskError ? error.code : String(error);
     const random = crypto.getRandomValues(new Uint8Array(65_536));
     const piece = (index: number): Uint8Array =>
       random.map((byte, at) => byte * (2 * index + 1) + (at >> 8) * index);
-    const disk = await openDisk(diskStorage().store('default/large', 'test'));
+    const disk = await openDisk(host, browserStorage(host).store('default/large', 'test'));
     const file = disk.createFile(disk.root, 'file');
     await disk.flush();
     const pieces = Array.from({ length: 32 }, (_, index) => piece(index));
@@ -172,8 +174,8 @@ test(`${name}: a large write that runs out of space fails with ENOSPC and leaves
     };
     const codes = [await write().catch(codeOf), await disk.flush().catch(codeOf)];
     await disk.discard();
-    const store = diskStorage().store('default/large', 'test');
-    const again = await openDisk(store);
+    const store = browserStorage(host).store('default/large', 'test');
+    const again = await openDisk(host, store);
     const bytes = await readFile(again, 'file');
     await store.delete();
     await again.discard();

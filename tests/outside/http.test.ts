@@ -16,6 +16,7 @@ import { setDefaultCACertificates, TLSSocket } from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import { GatewayServer } from '../../cli/src/gateway/gateway-server.ts';
 import { choosePort } from '../../cli/src/host/profile.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { Body } from '../../shim/src/net/http/body.ts';
 import { valuesOf, type Field } from '../../shim/src/net/http/message.ts';
 import { streamFromBody } from '../../shim/src/net/http/web-streams.ts';
@@ -108,7 +109,7 @@ async function client(t: TestContext, way: 'direct' | 'gateway', allowed: readon
   t.mock.method(globalThis, 'fetch', () => assert.fail('fetch has no guard'));
   let router;
   if (way === 'direct') {
-    const direct = connectorOf(allowed, connector);
+    const direct = connectorOf(testHost, allowed, connector);
     router = new Router({ stack: await network.node(), connect: allowed, direct });
   } else {
     const options = { host: '127.0.0.1', port: 0, origins: [], token: 'secret', connector };
@@ -119,7 +120,7 @@ async function client(t: TestContext, way: 'direct' | 'gateway', allowed: readon
     t.after(async () => {
       server.close();
       // When this fails, the idle connections have ended too. Their timers would keep the process alive.
-      const reconnect = gatewayConnector(stack.gateway ?? assert.fail());
+      const reconnect = gatewayConnector(testHost, stack.gateway ?? assert.fail());
       await assert.rejects(
         reconnect({ host: 'none.example', port: 1 }, new AbortController().signal),
       );

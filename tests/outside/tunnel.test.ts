@@ -7,6 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { openPort } from '../../shim/src/nodejs/gateway.ts';
 import { joinerOf } from '../../cli/src/client/tunnel.ts';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { formatAddress } from '../../shim/src/net/address.ts';
 import { MemoryCarrier } from '../../shim/src/net/carrier/memory.ts';
 import { MemoryLocks } from '../../shim/src/host/locks.ts';
@@ -33,9 +34,10 @@ async function publishedNode(t: TestContext) {
   await once(server, 'listening');
   const opened = once(server, 'connection').then(([socket]) => socket as WebSocket);
   const stack = await Stack.create({
+    host: testHost,
     network: 'test',
-    carrier: new MemoryCarrier(),
-    locks: new MemoryLocks().holder(),
+    carrier: new MemoryCarrier(testHost),
+    locks: new MemoryLocks(testHost).holder(),
     tunnel: `ws://127.0.0.1:${(server.address() as AddressInfo).port}`,
   });
   const exited = Promise.withResolvers<undefined>();

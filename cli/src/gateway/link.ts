@@ -41,7 +41,12 @@ export class Link {
   /** From now on, what all sockets have in one round of the event loop leaves together. */
   startBatching(): void {
     const send = (message: Uint8Array): void => this.#write(message);
-    this.#batcher = new Batcher(packetOf(packetType.batch, 0), send, 'task');
+    this.#batcher = new Batcher(
+      { post: setImmediate },
+      packetOf(packetType.batch, 0),
+      send,
+      'task',
+    );
   }
 
   send(packet: Uint8Array<ArrayBuffer>): void {

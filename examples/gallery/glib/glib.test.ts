@@ -9,6 +9,7 @@ import { after, test } from 'node:test';
 import { choosePort } from '../../../cli/src/host/profile.ts';
 import { runProgram } from '../../../sdk/tests/support.ts';
 import { MemoryMedium, MemoryStore, openDisk, writeFile } from '../../../shim/src/disk/index.ts';
+import { testHost } from '../../../shim/src/host/testing/hosts.ts';
 import { root, Tool } from '../../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 import { buildProgram, startCluster } from '../testing.ts';
@@ -38,7 +39,7 @@ const excluded: Record<string, string> = {
 /** Makes a disk with the data of the tests. */
 async function makeDisk(): Promise<MemoryStore> {
   const medium = new MemoryMedium();
-  const disk = await openDisk(new MemoryStore(medium));
+  const disk = await openDisk(testHost, new MemoryStore(medium));
   for (const name of data) await writeFile(disk, `data/${name}`, readFileSync(join(sources, name)));
   // Tests start themselves again by their name.
   disk.createSymlink(disk.root, 'program', '/proc/self/exe');

@@ -12,6 +12,7 @@ import {
 } from '../../../sdk/tests/support.ts';
 import { MemoryStore, openDisk, writeFile } from '../../../shim/src/disk/index.ts';
 import { findInode, makeDirectories } from '../../../shim/src/disk/tree/files.ts';
+import { testHost } from '../../../shim/src/host/testing/hosts.ts';
 import { MemoryCarrier } from '../../../shim/src/net/carrier/memory.ts';
 import { MemoryLocks } from '../../../shim/src/host/locks.ts';
 import { Stack } from '../../../shim/src/net/stack.ts';
@@ -37,7 +38,7 @@ const online = ['tcp_connect_timeout', 'udp_send_hang_loop'];
 
 async function makeDisk(): Promise<MemoryStore> {
   const store = new MemoryStore();
-  const disk = await openDisk(store);
+  const disk = await openDisk(testHost, store);
   for (const name of readdirSync(fixtures)) {
     await writeFile(disk, `/libuv/test/fixtures/${name}`, readFileSync(join(fixtures, name)));
   }
@@ -56,8 +57,11 @@ test("libuv's tests pass", async (t) => {
   const env = { UV_TEST_TIMEOUT_MULTIPLIER: '20' };
   const run = async (name: string) => {
     // Multicast needs a network, and the loopback interface alone is none.
-    const medium = { carrier: new MemoryCarrier(), locks: new MemoryLocks().holder() };
-    const stack = await Stack.create({ network: 'libuv', ...medium });
+    const medium = {
+      carrier: new MemoryCarrier(testHost),
+      locks: new MemoryLocks(testHost).holder(),
+    };
+    const stack = await Stack.create({ host: testHost, network: 'libuv', ...medium });
     const options = { args: [name], env, sockets: createSockets(stack) };
     return runProgram(launcher, options, await makeDisk()).finally(() => stack.close('exit'));
   };

@@ -1,8 +1,9 @@
+import type { Host } from '../host/host.ts';
+import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { Carrier } from '../net/carrier/carrier.ts';
 import type { NatsOptions } from '../net/carrier/nats/options.ts';
-import { PortCarrier, PortExchange, type PortBroker } from '../net/carrier/port.ts';
+import { PortCarrier, type PortBroker } from '../net/carrier/port.ts';
 import { hasTwoEnds } from '../net/directory/directory.ts';
-import { platform } from './platform.ts';
 
 /**
  * What moves the frames of a node: `broadcastchannel`, between all tabs; `auto` moves connections to a
@@ -19,10 +20,8 @@ export type CarrierName = (typeof carrierNames)[number];
 /** A transport between tabs, or the NATS server that connects nodes on several machines. */
 export type CarrierChoice = CarrierName | NatsOptions;
 
-/** Connects what asks for a port in this page, nodes and the page itself. */
-export const pagePorts = new PortExchange();
-
 /** The carrier of that name. */
-export function carrierOf(name: CarrierName, broker: PortBroker): Carrier {
-  return name === 'auto' ? new PortCarrier(platform.carrier, broker, hasTwoEnds) : platform.carrier;
+export function carrierOf(host: Host, name: CarrierName, broker: PortBroker): Carrier {
+  const base = carrierOver(host);
+  return name === 'auto' ? new PortCarrier(base, broker, hasTwoEnds) : base;
 }

@@ -1,8 +1,9 @@
+import type { Host } from '../host/host.ts';
+import type { LockHolder } from '../host/locks.ts';
+import { randomId } from '../host/random.ts';
 import { resourceName } from '../net/directory/directory.ts';
-import { randomId } from '../net/frame.ts';
 import type { StoreFaults } from '../disk/index.ts';
 import type { FaultPlan } from '../net/carrier/fault-plan.ts';
-import { platform } from './platform.ts';
 
 /** Everything that one `Faults` makes wrong: with a network, and with disks by their full name. */
 export interface NodeFaultPlan extends FaultPlan {
@@ -33,10 +34,10 @@ type Message =
  * id, so that the others know whom to wait for, and learn of its end however it comes.
  */
 export class FaultGroup {
-  readonly #id = randomId();
+  readonly #id: string;
   readonly #prefix: string;
   readonly #channel: BroadcastChannel;
-  readonly #locks = platform.locks();
+  readonly #locks: LockHolder;
   readonly #joined: Promise<boolean>;
   /** What takes whether a member has obeyed, by member and number; false also when it is gone. */
   readonly #awaited = new Map<string, (hasObeyed: boolean) => void>();
@@ -50,13 +51,16 @@ export class FaultGroup {
    * @param act - does what a member's news ask for; the member waits until it resolves
    */
   constructor(
+    host: Host,
     network: string,
     obeys: boolean,
     act: (from: string, news: FaultNews) => Promise<void>,
   ) {
     const name = resourceName('faults', network);
+    this.#id = randomId(host);
+    this.#locks = host.locks();
     this.#prefix = `${name}/`;
-    this.#channel = platform.openChannel(name);
+    this.#channel = host.openChannel(name);
     this.#channel.onmessage = ({ data }: MessageEvent<unknown>) => {
       if (!isMessage(data)) return;
       if (data.type === 'done') {

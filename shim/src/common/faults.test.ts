@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
 import { type Disk, MemoryStore, openDisk, writeFile } from '../disk/index.ts';
-import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
 import { WebLocks } from '../host/locks.ts';
+import { testHost } from '../host/testing/hosts.ts';
+import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import { Stack } from '../net/stack.ts';
 import {
   accepted,
@@ -36,7 +37,7 @@ class Fixture {
   }
 
   async parts(): Promise<FaultyParts> {
-    const parts = await FaultyParts.create(this.network, broadcastChannelCarrier);
+    const parts = await FaultyParts.create(testHost, this.network, carrierOver(testHost));
     this.#t.after(() => parts.close());
     return parts;
   }
@@ -45,7 +46,14 @@ class Fixture {
     const { network } = this;
     const parts = await this.parts();
     const locks = new WebLocks(navigator.locks);
-    const stack = await Stack.create({ network, name, ip, locks, carrier: parts.carrier });
+    const stack = await Stack.create({
+      host: testHost,
+      network,
+      name,
+      ip,
+      locks,
+      carrier: parts.carrier,
+    });
     this.#t.after(() => stack.close('kill'));
     await parts.announce();
     return stack;
@@ -53,7 +61,7 @@ class Fixture {
 
   async disk(parts: FaultyParts, name: string): Promise<Disk> {
     const store = parts.store(new MemoryStore(undefined, `${this.network}/${name}`));
-    return openDisk(store, { writeBackMs: Infinity });
+    return openDisk(testHost, store, { writeBackMs: Infinity });
   }
 }
 

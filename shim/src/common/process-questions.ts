@@ -1,8 +1,9 @@
 /** How any page of the origin asks a node for its processes. */
+import { within } from '../host/clock.ts';
+import type { Host } from '../host/host.ts';
 import { integer, JsonValue, list, object, string } from '../json.ts';
 import { resourceName } from '../net/directory/directory.ts';
 import type { ProcessInfo } from '../wasi/process-info.ts';
-import { platform } from './platform.ts';
 
 /** How long a node may take to answer, in milliseconds; a frozen one does not. */
 const PATIENCE_MS = 2000;
@@ -14,17 +15,18 @@ export const processList = list(
   object({ pid: integer, parent: integer, state: string, cpuMs: integer, command: string }),
 );
 
-function channelOf(network: string, node: string): BroadcastChannel {
-  return platform.openChannel(resourceName('processes', network, node));
+function channelOf(host: Host, network: string, node: string): BroadcastChannel {
+  return host.openChannel(resourceName('processes', network, node));
 }
 
 /** Lets a node answer whoever asks, until its worker ends. */
 export function answerProcessQuestions(
+  host: Host,
   network: string,
   node: string,
   listProcesses: () => Promise<readonly ProcessInfo[]>,
 ): void {
-  const channel = channelOf(network, node);
+  const channel = channelOf(host, network, node);
   channel.onmessage = ({ data }) => {
     if (data === QUESTION) void listProcesses().then((answer) => channel.postMessage(answer));
   };
@@ -32,18 +34,17 @@ export function answerProcessQuestions(
 
 /** @returns undefined if the node does not answer in time */
 export async function askForProcesses(
+  host: Host,
   network: string,
   node: string,
 ): Promise<readonly ProcessInfo[] | undefined> {
-  const channel = channelOf(network, node);
+  const channel = channelOf(host, network, node);
   const { promise, resolve } = Promise.withResolvers<unknown>();
-  const timer = setTimeout(() => resolve(undefined), PATIENCE_MS);
   channel.onmessage = ({ data }) => {
     if (data !== QUESTION) resolve(data);
   };
   channel.postMessage(QUESTION);
-  const answer = await promise;
-  clearTimeout(timer);
+  const answer = await within(host, PATIENCE_MS, promise);
   channel.close();
   return answer === undefined ? undefined : processList(new JsonValue(answer));
 }

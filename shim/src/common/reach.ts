@@ -1,13 +1,16 @@
+import { within } from '../host/clock.ts';
+import type { Host } from '../host/host.ts';
+import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { NatsOptions } from '../net/carrier/nats/options.ts';
 import type { PortBroker } from '../net/carrier/port.ts';
 import { type Machine, type Reach, reachByCarrier } from '../net/carrier/reach.ts';
 import { NetError } from '../net/errors.ts';
 import type { LockHolder } from '../host/locks.ts';
 import { carrierOf, type CarrierChoice } from './carriers.ts';
-import { platform } from './platform.ts';
 
 /** What a node has to choose its way to others with. */
 export interface ReachOptions {
+  readonly host: Host;
   readonly network: string;
   readonly locks: LockHolder;
   readonly broker: PortBroker;
@@ -22,10 +25,12 @@ const FAREWELL_MS = 2000;
 
 type NatsModule = typeof import('../net/carrier/nats/index.ts');
 
-async function loadNats(url: string): Promise<NatsModule> {
+async function loadNats(host: Host, url: string): Promise<NatsModule> {
   try {
     // cast: the module at this address is that one.
-    return (await import(/* webpackIgnore: true */ /* @vite-ignore */ url)) as NatsModule;
+    return (await host.external(
+      import(/* webpackIgnore: true */ /* @vite-ignore */ url),
+    )) as NatsModule;
   } catch (cause) {
     throw new Error(
       `cannot load the NATS client from ${url}: serve the package's nats.js there (in a bundler, add the entry point backtab/nats)`,
@@ -34,8 +39,8 @@ async function loadNats(url: string): Promise<NatsModule> {
   }
 }
 
-async function thisMachine(locks: LockHolder): Promise<Machine> {
-  return { ...(await platform.machine()), carrier: platform.carrier, locks };
+async function thisMachine(host: Host, locks: LockHolder): Promise<Machine> {
+  return { ...(await host.machine()), host, carrier: carrierOver(host), locks };
 }
 
 /**
@@ -44,16 +49,13 @@ async function thisMachine(locks: LockHolder): Promise<Machine> {
  */
 export async function reportDeath(
   server: NatsOptions,
-  { network, locks, natsUrl }: Omit<ReachOptions, 'broker'>,
+  { host, network, locks, natsUrl }: Omit<ReachOptions, 'broker'>,
 ): Promise<void> {
   const reporting = (async () => {
-    const { buryDeadNodes } = await loadNats(natsUrl);
-    await buryDeadNodes(network, await thisMachine(locks), server);
+    const { buryDeadNodes } = await loadNats(host, natsUrl);
+    await buryDeadNodes(network, await thisMachine(host, locks), server);
   })().catch(() => undefined);
-  await Promise.race([
-    reporting,
-    new Promise<void>((resolve) => platform.clock.after(FAREWELL_MS, resolve)),
-  ]);
+  await within(host, FAREWELL_MS, reporting);
 }
 
 /**
@@ -63,12 +65,12 @@ export async function reportDeath(
  */
 export async function reachOf(
   choice: CarrierChoice,
-  { network, locks, broker, natsUrl, warn }: ReachOptions,
+  { host, network, locks, broker, natsUrl, warn }: ReachOptions,
 ): Promise<Reach> {
-  if (typeof choice === 'string') return reachByCarrier(carrierOf(choice, broker), locks);
+  if (typeof choice === 'string') return reachByCarrier(carrierOf(host, choice, broker), locks);
   try {
-    const { reachByNats } = await loadNats(natsUrl);
-    return await reachByNats(network, await thisMachine(locks), choice, undefined, warn);
+    const { reachByNats } = await loadNats(host, natsUrl);
+    return await reachByNats(network, await thisMachine(host, locks), choice, undefined, warn);
   } catch (error) {
     throw new NetError('ENETDOWN', error instanceof Error ? error.message : String(error));
   }

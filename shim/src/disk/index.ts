@@ -35,7 +35,7 @@ export { MemoryMedium, MemoryStore } from './store/memory.ts';
 export { IndexedDbStore } from './store/indexeddb/store.ts';
 export type { IndexedDbStoreOptions } from './store/indexeddb/store.ts';
 export { nameInOrigin } from './store/names.ts';
-export { diskStorage, useDiskStorage } from './store/storage.ts';
+export { browserStorage, type NamedDisks } from './store/storage.ts';
 export type { Durability, NamedStore, Snapshot, Store } from './store/store.ts';
 export { hasStorageMethod } from './store/storage-manager.ts';
 export type { LogWriter, WriteLogMessage } from './store/logged/log-place.ts';

@@ -1,27 +1,32 @@
-/** What time it is, and what happens later: the system's, or a test's own. In milliseconds. */
+/** Prevents a callback that has not run yet. */
+export type Cancel = () => void;
+
+/** Monotonic time and timers, in milliseconds. */
 export interface Clock {
   /** A time that never goes back. */
   now(): number;
-  /** Calls back once after `ms`. Returns a function that prevents it. */
-  after(ms: number, callback: () => void): () => void;
+  /** Calls back once after `ms`, or after 24 days if that is sooner. */
+  after(ms: number, callback: () => void): Cancel;
 }
 
-/** The clock of the context this runs in. */
-export const systemClock: Clock = {
-  now: () => performance.now(),
-  after(ms, callback) {
-    const timer = setTimeout(callback, ms);
-    return () => clearTimeout(timer);
-  },
-};
-
-/** Calls back again and again, `ms` after the last time. Returns a function that ends it. */
-export function every(clock: Clock, ms: number, callback: () => void): () => void {
-  let cancel: () => void;
+/** Calls back repeatedly, `ms` after the last time. */
+export function every(clock: Clock, ms: number, callback: () => void): Cancel {
+  let cancel: Cancel;
   const again = (): void => {
     cancel = clock.after(ms, again);
     callback();
   };
   cancel = clock.after(ms, again);
   return () => cancel();
+}
+
+/** Resolves after `ms`. */
+export function sleep(clock: Clock, ms: number): Promise<void> {
+  return new Promise((resolve) => clock.after(ms, resolve));
+}
+
+/** Settles as `work` does, or resolves to undefined if that takes longer than `ms`. */
+export function within<T>(clock: Clock, ms: number, work: Promise<T>): Promise<T | undefined> {
+  const { promise: timeout, resolve } = Promise.withResolvers<undefined>();
+  return Promise.race([work, timeout]).finally(clock.after(ms, () => resolve(undefined)));
 }

@@ -42,17 +42,19 @@ export interface Host extends Clock, Origin {
   /** Resolves in a later task, a separate one for each caller. Due timers get their turn too. */
   nextTask(): Promise<void>;
 
-  /** Fills a buffer of any size with cryptographic random bytes. */
-  fillRandom(bytes: Uint8Array): void;
+  /** Fills a buffer of any size with cryptographic random bytes, and returns it. */
+  fillRandom(bytes: Uint8Array): Uint8Array;
 
   compile(bytes: Uint8Array<ArrayBuffer>): Promise<WebAssembly.Module>;
   instantiate(
     module: WebAssembly.Module,
     imports: WebAssembly.Imports,
   ): Promise<WebAssembly.Instance>;
+  /** @throws TypeError if the format is not supported */
+  decompressor(format: CompressionFormat): DecompressionStream;
   /**
-   * Waits for other work that the engine does in real time, such as decompression or an import. A host
-   * with virtual time stands still meanwhile, so the work must not wait for the node.
+   * Waits for other work that the engine does in real time, such as an import. A host with virtual
+   * time stands still meanwhile, so the work must not wait for the node.
    */
   external<Result>(work: Promise<Result>): Promise<Result>;
 

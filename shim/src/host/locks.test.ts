@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { randomId } from '../net/frame.ts';
 import { type LockHolder, MemoryLocks, WebLocks } from './locks.ts';
 import { timeout, turns, until } from '../net/testing/sockets.ts';
+import { randomId } from './random.ts';
+import { testHost } from './testing/hosts.ts';
 
-const memory = new MemoryLocks();
+const memory = new MemoryLocks(testHost);
 const kinds: Readonly<Record<string, () => LockHolder>> = {
   'in memory': () => memory.holder(),
   'of a LockManager': () => new WebLocks(navigator.locks),
@@ -13,7 +14,7 @@ const kinds: Readonly<Record<string, () => LockHolder>> = {
 for (const [kind, create] of Object.entries(kinds)) {
   suite(`Locks ${kind}`, { timeout }, () => {
     test('have one holder at a time', { timeout }, async () => {
-      const [first, second, name] = [create(), create(), randomId()];
+      const [first, second, name] = [create(), create(), randomId(testHost)];
       assert.equal(await first.acquire(name, 0), true);
       assert.equal(await second.acquire(name, 0), false);
       assert.equal(await first.acquire(name, 0), false);
@@ -25,7 +26,7 @@ for (const [kind, create] of Object.entries(kinds)) {
     });
 
     test('are waited for, as long as told', { timeout }, async () => {
-      const [first, second, name] = [create(), create(), randomId()];
+      const [first, second, name] = [create(), create(), randomId(testHost)];
       await first.acquire(name, 0);
       assert.equal(await second.acquire(name, 20), false);
       const coming = second.acquire(name, 10_000);
@@ -36,10 +37,10 @@ for (const [kind, create] of Object.entries(kinds)) {
     });
 
     test('are seen by everybody, by prefix', { timeout }, async () => {
-      const [first, second, prefix] = [create(), create(), randomId()];
+      const [first, second, prefix] = [create(), create(), randomId(testHost)];
       await first.acquire(`${prefix}/a`, 0);
       await second.acquire(`${prefix}/b`, 0);
-      await second.acquire(randomId(), 0);
+      await second.acquire(randomId(testHost), 0);
       assert.deepEqual((await create().query(prefix)).sort(), [`${prefix}/a`, `${prefix}/b`]);
       first.releaseAll();
       second.releaseAll();
@@ -49,7 +50,7 @@ for (const [kind, create] of Object.entries(kinds)) {
       'are watched: at their end, at once where there is none, not once withdrawn',
       { timeout },
       async () => {
-        const [holder, watcher, name] = [create(), create(), randomId()];
+        const [holder, watcher, name] = [create(), create(), randomId(testHost)];
         await holder.acquire(name, 0);
         let gone = 0;
         watcher.watch(name, () => gone++);
@@ -60,7 +61,7 @@ for (const [kind, create] of Object.entries(kinds)) {
         unwatch();
         holder.release(name);
         await until(() => gone === 2);
-        watcher.watch(randomId(), () => gone++);
+        watcher.watch(randomId(testHost), () => gone++);
         await until(() => gone === 3);
       },
     );
@@ -69,7 +70,7 @@ for (const [kind, create] of Object.entries(kinds)) {
       'are all released at the end, the first taken last, and no more taken',
       { timeout },
       async () => {
-        const [holder, name] = [create(), randomId()];
+        const [holder, name] = [create(), randomId(testHost)];
         const order: number[] = [];
         for (const number of [1, 2, 3]) {
           await holder.acquire(`${name}/${number}`, 0);
@@ -79,7 +80,7 @@ for (const [kind, create] of Object.entries(kinds)) {
         holder.releaseAll();
         await until(() => order.length === 3);
         assert.deepEqual(order, [3, 2, 1]);
-        assert.equal(await holder.acquire(randomId(), 0), false);
+        assert.equal(await holder.acquire(randomId(testHost), 0), false);
       },
     );
   });
@@ -89,7 +90,7 @@ suite('A stolen lock', { timeout }, () => {
   test('is reported and taken back', { timeout }, async () => {
     const stolen: string[] = [];
     const holder = new WebLocks(navigator.locks, (name) => stolen.push(name));
-    const [name, kept] = [randomId(), randomId()];
+    const [name, kept] = [randomId(testHost), randomId(testHost)];
     await holder.acquire(name, 0);
     await holder.acquire(kept, 0);
     const thief = await steal(name);
@@ -116,7 +117,7 @@ suite('A stolen lock', { timeout }, () => {
     ]) {
       let stolen = 0;
       const holder = new WebLocks(navigator.locks, () => stolen++);
-      const name = randomId();
+      const name = randomId(testHost);
       await holder.acquire(name, 0);
       const thief = await steal(name);
       await until(() => stolen === 1);

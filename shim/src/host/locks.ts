@@ -1,3 +1,5 @@
+import type { Clock } from './clock.ts';
+
 /**
  * The locks behind the directory. A held lock means: this address is leased, this port is listened
  * on, this name resolves here, this node is alive. Whoever holds them may be another context than
@@ -140,21 +142,32 @@ function reportStolen(name: string): void {
  * MemoryLocks sees the others' locks, as contexts of one origin do.
  */
 export class MemoryLocks {
+  readonly #clock: Clock;
   readonly #owners = new Map<string, MemoryLockHolder>();
   readonly #waiting = new Map<string, Set<() => void>>();
 
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
   /** A holder: what one node holds its locks through. */
   holder(): LockHolder {
-    return new MemoryLockHolder(this.#owners, this.#waiting);
+    return new MemoryLockHolder(this.#clock, this.#owners, this.#waiting);
   }
 }
 
 class MemoryLockHolder implements LockHolder {
+  readonly #clock: Clock;
   readonly #owners: Map<string, MemoryLockHolder>;
   readonly #waiting: Map<string, Set<() => void>>;
   #ended = false;
 
-  constructor(owners: Map<string, MemoryLockHolder>, waiting: Map<string, Set<() => void>>) {
+  constructor(
+    clock: Clock,
+    owners: Map<string, MemoryLockHolder>,
+    waiting: Map<string, Set<() => void>>,
+  ) {
+    this.#clock = clock;
     this.#owners = owners;
     this.#waiting = waiting;
   }
@@ -162,9 +175,9 @@ class MemoryLockHolder implements LockHolder {
   async acquire(name: string, waitMs: number): Promise<boolean> {
     await Promise.resolve();
     if (this.#owners.get(name) === this) return false;
-    const deadline = performance.now() + waitMs;
+    const deadline = this.#clock.now() + waitMs;
     while (this.#owners.has(name)) {
-      const left = deadline - performance.now();
+      const left = deadline - this.#clock.now();
       if (left <= 0 || this.#ended) return false;
       await this.#freed(name, left);
     }
@@ -216,11 +229,11 @@ class MemoryLockHolder implements LockHolder {
   #freed(name: string, atMostMs: number): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {
-        clearTimeout(timer);
+        cancel();
         this.#waiting.get(name)?.delete(done);
         resolve();
       };
-      const timer = setTimeout(done, atMostMs);
+      const cancel = this.#clock.after(atMostMs, done);
       this.#waitersOf(name).add(done);
     });
   }

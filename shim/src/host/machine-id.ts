@@ -1,5 +1,3 @@
-import { randomId } from '../net/frame.ts';
-
 const PREFIX = 'backtab/1/machine/';
 
 const known = new WeakMap<LockManager, Promise<string>>();
@@ -24,7 +22,7 @@ async function findId(manager: LockManager): Promise<string> {
   return manager.request('backtab/1/machine', async () => {
     const { held = [] } = await manager.query();
     const taken = held.find(({ name }) => name?.startsWith(PREFIX))?.name;
-    const id = taken?.slice(PREFIX.length) ?? randomId();
+    const id = taken?.slice(PREFIX.length) ?? crypto.randomUUID().replaceAll('-', '');
     await new Promise<void>((resolve, reject) => {
       manager
         .request(PREFIX + id, { mode: 'shared' }, () => {

@@ -1,5 +1,3 @@
-import { randomId } from '../net/frame.ts';
-
 /** The database that holds it, and the store and the key in that. */
 const DATABASE = 'backtab/1/machine';
 const STORE = 'machine';
@@ -14,7 +12,7 @@ export function machineSecret(): Promise<string | undefined> {
     const opening = indexedDB.open(DATABASE, 1);
     // One context only makes the database, and whoever opens it waits for that.
     opening.onupgradeneeded = () => {
-      opening.result.createObjectStore(STORE).add(randomId(), KEY);
+      opening.result.createObjectStore(STORE).add(crypto.randomUUID().replaceAll('-', ''), KEY);
     };
     opening.onerror = () => resolve(undefined);
     opening.onsuccess = () => {

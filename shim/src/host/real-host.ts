@@ -1,10 +1,11 @@
 /** The host of a node in a browser or in Node.js: the engine's own clocks, timers and randomness. */
+import type { Cancel } from './clock.ts';
+import { postTask } from '../tasks.ts';
 import { Yielder } from './event-loop.ts';
 import type { Host, Origin, TimeZone } from './host.ts';
 import { WebLocks, type LockHolder } from './locks.ts';
 import { machineId } from './machine-id.ts';
 import { machineSecret } from './machine-secret.ts';
-import { postTask } from '../tasks.ts';
 
 /** In a worker of Chromium, each lookup of this global is a call into the browser. */
 const clock = performance;
@@ -39,6 +40,7 @@ export class RealHost implements Host {
   readonly timeOrigin = clock.timeOrigin;
   readonly timeZone = localZone;
   readonly #origin: Origin;
+  readonly #isBackground: boolean;
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
   readonly #yielder = new Yielder({
     now: () => this.now(),
@@ -48,7 +50,9 @@ export class RealHost implements Host {
   #resolution: number | undefined;
   #isClosed = false;
 
-  constructor(origin: Origin = browserOrigin) {
+  /** @param isBackground - whether its timers let a process of Node.js exit */
+  constructor(origin: Origin = browserOrigin, isBackground = false) {
+    this.#isBackground = isBackground;
     this.#origin = origin;
   }
 
@@ -65,7 +69,7 @@ export class RealHost implements Host {
     return Date.now();
   }
 
-  after(ms: number, callback: () => void): () => void {
+  after(ms: number, callback: () => void): Cancel {
     if (this.#isClosed) return () => undefined;
     const timer = setTimeout(
       () => {
@@ -74,6 +78,7 @@ export class RealHost implements Host {
       },
       Math.min(ms, LONGEST_TIMEOUT_MS),
     );
+    if (this.#isBackground) timer.unref();
     this.#timers.add(timer);
     return () => {
       if (this.#timers.delete(timer)) clearTimeout(timer);
@@ -92,13 +97,14 @@ export class RealHost implements Host {
     return this.#yielder.nextTask();
   }
 
-  fillRandom(bytes: Uint8Array): void {
+  fillRandom(bytes: Uint8Array): Uint8Array {
     for (let offset = 0; offset < bytes.length; offset += RANDOM_QUOTA) {
       // cast: no memory of a node is shared.
       crypto.getRandomValues(
         bytes.subarray(offset, offset + RANDOM_QUOTA) as Uint8Array<ArrayBuffer>,
       );
     }
+    return bytes;
   }
 
   compile(bytes: Uint8Array<ArrayBuffer>): Promise<WebAssembly.Module> {
@@ -110,6 +116,10 @@ export class RealHost implements Host {
     imports: WebAssembly.Imports,
   ): Promise<WebAssembly.Instance> {
     return this.external(WebAssembly.instantiate(module, imports));
+  }
+
+  decompressor(format: CompressionFormat): DecompressionStream {
+    return new DecompressionStream(format);
   }
 
   external<Result>(work: Promise<Result>): Promise<Result> {

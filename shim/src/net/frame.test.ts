@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
+import { hex } from '../hex.ts';
+import { randomId } from '../host/random.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import {
   beginBundle,
   BUNDLE_HEADER,
@@ -21,8 +24,6 @@ import {
   FRAME_HEADER,
   MAX_SEGMENT,
   MAX_WINDOW,
-  randomId,
-  hex,
   readBundle,
   readConnectionFrame,
 } from './frame.ts';
@@ -249,8 +250,8 @@ suite('Frames', () => {
   });
 
   test('ids are 32 hexadecimal digits', () => {
-    assert.match(randomId(), /^[0-9a-f]{32}$/);
-    assert.notEqual(randomId(), randomId());
+    assert.match(randomId(testHost), /^[0-9a-f]{32}$/);
+    assert.notEqual(randomId(testHost), randomId(testHost));
   });
 
   for (const seed of testSeeds(20)) {

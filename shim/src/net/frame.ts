@@ -28,6 +28,7 @@
  * token (16), its length (u32) and the frame.
  */
 
+import { hex } from '../hex.ts';
 import {
   type Family,
   hostNumber,
@@ -116,11 +117,6 @@ export type ConnectionFrame =
   | { readonly type: 'fin'; readonly offset: number }
   | { readonly type: 'reset'; readonly refused: boolean }
   | { readonly type: 'ping'; readonly wide: boolean };
-
-/** A new node id or connection token: 128 random bits as 32 hexadecimal digits. */
-export function randomId(): string {
-  return hex(crypto.getRandomValues(new Uint8Array(16)));
-}
 
 /** A SYN: asks the destination for a connection, to be had on the channel named by `token`. */
 export function encodeSyn(route: Route, token: string, window: number): ArrayBuffer {
@@ -478,13 +474,4 @@ function putId(view: DataView, at: number, id: string): void {
 
 function getId(view: DataView, at: number): string {
   return hex(new Uint8Array(view.buffer, view.byteOffset + at, 16));
-}
-
-const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
-
-/** Bytes as hexadecimal digits. */
-export function hex(bytes: Uint8Array): string {
-  let text = '';
-  for (const byte of bytes) text += HEX[byte] ?? '';
-  return text;
 }

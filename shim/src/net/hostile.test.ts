@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { randomId } from '../host/random.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { MemoryCarrier } from './carrier/memory.ts';
 import { connectionChannel, nodeChannel } from './directory/directory.ts';
 import {
@@ -13,7 +15,6 @@ import {
   encodeReset,
   encodeSyn,
   encodeUnreachable,
-  randomId,
   type Side,
 } from './frame.ts';
 import { memoryNetwork } from './testing/placements.ts';
@@ -47,14 +48,18 @@ function anyFrame(random: () => number, known: Knowledge): ArrayBuffer {
   const count = (): number =>
     [0, 1, below(1000), 2 ** 32 + below(1000), 2 ** 53 - 1][below(5)] ?? 0;
   const side: Side = random() < 0.5 ? 'client' : 'server';
-  const id = random() < 0.5 ? randomId() : (known.ids[below(known.ids.length)] ?? randomId());
+  const id =
+    random() < 0.5
+      ? randomId(testHost)
+      : (known.ids[below(known.ids.length)] ?? randomId(testHost));
   const port = (): number => [7000, 7001, 40_000 + below(100), 1 + below(65_535)][below(4)] ?? 1;
   const route = {
     node: id,
     source: at(`10.0.0.${1 + below(4)}`, port()),
     destination: at(`10.0.0.${1 + below(3)}`, port()),
   };
-  const token = random() < 0.5 ? randomId() : (known.tokens[below(known.tokens.length)] ?? '');
+  const token =
+    random() < 0.5 ? randomId(testHost) : (known.tokens[below(known.tokens.length)] ?? '');
   const makers: readonly (() => ArrayBuffer)[] = [
     () => encodeSyn(route, token, below(100_000)),
     () => encodeDatagram(route, new Uint8Array(below(2000))),
@@ -82,7 +87,7 @@ suite('Frames from another script of the origin', { timeout }, () => {
     test(`harm no connection but the one they name (BACKTAB_SEED=${seed})`, { timeout }, () =>
       limited(async () => {
         const random = seededRandom(seed);
-        const network = memoryNetwork(new MemoryCarrier());
+        const network = memoryNetwork(new MemoryCarrier(testHost));
         try {
           const tokens: string[] = [];
           const overheard: ArrayBuffer[] = [];

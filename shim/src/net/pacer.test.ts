@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTask } from 'node:timers/promises';
+import { testHost } from '../host/testing/hosts.ts';
 import { Batcher, splitBatch } from './outside/batches.ts';
 
 /** A batcher, and the packets of each message that it has sent. */
 function batcher() {
   const messages: number[][] = [];
-  const batches = new Batcher(Uint8Array.of(255), (message) => {
+  const batches = new Batcher(testHost, Uint8Array.of(255), (message) => {
     const packets = message[0] === 255 ? splitBatch(message.subarray(1)) : [message];
     messages.push(packets?.flatMap((packet) => [...packet]) ?? []);
   });

@@ -1,4 +1,4 @@
-import { postTask } from '../tasks.ts';
+import type { Host } from '../host/host.ts';
 
 /** For so many turns after one with several frames, the next is expected to be like it. */
 const REMEMBERED_TURNS = 8;
@@ -15,6 +15,7 @@ export type TurnEnd = 'microtask' | 'task';
  * in all that is queued: groups of clients that have drifted apart then merge again.
  */
 export class Pacer {
+  readonly #host: Pick<Host, 'post'>;
   readonly #flush: () => void;
   readonly #turnEnd: TurnEnd;
   #frames = 0;
@@ -22,7 +23,8 @@ export class Pacer {
   #crowdedTurns = 0;
 
   /** @param flush - sends the frames that wait */
-  constructor(flush: () => void, turnEnd: TurnEnd = 'microtask') {
+  constructor(host: Pick<Host, 'post'>, flush: () => void, turnEnd: TurnEnd = 'microtask') {
+    this.#host = host;
     this.#flush = flush;
     this.#turnEnd = turnEnd;
   }
@@ -35,7 +37,7 @@ export class Pacer {
   /** Counts a frame, whether it waits or leaves. */
   count(): void {
     if (this.#frames++ > 0) return;
-    if (this.#turnEnd === 'task' || this.#crowdedTurns > 0) postTask(this.#endTurn);
+    if (this.#turnEnd === 'task' || this.#crowdedTurns > 0) this.#host.post(this.#endTurn);
     else queueMicrotask(this.#endTurn);
   }
 

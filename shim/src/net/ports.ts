@@ -1,3 +1,5 @@
+import type { Host } from '../host/host.ts';
+import { randomUint32 } from '../host/random.ts';
 import {
   type Family,
   formatSocketAddress,
@@ -40,7 +42,11 @@ export interface Binding<Owner> {
  */
 export class Ports<Owner extends PortOwner> {
   readonly #bindings = new Map<string, Binding<Owner>[]>();
-  #next = FIRST_EPHEMERAL + Math.floor(Math.random() * (LAST_EPHEMERAL - FIRST_EPHEMERAL + 1));
+  #next: number;
+
+  constructor(host: Host) {
+    this.#next = FIRST_EPHEMERAL + (randomUint32(host) % (LAST_EPHEMERAL - FIRST_EPHEMERAL + 1));
+  }
 
   /**
    * Binds an address for a socket; port 0 takes a free ephemeral one.

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { randomId } from '../host/random.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { MemoryCarrier } from './carrier/memory.ts';
 import { nodeChannel } from './directory/directory.ts';
-import { encodeSyn, randomId } from './frame.ts';
+import { encodeSyn } from './frame.ts';
 import { memoryNetwork, type TestNetwork, webNetwork } from './testing/placements.ts';
 import {
   accepted,
@@ -77,7 +79,7 @@ suite('Many at once', { timeout }, () => {
   }
 
   test('a flood of handshakes gets no further than the backlog', { timeout }, async () => {
-    const carrier = new MemoryCarrier();
+    const carrier = new MemoryCarrier(testHost);
     const network = memoryNetwork(carrier);
     try {
       const server = await network.node();
@@ -93,7 +95,7 @@ suite('Many at once', { timeout }, () => {
       for (let index = 0; index < COUNT; index++) {
         const source = at('10.0.0.2', 1 + (index % 65_535));
         const route = { node, source, destination: at('10.0.0.1', index % 2 ? 7000 : 7999) };
-        flood.post(encodeSyn(route, randomId(), 1000));
+        flood.post(encodeSyn(route, randomId(testHost), 1000));
       }
       await until(() => server.inspect().counters.handshakesRefused === COUNT / 2);
       await turns(2);

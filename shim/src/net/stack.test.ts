@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { randomId } from '../host/random.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { formatAddress } from './address.ts';
 import { connectionChannel, nodeChannel } from './directory/directory.ts';
-import { encodeReset, encodeSyn, randomId } from './frame.ts';
+import { encodeReset, encodeSyn } from './frame.ts';
 import type { Stack } from './stack.ts';
 import { FaultyNetwork } from './testing/faults.ts';
 import { memoryNetwork, type TestNetwork, webNetwork } from './testing/placements.ts';
@@ -253,7 +255,7 @@ for (const [where, create] of Object.entries(networks)) {
       await until(() => far.connection.state === 'closed' && near.connection.state === 'closed');
       const channel = network.open(nodeChannel(network.name, 1));
       const route = { node, source: at('10.0.0.2', 5), destination: at('10.0.0.1', 7000) };
-      channel.post(encodeSyn(route, randomId(), 1000));
+      channel.post(encodeSyn(route, randomId(testHost), 1000));
       await until(() => server.inspect().counters.framesFromDead === 1);
       assert.equal(listener.waiting, 0);
     });
@@ -264,12 +266,12 @@ for (const [where, create] of Object.entries(networks)) {
         const server = await network.node();
         const listener = await listening(server, 'ipv4', 7000);
         const route = {
-          node: randomId(),
+          node: randomId(testHost),
           source: at('10.0.0.9', 5),
           destination: at('10.0.0.1', 7000),
         };
         const channel = network.open(nodeChannel(network.name, 1));
-        channel.post(encodeSyn(route, randomId(), 1000));
+        channel.post(encodeSyn(route, randomId(testHost), 1000));
         const far = await accepted(listener);
         await until(() => far.connection.state === 'closed');
       },
@@ -281,7 +283,7 @@ for (const [where, create] of Object.entries(networks)) {
       const client = await network.node();
       const node = (await network.ids()).find((id) => !before.includes(id)) ?? '';
       const listener = await listening(server, 'ipv4', 7000);
-      const token = randomId();
+      const token = randomId(testHost);
       const source = at('10.0.0.2', 5);
       const syn = (): ArrayBuffer =>
         encodeSyn({ node, source, destination: at('10.0.0.1', 7000) }, token, 1000);
@@ -306,7 +308,7 @@ for (const [where, create] of Object.entries(networks)) {
         // The node id of a living node, as any script of the origin can read it.
         const node = (await network.ids()).find((id) => !before.includes(id)) ?? '';
         const listener = await listening(server, 'ipv4', 7000);
-        const token = randomId();
+        const token = randomId(testHost);
         let answers = 0;
         network.open(connectionChannel(network.name, token), () => answers++);
         const channel = network.open(nodeChannel(network.name, 1));
@@ -396,11 +398,11 @@ for (const [where, create] of Object.entries(networks)) {
       channel.post(new ArrayBuffer(1000));
       await until(() => server.inspect().counters.badFrames === 2);
       const route = {
-        node: randomId(),
+        node: randomId(testHost),
         source: at('10.0.0.9', 5),
         destination: at('10.0.0.7', 7000),
       };
-      channel.post(encodeSyn(route, randomId(), 1000));
+      channel.post(encodeSyn(route, randomId(testHost), 1000));
       await until(() => server.inspect().counters.misdirectedFrames === 1);
       await sendAll(near, bytesOf('undisturbed'));
       assert.equal(textOf(await receiveExactly(far, 11)), 'undisturbed');
@@ -410,7 +412,7 @@ for (const [where, create] of Object.entries(networks)) {
 
 test('a stack without a network has loopback alone', { timeout }, async () => {
   const { Stack } = await import('./stack.ts');
-  const stack = Stack.loopback();
+  const stack = Stack.loopback(testHost);
   const listener = await listening(stack, 'ipv4', 7000);
   const near = await connected(stack, at('127.0.0.1', 7000));
   await sendAll(near, bytesOf('x'));

@@ -1,3 +1,5 @@
+import type { Host } from '../host/host.ts';
+import { randomId } from '../host/random.ts';
 import {
   type Family,
   formatAddress,
@@ -7,7 +9,7 @@ import {
   loopbacks,
 } from './address.ts';
 import type { Carrier, Channel } from './carrier/carrier.ts';
-import { type Clock, every, systemClock } from '../host/clock.ts';
+import { every, within } from '../host/clock.ts';
 import { newCounters } from './counters.ts';
 import { checkDomain, Directory, type DirectoryNode } from './directory/directory.ts';
 import { NetError } from './errors.ts';
@@ -35,6 +37,7 @@ const LINGER_MS = 3000;
 
 /** What a stack is created with. */
 export interface StackOptions {
+  readonly host: Host;
   /** The network's name, `[a-z0-9-]{1,63}`. */
   readonly network: string;
   /** The node's name in the network; by default `node-` and its host number. */
@@ -56,8 +59,6 @@ export interface StackOptions {
   readonly outside?: OutsideOptions | undefined;
   /** The address of a WebSocket by which clients of published ports come. */
   readonly tunnel?: string | undefined;
-  /** By default the system's. */
-  readonly clock?: Clock | undefined;
   /** Receives diagnostic messages of the network stack. By default they go to the console. */
   readonly log?: ((message: string) => void) | undefined;
 }
@@ -71,6 +72,7 @@ export interface StackOptions {
  * learns of it.
  */
 export class Stack {
+  readonly host: Host;
   /** The network's name; undefined without a network. */
   readonly network: string | undefined;
   /** The node's name in the network; undefined without a network. */
@@ -88,12 +90,12 @@ export class Stack {
   readonly #access: Access;
   readonly #outside: Outside | undefined;
   readonly #tunnel: Tunnel | undefined;
-  readonly #clock: Clock;
   readonly #domain: string;
   #stopTicking: () => void = () => undefined;
   #closed = false;
 
   private constructor(
+    host: Host,
     access: Access,
     joined?: {
       readonly directory: Directory;
@@ -106,11 +108,11 @@ export class Stack {
     this.#access = access;
     this.#carrier = options?.carrier;
     this.#outside = outside;
-    this.#clock = options?.clock ?? systemClock;
+    this.host = host;
     this.#domain = options?.domain ?? `${directory?.network ?? ''}.internal`;
     if (directory !== undefined && options !== undefined) {
       const { log = warn } = options;
-      this.#uplink = new Uplink(directory, options.carrier, this.#counters, {
+      this.#uplink = new Uplink(host, directory, options.carrier, this.#counters, {
         receive: (frame) => this.#receive(frame),
         expired: (isSilent) => {
           const what = isSilent
@@ -129,13 +131,13 @@ export class Stack {
     }
     this.network = directory?.network;
     this.name = directory?.node.name;
-    this.#tcp = new TcpLayer(this.#uplink, this.#counters, access, this.#clock, outside);
-    this.#udp = new UdpLayer(this.#uplink, this.#counters, access, outside);
+    this.#tcp = new TcpLayer(host, this.#uplink, this.#counters, access, outside);
+    this.#udp = new UdpLayer(host, this.#uplink, this.#counters, access, outside);
     if (options?.tunnel !== undefined) {
-      this.#tunnel = new Tunnel(options.tunnel, (port, caller) => this.call(port, caller));
+      this.#tunnel = new Tunnel(host, options.tunnel, (port, caller) => this.call(port, caller));
     }
     if (this.#uplink !== undefined) {
-      this.#stopTicking = every(this.#clock, 1000, () => this.#tick());
+      this.#stopTicking = every(host, 1000, () => this.#tick());
     }
   }
 
@@ -146,17 +148,17 @@ export class Stack {
    *   name is taken (and stays so for a second); EADDRNOTAVAIL when the network is full
    */
   static async create(options: StackOptions): Promise<Stack> {
-    const { locks, network, name, ip = 'first' } = options;
+    const { host, locks, network, name, ip = 'first' } = options;
     const access = new Access(options.policy);
     if (options.domain !== undefined) checkDomain(options.domain);
-    const outside = options.outside && new Outside(options.outside, options.log ?? warn);
-    const directory = await Directory.join(locks, network, name, ip);
-    return new Stack(access, { directory, options, outside });
+    const outside = options.outside && new Outside(host, options.outside, options.log ?? warn);
+    const directory = await Directory.join(locks, network, name, ip, randomId(host));
+    return new Stack(host, access, { directory, options, outside });
   }
 
   /** A stack without a network: its sockets reach only each other, over 127.0.0.0/8 and ::1. */
-  static loopback(): Stack {
-    return new Stack(new Access());
+  static loopback(host: Host): Stack {
+    return new Stack(host, new Access());
   }
 
   /** The node's own address of a family; undefined without a network. */
@@ -269,12 +271,13 @@ export class Stack {
     const isMeant = (node: DirectoryNode): boolean => node.name === name;
     const known = directory?.latest?.nodes.find(isMeant);
     const answer = directory?.snapshot().then(({ nodes }) => nodes.find(isMeant));
-    if (known === undefined) return answer;
-    let stopWaiting: () => void = () => undefined;
-    const patience = new Promise<DirectoryNode>((resolve) => {
-      stopWaiting = this.#clock.after(KNOWN_NODE_MS, () => resolve(known));
-    });
-    return Promise.race([answer, patience]).finally(() => stopWaiting());
+    if (known === undefined || answer === undefined) return answer;
+    const answered = await within(
+      this.host,
+      KNOWN_NODE_MS,
+      answer.then((node) => ({ node })),
+    );
+    return answered === undefined ? known : answered.node;
   }
 
   #receive(frame: NodeFrame): void {
@@ -304,7 +307,7 @@ export class Stack {
     };
     while (undrained()) {
       const progressed = await new Promise<boolean>((resolve) => {
-        const stopWaiting = this.#clock.after(LINGER_MS, () => {
+        const stopWaiting = this.host.after(LINGER_MS, () => {
           cancel();
           resolve(false);
         });

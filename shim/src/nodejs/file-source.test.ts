@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { packTar } from 'modern-tar';
 import { openArchive } from '../disk/archive/open-archive.ts';
 import { readFile } from '../disk/index.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { FileSource } from './file-source.ts';
 
 test('a mounted tar file may get another time, but no other contents', async (t) => {
@@ -26,7 +27,7 @@ test('a mounted tar file may get another time, but no other contents', async (t)
     utimesSync(path, seconds, seconds);
   };
   await write(1, 1);
-  const disk = await openArchive(new FileSource(pathToFileURL(path).href), { name: 'x' });
+  const disk = await openArchive(testHost, new FileSource(pathToFileURL(path).href), { name: 'x' });
   await write(1, 2);
   assert.deepEqual(await readFile(disk, 'a'), bodyOf(1));
   await write(2, 3);

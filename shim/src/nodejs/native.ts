@@ -3,12 +3,13 @@
  *
  * @packageDocumentation
  */
+import { randomId } from '../host/random.ts';
+import { RealHost } from '../host/real-host.ts';
 import { JsonValue } from '../json.ts';
 import { formatAddress } from '../net/address.ts';
 import { MemoryCarrier } from '../net/carrier/memory.ts';
 import { reachByNats } from '../net/carrier/nats/index.ts';
 import type { NatsOptions } from '../net/carrier/nats/options.ts';
-import { randomId } from '../net/frame.ts';
 import { MemoryLocks } from '../host/locks.ts';
 import { Stack, type StackOptions } from '../net/stack.ts';
 import {
@@ -70,14 +71,15 @@ export async function joinNatively(
   nodeFields.ip(new JsonValue(node.ip, ['ip']));
   // The address may begin with who this is.
   const access = { ...server, ...nativeNatsServer(new JsonValue(server.nats, ['nats'])) };
+  const host = new RealHost();
   const machine = {
-    ...{ id: randomId(), secret },
-    carrier: new MemoryCarrier(),
-    locks: new MemoryLocks().holder(),
+    ...{ host, id: randomId(host), secret },
+    carrier: new MemoryCarrier(host),
+    locks: new MemoryLocks(host).holder(),
   };
   const reach = await reachByNats(network, machine, access, connectToNats, warn);
   const { carrier, locks } = reach;
-  const stack = await Stack.create({ ...node, network, carrier, locks }).catch(
+  const stack = await Stack.create({ ...node, host, network, carrier, locks }).catch(
     async (error: unknown) => {
       await reach.close();
       throw error;

@@ -2,23 +2,27 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { pagePorts } from '../common/carriers.ts';
-import { usePlatform } from '../common/platform.ts';
+import { RealHost } from '../host/real-host.ts';
+import { pagePorts } from '../page/origin-ports.ts';
+import { usePlatform } from '../page/platform.ts';
 import type { FromWorker } from '../common/protocol.ts';
-import { useDiskStorage } from '../disk/index.ts';
 import { fileStorage } from '../disk/store/file/index.ts';
-import { MemoryLocks } from '../host/locks.ts';
-import { randomId } from '../net/frame.ts';
+import { type LockHolder, MemoryLocks } from '../host/locks.ts';
 import { useLauncher, type Launcher } from '../page/launcher.ts';
 import { nameOfUrl, parseUrl } from '../urls.ts';
 import { CodeCache, type CacheMessage } from './code-cache.ts';
 import { enableFeatures, runtimeProblem } from './engine.ts';
 import { createClientState, resetClients } from './publish/reset-on-kill.ts';
 import { serveLocks } from './thread-locks.ts';
-import { threadPlatform, type ThreadData } from './thread-platform.ts';
+import { threadOrigin, type ThreadData } from './thread-platform.ts';
 
-const origin = randomId();
-const locks = new MemoryLocks();
+const origin = crypto.randomUUID();
+const thread = threadOrigin(origin, (): LockHolder => {
+  checkVersion();
+  return locks.holder();
+});
+const host = new RealHost(thread);
+const locks = new MemoryLocks(host);
 const codeCache = new CodeCache();
 let diskDirectory: string | undefined;
 
@@ -90,14 +94,12 @@ const threadLauncher: Launcher = {
   },
 };
 
-usePlatform(
-  threadPlatform(origin, () => {
+usePlatform({
+  host,
+  backgroundHost: new RealHost(thread, true),
+  disks() {
     checkVersion();
-    return locks.holder();
-  }),
-);
-useDiskStorage(() => {
-  checkVersion();
-  return fileStorage(directoryOfDisks());
+    return fileStorage(host, directoryOfDisks());
+  },
 });
 useLauncher(threadLauncher);

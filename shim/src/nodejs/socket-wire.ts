@@ -1,4 +1,6 @@
 import { Socket, type SocketConstructorOpts } from 'node:net';
+import type { Host } from '../host/host.ts';
+import { perHost } from '../host/per-host.ts';
 import type { Outbox } from '../net/carrier/outbox.ts';
 import type { Stack } from '../net/stack.ts';
 import type { Connection, Wire } from '../net/tcp/connection.ts';
@@ -17,7 +19,7 @@ const readBuffer = new Uint8Array(256 * 1024);
  */
 export function joinSocket(accepted: Socket, stack: Stack, port: number): Socket {
   const socket = withReadCallback(accepted, (bytes) => wire.receive(bytes));
-  const wire = new SocketWire(socket);
+  const wire = new SocketWire(stack.host, socket);
   const withdraw = stack.call(port, {
     wire,
     sendLimit: SEND_WINDOW,
@@ -48,27 +50,28 @@ function withReadCallback(accepted: Socket, receive: (bytes: Uint8Array) => void
   return new Socket(options).pause();
 }
 
-const due = new Set<SocketWire>();
-
 /**
  * Delivers once the event loop has read all sockets. The program then finds many requests with one
  * `epoll_wait`, as on Linux, and is not resumed for each.
  */
-function deliverSoon(wire: SocketWire): void {
-  if (due.size === 0) setImmediate(deliverAll);
-  due.add(wire);
-}
-
-function deliverAll(): void {
-  const wires = [...due];
-  due.clear();
-  for (const wire of wires) wire.deliver();
-}
+const deliveryOf = perHost((host) => {
+  const due = new Set<SocketWire>();
+  const deliverAll = (): void => {
+    const wires = [...due];
+    due.clear();
+    for (const wire of wires) wire.deliver();
+  };
+  return (wire: SocketWire): void => {
+    if (due.size === 0) host.post(deliverAll);
+    due.add(wire);
+  };
+});
 
 /** A socket as the far end of a node's connection. Half-close, resets and backpressure pass through. */
 export class SocketWire implements Wire {
   readonly immediate = false;
   readonly #socket: Socket;
+  readonly #deliverSoon: (wire: SocketWire) => void;
   #connection: Connection | undefined;
   #received = 0;
   #receiveLimit = 0;
@@ -81,11 +84,12 @@ export class SocketWire implements Wire {
   /** The value of `#sent` at the last write that reports its completion. */
   #sentAtReport = 0;
 
-  constructor(socket: Socket) {
+  constructor(host: Host, socket: Socket) {
+    this.#deliverSoon = deliveryOf(host);
     this.#socket = socket;
     const endBy = (end: 'fin' | 'reset') => (): void => {
       this.#end = end;
-      deliverSoon(this);
+      this.#deliverSoon(this);
     };
     socket.on('error', endBy('reset')).on('end', endBy('fin'));
     socket.on('close', () => {
@@ -104,7 +108,7 @@ export class SocketWire implements Wire {
     this.#undelivered.push(new Uint8Array(bytes));
     this.#read += bytes.length;
     if (this.#read > this.#receiveLimit) this.#socket.pause();
-    deliverSoon(this);
+    this.#deliverSoon(this);
   }
 
   /** Gives the connection as much of what was read as it takes. */
@@ -144,7 +148,7 @@ export class SocketWire implements Wire {
 
   ack(_received: number, limit: number): void {
     this.#receiveLimit = limit;
-    if (this.#undelivered.length > 0) deliverSoon(this);
+    if (this.#undelivered.length > 0) this.#deliverSoon(this);
   }
 
   fin(): void {

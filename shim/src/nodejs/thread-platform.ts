@@ -1,7 +1,5 @@
 import { BroadcastChannel as NodeChannel, type MessagePort } from 'node:worker_threads';
-import type { Platform } from '../common/platform.ts';
-import { carrierOver } from '../net/carrier/broadcastchannel.ts';
-import type { Clock } from '../host/clock.ts';
+import type { Origin } from '../host/host.ts';
 import type { LockHolder } from '../host/locks.ts';
 import type { ScriptCache } from './code-cache.ts';
 
@@ -35,16 +33,8 @@ class BackgroundChannel extends NodeChannel {
   }
 }
 
-const backgroundClock: Clock = {
-  now: () => performance.now(),
-  after(ms, callback) {
-    const timer = setTimeout(callback, ms).unref();
-    return () => clearTimeout(timer);
-  },
-};
-
-/** The platform of a thread of Node.js. */
-export function threadPlatform(origin: string, locks: () => LockHolder): Platform {
+/** An origin as one of its threads sees it. */
+export function threadOrigin(origin: string, locks: () => LockHolder): Origin {
   const openChannel = (name: string): BroadcastChannel => {
     // Channels span the process, in which a test runner may run several origins.
     const channel = new BackgroundChannel(`${origin}/${name}`);
@@ -55,8 +45,6 @@ export function threadPlatform(origin: string, locks: () => LockHolder): Platfor
   return {
     locks,
     openChannel,
-    carrier: carrierOver(openChannel),
-    clock: backgroundClock,
     machine: () => Promise.resolve({ id: origin, secret: undefined }),
   };
 }

@@ -2,17 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
-import { usePlatform } from '../common/platform.ts';
 import type { ToWorker } from '../common/protocol.ts';
-import { useDiskStorage } from '../disk/index.ts';
 import { fileStorage } from '../disk/store/file/index.ts';
+import type { Host } from '../host/host.ts';
+import { RealHost } from '../host/real-host.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
 import { serveNode } from '../worker/worker.ts';
 import { FileSource } from './file-source.ts';
 import { ThreadPublisher } from './publish/publisher.ts';
 import { UnfinishedClients, type KillMessage } from './publish/reset-on-kill.ts';
 import { locksOver } from './thread-locks.ts';
-import { threadPlatform, type ThreadData } from './thread-platform.ts';
+import { threadOrigin, type ThreadData } from './thread-platform.ts';
 
 /** Tells the loader that the code for starting a program has run, and so has been compiled. */
 declare const warmedUp: () => void;
@@ -23,14 +23,15 @@ if (supervisor === null)
 
 // cast: origin.ts starts this worker.
 const { origin, diskDirectory, locks, clients } = workerData as ThreadData;
-usePlatform(threadPlatform(origin, locksOver(locks)));
-useDiskStorage(() => fileStorage(diskDirectory));
+const thread = threadOrigin(origin, locksOver(locks));
 
-function directConnector(connect: readonly string[]): OutsideConnector {
+function directConnector(host: Host, connect: readonly string[]): OutsideConnector {
   let connector: Promise<OutsideConnector> | undefined;
   return async (target, signal) => {
     // Most nodes do without the guard and the modules of Node.js that it loads.
-    connector ??= import('./outside/direct.ts').then(({ connectorOf }) => connectorOf(connect));
+    connector ??= host
+      .external(import('./outside/direct.ts'))
+      .then(({ connectorOf }) => connectorOf(host, connect));
     return (await connector)(target, signal);
   };
 }
@@ -52,6 +53,8 @@ function readProgram(url: string): Uint8Array<ArrayBuffer> {
 
 const unfinished = new UnfinishedClients(clients);
 const receive = serveNode({
+  createHost: () => new RealHost(thread),
+  disks: (host) => fileStorage(host, diskDirectory),
   post(message, transfer = []) {
     if (message.type === 'output' || message.type === 'ended') warmedUp();
     // cast: only buffers are transferred.

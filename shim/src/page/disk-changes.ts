@@ -1,5 +1,7 @@
-import { DiskError, diskStorage, openDisk, type Disk, type NamedStore } from '../disk/index.ts';
+import { DiskError, openDisk, type Disk, type NamedStore } from '../disk/index.ts';
+import type { Cancel } from '../host/clock.ts';
 import { writeLogInWorker } from './log-writer.ts';
+import { platform } from './platform.ts';
 
 /** Milliseconds that the disk is kept for a next change; a node that wants it waits far longer. */
 const KEPT_FOR_MS = 200;
@@ -9,7 +11,7 @@ const OWNER = 'a page';
 
 /** An owner's store for a disk of this origin, not yet opened. */
 export function ownStore(name: string): NamedStore {
-  return diskStorage().store(name, OWNER, { writeLog: writeLogInWorker });
+  return platform.disks().store(name, OWNER, { writeLog: writeLogInWorker });
 }
 
 /**
@@ -20,7 +22,7 @@ export class DiskChanges {
   readonly #name: string;
   #disk: { readonly disk: Disk; readonly store: NamedStore } | undefined;
   #last: Promise<unknown> = Promise.resolve();
-  #release: ReturnType<typeof setTimeout> | undefined;
+  #cancelRelease: Cancel | undefined;
 
   /** @param name - the disk's full name */
   constructor(name: string) {
@@ -36,8 +38,9 @@ export class DiskChanges {
    */
   make(makesDisk: boolean, change: (disk: Disk) => Promise<void> | void): Promise<void> {
     const made = this.#last.then(async () => {
-      clearTimeout(this.#release);
-      const isNew = this.#disk === undefined && !(await diskStorage().names()).includes(this.#name);
+      this.#cancelRelease?.();
+      const isNew =
+        this.#disk === undefined && !(await platform.disks().names()).includes(this.#name);
       if (isNew && !makesDisk) throw new DiskError('ENOENT', `there is no disk "${this.#name}"`);
       const { disk } = (this.#disk ??= await this.#open());
       try {
@@ -47,7 +50,7 @@ export class DiskChanges {
         await this.#undo(disk, isNew);
         throw error;
       }
-      this.#release = setTimeout(() => void this.close(), KEPT_FOR_MS);
+      this.#cancelRelease = platform.host.after(KEPT_FOR_MS, () => void this.close());
     });
     this.#last = made.catch(() => undefined);
     return made;
@@ -56,7 +59,7 @@ export class DiskChanges {
   /** Gives the disk up, after the changes under way. */
   close(): Promise<void> {
     const closed = this.#last.then(async () => {
-      clearTimeout(this.#release);
+      this.#cancelRelease?.();
       const opened = this.#disk;
       this.#disk = undefined;
       await opened?.disk.close();
@@ -67,7 +70,7 @@ export class DiskChanges {
 
   async #open(): Promise<{ disk: Disk; store: NamedStore }> {
     const store = ownStore(this.#name);
-    return { disk: await openDisk(store, { owner: OWNER }), store };
+    return { disk: await openDisk(platform.host, store, { owner: OWNER }), store };
   }
 
   /** Leaves the disk as it was before a change that has failed, and free. */

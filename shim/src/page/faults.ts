@@ -2,6 +2,7 @@ import { checkStoreFaults, type StoreFaults } from '../disk/index.ts';
 import { FaultControl } from '../net/carrier/fault-control.ts';
 import { checkName, DEFAULT_NETWORK } from '../common/description.ts';
 import { FaultGroup, type NodeFaultPlan } from '../common/fault-group.ts';
+import { platform } from './platform.ts';
 
 /**
  * Injects faults into the links and disks of running nodes. It works from any page of the origin,
@@ -27,7 +28,7 @@ export class Faults extends FaultControl<Promise<void>> {
     checkName('network', network);
     super();
     this.#network = network;
-    this.#group = new FaultGroup(network, false, (_, news) =>
+    this.#group = new FaultGroup(platform.host, network, false, (_, news) =>
       news.type === 'joined' ? this.publish() : Promise.resolve(),
     );
   }

@@ -1,10 +1,10 @@
 import { browserProblem } from '../abi/browser-problem.ts';
 import { namedDisksOf, type NodeDescription } from '../common/description.ts';
-import { machineId } from '../host/machine-id.ts';
 import type { FromWorker, ToWorker } from '../common/protocol.ts';
 import type { PortBroker } from '../net/carrier/port.ts';
 import { originPorts } from './origin-ports.ts';
 import { askForPersistence } from './persistence.ts';
+import { platform } from './platform.ts';
 import { hideCredentials, parseUrl } from '../urls.ts';
 
 /** A node's worker, as seen by the thread that supervises it. */
@@ -94,7 +94,7 @@ function launchWebWorker(
   if (namedDisksOf(node).length > 0) askForPersistence(node.persist);
   // While the page keeps its machine's id, its next node can immediately take over what a dead one
   // held in a network across machines. Without the id, that node only has to wait.
-  if (typeof node.carrier === 'object') machineId(navigator.locks).catch(() => undefined);
+  if (typeof node.carrier === 'object') platform.host.machine().catch(() => undefined);
   return {
     ports: originPorts(String(workerUrl)),
     post: (message, transfer) => worker.postMessage(message, transfer),

@@ -10,6 +10,7 @@ import {
 } from '../disk/index.ts';
 import { pattern } from '../disk/testing/kept-disk.ts';
 import { damageBlock } from '../disk/testing/records.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { listDisks, openDisk, type DiskData, type DiskEntry } from './named-disk.ts';
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
@@ -22,7 +23,7 @@ async function exists(disk: string): Promise<boolean> {
 /** A disk that a node uses, with some changes that only its journal has. */
 async function inUse(name: string): Promise<AsyncDisposable & { change(): Promise<void> }> {
   const store = new IndexedDbStore({ name: `default/${name}`, owner: 'server' });
-  const disk = await mountDisk(store, { writeBackMs: Infinity });
+  const disk = await mountDisk(testHost, store, { writeBackMs: Infinity });
   await writeFile(disk, 'data/large', pattern(100_000, 1));
   await writeFile(disk, 'data/log', new TextEncoder().encode('one\n'));
   await disk.flush();
@@ -173,7 +174,7 @@ test('a closed disk is free for a node, and a deleted one is gone', async () => 
   const disk = openDisk('freed');
   await disk.write('/f', 'x');
   await disk.close();
-  const node = await mountDisk(new IndexedDbStore({ name: 'default/freed' }));
+  const node = await mountDisk(testHost, new IndexedDbStore({ name: 'default/freed' }));
   await node.close();
   await disk.delete();
   assert.equal(await exists('default/freed'), false);
@@ -201,7 +202,7 @@ test('of a damaged disk comes what can be read, and then the failure', async () 
 test('what is too large to be copied at once is read as a stream, from a free disk', async () => {
   const size = 300 << 20;
   const store = new IndexedDbStore({ name: 'default/huge', owner: 'server' });
-  const node = await mountDisk(store);
+  const node = await mountDisk(testHost, store);
   const file = node.createFile(node.root, 'holes');
   await node.truncate(file, size);
   await node.flush();
@@ -217,5 +218,5 @@ test('what is too large to be copied at once is read as a stream, from a free di
     assert.ok(bytes.length > 0);
     break;
   }
-  await (await mountDisk(new IndexedDbStore({ name: 'default/huge' }))).close();
+  await (await mountDisk(testHost, new IndexedDbStore({ name: 'default/huge' }))).close();
 });

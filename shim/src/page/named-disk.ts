@@ -1,7 +1,6 @@
 import {
   DiskError,
   checkDisk,
-  diskStorage,
   findInode,
   listTree,
   makeDirectories,
@@ -21,6 +20,7 @@ import {
 import { exportTar } from '../disk/tar/export-tar.ts';
 import { importTar, type ImportOptions } from '../disk/tar/import-tar.ts';
 import { DiskChanges, ownStore } from './disk-changes.ts';
+import { platform } from './platform.ts';
 import { checkName, DEFAULT_NETWORK } from '../common/description.ts';
 
 /**
@@ -211,10 +211,10 @@ export class NamedDisk {
     const fits = await this.#look(
       async (disk) => (await measure(disk, '/')).size <= SNAPSHOT_LIMIT,
     );
-    const store = fits ? diskStorage().snapshot(this.#fullName) : ownStore(this.#fullName);
+    const store = fits ? platform.disks().snapshot(this.#fullName) : ownStore(this.#fullName);
     await store.open();
     try {
-      return await checkDisk(store);
+      return await checkDisk(platform.host, store);
     } finally {
       await store.close();
     }
@@ -268,7 +268,7 @@ export class NamedDisk {
   /** Deletes the disk and all its files. */
   async delete(): Promise<void> {
     await this.#changes.close();
-    if (!(await diskStorage().names()).includes(this.#fullName)) {
+    if (!(await platform.disks().names()).includes(this.#fullName)) {
       throw new DiskError('ENOENT', `there is no disk "${this.#fullName}"`);
     }
     const store = ownStore(this.#fullName);
@@ -288,8 +288,8 @@ export class NamedDisk {
 
   /** Looks at one instant of the disk. Nothing but the disk may be awaited meanwhile. */
   async #look<T>(look: (disk: Disk) => T | Promise<T>): Promise<T> {
-    const snapshot = diskStorage().snapshot(this.#fullName);
-    const disk = await viewDisk(snapshot);
+    const snapshot = platform.disks().snapshot(this.#fullName);
+    const disk = await viewDisk(platform.host, snapshot);
     try {
       return await look(disk);
     } finally {
@@ -324,7 +324,7 @@ export class NamedDisk {
           if (copy.copied.status === 'rejected') throw copy.copied.reason;
           return;
         }
-        const disk = await mountDisk(ownStore(name), { readOnly: true });
+        const disk = await mountDisk(platform.host, ownStore(name), { readOnly: true });
         try {
           yield* read(disk);
         } finally {
@@ -352,11 +352,11 @@ export function openDisk(name: string, options: { readonly network?: string } = 
 
 /** Lists all disks of this origin, sorted by network and name. */
 export async function listDisks(): Promise<DiskSummary[]> {
-  const names = await diskStorage().names();
+  const names = await platform.disks().names();
   return Promise.all(
     names.map(async (fullName) => {
       const [network = '', name = ''] = fullName.split('/');
-      const owner = await diskStorage().ownerOf(fullName);
+      const owner = await platform.disks().ownerOf(fullName);
       return { network, name, ...(owner === undefined ? {} : { owner }) };
     }),
   );

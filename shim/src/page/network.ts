@@ -1,12 +1,13 @@
+import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import { checkName } from '../net/directory/directory.ts';
 import { inspectNetwork, type NodeInfo } from '../net/directory/inspection.ts';
 import type { LockHolder } from '../host/locks.ts';
 import { waitForListener } from '../net/directory/wait-for-listener.ts';
 import type { ProcessInfo } from '../wasi/process-info.ts';
-import { pagePorts } from '../common/carriers.ts';
+import { pagePorts } from './origin-ports.ts';
 import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
-import { platform } from '../common/platform.ts';
+import { platform } from './platform.ts';
 import { askForProcesses } from '../common/process-questions.ts';
 import { reachOf } from '../common/reach.ts';
 import { natsModule } from './nats-module.ts';
@@ -83,34 +84,43 @@ export interface Network extends JoiningSockets {
  */
 export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): Network {
   checkName('network', name);
+  const { backgroundHost } = platform;
   const { carrier = 'broadcastchannel', ...choices } = options;
   const reachOthers = (locks: LockHolder): Promise<Reach> => {
     // Bundles that are no modules have no address for it.
     const natsUrl = typeof carrier === 'object' ? natsModule() : '';
-    return reachOf(carrier, { network: name, locks, broker: pagePorts, natsUrl });
+    return reachOf(carrier, {
+      host: backgroundHost,
+      network: name,
+      locks,
+      broker: pagePorts,
+      natsUrl,
+    });
   };
-  const { sockets, connect } = joiningSockets(name, reachOthers, choices);
+  const { sockets, connect } = joiningSockets(backgroundHost, name, reachOthers, choices);
   let fetch: Network['fetch'] | undefined;
   return {
     ...sockets,
     async fetch(input, init) {
       // The HTTP parser is larger than all that most pages need.
       const { createFetch } = await import('../net/http/fetch.ts');
-      return (fetch ??= createFetch(connect))(input, init);
+      return (fetch ??= createFetch(platform.host, connect))(input, init);
     },
     inspect: () =>
       inspectNetwork(name, {
-        carrier: platform.carrier,
-        locks: platform.locks(),
+        host: platform.host,
+        carrier: carrierOver(platform.host),
+        locks: platform.host.locks(),
       }),
-    processes: (node) => askForProcesses(name, node),
+    processes: (node) => askForProcesses(platform.host, name, node),
     waitForListener: (host, port, { signal } = {}) =>
       waitForListener(name, {
         host,
         port,
         signal,
+        clock: platform.host,
         domain: options.domain ?? `${name}.internal`,
-        locks: platform.locks(),
+        locks: platform.host.locks(),
       }),
     url: (host, port, site = {}) => openSite({ network: name, host, port }, site),
   };

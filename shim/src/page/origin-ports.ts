@@ -1,6 +1,9 @@
-import type { PortBroker } from '../net/carrier/port.ts';
-import { pagePorts } from '../common/carriers.ts';
+import { PortExchange, type PortBroker } from '../net/carrier/port.ts';
 import type { FoundPort, PortWish } from '../common/protocol.ts';
+import { platform } from './platform.ts';
+
+/** Connects what asks for a port in this page, nodes and the page itself. */
+export const pagePorts = new PortExchange();
 
 /** How long a channel lasts before other pages are asked, in ms: most that end soon never ask. */
 const LASTING_MS = 100;
@@ -21,16 +24,16 @@ class OriginPorts implements PortBroker {
   }
 
   request(channel: string, granted: (port: MessagePort) => void): () => void {
-    const timer = setTimeout(() => {
+    const cancel = platform.host.after(LASTING_MS, () => {
       this.#requests.set(channel, (port) => {
         this.#requests.delete(channel);
         withdraw();
         granted(port);
       });
       this.#wish({ channel, wanted: true });
-    }, LASTING_MS);
+    });
     const end = (): void => {
-      clearTimeout(timer);
+      cancel();
       if (this.#requests.delete(channel)) this.#wish({ channel, wanted: false });
     };
     const withdraw = pagePorts.request(channel, (port) => {

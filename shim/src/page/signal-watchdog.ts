@@ -3,6 +3,7 @@
  * endless loop keeps that from running.
  */
 import { signalBit, type SignalName } from '../common/signals.ts';
+import { type Cancel, type Clock, every } from '../host/clock.ts';
 
 const TICK_MS = 250;
 
@@ -17,16 +18,18 @@ export class SignalWatchdog {
   /** The signals that the program survives, as the worker has last reported. */
   caught = 0;
 
+  readonly #clock: Clock;
   #patienceMs = PATIENCE_MS;
   readonly #ping: () => void;
   readonly #kill: (signal: SignalName) => void;
   readonly #signals = new Set<SignalName>();
-  #timer: ReturnType<typeof setInterval> | undefined;
+  #stopTicking: Cancel | undefined;
   /** Counted in ticks, so that a page that was itself busy does not blame the worker. */
   #silentMs = 0;
 
   /** @param ping - asks the worker for an answer, which goes to {@link SignalWatchdog.answered} */
-  constructor(ping: () => void, kill: (signal: SignalName) => void) {
+  constructor(clock: Clock, ping: () => void, kill: (signal: SignalName) => void) {
+    this.#clock = clock;
     this.#ping = ping;
     this.#kill = kill;
   }
@@ -39,9 +42,9 @@ export class SignalWatchdog {
   /** Notes that a signal whose default action is to terminate was posted to the worker. */
   watch(signal: SignalName): void {
     this.#signals.add(signal);
-    if (this.#timer !== undefined) return;
+    if (this.#stopTicking !== undefined) return;
     this.#silentMs = 0;
-    this.#timer = setInterval(() => this.#tick(), TICK_MS);
+    this.#stopTicking = every(this.#clock, TICK_MS, () => this.#tick());
   }
 
   /** Notes that the program has caught these signals. It may take its time to shut down. */
@@ -57,8 +60,8 @@ export class SignalWatchdog {
   }
 
   stop(): void {
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    this.#stopTicking?.();
+    this.#stopTicking = undefined;
   }
 
   #tick(): void {

@@ -1,4 +1,6 @@
+import { every } from '../host/clock.ts';
 import { scriptsLock, urlOf, type Site } from '../service-worker/sites.ts';
+import { platform } from './platform.ts';
 
 /**
  * How often the service worker gets a message, in ms: browsers end one that has had no event for 30 s,
@@ -49,7 +51,7 @@ export async function openSite(site: Site, options: SiteOptions): Promise<string
   await activated(registration);
   if (!kept.has(scope)) {
     kept.add(scope);
-    setInterval(() => registration.active?.postMessage(undefined), KEEP_EVERY_MS);
+    every(platform.host, KEEP_EVERY_MS, () => registration.active?.postMessage(undefined));
   }
   await allowScripts(site, options.scripts === true);
   return urlOf(scope, site);

@@ -1,3 +1,4 @@
+import type { Host } from '../host/host.ts';
 import {
   socketConstructors,
   type SocketConstructors,
@@ -7,7 +8,6 @@ import type { LockHolder } from '../host/locks.ts';
 import type { Connect } from '../net/http/client.ts';
 import { Stack } from '../net/stack.ts';
 import { connectSocket } from '../net/tcp/connect.ts';
-import { platform } from '../common/platform.ts';
 import type { NetworkOptions } from './network.ts';
 
 /** Sockets of a network, and the way out of it. */
@@ -26,6 +26,7 @@ export interface JoiningSockets extends SocketConstructors {
  *   import no module.
  */
 export function joiningSockets(
+  host: Host,
   network: string,
   reachOthers: (locks: LockHolder) => Promise<Reach>,
   options: Omit<NetworkOptions, 'carrier'> = {},
@@ -33,11 +34,10 @@ export function joiningSockets(
   let joined: Promise<Stack> | undefined;
   let reach: Reach | undefined;
   const create = async (): Promise<Stack> => {
-    reach = await reachOthers(platform.locks());
+    reach = await reachOthers(host.locks());
     const { carrier, locks } = reach;
-    const { clock } = platform;
     try {
-      return await Stack.create({ ip: 'last', ...options, network, carrier, locks, clock });
+      return await Stack.create({ ip: 'last', ...options, network, carrier, locks, host });
     } catch (error) {
       await reach.close();
       throw error;

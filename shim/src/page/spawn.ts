@@ -1,6 +1,6 @@
 import { JsonValue, oneOf } from '../json.ts';
 import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
-import { platform } from '../common/platform.ts';
+import { platform } from './platform.ts';
 import { launcher, type NodeWorker } from './launcher.ts';
 import { layerUrls } from './layer-urls.ts';
 import { natsModule } from './nats-module.ts';
@@ -110,7 +110,7 @@ class PageNode implements Node {
   readonly started: Promise<{ readonly name: string; readonly ip: string }>;
   readonly exited: Promise<ExitStatus>;
 
-  readonly #locks = platform.locks();
+  readonly #locks = platform.host.locks();
   readonly #worker: NodeWorker | undefined;
   readonly #input: InputWriter;
   readonly #outputs: { readonly stdout: OutputReader; readonly stderr: OutputReader };
@@ -128,6 +128,7 @@ class PageNode implements Node {
   /** The signals that the program wants to be sent: bit n - 1 stands for signal n. */
   #claimedSignals = 0;
   readonly #watchdog = new SignalWatchdog(
+    platform.host,
     () => this.#post({ type: 'ping' }),
     (signal) => this.#killBy(signal),
   );
@@ -172,8 +173,9 @@ class PageNode implements Node {
     // Nothing has an address beside a worker that was made of a blob.
     const natsUrl = typeof carrier === 'object' ? natsModule(options.workerUrl) : '';
     if (typeof carrier === 'object') {
-      const locks = platform.locks();
-      this.#reportDeath = () => reportDeath(carrier, { network, locks, natsUrl });
+      const locks = platform.host.locks();
+      this.#reportDeath = () =>
+        reportDeath(carrier, { host: platform.host, network, locks, natsUrl });
     }
     this.#post({
       type: 'start',

@@ -1,3 +1,4 @@
+import type { Host } from '../host/host.ts';
 import { NetError } from '../net/errors.ts';
 import { binaryString } from '../net/http/byte-strings.ts';
 import { HttpClient, type Connect } from '../net/http/client.ts';
@@ -15,6 +16,7 @@ import { authority, linkOf, locationOf, originOf, siteAt, urlOf, type Site } fro
 
 /** What a gateway is made of. */
 export interface GatewayOptions {
+  readonly host: Host;
   /** The URL below which sites are; ends in `/`. */
   readonly scope: string;
   readonly cookies: Cookies;
@@ -126,7 +128,7 @@ export class Gateway {
     const key = urlOf('', site);
     let server = this.#servers.get(key);
     if (server === undefined) {
-      const client = new HttpClient(this.#options.join(site.network));
+      const client = new HttpClient(this.#options.host, this.#options.join(site.network));
       server = { client, limit: new ConnectionLimit() };
       this.#servers.set(key, server);
     }
@@ -184,7 +186,7 @@ export class Gateway {
     const codings = codingsOf(response.headers);
     const isEmpty = request.method === 'HEAD' || headers.get('content-length') === '0';
     if (body !== null && !isEmpty && codings.length > 0) {
-      body = decoded(body, codings);
+      body = decoded(this.#options.host, body, codings);
       headers.delete('content-encoding');
       headers.delete('content-length');
     }

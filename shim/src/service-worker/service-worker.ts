@@ -3,10 +3,10 @@
  * address at `node/`, and the browser starts it for each request from there, and ends it when it has
  * been idle for a while. Its connections end with it, and are made anew.
  */
-import { broadcastChannelCarrier } from '../net/carrier/broadcastchannel.ts';
+import { RealHost } from '../host/real-host.ts';
+import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import { reachByCarrier } from '../net/carrier/reach.ts';
 import { readDirectory } from '../net/directory/directory.ts';
-import { WebLocks } from '../host/locks.ts';
 import type { Connect } from '../net/http/client.ts';
 import { joiningSockets } from '../page/sockets.ts';
 import { cachedCookies, Cookies } from './cookies.ts';
@@ -57,6 +57,7 @@ const MAX_EVENT_MS = 4 * 60_000;
 const worker = self as unknown as ServiceWorkerScope;
 const { scope } = worker.registration;
 
+const host = new RealHost();
 const networks = new Map<string, Connect>();
 
 const session = new Session(async () =>
@@ -66,14 +67,15 @@ const session = new Session(async () =>
 const replays = new ReplayGuard(scope);
 
 const gateway = new Gateway({
+  host,
   scope,
   cookies: new Cookies({ persistent: cachedCookies, session: session.store }),
   pageScript: PAGE_SCRIPT,
   join(name) {
     let joined = networks.get(name);
     if (joined === undefined) {
-      joined = joiningSockets(name, (locks) =>
-        Promise.resolve(reachByCarrier(broadcastChannelCarrier, locks)),
+      joined = joiningSockets(host, name, (locks) =>
+        Promise.resolve(reachByCarrier(carrierOver(host), locks)),
       ).connect;
       networks.set(name, joined);
     }
@@ -119,7 +121,7 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
   } catch (error) {
     resolve(undefined);
     if (!(error instanceof GatewayError)) throw error;
-    const directory = await readDirectory(new WebLocks(navigator.locks), site.network);
+    const directory = await readDirectory(host.locks(), site.network);
     return errorResponse(502, request, explain(error, directory));
   } finally {
     unanswered.delete(controller);

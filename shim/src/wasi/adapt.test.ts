@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { componentNew } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { MemoryStore, openDisk } from '../disk/index.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { MemoryCarrier } from '../net/carrier/memory.ts';
 import { MemoryLocks } from '../host/locks.ts';
 import { Stack } from '../net/stack.ts';
@@ -87,7 +88,7 @@ test('a plain component prints the same adapted as straight', async () => {
 test('a program with files does the same on its disk, adapted as straight', async () => {
   const binary = testProgram('records');
   const twice = async (program: Uint8Array<ArrayBuffer> | AdaptedProgram): Promise<string[]> => {
-    const disk = await openDisk(new MemoryStore());
+    const disk = await openDisk(testHost, new MemoryStore());
     const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
     const runs = [
       await runGuest(program, { filesystem, args: ['append', '/log', '2'] }),
@@ -107,14 +108,14 @@ test('a program with files does the same on its disk, adapted as straight', asyn
 test('a program with sockets serves adapted and calls straight, and the other way round', async () => {
   const straight = testProgram('peer');
   const adapted = await adapt(straight, loadPreview1Adapter);
-  const carrier = new MemoryCarrier();
-  const locks = new MemoryLocks();
+  const carrier = new MemoryCarrier(testHost);
+  const locks = new MemoryLocks(testHost);
   for (const [server, client] of [
     [adapted, straight],
     [straight, adapted],
   ] as const) {
     const join = (name: string): Promise<Stack> =>
-      Stack.create({ network: 'test', name, carrier, locks: locks.holder() });
+      Stack.create({ host: testHost, network: 'test', name, carrier, locks: locks.holder() });
     const [serverStack, clientStack] = [await join('server'), await join('client')];
     const serving = runGuest(server, {
       args: ['serve', '7000', '1'],

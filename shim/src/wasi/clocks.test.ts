@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../host/testing/hosts.ts';
 import { createClocks } from './clocks.ts';
 
-const clocks = createClocks();
+const clocks = createClocks(testHost);
 const monotonic = clocks['wasi:clocks/monotonic-clock'];
 
 test('the monotonic clock counts whole nanoseconds and never goes back', () => {

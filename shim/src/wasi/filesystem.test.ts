@@ -13,6 +13,7 @@ import {
 } from '../disk/index.ts';
 import { DescriptorFlags, OpenFlags, PathFlags, type Descriptor } from '../generated/filesystem.ts';
 import type { OutputStream, StreamError } from '../generated/io.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { createFilesystem } from './filesystem.ts';
 import { MessageError } from './io.ts';
 
@@ -42,7 +43,7 @@ interface Fixture {
 
 async function fixture(options: { readOnly?: boolean } = {}): Promise<Fixture> {
   const commits: CommitInfo[] = [];
-  const disk = await openDisk(new MemoryStore(), {
+  const disk = await openDisk(testHost, new MemoryStore(), {
     writeBackMs: Infinity,
     oncommit: (info) => commits.push(info),
   });
@@ -502,10 +503,10 @@ test('a read-only mount refuses every change and allows reading', async () => {
 
 test('a disk that takes no changes is a read-only mount, whatever is asked for', async () => {
   const medium = new MemoryMedium();
-  const first = await openDisk(new MemoryStore(medium));
+  const first = await openDisk(testHost, new MemoryStore(medium));
   await make(rootOf(first), 'f', 'x');
   await first.close();
-  const disk = await openDisk(new MemoryStore(medium), { readOnly: true });
+  const disk = await openDisk(testHost, new MemoryStore(medium), { readOnly: true });
   const root = rootOf(disk, false);
   assert.equal(root.getFlags(), R);
   assert.equal(await code(() => open(root, 'f')), 'read-only');
@@ -514,8 +515,8 @@ test('a disk that takes no changes is a read-only mount, whatever is asked for',
 });
 
 test('mounts are preopens; renames between disks are refused', async () => {
-  const one = await openDisk(new MemoryStore());
-  const two = await openDisk(new MemoryStore());
+  const one = await openDisk(testHost, new MemoryStore());
+  const two = await openDisk(testHost, new MemoryStore());
   const filesystem = createFilesystem({
     mounts: [
       { path: '/', disk: one },
@@ -538,11 +539,11 @@ test('mounts are preopens; renames between disks are refused', async () => {
 test('data that is not in the cache is read from the store', async () => {
   const medium = new MemoryMedium();
   const bytes = new Uint8Array(300_000).map((_, i) => i * 7);
-  const first = await openDisk(new MemoryStore(medium));
+  const first = await openDisk(testHost, new MemoryStore(medium));
   const written = await make(rootOf(first), 'f');
   await written.write(bytes, 0);
   await first.close();
-  const again = await openDisk(new MemoryStore(medium));
+  const again = await openDisk(testHost, new MemoryStore(medium));
   const file = await open(rootOf(again), 'f');
   const sink = new Sink();
   const reading = file.read(300_000, 0, sink);
@@ -555,12 +556,12 @@ test('data that is not in the cache is read from the store', async () => {
 
 test('calls that wait at the same time follow each other on a stream and at the end of a file', async () => {
   const medium = new MemoryMedium();
-  const first = await openDisk(new MemoryStore(medium));
+  const first = await openDisk(testHost, new MemoryStore(medium));
   const stored = '0123456789'.repeat(30_000);
   for (const name of ['read', 'written']) await make(rootOf(first), name, stored);
   await first.close();
   // Nothing of them is in the cache now.
-  const again = await openDisk(new MemoryStore(medium));
+  const again = await openDisk(testHost, new MemoryStore(medium));
   const root = rootOf(again);
 
   const input = (await open(root, 'read')).readViaStream(0);
@@ -601,11 +602,11 @@ test('calls that wait at the same time follow each other on a stream and at the 
 
 test('calls that wait end well when their file is closed and unlinked meanwhile', async () => {
   const medium = new MemoryMedium();
-  const first = await openDisk(new MemoryStore(medium));
+  const first = await openDisk(testHost, new MemoryStore(medium));
   const text = '0123456789'.repeat(30_000);
   for (const name of ['read', 'written', 'cut']) await make(rootOf(first), name, text);
   await first.close();
-  const again = await openDisk(new MemoryStore(medium));
+  const again = await openDisk(testHost, new MemoryStore(medium));
   const root = rootOf(again);
   const [read, written, cut] = await Promise.all(
     ['read', 'written', 'cut'].map((name) => open(root, name)),
@@ -629,17 +630,17 @@ test('calls that wait end well when their file is closed and unlinked meanwhile'
   await again.close();
   const store = new MemoryStore(medium);
   await store.open();
-  assert.deepEqual(await checkDisk(store), []);
+  assert.deepEqual(await checkDisk(testHost, store), []);
 });
 
 test("filesystem-error-code tells why a file's stream failed", async () => {
   const medium = new MemoryMedium();
-  const first = await openDisk(new MemoryStore(medium));
+  const first = await openDisk(testHost, new MemoryStore(medium));
   await make(rootOf(first), 'f', 'x'.repeat(300_000));
   await first.close();
   // Opened again, so that nothing of the file is in memory.
-  const store = new FaultyStore(new MemoryStore(medium));
-  const disk = await openDisk(store, { writeBackMs: Infinity });
+  const store = new FaultyStore(testHost, new MemoryStore(medium));
+  const disk = await openDisk(testHost, store, { writeBackMs: Infinity });
   const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
   const types = filesystem['wasi:filesystem/types'];
   const file = await open(rootOf(disk), 'f');
@@ -665,7 +666,7 @@ test("filesystem-error-code tells why a file's stream failed", async () => {
 });
 
 test('devices: a preopen at /dev, unless a disk is mounted there', async () => {
-  const disk = await openDisk(new MemoryStore());
+  const disk = await openDisk(testHost, new MemoryStore());
   const preopens = (path: string): readonly (readonly [Descriptor, string])[] =>
     createFilesystem({ mounts: [{ path, disk }] })['wasi:filesystem/preopens'].getDirectories();
   assert.deepEqual(
@@ -716,8 +717,8 @@ test('devices: a preopen at /dev, unless a disk is mounted there', async () => {
 });
 
 test('without space nothing is made, and removing works', async () => {
-  const store = new FaultyStore(new MemoryStore());
-  const disk = await openDisk(store, { writeBackMs: Infinity });
+  const store = new FaultyStore(testHost, new MemoryStore());
+  const disk = await openDisk(testHost, store, { writeBackMs: Infinity });
   const root = rootOf(disk);
   const ballast = await make(root, 'ballast', 'x'.repeat(3_000_000));
   ballast[Symbol.dispose]?.();

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Readiness } from '../abi/readiness.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { createClocks } from './clocks.ts';
 import { POLL_SET_DURATION } from './extensions.ts';
 import { createIo, ReadinessPollable } from './io.ts';
@@ -31,7 +32,8 @@ class Source implements Readiness {
 }
 
 function openSet() {
-  const set = createClocks()['wasi:clocks/monotonic-clock'].subscribeDuration(POLL_SET_DURATION);
+  const set =
+    createClocks(testHost)['wasi:clocks/monotonic-clock'].subscribeDuration(POLL_SET_DURATION);
   const io = createIo()['wasi:io/poll'];
   const poll = (...sources: Source[]) => io.poll([set, ...sources.map(({ pollable }) => pollable)]);
   return { set, poll };

@@ -11,6 +11,7 @@ import type {
   TcpSocket,
   UdpSocket,
 } from '../generated/sockets.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { formatAddress, type IpAddress, parseAddress } from '../net/address.ts';
 import { MemoryCarrier } from '../net/carrier/memory.ts';
 import { MemoryLocks } from '../host/locks.ts';
@@ -100,9 +101,10 @@ for (const { family, loopback, wildcard, own } of families) {
     ): void => {
       test(name, { timeout }, async () => {
         const stack = await Stack.create({
+          host: testHost,
           network: 'test',
-          carrier: new MemoryCarrier(),
-          locks: new MemoryLocks().holder(),
+          carrier: new MemoryCarrier(testHost),
+          locks: new MemoryLocks(testHost).holder(),
         });
         const sockets = createSockets(stack);
         try {
@@ -484,7 +486,7 @@ for (const { family, loopback, wildcard, own } of families) {
 
 suite('wasi:sockets/ip-name-lookup', { timeout }, () => {
   const lookup = async (name: string): Promise<string[]> => {
-    const { 'wasi:sockets/ip-name-lookup': names } = createSockets();
+    const { 'wasi:sockets/ip-name-lookup': names } = createSockets(Stack.loopback(testHost));
     const stream = names.resolveAddresses(network, name);
     await stream.subscribe().block();
     const found: string[] = [];
@@ -505,7 +507,7 @@ suite('wasi:sockets/ip-name-lookup', { timeout }, () => {
   });
 
   test('fails at once for what nobody is named, and for what is no name', { timeout }, async () => {
-    const { 'wasi:sockets/ip-name-lookup': names } = createSockets();
+    const { 'wasi:sockets/ip-name-lookup': names } = createSockets(Stack.loopback(testHost));
     const stream = names.resolveAddresses(network, 'example.com');
     fails('would-block', () => stream.resolveNextAddress());
     await stream.subscribe().block();
@@ -522,7 +524,10 @@ suite('The program peer', { timeout }, () => {
     stack: Stack | undefined,
     ...args: string[]
   ): Promise<{ stdout: string; status: number | undefined }> => {
-    const { stdout, outcome } = await runGuest(program, { args, sockets: createSockets(stack) });
+    const { stdout, outcome } = await runGuest(program, {
+      args,
+      sockets: createSockets(stack ?? Stack.loopback(testHost)),
+    });
     return { stdout, status: outcome.kind === 'exit' ? outcome.status : undefined };
   };
 
@@ -532,10 +537,10 @@ suite('The program peer', { timeout }, () => {
   });
 
   test('serves and calls between two nodes', { timeout }, async () => {
-    const carrier = new MemoryCarrier();
-    const locks = new MemoryLocks();
+    const carrier = new MemoryCarrier(testHost);
+    const locks = new MemoryLocks(testHost);
     const join = (name: string): Promise<Stack> =>
-      Stack.create({ network: 'test', name, carrier, locks: locks.holder() });
+      Stack.create({ host: testHost, network: 'test', name, carrier, locks: locks.holder() });
     const server = await join('server');
     const client = await join('client');
     const serving = guest(server, 'serve', '7000', '2');

@@ -13,7 +13,7 @@ import { WasiUdpSocket } from './sockets/udp.ts';
  *   Without one, the program has the loopback addresses, and whatever else it connects to is
  *   `remote-unreachable`.
  */
-export function createSockets(stack: Stack = Stack.loopback()): SocketsInterfaces {
+export function createSockets(stack: Stack): SocketsInterfaces {
   return {
     'wasi:sockets/network': {
       networkErrorCode: (err) => (err instanceof SocketStreamError ? err.code : undefined),

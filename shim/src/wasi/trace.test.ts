@@ -5,6 +5,7 @@ import { MemoryStore, openDisk } from '../disk/index.ts';
 import { packages } from '../generated/description.ts';
 import { DescriptorFlags, OpenFlags, PathFlags, type Descriptor } from '../generated/filesystem.ts';
 import type { World } from '../generated/world.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { createFilesystem } from './filesystem.ts';
 import { createIo } from './io.ts';
 import { createRandom } from './random.ts';
@@ -17,7 +18,7 @@ const encoder = new TextEncoder();
 async function traced(
   ...shown: string[]
 ): Promise<{ world: World; lines: string[]; raw: string[] }> {
-  const disk = await openDisk(new MemoryStore());
+  const disk = await openDisk(testHost, new MemoryStore());
   const raw: string[] = [];
   const lines: string[] = [];
   const parts = {

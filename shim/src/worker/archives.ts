@@ -1,5 +1,7 @@
 import type { Source } from '../disk/archive/source.ts';
 import type { Disk } from '../disk/index.ts';
+import { every } from '../host/clock.ts';
+import type { Host } from '../host/host.ts';
 import { nameOfUrl } from '../urls.ts';
 import { loadLayer } from '../wasi/layers.ts';
 
@@ -8,6 +10,7 @@ const NOTICEABLE_MS = 500;
 
 /** What mounting an archive needs from its node. */
 export interface ArchiveParts {
+  readonly host: Host;
   readonly cacheSize: number | undefined;
   /** Opens a `file:` URL, where that is possible. */
   readonly openFile: ((url: string) => Source) | undefined;
@@ -18,19 +21,23 @@ export interface ArchiveParts {
 /** Mounts the image or tar archive at an absolute URL. */
 export async function mountArchive(url: string, parts: ArchiveParts): Promise<Disk> {
   const { HttpSource, openArchive } = await loadLayer('archive');
-  const { cacheSize, openFile, progress, warn } = parts;
+  const { host, cacheSize, openFile, progress, warn } = parts;
   const name = nameOfUrl(url);
   let received = 0;
   const source =
     openFile && url.startsWith('file:')
       ? openFile(url)
-      : new HttpSource(url, { onprogress: (bytes) => (received = bytes) });
-  const notice = setInterval(() => {
+      : new HttpSource(host, url, { onprogress: (bytes) => (received = bytes) });
+  const stopNotices = every(host, NOTICEABLE_MS, () => {
     progress(`reading ${name}: ${(received / 2 ** 20).toFixed(1)} MiB`);
-  }, NOTICEABLE_MS);
+  });
   try {
-    return await openArchive(source, { name, cacheSize, warn: (text) => warn(`backtab: ${text}`) });
+    return await openArchive(host, source, {
+      name,
+      cacheSize,
+      warn: (text) => warn(`backtab: ${text}`),
+    });
   } finally {
-    clearInterval(notice);
+    stopNotices();
   }
 }

@@ -1,38 +1,42 @@
 import { checkStoreFaults, FaultyStore, type Store, type StoreFaults } from '../disk/index.ts';
+import type { Host } from '../host/host.ts';
+import type { LockHolder } from '../host/locks.ts';
 import type { Carrier } from '../net/carrier/carrier.ts';
 import { checkPlan, withAddresses } from '../net/carrier/fault-plan.ts';
 import { FaultyCarrier } from '../net/carrier/faulty.ts';
 import { readDirectory } from '../net/directory/directory.ts';
-import { platform } from '../common/platform.ts';
 import { FaultGroup, type FaultNews, type NodeFaultPlan } from '../common/fault-group.ts';
 
 /** A node's carrier and stores that obey every `Faults` of its network. */
 export class FaultyParts {
   readonly carrier: FaultyCarrier;
+  readonly #host: Host;
   readonly #network: string;
   readonly #group: FaultGroup;
-  readonly #locks = platform.locks();
+  readonly #locks: LockHolder;
   readonly #stores = new Map<string, FaultyStore>();
   /** What is wrong, by who made it so. */
   readonly #plans = new Map<string, NodeFaultPlan>();
   #obeyed: Promise<void> = Promise.resolve();
 
-  private constructor(network: string, carrier: Carrier) {
+  private constructor(host: Host, network: string, carrier: Carrier) {
+    this.#host = host;
+    this.#locks = host.locks();
     this.#network = network;
-    this.carrier = new FaultyCarrier(carrier, { network });
-    this.#group = new FaultGroup(network, true, (from, news) => this.#act(from, news));
+    this.carrier = new FaultyCarrier(host, carrier, network);
+    this.#group = new FaultGroup(host, network, true, (from, news) => this.#act(from, news));
   }
 
   /** Resolves once the faults there are now count. */
-  static async create(network: string, carrier: Carrier): Promise<FaultyParts> {
-    const parts = new FaultyParts(network, carrier);
+  static async create(host: Host, network: string, carrier: Carrier): Promise<FaultyParts> {
+    const parts = new FaultyParts(host, network, carrier);
     await parts.announce();
     return parts;
   }
 
   /** The store with the faults of its disk put in. */
   store(store: Store): Store {
-    const faulty = new FaultyStore(store);
+    const faulty = new FaultyStore(this.#host, store);
     this.#stores.set(store.name, faulty);
     this.#inject();
     return faulty;

@@ -1,10 +1,13 @@
 /** The entry point of a node's worker in a browser. */
 import type { ToWorker } from '../common/protocol.ts';
-import { writeLog, type WriteLogMessage } from '../disk/index.ts';
+import { browserStorage, writeLog, type WriteLogMessage } from '../disk/index.ts';
+import { RealHost } from '../host/real-host.ts';
 import { sharePorts } from './shared-ports.ts';
 import { serveNode } from './worker.ts';
 
 const receive = serveNode({
+  createHost: () => new RealHost(),
+  disks: browserStorage,
   // The library's types are those of a window, whose postMessage takes this second form too.
   post: (message, transfer = []) => postMessage(message, { transfer }),
 });

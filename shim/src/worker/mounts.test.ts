@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findInode, listTree, MemoryStore, openDisk, readFile, type Disk } from '../disk/index.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { Mounts } from './mounts.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -9,9 +10,9 @@ const names = async (disk: Disk): Promise<string[]> =>
 
 test('files go to the disk that is mounted deepest above them, and come back from there', async () => {
   const [root, outer, inner] = await Promise.all([
-    openDisk(new MemoryStore()),
-    openDisk(new MemoryStore()),
-    openDisk(new MemoryStore()),
+    openDisk(testHost, new MemoryStore()),
+    openDisk(testHost, new MemoryStore()),
+    openDisk(testHost, new MemoryStore()),
   ]);
   const mounts = new Mounts([
     { path: '/', disk: root, readOnly: false },
@@ -42,7 +43,7 @@ test('files go to the disk that is mounted deepest above them, and come back fro
 });
 
 test('programs and scripts become executable', async () => {
-  const disk = await openDisk(new MemoryStore());
+  const disk = await openDisk(testHost, new MemoryStore());
   const files = { '/program': bytes('\0asm\r'), '/script': bytes('#!sh'), '/text': bytes('# a') };
   await new Mounts([{ path: '/', disk, readOnly: false }]).write(files);
   assert.deepEqual(
@@ -52,8 +53,8 @@ test('programs and scripts become executable', async () => {
 });
 
 test('nothing is made on a read-only disk', async () => {
-  const root = await openDisk(new MemoryStore());
-  const disk = await openDisk(new MemoryStore());
+  const root = await openDisk(testHost, new MemoryStore());
+  const disk = await openDisk(testHost, new MemoryStore());
   const mounts = new Mounts([
     { path: '/', disk: root, readOnly: true },
     { path: '/mnt', disk, readOnly: false },
@@ -64,7 +65,10 @@ test('nothing is made on a read-only disk', async () => {
 });
 
 test('files are written and read through absolute links, also between disks', async () => {
-  const [root, data] = [await openDisk(new MemoryStore()), await openDisk(new MemoryStore())];
+  const [root, data] = [
+    await openDisk(testHost, new MemoryStore()),
+    await openDisk(testHost, new MemoryStore()),
+  ];
   const mounts = new Mounts([
     { path: '/', disk: root, readOnly: false },
     { path: '/data', disk: data, readOnly: false },

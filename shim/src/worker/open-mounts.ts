@@ -1,31 +1,35 @@
 /** Opens the disks and archives that a node's description names. */
 import type { NamedNode } from '../common/protocol.ts';
-import { diskStorage, MemoryStore, openDisk, type Disk } from '../disk/index.ts';
-import { fileTime } from '../wasi/clocks.ts';
+import { MemoryStore, openDisk, type Disk, type NamedDisks } from '../disk/index.ts';
+import { every } from '../host/clock.ts';
 import { mountArchive, type ArchiveParts } from './archives.ts';
 import type { FaultyParts } from './faulty-parts.ts';
 import { Mounts } from './mounts.ts';
 
+/** What opening disks and archives needs from their node. */
+export interface MountParts extends Omit<ArchiveParts, 'cacheSize'> {
+  readonly disks: NamedDisks;
+}
+
 /** Opens all disks of a node, or none. */
 export async function openMounts(
   node: NamedNode,
-  { openFile, progress, warn }: Omit<ArchiveParts, 'cacheSize'>,
+  parts: MountParts,
   faults?: FaultyParts,
 ): Promise<Mounts> {
   const root = { path: '/', disk: node.disk, archive: undefined, readOnly: false };
   const choices = [root, ...node.mounts];
-  if (node.storage === 'opfs' && !diskStorage().hasLogs()) {
+  if (node.storage === 'opfs' && !parts.disks.hasLogs()) {
     console.warn(
       "backtab: this browser has no origin private file system for storage: 'opfs', so fsync " +
         'writes to IndexedDB, which is slower; remove the option or use another browser',
     );
   }
-  const parts = { cacheSize: node.cacheSize, openFile, progress, warn };
   const opening = await Promise.allSettled(
     choices.map(({ disk, archive }) =>
       archive === undefined
-        ? openNodeDisk(disk, node, progress, faults)
-        : mountArchive(archive, parts),
+        ? openNodeDisk(disk, node, parts, faults)
+        : mountArchive(archive, { ...parts, cacheSize: node.cacheSize }),
     ),
   );
   const opened: { path: string; disk: Disk; readOnly: boolean }[] = [];
@@ -47,27 +51,27 @@ const NOTICEABLE_MS = 500;
 async function openNodeDisk(
   disk: string | undefined,
   node: NamedNode,
-  progress: (message: string) => void,
+  { host, disks, progress }: MountParts,
   faults: FaultyParts | undefined,
 ): Promise<Disk> {
   const { cacheSize, durability = 'strict', storage } = node;
-  if (disk === undefined) return openDisk(new MemoryStore(), { cacheSize, now: fileTime });
+  if (disk === undefined) return openDisk(host, new MemoryStore(), { cacheSize });
   const name = `${node.network}/${disk}`;
   const owner = node.name ?? node.argv0;
-  const store = diskStorage().store(name, owner, { log: storage === 'opfs' });
+  const store = disks.store(name, owner, { log: storage === 'opfs' });
   let read = 0;
   const onprogress = (part: number): void => void (read = part);
-  const notice = setInterval(() => {
+  const stopNotices = every(host, NOTICEABLE_MS, () => {
     const message =
       read === 0
         ? `waiting for disk "${name}"`
         : `reading disk "${name}": ${Math.round(read * 100)} %`;
     progress(message);
-  }, NOTICEABLE_MS);
+  });
   try {
-    const options = { durability, cacheSize, owner, onprogress, now: fileTime };
-    return await openDisk(faults?.store(store) ?? store, options);
+    const options = { durability, cacheSize, owner, onprogress };
+    return await openDisk(host, faults?.store(store) ?? store, options);
   } finally {
-    clearInterval(notice);
+    stopNotices();
   }
 }

@@ -8,6 +8,7 @@ import {
   writeFile,
   type Disk,
 } from '../disk/index.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { Stack } from '../net/stack.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
@@ -20,15 +21,16 @@ import { PostedOutput, ReceivedInput } from './streams.ts';
 async function run(
   program: Promise<Program>,
   medium: MemoryMedium,
-  disk: Promise<Disk> = openDisk(new MemoryStore(medium)),
+  disk: Promise<Disk> = openDisk(testHost, new MemoryStore(medium)),
   outside = new Outside(() => undefined),
 ): Promise<NodeResult & { stderr: string }> {
   let stderr = '';
   const output = (take: (bytes: Uint8Array) => void): PostedOutput => new PostedOutput(take, 65536);
   const result = await runNode({
+    host: testHost,
     program,
     mounts: disk.then((root) => new Mounts([{ path: '/', disk: root, readOnly: false }])),
-    stack: Promise.resolve(Stack.loopback()),
+    stack: Promise.resolve(Stack.loopback(testHost)),
     cli: {
       args: ['program'],
       env: [],
@@ -49,7 +51,7 @@ async function run(
 
 async function mediumWithFile(): Promise<MemoryMedium> {
   const medium = new MemoryMedium();
-  const disk = await openDisk(new MemoryStore(medium));
+  const disk = await openDisk(testHost, new MemoryStore(medium));
   await writeFile(disk, '/kept', Uint8Array.of(1, 2, 3));
   await disk.close();
   return medium;
@@ -86,7 +88,7 @@ test('a program that cannot be loaded is an error, and the disk is given up', as
 
 test('a disk in use is an error with its errno name', async () => {
   const medium = await mediumWithFile();
-  const owner = await openDisk(new MemoryStore(medium));
+  const owner = await openDisk(testHost, new MemoryStore(medium));
   const { outcome } = await run(idle(), medium);
   assert.equal(outcome.reason === 'error' && outcome.code, 'EBUSY');
   await owner.close();
@@ -98,8 +100,8 @@ test('what cannot be written back at the end is an error, not the status of the 
     [{ commitError: 1 }, 'EIO'],
   ] as const) {
     const medium = await mediumWithFile();
-    const store = new FaultyStore(new MemoryStore(medium));
-    const disk = await openDisk(store);
+    const store = new FaultyStore(testHost, new MemoryStore(medium));
+    const disk = await openDisk(testHost, store);
     store.inject(faults);
     await writeFile(disk, '/lost', new Uint8Array(100_000));
     const { outcome } = await run(idle(), medium, Promise.resolve(disk));

@@ -1,4 +1,5 @@
 import { DiskError } from '../disk/index.ts';
+import type { Host } from '../host/host.ts';
 import { formatAddress } from '../net/address.ts';
 import { NetError } from '../net/errors.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
@@ -26,6 +27,7 @@ type HttpOptions = Pick<
 
 /** The parts that one node is made of, each under way; whoever calls has started them together. */
 export interface NodeParts {
+  readonly host: Host;
   readonly program: Promise<Program>;
   readonly mounts: Promise<Mounts>;
   readonly stack: Promise<Stack>;
@@ -76,7 +78,7 @@ export async function runNode(parts: NodeParts): Promise<NodeResult> {
     const onstarted = (): void => parts.onstarted(stack.name ?? '', ip);
     const world = {
       ...createCli(parts.cli, parts.outside),
-      ...createClocks(parts.outside),
+      ...createClocks(parts.host, parts.outside),
       ...createRandom(),
       ...createFilesystem({ mounts: mounts.all }),
       ...createSockets(stack),

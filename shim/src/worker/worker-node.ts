@@ -1,5 +1,8 @@
 /** A node that is driven by messages: makes the parts from the start message, runs the program, reports the end. */
 import type { Source } from '../disk/archive/source.ts';
+import type { NamedDisks } from '../disk/index.ts';
+import type { Host } from '../host/host.ts';
+import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
 import { Stack } from '../net/stack.ts';
@@ -21,7 +24,6 @@ import {
   type StartMessage,
   type ToWorker,
 } from '../common/protocol.ts';
-import { platform } from '../common/platform.ts';
 import { answerProcessQuestions } from '../common/process-questions.ts';
 import { reachOf } from '../common/reach.ts';
 import { RemoteLocks } from './remote-locks.ts';
@@ -31,6 +33,7 @@ import { PostedOutput, ReceivedInput } from './streams.ts';
 
 /** What a {@link Publisher} knows of its node. */
 export interface PublishedNode {
+  readonly host: Host;
   readonly network: string;
   /** Whether fault injection affects the node. */
   readonly hasFaults: boolean;
@@ -47,6 +50,9 @@ export interface Publisher {
 
 /** What differs between the workers of a browser and of Node.js. */
 export interface WorkerHost {
+  /** Creates the host of a node. */
+  readonly createHost: () => Host;
+  readonly disks: (host: Host) => NamedDisks;
   /** Sends a message to the thread that supervises the node. */
   readonly post: (message: FromWorker, transfer?: Transferable[]) => void;
   /** Reads a program from a `file:` URL. */
@@ -55,14 +61,15 @@ export interface WorkerHost {
   readonly openFile?: (url: string) => Source;
   readonly publisher?: Publisher;
   /** Makes what connects to these destinations without a gateway. */
-  readonly directConnector?: (connect: readonly string[]) => OutsideConnector;
+  readonly directConnector?: (host: Host, connect: readonly string[]) => OutsideConnector;
 }
 
 /** A node under way in this worker. */
 export class WorkerNode {
   readonly #shell: WorkerHost;
   readonly #post: WorkerHost['post'] = (message, transfer) => this.#shell.post(message, transfer);
-  readonly #locks = new RemoteLocks(this.#post, platform.locks());
+  readonly #host: Host;
+  readonly #locks: RemoteLocks;
   readonly #ports = new RemotePorts(this.#post);
   readonly #outside = new Outside(
     (claims) => {
@@ -80,6 +87,8 @@ export class WorkerNode {
 
   constructor(start: StartMessage, shell: WorkerHost) {
     this.#shell = shell;
+    this.#host = shell.createHost();
+    this.#locks = new RemoteLocks(this.#post, this.#host.locks());
     const output = (stream: 'stdout' | 'stderr', window: number): PostedOutput =>
       new PostedOutput((bytes) => {
         this.#post({ type: 'output', stream, bytes }, [bytes.buffer]);
@@ -95,7 +104,7 @@ export class WorkerNode {
     if (start.console?.isRaw === true) this.#outside.reportRawTerminal();
     locateLayers(start.layerUrls);
     const { network, faults: hasFaults = false } = start.node;
-    this.#published = { network, hasFaults, stack: () => this.#stack };
+    this.#published = { host: this.#host, network, hasFaults, stack: () => this.#stack };
     void this.#run(start);
   }
 
@@ -150,6 +159,7 @@ export class WorkerNode {
   }
 
   async #run({ program, node, files, natsUrl, tunnel }: StartMessage): Promise<void> {
+    const host = this.#host;
     const { trace, network } = node;
     // The console of a worker is invisible on the command line.
     const warn = (message: string): void => {
@@ -159,7 +169,7 @@ export class WorkerNode {
       if ((stderr.room() ?? 0) >= line.length) stderr.write(line);
     };
     const reaching = reachOf(node.carrier ?? 'broadcastchannel', {
-      ...{ network, natsUrl },
+      ...{ host, network, natsUrl },
       locks: this.#locks,
       broker: this.#ports,
       warn,
@@ -167,17 +177,22 @@ export class WorkerNode {
     // Whatever comes of it, joining tells.
     const carrierOrNone = reaching.then(
       ({ carrier }) => carrier,
-      () => platform.carrier,
+      () => carrierOver(host),
     );
     const faults =
-      node.faults === true ? await FaultyParts.create(network, await carrierOrNone) : undefined;
+      node.faults === true
+        ? await FaultyParts.create(host, network, await carrierOrNone)
+        : undefined;
     const progress = (message: string): void => this.#post({ type: 'progress', message });
-    const mounts = openMounts(node, { openFile: this.#shell.openFile, progress, warn }, faults);
+    const { openFile } = this.#shell;
+    const disks = this.#shell.disks(host);
+    const mounts = openMounts(node, { host, disks, openFile, progress, warn }, faults);
     mounts.then(
       (opened) => (this.#mounts = opened),
       () => undefined,
     );
     const { outcome, outputs } = await runNode({
+      host,
       program: fetchProgram(program, this.#shell),
       mounts,
       stack: this.#join(node, reaching, tunnel, faults),
@@ -198,9 +213,9 @@ export class WorkerNode {
       files,
       outputs: node.outputs,
       http: node,
-      direct: this.#shell.directConnector?.(node.connect ?? []),
+      direct: this.#shell.directConnector?.(host, node.connect ?? []),
       onstarted: (name, ip) => {
-        answerProcessQuestions(network, name, () => this.#outside.listProcesses());
+        answerProcessQuestions(host, network, name, () => this.#outside.listProcesses());
         this.#post({ type: 'started', name, ip });
       },
     });
@@ -222,6 +237,7 @@ export class WorkerNode {
     const { network, name, ip, domain, policy, gateway, connect = [] } = node;
     const { carrier, locks } = await reaching;
     const stack = await Stack.create({
+      host: this.#host,
       ...{ network, name, ip, domain, policy, tunnel },
       outside: gateway === undefined ? undefined : { gateway, connect },
       carrier: faults?.carrier ?? carrier,

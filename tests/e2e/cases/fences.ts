@@ -11,7 +11,9 @@ export function testFences(pages: () => Pages): void {
     const page = await pages().open();
     const result = await page.evaluate(async (url) => {
       // cast: the module that the page serves is the one whose types are imported above.
-      const { openDisk, IndexedDbStore, readFile, writeFile } = (await import(url)) as typeof disks;
+      const { host, openDisk, IndexedDbStore, readFile, writeFile } = (await import(
+        url
+      )) as typeof disks;
       // An owner that is terminated but still runs has lost its lock and does not know it.
       const locks: Pick<LockManager, 'request' | 'query'> = {
         query: () => Promise.resolve({}),
@@ -23,7 +25,9 @@ export function testFences(pages: () => Pages): void {
         },
       };
       const open = (): Promise<disks.Disk> =>
-        openDisk(new IndexedDbStore({ name: 'fences/disk', locks }), { writeBackMs: Infinity });
+        openDisk(host, new IndexedDbStore({ name: 'fences/disk', locks }), {
+          writeBackMs: Infinity,
+        });
       const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
       const text = async (disk: disks.Disk, path: string): Promise<string> => {
         try {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { openArchive } from '../../../shim/src/disk/archive/open-archive.ts';
 import { piecesOf, type Source } from '../../../shim/src/disk/archive/source.ts';
 import { DiskError, listTree, type Disk } from '../../../shim/src/disk/index.ts';
+import { testHost } from '../../../shim/src/host/testing/hosts.ts';
 
 /** The result, or undefined for a DiskError with one of the codes that does not wrap a defect. */
 export async function unlessRefused<T>(
@@ -29,7 +30,7 @@ export function mount(bytes: Uint8Array): Promise<Disk> {
     readWhole: (consume) => consume(piecesOf(source)),
     reopen: () => source,
   };
-  return openArchive(source, { name: 'x' });
+  return openArchive(testHost, source, { name: 'x' });
 }
 
 /** What a program can see of each entry. Of a large file, that is its start. */

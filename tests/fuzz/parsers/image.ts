@@ -6,6 +6,7 @@ import { makeImage } from '../../../shim/src/disk/archive/make-image.ts';
 import { concatenate } from '../../../shim/src/disk/archive/source.ts';
 import { xxh32 } from '../../../shim/src/disk/commit/checksum.ts';
 import type { Random } from '../../../shim/src/disk/testing/random.ts';
+import { testHost } from '../../../shim/src/host/testing/hosts.ts';
 import { describe, mount, unlessRefused } from './archives.ts';
 import type { Fuzzer } from './main.ts';
 import { mutateBytes, repeat } from './mutate.ts';
@@ -19,7 +20,11 @@ const tar = await packTar([
   { header: { name: 's', type: 'symlink', linkname: 'd', size: 0, mtime } },
 ]);
 const image = new Uint8Array(await (await makeImage(new Uint8Array(tar))).arrayBuffer());
-const { start, chunks, entries } = await readIndex({ read: () => Promise.resolve(image) }, image);
+const { start, chunks, entries } = await readIndex(
+  testHost,
+  { read: () => Promise.resolve(image) },
+  image,
+);
 
 /** Offsets in the image's one carrier; see docs/internals/image-format.md. */
 const [SIZES, INDEX, END_SIZE] = [28, 36, 10];

@@ -11,6 +11,7 @@ import { exportTar } from '../../../shim/src/disk/tar/export-tar.ts';
 import { BLOCK_SIZE, fields, padded, sumOf } from '../../../shim/src/disk/tar/headers.ts';
 import { importTar } from '../../../shim/src/disk/tar/import-tar.ts';
 import type { Random } from '../../../shim/src/disk/testing/random.ts';
+import { testHost } from '../../../shim/src/host/testing/hosts.ts';
 import { describe, mount, unlessRefused } from './archives.ts';
 import type { Fuzzer } from './main.ts';
 import { mutateBytes, type Bytes } from './mutate.ts';
@@ -97,7 +98,7 @@ function archiveOf(random: Random): Bytes {
 
 async function imported(archive: Bytes): Promise<{ tree: unknown; exported: Bytes }> {
   const medium = new MemoryMedium();
-  const disk = await openDisk(new MemoryStore(medium));
+  const disk = await openDisk(testHost, new MemoryStore(medium));
   try {
     await importTar(disk, new Blob([archive]).stream(), '/');
   } catch (error) {
@@ -106,7 +107,7 @@ async function imported(archive: Bytes): Promise<{ tree: unknown; exported: Byte
   }
   const tree = await describe(disk);
   await disk.close();
-  const stored = await openDisk(new MemoryStore(medium));
+  const stored = await openDisk(testHost, new MemoryStore(medium));
   assert.deepEqual(await describe(stored), tree, 'the stored disk differs');
   const exported = new Uint8Array(await new Response(exportTar(stored, '/')).arrayBuffer());
   await stored.close();

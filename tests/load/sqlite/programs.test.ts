@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { runProgram } from '../../../sdk/tests/support.ts';
 import { MemoryMedium, MemoryStore, openDisk } from '../../../shim/src/disk/index.ts';
+import { testHost } from '../../../shim/src/host/testing/hosts.ts';
 import { createFilesystem } from '../../../shim/src/wasi/filesystem.ts';
 import { runGuest } from '../../../shim/src/wasi/testing/run-guest.ts';
 import { buildSqlite, testPrograms, root, threadsOutput } from './build.ts';
@@ -74,7 +75,7 @@ for (const { journal, synchronous, fsyncs, ordered, lost } of modes) {
     for (const env of [{}, { ORDERED_WRITES: '1' }]) {
       const transact = async (medium: MemoryMedium, count: number) => {
         let commits = 0;
-        const disk = await openDisk(new MemoryStore(medium), {
+        const disk = await openDisk(testHost, new MemoryStore(medium), {
           writeBackMs: Infinity,
           oncommit: ({ durability }) => (commits += durability === 'strict' ? 1 : 0),
         });

@@ -19,6 +19,7 @@ import { after, test } from 'node:test';
 import { inspect } from 'node:util';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { packTar, type TarHeader } from 'modern-tar';
+import { testHost } from '../../host/testing/hosts.ts';
 import { DiskError, listTree, MemoryStore, openDisk, readFile, writeFile } from '../index.ts';
 import type { Disk } from '../tree/disk.ts';
 import { importTar } from '../tar/import-tar.ts';
@@ -78,8 +79,11 @@ async function mount(bytes: Uint8Array, how: Partial<Served> = {}, stallMs = 30_
   const counted: Served = { ...file, requests: 0, sent: 0 };
   const url = `${origin}/${served.push(counted) - 1}`;
   const warnings: string[] = [];
-  const source = new HttpSource(url, { retryMs: [0, 0], stallMs });
-  const disk = await openArchive(source, { name: 'x', warn: (text) => warnings.push(text) });
+  const source = new HttpSource(testHost, url, { retryMs: [0, 0], stallMs });
+  const disk = await openArchive(testHost, source, {
+    name: 'x',
+    warn: (text) => warnings.push(text),
+  });
   return { disk, file: counted, warnings };
 }
 
@@ -90,7 +94,7 @@ function mountBytes(bytes: Uint8Array): Promise<Disk> {
     readWhole: (consume) => consume(piecesOf(source)),
     reopen: () => source,
   };
-  return openArchive(source, { name: 'x' });
+  return openArchive(testHost, source, { name: 'x' });
 }
 
 async function imageOf(tar: Bytes, encoding?: string): Promise<Bytes> {
@@ -131,7 +135,7 @@ async function describe(disk: Disk): Promise<unknown[]> {
 }
 
 async function imported(tar: Bytes): Promise<unknown[]> {
-  const disk = await openDisk(new MemoryStore());
+  const disk = await openDisk(testHost, new MemoryStore());
   await importTar(disk, new Blob([tar]).stream(), '/');
   const described = await describe(disk);
   await disk.close();
@@ -295,7 +299,8 @@ test('a Content-Encoding that is no compression does not prevent ranges', async 
 test('a URL may have a password, and no error has it or the query', async () => {
   const { file } = await mount(mixed);
   const url = `${origin.replace('//', '//me:hunter2@')}/${served.length - 1}?hunter2`;
-  const open = () => openArchive(new HttpSource(url, { retryMs: [] }), { name: 'x' });
+  const open = () =>
+    openArchive(testHost, new HttpSource(testHost, url, { retryMs: [] }), { name: 'x' });
   file.intercept = (response) =>
     response.req.headers.authorization !== `Basic ${btoa('me:hunter2')}` &&
     Boolean(response.writeHead(401).end());
@@ -371,10 +376,13 @@ test('what cannot be mounted is refused with the reason', async () => {
     [await tarOf({ name: 'a'.repeat(256) }), /too long/],
   ];
   for (const [bytes, message] of refused) await assert.rejects(mount(bytes), { message });
-  await assert.rejects(openArchive(new HttpSource(`${origin}/missing`), { name: 'x' }), {
-    code: 'ENOENT',
-    message: 'cannot mount x: the server answers with HTTP 404; check the URL',
-  });
+  await assert.rejects(
+    openArchive(testHost, new HttpSource(testHost, `${origin}/missing`), { name: 'x' }),
+    {
+      code: 'ENOENT',
+      message: 'cannot mount x: the server answers with HTTP 404; check the URL',
+    },
+  );
   await assert.rejects(mount(mixed, { intercept: () => true }, 20), /has sent nothing/);
   await assert.rejects(makeImage(mixed.slice(0, 4 << 20)), {
     code: 'EINVAL',

@@ -1,3 +1,4 @@
+import { type Clock, sleep } from '../../host/clock.ts';
 import { fetchUrl, reasonOf } from '../../urls.ts';
 import { DiskError } from '../error.ts';
 import { isCompressedResponse } from './compression.ts';
@@ -45,6 +46,7 @@ class TransientError extends DiskError {
 
 /** A file that is read with HTTP range requests, or downloaded once if its server has none. */
 export class HttpSource implements Source {
+  readonly #clock: Clock;
   readonly #url: string;
   readonly #options: HttpOptions;
   /** The validators and the size of the first response. */
@@ -52,7 +54,8 @@ export class HttpSource implements Source {
   #copy: RandomAccess | undefined;
   #received = 0;
 
-  constructor(url: string, options: HttpOptions = {}) {
+  constructor(clock: Clock, url: string, options: HttpOptions = {}) {
+    this.#clock = clock;
     this.#url = url;
     this.#options = options;
   }
@@ -92,7 +95,7 @@ export class HttpSource implements Source {
   }
 
   reopen(): Source {
-    return new HttpSource(this.#url, this.#options);
+    return new HttpSource(this.#clock, this.#url, this.#options);
   }
 
   async #readRange(
@@ -139,7 +142,7 @@ export class HttpSource implements Source {
     const controller = new AbortController();
     const { stallMs = 30_000 } = this.#options;
     const watched = async <T>(waiting: Promise<T>): Promise<T> => {
-      const timer = setTimeout(() => controller.abort(), stallMs);
+      const cancel = this.#clock.after(stallMs, () => controller.abort());
       try {
         return await waiting;
       } catch (cause) {
@@ -149,7 +152,7 @@ export class HttpSource implements Source {
             : `the request failed (${reasonOf(cause)}); check the connection, and that a server of another origin allows it (CORS)`,
         );
       } finally {
-        clearTimeout(timer);
+        cancel();
       }
     };
     const response = await watched(
@@ -184,7 +187,7 @@ export class HttpSource implements Source {
       } catch (error) {
         if (!(error instanceof TransientError)) throw error;
       }
-      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      await sleep(this.#clock, pauseMs);
     }
     return attempt();
   }

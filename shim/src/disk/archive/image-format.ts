@@ -1,4 +1,5 @@
 /** The bytes of an image: a gzipped tar archive with an index. See docs/internals/image-format.md. */
+import type { Host } from '../../host/host.ts';
 import { ByteReader, ByteWriter } from '../commit/bytes.ts';
 import { DiskError } from '../error.ts';
 import { entryTypes, type Entry } from '../tar/read-tar.ts';
@@ -52,8 +53,8 @@ export function gzip(bytes: Uint8Array): Promise<Uint8Array<ArrayBuffer>> {
  *
  * @throws if it is damaged, or has more than `most` bytes
  */
-export function gunzip(bytes: Uint8Array, most: number): Promise<Uint8Array> {
-  return transform(bytes, new DecompressionStream('gzip'), most);
+export function gunzip(host: Host, bytes: Uint8Array, most: number): Promise<Uint8Array> {
+  return transform(bytes, host.decompressor('gzip'), most);
 }
 
 async function transform(
@@ -119,6 +120,7 @@ export async function encodeIndex({ chunks, entries }: Index): Promise<Uint8Arra
  * @throws DiskError EINVAL
  */
 export async function readIndex(
+  host: Host,
   image: RandomAccess,
   head: Uint8Array,
 ): Promise<Index & { start: number }> {
@@ -145,7 +147,7 @@ export async function readIndex(
   }
   try {
     return {
-      ...decodeIndex(await gunzip(concatenate(fields).subarray(PREAMBLE_SIZE), size)),
+      ...decodeIndex(await gunzip(host, concatenate(fields).subarray(PREAMBLE_SIZE), size)),
       start,
     };
   } catch (cause) {

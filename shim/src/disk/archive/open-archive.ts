@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import { xxh32 } from '../commit/checksum.ts';
 import { openReadOnlyDisk } from '../commit/read-only.ts';
 import { DiskError, messageOf } from '../error.ts';
@@ -34,11 +35,15 @@ interface Contents {
  *
  * @throws DiskError ENOENT, EINVAL (it is no valid archive), EFBIG or EIO
  */
-export async function openArchive(source: Source, options: ArchiveOptions): Promise<Disk> {
+export async function openArchive(
+  host: Host,
+  source: Source,
+  options: ArchiveOptions,
+): Promise<Disk> {
   const { name, cacheSize, warn } = options;
   let tar, tree;
   try {
-    const contents = await readContents(source);
+    const contents = await readContents(host, source);
     tar = contents.tar;
     tree = new ArchiveTree(contents.entries);
   } catch (cause) {
@@ -46,7 +51,7 @@ export async function openArchive(source: Source, options: ArchiveOptions): Prom
     throw new DiskError(code, `cannot mount ${name}: ${problemOf(cause)}`, { cause });
   }
   const warnings = new Set<string>();
-  return openReadOnlyDisk({
+  return openReadOnlyDisk(host, {
     name,
     cacheSize,
     root: tree.root,
@@ -69,12 +74,12 @@ function problemOf(error: unknown): string {
   return error instanceof DiskError ? error.message : messageOf(error);
 }
 
-async function readContents(source: Source): Promise<Contents> {
+async function readContents(host: Host, source: Source): Promise<Contents> {
   const head = await source.read(0, CHUNK_SIZE);
   if (isImage(head)) {
     const image: RandomAccess = { read: (offset, length) => source.read(offset, length, true) };
-    const { chunks, entries, start } = await readIndex(image, head);
-    return { entries, tar: new ChunkCache(imageChunks(image, chunks, start)) };
+    const { chunks, entries, start } = await readIndex(host, image, head);
+    return { entries, tar: new ChunkCache(imageChunks(host, image, chunks, start)) };
   }
   const isLazy = source.detectsChanges && !isCompressed(head);
   const tar = new ChunkCache(
@@ -92,6 +97,7 @@ async function keepDecompressed(pieces: AsyncGenerator<Uint8Array>): Promise<Ran
 
 /** @param start - the offset of the first chunk in the image */
 function imageChunks(
+  host: Host,
   image: RandomAccess,
   chunks: readonly StoredChunk[],
   start: number,
@@ -107,7 +113,7 @@ function imageChunks(
     },
     decode(index, stored) {
       if (xxh32(stored, 0, stored.length, 0) !== chunks[index]?.checksum) throw new ChangedError();
-      return gunzip(stored, CHUNK_SIZE).catch(() => Promise.reject(new ChangedError()));
+      return gunzip(host, stored, CHUNK_SIZE).catch(() => Promise.reject(new ChangedError()));
     },
   };
 }

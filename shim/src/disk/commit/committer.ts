@@ -1,3 +1,4 @@
+import type { Cancel, Clock } from '../../host/clock.ts';
 import { DiskError } from '../error.ts';
 import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
 import type { Changes, Cut, Unit } from './cut.ts';
@@ -70,6 +71,7 @@ export class Committer {
   /** Why the disk takes no changes any more (EIO), if so: final until it is mounted again. */
   failure: DiskError | undefined;
 
+  readonly #clock: Clock;
   readonly #store: Store;
   readonly #journal: Journal;
   readonly #parts: CommitterParts;
@@ -100,13 +102,14 @@ export class Committer {
   #checkpointing = false;
   /** What the next checkpoint step needs is being read. */
   #isLoading = false;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  /** When the last cut was taken, as `performance.now()` says: all that is dirty is younger. */
+  #cancelWriteBack: Cancel | undefined;
+  /** When the last cut was taken, by the clock: all that is dirty is younger. */
   #lastCutMs = -Infinity;
-  #checkpointTimer: ReturnType<typeof setTimeout> | undefined;
+  #cancelCheckpoint: Cancel | undefined;
   #closed = false;
 
-  constructor(parts: CommitterParts, options: CommitterOptions) {
+  constructor(clock: Clock, parts: CommitterParts, options: CommitterOptions) {
+    this.#clock = clock;
     this.#parts = parts;
     this.#store = parts.store;
     this.#journal = parts.journal;
@@ -159,7 +162,7 @@ export class Committer {
       this.#dirtyPages.add(page);
       this.dirtyBytes += page.bytes.length;
       page.inode.allocation?.blocks.add(page.index);
-      if (this.#timer === undefined) this.#startTimer();
+      if (this.#cancelWriteBack === undefined) this.#startTimer();
       return;
     }
     if (from < page.dirtyFrom) page.dirtyFrom = from;
@@ -172,7 +175,7 @@ export class Committer {
     inode.dirty = true;
     this.#dirtyInodes.add(inode);
     this.dirtyBytes += costOf(inode);
-    if (this.#timer === undefined) this.#startTimer();
+    if (this.#cancelWriteBack === undefined) this.#startTimer();
   }
 
   /** Notes that a name in a directory has been bound, rebound or removed. */
@@ -183,7 +186,7 @@ export class Committer {
     }
     if (!directory.entries.has(name)) this.#freedBytes ??= 0;
     this.#dirtyDirectories.add(directory);
-    if (this.#timer === undefined) this.#startTimer();
+    if (this.#cancelWriteBack === undefined) this.#startTimer();
   }
 
   /** Notes that a file now ends within or before block `blocks - 1`, and drops its pages beyond. */
@@ -206,7 +209,7 @@ export class Committer {
         file.storedBlocks = blocks;
       }
       this.#dirtyFiles.add(file);
-      if (this.#timer === undefined) this.#startTimer();
+      if (this.#cancelWriteBack === undefined) this.#startTimer();
     }
     for (const page of file.pages.values()) if (page.index >= blocks) this.#drop(page);
     for (const page of file.unread?.values() ?? []) if (page.index >= blocks) this.#drop(page);
@@ -284,8 +287,8 @@ export class Committer {
   /** Ends background work. Everything that matters has been synced before. */
   async close(): Promise<void> {
     this.#closed = true;
-    clearTimeout(this.#timer);
-    clearTimeout(this.#checkpointTimer);
+    this.#cancelWriteBack?.();
+    this.#cancelCheckpoint?.();
     // Reported to those who asked for the commit.
     await this.#running?.done.catch(() => undefined);
   }
@@ -362,7 +365,7 @@ export class Committer {
     // A timer that runs stays: setting one for each commit costs 20 µs, and too early does no harm.
     const cut = this.#journal.cut(this.#dirty, checkpoint, this.#full, this.#running?.cut);
     this.dirtyBytes = 0;
-    this.#lastCutMs = performance.now();
+    this.#lastCutMs = this.#clock.now();
     const done = this.#store
       .commit(cut.operations, durability, useReserve)
       .then(
@@ -393,7 +396,7 @@ export class Committer {
       this.#beginFor(waiting);
       return;
     }
-    if (this.#isDirty && this.#timer === undefined && !this.#full) this.#startTimer();
+    if (this.#isDirty && this.#cancelWriteBack === undefined && !this.#full) this.#startTimer();
     this.#scheduleCheckpoint();
   }
 
@@ -418,29 +421,29 @@ export class Committer {
     if (!wasFull) begun.resolve(undefined);
   }
 
-  #startTimer(after = this.#options.writeBackMs): void {
+  #startTimer(after?: number): void {
     const delay = this.#options.writeBackMs;
     if (delay === undefined || this.#closed) return;
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined;
+    this.#cancelWriteBack = this.#clock.after(after ?? delay, () => {
+      this.#cancelWriteBack = undefined;
       // A failure is kept: the next fsync reports it or tries again.
       if (this.failure !== undefined || !this.#isDirty) return;
       // Where a program syncs all the time, its next fsync takes along what is not old enough yet.
-      const left = delay - (performance.now() - this.#lastCutMs);
+      const left = delay - (this.#clock.now() - this.#lastCutMs);
       if (left >= 1) this.#startTimer(left);
       else ignore(this.#commit('relaxed'));
-    }, after);
+    });
   }
 
   #scheduleCheckpoint(): void {
     const limit = this.#checkpointing ? 0.5 : 1;
     this.#checkpointing = this.#journal.exceeds(limit);
     if (!this.#checkpointing || !this.#mayCheckpoint || this.#loadForCheckpoint()) return;
-    this.#checkpointTimer ??= setTimeout(() => {
-      this.#checkpointTimer = undefined;
+    this.#cancelCheckpoint ??= this.#clock.after(0, () => {
+      this.#cancelCheckpoint = undefined;
       // A commit under way schedules the checkpoint again when it ends.
       if (this.#running === undefined && this.#mayCheckpoint) ignore(this.#begin('relaxed', true));
-    }, 0);
+    });
   }
 
   get #mayCheckpoint(): boolean {
@@ -520,8 +523,8 @@ export class Committer {
     }
     if (error instanceof CommitError && error.reason === 'full') {
       this.#full = true;
-      clearTimeout(this.#timer);
-      this.#timer = undefined;
+      this.#cancelWriteBack?.();
+      this.#cancelWriteBack = undefined;
       return new DiskError(
         'ENOSPC',
         `disk "${this.#store.name}": ${error.advice ?? 'no space left for this origin; delete files or other disks'}, then sync again`,

@@ -1,6 +1,7 @@
 /** Where file data is stored, and what a commit costs. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import {
   MemoryMedium,
   MemoryStore,
@@ -22,7 +23,10 @@ interface Opened {
 async function open(medium: MemoryMedium): Promise<Opened> {
   let last: CommitInfo | undefined;
   const oncommit = (info: CommitInfo): void => void (last = info);
-  const disk = await openDisk(new MemoryStore(medium), { writeBackMs: Infinity, oncommit });
+  const disk = await openDisk(testHost, new MemoryStore(medium), {
+    writeBackMs: Infinity,
+    oncommit,
+  });
   const file = disk.lookup(disk.root, 'f') ?? disk.createFile(disk.root, 'f');
   assert.equal(file.type, 'file');
   return { disk, file, sync: () => disk.flush().then(() => last ?? assert.fail()) };

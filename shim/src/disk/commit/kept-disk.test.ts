@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { listTree, readFile } from '../tree/files.ts';
 import { openDisk } from './mount.ts';
 import { resolve } from '../tree/path.ts';
@@ -10,7 +11,7 @@ import { keep, keptFiles, makeKeptDisk, restore, type KeptRecord } from '../test
 
 /** Checks everything that `makeKeptDisk` has put on the disk. */
 async function check(medium: MemoryMedium): Promise<void> {
-  const disk = await openDisk(new MemoryStore(medium));
+  const disk = await openDisk(testHost, new MemoryStore(medium));
   await listTree(disk, '/');
   const at = (path: string) => resolve(disk, disk.root, path, 'keep').inode;
   const { accessed, modified, changed } = at('large.bin') ?? assert.fail();

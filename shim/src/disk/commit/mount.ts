@@ -1,3 +1,6 @@
+import type { Host } from '../../host/host.ts';
+import { randomUint32 } from '../../host/random.ts';
+import { wallClockOf } from '../../host/wall-clock.ts';
 import { isFirefox } from '../store/firefox.ts';
 import { Committer } from './committer.ts';
 import { Disk, type DiskOptions } from '../tree/disk.ts';
@@ -34,12 +37,12 @@ const MOUNT_ATTEMPTS = 5;
  * @throws DiskError EBUSY (another owner has it), ENOSPC (no room for a new disk), EINVAL (a
  * newer format), EIO (not a disk, or nothing can be read of it).
  */
-export async function openDisk(store: Store, options: DiskOptions = {}): Promise<Disk> {
+export async function openDisk(host: Host, store: Store, options: DiskOptions = {}): Promise<Disk> {
   await store.open();
   try {
     for (let attempt = 1; ; attempt++) {
       try {
-        return await mount(store, options);
+        return await mount(host, store, options);
       } catch (error) {
         if (!isConflict(error) || attempt === MOUNT_ATTEMPTS) throw error;
         // An owner that is on its way out has committed since the journal was read: read it again.
@@ -57,10 +60,10 @@ export async function openDisk(store: Store, options: DiskOptions = {}): Promise
  *
  * @throws DiskError as the store's `open` and {@link openDisk}
  */
-export async function viewDisk(store: Store): Promise<Disk> {
+export async function viewDisk(host: Host, store: Store): Promise<Disk> {
   try {
     await store.open();
-    return (await mountView(store)).disk;
+    return (await mountView(host, store)).disk;
   } catch (error) {
     await store.close();
     throw openingError(store, error);
@@ -79,34 +82,37 @@ function isConflict(error: unknown): boolean {
   return cause instanceof CommitError && cause.reason === 'conflict';
 }
 
-async function mount(store: Store, options: DiskOptions): Promise<Disk> {
-  const { format, isNew } = await readFormat(store, options.extentBlocks);
+async function mount(host: Host, store: Store, options: DiskOptions): Promise<Disk> {
+  const { format, isNew } = await readFormat(host, store, options.extentBlocks);
   if (isNew) await storeFormat(store, format);
-  const tree = await readTwice(store, format, options);
-  const { disk, committer } = assemble(tree, options);
+  const tree = await readTwice(host, store, format, options);
+  const { disk, committer } = assemble(host, tree, options);
   store.onlost = (error) => committer.fail(error);
   if (tree.parts.damage.exists) return disk;
   if (!tree.root.stored) committer.inodeChanged(tree.root);
   for (const inode of tree.orphans) committer.inodeFreed(inode);
-  await committer.mount(Math.floor((options.now ?? Date.now)() / 1000), options.owner ?? '');
+  await committer.mount(Math.floor(host.systemTime() / 1000), options.owner ?? '');
   return disk;
 }
 
 /** As {@link viewDisk} for a store that is open, with the list of the damage that reading finds. */
-export async function mountView(store: Store): Promise<{ disk: Disk; damage: Damage }> {
+export async function mountView(host: Host, store: Store): Promise<{ disk: Disk; damage: Damage }> {
   const options = { readOnly: true, cacheSize: 16 << 20 };
-  const tree = await readTwice(store, (await readFormat(store)).format, options);
-  return { disk: assemble(tree, options).disk, damage: tree.parts.damage };
+  const tree = await readTwice(host, store, (await readFormat(host, store)).format, options);
+  return { disk: assemble(host, tree, options).disk, damage: tree.parts.damage };
 }
 
 /** Builds the disk around a tree that has been read. */
 export function assemble(
+  host: Host,
   tree: Tree,
   options: DiskOptions,
   blocks: BlockSource = new StoredBlocks(tree.parts),
 ): { disk: Disk; committer: Committer } {
   const { parts, inodes } = tree;
-  const { writeBackMs = 80, readOnly = false, now = Date.now } = options;
+  const { writeBackMs = 80, readOnly = false } = options;
+  const clock = wallClockOf(host);
+  const now = (): number => clock.coarse() / 1000;
   const journal = new Journal(parts.codec, inodes, tree.journal, options.journalLimit ?? 1 << 20);
   const load = (units: readonly Unit[]): Promise<unknown> =>
     Promise.all([
@@ -116,6 +122,7 @@ export function assemble(
         .map(({ inode, index }) => blocks.read(inode, index, index + 1)),
     ]);
   const committer = new Committer(
+    host,
     { ...parts, inodes, journal, load },
     {
       durability: options.durability ?? 'strict',
@@ -135,13 +142,14 @@ async function readTwice(...parameters: Parameters<typeof readTree>): Promise<Tr
 
 /** What the disk was made with; if it has not been made yet, what it will be made with. */
 async function readFormat(
+  host: Host,
   store: Store,
   extentBlocks = isFirefox() ? FIREFOX_EXTENT_BLOCKS : DEFAULT_EXTENT_BLOCKS,
 ): Promise<{ format: Format & { version: number }; isNew: boolean }> {
   const [record] = await store.read('meta', { from: 'format', to: 'format' });
   if (record !== undefined)
     return { format: decodeFormat(record.value, extentBlocks), isNew: false };
-  const [diskId = 0] = crypto.getRandomValues(new Uint32Array(1));
+  const diskId = randomUint32(host);
   const format = { version: FORMAT_VERSION, blockSize: DEFAULT_BLOCK_SIZE, extentBlocks, diskId };
   return { format, isNew: true };
 }

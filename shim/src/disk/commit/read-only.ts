@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import { MemoryStore } from '../store/memory.ts';
 import { Damage } from '../tree/damage.ts';
 import { Directories } from '../tree/directories.ts';
@@ -22,7 +23,7 @@ export interface ReadOnlyTree {
 }
 
 /** A read-only disk over a tree, with the page cache of any other disk and read-ahead within files. */
-export function openReadOnlyDisk({ name, root, cacheSize, read }: ReadOnlyTree): Disk {
+export function openReadOnlyDisk(host: Host, { name, root, cacheSize, read }: ReadOnlyTree): Disk {
   const blockSize = DEFAULT_BLOCK_SIZE;
   const all = [root];
   for (const { entries } of all) {
@@ -54,5 +55,5 @@ export function openReadOnlyDisk({ name, root, cacheSize, read }: ReadOnlyTree):
   const directories = new Directories(parts, inodes);
   const journal = { nextSequence: 1, mounts: [], records: [], units: [] };
   const tree = { parts, inodes, directories, root, orphans: [], journal };
-  return assemble(tree, { readOnly: true }, blocks).disk;
+  return assemble(host, tree, { readOnly: true }, blocks).disk;
 }

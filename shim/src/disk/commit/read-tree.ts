@@ -1,4 +1,5 @@
 /** Reads what mounting needs of a disk, changing nothing: the journal, and what that refers to. */
+import type { Host } from '../../host/host.ts';
 import type { Store } from '../store/store.ts';
 import { Damage } from '../tree/damage.ts';
 import { Directories } from '../tree/directories.ts';
@@ -33,6 +34,7 @@ export interface Tree {
 
 /** Reads a disk. What is damaged is left out, and reported to `parts.damage`. */
 export async function readTree(
+  host: Host,
   store: Store,
   format: Format & { version: number },
   options: DiskOptions,
@@ -68,7 +70,7 @@ export async function readTree(
   if (root?.type !== 'directory') {
     const isNew = replay.nextIno === ROOT_INO + 1 && journaled.length === 0 && !damage.exists;
     if (!isNew) damage.report('the root directory is missing');
-    root = makeRoot((options.now ?? Date.now)());
+    root = makeRoot(host.systemTime());
     root.isLoaded = isNew;
     inodes.add(root);
   }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { DIRTY_LIMIT } from '../commit/committer.ts';
 import {
   checkStoreFaults,
@@ -30,8 +31,8 @@ async function code(operation: () => unknown): Promise<string> {
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 test('a commit that hangs holds up fsyncs, and nothing else', async () => {
-  const store = new FaultyStore(new MemoryStore());
-  const disk = await openDisk(store, quiet);
+  const store = new FaultyStore(testHost, new MemoryStore());
+  const disk = await openDisk(testHost, store, quiet);
   await writeFile(disk, 'f', new Uint8Array([1]));
   store.inject({ hang: true });
   let synced = 0;
@@ -50,8 +51,8 @@ test('a commit that hangs holds up fsyncs, and nothing else', async () => {
 
 test('a commit error is EIO for good; a read error is EIO once', async () => {
   const medium = new MemoryMedium();
-  const store = new FaultyStore(new MemoryStore(medium));
-  const disk = await openDisk(store, quiet);
+  const store = new FaultyStore(testHost, new MemoryStore(medium));
+  const disk = await openDisk(testHost, store, quiet);
   await writeFile(disk, 'f', new Uint8Array(50_000).fill(7));
   await disk.flush();
   store.inject({ commitError: 1 });
@@ -61,7 +62,7 @@ test('a commit error is EIO for good; a read error is EIO once', async () => {
   assert.equal(await code(() => disk.flush()), 'EIO');
   assert.equal(await code(() => disk.close()), 'EIO');
 
-  const again = await openDisk(store, quiet);
+  const again = await openDisk(testHost, store, quiet);
   store.inject({ readError: 1 });
   assert.equal(await code(() => readFile(again, 'f')), 'EIO');
   store.inject({});
@@ -75,9 +76,12 @@ test('a commit error is EIO for good; a read error is EIO once', async () => {
 
 test('ENOSPC: nothing is lost, memory and retries stay bounded, freeing helps', async () => {
   const medium = new MemoryMedium();
-  const store = new FaultyStore(new MemoryStore(medium));
+  const store = new FaultyStore(testHost, new MemoryStore(medium));
   const commits: CommitInfo[] = [];
-  const disk = await openDisk(store, { ...quiet, oncommit: (info) => commits.push(info) });
+  const disk = await openDisk(testHost, store, {
+    ...quiet,
+    oncommit: (info) => commits.push(info),
+  });
   await writeFile(disk, 'ballast', new Uint8Array(10 << 20).fill(1));
   await disk.flush();
   store.inject({ capacity: (await store.used()) + (1 << 20) });
@@ -100,7 +104,7 @@ test('ENOSPC: nothing is lost, memory and retries stay bounded, freeing helps', 
   await disk.append(file, piece);
   await disk.close();
 
-  const again = await openDisk(store, quiet);
+  const again = await openDisk(testHost, store, quiet);
   const bytes = await readFile(again, 'f');
   assert.equal(bytes.length, size + piece.length);
   assert.ok(bytes.every((byte) => byte === 2));
@@ -109,8 +113,8 @@ test('ENOSPC: nothing is lost, memory and retries stay bounded, freeing helps', 
 });
 
 test('what was cut off does not come back while its commit is under way, nor when that fails', async () => {
-  const store = new FaultyStore(new MemoryStore());
-  const disk = await openDisk(store, quiet);
+  const store = new FaultyStore(testHost, new MemoryStore());
+  const disk = await openDisk(testHost, store, quiet);
   const file = disk.createFile(disk.root, 'f');
   await disk.write(file, 0, new Uint8Array(4 * disk.blockSize).fill(1));
   await disk.flush();
@@ -130,7 +134,7 @@ test('what was cut off does not come back while its commit is under way, nor whe
 test('changes of the tree count as dirty, so that their commits are bounded too', async () => {
   const commits: CommitInfo[] = [];
   const options = { ...quiet, oncommit: (info: CommitInfo) => commits.push(info) };
-  const disk = await openDisk(new MemoryStore(), options);
+  const disk = await openDisk(testHost, new MemoryStore(), options);
   const name = 'a-rather-long-name-of-a-file-in-a-large-directory';
   for (let i = 0; i < 60_000; i++) {
     const room = disk.throttle();
@@ -146,17 +150,20 @@ test('changes of the tree count as dirty, so that their commits are bounded too'
 
 test('a flipped bit never becomes data', async () => {
   const medium = new MemoryMedium();
-  const whole = await openDisk(new MemoryStore(medium), { ...quiet, journalLimit: 20_000 });
+  const whole = await openDisk(testHost, new MemoryStore(medium), {
+    ...quiet,
+    journalLimit: 20_000,
+  });
   const contents = new Uint8Array(100_000).map((_, i) => i * 7 + (i >> 8));
   for (const name of ['a', 'b', 'c', 'd']) await writeFile(whole, name, contents);
   await whole.flush();
   await whole.close();
   let found = 0;
   for (let seed = 1; seed <= 60; seed++) {
-    const store = new FaultyStore(new MemoryStore(medium), seed * 7919);
+    const store = new FaultyStore(testHost, new MemoryStore(medium), seed * 7919);
     store.inject({ bitFlip: 0.1 });
     try {
-      const disk = await openDisk(store, { ...quiet, readOnly: true });
+      const disk = await openDisk(testHost, store, { ...quiet, readOnly: true });
       if (disk.damage !== undefined) found++;
       for (const name of disk.root.entries.keys()) {
         const bytes = await readFile(disk, name);
@@ -173,7 +180,7 @@ test('a flipped bit never becomes data', async () => {
 
 test('latency delays without reordering', async () => {
   const medium = new MemoryMedium();
-  const store = new FaultyStore(new MemoryStore(medium));
+  const store = new FaultyStore(testHost, new MemoryStore(medium));
   await store.open();
   const put = (value: number): Promise<void> => {
     const bytes = new Uint8Array([value]);
@@ -194,12 +201,12 @@ test('latency delays without reordering', async () => {
 
 test('capacity counts what was there before', async () => {
   const medium = new MemoryMedium();
-  const first = await openDisk(new MemoryStore(medium), quiet);
+  const first = await openDisk(testHost, new MemoryStore(medium), quiet);
   await writeFile(first, 'old', new Uint8Array(100_000));
   await first.close();
-  const store = new FaultyStore(new MemoryStore(medium));
+  const store = new FaultyStore(testHost, new MemoryStore(medium));
   store.inject({ capacity: 150_000 });
-  const disk = await openDisk(store, quiet);
+  const disk = await openDisk(testHost, store, quiet);
   await writeFile(disk, 'new', new Uint8Array(60_000));
   assert.equal(await code(() => disk.flush()), 'ENOSPC');
   disk.unlink(disk.root, 'old');

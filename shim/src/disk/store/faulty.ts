@@ -1,3 +1,4 @@
+import { type Clock, sleep } from '../../host/clock.ts';
 import { DiskError } from '../error.ts';
 import { copyOperations } from './memory.ts';
 import { compareKeys } from './record-table.ts';
@@ -96,6 +97,7 @@ export class FaultyStore implements Store {
     bitFlips: 0,
     hungCommits: 0,
   };
+  readonly #clock: Clock;
   readonly #store: Store;
   /** The records in the store, once they have been counted. */
   #held: Map<string, Held> | undefined;
@@ -110,7 +112,8 @@ export class FaultyStore implements Store {
    * @param store - where the records are.
    * @param seed - a number other than 0, of which the low 32 bits count.
    */
-  constructor(store: Store, seed = 1) {
+  constructor(clock: Clock, store: Store, seed = 1) {
+    this.#clock = clock;
     this.#store = store;
     this.#random = seed >>> 0 || 1;
   }
@@ -239,7 +242,7 @@ export class FaultyStore implements Store {
 
   async #delay(): Promise<void> {
     const { latency = 0 } = this.#faults;
-    if (latency > 0) await new Promise((resolve) => setTimeout(resolve, latency));
+    if (latency > 0) await sleep(this.#clock, latency);
   }
 
   #happens(probability: number | undefined): boolean {

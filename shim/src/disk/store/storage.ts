@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import { indexedDbStorage } from './indexeddb/index.ts';
 import { opfs, supportsLogs } from './logged/opfs.ts';
 import { withLogs } from './logged/index.ts';
@@ -12,20 +13,7 @@ export interface NamedDisks extends DiskStorage {
   hasLogs(): boolean;
 }
 
-const inBrowser: NamedDisks = {
-  ...withLogs(indexedDbStorage, opfs),
-  ownerOf,
-  hasLogs: supportsLogs,
-};
-
-let choose = (): NamedDisks => inBrowser;
-
-/** Where this thread keeps named disks: in the browser's storage, unless that was replaced. */
-export function diskStorage(): NamedDisks {
-  return choose();
-}
-
-/** Replaces the storage of named disks. `replacement` is called for each use. */
-export function useDiskStorage(replacement: () => NamedDisks): void {
-  choose = replacement;
+/** The named disks of this browser's origin. */
+export function browserStorage(host: Host): NamedDisks {
+  return { ...withLogs(host, indexedDbStorage, opfs), ownerOf, hasLogs: supportsLogs };
 }

@@ -17,6 +17,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, suite, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { hostWith, testHost } from '../../host/testing/hosts.ts';
 import {
   DiskError,
   MemoryMedium,
@@ -86,7 +87,11 @@ async function contents(disk: Disk): Promise<unknown[]> {
 
 /** A disk with all that a disk can hold. */
 async function fullDisk(): Promise<Disk> {
-  const disk = await openDisk(new MemoryStore(), { ...quiet, now: () => 1_700_000_000_123 });
+  const disk = await openDisk(
+    hostWith({ systemTime: () => 1_700_000_000_123 }),
+    new MemoryStore(),
+    quiet,
+  );
   await writeFiles(disk, {
     empty: text(''),
     'directory/large': pattern(3_000_001, 1),
@@ -109,10 +114,10 @@ async function fullDisk(): Promise<Disk> {
 suite('tar archives', () => {
   test('what is exported is imported as it was', async () => {
     const disk = await fullDisk();
-    const copy = await openDisk(new MemoryStore(), quiet);
+    const copy = await openDisk(testHost, new MemoryStore(), quiet);
     await importTar(copy, exportTar(disk, '/'), '/');
     assert.deepEqual(await contents(copy), await contents(disk));
-    const again = await openDisk(new MemoryStore(), quiet);
+    const again = await openDisk(testHost, new MemoryStore(), quiet);
     await importTar(again, exportTar(disk, '/directory'), '/some/where');
     assert.deepEqual(
       (await listTree(again, '/some/where')).map(({ path, inode }) => [path, inode.type]),
@@ -154,7 +159,7 @@ suite('tar archives', () => {
       symlinkSync('/etc/passwd', at('symlink'));
       utimesSync(at('large'), 0, 1_234_567_890.5);
       const archive = execFileSync('tar', ['-c', `--format=${format}`, '-C', directory, '.']);
-      const disk = await openDisk(new MemoryStore(), quiet);
+      const disk = await openDisk(testHost, new MemoryStore(), quiet);
       await importTar(disk, streamOf(format === 'gnu' ? gzipSync(archive) : archive), '/');
       assert.deepEqual(await readFile(disk, name), text('some data'));
       assert.deepEqual(await readFile(disk, 'linked'), pattern(100_000, 2));
@@ -171,9 +176,9 @@ suite('tar archives', () => {
   }
 
   test('what is there is replaced, merged or kept', async () => {
-    const source = await openDisk(new MemoryStore(), quiet);
+    const source = await openDisk(testHost, new MemoryStore(), quiet);
     await writeFiles(source, { 'd/old': text('new'), 'd/file/inside': text('i'), more: text('m') });
-    const disk = await openDisk(new MemoryStore(), quiet);
+    const disk = await openDisk(testHost, new MemoryStore(), quiet);
     await writeFiles(disk, { 'd/old': text('old'), 'd/kept': text('kept'), 'd/file': text('f') });
     // Twice: the second time each entry meets itself.
     for (let round = 0; round < 2; round++) {
@@ -211,7 +216,7 @@ suite('names that are not UTF-8', () => {
       test(`${options.join(' ')}, ${prefix === '' ? 'short' : 'long'}`, async () => {
         const directory = latin1Directory(prefix);
         const archive = execFileSync('tar', ['-c', ...options, '-C', directory.toString(), '.']);
-        const disk = await openDisk(new MemoryStore(), quiet);
+        const disk = await openDisk(testHost, new MemoryStore(), quiet);
         await assert.rejects(importTar(disk, streamOf(archive), '/'), {
           code: 'EINVAL',
           message:
@@ -242,7 +247,7 @@ suite('names that are not UTF-8', () => {
     writeFileSync(join(directory, 'é'), 'utf-8');
     writeFileSync(Buffer.from(`${directory}/\xe8`, 'latin1'), 'latin-1');
     const pack = (): Buffer => execFileSync('tar', ['-c', '-C', directory, '.']);
-    const disk = await openDisk(new MemoryStore(), quiet);
+    const disk = await openDisk(testHost, new MemoryStore(), quiet);
     await importTar(disk, streamOf(pack()), '/', { encoding: 'latin1' });
     assert.deepEqual([...disk.root.entries.keys()].toSorted(), ['è', 'é']);
     writeFileSync(Buffer.from(`${directory}/\xe9`, 'latin1'), 'latin-1');
@@ -252,7 +257,7 @@ suite('names that are not UTF-8', () => {
   });
 
   test('unknown encodings, and names that are in none', async () => {
-    const disk = await openDisk(new MemoryStore(), quiet);
+    const disk = await openDisk(testHost, new MemoryStore(), quiet);
     const archive = execFileSync('tar', ['-c', '-C', latin1Directory('').toString(), '.']);
     await assert.rejects(importTar(disk, streamOf(archive), '/', { encoding: 'klingon' }), {
       message: /^there is no encoding "klingon"/,
@@ -265,11 +270,11 @@ suite('names that are not UTF-8', () => {
 
 test('a name that begins with what could be a byte-order mark keeps it', async () => {
   const medium = new MemoryMedium();
-  const first = await openDisk(new MemoryStore(medium), quiet);
+  const first = await openDisk(testHost, new MemoryStore(medium), quiet);
   await writeFiles(first, { name: text('without'), '\ufeffname': text('with') });
   await first.close();
-  const again = await openDisk(new MemoryStore(medium), quiet);
-  const copy = await openDisk(new MemoryStore(), quiet);
+  const again = await openDisk(testHost, new MemoryStore(medium), quiet);
+  const copy = await openDisk(testHost, new MemoryStore(), quiet);
   await importTar(copy, exportTar(again, '/'), '/');
   for (const disk of [again, copy]) {
     assert.deepEqual(await readFile(disk, 'name'), text('without'));
@@ -287,7 +292,7 @@ suite('archives made of several', () => {
     return execFileSync('tar', ['-c', ...options, '-C', directory, name]);
   }
   async function imported(archive: Uint8Array, pieceSize?: number): Promise<string[]> {
-    const disk = await openDisk(new MemoryStore(), quiet);
+    const disk = await openDisk(testHost, new MemoryStore(), quiet);
     await importTar(disk, streamOf(archive, pieceSize), '/');
     for (const [name, inode] of disk.entries(disk.root)) {
       if (inode.type === 'file')
@@ -349,7 +354,7 @@ suite('archives made of several', () => {
     writeFileSync(join(directory, 'd/a'), 'contents');
     const list = join(newDirectory(), 'list');
     const options = [`--listed-incremental=${list}`, '-C', directory, 'd'];
-    const disk = await openDisk(new MemoryStore(), quiet);
+    const disk = await openDisk(testHost, new MemoryStore(), quiet);
     await importTar(disk, streamOf(execFileSync('tar', ['-c', ...options])), '/');
     assert.equal(disk.lookup(disk.root, 'd')?.type, 'directory');
     assert.deepEqual(await readFile(disk, 'd/a'), text('contents'));
@@ -360,7 +365,7 @@ suite('archives that are refused change nothing', () => {
   /** Imports as the package does; the disk is the same afterwards, and its store holds no more. */
   async function refused(archive: Uint8Array, code: string, message: RegExp): Promise<void> {
     const medium = new MemoryMedium();
-    const disk = await openDisk(new MemoryStore(medium), quiet);
+    const disk = await openDisk(testHost, new MemoryStore(medium), quiet);
     await writeFiles(disk, { 'data/file': text('before'), 'link-target/x': text('x') });
     disk.createSymlink(disk.root, 'link', 'link-target');
     await disk.flush();
@@ -372,7 +377,7 @@ suite('archives that are refused change nothing', () => {
       return error.code === code;
     });
     await disk.discard();
-    const again = await openDisk(new MemoryStore(medium), quiet);
+    const again = await openDisk(testHost, new MemoryStore(medium), quiet);
     assert.deepEqual(await contents(again), before);
     await again.close();
     assert.ok(medium.read('blocks', undefined).length <= 2, 'what was staged is gone');
@@ -406,7 +411,7 @@ suite('archives that are refused change nothing', () => {
         start: (controller) => controller.enqueue(new Uint8Array(start)),
         cancel: () => cancelled.resolve(undefined),
       });
-      const disk = await openDisk(new MemoryStore(), quiet);
+      const disk = await openDisk(testHost, new MemoryStore(), quiet);
       await assert.rejects(importTar(disk, stalled, '/'), /leads out of the target directory/);
       await cancelled.promise;
     }
@@ -482,9 +487,9 @@ suite('archives that are refused change nothing', () => {
       const holes = execFileSync('tar', ['-cS', `--format=${format}`, '-C', directory, 'holes']);
       await refused(holes, 'EINVAL', /is stored as a sparse file: create the archive without/);
       // Such an archive is a file like any other, wherever it stands.
-      const source = await openDisk(new MemoryStore(), quiet);
+      const source = await openDisk(testHost, new MemoryStore(), quiet);
       await writeFiles(source, { [longName]: holes, second: holes });
-      const disk = await openDisk(new MemoryStore(), quiet);
+      const disk = await openDisk(testHost, new MemoryStore(), quiet);
       await importTar(disk, exportTar(source, '/'), '/');
       assert.equal(Buffer.compare(await readFile(disk, 'second'), holes), 0);
       const outer = Buffer.concat([(await exported(source, '/')).subarray(0, -1024), holes]);
@@ -495,11 +500,11 @@ suite('archives that are refused change nothing', () => {
 
 test('all that is left of a damaged disk is exported, and it is said what is missing', async () => {
   const medium = new MemoryMedium();
-  const whole = await openDisk(new MemoryStore(medium), quiet);
+  const whole = await openDisk(testHost, new MemoryStore(medium), quiet);
   await writeFiles(whole, { a: pattern(3_000_000, 1), b: pattern(100_000, 2), c: text('c') });
   await whole.close();
   const store = new MemoryStore(medium);
-  const damaged = await openDisk(store, quiet);
+  const damaged = await openDisk(testHost, store, quiet);
   await damageBlock(store, 2, 100);
   await damageBlock(store, 3, 0);
   const pieces: Uint8Array[] = [];
@@ -508,7 +513,7 @@ test('all that is left of a damaged disk is exported, and it is said what is mis
     code: 'EIO',
     message: /^data of "a" and 1 more is damaged and was exported as zeros/,
   });
-  const saved = await openDisk(new MemoryStore(), quiet);
+  const saved = await openDisk(testHost, new MemoryStore(), quiet);
   await importTar(saved, streamOf(Buffer.concat(pieces), 100_000), '/');
   const expected = pattern(3_000_000, 1).fill(0, 100 * 16384, 101 * 16384);
   assert.equal(Buffer.compare(await readFile(saved, 'a'), expected), 0);
@@ -533,15 +538,15 @@ test('the size of a very large file is in its pax records', async () => {
   header.write('        ', 148);
   const sum = header.subarray(0, 512).reduce((total, byte) => total + byte, 0);
   header.write(`${sum.toString(8).padStart(6, '0')}\0`, 148);
-  const disk = await openDisk(new MemoryStore(), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(), quiet);
   await importTar(disk, streamOf(archive), '/');
   assert.equal(Buffer.compare(await readFile(disk, 'inner'), inner), 0);
 });
 
 test('a compressed archive may arrive byte by byte', async () => {
-  const from = await openDisk(new MemoryStore(), quiet);
+  const from = await openDisk(testHost, new MemoryStore(), quiet);
   await writeFiles(from, { 'a/b': text('contents') });
-  const to = await openDisk(new MemoryStore(), quiet);
+  const to = await openDisk(testHost, new MemoryStore(), quiet);
   await importTar(to, streamOf(gzipSync(await exported(from, '/')), 1), '/');
   assert.deepEqual(await readFile(to, 'a/b'), text('contents'));
 });
@@ -562,9 +567,9 @@ test('times keep their nanoseconds, before 1970 as well', () => {
 });
 
 test('times that no Date can hold are exported and imported', async () => {
-  const disk = await openDisk(new MemoryStore(), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(), quiet);
   await writeFiles(disk, { a: text('a') });
-  const copy = await openDisk(new MemoryStore(), quiet);
+  const copy = await openDisk(testHost, new MemoryStore(), quiet);
   for (const seconds of [9e14, -9e14]) {
     disk.setTimes(disk.lookup(disk.root, 'a') ?? assert.fail(), 'keep', {
       seconds,
@@ -576,7 +581,7 @@ test('times that no Date can hold are exported and imported', async () => {
 });
 
 test('a mode, an owner or a time that is not a number is refused', async () => {
-  const disk = await openDisk(new MemoryStore(), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(), quiet);
   await writeFiles(disk, { a: text('a') });
   disk.setTimes(disk.lookup(disk.root, 'a') ?? assert.fail(), 'keep', {
     seconds: 1,

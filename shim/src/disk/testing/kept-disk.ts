@@ -5,6 +5,7 @@
  *
  *     node shim/src/disk/testing/kept-disk.ts > shim/src/disk/testing/kept-disk-3.json
  */
+import { hostWith } from '../../host/testing/hosts.ts';
 import { listTree, writeFile, writeFiles } from '../tree/files.ts';
 import { openDisk } from '../commit/mount.ts';
 import { resolve } from '../tree/path.ts';
@@ -52,10 +53,11 @@ export const keptFiles: Readonly<Record<string, () => Uint8Array>> = {
  * of journal entry, and a file that was unlinked while open when its owner ended.
  */
 export async function makeKeptDisk(medium: MemoryMedium): Promise<void> {
-  const options = { writeBackMs: Infinity, owner: 'keeper', now: () => 1_790_000_000_123 };
+  const options = { writeBackMs: Infinity, owner: 'keeper' };
+  const host = hostWith({ systemTime: () => 1_790_000_000_123 });
   const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
   // Any journal is over this limit, so that all of it is checkpointed.
-  const first = await openDisk(new MemoryStore(medium), {
+  const first = await openDisk(host, new MemoryStore(medium), {
     ...options,
     journalLimit: 0,
     extentBlocks: 2,
@@ -71,7 +73,7 @@ export async function makeKeptDisk(medium: MemoryMedium): Promise<void> {
   await settle(first);
   await first.close();
 
-  const disk = await openDisk(new MemoryStore(medium), options);
+  const disk = await openDisk(host, new MemoryStore(medium), options);
   const { root } = disk;
   await listTree(disk, '/');
   const file = (path: string): FileInode => {

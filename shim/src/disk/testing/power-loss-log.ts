@@ -1,3 +1,5 @@
+import type { Host } from '../../host/host.ts';
+import { hostWith } from '../../host/testing/hosts.ts';
 import { HEADER_SIZE } from '../store/logged/format.ts';
 import type { DrainRequest, LogDirectory, LogFile, LogPlace } from '../store/logged/log-place.ts';
 import type { Random } from './random.ts';
@@ -39,8 +41,8 @@ export class PowerLossLog implements LogPlace {
     this.random = random;
   }
 
-  /** The simulated clock. */
-  readonly now = (): number => this.#nowMs;
+  /** A host with the simulated system clock. */
+  readonly host = hostWith({ systemTime: () => this.#nowMs });
 
   /** The size of all files. */
   get usedBytes(): number {
@@ -74,14 +76,14 @@ export class PowerLossLog implements LogPlace {
     return Promise.resolve();
   }
 
-  requestDrain(disk: string): DrainRequest {
+  requestDrain(_host: Host, disk: string): DrainRequest {
     const request = { isDone: false, close: () => undefined };
     const drain = this.#owners.get(disk);
     void drain?.().then((isDone) => (request.isDone = isDone));
     return request;
   }
 
-  serveDrainRequests(disk: string, drain: () => Promise<boolean>): () => void {
+  serveDrainRequests(_host: Host, disk: string, drain: () => Promise<boolean>): () => void {
     this.#owners.set(disk, drain);
     return () => this.#owners.delete(disk);
   }
@@ -117,7 +119,7 @@ class Directory implements LogDirectory {
   }
 
   create(name: string): Promise<void> {
-    this.put(name, new Uint8Array(0), this.#device.now());
+    this.put(name, new Uint8Array(0), this.#device.host.systemTime());
     return Promise.resolve();
   }
 

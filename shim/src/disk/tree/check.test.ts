@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { MemoryMedium, MemoryStore, checkDisk, openDisk } from '../index.ts';
 import type { Table } from '../store/store.ts';
 import { makeKeptDisk } from '../testing/kept-disk.ts';
@@ -7,7 +8,7 @@ import { makeKeptDisk } from '../testing/kept-disk.ts';
 async function check(medium: MemoryMedium): Promise<string[]> {
   const store = new MemoryStore(medium);
   await store.open();
-  const damages = await checkDisk(store);
+  const damages = await checkDisk(testHost, store);
   await store.close();
   return damages;
 }
@@ -28,7 +29,7 @@ test('a whole disk has no damage, whoever ended how', async () => {
   const medium = new MemoryMedium();
   await makeKeptDisk(medium);
   assert.deepEqual(await check(medium), []);
-  await (await openDisk(new MemoryStore(medium))).close();
+  await (await openDisk(testHost, new MemoryStore(medium))).close();
   assert.deepEqual(await check(medium), []);
 });
 

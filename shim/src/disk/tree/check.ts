@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import { mountView } from '../commit/mount.ts';
 import type { Store } from '../store/store.ts';
 import { listTree, readPieces } from './files.ts';
@@ -11,8 +12,8 @@ import type { Inode } from './inode.ts';
  * @returns what is damaged, each as a few words that name the file where there is one
  * @throws DiskError EIO when it cannot be read at all
  */
-export async function checkDisk(store: Store): Promise<string[]> {
-  const { disk, damage } = await mountView(store);
+export async function checkDisk(host: Host, store: Store): Promise<string[]> {
+  const { disk, damage } = await mountView(host, store);
   const problems: string[] = [];
   for (const [inode, names] of Map.groupBy(await listTree(disk, '/'), (entry) => entry.inode)) {
     const path = `/${names[0]?.path ?? ''}`;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import { hostWith, testHost } from '../../host/testing/hosts.ts';
 import {
   DiskError,
   MemoryMedium,
@@ -49,7 +50,7 @@ function only(medium: MemoryMedium, table: 'blocks' | 'journal' | 'meta'): Store
 }
 
 test('files are written with their parents, replaced, listed and read', async () => {
-  const disk = await openDisk(new MemoryStore(), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(), quiet);
   await writeFiles(disk, {
     '/etc/app/config': text('one'),
     'data/': new Uint8Array(),
@@ -81,7 +82,7 @@ test('files are written with their parents, replaced, listed and read', async ()
 });
 
 test('names: length in bytes, NUL, slash', async () => {
-  const disk = await openDisk(new MemoryStore(), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(), quiet);
   disk.createFile(disk.root, 'ß'.repeat(127));
   await rejects(() => disk.createFile(disk.root, 'ß'.repeat(128)), 'ENAMETOOLONG');
   await rejects(() => disk.createFile(disk.root, 'a/b'), 'EINVAL');
@@ -92,7 +93,7 @@ test('names: length in bytes, NUL, slash', async () => {
 });
 
 test('the number of links is limited', async () => {
-  const disk = await openDisk(new MemoryStore(), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(), quiet);
   const file = disk.createFile(disk.root, 'f');
   file.nlink = MAX_LINKS;
   await rejects(() => disk.link(file, disk.root, 'g'), 'EMLINK');
@@ -100,7 +101,7 @@ test('the number of links is limited', async () => {
 
 test('ENOSPC keeps everything in memory, and the next fsync tries again', async () => {
   const store = new PowerLossStore(new PowerLossDevice());
-  const disk = await openDisk(store, quiet);
+  const disk = await openDisk(testHost, store, quiet);
   await writeFile(disk, 'f', text('kept'));
   store.fault = 'full';
   await rejects(() => disk.flush(), 'ENOSPC');
@@ -115,7 +116,7 @@ test('ENOSPC keeps everything in memory, and the next fsync tries again', async 
 
 test('writing goes on until the dirty limit when the store is full, then fails with ENOSPC', async () => {
   const store = new PowerLossStore(new PowerLossDevice());
-  const disk = await openDisk(store, quiet);
+  const disk = await openDisk(testHost, store, quiet);
   const file = disk.createFile(disk.root, 'f');
   await disk.flush();
   store.fault = 'full';
@@ -135,7 +136,7 @@ test('writing goes on until the dirty limit when the store is full, then fails w
 test('a full disk can be mounted, read and left; its owner is known once there is space', async () => {
   const device = new PowerLossDevice();
   const store = new PowerLossStore(device);
-  const first = await openDisk(store, { ...quiet, owner: 'first' });
+  const first = await openDisk(testHost, store, { ...quiet, owner: 'first' });
   await writeFile(first, 'f', text('kept'));
   // Left behind for the next owner to remove, which takes space, too.
   const temporary = first.createFile(first.root, 'temporary');
@@ -144,11 +145,11 @@ test('a full disk can be mounted, read and left; its owner is known once there i
   first.unlink(first.root, 'temporary');
   await first.close();
   store.fault = 'full';
-  const reader = await openDisk(store, quiet);
+  const reader = await openDisk(testHost, store, quiet);
   assert.deepEqual(await readFile(reader, 'f'), text('kept'));
   await reader.close();
 
-  const writer = await openDisk(store, { ...quiet, owner: 'writer' });
+  const writer = await openDisk(testHost, store, { ...quiet, owner: 'writer' });
   await writeFile(writer, 'g', text('new'));
   await rejects(() => writer.flush(), 'ENOSPC');
   store.fault = undefined;
@@ -158,13 +159,13 @@ test('a full disk can be mounted, read and left; its owner is known once there i
   );
   assert.match(journal, /first[^]*writer/);
   await writer.close();
-  const again = await openDisk(store, quiet);
+  const again = await openDisk(testHost, store, quiet);
   assert.deepEqual(await readFile(again, 'g'), text('new'));
   await again.close();
   await rejects(async () => {
     const empty = new PowerLossStore(new PowerLossDevice());
     empty.fault = 'full';
-    await openDisk(empty, quiet);
+    await openDisk(testHost, empty, quiet);
   }, 'ENOSPC');
 });
 
@@ -172,7 +173,9 @@ test('changes are written back within 100 ms of the first, without an fsync', as
   const pass = stopTime(t);
   const medium = new MemoryMedium();
   const commits: CommitInfo[] = [];
-  const disk = await openDisk(new MemoryStore(medium), { oncommit: (info) => commits.push(info) });
+  const disk = await openDisk(testHost, new MemoryStore(medium), {
+    oncommit: (info) => commits.push(info),
+  });
   commits.length = 0;
   // Changes that go on must not put it off.
   const file = disk.createFile(disk.root, 'f');
@@ -190,14 +193,16 @@ test('changes are written back within 100 ms of the first, without an fsync', as
   assert.equal(commits.length, 2, 'nothing is left to do');
   // As after a kill: nothing more is written back.
   medium.owned = false;
-  const again = await openDisk(new MemoryStore(medium), quiet);
+  const again = await openDisk(testHost, new MemoryStore(medium), quiet);
   assert.equal((await readFile(again, 'f')).length, 11);
 });
 
 test('what an fsync will soon take along is not written back before', async (t) => {
   const pass = stopTime(t);
   const commits: CommitInfo[] = [];
-  const disk = await openDisk(new MemoryStore(), { oncommit: (info) => commits.push(info) });
+  const disk = await openDisk(testHost, new MemoryStore(), {
+    oncommit: (info) => commits.push(info),
+  });
   const file = disk.createFile(disk.root, 'f');
   commits.length = 0;
   for (let elapsed = 0; elapsed < 1000; elapsed += 10) {
@@ -216,7 +221,7 @@ test('what an fsync will soon take along is not written back before', async (t) 
 test('EIO is final until the disk is opened again', async () => {
   const device = new PowerLossDevice();
   const store = new PowerLossStore(device);
-  const disk = await openDisk(store, quiet);
+  const disk = await openDisk(testHost, store, quiet);
   await writeFile(disk, 'f', text('durable'));
   await disk.flush();
   await writeFile(disk, 'f', text('lost'));
@@ -228,24 +233,27 @@ test('EIO is final until the disk is opened again', async () => {
   await rejects(() => writeFile(disk, 'f', text('x')), 'EIO');
   assert.deepEqual(await readFile(disk, 'f'), text('lost'), 'what is in memory can be read');
   await rejects(() => disk.close(), 'EIO');
-  const again = await openDisk(new PowerLossStore(device), quiet);
+  const again = await openDisk(testHost, new PowerLossStore(device), quiet);
   assert.deepEqual(await readFile(again, 'f'), text('durable'));
 });
 
 test('close reports what it could not write, and gives the disk up all the same', async () => {
   const medium = new MemoryMedium();
-  const disk = await openDisk(new MemoryStore(medium), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(medium), quiet);
   await disk.close();
   await disk.close();
   await rejects(() => disk.createFile(disk.root, 'late'), 'EIO');
-  const again = await openDisk(new MemoryStore(medium), quiet);
-  await rejects(() => openDisk(new MemoryStore(medium)), 'EBUSY');
+  const again = await openDisk(testHost, new MemoryStore(medium), quiet);
+  await rejects(() => openDisk(testHost, new MemoryStore(medium)), 'EBUSY');
   await again.close();
 });
 
 test('a small append is one journal record that holds the bytes and the inode', async () => {
   const commits: CommitInfo[] = [];
-  const disk = await openDisk(new MemoryStore(), { ...quiet, oncommit: (c) => commits.push(c) });
+  const disk = await openDisk(testHost, new MemoryStore(), {
+    ...quiet,
+    oncommit: (c) => commits.push(c),
+  });
   const file = disk.createFile(disk.root, 'log');
   // The data of a smaller file is journaled whole.
   await disk.append(file, new Uint8Array(5000));
@@ -262,14 +270,14 @@ test('a commit of many changes is still one transaction with records under 64 Ki
   const medium = new MemoryMedium();
   const commits: CommitInfo[] = [];
   const options = { ...quiet, oncommit: (info: CommitInfo) => commits.push(info) };
-  const disk = await openDisk(new MemoryStore(medium), options);
+  const disk = await openDisk(testHost, new MemoryStore(medium), options);
   const before = commits.length;
   for (let i = 0; i < 3000; i++) disk.createFile(disk.root, `file-${i}`);
   await disk.flush();
   assert.equal(commits.length, before + 1);
   for (const { value } of medium.read('journal', undefined)) assert.ok(value.length < 65_000);
   await disk.close();
-  const again = await openDisk(new MemoryStore(medium), quiet);
+  const again = await openDisk(testHost, new MemoryStore(medium), quiet);
   assert.equal((await listTree(again, '')).length, 3001);
   await again.close();
 });
@@ -282,7 +290,7 @@ test('checkpoints bound the journal and keep the data', async () => {
     journalLimit: 10_000,
     oncommit: ({ durability }) => durability === 'relaxed' && steps++,
   };
-  const disk = await openDisk(new MemoryStore(medium), options);
+  const disk = await openDisk(testHost, new MemoryStore(medium), options);
   const journalBytes = (): number =>
     medium.read('journal', undefined).reduce((sum, { value }) => sum + value.length, 0);
   const file = disk.createFile(disk.root, 'log');
@@ -296,7 +304,7 @@ test('checkpoints bound the journal and keep the data', async () => {
   while (journalBytes() > 10_000) await new Promise((resolve) => setTimeout(resolve, 1));
   assert.ok(steps > 1);
   await disk.close();
-  const again = await openDisk(new MemoryStore(medium), quiet);
+  const again = await openDisk(testHost, new MemoryStore(medium), quiet);
   const bytes = await readFile(again, 'log');
   for (let i = 0; i < 400; i++) assert.equal(bytes[i * 1000 + 999], i & 255);
   await again.close();
@@ -304,7 +312,7 @@ test('checkpoints bound the journal and keep the data', async () => {
 
 test('a block that appending has filled needs no checkpoint, a change at its end does', async () => {
   const medium = new MemoryMedium();
-  const disk = await openDisk(new MemoryStore(medium), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(medium), quiet);
   const file = disk.createFile(disk.root, 'log');
   const blocks = (): number => medium.read('blocks', undefined).length;
   for (let i = 0; i < 40; i++) {
@@ -328,7 +336,7 @@ test('small files need no blocks', async () => {
     }
   }
   const medium = new MemoryMedium();
-  const disk = await openDisk(new MemoryStore(medium), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(medium), quiet);
   const names = Array.from({ length: 300 }, (_, i) => `${i}`);
   for (const name of names) await writeFile(disk, name, text(`file ${name}`));
   await disk.flush();
@@ -339,7 +347,7 @@ test('small files need no blocks', async () => {
   }
   await disk.close();
 
-  const again = await openDisk(new CountingStore(medium), quiet);
+  const again = await openDisk(testHost, new CountingStore(medium), quiet);
   for (const name of names) assert.deepEqual(await readFile(again, name), text(`file ${name}`));
   assert.deepEqual(await readFile(again, 'log'), text(names.join('')));
   assert.ok(!reads.includes('blocks'));
@@ -350,7 +358,7 @@ test('inode numbers are not used twice, whatever was removed', async () => {
   const medium = new MemoryMedium();
   const seen = new Set<number>();
   for (let mount = 0; mount < 5; mount++) {
-    const disk = await openDisk(new MemoryStore(medium), { ...quiet, journalLimit: 0 });
+    const disk = await openDisk(testHost, new MemoryStore(medium), { ...quiet, journalLimit: 0 });
     for (let i = 0; i < 3; i++) {
       const { ino } = disk.createFile(disk.root, 'f');
       assert.ok(!seen.has(ino));
@@ -366,7 +374,7 @@ test('inode numbers are not used twice, whatever was removed', async () => {
 
 test('what was unlinked while open is removed by the next mount', async () => {
   const device = new PowerLossDevice();
-  const disk = await openDisk(new PowerLossStore(device), quiet);
+  const disk = await openDisk(testHost, new PowerLossStore(device), quiet);
   await writeFile(disk, 'f', new Uint8Array(100_000));
   const inode = disk.lookup(disk.root, 'f');
   assert.ok(inode !== undefined);
@@ -375,14 +383,14 @@ test('what was unlinked while open is removed by the next mount', async () => {
   await disk.flush();
   assert.notEqual(device.read('blocks', undefined).length, 0);
   const later = device.after(device.begun);
-  const again = await openDisk(new PowerLossStore(later), quiet);
+  const again = await openDisk(testHost, new PowerLossStore(later), quiet);
   assert.equal(later.read('blocks', undefined).length, 0);
   await again.close();
 });
 
 test('the times of a file follow Linux: mtime and ctime on writing, relatime on reading', async () => {
   let now = 1_700_000_000_000;
-  const disk = await openDisk(new MemoryStore(), { ...quiet, now: () => now });
+  const disk = await openDisk(hostWith({ systemTime: () => now }), new MemoryStore(), quiet);
   const file = disk.createFile(disk.root, 'f');
   now += 1500;
   await disk.append(file, text('x'));
@@ -404,8 +412,8 @@ test('the times of a file follow Linux: mtime and ctime on writing, relatime on 
 async function closedDisk(): Promise<MemoryMedium> {
   const medium = new MemoryMedium();
   // A fixed time, since a record's length depends on it.
-  const options = { ...quiet, now: () => 1_700_000_000_000 };
-  const disk = await openDisk(new MemoryStore(medium), options);
+  const host = hostWith({ systemTime: () => 1_700_000_000_000 });
+  const disk = await openDisk(host, new MemoryStore(medium), quiet);
   await writeFile(disk, 'f', new Uint8Array(50_000).fill(9));
   await disk.close();
   return medium;
@@ -421,13 +429,17 @@ test('a flipped bit anywhere in a record is found', async () => {
   for (let at = 0; at < only(await closedDisk(), 'meta').value.length; at++) {
     const medium = await closedDisk();
     flip(medium, 'meta', at);
-    await assert.rejects(openDisk(new MemoryStore(medium), quiet), DiskError, `meta ${at}`);
+    await assert.rejects(
+      openDisk(testHost, new MemoryStore(medium), quiet),
+      DiskError,
+      `meta ${at}`,
+    );
     assert.equal(medium.owned, false, 'a failed mount gives the store back');
   }
   for (let at = 0; at < only(await closedDisk(), 'journal').value.length; at++) {
     const medium = await closedDisk();
     flip(medium, 'journal', at);
-    const damaged = await openDisk(new MemoryStore(medium), quiet);
+    const damaged = await openDisk(testHost, new MemoryStore(medium), quiet);
     assert.match(
       damaged.damage ?? '',
       /^disk "memory" is damaged \(.+\) and read-only; save /,
@@ -437,13 +449,13 @@ test('a flipped bit anywhere in a record is found', async () => {
   }
   const medium = await closedDisk();
   flip(medium, 'blocks', 123);
-  const disk = await openDisk(new MemoryStore(medium), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(medium), quiet);
   await rejects(() => readFile(disk, 'f'), 'EIO');
 });
 
 test('a missing journal record is damage; a newer format is refused', async () => {
   const missing = await closedDisk();
-  const disk: Disk = await openDisk(new MemoryStore(missing), quiet);
+  const disk: Disk = await openDisk(testHost, new MemoryStore(missing), quiet);
   for (const name of ['a', 'b', 'c']) {
     disk.createFile(disk.root, name);
     await disk.flush();
@@ -453,7 +465,7 @@ test('a missing journal record is damage; a newer format is refused', async () =
   const hole = keys.at(-2);
   assert.ok(hole !== undefined);
   missing.apply([{ kind: 'delete', table: 'journal', range: { from: hole, to: hole } }]);
-  const damaged = await openDisk(new MemoryStore(missing), quiet);
+  const damaged = await openDisk(testHost, new MemoryStore(missing), quiet);
   assert.match(damaged.damage ?? '', /journal record \d+ is missing/);
   await damaged.close();
 
@@ -461,12 +473,15 @@ test('a missing journal record is damage; a newer format is refused', async () =
   const { key, value } = only(newer, 'meta');
   value[8] = 4;
   newer.apply([{ kind: 'put', table: 'meta', key, value }]);
-  await assert.rejects(openDisk(new MemoryStore(newer), quiet), /format version 4.*newer backtab/);
+  await assert.rejects(
+    openDisk(testHost, new MemoryStore(newer), quiet),
+    /format version 4.*newer backtab/,
+  );
 });
 
 test('damage to the tree makes the disk read-only when it is found, and leaves the rest', async () => {
   const medium = new MemoryMedium();
-  const disk = await openDisk(new MemoryStore(medium), { ...quiet, journalLimit: 0 });
+  const disk = await openDisk(testHost, new MemoryStore(medium), { ...quiet, journalLimit: 0 });
   for (let i = 0; i < 120; i++) await writeFile(disk, `${Math.floor(i / 40)}/${i}`, text(`${i}`));
   await settle(disk);
   await disk.close();
@@ -483,7 +498,7 @@ test('damage to the tree makes the disk read-only when it is found, and leaves t
         const what = `${operation.kind} ${table} ${String(key)}`;
         medium.apply([operation]);
         const before = all();
-        const damaged = await openDisk(new MemoryStore(medium), quiet);
+        const damaged = await openDisk(testHost, new MemoryStore(medium), quiet);
         let reports = 0;
         damaged.watchDamage(() => reports++);
         const left = (await listTree(damaged, '')).filter(({ inode }) => inode.type === 'file');
@@ -503,7 +518,7 @@ test('damage to the tree makes the disk read-only when it is found, and leaves t
       }
     }
   }
-  const whole = await openDisk(new MemoryStore(medium), quiet);
+  const whole = await openDisk(testHost, new MemoryStore(medium), quiet);
   assert.equal((await listTree(whole, '')).length, 124);
   assert.equal(whole.damage, undefined);
   await whole.close();
@@ -511,13 +526,13 @@ test('damage to the tree makes the disk read-only when it is found, and leaves t
 
 test('a damaged block with newer bytes in the journal makes the disk read-only', async () => {
   const medium = await closedDisk();
-  const disk = await openDisk(new MemoryStore(medium), quiet);
+  const disk = await openDisk(testHost, new MemoryStore(medium), quiet);
   const file = disk.lookup(disk.root, 'f');
   assert.ok(file?.type === 'file');
   await disk.write(file, 49_000, text('newer'));
   await disk.close();
   flip(medium, 'blocks', 123);
-  const damaged = await openDisk(new MemoryStore(medium), quiet);
+  const damaged = await openDisk(testHost, new MemoryStore(medium), quiet);
   await rejects(() => readFile(damaged, 'f'), 'EIO');
   assert.match(damaged.damage ?? '', /block 2 of inode 2 is damaged/);
   await rejects(() => writeFile(damaged, 'new', text('x')), 'EROFS');
@@ -525,7 +540,10 @@ test('a damaged block with newer bytes in the journal makes the disk read-only',
 });
 
 test('a damaged disk gives a file again and again whose links it has lost count of', async () => {
-  const disk = await openDisk(new MemoryStore(await closedDisk()), { ...quiet, readOnly: true });
+  const disk = await openDisk(testHost, new MemoryStore(await closedDisk()), {
+    ...quiet,
+    readOnly: true,
+  });
   (disk.lookup(disk.root, 'f') ?? assert.fail()).nlink = 0;
   for (let i = 0; i < 2; i++)
     assert.deepEqual(await readFile(disk, 'f'), new Uint8Array(50_000).fill(9));
@@ -539,7 +557,7 @@ test('a store that cannot be read is EIO with its reason', async () => {
     }
   }
   const medium = new MemoryMedium();
-  await assert.rejects(openDisk(new BrokenStore(medium), quiet), {
+  await assert.rejects(openDisk(testHost, new BrokenStore(medium), quiet), {
     code: 'EIO',
     message: 'disk "memory" cannot be opened (UnknownError: the disk is on fire)',
   });

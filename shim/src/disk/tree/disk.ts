@@ -41,8 +41,6 @@ export interface DiskOptions {
   readonly readOnly?: boolean | undefined;
   /** Who opens it: kept in the mount record, for messages. */
   readonly owner?: string | undefined;
-  /** The time in milliseconds since 1970; `Date.now` unless told. */
-  readonly now?: (() => number) | undefined;
   /** Called while a large disk of version 1 is being read, with the progress from 0 to 1. */
   readonly onprogress?: ((part: number) => void) | undefined;
   /** Called after each completed commit, for statistics. */

@@ -1,6 +1,7 @@
 /** What files with holes take. `BACKTAB_SEED=n` replays one seed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { MemoryMedium, MemoryStore, openDisk, type Disk } from '../index.ts';
 import type { FileInode } from './inode.ts';
 import { Random, seeds } from '../testing/random.ts';
@@ -16,7 +17,7 @@ for (const seed of seeds(10)) {
     const random = new Random(seed);
     const medium = new MemoryMedium();
     const open = (): Promise<Disk> =>
-      openDisk(new MemoryStore(medium), {
+      openDisk(testHost, new MemoryStore(medium), {
         writeBackMs: Infinity,
         cacheSize: 1 << 17,
         extentBlocks: 2,
@@ -57,7 +58,7 @@ for (const seed of seeds(10)) {
 }
 
 test('the last block of a file with holes takes what it has', async () => {
-  const disk = await openDisk(new MemoryStore());
+  const disk = await openDisk(testHost, new MemoryStore());
   const file = fileOf(disk);
   await disk.write(file, 1_000_000, new Uint8Array(1));
   assert.equal(await disk.allocatedSize(file), (1_000_000 % disk.blockSize) + 1);

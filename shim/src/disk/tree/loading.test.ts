@@ -1,6 +1,7 @@
 /** What is read from the store, and when. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import {
   checkDisk,
   findInode,
@@ -42,7 +43,7 @@ async function diskOfFiles(
   perDirectory: number,
 ): Promise<MemoryMedium> {
   const medium = new MemoryMedium();
-  const disk = await openDisk(new MemoryStore(medium), { ...quiet, journalLimit: 0 });
+  const disk = await openDisk(testHost, new MemoryStore(medium), { ...quiet, journalLimit: 0 });
   for (let i = 0; i < count; i++) {
     await writeFile(disk, `${Math.floor(i / perDirectory)}/${i}`, pattern(size, i));
   }
@@ -56,7 +57,7 @@ async function reopen(
   options: DiskOptions = {},
 ): Promise<[Disk, CountingStore]> {
   const store = new CountingStore(medium);
-  return [await openDisk(store, { ...quiet, ...options }), store];
+  return [await openDisk(testHost, store, { ...quiet, ...options }), store];
 }
 
 test('small files share records, and mounting reads few of them', async () => {
@@ -168,7 +169,7 @@ for (const seed of seeds(3)) {
         if (random.below(300) === 0) await disk.flush();
       }
       await disk.flush();
-      assert.deepEqual(await checkDisk(store), []);
+      assert.deepEqual(await checkDisk(testHost, store), []);
       await disk.close();
       const records = medium.read('entries', undefined);
       assert.ok(records.reduce((sum, { value }) => sum + value.length, 0) < 20_000);

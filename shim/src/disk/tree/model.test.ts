@@ -1,6 +1,7 @@
 /** Random operations against a simple model, across remounts. `BACKTAB_SEED=n` replays one seed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { FaultyStore, MemoryMedium, MemoryStore, openDisk, type Disk } from '../index.ts';
 import { Workload, describeDisk } from '../testing/model.ts';
 import { Random, seeds } from '../testing/random.ts';
@@ -15,9 +16,9 @@ for (const seed of seeds(30)) {
     const cacheSize = random.pick([1 << 14, 1 << 18, 1 << 26]);
     const journalLimit = random.pick([0, 20_000, 1 << 20]);
     const extentBlocks = random.pick([2, 4, 32]);
-    const store = new FaultyStore(new MemoryStore(medium), seed);
+    const store = new FaultyStore(testHost, new MemoryStore(medium), seed);
     const open = (): Promise<Disk> =>
-      openDisk(store, { cacheSize, journalLimit, extentBlocks, writeBackMs: Infinity });
+      openDisk(testHost, store, { cacheSize, journalLimit, extentBlocks, writeBackMs: Infinity });
     let disk = await open();
     let flushing = Promise.resolve();
     const workload = new Workload(disk, random);

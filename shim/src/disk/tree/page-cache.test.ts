@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { MemoryMedium, MemoryStore, openDisk, type Disk, type FileInode } from '../index.ts';
 import { Random, seeds } from '../testing/random.ts';
 
@@ -18,7 +19,7 @@ function assertBounded(disk: Disk, file: FileInode): void {
 
 /** Opens the disk again, so that nothing of it is in memory, and gives its file `name`. */
 async function reopen(medium: MemoryMedium, name: string): Promise<[Disk, FileInode]> {
-  const disk = await openDisk(new MemoryStore(medium), { cacheSize });
+  const disk = await openDisk(testHost, new MemoryStore(medium), { cacheSize });
   const file = disk.lookup(disk.root, name);
   assert.ok(file?.type === 'file');
   return [disk, file];
@@ -26,7 +27,7 @@ async function reopen(medium: MemoryMedium, name: string): Promise<[Disk, FileIn
 
 test('a file far larger than the cache is written and read back in bounded memory', async () => {
   const medium = new MemoryMedium();
-  const disk = await openDisk(new MemoryStore(medium), { cacheSize });
+  const disk = await openDisk(testHost, new MemoryStore(medium), { cacheSize });
   const file = disk.createFile(disk.root, 'large');
   const piece = 1 << 18;
   const pieces = 256;
@@ -54,7 +55,7 @@ test('a file far larger than the cache is written and read back in bounded memor
 test('a write larger than the cache keeps what it does not replace of its last block', async () => {
   const medium = new MemoryMedium();
   const size = 3 << 20;
-  const disk = await openDisk(new MemoryStore(medium), { cacheSize });
+  const disk = await openDisk(testHost, new MemoryStore(medium), { cacheSize });
   await disk.write(disk.createFile(disk.root, 'f'), 0, new Uint8Array(size).fill(1));
   await disk.close();
   const [again, file] = await reopen(medium, 'f');
@@ -69,7 +70,7 @@ for (const seed of seeds(1)) {
   test(`small writes all over a large file stay bounded in memory, seed ${seed}`, async () => {
     const random = new Random(seed);
     const medium = new MemoryMedium();
-    const disk = await openDisk(new MemoryStore(medium), { cacheSize });
+    const disk = await openDisk(testHost, new MemoryStore(medium), { cacheSize });
     const file = disk.createFile(disk.root, 'sparse');
     const written = new Map<number, Uint8Array>();
     for (let i = 0; i < 4000; i++) {

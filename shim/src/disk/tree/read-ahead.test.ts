@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import {
   DiskError,
   findInode,
@@ -32,14 +33,14 @@ class SlowStore extends MemoryStore {
 /** A disk with nothing in memory and a file of 40 blocks that hold their own index. */
 async function diskWithFile(medium: MemoryMedium): Promise<[Disk, FileInode, SlowStore]> {
   // Its blocks are too few for an extent.
-  const disk = await openDisk(new MemoryStore(medium), { extentBlocks: 128 });
+  const disk = await openDisk(testHost, new MemoryStore(medium), { extentBlocks: 128 });
   const file = disk.createFile(disk.root, 'file');
   for (let index = 0; index < 40; index++) {
     await disk.append(file, new Uint8Array(disk.blockSize).fill(index + 1));
   }
   await disk.close();
   const store = new SlowStore(medium);
-  const again = await openDisk(store, { writeBackMs: Infinity });
+  const again = await openDisk(testHost, store, { writeBackMs: Infinity });
   const found = again.lookup(again.root, 'file');
   assert.ok(found?.type === 'file');
   return [again, found, store];
@@ -98,10 +99,12 @@ test('a damaged block that is read ahead fails no other', async () => {
 test('a page that is evicted while the rest of its extent is read keeps its data', async () => {
   const medium = new MemoryMedium();
   const blocks = 64;
-  const first = await openDisk(new MemoryStore(medium), { extentBlocks: 8 });
+  const first = await openDisk(testHost, new MemoryStore(medium), { extentBlocks: 8 });
   await writeFile(first, 'file', new Uint8Array(blocks * first.blockSize).fill(7));
   await first.close();
-  const disk = await openDisk(new MemoryStore(medium), { cacheSize: 20 * first.blockSize });
+  const disk = await openDisk(testHost, new MemoryStore(medium), {
+    cacheSize: 20 * first.blockSize,
+  });
   const file = await findInode(disk, 'file');
   assert.ok(file.type === 'file');
   const random = new Random(1);

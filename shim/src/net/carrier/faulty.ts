@@ -1,5 +1,7 @@
+import type { Host } from '../../host/host.ts';
+import { randomFraction } from '../../host/random.ts';
 import { formatAddress, hostAddress, hostNumber, type SocketAddress } from '../address.ts';
-import { type Clock, systemClock } from '../../host/clock.ts';
+import type { Clock } from '../../host/clock.ts';
 import { connectionChannel, isTrunk } from '../directory/directory.ts';
 import { decodeConnectionFrame, decodeControlFrame } from '../frame.ts';
 import { type Carrier, type Channel, withHeadroom } from './carrier.ts';
@@ -14,14 +16,6 @@ interface Ends {
   readonly peer: string;
 }
 
-/** How a FaultyCarrier is made. */
-export interface FaultyCarrierOptions {
-  readonly network: string;
-  readonly clock?: Clock;
-  /** Chooses jitter: a number from 0 (inclusive) to 1 (exclusive). */
-  readonly random?: () => number;
-}
-
 /**
  * One node's carrier with faults put in: what the node sends is delayed, held back or dropped as
  * its plan says, and while the node is frozen what it gets waits. Which nodes a frame travels
@@ -32,22 +26,20 @@ export interface FaultyCarrierOptions {
 export class FaultyCarrier implements Carrier {
   readonly #base: Carrier;
   readonly #network: string;
-  readonly #clock: Clock;
-  readonly #random: () => number;
+  readonly #host: Host;
   readonly #channels = new Set<FaultyChannel>();
   /** The ends of connections, by the names of their channels. */
   readonly #ends = new Map<string, Ends>();
   #plan = noFaults;
 
-  constructor(base: Carrier, options: FaultyCarrierOptions) {
+  constructor(host: Host, base: Carrier, network: string) {
     this.#base = base;
-    this.#network = options.network;
-    this.#clock = options.clock ?? systemClock;
-    this.#random = options.random ?? Math.random;
+    this.#network = network;
+    this.#host = host;
   }
 
   open(name: string, receive: (message: unknown) => void): Channel {
-    const channel = new FaultyChannel(this, name, receive, this.#clock);
+    const channel = new FaultyChannel(this, name, receive, this.#host);
     this.#channels.add(channel);
     channel.attach(this.#base.open(name, (message) => channel.arrived(message)));
     return channel;
@@ -107,7 +99,7 @@ export class FaultyCarrier implements Carrier {
   /** @internal How long a frame to the peer takes. */
   delay({ self, peer }: Ends): number {
     const { delayMs = 0, jitterMs = 0 } = faultOf(this.#plan, self, peer);
-    return delayMs + (jitterMs > 0 ? this.#random() * jitterMs : 0);
+    return delayMs + (jitterMs > 0 ? randomFraction(this.#host) * jitterMs : 0);
   }
 }
 

@@ -1,15 +1,5 @@
+import type { Host } from '../../host/host.ts';
 import type { Carrier, Channel } from './carrier.ts';
-
-/** How a MemoryCarrier delivers. */
-export interface MemoryCarrierOptions {
-  /**
-   * Chooses which of `count` waiting senders' oldest frame is delivered next (0 to count - 1);
-   * by default the one that waits longest. A seeded choice replays an interleaving exactly.
-   */
-  readonly choose?: (count: number) => number;
-  /** Runs `deliver` later, never inside the call; by default in a task of its own. */
-  readonly schedule?: (deliver: () => void) => void;
-}
 
 /**
  * Frames within one process. As with BroadcastChannel, frames of one sender arrive in order, and
@@ -20,12 +10,17 @@ export class MemoryCarrier implements Carrier {
   /** One queue per sender that has posted what is not delivered yet, in the order they began to wait. */
   readonly #waiting = new Set<MemoryChannel>();
   readonly #choose: (count: number) => number;
-  readonly #schedule: (deliver: () => void) => void;
+  readonly #host: Pick<Host, 'post'>;
   #scheduled = false;
 
-  constructor(options: MemoryCarrierOptions = {}) {
-    this.#choose = options.choose ?? (() => 0);
-    this.#schedule = options.schedule ?? ((deliver) => void setTimeout(deliver, 0));
+  /**
+   * @param host - runs the deliveries
+   * @param choose - picks which of `count` waiting senders' oldest frame is delivered next (0 to
+   *   count - 1); by default the one that waits longest. A seeded choice replays an interleaving.
+   */
+  constructor(host: Pick<Host, 'post'>, choose: (count: number) => number = () => 0) {
+    this.#host = host;
+    this.#choose = choose;
   }
 
   open(name: string, receive: (message: unknown) => void): Channel {
@@ -41,7 +36,7 @@ export class MemoryCarrier implements Carrier {
     this.#waiting.add(channel);
     if (this.#scheduled) return;
     this.#scheduled = true;
-    this.#schedule(() => {
+    this.#host.post(() => {
       this.#scheduled = false;
       this.#deliverAll();
     });

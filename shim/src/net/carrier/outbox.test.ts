@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { MAX_SEGMENT } from '../frame.ts';
 import { Outbox } from './outbox.ts';
 import { seededRandom, testSeeds } from '../testing/random.ts';
@@ -11,7 +12,7 @@ suite('Outbox', () => {
     test(`gives what it got, in order (BACKTAB_SEED=${seed})`, () => {
       const random = seededRandom(seed);
       const below = (limit: number): number => Math.floor(random() * limit);
-      const outbox = new Outbox();
+      const outbox = new Outbox(testHost);
       outbox.headroom = HEADROOM;
       let pushed = 0;
       let taken = 0;
@@ -38,7 +39,7 @@ suite('Outbox', () => {
   }
 
   test('gives bulk without a copy, however it was written', () => {
-    const outbox = new Outbox();
+    const outbox = new Outbox(testHost);
     for (let count = 0; count < 64; count++) outbox.push(new Uint8Array(16 * 1024));
     for (let count = 0; count < 4; count++) assert(outbox.takeSegment(outbox.next));
     assert.equal(outbox.length, 0);

@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import { ByteQueue } from '../tcp/byte-queue.ts';
 import { MAX_SEGMENT } from '../frame.ts';
 import { returnBuffer, takeBuffer } from './spare-buffers.ts';
@@ -18,6 +19,11 @@ export class Outbox {
   /** Where the first segment's bytes begin, and where the last one's end. */
   #start = 0;
   #end = 0;
+  readonly #host: Host;
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
 
   /** The number of bytes. */
   get length(): number {
@@ -62,7 +68,7 @@ export class Outbox {
     this.#start += into.length;
     if (this.#start === (this.#segments.length === 1 ? this.#end : MAX_SEGMENT)) {
       this.#shift();
-      returnBuffer(first.buffer);
+      returnBuffer(this.#host, first.buffer);
     }
   }
 
@@ -85,7 +91,7 @@ export class Outbox {
   }
 
   #addSegment(): Uint8Array<ArrayBuffer> {
-    const buffer = takeBuffer(this.headroom + MAX_SEGMENT);
+    const buffer = takeBuffer(this.#host, this.headroom + MAX_SEGMENT);
     const segment = new Uint8Array(buffer, this.headroom);
     this.#segments.push(segment);
     this.#end = 0;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import type { Carrier } from './carrier.ts';
 import { MemoryCarrier } from './memory.ts';
 import { PortCarrier } from './port.ts';
@@ -43,7 +44,7 @@ test('what comes by the port waits for what was posted on the channel before', a
   const deliver = (): void => {
     for (const each of deliveries.splice(0)) each();
   };
-  const base = new MemoryCarrier({ schedule: (later) => deliveries.push(later) });
+  const base = new MemoryCarrier({ post: (later) => deliveries.push(later) });
   const { sender, receiver, received, port, grant, close } = ends(base);
   receiver.post(new ArrayBuffer(9));
   deliver();
@@ -67,7 +68,7 @@ test('what comes by the port waits for what was posted on the channel before', a
 });
 
 test('a port that is there before the other end hears the channel loses nothing', async () => {
-  const memory = new MemoryCarrier({ schedule: (deliver) => void setImmediate(deliver) });
+  const memory = new MemoryCarrier(testHost);
   // As in browsers, what is posted before an end has joined does not reach it.
   const joining: (() => void)[] = [];
   const base: Carrier = {

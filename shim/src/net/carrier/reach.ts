@@ -1,8 +1,11 @@
+import type { Host } from '../../host/host.ts';
 import type { LockHolder } from '../../host/locks.ts';
 import type { Carrier } from './carrier.ts';
 
 /** What the nodes of one machine share: one browser profile and origin, or one process. */
 export interface Machine {
+  /** The host of the node that looks at it. */
+  readonly host: Host;
   /** Tells it from all others. */
   readonly id: string;
   readonly carrier: Carrier;

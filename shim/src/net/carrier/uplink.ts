@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import { type Family, hostAddress, hostNumber, type IpAddress, sameAddress } from '../address.ts';
 import type { Carrier, Channel } from './carrier.ts';
 import type { Counters } from '../counters.ts';
@@ -37,10 +38,16 @@ export class Uplink {
   #waiting: { readonly frame: ArrayBuffer; readonly isFor: (host: number) => boolean }[] = [];
   #waitingBytes = 0;
 
-  constructor(directory: Directory, carrier: Carrier, counters: Counters, events: UplinkEvents) {
+  constructor(
+    host: Host,
+    directory: Directory,
+    carrier: Carrier,
+    counters: Counters,
+    events: UplinkEvents,
+  ) {
     this.directory = directory;
     this.peers = new Peers(directory);
-    this.connections = new ConnectionChannels(carrier, directory, this.peers, counters);
+    this.connections = new ConnectionChannels(host, carrier, directory, this.peers, counters);
     this.#carrier = carrier;
     const name = nodeChannel(directory.network, directory.node.host);
     this.#inbound = carrier.open(name, (message) => {

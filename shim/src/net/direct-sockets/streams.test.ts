@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { Stack } from '../stack.ts';
 import { type ByteConnection, type ByteListener, connect, listen } from './streams.ts';
 import { defaultTcpOptions } from '../tcp/options.ts';
@@ -155,7 +156,7 @@ suite('Connections as streams', { timeout }, () => {
   });
 
   test('end the iteration when the listener closes', { timeout }, async () => {
-    const stack = Stack.loopback();
+    const stack = Stack.loopback(testHost);
     const listener = await listen(stack, { host: '127.0.0.1', port: 7000 });
     setTimeout(() => listener.close(), 10);
     for await (const connection of listener)
@@ -163,7 +164,7 @@ suite('Connections as streams', { timeout }, () => {
   });
 
   test('try every address of a host and fail with the last reason', { timeout }, async () => {
-    const stack = Stack.loopback();
+    const stack = Stack.loopback(testHost);
     const listener = await listen(stack, { host: '::1', port: 7000 });
     const near = await connect(stack, { host: 'localhost', port: 7000 });
     assert.equal(near.remote.address.family, 'ipv6');

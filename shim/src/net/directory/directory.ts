@@ -12,7 +12,6 @@ import {
   type SocketAddress,
 } from '../address.ts';
 import { NetError } from '../errors.ts';
-import { randomId } from '../frame.ts';
 import type { Gone, LockHolder } from '../../host/locks.ts';
 
 /** What the names of networks and nodes look like. */
@@ -147,11 +146,11 @@ export class Directory {
     network: string,
     name: string | undefined,
     ip: string,
+    id: string,
   ): Promise<Directory> {
     checkName('network', network);
     if (name !== undefined) checkName('node', name);
     const wanted = ip === 'first' || ip === 'last' ? ip : parseHost(ip);
-    const id = randomId();
     try {
       if (!(await locks.acquire(liveLock(network, id), 0))) {
         throw new NetError(

@@ -2,12 +2,12 @@
  * How anybody of the origin can look at a network's nodes, as `ss` and `ip addr` do on a machine: the
  * directory says who is there, and each node that is asked says what it knows of itself.
  */
+import type { Host } from '../../host/host.ts';
+import { randomId } from '../../host/random.ts';
 import { formatAddress, parseSocketAddress, sameAddress } from '../address.ts';
 import type { Carrier, Channel } from '../carrier/carrier.ts';
-import { type Clock, systemClock } from '../../host/clock.ts';
 import { type Counters, newCounters } from '../counters.ts';
 import { nodeAddress, readDirectory, resourceName } from './directory.ts';
-import { randomId } from '../frame.ts';
 import type { LockHolder } from '../../host/locks.ts';
 
 /** How long a node may take to answer, in milliseconds; a busy or frozen one does not. */
@@ -112,17 +112,16 @@ export function answerInspections(
 export interface InspectionOptions {
   readonly carrier: Carrier;
   readonly locks: Pick<LockHolder, 'query'>;
-  /** By default the system's. */
-  readonly clock?: Clock;
+  readonly host: Host;
 }
 
 /** Looks at a network, by order of addresses. Takes no part in it. */
 export async function inspectNetwork(
   network: string,
-  { carrier, locks, clock = systemClock }: InspectionOptions,
+  { carrier, locks, host }: InspectionOptions,
 ): Promise<readonly NodeInfo[]> {
   const answers = new Map<string, StackInfo>();
-  const token = randomId();
+  const token = randomId(host);
   const { promise: answered, resolve } = Promise.withResolvers<undefined>();
   let expected = Infinity;
   const mine = carrier.open(answerChannel(network, token), (message) => {
@@ -131,7 +130,7 @@ export async function inspectNetwork(
     if (answers.size >= expected) resolve(undefined);
   });
   const question = carrier.open(questionChannel(network), () => undefined);
-  const stopWaiting = clock.after(PATIENCE_MS, () => resolve(undefined));
+  const stopWaiting = host.after(PATIENCE_MS, () => resolve(undefined));
   try {
     question.post(new TextEncoder().encode(token).buffer);
     const { nodes, listeners } = await readDirectory(locks, network);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { systemClock } from '../../host/clock.ts';
+import { testHost } from '../../host/testing/hosts.ts';
 import { listen } from '../direct-sockets/streams.ts';
 import { memoryNetwork } from '../testing/placements.ts';
 import { limited, timeout } from '../testing/sockets.ts';
@@ -14,10 +14,10 @@ suite('Waiting for a listener', { timeout }, () => {
         await listen(server, { port: 79 });
         const asked = Promise.withResolvers<undefined>();
         const clock = {
-          ...systemClock,
+          now: () => testHost.now(),
           after(ms: number, callback: () => void) {
             asked.resolve(undefined);
-            return systemClock.after(ms, callback);
+            return testHost.after(ms, callback);
           },
         };
         let early = true;

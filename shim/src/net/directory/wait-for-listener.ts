@@ -1,5 +1,5 @@
 import { formatSocketAddress, type IpAddress, parseAddress } from '../address.ts';
-import { type Clock, systemClock } from '../../host/clock.ts';
+import { type Clock, sleep } from '../../host/clock.ts';
 import { checkName, nodeAddress, readDirectory } from './directory.ts';
 import type { LockHolder } from '../../host/locks.ts';
 
@@ -16,8 +16,7 @@ export interface ListenerWait {
   readonly domain: string;
   /** Ends the wait. */
   readonly signal?: AbortSignal | undefined;
-  /** By default the system's. */
-  readonly clock?: Clock;
+  readonly clock: Clock;
 }
 
 /**
@@ -29,7 +28,7 @@ export interface ListenerWait {
  */
 export async function waitForListener(
   network: string,
-  { host, port, locks, domain, signal, clock = systemClock }: ListenerWait,
+  { host, port, locks, domain, signal, clock }: ListenerWait,
 ): Promise<void> {
   const suffix = `.${domain}`;
   const name = host.endsWith(suffix) ? host.slice(0, -suffix.length) : host;
@@ -44,9 +43,7 @@ export async function waitForListener(
     const node = nodes.find((each) => each.name === name);
     if (told !== undefined && listens(told)) return;
     if (node && (listens(nodeAddress(node, 'ipv4')) || listens(nodeAddress(node, 'ipv6')))) return;
-    await new Promise<void>((resolve) => {
-      // A tenth of the wait so far adds little to a quick start.
-      clock.after(Math.min((clock.now() - began) / 10, ASK_EVERY_MS), resolve);
-    });
+    // A tenth of the wait so far adds little to a quick start.
+    await sleep(clock, Math.min((clock.now() - began) / 10, ASK_EVERY_MS));
   }
 }

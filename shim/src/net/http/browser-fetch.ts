@@ -1,4 +1,5 @@
 /** Sends a request by the browser's own `fetch`, which has TLS and needs no gateway. */
+import type { Clock } from '../../host/clock.ts';
 import { Body } from './body.ts';
 import type { SendOptions } from './client.ts';
 import { asError, HttpError } from './errors.ts';
@@ -17,6 +18,7 @@ type PipedRequest = HttpRequest & { readonly body: Body };
  * @param origin - such as `https://api.example:8443`
  */
 export async function sendByFetch(
+  clock: Clock,
   origin: string,
   request: PipedRequest,
   { signal, timeouts = {}, onsent }: SendOptions,
@@ -30,11 +32,11 @@ export async function sendByFetch(
     const exact = exactRequest(origin, request, await wholeBody(request, controller.signal));
     // `fetch` does not say when it has connected, so there is one deadline for both steps.
     const { connectMs = 0, firstByteMs = Infinity } = timeouts;
-    stopTimer = afterTimeout(connectMs + firstByteMs, () => {
+    stopTimer = afterTimeout(clock, connectMs + firstByteMs, () => {
       controller.abort(new HttpError('read-timeout', 'its headers did not arrive in time'));
     });
     const fetched = await fetchOnce(origin, exact, controller.signal);
-    const response = await responseOf(fetched, timeouts.betweenBytesMs);
+    const response = await responseOf(clock, fetched, timeouts.betweenBytesMs);
     onsent?.();
     return response;
   } catch (error) {
@@ -117,6 +119,7 @@ async function fetchOnce(origin: string, request: Request, signal: AbortSignal):
 }
 
 async function responseOf(
+  clock: Clock,
   response: Response,
   timeoutMs: number | undefined,
 ): Promise<HttpResponse> {
@@ -124,7 +127,7 @@ async function responseOf(
   const all = [...response.headers];
   if (response.body === null) return { status, statusText, headers: all, body: Body.of() };
   const { left, stream } = await codingsLeft(listOf(all, 'content-encoding'), response.body);
-  const body = bodyFromStream(stream, undefined, timeoutMs);
+  const body = bodyFromStream(stream, undefined, { clock, timeoutMs });
   if (left === 'all') return { status, statusText, headers: all, body };
   // The length is that of the encoded body, and CORS may hide that it was encoded.
   const headers: Field[] = all.filter(

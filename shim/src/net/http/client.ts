@@ -1,4 +1,5 @@
 /** An HTTP/1.1 client with a pool of idle connections. */
+import type { Host } from '../../host/host.ts';
 import { Body } from './body.ts';
 import { HttpConnection, type HttpSocket } from './connection.ts';
 import { asError, HttpError, incomplete } from './errors.ts';
@@ -50,11 +51,13 @@ const bodilessMethods = ['GET', 'HEAD', 'OPTIONS', 'TRACE', 'DELETE', 'CONNECT']
 
 /** Sends requests to any number of servers. */
 export class HttpClient {
+  readonly #host: Host;
   readonly #connectSocket: Connect;
   /** The idle connections by host and port, each with the token of its current stay. */
   readonly #idle = new Map<string, Map<HttpConnection, object>>();
 
-  constructor(connect: Connect) {
+  constructor(host: Host, connect: Connect) {
+    this.#host = host;
     this.#connectSocket = connect;
   }
 
@@ -96,12 +99,12 @@ export class HttpClient {
 
   async #connect(origin: Origin, { signal, timeouts }: SendOptions): Promise<HttpConnection> {
     const timeout = new AbortController();
-    const stopTimer = afterTimeout(timeouts?.connectMs, () => {
+    const stopTimer = afterTimeout(this.#host, timeouts?.connectMs, () => {
       timeout.abort(new HttpError('connect-timeout', 'the server did not accept the connection'));
     });
     try {
       const either = AbortSignal.any(signal ? [signal, timeout.signal] : [timeout.signal]);
-      return new HttpConnection(await this.#connectSocket(origin, either), 'response');
+      return new HttpConnection(this.#host, await this.#connectSocket(origin, either), 'response');
     } finally {
       stopTimer();
     }

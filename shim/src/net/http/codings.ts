@@ -1,4 +1,5 @@
 /** Decompresses response bodies. Browsers do that only for the responses of their own network. */
+import type { Host } from '../../host/host.ts';
 import { HttpError } from './errors.ts';
 import { listOf, type Field } from './message.ts';
 import type { ByteStream } from './web-streams.ts';
@@ -43,28 +44,30 @@ export function codingsOf(headers: readonly Field[]): string[] {
  *
  * @throws HttpError for a coding that this browser cannot decode; the body is untouched then
  */
-export function decoded(body: ByteStream, codings: readonly string[]): ByteStream {
-  return codings.map(formatOf).reduceRight(decompressed, body);
+export function decoded(host: Host, body: ByteStream, codings: readonly string[]): ByteStream {
+  return codings
+    .map((coding) => formatOf(host, coding))
+    .reduceRight((inner, format) => decompressed(host, inner, format), body);
 }
 
 /** Whether {@link decoded} can remove this lower-case coding here. */
-export function canDecompress(coding: string): boolean {
-  return supportedFormat(coding) !== undefined;
+export function canDecompress(host: Host, coding: string): boolean {
+  return supportedFormat(host, coding) !== undefined;
 }
 
-function supportedFormat(coding: string): CompressionFormat | undefined {
-  // cast: the constructor rejects names that are not formats.
+function supportedFormat(host: Host, coding: string): CompressionFormat | undefined {
+  // cast: the host rejects names that are not formats.
   const format = formats.get(coding) as CompressionFormat;
   try {
-    new DecompressionStream(format);
+    host.decompressor(format);
     return format;
   } catch {
     return undefined;
   }
 }
 
-function formatOf(coding: string): CompressionFormat {
-  const format = supportedFormat(coding);
+function formatOf(host: Host, coding: string): CompressionFormat {
+  const format = supportedFormat(host, coding);
   if (format !== undefined) return format;
   throw new HttpError(
     'protocol',
@@ -72,7 +75,7 @@ function formatOf(coding: string): CompressionFormat {
   );
 }
 
-function decompressed(body: ByteStream, format: CompressionFormat): ByteStream {
+function decompressed(host: Host, body: ByteStream, format: CompressionFormat): ByteStream {
   const input = body.getReader();
   let output: ReadableStreamDefaultReader<Uint8Array<ArrayBuffer>> | undefined;
   const forward = async (
@@ -98,7 +101,7 @@ function decompressed(body: ByteStream, format: CompressionFormat): ByteStream {
           pull: (compressed) => forward(input, compressed),
           cancel: (reason) => input.cancel(reason),
         })
-          .pipeThrough(new DecompressionStream(isRaw ? 'deflate-raw' : format))
+          .pipeThrough(host.decompressor(isRaw ? 'deflate-raw' : format))
           .getReader();
       }
       await forward(output, controller);

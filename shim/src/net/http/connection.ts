@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import type { ConnectedSocket } from '../tcp/connect.ts';
 import type { Connection } from '../tcp/connection.ts';
 import { type Body, PIECE_SIZE } from './body.ts';
@@ -16,6 +17,7 @@ export class HttpConnection {
   readonly tcp: Connection;
   /** Whether bytes have arrived since {@link expect}. */
   hasAnswered = false;
+  readonly #host: Host;
   readonly #socket: HttpSocket;
   readonly #reads: 'request' | 'response';
   readonly #parser: MessageParser;
@@ -28,11 +30,12 @@ export class HttpConnection {
    * @param socket - it now belongs to this object
    * @param reads - the kind of the messages that arrive
    */
-  constructor(socket: HttpSocket, reads: 'request' | 'response') {
+  constructor(host: Host, socket: HttpSocket, reads: 'request' | 'response') {
+    this.#host = host;
     this.tcp = socket.connection;
     this.#socket = socket;
     this.#reads = reads;
-    this.#parser = new MessageParser(reads);
+    this.#parser = new MessageParser(host, reads);
   }
 
   /** Whether the peer has sent nothing after the last message that was read, not even its end. */
@@ -48,7 +51,10 @@ export class HttpConnection {
 
   /** Waits until the peer sends something or the connection ends. Returns false after the timeout. */
   async whileIdle(timeoutMs: number): Promise<boolean> {
-    return !this.#isIdle || (await untilAny([this.tcp.readable, this.#socket.over], timeoutMs));
+    return (
+      !this.#isIdle ||
+      (await untilAny(this.#host, [this.tcp.readable, this.#socket.over], timeoutMs))
+    );
   }
 
   /**
@@ -66,10 +72,13 @@ export class HttpConnection {
         if (this.#parser.isIdle) return undefined;
         throw incomplete(this.#reads);
       }
-      deadline ??= performance.now() + (timeoutMs ?? Infinity);
-      const leftMs = deadline - performance.now();
+      deadline ??= this.#host.now() + (timeoutMs ?? Infinity);
+      const leftMs = deadline - this.#host.now();
       // Empty lines and 1xx responses may keep arriving.
-      if (leftMs < 0 || !(await untilAny([this.tcp.readable, this.#socket.over], leftMs))) {
+      if (
+        leftMs < 0 ||
+        !(await untilAny(this.#host, [this.tcp.readable, this.#socket.over], leftMs))
+      ) {
         throw new HttpError('read-timeout', 'its headers did not arrive in time');
       }
     }
@@ -98,13 +107,13 @@ export class HttpConnection {
         if (body.isCancelled && drainTimeoutMs === undefined) return false;
         if (event?.type === 'body') {
           body.write(event.bytes, true);
-          if (body.room === 0) await untilAny([body.writable, this.#socket.over]);
+          if (body.room === 0) await untilAny(this.#host, [body.writable, this.#socket.over]);
         } else if (event !== undefined) {
           throw incomplete(this.#reads);
         } else {
           const continues = body.isCancelled
-            ? untilAny(arrival, drainTimeoutMs)
-            : untilAny([...arrival, body.closed], timeoutMs);
+            ? untilAny(this.#host, arrival, drainTimeoutMs)
+            : untilAny(this.#host, [...arrival, body.closed], timeoutMs);
           if (!(await continues)) throw stalled();
         }
       }
@@ -133,12 +142,14 @@ export class HttpConnection {
    */
   async linger(timeoutMs: number): Promise<void> {
     const { tcp } = this;
-    const deadline = performance.now() + timeoutMs;
+    const deadline = this.#host.now() + timeoutMs;
     tcp.shutdownSend();
-    while (await untilAny([tcp.readable, this.#socket.over], deadline - performance.now())) {
+    while (
+      await untilAny(this.#host, [tcp.readable, this.#socket.over], deadline - this.#host.now())
+    ) {
       if (this.#socket.over.ready() || tcp.failed.ready() || tcp.available() < 0) break;
       tcp.receive(new Uint8Array(tcp.available()));
-      if (performance.now() > deadline) break;
+      if (this.#host.now() > deadline) break;
     }
     this.close();
   }

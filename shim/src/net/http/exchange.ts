@@ -1,4 +1,5 @@
 /** One request on a server's connection, and its response (RFC 9112). */
+import type { Host } from '../../host/host.ts';
 import type { Connection } from '../tcp/connection.ts';
 import { formatSocketAddress } from '../address.ts';
 import { Body } from './body.ts';
@@ -54,6 +55,7 @@ export class Exchange {
   readonly request: ServerRequest;
   /** Resolves when the response has been sent, or has failed. */
   readonly done: Promise<Sequel>;
+  readonly #host: Host;
   readonly #connection: Connection;
   readonly #head: Head;
   readonly #resolve: (sequel: Sequel) => void;
@@ -64,7 +66,8 @@ export class Exchange {
   #owesContinue: boolean;
 
   /** @throws BadRequest */
-  constructor(connection: Connection, head: Head) {
+  constructor(host: Host, connection: Connection, head: Head) {
+    this.#host = host;
     checkFraming(head);
     const { method, headers } = head;
     const body = new Body();
@@ -123,7 +126,7 @@ export class Exchange {
     const isUnclear = body.end === undefined ? this.#owesContinue : body.end.error !== undefined;
     const message = this.#framed(response);
     const keepsAlive = this.#head.keepAlive && !isUnclear && message.framing !== 'close';
-    const headers = withDate(message.headers);
+    const headers = withDate(this.#host, message.headers);
     if (!keepsAlive) headers.push(['Connection', 'close']);
     else if (this.#head.version === '1.0') headers.push(['Connection', 'keep-alive']);
     return sendMessage(this.#connection, { ...message, headers }).then(
@@ -160,7 +163,7 @@ export class Exchange {
     }
     // A handler that treats HEAD as GET should not see its writes fail, but a stream must end.
     body.discard();
-    void untilAny([body.closed], UNSENT_BODY_MS).then(() => body.cancel());
+    void untilAny(this.#host, [body.closed], UNSENT_BODY_MS).then(() => body.cancel());
     return { startLine, headers: hasNoLength ? withoutLength(headers) : headers, body, framing: 0 };
   }
 }
@@ -176,9 +179,9 @@ export function textResponse(status: number, text: string): ServerResponse {
 }
 
 /** The headers with the time of the response, unless they have one. */
-export function withDate(headers: readonly Field[]): Field[] {
+export function withDate(host: Host, headers: readonly Field[]): Field[] {
   if (headers.some((field) => isNamed(field, 'date'))) return [...headers];
-  return [...headers, ['Date', new Date().toUTCString()]];
+  return [...headers, ['Date', new Date(host.systemTime()).toUTCString()]];
 }
 
 function withoutLength(headers: readonly Field[]): Field[] {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
+import { testHost } from '../../host/testing/hosts.ts';
 import { Stack } from '../stack.ts';
 import { connectSocket } from '../tcp/connect.ts';
 import { bytesOf, limited, netError, until } from '../testing/sockets.ts';
@@ -28,7 +29,7 @@ function handle(exchange: Exchange): void {
 
 function fetchTest(name: string, run: (fetch: Fetch, seen: Exchange[]) => Promise<void>): void {
   test(name, async (context) => {
-    const stack = Stack.loopback();
+    const stack = Stack.loopback(testHost);
     context.after(() => stack.close('kill'));
     const seen: Exchange[] = [];
     const record = (exchange: Exchange): void => {
@@ -36,7 +37,7 @@ function fetchTest(name: string, run: (fetch: Fetch, seen: Exchange[]) => Promis
       handle(exchange);
     };
     await HttpServer.listen(stack, { port: 80, handle: record });
-    const fetch = createFetch((origin, signal) => connectSocket(stack, origin, signal));
+    const fetch = createFetch(testHost, (origin, signal) => connectSocket(stack, origin, signal));
     await limited(() => run(fetch, seen));
   });
 }

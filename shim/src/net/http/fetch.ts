@@ -1,4 +1,5 @@
 /** The Fetch API over the HTTP client, for the servers of a network. */
+import type { Host } from '../../host/host.ts';
 import { HttpClient, type Connect } from './client.ts';
 import { codingsOf, decoded } from './codings.ts';
 import { asError, HttpError } from './errors.ts';
@@ -30,8 +31,8 @@ interface Hop {
 }
 
 /** Makes a `fetch` that keeps its connections for later requests. */
-export function createFetch(connect: Connect): Fetch {
-  const client = new HttpClient(connect);
+export function createFetch(host: Host, connect: Connect): Fetch {
+  const client = new HttpClient(host, connect);
   return async (input, init = {}) => {
     const url = URL.parse(input instanceof Request ? input.url : input);
     if (url === null) throw new TypeError('fetch needs a whole URL, such as http://web:8080/path');
@@ -46,7 +47,7 @@ export function createFetch(connect: Connect): Fetch {
         const [location] = valuesOf(response.headers, 'location');
         const isRedirect = redirectStatuses.includes(response.status) && location !== undefined;
         if (!isRedirect || redirect === 'manual') {
-          return responseOf(response, hop, redirects > 0, signal);
+          return responseOf(host, response, hop, redirects > 0, signal);
         }
         response.body.cancel();
         if (redirect === 'error') throw new Error(`the server redirects to ${location}`);
@@ -111,6 +112,7 @@ function redirected(hop: Hop, status: number, location: string): Hop {
 }
 
 function responseOf(
+  host: Host,
   response: HttpResponse,
   { url, method }: Hop,
   isRedirected: boolean,
@@ -127,7 +129,10 @@ function responseOf(
     const hasBody = method !== 'HEAD' && !nullBodyStatuses.includes(status);
     if (!hasBody) void stream.cancel();
     const init = { status, statusText: statusTextOf(response), headers };
-    const made = new Response(hasBody ? decoded(stream, codingsOf(response.headers)) : null, init);
+    const made = new Response(
+      hasBody ? decoded(host, stream, codingsOf(response.headers)) : null,
+      init,
+    );
     return withProperties(made, {
       url: url.href.replace(/#.*/, ''),
       redirected: isRedirected,

@@ -3,6 +3,8 @@
  * binding: memory, callbacks and error texts.
  */
 import { LLHTTP } from '../../generated/llhttp.ts';
+import type { Host } from '../../host/host.ts';
+import { perHost } from '../../host/per-host.ts';
 import { binaryString, bytesOf } from './byte-strings.ts';
 
 /** What the parser finds. The arrays are parts of the input, and a text may come in several. */
@@ -37,20 +39,25 @@ const parserTypes = { request: 1, response: 2 } as const;
 /** The results of llhttp's functions, and of its callbacks. */
 const result = { ok: 0, noBody: 1, paused: 21 } as const;
 
-/** The call of llhttp that is running, with the address of its input in the module's memory. */
-let running: { callbacks: Callbacks; input: Uint8Array<ArrayBuffer>; at: number } | undefined;
-let loaded: Exports | undefined;
-
-function inputAt(at: number, length: number): Uint8Array<ArrayBuffer> {
-  if (running === undefined) throw new Error('llhttp calls back outside of a call');
-  return running.input.subarray(at - running.at, at - running.at + length);
+/** An instance of the module. */
+interface Instance {
+  readonly exports: Exports;
+  /** The call of llhttp that is running, with the address of its input in the module's memory. */
+  running: { callbacks: Callbacks; input: Uint8Array<ArrayBuffer>; at: number } | undefined;
 }
 
-function load(): Exports {
-  if (loaded !== undefined) return loaded;
+/** Each node has its own, because one that is killed does not free its parsers. */
+const instanceOf = perHost(instantiate);
+
+function instantiate(): Instance {
+  const inputAt = (at: number, length: number): Uint8Array<ArrayBuffer> => {
+    const { running } = instance;
+    if (running === undefined) throw new Error('llhttp calls back outside of a call');
+    return running.input.subarray(at - running.at, at - running.at + length);
+  };
   const onText =
     (what: 'status' | 'name' | 'value') => (_parser: number, at: number, length: number) => {
-      running?.callbacks.onText(what, inputAt(at, length));
+      instance.running?.callbacks.onText(what, inputAt(at, length));
       return result.ok;
     };
   const { exports } = new WebAssembly.Instance(new WebAssembly.Module(bytesOf(atob(LLHTTP))), {
@@ -63,14 +70,14 @@ function load(): Exports {
       wasm_on_headers_complete(parser: number, status: number, _upgrade: number, keep: number) {
         const version = `${llhttp.llhttp_get_http_major(parser)}.${llhttp.llhttp_get_http_minor(parser)}`;
         const head = { status, version, keepAlive: keep === 1 };
-        return running?.callbacks.onHead(head) === true ? result.ok : result.noBody;
+        return instance.running?.callbacks.onHead(head) === true ? result.ok : result.noBody;
       },
       wasm_on_body(_parser: number, at: number, length: number) {
-        running?.callbacks.onBody(inputAt(at, length));
+        instance.running?.callbacks.onBody(inputAt(at, length));
         return result.ok;
       },
       wasm_on_message_complete() {
-        running?.callbacks.onEnd();
+        instance.running?.callbacks.onEnd();
         return result.paused;
       },
     },
@@ -78,16 +85,20 @@ function load(): Exports {
   // cast: the module is pinned, and these are its functions.
   const llhttp = exports as unknown as Exports;
   llhttp._initialize();
-  return (loaded = llhttp);
+  const instance: Instance = { exports: llhttp, running: undefined };
+  return instance;
 }
 
 /** One parser of llhttp. It stops at the end of each message, and starts the next one afresh. */
 export class Llhttp {
-  readonly #exports = load();
+  readonly #instance: Instance;
+  readonly #exports: Exports;
   readonly #callbacks: Callbacks;
   readonly #parser: number;
 
-  constructor(kind: keyof typeof parserTypes, callbacks: Callbacks) {
+  constructor(host: Host, kind: keyof typeof parserTypes, callbacks: Callbacks) {
+    this.#instance = instanceOf(host);
+    this.#exports = this.#instance.exports;
     this.#callbacks = callbacks;
     this.#parser = this.#exports.llhttp_alloc(parserTypes[kind]);
     // Browsers take a bare line feed for a line's end, and small servers rely on it.
@@ -104,9 +115,9 @@ export class Llhttp {
     const llhttp = this.#exports;
     const at = llhttp.malloc(input.length);
     new Uint8Array(llhttp.memory.buffer).set(input, at);
-    running = { callbacks: this.#callbacks, input, at };
+    this.#instance.running = { callbacks: this.#callbacks, input, at };
     const status = llhttp.llhttp_execute(this.#parser, at, input.length);
-    running = undefined;
+    this.#instance.running = undefined;
     llhttp.free(at);
     if (status === result.ok) return input.length;
     if (status !== result.paused) return this.#reason();
@@ -117,9 +128,9 @@ export class Llhttp {
 
   /** Takes the end of the input, which completes a response that has no length. */
   finish(): void {
-    running = { callbacks: this.#callbacks, input: new Uint8Array(), at: 0 };
+    this.#instance.running = { callbacks: this.#callbacks, input: new Uint8Array(), at: 0 };
     this.#exports.llhttp_finish(this.#parser);
-    running = undefined;
+    this.#instance.running = undefined;
   }
 
   /** Frees the parser, which must not be used afterwards. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { seededRandom, testSeeds } from '../testing/random.ts';
 import { binaryString, bytesOf } from './byte-strings.ts';
 import { MessageParser } from './parser.ts';
@@ -8,7 +9,7 @@ type Kind = 'request' | 'response';
 
 /** What the parser finds in a text that arrives in pieces, with adjacent parts of a body joined. */
 function parse(kind: Kind, text: string, pieceSize = (): number => Infinity): unknown[] {
-  const parser = new MessageParser(kind);
+  const parser = new MessageParser(testHost, kind);
   const found: unknown[] = [];
   for (let rest = bytesOf(text); rest.length > 0;) {
     const piece = rest.subarray(0, pieceSize());

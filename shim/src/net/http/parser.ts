@@ -1,4 +1,5 @@
 /** Parses the HTTP/1.1 messages of a connection with llhttp, within limits on their size. */
+import type { Host } from '../../host/host.ts';
 import { binaryString, bytesOf } from './byte-strings.ts';
 import { HttpError, type HttpFailure } from './errors.ts';
 import { FieldSection, isChunked, readChunkLine } from './lines.ts';
@@ -64,10 +65,10 @@ export class MessageParser {
   /** Whether the response is a 1xx, which the final one follows. */
   #isInformational = false;
 
-  constructor(kind: 'request' | 'response') {
+  constructor(host: Host, kind: 'request' | 'response') {
     this.#kind = kind;
     this.#section = new FieldSection(kind);
-    this.#llhttp = new Llhttp(kind, {
+    this.#llhttp = new Llhttp(host, kind, {
       onText: (what, bytes) => this.#onText(what, bytes),
       onHead: (head) => this.#onHead(head),
       onBody: (bytes) => this.#events.push({ type: 'body', bytes }),

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { untilReady } from '../readiness.ts';
 import { Stack } from '../stack.ts';
 import { limited, turns, until } from '../testing/sockets.ts';
@@ -19,7 +20,7 @@ function serverTest(
   timeouts: Pick<ServerOptions, 'idleTimeoutMs'> = {},
 ): void {
   test(name, async (context) => {
-    const stack = Stack.loopback();
+    const stack = Stack.loopback(testHost);
     context.after(() => stack.close('kill'));
     const seen: Exchange[] = [];
     const record = (exchange: Exchange): void => void (seen.push(exchange), handle(exchange));

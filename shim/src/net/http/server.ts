@@ -1,4 +1,5 @@
 /** An HTTP/1.1 server on a network stack. */
+import type { Host } from '../../host/host.ts';
 import { wildcards } from '../address.ts';
 import { NetError } from '../errors.ts';
 import { untilReady } from '../readiness.ts';
@@ -40,11 +41,13 @@ const LINGER_MS = 5000;
 export class HttpServer {
   /** Resolves when the server has stopped listening, by {@link close} or with its stack. */
   readonly closed: Promise<void>;
+  readonly #host: Host;
   readonly #listener: TcpSocket;
   readonly #options: ServerOptions;
   readonly #inFlight = new Set<Exchange>();
 
-  private constructor(listener: TcpSocket, options: ServerOptions) {
+  private constructor(host: Host, listener: TcpSocket, options: ServerOptions) {
+    this.#host = host;
     this.#listener = listener;
     this.#options = options;
     this.closed = this.#accept();
@@ -61,7 +64,7 @@ export class HttpServer {
         socket.bind({ address: wildcards[families[0]], port: options.port }, families);
         socket.listen();
         if (socket.state === 'starting') await new Promise<void>((go) => socket.settled.watch(go));
-        if (socket.state === 'listening') return new HttpServer(socket, options);
+        if (socket.state === 'listening') return new HttpServer(stack.host, socket, options);
         throw socket.error ?? new NetError('ECONNABORTED', 'the stack was closed');
       } catch (error) {
         socket.close();
@@ -87,7 +90,8 @@ export class HttpServer {
       await untilReady(this.#listener.settled);
       if (this.#listener.state !== 'listening') return;
       const socket = this.#listener.accept();
-      if (socket && isConnected(socket)) void this.#serve(new HttpConnection(socket, 'request'));
+      if (socket && isConnected(socket))
+        void this.#serve(new HttpConnection(this.#host, socket, 'request'));
     }
   }
 
@@ -105,7 +109,7 @@ export class HttpServer {
         connection.reset();
         throw error;
       }
-      sequel = error instanceof NetError ? 'reset' : await refuse(connection, error);
+      sequel = error instanceof NetError ? 'reset' : await refuse(this.#host, connection, error);
     }
     if (sequel === 'reset') connection.reset();
     else await connection.linger(LINGER_MS);
@@ -116,7 +120,7 @@ export class HttpServer {
     if (!(await connection.whileIdle(idleTimeoutMs))) return 'close';
     const head = await connection.readHead(headTimeoutMs);
     if (head === undefined || this.#listener.state !== 'listening') return 'close';
-    const exchange = new Exchange(connection.tcp, head);
+    const exchange = new Exchange(this.#host, connection.tcp, head);
     const { body } = exchange.request;
     const reading = connection.readBody(body, { drainTimeoutMs: idleTimeoutMs });
     // A request that is already known to be broken is not worth a handler.
@@ -144,11 +148,15 @@ export function refusalOf(error: BadRequest | HttpError): ServerResponse {
   return textResponse(status, `The request was refused: ${error.message}.`);
 }
 
-function refuse(connection: HttpConnection, error: BadRequest | HttpError): Promise<Sequel> {
+function refuse(
+  host: Host,
+  connection: HttpConnection,
+  error: BadRequest | HttpError,
+): Promise<Sequel> {
   const { status, headers, body } = refusalOf(error);
   return sendMessage(connection.tcp, {
     startLine: statusLine(status),
-    headers: [...withDate(headers), ['Connection', 'close']],
+    headers: [...withDate(host, headers), ['Connection', 'close']],
     body,
     framing: body.available,
   }).then(

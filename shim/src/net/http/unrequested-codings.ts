@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import { canDecompress, decoded } from './codings.ts';
 import { isNamed, listOf, type HttpRequest, type HttpResponse } from './message.ts';
 import { bodyFromStream, streamFromBody } from './web-streams.ts';
@@ -10,6 +11,7 @@ const undecodableStatuses = [204, 205, 206, 304];
  * some APIs are. A program that was written for the browser's `fetch` expects a plain body then.
  */
 export function withoutUnrequestedCodings(
+  host: Host,
   request: HttpRequest,
   response: HttpResponse,
 ): HttpResponse {
@@ -20,13 +22,14 @@ export function withoutUnrequestedCodings(
   const isRequested =
     accepted.includes('*') || codings.every((coding) => accepted.includes(canonical(coding)));
   const isWhole = request.method !== 'HEAD' && !undecodableStatuses.includes(response.status);
-  if (isRequested || !isWhole || !codings.every(canDecompress)) return response;
+  if (isRequested || !isWhole || !codings.every((coding) => canDecompress(host, coding)))
+    return response;
   return {
     ...response,
     headers: response.headers.filter(
       (field) => !isNamed(field, 'content-encoding') && !isNamed(field, 'content-length'),
     ),
-    body: bodyFromStream(decoded(streamFromBody(response.body), codings)),
+    body: bodyFromStream(decoded(host, streamFromBody(response.body), codings)),
   };
 }
 

@@ -1,4 +1,5 @@
 /** Converts between bodies and the streams of the Fetch API. */
+import type { Clock } from '../../host/clock.ts';
 import { bytesIn } from '../direct-sockets/streams.ts';
 import { untilReady } from '../readiness.ts';
 import { Body } from './body.ts';
@@ -42,14 +43,19 @@ export function streamFromBody(body: Body, over: () => void = () => undefined): 
  * A body that is filled from a stream as it is read. Cancelling it cancels the stream.
  *
  * @param length - its `Content-Length`
- * @param timeoutMs - the longest pause of the stream
+ * @param pause - the longest pause of the stream
  */
-export function bodyFromStream(stream: ReadableStream, length?: number, timeoutMs?: number): Body {
+export function bodyFromStream(
+  stream: ReadableStream,
+  length?: number,
+  pause?: { readonly clock: Clock; readonly timeoutMs: number | undefined },
+): Body {
   const body = new Body({ length });
   const reader = stream.getReader();
   const copy = async (): Promise<void> => {
     while (!body.closed.ready()) {
-      const stopTimer = afterTimeout(timeoutMs, () => body.fail(stalled()));
+      const stopTimer =
+        pause && afterTimeout(pause.clock, pause.timeoutMs, () => body.fail(stalled()));
       const chunk = await reader.read().finally(stopTimer);
       if (chunk.done) body.finish();
       else body.write(bytesIn(chunk.value), false);

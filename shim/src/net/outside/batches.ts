@@ -2,6 +2,7 @@
  * Joins the packets of one turn of the event loop into one message. A WebSocket message costs a browser
  * far more than the few bytes that a request or an answer usually has.
  */
+import type { Host } from '../../host/host.ts';
 import { Pacer, type TurnEnd } from '../pacer.ts';
 
 /** A batch leaves without waiting for the end of the turn once it has this many bytes. */
@@ -23,13 +24,14 @@ export class Batcher {
 
   /** @param header - begins each batch; each packet follows its length (u32, little-endian) */
   constructor(
+    host: Pick<Host, 'post'>,
     header: Uint8Array,
     send: (message: Uint8Array<ArrayBuffer>) => void,
     turnEnd?: TurnEnd,
   ) {
     this.#header = header;
     this.#send = send;
-    this.#pacer = new Pacer(() => this.flush(), turnEnd);
+    this.#pacer = new Pacer(host, () => this.flush(), turnEnd);
   }
 
   add(packet: Uint8Array<ArrayBuffer>): void {

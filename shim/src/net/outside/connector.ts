@@ -1,6 +1,6 @@
 /** Connections to outside servers that the host makes for a program, and that no stack knows of. */
+import type { Host } from '../../host/host.ts';
 import { wildcards } from '../address.ts';
-import { systemClock } from '../../host/clock.ts';
 import { condition, type Readiness, Signal } from '../readiness.ts';
 import { Connection, type Wire } from '../tcp/connection.ts';
 import { defaultTcpOptions } from '../tcp/options.ts';
@@ -21,15 +21,17 @@ export class DetachedSocket {
   readonly connection: Connection;
   /** Whether it has been closed. */
   readonly over: Readiness;
+  readonly #host: Host;
   readonly #closing = new Signal();
   #isClosed = false;
   #stopTimer: (() => void) | undefined;
 
   /** @param sendLimit - how many bytes the wire takes at first */
-  constructor(wire: Wire, sendLimit: number) {
+  constructor(host: Host, wire: Wire, sendLimit: number) {
+    this.#host = host;
     const none = { address: wildcards.ipv4, port: 0 };
     const ignore = (): void => undefined;
-    const owner = { ended: () => this.#stopTimer?.(), progressed: ignore, violated: ignore };
+    const owner = { host, ended: () => this.#stopTimer?.(), progressed: ignore, violated: ignore };
     const { window } = DetachedSocket;
     this.connection = new Connection(owner, none, none, defaultTcpOptions(), window, sendLimit);
     this.connection.attach(wire);
@@ -43,21 +45,21 @@ export class DetachedSocket {
     const { connection } = this;
     connection.close();
     if (connection.state !== 'closed') {
-      this.#stopTimer = systemClock.after(ORPHAN_MS, () => connection.reset('ETIMEDOUT'));
+      this.#stopTimer = this.#host.after(ORPHAN_MS, () => connection.reset('ETIMEDOUT'));
     }
     this.#closing.fire();
   }
 }
 
 /** Lets a gateway make the connections. */
-export function gatewayConnector(gateway: Gateway): OutsideConnector {
+export function gatewayConnector(host: Host, gateway: Gateway): OutsideConnector {
   return (target, signal) =>
     new Promise((resolve, reject) => {
       signal.throwIfAborted();
       const wire = dial(gateway, target, DetachedSocket.window, {
         connected(sendLimit) {
           signal.removeEventListener('abort', abort);
-          const socket = new DetachedSocket(wire, sendLimit);
+          const socket = new DetachedSocket(host, wire, sendLimit);
           resolve(socket);
           return socket.connection;
         },

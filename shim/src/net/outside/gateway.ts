@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import { NetError } from '../errors.ts';
 import { Batcher } from './batches.ts';
 import { PlainStream } from './plain-stream.ts';
@@ -41,6 +42,7 @@ export interface GatewayStream {
 
 /** The way to a gateway: one WebSocket, made when a stream needs it, and anew after a loss. */
 export class Gateway {
+  readonly #host: Host;
   readonly #address: string;
   readonly #log: (message: string) => void;
   #session: Session | undefined;
@@ -49,7 +51,8 @@ export class Gateway {
    * @param address - the gateway's WebSocket, whose path may hold a secret
    * @param log - takes messages for whoever runs the node
    */
-  constructor(address: string, log: (message: string) => void) {
+  constructor(host: Host, address: string, log: (message: string) => void) {
+    this.#host = host;
     this.#address = address;
     this.#log = log;
   }
@@ -78,7 +81,7 @@ export class Gateway {
   #connect(): Session {
     const { origin } = new URL(this.#address);
     try {
-      return new Session(this.#address, (wasReady) => {
+      return new Session(this.#host, this.#address, (wasReady) => {
         this.#session = undefined;
         if (wasReady) return;
         this.#log(
@@ -102,6 +105,7 @@ interface Entry {
 
 /** One connection to a gateway. */
 class Session {
+  readonly #host: Host;
   readonly #address: string;
   readonly #lost: (wasReady: boolean) => void;
   #socket: WebSocket;
@@ -113,7 +117,8 @@ class Session {
   #nextId = 1;
 
   /** @param lost - called when the connection has ended by itself */
-  constructor(address: string, lost: (wasReady: boolean) => void) {
+  constructor(host: Host, address: string, lost: (wasReady: boolean) => void) {
+    this.#host = host;
     this.#address = address;
     this.#lost = lost;
     this.#socket = this.#dial([VERSION_2]);
@@ -201,7 +206,7 @@ class Session {
       this.#extensions = parseInfo(payload) ?? new Set();
       this.#socket.send(infoPacket([UDP, FLOW, BATCH]));
       if (!this.#extensions.has(BATCH)) return;
-      this.#batcher ??= new Batcher(packetOf(packetType.batch, 0), (message) =>
+      this.#batcher ??= new Batcher(this.#host, packetOf(packetType.batch, 0), (message) =>
         this.#socket.send(message),
       );
     } else if (type === packetType.continue && this.#packets === undefined) {

@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import {
   formatAddress,
   formatSocketAddress,
@@ -39,9 +40,9 @@ export class Outside {
    * @param log - takes messages for whoever runs the node
    * @throws NetError EINVAL for a destination that is none
    */
-  constructor({ gateway, connect }: OutsideOptions, log: (message: string) => void) {
+  constructor(host: Host, { gateway, connect }: OutsideOptions, log: (message: string) => void) {
     this.#destinations = new Destinations(connect);
-    this.gateway = new Gateway(gateway, log);
+    this.gateway = new Gateway(host, gateway, log);
   }
 
   /** The address that stands for a name; undefined for one that may not be reached. */

@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import type { Caller } from '../tcp/callers.ts';
 import { Batcher } from './batches.ts';
 import type { GatewayStream } from './gateway.ts';
@@ -17,11 +18,11 @@ export class Tunnel {
   readonly #call: Call;
   readonly #streams = new Map<number, { wire: OutsideWire; withdraw: () => void }>();
 
-  constructor(address: string, call: Call) {
+  constructor(host: Host, address: string, call: Call) {
     this.#call = call;
     const socket = (this.#socket = new WebSocket(address));
     const send = (message: Uint8Array<ArrayBuffer>): void => socket.send(message);
-    this.#batcher = new Batcher(packetOf(packetType.batch, 0), send);
+    this.#batcher = new Batcher(host, packetOf(packetType.batch, 0), send);
     socket.binaryType = 'arraybuffer';
     socket.onmessage = ({ data }: MessageEvent<ArrayBuffer>) => {
       for (const packet of packetsIn(new Uint8Array(data))) this.#receive(packet);

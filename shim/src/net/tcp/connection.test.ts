@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { MAX_WINDOW, WIDE_WINDOW } from '../frame.ts';
 import type { Outbox } from '../carrier/outbox.ts';
 import { Connection, type ConnectionOwner, type Wire } from './connection.ts';
@@ -43,6 +44,7 @@ class RecordingWire implements Wire {
 }
 
 class RecordingOwner implements ConnectionOwner {
+  readonly host = testHost;
   violations = 0;
   endings = 0;
 

@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import type { SocketAddress } from '../address.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { NetError, type NetErrno } from '../errors.ts';
@@ -5,7 +6,7 @@ import { MAX_SEGMENT, MAX_WINDOW, WIDE_WINDOW } from '../frame.ts';
 import { Outbox } from '../carrier/outbox.ts';
 import { condition, type Readiness, Signal } from '../readiness.ts';
 import type { TcpOptions } from './options.ts';
-import { atTurnEnd } from './turn.ts';
+import { turnEndOf } from './turn.ts';
 
 /** The way from one end of a connection to the other. What is sent arrives once and in order. */
 export interface Wire {
@@ -39,6 +40,7 @@ const UNREAD_TICKS = 60;
 
 /** What a connection tells the stack it belongs to. */
 export interface ConnectionOwner {
+  readonly host: Host;
   /** The connection is over on both ends; nothing of it is left to do. */
   ended(connection: Connection): void;
   /** The peer took something, or the connection ended. */
@@ -72,6 +74,7 @@ export class Connection {
 
   readonly #owner: ConnectionOwner;
   readonly #options: TcpOptions;
+  readonly #atTurnEnd: (callback: () => void) => void;
   #wire: Wire | undefined;
   #error: NetErrno | undefined;
   #isLost = false;
@@ -92,7 +95,7 @@ export class Connection {
   #receiveShut = false;
   #refusesMore = false;
 
-  readonly #outbox = new Outbox();
+  readonly #outbox: Outbox;
   readonly #outboxChanged = new Signal();
   #sent = 0;
   #sendLimit: number;
@@ -131,6 +134,8 @@ export class Connection {
     sendLimit: number,
   ) {
     this.#owner = owner;
+    this.#outbox = new Outbox(owner.host);
+    this.#atTurnEnd = turnEndOf(owner.host);
     this.local = local;
     this.remote = remote;
     this.#options = options;
@@ -220,7 +225,7 @@ export class Connection {
     // Before anything is sent, so that the rest is handed over before a trunk sends its bundle.
     if (!this.#sentThisTurn && wire?.immediate !== true) {
       this.#sentThisTurn = true;
-      atTurnEnd(this.#endTurn);
+      this.#atTurnEnd(this.#endTurn);
     }
     let start = 0;
     if (wire !== undefined && this.#outbox.length === 0 && worthIt) {

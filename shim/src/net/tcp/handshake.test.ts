@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
 import { type LockHolder, MemoryLocks } from '../../host/locks.ts';
 import { Stack } from '../stack.ts';
@@ -59,10 +60,10 @@ suite('A listener that closes once it has a connection', { timeout }, () => {
 
   test('keeps it when looking at the directory takes as long', { timeout }, async () => {
     const way = new OneWay();
-    const carrier = new MemoryCarrier({ schedule: (deliver) => way.send(deliver) });
-    const locks = new MemoryLocks();
+    const carrier = new MemoryCarrier({ post: (deliver) => way.send(deliver) });
+    const locks = new MemoryLocks(testHost);
     const node = (): Promise<Stack> =>
-      Stack.create({ network: 'test', carrier, locks: way.holder(locks.holder()) });
+      Stack.create({ host: testHost, network: 'test', carrier, locks: way.holder(locks.holder()) });
     const server = await node();
     const client = await node();
     try {
@@ -83,14 +84,24 @@ suite('A listener that closes before its program computes', { timeout }, () => {
   const setUp = async (t: TestContext) => {
     const frames: { held: (() => void)[] | undefined } = { held: undefined };
     const carrier = new MemoryCarrier({
-      schedule: (deliver) => {
+      post: (deliver) => {
         if (frames.held === undefined) setImmediate(deliver);
         else frames.held.push(deliver);
       },
     });
-    const locks = new MemoryLocks();
-    const server = await Stack.create({ network: 'test', carrier, locks: locks.holder() });
-    const client = await Stack.create({ network: 'test', carrier, locks: locks.holder() });
+    const locks = new MemoryLocks(testHost);
+    const server = await Stack.create({
+      host: testHost,
+      network: 'test',
+      carrier,
+      locks: locks.holder(),
+    });
+    const client = await Stack.create({
+      host: testHost,
+      network: 'test',
+      carrier,
+      locks: locks.holder(),
+    });
     t.after(() => Promise.all([client.close('kill'), server.close('kill')]));
     const repeated = (times: number): Promise<void> =>
       until(() => client.inspect().counters.handshakesRepeated >= times);
@@ -139,8 +150,8 @@ test(
   'a listener that others see before its program knows takes who comes',
   { timeout },
   async () => {
-    const carrier = new MemoryCarrier();
-    const locks = new MemoryLocks();
+    const carrier = new MemoryCarrier(testHost);
+    const locks = new MemoryLocks(testHost);
     const told = Promise.withResolvers<undefined>();
     const holder = locks.holder();
     const slow = altered(holder, {
@@ -150,12 +161,23 @@ test(
         return held;
       },
     });
-    const server = await Stack.create({ network: 'test', carrier, locks: slow });
-    const client = await Stack.create({ network: 'test', carrier, locks: locks.holder() });
+    const server = await Stack.create({ host: testHost, network: 'test', carrier, locks: slow });
+    const client = await Stack.create({
+      host: testHost,
+      network: 'test',
+      carrier,
+      locks: locks.holder(),
+    });
     try {
       await limited(async () => {
         const starting = listening(server, 'ipv4', 7000);
-        const wait = { host: '10.0.0.1', port: 7000, domain: 'internal', locks: locks.holder() };
+        const wait = {
+          clock: testHost,
+          host: '10.0.0.1',
+          port: 7000,
+          domain: 'internal',
+          locks: locks.holder(),
+        };
         await waitForListener('test', wait);
         const connecting = connected(client, at('10.0.0.1', 7000));
         await until(() => {

@@ -1,4 +1,5 @@
 import { suite, test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
 import { memoryNetwork } from '../testing/placements.ts';
 import { playRandomConnections } from '../testing/random-connections.ts';
@@ -12,9 +13,7 @@ suite('TCP under random interleavings', () => {
         const random = seededRandom(seed);
         const below = (limit: number): number => Math.floor(random() * limit);
         // Every delivery, whose turn it is, is the seed's choice.
-        const network = memoryNetwork(
-          new MemoryCarrier({ choose: below, schedule: (deliver) => void setImmediate(deliver) }),
-        );
+        const network = memoryNetwork(new MemoryCarrier(testHost, below));
         try {
           const servers = await Promise.all([network.node(), network.node()]);
           await playRandomConnections(seed, servers, [await network.node(), ...servers], random);

@@ -1,3 +1,5 @@
+import type { Host } from '../../host/host.ts';
+import { randomId } from '../../host/random.ts';
 import {
   type Family,
   formatSocketAddress,
@@ -17,7 +19,7 @@ import { ClosedListeners } from './closed-listeners.ts';
 import type { Counters } from '../counters.ts';
 import { shortToken } from '../directory/directory.ts';
 import { NetError } from '../errors.ts';
-import { type ControlFrame, encodeSyn, randomId } from '../frame.ts';
+import { type ControlFrame, encodeSyn } from '../frame.ts';
 import type { Outside } from '../outside/outside.ts';
 import type { Access } from '../policy.ts';
 import { type Binding, Ports } from '../ports.ts';
@@ -76,14 +78,14 @@ type RemoteEnd =
 
 /** TCP in one node: its sockets, their ports, and the connections that outlive them. */
 export class TcpLayer implements TcpSocketHost, ConnectionOwner {
+  readonly host: Host;
   /** Fires when a peer took something or a connection ended. */
   readonly progress = new Signal();
   readonly #uplink: Uplink | undefined;
   readonly #counters: Counters;
   readonly #access: Access;
-  readonly #clock: Clock;
   readonly #outside: Outside | undefined;
-  readonly #ports = new Ports<TcpSocket>();
+  readonly #ports: Ports<TcpSocket>;
   readonly #callerPorts = new CallerPorts();
   readonly #connections = new Map<Connection, RemoteEnd>();
   /** Connections that came from other nodes, by their token. */
@@ -97,18 +99,19 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   readonly #announcements = new Map<string, Announcement>();
 
   constructor(
+    host: Host,
     uplink: Uplink | undefined,
     counters: Counters,
     access: Access,
-    clock: Clock,
     outside: Outside | undefined,
   ) {
     this.#uplink = uplink;
     this.#counters = counters;
     this.#access = access;
-    this.#clock = clock;
+    this.host = host;
+    this.#ports = new Ports(host);
     this.#outside = outside;
-    this.#closedListeners = new ClosedListeners(clock);
+    this.#closedListeners = new ClosedListeners(host);
   }
 
   /** A new socket. */
@@ -252,7 +255,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     }
     if (!isHere) this.#access.checkConnect(remote);
     const local = this.#sourceAddress(socket, remote.address);
-    const handshake = new Handshake(this.#clock);
+    const handshake = new Handshake(this.host);
     const failed = (error: NetError): void => {
       handshake.end();
       socket.connectFailed(error);
@@ -293,7 +296,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
    * @returns what withdraws the request while it waits for room in the backlog
    */
   onCall(local: SocketAddress, caller: Caller): () => void {
-    const handshake = new Handshake(this.#clock);
+    const handshake = new Handshake(this.host);
     const failed = (error: NetError): void => {
       handshake.end();
       caller.refused(error);
@@ -464,7 +467,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     local: SocketAddress,
     remote: SocketAddress,
   ): () => void {
-    const token = randomId();
+    const token = randomId(this.host);
     const window = firstWindow(socket.options);
     let connection: Connection | undefined;
     let givenUp = false;
@@ -528,7 +531,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
       this.#givenUp.delete(close);
       wire.close();
     };
-    const cancel = this.#clock.after(GIVEN_UP_LINGER_MS, close);
+    const cancel = this.host.after(GIVEN_UP_LINGER_MS, close);
     this.#givenUp.add(close);
   }
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { ManualHost, testHost } from '../../host/testing/hosts.ts';
 import type { Carrier } from '../carrier/carrier.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
 import { hasTwoEnds, isTrunk } from '../directory/directory.ts';
 import { MemoryLocks } from '../../host/locks.ts';
 import type { Stack } from '../stack.ts';
-import { ManualClock } from '../testing/manual-clock.ts';
 import { memoryNetwork, TestNetwork } from '../testing/placements.ts';
 import {
   accepted,
@@ -27,7 +27,7 @@ import {
  * of trunks that are open. Its trunks lead nowhere for nodes that know of none.
  */
 class CountingCarrier implements Carrier {
-  readonly #base = new MemoryCarrier();
+  readonly #base = new MemoryCarrier(testHost);
   readonly #hasTrunks: boolean;
   posted = 0;
   postedAside = 0;
@@ -89,8 +89,11 @@ suite('Trunks', { timeout }, () => {
       const network = memoryNetwork(carrier);
       try {
         // A clock that stands still: the stack's timers post messages, too.
-        const clock = new ManualClock();
-        const [server, client] = [await network.node({ clock }), await network.node({ clock })];
+        const clock = new ManualHost();
+        const [server, client] = [
+          await network.node({ host: clock }),
+          await network.node({ host: clock }),
+        ];
         const pairs = await connectPairs(client, server, 50);
         const messages = await talk(carrier, pairs);
         assert(messages < 8, `${messages} messages for 100 texts`);
@@ -143,10 +146,10 @@ suite('Trunks', { timeout }, () => {
 
   test('leave nodes in peace that have no connection any more', () =>
     limited(async () => {
-      const clock = new ManualClock();
-      const locks = new MemoryLocks();
+      const clock = new ManualHost();
+      const locks = new MemoryLocks(testHost);
       let looks = 0;
-      const network = new TestNetwork(new MemoryCarrier(), () => {
+      const network = new TestNetwork(new MemoryCarrier(testHost), () => {
         const holder = locks.holder();
         const query = holder.query.bind(holder);
         holder.query = (prefix) => {
@@ -156,7 +159,10 @@ suite('Trunks', { timeout }, () => {
         return holder;
       });
       try {
-        const [server, client] = [await network.node({ clock }), await network.node({ clock })];
+        const [server, client] = [
+          await network.node({ host: clock }),
+          await network.node({ host: clock }),
+        ];
         const [[near, far] = []] = await connectPairs(client, server, 1);
         const looksInTenSeconds = async (): Promise<number> => {
           const before = looks;

@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import type { Carrier, Channel } from '../carrier/carrier.ts';
 import type { Counters } from '../counters.ts';
 import { connectionChannel, type Directory, trunkChannel } from '../directory/directory.ts';
@@ -40,6 +41,7 @@ type Receive = (frame: ConnectionFrame | undefined) => void;
  * trunk when nothing is under way that could be overtaken.
  */
 export class ConnectionChannels {
+  readonly #host: Host;
   readonly #carrier: Carrier;
   readonly #directory: Directory;
   readonly #peers: Peers;
@@ -48,7 +50,14 @@ export class ConnectionChannels {
   /** Who takes the frames that come by trunks, by their connection's token. */
   readonly #receivers = new Receivers<{ readonly from: Side; readonly receive: Receive }>();
 
-  constructor(carrier: Carrier, directory: Directory, peers: Peers, counters: Counters) {
+  constructor(
+    host: Host,
+    carrier: Carrier,
+    directory: Directory,
+    peers: Peers,
+    counters: Counters,
+  ) {
+    this.#host = host;
     this.#carrier = carrier;
     this.#directory = directory;
     this.#peers = peers;
@@ -77,7 +86,7 @@ export class ConnectionChannels {
     let trunk = this.#trunks.get(node);
     if (trunk === undefined) {
       const name = trunkChannel(this.#directory.network, this.#directory.node.id, node);
-      trunk = new Trunk(this.#carrier, name, node, route, {
+      trunk = new Trunk(this.#host, this.#carrier, name, node, route, {
         deliver: (view, tokenAt, at, length) => {
           const receiver = this.#receivers.find(view, tokenAt);
           receiver?.receive(readConnectionFrame(view, receiver.from, at, length));
@@ -178,9 +187,17 @@ export class Trunk implements Dependent {
   /** Frames that wait for the end of this turn of the event loop, and how many bytes they are. */
   #bundle: Bundle | undefined;
   #length = 0;
-  readonly #pacer = new Pacer(() => this.#flush());
+  readonly #pacer: Pacer;
 
-  constructor(carrier: Carrier, name: string, node: string, route: Route, owner: TrunkOwner) {
+  constructor(
+    host: Host,
+    carrier: Carrier,
+    name: string,
+    node: string,
+    route: Route,
+    owner: TrunkOwner,
+  ) {
+    this.#pacer = new Pacer(host, () => this.#flush());
     this.#node = node;
     this.#route = route;
     this.#owner = owner;

@@ -1,14 +1,13 @@
-/** The end of a turn of the event loop, for all connections together: a microtask for each is costly. */
+/** The end of a turn of the event loop, for all connections of a node: a microtask for each is costly. */
+import { perHost } from '../../host/per-host.ts';
 
-let due: (() => void)[] = [];
-
-function runDue(): void {
-  const callbacks = due;
-  due = [];
-  for (const callback of callbacks) callback();
-}
-
-/** Calls `callback` once the code that is running now waits. */
-export function atTurnEnd(callback: () => void): void {
-  if (due.push(callback) === 1) queueMicrotask(runDue);
-}
+/** Gets the function that calls back once the code that is running now waits. */
+export const turnEndOf = perHost(() => {
+  const due: (() => void)[] = [];
+  const runDue = (): void => {
+    for (const callback of due.splice(0)) callback();
+  };
+  return (callback: () => void): void => {
+    if (due.push(callback) === 1) queueMicrotask(runDue);
+  };
+});

@@ -1,8 +1,8 @@
+import { ManualHost, testHost } from '../../host/testing/hosts.ts';
 import { FaultyCarrier } from '../carrier/faulty.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
 import { FaultControl } from '../carrier/fault-control.ts';
 import type { Stack, StackOptions } from '../stack.ts';
-import { ManualClock } from './manual-clock.ts';
 import { memoryNetwork, type TestNetwork } from './placements.ts';
 import { seededRandom } from './random.ts';
 
@@ -22,7 +22,7 @@ class CarrierFaults extends FaultControl<void> {
 
 /** A network in memory whose links can fail and whose time stands still unless it is moved. */
 export class FaultyNetwork {
-  readonly clock = new ManualClock();
+  readonly clock = new ManualHost();
   readonly faults: FaultControl<void>;
   readonly #network: TestNetwork;
   readonly #base: MemoryCarrier;
@@ -33,10 +33,11 @@ export class FaultyNetwork {
   /** @param seed - of the interleavings and the jitter */
   constructor(seed = 1) {
     this.#random = seededRandom(seed);
-    this.#base = new MemoryCarrier({
-      choose: (count) => Math.floor(this.#random() * count),
-      schedule: (deliver) => void setImmediate(deliver),
-    });
+    this.#base = new MemoryCarrier(testHost, (count) => Math.floor(this.#random() * count));
+    this.clock.fillRandom = (bytes) => {
+      bytes.set(bytes.map(() => this.#random() * 256));
+      return bytes;
+    };
     this.#network = memoryNetwork(this.#base);
     this.faults = new CarrierFaults(this.#carriers);
   }
@@ -45,10 +46,10 @@ export class FaultyNetwork {
   async node(options: Partial<StackOptions> = {}): Promise<Stack> {
     const { clock } = this;
     const network = this.#network.name;
-    const carrier = new FaultyCarrier(this.#base, { network, clock, random: this.#random });
+    const carrier = new FaultyCarrier(clock, this.#base, network);
     carrier.apply(this.faults.plan);
     this.#carriers.push(carrier);
-    const stack = await this.#network.node({ carrier, clock, ...options });
+    const stack = await this.#network.node({ carrier, host: clock, ...options });
     this.#stacks.set(stack.inspect().addresses[0] ?? '', stack);
     await this.settle();
     return stack;

@@ -1,10 +1,12 @@
 import { Kvm } from '@nats-io/kv';
 import { wsconnect } from '@nats-io/nats-core';
+import type { Host } from '../../host/host.ts';
+import { randomId } from '../../host/random.ts';
+import { testHost } from '../../host/testing/hosts.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
 import { bucketOptions } from '../carrier/nats/bucket-stream.ts';
 import { reachByNats } from '../carrier/nats/index.ts';
 import type { Reach } from '../carrier/reach.ts';
-import { randomId } from '../frame.ts';
 import { type LockHolder, MemoryLocks } from '../../host/locks.ts';
 import { Stack, type StackOptions } from '../stack.ts';
 import { Line } from './line.ts';
@@ -12,6 +14,7 @@ import type { NatsServer } from './nats-server.ts';
 
 /** What the nodes of one machine share. */
 interface Machine {
+  readonly host: Host;
   readonly id: string;
   readonly carrier: MemoryCarrier;
   readonly locks: MemoryLocks;
@@ -27,7 +30,7 @@ interface Place {
 
 /** Nodes of one network on several machines, each node with a line of its own to the server. */
 export class Machines {
-  readonly network = `test-${randomId().slice(0, 8)}`;
+  readonly network = `test-${randomId(testHost).slice(0, 8)}`;
   readonly #server: NatsServer;
   readonly #delayMs: number;
   readonly #machines = new Map<string, Machine>();
@@ -66,10 +69,11 @@ export class Machines {
     let reach: Reach | undefined;
     try {
       const { network } = this;
-      const place = { id, carrier: near, locks: own, secret: machine };
+      const place = { host: testHost, id, carrier: near, locks: own, secret: machine };
       reach = await reachByNats(network, place, { nats: line.url });
       const { carrier, locks } = reach;
       const stack = await Stack.create({
+        host: testHost,
         ...{ network, carrier, locks },
         log: () => undefined,
         ...options,
@@ -118,7 +122,12 @@ export class Machines {
   #machine(name: string): Machine {
     let machine = this.#machines.get(name);
     if (machine === undefined) {
-      machine = { id: randomId(), carrier: new MemoryCarrier(), locks: new MemoryLocks() };
+      machine = {
+        host: testHost,
+        id: randomId(testHost),
+        carrier: new MemoryCarrier(testHost),
+        locks: new MemoryLocks(testHost),
+      };
       this.#machines.set(name, machine);
     }
     return machine;

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { randomId } from '../../host/random.ts';
+import { testHost } from '../../host/testing/hosts.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
 import type { Connect } from '../carrier/nats/engine.ts';
 import { reachByNats } from '../carrier/nats/index.ts';
 import type { NatsOptions } from '../carrier/nats/options.ts';
-import { randomId } from '../frame.ts';
 import { MemoryLocks } from '../../host/locks.ts';
 import { Stack } from '../stack.ts';
 import {
@@ -36,12 +37,20 @@ export async function natsNode(
   const messages: string[] = [];
   const log = (message: string): void => void messages.push(message);
   const machine = {
-    id: randomId(),
-    carrier: new MemoryCarrier(),
-    locks: new MemoryLocks().holder(),
+    host: testHost,
+    id: randomId(testHost),
+    carrier: new MemoryCarrier(testHost),
+    locks: new MemoryLocks(testHost).holder(),
   };
   const reach = await reachByNats(network, machine, options, connect, log);
-  const creating = Stack.create({ network, name, log, carrier: reach.carrier, locks: reach.locks });
+  const creating = Stack.create({
+    host: testHost,
+    network,
+    name,
+    log,
+    carrier: reach.carrier,
+    locks: reach.locks,
+  });
   let leaving: Promise<void> | undefined;
   const leave = (): Promise<void> =>
     (leaving ??= creating.then((stack) => stack.close('kill')).finally(() => reach.close()));

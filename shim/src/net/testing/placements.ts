@@ -1,10 +1,10 @@
-import { broadcastChannelCarrier } from '../carrier/broadcastchannel.ts';
+import { randomId } from '../../host/random.ts';
+import { hostWith, testHost } from '../../host/testing/hosts.ts';
+import { carrierOver } from '../carrier/broadcastchannel.ts';
 import type { Carrier, Channel } from '../carrier/carrier.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
 import { PortCarrier, PortExchange } from '../carrier/port.ts';
-import { type Clock, systemClock } from '../../host/clock.ts';
 import { Directory, hasTwoEnds } from '../directory/directory.ts';
-import { randomId } from '../frame.ts';
 import { inspectNetwork, type NodeInfo } from '../directory/inspection.ts';
 import { type LockHolder, MemoryLocks, WebLocks } from '../../host/locks.ts';
 import { Stack, type StackOptions } from '../stack.ts';
@@ -13,7 +13,7 @@ import { turns } from './sockets.ts';
 
 /** A network of a test, with everything needed to create and kill its nodes. */
 export class TestNetwork {
-  readonly name = `test-${randomId().slice(0, 8)}`;
+  readonly name = `test-${randomId(testHost).slice(0, 8)}`;
   readonly carrier: Carrier;
   readonly #holder: () => LockHolder;
   readonly #channels: Channel[] = [];
@@ -30,6 +30,7 @@ export class TestNetwork {
   async node(options: Partial<StackOptions> = {}): Promise<Stack> {
     const locks = this.#holder();
     const stack = await Stack.create({
+      host: testHost,
       network: this.name,
       carrier: this.carrier,
       locks,
@@ -49,25 +50,31 @@ export class TestNetwork {
 
   /** Looks at the network from outside; waits until every node that is not silent has answered. */
   inspect(): Promise<readonly NodeInfo[]> {
-    const clock: Clock = {
-      ...systemClock,
+    const host = hostWith({
       after(_ms, callback) {
         void turns(20).then(callback);
         return () => undefined;
       },
-    };
-    return inspectNetwork(this.name, { carrier: this.carrier, locks: this.#holder(), clock });
+    });
+    return inspectNetwork(this.name, { carrier: this.carrier, locks: this.#holder(), host });
   }
 
   /** Waits for a listener from outside. */
   waitForListener(host: string, port: number, options: Partial<ListenerWait> = {}): Promise<void> {
     const domain = `${this.name}.internal`;
-    return waitForListener(this.name, { host, port, domain, locks: this.#holder(), ...options });
+    return waitForListener(this.name, {
+      host,
+      port,
+      domain,
+      clock: testHost,
+      locks: this.#holder(),
+      ...options,
+    });
   }
 
   /** Enters a node that never says a word, as one that is frozen. */
   async silentNode(name: string): Promise<Directory> {
-    return Directory.join(this.#holder(), this.name, name, 'first');
+    return Directory.join(this.#holder(), this.name, name, 'first', randomId(testHost));
   }
 
   /** The ids of the nodes that are alive. */
@@ -92,19 +99,21 @@ export class TestNetwork {
 }
 
 /** A network over the memory carrier, in which what nodes hold is known to this process alone. */
-export function memoryNetwork(carrier: Carrier = new MemoryCarrier()): TestNetwork {
-  const locks = new MemoryLocks();
+export function memoryNetwork(carrier: Carrier = new MemoryCarrier(testHost)): TestNetwork {
+  const locks = new MemoryLocks(testHost);
   return new TestNetwork(carrier, () => locks.holder());
 }
 
 /** A network over BroadcastChannel and Web Locks, as in a browser. */
 export function webNetwork(): TestNetwork {
-  return new TestNetwork(broadcastChannelCarrier, () => new WebLocks(navigator.locks));
+  return new TestNetwork(carrierOver(testHost), () => new WebLocks(navigator.locks));
 }
 
 /** A network in memory whose connections go over message ports, as within one page. */
 function portNetwork(): TestNetwork {
-  return memoryNetwork(new PortCarrier(new MemoryCarrier(), new PortExchange(), hasTwoEnds));
+  return memoryNetwork(
+    new PortCarrier(new MemoryCarrier(testHost), new PortExchange(), hasTwoEnds),
+  );
 }
 
 /** Two ends that may be one node or two. */
@@ -120,12 +129,12 @@ export interface Placement {
 export const placements: Readonly<Record<string, () => Promise<Placement>>> = {
   'in one node': async () => {
     await Promise.resolve();
-    const stack = Stack.loopback();
+    const stack = Stack.loopback(testHost);
     return { client: stack, server: stack, host: '127.0.0.1', close: () => stack.close('kill') };
   },
   'in one node, by IPv6': async () => {
     await Promise.resolve();
-    const stack = Stack.loopback();
+    const stack = Stack.loopback(testHost);
     return { client: stack, server: stack, host: '::1', close: () => stack.close('kill') };
   },
   'in two nodes (memory)': () => twoNodes(memoryNetwork(), '10.0.0.1'),

@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import {
   type Family,
   formatSocketAddress,
@@ -261,14 +262,16 @@ export class UdpLayer {
   readonly #counters: Counters;
   readonly #access: Access;
   readonly #outside: Outside | undefined;
-  readonly #ports = new Ports<UdpSocket>();
+  readonly #ports: Ports<UdpSocket>;
 
   constructor(
+    host: Host,
     uplink: Uplink | undefined,
     counters: Counters,
     access: Access,
     outside: Outside | undefined,
   ) {
+    this.#ports = new Ports(host);
     this.#uplink = uplink;
     this.#counters = counters;
     this.#access = access;

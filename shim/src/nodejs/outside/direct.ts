@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import { DetachedSocket, type OutsideConnector } from '../../net/outside/connector.ts';
 import { SEND_WINDOW, SocketWire } from '../socket-wire.ts';
 import { type Connector, connectTo, guardedConnector } from './connect.ts';
@@ -5,13 +6,14 @@ import { Guard } from './guard.ts';
 
 /** Connects from this thread to what a node's option `connect` allows, as the tool's gateway would. */
 export function connectorOf(
+  host: Host,
   destinations: readonly string[],
   connector: Connector = guardedConnector(new Guard(destinations, { trustsNames: true })),
 ): OutsideConnector {
   return async (target, signal) => {
     const socket = (await connectTo(connector, target, signal)).pause();
-    const wire = new SocketWire(socket);
-    const detached = new DetachedSocket(wire, SEND_WINDOW);
+    const wire = new SocketWire(host, socket);
+    const detached = new DetachedSocket(host, wire, SEND_WINDOW);
     socket.on('data', (bytes: Buffer) => wire.receive(bytes));
     wire.start(detached.connection, DetachedSocket.window);
     return detached;

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
-import { platform } from '../../common/platform.ts';
 import type { Publication, PublishedMessage } from '../../common/protocol.ts';
 import { messageOf } from '../../disk/error.ts';
 import { formatAddress, wildcards, type SocketAddress } from '../../net/address.ts';
+import { carrierOver } from '../../net/carrier/broadcastchannel.ts';
 import { connect } from '../../net/direct-sockets/streams.ts';
 import { NetError } from '../../net/errors.ts';
 import { untilReady } from '../../net/readiness.ts';
@@ -85,13 +85,13 @@ export class ThreadPublisher implements Publisher {
     return joined;
   }
 
-  #joinNetwork({ network }: PublishedNode): Promise<Stack> {
-    const { carrier } = platform;
+  #joinNetwork({ host, network }: PublishedNode): Promise<Stack> {
     return (this.#relay ??= Stack.create({
       network,
       ip: 'last',
-      carrier,
-      locks: platform.locks(),
+      host,
+      carrier: carrierOver(host),
+      locks: host.locks(),
     }));
   }
 }

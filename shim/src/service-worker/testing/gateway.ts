@@ -1,6 +1,7 @@
 import { createServer, type RequestListener } from 'node:http';
 import { Duplex } from 'node:stream';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
 import { listen, type ByteConnection } from '../../net/direct-sockets/streams.ts';
 import { connectSocket } from '../../net/tcp/connect.ts';
 import { memoryNetwork } from '../../net/testing/placements.ts';
@@ -47,6 +48,7 @@ export function gatewayTest(name: string, run: (servers: Servers) => Promise<voi
     const browser = network.node({ name: 'browser', ip: '10.0.0.99' });
     const start = (): Gateway =>
       new Gateway({
+        host: testHost,
         scope,
         cookies: new Cookies({ persistent: store(saved), session: store(session) }),
         pageScript: '',

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { preview1AdapterReactorPath } from '@bytecodealliance/jco';
 import { componentNew, parse } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { MemoryStore, openDisk } from '../../disk/index.ts';
+import { testHost } from '../../host/testing/hosts.ts';
 import { adapt } from '../adapt.ts';
 import type { OutputSink } from '../cli.ts';
 import { createFilesystem } from '../filesystem.ts';
@@ -92,7 +93,7 @@ test('a file system that a composition denies stays out of reach', async () => {
     'wasi:filesystem/types',
     'wasi:filesystem/preopens',
   ]);
-  const disk = await openDisk(new MemoryStore());
+  const disk = await openDisk(testHost, new MemoryStore());
   const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
   assert.notEqual((await runBoth(program, { filesystem })).stdout, '0');
   const from = { 'wasi:filesystem/preopens': 'denied' };
@@ -123,7 +124,7 @@ test('what one component holds cannot be guessed by another', async () => {
     },
     ['wasi:filesystem/types', 'test:parts/ask'],
   );
-  const disk = await openDisk(new MemoryStore());
+  const disk = await openDisk(testHost, new MemoryStore());
   const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
   const parts = [
     { name: 'jail', component: jail },
@@ -406,7 +407,7 @@ for (const [encoding, text, path] of [
         (call $read (i32.load (i32.const 20)) (i64.const 9) (i64.const 0) (i32.const 32))
         (call $print (i32.load (i32.const 36)) (i32.load (i32.const 40)))`,
     });
-    const disk = await openDisk(new MemoryStore());
+    const disk = await openDisk(testHost, new MemoryStore());
     const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
     await disk.write(disk.createFile(disk.root, name), 0, new TextEncoder().encode('found'));
     const options = { args: ['aé€', 'bü'], filesystem };

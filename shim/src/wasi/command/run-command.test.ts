@@ -4,6 +4,7 @@ import type { ByteSink } from '../../abi/byte-sink.ts';
 import { WitError } from '../../abi/errors.ts';
 import { MemoryStore, openDisk } from '../../disk/index.ts';
 import type { Descriptor, FilesystemInterfaces } from '../../generated/filesystem.ts';
+import { testHost } from '../../host/testing/hosts.ts';
 import { createFilesystem } from '../filesystem.ts';
 import { ProgramError } from '../program.ts';
 import { runGuest, type GuestOptions, type GuestResult } from '../testing/run-guest.ts';
@@ -403,7 +404,7 @@ for (const [how, imports, open, read] of [
   ],
 ] as const) {
   test(`a file larger than the memory is read in pieces by who asks for all, ${how}`, async () => {
-    const disk = await openDisk(new MemoryStore());
+    const disk = await openDisk(testHost, new MemoryStore());
     const size = 3 * 2 ** 20 + 5;
     const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
     await disk.write(disk.createFile(disk.root, 'big'), 0, new Uint8Array(size));

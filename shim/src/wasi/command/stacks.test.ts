@@ -10,6 +10,7 @@ import type { InputStream, Pollable } from '../../generated/io.ts';
 import { Suspensions } from '../../abi/suspensions.ts';
 import { lowerAll } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
+import { testHost } from '../../host/testing/hosts.ts';
 import { createCli, type OutputSink } from '../cli.ts';
 import { createClocks } from '../clocks.ts';
 import { ComponentInstance } from './component-instance.ts';
@@ -91,7 +92,7 @@ function worldOf(gate: Gate, stdout: OutputSink): World {
   });
   return {
     ...cli,
-    ...createClocks(),
+    ...createClocks(testHost),
     ...createRandom(),
     ...absentSockets,
     ...absentFilesystem,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import { ManualHost, testHost } from '../../host/testing/hosts.ts';
 import { textResponse, type Exchange } from '../../net/http/exchange.ts';
 import { HttpServer } from '../../net/http/server.ts';
 import { RawClient } from '../../net/http/testing/raw-client.ts';
 import { Stack } from '../../net/stack.ts';
-import { ManualClock } from '../../net/testing/manual-clock.ts';
 import { turns, until } from '../../net/testing/sockets.ts';
 import { InstancePool, type HandlerInstance } from './instance-pool.ts';
 
@@ -35,9 +35,9 @@ class BlockingInstance implements HandlerInstance {
 
 /** @param memories - how many instances can ever be made */
 async function start(context: TestContext, limit: number, memories = Infinity) {
-  const stack = Stack.loopback();
+  const stack = Stack.loopback(testHost);
   context.after(() => stack.close('kill'));
-  const clock = new ManualClock();
+  const clock = new ManualHost();
   const instances: BlockingInstance[] = [];
   const create = (): Promise<HandlerInstance> => {
     if (instances.length === memories) return Promise.reject(new RangeError('out of memory'));
@@ -45,7 +45,12 @@ async function start(context: TestContext, limit: number, memories = Infinity) {
     instances.push(instance);
     return Promise.resolve(instance);
   };
-  const pool = new InstancePool(await create(), { create, limit, clock, report: () => undefined });
+  const pool = new InstancePool(await create(), {
+    create,
+    limit,
+    host: clock,
+    report: () => undefined,
+  });
   await HttpServer.listen(stack, { port: 80, handle: (exchange) => pool.submit(exchange) });
   return {
     instances,

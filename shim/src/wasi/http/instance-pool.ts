@@ -1,6 +1,7 @@
 /** Gives each request an instance of the handler, within the browser's limit on memories. */
 import { nextTask } from '../../host/event-loop.ts';
-import { every, systemClock, type Clock } from '../../host/clock.ts';
+import { every } from '../../host/clock.ts';
+import type { Host } from '../../host/host.ts';
 import { asError } from '../../net/http/errors.ts';
 import { textResponse, type Exchange } from '../../net/http/exchange.ts';
 
@@ -16,13 +17,13 @@ export interface HandlerInstance {
 
 /** What a pool is made of. */
 export interface PoolOptions {
+  readonly host: Host;
   /** Rejects if the browser has no memory left. */
   readonly create: () => Promise<HandlerInstance>;
   /** The most instances that handle requests concurrently. */
   readonly limit: number;
   /** Takes a message about a request. */
   readonly report: (exchange: Exchange, message: string) => void;
-  readonly clock?: Clock;
 }
 
 /** How long the pool may run handlers before the event loop gets a turn, in ms. */
@@ -59,7 +60,7 @@ export class InstancePool {
     this.#options = options;
     this.#idle = [first];
     this.#ceiling = options.limit;
-    this.#stopSweeping = every(options.clock ?? systemClock, SWEEP_MS, () => this.#sweep());
+    this.#stopSweeping = every(options.host, SWEEP_MS, () => this.#sweep());
   }
 
   /** Has a request handled as soon as an instance is free. */

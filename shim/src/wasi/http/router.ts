@@ -50,10 +50,12 @@ export class Router {
 
   constructor({ stack, connect = [], direct }: Reach) {
     this.#stack = stack;
-    this.#client = new HttpClient((origin, signal) => connectSocket(stack, origin, signal));
+    this.#client = new HttpClient(stack.host, (origin, signal) =>
+      connectSocket(stack, origin, signal),
+    );
     this.#destinations = new Destinations(connect);
     const { gateway } = stack;
-    const secure = gateway?.addsTls === true ? gatewayConnector(gateway) : direct;
+    const secure = gateway?.addsTls === true ? gatewayConnector(stack.host, gateway) : direct;
     this.#outside = {
       http: gateway === undefined ? direct && this.#clientOver(direct, 'http') : this.#client,
       https: secure && this.#clientOver(secure, 'https'),
@@ -91,7 +93,8 @@ export class Router {
     });
     return this.#route(scheme, originFor).then(
       ([chosen, client]) => {
-        if (client === undefined) return sendByFetch(`${chosen}://${host}`, request, options);
+        if (client === undefined)
+          return sendByFetch(this.#stack.host, `${chosen}://${host}`, request, options);
         if (client === this.#client) return client.send(originFor(chosen), request, options);
         // A page would use `fetch` here, and a program that works with that must work with this client.
         if (!headers.some((field) => isNamed(field, 'user-agent'))) {
@@ -100,7 +103,7 @@ export class Router {
         }
         return client
           .send(originFor(chosen), request, options)
-          .then((response) => withoutUnrequestedCodings(request, response));
+          .then((response) => withoutUnrequestedCodings(this.#stack.host, request, response));
       },
       (error: unknown) => {
         body.cancel();
@@ -160,7 +163,7 @@ export class Router {
   }
 
   #clientOver(connector: OutsideConnector, scheme: Scheme): HttpClient {
-    return new HttpClient(async (origin, signal) => {
+    return new HttpClient(this.#stack.host, async (origin, signal) => {
       const host = this.#listedHost(origin, true);
       if (host === undefined) throw new CodedError({ tag: 'HTTP-request-denied' });
       const serverName = scheme === 'https' ? serverNameOf(origin.host) : undefined;

@@ -1,9 +1,9 @@
 /** Runs a handler as an HTTP server. */
 import { browserProblem } from '../../abi/browser-problem.ts';
 import { InstantiationError } from '../../abi/core-instances.ts';
+import { within } from '../../host/clock.ts';
 import type { Exchange } from '../../net/http/exchange.ts';
 import { HttpServer } from '../../net/http/server.ts';
-import { afterTimeout } from '../../net/http/wait.ts';
 import { untilReady } from '../../net/readiness.ts';
 import type { OutputSink } from '../cli.ts';
 import type { Outcome } from '../command/run-command.ts';
@@ -59,6 +59,7 @@ export async function serveWith(
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
   const { stack, httpPort: port = 80, requestsPerInstance = 1, stderr, trace } = options;
+  const { host } = stack;
   const report = ({ request }: Exchange, message: string): void =>
     log(stderr, `${request.method} ${request.path ?? request.authority}: ${message}`);
   const service: Service = {
@@ -72,7 +73,7 @@ export async function serveWith(
       throw error instanceof InstantiationError ? error.cause : error;
     });
   const limit = options.maxInstances ?? Math.max(1, Math.floor(MEMORIES / memoriesOf(program)));
-  const pool = new InstancePool(await create(), { create, limit, report });
+  const pool = new InstancePool(await create(), { host, create, limit, report });
   try {
     const server = await HttpServer.listen(stack, { port, handle: (one) => pool.submit(one) });
     const signalled = shutdownSignal(options.outside);
@@ -80,10 +81,11 @@ export async function serveWith(
     log(stderr, `serving HTTP on port ${port} of ${stack.name ?? 'this node'}`);
     await Promise.race([server.closed, signalled]);
     server.close();
-    const { promise: isLate, resolve } = Promise.withResolvers<undefined>();
-    const stopTimer = afterTimeout(SHUTDOWN_MS, () => resolve(undefined));
-    await Promise.race([pool.drained().then(() => server.answered()), isLate]);
-    stopTimer();
+    await within(
+      host,
+      SHUTDOWN_MS,
+      pool.drained().then(() => server.answered()),
+    );
   } finally {
     pool.close();
   }

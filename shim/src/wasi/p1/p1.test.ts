@@ -6,6 +6,7 @@ import { Guest, WAIT } from '../../abi/guest.ts';
 import { HandleTable } from '../../abi/handles.ts';
 import { MemoryStore, openDisk, type Disk } from '../../disk/index.ts';
 import type { World } from '../../generated/world.ts';
+import { testHost } from '../../host/testing/hosts.ts';
 import { createCli, type InputSource, type OutputSink } from '../cli.ts';
 import { createClocks } from '../clocks.ts';
 import { createFilesystem } from '../filesystem.ts';
@@ -70,7 +71,7 @@ class Caller {
     const [args, env] = [['p', 'wörld'], [['A', 'b=c']] as const];
     const world = {
       ...createCli({ args, env, cwd: '/', stdin, stdout, stderr: stdout, terminals }),
-      ...{ ...createIo(), ...createClocks(), ...createRandom() },
+      ...{ ...createIo(), ...createClocks(testHost), ...createRandom() },
       ...createFilesystem({ mounts: [{ path: '/', disk }] }),
     };
     this.memory.attach(new WebAssembly.Memory({ initial: 4 }), undefined);
@@ -130,7 +131,7 @@ class Caller {
 }
 
 const start = async (module?: string): Promise<Caller> =>
-  new Caller(await openDisk(new MemoryStore()), module);
+  new Caller(await openDisk(testHost, new MemoryStore()), module);
 
 test('vectors are written and read at the position, which pread leaves alone', async () => {
   const caller = await start();
@@ -155,12 +156,12 @@ test('an append goes to the end that another descriptor made, and moves the posi
 
 test('a vector is read whole from a disk that has to load it', async () => {
   const store = new MemoryStore();
-  const disk = await openDisk(store);
+  const disk = await openDisk(testHost, store);
   const writer = new Caller(disk);
   const parts = ['a', 'b', 'c'].map((letter) => letter.repeat(70_000));
   await writer.result('fd_write', await writer.open('big'), ...writer.vector(...parts));
   await disk.close();
-  const reader = new Caller(await openDisk(store));
+  const reader = new Caller(await openDisk(testHost, store));
   assert.equal(await reader.read(await reader.open('big'), 70_000, 70_000, 80_000), parts.join(''));
 });
 

@@ -8,6 +8,8 @@ import { MemoryStore, openDisk } from '../../disk/index.ts';
 import { DescriptorFlags, OpenFlags, type Descriptor } from '../../generated/p3/filesystem.ts';
 import type { IpSocketAddress, SocketsInterfaces, TcpSocket } from '../../generated/p3/sockets.ts';
 import type { World } from '../../generated/world.ts';
+import { testHost } from '../../host/testing/hosts.ts';
+import { Stack } from '../../net/stack.ts';
 import * as p2Filesystem from '../filesystem.ts';
 import { alwaysReady } from '../io.ts';
 import * as p2Sockets from '../sockets.ts';
@@ -55,7 +57,7 @@ async function textOf(stream: Stream<Uint8Array>): Promise<string> {
 }
 
 async function root(): Promise<Descriptor> {
-  const disk = await openDisk(new MemoryStore(), { writeBackMs: Infinity });
+  const disk = await openDisk(testHost, new MemoryStore(), { writeBackMs: Infinity });
   const world = p2Filesystem.createFilesystem({ mounts: [{ path: '/', disk }] }) as World;
   const [preopen, ...others] = createFilesystem(world)['wasi:filesystem/preopens'].getDirectories();
   assert.ok(preopen !== undefined);
@@ -63,7 +65,8 @@ async function root(): Promise<Descriptor> {
   return preopen[0];
 }
 
-const sockets = (): SocketsInterfaces => createSockets(p2Sockets.createSockets() as World);
+const sockets = (): SocketsInterfaces =>
+  createSockets(p2Sockets.createSockets(Stack.loopback(testHost)) as World);
 
 /** A client and the socket that a listener has accepted. Neither was bound explicitly. */
 async function connectedPair(): Promise<[TcpSocket, TcpSocket]> {

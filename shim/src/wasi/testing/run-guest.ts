@@ -5,6 +5,7 @@ import type { Readiness } from '../../abi/readiness.ts';
 import type { ClocksInterfaces } from '../../generated/clocks.ts';
 import type { FilesystemInterfaces } from '../../generated/filesystem.ts';
 import type { SocketsInterfaces } from '../../generated/sockets.ts';
+import { testHost } from '../../host/testing/hosts.ts';
 import { createCli, type InputSource, type OutputSink } from '../cli.ts';
 import { createClocks } from '../clocks.ts';
 import type { Outside } from '../outside.ts';
@@ -72,7 +73,7 @@ export async function runGuest(
       },
       options.outside,
     ),
-    ...(options.clocks ?? createClocks(options.outside)),
+    ...(options.clocks ?? createClocks(testHost, options.outside)),
     ...createRandom(),
     ...options.filesystem,
     ...options.sockets,

@@ -1,5 +1,7 @@
 /** The bytes of a disk's file. See docs/internals/disk-file.md. */
 import { crc32 } from 'node:zlib';
+import type { Host } from '../../../host/host.ts';
+import { randomUint32 } from '../../../host/random.ts';
 import { ByteReader, ByteWriter } from '../../commit/bytes.ts';
 import { decodeKey, encodeKey } from '../key-format.ts';
 import type { Key, KeyRange, StoreOperation, Table } from '../store.ts';
@@ -127,13 +129,12 @@ function decodeSlot(header: Uint8Array, at: number): Slot | undefined {
   return { generation, epoch, index, syncedEnd, owner: reader.string() };
 }
 
-/** A checksum seed that no stale frame in a file follows from. */
-export function randomSeed(): number {
-  return Math.floor(Math.random() * 2 ** 32);
-}
-
 /** Encodes a transaction as the frame that follows `seed`. Its values follow these bytes. */
-export function encodeCommit(operations: readonly StoreOperation[], seed: number): Uint8Array {
+export function encodeCommit(
+  host: Host,
+  operations: readonly StoreOperation[],
+  seed: number,
+): Uint8Array {
   let [length, checksum] = [0, 0];
   for (const operation of operations) {
     // zlib resets the checksum for an empty buffer, which has no address.
@@ -141,7 +142,7 @@ export function encodeCommit(operations: readonly StoreOperation[], seed: number
     length += operation.value.length;
     checksum = crc32(operation.value, checksum);
   }
-  const writer = beginFrame(length, checksum);
+  const writer = beginFrame(host, length, checksum);
   for (const operation of operations) {
     if (operation.kind === 'delete') {
       encodeTarget(writer, 'delete', operation.table, operation.range.from);
@@ -155,8 +156,8 @@ export function encodeCommit(operations: readonly StoreOperation[], seed: number
 }
 
 /** Encodes a frame that refers to all values of a disk. */
-export function encodeIndex(entries: readonly Entry[], seed: number): Uint8Array {
-  const writer = beginFrame(0, 0);
+export function encodeIndex(host: Host, entries: readonly Entry[], seed: number): Uint8Array {
+  const writer = beginFrame(host, 0, 0);
   for (const { table, key, offset, length } of entries) {
     encodeTarget(writer, 'refer', table, key);
     writer.varint(length);
@@ -210,12 +211,12 @@ export function decodeFrame(bytes: Uint8Array, at: Position): Frame | undefined 
   return { changes, valuesOffset, valuesChecksum, end };
 }
 
-function beginFrame(valuesLength: number, valuesChecksum: number): ByteWriter {
+function beginFrame(host: Host, valuesLength: number, valuesChecksum: number): ByteWriter {
   const writer = new ByteWriter();
   writer.uint32(0);
   writer.uint32(0);
   // Otherwise, repeating a commit that a crash has torn would revive the frames behind it.
-  writer.uint32(randomSeed());
+  writer.uint32(randomUint32(host));
   writer.uint32(valuesChecksum);
   writer.varint(valuesLength);
   return writer;

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Host } from '../../../host/host.ts';
 import type { NamedDisks } from '../storage.ts';
 import { FileSnapshot, FileStore, ownerOfFile } from './store.ts';
 
@@ -10,7 +11,7 @@ import { FileSnapshot, FileStore, ownerOfFile } from './store.ts';
 const FILE_NAME = /^([a-z0-9-]+)\+([a-z0-9-]+)\.sqlite$/;
 
 /** The disks in a directory, given by its absolute path. The first disk creates the directory. */
-export function fileStorage(directory: string): NamedDisks {
+export function fileStorage(host: Host, directory: string): NamedDisks {
   const pathOf = (name: string): string => join(directory, `${name.replace('/', '+')}.sqlite`);
   return {
     names() {
@@ -18,7 +19,7 @@ export function fileStorage(directory: string): NamedDisks {
       const disks = files.filter((file) => FILE_NAME.test(file));
       return Promise.resolve(disks.map((file) => file.replace(FILE_NAME, '$1/$2')).sort());
     },
-    store: (name, owner) => new FileStore(name, pathOf(name), owner),
+    store: (name, owner) => new FileStore(host, name, pathOf(name), owner),
     snapshot: (name) => new FileSnapshot(name, pathOf(name)),
     ownerOf: (name) => ownerOfFile(pathOf(name)),
     // The file is one.

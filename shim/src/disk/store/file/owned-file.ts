@@ -1,5 +1,7 @@
 import { rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import type { Cancel } from '../../../host/clock.ts';
+import type { Host } from '../../../host/host.ts';
 import { CommitError, type Durability, type StoreOperation } from '../store.ts';
 import { freeBytesAt, isNoSpace, syncDirectory } from './io.ts';
 import { openRecords } from './open.ts';
@@ -31,6 +33,7 @@ const STEP_MS = 10;
 
 /** Creates, migrates, changes and compacts the file of a disk whose lock the caller holds. */
 export class OwnedFile {
+  readonly #host: Host;
   readonly #path: string;
   readonly #owner: string;
   readonly #sizes: CompactionSizes;
@@ -38,17 +41,19 @@ export class OwnedFile {
   /** A writer, unless the file has version 1. Undefined after the file was closed. */
   #records: Records | undefined;
   #rewrite: Rewrite | undefined;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #cancelStep: Cancel | undefined;
   /** Dead bytes that the last compaction could not free. */
   #stuckBytes = 0;
 
   /** @param onerror - Called when a compaction between commits has made the file unusable. */
   constructor(
+    host: Host,
     path: string,
     owner: string,
     sizes: CompactionSizes,
     onerror: (error: unknown) => void,
   ) {
+    this.#host = host;
     this.#path = path;
     this.#owner = owner;
     this.#sizes = sizes;
@@ -124,7 +129,7 @@ export class OwnedFile {
       // The file may have just got its name, from this process or from one that was killed.
       syncDirectory(dirname(this.#path));
       for (const path of sqliteCompanionsOf(this.#path)) rmSync(path, { force: true });
-      return new FileWriter(fd, this.#owner, () => freeBytesAt(dirname(this.#path)));
+      return new FileWriter(this.#host, fd, this.#owner, () => freeBytesAt(dirname(this.#path)));
     });
   }
 
@@ -150,7 +155,7 @@ export class OwnedFile {
 
   /** Replaces a missing file, or one of version 1. */
   #convert(): void {
-    const rewrite = new Rewrite(this.#path, this.#records?.unchanged() ?? [].values());
+    const rewrite = new Rewrite(this.#host, this.#path, this.#records?.unchanged() ?? [].values());
     try {
       rewrite.finish();
       this.#install(rewrite);
@@ -181,11 +186,11 @@ export class OwnedFile {
     const writer = this.#writer;
     try {
       if (this.#rewrite === undefined && this.#hasSpaceFor(writer)) {
-        this.#rewrite = new Rewrite(this.#path, writer.unchanged());
+        this.#rewrite = new Rewrite(this.#host, this.#path, writer.unchanged());
       }
       const rewrite = this.#rewrite;
       if (rewrite !== undefined && !step(rewrite)) {
-        this.#timer ??= setTimeout(() => this.#stepInBackground(), STEP_MS).unref();
+        this.#cancelStep ??= this.#host.after(STEP_MS, () => this.#stepInBackground());
         return;
       }
       if (rewrite !== undefined && writer.isAt(this.#path)) {
@@ -206,7 +211,7 @@ export class OwnedFile {
   }
 
   #stepInBackground(): void {
-    this.#timer = undefined;
+    this.#cancelStep = undefined;
     try {
       this.#advance((rewrite) => rewrite.copy(this.#sizes.stepBytes));
     } catch (error) {
@@ -230,8 +235,8 @@ export class OwnedFile {
   }
 
   #abandon(): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
+    this.#cancelStep?.();
+    this.#cancelStep = undefined;
     const rewrite = this.#rewrite;
     this.#rewrite = undefined;
     rewrite?.abandon();

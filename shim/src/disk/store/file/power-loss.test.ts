@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { crc32 } from 'node:zlib';
+import { testHost } from '../../../host/testing/hosts.ts';
 import { FaultyFiles } from '../../testing/faulty-files.ts';
 import { Random, seeds } from '../../testing/random.ts';
 import { MemoryMedium } from '../memory.ts';
@@ -65,7 +66,7 @@ for (const [device, capacity] of [
           failures.push(error);
         }
       };
-      const open = (): OwnedFile => new OwnedFile(path, 'test', sizes, assert.ifError);
+      const open = (): OwnedFile => new OwnedFile(testHost, path, 'test', sizes, assert.ifError);
       let file = open();
       let refused = 0;
       for (let step = 0; step < 120; step++) {

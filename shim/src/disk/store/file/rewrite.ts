@@ -7,15 +7,10 @@ import {
   rmSync,
   statSync,
 } from 'node:fs';
+import type { Host } from '../../../host/host.ts';
+import { randomUint32 } from '../../../host/random.ts';
 import type { StoreOperation } from '../store.ts';
-import {
-  encodeIndex,
-  encodeMagic,
-  encodeSlot,
-  HEADER_SIZE,
-  randomSeed,
-  slotOffset,
-} from './format.ts';
+import { encodeIndex, encodeMagic, encodeSlot, HEADER_SIZE, slotOffset } from './format.ts';
 import { replaceFile, writeAt } from './io.ts';
 import { RecordIndex } from './record-index.ts';
 import type { TableRecord } from './records.ts';
@@ -36,6 +31,7 @@ export function rewritePathOf(path: string): string {
  * compacts disks. Readers of the old file keep their snapshot when the new one takes its name.
  */
 export class Rewrite {
+  readonly #host: Host;
   readonly #path: string;
   readonly #source: Iterator<TableRecord, undefined>;
   readonly #index = new RecordIndex();
@@ -47,7 +43,8 @@ export class Rewrite {
   #end = HEADER_SIZE;
 
   /** @param path - The disk's file, which need not exist. */
-  constructor(path: string, source: Iterator<TableRecord, undefined>) {
+  constructor(host: Host, path: string, source: Iterator<TableRecord, undefined>) {
+    this.#host = host;
     this.#path = path;
     this.#source = source;
     const old = statSync(path, { throwIfNoEntry: false });
@@ -87,8 +84,8 @@ export class Rewrite {
   finish(): void {
     this.copy(Infinity);
     this.#flush();
-    const index = { offset: this.#end, seed: randomSeed() };
-    const frame = encodeIndex(this.#index.all(), index.seed);
+    const index = { offset: this.#end, seed: randomUint32(this.#host) };
+    const frame = encodeIndex(this.#host, this.#index.all(), index.seed);
     const syncedEnd = index.offset + frame.length;
     const header = new Uint8Array(HEADER_SIZE);
     header.set(encodeMagic());

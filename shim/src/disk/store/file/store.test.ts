@@ -14,6 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
+import { testHost } from '../../../host/testing/hosts.ts';
 import { Random, seeds } from '../../testing/random.ts';
 import { MemoryStore } from '../memory.ts';
 import { compareKeys } from '../record-table.ts';
@@ -33,7 +34,7 @@ const freshPath = (): string => join(freshDirectory(), 'net+disk.sqlite');
 
 /** A store that compacts its file often, and in many steps. */
 const smallStore = (path: string): FileStore =>
-  new FileStore('net/disk', path, 'test', {
+  new FileStore(testHost, 'net/disk', path, 'test', {
     sizes: { deadBytes: 20_000, deadBytesAtClose: 1000, stepBytes: 1 },
   });
 
@@ -100,12 +101,14 @@ for (const seed of seeds(3)) {
 
 test('a disk has one owner, and the next one waits for it', async () => {
   const directory = freshDirectory();
-  const storage = fileStorage(directory);
+  const storage = fileStorage(testHost, directory);
   const first = storage.store('net/disk', 'alice');
   await first.open();
   assert.equal(await storage.ownerOf('net/disk'), 'alice');
   await assert.rejects(
-    new FileStore('net/disk', join(directory, 'net+disk.sqlite'), 'bob', { waitMs: 0 }).open(),
+    new FileStore(testHost, 'net/disk', join(directory, 'net+disk.sqlite'), 'bob', {
+      waitMs: 0,
+    }).open(),
     {
       code: 'EBUSY',
       message: /in use by alice/,
@@ -122,7 +125,7 @@ test('a disk has one owner, and the next one waits for it', async () => {
 });
 
 test('a snapshot does not see later commits, and does not block them', async () => {
-  const storage = fileStorage(freshDirectory());
+  const storage = fileStorage(testHost, freshDirectory());
   const store = storage.store('net/disk', 'test');
   await store.open();
   await store.commit(put(1, 1), 'strict');
@@ -136,10 +139,10 @@ test('a snapshot does not see later commits, and does not block them', async () 
 
 test('looking creates no file, and deleting leaves none', async () => {
   const directory = freshDirectory();
-  const storage = fileStorage(directory);
+  const storage = fileStorage(testHost, directory);
   await assert.rejects(storage.snapshot('net/disk').open(), { code: 'ENOENT' });
   assert.equal(await storage.ownerOf('net/disk'), undefined);
-  assert.deepEqual(await fileStorage(join(directory, 'missing')).names(), []);
+  assert.deepEqual(await fileStorage(testHost, join(directory, 'missing')).names(), []);
   assert.deepEqual(readdirSync(directory), []);
   const store = storage.store('net/disk', 'test');
   await store.open();
@@ -158,7 +161,7 @@ test('a file of a newer version, or of another program, is refused and left unch
   const other = connect(join(directory, 'net+other.sqlite'), 'mode=rwc');
   other.exec('CREATE TABLE users (name)');
   other.close();
-  const storage = fileStorage(directory);
+  const storage = fileStorage(testHost, directory);
   for (const [name, message] of [
     ['third', /newer version of backtab/],
     ['other', /database of another program/],
@@ -224,7 +227,7 @@ test('a copy of the file has all commits, whenever it is made', async () => {
 
 test('a file that lacks commits, or has a damaged frame, is refused', async () => {
   const [path, copy] = [freshPath(), freshPath()];
-  const store = fileStorage(dirname(path)).store('net/disk', 'test');
+  const store = fileStorage(testHost, dirname(path)).store('net/disk', 'test');
   await store.open();
   for (const key of [1, 2, 3]) await store.commit(put(key, 0xa0 + key, 100), 'strict');
   await store.close();
@@ -248,7 +251,10 @@ test('an owner whose file is deleted, overwritten or taken over commits nothing 
   const intrusions: [(path: string) => void, string][] = [
     [(path) => rmSync(path), 'failed'],
     [(path) => copyFileSync(backup, path), 'conflict'],
-    [(path) => new OwnedFile(path, 'next', compactionSizes, assert.ifError).close(), 'conflict'],
+    [
+      (path) => new OwnedFile(testHost, path, 'next', compactionSizes, assert.ifError).close(),
+      'conflict',
+    ],
   ];
   for (const [intrude, reason] of intrusions) {
     const path = freshPath();

@@ -1,6 +1,7 @@
 import { closeSync, lstatSync, openSync, readlinkSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, resolve as resolvePath } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleep } from '../../../host/clock.ts';
+import type { Host } from '../../../host/host.ts';
 import { DiskError, messageOf } from '../../error.ts';
 import { inUse, OWNER_WAIT_MS } from '../ownership.ts';
 import {
@@ -120,6 +121,7 @@ export interface FileStoreOptions {
 
 /** A store in one file. Each commit blocks its thread. */
 export class FileStore extends FileTables implements NamedStore {
+  readonly #host: Host;
   readonly #owner: string;
   readonly #options: FileStoreOptions;
   #release: Release | undefined;
@@ -127,24 +129,33 @@ export class FileStore extends FileTables implements NamedStore {
   /** Whether a commit has failed in a way that leaves the file's state unknown. */
   #hasFailed = false;
 
-  constructor(name: string, path: string, owner: string, options: FileStoreOptions = {}) {
+  constructor(
+    host: Host,
+    name: string,
+    path: string,
+    owner: string,
+    options: FileStoreOptions = {},
+  ) {
     super(name, path);
+    this.#host = host;
     this.#owner = owner;
     this.#options = options;
   }
 
   async open(): Promise<void> {
     const { waitMs = OWNER_WAIT_MS, sizes = compactionSizes } = this.#options;
-    const deadline = performance.now() + waitMs;
+    const deadline = this.#host.now() + waitMs;
     try {
       makeDirectoryDurably(dirname(this.path));
       const path = targetOf(this.path);
       while ((this.#release = await takeLock(path)) === undefined) {
-        if (performance.now() >= deadline) throw inUse(this.name, await ownerOfFile(path));
-        await sleep(RETRY_MS);
+        if (this.#host.now() >= deadline) throw inUse(this.name, await ownerOfFile(path));
+        await sleep(this.#host, RETRY_MS);
       }
       this.#hasFailed = false;
-      this.#file = new OwnedFile(path, this.#owner, sizes, (error) => this.#lose(error));
+      this.#file = new OwnedFile(this.#host, path, this.#owner, sizes, (error) =>
+        this.#lose(error),
+      );
     } catch (error) {
       await this.close();
       throw this.failure(error, 'opened');

@@ -1,4 +1,6 @@
 import { fdatasyncSync, fstatSync, ftruncateSync, statSync } from 'node:fs';
+import type { Host } from '../../../host/host.ts';
+import { randomUint32 } from '../../../host/random.ts';
 import { CommitError, shareToLeave, type Durability, type StoreOperation } from '../store.ts';
 import {
   corrupt,
@@ -10,7 +12,6 @@ import {
   HEADER_SIZE,
   indexedSize,
   positionAfter,
-  randomSeed,
   slotOffset,
   type Position,
   type Slot,
@@ -44,6 +45,7 @@ const QUICK_REPLAY_CHANGES = 2048;
  * keeps a reserve that is enough to delete data and to compact it when the device is full.
  */
 export class FileWriter extends FileReader {
+  readonly #host: Host;
   /** The size of the file. */
   #size: number;
   /** The newest index frame, which the slot names after the next sync. */
@@ -59,8 +61,9 @@ export class FileWriter extends FileReader {
    *
    * @param freeBytes - Returns the free space of the device.
    */
-  constructor(fd: number, owner: string, freeBytes: () => number) {
+  constructor(host: Host, fd: number, owner: string, freeBytes: () => number) {
     super(fd);
+    this.#host = host;
     this.#freeBytes = freeBytes;
     this.#isSpaceLow = freeBytes() < LOW_SPACE_BYTES;
     this.#index = this.slot.index;
@@ -112,7 +115,7 @@ export class FileWriter extends FileReader {
     this.checkOwned();
     if (this.replayed > 2 * this.index.count + QUICK_REPLAY_CHANGES) this.#tryIndex();
     const puts = operations.filter((operation) => operation.kind !== 'delete');
-    const head = encodeCommit(operations, this.tail.seed);
+    const head = encodeCommit(this.#host, operations, this.tail.seed);
     const frame = decodeFrame(head, this.tail);
     if (frame === undefined) throw corrupt();
     const indexGrowth = puts.reduce((sum, { key }) => sum + indexedSize(key), 0);
@@ -238,7 +241,7 @@ export class FileWriter extends FileReader {
   }
 
   #writeIndex(at: Position, reserve: number): void {
-    const frame = encodeIndex(this.index.all(), at.seed);
+    const frame = encodeIndex(this.#host, this.index.all(), at.seed);
     this.tail = at;
     this.#append([frame], reserve, false);
     this.#index = at;
@@ -249,7 +252,7 @@ export class FileWriter extends FileReader {
 
   /** Starts a new chain of frames. Recovery finds it only once it is durable, with its values. */
   #switchToIndex(offset: number): void {
-    const at = { offset, seed: randomSeed() };
+    const at = { offset, seed: randomUint32(this.#host) };
     this.#writeIndex(at, 0);
     this.#sync();
     this.#writeSlot({ epoch: this.slot.epoch + 1, index: at, syncedEnd: this.tail.offset });

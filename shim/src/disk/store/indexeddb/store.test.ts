@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import 'fake-indexeddb/auto';
+import { testHost } from '../../../host/testing/hosts.ts';
 import {
   DiskError,
   IndexedDbStore,
@@ -31,11 +32,11 @@ test('the database and lock of a disk are named with its percent-encoded name', 
 
 test('what was written is there after closing and opening again', async () => {
   const name = 'net/kept';
-  const disk = await openDisk(new IndexedDbStore({ name }));
+  const disk = await openDisk(testHost, new IndexedDbStore({ name }));
   await writeFile(disk, '/data/a', text.encode('first'));
   await writeFile(disk, '/data/big', new Uint8Array(100_000).fill(7));
   await disk.close();
-  const again = await openDisk(new IndexedDbStore({ name }));
+  const again = await openDisk(testHost, new IndexedDbStore({ name }));
   assert.deepEqual(await readFile(again, '/data/a'), text.encode('first'));
   assert.deepEqual(await readFile(again, '/data/big'), new Uint8Array(100_000).fill(7));
   await again.close();
@@ -43,14 +44,14 @@ test('what was written is there after closing and opening again', async () => {
 
 test('which blocks of a file are stored is known after opening again', async () => {
   const name = 'net/holes';
-  const disk = await openDisk(new IndexedDbStore({ name }));
+  const disk = await openDisk(testHost, new IndexedDbStore({ name }));
   const { blockSize } = disk;
   const file = disk.createFile(disk.root, 'sparse');
   for (const index of [1, 3]) {
     await disk.write(file, index * blockSize, new Uint8Array(blockSize).fill(7));
   }
   await disk.close();
-  const again = await openDisk(new IndexedDbStore({ name }));
+  const again = await openDisk(testHost, new IndexedDbStore({ name }));
   const found = again.lookup(again.root, 'sparse');
   assert.ok(found?.type === 'file');
   assert.equal(await again.allocatedSize(found), 2 * blockSize);
@@ -61,7 +62,7 @@ for (const durability of ['strict', 'relaxed'] as const) {
   test(`fsync is one ${durability} transaction, committed explicitly and complete`, async () => {
     const name = `net/${durability}`;
     const options = { durability, writeBackMs: Infinity };
-    const disk = await openDisk(new IndexedDbStore({ name }), options);
+    const disk = await openDisk(testHost, new IndexedDbStore({ name }), options);
     const file = disk.createFile(disk.root, 'log');
     await disk.sync();
     const before = transactionsOf(name).length;
@@ -82,7 +83,7 @@ for (const durability of ['strict', 'relaxed'] as const) {
 
 test('fsyncs that arrive during a commit share the next one', async () => {
   const name = 'net/group';
-  const disk = await openDisk(new IndexedDbStore({ name }), { writeBackMs: Infinity });
+  const disk = await openDisk(testHost, new IndexedDbStore({ name }), { writeBackMs: Infinity });
   const file = disk.createFile(disk.root, 'log');
   const first = disk.sync();
   const before = transactionsOf(name).length;
@@ -100,7 +101,7 @@ test('fsyncs that arrive during a commit share the next one', async () => {
 test('write-back without fsync is relaxed, and closing makes it strict', async () => {
   const name = 'net/write-back';
   const committed = Promise.withResolvers<string>();
-  const disk = await openDisk(new IndexedDbStore({ name }), {
+  const disk = await openDisk(testHost, new IndexedDbStore({ name }), {
     writeBackMs: 1,
     oncommit: ({ durability, sequence }) => sequence > 1 && committed.resolve(durability),
   });
@@ -112,12 +113,12 @@ test('write-back without fsync is relaxed, and closing makes it strict', async (
 
 test('a disk in use is refused with EBUSY, and free after it was closed', async () => {
   const name = 'net/busy';
-  const disk = await openDisk(new IndexedDbStore({ name }));
-  await assert.rejects(openDisk(new IndexedDbStore({ name, waitMs: 20 })), (error) => {
+  const disk = await openDisk(testHost, new IndexedDbStore({ name }));
+  await assert.rejects(openDisk(testHost, new IndexedDbStore({ name, waitMs: 20 })), (error) => {
     assert.match(String(error), /disk "net\/busy" is in use/);
     return codeOf(error) === 'EBUSY';
   });
-  const waiting = openDisk(new IndexedDbStore({ name, waitMs: 10_000 }));
+  const waiting = openDisk(testHost, new IndexedDbStore({ name, waitMs: 10_000 }));
   await disk.close();
   await (await waiting).close();
 });
@@ -136,13 +137,15 @@ const noLocks: Pick<LockManager, 'request' | 'query'> = {
 test('a stale owner is fenced off: its commit changes nothing', async () => {
   const name = 'net/fenced';
   const locks = noLocks;
-  const stale = await openDisk(new IndexedDbStore({ name, locks }), { writeBackMs: Infinity });
+  const stale = await openDisk(testHost, new IndexedDbStore({ name, locks }), {
+    writeBackMs: Infinity,
+  });
   await writeFile(stale, 'f', text.encode('before'));
   await stale.sync();
   await writeFile(stale, 'f', text.encode('stale'));
   await writeFile(stale, 'big', new Uint8Array(100_000));
 
-  const owner = await openDisk(new IndexedDbStore({ name, locks }));
+  const owner = await openDisk(testHost, new IndexedDbStore({ name, locks }));
   await assert.rejects(Promise.resolve(stale.sync()), (error) => {
     assert.match(String(error), /another node has taken over the disk/);
     return codeOf(error) === 'EIO';
@@ -151,7 +154,7 @@ test('a stale owner is fenced off: its commit changes nothing', async () => {
   await writeFile(owner, 'g', text.encode('owner'));
   await owner.close();
 
-  const check = await openDisk(new IndexedDbStore({ name, locks }));
+  const check = await openDisk(testHost, new IndexedDbStore({ name, locks }));
   assert.deepEqual(await readFile(check, 'f'), text.encode('before'));
   assert.equal(check.lookup(check.root, 'big'), undefined);
   assert.deepEqual(await readFile(check, 'g'), text.encode('owner'));
@@ -162,10 +165,14 @@ test('a stale owner is fenced off: its commit changes nothing', async () => {
 test('a fence outlives checkpoints of the journal', async () => {
   const name = 'net/fence-kept';
   const locks = noLocks;
-  const stale = await openDisk(new IndexedDbStore({ name, locks }), { writeBackMs: Infinity });
+  const stale = await openDisk(testHost, new IndexedDbStore({ name, locks }), {
+    writeBackMs: Infinity,
+  });
   stale.createFile(stale.root, 'stale');
   for (let mounts = 0; mounts < 3; mounts++) {
-    const owner = await openDisk(new IndexedDbStore({ name, locks }), { journalLimit: 0 });
+    const owner = await openDisk(testHost, new IndexedDbStore({ name, locks }), {
+      journalLimit: 0,
+    });
     await writeFile(owner, `f${mounts}`, new Uint8Array(100));
     await owner.sync();
     const before = transactionsOf(name).length;
@@ -183,7 +190,7 @@ test('a fence outlives checkpoints of the journal', async () => {
 
 test('a disk in use is refused also where it cannot be said who has it', async () => {
   const name = 'net/nameless';
-  const disk = await openDisk(new IndexedDbStore({ name, owner: 'n1' }));
+  const disk = await openDisk(testHost, new IndexedDbStore({ name, owner: 'n1' }));
   const locks: Pick<LockManager, 'request' | 'query'> = {
     request: navigator.locks.request.bind(navigator.locks),
     query: () => Promise.reject(new Error('no answer')),
@@ -204,12 +211,12 @@ test('a disk that cannot be deleted is free again', async () => {
   const store = new IndexedDbStore({ name, indexedDB: failing });
   await store.open();
   await assert.rejects(store.delete(), /cannot be deleted/);
-  await (await openDisk(new IndexedDbStore({ name }))).close();
+  await (await openDisk(testHost, new IndexedDbStore({ name }))).close();
 });
 
 test('a connection lost to a deletion makes the disk fail with EIO', async () => {
   const name = 'net/deleted';
-  const disk = await openDisk(new IndexedDbStore({ name }), { writeBackMs: Infinity });
+  const disk = await openDisk(testHost, new IndexedDbStore({ name }), { writeBackMs: Infinity });
   disk.createFile(disk.root, 'f');
   const { promise, resolve } = Promise.withResolvers<unknown>();
   const deleting = indexedDB.deleteDatabase(nameInOrigin(name));

@@ -1,3 +1,5 @@
+import type { Host } from '../../../host/host.ts';
+
 /** The part of `FileSystemSyncAccessHandle` that a log uses: a file that is open for one owner. */
 export interface LogFile {
   getSize(): number;
@@ -29,7 +31,7 @@ export interface WriteLogMessage {
 /** Space that all disks of an origin keep for removals. Neither method fails. */
 export interface Reserve {
   /** Takes up to that many more parts of the space, if they are free. */
-  keep(parts: number): Promise<void>;
+  keep(host: Host, parts: number): Promise<void>;
   /** Frees the space. Resolves to the number of its parts. */
   release(): Promise<number>;
 }
@@ -70,11 +72,11 @@ export interface LogPlace {
   /** Makes the names of the files durable, as far as the browser allows. */
   syncNames(): Promise<void>;
   /** Asks a disk's owner to drain its log. */
-  requestDrain(disk: string): DrainRequest;
+  requestDrain(host: Host, disk: string): DrainRequest;
   /**
    * Answers the requests for a disk, until the returned function is called.
    *
    * @param drain - resolves to whether the store now has all commits from before the call
    */
-  serveDrainRequests(disk: string, drain: () => Promise<boolean>): () => void;
+  serveDrainRequests(host: Host, disk: string, drain: () => Promise<boolean>): () => void;
 }

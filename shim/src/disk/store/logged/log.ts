@@ -1,3 +1,5 @@
+import type { Host } from '../../../host/host.ts';
+import { randomUint32 } from '../../../host/random.ts';
 import { ByteWriter } from '../../commit/bytes.ts';
 import { shareToLeave, type StoreOperation } from '../store.ts';
 import { encodeHeader, encodeRecord, HEADER_SIZE, type Mark } from './format.ts';
@@ -62,8 +64,14 @@ export class Log {
    *
    * @returns undefined if there is no space
    */
-  static create(file: LogFile, name: string, disk: string, maxSize: number): Log | undefined {
-    const start = startOf(name, 0);
+  static create(
+    host: Host,
+    file: LogFile,
+    name: string,
+    disk: string,
+    maxSize: number,
+  ): Log | undefined {
+    const start = startOf(host, name, 0);
     const log = new Log(file, maxSize, start, start);
     const header = encodeHeader(disk);
     try {
@@ -156,8 +164,8 @@ export class Log {
   }
 
   /** A start that no record in the file follows, for {@link restart}. */
-  newStart(): Cursor {
-    return startOf(this.#head.file, this.#head.sequence + 1);
+  newStart(host: Host): Cursor {
+    return startOf(host, this.#head.file, this.#head.sequence + 1);
   }
 
   /**
@@ -229,7 +237,6 @@ export class Log {
   }
 }
 
-function startOf(file: string, sequence: number): Cursor {
-  const [seed = 0] = crypto.getRandomValues(new Uint32Array(1));
-  return { file, offset: HEADER_SIZE, sequence, seed, lap: 0 };
+function startOf(host: Host, file: string, sequence: number): Cursor {
+  return { file, offset: HEADER_SIZE, sequence, seed: randomUint32(host), lap: 0 };
 }

@@ -1,3 +1,5 @@
+import type { Host } from '../../../host/host.ts';
+import { randomId } from '../../../host/random.ts';
 import { isFirefox } from '../firefox.ts';
 import { hasStorageMethod } from '../storage-manager.ts';
 import type { LogDirectory, LogFile, LogPlace, LogWriter } from './log-place.ts';
@@ -93,8 +95,8 @@ function browserSyncsNames(): boolean {
   return isFirefox();
 }
 
-function drainChannel(disk: string): BroadcastChannel {
-  return new BroadcastChannel(`backtab/1/drain/${encodeURIComponent(disk)}`);
+function drainChannel(host: Host, disk: string): BroadcastChannel {
+  return host.openChannel(`backtab/1/drain/${encodeURIComponent(disk)}`);
 }
 
 /** The directory of the logs in the origin private file system. */
@@ -133,9 +135,9 @@ export const opfs: LogPlace = {
     await logs.remove('sync');
   },
 
-  requestDrain(disk) {
-    const channel = drainChannel(disk);
-    const id = crypto.randomUUID();
+  requestDrain(host, disk) {
+    const channel = drainChannel(host, disk);
+    const id = randomId(host);
     const request = { isDone: false, close: () => channel.close() };
     channel.onmessage = ({ data }: MessageEvent<unknown>) => {
       request.isDone ||= data === `drained ${id}`;
@@ -144,8 +146,8 @@ export const opfs: LogPlace = {
     return request;
   },
 
-  serveDrainRequests(disk, drain) {
-    const channel = drainChannel(disk);
+  serveDrainRequests(host, disk, drain) {
+    const channel = drainChannel(host, disk);
     let isOpen = true;
     channel.onmessage = ({ data }: MessageEvent<unknown>) => {
       if (typeof data !== 'string' || !data.startsWith('drain ')) return;

@@ -18,10 +18,10 @@ const MAX_FILES = 16;
  * even a transaction that deletes more than it writes, but count a removed file immediately.
  */
 export const originReserve: Reserve = {
-  async keep(parts) {
+  async keep(host, parts) {
     try {
       if (!hasStorageMethod('getDirectory')) return;
-      const { usage = 0 } = await navigator.storage.estimate();
+      const { usage = 0 } = await host.estimateStorage();
       const root = await navigator.storage.getDirectory();
       const directory = await root.getDirectoryHandle(DIRECTORY, { create: true });
       const count = Math.min(MAX_FILES, 1 + Math.floor(usage / USED_BYTES_PER_FILE));

@@ -3,6 +3,8 @@
  * a minute in Chromium, so disks share a pool of files that were created earlier. An empty file is
  * free. A file that is not empty belongs to the disk that its header names.
  */
+import type { Host } from '../../../host/host.ts';
+import { randomId } from '../../../host/random.ts';
 import { belongsTo, HEADER_SIZE } from './format.ts';
 import type { LogDirectory, LogFile, LogPlace } from './log-place.ts';
 
@@ -28,8 +30,8 @@ async function listFiles(logs: LogDirectory): Promise<string[]> {
   return names.sort((a, b) => creationTime(a) - creationTime(b));
 }
 
-async function createFile(logs: LogDirectory, now: () => number): Promise<string> {
-  const name = `${Math.floor(now() / 1000)}-${crypto.randomUUID()}`;
+async function createFile(logs: LogDirectory, host: Host): Promise<string> {
+  const name = `${Math.floor(host.systemTime() / 1000)}-${randomId(host)}`;
   await logs.create(name);
   return name;
 }
@@ -39,7 +41,7 @@ async function createFile(logs: LogDirectory, now: () => number): Promise<string
  *
  * @returns undefined if the browser has no files to offer, as in a private window
  */
-export async function takeFile(place: LogPlace, now: () => number): Promise<FreeFile | undefined> {
+export async function takeFile(place: LogPlace, host: Host): Promise<FreeFile | undefined> {
   const { logs, settlingSeconds } = place;
   const take = async (name: string): Promise<FreeFile | undefined> => {
     const file = await logs.open(name);
@@ -53,11 +55,11 @@ export async function takeFile(place: LogPlace, now: () => number): Promise<Free
   try {
     for (const name of await listFiles(logs)) {
       // A file from the future, before the clock was corrected, would take too long to settle.
-      if (creationTime(name) * 1000 <= now()) taken ??= await take(name);
+      if (creationTime(name) * 1000 <= host.systemTime()) taken ??= await take(name);
     }
     // Another node that starts now may take the new file first.
     for (let tries = 0; taken === undefined && tries < SPARE_FILES; tries++) {
-      taken = await take(await createFile(logs, now));
+      taken = await take(await createFile(logs, host));
     }
     await place.syncNames();
     return taken;
@@ -112,7 +114,7 @@ export async function freeFilesOf(
  *
  * @param free - how many files are free
  */
-export async function addSpares(place: LogPlace, free: number, now: () => number): Promise<void> {
+export async function addSpares(place: LogPlace, free: number, host: Host): Promise<void> {
   if (place.settlingSeconds === 0) return;
-  for (let count = free; count < SPARE_FILES; count++) await createFile(place.logs, now);
+  for (let count = free; count < SPARE_FILES; count++) await createFile(place.logs, host);
 }

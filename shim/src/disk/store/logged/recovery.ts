@@ -1,3 +1,4 @@
+import { type Clock, sleep } from '../../../host/clock.ts';
 import { DiskError } from '../../error.ts';
 import { inUse, OWNER_WAIT_MS } from '../ownership.ts';
 import type { Store } from '../store.ts';
@@ -14,16 +15,17 @@ const PAUSE_MS = 50;
  * @throws DiskError EBUSY if the earlier owner keeps running, EIO if the log is missing
  */
 export async function recoverLog(
+  clock: Clock,
   store: Store,
   place: LogPlace,
 ): Promise<{ mark: FoundMark; backlog: Backlog } | undefined> {
-  const deadline = performance.now() + OWNER_WAIT_MS;
+  const deadline = clock.now() + OWNER_WAIT_MS;
   for (let mark = await findMark(store, place); mark !== undefined;) {
     const { directory, file } = mark;
     const bytes = (await directory.isOpen(file)) ? 'changing' : await directory.read(file);
     if (bytes === 'changing') {
-      if (performance.now() >= deadline) throw inUse(store.name);
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+      if (clock.now() >= deadline) throw inUse(store.name);
+      await sleep(clock, PAUSE_MS);
     }
     // The earlier owner may have moved or deleted the mark until now.
     mark = await findMark(store, place);

@@ -1,3 +1,5 @@
+import { sleep } from '../../../host/clock.ts';
+import type { Host } from '../../../host/host.ts';
 import { inUse } from '../ownership.ts';
 import type { Key, KeyRange, Snapshot, StoreRecord, Table } from '../store.ts';
 import { Changes } from './changes.ts';
@@ -12,6 +14,7 @@ const PAUSE_MS = 20;
 export class LoggedSnapshot implements Snapshot {
   readonly name: string;
   onlost: undefined;
+  readonly #host: Host;
   readonly #take: () => Snapshot;
   readonly #place: LogPlace;
   #snapshot: Snapshot;
@@ -19,7 +22,8 @@ export class LoggedSnapshot implements Snapshot {
   #backlog = new Changes();
 
   /** @param take - makes a snapshot of the store, not yet opened */
-  constructor(take: () => Snapshot, place: LogPlace) {
+  constructor(host: Host, take: () => Snapshot, place: LogPlace) {
+    this.#host = host;
     this.#take = take;
     this.#place = place;
     this.#snapshot = take();
@@ -62,7 +66,7 @@ export class LoggedSnapshot implements Snapshot {
 
   /** The log, or no bytes if the store alone will do. */
   async #read({ directory, file }: FoundMark): Promise<Uint8Array> {
-    const deadline = performance.now() + PATIENCE_MS;
+    const deadline = this.#host.now() + PATIENCE_MS;
     let request: DrainRequest | undefined;
     try {
       while (request?.isDone !== true) {
@@ -70,10 +74,10 @@ export class LoggedSnapshot implements Snapshot {
         if (typeof log !== 'string') return log;
         // Without its log, the disk shows what is left.
         if (log === 'missing') break;
-        if (performance.now() >= deadline) throw inUse(this.name);
+        if (this.#host.now() >= deadline) throw inUse(this.name);
         // An owner that never pauses long enough for a read still answers.
-        request ??= this.#place.requestDrain(this.name);
-        await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+        request ??= this.#place.requestDrain(this.#host, this.name);
+        await sleep(this.#host, PAUSE_MS);
       }
       return new Uint8Array(0);
     } finally {

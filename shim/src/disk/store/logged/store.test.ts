@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { testHost } from '../../../host/testing/hosts.ts';
 import type { Disk } from '../../tree/disk.ts';
 import { listTree, readFile, removeTree, writeFile } from '../../tree/files.ts';
 import { openDisk, viewDisk } from '../../commit/mount.ts';
@@ -32,7 +33,7 @@ class TestStore extends FaultyStore {
   free = Infinity;
 
   constructor(medium: MemoryMedium, name = 'test') {
-    super(new MemoryStore(medium, name));
+    super(testHost, new MemoryStore(medium, name));
     this.medium = medium;
   }
 
@@ -76,10 +77,13 @@ async function openLogged(
   journalLimit = 0,
 ) {
   const store = new TestStore(medium);
-  const { now } = place;
-  const all = { log: true, delayMs: 1e8, maxSize: 16 << 20, now, ...options };
-  const logged = new LoggedStore(store, place, all);
-  const disk = await openDisk(logged, { writeBackMs: Infinity, journalLimit, cacheSize: 1 });
+  const all = { log: true, delayMs: 1e8, maxSize: 16 << 20, ...options };
+  const logged = new LoggedStore(place.host, store, place, all);
+  const disk = await openDisk(testHost, logged, {
+    writeBackMs: Infinity,
+    journalLimit,
+    cacheSize: 1,
+  });
   await setImmediate();
   place.wait(60);
   return { medium, place, store, logged, disk };
@@ -158,7 +162,7 @@ test('a full disk can be emptied, and used again', async () => {
   await writeFile(disk, '/new', text.encode('b'));
   await disk.sync();
   await disk.close();
-  const again = await openDisk(new MemoryStore(medium));
+  const again = await openDisk(testHost, new MemoryStore(medium));
   assert.deepEqual(await namesOf(again), ['kept', 'new', 'small']);
   assert.deepEqual(await readFile(again, '/kept'), new Uint8Array(1 << 20).fill(2));
 });
@@ -172,12 +176,12 @@ test('a disk that is full after a kill can be mounted', async () => {
   const [medium, place] = killed(opened);
   const store = new TestStore(medium);
   store.free = 0;
-  const disk = await openDisk(new LoggedStore(store, place, { log: false }));
+  const disk = await openDisk(testHost, new LoggedStore(testHost, store, place, { log: false }));
   assert.deepEqual(await readFile(disk, '/a'), text.encode('second'));
   store.free = Infinity;
   await writeFile(disk, '/b', text.encode('third'));
   await disk.close();
-  const plain = await openDisk(new MemoryStore(medium));
+  const plain = await openDisk(testHost, new MemoryStore(medium));
   assert.deepEqual(await readFile(plain, '/a'), text.encode('second'));
   assert.deepEqual(await readFile(plain, '/b'), text.encode('third'));
   await opened.disk.discard();
@@ -194,7 +198,7 @@ test('a disk that is full after a kill can be mounted where its log deletes noth
   const [medium, place] = killed(opened);
   const store = new TestStore(medium);
   store.free = 0;
-  const disk = await openDisk(new LoggedStore(store, place, { log: false }));
+  const disk = await openDisk(testHost, new LoggedStore(testHost, store, place, { log: false }));
   assert.deepEqual(await namesOf(disk), ['a', 'first', 'second']);
   await disk.discard();
   await opened.disk.discard();
@@ -212,9 +216,9 @@ test('what was removed before a kill makes room for the rest', async () => {
   const [medium, place] = killed(opened);
   const store = new TestStore(medium);
   store.free = 100_000;
-  const disk = await openDisk(new LoggedStore(store, place, { log: false }));
+  const disk = await openDisk(testHost, new LoggedStore(testHost, store, place, { log: false }));
   await disk.close();
-  const plain = await openDisk(new MemoryStore(medium));
+  const plain = await openDisk(testHost, new MemoryStore(medium));
   assert.deepEqual(await namesOf(plain), ['kept']);
   assert.deepEqual(await readFile(plain, '/kept'), new Uint8Array(300_000).fill(2));
   await opened.disk.discard();
@@ -229,7 +233,7 @@ test('who looks at a disk sees what its log has', async () => {
     medium.owned = false;
     const take = (): Snapshot =>
       Object.assign(new MemoryStore(medium, 'test'), { count: () => Promise.resolve(0) });
-    const view = await viewDisk(new LoggedSnapshot(take, place));
+    const view = await viewDisk(testHost, new LoggedSnapshot(testHost, take, place));
     assert.deepEqual(await readFile(view, '/a'), text.encode(word));
     await view.close();
   }
@@ -246,8 +250,8 @@ test('a disk whose log is missing says so, and can be deleted', async () => {
   const [medium, place] = killed(opened);
   for (const name of await place.logs.list()) await place.logs.remove(name);
   const store = new TestStore(medium);
-  const logged = new LoggedStore(store, place, { log: true });
-  await assert.rejects(openDisk(logged), { code: 'EIO', message: /log .* is missing/ });
+  const logged = new LoggedStore(testHost, store, place, { log: true });
+  await assert.rejects(openDisk(testHost, logged), { code: 'EIO', message: /log .* is missing/ });
   await logged.open();
   await logged.delete();
   assert.ok(store.deleted);
@@ -257,8 +261,11 @@ test('a disk whose log is missing says so, and can be deleted', async () => {
 test('a disk that cannot be read says so as ever, and can be deleted', async () => {
   const store = new TestStore(new MemoryMedium());
   store.inject({ readError: 1 });
-  const logged = new LoggedStore(store, new PowerLossLog(random), { log: false });
-  await assert.rejects(openDisk(logged), { code: 'EIO', message: /an injected read error/ });
+  const logged = new LoggedStore(testHost, store, new PowerLossLog(random), { log: false });
+  await assert.rejects(openDisk(testHost, logged), {
+    code: 'EIO',
+    message: /an injected read error/,
+  });
   await logged.open();
   await logged.delete();
   assert.ok(store.deleted);
@@ -267,8 +274,8 @@ test('a disk that cannot be read says so as ever, and can be deleted', async () 
 test('a new log is used only once its name is durable', async () => {
   const place = new PowerLossLog(random);
   const store = new TestStore(new MemoryMedium());
-  const logged = new LoggedStore(store, place, { log: true, now: place.now });
-  const disk = await openDisk(logged, { writeBackMs: Infinity });
+  const logged = new LoggedStore(place.host, store, place, { log: true });
+  const disk = await openDisk(testHost, logged, { writeBackMs: Infinity });
   const opened = { medium: store.medium, place, store, logged, disk };
   assert.equal(await commitsOf(opened), 10);
   place.wait(59);
@@ -278,7 +285,7 @@ test('a new log is used only once its name is durable', async () => {
 
   // Later disks take the files that were created in advance.
   const second = new TestStore(new MemoryMedium(), 'second');
-  const other = await openDisk(new LoggedStore(second, place, { log: true, now: place.now }));
+  const other = await openDisk(testHost, new LoggedStore(place.host, second, place, { log: true }));
   assert.equal(await commitsOf({ ...opened, store: second, disk: other }), 1);
   await Promise.all([disk.close(), other.close()]);
   assert.equal(place.usedBytes, 0);
@@ -299,8 +306,10 @@ test('a log that no mark refers to is freed by its own disk only', async () => {
   await commitsOf(opened);
   const [, place] = killed(opened);
   for (const name of ['other', 'test']) {
-    const logged = new LoggedStore(new TestStore(new MemoryMedium(), name), place, { log: true });
-    await (await openDisk(logged)).close();
+    const logged = new LoggedStore(testHost, new TestStore(new MemoryMedium(), name), place, {
+      log: true,
+    });
+    await (await openDisk(testHost, logged)).close();
     assert.equal(place.usedBytes === 0, name === 'test');
   }
   await opened.disk.discard();
@@ -328,10 +337,10 @@ test('a disk that is full after a kill can be emptied', async () => {
   const [medium, place] = killed(opened);
   const store = new TestStore(medium);
   store.free = 0;
-  const disk = await openDisk(new LoggedStore(store, place, { log: false }));
+  const disk = await openDisk(testHost, new LoggedStore(testHost, store, place, { log: false }));
   await removeTree(disk, '/large', false);
   await disk.close();
-  const plain = await openDisk(new MemoryStore(medium));
+  const plain = await openDisk(testHost, new MemoryStore(medium));
   assert.deepEqual(await namesOf(plain), ['kept']);
   assert.deepEqual(await readFile(plain, '/kept'), new Uint8Array(300_000).fill(2));
   await opened.disk.discard();
@@ -375,18 +384,18 @@ for (const isFull of [false, true]) {
     const { store, place } = keptDisk();
     const take = (): Snapshot =>
       Object.assign(new MemoryStore(store.medium, 'kept'), { count: () => Promise.resolve(0) });
-    const view = await viewDisk(new LoggedSnapshot(take, place));
+    const view = await viewDisk(testHost, new LoggedSnapshot(testHost, take, place));
     await assertKept(view);
     await view.close();
 
     if (isFull) store.free = 0;
-    const disk = await openDisk(new LoggedStore(store, place, { log: true }));
+    const disk = await openDisk(testHost, new LoggedStore(testHost, store, place, { log: true }));
     await assertKept(disk);
     assert.deepEqual(await place.legacyLogs.list(), isFull ? ['kept'] : []);
     store.free = Infinity;
     await disk.close();
     assert.equal(place.usedBytes, 0);
-    await assertKept(await openDisk(new MemoryStore(store.medium)));
+    await assertKept(await openDisk(testHost, new MemoryStore(store.medium)));
   });
 }
 

@@ -1,3 +1,5 @@
+import { type Cancel, sleep } from '../../../host/clock.ts';
+import type { Host } from '../../../host/host.ts';
 import { DiskError, messageOf } from '../../error.ts';
 import { copyOperations } from '../memory.ts';
 import {
@@ -48,8 +50,6 @@ export interface LoggedStoreOptions {
   readonly maxSize?: number | undefined;
   /** How a page adds removals to an earlier owner's log that does not fit into the store. */
   readonly writeLog?: LogWriter | undefined;
-  /** Milliseconds since 1970. */
-  readonly now?: (() => number) | undefined;
 }
 
 /**
@@ -63,10 +63,10 @@ export interface LoggedStoreOptions {
 export class LoggedStore implements NamedStore {
   readonly name: string;
   onlost: ((error: DiskError) => void) | undefined;
+  readonly #host: Host;
   readonly #store: NamedStore;
   readonly #place: LogPlace;
   readonly #options: LoggedStoreOptions;
-  readonly #now: () => number;
   /** Whether the store has a journal record of this owner. */
   #hasMounted = false;
   /** The file that will be the log, and the work of getting it and tidying the pool. */
@@ -90,7 +90,7 @@ export class LoggedStore implements NamedStore {
   /** The last drain has failed. Commits then go to the store itself, so that they fail too. */
   #isStuck = false;
   #isClosed = false;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #cancelDrain: Cancel | undefined;
   #stopServing: (() => void) | undefined;
   /** Why the disk cannot be read. It can still be deleted. */
   #unusable: Error | undefined;
@@ -99,12 +99,12 @@ export class LoggedStore implements NamedStore {
   #gate: Promise<unknown> | undefined;
 
   /** @param store - the disk's tables, for this owner alone */
-  constructor(store: NamedStore, place: LogPlace, options: LoggedStoreOptions) {
+  constructor(host: Host, store: NamedStore, place: LogPlace, options: LoggedStoreOptions) {
+    this.#host = host;
     this.name = store.name;
     this.#store = store;
     this.#place = place;
     this.#options = options;
-    this.#now = options.now ?? Date.now;
     store.onlost = (error) => this.#lose(error);
   }
 
@@ -181,7 +181,7 @@ export class LoggedStore implements NamedStore {
   }
 
   get #settledFile(): FreeFile | undefined {
-    return this.#free && this.#now() >= this.#free.settledAtMs ? this.#free : undefined;
+    return this.#free && this.#host.systemTime() >= this.#free.settledAtMs ? this.#free : undefined;
   }
 
   get #maxSize(): number {
@@ -196,7 +196,7 @@ export class LoggedStore implements NamedStore {
    * @returns whether there was one
    */
   async #recover(): Promise<boolean> {
-    const found = await recoverLog(this.#store, this.#place);
+    const found = await recoverLog(this.#host, this.#store, this.#place);
     if (found === undefined) return false;
     const { mark, backlog } = found;
     this.#inherited = mark;
@@ -235,14 +235,14 @@ export class LoggedStore implements NamedStore {
 
   #prepareLog(): void {
     if (!this.#options.log) return;
-    const taking = takeFile(this.#place, this.#now);
+    const taking = takeFile(this.#place, this.#host);
     this.#taking = taking.then((free) => {
       this.#free = free;
       this.#taking = undefined;
     });
     this.#tidying = taking
       .then((free) => this.#freeLeftovers(free?.name))
-      .then((count) => addSpares(this.#place, count, this.#now))
+      .then((count) => addSpares(this.#place, count, this.#host))
       // Without spares, the next disk is slower at first.
       .catch(() => undefined);
   }
@@ -257,7 +257,7 @@ export class LoggedStore implements NamedStore {
   async #begin(operations: readonly StoreOperation[]): Promise<void> {
     await this.#taking;
     const free = this.#settledFile;
-    const log = free && Log.create(free.file, free.name, this.name, this.#maxSize);
+    const log = free && Log.create(this.#host, free.file, free.name, this.name, this.#maxSize);
     if (log !== undefined) {
       this.#free = undefined;
       try {
@@ -280,7 +280,7 @@ export class LoggedStore implements NamedStore {
   #use(log: Log): void {
     this.#log = log;
     this.#inherited = undefined;
-    this.#stopServing = this.#place.serveDrainRequests(this.name, async () => {
+    this.#stopServing = this.#place.serveDrainRequests(this.#host, this.name, async () => {
       await this.#drain;
       this.#startDrain();
       await this.#drain;
@@ -315,12 +315,12 @@ export class LoggedStore implements NamedStore {
       // For a few seconds, Chromium counts both the input and the output of a compaction.
       for (let attempt = 1; attempt < REMOVAL_ATTEMPTS; attempt++) {
         if (await fits(this.#commit(operations, durability, true))) return;
-        await new Promise((resolve) => setTimeout(resolve, REMOVAL_INTERVAL_MS));
+        await sleep(this.#host, REMOVAL_INTERVAL_MS);
       }
       await this.#commit(operations, durability, true);
     } finally {
       // Before other commits take the space, and again if the browser is slow to free it.
-      await reserve?.keep(parts);
+      await reserve?.keep(this.#host, parts);
       this.#bytesUntilReserve = FIRST_RESERVE_BYTES;
     }
   }
@@ -331,7 +331,9 @@ export class LoggedStore implements NamedStore {
     // A log has a reserve of its own.
     if (this.#bytesUntilReserve > 0 || this.#isMarked) return;
     this.#bytesUntilReserve = RESERVE_INTERVAL_BYTES;
-    this.#reserving ??= this.#place.reserve?.keep(1).finally(() => (this.#reserving = undefined));
+    this.#reserving ??= this.#place.reserve
+      ?.keep(this.#host, 1)
+      .finally(() => (this.#reserving = undefined));
   }
 
   async #commitMarked(
@@ -377,13 +379,13 @@ export class LoggedStore implements NamedStore {
     if (!log || this.#drain !== undefined || this.#isStuck || this.#pending.isEmpty) return;
     const delayMs = this.#options.delayMs ?? DRAIN_DELAY_MS;
     if (log.needsDrain) this.#startDrain();
-    else this.#timer ??= setTimeout(() => this.#startDrain(), delayMs);
+    else this.#cancelDrain ??= this.#host.after(delayMs, () => this.#startDrain());
   }
 
   /** Drains the log in the background, while later commits are appended to it. */
   #startDrain(): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
+    this.#cancelDrain?.();
+    this.#cancelDrain = undefined;
     const log = this.#log;
     if (!log || this.#drain !== undefined || this.#isStuck || this.#pending.isEmpty) return;
     const head = log.beginDrain();
@@ -403,7 +405,7 @@ export class LoggedStore implements NamedStore {
     if (this.#isClosed) throw new CommitError('failed', 'the store is closed');
     const log = this.#log;
     if (keepLog && log !== undefined) {
-      const start = log.newStart();
+      const start = log.newStart(this.#host);
       // An origin that was full a moment ago needs the log's space.
       const restart = (): void => log.restart(start, this.#isStuck);
       await this.#transfer([...operations, putMark(start)], restart);
@@ -491,7 +493,7 @@ export class LoggedStore implements NamedStore {
 
   #closeFiles(): void {
     this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#cancelDrain?.();
     this.#stopServing?.();
     this.#stopServing = undefined;
     this.#log?.close();

@@ -3,6 +3,7 @@ import { suite, test, type TestContext } from 'node:test';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
 import { wsconnect } from '@nats-io/nats-core';
+import { testHost } from '../../../host/testing/hosts.ts';
 import { assertReaches, eventually, natsNode, type NatsNode } from '../../testing/nats-nodes.ts';
 import { NatsServer } from '../../testing/nats-server.ts';
 import { timeout, until } from '../../testing/sockets.ts';
@@ -26,7 +27,7 @@ async function account(t: TestContext, limits = 'enabled') {
     server,
     streams,
     connection,
-    bucketOf: (network: string) => new BucketStream(connection, manager, network),
+    bucketOf: (network: string) => new BucketStream(testHost, connection, manager, network),
     buckets: new Kvm(connection),
     join: (network: string) => natsNode(t, network, { nats: server.url, user: 'a', password: 'a' }),
     networks: async () =>
@@ -119,15 +120,15 @@ suite('the bucket of a network', { timeout, concurrency: true }, () => {
 
   test('is read anew when it is replaced before the first query', async (t) => {
     const { connection, streams } = await account(t);
-    const old = await openBucket(connection, 'demo');
+    const old = await openBucket(testHost, connection, 'demo');
     await old.kv.put('old', 'other/holder');
     const appeared = t.mock.fn();
     const events = { appeared, isAlive: () => Promise.resolve(true), restored() {}, lost() {} };
-    const leases = new Leases(old, { machine: 'this', id: 'holder' }, events);
+    const leases = new Leases(testHost, old, { machine: 'this', id: 'holder' }, events);
     t.after(() => leases.close());
     await until(() => appeared.mock.callCount() > 0);
     await streams.delete('KV_backtab-1-demo');
-    await (await openBucket(connection, 'demo')).kv.put('new', 'other/holder');
+    await (await openBucket(testHost, connection, 'demo')).kv.put('new', 'other/holder');
     assert.deepEqual(await leases.query('new'), ['new']);
   });
 

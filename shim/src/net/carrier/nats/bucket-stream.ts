@@ -12,6 +12,8 @@ import {
 } from '@nats-io/jetstream';
 import { Kvm, type KvOptions } from '@nats-io/kv';
 import { errors, type Msg, type NatsConnection, type Subscription } from '@nats-io/nats-core';
+import { sleep } from '../../../host/clock.ts';
+import type { Host } from '../../../host/host.ts';
 
 /**
  * The time after which a lease expires in a bucket that a node creates, in milliseconds. A lease is
@@ -73,6 +75,7 @@ export function bucketOptions(network: string, expiryMs: number): Partial<KvOpti
 
 /** The stream of one network's bucket, as one node sees it. */
 export class BucketStream {
+  readonly #host: Host;
   readonly #connection: NatsConnection;
   readonly #manager: JetStreamManager;
   readonly #network: string;
@@ -82,7 +85,8 @@ export class BucketStream {
   /** The creation time of the bucket that the last maintenance found recovering. */
   #recovering: string | undefined;
 
-  constructor(connection: NatsConnection, manager: JetStreamManager, network: string) {
+  constructor(host: Host, connection: NatsConnection, manager: JetStreamManager, network: string) {
+    this.#host = host;
     this.#connection = connection;
     this.#manager = manager;
     this.#network = network;
@@ -99,7 +103,7 @@ export class BucketStream {
    * @param hasExisted - the node has seen an earlier bucket, so other nodes may be running
    */
   async open(hasExisted = false): Promise<Pick<StreamInfo, 'config' | 'created'>> {
-    let deadline = performance.now() + OUTAGE_MS;
+    let deadline = this.#host.now() + OUTAGE_MS;
     let isReplacement: boolean | undefined = hasExisted || undefined;
     let hasDeleted = false;
     for (;;) {
@@ -111,18 +115,18 @@ export class BucketStream {
           return { created, config: await this.#upgrade(config) };
         }
         // A node that joined now could take the address or name of one that is running.
-        await pause(RECOVERY_MS);
+        await sleep(this.#host, RECOVERY_MS);
         return { created, config: await this.#upgrade(config, { description: DESCRIPTION }) };
       } catch (error) {
-        if (!isTransient(error) || performance.now() >= deadline) throw error;
+        if (!isTransient(error) || this.#host.now() >= deadline) throw error;
         // A bucket that gives no answer and is then missing may have been deleted by a running node.
         isReplacement ??= this.#isClustered;
         if ((await this.#deleteIfLost()) && !hasDeleted) {
           hasDeleted = isReplacement = true;
           // The replacement needs an election of its own.
-          deadline = performance.now() + OUTAGE_MS;
+          deadline = this.#host.now() + OUTAGE_MS;
         }
-        await pause(RETRY_MS);
+        await sleep(this.#host, RETRY_MS);
       }
     }
   }
@@ -311,7 +315,7 @@ export class BucketStream {
       // Replicas answer direct reads during an election too, but an operator's bucket may allow none.
       void this.#request('DIRECT.GET', '{"seq":1}').then(take);
       void this.#request('STREAM.INFO').then(take);
-      const silence = pause(RETRY_MS).then(() => this.#connection.flush());
+      const silence = sleep(this.#host, RETRY_MS).then(() => this.#connection.flush());
       if (await Promise.race([answered, silence.then(() => false)])) return true;
     }
     return false;
@@ -331,7 +335,7 @@ export class BucketStream {
     const isAbandoned = ({ config, state, created }: StreamInfo): boolean => {
       if (!config.name.startsWith(STREAM_PREFIX) || config.name === this.#name) return false;
       const lastUse = Math.max(Date.parse(created), Date.parse(state.last_ts));
-      const isIdle = Date.now() - lastUse > (expiries * config.max_age) / 1e6;
+      const isIdle = this.#host.systemTime() - lastUse > (expiries * config.max_age) / 1e6;
       return isManaged(config) && state.messages === 0 && isIdle;
     };
     try {
@@ -376,8 +380,4 @@ function isTransient(error: unknown): boolean {
 /** Whether the server has refused a request and would refuse it again. */
 function isRefusal(error: unknown): boolean {
   return error instanceof JetStreamApiError && !isTransient(error);
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }

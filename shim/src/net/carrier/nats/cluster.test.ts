@@ -3,6 +3,7 @@ import { suite, test, type TestContext } from 'node:test';
 import { JetStreamApiCodes, JetStreamApiError, jetstreamManager } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
 import { wsconnect } from '@nats-io/nats-core';
+import { testHost } from '../../../host/testing/hosts.ts';
 import { Line } from '../../testing/line.ts';
 import { assertReaches, eventually, natsNode } from '../../testing/nats-nodes.ts';
 import { NatsServer } from '../../testing/nats-server.ts';
@@ -66,7 +67,7 @@ async function viewFrom(t: TestContext, servers: string) {
   return {
     connection,
     streams: manager.streams,
-    bucket: new BucketStream(connection, manager, 'demo'),
+    bucket: new BucketStream(testHost, connection, manager, 'demo'),
   };
 }
 
@@ -88,7 +89,7 @@ test('a replica without a leader is not believed', { timeout: 180_000 }, async (
   const leader = await cluster.leader();
   const survivor = cluster.servers.find((server) => server !== leader) ?? assert.fail();
   const { connection, streams } = await viewFrom(t, survivor.url);
-  const bucket = await openBucket(connection, 'demo');
+  const bucket = await openBucket(testHost, connection, 'demo');
   await Promise.all(
     cluster.servers.filter((server) => server !== survivor).map((server) => server.kill()),
   );

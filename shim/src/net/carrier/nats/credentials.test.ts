@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { inspect } from 'node:util';
+import { testHost } from '../../../host/testing/hosts.ts';
 import { assertReaches, natsNode } from '../../testing/nats-nodes.ts';
 import { NatsServer } from '../../testing/nats-server.ts';
 import { timeout, until } from '../../testing/sockets.ts';
@@ -85,7 +86,9 @@ suite('the credentials of a node', { timeout }, () => {
     const nodes = await Promise.all([natsNode(t, 'demo', login), natsNode(t, 'demo', login)]);
     const pauses = t.mock.method(Reconnection.prototype, 'pauseMs');
     const messages: string[] = [];
-    const connection = await connectTo('demo', login, connectByWebSocket, (m) => messages.push(m));
+    const connection = await connectTo(testHost, 'demo', login, connectByWebSocket, (m) =>
+      messages.push(m),
+    );
     t.after(async () => {
       await connection.close();
       await server.remove();

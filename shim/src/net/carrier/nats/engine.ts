@@ -6,6 +6,7 @@ import {
   type Msg,
   type NatsConnection,
 } from '@nats-io/nats-core';
+import type { Host } from '../../../host/host.ts';
 import { parseAddresses, printable } from './address.ts';
 import { bucketName, BucketStream, newsOf, revisionOf } from './bucket-stream.ts';
 import type { News } from './follow-keys.ts';
@@ -53,6 +54,7 @@ export interface Bucket {
  * @param warn - is told once when the server stops accepting the credentials
  */
 export async function connectTo(
+  host: Host,
   network: string,
   options: NatsOptions,
   connect: Connect,
@@ -80,7 +82,7 @@ export async function connectTo(
       // So that one permission covers all that the node hears.
       inboxPrefix: `backtab.1.${network}.inbox`,
       maxReconnectAttempts: -1,
-      reconnectDelayHandler: () => reconnection.pauseMs(),
+      reconnectDelayHandler: () => reconnection.pauseMs(host),
       ...(servers.length > 1 && { timeout: DIAL_MS }),
       // A link that is dead without a word is noticed by this.
       pingInterval: 5000,
@@ -106,12 +108,16 @@ export async function connectTo(
 }
 
 /** Opens the bucket of a network, and makes it if there is none. Fails with one sentence. */
-export async function openBucket(connection: NatsConnection, network: string): Promise<Bucket> {
+export async function openBucket(
+  host: Host,
+  connection: NatsConnection,
+  network: string,
+): Promise<Bucket> {
   const name = bucketName(network);
   const news = newsOf(network);
   try {
     const manager = await jetstreamManager(connection, { checkAPI: false });
-    const stream = new BucketStream(connection, manager, network);
+    const stream = new BucketStream(host, connection, manager, network);
     const { config, created } = await stream.open();
     if (config.max_age === 0) {
       throw new Error(

@@ -3,6 +3,7 @@ import { after, before, suite, test } from 'node:test';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
 import type { NatsConnection } from '@nats-io/nats-core';
+import { testHost } from '../../../host/testing/hosts.ts';
 import { NatsServer } from '../../testing/nats-server.ts';
 import { timeout, until } from '../../testing/sockets.ts';
 import { type Bucket, connectTo, openBucket } from './engine.ts';
@@ -14,7 +15,7 @@ suite('the keys of a network', { timeout }, () => {
   let connection: NatsConnection;
   before(async () => {
     server = await NatsServer.start();
-    connection = await connectTo('test', { nats: server.url }, connectByWebSocket);
+    connection = await connectTo(testHost, 'test', { nats: server.url }, connectByWebSocket);
   });
   after(async () => {
     await connection.close();
@@ -37,6 +38,7 @@ suite('the keys of a network', { timeout }, () => {
       while (!isOver) {
         followed.rounds++;
         await followKeys(
+          testHost,
           bucket,
           (change) => {
             if (change.operation === 'PUT') followed.keys.set(change.key, change.string());
@@ -62,7 +64,7 @@ suite('the keys of a network', { timeout }, () => {
   };
 
   test('are followed without a watch, once one has shown them', async () => {
-    const bucket = await openBucket(connection, 'modern');
+    const bucket = await openBucket(testHost, connection, 'modern');
     await bucket.kv.put('before', 'here');
     const { keys, stop } = follow(bucket);
     await until(() => keys.has('before'));
@@ -75,7 +77,7 @@ suite('the keys of a network', { timeout }, () => {
   });
 
   test('are looked at again when news are missing', async () => {
-    const bucket = await openBucket(connection, 'lossy');
+    const bucket = await openBucket(testHost, connection, 'lossy');
     let isDeaf = false;
     const followed = follow({
       ...bucket,
@@ -95,7 +97,7 @@ suite('the keys of a network', { timeout }, () => {
   });
 
   test('are looked at again after a silence, once the server answers', async () => {
-    const bucket = await openBucket(connection, 'silent');
+    const bucket = await openBucket(testHost, connection, 'silent');
     let questions = 0;
     let isCut = true;
     const state = (): ReturnType<Bucket['state']> => {
@@ -114,7 +116,7 @@ suite('the keys of a network', { timeout }, () => {
 
   test('are watched where an earlier version has made the bucket', async () => {
     await new Kvm(connection).create('backtab-1-old', { ttl: 38_000, history: 1 });
-    const bucket = await openBucket(connection, 'old');
+    const bucket = await openBucket(testHost, connection, 'old');
     const followed = follow(bucket);
     for (const value of ['one', 'two', 'three']) {
       await bucket.kv.put('key', value);

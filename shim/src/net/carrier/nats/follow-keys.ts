@@ -1,4 +1,6 @@
 import type { KvWatchEntry } from '@nats-io/kv';
+import { type Cancel, every } from '../../../host/clock.ts';
+import type { Host } from '../../../host/host.ts';
 import type { Bucket } from './engine.ts';
 
 /** What became of a key; with `isUpdate` all that there was before has been shown. */
@@ -33,6 +35,7 @@ const CLOCK_MS = 3_600_000;
  * @param begun - is given what ends it
  */
 export async function followKeys(
+  host: Host,
   bucket: Bucket,
   take: (change: Change) => void,
   begun: (stop: () => void) => void,
@@ -49,21 +52,21 @@ export async function followKeys(
   /** The server's time less this node's, once the watch is over; until then news wait. */
   let ahead: number | undefined;
   const waiting: News[] = [];
-  const begunAt = performance.now();
+  const begunAt = host.now();
   let heardAt = begunAt;
   let dayTime = 0;
-  let patience: ReturnType<typeof setTimeout> | undefined;
+  let cancelPatience: Cancel | undefined;
   let isFinished = false;
   /** News that came before those that they follow: the server mixes up a few under load. */
   const early = new Map<number, News>();
   const hear = (news: News): void => {
-    const now = performance.now();
+    const now = host.now();
     if (ahead === undefined) {
       waiting.push(news);
       return;
     }
     // What comes after a silence may be old, and only the watch tells how old.
-    const isAdrift = Math.abs(Date.now() - now - dayTime) > MOST_DRIFT_MS;
+    const isAdrift = Math.abs(host.systemTime() - now - dayTime) > MOST_DRIFT_MS;
     if (isFinished || isAdrift || now - heardAt > silenceMs || now - begunAt > CLOCK_MS) {
       finish();
       return;
@@ -74,13 +77,13 @@ export async function followKeys(
       early.delete(++revision);
       take({ ...next, isUpdate: true, created: new Date(now + ahead) });
       heardAt = now;
-      clearTimeout(patience);
-      patience = undefined;
+      cancelPatience?.();
+      cancelPatience = undefined;
     }
-    if (early.size > 0) patience ??= setTimeout(finish, PATIENCE_MS);
+    if (early.size > 0) cancelPatience ??= host.after(PATIENCE_MS, finish);
   };
   const stopHearing = bucket.hear(hear);
-  let timer: ReturnType<typeof setInterval> | undefined;
+  let stopProbing: Cancel | undefined;
   let stopWatching: () => void = () => undefined;
   begun(() => {
     stopWatching();
@@ -102,7 +105,7 @@ export async function followKeys(
       revision = entry.revision;
       const [first] = waiting;
       if (entry.isUpdate && first !== undefined && first.revision <= revision) {
-        const now = performance.now();
+        const now = host.now();
         // It was made after the beginning, so it is no older than that. The program may have computed.
         if (now - begunAt <= silenceMs) ahead = entry.created.getTime() - now;
         break;
@@ -110,23 +113,23 @@ export async function followKeys(
     }
     entries.stop();
     if (ahead === undefined) return;
-    heardAt = performance.now();
-    dayTime = Date.now() - heardAt;
-    const isSilent = (): boolean => performance.now() - heardAt > silenceMs;
-    timer = setInterval(() => {
+    heardAt = host.now();
+    dayTime = host.systemTime() - heardAt;
+    const isSilent = (): boolean => host.now() - heardAt > silenceMs;
+    stopProbing = every(host, silenceMs, () => {
       if (!isSilent()) return;
       // While nothing gets through, a watch would be in vain. What waited on the line comes first.
       const answered = (): void => {
         if (isSilent()) finish();
       };
       bucket.state().then(answered, () => undefined);
-    }, silenceMs);
+    });
     for (const news of waiting.splice(0)) hear(news);
     await finished;
   } finally {
     isFinished = true;
-    clearInterval(timer);
-    clearTimeout(patience);
+    stopProbing?.();
+    cancelPatience?.();
     stopHearing();
   }
 }

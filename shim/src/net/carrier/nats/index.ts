@@ -4,8 +4,11 @@
  * meeting by the carrier and the locks that they share.
  */
 import { errors, type NatsConnection, type Subscription } from '@nats-io/nats-core';
+import { hex } from '../../../hex.ts';
+import { sleep, within } from '../../../host/clock.ts';
+import { randomId } from '../../../host/random.ts';
 import { connectionChannel } from '../../directory/directory.ts';
-import { decodeControlFrame, hex, randomId, WIDE_WINDOW } from '../../frame.ts';
+import { decodeControlFrame, WIDE_WINDOW } from '../../frame.ts';
 import type { Gone, LockHolder } from '../../../host/locks.ts';
 import { type Carrier, type Channel, withHeadroom } from '../carrier.ts';
 import type { Machine, Reach } from '../reach.ts';
@@ -71,12 +74,13 @@ async function join(
   connect: Connect,
   warn?: (message: string) => void,
 ): Promise<NatsReach> {
-  const connection = await connectTo(network, options, connect, warn);
+  const { host } = machine;
+  const connection = await connectTo(host, network, options, connect, warn);
   try {
-    const bucket = await openBucket(connection, network);
+    const bucket = await openBucket(host, connection, network);
     const proof = await proofOf(machine, network);
     return new NatsReach(network, machine, connection, (events) => {
-      return new Leases(bucket, { machine: machine.id, id: randomId(), proof }, events);
+      return new Leases(host, bucket, { machine: machine.id, id: randomId(host), proof }, events);
     });
   } catch (error) {
     await connection.close();
@@ -85,10 +89,11 @@ async function join(
 }
 
 /** What a machine proves by that it is the same as before; others cannot tell its networks by it. */
-async function proofOf({ secret }: Machine, network: string): Promise<string | undefined> {
+async function proofOf({ host, secret }: Machine, network: string): Promise<string | undefined> {
   if (secret === undefined) return undefined;
   const text = new TextEncoder().encode(`${secret}/${network}`);
-  return hex(new Uint8Array(await crypto.subtle.digest('SHA-256', text)).subarray(0, 16));
+  const digest = await host.external(crypto.subtle.digest('SHA-256', text));
+  return hex(new Uint8Array(digest).subarray(0, 16));
 }
 
 type MakeLeases = (events: LeaseEvents) => Leases;
@@ -230,29 +235,23 @@ class NatsReach implements Reach, Carrier, LockHolder {
   }
 
   async close(): Promise<void> {
-    const deadline = performance.now() + LINGER_MS;
-    while (this.#links?.isBusy === true && performance.now() < deadline) {
-      await new Promise((resolve) => setTimeout(resolve, 10));
+    const deadline = this.#machine.host.now() + LINGER_MS;
+    while (this.#links?.isBusy === true && this.#machine.host.now() < deadline) {
+      await sleep(this.#machine.host, 10);
     }
     // Whoever still sends learns from the leases that the node is gone.
     this.#dead.close();
     this.#subscription?.unsubscribe();
     this.#links?.close();
     // Without a connection there is nobody to tell: the leases expire.
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, LINGER_MS);
-      void this.#leases.close().then(() => {
-        clearTimeout(timer);
-        resolve();
-      });
-    });
+    await within(this.#machine.host, LINGER_MS, this.#leases.close());
     await this.#connection.close();
   }
 
   /** Takes part as the node with that id. */
   async #listen(node: string): Promise<void> {
     this.#self = node;
-    const links = new Links(node, {
+    const links = new Links(this.#machine.host, node, {
       publish: (to, bytes) => this.#connection.publish(this.#subject(to), bytes),
       deliver: (from, name, frame) => this.#deliver(from, name, frame),
       opened: (other) => this.#attend(other),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
 import { jetstreamManager } from '@nats-io/jetstream';
 import type { KvWatchEntry } from '@nats-io/kv';
+import { testHost } from '../../../host/testing/hosts.ts';
 import { NatsServer } from '../../testing/nats-server.ts';
 import { timeout } from '../../testing/sockets.ts';
 import { type Bucket, connectTo, openBucket } from './engine.ts';
@@ -13,19 +14,19 @@ const HOLDER = 'other/holder';
 /** A bucket on a server of its own, with leases of another machine. */
 async function bucketWith(t: TestContext, ...names: string[]) {
   const server = await NatsServer.start();
-  const connection = await connectTo('demo', { nats: server.url }, connectByWebSocket);
+  const connection = await connectTo(testHost, 'demo', { nats: server.url }, connectByWebSocket);
   const opened: Leases[] = [];
   t.after(async () => {
     await Promise.all(opened.map((leases) => leases.close()));
     await connection.close();
     await server.remove();
   });
-  const bucket = await openBucket(connection, 'demo');
+  const bucket = await openBucket(testHost, connection, 'demo');
   for (const name of names) await bucket.kv.put(name, HOLDER);
   const leasesOf = (view: Bucket): Leases => {
     const isAlive = (): Promise<boolean> => Promise.resolve(true);
     const events = { appeared() {}, isAlive, restored() {}, lost() {} };
-    const leases = new Leases(view, { machine: 'this', id: 'holder' }, events);
+    const leases = new Leases(testHost, view, { machine: 'this', id: 'holder' }, events);
     opened.push(leases);
     return leases;
   };
@@ -98,7 +99,7 @@ suite('a query', { timeout }, () => {
     const leases = leasesOf({ ...bucket, state });
     await queued.promise;
     await (await jetstreamManager(connection)).streams.delete('KV_backtab-1-demo');
-    await (await openBucket(connection, 'demo')).kv.put('new', HOLDER);
+    await (await openBucket(testHost, connection, 'demo')).kv.put('new', HOLDER);
     assert.deepEqual(await leases.query('new'), ['new']);
   });
 });

@@ -1,6 +1,8 @@
 import { JetStreamApiCodes, JetStreamApiError } from '@nats-io/jetstream';
 import type { KV, KvEntry } from '@nats-io/kv';
 import { errors } from '@nats-io/nats-core';
+import { type Cancel, every, sleep } from '../../../host/clock.ts';
+import type { Host } from '../../../host/host.ts';
 import { resourceName } from '../../directory/directory.ts';
 import type { Gone } from '../../../host/locks.ts';
 import { OUTAGE_MS, RETRY_MS } from './bucket-stream.ts';
@@ -63,6 +65,7 @@ interface Seen {
  * every few seconds.
  */
 export class Leases {
+  readonly #host: Host;
   readonly #kv: KV;
   readonly #bucket: Bucket;
   readonly #lessee: Lessee;
@@ -75,7 +78,7 @@ export class Leases {
   /** The ids of nodes by their IPv4 address. */
   readonly #nodes = new Map<string, string>();
   readonly #watches = new Map<string, { readonly callbacks: Set<Gone>; readonly since: number }>();
-  readonly #revisions = new Revisions();
+  readonly #revisions: Revisions;
   /** When the bucket was created, as the server said last. */
   #created: string;
   #rounds = 0;
@@ -89,7 +92,7 @@ export class Leases {
   /** Whether all keys are being looked at anew: until that is done, some seem older than they are. */
   #isLooking = true;
   #stopFollowing: () => void = () => undefined;
-  readonly #timer: ReturnType<typeof setInterval>;
+  readonly #stopTicking: Cancel;
   /** The newest round of renewals, while it is under way. */
   #renewal: Promise<void> | undefined;
   #recovery: Promise<unknown> | undefined;
@@ -100,8 +103,10 @@ export class Leases {
   /** What ends the questions that went with a lost connection. */
   readonly #questions = new Set<() => void>();
 
-  constructor(bucket: Bucket, lessee: Lessee, events: LeaseEvents) {
+  constructor(host: Host, bucket: Bucket, lessee: Lessee, events: LeaseEvents) {
+    this.#host = host;
     const { machine, id, proof } = lessee;
+    this.#revisions = new Revisions(host);
     this.#kv = bucket.kv;
     this.#bucket = bucket;
     this.#created = bucket.created;
@@ -109,13 +114,13 @@ export class Leases {
     this.#holder = [machine, id, ...(proof === undefined ? [] : [proof])].join('/');
     this.#events = events;
     void this.#follow();
-    this.#timer = setInterval(() => this.#tick(), bucket.expiryMs / RENEWALS / LOOKS);
+    this.#stopTicking = every(host, bucket.expiryMs / RENEWALS / LOOKS, () => this.#tick());
   }
 
   /** As LockHolder.acquire. Waits longer where only that can tell whether the holder is dead. */
   async acquire(name: string, waitMs: number): Promise<boolean> {
     const key = keyOf(name);
-    const begun = performance.now();
+    const begun = this.#host.now();
     let first: number | undefined;
     while (!this.#ended) {
       const revision = await this.ask(() => unlessTaken(() => this.#kv.create(key, this.#holder)));
@@ -131,8 +136,8 @@ export class Leases {
       }
       first ??= entry.revision;
       const isAlive = entry.revision !== first || (await this.#isAlive(entry.string()));
-      if (waitMs <= 0 || (isAlive && performance.now() - begun >= waitMs)) return false;
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      if (waitMs <= 0 || (isAlive && this.#host.now() - begun >= waitMs)) return false;
+      await sleep(this.#host, RETRY_MS);
     }
     return false;
   }
@@ -148,7 +153,7 @@ export class Leases {
   /** Gives all leases back and takes no more. */
   releaseAll(): void {
     this.#ended = true;
-    clearInterval(this.#timer);
+    this.#stopTicking();
     for (const name of [...this.#held.keys()].reverse()) this.release(name);
   }
 
@@ -166,7 +171,7 @@ export class Leases {
 
   /** The names of all leases that begin with `prefix`, none older than this call. */
   async query(prefix: string): Promise<string[]> {
-    const deadline = performance.now() + OUTAGE_MS;
+    const deadline = this.#host.now() + OUTAGE_MS;
     for (let hasStalled = false; ;) {
       const { skips } = this.#revisions;
       const { messages, last_seq: last } = await this.ask(() => this.#state());
@@ -181,7 +186,7 @@ export class Leases {
       // a stall, which may have ended because the bucket was replaced.
       if (isReached && this.#revisions.skips === skips && !hasStalled) break;
       hasStalled = !isReached;
-      if ((this.#ended && !isReached) || performance.now() >= deadline) {
+      if ((this.#ended && !isReached) || this.#host.now() >= deadline) {
         throw new Error('the NATS server does not deliver the leases: check its JetStream');
       }
       if (!isReached) void this.#bucket.stream.repair();
@@ -254,7 +259,7 @@ export class Leases {
 
   /** Asks the server; again if the connection was lost meanwhile, or it is just starting. */
   async ask<Answer>(question: () => Promise<Answer>): Promise<Answer> {
-    const deadline = performance.now() + OUTAGE_MS;
+    const deadline = this.#host.now() + OUTAGE_MS;
     for (;;) {
       let end: () => void = () => undefined;
       const lost = new Promise<typeof LOST>((resolve) => {
@@ -265,9 +270,9 @@ export class Leases {
         const answer = await Promise.race([question(), lost]);
         if (answer !== LOST) return answer;
       } catch (error) {
-        if (this.#ended || isForbidden(error) || performance.now() >= deadline) throw error;
+        if (this.#ended || isForbidden(error) || this.#host.now() >= deadline) throw error;
         void this.#bucket.stream.repair();
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        await sleep(this.#host, RETRY_MS);
       } finally {
         this.#questions.delete(end);
       }
@@ -328,13 +333,14 @@ export class Leases {
       this.#isLooking = true;
       try {
         await followKeys(
+          this.#host,
           this.#bucket,
           (change) => this.#take(change),
           (stop) => (this.#stopFollowing = stop),
         );
       } catch {
         // The server is starting, or cannot be reached.
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        await sleep(this.#host, RETRY_MS);
       }
     }
   }
@@ -344,7 +350,7 @@ export class Leases {
     const renewed = entry.created.getTime();
     if (renewed > this.#time) {
       this.#time = renewed;
-      this.#shownAt = performance.now();
+      this.#shownAt = this.#host.now();
       this.#steadySince ??= renewed;
     }
     const seen = this.#seen.get(name);
@@ -391,7 +397,7 @@ export class Leases {
   #tick(): void {
     if (this.#revisions.isStalled()) this.#stopFollowing();
     else if (!this.#isLooking) this.#forgetSilent();
-    const now = performance.now();
+    const now = this.#host.now();
     // Where nobody else shows the server's time, a renewal does.
     const time = this.#time + now - this.#shownAt;
     if (now >= this.#renewAt || this.#isAnyOver(time)) this.#renew();
@@ -400,7 +406,7 @@ export class Leases {
   /** Begins a round of renewals, unless one is under way. */
   #renew(): void {
     if (this.#renewal !== undefined) return;
-    this.#renewAt = performance.now() + this.#bucket.expiryMs / RENEWALS;
+    this.#renewAt = this.#host.now() + this.#bucket.expiryMs / RENEWALS;
     const renewal = this.#renewAll().then(() => {
       if (this.#renewal === renewal) this.#renewal = undefined;
     });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { randomId } from '../../frame.ts';
+import { randomId } from '../../../host/random.ts';
+import { hostWith, testHost } from '../../../host/testing/hosts.ts';
 import { seededRandom, testSeeds } from '../../testing/random.ts';
 import { Link } from './link.ts';
 import { decodePacket, encodePacket, headroomOf, type Packet } from './packet.ts';
@@ -19,7 +20,7 @@ function linked(
   const sent: [Packet[], Packet[]] = [[], []];
   const arrived: [number[], number[]] = [[], []];
   const end = (index: 0 | 1): Link =>
-    new Link(randomId(), {
+    new Link(hostWith({ now }), randomId(testHost), {
       send: (packet) => {
         const bytes = encodePacket(packet);
         sent[index].push(decodePacket(bytes) ?? assert.fail('a packet can be read'));
@@ -28,7 +29,6 @@ function linked(
       deliver: (_, frame) => arrived[index].push(new DataView(frame).getUint32(0)),
       broken,
       window: () => WINDOW,
-      now,
     });
   return { ends: [end(0), end(1)], sent, arrived };
 }

@@ -1,3 +1,6 @@
+import type { Cancel } from '../../../host/clock.ts';
+import type { Host } from '../../../host/host.ts';
+import { randomUint32 } from '../../../host/random.ts';
 import type { OutgoingPacket, Packet } from './packet.ts';
 
 /** How many bytes may be under way before the other end has said how many. */
@@ -28,8 +31,6 @@ export interface LinkOwner {
   broken(): void;
   /** How many bytes the other end may have under way. */
   window(): number;
-  /** The time in milliseconds, from any moment on. */
-  now(): number;
 }
 
 /** A frame that the other end has not acknowledged. */
@@ -50,6 +51,7 @@ interface Kept {
  * other end has them; what it says it lacks is sent again, in order.
  */
 export class Link {
+  readonly #host: Host;
   readonly #self: string;
   readonly #owner: LinkOwner;
 
@@ -74,13 +76,14 @@ export class Link {
   /** The frame that was asked for again. */
   #missing = -1;
   #unacknowledgedBytes = 0;
-  #ackTimer: ReturnType<typeof setTimeout> | undefined;
+  #cancelAck: Cancel | undefined;
 
-  constructor(self: string, owner: LinkOwner) {
+  constructor(host: Host, self: string, owner: LinkOwner) {
+    this.#host = host;
     this.#self = self;
     this.#owner = owner;
     // 0 stands for none.
-    this.#out = 1 + ((crypto.getRandomValues(new Uint32Array(1))[0] ?? 0) % (2 ** 32 - 1));
+    this.#out = 1 + (randomUint32(host) % (2 ** 32 - 1));
   }
 
   /** Whether the other end lacks something. */
@@ -132,7 +135,7 @@ export class Link {
       this.#unacknowledgedBytes += packet.frame.byteLength;
       this.#owner.deliver(packet.channel, packet.frame);
       if (this.#unacknowledgedBytes >= this.#owner.window() / 8) this.#acknowledge({});
-      else this.#ackTimer ??= setTimeout(() => this.#acknowledge({}), ACK_DELAY_MS);
+      else this.#cancelAck ??= this.#host.after(ACK_DELAY_MS, () => this.#acknowledge({}));
     } else if (packet.number > this.#received && this.#missing !== this.#received) {
       this.#missing = this.#received;
       this.#acknowledge({ again: true });
@@ -183,7 +186,7 @@ export class Link {
 
   /** Ends the link without a word. */
   close(): void {
-    clearTimeout(this.#ackTimer);
+    this.#cancelAck?.();
     this.#kept.length = 0;
   }
 
@@ -212,7 +215,7 @@ export class Link {
   #adapt(arrived: readonly Kept[], number: number): void {
     const last = arrived[arrived.length - 1];
     if (last === undefined) return;
-    if (this.#owner.now() - last.sentAt <= SLOW_MS) {
+    if (this.#host.now() - last.sentAt <= SLOW_MS) {
       for (const { size } of arrived) this.#pace += size;
       this.#pace = Math.min(this.#pace, Math.max(this.#window, FIRST_WINDOW));
     } else if (number > this.#paced) {
@@ -228,7 +231,7 @@ export class Link {
       const next = this.#kept[this.#sent];
       if (next === undefined) return;
       const { number, channel, buffer } = next;
-      next.sentAt = this.#owner.now();
+      next.sentAt = this.#host.now();
       next.size = this.#owner.send({ type: 'frame', ...this.#ends, number, channel, buffer });
       this.#bytesUnderWay += next.size;
       this.#sent++;
@@ -236,8 +239,8 @@ export class Link {
   }
 
   #acknowledge(what: Partial<AckPacket>): void {
-    clearTimeout(this.#ackTimer);
-    this.#ackTimer = undefined;
+    this.#cancelAck?.();
+    this.#cancelAck = undefined;
     this.#unacknowledgedBytes = 0;
     this.#owner.send({
       type: 'ack',

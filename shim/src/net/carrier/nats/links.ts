@@ -1,3 +1,5 @@
+import { type Cancel, every } from '../../../host/clock.ts';
+import type { Host } from '../../../host/host.ts';
 import { Link } from './link.ts';
 import { decodePacket, encodePacket, type OutgoingPacket } from './packet.ts';
 
@@ -20,17 +22,19 @@ export interface LinksOwner {
 
 /** The links of one node to nodes on other machines, by their ids. */
 export class Links {
+  readonly #host: Host;
   readonly #self: string;
   readonly #owner: LinksOwner;
   readonly #links = new Map<string, Link>();
-  readonly #timer: ReturnType<typeof setInterval>;
+  readonly #stopTicking: Cancel;
 
-  constructor(self: string, owner: LinksOwner) {
+  constructor(host: Host, self: string, owner: LinksOwner) {
+    this.#host = host;
     this.#self = self;
     this.#owner = owner;
-    this.#timer = setInterval(() => {
+    this.#stopTicking = every(host, 1000, () => {
       for (const link of this.#links.values()) link.tick();
-    }, 1000);
+    });
   }
 
   /** Whether there is a link to the node. */
@@ -92,7 +96,7 @@ export class Links {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stopTicking();
     for (const node of [...this.#links.keys()]) this.forget(node);
   }
 
@@ -106,7 +110,7 @@ export class Links {
   #linkTo(node: string): Link {
     let link = this.#links.get(node);
     if (link === undefined) {
-      link = new Link(this.#self, {
+      link = new Link(this.#host, this.#self, {
         send: (packet) => this.#send(node, packet),
         deliver: (channel, frame) => this.#owner.deliver(node, channel, frame),
         broken: () => this.break(node),
@@ -114,7 +118,6 @@ export class Links {
           const share = Math.floor(ALL_WINDOWS / this.#links.size);
           return Math.max(LEAST_WINDOW, Math.min(MOST_WINDOW, share));
         },
-        now: () => performance.now(),
       });
       this.#links.set(node, link);
       this.#owner.opened(node);

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, suite, test } from 'node:test';
+import { randomId } from '../../../host/random.ts';
+import { testHost } from '../../../host/testing/hosts.ts';
 import { formatAddress, wildcards } from '../../address.ts';
-import { randomId } from '../../frame.ts';
 import { MemoryLocks } from '../../../host/locks.ts';
 import { untilReady } from '../../readiness.ts';
 import { Stack } from '../../stack.ts';
@@ -292,9 +293,10 @@ suite('a network across machines', { timeout }, () => {
         const guarded = await NatsServer.start(permissionsFor('one', 'two'));
         const join = (network: string, user: string, password = 'secret'): Promise<Reach> => {
           const machine = {
-            id: randomId(),
-            carrier: new MemoryCarrier(),
-            locks: new MemoryLocks().holder(),
+            host: testHost,
+            id: randomId(testHost),
+            carrier: new MemoryCarrier(testHost),
+            locks: new MemoryLocks(testHost).holder(),
           };
           return reachByNats(network, machine, { nats: guarded.url, user, password });
         };
@@ -305,7 +307,12 @@ suite('a network across machines', { timeout }, () => {
             const reach = await join(network, network);
             reaches.push(reach);
             stacks.push(
-              await Stack.create({ network, carrier: reach.carrier, locks: reach.locks }),
+              await Stack.create({
+                host: testHost,
+                network,
+                carrier: reach.carrier,
+                locks: reach.locks,
+              }),
             );
           }
           await assert.rejects(

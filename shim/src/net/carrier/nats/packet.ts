@@ -9,7 +9,8 @@
  *   ACK    36 window (u32)
  *   PROBE  nothing
  */
-import { bytesOfId, hex } from '../../frame.ts';
+import { hex } from '../../../hex.ts';
+import { bytesOfId } from '../../frame.ts';
 
 const MAGIC = 0xb7;
 const VERSION = 1;

@@ -1,4 +1,6 @@
 import type { NatsConnection } from '@nats-io/nats-core';
+import type { Host } from '../../../host/host.ts';
+import { randomFraction } from '../../../host/random.ts';
 
 /** The pause between attempts to reach a server, in milliseconds. */
 const PAUSE_MS = 250;
@@ -15,8 +17,10 @@ export class Reconnection {
   #refusals = 0;
 
   /** The pause before the next attempt, with jitter so that nodes do not all return together. */
-  pauseMs(): number {
-    return Math.min(PAUSE_MS * 2 ** this.#refusals, LONGEST_PAUSE_MS) * (1 + Math.random() / 4);
+  pauseMs(host: Host): number {
+    return (
+      Math.min(PAUSE_MS * 2 ** this.#refusals, LONGEST_PAUSE_MS) * (1 + randomFraction(host) / 4)
+    );
   }
 
   /** Follows a connection until it closes; calls `refused` once for each series of refusals. */

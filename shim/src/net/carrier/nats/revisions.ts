@@ -1,3 +1,5 @@
+import type { Clock } from '../../../host/clock.ts';
+
 /** How long the followed keys may lag without progress, at first and at most, in milliseconds. */
 const FIRST_STALL_MS = 1500;
 const LONGEST_STALL_MS = 6000;
@@ -14,6 +16,11 @@ export class Revisions {
   #stalledSince: number | undefined;
   #stallMs = FIRST_STALL_MS;
   readonly #waiting = new Set<() => void>();
+  readonly #clock: Clock;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
 
   /** The newest revision that the followed keys have shown. */
   get shown(): number {
@@ -55,14 +62,14 @@ export class Revisions {
     this.expect(revision);
     return new Promise((resolve) => {
       const finish = (): void => {
-        clearTimeout(timer);
+        cancel();
         this.#waiting.delete(check);
         resolve(this.#shown >= revision);
       };
       const check = (): void => {
         if (this.#shown >= revision) finish();
       };
-      const timer = setTimeout(finish, timeoutMs);
+      const cancel = this.#clock.after(timeoutMs, finish);
       this.#waiting.add(check);
     });
   }
@@ -70,7 +77,7 @@ export class Revisions {
   /** Whether following must start again. Call it periodically; after each yes it waits longer. */
   isStalled(): boolean {
     if (this.#shown >= this.#known) return false;
-    const now = performance.now();
+    const now = this.#clock.now();
     this.#stalledSince ??= now;
     if (now - this.#stalledSince < this.#stallMs) return false;
     this.#stalledSince = now;

@@ -1,5 +1,6 @@
 /** Runs wasi:http programs on a network in memory, for tests. */
 import { MemoryStore, openDisk } from '../../../disk/index.ts';
+import { testHost } from '../../../host/testing/hosts.ts';
 import { createFetch, type Fetch } from '../../../net/http/fetch.ts';
 import type { Stack, StackOptions } from '../../../net/stack.ts';
 import { connectSocket } from '../../../net/tcp/connect.ts';
@@ -28,7 +29,7 @@ export interface HandlerNode {
 export class HandlerNetwork {
   readonly network: TestNetwork = memoryNetwork();
   readonly client: Promise<Stack> = this.network.node({ name: 'client', ip: 'last' });
-  readonly fetch: Fetch = createFetch(async (origin, signal) =>
+  readonly fetch: Fetch = createFetch(testHost, async (origin, signal) =>
     connectSocket(await this.client, origin, signal),
   );
 
@@ -48,10 +49,10 @@ export class HandlerNetwork {
     };
     const terminals = { stdin: false, stdout: false, stderr: false };
     const streams = { stdin: { ...alwaysReady, take: () => undefined }, stdout: stderr, stderr };
-    const disk = await openDisk(new MemoryStore());
+    const disk = await openDisk(testHost, new MemoryStore());
     const parts = {
       ...createCli({ args: [], env: [], cwd: '/', terminals, ...streams }),
-      ...createClocks(),
+      ...createClocks(testHost),
       ...createRandom(),
       ...createSockets(stack),
       ...createFilesystem({ mounts: [{ path: '/', disk, readOnly: false }] }),

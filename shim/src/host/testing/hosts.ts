@@ -1,15 +1,24 @@
-import type { Clock } from '../../host/clock.ts';
+import type { Host } from '../host.ts';
+import { RealHost } from '../real-host.ts';
 
-/** A clock that stands still until a test moves it. */
-export class ManualClock implements Clock {
+/** The real host, for tests in which it does not matter that nodes share one. */
+export const testHost: Host = new RealHost();
+
+/** A real host in which some members are replaced. */
+export function hostWith(members: Partial<Host>): Host {
+  return Object.assign(new RealHost(), members);
+}
+
+/** A host whose clock stands still until a test moves it. */
+export class ManualHost extends RealHost {
   #now = 0;
   readonly #timers = new Map<() => void, number>();
 
-  now(): number {
+  override now(): number {
     return this.#now;
   }
 
-  after(ms: number, callback: () => void): () => void {
+  override after(ms: number, callback: () => void): () => void {
     // A wrapper per call, so that one callback may wait twice.
     const timer = (): void => callback();
     this.#timers.set(timer, this.#now + ms);

@@ -6,10 +6,10 @@ import { WallClock } from './wall-clock.ts';
 function engine(step: number) {
   const machine = { start: 1_800_000_000_000_437, elapsed: 0 };
   const clock = new WallClock({
-    system: () => Math.floor((machine.start + Math.floor((machine.elapsed += 0.05))) / 1000),
-    monotonic: () => (Math.floor((machine.elapsed += 0.05) / step) * step) / 1000,
-    origin: machine.start / 1000,
-    resolution: () => step * 1000,
+    systemTime: () => Math.floor((machine.start + Math.floor((machine.elapsed += 0.05))) / 1000),
+    now: () => (Math.floor((machine.elapsed += 0.05) / step) * step) / 1000,
+    timeOrigin: machine.start / 1000,
+    resolution: () => step / 1000,
   });
   const error = (time: number): number => Math.abs(time - machine.start - machine.elapsed);
   return { machine, clock, error };

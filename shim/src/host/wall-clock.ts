@@ -1,24 +1,17 @@
 /**
  * The wall clock of a node, in microseconds since 1970.
  *
- * `Date.now()` follows the system's clock, but has whole milliseconds. The monotonic clock is finer,
+ * The system's clock follows adjustments, but has whole milliseconds. The monotonic clock is finer,
  * but misses suspends and adjustments. So the first gives the millisecond, and the second the position
  * in it.
  */
+import type { Host } from './host.ts';
+import { perHost } from './per-host.ts';
 
 /** The system's clock was set back if it is this many microseconds behind the last reading. */
 const SET_BACK = 2000;
 
-/** The engine's clocks. Tests inject their own. */
-export interface TimeSources {
-  /** Whole milliseconds since 1970. */
-  system(): number;
-  /** Milliseconds since `origin`, with a fraction. */
-  monotonic(): number;
-  readonly origin: number;
-  /** The step of the monotonic clock, in nanoseconds. */
-  resolution(): number;
-}
+type TimeSources = Pick<Host, 'systemTime' | 'now' | 'timeOrigin' | 'resolution'>;
 
 /** A clock that returns no microsecond twice, unless the system's clock is set back. */
 export class WallClock {
@@ -29,12 +22,12 @@ export class WallClock {
 
   constructor(sources: TimeSources) {
     this.#sources = sources;
-    this.#origin = Math.floor(sources.origin * 1000);
+    this.#origin = Math.floor(sources.timeOrigin * 1000);
   }
 
   /** The step of the engine's clock, in microseconds. */
   resolution(): number {
-    return Math.max(1, Math.round(this.#sources.resolution() / 1000));
+    return Math.max(1, Math.round(this.#sources.resolution() * 1000));
   }
 
   /**
@@ -54,7 +47,7 @@ export class WallClock {
    * coarse, because the monotonic clock would slow every write.
    */
   coarse(): number {
-    const time = this.#sources.system() * 1000;
+    const time = this.#sources.systemTime() * 1000;
     return time > this.#last || this.#wasSetBack(time) ? time : this.#last;
   }
 
@@ -65,7 +58,7 @@ export class WallClock {
 
   #read(): number {
     const before = this.#elapsed();
-    const start = this.#sources.system() * 1000;
+    const start = this.#sources.systemTime() * 1000;
     const time = this.#origin + before;
     if (time >= start + 1000) {
       const latest = start + Math.max(0, 1000 - this.resolution());
@@ -79,6 +72,9 @@ export class WallClock {
   }
 
   #elapsed(): number {
-    return Math.floor(this.#sources.monotonic() * 1000);
+    return Math.floor(this.#sources.now() * 1000);
   }
 }
+
+/** The clock that the threads, processes and disks of a node share. */
+export const wallClockOf = perHost((host) => new WallClock(host));

@@ -1,0 +1,21 @@
+import { browserStorage, type NamedDisks } from '../disk/index.ts';
+import type { Host } from '../host/host.ts';
+import { RealHost } from '../host/real-host.ts';
+
+/** What the thread that supervises nodes uses itself. No node sees it. */
+export interface Platform {
+  readonly host: Host;
+  /** The host of JavaScript's own sockets, whose timers do not keep a process of Node.js alive. */
+  readonly backgroundHost: Host;
+  disks(): NamedDisks;
+}
+
+const host = new RealHost();
+
+/** The platform of this thread: a browser, unless the entry point for Node.js has replaced it. */
+export let platform: Platform = { host, backgroundHost: host, disks: () => browserStorage(host) };
+
+/** Replaces the platform. An entry point calls it before anything uses a network or a disk. */
+export function usePlatform(replacement: Platform): void {
+  platform = replacement;
+}
