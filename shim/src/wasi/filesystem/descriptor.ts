@@ -1,0 +1,584 @@
+import type { ByteSink } from '../../abi/byte-sink.ts';
+import {
+  DiskError,
+  resolve,
+  whenLoaded,
+  type DirectoryInode,
+  type Disk,
+  type FileInode,
+  type Inode,
+  type LastLink,
+  type Resolved,
+} from '../../disk/index.ts';
+import {
+  DescriptorFlags,
+  OpenFlags,
+  PathFlags,
+  type Descriptor,
+  type DescriptorStat,
+  type DescriptorType,
+  type DirectoryEntry,
+  type DirectoryEntryStream,
+  type MetadataHashValue,
+  type NewTimestamp,
+} from '../../generated/filesystem.ts';
+import type { InputStream, OutputStream } from '../../generated/io.ts';
+import { LOAD_LENGTH, READ_CACHED_LENGTH, specialPaths } from '../extensions.ts';
+import { fail, failWith } from './error.ts';
+import { hashWithMode, modeInAdvice, typeOf } from './modes.ts';
+import { findSpace } from './space.ts';
+import { newTime, statOf, type MountPoint } from './status.ts';
+import { FileInputStream, FileOutputStream, keepWhile, readLength } from './streams.ts';
+
+const nothing = new Uint8Array(0);
+
+const SYNC_FLAGS = DescriptorFlags.fileIntegritySync | DescriptorFlags.dataIntegritySync;
+
+/** A 32-bit program's buffers are smaller than this. */
+const BUFFER_LIMIT = 2 ** 32;
+
+/** The commonest failure. A `DiskError` would cost a stack trace. */
+const noEntry = failWith('no-entry');
+
+/** The `descriptor` resource: an open file or directory. */
+export class DiskDescriptor implements Descriptor {
+  readonly #mount: MountPoint;
+  readonly #disk: Disk;
+  readonly #inode: Inode;
+  readonly #flags: number;
+  #hash: MetadataHashValue | undefined;
+  #hashedMode = 0;
+
+  constructor(mount: MountPoint, inode: Inode, flags: number) {
+    this.#mount = mount;
+    this.#disk = mount.disk;
+    this.#inode = inode;
+    this.#flags = flags;
+    this.#disk.acquire(inode);
+  }
+
+  [Symbol.dispose](): void {
+    this.#disk.release(this.#inode);
+  }
+
+  // ---- data ----------------------------------------------------------------------------------
+
+  readViaStream(offset: number): InputStream {
+    return new FileInputStream(this.#disk, this.#readable(), offset);
+  }
+
+  writeViaStream(offset: number): OutputStream {
+    return new FileOutputStream(this.#disk, this.#writable(), offset, this.#isSync);
+  }
+
+  appendViaStream(): OutputStream {
+    return new FileOutputStream(this.#disk, this.#writable(), undefined, this.#isSync);
+  }
+
+  read(length: number, offset: number, sink: ByteSink): boolean | Promise<boolean> {
+    if (length >= READ_CACHED_LENGTH) {
+      if (hasMark(length, LOAD_LENGTH)) return this.#load(offset, length - LOAD_LENGTH);
+      if (hasMark(length, READ_CACHED_LENGTH)) {
+        return this.#read((length - READ_CACHED_LENGTH) >>> 0, offset, sink, false);
+      }
+    }
+    return this.#read(length, offset, sink, true);
+  }
+
+  #read(
+    length: number,
+    offset: number,
+    sink: ByteSink,
+    mayWait: boolean,
+  ): boolean | Promise<boolean> {
+    const file = this.#readable();
+    const { size } = file;
+    if (offset >= size) {
+      // It counts as an access nevertheless.
+      if (length !== 0) this.#disk.read(file, offset, nothing);
+      return true;
+    }
+    const count = readLength(Math.min(length, size - offset), sink);
+    if (count !== 0) {
+      if (!this.#disk.isCached(file, offset, count)) {
+        if (!mayWait) throw failWith('would-block');
+        return this.#readSlowly(offset, count, sink);
+      }
+      this.#disk.read(file, offset, sink.allocate(count));
+    }
+    return offset + count === size;
+  }
+
+  write(buffer: Uint8Array, offset: number): number | Promise<number> {
+    const file = this.#writable();
+    const { length } = buffer;
+    try {
+      const writing = this.#disk.write(file, offset, buffer);
+      if (writing !== undefined) return this.#finishWrite(writing, length);
+      if ((this.#flags & SYNC_FLAGS) === 0) return length;
+      const syncing = this.#disk.sync();
+      return syncing === undefined ? length : this.#finishWrite(syncing, length);
+    } catch (error) {
+      throw fail(error);
+    }
+  }
+
+  setSize(size: number): void | Promise<void> {
+    const inode = this.#inode;
+    // As ftruncate on Linux, which tells a descriptor for reading from no descriptor.
+    if (inode.type !== 'file' || (this.#flags & DescriptorFlags.write) === 0) {
+      throw failWith('invalid');
+    }
+    return this.#pass(() => {
+      const truncating = this.#disk.truncate(inode, size);
+      return truncating && keepWhile(this.#disk, inode, truncating);
+    });
+  }
+
+  advise(offset: number, length: number): void {
+    // Advice is free to be ignored: the cache reads ahead by what it sees.
+    const mode = modeInAdvice(offset, length);
+    if (mode === undefined) return;
+    this.#try(() => {
+      this.#checkWritable();
+      this.#disk.setPermissions(this.#inode, mode, this.#inode.uid, this.#inode.gid);
+    });
+  }
+
+  sync(): void | Promise<void> {
+    return this.#pass(() => this.#disk.sync());
+  }
+
+  syncData(): void | Promise<void> {
+    return this.sync();
+  }
+
+  // ---- metadata ------------------------------------------------------------------------------
+
+  getFlags(): number {
+    return this.#flags;
+  }
+
+  getType(): DescriptorType {
+    return typeOf(this.#inode);
+  }
+
+  stat(): DescriptorStat {
+    return statOf(this.#mount, this.#inode);
+  }
+
+  statAt(pathFlags: number, path: string): DescriptorStat | Promise<DescriptorStat> {
+    return this.#pass(() => statOf(this.#mount, this.#existing(path, lastLink(pathFlags))));
+  }
+
+  setTimes(accessed: NewTimestamp, modified: NewTimestamp): void {
+    this.#try(() => {
+      this.#checkWritable();
+      this.#disk.setTimes(
+        this.#inode,
+        newTime(this.#mount, accessed),
+        newTime(this.#mount, modified),
+      );
+    });
+  }
+
+  setTimesAt(
+    pathFlags: number,
+    path: string,
+    accessed: NewTimestamp,
+    modified: NewTimestamp,
+  ): void | Promise<void> {
+    return this.#pass(() => {
+      const inode = this.#existing(path, lastLink(pathFlags));
+      this.#checkWritable();
+      this.#disk.setTimes(inode, newTime(this.#mount, accessed), newTime(this.#mount, modified));
+    });
+  }
+
+  isSameObject(other: Descriptor): boolean {
+    return (
+      other instanceof DiskDescriptor && other.#disk === this.#disk && other.#inode === this.#inode
+    );
+  }
+
+  metadataHash(): MetadataHashValue {
+    // Each fstat asks, and making the bigints costs more than the rest of the call.
+    if (this.#hash === undefined || this.#hashedMode !== this.#inode.mode) {
+      this.#hash = this.#hashOf(this.#inode);
+      this.#hashedMode = this.#inode.mode;
+    }
+    return this.#hash;
+  }
+
+  metadataHashAt(pathFlags: number, path: string): MetadataHashValue | Promise<MetadataHashValue> {
+    if (path.startsWith('\0')) {
+      if (path === specialPaths.mount) {
+        this.#mount.hasSignedTimes = true;
+        return { lower: this.#mount.readOnly ? 1n : 0n, upper: 0n };
+      }
+      if (path === specialPaths.space) return findSpace();
+      const asked = after(specialPaths.allocated, path)?.slice(1);
+      if (asked !== undefined) return this.#pass(() => this.#findAllocation(pathFlags, asked));
+    }
+    return this.#pass(() => this.#hashOf(this.#existing(path, lastLink(pathFlags))));
+  }
+
+  // ---- directories ---------------------------------------------------------------------------
+
+  readDirectory(): DirectoryEntryStream | Promise<DirectoryEntryStream> {
+    return this.#pass(() => new EntryStream(this.#disk.entries(this.#directory())));
+  }
+
+  createDirectoryAt(path: string): void | Promise<void> {
+    return this.#change(() => {
+      const { directory, name, inode } = this.#resolve(path, 'keep');
+      if (inode !== undefined || name === undefined) throw exists(path);
+      this.#checkWritable();
+      this.#disk.createDirectory(directory, name);
+    });
+  }
+
+  openAt(
+    pathFlags: number,
+    path: string,
+    openFlags: number,
+    flags: number,
+  ): Descriptor | Promise<Descriptor> {
+    if (path === specialPaths.self) return this.#try(() => this.#reopen(flags));
+    if (path === specialPaths.unnamed) return this.#change(() => this.#createUnnamed(flags));
+    const open = (): Descriptor | Promise<Descriptor> =>
+      this.#open(pathFlags, path, openFlags, flags);
+    return (openFlags & OpenFlags.create) === 0 ? this.#pass(open) : this.#change(open);
+  }
+
+  linkAt(
+    oldPathFlags: number,
+    oldPath: string,
+    newDescriptor: Descriptor,
+    newPath: string,
+  ): void | Promise<void> {
+    return this.#change(() => {
+      const target = this.#same(newDescriptor);
+      const inode =
+        oldPath === specialPaths.self
+          ? this.#inode
+          : this.#existing(oldPath, lastLink(oldPathFlags));
+      const { directory, name } = target.#newName(newPath);
+      target.#checkWritable();
+      this.#disk.link(inode, directory, name);
+    });
+  }
+
+  symlinkAt(oldPath: string, newPath: string): void | Promise<void> {
+    return this.#change(() => {
+      const marked = after(specialPaths.anyTarget, newPath);
+      if (marked === undefined && oldPath.startsWith('/')) throw notPermitted(oldPath);
+      if (oldPath.includes('\0')) throw new DiskError('EINVAL', 'the target contains a NUL');
+      const { directory, name } = this.#newName(marked ?? newPath);
+      this.#checkWritable();
+      this.#disk.createSymlink(directory, name, oldPath);
+    });
+  }
+
+  readlinkAt(path: string): string | Promise<string> {
+    return this.#pass(() => {
+      const marked = after(specialPaths.anyTarget, path);
+      const inode = this.#existing(marked ?? path, 'followBeforeSlash');
+      if (inode.type !== 'symlink') throw new DiskError('EINVAL', 'not a symbolic link');
+      if (marked === undefined && inode.target.startsWith('/')) throw notPermitted(path);
+      return inode.target;
+    });
+  }
+
+  removeDirectoryAt(path: string): void | Promise<void> {
+    return this.#change(() => {
+      const { directory, name, dots } = this.#resolve(path, 'keep');
+      if (name === undefined) {
+        throw new DiskError(dots === '..' ? 'ENOTEMPTY' : 'EINVAL', `"${path}" ends in dots`);
+      }
+      this.#checkWritable();
+      this.#disk.removeDirectory(directory, name);
+    }, true);
+  }
+
+  unlinkFileAt(path: string): void | Promise<void> {
+    return this.#change(() => {
+      const { directory, name, inode, trailingSlash } = this.#resolve(path, 'keep');
+      if (name === undefined) throw new DiskError('EISDIR', `"${path}" is a directory`);
+      if (trailingSlash && inode !== undefined && inode.type !== 'directory') {
+        throw notDirectory(path);
+      }
+      this.#checkWritable();
+      this.#disk.unlink(directory, name);
+    }, true);
+  }
+
+  renameAt(oldPath: string, newDescriptor: Descriptor, newPath: string): void | Promise<void> {
+    return this.#change(() => {
+      const target = this.#same(newDescriptor);
+      const from = this.#resolve(oldPath, 'keep');
+      const exchanged = after(specialPaths.exchange, newPath);
+      const to = target.#resolve(exchanged ?? newPath, 'keep');
+      if (from.name === undefined || to.name === undefined) {
+        throw new DiskError('EBUSY', 'a path of the rename ends in dots');
+      }
+      if (from.inode === undefined) throw noEntry;
+      if (from.inode.type !== 'directory' && (from.trailingSlash || to.trailingSlash)) {
+        throw notDirectory(from.trailingSlash ? oldPath : newPath);
+      }
+      this.#checkWritable();
+      target.#checkWritable();
+      if (exchanged === undefined) {
+        this.#disk.rename(from.directory, from.name, to.directory, to.name);
+      } else {
+        this.#disk.exchange(from.directory, from.name, to.directory, to.name);
+      }
+    });
+  }
+
+  // ---- inside --------------------------------------------------------------------------------
+
+  get #isSync(): boolean {
+    return (this.#flags & SYNC_FLAGS) !== 0;
+  }
+
+  /** The file, if it may be read. */
+  #readable(): FileInode {
+    const inode = this.#inode;
+    if (inode.type !== 'file') throw failWith('is-directory');
+    if ((this.#flags & DescriptorFlags.read) === 0) throw failWith('bad-descriptor');
+    return inode;
+  }
+
+  /** The file, if it may be written. */
+  #writable(): FileInode {
+    const inode = this.#inode;
+    if (inode.type !== 'file' || (this.#flags & DescriptorFlags.write) === 0) {
+      throw failWith('bad-descriptor');
+    }
+    return inode;
+  }
+
+  async #readSlowly(offset: number, count: number, sink: ByteSink): Promise<boolean> {
+    const file = this.#readable();
+    try {
+      const bytes = await keepWhile(this.#disk, file, this.#disk.load(file, offset, count));
+      sink.allocate(count).set(bytes);
+      return offset + count >= file.size;
+    } catch (error) {
+      throw fail(error);
+    }
+  }
+
+  async #load(offset: number, length: number): Promise<never> {
+    const file = this.#readable();
+    try {
+      const count = Math.max(0, Math.min(length, file.size - offset));
+      await keepWhile(this.#disk, file, this.#disk.prefetch(file, offset, count));
+    } catch (error) {
+      throw fail(error);
+    }
+    throw failWith('already');
+  }
+
+  #reopen(flags: number): Descriptor {
+    if ((flags & DescriptorFlags.write) !== 0) {
+      if (this.#inode.type === 'directory') throw failWith('is-directory');
+      this.#checkWritable();
+    }
+    return new DiskDescriptor(this.#mount, this.#inode, flags);
+  }
+
+  #createUnnamed(flags: number): Descriptor {
+    this.#directory();
+    this.#checkWritable();
+    const file = this.#disk.createUnnamedFile();
+    const descriptor = new DiskDescriptor(this.#mount, file, flags);
+    this.#disk.release(file);
+    return descriptor;
+  }
+
+  async #finishWrite(pending: Promise<void>, length: number): Promise<number> {
+    try {
+      await keepWhile(this.#disk, this.#inode, pending);
+      if (this.#isSync) await this.#disk.sync();
+      return length;
+    } catch (error) {
+      throw fail(error);
+    }
+  }
+
+  #open(
+    pathFlags: number,
+    path: string,
+    openFlags: number,
+    flags: number,
+  ): Descriptor | Promise<Descriptor> {
+    const create = (openFlags & OpenFlags.create) !== 0;
+    const exclusive = create && (openFlags & OpenFlags.exclusive) !== 0;
+    const truncate = (openFlags & OpenFlags.truncate) !== 0;
+    const wantsDirectory = (openFlags & OpenFlags.directory) !== 0;
+    if (wantsDirectory && openFlags !== OpenFlags.directory) {
+      throw new DiskError('EINVAL', 'a directory is neither created nor truncated by opening it');
+    }
+    const last = exclusive ? 'keep' : lastLink(pathFlags);
+    const { directory, name, inode: found, trailingSlash } = this.#resolve(path, last, create);
+
+    let inode = found;
+    if (inode === undefined) {
+      if (!create || name === undefined) throw noEntry;
+      this.#checkWritable();
+      inode = this.#disk.createFile(directory, name);
+    } else {
+      if (exclusive) throw exists(path);
+      if (inode.type !== 'directory' && (wantsDirectory || trailingSlash)) {
+        throw notDirectory(path);
+      }
+      if (inode.type === 'symlink') throw new DiskError('ELOOP', `"${path}" is a symbolic link`);
+      const changes = (flags & DescriptorFlags.write) !== 0 || truncate;
+      if (inode.type === 'directory' && (create || changes)) {
+        throw new DiskError('EISDIR', `"${path}" is a directory`);
+      }
+      if (changes) this.#checkWritable();
+    }
+    const opened = inode;
+    if (truncate && opened === found && opened.type === 'file') {
+      const truncating = this.#disk.truncate(opened, 0);
+      if (truncating !== undefined) {
+        return truncating.then(() => new DiskDescriptor(this.#mount, opened, flags));
+      }
+    }
+    return new DiskDescriptor(this.#mount, opened, flags);
+  }
+
+  #directory(): DirectoryInode {
+    if (this.#inode.type !== 'directory') throw new DiskError('ENOTDIR', 'not a directory');
+    return this.#inode;
+  }
+
+  #resolve(path: string, last: LastLink, creates = false): Resolved {
+    return resolve(this.#disk, this.#directory(), path, last, creates);
+  }
+
+  #existing(path: string, last: LastLink): Inode {
+    const { inode, trailingSlash } = this.#resolve(path, last);
+    if (inode === undefined) throw noEntry;
+    if (trailingSlash && inode.type !== 'directory') throw notDirectory(path);
+    return inode;
+  }
+
+  /** Where a link is to be made. */
+  #newName(path: string): { directory: DirectoryInode; name: string } {
+    const { directory, name, inode, trailingSlash } = this.#resolve(path, 'keep');
+    if (inode !== undefined || name === undefined) throw exists(path);
+    if (trailingSlash) throw noEntry;
+    return { directory, name };
+  }
+
+  /** The other descriptor of a rename or link, which must be on the same disk. */
+  #same(other: Descriptor): DiskDescriptor {
+    if (!(other instanceof DiskDescriptor) || other.#disk !== this.#disk) {
+      throw failWith('cross-device');
+    }
+    return other;
+  }
+
+  #checkWritable(): void {
+    // A disk becomes read-only when it finds damage.
+    if (this.#mount.readOnly || this.#disk.readOnly) {
+      throw new DiskError('EROFS', `"${this.#mount.path}" is read-only`);
+    }
+  }
+
+  #hashOf(inode: Inode): MetadataHashValue {
+    return { lower: BigInt(inode.ino), upper: hashWithMode(this.#mount.id, inode.mode) };
+  }
+
+  /** The bytes that a file takes. */
+  #findAllocation(pathFlags: number, path: string): MetadataHashValue | Promise<MetadataHashValue> {
+    const inode = path === '' ? this.#inode : this.#existing(path, lastLink(pathFlags));
+    const size = inode.type === 'file' ? this.#disk.allocatedSize(inode) : 0;
+    const value = (bytes: number): MetadataHashValue => ({ lower: BigInt(bytes), upper: 0n });
+    return typeof size === 'number' ? value(size) : size.then(value);
+  }
+
+  /** Runs an operation that never waits, turning the disk's errors into codes. */
+  #try<T>(operation: () => T): T {
+    try {
+      return operation();
+    } catch (error) {
+      throw fail(error);
+    }
+  }
+
+  /**
+   * Runs a change of the tree, after waiting for room if too much is dirty; a removal (`removes`) goes
+   * on also where there is no space.
+   */
+  #change<T>(operation: () => T | Promise<T>, removes = false): T | Promise<T> {
+    return this.#pass(() => {
+      const room = this.#disk.throttle(removes);
+      return room === undefined ? operation() : room.then(() => whenLoaded(operation));
+    });
+  }
+
+  /**
+   * Runs an operation that may wait, likewise. It runs again after a directory has been loaded, so it
+   * must change nothing before its last lookup.
+   */
+  #pass<T>(operation: () => T | Promise<T>): T | Promise<T> {
+    let result: T | Promise<T>;
+    try {
+      result = whenLoaded(operation);
+    } catch (error) {
+      throw fail(error);
+    }
+    if (!(result instanceof Promise)) return result;
+    return result.catch((error: unknown) => {
+      throw fail(error);
+    });
+  }
+}
+
+/** The `directory-entry-stream` resource: the entries as they were when it was made. */
+class EntryStream implements DirectoryEntryStream {
+  readonly #entries: readonly (readonly [string, Inode])[];
+  #next = 0;
+
+  constructor(entries: ReadonlyMap<string, Inode>) {
+    this.#entries = [...entries];
+  }
+
+  readDirectoryEntry(): DirectoryEntry | undefined {
+    const entry = this.#entries[this.#next++];
+    if (entry === undefined) return undefined;
+    const [name, inode] = entry;
+    return { type: typeOf(inode), name };
+  }
+}
+
+/** Whether the length of a read is a mark plus the length of a buffer. */
+function hasMark(length: number, mark: number): boolean {
+  return length >= mark && length < mark + BUFFER_LIMIT;
+}
+
+/** What follows the prefix, or undefined if the path does not start with it. */
+function after(prefix: string, path: string): string | undefined {
+  return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;
+}
+
+function lastLink(pathFlags: number): LastLink {
+  return (pathFlags & PathFlags.symlinkFollow) !== 0 ? 'follow' : 'followBeforeSlash';
+}
+
+function exists(path: string): DiskError {
+  return new DiskError('EEXIST', `"${path}" already exists`);
+}
+
+function notDirectory(path: string): DiskError {
+  return new DiskError('ENOTDIR', `"${path}" is not a directory`);
+}
+
+function notPermitted(path: string): DiskError {
+  return new DiskError('EPERM', `"${path}" leads out of its directory`);
+}
