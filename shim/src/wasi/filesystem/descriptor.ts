@@ -23,9 +23,9 @@ import {
   type NewTimestamp,
 } from '../../generated/filesystem.ts';
 import type { InputStream, OutputStream } from '../../generated/io.ts';
-import { LOAD_LENGTH, READ_CACHED_LENGTH, specialPaths } from '../extensions.ts';
 import { fail, failWith } from './error.ts';
-import { hashWithMode, modeInAdvice, typeOf } from './modes.ts';
+import { hashWithMode, typeOf } from './modes.ts';
+import { ExtendedDescriptor } from './requests.ts';
 import { findSpace } from './space.ts';
 import { newTime, statOf, type MountPoint } from './status.ts';
 import { FileInputStream, FileOutputStream, keepWhile, readLength } from './streams.ts';
@@ -34,14 +34,11 @@ const nothing = new Uint8Array(0);
 
 const SYNC_FLAGS = DescriptorFlags.fileIntegritySync | DescriptorFlags.dataIntegritySync;
 
-/** A 32-bit program's buffers are smaller than this. */
-const BUFFER_LIMIT = 2 ** 32;
-
 /** The commonest failure. A `DiskError` would cost a stack trace. */
 const noEntry = failWith('no-entry');
 
 /** The `descriptor` resource: an open file or directory. */
-export class DiskDescriptor implements Descriptor {
+export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
   readonly #mount: MountPoint;
   readonly #disk: Disk;
   readonly #inode: Inode;
@@ -50,6 +47,7 @@ export class DiskDescriptor implements Descriptor {
   #hashedMode = 0;
 
   constructor(mount: MountPoint, inode: Inode, flags: number) {
+    super();
     this.#mount = mount;
     this.#disk = mount.disk;
     this.#inode = inode;
@@ -75,17 +73,7 @@ export class DiskDescriptor implements Descriptor {
     return new FileOutputStream(this.#disk, this.#writable(), undefined, this.#isSync);
   }
 
-  read(length: number, offset: number, sink: ByteSink): boolean | Promise<boolean> {
-    if (length >= READ_CACHED_LENGTH) {
-      if (hasMark(length, LOAD_LENGTH)) return this.#load(offset, length - LOAD_LENGTH);
-      if (hasMark(length, READ_CACHED_LENGTH)) {
-        return this.#read((length - READ_CACHED_LENGTH) >>> 0, offset, sink, false);
-      }
-    }
-    return this.#read(length, offset, sink, true);
-  }
-
-  #read(
+  protected readRange(
     length: number,
     offset: number,
     sink: ByteSink,
@@ -135,10 +123,7 @@ export class DiskDescriptor implements Descriptor {
     });
   }
 
-  advise(offset: number, length: number): void {
-    // Advice is free to be ignored: the cache reads ahead by what it sees.
-    const mode = modeInAdvice(offset, length);
-    if (mode === undefined) return;
+  protected setMode(mode: number): void {
     this.#try(() => {
       this.#checkWritable();
       this.#disk.setPermissions(this.#inode, mode, this.#inode.uid, this.#inode.gid);
@@ -210,16 +195,26 @@ export class DiskDescriptor implements Descriptor {
     return this.#hash;
   }
 
-  metadataHashAt(pathFlags: number, path: string): MetadataHashValue | Promise<MetadataHashValue> {
-    if (path.startsWith('\0')) {
-      if (path === specialPaths.mount) {
-        this.#mount.hasSignedTimes = true;
-        return { lower: this.#mount.readOnly ? 1n : 0n, upper: 0n };
-      }
-      if (path === specialPaths.space) return findSpace();
-      const asked = after(specialPaths.allocated, path)?.slice(1);
-      if (asked !== undefined) return this.#pass(() => this.#findAllocation(pathFlags, asked));
-    }
+  protected describeMount(): MetadataHashValue {
+    this.#mount.hasSignedTimes = true;
+    return { lower: this.#mount.readOnly ? 1n : 0n, upper: 0n };
+  }
+
+  protected space(): Promise<MetadataHashValue> {
+    return findSpace();
+  }
+
+  protected allocatedSize(pathFlags: number, path: string): number | Promise<number> {
+    return this.#pass(() => {
+      const inode = path === '' ? this.#inode : this.#existing(path, lastLink(pathFlags));
+      return inode.type === 'file' ? this.#disk.allocatedSize(inode) : 0;
+    });
+  }
+
+  protected hashAt(
+    pathFlags: number,
+    path: string,
+  ): MetadataHashValue | Promise<MetadataHashValue> {
     return this.#pass(() => this.#hashOf(this.#existing(path, lastLink(pathFlags))));
   }
 
@@ -238,54 +233,45 @@ export class DiskDescriptor implements Descriptor {
     });
   }
 
-  openAt(
+  protected open(
     pathFlags: number,
     path: string,
     openFlags: number,
     flags: number,
   ): Descriptor | Promise<Descriptor> {
-    if (path === specialPaths.self) return this.#try(() => this.#reopen(flags));
-    if (path === specialPaths.unnamed) return this.#change(() => this.#createUnnamed(flags));
     const open = (): Descriptor | Promise<Descriptor> =>
       this.#open(pathFlags, path, openFlags, flags);
     return (openFlags & OpenFlags.create) === 0 ? this.#pass(open) : this.#change(open);
   }
 
-  linkAt(
+  protected link(
     oldPathFlags: number,
-    oldPath: string,
+    oldPath: string | undefined,
     newDescriptor: Descriptor,
     newPath: string,
   ): void | Promise<void> {
     return this.#change(() => {
       const target = this.#same(newDescriptor);
       const inode =
-        oldPath === specialPaths.self
-          ? this.#inode
-          : this.#existing(oldPath, lastLink(oldPathFlags));
+        oldPath === undefined ? this.#inode : this.#existing(oldPath, lastLink(oldPathFlags));
       const { directory, name } = target.#newName(newPath);
       target.#checkWritable();
       this.#disk.link(inode, directory, name);
     });
   }
 
-  symlinkAt(oldPath: string, newPath: string): void | Promise<void> {
+  protected symlink(target: string, path: string): void | Promise<void> {
     return this.#change(() => {
-      const marked = after(specialPaths.anyTarget, newPath);
-      if (marked === undefined && oldPath.startsWith('/')) throw notPermitted(oldPath);
-      if (oldPath.includes('\0')) throw new DiskError('EINVAL', 'the target contains a NUL');
-      const { directory, name } = this.#newName(marked ?? newPath);
+      const { directory, name } = this.#newName(path);
       this.#checkWritable();
-      this.#disk.createSymlink(directory, name, oldPath);
+      this.#disk.createSymlink(directory, name, target);
     });
   }
 
-  readlinkAt(path: string): string | Promise<string> {
+  protected readlink(path: string): string | Promise<string> {
     return this.#pass(() => {
-      const marked = after(specialPaths.anyTarget, path);
-      const inode = this.#existing(marked ?? path, 'followBeforeSlash');
+      const inode = this.#existing(path, 'followBeforeSlash');
       if (inode.type !== 'symlink') throw new DiskError('EINVAL', 'not a symbolic link');
-      if (marked === undefined && inode.target.startsWith('/')) throw notPermitted(path);
       return inode.target;
     });
   }
@@ -313,12 +299,16 @@ export class DiskDescriptor implements Descriptor {
     }, true);
   }
 
-  renameAt(oldPath: string, newDescriptor: Descriptor, newPath: string): void | Promise<void> {
+  protected rename(
+    oldPath: string,
+    newDescriptor: Descriptor,
+    newPath: string,
+    exchanges: boolean,
+  ): void | Promise<void> {
     return this.#change(() => {
       const target = this.#same(newDescriptor);
       const from = this.#resolve(oldPath, 'keep');
-      const exchanged = after(specialPaths.exchange, newPath);
-      const to = target.#resolve(exchanged ?? newPath, 'keep');
+      const to = target.#resolve(newPath, 'keep');
       if (from.name === undefined || to.name === undefined) {
         throw new DiskError('EBUSY', 'a path of the rename ends in dots');
       }
@@ -328,11 +318,8 @@ export class DiskDescriptor implements Descriptor {
       }
       this.#checkWritable();
       target.#checkWritable();
-      if (exchanged === undefined) {
-        this.#disk.rename(from.directory, from.name, to.directory, to.name);
-      } else {
-        this.#disk.exchange(from.directory, from.name, to.directory, to.name);
-      }
+      if (exchanges) this.#disk.exchange(from.directory, from.name, to.directory, to.name);
+      else this.#disk.rename(from.directory, from.name, to.directory, to.name);
     });
   }
 
@@ -370,7 +357,7 @@ export class DiskDescriptor implements Descriptor {
     }
   }
 
-  async #load(offset: number, length: number): Promise<never> {
+  protected async load(offset: number, length: number): Promise<void> {
     const file = this.#readable();
     try {
       const count = Math.max(0, Math.min(length, file.size - offset));
@@ -378,24 +365,25 @@ export class DiskDescriptor implements Descriptor {
     } catch (error) {
       throw fail(error);
     }
-    throw failWith('already');
   }
 
-  #reopen(flags: number): Descriptor {
+  protected reopen(flags: number): Descriptor {
     if ((flags & DescriptorFlags.write) !== 0) {
       if (this.#inode.type === 'directory') throw failWith('is-directory');
-      this.#checkWritable();
+      this.#try(() => this.#checkWritable());
     }
     return new DiskDescriptor(this.#mount, this.#inode, flags);
   }
 
-  #createUnnamed(flags: number): Descriptor {
-    this.#directory();
-    this.#checkWritable();
-    const file = this.#disk.createUnnamedFile();
-    const descriptor = new DiskDescriptor(this.#mount, file, flags);
-    this.#disk.release(file);
-    return descriptor;
+  protected createUnnamed(flags: number): Descriptor | Promise<Descriptor> {
+    return this.#change(() => {
+      this.#directory();
+      this.#checkWritable();
+      const file = this.#disk.createUnnamedFile();
+      const descriptor = new DiskDescriptor(this.#mount, file, flags);
+      this.#disk.release(file);
+      return descriptor;
+    });
   }
 
   async #finishWrite(pending: Promise<void>, length: number): Promise<number> {
@@ -494,14 +482,6 @@ export class DiskDescriptor implements Descriptor {
     return { lower: BigInt(inode.ino), upper: hashWithMode(this.#mount.id, inode.mode) };
   }
 
-  /** The bytes that a file takes. */
-  #findAllocation(pathFlags: number, path: string): MetadataHashValue | Promise<MetadataHashValue> {
-    const inode = path === '' ? this.#inode : this.#existing(path, lastLink(pathFlags));
-    const size = inode.type === 'file' ? this.#disk.allocatedSize(inode) : 0;
-    const value = (bytes: number): MetadataHashValue => ({ lower: BigInt(bytes), upper: 0n });
-    return typeof size === 'number' ? value(size) : size.then(value);
-  }
-
   /** Runs an operation that never waits, turning the disk's errors into codes. */
   #try<T>(operation: () => T): T {
     try {
@@ -557,16 +537,6 @@ class EntryStream implements DirectoryEntryStream {
   }
 }
 
-/** Whether the length of a read is a mark plus the length of a buffer. */
-function hasMark(length: number, mark: number): boolean {
-  return length >= mark && length < mark + BUFFER_LIMIT;
-}
-
-/** What follows the prefix, or undefined if the path does not start with it. */
-function after(prefix: string, path: string): string | undefined {
-  return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;
-}
-
 function lastLink(pathFlags: number): LastLink {
   return (pathFlags & PathFlags.symlinkFollow) !== 0 ? 'follow' : 'followBeforeSlash';
 }
@@ -577,8 +547,4 @@ function exists(path: string): DiskError {
 
 function notDirectory(path: string): DiskError {
   return new DiskError('ENOTDIR', `"${path}" is not a directory`);
-}
-
-function notPermitted(path: string): DiskError {
-  return new DiskError('EPERM', `"${path}" leads out of its directory`);
 }
