@@ -12,11 +12,11 @@ records=$BACKTAB_PREFIX/share/backtab/ports
 
 # Sets the variables and the function `build` of a recipe.
 load() {
-  [[ $1 =~ ^[a-z0-9-]+$ && -e $ports/recipes/$1.sh ]] ||
+  [[ $1 =~ ^[a-z0-9-]+$ && -e $ports/$1/recipe.sh ]] ||
     fail "there is no port \"$1\"; \"backtab port list\" shows the available ones"
   about='' package=$1 form='' depends='' tools=''
   # shellcheck source=/dev/null
-  . "$ports/recipes/$1.sh"
+  . "$ports/$1/recipe.sh"
 }
 
 is_installed() { [ -e "$records/$1" ]; }
@@ -102,7 +102,7 @@ port_remove() {
     is_installed "$name" || fail "the port $name is not installed"
     for record in "$records"/*; do
       record=${record##*/}
-      [[ " $* " != *" $record "* && -e $ports/recipes/$record.sh ]] || continue
+      [[ " $* " != *" $record "* && -e $ports/$record/recipe.sh ]] || continue
       load "$record"
       [[ " $depends " != *" $name "* ]] || fail "the port $record needs $name; remove both"
     done
@@ -120,8 +120,8 @@ port_list() {
   local recipe name state
   [ $# = 0 ] || fail '"backtab port list" takes no arguments'
   printf '%-10s %-10s %s\n' PORT INSTALLED DESCRIPTION
-  for recipe in "$ports"/recipes/*.sh; do
-    name=$(basename "$recipe" .sh)
+  for recipe in "$ports"/*/recipe.sh; do
+    name=$(basename "${recipe%/*}")
     load "$name"
     if is_installed "$name"; then state=yes; else state=no; fi
     printf '%-10s %-10s %s\n' "$name" $state "$about${depends:+ (needs ${depends// /, })}"

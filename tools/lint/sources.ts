@@ -19,7 +19,7 @@ const neededHeaders = {
   'examples/gallery/beast/': 'boost',
   'examples/gallery/glib/': 'glib-2.0',
   'examples/gallery/zeromq/': 'zmq.h',
-  'ports/recipes/libffi/': 'ffi.h',
+  'ports/libffi/': 'ffi.h',
   'tests/package/minimal/': 'zlib.h',
 };
 

@@ -5,11 +5,11 @@ build() {
   version=$(sed -n 's/^AC_INIT(\[libffi\],\[\([^]]*\)\].*/\1/p' configure.ac)
   sed -e "s/@VERSION@/$version/; s/@TARGET@/WASM32/; s/@HAVE_LONG_DOUBLE@/1/" \
     -e 's/@FFI_EXEC_TRAMPOLINE_TABLE@/0/' include/ffi.h.in >"$stage/include/ffi.h"
-  cp "$ports/recipes/libffi/ffitarget.h" "$stage/include"
+  cp "$ports/libffi/ffitarget.h" "$stage/include"
   printf '#define %s\n' 'STDC_HEADERS 1' FFI_HIDDEN >include/fficonfig.h
   # shellcheck disable=SC2086
   "$CC" $CFLAGS -fno-lto -Iinclude -I"$stage/include" -c src/{prep_cif,types}.c \
-    "$ports"/recipes/libffi/*.c
+    "$ports"/libffi/*.c
   "$AR" rcs "$stage/lib/libffi.a" ./*.o
   printf '%s\n' 'Name: libffi' "Description: $about" "Version: $version" 'Libs: -lffi' \
     >"$stage/lib/pkgconfig/libffi.pc"
