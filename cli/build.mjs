@@ -3,8 +3,9 @@
  *
  *     backtab.mjs       the tool, for Node 20
  *     host.mjs          the process that owns a profile's browser
- *     toolchain.mjs     what cli/launcher.mjs needs for `setup` and `port`
+ *     toolchain.mjs     what cli/launcher.mjs needs for `setup`
  *     doctor.mjs        the same for `doctor`
+ *     ports.mjs         the command `port`
  *     NAME.mjs          the package's entries for other tools, which share their chunks with this one
  *     link/             sdk/link with the packages that it uses, for where these are not installed
  *     page/             what that process serves: the page of a tab and the worker of a node
@@ -90,6 +91,7 @@ if (!upToDate()) {
         backtab: 'cli/src/main.ts',
         host: 'cli/src/host/main.ts',
         doctor: 'cli/src/toolchain/doctor.ts',
+        ports: 'cli/src/ports/main.ts',
         toolchain: 'cli/src/toolchain/index.ts',
         description: 'shim/src/nodejs/description.ts',
         gateway: 'shim/src/nodejs/gateway.ts',

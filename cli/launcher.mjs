@@ -114,21 +114,12 @@ async function runScript(what, script, args, variables) {
   return become('bash', [script, ...args], variables);
 }
 
-/**
- * Runs a script of the build wrappers or of the ports.
- *
- * @param {string} what
- * @param {string} script
- * @param {readonly string[]} args
- * @param {string} toolchain
- */
-function runCross(what, script, args, toolchain) {
-  return runScript(what, join(root, script), args, {
-    BACKTAB_TOOLCHAIN: toolchain,
-    BACKTAB_PREFIX: prefixOf(toolchain),
-    BACKTAB_LAUNCHER: join(root, 'backtab'),
-  });
-}
+/** @param {string} toolchain @returns what the build wrappers and the ports are told */
+const crossVariables = (toolchain) => ({
+  BACKTAB_TOOLCHAIN: toolchain,
+  BACKTAB_PREFIX: prefixOf(toolchain),
+  BACKTAB_LAUNCHER: join(root, 'backtab'),
+});
 
 /** @param {readonly string[]} components */
 async function setUp(components) {
@@ -170,12 +161,12 @@ async function compile(command, given) {
 /** @param {readonly string[]} args */
 async function port(args) {
   const toolchain = await toolchainDirectory();
-  if (args[0] === 'add') await requireToolchain(toolchain);
-  const left = isCheckout
-    ? args
-    : (await loadToolchain()).usePrebuiltPorts(root, prefixOf(toolchain), args);
-  if (left !== undefined)
-    await runCross(`port ${left.join(' ')}`, 'ports/port.sh', left, toolchain);
+  if (args[0] === 'add' || args[0] === 'build') await requireToolchain(toolchain);
+  // A checkout runs the sources, since only the toolchain has to be set up for ports.
+  const node = isCheckout ? join(root, 'node_modules/.bin/node') : process.execPath;
+  if (!existsSync(node)) throw new ToolError('the checkout is not set up; run ./backtab setup');
+  const script = join(root, isCheckout ? 'cli/src/ports/main.ts' : 'build/cli/ports.mjs');
+  await become(node, [script, ...args], crossVariables(toolchain));
 }
 
 /** @param {readonly string[]} words */
@@ -210,7 +201,7 @@ async function dispatch(words) {
       if (asksForHelp(args[0])) return runTool(['help', command]);
       const toolchain = await toolchainDirectory();
       await requireToolchain(toolchain);
-      return runCross(command, 'sdk/cross/wrap.sh', words, toolchain);
+      return runScript(command, join(root, 'sdk/cross/wrap.sh'), words, crossVariables(toolchain));
     }
     case 'port':
       return args.length === 0 || args[0] === 'help' || args.some(asksForHelp)

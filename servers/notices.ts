@@ -5,12 +5,17 @@ import {
   copyFileSync,
   globSync,
   mkdirSync,
+  mkdtempSync,
+  rmSync,
   readdirSync,
   readFileSync,
   writeFileSync,
 } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import type { PortCache } from '../cli/src/ports/cache.ts';
+import type { Recipe } from '../cli/src/ports/recipe.ts';
 import type { Upstream } from './catalog.ts';
 import { packageOf, root } from './stage.ts';
 
@@ -50,7 +55,7 @@ function section(title: string, text: string): string {
 }
 
 /** A project's license files, and each different license that the comments of its code state. */
-function noticesOf(upstream: Upstream): string {
+function upstreamNotices(upstream: Upstream): string {
   const sources = sourcesOf(upstream);
   const title = `${upstream.title} ${versionOf(upstream)}`;
   const comments = new Map<string, string>();
@@ -120,7 +125,7 @@ export function stageNotices(name: string, directory: string): void {
     .map((file) => section(`C library and runtime: ${file}`, readText(licenses, file)));
   writeFileSync(
     join(directory, 'THIRD-PARTY-NOTICES.txt'),
-    [...upstreams.map(noticesOf), ...runtime].join(''),
+    [...upstreams.map(upstreamNotices), ...runtime].join(''),
   );
   writeFileSync(join(directory, 'README.md'), readmeOf(name));
   copyFileSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
@@ -138,4 +143,60 @@ export function stageNotices(name: string, directory: string): void {
     'build.sh',
     ...recipes,
   );
+}
+
+/** What a package records of a source that is compiled into it. */
+export interface SourceRecord {
+  readonly title: string;
+  readonly license: string;
+  /** The Debian release and package. */
+  readonly release: string;
+  readonly package: string;
+  readonly version: string;
+  readonly archive: string;
+  readonly sha256: string;
+}
+
+/** Describes the archive that a port is built from, which may be newer than the one that its recipe names. */
+export async function describeSource(cache: PortCache, recipe: Recipe): Promise<SourceRecord> {
+  const { name, title, license, licenseFiles, source } = recipe;
+  const file = await cache.source(recipe);
+  if (source === undefined || file === undefined || license === '' || licenseFiles.length === 0) {
+    throw new Error(
+      `to be released, the port ${name} has to set package, license and license_files`,
+    );
+  }
+  const { version, file: archive, sha256 } = file;
+  return {
+    title,
+    license,
+    release: source.release,
+    package: source.name,
+    version,
+    archive,
+    sha256,
+  };
+}
+
+/** A port's license files, and each different license that the comments of its code state. */
+export async function noticesOf(cache: PortCache, recipe: Recipe): Promise<string> {
+  const title = `${recipe.title} ${(await describeSource(cache, recipe)).version}`;
+  const sources = mkdtempSync(join(tmpdir(), 'backtab-notices-'));
+  try {
+    await cache.unpack(recipe, sources);
+    const comments = new Map<string, string>();
+    for (const file of recipe.code === '' ? [] : globSync(recipe.code, { cwd: sources }).sort()) {
+      for (const [comment] of readText(sources, file).matchAll(/\/\*[^]*?\*\//g)) {
+        if (!GRANT.test(comment)) continue;
+        const key = comment.replace(/^[^]*?(?=Copyright)/, '').replace(/\W+/g, ' ');
+        if (!comments.has(key)) comments.set(key, section(`${title}: ${file}`, comment));
+      }
+    }
+    const texts = recipe.licenseFiles.map((file) =>
+      section(`${title}: ${file}`, readText(sources, file)),
+    );
+    return [...texts, ...comments.values()].join('');
+  } finally {
+    rmSync(sources, { recursive: true });
+  }
 }

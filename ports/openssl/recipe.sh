@@ -1,5 +1,14 @@
+title=OpenSSL
 about='TLS and cryptography'
+release=bookworm
+package=openssl
+archive=openssl_3.0.20.orig.tar.gz
+sha256=c80a01dfc70ece4dc21168932c37739042d404d46ccc81a5986dd75314ecda6f
+license=Apache-2.0
+license_files=LICENSE.txt
+prebuilt=yes
 tools=perl=perl
+
 build() {
   # Secure memory needs mprotect and mlock, and asynchronous jobs need makecontext.
   configure ./Configure linux-generic32 --libdir=lib --openssldir=/etc/ssl no-shared no-module no-dso \

@@ -1,6 +1,15 @@
+title=RocksDB
 about='Persistent key-value store, without compression and range locks'
+release=bookworm
+package=rocksdb
+archive=rocksdb_7.8.3.orig.tar.gz
+sha256=b85408a374770897332bf15e51620a5f35720dd416a4749e3899057f9cfaf84d
+license='Apache-2.0 AND BSD-3-Clause'
+license_files='LICENSE.Apache LICENSE.leveldb'
+tools=cmake=cmake
+
 build() {
-  cmake_install . -DCMAKE_PROJECT_INCLUDE="$ports/rocksdb/rocksdb.cmake" -DCMAKE_BUILD_TYPE=Release \
+  cmake_install . -DCMAKE_PROJECT_INCLUDE="$port/rocksdb.cmake" -DCMAKE_BUILD_TYPE=Release \
     -DCMAKE_CXX_FLAGS_RELEASE=-DNDEBUG -DPORTABLE=ON -DUSE_RTTI=ON -DFAIL_ON_WARNINGS=OFF \
     -DROCKSDB_BUILD_SHARED=OFF -DWITH_{GFLAGS,LIBURING,BENCHMARK_TOOLS,CORE_TOOLS,TOOLS}=OFF
 }

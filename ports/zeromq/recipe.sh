@@ -1,6 +1,14 @@
+title=ZeroMQ
 about='ZeroMQ message sockets'
+release=bookworm
 package=zeromq3
+archive=zeromq3_4.3.4.orig.tar.gz
+sha256=0ff5a531c9ffaf0dfdc7dc78d13d1383088f454896d252934c429b2554d10559
+license=LGPL-3.0-or-later
+license_files='COPYING COPYING.LESSER'
+tools=cmake=cmake
 depends=libsodium
+
 build() {
   # It skips the checks for these features when it cross-compiles.
   cmake_install . -DBUILD_SHARED=OFF -DBUILD_TESTS=OFF -DWITH_DOCS=OFF -DZMQ_HAVE_GETRANDOM=1 \

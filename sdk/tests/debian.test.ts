@@ -1,42 +1,123 @@
-/** Where others' sources come from when the mirror does not have those of Debian 12. */
+/** Downloads from a mirror of the test's own, with and without apt. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { delimiter, join } from 'node:path';
-import { test } from 'node:test';
-import { root, run, runOk, temporaryDirectory } from './support.ts';
+import { test, type TestContext } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { download, fetchInto } from '../../cli/src/toolchain/debian.ts';
+import { temporaryDirectory } from './support.ts';
 
-test('another version is taken only when the mirror has dropped the release', async (t) => {
+const POOL = 'pool/main/libs/libsome';
+const sha256Of = (data: Buffer): string => createHash('sha256').update(data).digest('hex');
+
+/** Each release has its own version of libsome, whose file `version` names it. */
+async function startMirror(t: TestContext, withApt: boolean) {
   const directory = temporaryDirectory(t);
-  mkdirSync(join(directory, 'tree/DEBIAN'), { recursive: true });
-  writeFileSync(join(directory, 'tree/file'), '');
-  writeFileSync(
-    join(directory, 'tree/DEBIAN/control'),
-    'Package: some\nVersion: 1\nArchitecture: all\nMaintainer: none\nDescription: none\n',
-  );
-  await runOk('dpkg-deb', ['--build', 'tree', 'some_1_all.deb'], { cwd: directory });
-  // It has the package for every release but bookworm, of which it says $TROUBLE.
-  writeFileSync(
-    join(directory, 'apt-get'),
-    `#!/bin/sh
-[ "$1" != indextargets ] || exec echo mirror
-! grep -q bookworm "\${2#*=}" || { echo "$TROUBLE" >&2; exit 100; }
-case "$*" in *download*) cp '${directory}/some_1_all.deb' . ;; esac
-`,
-    { mode: 0o755 },
-  );
-  const fetched = join(directory, 'fetched');
-  const fetch = (TROUBLE: string) =>
-    run(join(root, 'sdk/fetch-debian-source.sh'), ['--binary', 'some', fetched], {
-      env: { TROUBLE, PATH: `${directory}${delimiter}${process.env['PATH'] ?? ''}` },
-    });
+  const files = new Map<string, Buffer>();
+  const pins = [];
+  mkdirSync(join(directory, 'top/DEBIAN'), { recursive: true });
+  for (const [release, version] of Object.entries({ bookworm: '1', trixie: '2' })) {
+    writeFileSync(join(directory, 'top/version'), version);
+    writeFileSync(
+      join(directory, 'top/DEBIAN/control'),
+      `Package: libsome\nVersion: ${version}\nArchitecture: all\nMaintainer: none\nDescription: none\n`,
+    );
+    const [file, deb] = [`libsome_${version}.orig.tar.gz`, `libsome_${version}_all.deb`];
+    execFileSync('dpkg-deb', ['--build', 'top', deb], { cwd: directory });
+    const source = execFileSync('tar', ['-cz', 'top'], { cwd: directory });
+    const binary = readFileSync(join(directory, deb));
+    const head = `Package: libsome-doc\n\nPackage: libsome\nVersion: ${version}\n`;
+    const sources = `${head}Checksums-Sha256:\n ${sha256Of(source)} 1 ${file}\nDirectory: ${POOL}\n`;
+    const packages = `${head}Filename: ${POOL}/${deb}\nSHA256: ${sha256Of(binary)}\n`;
+    const machine = process.arch === 'x64' ? 'amd64' : process.arch;
+    files.set(`/${POOL}/${file}`, source).set(`/${POOL}/${deb}`, binary);
+    files.set(`/dists/${release}/main/source/Sources.gz`, gzipSync(sources));
+    files.set(`/dists/${release}/main/binary-${machine}/Packages.gz`, gzipSync(packages));
+    pins.push({ file, sha256: sha256Of(source) });
+  }
+  const server = createServer(({ url = '' }, response) => {
+    response.writeHead(files.has(url) ? 200 : 404).end(files.get(url));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const before = { ...process.env };
+  t.after(() => {
+    process.env = before;
+    server.close();
+  });
+  const bin = join(directory, 'bin');
+  mkdirSync(bin);
+  for (const tool of ['tar', 'gzip', 'xz', 'zstd'])
+    symlinkSync(`/usr/bin/${tool}`, join(bin, tool));
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const PATH = withApt ? `${bin}${delimiter}${before['PATH'] ?? ''}` : bin;
+  process.env = { PATH, BACKTAB_DEBIAN_MIRROR: url };
+  return { directory, bin, url, files, pins, cache: join(directory, 'cache') };
+}
 
-  const busy = await fetch('E: 503 Service Unavailable');
-  assert.equal(busy.status, 1);
-  assert.match(busy.stderr, /503 Service Unavailable\n.* package some could not be fetched; .*\n$/);
-  assert.ok(!existsSync(fetched));
+const some = { name: 'libsome', release: 'bookworm' };
 
-  const gone = await fetch("E: The repository 'bookworm Release' does not have a Release file.");
-  assert.equal(gone.status, 0);
-  assert.match(gone.stderr, /no longer has Debian bookworm; taking this system's version/);
-  assert.ok(existsSync(join(fetched, 'file')));
+test('without apt, sources and binary packages come from the named release, once', async (t) => {
+  const { directory, files, cache } = await startMirror(t, false);
+  const versionIn = async (folder: string, request: object) => {
+    await fetchInto({ ...some, ...request }, join(directory, folder), cache);
+    return readFileSync(join(directory, folder, 'version'), 'utf8');
+  };
+  assert.equal(await versionIn('a', {}), '1');
+  assert.equal(await versionIn('b', { release: 'trixie' }), '2');
+  assert.equal(await versionIn('c', { release: 'trixie', isBinary: true }), '2');
+  await assert.rejects(versionIn('d', { name: 'some' }), /Debian bookworm has no package some/);
+  files.clear();
+  assert.equal(await versionIn('e', {}), '1');
+  process.env['BACKTAB_DEBIAN_MIRROR'] = 'http://localhost:1';
+  await assert.rejects(versionIn('f', { release: 'sid' }), /has to be an https URL/);
+});
+
+for (const withApt of [true, false]) {
+  test(`${withApt ? 'with' : 'without'} apt, a file with another checksum is refused`, async (t) => {
+    const { directory, files, pins, cache } = await startMirror(t, withApt);
+    assert.equal((await download({ ...some, pin: pins[0] }, cache)).version, '1');
+    files.set(`/${POOL}/libsome_2.orig.tar.gz`, Buffer.from('other'));
+    const fetched = fetchInto({ ...some, pin: pins[1] }, join(directory, 'a'), cache);
+    await assert.rejects(fetched, /libsome_2\.orig\.tar\.gz has the SHA-256 /);
+    assert.ok(!existsSync(join(directory, 'a')));
+  });
+}
+
+test('a pinned file that the mirror has dropped gives way to the current one', async (t) => {
+  const { files, pins, cache } = await startMirror(t, false);
+  const warn = t.mock.method(console, 'error', () => undefined);
+  files.delete(`/${POOL}/libsome_1.orig.tar.gz`);
+  const { sha256 } = await download({ ...some, release: 'trixie', pin: pins[0] }, cache);
+  assert.equal(sha256, pins[1]?.sha256);
+  assert.match(
+    String(warn.mock.calls[0]?.arguments),
+    /replaced libsome_1.* by libsome_2.*not tested/,
+  );
+});
+
+test("this system's version is taken only when the mirror has dropped the release", async (t) => {
+  const { directory, bin, url, files, cache } = await startMirror(t, true);
+  const warn = t.mock.method(console, 'error', () => undefined);
+  writeFileSync(
+    join(directory, 'list.gz'),
+    files.get('/dists/trixie/main/source/Sources.gz') ?? '',
+  );
+  execFileSync('gzip', ['-d', join(directory, 'list.gz')]);
+  // Only Debian can sign a list, so this stands in for apt. Of bookworm it says $TROUBLE.
+  const script = `#!/bin/sh
+case "$*" in
+  *bookworm*) echo "$TROUBLE" >&2; exit 100 ;;
+  *installed*indextargets*) echo '${url}/ ${directory}/list' ;;
+esac`;
+  writeFileSync(join(bin, 'apt-get'), script, { mode: 0o755 });
+  process.env['TROUBLE'] = 'E: 503 Service Unavailable';
+  await assert.rejects(download(some, cache), /could not be downloaded .* 503 Service Unavailable/);
+  process.env['TROUBLE'] = "E: The repository 'bookworm Release' does not have a Release file.";
+  assert.equal((await download(some, cache)).version, '2');
+  assert.match(String(warn.mock.calls[0]?.arguments), /no longer has Debian bookworm/);
 });

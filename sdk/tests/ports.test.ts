@@ -1,225 +1,168 @@
-/** `backtab port`: its bookkeeping on recipes of the test's own, and in long runs every real port. */
+/** `backtab port`: its bookkeeping on ports of the test's own, and in long runs every real library. */
 import assert from 'node:assert/strict';
-import { cpSync, globSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import {
+  appendFileSync,
+  copyFileSync,
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { ports } from '../../ports/testing.ts';
 import { isLong } from '../../tests/support/settings.ts';
 import { root, run, runOk, runProgram, temporaryDirectory } from './support.ts';
 
-/** A checkout with other recipes, whose source is already downloaded. */
-function installation(t: TestContext, recipes: Record<string, string>) {
-  const directory = temporaryDirectory(t);
-  for (const path of [
-    'backtab',
-    'cli/launcher.mjs',
-    'package.json',
-    'package-lock.json',
-    'ports/port.sh',
-    'sdk/cross',
-    'sdk/debian.sh',
-    'sdk/fetch-debian-source.sh',
-  ]) {
-    cpSync(join(root, path), join(directory, path), { recursive: true });
+/** A project with ports of its own, and a toolchain that the test may change. */
+function project(t: TestContext, recipes: Record<string, string>) {
+  const cwd = join(temporaryDirectory(t), 'my project');
+  const toolchain = join(cwd, 'toolchain');
+  for (const name of ['runtime', 'stamps']) {
+    cpSync(join(root, '.toolchain', name), join(toolchain, name), { recursive: true });
   }
-  const toolchain = join(directory, '.toolchain');
-  mkdirSync(join(toolchain, 'sources/example'), { recursive: true });
   for (const name of ['bin', 'driver.conf']) {
     symlinkSync(join(root, '.toolchain', name), join(toolchain, name));
   }
-  mkdirSync(join(directory, 'ports/recipes'));
-  for (const [name, text] of Object.entries(recipes)) {
-    writeFileSync(join(directory, `ports/recipes/${name}.sh`), `package=example\n${text}\n`);
-  }
+  const write = (file: string, text: string): void => {
+    mkdirSync(dirname(join(cwd, file)), { recursive: true });
+    writeFileSync(join(cwd, file), text);
+  };
+  const recipe = (name: string, text: string): void =>
+    write(`ports/${name}/recipe.sh`, `package=\n${text}\n`);
+  for (const [name, text] of Object.entries(recipes)) recipe(name, text);
   const env = {
-    XDG_CACHE_HOME: join(directory, 'cache'),
-    BACKTAB_TOOLCHAIN: undefined,
+    XDG_CACHE_HOME: join(dirname(cwd), 'cache'),
+    BACKTAB_TOOLCHAIN: toolchain,
     BACKTAB_PREFIX: undefined,
   };
+  const port = (line: string, more = {}) =>
+    run(join(root, 'backtab'), ['port', ...line.split(' ')], { cwd, env: { ...env, ...more } });
+  const include = join(toolchain, 'prefix/include');
   return {
-    port: (...args: string[]) => run(join(directory, 'backtab'), ['port', ...args], { env }),
-    headers: () => readdirSync(join(toolchain, 'prefix/include')),
+    ...{ cwd, toolchain, write, recipe, port },
+    said: async (line: string, more = {}) =>
+      (await port(line, more)).stderr.replaceAll('backtab: ', ''),
+    headers: () => (existsSync(include) ? readdirSync(include) : []),
   };
 }
 
 test('ports are built after their dependencies, once, and removed whole', async (t) => {
-  const { port, headers } = installation(t, {
+  const { port, said, headers } = project(t, {
     base: 'build() { mkdir "$stage/include/base"; touch "$stage/include/base/a b.h"; }',
     top: 'depends=base; build() { cp "$prefix/include/base/a b.h" "$stage/include/top.h"; }',
   });
-  assert.equal(
-    (await port('add', 'top')).stderr,
-    'backtab: building base\nbacktab: building top\n',
-  );
+  assert.equal(await said('add ports/top'), 'building base\nbuilding top\n');
   assert.deepEqual(headers(), ['base', 'top.h']);
-  assert.equal((await port('add', 'top')).stderr, 'backtab: top is already installed\n');
-  assert.match((await port('remove', 'base')).stderr, /the port top needs base/);
-  await port('remove', 'top');
-  assert.match((await port('list')).stdout, /^base +yes .*\ntop +no .*needs base/m);
-  await port('remove', 'base');
+  assert.equal(await said('add ports/top'), 'top is already installed\n');
+  assert.match(await said('remove base'), /the port top needs base/);
+  assert.match((await port('list')).stdout, /^zlib +no [^]*^top +yes .*needs base/m);
+  await port('remove top base');
   assert.deepEqual(headers(), []);
+  assert.equal(await said('add ports/top'), '', 'the cache has both');
+  assert.deepEqual(headers(), ['base', 'top.h']);
+});
+
+test('a changed recipe, file, dependency or C library builds again, and a changed kernel only links', async (t) => {
+  const base = 'build() { cp "$port/base.h" "$stage/include"; }';
+  const app = `depends=base
+    build() { echo 'int main(void) { return STATUS; }' | $CC -include base.h -xc -c - -o app.o; }
+    programs() { $CC app.o -o app; finish app; }`;
+  const { cwd, toolchain, write, recipe, said } = project(t, { base, app });
+  const build = (more = {}) => said('build --out out ports/app', more);
+  const all = 'building base\nbuilding app\n';
+  write('ports/base/base.h', '#define STATUS 3');
+  assert.equal(await build(), all);
+  recipe('app', `# A comment.\nabout='Not an input'\n${app}`);
+  assert.equal(await build(), '');
+  appendFileSync(join(toolchain, 'runtime/libkernel.a'), '\n');
+  assert.equal(await build(), 'linking app\n');
+  recipe('app', `option=1\n${app}`);
+  assert.equal(await build(), 'building app\n');
+  write('ports/base/base.h', '#define STATUS 4');
+  assert.equal(await build(), all);
+  assert.deepEqual((await runProgram(join(cwd, 'out/app.wasm'))).outcome, {
+    kind: 'exit',
+    status: 4,
+  });
+  // The C library loses its functions.
+  copyFileSync(join(toolchain, 'runtime/libwasi.a'), join(toolchain, 'runtime/libc.a'));
+  assert.equal(await build(), all);
+});
+
+test('files name the prefix that they are installed in, and a native helper runs first', async (t) => {
+  const { cwd, said } = project(t, {
+    table: `native() { echo 'int main(void) { return 7; }' | cc -xc - -o helper; }
+      build() { "$native/helper" || echo "$? $CFLAGS $prefix" >"$stage/lib/table.pc"; }`,
+  });
+  const installed = async (prefix: string, more = {}) => {
+    const stderr = await said('add ports/table', { BACKTAB_PREFIX: prefix, ...more });
+    return stderr + readFileSync(join(prefix, 'lib/table.pc'), 'utf8');
+  };
+  const [one = '', two = '', three = ''] = ['1', '2', '3'].map((name) => join(cwd, '..', name));
+  assert.equal(await installed(one), `building table\n7 -O2 -g0 ${one}\n`);
+  assert.equal(await installed(two, { CFLAGS: '-Os' }), `building table\n7 -Os ${two}\n`);
+  assert.equal(await installed(three), `7 -O2 -g0 ${three}\n`);
 });
 
 test('a port that fails installs nothing, and mistakes are explained', async (t) => {
-  const { port, headers } = installation(t, {
+  const { port, headers } = project(t, {
     good: 'build() { touch "$stage/include/good.h"; }',
     broken: 'build() { touch "$stage/include/half.h"; echo the cause; false; true; }',
     demanding: 'tools=no-such-tool=its-package',
+    circular: 'depends=circular',
+    windows: 'about=x\r\nbuild() {\r\n  true\r\n}\r',
+    unpinned: 'archive=a_1.orig.tar.gz',
   });
   const failures = {
-    'add broken': /the cause\nbacktab: the port broken could not be built/,
-    'add good unknown': /there is no port "unknown"/,
-    'add good demanding': /no-such-tool is not installed; .* its-package/,
+    'add ports/broken': /the cause\nbacktab: the port broken could not be built/,
+    'add ports/good unknown': /there is no port "unknown"/,
+    'add ports/good ports/demanding': /no-such-tool is not installed; .* its-package/,
     'add ../port': /there is no port/,
+    'add ports/circular': /depends on itself/,
+    'add ports/windows': /CR LF/,
+    'add ports/unpinned': /set both archive and sha256/,
+    'build ports/good': /has no programs/,
     'remove good': /good is not installed/,
     add: /name the ports/,
     install: /unknown command 'install'/,
   };
   for (const [args, message] of Object.entries(failures)) {
-    const { status, stderr } = await port(...args.split(' '));
+    const { status, stderr } = await port(args);
     assert.equal(status, 125, args);
     assert.match(stderr, message);
     assert.deepEqual(headers(), []);
   }
 });
 
-/** For each port: its flags for the compiler, its header, and statements that return true if it works. */
-const probes: Record<string, readonly [flags: string, header: string, body: string]> = {
-  boost: [
-    '',
-    'boost/crc.hpp',
-    'boost::crc_32_type c; c.process_bytes("a", 1); return c() == 0xe8b7be43;',
-  ],
-  bzip2: [
-    '-lbz2',
-    'bzlib.h',
-    'unsigned n = 99; return BZ2_bzBuffToBuffCompress(out, &n, in, 99, 1, 0, 0) == 0 && n < 99;',
-  ],
-  curl: [
-    '`pkg-config --libs libcurl`',
-    'curl/curl.h',
-    'return curl_easy_init() && strstr(curl_version(), "OpenSSL");',
-  ],
-  expat: [
-    '`pkg-config --libs expat`',
-    'expat.h',
-    'return XML_Parse(XML_ParserCreate(0), "<a/>", 4, 1) == XML_STATUS_OK;',
-  ],
-  glib: [
-    '`pkg-config --cflags --libs gio-2.0`',
-    'gio/gio.h',
-    `GCancellable* c = g_cancellable_new();
-     g_signal_connect(c, "cancelled", G_CALLBACK(+[] { out[0] = 1; }), 0);
-     g_cancellable_cancel(c); return out[0] && g_regex_match_simple("a+b", "aab", {}, {});`,
-  ],
-  jansson: [
-    '`pkg-config --libs jansson`',
-    'jansson.h',
-    'return json_array_size(json_loads("[1,2]", 0, 0)) == 2;',
-  ],
-  libev: [
-    '-lev',
-    'ev.h',
-    'return ev_backend(EV_DEFAULT) == EVBACKEND_EPOLL && !ev_run(EV_DEFAULT, 0);',
-  ],
-  libevent: [
-    '`pkg-config --libs libevent`',
-    'event2/event.h',
-    'return !strcmp(event_base_get_method(event_base_new()), "epoll");',
-  ],
-  libffi: [
-    '`pkg-config --libs libffi`',
-    'ffi.h',
-    `ffi_type* members[] = {&ffi_type_sint8, &ffi_type_double, nullptr};
-     ffi_type pair = {0, 0, FFI_TYPE_STRUCT, members}, *types[] = {&pair, &ffi_type_float};
-     struct Pair { signed char a; double b; } p = {-1, 2}, r; float f = 3; void* values[] = {&p, &f};
-     ffi_cif c; ffi_prep_cif(&c, FFI_DEFAULT_ABI, 2, &pair, types);
-     ffi_call(&c, FFI_FN(+[](Pair q, float g) { q.b *= g; return q; }), &r, values);
-     return r.a == -1 && r.b == 6 && p.b == 2;`,
-  ],
-  libsodium: [
-    '`pkg-config --libs libsodium`',
-    'sodium.h',
-    'return sodium_init() == 0 && !crypto_hash_sha256(bytes, bytes, 0) && bytes[0] == 0xe3;',
-  ],
-  libuv: [
-    '`pkg-config --libs libuv`',
-    'uv.h',
-    'uv_fs_t r; uv_fs_stat(uv_default_loop(), &r, "/", [](uv_fs_t*) {}); uv_run(r.loop, UV_RUN_DEFAULT); return S_ISDIR(r.statbuf.st_mode);',
-  ],
-  lz4: [
-    '`pkg-config --libs liblz4`',
-    'lz4.h',
-    'return LZ4_decompress_safe(out, in, LZ4_compress_default(in, out, 99, 99), 99) == 99;',
-  ],
-  mbedtls: ['-lmbedcrypto', 'mbedtls/sha256.h', 'return mbedtls_sha256_self_test(0) == 0;'],
-  openssl: [
-    '`pkg-config --libs openssl`',
-    'openssl/ssl.h',
-    'return SSL_CTX_new(TLS_method()) && EVP_PKEY_Q_keygen(0, 0, "EC", "P-256");',
-  ],
-  pcre2: [
-    '-DPCRE2_CODE_UNIT_WIDTH=8 `pkg-config --libs libpcre2-posix`',
-    'pcre2posix.h',
-    'regex_t r; return !regcomp(&r, "a\\\\d", 0) && !regexec(&r, "a1", 0, 0, 0);',
-  ],
-  rocksdb: [
-    '`pkg-config --libs rocksdb`',
-    'rocksdb/db.h',
-    `rocksdb::DB* d; rocksdb::Options o; o.create_if_missing = true; std::string v;
-     return rocksdb::DB::Open(o, "/db", &d).ok() && d->Put({}, "k", "v").ok() && d->Flush({}).ok() &&
-       d->Get({}, "k", &v).ok() && v == "v" && d->Close().ok();`,
-  ],
-  sqlite: [
-    '`pkg-config --libs sqlite3`',
-    'sqlite3.h',
-    'sqlite3* d; return !sqlite3_open("/db", &d) && !sqlite3_exec(d, "pragma journal_mode=wal; create table t(a)", 0, 0, 0);',
-  ],
-  xz: [
-    '`pkg-config --libs liblzma`',
-    'lzma.h',
-    'size_t n = 0; return lzma_easy_buffer_encode(1, LZMA_CHECK_CRC32, 0, (uint8_t*)in, 99, bytes, &n, 99) == LZMA_OK;',
-  ],
-  zeromq: [
-    '`pkg-config --libs libzmq`',
-    'zmq.h',
-    `void *c = zmq_ctx_new(), *a = zmq_socket(c, ZMQ_PAIR), *b = zmq_socket(c, ZMQ_PAIR);
-     zmq_bind(a, "tcp://127.0.0.1:5555"); zmq_connect(b, "tcp://127.0.0.1:5555");
-     return zmq_has("curve") && zmq_send(b, in, 9, 0) == 9 && zmq_recv(a, out, 99, 0) == 9;`,
-  ],
-  zlib: [
-    '`pkg-config --libs zlib`',
-    'zlib.h',
-    'uLong n = 99; return compress(bytes, &n, (Bytef*)in, 99) == Z_OK && n < 99;',
-  ],
-  zstd: [
-    '`pkg-config --libs libzstd`',
-    'zstd.h',
-    'return ZSTD_decompress(in, 99, out, ZSTD_compress(out, 99, in, 99, 1)) == 99;',
-  ],
-};
-
-const names = globSync(join(root, 'ports/recipes/*.sh')).map((path) => basename(path, '.sh'));
-
-test('every port has a probe', () => {
-  assert.deepEqual(Object.keys(probes), names.toSorted());
+test('every port pins its source, names its license, and has a probe or a cluster file', () => {
+  const all = ports.recipes.all();
+  for (const recipe of all) {
+    const { name, folder, about, source, license, licenseFiles } = recipe;
+    assert.ok(about && (!source || (source.pin && license && licenseFiles.length > 0)), name);
+    const isPart = all.some(
+      (other) => other.companions.includes(name) || other.sources.includes(recipe),
+    );
+    assert.ok(
+      isPart || globSync('{probe.cc,cluster.json,*.test.ts}', { cwd: folder }).length > 0,
+      name,
+    );
+  }
 });
 
-for (const [name, [flags, header, body]] of isLong() ? Object.entries(probes) : []) {
+for (const probe of isLong() ? globSync(join(root, 'ports/*/probe.cc')) : []) {
+  const name = basename(dirname(probe));
   test(`the port ${name} builds and works`, async (t) => {
     const cwd = temporaryDirectory(t);
-    const env = { BACKTAB_PREFIX: process.env['BACKTAB_PREFIX'] ?? join(cwd, 'prefix') };
+    const env = { BACKTAB_PREFIX: join(cwd, 'prefix') };
     const backtab = (...args: string[]) => runOk(join(root, 'backtab'), args, { cwd, env });
     await backtab('port', 'add', name);
-    writeFileSync(
-      join(cwd, 'probe.cc'),
-      `#include <string.h>
-#include <${header}>
-static char in[99], out[99];
-static unsigned char bytes[99];
-static bool Works() { ${body} }
-int main() { return Works() ? 0 : 1; }
-`,
-    );
+    copyFileSync(probe, join(cwd, 'probe.cc'));
+    const flags = /^\/\/ Flags:(.*)/.exec(readFileSync(probe, 'utf8'))?.[1] ?? '';
     writeFileSync(join(cwd, 'Makefile'), `all:\n\t$(CXX) probe.cc ${flags} -o probe.wasm\n`);
     await backtab('make');
     const { outcome, stderr } = await runProgram(join(cwd, 'probe.wasm'));

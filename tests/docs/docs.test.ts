@@ -1,8 +1,8 @@
 /** Runs what README.md and the pages below docs/ tell their readers to run, each page in order. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
+import { ports } from '../../ports/testing.ts';
 import { jco } from '../http/components.ts';
 import { suites } from '../suites.ts';
 import { isLong } from '../support/settings.ts';
@@ -18,7 +18,7 @@ const written = pages.filter((page) => !page.startsWith('docs/reference/api/'));
 const blocks = written.flatMap((page) => blocksOf(page));
 
 // Pages are followed without a network, and one of them builds this port.
-execFileSync('sdk/fetch-debian-source.sh', ['zlib', '.toolchain/sources/zlib']);
+await ports.source(ports.recipes.get('zlib'));
 if (isLong()) jco();
 
 suite('pages', { concurrency: 2 }, () => {

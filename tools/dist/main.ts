@@ -19,9 +19,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { root } from './files.ts';
+import { PortCache } from '../../cli/src/ports/cache.ts';
+import { root, toolchain } from './files.ts';
 import { pack } from './pack.ts';
-import { commonPorts } from './ports.ts';
 import { stageSdk } from './sdk.ts';
 import { allServers, stageServers } from './servers.ts';
 import { stageTool } from './tool.ts';
@@ -32,11 +32,16 @@ const { values, positionals } = parseArgs({
 });
 const destination = resolve(positionals[0] ?? join(root, 'build/dist'));
 const words = (text: string): string[] => text.split(/\s+/).filter((word) => word !== '');
+const ports = new PortCache(root, toolchain);
+const prebuilt =
+  values.ports === undefined
+    ? ports.recipes.all().filter(({ isPrebuilt }) => isPrebuilt)
+    : words(values.ports).map((name) => ports.recipes.get(name));
 
 const staging = mkdtempSync(join(tmpdir(), 'backtab-dist-'));
 try {
   stageTool(join(staging, 'backtab'));
-  stageSdk(join(staging, 'sdk'), values.ports === undefined ? commonPorts : words(values.ports));
+  await stageSdk(join(staging, 'sdk'), ports, prebuilt);
   stageServers(staging, values.servers === undefined ? allServers() : words(values.servers));
 
   mkdirSync(destination, { recursive: true });

@@ -3,6 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
+import type { PortCache } from '../../cli/src/ports/cache.ts';
+import type { Recipe } from '../../cli/src/ports/recipe.ts';
 import { sdkName } from '../../cli/src/toolchain/sdk-package.ts';
 import {
   cache,
@@ -104,11 +106,15 @@ function stageLicenses(sdk: string): void {
 }
 
 /** Fills a directory with the package. The checkout's toolchain has to be up to date. */
-export function stageSdk(directory: string, ports: readonly string[]): void {
+export async function stageSdk(
+  directory: string,
+  ports: PortCache,
+  prebuilt: readonly Recipe[],
+): Promise<void> {
   stageLibraries(directory);
   stageDriver(directory);
   stageLicenses(directory);
-  stagePorts(directory, ports);
+  await stagePorts(directory, ports, prebuilt);
   const { version, engines } = readManifest(root);
   writeManifest(directory, {
     name: sdkName,

@@ -175,6 +175,8 @@ function lacksHeader(file: string): boolean {
 }
 
 async function passes(file: string): Promise<boolean> {
+  // Only a build of its port has the headers of a probe.
+  if (/^ports\/.*\/probe\.cc$/.test(file)) return true;
   if (/\.(c|cc|h)$/.test(file)) return lacksHeader(file) || (await passesClangTidy(file));
   return !isShellScript(file) || (await succeeds('shellcheck', ['--format=gcc', file]));
 }

@@ -117,6 +117,12 @@ export function portCommand(): Command {
       ['Show the available and the installed ports', 'backtab port list'],
       ['Build and install two', 'backtab port add zlib openssl'],
       ['Remove one', 'backtab port remove openssl'],
+      ['Add a port of your own project', 'backtab port add ./ports/yaml'],
+      ["Build a port's programs into build/ports", 'backtab port build lua'],
+      [
+        'Print the lines of a recipe for a package of Debian 13',
+        'backtab port fetch libyaml/trixie',
+      ],
     ],
     notes: [
       "The prefix is prefix/ in the toolchain's directory, or BACKTAB_PREFIX. CFLAGS and CXXFLAGS " +
@@ -125,7 +131,7 @@ export function portCommand(): Command {
     ],
     manual: 'reference/cli.md#port',
   })
-    .usage('list | add <port...> | remove <port...>')
+    .usage('list | add <port...> | remove <port...> | build <port...> | fetch <package>')
     .argument('[args...]');
 }
 

@@ -27,6 +27,8 @@ export interface DebianRequest {
 export interface DebianFile {
   readonly path: string;
   readonly file: string;
+  /** Its path below `pool/main`. */
+  readonly poolPath: string;
   /** As in the file's name. */
   readonly version: string;
   readonly sha256: string;
@@ -111,7 +113,13 @@ async function save({ url, sha256 }: Candidate, cache: string): Promise<DebianFi
   const file = basename(url);
   const path = resolve(cache, 'files', sha256, file);
   const draft = `${path}.${randomUUID()}`;
-  const saved = { path, file, version: /_(.+?)(_|\.orig\.|$)/.exec(file)?.[1] ?? '', sha256 };
+  const saved = {
+    path,
+    file,
+    poolPath: url.replace(/.*\/pool\/(updates\/)?main\//, ''),
+    version: /_(.+?)(_|\.orig\.|$)/.exec(file)?.[1] ?? '',
+    sha256,
+  };
   if (existsSync(path) && sha256Of(readFileSync(path)) === sha256) return saved;
   mkdirSync(dirname(path), { recursive: true });
   try {

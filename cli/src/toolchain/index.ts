@@ -1,4 +1,3 @@
 /** What cli/launcher.mjs needs of the built tool for the commands of the toolchain. */
-export { usePrebuiltPorts } from './ports.ts';
 export { checkToolchain, defaultToolchain, setUpFromPackage } from './prebuilt.ts';
 export { copySources, requireBash } from './scripts.ts';

@@ -6,13 +6,14 @@ import { errorCode, ToolError } from '../errors.ts';
 
 export const sdkName = '@backtab/sdk';
 
-/** Stands for the prefix in the text files of prebuilt ports. */
+/** Stands for the prefix in the text files of built ports. */
 export const prefixPlaceholder = '@BACKTAB_PREFIX@';
 
 /** One entry of the package's `ports/index.json`. */
 export interface PortEntry {
   name: string;
   about: string;
+  depends: readonly string[];
   isPrebuilt: boolean;
 }
 

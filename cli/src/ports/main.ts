@@ -1,0 +1,215 @@
+/** `backtab port`. cli/launcher.mjs gives it BACKTAB_LAUNCHER, BACKTAB_TOOLCHAIN and BACKTAB_PREFIX. */
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { errorCode, messageOf, ToolError, toolStatus } from '../errors.ts';
+import { thisPlatform } from '../platform.ts';
+import { download, fetchInto, UnknownPackage } from '../toolchain/debian.ts';
+import { findSdk, type PortEntry } from '../toolchain/sdk-package.ts';
+import { chosenFlags, PortCache, requireTools } from './cache.ts';
+import { Prefix } from './prefix.ts';
+import { isPath, withDependencies, type Recipe } from './recipe.ts';
+import { plainPath } from './steps.ts';
+
+const root = dirname(process.env['BACKTAB_LAUNCHER'] ?? '');
+const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? '';
+const prefix = new Prefix(process.env['BACKTAB_PREFIX'] ?? '');
+
+/** The SDK package describes all ports, so that listing them and adding its own need no Bash. */
+function readSdkPorts(): { directory: string; entries: PortEntry[] } | undefined {
+  const sdk = existsSync(join(root, 'package-lock.json')) ? undefined : findSdk(root);
+  if (sdk === undefined) return undefined;
+  const directory = join(sdk.directory, 'ports');
+  // cast: written by tools/dist/ports.ts.
+  return {
+    directory,
+    entries: JSON.parse(readFileSync(join(directory, 'index.json'), 'utf8')) as PortEntry[],
+  };
+}
+
+/** The directory of a port that the SDK package has ready. */
+function prebuilt(name: string): string | undefined {
+  if ('CFLAGS' in flags || 'CXXFLAGS' in flags) return undefined;
+  const sdk = readSdkPorts();
+  const isThere = sdk?.entries.some((each) => each.name === name && each.isPrebuilt);
+  return sdk && isThere ? join(sdk.directory, name) : undefined;
+}
+
+const flags = chosenFlags();
+const cache = new PortCache(root, toolchain, { flags, prebuilt });
+
+const entryOf = ({ name, about, depends }: Recipe): PortEntry => ({
+  name,
+  about,
+  depends: depends.map((each) => each.name),
+  isPrebuilt: false,
+});
+
+/** backtab's ports, and the user's own that are installed. */
+function entries(): PortEntry[] {
+  const ours = readSdkPorts()?.entries ?? cache.recipes.all().map(entryOf);
+  const others = prefix.installed.filter((name) => !ours.some((each) => each.name === name));
+  return [
+    ...ours,
+    ...others.map((name) => ({ name, about: '', depends: [], isPrebuilt: false })),
+  ].map((entry) => ({ ...entry, ...prefix.originOf(entry.name) }));
+}
+
+function list(args: readonly string[]): void {
+  if (args.length > 0) throw new ToolError('"backtab port list" takes no arguments');
+  const all = entries();
+  const width = Math.max(10, ...all.map(({ name }) => name.length));
+  const hasSdk = readSdkPorts() !== undefined;
+  const row = (name: string, installed: string, ready: string, about: string): string =>
+    `${name.padEnd(width)} ${installed.padEnd(10)} ${hasSdk ? ready.padEnd(10) : ''}${about}`;
+  const word = (value: boolean): string => (value ? 'yes' : 'no');
+  const rows = all.map(({ name, about, depends, isPrebuilt }) => {
+    const needs = depends.length === 0 ? '' : ` (needs ${depends.join(', ')})`;
+    return row(name, word(prefix.installed.includes(name)), word(isPrebuilt), about + needs);
+  });
+  console.log([row('PORT', 'INSTALLED', 'PREBUILT', 'DESCRIPTION'), ...rows].join('\n'));
+}
+
+/** Installs a prebuilt port after its dependencies. Returns false if it was installed before. */
+function addPrebuilt(name: string): boolean {
+  const entry = readSdkPorts()?.entries.find((each) => each.name === name);
+  const directory = prebuilt(name);
+  if (entry === undefined || directory === undefined || prefix.installed.includes(name))
+    return false;
+  entry.depends.forEach(addPrebuilt);
+  // Paths in the files of pkg-config are split at spaces.
+  const written = thisPlatform().withSlashes(prefix.directory).replaceAll(' ', '\\ ');
+  prefix.install(name, { about: entry.about, depends: entry.depends }, [[directory, '']], written);
+  return true;
+}
+
+/** Builds and installs one port. Resolves to false if it is installed and up to date. */
+async function addBuilt(recipe: Recipe, isNamed: boolean): Promise<boolean> {
+  const { name, about, depends } = entryOf(recipe);
+  const isOurs = dirname(recipe.folder) === cache.recipes.directory;
+  if (isOurs && prebuilt(name) !== undefined) return addPrebuilt(name);
+  const isInstalled = prefix.installed.includes(name);
+  const installedKey = prefix.originOf(name)?.key;
+  // What came from the SDK package or an earlier release stays until the user removes it.
+  if (isInstalled && installedKey === undefined && (isOurs || !isNamed)) return false;
+  const key = await cache.key(recipe);
+  if (isInstalled && key === installedKey) return false;
+  const library = await cache.library(recipe);
+  const parts: [string, string][] = [[library, '']];
+  for (const each of existsSync(library) ? [] : cache.recipes.withCompanions([recipe])) {
+    parts.push([await cache.programs(each), `libexec/${name}/`]);
+  }
+  if (!parts.some(([directory]) => existsSync(directory))) {
+    throw new ToolError(
+      `the port ${name} installs nothing; its function build has to put files into $stage`,
+    );
+  }
+  prefix.install(name, { about, depends, key }, parts, plainPath(root, prefix.directory));
+  if (parts.length > 1)
+    console.error(`backtab: its programs are in ${join(prefix.directory, 'libexec', name)}`);
+  return true;
+}
+
+async function add(words: readonly string[]): Promise<void> {
+  if (words.length === 0)
+    throw new ToolError('name the ports to add, as in "backtab port add zlib"');
+  const recipes = new Map(
+    words
+      .filter((word) => prebuilt(word) === undefined)
+      .map((word) => [word, cache.recipes.get(word)]),
+  );
+  requireTools(
+    withDependencies([...recipes.values()]).filter(({ name }) => !prefix.installed.includes(name)),
+  );
+  await prefix.locked(async () => {
+    const added = new Set<Recipe>();
+    for (const word of words) {
+      const recipe = recipes.get(word);
+      for (const each of recipe === undefined ? [] : withDependencies([recipe])) {
+        if (await addBuilt(each, each === recipe)) added.add(each);
+      }
+      const isNew = recipe === undefined ? addPrebuilt(word) : added.has(recipe);
+      if (!isNew) console.error(`backtab: ${basename(word)} is already installed`);
+    }
+  });
+}
+
+async function remove(words: readonly string[]): Promise<void> {
+  if (words.length === 0)
+    throw new ToolError('name the ports to remove, as in "backtab port remove zlib"');
+  const names = words.map((word) => (isPath(word) ? basename(word) : word));
+  await prefix.locked(() => {
+    const staying = entries().filter(
+      ({ name }) => prefix.installed.includes(name) && !names.includes(name),
+    );
+    for (const name of names) {
+      if (!prefix.installed.includes(name))
+        throw new ToolError(`the port ${name} is not installed`);
+      const user = staying.find(({ depends }) => depends.includes(name));
+      if (user !== undefined)
+        throw new ToolError(`the port ${user.name} needs ${name}; remove both`);
+    }
+    for (const name of names) prefix.remove(name);
+  });
+}
+
+async function build(args: readonly string[]): Promise<void> {
+  const options = { out: { type: 'string', default: 'build/ports' } } as const;
+  const { values, positionals: words } = parseArgs({
+    args: [...args],
+    options,
+    allowPositionals: true,
+  });
+  const directory = values.out;
+  if (words.length === 0)
+    throw new ToolError('name the ports to build, as in "backtab port build lua"');
+  const recipes = cache.recipes.withCompanions(words.map((word) => cache.recipes.get(word)));
+  const idle = recipes.find(
+    ({ functions, companions }) => !functions.has('programs') && companions.length === 0,
+  );
+  if (idle !== undefined)
+    throw new ToolError(
+      `the port ${idle.name} has no programs; "backtab port add" installs a library`,
+    );
+  requireTools(recipes);
+  for (const files of (await cache.copyPrograms(recipes, directory)).values()) {
+    for (const file of files) console.log(join(directory, file));
+  }
+}
+
+async function fetchPackage(args: readonly string[]): Promise<void> {
+  const isBinary = args[0] === '--binary';
+  const [wanted, directory, ...rest] = args.slice(isBinary ? 1 : 0);
+  if (wanted === undefined || rest.length > 0) {
+    throw new ToolError('usage: backtab port fetch [--binary] PACKAGE[/RELEASE] [DIRECTORY]');
+  }
+  const [name = '', release] = wanted.split('/');
+  const downloads = join(toolchain, 'debian');
+  let request = { name, release: release ?? 'bookworm', isBinary };
+  const { file, sha256, poolPath } = await download(request, downloads).catch((error: unknown) => {
+    // A package may be younger than the default release.
+    if (!(error instanceof UnknownPackage) || release !== undefined) throw error;
+    request = { ...request, release: 'installed' };
+    return download(request, downloads).catch(() => Promise.reject(error));
+  });
+  if (directory !== undefined) await fetchInto(request, directory, downloads);
+  const form = isBinary ? 'form=binary\n' : '';
+  console.log(
+    `release=${request.release}\npackage=${name}\n${form}archive=${isBinary ? poolPath : file}\nsha256=${sha256}`,
+  );
+}
+
+try {
+  const [command = '', ...args] = process.argv.slice(2);
+  const run = new Map(Object.entries({ list, add, remove, build, fetch: fetchPackage })).get(
+    command,
+  );
+  if (run === undefined)
+    throw new ToolError(`unknown command '${command}' (see "backtab help port")`);
+  await run(args);
+} catch (error) {
+  // Node's messages for a failed system call and for a wrong flag name the cause.
+  if (!(error instanceof ToolError) && errorCode(error) === undefined) throw error;
+  console.error(`backtab: ${messageOf(error)}`);
+  process.exitCode = toolStatus.failure;
+}
