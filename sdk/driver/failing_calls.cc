@@ -9,16 +9,18 @@
 namespace backtab {
 namespace {
 
-// These need a second process.
+// These need a second process. daemon goes on without one.
 constexpr std::string_view kProcessFunctions[] = {
-    "_Fork",       "clone",        "daemon", "fork",  "forkpty", "popen",
-    "posix_spawn", "posix_spawnp", "system", "vfork", "wordexp",
+    "_Fork",       "clone",        "fork",   "forkpty", "popen",
+    "posix_spawn", "posix_spawnp", "system", "vfork",   "wordexp",
 };
 
-// Functions whose system call has another name.
+// Functions whose system call has another name. sdk/tests/failing-calls.test.ts calls each function
+// of the library that the note can name.
 constexpr std::pair<std::string_view, std::string_view> kSystemCalls[] = {
     {"adjtime", "clock_adjtime64"},
     {"adjtimex", "clock_adjtime64"},
+    {"brk", "heap_map"},
     {"execl", "execve"},
     {"execle", "execve"},
     {"execlp", "execve"},
@@ -35,6 +37,7 @@ constexpr std::pair<std::string_view, std::string_view> kSystemCalls[] = {
     {"mq_setattr", "mq_getsetattr"},
     {"mq_receive", "mq_timedreceive_time64"},
     {"mq_send", "mq_timedsend_time64"},
+    {"nanosleep", "clock_nanosleep"},
     {"settimeofday", "clock_settime64"},
     {"syslog", "sendto"},
     {"umount", "umount2"},
