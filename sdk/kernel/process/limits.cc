@@ -1,5 +1,7 @@
 #include "process/limits.h"
 
+#include <algorithm>
+
 #include "process/cpu_limit.h"
 #include "process/process.h"
 #include "system_call.h"
@@ -17,6 +19,16 @@ void SetLimit(int resource, Limit limit) {
   CurrentProcess().limits[resource] = limit;
   if (resource == RLIMIT_NOFILE) Descriptors().set_limit(static_cast<int>(limit.soft));
 }
+
+// Linux's rule. The size that the linker gave the stack does not count, since arguments are not on
+// it.
+size_t ArgumentSpace() {
+  const Limit stack = CurrentProcess().limits[RLIMIT_STACK];
+  const uint64_t size = stack.hard == 0 ? 8 << 20 : stack.soft;
+  return static_cast<size_t>(std::clamp<uint64_t>(size / 4, 128 << 10, 6 << 20));
+}
+
+DIRECT_CALL(argument_space, ()) { return static_cast<long>(ArgumentSpace()); }
 
 SYSTEM_CALL(prlimit64, (int process, unsigned number, User<Limit> from, User<Limit> to)) {
   Limit wanted{};

@@ -7,6 +7,7 @@
 #include <sys/resource.h>
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 
 namespace kernel {
@@ -51,6 +52,10 @@ inline constexpr std::array<Limit, kResourceCount> kInitialLimits = {{
 // `resource` is RLIMIT_FSIZE, RLIMIT_AS or another valid one.
 Limit GetLimit(int resource);
 inline uint64_t SoftLimit(int resource) { return GetLimit(resource).soft; }
+
+// ARG_MAX: the bytes that exec takes for the path, the arguments, the environment and their
+// pointers.
+size_t ArgumentSpace();
 
 // Checks nothing.
 void SetLimit(int resource, Limit limit);

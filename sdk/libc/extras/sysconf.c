@@ -7,8 +7,15 @@ static long MuslSysconf(int name);
 #include "src/conf/sysconf.c"  // NOLINT(bugprone-suspicious-include)
 #undef sysconf
 
+__kernel_call __kernel_argument_space;
+
 long sysconf(int name) {
   switch (name) {
+    case _SC_ARG_MAX: {
+      // The kernel of an earlier release has a fixed limit.
+      const long space = __kernel_argument_space(0, 0, 0, 0, 0, 0);
+      return space > 0 ? space : 2 << 20;
+    }
     case _SC_GETGR_R_SIZE_MAX:
     case _SC_GETPW_R_SIZE_MAX:
       return 1024;

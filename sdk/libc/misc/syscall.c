@@ -18,6 +18,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "../../kernel/process/clone_flags.h"
+
 // After syscall.h, which must not see these names.
 #include "more_calls.h"
 
@@ -43,13 +45,11 @@ static unsigned WideArguments(long number) {
   }
 }
 
-// Without clone: a thread that musl has not prepared cannot run, and only programs with threads may
-// have the imports for them.
 static long CallKernel(long number, const long *a) {
   switch (number) {
 #define SYSTEM_CALL(name, n) \
   case n:                    \
-    return (n) == __NR_clone ? -ENOSYS : __kernel_##name(a[0], a[1], a[2], a[3], a[4], a[5]);
+    return __kernel_##name(a[0], a[1], a[2], a[3], a[4], a[5]);
 #include "kernel_calls.def"
 #undef SYSTEM_CALL
     default:
@@ -63,6 +63,11 @@ static long Call(long number, const long *a) {
   switch (number) {
     case __NR_access:
       return access(first, a[1]);
+    case __NR_clone: {
+      // With a constant number, process/raw_clone.c is called instead.
+      const long error = CheckCloneFlags(a[0] & ~kCloneIdFlags);
+      return __syscall_ret(error ? error : -ENOSYS);
+    }
     case __NR_dup2:
       return dup2(a[0], a[1]);
     case __NR_fstat:

@@ -13,9 +13,8 @@
 namespace kernel {
 namespace {
 
-// Linux's limits with a stack of 8 MiB: on one string, and on all with their pointers.
+// Linux's limit, with the NUL.
 constexpr size_t kLongestString = 128 << 10;
-constexpr size_t kArgumentSpace = 2 << 20;
 
 long ReadStrings(User<UserAddress> list, size_t& space, Vector<String>& strings) {
   for (size_t index = 0; list; ++index) {
@@ -87,8 +86,8 @@ long Execute(int descriptor, UserAddress path, User<UserAddress> arguments,
              User<UserAddress> environment, int flags) {
   if ((flags & ~(AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW)) != 0) return -EINVAL;
   Command command;
-  size_t space = kArgumentSpace;
   RETURN_IF_ERROR(CopyStringIn(command.path, path, kPathLimit));
+  size_t space = ArgumentSpace() - (command.path.size() + 1);
   RETURN_IF_ERROR(ReadStrings(arguments, space, command.arguments));
   RETURN_IF_ERROR(ReadStrings(environment, space, command.environment));
   if (command.arguments.empty()) command.arguments.emplace_back();

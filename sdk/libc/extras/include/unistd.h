@@ -28,6 +28,9 @@ extern "C" {
 
 #if defined(_GNU_SOURCE) || defined(_BSD_SOURCE)
 void closefrom(int);
+/* SYS_clone and SYS_clone3 need processes, which other calls of syscall() must not link. */
+long syscall(long __number, ...) __asm__("__clone_syscall")
+    __attribute__((__overloadable__, __enable_if__(__number == 220 || __number == 435, "")));
 #endif
 
 #ifdef _GNU_SOURCE
