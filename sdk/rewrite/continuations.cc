@@ -19,7 +19,11 @@ constexpr const char* kBarriers[] = {
     // No base is below these.
     "__run_action", "backtab_begin_thread",
     // These call signal handlers, and nearly every function calls one of them.
-    "__kernel_preempt", "__kernel_preempt_now", "__kernel_move_stack", "abort", "__assert_fail"};
+    "__kernel_move_stack", "abort", "__assert_fail"};
+
+// These are barriers for the same reason, unless the program can switch contexts in a handler. That
+// is how libraries of user-level threads preempt them.
+constexpr const char* kPreemptionPoints[] = {"__kernel_preempt", "__kernel_preempt_now"};
 
 class ContinuationRewriter : UnwindHelpers {
  public:
@@ -96,10 +100,14 @@ std::optional<std::string> WithContinuations(std::string_view module, const Symb
   const std::optional<std::uint64_t> unwind_stack = symbols.FindFunction("__unwind_stack");
   if (!unwind_stack) return std::nullopt;
   UnwindBounds bounds = {*unwind_stack, {}, {}};
-  for (const char* name : kBarriers) {
-    if (const auto function = symbols.FindFunction(name)) bounds.barriers.push_back(*function);
+  const auto add = [&symbols](std::vector<std::uint64_t>& functions, const char* name) {
+    if (const auto function = symbols.FindFunction(name)) functions.push_back(*function);
+  };
+  for (const char* name : kBarriers) add(bounds.barriers, name);
+  if (!symbols.FindFunction("__switch_context") || !symbols.FindFunction("__kernel_rt_sigaction")) {
+    for (const char* name : kPreemptionPoints) add(bounds.barriers, name);
   }
-  if (const auto base = symbols.FindFunction("__run_forkable")) bounds.bases.push_back(*base);
+  for (const char* name : {"__run_forkable", "__call_from_base"}) add(bounds.bases, name);
   const std::optional<UnwindingCalls> calls = FindUnwindingCalls(module, bounds);
   if (!calls) return std::nullopt;
   return ContinuationRewriter(module, symbols, *unwind_stack, *calls).Run();

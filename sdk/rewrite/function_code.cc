@@ -107,19 +107,17 @@ class FunctionCodeReader : ModuleReader {
     if (opcode == kTryTable) List([&] { ReadHandler(code_.labels[label]); });
     const std::size_t condition = opcode == kIf ? 1 : 0;
     const bool flattens = flattened_ < to_flatten_.size() && to_flatten_[flattened_] == place_;
-    if (flattens && stack_.size() > open_.back().height + condition) {
-      Spill(open_.back().height);
-      Reload(stack_.size() - condition);
-    }
+    if (flattens) Spill(open_.back().height);
+    const std::uint32_t tested = flattens && opcode == kIf ? LocalForOperand(stack_.size() - 1) : 0;
     Pop(condition);
     open_.push_back({.label = label, .origin = place_, .height = stack_.size()});
-    if (flattens) return Flatten(open_.back());
+    if (flattens) return Flatten(open_.back(), tested);
     Add(opcode, label);
   }
 
   // Begins a block whose surrounding operands are in locals, and turns an `if` into two blocks.
-  // Both will begin earlier, so the condition need not enter them.
-  void Flatten(OpenBlock& block) {
+  // The condition is then in the local `tested`.
+  void Flatten(OpenBlock& block, std::uint32_t tested) {
     ++flattened_;
     block.is_flattened = true;
     if (code_.labels[block.label].opcode != kIf) {
@@ -130,6 +128,7 @@ class FunctionCodeReader : ModuleReader {
     code_.labels[block.else_label].has_resume_point = true;
     Add(kBlock, block.label);
     Add(kBlock, block.else_label);
+    Add(kLocalGet, tested);
     AddBytes(kI32IsZero);
     Add(kBranchIf, block.else_label);
   }

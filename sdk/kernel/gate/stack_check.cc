@@ -22,6 +22,7 @@ void backtab_guard_stack(uintptr_t low) {
 // This runs in the reserve that sdk/libc leaves below a stack.
 void backtab_check_stack(uintptr_t pointer) {
   if (kernel::gate::handler_stack.Contains(pointer)) return;
+  if (kernel::gate::poller_stack.Contains(pointer)) return;
   backtab_stack_limit = 0;
   __kernel_report_stack_overflow(0, 0, 0, 0, 0, 0);
   __builtin_trap();

@@ -11,6 +11,9 @@ namespace kernel::gate {
 // The alternate stack that a handler last ran on, which may have been disarmed since.
 inline constinit thread_local StackRange handler_stack;
 
+// The stack of a linked kernel's own thread, which has the main thread's variables, its limit too.
+inline constinit StackRange poller_stack;
+
 }  // namespace kernel::gate
 
 #endif  // BACKTAB_KERNEL_GATE_STACK_CHECK_H_

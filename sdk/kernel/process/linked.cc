@@ -30,6 +30,8 @@ void BeginProgram() {
 
 UserAddress UserStackPointer() { return reinterpret_cast<UserAddress>(__builtin_frame_address(0)); }
 
+void KeepWholeStack() {}
+
 void NoteSignal(int) {}
 
 void TakeDefaultAction(int number) {

@@ -17,6 +17,9 @@ void BeginProgram();
 // The stack pointer of the program in the present call, or one in the same stack.
 UserAddress UserStackPointer();
 
+// Makes all of the calling thread's stack count as live when memory is copied or swapped.
+void KeepWholeStack();
+
 // Called for every signal that is sent to the calling process, whatever its action is.
 void NoteSignal(int number);
 

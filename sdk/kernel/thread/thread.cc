@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "host/clock.h"
+#include "process/placement.h"
 #include "process/process.h"
 #include "system_call.h"
 #include "thread/futex.h"
@@ -129,6 +130,11 @@ void RetireThread() {
 }
 
 SYSTEM_CALL(gettid, ()) { return CurrentThread().id; }
+
+DIRECT_CALL(keep_whole_stack, ()) {
+  KeepWholeStack();
+  return 0;
+}
 
 SYSTEM_CALL(set_tid_address, (UserAddress word)) {
   CurrentThread().exit_word = word;

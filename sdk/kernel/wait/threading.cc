@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/list.h"
+#include "gate/stack_check.h"
 #include "host/clock.h"
 #include "host/poll.h"
 #include "host/results.h"
@@ -171,6 +172,7 @@ void CreatePoller() {
   alignas(16) static char stack[kStackSize];
   static host::ThreadStart start;
   start = {stack + kStackSize, __builtin_thread_pointer(), Poll};
+  gate::poller_stack = {reinterpret_cast<uintptr_t>(stack), kStackSize};
   poller = host::CreateThread(&start);
 }
 

@@ -5,6 +5,8 @@
 #include <stddef.h>
 
 void (*__next_jump_restore)(jmp_buf);
+_Thread_local struct ContextStack *__context_stack;
+void (*__jump_between_stacks)(struct Jump *jump);
 
 // The number that clang has for the tag __c_longjmp.
 enum { kLongjmpTag = 1 };
@@ -14,16 +16,20 @@ void __wasm_setjmp(struct Jump *jump, uint32_t label, void *invocation) {
   jump->label = label;
   jump->restore = __next_jump_restore;
   __next_jump_restore = NULL;
+  jump->stack = __context_stack;
 }
 
 uint32_t __wasm_setjmp_test(const struct Jump *jump, const void *invocation) {
   return jump->invocation == invocation ? jump->label : 0;
 }
 
+_Noreturn void __throw_jump(struct Jump *jump) { __builtin_wasm_throw(kLongjmpTag, &jump->thrown); }
+
 _Noreturn void __wasm_longjmp(struct Jump *jump, int value) {
   if (jump->restore) jump->restore((void *)jump);
   jump->thrown = (struct Thrown){jump, value == 0 ? 1 : value};
-  __builtin_wasm_throw(kLongjmpTag, &jump->thrown);
+  if (__jump_between_stacks) __jump_between_stacks(jump);
+  __throw_jump(jump);
 }
 
 weak _Noreturn void _longjmp(jmp_buf buffer, int value) { __wasm_longjmp((void *)buffer, value); }

@@ -27,11 +27,13 @@ KNOWN_TO_DRIVER void __rewind_stack(const void *frames, long result) { (void)fra
 
 enum { kActionStackSize = 2048, kStackAlignment = 16, kLargestReserve = 16 << 10 };
 
-// What __with_continuation hands to the base. No other thread runs in between.
+// What __with_continuation hands to the base, and what the action hands back. No other thread runs
+// in between.
 static struct {
   long (*action)(struct Continuation *, void *);
   void *argument;
   void *stack_pointer;
+  void (*start)(void *);
 } request;
 
 static void *StackPointer(void) {
@@ -49,6 +51,9 @@ __attribute__((noinline)) static void SetStackPointer(const void *pointer) {
                    : "memory");
 }
 
+// In programs that switch contexts (context/switch.c).
+weak uintptr_t __context_stack_low(uintptr_t pointer);
+
 // The lowest usable address of the stack that `pointer` is in, or `pointer` for an unknown stack.
 __attribute__((noinline)) static uintptr_t StackLimit(uintptr_t pointer) {
   // The alternate stack comes first, because it may be an array on one of the others.
@@ -57,6 +62,8 @@ __attribute__((noinline)) static uintptr_t StackLimit(uintptr_t pointer) {
       pointer - (uintptr_t)alternate.ss_sp < alternate.ss_size) {
     return (uintptr_t)alternate.ss_sp;
   }
+  const uintptr_t context_low = __context_stack_low ? __context_stack_low(pointer) : 0;
+  if (context_low) return context_low;
   const pthread_t self = __pthread_self();
   const uintptr_t low = (uintptr_t)self->stack - self->stack_size;
   if (pointer - low < self->stack_size) {
@@ -76,18 +83,28 @@ KNOWN_TO_DRIVER uint64_t __run_action(const void *frames) {
                                       .frames = frames,
                                       .size = (uintptr_t)request.stack_pointer - (uintptr_t)frames};
   const unsigned long result = request.action(&continuation, request.argument);
+  request.stack_pointer = continuation.stack_pointer;
+  request.start = continuation.start;
   return (uint64_t)(uintptr_t)continuation.frames << 32 | result;
+}
+
+// The driver leaves this function as it is, so unwinding ends here.
+KNOWN_TO_DRIVER void __call_from_base(void (*function)(void *), void *argument) {
+  function(argument);
 }
 
 // Runs actions until the base's function returns. Neither this function nor its callers may have a
 // frame in memory: in a child, that would lie within the frames of the parent.
 static void ServeActions(void) {
   for (const void *frames; (frames = __take_frames());) {
-    const void *const stack_pointer = request.stack_pointer;
     SetStackPointer((const void *)((uintptr_t)frames & -kStackAlignment));
     const uint64_t outcome = __run_action(frames);
-    SetStackPointer(stack_pointer);
-    __rewind_stack((const void *)(uintptr_t)(outcome >> 32), (long)outcome);
+    SetStackPointer(request.stack_pointer);
+    if (request.start) {
+      __call_from_base(request.start, (void *)(uintptr_t)outcome);
+    } else {
+      __rewind_stack((const void *)(uintptr_t)(outcome >> 32), (long)outcome);
+    }
   }
 }
 

@@ -1,5 +1,6 @@
-// Captures a thread's WebAssembly stack, and resumes it any number of times. fork and vfork are
-// built on this. The compiler driver's rewrite (sdk/rewrite/continuations.h) does most of the work.
+// Captures a thread's WebAssembly stack, and resumes it any number of times. fork, vfork and
+// swapcontext are built on this. The compiler driver's rewrite (sdk/rewrite/continuations.h) does
+// most of the work.
 
 #ifndef BACKTAB_LIBC_PROCESS_CONTINUATION_H_
 #define BACKTAB_LIBC_PROCESS_CONTINUATION_H_
@@ -15,6 +16,8 @@ struct Continuation {
   // lie just below `stack_pointer`, where the resumed code overwrites them.
   const void *frames;
   size_t size;
+  // Null at first.
+  void (*start)(void *);
 };
 
 // Calls `function` as the base of a stack that can be captured. Neither an exception nor longjmp
@@ -24,9 +27,10 @@ void __run_forkable(void (*function)(void *), void *argument);
 // Unwinds to the base, calls `action` there, rewinds, and returns the result of `action`.
 //
 // `action` runs on the stack below the saved frames, with at least 2 KiB of room. It must return,
-// so signal handlers, which may call longjmp, have to be blocked. Afterwards only the `frames` of
-// its first argument is read. An action that lets a child overwrite the stack, as for vfork,
-// therefore copies the frames first and stores the address of the copy last.
+// so signal handlers, which may call longjmp, have to be blocked. Afterwards the thread goes on
+// with the `stack_pointer` and the `frames` of its first argument, which may now be those of
+// another stack. If it has set `start`, that is called with the result instead. An action that lets
+// a child overwrite the stack, as for vfork, copies the frames first and stores all of that last.
 //
 // Without calling `action`, this returns -ENOMEM if the frames do not fit on the stack, and -EAGAIN
 // if there is no base or a frame cannot be captured, such as that of another action.

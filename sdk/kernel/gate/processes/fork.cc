@@ -6,6 +6,7 @@
 
 #include "gate/forward.h"
 #include "mm/pages.h"
+#include "process/clone_flags.h"
 
 extern "C" {
 #include "../../../libc/process/continuation.h"
@@ -52,7 +53,7 @@ long Vfork(Continuation* continuation, void* flags) {
   *copy = *continuation;
   copy->frames = std::memcpy(copy + 1, continuation->frames, continuation->size);
   const long result = StartChild(reinterpret_cast<long>(flags), copy);
-  continuation->frames = copy->frames;
+  *continuation = *copy;
   copy_in_use = copy;
   return result;
 }
@@ -61,7 +62,9 @@ long Vfork(Continuation* continuation, void* flags) {
 
 extern "C" long __kernel_clone(long flags, long stack, long, long, long, long) {
   const bool shares_memory = (flags & CLONE_VM) != 0;
-  if (stack != 0 || (shares_memory && (flags & CLONE_VFORK) == 0)) return -EINVAL;
+  // The child could not return from this call. The kernel reports invalid flags.
+  const bool needs_other_stack = stack != 0 || (shares_memory && (flags & CLONE_VFORK) == 0);
+  if (needs_other_stack && CheckCloneFlags(flags) == 0) return -EINVAL;
   // NOLINTNEXTLINE(performance-no-int-to-ptr)
   const long result =
       __with_continuation(shares_memory ? Vfork : Fork, reinterpret_cast<void*>(flags));

@@ -3,6 +3,7 @@
 
 #include <sched.h>
 
+#include "process/clone_flags.h"
 #include "process/cpu_limit.h"
 #include "run_call.h"
 #include "shared/process/program_thread.h"
@@ -34,7 +35,9 @@ void Inherit(SharedProcess& child, const SharedProcess& parent) {
 
 Ref<UserStack> StackIn(AddressSpace& memory, const Ref<UserStack>& original) {
   if (!original) return nullptr;
-  return MakeRef<UserStack>(memory, original->low, original->top, original->pointer);
+  Ref<UserStack> copy = MakeRef<UserStack>(memory, original->low, original->top, original->pointer);
+  copy->is_all_live = original->is_all_live;
+  return copy;
 }
 
 // Only the end of the thread interrupts this.
@@ -50,7 +53,7 @@ void WaitForExec(SharedProcess& child) {
 long Clone(uint32_t flags, User<ProcessArguments> address) {
   ProcessArguments arguments{};
   RETURN_IF_ERROR(address.Read(arguments));
-  if ((flags & ~(CSIGNAL | CLONE_VM | CLONE_VFORK)) != 0) return -EINVAL;
+  RETURN_IF_ERROR(CheckCloneFlags(flags));
   // The child would escape a signal for its whole group.
   if (current_task->killed) return -EINTR;
   if (Processes().size() >= kMostProcesses) return -EAGAIN;

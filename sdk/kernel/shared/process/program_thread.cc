@@ -111,7 +111,7 @@ void ProgramThread::EnterFromProgram(UserAddress stack_pointer) {
   if (stack_pointer - probed_at_ > kProbeRange) probed_at_ = stack_pointer;
   place_ = Place::kKernel;
   stack_pointer_ = stack_pointer;
-  if (!stack_ || !stack_->Contains(stack_pointer)) return;
+  if (!stack_ || !stack_->Contains(stack_pointer) || stack_->is_all_live) return;
   // The stack of a child or of a signal handler may lie in a frame, and the frames below it live
   // on.
   const bool is_inner = borrows_stack_ || thread_.signals.handler_stack.Contains(stack_pointer);
@@ -190,6 +190,13 @@ void ProgramThread::Run(ThreadStart* start) {
 }
 
 UserAddress UserStackPointer() { return current->stack_pointer(); }
+
+void KeepWholeStack() {
+  if (const Ref<UserStack>& stack = current->stack()) {
+    stack->is_all_live = true;
+    stack->pointer = stack->low;
+  }
+}
 
 void PrepareTrap(int number) { current->set_trap_signal(number); }
 

@@ -17,6 +17,9 @@ namespace kernel {
 struct UserStack : RefCounted, AddressSpace::Stack {
   UserStack(AddressSpace& memory, UserAddress stack_low, UserAddress stack_top, UserAddress start);
   bool Contains(UserAddress address) const { return address > low && address <= top; }
+  // Once the program switches contexts, `pointer` stays at `low`: suspended frames lie below the
+  // stack pointer, and the stacks of contexts may lie in frames.
+  bool is_all_live = false;
 };
 
 // What waitid reports: CLD_EXITED and an exit status, or another CLD_ code and a signal.
