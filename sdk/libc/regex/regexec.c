@@ -46,7 +46,10 @@ static _Thread_local regoff_t pos;
 #define strncmp CompareReference
 #define regexec Match
 static int Match(const regex_t *, const char *, size_t, regmatch_t *, int);
-#include <src/regex/regexec.c>  // NOLINT(bugprone-suspicious-include)
+// The analyzer cannot know what regcomp guarantees.
+#ifndef __clang_analyzer__
+#include <src/regex/regexec.c>
+#endif
 #undef regexec
 #undef while
 
@@ -59,7 +62,5 @@ int regexec(const regex_t *restrict pattern, const char *restrict string, size_t
     range_start = matches[0].rm_so;
     range_end = string + matches[0].rm_eo;
   }
-  // Through a pointer, so that the static analyzer does not go on into musl's code.
-  __typeof__(Match) *volatile const match = Match;
-  return match(pattern, string, count, matches, flags);
+  return Match(pattern, string, count, matches, flags);
 }
