@@ -109,7 +109,7 @@ async function client(t: TestContext, way: 'direct' | 'gateway', allowed: readon
   t.mock.method(globalThis, 'fetch', () => assert.fail('fetch has no guard'));
   let router;
   if (way === 'direct') {
-    const direct = connectorOf(testHost, allowed, connector);
+    const direct = connectorOf(testHost, allowed, new AbortController().signal, connector);
     router = new Router({ stack: await network.node(), connect: allowed, direct });
   } else {
     const options = { host: '127.0.0.1', port: 0, origins: [], token: 'secret', connector };

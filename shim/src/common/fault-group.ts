@@ -41,6 +41,7 @@ export class FaultGroup {
   readonly #joined: Promise<boolean>;
   /** What takes whether a member has obeyed, by member and number; false also when it is gone. */
   readonly #awaited = new Map<string, (hasObeyed: boolean) => void>();
+  readonly #unwatches: (() => void)[] = [];
   #number = 0;
   #hasLeft = false;
 
@@ -96,7 +97,7 @@ export class FaultGroup {
 
   /** Calls `gone` once a member has left. */
   watch(member: string, gone: () => void): void {
-    this.#locks.watch(this.#prefix + member, gone);
+    this.#unwatches.push(this.#locks.watch(this.#prefix + member, gone));
   }
 
   /** Leaves the group. */
@@ -104,6 +105,7 @@ export class FaultGroup {
     this.#hasLeft = true;
     this.#channel.close();
     this.#locks.releaseAll();
+    for (const unwatch of this.#unwatches) unwatch();
     // No answer arrives any more.
     for (const resolve of this.#awaited.values()) resolve(false);
   }

@@ -36,9 +36,14 @@ class Fixture {
     return faults;
   }
 
-  async parts(): Promise<FaultyParts> {
-    const parts = await FaultyParts.create(testHost, this.network, carrierOver(testHost));
-    this.#t.after(() => parts.close());
+  async parts(life = new AbortController()): Promise<FaultyParts> {
+    const parts = await FaultyParts.create(
+      testHost,
+      this.network,
+      carrierOver(testHost),
+      life.signal,
+    );
+    this.#t.after(() => life.abort());
     return parts;
   }
 
@@ -155,11 +160,12 @@ test('a control knows how many nodes obey; other controls are none', async (t) =
   const [faults] = [fixture.faults(), fixture.faults()];
   await faults.heal();
   assert.equal(faults.nodes, 0);
-  const parts = await fixture.parts();
+  const life = new AbortController();
+  await fixture.parts(life);
   await fixture.parts();
   await faults.heal();
   assert.equal(faults.nodes, 2);
-  parts.close();
+  life.abort();
   await faults.heal();
   assert.equal(faults.nodes, 1);
 });

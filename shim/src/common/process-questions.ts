@@ -19,17 +19,20 @@ function channelOf(host: Host, network: string, node: string): BroadcastChannel 
   return host.openChannel(resourceName('processes', network, node));
 }
 
-/** Lets a node answer whoever asks, until its worker ends. */
+/** Lets a node answer whoever asks, until the signal is aborted. */
 export function answerProcessQuestions(
   host: Host,
   network: string,
   node: string,
   listProcesses: () => Promise<readonly ProcessInfo[]>,
+  signal: AbortSignal,
 ): void {
   const channel = channelOf(host, network, node);
   channel.onmessage = ({ data }) => {
-    if (data === QUESTION) void listProcesses().then((answer) => channel.postMessage(answer));
+    if (data !== QUESTION) return;
+    void listProcesses().then((answer) => signal.aborted || channel.postMessage(answer));
   };
+  signal.addEventListener('abort', () => channel.close());
 }
 
 /** @returns undefined if the node does not answer in time */

@@ -24,7 +24,7 @@ export type ProgramSource =
 /** A description in which what other parts are called after is never left out. */
 export type NamedNode = NodeDescription & { readonly argv0: string; readonly network: string };
 
-/** Everything a worker needs to start its node: the first message to it. */
+/** Everything a worker needs to start a node. It takes another one after `ended`. */
 export interface StartMessage {
   readonly type: 'start';
   readonly program: ProgramSource;
@@ -69,6 +69,8 @@ export type ToWorker =
   | { readonly type: 'stdin-end' }
   /** A signal that the program has claimed. */
   | { readonly type: 'signal'; readonly number: number }
+  /** Ends the node but not its worker, which answers with `ended` unless the program never yields. */
+  | { readonly type: 'kill' }
   /** Asks for a `pong`, which shows that the worker's event loop runs. */
   | { readonly type: 'ping' }
   | { readonly type: 'resize'; readonly size: WindowSize }
@@ -87,6 +89,7 @@ export type ToWorker =
 export type WorkerOutcome =
   | { readonly reason: 'exit'; readonly status: number; readonly message?: string }
   | { readonly reason: 'trap'; readonly message: string }
+  | { readonly reason: 'killed' }
   | {
       readonly reason: 'error';
       readonly message: string;

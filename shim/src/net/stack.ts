@@ -92,7 +92,7 @@ export class Stack {
   readonly #tunnel: Tunnel | undefined;
   readonly #domain: string;
   #stopTicking: () => void = () => undefined;
-  #closed = false;
+  #state: 'open' | 'exiting' | 'closed' = 'open';
 
   private constructor(
     host: Host,
@@ -219,19 +219,22 @@ export class Stack {
    *
    * @param how - 'exit' as the end of a process: peers get what was sent and then end-of-file
    *   (resolves when they have it, have been reset for not reading, or do not answer for 3 seconds);
-   *   'kill': everything ends at once and peers see a reset
+   *   'kill': everything ends at once and peers see a reset, also during an exit
    */
   async close(how: 'exit' | 'kill'): Promise<void> {
-    if (this.#closed) return;
-    this.#closed = true;
     if (how === 'exit') {
+      if (this.#state !== 'open') return;
+      this.#state = 'exiting';
       this.#tcp.closeAll();
       this.#beginExit();
       this.#tunnel?.announceExit();
       await this.#drained();
     }
+    if (this.#state === 'closed') return;
+    this.#state = 'closed';
     this.#stopTicking();
     this.#tcp.abandonAll();
+    this.#tcp.progress.fire();
     this.#udp.closeAll();
     this.#outside?.close();
     this.#tunnel?.close();

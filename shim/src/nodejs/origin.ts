@@ -5,7 +5,7 @@ import { MessageChannel, Worker } from 'node:worker_threads';
 import { RealHost } from '../host/real-host.ts';
 import { pagePorts } from '../page/origin-ports.ts';
 import { usePlatform } from '../page/platform.ts';
-import type { FromWorker } from '../common/protocol.ts';
+import type { FromWorker, ToWorker } from '../common/protocol.ts';
 import { fileStorage } from '../disk/store/file/index.ts';
 import { type LockHolder, MemoryLocks } from '../host/locks.ts';
 import { useLauncher, type Launcher } from '../page/launcher.ts';
@@ -86,7 +86,9 @@ const threadLauncher: Launcher = {
       // cast: only buffers and ports are transferred, which Node.js has too.
       post: (message, transfer) => worker.postMessage(message, transfer as ArrayBuffer[]),
       terminate() {
-        resetClients(workerData.clients, (message) => worker.postMessage(message));
+        resetClients(workerData.clients, () =>
+          worker.postMessage({ type: 'kill' } satisfies ToWorker),
+        );
         releaseLocks();
         return worker.terminate();
       },

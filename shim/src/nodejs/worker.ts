@@ -10,7 +10,7 @@ import type { OutsideConnector } from '../net/outside/connector.ts';
 import { serveNode } from '../worker/worker.ts';
 import { FileSource } from './file-source.ts';
 import { ThreadPublisher } from './publish/publisher.ts';
-import { UnfinishedClients, type KillMessage } from './publish/reset-on-kill.ts';
+import { UnfinishedClients } from './publish/reset-on-kill.ts';
 import { locksOver } from './thread-locks.ts';
 import { threadOrigin, type ThreadData } from './thread-platform.ts';
 
@@ -25,13 +25,17 @@ if (supervisor === null)
 const { origin, diskDirectory, locks, clients } = workerData as ThreadData;
 const thread = threadOrigin(origin, locksOver(locks));
 
-function directConnector(host: Host, connect: readonly string[]): OutsideConnector {
+function directConnector(
+  host: Host,
+  connect: readonly string[],
+  end: AbortSignal,
+): OutsideConnector {
   let connector: Promise<OutsideConnector> | undefined;
   return async (target, signal) => {
     // Most nodes do without the guard and the modules of Node.js that it loads.
     connector ??= host
       .external(import('./outside/direct.ts'))
-      .then(({ connectorOf }) => connectorOf(host, connect));
+      .then(({ connectorOf }) => connectorOf(host, connect, end));
     return (await connector)(target, signal);
   };
 }
@@ -62,10 +66,10 @@ const receive = serveNode({
   },
   readProgram,
   directConnector,
-  openFile: (url) => new FileSource(url),
-  publisher: new ThreadPublisher(unfinished),
+  openFile: (url, signal) => new FileSource(url, signal),
+  createPublisher: () => new ThreadPublisher(unfinished),
 });
-supervisor.on('message', (message: ToWorker | KillMessage) => {
-  if (message.type === 'kill') unfinished.resetAndHalt();
-  else receive(message);
+supervisor.on('message', (message: ToWorker) => {
+  receive(message);
+  if (message.type === 'kill') unfinished.confirmReset();
 });

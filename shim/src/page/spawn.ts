@@ -306,6 +306,8 @@ class PageNode implements Node {
         const outputs = Object.fromEntries(message.outputs);
         if (outcome.reason === 'exit') {
           this.#end({ ...outcome, outputs });
+        } else if (outcome.reason === 'killed') {
+          this.#killBy('SIGKILL');
         } else {
           this.#end({ ...outcome, status: outcome.reason === 'trap' ? 134 : 125, outputs });
         }

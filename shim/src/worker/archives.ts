@@ -13,7 +13,9 @@ export interface ArchiveParts {
   readonly host: Host;
   readonly cacheSize: number | undefined;
   /** Opens a `file:` URL, where that is possible. */
-  readonly openFile: ((url: string) => Source) | undefined;
+  readonly openFile: ((url: string, signal: AbortSignal) => Source) | undefined;
+  /** Tells of the node's end. */
+  readonly signal: AbortSignal;
   readonly progress: (message: string) => void;
   readonly warn: (message: string) => void;
 }
@@ -21,13 +23,13 @@ export interface ArchiveParts {
 /** Mounts the image or tar archive at an absolute URL. */
 export async function mountArchive(url: string, parts: ArchiveParts): Promise<Disk> {
   const { HttpSource, openArchive } = await loadLayer('archive');
-  const { host, cacheSize, openFile, progress, warn } = parts;
+  const { host, cacheSize, openFile, signal, progress, warn } = parts;
   const name = nameOfUrl(url);
   let received = 0;
   const source =
     openFile && url.startsWith('file:')
-      ? openFile(url)
-      : new HttpSource(host, url, { onprogress: (bytes) => (received = bytes) });
+      ? openFile(url, signal)
+      : new HttpSource(host, url, { signal, onprogress: (bytes) => (received = bytes) });
   const stopNotices = every(host, NOTICEABLE_MS, () => {
     progress(`reading ${name}: ${(received / 2 ** 20).toFixed(1)} MiB`);
   });

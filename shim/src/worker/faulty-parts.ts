@@ -18,6 +18,7 @@ export class FaultyParts {
   /** What is wrong, by who made it so. */
   readonly #plans = new Map<string, NodeFaultPlan>();
   #obeyed: Promise<void> = Promise.resolve();
+  #isClosed = false;
 
   private constructor(host: Host, network: string, carrier: Carrier) {
     this.#host = host;
@@ -27,9 +28,20 @@ export class FaultyParts {
     this.#group = new FaultGroup(host, network, true, (from, news) => this.#act(from, news));
   }
 
-  /** Resolves once the faults there are now count. */
-  static async create(host: Host, network: string, carrier: Carrier): Promise<FaultyParts> {
+  /**
+   * Resolves once the faults there are now count.
+   *
+   * @param signal - tells of the node's end
+   */
+  static async create(
+    host: Host,
+    network: string,
+    carrier: Carrier,
+    signal: AbortSignal,
+  ): Promise<FaultyParts> {
+    signal.throwIfAborted();
     const parts = new FaultyParts(host, network, carrier);
+    signal.addEventListener('abort', () => parts.#close());
     await parts.announce();
     return parts;
   }
@@ -51,9 +63,12 @@ export class FaultyParts {
     await this.#group.tell({ type: 'joined' });
   }
 
-  /** Ends the obedience; the faults stay as they are. */
-  close(): void {
+  /** Leaves the group. Frames and commits that a fault holds back are lost with the node. */
+  #close(): void {
+    this.#isClosed = true;
     this.#group.leave();
+    this.carrier.close();
+    this.#inject();
   }
 
   #act(from: string, news: FaultNews): Promise<void> {
@@ -87,7 +102,7 @@ export class FaultyParts {
     for (const [name, store] of this.#stores) {
       const faults: StoreFaults = {};
       for (const { disks } of this.#plans.values()) Object.assign(faults, disks[name]);
-      store.inject(faults);
+      store.inject(this.#isClosed ? { commitError: 1 } : faults);
     }
   }
 }

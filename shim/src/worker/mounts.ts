@@ -82,6 +82,11 @@ export class Mounts {
     for (const result of closed) if (result.status === 'rejected') throw result.reason;
   }
 
+  /** Gives all disks up without writing back. {@link Mounts.close} then waits until they are free. */
+  abandon(): void {
+    for (const { disk } of this.all) disk.abandon();
+  }
+
   /** The path without its symbolic links, which may lead from one disk to another. */
   async #follow(path: string): Promise<string> {
     const rest = path.split('/').reverse();

@@ -51,7 +51,7 @@ const NOTICEABLE_MS = 500;
 async function openNodeDisk(
   disk: string | undefined,
   node: NamedNode,
-  { host, disks, progress }: MountParts,
+  { host, disks, signal, progress }: MountParts,
   faults: FaultyParts | undefined,
 ): Promise<Disk> {
   const { cacheSize, durability = 'strict', storage } = node;
@@ -69,7 +69,7 @@ async function openNodeDisk(
     progress(message);
   });
   try {
-    const options = { durability, cacheSize, owner, onprogress };
+    const options = { durability, cacheSize, owner, signal, onprogress };
     return await openDisk(host, faults?.store(store) ?? store, options);
   } finally {
     stopNotices();

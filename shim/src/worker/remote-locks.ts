@@ -10,6 +10,7 @@ export class RemoteLocks implements LockHolder {
   readonly #observer: LockHolder;
   readonly #pending = new Map<number, (held: boolean) => void>();
   #nextId = 0;
+  #hasEnded = false;
 
   /**
    * @param post - sends a message to the page
@@ -21,6 +22,7 @@ export class RemoteLocks implements LockHolder {
   }
 
   acquire(name: string, waitMs: number): Promise<boolean> {
+    if (this.#hasEnded) return Promise.resolve(false);
     const id = this.#nextId++;
     return new Promise((resolve) => {
       this.#pending.set(id, resolve);
@@ -39,7 +41,10 @@ export class RemoteLocks implements LockHolder {
   }
 
   releaseAll(): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
     this.#post({ type: 'lock-release-all' });
+    for (const id of this.#pending.keys()) this.settle(id, false);
   }
 
   query(prefix: string): Promise<string[]> {

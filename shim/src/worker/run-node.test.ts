@@ -9,12 +9,13 @@ import {
   type Disk,
 } from '../disk/index.ts';
 import { testHost } from '../host/testing/hosts.ts';
+import { RealHost } from '../host/real-host.ts';
 import { Stack } from '../net/stack.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
 import { watCommand } from '../wasi/testing/wat.ts';
 import { Mounts } from './mounts.ts';
-import { runNode, type NodeResult } from './run-node.ts';
+import { startNode, type NodeResult } from './run-node.ts';
 import { PostedOutput, ReceivedInput } from './streams.ts';
 
 /** Runs a node whose parts are as given, in memory; collects what is written to standard error. */
@@ -26,8 +27,7 @@ async function run(
 ): Promise<NodeResult & { stderr: string }> {
   let stderr = '';
   const output = (take: (bytes: Uint8Array) => void): PostedOutput => new PostedOutput(take, 65536);
-  const result = await runNode({
-    host: testHost,
+  const result = await startNode(new RealHost(), () => ({
     program,
     mounts: disk.then((root) => new Mounts([{ path: '/', disk: root, readOnly: false }])),
     stack: Promise.resolve(Stack.loopback(testHost)),
@@ -45,7 +45,7 @@ async function run(
     outputs: ['/kept'],
     trace: undefined,
     onstarted: () => undefined,
-  });
+  })).ended;
   return { ...result, stderr };
 }
 

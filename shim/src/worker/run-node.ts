@@ -25,9 +25,8 @@ type HttpOptions = Pick<
   'httpPort' | 'maxInstances' | 'requestsPerInstance' | 'connect' | 'gateway'
 >;
 
-/** The parts that one node is made of, each under way; whoever calls has started them together. */
+/** The parts of one node. They are prepared concurrently. */
 export interface NodeParts {
-  readonly host: Host;
   readonly program: Promise<Program>;
   readonly mounts: Promise<Mounts>;
   readonly stack: Promise<Stack>;
@@ -47,6 +46,8 @@ export interface NodeParts {
   readonly direct?: OutsideConnector | undefined;
   /** Called right before the program's main(), or when a handler's server listens. */
   onstarted(name: string, ip: string): void;
+  /** Releases what the parts were made of, after the disks and the stack are closed. Never rejects. */
+  close?(): Promise<void>;
 }
 
 /** How a node ended and what was read back. */
@@ -55,53 +56,99 @@ export interface NodeResult {
   readonly outputs: readonly (readonly [string, Uint8Array])[];
 }
 
+/** A program with its disks and its network stack. Any number of nodes can share a thread. */
+export interface RunningNode {
+  /**
+   * Resolves when the node has ended and released everything. After an exit, its disks are written
+   * back and its peers have their end-of-file. It never rejects: a failure is an outcome.
+   */
+  readonly ended: Promise<NodeResult>;
+  /**
+   * Ends the node as SIGKILL does: none of the program's code runs after this call, dirty data is
+   * dropped, and peers see a reset. A commit in flight may still complete. It can be called at any
+   * time, also from a store or stream that the program is writing to.
+   */
+  kill(): void;
+}
+
 /**
- * Runs a program with its disks and a network stack to its end, then writes the disks back, gives the
- * peers their end-of-file and releases everything. Never rejects: whatever goes wrong is an outcome
- * with one sentence.
+ * Starts a node. It knows nothing of workers and pages.
  *
- * It knows nothing of workers and pages, so it runs in Node too.
+ * @param host - for this node alone; it is closed at the node's end.
+ * @param prepare - starts to make the parts. The signal is aborted by a kill, and otherwise after
+ *   the disks and the stack are closed. What waits or holds something for the node must end then.
  */
-export async function runNode(parts: NodeParts): Promise<NodeResult> {
-  let outcome: WorkerOutcome;
-  let outputs: (readonly [string, Uint8Array])[] = [];
-  try {
-    const [program, mounts, stack] = await Promise.all([parts.program, parts.mounts, parts.stack]);
-    for (const { disk } of mounts.all) {
-      // The program may not even notice that it cannot write.
-      disk.watchDamage((damage) => parts.cli.stderr.write(line(`backtab: ${damage}`)));
-    }
-    await mounts.makeMountPoints();
-    await mounts.write(parts.files);
-    const address = stack.address('ipv4');
-    const ip = address === undefined ? '' : formatAddress(address);
-    const onstarted = (): void => parts.onstarted(stack.name ?? '', ip);
-    const world = {
-      ...createCli(parts.cli, parts.outside),
-      ...createClocks(parts.host, parts.outside),
-      ...createRandom(),
-      ...createFilesystem({ mounts: mounts.all }),
-      ...createSockets(stack),
-    };
-    const ended = await runProgram(program, world, { ...parts, stack, onstarted });
-    parts.outside?.noteEnd();
-    outcome = describe(ended);
-    outputs = await mounts.read(parts.outputs);
-  } catch (error) {
-    outcome = failure(error);
+export function startNode(host: Host, prepare: (signal: AbortSignal) => NodeParts): RunningNode {
+  const life = new AbortController();
+  const { signal } = life;
+  const parts = prepare(signal);
+  let mounts: Mounts | undefined;
+  let stack: Stack | undefined;
+  const abandon = (): void => {
+    void stack?.close('kill');
+    mounts?.abandon();
+  };
+  const opened = Promise.allSettled([
+    parts.mounts.then((value) => (mounts = value)).then(() => signal.aborted && abandon()),
+    parts.stack.then((value) => (stack = value)).then(() => signal.aborted && abandon()),
+  ]);
+  const run = async (): Promise<NodeResult> => {
+    let result = await runToEnd(host, parts, signal).catch(failure);
+    await opened;
+    // Written back first, so that a peer which sees the end of file can rely on what it was told.
+    await mounts?.close().catch((error: unknown) => {
+      if (result.outcome.reason !== 'error')
+        result = { ...result, outcome: failure(error).outcome };
+    });
+    await stack?.close('exit');
+    await parts.close?.();
+    if (signal.aborted) result = { outcome: { reason: 'killed' }, outputs: [] };
+    life.abort();
+    host.close();
+    return result;
+  };
+  return {
+    ended: run(),
+    kill() {
+      if (signal.aborted) return;
+      // Before the program's handles are dropped, which would close its sockets in an orderly way.
+      abandon();
+      life.abort();
+    },
+  };
+}
+
+/** Runs the program once all parts are there, and reads its outputs. */
+async function runToEnd(host: Host, parts: NodeParts, signal: AbortSignal): Promise<NodeResult> {
+  const [program, mounts, stack] = await new Promise<[Program, Mounts, Stack]>(
+    (resolve, reject) => {
+      // Compiling cannot be cancelled.
+      signal.addEventListener('abort', reject);
+      Promise.all([parts.program, parts.mounts, parts.stack]).then(resolve, reject);
+    },
+  );
+  for (const { disk } of mounts.all) {
+    // The program may not even notice that it cannot write.
+    disk.watchDamage((damage) => parts.cli.stderr.write(line(`backtab: ${damage}`)));
   }
-  // Written back first, so that a peer which sees the end of file can rely on what it was told.
-  const [mounts] = await Promise.allSettled([parts.mounts]);
-  if (mounts.status === 'fulfilled') {
-    try {
-      await mounts.value.close();
-    } catch (error) {
-      if (outcome.reason !== 'error') outcome = failure(error);
-    }
-  }
-  const [stack] = await Promise.allSettled([parts.stack]);
-  if (stack.status === 'fulfilled') await stack.value.close('exit');
-  return { outcome, outputs };
+  await mounts.makeMountPoints();
+  await mounts.write(parts.files);
+  const address = stack.address('ipv4');
+  const ip = address === undefined ? '' : formatAddress(address);
+  const onstarted = (): void => {
+    signal.throwIfAborted();
+    parts.onstarted(stack.name ?? '', ip);
+  };
+  const world = {
+    ...createCli(parts.cli, parts.outside),
+    ...createClocks(host, parts.outside),
+    ...createRandom(),
+    ...createFilesystem({ mounts: mounts.all }),
+    ...createSockets(stack),
+  };
+  const ended = await runProgram(program, world, { ...parts, stack, signal, onstarted });
+  parts.outside?.noteEnd();
+  return { outcome: describe(ended), outputs: await mounts.read(parts.outputs) };
 }
 
 /** Serves a handler, or runs a command. */
@@ -110,16 +157,17 @@ async function runProgram(
   world: WorldParts,
   parts: Pick<NodeParts, 'cli' | 'outside' | 'trace' | 'http' | 'direct'> & {
     readonly stack: Stack;
+    readonly signal: AbortSignal;
     readonly onstarted: () => void;
   },
 ): Promise<Outcome> {
-  const { stack, cli, outside, trace, http = {}, direct, onstarted } = parts;
+  const { stack, cli, outside, trace, http = {}, direct, signal, onstarted } = parts;
   const reach = { stack, connect: http.connect, direct };
   let extension: Extension | undefined;
   if (program.kind === 'component' && (program.isHandler || program.importsHttp)) {
     const layer = await loadLayer(program.isAsync ? 'http-p3' : 'http');
     if (program.isHandler) {
-      const options = { ...http, ...reach, stderr: cli.stderr, outside, trace };
+      const options = { ...http, ...reach, stderr: cli.stderr, outside, trace, signal };
       return layer.serve(program, world, { ...options, onlistening: onstarted });
     }
     extension = new layer.HttpExtension(reach);
@@ -129,7 +177,7 @@ async function runProgram(
     );
   }
   onstarted();
-  return runCommand(program, world, { trace, extension, outside });
+  return runCommand(program, world, { trace, extension, outside, signal });
 }
 
 function describe(outcome: Outcome): WorkerOutcome {
@@ -141,10 +189,11 @@ function line(text: string): Uint8Array {
   return new TextEncoder().encode(`${text}\n`);
 }
 
-function failure(error: unknown): WorkerOutcome {
+function failure(error: unknown): NodeResult {
   const message = error instanceof Error ? error.message : String(error);
-  if (error instanceof DiskError || error instanceof NetError) {
-    return { reason: 'error', message, code: error.code };
-  }
-  return { reason: 'error', message };
+  const hasCode = error instanceof DiskError || error instanceof NetError;
+  return {
+    outcome: { reason: 'error', message, ...(hasCode && { code: error.code }) },
+    outputs: [],
+  };
 }

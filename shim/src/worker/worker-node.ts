@@ -28,7 +28,7 @@ import { answerProcessQuestions } from '../common/process-questions.ts';
 import { reachOf } from '../common/reach.ts';
 import { RemoteLocks } from './remote-locks.ts';
 import { RemotePorts } from './remote-ports.ts';
-import { runNode } from './run-node.ts';
+import { startNode, type NodeParts, type RunningNode } from './run-node.ts';
 import { PostedOutput, ReceivedInput } from './streams.ts';
 
 /** What a {@link Publisher} knows of its node. */
@@ -46,6 +46,8 @@ export interface Publisher {
   publish(publication: Publication, node: PublishedNode): Promise<PublishedMessage['result']>;
   /** Resolves when the clients have received what the node sent before its end, or have stalled. */
   drained(): Promise<void>;
+  /** Closes the ports immediately, and resets the clients that do not have all their data. */
+  close(): Promise<void>;
 }
 
 /** What differs between the workers of a browser and of Node.js. */
@@ -58,16 +60,26 @@ export interface WorkerHost {
   /** Reads a program from a `file:` URL. */
   readonly readProgram?: (url: string) => Uint8Array<ArrayBuffer>;
   /** Opens an archive at a `file:` URL. */
-  readonly openFile?: (url: string) => Source;
-  readonly publisher?: Publisher;
+  readonly openFile?: (url: string, signal: AbortSignal) => Source;
+  readonly createPublisher?: () => Publisher;
   /** Makes what connects to these destinations without a gateway. */
-  readonly directConnector?: (host: Host, connect: readonly string[]) => OutsideConnector;
+  readonly directConnector?: (
+    host: Host,
+    connect: readonly string[],
+    end: AbortSignal,
+  ) => OutsideConnector;
 }
 
 /** A node under way in this worker. */
 export class WorkerNode {
   readonly #shell: WorkerHost;
-  readonly #post: WorkerHost['post'] = (message, transfer) => this.#shell.post(message, transfer);
+  /** The supervisor would take a message after `ended` for one of the next node. */
+  readonly #post: WorkerHost['post'] = (message, transfer) => {
+    if (!this.#hasEnded) this.#shell.post(message, transfer);
+  };
+  #hasEnded = false;
+  readonly #node: RunningNode;
+  readonly #publisher: Publisher | undefined;
   readonly #host: Host;
   readonly #locks: RemoteLocks;
   readonly #ports = new RemotePorts(this.#post);
@@ -88,6 +100,7 @@ export class WorkerNode {
   constructor(start: StartMessage, shell: WorkerHost) {
     this.#shell = shell;
     this.#host = shell.createHost();
+    this.#publisher = shell.createPublisher?.();
     this.#locks = new RemoteLocks(this.#post, this.#host.locks());
     const output = (stream: 'stdout' | 'stderr', window: number): PostedOutput =>
       new PostedOutput((bytes) => {
@@ -105,7 +118,11 @@ export class WorkerNode {
     locateLayers(start.layerUrls);
     const { network, faults: hasFaults = false } = start.node;
     this.#published = { host: this.#host, network, hasFaults, stack: () => this.#stack };
-    void this.#run(start);
+    this.#node = startNode(this.#host, (signal) => this.#prepare(start, signal));
+    void this.#node.ended.then((result) => {
+      this.#hasEnded = true;
+      shell.post({ type: 'ended', ...result });
+    });
   }
 
   receive(message: Exclude<ToWorker, StartMessage>): void {
@@ -120,6 +137,9 @@ export class WorkerNode {
         if (this.#outside.catches(message.number))
           this.#post({ type: 'caught', number: message.number });
         this.#outside.signal(message.number);
+        break;
+      case 'kill':
+        this.#node.kill();
         break;
       case 'ping':
         this.#post({ type: 'pong' });
@@ -150,7 +170,7 @@ export class WorkerNode {
   }
 
   async #publish(id: number, publication: Publication): Promise<void> {
-    const result = (await this.#shell.publisher?.publish(publication, this.#published)) ?? {
+    const result = (await this.#publisher?.publish(publication, this.#published)) ?? {
       message:
         'a page cannot listen on a port of its machine; publish() works in Node.js, and "backtab run --publish" with a browser',
       code: 'ENOTSUP',
@@ -158,8 +178,15 @@ export class WorkerNode {
     this.#post({ type: 'published', id, result });
   }
 
-  async #run({ program, node, files, natsUrl, tunnel }: StartMessage): Promise<void> {
+  #prepare(
+    { program, node, files, natsUrl, tunnel }: StartMessage,
+    signal: AbortSignal,
+  ): NodeParts {
     const host = this.#host;
+    signal.addEventListener('abort', () => {
+      this.#locks.releaseAll();
+      void this.#publisher?.close();
+    });
     const { trace, network } = node;
     // The console of a worker is invisible on the command line.
     const warn = (message: string): void => {
@@ -179,23 +206,19 @@ export class WorkerNode {
       ({ carrier }) => carrier,
       () => carrierOver(host),
     );
-    const faults =
+    const faulty =
       node.faults === true
-        ? await FaultyParts.create(host, network, await carrierOrNone)
-        : undefined;
+        ? carrierOrNone.then((carrier) => FaultyParts.create(host, network, carrier, signal))
+        : Promise.resolve(undefined);
     const progress = (message: string): void => this.#post({ type: 'progress', message });
     const { openFile } = this.#shell;
-    const disks = this.#shell.disks(host);
-    const mounts = openMounts(node, { host, disks, openFile, progress, warn }, faults);
-    mounts.then(
-      (opened) => (this.#mounts = opened),
-      () => undefined,
-    );
-    const { outcome, outputs } = await runNode({
-      host,
-      program: fetchProgram(program, this.#shell),
-      mounts,
-      stack: this.#join(node, reaching, tunnel, faults),
+    const mounting = { host, disks: this.#shell.disks(host), openFile, signal, progress, warn };
+    return {
+      program: fetchProgram(program, this.#shell, signal),
+      mounts: faulty.then(
+        async (faults) => (this.#mounts = await openMounts(node, mounting, faults)),
+      ),
+      stack: faulty.then((faults) => this.#join(node, reaching, tunnel, faults)),
       cli: {
         args: [node.argv0, ...node.args],
         // The kernel takes its host name from this variable, which containers have, too.
@@ -213,19 +236,17 @@ export class WorkerNode {
       files,
       outputs: node.outputs,
       http: node,
-      direct: this.#shell.directConnector?.(host, node.connect ?? []),
+      direct: this.#shell.directConnector?.(host, node.connect ?? [], signal),
       onstarted: (name, ip) => {
-        answerProcessQuestions(host, network, name, () => this.#outside.listProcesses());
+        answerProcessQuestions(host, network, name, () => this.#outside.listProcesses(), signal);
         this.#post({ type: 'started', name, ip });
       },
-    });
-    await this.#shell.publisher?.drained();
-    faults?.close();
-    await reaching.then(
-      (reach) => reach.close(),
-      () => undefined,
-    );
-    this.#post({ type: 'ended', outcome, outputs });
+      close: async () => {
+        await this.#publisher?.drained();
+        await this.#publisher?.close();
+        await reaching.then((reach) => reach.close()).catch(() => undefined);
+      },
+    };
   }
 
   async #join(
@@ -249,7 +270,11 @@ export class WorkerNode {
   }
 }
 
-async function fetchProgram(source: ProgramSource, host: WorkerHost): Promise<Program> {
+async function fetchProgram(
+  source: ProgramSource,
+  host: WorkerHost,
+  signal: AbortSignal,
+): Promise<Program> {
   switch (source.kind) {
     case 'bytes':
       // cast: bytes that were posted between threads lie in a buffer of their own, not a shared one.
@@ -260,7 +285,7 @@ async function fetchProgram(source: ProgramSource, host: WorkerHost): Promise<Pr
       if (host.readProgram && source.url.startsWith('file:')) {
         return loadProgram(host.readProgram(source.url));
       }
-      return loadProgram(await downloadProgram(source.url));
+      return loadProgram(await downloadProgram(source.url, signal));
     }
   }
 }

@@ -2,13 +2,18 @@
 import type { ToWorker } from '../common/protocol.ts';
 import { WorkerNode, type WorkerHost } from './worker-node.ts';
 
-/** Makes this worker a node's. Returns the handler for the supervisor's messages. */
+/** Runs nodes in this worker, one after the other. Returns the handler for the supervisor's messages. */
 export function serveNode(workerHost: WorkerHost): (message: ToWorker) => void {
   // V8 keeps ten frames unless told; the interesting ones of a C++ program lie deeper than that.
   Error.stackTraceLimit = 50;
   let node: WorkerNode | undefined;
+  const post: WorkerHost['post'] = (message, transfer) => {
+    // An idle worker must not keep the last node's disks in memory.
+    if (message.type === 'ended') node = undefined;
+    workerHost.post(message, transfer);
+  };
   return (message) => {
-    if (message.type === 'start') node = new WorkerNode(message, workerHost);
-    else node?.receive(message);
+    if (message.type !== 'start') node?.receive(message);
+    else node = new WorkerNode(message, { ...workerHost, post });
   };
 }

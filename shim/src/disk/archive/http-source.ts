@@ -17,6 +17,8 @@ const validators = ['etag', 'last-modified'];
 
 /** How an {@link HttpSource} behaves. */
 export interface HttpOptions {
+  /** Ends all requests, present and future. */
+  readonly signal?: AbortSignal | undefined;
   /** The pause before each repetition of a request that has failed, in milliseconds. */
   readonly retryMs?: readonly number[] | undefined;
   /** Milliseconds without a byte after which a request has failed. The default is 30,000. */
@@ -140,12 +142,13 @@ export class HttpSource implements Source {
 
   async #request(range: string | undefined): Promise<Answer> {
     const controller = new AbortController();
-    const { stallMs = 30_000 } = this.#options;
+    const { stallMs = 30_000, signal } = this.#options;
     const watched = async <T>(waiting: Promise<T>): Promise<T> => {
       const cancel = this.#clock.after(stallMs, () => controller.abort());
       try {
         return await waiting;
       } catch (cause) {
+        signal?.throwIfAborted();
         throw new TransientError(
           controller.signal.aborted
             ? `the server has sent nothing for ${stallMs / 1000} s; check the connection`
@@ -160,7 +163,7 @@ export class HttpSource implements Source {
         headers: range === undefined ? {} : { range },
         // Otherwise the start of an earlier version could come from the browser's cache.
         cache: this.#version === undefined ? 'no-cache' : 'default',
-        signal: controller.signal,
+        signal: signal ? AbortSignal.any([controller.signal, signal]) : controller.signal,
       }),
     );
     const abort = (): void => controller.abort();

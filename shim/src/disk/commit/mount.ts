@@ -38,7 +38,7 @@ const MOUNT_ATTEMPTS = 5;
  * newer format), EIO (not a disk, or nothing can be read of it).
  */
 export async function openDisk(host: Host, store: Store, options: DiskOptions = {}): Promise<Disk> {
-  await store.open();
+  await store.open(options.signal);
   try {
     for (let attempt = 1; ; attempt++) {
       try {

@@ -146,8 +146,8 @@ export class FaultyStore implements Store {
     this.#resumed = Promise.withResolvers<undefined>();
   }
 
-  open(): Promise<void> {
-    return this.#store.open();
+  open(signal?: AbortSignal): Promise<void> {
+    return this.#store.open(signal);
   }
 
   async read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
@@ -174,8 +174,8 @@ export class FaultyStore implements Store {
     return done;
   }
 
-  close(): Promise<void> {
-    return this.#store.close();
+  close(isAbrupt?: boolean): Promise<void> {
+    return this.#store.close(isAbrupt);
   }
 
   async #beginReading(): Promise<void> {

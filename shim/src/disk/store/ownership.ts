@@ -64,10 +64,12 @@ export class Ownership {
   }
 
   /** @throws DiskError EBUSY when another owner keeps the disk for longer than this one waits. */
-  take(): Promise<undefined> {
+  take(cancel?: AbortSignal): Promise<undefined> {
     const name = nameInOrigin(this.#disk);
     const { promise, resolve, reject } = Promise.withResolvers<undefined>();
-    const held = this.#locks.request(name, { signal: AbortSignal.timeout(this.#waitMs) }, () => {
+    const timeout = AbortSignal.timeout(this.#waitMs);
+    const signal = cancel ? AbortSignal.any([timeout, cancel]) : timeout;
+    const held = this.#locks.request(name, { signal }, () => {
       resolve(undefined);
       const { promise: released, resolve: release } = Promise.withResolvers<undefined>();
       this.#release = () => release(undefined);

@@ -86,9 +86,10 @@ export interface Store {
   /**
    * Takes ownership and opens the store, creating it when it does not exist.
    *
+   * @param signal - ends the wait for another owner
    * @throws DiskError EBUSY when another owner keeps it for longer than the store is willing to wait.
    */
-  open(): Promise<void>;
+  open(signal?: AbortSignal): Promise<void>;
 
   /**
    * All records of a range (or of the whole table), in key order, from one snapshot. No commit
@@ -125,8 +126,12 @@ export interface Store {
    */
   onlost: ((error: DiskError) => void) | undefined;
 
-  /** Ends the ownership. Commits under way complete. */
-  close(): Promise<void>;
+  /**
+   * Ends the ownership. Commits under way complete.
+   *
+   * @param isAbrupt - whether to leave all tidying, such as compaction, to the next owner
+   */
+  close(isAbrupt?: boolean): Promise<void>;
 }
 
 /** A store that lasts, and so can be deleted. */

@@ -24,6 +24,8 @@ export const MAX_LINKS = 65_000;
 
 /** How a disk is opened. */
 export interface DiskOptions {
+  /** Ends the wait for another owner. */
+  readonly signal?: AbortSignal | undefined;
   /** What an fsync promises; `strict` unless told. */
   readonly durability?: Durability | undefined;
   /** Bytes of file data to keep in memory; 256 MiB unless told. */
@@ -65,6 +67,7 @@ export type NewTime = 'keep' | 'now' | { readonly seconds: number; readonly nano
 export class Disk extends FileData {
   /** The root directory. */
   readonly root: DirectoryInode;
+  #isAbandoned = false;
   readonly #inodes: InodeTable;
   readonly #directories: Directories;
 
@@ -380,6 +383,12 @@ export class Disk extends FileData {
     await this.close().catch(() => undefined);
   }
 
+  /** Like {@link discard}, but leaves the store as a killed owner does. {@link close} waits for that. */
+  abandon(): void {
+    this.#isAbandoned = true;
+    void this.discard();
+  }
+
   async #close(): Promise<void> {
     try {
       await this.flush();
@@ -389,7 +398,7 @@ export class Disk extends FileData {
       if (!full || this.committer.hasChanges) throw error;
     } finally {
       await this.committer.close();
-      await this.store.close();
+      await this.store.close(this.#isAbandoned);
     }
   }
 

@@ -55,6 +55,11 @@ export class FaultyCarrier implements Carrier {
     for (const channel of [...this.#channels]) channel.planChanged();
   }
 
+  /** Closes all channels, and drops the frames that they hold back: the node has ended. */
+  close(): void {
+    for (const channel of [...this.#channels]) channel.abandon();
+  }
+
   /** @internal The nodes a frame travels between, when it is sent or received on a channel. */
   endsOf(name: string, frame: unknown, isSent: boolean): Ends | undefined {
     const known = this.#ends.get(name);
@@ -157,6 +162,11 @@ class FaultyChannel implements Channel {
     this.#closed = true;
     this.#incoming.length = 0;
     this.#send();
+  }
+
+  abandon(): void {
+    this.#outgoing.length = 0;
+    this.close();
   }
 
   /** A message has come from the carrier below. */

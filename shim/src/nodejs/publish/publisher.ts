@@ -24,6 +24,7 @@ export class ThreadPublisher implements Publisher {
   readonly #ports: ListeningPort[] = [];
   readonly #unfinished: UnfinishedClients;
   #watchesExit = false;
+  #isClosed = false;
 
   constructor(unfinished: UnfinishedClients) {
     this.#unfinished = unfinished;
@@ -41,6 +42,10 @@ export class ThreadPublisher implements Publisher {
       const relay = udp ? await this.#joinNetwork(node) : undefined;
       const listening = await openPort(host, hostPort, udp);
       this.#ports.push(listening);
+      if (this.#isClosed) {
+        await this.close();
+        return { message: 'the node has ended' };
+      }
       listening.serve({
         join: (socket) => Promise.resolve(this.#join(socket, port, node)),
         connect: async () => {
@@ -66,6 +71,7 @@ export class ThreadPublisher implements Publisher {
 
   /** Closes the ports, and resets the clients that do not have all their data. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     for (const port of this.#ports.splice(0)) port.close();
     await this.#relay?.then(
       (stack) => stack.close('kill'),

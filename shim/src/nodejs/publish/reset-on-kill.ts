@@ -4,7 +4,6 @@
  * thread can reset them.
  */
 import type { Socket } from 'node:net';
-import { resetSocket } from '../sockets.ts';
 
 /** How long a kill waits for a thread that does not yield, in milliseconds. */
 const PATIENCE_MS = 1000;
@@ -12,20 +11,20 @@ const PATIENCE_MS = 1000;
 /** The indices in the shared state: the clients that lack their end, and whether they have been reset. */
 const [UNFINISHED, IS_RESET] = [0, 1];
 
-/** Asks a node's thread for {@link UnfinishedClients.resetAndHalt}. */
-export interface KillMessage {
-  readonly type: 'kill';
-}
-
 /** Creates the state that a node's thread shares with its supervisor. */
 export function createClientState(): Int32Array {
   return new Int32Array(new SharedArrayBuffer(8));
 }
 
-/** Has a node's thread reset its clients. It blocks, so that the program does not outlive `kill()`. */
-export function resetClients(state: Int32Array, post: (message: KillMessage) => void): void {
+/**
+ * Has a node's thread reset its clients. It blocks, so that the program does not outlive `kill()`.
+ *
+ * @param kill - asks the thread to kill its node
+ */
+export function resetClients(state: Int32Array, kill: () => void): void {
   if (Atomics.load(state, UNFINISHED) === 0) return;
-  post({ type: 'kill' });
+  Atomics.store(state, IS_RESET, 0);
+  kill();
   Atomics.wait(state, IS_RESET, 0, PATIENCE_MS);
 }
 
@@ -46,11 +45,9 @@ export class UnfinishedClients {
     Atomics.add(this.#state, UNFINISHED, 1);
   }
 
-  /** Resets them all, and blocks until the thread is terminated. */
-  resetAndHalt(): void {
-    for (const socket of this.#sockets) resetSocket(socket);
+  /** Tells the supervisor that the node has been killed, which resets them all. */
+  confirmReset(): void {
     Atomics.store(this.#state, IS_RESET, 1);
     Atomics.notify(this.#state, IS_RESET);
-    Atomics.wait(this.#state, IS_RESET, 1);
   }
 }

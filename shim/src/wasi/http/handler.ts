@@ -24,6 +24,8 @@ export interface Service {
   readonly snapshots: Snapshots | undefined;
   /** How many requests an instance handles before it is reset or replaced. */
   readonly requestsPerInstance: number;
+  /** The instances that have not ended, including those that are being created. */
+  readonly instances: Set<HandlerInstance>;
   readonly createTracer: (() => ProgramTracer) | undefined;
   /** Takes a message about a request. */
   readonly report: (exchange: Exchange, message: string) => void;
@@ -68,6 +70,7 @@ export class Handler implements HandlerInstance {
   /** Instantiates the handler. Its constructors run with its first request. */
   static async create(service: Service): Promise<Handler> {
     const handler = new Handler(service);
+    service.instances.add(handler);
     try {
       await handler.#runtime.instantiate();
     } catch (error) {
@@ -100,6 +103,7 @@ export class Handler implements HandlerInstance {
   end(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
+    this.#service.instances.delete(this);
     this.#runtime.end();
     this.#tracer?.end();
   }

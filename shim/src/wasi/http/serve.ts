@@ -32,6 +32,8 @@ export interface ServeOptions extends Reach {
   /** The source of SIGINT and SIGTERM. */
   readonly outside?: Outside | undefined;
   readonly trace?: Trace | undefined;
+  /** Kills all instances. The caller has closed the stack by then. */
+  readonly signal?: AbortSignal | undefined;
   /** Called when the server accepts connections. */
   readonly onlistening: () => void;
 }
@@ -58,12 +60,14 @@ export async function serveWith(
 ): Promise<Outcome> {
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
-  const { stack, httpPort: port = 80, requestsPerInstance = 1, stderr, trace } = options;
+  const { stack, httpPort: port = 80, requestsPerInstance = 1, stderr, trace, signal } = options;
   const { host } = stack;
+  signal?.throwIfAborted();
   const report = ({ request }: Exchange, message: string): void =>
     log(stderr, `${request.method} ${request.path ?? request.authority}: ${message}`);
   const service: Service = {
     ...{ parts, http, requestsPerInstance, report, createRuntime },
+    instances: new Set(),
     // The trace of system calls has state in the instance's memory.
     snapshots: trace ? undefined : Snapshots.of(program),
     createTracer: trace && (() => new ProgramTracer(program, trace)),
@@ -73,21 +77,28 @@ export async function serveWith(
       throw error instanceof InstantiationError ? error.cause : error;
     });
   const limit = options.maxInstances ?? Math.max(1, Math.floor(MEMORIES / memoriesOf(program)));
-  const pool = new InstancePool(await create(), { host, create, limit, report });
+  const ended = Promise.withResolvers<undefined>();
+  let pool: InstancePool | undefined;
+  const end = (): void => {
+    pool?.close();
+    for (const instance of service.instances) instance.end();
+    ended.resolve(undefined);
+  };
+  signal?.addEventListener('abort', end);
   try {
-    const server = await HttpServer.listen(stack, { port, handle: (one) => pool.submit(one) });
+    pool = new InstancePool(await create(), { host, create, limit, report });
+    signal?.throwIfAborted();
+    const server = await HttpServer.listen(stack, { port, handle: (one) => pool?.submit(one) });
     const signalled = shutdownSignal(options.outside);
     options.onlistening();
     log(stderr, `serving HTTP on port ${port} of ${stack.name ?? 'this node'}`);
     await Promise.race([server.closed, signalled]);
     server.close();
-    await within(
-      host,
-      SHUTDOWN_MS,
-      pool.drained().then(() => server.answered()),
-    );
+    const answered = pool.drained().then(() => server.answered());
+    await within(host, SHUTDOWN_MS, Promise.race([answered, ended.promise]));
   } finally {
-    pool.close();
+    signal?.removeEventListener('abort', end);
+    end();
   }
   return { kind: 'exit', status: 0 };
 }

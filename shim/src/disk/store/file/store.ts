@@ -142,7 +142,7 @@ export class FileStore extends FileTables implements NamedStore {
     this.#options = options;
   }
 
-  async open(): Promise<void> {
+  async open(signal?: AbortSignal): Promise<void> {
     const { waitMs = OWNER_WAIT_MS, sizes = compactionSizes } = this.#options;
     const deadline = this.#host.now() + waitMs;
     try {
@@ -151,6 +151,7 @@ export class FileStore extends FileTables implements NamedStore {
       while ((this.#release = await takeLock(path)) === undefined) {
         if (this.#host.now() >= deadline) throw inUse(this.name, await ownerOfFile(path));
         await sleep(this.#host, RETRY_MS);
+        signal?.throwIfAborted();
       }
       this.#hasFailed = false;
       this.#file = new OwnedFile(this.#host, path, this.#owner, sizes, (error) =>
@@ -200,12 +201,12 @@ export class FileStore extends FileTables implements NamedStore {
     }
   }
 
-  close(): Promise<void> {
+  close(isAbrupt = false): Promise<void> {
     return attempt(() => {
       const [file, release] = [this.#file, this.#release];
       this.#file = this.#release = undefined;
       try {
-        if (this.#hasFailed) file?.discard();
+        if (this.#hasFailed || isAbrupt) file?.discard();
         else file?.close();
       } catch (error) {
         // Every commit is as durable as it was asked to be, and a later owner has the file.

@@ -75,8 +75,8 @@ export class IndexedDbStore implements NamedStore {
     );
   }
 
-  async open(): Promise<void> {
-    await this.#ownership.take();
+  async open(signal?: AbortSignal): Promise<void> {
+    await this.#ownership.take(signal);
     try {
       await beginNewLog(this.#indexedDB);
       const database = await this.#openDatabase();

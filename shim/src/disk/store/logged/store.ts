@@ -108,8 +108,8 @@ export class LoggedStore implements NamedStore {
     store.onlost = (error) => this.#lose(error);
   }
 
-  async open(): Promise<void> {
-    await this.#store.open();
+  async open(signal?: AbortSignal): Promise<void> {
+    await this.#store.open(signal);
     this.#isClosed = false;
     try {
       await this.#recover();
@@ -150,8 +150,9 @@ export class LoggedStore implements NamedStore {
     this.#keepReserve(operations);
   }
 
-  async close(): Promise<void> {
+  async close(isAbrupt = false): Promise<void> {
     try {
+      if (isAbrupt) return;
       if (this.#isMarked) await this.#drainAll([], false);
       this.#keepReserve([]);
     } catch {
