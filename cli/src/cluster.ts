@@ -35,6 +35,7 @@ import { ToolError } from './errors.ts';
 import { chooseSecretFile, type SecretFile } from './nats-credentials.ts';
 import {
   parseArchive,
+  parseBind,
   parseMount,
   parsePathPair,
   parsePort,
@@ -99,10 +100,12 @@ function parseEndpoint(text: string): Endpoint | undefined {
   return { host, port };
 }
 
-/** Its path is resolved later, from the cluster file's directory. */
-function checkedArchive(text: string): string {
-  parseArchive(text);
-  return text;
+/** Only checks a mount. Its path is resolved later, from the cluster file's directory. */
+function checkedBy(parse: (text: string) => unknown): (text: string) => string {
+  return (text) => {
+    parse(text);
+    return text;
+  };
 }
 
 const mebibytes: Reader<number> = (value) => {
@@ -156,7 +159,8 @@ const writtenNode = object({
   // Read later: it needs the cluster file's directory.
   carrier: (value) => value,
   mount: optional(list(written('GUEST=DISK or GUEST=DISK:ro', parseMount)), []),
-  archive: optional(list(written('GUEST=FILE or GUEST=URL', checkedArchive)), []),
+  archive: optional(list(written('GUEST=FILE or GUEST=URL', checkedBy(parseArchive))), []),
+  bind: optional(list(written('GUEST=HOST or GUEST=HOST:ro', checkedBy(parseBind))), []),
   tmp: optional(list(written('an absolute path other than /', parseTemporary)), []),
   cache: optional(mebibytes),
   tab: optional(boolean, true),
@@ -246,6 +250,7 @@ export function parseCluster(
           mounts: [
             ...mount,
             ...node.archive.map((text) => parseArchive(text, dirname(file))),
+            ...node.bind.map((text) => parseBind(text, dirname(file))),
             ...tmp,
           ],
           cacheSize: node.cache,

@@ -7,6 +7,7 @@ import { namesIn } from './host-names.ts';
 import { HostTree } from './host-tree.ts';
 import type { PathPair } from './options.ts';
 import { thisPlatform, type Platform } from './platform.ts';
+import type { RuntimeOptions } from './runtime.ts';
 
 function failure(option: string, { guest, host }: PathPair, error: unknown): ToolError {
   return new ToolError(`${option} ${guest}=${host}: ${fileProblem(error)}`);
@@ -53,9 +54,14 @@ export function readGuestFiles(
   return contents;
 }
 
-/** @throws ToolError when a node mounts an archive of this machine that cannot be read */
-export function checkArchives({ mounts }: NodeDescription): void {
-  for (const { archive } of mounts) {
+/** @throws ToolError when a node mounts something of this machine that it cannot use */
+export function checkMounts({ mounts }: NodeDescription, { runtime }: RuntimeOptions): void {
+  for (const { path: guest, archive, directory } of mounts) {
+    if (directory !== undefined && runtime !== 'node') {
+      throw new ToolError(
+        `a browser cannot mount a directory of this machine at ${guest}; use --runtime node, or copy it in with --dir`,
+      );
+    }
     if (archive?.startsWith('file:') !== true) continue;
     let path = archive;
     try {
@@ -65,7 +71,9 @@ export function checkArchives({ mounts }: NodeDescription): void {
     } catch (error) {
       throw fileError(path, error);
     }
-    throw new ToolError(`${path} is not a file; to mount a directory, use "backtab image" first`);
+    throw new ToolError(
+      `${path} is not a file; to mount a directory, use --bind or "backtab image"`,
+    );
   }
 }
 

@@ -126,6 +126,24 @@ export function parseArchive(value: string, directory = '.'): MountOption {
 }
 
 /**
+ * Reads `GUEST=HOST` or `GUEST=HOST:ro`.
+ *
+ * @param directory that a relative path starts from
+ * @throws ToolError when a part is missing or of the wrong form
+ */
+export function parseBind(value: string, directory = '.'): MountOption {
+  const [, guest, host = '', mode] = /^([^=]+)=(.*?)(:ro)?$/s.exec(value) ?? [];
+  if (guest === undefined || host === '') {
+    throw new ToolError(`--bind ${value}: expected GUEST=HOST or GUEST=HOST:ro`);
+  }
+  return {
+    path: tidyGuestPath('--bind', value, guest),
+    directory: pathToFileURL(resolve(directory, host)).href,
+    readOnly: mode !== undefined,
+  };
+}
+
+/**
  * Reads the path of a temporary directory in memory.
  *
  * @throws ToolError when it is of the wrong form

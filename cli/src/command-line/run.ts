@@ -10,6 +10,7 @@ import type { NatsCredentials } from '../nats-credentials.ts';
 import {
   parseAs,
   parseArchive,
+  parseBind,
   parseMebibytes,
   parseMount,
   parsePathPair,
@@ -60,6 +61,13 @@ function addCommonOptions(command: Command): void {
     .addOption(pathPairOption('--file', 'copy a file in before the program starts'))
     .addOption(pathPairOption('--dir', 'copy a directory in before the program starts'))
     .addOption(pathPairOption('--out', 'copy a file or directory out after the program ends'))
+    .addOption(
+      repeatable(
+        '--bind <guest=host[:ro]>',
+        'mount a directory of this machine without copying it; :ro is read-only (needs --runtime node)',
+        (value) => parseBind(value),
+      ),
+    )
     .addOption(
       parsed('--timeout <seconds>', 'kill the program after this time (status 124)', parseSeconds),
     )
@@ -203,6 +211,10 @@ export function runCommand(ended: Ended, credentials: NatsCredentials): Command 
       [
         'Copy a file in, and the result out',
         'backtab run --file /in.txt=in.txt --out /out.txt=out.txt convert.wasm',
+      ],
+      [
+        'Let the program work in the current directory',
+        'backtab run --runtime node --bind /work=. convert.wasm /work/in.txt',
       ],
     ],
     notes: [

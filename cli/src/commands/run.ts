@@ -14,7 +14,7 @@ import { copyInput, copyOutput } from '../client/stdio.ts';
 import { UserTerminal } from '../client/user-terminal.ts';
 import { deferred } from '../deferred.ts';
 import { ToolError, toolStatus } from '../errors.ts';
-import { checkArchives, readGuestFiles, writeOutputs } from '../guest-files.ts';
+import { checkMounts, readGuestFiles, writeOutputs } from '../guest-files.ts';
 import type { MountOption, PathPair, Publication } from '../options.ts';
 import { prepareProgram } from '../program.ts';
 import { openSession, type RuntimeOptions } from '../runtime.ts';
@@ -26,6 +26,7 @@ import { report } from './report.ts';
 export interface RunOptions extends RuntimeOptions, Partial<Omit<NodeDescription, 'env'>> {
   mount: MountOption[];
   archive: MountOption[];
+  bind: MountOption[];
   tmp: MountOption[];
   /** In bytes. */
   cache?: number;
@@ -46,7 +47,7 @@ function describe(program: string, args: readonly string[], options: RunOptions)
     argv0: program,
     args,
     env: Object.fromEntries(options.env),
-    mounts: [...options.mount, ...options.archive, ...options.tmp],
+    mounts: [...options.mount, ...options.archive, ...options.bind, ...options.tmp],
     cacheSize: options.cache,
     connect: options.connect.length > 0 ? options.connect : undefined,
     outputs: options.out.map(({ guest }) => guest),
@@ -78,7 +79,7 @@ export async function run(program: string, args: string[], options: RunOptions):
   const terminal = UserTerminal.open(() => aborted.resolve(toolStatus.killed));
   const progress = new Progress(process.stderr);
   const description = describe(program, args, options);
-  checkArchives(description);
+  checkMounts(description, options);
   const files = readGuestFiles(options.file, options.dir);
   const prepared = prepareProgram(program);
   const published = await publishAll(options.publish, options.runtime === 'node');

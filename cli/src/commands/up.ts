@@ -12,7 +12,7 @@ import { copyOutput } from '../client/stdio.ts';
 import { parseCluster, type Cluster, type ClusterNode, type Endpoint } from '../cluster.ts';
 import { deferred } from '../deferred.ts';
 import { ToolError, toolStatus } from '../errors.ts';
-import { checkArchives, readGuestFiles } from '../guest-files.ts';
+import { checkMounts, readGuestFiles } from '../guest-files.ts';
 import type { NatsCredentials, SecretFile } from '../nats-credentials.ts';
 import { prepareProgram, type PreparedProgram } from '../program.ts';
 import { openSession, type AnySession, type RuntimeOptions } from '../runtime.ts';
@@ -54,7 +54,7 @@ export async function up(
 
   const programs = new Map<string, PreparedProgram>();
   for (const { path, description } of cluster.nodes) {
-    checkArchives(description);
+    checkMounts(description, options);
     if (!programs.has(path)) programs.set(path, prepareProgram(path));
   }
   const published = new Map<ClusterNode, ListeningPort[]>();

@@ -30,12 +30,25 @@ export const name = stringOf('a name (1 to 63 characters of a-z, 0-9 and "-")', 
 /** A path in the program's file tree. */
 export const guestPath = stringOf('a path that begins with "/"', (path) => path.startsWith('/'));
 
-const mountPoint = stringOf(
-  'a mount point: the path of a directory below "/", without "." or ".." or a final "/"',
-  (path) => /^(\/[^/]+)+$/.test(path) && !/\/\.\.?(\/|$)/.test(path),
-);
+const MOUNT_POINT =
+  'a mount point: the path of a directory below "/", without "." or ".." or a final "/"';
 
-const archive = stringOf('the URL of an image or a tar archive', (url) => url !== '');
+const mountFields = object({
+  path: stringOf(
+    MOUNT_POINT,
+    (path) => path === '/' || (/^(\/[^/]+)+$/.test(path) && !/\/\.\.?(\/|$)/.test(path)),
+  ),
+  disk: optional(name),
+  archive: optional(stringOf('the URL of an image or a tar archive', (url) => url !== '')),
+  directory: optional(stringOf('the path or URL of a directory', (path) => path !== '')),
+  readOnly: boolean,
+});
+
+const mount: typeof mountFields = (value) => {
+  const fields = mountFields(value);
+  if (fields.path !== '/' || fields.directory !== undefined) return fields;
+  throw value.below('path', '/').wrong(MOUNT_POINT);
+};
 
 const ip = stringOf(
   'an IP address of a network (10.0.0.1 to 10.0.255.254, fd00:b7ab::1 to fd00:b7ab::fffe)',
@@ -106,19 +119,10 @@ export const nodeFields = {
   disk: optional(name),
   /**
    * More file systems to mount: a named disk, the URL of an image or tar archive, which is always
-   * read-only, or otherwise a temporary disk in memory.
+   * read-only, a directory of this machine, or otherwise a temporary disk in memory. A directory
+   * needs Node.js, and may also be mounted at `/`.
    */
-  mounts: optional(
-    list(
-      object({
-        path: mountPoint,
-        disk: optional(name),
-        archive: optional(archive),
-        readOnly: boolean,
-      }),
-    ),
-    [],
-  ),
+  mounts: optional(list(mount), []),
   /**
    * What data survives once `fsync` has returned: a power loss with `strict` (the default; except
    * on macOS), or only a browser crash with `relaxed`.
@@ -225,6 +229,10 @@ export const readNode: Reader<NodeDescription> = (value) => {
   const node = { ...fields, mounts };
   const both = mounts.find((mount) => mount.disk !== undefined && mount.archive !== undefined);
   if (both !== undefined) throw value.error(`the mount "${both.path}" has a disk and an archive`);
+  for (const { path, directory, archive, disk = path === '/' ? node.disk : undefined } of mounts) {
+    if (directory === undefined || (disk ?? archive) === undefined) continue;
+    throw value.error(`the mount "${path}" has a directory and a disk or archive; keep one`);
+  }
   const disks = namedDisksOf(node);
   const twice = disks.find((disk, index) => disks.indexOf(disk) < index);
   // Each disk has one owner, and the node would wait for itself.

@@ -9,6 +9,7 @@ import { RealHost } from '../host/real-host.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
 import { serveNode } from '../worker/worker.ts';
 import { FileSource } from './file-source.ts';
+import { directoryOpener } from './host-directory/index.ts';
 import { ThreadPublisher } from './publish/publisher.ts';
 import { UnfinishedClients } from './publish/reset-on-kill.ts';
 import { locksOver } from './thread-locks.ts';
@@ -66,6 +67,7 @@ const receive = serveNode({
   },
   readProgram,
   directConnector,
+  directoryOpener,
   openFile: (url, signal) => new FileSource(url, signal),
   createPublisher: () => new ThreadPublisher(unfinished),
 });

@@ -96,7 +96,7 @@ test('what is wrong is named before anything starts', () => {
   refuses({ mounts: { '/a': { disk: 'No' } } }, 'mounts[0].disk: expected a name');
   refuses(
     { mounts: { '/a': 'shared' } },
-    "mounts./a: expected 'memory', { disk: 'NAME' } or { archive: 'URL' }, found ",
+    "mounts./a: expected 'memory', { disk: 'NAME' }, { archive: 'URL' } or { directory: 'PATH' }, found ",
   );
   refuses({ args: '--port 80' }, 'args: expected an array, found the string "--port 80"');
   refuses({ disk: 'd', mounts: { '/a': { disk: 'd' } } }, 'disk "d" is mounted twice');

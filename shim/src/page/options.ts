@@ -32,6 +32,8 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
   /**
    * More file systems, by absolute mount point: a named disk, optionally read-only, `'memory'` for a
    * temporary one, or the URL of an image or tar archive, which is read-only and loaded on demand.
+   * In Node.js, it can also be a directory of this machine, by its path or `file:` URL, which may be
+   * mounted at `/` too.
    */
   readonly mounts?:
     | Readonly<
@@ -40,6 +42,7 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
           | 'memory'
           | { readonly disk: string; readonly readOnly?: boolean }
           | { readonly archive: URL | string }
+          | { readonly directory: URL | string; readonly readOnly?: boolean }
         >
       >
     | NodeDescription['mounts'];
@@ -142,19 +145,23 @@ function isList(mounts: Mounts): mounts is readonly Mount[] {
   return Array.isArray(mounts);
 }
 
+type Located = 'archive' | 'directory';
+
 function mountOf([path, mount]: [
   string,
-  string | (Partial<Omit<Mount, 'archive'>> & { archive?: URL | string }),
+  string | Partial<Omit<Mount, Located> & Record<Located, URL | string>>,
 ]): object {
   if (typeof mount === 'string' && mount !== 'memory') {
     throw new JsonValue(mount, ['mounts', path]).wrong(
-      "'memory', { disk: 'NAME' } or { archive: 'URL' }",
+      "'memory', { disk: 'NAME' }, { archive: 'URL' } or { directory: 'PATH' }",
     );
   }
   const {
     disk,
     archive,
+    directory,
     readOnly = archive !== undefined,
   } = typeof mount === 'string' ? {} : mount;
-  return { path, disk, archive: archive instanceof URL ? archive.href : archive, readOnly };
+  const text = (place?: URL | string) => (place instanceof URL ? place.href : place);
+  return { path, disk, archive: text(archive), directory: text(directory), readOnly };
 }

@@ -137,9 +137,11 @@ class PageNode implements Node {
 
   constructor(options: SpawnOptions, node: NodeDescription) {
     const { source, argv0 } = programSource(options.program);
-    const mounts = node.mounts.map(({ archive, ...mount }) =>
-      archive === undefined ? mount : { ...mount, archive: launcher.resolveUrl(archive).href },
-    );
+    const mounts = node.mounts.map(({ archive, directory, ...mount }) => ({
+      ...mount,
+      ...(archive !== undefined && { archive: launcher.resolveUrl(archive).href }),
+      ...(directory !== undefined && { directory: launcher.resolveUrl(directory).href }),
+    }));
     const size = options.console ? readWindowSize('console', options.console) : undefined;
     this.#hasConsole = size !== undefined;
     this.#enterRawMode = options.console?.enterRawMode;

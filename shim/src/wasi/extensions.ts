@@ -52,6 +52,9 @@ export const READ_CACHED_LENGTH = 2 ** 40;
  */
 export const LOAD_LENGTH = 2 ** 41;
 
+/** The upper half of the answer to `specialPaths.mount` if other processes can change the files. */
+export const SHARED_MOUNT = 1n;
+
 /** Paths, or their beginnings, that are requests. No real path contains a NUL. */
 export const specialPaths = {
   /** `metadata-hash-at`: whether the mount is read-only. From then on, its times are signed. */

@@ -22,13 +22,19 @@ export interface Mount {
   readonly readOnly?: boolean | undefined;
 }
 
+/** A file system that is not a disk, at a path of the guest's file system. */
+export interface VolumeMount {
+  readonly path: string;
+  readonly volume: { openRoot(): Descriptor };
+}
+
 /** What {@link createFilesystem} needs. */
 export interface FilesystemOptions {
   /**
    * Each becomes a preopened directory; their order is that of `get-directories`. The devices follow
    * at `/dev`, unless one of these is mounted there.
    */
-  readonly mounts: readonly Mount[];
+  readonly mounts: readonly (Mount | VolumeMount)[];
 }
 
 /** Where the devices are, unless a disk is mounted there. */
@@ -36,7 +42,9 @@ const DEVICES_PATH = '/dev';
 
 /** Implements wasi:filesystem over the given disks. They stay the caller's to close. */
 export function createFilesystem(options: FilesystemOptions): FilesystemInterfaces {
-  const mounts = options.mounts.map(({ path, disk, readOnly }, index): MountPoint => {
+  const mounts = options.mounts.map((mount, index): MountPoint | VolumeMount => {
+    if ('volume' in mount) return mount;
+    const { path, disk, readOnly } = mount;
     return { path, disk, readOnly: readOnly === true || disk.readOnly, id: index + 1 };
   });
   return {
@@ -46,6 +54,7 @@ export function createFilesystem(options: FilesystemOptions): FilesystemInterfac
     'wasi:filesystem/preopens': {
       getDirectories: () => {
         const directories = mounts.map((mount): [Descriptor, string] => {
+          if ('volume' in mount) return [mount.volume.openRoot(), mount.path];
           const flags =
             DescriptorFlags.read | (mount.readOnly ? 0 : DescriptorFlags.mutateDirectory);
           return [new DiskDescriptor(mount, mount.disk.root, flags), mount.path];

@@ -1,5 +1,6 @@
 import { startsAsProgram } from '../common/executable.ts';
 import { DiskError, findInode, listTree, readFile, writeFiles, type Disk } from '../disk/index.ts';
+import type { Descriptor } from '../generated/filesystem.ts';
 
 /** Symbolic links followed in one path, as on Linux. */
 const MAX_LINKS_FOLLOWED = 40;
@@ -12,21 +13,42 @@ export interface MountedDisk {
   readonly readOnly: boolean;
 }
 
-/** The disks of one node: the one at `/` and those mounted below. */
+/** A file system that is not a disk: a directory of the host. Paths begin at its root, with a slash. */
+export interface Volume {
+  openRoot(): Descriptor;
+  /** Undefined unless the path names a symbolic link. */
+  targetOf(path: string): string | undefined;
+  /** Writes a file, or a directory if the path ends in `/`, and the directories on its way. */
+  write(path: string, bytes: Uint8Array, isProgram: boolean): void;
+  /** The files and directories at and below a path, with what follows that path in theirs. */
+  read(path: string): (readonly [suffix: string, bytes: Uint8Array])[];
+  /** Closes all its open files. */
+  close(): void;
+}
+
+/** A disk or a volume in the program's file tree. */
+export type Mounted = MountedDisk | { readonly path: string; readonly volume: Volume };
+
+/** The file systems of one node: the one at `/` and those mounted below. */
 export class Mounts {
   /** In the order given, `/` first. */
-  readonly all: readonly MountedDisk[];
+  readonly all: readonly Mounted[];
+  readonly disks: readonly Disk[];
 
   /** @param all - the one at `/` first */
-  constructor(all: readonly MountedDisk[]) {
+  constructor(all: readonly Mounted[]) {
     this.all = all;
+    this.disks = all.flatMap((mount) => ('disk' in mount ? mount.disk : []));
   }
 
   /** Makes the directories that the disks are mounted on, so that listings show them. */
   async makeMountPoints(): Promise<void> {
     const nothing = new Uint8Array(0);
     for (const { path } of this.all.slice(1)) {
-      const { disk, below, readOnly } = this.#find(path.slice(0, path.lastIndexOf('/')) || '/');
+      const parent = this.#find(path.slice(0, path.lastIndexOf('/')) || '/');
+      // The user's directory is not the node's to change.
+      if ('volume' in parent) continue;
+      const { disk, below, readOnly } = parent;
       const name = path.slice(path.lastIndexOf('/') + 1);
       // What is read-only must not be changed; the mount is there without its directory.
       if (!readOnly && !disk.readOnly) await writeFiles(disk, { [`${below}/${name}/`]: nothing });
@@ -39,7 +61,12 @@ export class Mounts {
    */
   async write(files: Readonly<Record<string, Uint8Array>>): Promise<void> {
     for (const [path, bytes] of Object.entries(files)) {
-      const { disk, below } = this.#find(await this.#follow(path));
+      const mount = this.#find(await this.#follow(path));
+      if ('volume' in mount) {
+        mount.volume.write(mount.below, bytes, startsAsProgram(bytes));
+        continue;
+      }
+      const { disk, below } = mount;
       await writeFiles(disk, { [below]: bytes });
       if (!startsAsProgram(bytes)) continue;
       const inode = await findInode(disk, below);
@@ -54,7 +81,13 @@ export class Mounts {
   async read(paths: readonly string[]): Promise<(readonly [string, Uint8Array])[]> {
     const found: (readonly [string, Uint8Array])[] = [];
     for (const path of paths) {
-      const { disk, below } = this.#find(await this.#follow(path));
+      const mount = this.#find(await this.#follow(path));
+      const start = path.replace(/\/$/, '');
+      if ('volume' in mount) {
+        for (const [end, bytes] of mount.volume.read(mount.below)) found.push([start + end, bytes]);
+        continue;
+      }
+      const { disk, below } = mount;
       let tree;
       try {
         tree = await listTree(disk, below);
@@ -64,7 +97,7 @@ export class Mounts {
       }
       for (const { path: inside, inode } of tree) {
         const suffix = inside === '' ? '' : `/${inside}`;
-        const name = path.replace(/\/$/, '') + suffix;
+        const name = start + suffix;
         if (inode.type === 'file') found.push([name, await readFile(disk, below + suffix)]);
         else if (inode.type === 'directory') found.push([`${name}/`, new Uint8Array(0)]);
       }
@@ -78,13 +111,19 @@ export class Mounts {
    * @throws the first failure, after the other disks are closed too
    */
   async close(): Promise<void> {
-    const closed = await Promise.allSettled(this.all.map(({ disk }) => disk.close()));
+    this.#closeVolumes();
+    const closed = await Promise.allSettled(this.disks.map((disk) => disk.close()));
     for (const result of closed) if (result.status === 'rejected') throw result.reason;
   }
 
   /** Gives all disks up without writing back. {@link Mounts.close} then waits until they are free. */
   abandon(): void {
-    for (const { disk } of this.all) disk.abandon();
+    this.#closeVolumes();
+    for (const disk of this.disks) disk.abandon();
+  }
+
+  #closeVolumes(): void {
+    for (const mount of this.all) if ('volume' in mount) mount.volume.close();
   }
 
   /** The path without its symbolic links, which may lead from one disk to another. */
@@ -112,9 +151,10 @@ export class Mounts {
 
   /** Undefined unless the path names a symbolic link. */
   async #targetOf(path: string): Promise<string | undefined> {
-    const { disk, below } = this.#find(path);
+    const mount = this.#find(path);
+    if ('volume' in mount) return mount.volume.targetOf(mount.below);
     try {
-      const inode = await findInode(disk, below, 'keep');
+      const inode = await findInode(mount.disk, mount.below, 'keep');
       return inode.type === 'symlink' ? inode.target : undefined;
     } catch (error) {
       // The operation on the whole path reports it.
@@ -124,7 +164,7 @@ export class Mounts {
   }
 
   /** The disk that a path is on, and the path from that disk's root, with a leading slash. */
-  #find(path: string): MountedDisk & { readonly below: string } {
+  #find(path: string): Mounted & { readonly below: string } {
     let best = this.all[0];
     for (const mount of this.all.slice(1)) {
       const within = path === mount.path || path.startsWith(`${mount.path}/`);

@@ -1,15 +1,19 @@
-/** Opens the disks and archives that a node's description names. */
+/** Opens the disks, archives and directories that a node's description names. */
 import type { NamedNode } from '../common/protocol.ts';
 import { MemoryStore, openDisk, type Disk, type NamedDisks } from '../disk/index.ts';
 import { every } from '../host/clock.ts';
 import { mountArchive, type ArchiveParts } from './archives.ts';
 import type { FaultyParts } from './faulty-parts.ts';
-import { Mounts } from './mounts.ts';
+import { Mounts, type Mounted, type Volume } from './mounts.ts';
 
 /** What opening disks and archives needs from their node. */
 export interface MountParts extends Omit<ArchiveParts, 'cacheSize'> {
   readonly disks: NamedDisks;
+  readonly openDirectory?: DirectoryOpener | undefined;
 }
+
+/** Mounts the directory at a `file:` URL for one node. */
+export type DirectoryOpener = (url: string, readOnly: boolean) => Volume;
 
 /** Opens all disks of a node, or none. */
 export async function openMounts(
@@ -17,8 +21,11 @@ export async function openMounts(
   parts: MountParts,
   faults?: FaultyParts,
 ): Promise<Mounts> {
-  const root = { path: '/', disk: node.disk, archive: undefined, readOnly: false };
-  const choices = [root, ...node.mounts];
+  const root = { path: '/', readOnly: false, ...(node.disk !== undefined && { disk: node.disk }) };
+  const choices: NamedNode['mounts'] = [
+    node.mounts.find(({ path }) => path === '/') ?? root,
+    ...node.mounts.filter(({ path }) => path !== '/'),
+  ];
   if (node.storage === 'opfs' && !parts.disks.hasLogs()) {
     console.warn(
       "backtab: this browser has no origin private file system for storage: 'opfs', so fsync " +
@@ -26,21 +33,24 @@ export async function openMounts(
     );
   }
   const opening = await Promise.allSettled(
-    choices.map(({ disk, archive }) =>
-      archive === undefined
-        ? openNodeDisk(disk, node, parts, faults)
-        : mountArchive(archive, { ...parts, cacheSize: node.cacheSize }),
-    ),
+    choices.map(async ({ path, disk, archive, directory, readOnly }): Promise<Mounted> => {
+      if (directory !== undefined) {
+        if (parts.openDirectory) return { path, volume: parts.openDirectory(directory, readOnly) };
+        throw new Error(
+          `a page cannot mount a directory of its machine at ${path}; run the node in Node.js, or mount an image of the directory as an archive`,
+        );
+      }
+      const opened =
+        archive === undefined
+          ? openNodeDisk(disk, node, parts, faults)
+          : mountArchive(archive, { ...parts, cacheSize: node.cacheSize });
+      return { path, disk: await opened, readOnly };
+    }),
   );
-  const opened: { path: string; disk: Disk; readOnly: boolean }[] = [];
-  let failure: PromiseRejectedResult | undefined;
-  for (const [index, { path, readOnly }] of choices.entries()) {
-    const result = opening[index];
-    if (result?.status === 'fulfilled') opened.push({ path, disk: result.value, readOnly });
-    else failure ??= result;
-  }
-  if (failure === undefined) return new Mounts(opened);
-  await Promise.allSettled(opened.map((mount) => mount.disk.close()));
+  const mounts = new Mounts(opening.flatMap((each) => ('value' in each ? each.value : [])));
+  const failure = opening.find((each) => each.status === 'rejected');
+  if (failure === undefined) return mounts;
+  await Promise.allSettled([mounts.close()]);
   throw failure.reason;
 }
 

@@ -127,7 +127,7 @@ async function runToEnd(host: Host, parts: NodeParts, signal: AbortSignal): Prom
       Promise.all([parts.program, parts.mounts, parts.stack]).then(resolve, reject);
     },
   );
-  for (const { disk } of mounts.all) {
+  for (const disk of mounts.disks) {
     // The program may not even notice that it cannot write.
     disk.watchDamage((damage) => parts.cli.stderr.write(line(`backtab: ${damage}`)));
   }

@@ -12,7 +12,7 @@ import { loadProgram, type Program } from '../wasi/program.ts';
 import { downloadProgram } from './download-program.ts';
 import { FaultyParts } from './faulty-parts.ts';
 import type { Mounts } from './mounts.ts';
-import { openMounts } from './open-mounts.ts';
+import { openMounts, type DirectoryOpener } from './open-mounts.ts';
 import {
   CONSOLE_WINDOW,
   STREAM_WINDOW,
@@ -61,6 +61,8 @@ export interface WorkerHost {
   readonly readProgram?: (url: string) => Uint8Array<ArrayBuffer>;
   /** Opens an archive at a `file:` URL. */
   readonly openFile?: (url: string, signal: AbortSignal) => Source;
+  /** Makes what mounts the directories of one node. */
+  readonly directoryOpener?: () => DirectoryOpener;
   readonly createPublisher?: () => Publisher;
   /** Makes what connects to these destinations without a gateway. */
   readonly directConnector?: (
@@ -164,7 +166,7 @@ export class WorkerNode {
         break;
       case 'flush':
         // Best effort by design: the worker is being ended, nobody is there to be told of a failure.
-        for (const { disk } of this.#mounts?.all ?? []) disk.flush().catch(() => undefined);
+        for (const disk of this.#mounts?.disks ?? []) disk.flush().catch(() => undefined);
         break;
     }
   }
@@ -212,7 +214,9 @@ export class WorkerNode {
         : Promise.resolve(undefined);
     const progress = (message: string): void => this.#post({ type: 'progress', message });
     const { openFile } = this.#shell;
-    const mounting = { host, disks: this.#shell.disks(host), openFile, signal, progress, warn };
+    const disks = this.#shell.disks(host);
+    const openDirectory = this.#shell.directoryOpener?.();
+    const mounting = { host, disks, openFile, openDirectory, signal, progress, warn };
     return {
       program: fetchProgram(program, this.#shell, signal),
       mounts: faulty.then(

@@ -537,7 +537,8 @@ class EntryStream implements DirectoryEntryStream {
   }
 }
 
-function lastLink(pathFlags: number): LastLink {
+/** What a function with these flags does about a symbolic link at the end of its path. */
+export function lastLink(pathFlags: number): LastLink {
   return (pathFlags & PathFlags.symlinkFollow) !== 0 ? 'follow' : 'followBeforeSlash';
 }
 

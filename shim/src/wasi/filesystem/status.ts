@@ -23,6 +23,8 @@ export interface MountPoint {
   readonly id: number;
 }
 
+type TimeRange = Pick<MountPoint, 'hasSignedTimes'>;
+
 export function statOf(mount: MountPoint, inode: Inode): DescriptorStat {
   return {
     type: typeOf(inode),
@@ -40,12 +42,15 @@ export function statOf(mount: MountPoint, inode: Inode): DescriptorStat {
 }
 
 /** WASI's times begin in 1970; earlier ones are shown as that, unless the program takes signed times. */
-function datetime(mount: MountPoint, time: Timestamp): Datetime {
+export function datetime(
+  mount: TimeRange,
+  time: Pick<Timestamp, 'seconds' | 'nanoseconds'>,
+): Datetime {
   if (time.seconds < 0 && mount.hasSignedTimes !== true) return { seconds: 0n, nanoseconds: 0 };
   return { seconds: BigInt.asUintN(64, BigInt(time.seconds)), nanoseconds: time.nanoseconds };
 }
 
-export function newTime(mount: MountPoint, value: NewTimestamp): NewTime {
+export function newTime(mount: TimeRange, value: NewTimestamp): NewTime {
   if (value.tag === 'no-change') return 'keep';
   if (value.tag === 'now') return 'now';
   const { seconds: unsigned, nanoseconds } = value.val;
