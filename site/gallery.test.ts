@@ -65,7 +65,7 @@ test('a program that is built later starts with its client and replaces the runn
       waitFor: ['server:6379'],
     },
   ];
-  await writeFile(join(root, 'examples/gallery/redis/cluster.json'), JSON.stringify({ nodes }));
+  await writeFile(join(root, 'ports/redis/cluster.json'), JSON.stringify({ nodes }));
   await page.waitForSelector('[data-program="redis"] button:not([hidden])');
   await start('redis');
   await shows(page, '.node[aria-label="client"]', 'PONG');
@@ -105,7 +105,7 @@ test('a bad request or cluster file fails one response, and the server keeps run
     (await fetch(server.url + path, { headers })).status;
   assert.equal(await status('%'), 404);
   assert.equal(await status('gallery.html', { range: 'bytes=5-1' }), 200);
-  await writeFile(join(root, 'examples/gallery/redis/cluster.json'), '{');
+  await writeFile(join(root, 'ports/redis/cluster.json'), '{');
   assert.equal(await status('gallery.json'), 500);
   assert.equal(await status('gallery.html'), 200);
 });

@@ -208,7 +208,7 @@ export const suites: Suite[] = [
     kind: 'node',
     // `crash-firefox` kills programs in this browser, and `sqlite-chromium` kills SQLite.
     long: true,
-    files: ['tests/load/sqlite/browser.test.ts'],
+    files: ['ports/sqlite/browser.test.ts'],
     env: { BACKTAB_TEST_BROWSER: 'firefox' },
   },
   {
@@ -244,7 +244,7 @@ export const suites: Suite[] = [
     concurrency: 1,
     env: { BACKTAB_TEST_BROWSER: 'firefox' },
   },
-  { name: 'sqlite-chromium', kind: 'node', files: ['tests/load/sqlite/browser.test.ts'] },
+  { name: 'sqlite-chromium', kind: 'node', files: ['ports/sqlite/browser.test.ts'] },
   {
     name: 'raftd-chromium',
     kind: 'node',
@@ -258,7 +258,7 @@ export const suites: Suite[] = [
     concurrency: 1,
     env: wholeChromium,
   },
-  { name: 'sqlite', kind: 'node', files: ['tests/load/sqlite/programs.test.ts'] },
+  { name: 'sqlite', kind: 'node', files: ['ports/sqlite/programs.test.ts'] },
   {
     name: 'docs',
     kind: 'node',

@@ -7,7 +7,7 @@ import { mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../shim/src/index.ts';
-import { buildSqlite, programs, root } from '../../tests/load/sqlite/build.ts';
+import { buildSqlite, programs, root } from '../../ports/sqlite/testing.ts';
 import { makeScripts } from '../sqlite/scripts.ts';
 import { inBrowsers } from '../support/in-browsers.ts';
 import { save, table } from '../support/report.ts';

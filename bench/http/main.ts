@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { choosePort } from '../../cli/src/host/profile.ts';
-import { firstAnswer } from '../../examples/gallery/testing.ts';
+import { firstAnswer } from '../../ports/testing.ts';
 import { Tool } from '../../tests/e2e/support/tool.ts';
 import { componentize, installWrk, jco, rustHandler } from '../../tests/http/components.ts';
 import { browserSetting } from '../../tests/support/settings.ts';

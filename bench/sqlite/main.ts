@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../shim/src/index.ts';
-import { buildSqlite, programs, root } from '../../tests/load/sqlite/build.ts';
+import { buildSqlite, programs, root } from '../../ports/sqlite/testing.ts';
 import { settleLog } from '../../tests/support/settled-log.ts';
 import { askWorker, inBrowsers } from '../support/in-browsers.ts';
 import { median, save, table } from '../support/report.ts';

@@ -29,7 +29,7 @@ export type Side =
   | PeerSide
   | (SideBase & {
       readonly host: 'backtab';
-      /** With examples/sqlite/ordered_writes.c. */
+      /** With ports/sqlite/ordered_writes.c. */
       readonly ordered: boolean;
     });
 

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { text as readAll } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 import { choosePort } from '../../cli/src/host/profile.ts';
-import { firstAnswer } from '../../examples/gallery/testing.ts';
+import { firstAnswer } from '../../ports/testing.ts';
 import { wrk } from '../../bench/servers/clients.ts';
 import { Tool } from '../e2e/support/tool.ts';
 import { browserSetting } from '../support/settings.ts';

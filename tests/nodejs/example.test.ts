@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { after, before, suite, test } from 'node:test';
-import { buildProgram } from '../../examples/gallery/testing.ts';
+import { buildProgram } from '../../ports/testing.ts';
 import { root, runOk } from '../../sdk/tests/support.ts';
 import { Project } from '../package/project.ts';
 import { startFreshBrowser } from '../support/browser.ts';

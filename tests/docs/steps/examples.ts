@@ -2,7 +2,7 @@
 import { kvReady, prints, replicates, servesAlone, servesTheRest, type Steps } from './common.ts';
 
 export const examples: Steps = {
-  'examples/gallery/README.md': {
+  'docs/guide/gallery.md': {
     'make gallery': async (shell, text) => {
       const [build = '', start = ''] = text.split('\n');
       await shell.run(build, /^redis: .*redis-server\.wasm/m);
@@ -18,7 +18,7 @@ export const examples: Steps = {
     },
   },
   'examples/kv/README.md': { './backtab run': servesTheRest(kvReady, /^OK$/m) },
-  'examples/leveldb/README.md': { './backtab run': prints(/^found 100$[^]*^readseq +:/m) },
+  'ports/leveldb/README.md': { './backtab run': prints(/^found 100$[^]*^readseq +:/m) },
   'examples/rust/README.md': {
     './backtab run --disk diary': prints(/^entries: 1$[^]*^entries: 2$/m),
     './backtab run --profile build/talk --name': (shell, text) => shell.start(text, /listening/),
@@ -26,5 +26,5 @@ export const examples: Steps = {
     'cd examples/rust/notes': prints(/^test result: ok\. 2 passed/m),
     './backtab run --disk notes': servesTheRest(/listening/, /^milk$/m),
   },
-  'examples/sqlite/README.md': { 'make gallery': prints(/^\d{4}-\d\d-\d\d [\d:]{8}$/m) },
+  'ports/sqlite/README.md': { 'make gallery': prints(/^\d{4}-\d\d-\d\d [\d:]{8}$/m) },
 };

@@ -1,0 +1,50 @@
+import { dictionary, optional, string, stringOf } from '../../shim/src/json.ts';
+import { closesEmptyConnection } from '../../servers/src/conversation.ts';
+import { launch } from '../../servers/src/launch.ts';
+import type { ServerOptions } from '../../servers/src/options.ts';
+import { checkOptions } from '../../servers/src/read-options.ts';
+import type { Server } from '../../servers/src/server.ts';
+
+export type { Server, ServerOptions };
+
+/** The options of dnsmasq. It has no upstream servers by default, and its published port is UDP. */
+export interface DnsmasqOptions extends ServerOptions {
+  /** The IPv4 or IPv6 address of each name, such as `{ 'db.test': '192.0.2.1' }`. */
+  readonly hosts?: Readonly<Record<string, string>>;
+  /** More lines of `dnsmasq.conf`. */
+  readonly config?: string;
+}
+
+const address = stringOf('an IP address', (text) => /^[\da-f.:]+$/i.test(text));
+
+/** Starts the DNS server dnsmasq, and resolves when it listens. */
+export async function start(options: DnsmasqOptions = {}): Promise<Server> {
+  checkOptions(options, { hosts: optional(dictionary(address)), config: optional(string) });
+  const { port = 53, hosts = {} } = options;
+  const records = Object.entries(hosts).map(([name, ip]) => `--host-record=${name},${ip}`);
+  const { config = '', args = [], files = {} } = options;
+  // The node's own /etc/resolv.conf names no real server. The flag would override the user's file too.
+  const hasResolvFile =
+    '/etc/resolv.conf' in files ||
+    /^\s*resolv-file\s*=/m.test(config) ||
+    args.some((word) => /^(-r|--resolv-file)/.test(word));
+  return await launch(
+    {
+      title: 'dnsmasq',
+      program: new URL('./dnsmasq.wasm', import.meta.url),
+      args: [
+        '--no-daemon',
+        ...(hasResolvFile ? [] : ['--no-resolv']),
+        `--port=${port}`,
+        ...records,
+      ],
+      files: { '/etc/dnsmasq.conf': `${config}\n` },
+      port,
+      udp: true,
+      shutdown: 'SIGTERM',
+      url: (authority) => `dns://${authority}`,
+      probe: closesEmptyConnection,
+    },
+    options,
+  );
+}

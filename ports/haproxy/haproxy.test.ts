@@ -1,0 +1,24 @@
+/** HAProxy in three tabs, used by a client outside the browser. */
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { choosePort } from '../../cli/src/host/profile.ts';
+import { Tool } from '../../tests/e2e/support/tool.ts';
+import { browserSetting } from '../../tests/support/settings.ts';
+import { buildProgram, firstResponse, startCluster } from '../testing.ts';
+
+buildProgram('haproxy');
+const tool = new Tool(browserSetting());
+after(() => tool.dispose());
+
+test('it balances requests between backends that pass their checks', async () => {
+  const port = await choosePort();
+  startCluster(tool, 'haproxy', port);
+  const url = `http://127.0.0.1:${port}`;
+  await firstResponse(url);
+  const answers = await Promise.all(
+    Array.from({ length: 20 }, async () => (await fetch(url)).text()),
+  );
+  assert.deepEqual(new Set(answers), new Set(['Hello from one', 'Hello from two']));
+  const statistics = await (await fetch(`${url}/stats;csv`)).text();
+  assert.match(statistics, /^web,one,.*,UP,.*\nweb,two,.*,UP,/m);
+});

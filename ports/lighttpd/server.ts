@@ -1,0 +1,53 @@
+import { optional, string } from '../../shim/src/json.ts';
+import { launch } from '../../servers/src/launch.ts';
+import type { Files, ServerOptions } from '../../servers/src/options.ts';
+import { checkOptions, files } from '../../servers/src/read-options.ts';
+import type { Server } from '../../servers/src/server.ts';
+import { mediaTypes, SITE, siteFiles } from '../../servers/src/site.ts';
+import { textOf } from '../../servers/src/text.ts';
+
+export type { Server, ServerOptions };
+
+/** The options of lighttpd. It has the modules `rewrite`, `redirect`, `access`, `indexfile` and `staticfile`. */
+export interface LighttpdOptions extends ServerOptions {
+  /** The files to serve, by their path below the document root `/site`. */
+  readonly site?: Files;
+  /** More lines of `lighttpd.conf`. */
+  readonly config?: string;
+}
+
+/** Starts lighttpd, and resolves when it listens. */
+export async function start(options: LighttpdOptions = {}): Promise<Server> {
+  checkOptions(options, { site: optional(files), config: optional(string) });
+  // lighttpd only warns of the settings of a module that it lacks.
+  const included = Object.entries(options.files ?? {}).filter(([path]) => path.endsWith('.conf'));
+  const texts = [options.config ?? '', ...included.map(([, data]) => textOf(data))];
+  if (texts.some((text) => /^[^#\n]*?\bauth\.require\s*[+:]?=/m.test(text))) {
+    throw new TypeError(
+      'this lighttpd has no module for auth.require, and would serve everything to every client; use @backtab/nginx for passwords',
+    );
+  }
+  const { port = 80 } = options;
+  const types = mediaTypes.map(([extension, type]) => `".${extension}" => "${type}"`).join(', ');
+  const config = `server.document-root = "${SITE}"
+server.port = ${port}
+server.modules = ("mod_rewrite", "mod_redirect", "mod_access", "mod_indexfile", "mod_staticfile")
+server.compat-module-load = "disable"
+index-file.names = ("index.html")
+mimetype.assign = (${types})
+${options.config ?? ''}
+`;
+  return await launch(
+    {
+      title: 'lighttpd',
+      program: new URL('./lighttpd.wasm', import.meta.url),
+      args: ['-D', '-f', '/etc/lighttpd.conf'],
+      files: { '/etc/lighttpd.conf': config, ...siteFiles(options.site) },
+      temporary: ['/var/tmp'],
+      port,
+      shutdown: 'SIGTERM',
+      url: (authority) => `http://${authority}/`,
+    },
+    options,
+  );
+}

@@ -1,0 +1,18 @@
+/** A broker, a publisher and a subscriber in three tabs. */
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { choosePort } from '../../cli/src/host/profile.ts';
+import { Tool } from '../../tests/e2e/support/tool.ts';
+import { browserSetting } from '../../tests/support/settings.ts';
+import { buildProgram, startCluster } from '../testing.ts';
+
+buildProgram('mosquitto');
+const tool = new Tool(browserSetting());
+after(() => tool.dispose());
+
+test('what one tab publishes, another receives through the broker', async () => {
+  const cluster = startCluster(tool, 'mosquitto', await choosePort());
+  await cluster.printed(/^subscriber \| room\/temperature 21$/m);
+  cluster.child.kill('SIGHUP');
+  assert.equal((await cluster.finished).status, 129);
+});

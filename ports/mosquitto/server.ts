@@ -1,0 +1,120 @@
+import { optional, string } from '../../shim/src/json.ts';
+import { closesEmptyConnection } from '../../servers/src/conversation.ts';
+import { launch } from '../../servers/src/launch.ts';
+import type { ServerOptions } from '../../servers/src/options.ts';
+import { checkOptions } from '../../servers/src/read-options.ts';
+import type { Server } from '../../servers/src/server.ts';
+import { absolute, Storage } from '../../servers/src/storage.ts';
+import { textOf } from '../../servers/src/text.ts';
+
+export type { Server, ServerOptions };
+
+/** The options of Mosquitto. With a named disk, `stop()` saves retained messages and sessions. */
+export interface MosquittoOptions extends ServerOptions {
+  /** More lines of `mosquitto.conf`. Clients need no password, unless these set up authentication. */
+  readonly config?: string;
+}
+
+const CONFIG = '/etc/mosquitto.conf';
+
+/** With any of these settings, Mosquitto's own default applies, which refuses anonymous clients. */
+const AUTHENTICATION = /^(password_file|psk_file|(auth_|global_)?plugin)$/;
+
+/** Where Debian and Docker images have the data, and so where users mount a disk for it. */
+const USUAL_DIRECTORY = /^(\/data|\/mosquitto(\/data)?|\/var\/lib\/mosquitto)$/;
+
+type Setting = readonly [name: string, value: string];
+
+/** Starts the MQTT broker Mosquitto, and resolves when it listens. */
+export async function start(options: MosquittoOptions = {}): Promise<Server> {
+  checkOptions(options, { config: optional(string) });
+  const { port = 1883, config = '', args = [] } = options;
+  const storage = new Storage(options);
+  const replacement = storage.given(CONFIG);
+  const first = await settingsOf(textOf(replacement ?? config), storage);
+  const settings = [...first];
+  const others = args.filter((_, index) => ['-c', '--config-file'].includes(args[index - 1] ?? ''));
+  for (const path of others)
+    settings.push(...(await settingsOf(await storage.text(path), storage)));
+  const included = settings.filter(([name]) => name === 'include_dir').map(([, path]) => path);
+  const isComplete = ![...others, ...included].some((path) => storage.isInArchive(path));
+
+  // If the first file has no listener, Mosquitto admits anonymous clients despite later ones.
+  const listens = first.some(([name, value]) => name === 'listener' && parseInt(value) === port);
+  const isOpen =
+    isComplete &&
+    !settings.some(([name]) => AUTHENTICATION.test(name)) &&
+    !isOn('per_listener_settings', settings);
+  const defaults: Setting[] = [
+    ...(listens ? [] : [['listener', String(port)] as const]),
+    ...(isOpen ? [['allow_anonymous', 'true'] as const] : []),
+    ...persistenceOf(settings, storage),
+  ];
+  const all = replacement === undefined ? [...defaults, ...settings] : settings;
+  const database = databaseOf(all);
+  const directory = absolute(`${database}/..`);
+  const saves = isOn('persistence', all) && storage.isPersistent(database);
+  return await launch(
+    {
+      title: 'Mosquitto',
+      program: new URL('./mosquitto.wasm', import.meta.url),
+      args: ['-c', CONFIG],
+      files: {
+        [CONFIG]: `${defaults.map((setting) => setting.join(' ')).join('\n')}\n${config}\n`,
+        // Mosquitto does not create it, and notices that only when it saves.
+        ...(saves && directory !== '/' && { [`${directory}/`]: '' }),
+      },
+      port,
+      shutdown: 'SIGTERM',
+      savedFile: saves && isComplete ? database : undefined,
+      url: (authority) => `mqtt://${authority}`,
+      probe: closesEmptyConnection,
+    },
+    options,
+  );
+}
+
+/** The default settings for storing data, given the user's. */
+function persistenceOf(settings: readonly Setting[], storage: Storage): Setting[] {
+  const isChosen =
+    valueOf('persistence_location', settings) !== undefined ||
+    valueOf('persistence_file', settings)?.includes('/');
+  const directory = isChosen ? '/' : (storage.defaultDirectory(USUAL_DIRECTORY) ?? '/');
+  const location: Setting[] = directory === '/' ? [] : [['persistence_location', directory]];
+  const persists = storage.isPersistent(databaseOf([...location, ...settings]));
+  return [['persistence', String(persists)], ...location];
+}
+
+function databaseOf(settings: readonly Setting[]): string {
+  const location = valueOf('persistence_location', settings) ?? '';
+  return absolute(`${location}/${valueOf('persistence_file', settings) ?? 'mosquitto.db'}`);
+}
+
+function valueOf(name: string, settings: readonly Setting[]): string | undefined {
+  return settings.findLast(([key]) => key === name)?.[1];
+}
+
+function isOn(name: string, settings: readonly Setting[]): boolean {
+  return /^(true|1)\b/.test(valueOf(name, settings) ?? '');
+}
+
+function parse(config: string): Setting[] {
+  return Array.from(config.matchAll(/^[ \t]*(\w+)[ \t]+(.*)$/gm), ([, name = '', value = '']) => [
+    name,
+    value.trim(),
+  ]);
+}
+
+/** The settings of a configuration file, with those that it includes. */
+async function settingsOf(config: string, storage: Storage): Promise<Setting[]> {
+  const settings: Setting[] = [];
+  for (const setting of parse(config)) {
+    settings.push(setting);
+    const [name, value] = setting;
+    if (name !== 'include_dir') continue;
+    for (const path of await storage.list(value)) {
+      if (/[^/]\.conf$/.test(path)) settings.push(...parse(await storage.text(path)));
+    }
+  }
+  return settings;
+}

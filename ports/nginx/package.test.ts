@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type * as Nginx from './server.ts';
+import { ServerProject } from '../../servers/testing.ts';
+import { answerInPage } from '../package-in-page.ts';
+import { buildProgram } from '../testing.ts';
+
+buildProgram('nginx');
+
+test('the package @backtab/nginx', async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Nginx>('nginx');
+  await using nginx = await start({
+    site: { 'index.html': 'home', '/js/app.js': '' },
+    server: 'location /hello { return 200 hi; }',
+  });
+  assert.equal(await (await fetch(nginx.url)).text(), 'home');
+  assert.equal(await (await fetch(`${nginx.url}hello`)).text(), 'hi');
+  assert.match(
+    (await fetch(`${nginx.url}js/app.js`)).headers.get('content-type') ?? '',
+    /javascript/,
+  );
+  assert.equal(
+    (await fetch(`${nginx.url}js`, { redirect: 'manual' })).headers.get('location'),
+    '/js/',
+  );
+  await assert.rejects(start({ server: 'nonsense;' }), /unknown directive "nonsense"/);
+});
+
+test('@backtab/nginx runs in a page', async (t) => {
+  const answer = await answerInPage(t, 'nginx', 'GET / HTTP/1.0\r\n\r\n', {
+    site: { 'index.html': 'home' },
+  });
+  assert.match(answer, /^HTTP\/1.1 200[^]*\r\n\r\nhome$/);
+});

@@ -1,0 +1,61 @@
+import { optional, string } from '../../shim/src/json.ts';
+import { launch } from '../../servers/src/launch.ts';
+import type { Files, ServerOptions } from '../../servers/src/options.ts';
+import { checkOptions, files } from '../../servers/src/read-options.ts';
+import type { Server } from '../../servers/src/server.ts';
+import { mediaTypes, SITE, siteFiles } from '../../servers/src/site.ts';
+
+export type { Server, ServerOptions };
+
+/** The options of nginx. */
+export interface NginxOptions extends ServerOptions {
+  /** The files to serve, by their path below the document root `/site`. */
+  readonly site?: Files;
+  /** More directives for the `server` block, such as `location /api { proxy_pass http://app; }`. */
+  readonly server?: string;
+  /** A whole `nginx.conf`, instead of the default one and `server`. It must listen on `port`. */
+  readonly config?: string;
+}
+
+/** Starts nginx, and resolves when it listens. */
+export async function start(options: NginxOptions = {}): Promise<Server> {
+  checkOptions(options, {
+    site: optional(files),
+    server: optional(string),
+    config: optional(string),
+  });
+  if (options.config !== undefined && options.server !== undefined) {
+    throw new TypeError('the option config replaces the option server; give only one of them');
+  }
+  const { port = 80, server = '' } = options;
+  const types = mediaTypes.map(([extension, type]) => `"${type}" ${extension};`).join(' ');
+  const config =
+    options.config ??
+    `error_log stderr;
+events {}
+http {
+  types { ${types} }
+  default_type application/octet-stream;
+  access_log off;
+  # Clients of a published port do not use the server's own.
+  absolute_redirect off;
+  root ${SITE};
+  server {
+    listen ${port};
+    ${server}
+  }
+}
+`;
+  return await launch(
+    {
+      title: 'nginx',
+      program: new URL('./nginx.wasm', import.meta.url),
+      args: ['-e', 'stderr', '-g', 'daemon off;'],
+      files: { '/nginx/conf/nginx.conf': config, '/nginx/logs/': '', ...siteFiles(options.site) },
+      port,
+      shutdown: 'SIGTERM',
+      url: (authority) => `http://${authority}/`,
+    },
+    options,
+  );
+}

@@ -1,0 +1,31 @@
+/** Decides where PostgreSQL has its files. */
+import type { ServerOptions } from '../../servers/src/options.ts';
+import { absolute, Storage } from '../../servers/src/storage.ts';
+
+/** The directories that stay in memory, also with the option `disk`. */
+export const temporary = ['/bin', '/usr', '/tmp'];
+
+/** The data directory by default. */
+const DATA = '/data';
+
+/** Where Debian and Docker images have the data, and so where users mount a disk for it. */
+const USUAL_DIRECTORY = /^(\/data|\/var\/lib\/postgresql(\/\d+)?(\/(data|main|docker))?)$/;
+
+/** The value for `PGDATA`. */
+export async function dataDirectoryOf(options: ServerOptions): Promise<string> {
+  const storage = new Storage(options, temporary);
+  const hasCluster = (directory: string): Promise<boolean> =>
+    storage.exists(`${directory}/PG_VERSION`);
+  // Stored data is never left behind for a new, empty directory.
+  if (await hasCluster(DATA)) return DATA;
+  const usual = storage.defaultDirectory(USUAL_DIRECTORY);
+  const chosen = options.env?.['PGDATA'];
+  // An inherited value such as /usr/local/pgsql/data must not move the data from a disk into memory.
+  const applies = chosen && (usual === undefined || storage.isPersistent(chosen));
+  const directory = absolute(
+    applies ? chosen : usual === undefined || usual === '/' ? DATA : usual,
+  );
+  // start.sh renames a new directory into place, which a mount point does not allow.
+  const needsSubdirectory = storage.isMountPoint(directory) && !(await hasCluster(directory));
+  return needsSubdirectory ? absolute(`${directory}${DATA}`) : directory;
+}

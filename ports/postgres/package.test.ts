@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setDiskDirectory } from 'backtab/node';
+import type * as Postgres from './server.ts';
+import { ServerProject } from '../../servers/testing.ts';
+import { answerInPage } from '../package-in-page.ts';
+import { buildProgram, native } from '../testing.ts';
+
+buildProgram('postgres');
+
+test('the package @backtab/postgres', async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Postgres>('postgres');
+  setDiskDirectory(join(project.directory, 'disks'));
+  const query = ({ url }: Postgres.Server, sql: string): string =>
+    native('psql', '-XAtc', sql, url).trim();
+  const options = { disk: 'data', database: 'my "app"', settings: { work_mem: '7MB' } };
+  await using first = await start(options);
+  assert.equal(
+    query(first, "select current_database(), current_setting('work_mem')"),
+    'my "app"|7MB',
+  );
+  query(first, 'create table t as select generate_series(1, 100) n');
+  first.kill();
+  await using second = await start(options);
+  assert.equal(query(second, 'select sum(n) from t'), '5050');
+  await second.stop();
+  assert.match(second.logs(), /database system is shut down/);
+});
+
+test('@backtab/postgres stores its data on a disk in mounts', async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Postgres>('postgres');
+  setDiskDirectory(join(project.directory, 'disks'));
+  await using first = await start({ mounts: { '/var/lib/postgresql/data': { disk: 'mounted' } } });
+  native('psql', '-Xc', 'create table t as select 7 n', first.url);
+  await first.stop();
+  await using second = await start({
+    mounts: { '/my db': { disk: 'mounted' } },
+    env: { PGDATA: '/my db' },
+  });
+  assert.equal(native('psql', '-XAtc', 'select n from t', second.url), '7\n');
+});
+
+test('@backtab/postgres runs in a page', async (t) => {
+  const answer = await answerInPage(t, 'postgres', '\0\0\0\x17\0\x03\0\0user\0postgres\0\0');
+  // AuthenticationOk comes first, and ReadyForQuery last.
+  assert.deepEqual([answer.slice(0, 9), answer.slice(-6)], ['R\0\0\0\x08\0\0\0\0', 'Z\0\0\0\x05I']);
+});

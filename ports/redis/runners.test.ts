@@ -1,0 +1,206 @@
+/** The packages under test runners that replace globals, and under Yarn PnP. */
+import assert from 'node:assert/strict';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { basename, dirname, join, relative } from 'node:path';
+import { after, before, suite, test } from 'node:test';
+import { compileFunction, createContext, runInContext } from 'node:vm';
+import { build } from 'esbuild';
+import { buildProgram } from '../testing.ts';
+import { root, runOk } from '../../sdk/tests/support.ts';
+import { ServerProject } from '../../servers/testing.ts';
+import { browserField, entryConditions } from '../../tools/node-bundle.ts';
+import { Project } from '../../tests/package/project.ts';
+import { longOnly } from '../../tests/support/settings.ts';
+
+buildProgram('redis');
+
+const SCENARIO = join(import.meta.dirname, 'scenario.cjs');
+
+interface Scenario {
+  (given: object): Promise<string>;
+  readonly expected: string;
+}
+
+test('the CommonJS builds run in a realm that has no globals of Node.js or the web', async () => {
+  using project = new ServerProject();
+  const redis = join(await project.install('redis'), 'node.cjs');
+  const runtime = join(root, 'shim/dist/node.cjs');
+  const parsingContext = createContext({ process });
+  const loaded = new Map<string, unknown>();
+  const load = (file: string): unknown => {
+    if (!loaded.has(file)) {
+      const module = { exports: {} };
+      const require = (name: string): unknown =>
+        isBuiltin(name)
+          ? createRequire(file)(name)
+          : load(name === 'backtab/node' ? runtime : join(dirname(file), name));
+      const parameters = ['module', 'require', '__filename'];
+      const run = compileFunction(readFileSync(file, 'utf8'), parameters, { parsingContext });
+      Reflect.apply(run, undefined, [module, require, file]);
+      loaded.set(file, module.exports);
+    }
+    return loaded.get(file);
+  };
+  // cast: what that file exports.
+  const scenario = load(SCENARIO) as Scenario;
+  const ownUrl: unknown = runInContext(
+    `(class { constructor(href) { this.href = href; } toString() { return this.href; } [Symbol.toStringTag] = 'URL'; })`,
+    parsingContext,
+  );
+  const given = { backtab: load(runtime), redis: load(redis), disks: project.directory };
+  assert.equal(await scenario({ ...given, URL: ownUrl }), scenario.expected);
+});
+
+test("fake timers and the condition 'browser' do not stop a server", async () => {
+  using project = new ServerProject();
+  await project.install('redis');
+  const script = `import { mock } from 'node:test';
+    import * as backtab from 'backtab';
+    import * as redis from '@backtab/redis';
+    import scenario from ${JSON.stringify(SCENARIO)};
+    mock.timers.enable();
+    const seen = await scenario({ backtab, redis, disks: '.', URL });
+    console.log(seen === scenario.expected || seen);`;
+  const args = ['--conditions=browser', '--input-type=module', '-e', script];
+  const { stdout } = await runOk(process.execPath, args, { cwd: project.directory });
+  assert.equal(stdout, 'true\n');
+});
+
+test('timers that were fake during the import are real after their reset', async () => {
+  using project = new ServerProject();
+  await project.install('redis');
+  const script = `import { mock } from 'node:test';
+    mock.timers.enable();
+    const { start } = await import('@backtab/redis');
+    mock.timers.reset();
+    await (await start()).stop();`;
+  await runOk(process.execPath, ['--input-type=module', '-e', script], { cwd: project.directory });
+});
+
+test("a bundler without the condition 'module' gets the builds for browsers", async () => {
+  using project = new ServerProject();
+  await project.install('redis');
+  const { metafile } = await build({
+    stdin: {
+      contents: "console.log(require('backtab'), require('@backtab/redis'))",
+      resolveDir: project.directory,
+    },
+    ...{ bundle: true, format: 'esm', conditions: ['production'], write: false, metafile: true },
+  });
+  const entries = Object.keys(metafile.inputs).filter((path) => /\/(index|node)\.c?js$/.test(path));
+  assert.deepEqual(
+    entries.map((path) => basename(path)),
+    ['index.js', 'index.js'],
+  );
+});
+
+test("all packages select their builds alike, and stay out of Yarn's archives", async () => {
+  using project = new ServerProject();
+  const packages = [
+    [root, './shim/dist'],
+    [join(root, 'shim'), './dist'],
+    [await project.install('redis'), '.'],
+  ] as const;
+  for (const [directory, builds] of packages) {
+    // cast: a manifest.
+    const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as {
+      exports: { '.': object };
+      browser?: object;
+      preferUnplugged?: boolean;
+    };
+    // As text, since the order of conditions matters.
+    assert.equal(
+      JSON.stringify({ ...manifest.exports['.'], types: undefined }),
+      JSON.stringify(entryConditions(builds)),
+    );
+    assert.deepEqual(manifest.browser, browserField(builds));
+    assert.equal(manifest.preferUnplugged, true);
+  }
+});
+
+const BODY = `
+for (const timers of ['real', 'fake']) {
+  test(timers + ' timers', async () => {
+    if (timers === 'fake') runner.useFakeTimers();
+    const disks = mkdtempSync('disks-');
+    expect(await scenario({ backtab, redis, disks, URL })).toBe(scenario.expected);
+  }, 120000);
+}
+afterEach(() => runner.useRealTimers());
+`;
+
+const IMPORTS = `import { mkdtempSync } from 'node:fs';
+import * as backtab from 'backtab';
+import * as redis from '@backtab/redis';
+import scenario from './scenario.cjs';
+`;
+
+const testFiles = {
+  'jest.test.cjs': `const { mkdtempSync } = require('node:fs');
+    const backtab = require('backtab');
+    const redis = require('@backtab/redis');
+    const scenario = require('./scenario.cjs');
+    const runner = jest;${BODY}`,
+  'jest.test.mjs': `${IMPORTS}import { jest as runner } from '@jest/globals';${BODY}`,
+  'vitest.test.mjs': `${IMPORTS}import { afterEach, expect, test, vi as runner } from 'vitest';${BODY}`,
+  'yarn.mjs': `${IMPORTS}const seen = await scenario({ backtab, redis, disks: mkdtempSync('disks-'), URL });
+    console.log(seen === scenario.expected || seen);`,
+};
+
+suite('the packed packages', longOnly, () => {
+  let project: Project;
+  let packed: [runtime: string, redis: string];
+  const node = (cwd: string, ...args: string[]): ReturnType<typeof runOk> =>
+    runOk(process.execPath, args, { cwd, env: { NO_COLOR: '1', NODE_TEST_CONTEXT: undefined } });
+  const addTests = ({ directory }: Project): void => {
+    copyFileSync(SCENARIO, join(directory, 'scenario.cjs'));
+    for (const [name, text] of Object.entries(testFiles))
+      writeFileSync(join(directory, name), text);
+  };
+  after(() => project.remove());
+
+  before(async () => {
+    project = new Project();
+    using servers = new ServerProject();
+    const redis = relative(root, await servers.install('redis'));
+    packed = [await project.pack('shim'), await project.pack(redis)];
+    const runners = ['jest@30.5.2', 'jest-environment-jsdom@30.5.2', 'vitest@5.1.2'];
+    await project.install(...packed, ...runners, '@yarnpkg/cli-dist@4.19.0');
+    addTests(project);
+  });
+
+  for (const environment of ['node', 'jsdom']) {
+    for (const [modules, flags, file] of [
+      ['CommonJS', [], 'jest.test.cjs'],
+      ['ES modules', ['--experimental-vm-modules'], 'jest.test.mjs'],
+    ] as const) {
+      test(`work under Jest with ${modules} in the environment ${environment}`, async () => {
+        const jest = ['node_modules/jest/bin/jest.js', `--env=${environment}`, file];
+        const { stderr } = await node(project.directory, ...flags, ...jest);
+        assert.match(stderr, /Tests: +2 passed/);
+        assert.doesNotMatch(stderr, /did not exit|Warning: (?!VM Modules)/);
+      });
+    }
+
+    test(`work under Vitest in the environment ${environment}`, async () => {
+      const vitest = ['node_modules/vitest/vitest.mjs', 'run', `--environment=${environment}`];
+      const { stdout } = await node(project.directory, ...vitest, 'vitest.test');
+      assert.match(stdout, /Tests +2 passed/);
+    });
+  }
+
+  test('work under Yarn PnP', async (t) => {
+    const pnp = new Project();
+    t.after(() => pnp.remove());
+    addTests(pnp);
+    const settings = ['enableNetwork', 'enableTelemetry', 'enableImmutableInstalls'];
+    writeFileSync(
+      join(pnp.directory, '.yarnrc.yml'),
+      `globalFolder: .yarn/global\n${settings.map((name) => `${name}: false\n`).join('')}`,
+    );
+    const yarn = join(project.directory, 'node_modules/@yarnpkg/cli-dist/bin/yarn.js');
+    await node(pnp.directory, yarn, 'add', `backtab@${packed[0]}`, `@backtab/redis@${packed[1]}`);
+    assert.equal((await node(pnp.directory, yarn, 'node', 'yarn.mjs')).stdout, 'true\n');
+  });
+});
