@@ -140,11 +140,10 @@ soak: setup-tests build
 
 .PHONY: gallery
 gallery: $(if $(TEST),setup-tests build,typescript)
-	@$(if $(filter postgres postgres-client https curl nginx lighttpd shell glib rocksdb sqlite zeromq,$(or $(PROGRAM),postgres)),sdk/setup.sh gallery)
-	@$(MAKE) --no-print-directory -f examples/gallery/Makefile $(PROGRAM)
-	@$(if $(TEST),sdk/setup.sh postgres)
+	@$(node) tools/gallery.ts $(PROGRAM)
+	@$(if $(TEST),sdk/setup.sh gallery postgres)
 	$(if $(TEST),@$(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 \
-	  'examples/gallery/$(or $(PROGRAM),**)/*.test.ts')
+	  $(foreach name,$(or $(PROGRAM),**),'ports/$(name)/*.test.ts'))
 
 crash: setup-tests build
 	@for work in kills raft-storage; do \
@@ -173,7 +172,6 @@ dist: | setup
 	@# Files of earlier builds must not be packed.
 	@rm -rf build/cli shim/dist
 	@$(MAKE) --no-print-directory typescript
-	@sdk/setup.sh gallery
 	@$(node) tools/dist/main.ts $(if $(filter-out undefined,$(origin PORTS)),--ports '$(PORTS)') \
 	  $(if $(filter-out undefined,$(origin SERVERS)),--servers '$(SERVERS)')
 

@@ -1,10 +1,95 @@
 /** What the tests of ports share. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { PortCache } from '../cli/src/ports/cache.ts';
-import { root } from '../tests/e2e/support/tool.ts';
+import { setTimeout as delay } from 'node:timers/promises';
+import { fetchInto } from '../cli/src/toolchain/debian.ts';
+import { root, type Running, type Tool } from '../tests/e2e/support/tool.ts';
+import { toolchain } from '../tools/dist/files.ts';
+import { ports } from '../tools/gallery.ts';
 
-/** The checkout's ports. */
-export const ports = new PortCache(
-  root,
-  resolve(process.env['BACKTAB_TOOLCHAIN'] || join(root, '.toolchain')),
-);
+/**
+ * Builds a port's programs into build/gallery if they are not up to date.
+ *
+ * @throws Error when its source cannot be downloaded or compiled
+ */
+export function buildProgram(name: string): void {
+  execFileSync(process.execPath, [join(root, 'tools/gallery.ts'), name], { stdio: 'pipe' });
+}
+
+/** Resolves to a folder with the source that a port is built from, as a path from the checkout's root. */
+export async function sourceOf(name: string): Promise<string> {
+  const recipe = ports.recipes.get(name);
+  const folder = `build/sources/${name}-${(await ports.source(recipe))?.version ?? ''}`;
+  if (recipe.source) await fetchInto(recipe.source, join(root, folder), join(toolchain, 'debian'));
+  return folder;
+}
+
+/** What of a cluster file depends on where it lies and what else uses this machine. */
+interface WrittenNode {
+  program?: string;
+  start?: string;
+  file?: string[];
+  dir?: string[];
+  publish?: string[];
+}
+
+/** Starts the nodes of a program's cluster.json, published on the given port of this machine, if any. */
+export function startCluster(tool: Tool, name: string, port?: number): Running {
+  const directory = join(root, 'ports', name);
+  // cast: `up` itself checks what it reads.
+  const cluster = JSON.parse(readFileSync(join(directory, 'cluster.json'), 'utf8')) as {
+    nodes: WrittenNode[];
+  };
+  const absolute = (pair: string): string => {
+    const [guest = '', host = ''] = pair.split('=');
+    return `${guest}=${resolve(directory, host)}`;
+  };
+  const nodes = cluster.nodes.map((node) => ({
+    ...node,
+    program: node.program && resolve(directory, node.program),
+    start: node.start && resolve(directory, node.start),
+    file: node.file?.map(absolute),
+    dir: node.dir?.map(absolute),
+    publish:
+      port === undefined
+        ? []
+        : node.publish?.map((published) => published.replace(/^\d+/, `${port}`)),
+  }));
+  const file = join(tool.profile, `${name}.json`);
+  writeFileSync(file, JSON.stringify({ ...cluster, nodes }));
+  return tool.command(['up', file, '--browser', tool.browser, '--profile', tool.profile]);
+}
+
+/** Runs a program of this machine to its end. @returns its output @throws Error when it fails */
+export function native(command: string, ...args: string[]): string {
+  const { error, status, stdout, stderr } = spawnSync(command, args, {
+    encoding: 'utf8',
+    timeout: 60_000,
+  });
+  if (error !== undefined) throw error;
+  if (status !== 0) throw new Error(`${command} ended with ${status}: ${stdout}${stderr}`);
+  return stdout;
+}
+
+/** Repeats a request until it succeeds, because not every server says when it listens. */
+export async function firstAnswer<Answer>(request: () => Promise<Answer>): Promise<Answer> {
+  // Only a request that can never succeed takes as long.
+  const deadline = performance.now() + 300_000;
+  for (;;) {
+    try {
+      return await request();
+    } catch (error) {
+      if (performance.now() > deadline) throw error;
+      await delay(50);
+    }
+  }
+}
+
+/** Waits until a condition holds. */
+export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
+  while (!(await condition())) await delay(50);
+}
+
+/** {@link firstAnswer} for an HTTP server. */
+export const firstResponse = (url: string): Promise<Response> => firstAnswer(() => fetch(url));

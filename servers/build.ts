@@ -1,37 +1,14 @@
-/**
- * `node servers/build.ts DIRECTORY [NAME…]` writes the package `@backtab/NAME` to DIRECTORY/NAME, for the
- * named servers or for all that `make gallery` has built. `--list` prints the names of all servers.
- */
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { catalog } from './catalog.ts';
+/** Writes the servers' packages. */
+import { join } from 'node:path';
+import type { Recipe } from '../cli/src/ports/recipe.ts';
 import { stageNotices } from './notices.ts';
-import { packageOf, root, stageCode, stageTypes } from './stage.ts';
+import { stageCode, stageTypes } from './stage.ts';
 
-function isBuilt(name: string): boolean {
-  return Object.values(packageOf(name).assets).every((path) => existsSync(join(root, path)));
-}
-
-function fail(message: string): never {
-  console.error(`backtab: ${message}`);
-  process.exit(2);
-}
-
-const [target, ...named] = process.argv.slice(2);
-const all = Object.keys(catalog);
-if (target === '--list') {
-  console.log(all.join('\n'));
-} else {
-  if (target === undefined) fail('usage: node servers/build.ts DIRECTORY [NAME…], or --list');
-  for (const name of named) {
-    if (!all.includes(name)) fail(`there is no server "${name}"; choose from ${all.join(', ')}`);
-    if (!isBuilt(name)) fail(`${name} is not built; run make gallery PROGRAM=${name}`);
+/** Builds each server, and writes its package `@backtab/NAME` to the folder NAME of a directory. */
+export async function stageServers(directory: string, servers: readonly Recipe[]): Promise<void> {
+  for (const server of servers) {
+    const target = join(directory, server.name);
+    await stageNotices(server, await stageCode(server, target), target);
   }
-  const names = named.length > 0 ? named : all.filter(isBuilt);
-  const directories = new Map(names.map((name) => [name, resolve(target, name)]));
-  for (const [name, directory] of directories) {
-    await stageCode(name, directory);
-    stageNotices(name, directory);
-  }
-  stageTypes(directories);
+  if (servers.length > 0) stageTypes(directory, servers);
 }

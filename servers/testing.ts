@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { ports } from '../tools/gallery.ts';
 import { root, stageCode } from './stage.ts';
 
 /** A temporary project, whose `backtab` is this checkout. */
@@ -15,14 +16,14 @@ export class ServerProject implements Disposable {
     writeFileSync(join(this.directory, 'package.json'), '{"type": "module"}');
   }
 
-  /** Installs a server that the gallery has built. Resolves to the package's directory. */
+  /** Builds and installs a server. Resolves to the package's directory. */
   async install(name: string): Promise<string> {
     const directory = join(this.directory, 'node_modules/@backtab', name);
-    await stageCode(name, directory);
+    await stageCode(ports.recipes.get(name), directory);
     return directory;
   }
 
-  /** Installs a server and imports it. The caller states the type, which is that of src/NAME.ts. */
+  /** Installs a server and imports it. The caller states the type, which is that of the port's server.ts. */
   async load<Module>(name: string): Promise<Module> {
     const entry = join(await this.install(name), 'node.js');
     // cast: it is the bundle of that source.

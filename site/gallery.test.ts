@@ -1,9 +1,9 @@
 /** The gallery page in a real browser. Needs a complete build, but none of the gallery's programs. */
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { openTab } from '../cli/src/host/browser.ts';
@@ -21,7 +21,9 @@ let fresh: FreshBrowser;
 let page: Page;
 
 before(async () => {
-  cpSync(join(checkout, 'examples'), join(root, 'examples'), { recursive: true });
+  for (const folder of ['examples/http', 'ports']) {
+    cpSync(join(checkout, folder), join(root, folder), { recursive: true });
+  }
   mkdirSync(join(root, 'build'));
   for (const built of ['build/pages', 'build/wasm']) {
     symlinkSync(join(checkout, built), join(root, built));
@@ -41,8 +43,7 @@ after(async () => {
 const start = (id: string): Promise<void> => page.locator(`[data-program="${id}"] button`).click();
 
 test('every program has a card, which shows the build command while it is not built', async () => {
-  const folders = readdirSync(join(root, 'examples/gallery'), { withFileTypes: true });
-  for (const { name } of folders.filter((entry) => entry.isDirectory())) {
+  for (const name of globSync('*/cluster.json', { cwd: join(root, 'ports') }).map(dirname)) {
     await shows(page, `[data-program="${name}"]`, `make gallery PROGRAM=${name}`);
     assert.equal(await page.$(`[data-program="${name}"] button:not([hidden])`), null);
   }
@@ -55,7 +56,7 @@ test('one click starts a web server and shows its site', async () => {
 });
 
 test('a program that is built later starts with its client and replaces the running one', async () => {
-  const kv = '../../../build/wasm/examples/kv';
+  const kv = '../../build/wasm/examples/kv';
   const nodes = [
     { name: 'server', program: `${kv}/kv-server.wasm` },
     {
@@ -74,7 +75,7 @@ test('a program that is built later starts with its client and replaces the runn
 });
 
 test('lines before and after the switch to raw mode begin where they do on Linux', async () => {
-  const folder = join(root, 'examples/gallery/redis');
+  const folder = join(root, 'ports/redis');
   const source = join(import.meta.dirname, 'prompt.c');
   await runOk(drivers.cc, ['-fprocesses', source, '-o', join(folder, 'prompt.wasm')]);
   const nodes = [{ name: 'psql', program: 'prompt.wasm' }];

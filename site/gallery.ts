@@ -4,7 +4,7 @@ import { parseCluster, type ClusterNode } from '../cli/src/cluster.ts';
 import type { GalleryEntry } from './src/gallery/entry.ts';
 
 /** Where the cluster files are that the page offers, from the root of the checkout. */
-const clusterFiles = ['examples/http/cluster.json', 'examples/gallery/*/cluster.json'];
+const clusterFiles = ['examples/http/cluster.json', 'ports/*/cluster.json'];
 
 /** What the page's addresses of programs and files begin with. */
 const PREFIX = 'programs/gallery/';
@@ -40,7 +40,7 @@ export class Gallery {
     const isBuilt = cluster.nodes
       .flatMap((node) => [node.path, ...[...node.file, ...node.dir].map(({ host }) => host)])
       .every((needed) => existsSync(needed));
-    const build = file.startsWith('examples/gallery/') ? `make gallery PROGRAM=${id}` : 'make';
+    const build = file.startsWith('ports/') ? `make gallery PROGRAM=${id}` : 'make';
     const nodes = isBuilt ? cluster.nodes.map((node) => this.#of(node)) : [];
     return { id, isBuilt, build, title, about, open, network, nodes };
   }

@@ -29,7 +29,7 @@ const pages = [
   ['run.html', '#program', 'drop a .wasm'],
   ['gallery.html', '#cards', 'Redis'],
   ['docs/', 'article', 'make demo'],
-  ['docs/examples/gallery/', 'article', 'make gallery'],
+  ['docs/guide/gallery.html', 'article', 'make gallery'],
 ] as const;
 
 before(() => {

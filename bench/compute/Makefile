@@ -1,17 +1,11 @@
-# Lua, SQLite and zlib from their unmodified sources, each with a workload. From the root of the
-# checkout:
-#
-#     make -f bench/compute/Makefile out=DIRECTORY compiler=cc flags=-O2
+# Lua, SQLite and zlib, each with a workload, for any compiler and flags. main.ts sets $(out), $(compiler) and
+# $(flags), and $(lua), $(sqlite) and $(zlib) to the sources of these ports.
 
 .DELETE_ON_ERROR:
 .SECONDARY:
 .PHONY: all
 
 here := bench/compute
-lua := build/sources/lua5.4
-zlib := build/sources/zlib
-# The amalgamation that tests/load/sqlite/Makefile makes.
-sqlite := build/sqlite
 
 lua_names := lapi lauxlib lbaselib lcode lcorolib lctype ldblib ldebug ldo ldump lfunc lgc linit \
   liolib llex lmathlib lmem loadlib lobject lopcodes loslib lparser lstate lstring lstrlib ltable \
@@ -27,15 +21,15 @@ $(out)/lua $(out)/sqlite $(out)/zlib: .toolchain/stamps/runtime
 	$(compiler) $(flags) $(filter %.o,$^) -lm -o $@
 
 compile = mkdir -p $(out) && $(compiler) $(flags) -c $< -o $@
-sqlite_flags := -DSQLITE_THREADSAFE=0 -DSQLITE_OMIT_LOAD_EXTENSION -I$(sqlite) -include sqlite_cfg.h
+sqlite_flags := -I$(sqlite) -include options.h
 
 $(out)/lua-%.o: $(lua)/src/%.c
 	$(compile) -DLUA_USE_POSIX
 $(out)/sqlite-library.o: $(sqlite)/sqlite3.c
 	$(compile) $(sqlite_flags)
-$(out)/sqlite-script.o: tests/load/sqlite/script.c
+$(out)/sqlite-script.o: ports/sqlite/script.c
 	$(compile) $(sqlite_flags)
-$(out)/sqlite-ordered.o: examples/sqlite/ordered_writes.c
+$(out)/sqlite-ordered.o: ports/sqlite/ordered_writes.c
 	$(compile) $(sqlite_flags)
 $(out)/zlib-%.o: $(zlib)/%.c
 	$(compile) -w

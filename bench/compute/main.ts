@@ -7,7 +7,9 @@ import { mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../shim/src/index.ts';
-import { buildSqlite, programs, root } from '../../ports/sqlite/testing.ts';
+import { nativeProgram, programs } from '../../ports/sqlite/testing.ts';
+import { buildProgram, sourceOf } from '../../ports/testing.ts';
+import { root } from '../../tests/e2e/support/tool.ts';
 import { makeScripts } from '../sqlite/scripts.ts';
 import { inBrowsers } from '../support/in-browsers.ts';
 import { save, table } from '../support/report.ts';
@@ -30,18 +32,21 @@ const workloads = {
   zlib: ['zlib', `${programs}/sqlite3.c`],
 } as const;
 
+const sources = [
+  `lua=${await sourceOf('lua')}`,
+  `zlib=${await sourceOf('zlib')}`,
+  `sqlite=${programs}`,
+];
+
 function build(): void {
   const run = (command: string, ...args: string[]): void => {
     execFileSync(command, args, { cwd: root, stdio: 'inherit' });
   };
   const make = (directory: string, compiler: string, options: string): void => {
     const variables = [`out=${OUT}/${directory}`, `compiler=${compiler}`, `flags=${options}`];
-    run('make', '--silent', '-f', 'bench/compute/Makefile', ...variables);
+    run('make', '--silent', '-f', 'bench/compute/Makefile', ...variables, ...sources);
   };
-  buildSqlite('all');
-  for (const name of ['lua5.4', 'zlib']) {
-    run('sdk/fetch-debian-source.sh', name, `build/sources/${name}`);
-  }
+  buildProgram('sqlite');
   make('linux', 'cc', '-O2');
   for (const [name, options] of Object.entries(flags)) make(name, './backtab cc', options);
   mkdirSync(join(root, OUT, 'wasm-opt'), { recursive: true });
@@ -50,7 +55,7 @@ function build(): void {
     const made = statSync(to, { throwIfNoEntry: false })?.mtimeMs ?? 0;
     if (made < statSync(from).mtimeMs) optimize(from, to);
   }
-  const [speedtest1] = makeScripts(join(root, programs, 'speedtest1'), 15);
+  const [speedtest1] = makeScripts(nativeProgram('speedtest1'), 15);
   writeFileSync(join(root, OUT, 'speedtest1.sql'), speedtest1?.sql ?? '');
   writeFileSync(join(root, OUT, 'settings.sql'), 'PRAGMA temp_store = memory; SELECT 1;');
 }

@@ -21,7 +21,7 @@ import { median, save, table } from '../support/report.ts';
 type Package = Pick<typeof Redis, 'start'>;
 
 const chosen = process.env['BACKTAB_SERVERS']?.split(' ') ?? ['redis', 'memcached', 'postgres'];
-execFileSync('make', ['-f', 'examples/gallery/Makefile', ...chosen], {
+execFileSync('make', ['gallery', `PROGRAM=${chosen.join(' ')}`], {
   cwd: root,
   stdio: 'inherit',
 });

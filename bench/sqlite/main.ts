@@ -9,7 +9,9 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../shim/src/index.ts';
-import { buildSqlite, programs, root } from '../../ports/sqlite/testing.ts';
+import { nativeProgram, programs } from '../../ports/sqlite/testing.ts';
+import { buildProgram } from '../../ports/testing.ts';
+import { root } from '../../tests/e2e/support/tool.ts';
 import { settleLog } from '../../tests/support/settled-log.ts';
 import { askWorker, inBrowsers } from '../support/in-browsers.ts';
 import { median, save, table } from '../support/report.ts';
@@ -28,8 +30,8 @@ interface Figures extends Record<ScriptName, number> {
   readonly journal: Journal;
 }
 
-buildSqlite('all');
-const scripts = makeScripts(join(root, programs, 'speedtest1'), 5);
+buildProgram('sqlite');
+const scripts = makeScripts(nativeProgram('speedtest1'), 5);
 
 async function collectFiles(): Promise<Map<string, string | Uint8Array>> {
   const files = new Map<string, string | Uint8Array>();
@@ -101,7 +103,7 @@ function runNatively(preparation: string, sql: string): string {
     const files = ['test.db', 'preparation', 'script'].map((name) => join(directory, name));
     writeFileSync(join(directory, 'preparation'), preparation);
     writeFileSync(join(directory, 'script'), sql);
-    return execFileSync(join(root, programs, 'script'), files, { encoding: 'utf8' });
+    return execFileSync(nativeProgram('script'), files, { encoding: 'utf8' });
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -1,4 +1,5 @@
-import { dirname, resolve } from 'node:path';
+import { existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
 import { isIPv4, isIPv6 } from 'node:net';
 // jsonc-parser: what reads such files in VS Code.
 import {
@@ -44,6 +45,7 @@ import {
   type PathPair,
   type Publication,
 } from './options.ts';
+import { readTextFile } from './text-file.ts';
 
 /** A port of a node (by name or address) that another node waits for. */
 export interface Endpoint {
@@ -150,24 +152,32 @@ function readCarrier(
   }
 }
 
+const temporaryMounts = optional(
+  list(written('an absolute path other than /', parseTemporary)),
+  [],
+);
+const copies = (flag: 'file' | 'dir') =>
+  optional(list(written('GUEST=HOST', (text) => parsePathPair(flag, text))), []);
+
 /** A node as it is written: its fields, but for some that have another form here or no meaning. */
 const writtenNode = object({
   name,
   /** Relative to the cluster file. */
-  program: string,
+  program: optional(string),
+  start: optional(string),
   ...without(nodeFields, 'name', 'network', 'mounts', 'cacheSize', 'outputs', 'terminal'),
   // Read later: it needs the cluster file's directory.
   carrier: (value) => value,
   mount: optional(list(written('GUEST=DISK or GUEST=DISK:ro', parseMount)), []),
   archive: optional(list(written('GUEST=FILE or GUEST=URL', checkedBy(parseArchive))), []),
   bind: optional(list(written('GUEST=HOST or GUEST=HOST:ro', checkedBy(parseBind))), []),
-  tmp: optional(list(written('an absolute path other than /', parseTemporary)), []),
+  tmp: temporaryMounts,
   cache: optional(mebibytes),
   tab: optional(boolean, true),
   waitFor: optional(list(written('HOST:PORT', parseEndpoint)), []),
   publish: optional(list(written('[ADDRESS:]HOSTPORT:PORT[/udp]', readPublication)), []),
-  file: optional(list(written('GUEST=HOST', (text) => parsePathPair('file', text))), []),
-  dir: optional(list(written('GUEST=HOST', (text) => parsePathPair('dir', text))), []),
+  file: copies('file'),
+  dir: copies('dir'),
 });
 
 const writtenCluster = object({
@@ -219,6 +229,48 @@ function offsetOf(document: Node, path: JsonPath): number {
   return document.offset;
 }
 
+/** Reads a file's JSON. @throws ToolError that names line, column and path in the JSON of what is wrong */
+function readDocument<T>(text: string, file: string, read: Reader<T>): T {
+  const document = parseDocument(text, file);
+  try {
+    return read(new JsonValue(getNodeValue(document)));
+  } catch (error) {
+    if (!(error instanceof JsonError)) throw error;
+    const position = positionOf(text, offsetOf(document, error.path));
+    throw new ToolError(`${file}:${position}: ${error.message}`);
+  }
+}
+
+/** Resolves a path that a file names. Behind a link to its folder, `..` may mean the parent of either. */
+function beside(file: string, path: string): string {
+  const [named, folder] = [resolve(dirname(file), path), dirname(file)];
+  if (existsSync(named) || !existsSync(folder)) return named;
+  const real = resolve(realpathSync(folder), path);
+  return existsSync(real) ? real : named;
+}
+
+/** How a program starts, in whichever cluster or package it runs. Paths on this machine are absolute. */
+export interface Start {
+  program: string;
+  args: readonly string[];
+  env: Readonly<Record<string, string>>;
+  file: readonly PathPair[];
+  tmp: readonly string[];
+}
+
+/** Reads the file that a node's key `start` names. @throws ToolError as {@link parseCluster} does */
+export function readStart(path: string): Start {
+  const { args, env } = nodeFields;
+  const fields = object({ program: string, args, env, file: copies('file'), tmp: temporaryMounts });
+  const start = readDocument(readTextFile(path), path, fields);
+  return {
+    ...start,
+    program: beside(path, start.program),
+    file: start.file.map(({ guest, host }) => ({ guest, host: beside(path, host) })),
+    tmp: start.tmp.map((mount) => mount.path),
+  };
+}
+
 /**
  * Reads a cluster file: JSON, with comments and trailing commas where somebody likes them.
  *
@@ -231,19 +283,23 @@ export function parseCluster(
   file: string,
   authenticate: Authenticate = (server) => server,
 ): Cluster {
-  const document = parseDocument(text, file);
-  const below = ({ guest, host }: PathPair) => ({ guest, host: resolve(dirname(file), host) });
-  try {
-    const cluster = writtenCluster(new JsonValue(getNodeValue(document)));
+  const below = ({ guest, host }: PathPair) => ({ guest, host: beside(file, host) });
+  return readDocument(text, file, (document) => {
+    const cluster = writtenCluster(document);
     const { network, faults, nodes } = cluster;
     return {
       ...cluster,
       faults,
       nodes: nodes.map((node, index) => {
-        const { program, name, mount, tmp, tab, waitFor, publish } = node;
+        const { name, mount, tmp, tab, waitFor, publish } = node;
+        const start = node.start === undefined ? undefined : readStart(beside(file, node.start));
+        const place = new JsonValue(node.program, ['nodes', index, 'program']);
+        const program = node.program ?? start?.program ?? string(place);
         const description = {
           ...nodeFieldsOf(node),
-          argv0: node.argv0 ?? program,
+          argv0: node.argv0 ?? node.program ?? basename(program),
+          args: [...(start?.args ?? []), ...node.args],
+          env: { ...start?.env, ...node.env },
           carrier: readCarrier(node.carrier, dirname(file), authenticate),
           network,
           faults: node.faults ?? (faults && true),
@@ -251,23 +307,20 @@ export function parseCluster(
             ...mount,
             ...node.archive.map((text) => parseArchive(text, dirname(file))),
             ...node.bind.map((text) => parseBind(text, dirname(file))),
+            ...(start?.tmp ?? []).map(parseTemporary),
             ...tmp,
           ],
           cacheSize: node.cache,
         };
         return {
           name,
-          path: resolve(dirname(file), program),
+          path: beside(file, program),
           description: readNode(new JsonValue(description, ['nodes', index])),
           ...{ tab, waitFor, publish },
-          file: node.file.map(below),
+          file: [...(start?.file ?? []), ...node.file.map(below)],
           dir: node.dir.map(below),
         };
       }),
     };
-  } catch (error) {
-    if (!(error instanceof JsonError)) throw error;
-    const position = positionOf(text, offsetOf(document, error.path));
-    throw new ToolError(`${file}:${position}: ${error.message}`);
-  }
+  });
 }

@@ -1,4 +1,8 @@
-port boost
-# This version needs std::result_of, which C++20 has removed.
-compile -std=c++17 "$gallery/beast/echo.cc" -o beast-echo.wasm
-finish beast-echo.wasm
+about='A WebSocket echo server on Boost.Beast'
+package=
+depends=boost
+
+programs() {
+  # This version needs std::result_of, which C++20 has removed.
+  compile -std=c++17 "$port/echo.cc" -o "$out/beast-echo.wasm"
+}

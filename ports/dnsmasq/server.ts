@@ -31,13 +31,7 @@ export async function start(options: DnsmasqOptions = {}): Promise<Server> {
   return await launch(
     {
       title: 'dnsmasq',
-      program: new URL('./dnsmasq.wasm', import.meta.url),
-      args: [
-        '--no-daemon',
-        ...(hasResolvFile ? [] : ['--no-resolv']),
-        `--port=${port}`,
-        ...records,
-      ],
+      args: [...(hasResolvFile ? [] : ['--no-resolv']), `--port=${port}`, ...records],
       files: { '/etc/dnsmasq.conf': `${config}\n` },
       port,
       udp: true,

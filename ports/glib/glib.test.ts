@@ -12,14 +12,14 @@ import { MemoryMedium, MemoryStore, openDisk, writeFile } from '../../shim/src/d
 import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { root, Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, startCluster } from '../testing.ts';
+import { buildProgram, sourceOf, startCluster } from '../testing.ts';
 
 buildProgram('glib');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 
 const programs = join(root, 'build/gallery/glib/tests');
-const sources = join(root, 'build/sources/glib2.0/glib/tests');
+const sources = join(root, await sourceOf('glib'), 'glib/tests');
 const data = [
   '4096-random-bytes',
   'empty',

@@ -18,8 +18,6 @@ export async function start(options: HaproxyOptions): Promise<Server> {
   return await launch(
     {
       title: 'HAProxy',
-      program: new URL('./haproxy.wasm', import.meta.url),
-      args: ['-db', '-f', '/etc/haproxy.cfg'],
       // HAProxy refuses a file whose last line is not terminated.
       files: { '/etc/haproxy.cfg': `${options.config}\n` },
       port: options.port ?? 80,

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { root, runOk } from '../../sdk/tests/support.ts';
+import { root } from '../../sdk/tests/support.ts';
 import { FaultyStore, MemoryMedium, MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
 import { testHost } from '../../shim/src/host/testing/hosts.ts';
@@ -19,8 +19,9 @@ import {
   type Victim,
 } from '../../tests/support/killable-browser.ts';
 import { isLong, longOnly } from '../../tests/support/settings.ts';
+import { buildProgram } from '../testing.ts';
 
-const BUILD = 'build/leveldb-tests';
+const BUILD = 'build/gallery/leveldb';
 const LEDGER = { program: `/${BUILD}/ledger.wasm`, disk: 'ledger' };
 /** More entries than any run comes to. */
 const ENDLESS = '1000000000';
@@ -29,32 +30,14 @@ const ROUNDS = isLong() ? 3 : 1;
 /** Other suites kill programs in Firefox. */
 const BROWSERS = isLong() ? (['chromium', 'firefox'] as const) : (['chromium'] as const);
 
-async function fetchSource(name: string): Promise<void> {
-  await runOk(join(root, 'sdk/fetch-debian-source.sh'), [name, join(root, 'build/sources', name)]);
-}
-
-async function buildLevelDb(): Promise<void> {
-  await fetchSource('leveldb');
-  const configure = ['-S', 'examples/leveldb', '-B', BUILD, '-DCMAKE_BUILD_TYPE=Release'];
-  const settings = [
-    // Of the Debian package that the tests in C++ use.
-    '-DGOOGLETEST_SOURCE=/usr/src/googletest',
-    '-DCMAKE_CXX_FLAGS_RELEASE=-O1 -DNDEBUG',
-  ];
-  await runOk(join(root, 'backtab'), ['cmake', ...configure, ...settings], { cwd: root });
-  await runOk('cmake', ['--build', BUILD, '--parallel', '2'], { cwd: root });
-}
-
 /** What db_bench has to print for each benchmark that it ran. */
 function assertBenchmarks(stdout: string, benchmarks: readonly string[]): void {
   const ran = [...stdout.matchAll(/^(\w+) +: +[\d.]+ micros\/op/gm)].map(([, name]) => name);
   assert.deepEqual(ran, benchmarks, stdout);
 }
 
-await buildLevelDb();
+buildProgram('leveldb');
 
-// It compiles all of LevelDB again.
-if (isLong()) await fetchSource('googletest');
 testPage('ports/leveldb/README.md', longOnly);
 
 describe('LevelDB', () => {

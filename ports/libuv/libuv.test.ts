@@ -3,13 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import {
-  drivers,
-  root,
-  runOk,
-  runProgram,
-  temporaryDirectory,
-} from '../../sdk/tests/support.ts';
+import { drivers, root, runOk, runProgram, temporaryDirectory } from '../../sdk/tests/support.ts';
 import { MemoryStore, openDisk, writeFile } from '../../shim/src/disk/index.ts';
 import { findInode, makeDirectories } from '../../shim/src/disk/tree/files.ts';
 import { testHost } from '../../shim/src/host/testing/hosts.ts';
@@ -17,11 +11,11 @@ import { MemoryCarrier } from '../../shim/src/net/carrier/memory.ts';
 import { MemoryLocks } from '../../shim/src/host/locks.ts';
 import { Stack } from '../../shim/src/net/stack.ts';
 import { createSockets } from '../../shim/src/wasi/sockets.ts';
-import { buildProgram } from '../testing.ts';
+import { buildProgram, sourceOf } from '../testing.ts';
 
 buildProgram('libuv');
 const runner = readFileSync(join(root, 'build/gallery/uv_run_tests_a.wasm'));
-const fixtures = join(root, 'build/sources/libuv1/test/fixtures');
+const fixtures = join(root, await sourceOf('libuv'), 'test/fixtures');
 
 /** The exit status of a test that does not apply to the system. */
 const SKIPPED = 7;

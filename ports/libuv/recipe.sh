@@ -13,3 +13,8 @@ build() {
   configure --disable-dependency-tracking
   make install
 }
+
+programs() {
+  make test/run-tests
+  mv test/run-tests "$out/uv_run_tests_a.wasm"
+}

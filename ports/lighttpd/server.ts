@@ -40,10 +40,7 @@ ${options.config ?? ''}
   return await launch(
     {
       title: 'lighttpd',
-      program: new URL('./lighttpd.wasm', import.meta.url),
-      args: ['-D', '-f', '/etc/lighttpd.conf'],
       files: { '/etc/lighttpd.conf': config, ...siteFiles(options.site) },
-      temporary: ['/var/tmp'],
       port,
       shutdown: 'SIGTERM',
       url: (authority) => `http://${authority}/`,

@@ -3,10 +3,10 @@
  * random moments in real browsers.
  */
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { drivers, root, runOk, runProgram } from '../../sdk/tests/support.ts';
+import { root, runProgram } from '../../sdk/tests/support.ts';
 import { findInode, makeDirectories, writeFile } from '../../shim/src/disk/tree/files.ts';
 import { MemoryStore, openDisk } from '../../shim/src/disk/index.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
@@ -14,44 +14,15 @@ import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { testPage } from '../../tests/docs/page.ts';
 import { KillableBrowser, type Victim } from '../../tests/support/killable-browser.ts';
 import { isLong, longOnly } from '../../tests/support/settings.ts';
+import { buildProgram } from '../testing.ts';
 
-const BUILD = 'build/lmdb-test';
-const SOURCE = join(root, 'build/sources/lmdb');
-const LIBRARY = join(SOURCE, 'libraries/liblmdb');
+const BUILD = 'build/gallery/lmdb';
 const TESTS = ['mtest', 'mtest2', 'mtest3', 'mtest4', 'mtest5'];
 const VICTIMS: readonly Victim[] = isLong()
   ? ['worker', 'tab', 'tab process', 'browser']
   : ['browser'];
 
 const built = (name: string): string => join(root, BUILD, name);
-
-async function buildLmdb(): Promise<void> {
-  await runOk(join(root, 'sdk/fetch-debian-source.sh'), ['lmdb', SOURCE]);
-  const cwd = join(root, BUILD);
-  mkdirSync(cwd, { recursive: true });
-  const flags = ['-O1', '-w', `-I${LIBRARY}`];
-  const objects = ['mdb.o', 'midl.o'];
-  await runOk(drivers.cc, [...flags, '-c', `${LIBRARY}/mdb.c`, `${LIBRARY}/midl.c`], { cwd });
-  // The tests seed themselves with the time, and after one seed in 20 mtest leaves an empty database.
-  writeFileSync(join(cwd, 'seed.h'), '#include <stdlib.h>\n#define srand(seed) srand(2)\n');
-  // mdb_copy creates a thread, so it runs on the library for programs with threads.
-  for (const name of [...TESTS, 'mdb_load', 'mdb_dump', 'mdb_copy']) {
-    const args = [
-      ...flags,
-      '-include',
-      'seed.h',
-      `${LIBRARY}/${name}.c`,
-      ...objects,
-      '-o',
-      `${name}.wasm`,
-    ];
-    await runOk(drivers.cc, args, { cwd });
-  }
-  for (const name of ['ledger', 'readers']) {
-    const source = join(import.meta.dirname, `${name}.cc`);
-    await runOk(drivers.cxx, [...flags, source, ...objects, '-o', `${name}.wasm`], { cwd });
-  }
-}
 
 async function diskWith(...directories: string[]): Promise<MemoryStore> {
   const store = new MemoryStore();
@@ -71,7 +42,7 @@ async function succeed(store: MemoryStore, name: string, args: string[], stdin =
   return stdout;
 }
 
-await buildLmdb();
+buildProgram('lmdb');
 
 testPage('ports/lmdb/README.md', longOnly);
 

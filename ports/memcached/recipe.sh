@@ -1,5 +1,20 @@
-port libevent
-configure memcached --disable-coverage --disable-docs
-backtab make -C memcached memcached
-compile "$gallery/memcached/client.cc" -o memcached-client.wasm
-finish memcached/memcached memcached-client.wasm
+about='Cache server'
+release=bookworm
+package=memcached
+archive=memcached_1.6.18.orig.tar.xz
+sha256=35872bd25f8d29d7cc2072d23e74344530891bfd0aa4f4f64184a8ae7291164b
+license=BSD-3-Clause
+license_files='COPYING LICENSE.bipbuffer'
+code='*.{c,h}'
+depends=libevent
+example='{ memoryMiB: 16 }'
+
+build() {
+  configure --disable-coverage --disable-docs
+}
+
+programs() {
+  make memcached
+  finish memcached
+  compile "$port/client.cc" -o "$out/memcached-client.wasm"
+}

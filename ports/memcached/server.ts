@@ -20,7 +20,6 @@ export async function start(options: MemcachedOptions = {}): Promise<Server> {
   return await launch(
     {
       title: 'memcached',
-      program: new URL('./memcached.wasm', import.meta.url),
       // Threads take turns, so more would only add switches.
       args: [`--port=${port}`, `--memory-limit=${memoryMiB}`, '--threads=1'],
       port,

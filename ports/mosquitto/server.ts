@@ -57,8 +57,6 @@ export async function start(options: MosquittoOptions = {}): Promise<Server> {
   return await launch(
     {
       title: 'Mosquitto',
-      program: new URL('./mosquitto.wasm', import.meta.url),
-      args: ['-c', CONFIG],
       files: {
         [CONFIG]: `${defaults.map((setting) => setting.join(' ')).join('\n')}\n${config}\n`,
         // Mosquitto does not create it, and notices that only when it saves.

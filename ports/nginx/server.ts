@@ -49,8 +49,6 @@ http {
   return await launch(
     {
       title: 'nginx',
-      program: new URL('./nginx.wasm', import.meta.url),
-      args: ['-e', 'stderr', '-g', 'daemon off;'],
       files: { '/nginx/conf/nginx.conf': config, '/nginx/logs/': '', ...siteFiles(options.site) },
       port,
       shutdown: 'SIGTERM',

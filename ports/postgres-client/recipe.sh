@@ -1,9 +1,12 @@
-package=postgresql-15
-configure $package --without-readline --without-zlib
-for library in interfaces/libpq/libpq common/libpgcommon port/libpgport; do
-  backtab make -C "$package/src/${library%/*}" "${library##*/}.a"
-done
-compile -isystem "$package/src/include" -isystem "$package/src/interfaces/libpq" \
-  "$gallery/postgres-client/query.cc" -L"$package/src/interfaces/libpq" -L"$package/src/common" \
-  -L"$package/src/port" -lpq -lpgcommon -lpgport -o postgres-query.wasm
-finish postgres-query.wasm
+. "$ports/postgres/recipe.sh"
+about="A client on PostgreSQL's libpq"
+companions=
+
+programs() {
+  local library
+  for library in interfaces/libpq/libpq common/libpgcommon port/libpgport; do
+    make -C "src/${library%/*}" "${library##*/}.a"
+  done
+  compile -isystem src/include -isystem src/interfaces/libpq "$port/query.cc" -Lsrc/interfaces/libpq \
+    -Lsrc/common -Lsrc/port -lpq -lpgcommon -lpgport -o "$out/postgres-query.wasm"
+}

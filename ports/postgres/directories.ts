@@ -1,9 +1,7 @@
 /** Decides where PostgreSQL has its files. */
 import type { ServerOptions } from '../../servers/src/options.ts';
+import { serverStart } from '../../servers/src/start.ts';
 import { absolute, Storage } from '../../servers/src/storage.ts';
-
-/** The directories that stay in memory, also with the option `disk`. */
-export const temporary = ['/bin', '/usr', '/tmp'];
 
 /** The data directory by default. */
 const DATA = '/data';
@@ -13,7 +11,7 @@ const USUAL_DIRECTORY = /^(\/data|\/var\/lib\/postgresql(\/\d+)?(\/(data|main|do
 
 /** The value for `PGDATA`. */
 export async function dataDirectoryOf(options: ServerOptions): Promise<string> {
-  const storage = new Storage(options, temporary);
+  const storage = new Storage(options, serverStart.tmp);
   const hasCluster = (directory: string): Promise<boolean> =>
     storage.exists(`${directory}/PG_VERSION`);
   // Stored data is never left behind for a new, empty directory.

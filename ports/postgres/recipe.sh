@@ -1,37 +1,47 @@
+title=PostgreSQL
+about='SQL database server, with psql and pgbench'
+release=bookworm
 package=postgresql-15
-[ -n "${QUICK-}" ] || CFLAGS=-O2
-configure $package --prefix=/usr --without-readline --without-zlib --disable-rpath
+archive=postgresql-15_15.18.orig.tar.bz2
+sha256=11df0df97fe3ea4ba9a791faaf39cee1d2fe571e78885b5b55d8517d27c323b4
+license=PostgreSQL
+license_files='COPYRIGHT src/backend/regex/COPYRIGHT'
+code='src/{backend,common,port,timezone}/**/*.c'
+tools=bzip2=bzip2
+# Its nodes need a shell. The client was part of it in earlier releases.
+companions='shell postgres-client'
+example="{ database: 'app' }"
 
-rm -rf stage
-install=(install "DESTDIR=$PWD/stage")
-backtab make -C $package/src/backend generated-headers
-# The folders of the modules. Add others of contrib/ here.
-for folder in src/pl/plpgsql contrib/amcheck \
-  src/backend/{snowball,utils/mb/conversion_procs,replication/{libpqwalreceiver,pgoutput}}; do
-  backtab make -C "$package/$folder" "${install[@]}"
-done
-backtab make -C $package/src/test/regress install-lib refint.so autoinc.so "DESTDIR=$PWD/stage"
-cp $package/src/test/regress/{refint,autoinc,regress}.so stage/usr/lib/postgresql
+build() {
+  configure --prefix=/usr --without-readline --without-zlib --disable-rpath
+  make -C src/backend generated-headers
+}
 
-modules=(stage/usr/lib/postgresql/*.so)
-rm -f $package/src/backend/postgres
-# The server detects a runaway recursion by the addresses of variables.
-backtab make -C $package/src/backend "${install[@]}" \
-  "LDFLAGS_EX=-frecursion-frames ${modules[*]/#/-Wl,--dlopen=$PWD/}"
-backtab make -C $package/src/timezone "${install[@]}"
-for tool in initdb pg_basebackup pgbench psql; do
-  rm -f "$package/src/bin/$tool/$tool"
-  backtab make -C "$package/src/bin/$tool" $tool
-done
+programs() {
+  local install=(install "DESTDIR=$PWD/root") folder modules tool
+  rm -rf root
+  # The folders of the modules. Add others of contrib/ here.
+  for folder in src/pl/plpgsql contrib/amcheck \
+    src/backend/{snowball,utils/mb/conversion_procs,replication/{libpqwalreceiver,pgoutput}}; do
+    make -C "$folder" "${install[@]}"
+  done
+  make -C src/test/regress install-lib refint.so autoinc.so "DESTDIR=$PWD/root"
+  cp src/test/regress/{refint,autoinc,regress}.so root/usr/lib/postgresql
 
-rm -rf "$built/postgresql"
-mkdir "$built/postgresql"
-cp stage/usr/bin/postgres "$built/postgresql"
-for tool in initdb pg_basebackup pgbench psql; do
-  cp "$package/src/bin/$tool/$tool" "$built/postgresql"
-done
-# The server checks that a module's file exists before it calls dlopen.
-truncate --size=0 "${modules[@]}"
-# A page downloads one archive faster than 700 files.
-tar -cf "$built/postgresql/data.tar" --owner=0 --group=0 --sort=name --mtime=@0 -C stage/usr share lib
-echo build/gallery/postgresql >>built.new
+  modules=("$PWD"/root/usr/lib/postgresql/*.so)
+  rm -f src/backend/postgres
+  # The server detects a runaway recursion by the addresses of variables.
+  make -C src/backend "${install[@]}" "LDFLAGS_EX=-frecursion-frames ${modules[*]/#/-Wl,--dlopen=}"
+  make -C src/timezone "${install[@]}"
+  mkdir "$out/postgresql"
+  mv root/usr/bin/postgres "$out/postgresql"
+  for tool in initdb pg_basebackup pgbench psql; do
+    make -C "src/bin/$tool" $tool
+    mv "src/bin/$tool/$tool" "$out/postgresql"
+  done
+
+  # The server checks that a module's file exists before it calls dlopen.
+  truncate --size=0 "${modules[@]}"
+  # A page downloads one archive faster than 700 files.
+  tar -cf "$out/postgresql/data.tar" --owner=0 --group=0 --sort=name --mtime=@0 -C root/usr share lib
+}

@@ -10,7 +10,7 @@ import { after, test } from 'node:test';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { root, Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram } from '../testing.ts';
+import { buildProgram, sourceOf } from '../testing.ts';
 import { nobody } from './native.ts';
 import { clientPackage, startServer } from './testing.ts';
 
@@ -28,7 +28,7 @@ function expectedFailures(): string[] {
 test('all regression tests pass, except those in the README', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'postgres-regress-'));
   t.after(() => rmSync(directory, { recursive: true }));
-  cpSync(join(root, 'build/sources/postgresql-15/src/test/regress'), directory, {
+  cpSync(join(root, await sourceOf('postgres'), 'src/test/regress'), directory, {
     recursive: true,
   });
   for (const program of ['bin/psql', 'lib/pgxs/src/test/regress/pg_regress']) {

@@ -2,7 +2,7 @@ import { dictionary, optional, stringOf } from '../../shim/src/json.ts';
 import { converse, type Conversation } from '../../servers/src/conversation.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
-import { dataDirectoryOf, temporary } from './directories.ts';
+import { dataDirectoryOf } from './directories.ts';
 import { checkOptions, scalar } from '../../servers/src/read-options.ts';
 import type { Server } from '../../servers/src/server.ts';
 
@@ -15,9 +15,6 @@ export interface PostgresOptions extends ServerOptions {
   /** Settings of `postgresql.conf`, such as `{ max_connections: 20 }`. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
 }
-
-/** The commands that start.sh needs of BusyBox. */
-const applets = ['cat', 'mv', 'rm', 'sync', 'tar'];
 
 /** The longest name, in bytes. PostgreSQL would truncate a longer one. */
 const MAX_NAME = 63;
@@ -37,32 +34,10 @@ export async function start(options: PostgresOptions = {}): Promise<Server> {
   });
   const { database = 'postgres', port = Number(options.settings?.['port'] ?? 5432) } = options;
   const settings = { ...options.settings, port };
-  // Bundlers find a file only by an expression of this form.
-  const assets = {
-    '/bin/sh': new URL('./sh.wasm', import.meta.url),
-    '/bin/busybox': new URL('./busybox.wasm', import.meta.url),
-    '/usr/bin/initdb': new URL('./initdb.wasm', import.meta.url),
-    '/usr/bin/postgres': new URL('./postgres.wasm', import.meta.url),
-    '/usr/data.tar': new URL('./data.tar', import.meta.url),
-    '/usr/settings.conf': new URL('./settings.conf', import.meta.url),
-    '/usr/start.sh': new URL('./start.sh', import.meta.url),
-  };
-  const files = await Promise.all(
-    Object.entries(assets).map(async ([path, url]) => [path, await readAsset(url)] as const),
-  );
   return await launch(
     {
       title: 'PostgreSQL',
-      program: assets['/bin/sh'],
-      args: [
-        '/usr/start.sh',
-        ...Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]),
-      ],
-      files: {
-        ...Object.fromEntries(files),
-        ...Object.fromEntries(applets.map((name) => [`/bin/${name}`, '#!/bin/busybox\n'])),
-      },
-      temporary,
+      args: Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]),
       port,
       // The fast shutdown, which does not wait for clients.
       shutdown: 'SIGINT',
@@ -71,19 +46,6 @@ export async function start(options: PostgresOptions = {}): Promise<Server> {
     },
     { ...options, env: { ...options.env, PGDATA: await dataDirectoryOf(options) } },
   );
-}
-
-async function readAsset(url: URL): Promise<Uint8Array> {
-  // Not an import, which bundlers for pages would try to resolve.
-  if (url.protocol === 'file:')
-    return await process.getBuiltinModule('node:fs/promises').readFile(url);
-  const response = await fetch(url);
-  if (!response.ok) {
-    throw new Error(
-      `${url.href} cannot be fetched (HTTP ${response.status}); serve all files of the package`,
-    );
-  }
-  return new Uint8Array(await response.arrayBuffer());
 }
 
 /** SQLSTATE codes. */

@@ -2,37 +2,27 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { parseCluster } from '../../cli/src/cluster.ts';
 import { root, Running, type Finished, type Tool } from '../../tests/e2e/support/tool.ts';
 import { firstAnswer } from '../testing.ts';
 import { serverProgram } from './native.ts';
 
-interface WrittenNode {
-  name: string;
-  program: string;
-  env?: Record<string, string>;
-  disk?: string;
-  tmp?: string[];
-  dir: string[];
-  file: string[];
-}
-
 /** The arguments of `backtab run` for a node of a cluster file, up to its program, a shell. */
 export function nodeFlags(file: string, name: string): string[] {
-  const here = (path: string): string => resolve(import.meta.dirname, path);
-  // cast: `up` checks these files in another test.
-  const cluster = JSON.parse(readFileSync(here(file), 'utf8')) as { nodes: WrittenNode[] };
-  const node = cluster.nodes.find((each) => each.name === name);
+  const path = resolve(import.meta.dirname, file);
+  const node = parseCluster(readFileSync(path, 'utf8'), path).nodes.find(
+    (each) => each.name === name,
+  );
   if (node === undefined) throw new Error(`${file} has no node ${name}`);
-  const copies = (flag: string, pairs: string[]): string[] =>
-    pairs.map((pair) => `${flag}=${pair.replace(/(?<==).*/, here)}`);
+  const { disk, env, mounts } = node.description;
   return [
     '--network=postgresql',
-    ...(node.disk === undefined ? [] : [`--name=${name}`, `--disk=${node.disk}`]),
-    ...Object.entries(node.env ?? {}).map(([key, value]) => `--env=${key}=${value}`),
-    ...(node.tmp ?? []).map((path) => `--tmp=${path}`),
-    ...copies('--dir', node.dir),
-    ...copies('--file', node.file),
-    here(node.program),
+    ...(disk === undefined ? [] : [`--name=${name}`, `--disk=${disk}`]),
+    ...Object.entries(env).map(([key, value]) => `--env=${key}=${value}`),
+    ...mounts.map((mount) => `--tmp=${mount.path}`),
+    ...node.dir.map(({ guest, host }) => `--dir=${guest}=${host}`),
+    ...node.file.map(({ guest, host }) => `--file=${guest}=${host}`),
+    node.path,
   ];
 }
 

@@ -1,4 +1,4 @@
-/** Redis in a tab with its own redis.conf, used by its own clients outside the browser. */
+/** Redis in a tab, used by its own clients outside the browser. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

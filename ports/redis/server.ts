@@ -42,8 +42,6 @@ export async function start(options: RedisOptions = {}): Promise<Server> {
   );
   const setting = (name: string): string | undefined => valueOf(name, directives);
   const config = {
-    // Clients of the network and of a published port are not local to the server.
-    'protected-mode': false,
     ...(await persistenceOf(storage, directives)),
     ...chosen,
     port,
@@ -63,7 +61,6 @@ export async function start(options: RedisOptions = {}): Promise<Server> {
   return await launch(
     {
       title: 'Redis',
-      program: new URL('./redis-server.wasm', import.meta.url),
       args: Object.entries(config).flatMap(([name, value]) => [`--${name}`, ...wordsOf(value)]),
       port,
       shutdown: 'SIGTERM',

@@ -11,15 +11,21 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Random } from '../../shim/src/disk/testing/random.ts';
 import { showsAll } from '../../tests/e2e/support/alike.ts';
 import { KillableBrowser, type Victim } from '../../tests/support/killable-browser.ts';
-import { browserSetting, isLong, numberSetting, roundsSetting } from '../../tests/support/settings.ts';
-import { buildSqlite, testPrograms, threadsOutput } from './testing.ts';
+import {
+  browserSetting,
+  isLong,
+  numberSetting,
+  roundsSetting,
+} from '../../tests/support/settings.ts';
+import { buildProgram } from '../testing.ts';
+import { programs, threadsOutput } from './testing.ts';
 
 const victims: readonly Victim[] = ['worker', 'tab', 'browser', 'worker', 'tab', 'worker'];
 const rounds = roundsSetting(3, victims.length);
 const seed = numberSetting('BACKTAB_SEED', Date.now() % 1e6);
 
 const name = browserSetting();
-buildSqlite('tests');
+buildProgram('sqlite');
 let browser: KillableBrowser;
 before(async () => {
   browser = await KillableBrowser.start(name);
@@ -29,7 +35,7 @@ after(() => browser.stop());
 if (showsAll(name)) {
   test('speedtest1 completes on a disk', async () => {
     const run = await browser.run({
-      program: `/${testPrograms}/speedtest1.wasm`,
+      program: `/${programs}/speedtest1.wasm`,
       args: ['--size', isLong() ? '2' : '1', '/test.db'],
       disk: 'speedtest1',
     });
@@ -41,7 +47,7 @@ if (showsAll(name)) {
 
   test('4 threads change a database', async () => {
     const run = await browser.run({
-      program: `/${testPrograms}/threads.wasm`,
+      program: `/${programs}/threads.wasm`,
       args: ['/bank.db', 'wal', 'own', '4', '25'],
       disk: 'threads',
     });
@@ -75,7 +81,7 @@ for (const { journal, synchronous, mayLose, ordered = false } of modes) {
     const random = new Random(seed);
     const start = (...count: string[]) =>
       browser.run({
-        program: `/${testPrograms}/transactions.wasm`,
+        program: `/${programs}/transactions.wasm`,
         args: ['/bank.db', journal, synchronous, ...count],
         env: ordered ? { ORDERED_WRITES: '1' } : {},
         disk: `${journal}-${synchronous}`,

@@ -10,10 +10,12 @@ import { MemoryMedium, MemoryStore, openDisk } from '../../shim/src/disk/index.t
 import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { createFilesystem } from '../../shim/src/wasi/filesystem.ts';
 import { runGuest } from '../../shim/src/wasi/testing/run-guest.ts';
-import { buildSqlite, testPrograms, root, threadsOutput } from './testing.ts';
+import { root } from '../../tests/e2e/support/tool.ts';
+import { buildProgram } from '../testing.ts';
+import { nativeProgram, programs, threadsOutput } from './testing.ts';
 
-buildSqlite('tests');
-const program = (name: string): string => join(root, testPrograms, name);
+buildProgram('sqlite');
+const program = (name: string): string => join(root, programs, name);
 
 test('the shell keeps a database, in a rollback journal and in a write-ahead log', async () => {
   const statements = [
@@ -24,7 +26,7 @@ test('the shell keeps a database, in a rollback journal and in a write-ahead log
     "SELECT count(*), group_concat(value, '-') FROM numbers",
     'PRAGMA integrity_check',
   ];
-  const { stdout, outcome } = await runProgram(program('sqlite3.wasm'), {
+  const { stdout, outcome } = await runProgram(program('../sqlite3.wasm'), {
     args: ['/test.db', statements.join(';')],
   });
   assert.equal(stdout, 'wal\n3|1-2-three\nok\n');
@@ -35,9 +37,13 @@ test('speedtest1 gives the results that it gives on Linux', async (t) => {
   const options = ['--size', '5', '--verify'];
   const directory = mkdtempSync(join(tmpdir(), 'backtab-sqlite-'));
   t.after(() => rmSync(directory, { recursive: true }));
-  const native = spawnSync(program('speedtest1'), [...options, join(directory, 'test.db')], {
-    encoding: 'utf8',
-  });
+  const native = spawnSync(
+    nativeProgram('speedtest1', '-O0'),
+    [...options, join(directory, 'test.db')],
+    {
+      encoding: 'utf8',
+    },
+  );
   const { stdout, stderr, outcome } = await runProgram(program('speedtest1.wasm'), {
     args: [...options, '/test.db'],
   });

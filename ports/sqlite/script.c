@@ -50,6 +50,7 @@ int main(int argc, char** argv) {
   char* settings = ReadAll(argv[2]);
   char* script = ReadAll(argv[3]);
   double start = 0;
+  sqlite3_config(SQLITE_CONFIG_SINGLETHREAD);
   if (getenv("ORDERED_WRITES") != NULL) sqlite3_ordered_writes_init(NULL);
   if (sqlite3_open(argv[1], &database) == SQLITE_OK &&
       sqlite3_exec(database, settings, KeepValue, last, NULL) == SQLITE_OK) {

@@ -1,30 +1,37 @@
-/** Builds SQLite and the programs over it, for the tests and the measurements alike. */
+/** SQLite's programs, for the tests and the measurements alike. */
 import { execFileSync } from 'node:child_process';
+import { mkdirSync, renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { root } from '../../tests/e2e/support/tool.ts';
 
-/** The root of the checkout. */
-export const root = join(import.meta.dirname, '../..');
+/** Where the port has its test programs and the amalgamation, from the root of the checkout. */
+export const programs = 'build/gallery/sqlite';
 
-/** Where the programs are that are measured, from the root: `NAME.wasm` for the tab, `NAME` for Linux. */
-export const programs = 'build/sqlite';
-
-/** Where those of the tests are. */
-export const testPrograms = 'build/sqlite/tests';
-
-/**
- * Builds what is not up to date: minutes the first time, nothing after that.
- *
- * @param target - what is measured, or the programs of the tests
- * @throws Error when the source cannot be downloaded or compiled
- */
-export function buildSqlite(target: 'all' | 'tests'): void {
-  const run = (command: string, ...args: string[]): void => {
-    execFileSync(command, args, { cwd: root, encoding: 'utf8', stdio: 'pipe' });
+/** Compiles a program for Linux, with the amalgamation and the options of the port. Returns its path. */
+export function nativeProgram(name: 'speedtest1' | 'script', optimization = '-O2'): string {
+  const [from, to] = [join(root, programs), join(root, `build/sqlite${optimization}`)];
+  const options = join(from, 'options.h');
+  const make = (file: string, inputs: string[], ...flags: string[]): string => {
+    const [target, draft] = [join(to, file), join(to, `${file}.${process.pid}`)];
+    const made = statSync(target, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    if ([options, ...inputs].every((input) => statSync(input).mtimeMs < made)) return target;
+    mkdirSync(to, { recursive: true });
+    execFileSync('cc', [
+      optimization,
+      `-I${from}`,
+      '-include',
+      options,
+      ...inputs,
+      ...flags,
+      '-o',
+      draft,
+    ]);
+    renameSync(draft, target);
+    return target;
   };
-  run('sdk/fetch-debian-source.sh', 'sqlite3', 'build/sources/sqlite3');
-  // Suites that run at the same time build it once.
-  const makefile = 'tests/load/sqlite/Makefile';
-  run('flock', makefile, 'make', '--silent', '-f', makefile, target);
+  const own = ['script.c', 'ordered_writes.c'].map((file) => join(import.meta.dirname, file));
+  const library = make('sqlite3.o', [join(from, 'sqlite3.c')], '-c');
+  return make(name, [...(name === 'script' ? own : [join(from, 'speedtest1.c')]), library], '-lm');
 }
 
 /** What threads.cc prints when every transfer of every thread is in the database. */

@@ -14,3 +14,10 @@ build() {
   cmake_install . -DBUILD_SHARED=OFF -DBUILD_TESTS=OFF -DWITH_DOCS=OFF -DZMQ_HAVE_GETRANDOM=1 \
     -DZMQ_HAVE_{O,SOCK,EVENTFD}_CLOEXEC=1 -DZMQ_HAVE_{SO_KEEPALIVE,TCP_KEEP{CNT,IDLE,INTVL}}=1
 }
+
+programs() {
+  local name
+  for name in server client; do
+    compile "$port/$name.cc" -lzmq -lsodium -o "$out/zeromq-$name.wasm"
+  done
+}

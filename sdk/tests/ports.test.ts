@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { ports } from '../../ports/testing.ts';
+import { ports } from '../../tools/gallery.ts';
 import { isLong } from '../../tests/support/settings.ts';
 import { root, run, runOk, runProgram, temporaryDirectory } from './support.ts';
 

@@ -15,6 +15,7 @@ import { codeOf } from './errors.ts';
 import { spawnKeys, type Files, type ServerOptions } from './options.ts';
 import { Output } from './output.ts';
 import type { Server } from './server.ts';
+import { serverStart } from './start.ts';
 import { isList, Storage } from './storage.ts';
 import { bytesOf } from './text.ts';
 
@@ -26,15 +27,13 @@ const LONGEST_PAUSE_MS = 50;
 /** A proxy may keep an empty connection open, so {@link knock} waits no longer, in milliseconds. */
 const KNOCK_MS = 5000;
 
-/** How to run one kind of server. */
+/** How to run one kind of server, beyond its `start.json`. */
 export interface Recipe {
   /** The server's name in messages. */
   readonly title: string;
-  readonly program: URL;
-  readonly args: readonly string[];
+  /** They follow those of `start.json`. */
+  readonly args?: readonly string[];
   readonly files?: Files;
-  /** Directories for files that are not to be stored on a named disk. */
-  readonly temporary?: readonly string[];
   /** The port in the network. */
   readonly port: number;
   /** Publishes the port for UDP. Readiness still needs a TCP listener on it. */
@@ -57,8 +56,9 @@ export interface Recipe {
  */
 export async function launch(recipe: Recipe, options: ServerOptions): Promise<Server> {
   const { network: networkName = DEFAULT_NETWORK, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+  const spawnOptions = await spawnOptionsOf(recipe, options);
   const sockets = network(networkName);
-  const node = spawn(spawnOptionsOf(recipe, options));
+  const node = spawn(spawnOptions);
   const output = new Output(node, options.log);
   node.stdin.close().catch(() => undefined);
   const ended = new AbortController();
@@ -162,18 +162,35 @@ async function versionOf(storage: Storage, path: string): Promise<string | undef
   return entry && `${entry.ino} ${entry.modified.getTime()}`;
 }
 
-function spawnOptionsOf(recipe: Recipe, options: ServerOptions): SpawnOptions {
-  const files = Object.entries({ ...recipe.files, ...options.files }).map(
-    ([path, data]) => [path, bytesOf(data)] as const,
+async function readAsset(url: URL): Promise<Uint8Array> {
+  // Not an import, which bundlers for pages would try to resolve.
+  if (url.protocol === 'file:')
+    return await process.getBuiltinModule('node:fs/promises').readFile(url);
+  const response = await fetch(url);
+  if (!response.ok) {
+    throw new Error(
+      `${url.href} cannot be fetched (HTTP ${response.status}); serve all files of the package`,
+    );
+  }
+  return new Uint8Array(await response.arrayBuffer());
+}
+
+async function spawnOptionsOf(recipe: Recipe, options: ServerOptions): Promise<SpawnOptions> {
+  const files = await Promise.all(
+    Object.entries({ ...serverStart.files, ...recipe.files, ...options.files }).map(
+      async ([path, data]) =>
+        [path, data instanceof URL ? await readAsset(data) : bytesOf(data)] as const,
+    ),
   );
-  const temporary = recipe.temporary ?? [];
+  const temporary = serverStart.tmp;
   const { mounts = {} } = options;
   return {
     ...Object.fromEntries(spawnKeys.map((key) => [key, options[key]])),
-    program: recipe.program,
+    program: serverStart.program,
     // Bundlers rename the file.
     argv0: recipe.title.toLowerCase(),
-    args: [...recipe.args, ...(options.args ?? [])],
+    args: [...serverStart.args, ...(recipe.args ?? []), ...(options.args ?? [])],
+    env: { ...serverStart.env, ...options.env },
     files: Object.fromEntries(files),
     mounts: isList(mounts)
       ? [...temporary.map((path) => ({ path, readOnly: false })), ...mounts]

@@ -31,7 +31,7 @@ const groupPatterns = {
   Overview: 'README.md',
   Guide: 'docs/guide/**/*.md',
   Reference: 'docs/reference/**/*.md',
-  Examples: 'examples/*/README.md',
+  Examples: '{examples/!(gallery|leveldb|lmdb|sqlite),ports,ports/*}/README.md',
   Internals: 'docs/internals/**/*.md',
 };
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
-import { ports } from '../../ports/testing.ts';
+import { ports } from '../../tools/gallery.ts';
 import { jco } from '../http/components.ts';
 import { suites } from '../suites.ts';
 import { isLong } from '../support/settings.ts';

@@ -71,11 +71,9 @@ export class Shell {
     mkdirSync(join(this.#directory, 'build'), { recursive: true });
     // What pages make must not come into the real one, where somebody may have followed them, too.
     const sources = ['backtab', 'Makefile', 'package.json', 'package-lock.json', 'README.md'];
-    const folders = ['cli', 'site', 'docs', 'examples', 'sdk', 'shim', 'tests', 'tools'];
+    const folders = ['cli', 'site', 'docs', 'examples', 'ports', 'sdk', 'shim', 'tests', 'tools'];
     const libraries = ['raft-core', 'raft-storage', 'raft-wasm'];
-    const built = ['cli', 'native', 'wasm', 'gallery', 'sources', 'sqlite'].map(
-      (name) => `build/${name}`,
-    );
+    const built = ['cli', 'native', 'wasm', 'gallery', 'sources'].map((name) => `build/${name}`);
     for (const path of [
       ...sources,
       ...folders,

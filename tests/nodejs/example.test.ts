@@ -5,6 +5,8 @@ import { join, relative } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { buildProgram } from '../../ports/testing.ts';
 import { root, runOk } from '../../sdk/tests/support.ts';
+import { stageServers } from '../../servers/build.ts';
+import { ports } from '../../tools/gallery.ts';
 import { Project } from '../package/project.ts';
 import { startFreshBrowser } from '../support/browser.ts';
 import { PageServer } from '../support/page-server.ts';
@@ -30,7 +32,7 @@ suite('a project with the packed packages', longOnly, () => {
     project = new Project();
     const example = join(root, 'examples/node-tests');
     const staged = join(project.directory, 'staged');
-    await runOk(process.execPath, [join(root, 'servers/build.ts'), staged, 'redis']);
+    await stageServers(staged, [ports.recipes.get('redis')]);
     const packed = [
       await project.pack('shim'),
       await project.pack(relative(root, join(staged, 'redis'))),

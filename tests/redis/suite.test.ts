@@ -3,12 +3,13 @@
  * Every case passes, or needs a command that is not served.
  */
 import assert from 'node:assert/strict';
-import { execFile, execFileSync } from 'node:child_process';
-import { before, suite, test } from 'node:test';
+import { execFile } from 'node:child_process';
+import { suite, test } from 'node:test';
 import { promisify } from 'node:util';
+import { sourceOf } from '../../ports/testing.ts';
 import { startOurs } from './support/servers.ts';
 
-const source = 'build/sources/redis';
+const source = await sourceOf('redis');
 const units = [
   'expire',
   'keyspace',
@@ -47,10 +48,6 @@ async function run(unit: string): Promise<Case[]> {
 }
 
 suite("Redis's own tests", () => {
-  before(() => {
-    execFileSync('sdk/fetch-debian-source.sh', ['redis', source]);
-  });
-
   for (const unit of units) {
     test(unit, async () => {
       const cases = await run(unit);

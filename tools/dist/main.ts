@@ -19,11 +19,11 @@ import {
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { PortCache } from '../../cli/src/ports/cache.ts';
-import { root, toolchain } from './files.ts';
+import { stageServers } from '../../servers/build.ts';
+import { installTools, ports, portsWith } from '../gallery.ts';
+import { root } from './files.ts';
 import { pack } from './pack.ts';
 import { stageSdk } from './sdk.ts';
-import { allServers, stageServers } from './servers.ts';
 import { stageTool } from './tool.ts';
 
 const { values, positionals } = parseArgs({
@@ -31,18 +31,25 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 const destination = resolve(positionals[0] ?? join(root, 'build/dist'));
-const words = (text: string): string[] => text.split(/\s+/).filter((word) => word !== '');
-const ports = new PortCache(root, toolchain);
-const prebuilt =
-  values.ports === undefined
-    ? ports.recipes.all().filter(({ isPrebuilt }) => isPrebuilt)
-    : words(values.ports).map((name) => ports.recipes.get(name));
+const named = (text?: string) =>
+  text
+    ?.split(/\s+/)
+    .filter(Boolean)
+    .map((name) => ports.recipes.get(name));
+const prebuilt = named(values.ports) ?? ports.recipes.all().filter(({ isPrebuilt }) => isPrebuilt);
+const servers = named(values.servers) ?? portsWith('server.ts');
+if (servers.length > 0 && !ports.steps.isIsolated) {
+  throw new Error(
+    'the servers are built in a mount namespace, which this machine does not allow; run "make dist SERVERS=" for the other packages',
+  );
+}
+installTools([...prebuilt, ...servers]);
 
 const staging = mkdtempSync(join(tmpdir(), 'backtab-dist-'));
 try {
   stageTool(join(staging, 'backtab'));
-  await stageSdk(join(staging, 'sdk'), ports, prebuilt);
-  stageServers(staging, values.servers === undefined ? allServers() : words(values.servers));
+  await stageSdk(join(staging, 'sdk'), prebuilt);
+  await stageServers(staging, servers);
 
   mkdirSync(destination, { recursive: true });
   for (const file of globSync(['backtab-*.tgz', 'SHA256SUMS'], { cwd: destination })) {

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
-import type { PortCache } from '../../cli/src/ports/cache.ts';
 import type { Recipe } from '../../cli/src/ports/recipe.ts';
 import { sdkName } from '../../cli/src/toolchain/sdk-package.ts';
 import {
@@ -106,15 +105,11 @@ function stageLicenses(sdk: string): void {
 }
 
 /** Fills a directory with the package. The checkout's toolchain has to be up to date. */
-export async function stageSdk(
-  directory: string,
-  ports: PortCache,
-  prebuilt: readonly Recipe[],
-): Promise<void> {
+export async function stageSdk(directory: string, prebuilt: readonly Recipe[]): Promise<void> {
   stageLibraries(directory);
   stageDriver(directory);
   stageLicenses(directory);
-  await stagePorts(directory, ports, prebuilt);
+  await stagePorts(directory, prebuilt);
   const { version, engines } = readManifest(root);
   writeManifest(directory, {
     name: sdkName,

@@ -191,7 +191,10 @@ export class PortCache {
     await this.steps.run('native', recipe, work, flags);
     await this.steps.run('build', recipe, work, flags);
     copyFiles(join(work, 'stage', prefix), join(work, 'library'), [prefix, prefixPlaceholder]);
-    const trees = recipe.functions.has('programs') ? [] : ['source', 'sources', 'native', 'prefix'];
+    const hasPrograms = recipe.functions.has('programs');
+    // Its programs use the library as any others would.
+    if (hasPrograms) copyFiles(join(work, 'stage', prefix), join(work, 'prefix'));
+    const trees = hasPrograms ? [] : ['source', 'sources', 'native', 'prefix'];
     for (const part of ['stage', ...trees])
       rmSync(join(work, part), { recursive: true, force: true });
   }

@@ -1,4 +1,0 @@
-port curl
-# The port has the program, too.
-backtab make -f - <<<"all: ; cp \$(PREFIX)/bin/curl ."
-finish curl

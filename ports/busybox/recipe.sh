@@ -1,0 +1,38 @@
+title=BusyBox
+about='About 250 Unix commands in one program'
+release=bookworm
+package=busybox
+archive=busybox_1.35.0.orig.tar.bz2
+sha256=faeeb244c35a348a334f4a59e44626ee870fb07b6884d68c10ae8bc19f83a694
+license=GPL-2.0-only
+license_files=LICENSE
+code='!(scripts|examples|testsuite)/**/*.c'
+tools=bzip2=bzip2
+
+kbuild() {
+  # clang moves reads of BusyBox's "constant" pointers before their assignment, unless they are not constant.
+  make "CROSS_COMPILE=${AR%ar}" "CONFIG_EXTRA_CFLAGS=$CFLAGS -DBB_GLOBAL_CONST=" "$@"
+}
+
+build() {
+  local option
+  kbuild defconfig
+  grep -v '^#' "$port/omitted.txt" | grep -o '\w\+' | while read -r option; do
+    sed -i "s/^CONFIG_$option=y/# CONFIG_$option is not set/" .config
+  done
+  sed -i 's/^# \(CONFIG_SH_IS_NONE\) .*/\1=y/' .config
+  kbuild oldconfig
+}
+
+programs() {
+  local path
+  # The C library has everything. BusyBox would link once for each other library to find that out.
+  kbuild LDLIBS= busybox_unstripped busybox.links
+  # Each applet is a script that names BusyBox as its interpreter. Unlike a symbolic link, that is an
+  # ordinary file, which --dir and the option `files` can copy.
+  mkdir "$out/bin"
+  echo '#!/bin/busybox' >applet
+  chmod +x applet
+  while read -r path; do ln -f applet "$out/bin/${path##*/}"; done <busybox.links
+  mv busybox_unstripped "$out/bin/busybox"
+}

@@ -1,0 +1,24 @@
+title=LevelDB
+about='Persistent key-value store, without compression'
+release=bookworm
+package=leveldb
+archive=leveldb_1.23.orig.tar.gz
+sha256=9a37f8a6174f09bd622bc723b55881dc541cd50747cbd08831c2a82d620f6d76
+license=BSD-3-Clause
+license_files=LICENSE
+sources=googletest
+tools=cmake=cmake
+
+build() {
+  cmake -S "$port" -B backtab-build -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_FLAGS_RELEASE=-DNDEBUG \
+    "-DLEVELDB_SOURCE=$PWD" "-DGOOGLETEST_SOURCE=$unpacked/googletest"
+  cmake --build backtab-build --target leveldb
+  cp -R include/leveldb "$stage/include"
+  cp backtab-build/leveldb/libleveldb.a "$stage/lib"
+}
+
+programs() {
+  cmake --build backtab-build
+  mkdir "$out/leveldb"
+  mv backtab-build/{ledger,db_bench}.wasm "$out/leveldb"
+}
