@@ -167,7 +167,7 @@ export const suites: Suite[] = [
     name: 'gallery',
     kind: 'node',
     needs: ['typescript'],
-    files: ['examples/gallery/redis/*.test.ts'],
+    files: ['ports/redis/*.test.ts'],
   },
   { name: 'chromium', kind: 'node', files: ['tests/e2e/chromium.test.ts'], concurrency: 1 },
   {
@@ -176,7 +176,11 @@ export const suites: Suite[] = [
     files: ['tests/package/{bundlers,cmake,install,worker-alone}.test.ts'],
     env: wholeChromium,
   },
-  { name: 'examples', kind: 'node', files: ['examples/!(gallery|rust)/**/*.test.ts'] },
+  {
+    name: 'examples',
+    kind: 'node',
+    files: ['examples/{kv,raft}/*.test.ts', 'ports/{leveldb,lmdb}/*.test.ts'],
+  },
   {
     name: 'languages',
     kind: 'node',

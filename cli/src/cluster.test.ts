@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { suite, test } from 'node:test';
+import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { parseCluster } from './cluster.ts';
 import { ToolError } from './errors.ts';
 import { decodeText } from './text-file.ts';
@@ -268,4 +271,39 @@ suite('cluster files', () => {
       message: 'x.json:3: there is a character that is not UTF-8; save the file as UTF-8',
     });
   });
+});
+
+test("a node adds to its start file, whose paths are the file's own, also behind a link", (t) => {
+  const directory = temporaryDirectory(t);
+  const folder = join(directory, 'ports/a');
+  for (const each of [folder, join(directory, 'old')]) mkdirSync(each, { recursive: true });
+  symlinkSync('../ports', join(directory, 'old/gallery'));
+  writeFileSync(join(directory, 'a.wasm'), '');
+  const start = {
+    program: '../../a.wasm',
+    args: ['-D'],
+    env: { A: '1', B: '1' },
+    file: ['/a=../../a.wasm'],
+    tmp: ['/tmp'],
+  };
+  writeFileSync(join(folder, 'start.json'), JSON.stringify(start));
+  const nodes = [
+    { name: 'a', start: 'old/gallery/a/start.json', args: ['-v'], env: { B: '2' }, file: ['/b=b'] },
+  ];
+  const read = () =>
+    parseCluster(JSON.stringify({ nodes }), join(directory, 'cluster.json')).nodes[0];
+  const { path, file, description } = read() ?? assert.fail();
+  assert.equal(path, join(directory, 'a.wasm'));
+  assert.deepEqual(
+    file.map(({ host }) => host),
+    [path, join(directory, 'b')],
+  );
+  assert.deepEqual(description.args, ['-D', '-v']);
+  assert.deepEqual(description.env, { A: '1', B: '2' });
+  assert.deepEqual(
+    description.mounts.map((mount) => mount.path),
+    ['/tmp'],
+  );
+  writeFileSync(join(folder, 'start.json'), '{\n  "program": 1 }');
+  assert.throws(read, /start\.json:2:3: program: /);
 });

@@ -1,6 +1,7 @@
 /** Runs what README.md and the pages below docs/ tell their readers to run, each page in order. */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { suite, test } from 'node:test';
 import { ports } from '../../tools/gallery.ts';
 import { jco } from '../http/components.ts';
@@ -27,6 +28,8 @@ suite('pages', { concurrency: 2 }, () => {
   for (const page of [...written, ...examples]) {
     // It needs other compilers, so the suite `languages` follows it.
     if (page === 'docs/guide/languages.md') continue;
+    // It builds every program, so `make gallery TEST=1` follows it.
+    if (page === 'docs/guide/gallery.md') continue;
     if (blocksOf(page).some(({ language }) => language !== '')) testPage(page);
   }
 });
@@ -42,7 +45,7 @@ test('no command hides in a block without a language', () => {
     [],
   );
   const indented = /\n\n {4}(\.\/|sdk\/|make |cmake |cargo )/;
-  const all = [...pages, ...globSync('examples/*/README.md')];
+  const all = [...pages, ...globSync('{examples,ports}/*/README.md')];
   assert.deepEqual(
     all.filter((page) => indented.test(readFileSync(page, 'utf8'))),
     [],
@@ -50,7 +53,12 @@ test('no command hides in a block without a language', () => {
 });
 
 test('links between pages lead somewhere', () => {
-  const all = [...pages, ...globSync('{examples,raft-*,sdk,tests}/**/*.md')];
+  const all = [
+    ...pages,
+    ...globSync('{examples,ports,raft-*,sdk,tests}/**/*.md').filter(
+      (page) => realpathSync(page) === resolve(page),
+    ),
+  ];
   const dead = all.map((page) => [page, deadLinks(page)] as const);
   assert.deepEqual(
     dead.filter(([, links]) => links.length > 0),

@@ -132,7 +132,7 @@ SKIPPED c++: Some.DISABLED_Waits: Disabled
 
 test('every file of tests belongs to a suite, or to a target of its own', async () => {
   // Those of `make gallery TEST=1` and `make minimal`.
-  const elsewhere = ['examples/gallery/**/*.test.ts', 'tests/package/minimal.test.ts'];
+  const elsewhere = ['ports/**/*.test.ts', 'tests/package/minimal.test.ts'];
   const patterns = suites.flatMap((each) => (each.kind === 'node' ? each.files : []));
   const included = new Set(globSync([...patterns, ...elsewhere], { cwd: root }));
   const { stdout } = await runOk('git', ['ls-files', '*.test.ts'], { cwd: root });

@@ -6,7 +6,15 @@
  */
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 
@@ -14,14 +22,8 @@ const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? '.toolchain';
 /** Has a file for each source that clang-tidy has passed, so that `make check` repeats none. */
 const PASSED = 'build/lint';
 
-/** Folders whose C and C++ files need a header in the prefix, which only `make gallery` puts there. */
-const neededHeaders = {
-  'examples/gallery/beast/': 'boost',
-  'examples/gallery/glib/': 'glib-2.0',
-  'examples/gallery/zeromq/': 'zmq.h',
-  'ports/libffi/': 'ffi.h',
-  'tests/package/minimal/': 'zlib.h',
-};
+/** Folders whose C and C++ files may need the headers of a port that is not built. */
+const USES_PORTS = /^(ports|tests\/package\/minimal)\//;
 
 function targetFlags(): string[] {
   const lines = readFileSync('sdk/setup/target.flags', 'utf8').split('\n');
@@ -77,7 +79,9 @@ function compilerFlags(file: string): string[] {
     return wasmFlags(file);
   }
   const language = file.endsWith('.c') ? ['-D_GNU_SOURCE'] : ['-xc++', '-std=c++20'];
-  const prefix = ['prefix/include', 'prefix/include/glib-2.0', 'prefix/lib/glib-2.0/include'];
+  // A port's own programs see the libraries of its build.
+  const port = /^ports\/[^/]+\//.exec(file)?.[0] ?? '';
+  const prefix = [`${port}prefix/include`, `${port}library/include`];
   const libraries = ['llhttp', 'mbedtls/include', ...prefix].map(
     (path) => `-isystem${toolchain}/${path}`,
   );
@@ -168,15 +172,13 @@ function isShellScript(file: string): boolean {
 }
 
 function lacksHeader(file: string): boolean {
-  return Object.entries(neededHeaders).some(
-    ([folder, header]) =>
-      file.startsWith(folder) && !existsSync(`${toolchain}/prefix/include/${header}`),
-  );
+  if (!USES_PORTS.test(file)) return false;
+  const args = ['-E', '-o', '/dev/null', ...compilerFlags(file), file];
+  return spawnSync(`${toolchain}/llvm/bin/clang`, args).stderr.includes('file not found');
 }
 
 async function passes(file: string): Promise<boolean> {
-  // Only a build of its port has the headers of a probe.
-  if (/^ports\/.*\/probe\.cc$/.test(file)) return true;
+  if (lstatSync(file).isSymbolicLink() || file.endsWith('/probe.cc')) return true;
   if (/\.(c|cc|h)$/.test(file)) return lacksHeader(file) || (await passesClangTidy(file));
   return !isShellScript(file) || (await succeeds('shellcheck', ['--format=gcc', file]));
 }
