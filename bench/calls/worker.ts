@@ -60,12 +60,12 @@ async function measure({ binding, operation }: Request): Promise<number> {
       terminals: { stdin: false, stdout: false, stderr: false },
     }),
     ...createClocks(testHost),
-    ...createRandom(),
-    ...createFilesystem({ mounts: [{ path: '/', disk }] }),
+    ...createRandom(testHost),
+    ...createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] }),
   };
   if (binding === 'backtab') {
-    const program = await loadProgram(await fetchBytes('calls.wasm'));
-    const outcome = await runCommand(program, world);
+    const program = await loadProgram(testHost, await fetchBytes('calls.wasm'));
+    const outcome = await runCommand(testHost, program, world);
     if (outcome.kind !== 'exit' || outcome.status !== 0) throw new Error(JSON.stringify(outcome));
   } else {
     await runByJco(world);

@@ -49,7 +49,7 @@ describe('LevelDB', () => {
     const store = new MemoryStore();
     const runBenchmarks = async (benchmarks: string[], ...options: string[]): Promise<string> => {
       const disk = await openDisk(testHost, store);
-      const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
+      const filesystem = createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] });
       const sizes = ['--num=20000', '--write_buffer_size=262144'];
       const args = ['--db=/bench', `--benchmarks=${benchmarks.join()}`, ...sizes, ...options];
       const { stdout, stderr, outcome } = await runGuest(program, { args, filesystem });
@@ -78,7 +78,7 @@ describe('LevelDB', () => {
         store.inject(random.pick([{ commitError: 0.01 }, { capacity: room }]));
         const { stdout, stderr } = await runGuest(program, {
           args: ['/ledger', ENDLESS],
-          filesystem: createFilesystem({ mounts: [{ path: '/', disk }] }),
+          filesystem: createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] }),
         });
         assert.match(stderr, /^ledger: IO error: .*(I\/O error|No space left on device)$/m);
         // What the program had no acknowledgement for may be lost.

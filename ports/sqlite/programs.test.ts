@@ -90,7 +90,7 @@ for (const { journal, synchronous, fsyncs, ordered, lost } of modes) {
           {
             args: ['/bank.db', journal, synchronous, String(count)],
             env,
-            filesystem: createFilesystem({ mounts: [{ path: '/', disk }] }),
+            filesystem: createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] }),
           },
         );
         assert.equal(stderr, '');

@@ -29,7 +29,7 @@ test('mounts and stored files', async (t) => {
       { path: '/', disk: root },
       { path: '/fixed', disk: fixed, readOnly: true },
     ];
-    const filesystem = createFilesystem({ mounts });
+    const filesystem = createFilesystem({ host: testHost, mounts });
     assert.deepEqual(lines(await runProgram(program, { args: ['cross'], filesystem })), [
       'create: ok',
       '../../top: on the root',
@@ -103,7 +103,7 @@ test(
       await waitForProgram('committing', 'during-commit');
       return committed;
     };
-    const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
+    const filesystem = createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] });
     assert.equal((await runProgram(program, { filesystem })).stdout, 'stored\n');
     await disk.close();
   },

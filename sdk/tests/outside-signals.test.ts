@@ -1,6 +1,7 @@
 /** Signals from outside the node, in a program with one process. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { Outside } from '../../shim/src/wasi/outside.ts';
 import { build, runProgram } from './support.ts';
 
@@ -10,7 +11,7 @@ const SIGTERM = 15;
 async function terminate(program: string, args: string[]) {
   const claimed: number[] = [];
   let timer: NodeJS.Timeout | undefined;
-  const outside = new Outside(({ signals }) => {
+  const outside = new Outside(testHost, ({ signals }) => {
     if (claimed.push(signals) > 1) return;
     const send = (): void => outside.signal(SIGTERM);
     // A signal that comes before the read cannot interrupt it.
@@ -33,7 +34,7 @@ test('signals from outside', async (t) => {
   }
 
   await t.test('a handler does not hide a deadlock', async () => {
-    const outside = new Outside(() => undefined);
+    const outside = new Outside(testHost, () => undefined);
     const { outcome } = await runProgram(program, { args: ['deadlock'], outside });
     assert.match(outcome.kind === 'trap' ? outcome.message : '', /^deadlock.*waits for a mutex/s);
   });

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { embeddedProgram } from '../../shim/src/wasi/processes/image.ts';
 import { build, drivers, programs, runOk, runProgram, temporaryDirectory } from './support.ts';
 
@@ -119,7 +120,7 @@ test('a program with processes', async (t) => {
   await t.test('is traced with its processes', async () => {
     const lines: string[] = [];
     const write = (line: string) => lines.push(line.replace(/ <[\d.]+ ms>$/, ''));
-    await runProgram(program, { args: ['spawn'], trace: { packages: [], write } });
+    await runProgram(program, { args: ['spawn'], trace: { clock: testHost, packages: [], write } });
     const trace = lines.join('\n');
     assert.match(trace, /^\[process 42 \(program\)\] clone\(0x4111\) = 43$/m);
     assert.match(

@@ -167,7 +167,9 @@ test('files of two disks are not taken for one', async (t) => {
     { path: '/', disk: root },
     { path: '/other', disk: other },
   ];
-  const { stdout } = await runProgram(program, { filesystem: createFilesystem({ mounts }) });
+  const { stdout } = await runProgram(program, {
+    filesystem: createFilesystem({ host: testHost, mounts }),
+  });
   assert.equal(stdout, 'same number 1, same disk 0\nlocks 0 0 -1\nfchdir 0 /other/below\n');
   await Promise.all([root.close(), other.close()]);
 });

@@ -128,7 +128,7 @@ export async function runProgram(
   const disk = await openDisk(testHost, store);
   try {
     return await runGuest(new Uint8Array(readFileSync(path)), {
-      filesystem: createFilesystem({ mounts: [{ path: '/', disk }] }),
+      filesystem: createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] }),
       sockets: createSockets(Stack.loopback(testHost)),
       ...options,
     });

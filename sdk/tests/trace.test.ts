@@ -1,6 +1,7 @@
 /** The trace of system calls. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import type { InputSource } from '../../shim/src/wasi/cli.ts';
 import { build, runProgram } from './support.ts';
 
@@ -25,7 +26,10 @@ async function traceOf(path: string, packages: readonly string[]): Promise<strin
     hasEnded = true;
     ended.resolve(undefined);
   };
-  const { outcome } = await runProgram(path, { stdin, trace: { packages, write } });
+  const { outcome } = await runProgram(path, {
+    stdin,
+    trace: { clock: testHost, packages, write },
+  });
   assert.deepEqual(outcome, { kind: 'exit', status: 3 });
   return lines;
 }

@@ -107,11 +107,11 @@ export class CoreInstances {
       const value = values[index];
       if (value !== undefined) (imports[module] ??= record())[name] = value;
     }
-    const { exports } = await WebAssembly.instantiate(compiled.module, imports).catch(
-      (cause: unknown) => {
+    const { exports } = await this.#suspensions.host
+      .instantiate(compiled.module, imports)
+      .catch((cause: unknown) => {
         throw new InstantiationError(cause);
-      },
-    );
+      });
     this.#suspensions.throwIfEnded();
     this.#exports.set(instance, exports);
     return { bytes: compiled.bytes, exports };

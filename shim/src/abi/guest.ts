@@ -1,8 +1,7 @@
-import { postTask } from '../tasks.ts';
+import { type TimeSlice, timeSliceOf } from '../host/time-slice.ts';
 import { Trap, WitError } from './errors.ts';
-import { nextTask } from '../host/event-loop.ts';
 import type { HandleTable } from './handles.ts';
-import { Suspensions, type ENDED } from './suspensions.ts';
+import type { ENDED, Suspensions } from './suspensions.ts';
 
 /** Status of a lower whose work is done. */
 export const DONE = 0;
@@ -10,20 +9,6 @@ export const DONE = 0;
 export const WAIT = -1;
 /** Status of a lower that asks its trampoline to trap. */
 export const TRAP = -2;
-
-/** How many calls pass between two looks at the clock. */
-const CALLS_PER_LOOK = 256;
-/** The same once a turn was asked for. */
-const CALLS_WHILE_ASKED = 16;
-
-/** How long after the event loop's last turn, in milliseconds, a guest asks whether it has another. */
-const UNASKED = 4;
-
-/** How long, in milliseconds, a guest may then run before the event loop gets a turn. */
-const LONGEST_RUN = 3;
-
-/** The same for a guest that has nothing to do: what it waits for may be one of the loop's tasks. */
-const LONGEST_IDLE_RUN = 0.25;
 
 /**
  * A call that waits for the host. Its trampoline takes it from the lower's first half to the second,
@@ -74,6 +59,8 @@ export class Guest {
   /** Shared by all components of the program. */
   readonly suspensions: Suspensions;
 
+  readonly timeSlice: TimeSlice;
+
   /** Why the program traps: what the host or a lower threw. */
   trapCause: unknown;
 
@@ -85,43 +72,23 @@ export class Guest {
    * which the trampoline calls at once: no other stack runs between the two.
    */
   #next: WaitingCall<unknown, unknown> | undefined;
-  #calls = 0;
-  #lastTurn = performance.now();
-  /** Since when a task waits that will tell of the event loop's next turn. */
-  #askedAt: number | undefined;
 
   /** @param handles - an empty table */
-  constructor(handles: HandleTable, suspensions = new Suspensions()) {
+  constructor(handles: HandleTable, suspensions: Suspensions) {
+    this.timeSlice = timeSliceOf(suspensions.host);
     this.suspensions = suspensions;
     this.handles = handles;
   }
 
   /**
    * Whether the guest has kept the event loop waiting for too long; then a lower returns `WAIT`
-   * before it does anything. Microtasks do not count: a guest that is always resumed at once would
-   * keep out messages and timers forever. So a task of its own tells the guest that the loop had a
-   * turn: one that waits for messages all the time need not stop in the middle of its work.
+   * before it does anything.
    */
   turnDue(): boolean {
-    if (++this.#calls < CALLS_PER_LOOK) return false;
-    const now = performance.now();
-    if (this.#askedAt === undefined && now - this.#lastTurn > UNASKED) {
-      this.#askedAt = now;
-      postTask(() => this.#hadTurn());
-    }
-    if (this.#askedAt === undefined || now - this.#askedAt <= LONGEST_RUN) {
-      this.#calls = this.#askedAt === undefined ? 0 : CALLS_PER_LOOK - CALLS_WHILE_ASKED;
-      return false;
-    }
-    // Every other stack that calls until then has to wait, too.
-    // One is left behind where the engine did not let the stack wait.
+    if (!this.timeSlice.isOverAtCall()) return false;
+    // A call is left behind where the engine did not let the stack wait.
     this.#next = undefined;
     return true;
-  }
-
-  /** Like {@link Guest.turnDue} for a call by which the guest lets others run. */
-  idleTurnDue(): boolean {
-    return performance.now() - this.#lastTurn > LONGEST_IDLE_RUN;
   }
 
   /** Makes the call that a lower is in wait for what the host returned. */
@@ -155,23 +122,11 @@ export class Guest {
     this.trapFlag.value = 1;
   }
 
-  /**
-   * Lets the event loop run its waiting tasks once. Each stack waits for a turn of its own: of those
-   * that go on in the same, the first would use it up, always.
-   */
+  /** Suspends the calling stack for a turn of the event loop. */
   turn(): Promise<null | typeof ENDED> {
     return this.suspensions.suspend((resume) => {
-      void nextTask().then(() => {
-        this.#hadTurn();
-        resume(null);
-      });
+      void this.timeSlice.yield().then(() => resume(null));
     });
-  }
-
-  #hadTurn(): void {
-    this.#calls = 0;
-    this.#lastTurn = performance.now();
-    this.#askedAt = undefined;
   }
 }
 

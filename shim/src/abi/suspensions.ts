@@ -1,4 +1,5 @@
 /** How a program is stopped without ending its thread. */
+import type { Host } from '../host/host.ts';
 import type {} from './jspi.ts';
 import {
   encodeModule,
@@ -29,6 +30,8 @@ export const ENDED = false;
  * program can end after a wait has resolved, and before the engine resumes its stack.
  */
 export class Suspensions {
+  /** The host of the node in which the program runs. */
+  readonly host: Host;
   /** An i32 that is not 0 once the program has ended. */
   readonly over = new WebAssembly.Global({ value: 'i32', mutable: true }, 0);
   /** What resumes each waiting stack. A free slot is undefined. */
@@ -38,6 +41,10 @@ export class Suspensions {
   /** The modules of {@link Suspensions.trapping}, by type. */
   readonly #modules = new Map<string, WebAssembly.Module>();
   #isEnded = false;
+
+  constructor(host: Host) {
+    this.host = host;
+  }
 
   /** Whether {@link Suspensions.end} was called. */
   get isEnded(): boolean {

@@ -3,6 +3,7 @@
  * of its own on the component's one instance, and all run in one worker: a thread goes on until it
  * calls an import that sets its stack aside.
  */
+import { microtask } from '../host/microtask.ts';
 import { Trap } from './errors.ts';
 import { DONE, type Guest } from './guest.ts';
 import type {} from './jspi.ts';
@@ -231,7 +232,7 @@ export class Threads {
 
   #yield(): Promise<number | null> {
     // A thread that spins must not keep out one that has only yielded to the event loop.
-    if (this.#turn === undefined && this.#guest.idleTurnDue()) {
+    if (this.#turn === undefined && this.#guest.timeSlice.isOverWhenIdle()) {
       this.#turn = this.#guest.turn().then(() => {
         this.#turn = undefined;
         return null;
@@ -252,7 +253,7 @@ export class Threads {
     // cast: exported functions take any arguments.
     this.#newStack ??= WebAssembly.promising(this.#context.run);
     const run = this.#newStack;
-    queueMicrotask(() => {
+    microtask(() => {
       run(stack, thread).catch((error: unknown) => {
         this.#context.abandon();
         // `main` sets this as it returns, before the host hears of it.

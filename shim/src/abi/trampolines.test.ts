@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
+import { hostWith, testHost } from '../host/testing/hosts.ts';
 import { DONE, Guest, TRAP, WAIT, type WaitingCall } from './guest.ts';
 import { HandleTable } from './handles.ts';
+import { Suspensions } from './suspensions.ts';
 import { makeTrampolines, type Lower } from './trampolines.ts';
 
 /** Makes one trampoline and a promising function that calls it. */
 function only(
   lower: Lower,
-  guest = new Guest(new HandleTable([])),
+  guest = new Guest(new HandleTable([]), new Suspensions(testHost)),
 ): {
   direct: (...args: unknown[]) => unknown;
   promising: (...args: unknown[]) => Promise<unknown>;
@@ -51,7 +53,7 @@ test('counts beyond 2^53 arrive rounded but not below it', () => {
 });
 
 test('a call that waits ends in the second half, with the same arguments', async () => {
-  const guest = new Guest(new HandleTable([]));
+  const guest = new Guest(new HandleTable([]), new Suspensions(testHost));
   const later = new Promise<number>((resolve) => {
     setImmediate(() => resolve(1));
   });
@@ -87,7 +89,7 @@ test('a call that gives way to the event loop begins anew after its turn', async
 });
 
 test('calls that wait at the same time end with what is theirs, in any order', async () => {
-  const guest = new Guest(new HandleTable([]));
+  const guest = new Guest(new HandleTable([]), new Suspensions(testHost));
   const waiting = new Map<number, { resolve(value: number): void; reject(error: unknown): void }>();
   const { promising } = only(
     {
@@ -116,10 +118,10 @@ test('calls that wait at the same time end with what is theirs, in any order', a
   assert.deepEqual(await Promise.all(results), [99, 22, 33]);
 });
 
-test('a call that could not wait leaves nothing to the next', async (t) => {
+test('a call that could not wait leaves nothing to the next', async () => {
   let now = 0;
-  t.mock.method(performance, 'now', () => (now += 1000));
-  const guest = new Guest(new HandleTable([]));
+  const host = hostWith({ now: () => (now += 1000) });
+  const guest = new Guest(new HandleTable([]), new Suspensions(host));
   let first = true;
   const { direct, promising } = only(
     {
@@ -149,7 +151,7 @@ test('values come back as they are', () => {
 });
 
 test('each kind of result can trap', async () => {
-  const guest = new Guest(new HandleTable([]));
+  const guest = new Guest(new HandleTable([]), new Suspensions(testHost));
   const raise = (lower: Lower): (() => unknown) => only(lower, guest).direct;
   const trap = { name: 'RuntimeError' };
   assert.throws(raise({ params: [], result: 'none', begin: () => TRAP, end: undefined }), trap);

@@ -1,4 +1,5 @@
 /** What the user is told about a trap. */
+import type { Host } from '../host/host.ts';
 import { Trap } from './errors.ts';
 import { describeTrapCause } from './guest.ts';
 import type { CoreInstance } from './trap-details.ts';
@@ -18,6 +19,7 @@ export interface Failure {
 
 /** The reason for a trap in one line, and the stack with one line per function. */
 export async function reportTrap(
+  host: Host,
   { error, cause, thread, base }: Failure,
   instances: readonly CoreInstance[],
 ): Promise<{ message: string; stack: string }> {
@@ -25,7 +27,7 @@ export async function reportTrap(
   const end = all.findIndex(({ index }) => index === base);
   const frames = end === -1 ? all : all.slice(0, end);
   // Loaded only now. A page that has gone offline gets the report without details.
-  const loaded = await import('./trap-details.ts').catch(() => undefined);
+  const loaded = await host.external(import('./trap-details.ts')).catch(() => undefined);
   const details = loaded && new loaded.TrapDetails(instances);
   const lines = withoutRepeats(
     frames.map((frame) => details?.sourceLines(frame) ?? formatFrame(frame)),

@@ -1,5 +1,4 @@
 /** How a guest yields to the event loop of its worker. */
-import { postTask } from '../tasks.ts';
 
 /** The delay of the timer that shows whether timers fire, in milliseconds. */
 const PROBE_DELAY_MS = 10;
@@ -47,17 +46,4 @@ export class Yielder {
       }, PROBE_DELAY_MS);
     });
   }
-}
-
-const yielder = new Yielder({
-  now: () => performance.now(),
-  message: () => new Promise(postTask),
-  setTimeout: (callback, delayMs) => void setTimeout(callback, delayMs),
-});
-
-/** Resolves in a later task of the event loop. */
-export function nextTask(): Promise<void> {
-  // Node runs due timers before each round of setImmediate.
-  if (typeof setImmediate === 'function') return new Promise((resolve) => setImmediate(resolve));
-  return yielder.nextTask();
 }

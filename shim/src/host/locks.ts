@@ -1,4 +1,5 @@
 import type { Clock } from './clock.ts';
+import { microtask } from './microtask.ts';
 
 /**
  * The locks behind the directory. A held lock means: this address is leased, this port is listened
@@ -213,7 +214,7 @@ class MemoryLockHolder implements LockHolder {
       if (this.#owners.has(name)) this.#waitersOf(name).add(check);
       else gone();
     };
-    queueMicrotask(check);
+    microtask(check);
     return () => {
       ended = true;
       this.#waiting.get(name)?.delete(check);

@@ -1,14 +1,23 @@
 /** The host of a node in a browser or in Node.js: the engine's own clocks, timers and randomness. */
 import type { Cancel } from './clock.ts';
-import { postTask } from '../tasks.ts';
 import { Yielder } from './event-loop.ts';
 import type { Host, Origin, TimeZone } from './host.ts';
 import { WebLocks, type LockHolder } from './locks.ts';
 import { machineId } from './machine-id.ts';
 import { machineSecret } from './machine-secret.ts';
+import { unfaked } from './unfaked.ts';
 
-/** In a worker of Chromium, each lookup of this global is a call into the browser. */
-const clock = performance;
+// Taken once, so that fake timers do not stop a node, and because each lookup of `performance` in a
+// worker of Chromium is a call into the browser.
+const clock = unfaked('performance', performance);
+const startTimer = unfaked('setTimeout', setTimeout);
+const stopTimer = unfaked('clearTimeout', clearTimeout);
+const immediately =
+  typeof setImmediate === 'function' ? unfaked('setImmediate', setImmediate) : undefined;
+const SystemDate = unfaked('Date', Date);
+// The mock of node:test does not lead to the original.
+const systemTime =
+  'isMock' in SystemDate ? () => Math.floor(clock.timeOrigin + clock.now()) : SystemDate.now;
 
 /** The longest delay of a timer, in milliseconds: it is kept in 31 bits. */
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
@@ -28,7 +37,7 @@ export const browserOrigin: Origin = {
 
 const localZone: TimeZone = {
   id: () => new Intl.DateTimeFormat().resolvedOptions().timeZone,
-  offsetAt: (time) => -new Date(time).getTimezoneOffset() * 60,
+  offsetAt: (time) => -new SystemDate(time).getTimezoneOffset() * 60,
   nameAt(time) {
     const parts = new Intl.DateTimeFormat('en', { timeZoneName: 'short' }).formatToParts(time);
     return parts.find((part) => part.type === 'timeZoneName')?.value ?? 'UTC';
@@ -38,6 +47,7 @@ const localZone: TimeZone = {
 /** A {@link Host} in real time. */
 export class RealHost implements Host {
   readonly timeOrigin = clock.timeOrigin;
+  readonly systemTime = systemTime;
   readonly timeZone = localZone;
   readonly #origin: Origin;
   readonly #isBackground: boolean;
@@ -47,6 +57,9 @@ export class RealHost implements Host {
     message: () => new Promise((resolve) => this.post(resolve)),
     setTimeout: (callback, delayMs) => void this.after(delayMs, callback),
   });
+  /** The callbacks of the messages that are on their way through `#port`. */
+  readonly #posted: (() => void)[] = [];
+  #port: MessagePort | undefined;
   #resolution: number | undefined;
   #isClosed = false;
 
@@ -65,13 +78,9 @@ export class RealHost implements Host {
     return (this.#resolution ??= Math.min(...Array.from({ length: 5 }, measureStep)));
   }
 
-  systemTime(): number {
-    return Date.now();
-  }
-
   after(ms: number, callback: () => void): Cancel {
     if (this.#isClosed) return () => undefined;
-    const timer = setTimeout(
+    const timer = startTimer(
       () => {
         this.#timers.delete(timer);
         callback();
@@ -81,19 +90,31 @@ export class RealHost implements Host {
     if (this.#isBackground) timer.unref();
     this.#timers.add(timer);
     return () => {
-      if (this.#timers.delete(timer)) clearTimeout(timer);
+      if (this.#timers.delete(timer)) stopTimer(timer);
     };
   }
 
   post(callback: () => void): void {
-    postTask(() => {
-      if (!this.#isClosed) callback();
-    });
+    if (this.#isClosed) return;
+    if (immediately !== undefined) {
+      immediately(() => {
+        if (!this.#isClosed) callback();
+      });
+      return;
+    }
+    // A message is the only task of a browser without the minimum delay of nested timers (4 ms).
+    if (this.#port === undefined) {
+      const { port1, port2 } = new MessageChannel();
+      port1.onmessage = () => this.#posted.shift()?.();
+      this.#port = port2;
+    }
+    this.#posted.push(callback);
+    this.#port.postMessage(undefined);
   }
 
   nextTask(): Promise<void> {
     // Node.js runs due timers before each round of setImmediate.
-    if (typeof setImmediate === 'function') return new Promise((resolve) => this.post(resolve));
+    if (immediately !== undefined) return new Promise((resolve) => this.post(resolve));
     return this.#yielder.nextTask();
   }
 
@@ -146,8 +167,10 @@ export class RealHost implements Host {
 
   close(): void {
     this.#isClosed = true;
-    for (const timer of this.#timers) clearTimeout(timer);
+    for (const timer of this.#timers) stopTimer(timer);
     this.#timers.clear();
+    this.#posted.length = 0;
+    this.#port?.close();
   }
 }
 

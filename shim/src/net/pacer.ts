@@ -1,4 +1,5 @@
 import type { Host } from '../host/host.ts';
+import { microtask } from '../host/microtask.ts';
 
 /** For so many turns after one with several frames, the next is expected to be like it. */
 const REMEMBERED_TURNS = 8;
@@ -38,7 +39,7 @@ export class Pacer {
   count(): void {
     if (this.#frames++ > 0) return;
     if (this.#turnEnd === 'task' || this.#crowdedTurns > 0) this.#host.post(this.#endTurn);
-    else queueMicrotask(this.#endTurn);
+    else microtask(this.#endTurn);
   }
 
   readonly #endTurn = (): void => {

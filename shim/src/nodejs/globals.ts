@@ -6,9 +6,10 @@
  * the buffers that workers send are not instances of its classes. Fake timers would stop a network.
  */
 import { Buffer } from 'node:buffer';
-import * as timers from 'node:timers';
 import { URL as NodeUrl } from 'node:url';
 import { runInThisContext } from 'node:vm';
+import { unfaked } from '../host/unfaked.ts';
+import { realTimers } from './real-timers.ts';
 
 export { atob, Blob, btoa, Buffer } from 'node:buffer';
 export { performance } from 'node:perf_hooks';
@@ -36,27 +37,8 @@ export class URL extends NodeUrl {
 // cast: the value of that expression.
 export const mainRealm = runInThisContext('globalThis') as typeof globalThis;
 
-/**
- * Copies a function of `node:timers`, whose members fake timers replace too. If they have already done
- * so, a copy would outlive the fake, so the global is looked up at each call instead.
- */
-function timer<Name extends keyof typeof timers & keyof typeof mainRealm>(
-  name: Name,
-): (typeof timers)[Name] {
-  const found = timers[name];
-  if (found.name === name && !('clock' in found)) return found;
-  const current = (...args: unknown[]): unknown => Reflect.apply(mainRealm[name], undefined, args);
-  // cast: it passes on the arguments and the result.
-  return current as (typeof timers)[Name];
-}
-
-export const setTimeout = timer('setTimeout');
-export const clearTimeout = timer('clearTimeout');
-export const setInterval = timer('setInterval');
-export const clearInterval = timer('clearInterval');
-export const setImmediate = timer('setImmediate');
-export const clearImmediate = timer('clearImmediate');
-export const { queueMicrotask } = mainRealm;
+export const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate } = realTimers;
+export const queueMicrotask = unfaked('queueMicrotask', mainRealm.queueMicrotask);
 
 // Vitest replaces these two in the main realm too.
 // cast: Buffer extends it.

@@ -1,5 +1,6 @@
 import { Socket, type SocketConstructorOpts } from 'node:net';
 import type { Host } from '../host/host.ts';
+import { microtask } from '../host/microtask.ts';
 import { perHost } from '../host/per-host.ts';
 import type { Outbox } from '../net/carrier/outbox.ts';
 import type { Stack } from '../net/stack.ts';
@@ -160,7 +161,7 @@ export class SocketWire implements Wire {
   }
 
   ping(): void {
-    queueMicrotask(this.#acknowledge);
+    microtask(this.#acknowledge);
   }
 
   close(): void {

@@ -89,7 +89,7 @@ test('a program with files does the same on its disk, adapted as straight', asyn
   const binary = testProgram('records');
   const twice = async (program: Uint8Array<ArrayBuffer> | AdaptedProgram): Promise<string[]> => {
     const disk = await openDisk(testHost, new MemoryStore());
-    const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
+    const filesystem = createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] });
     const runs = [
       await runGuest(program, { filesystem, args: ['append', '/log', '2'] }),
       await runGuest(program, { filesystem, args: ['check', '/log'] }),

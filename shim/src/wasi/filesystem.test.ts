@@ -52,7 +52,7 @@ async function fixture(options: { readOnly?: boolean } = {}): Promise<Fixture> {
 }
 
 function rootOf(disk: Disk, readOnly = false): Descriptor {
-  const filesystem = createFilesystem({ mounts: [{ path: '/', disk, readOnly }] });
+  const filesystem = createFilesystem({ host: testHost, mounts: [{ path: '/', disk, readOnly }] });
   const [preopen] = filesystem['wasi:filesystem/preopens'].getDirectories();
   assert.ok(preopen !== undefined);
   assert.equal(preopen[1], '/');
@@ -518,6 +518,7 @@ test('mounts are preopens; renames between disks are refused', async () => {
   const one = await openDisk(testHost, new MemoryStore());
   const two = await openDisk(testHost, new MemoryStore());
   const filesystem = createFilesystem({
+    host: testHost,
     mounts: [
       { path: '/', disk: one },
       { path: '/two', disk: two },
@@ -641,7 +642,7 @@ test("filesystem-error-code tells why a file's stream failed", async () => {
   // Opened again, so that nothing of the file is in memory.
   const store = new FaultyStore(testHost, new MemoryStore(medium));
   const disk = await openDisk(testHost, store, { writeBackMs: Infinity });
-  const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
+  const filesystem = createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] });
   const types = filesystem['wasi:filesystem/types'];
   const file = await open(rootOf(disk), 'f');
   const failure = async (operation: () => unknown): Promise<unknown> => {
@@ -668,7 +669,9 @@ test("filesystem-error-code tells why a file's stream failed", async () => {
 test('devices: a preopen at /dev, unless a disk is mounted there', async () => {
   const disk = await openDisk(testHost, new MemoryStore());
   const preopens = (path: string): readonly (readonly [Descriptor, string])[] =>
-    createFilesystem({ mounts: [{ path, disk }] })['wasi:filesystem/preopens'].getDirectories();
+    createFilesystem({ host: testHost, mounts: [{ path, disk }] })[
+      'wasi:filesystem/preopens'
+    ].getDirectories();
   assert.deepEqual(
     preopens('/dev').map(([, path]) => path),
     ['/dev'],

@@ -8,6 +8,7 @@ import {
   type Descriptor,
   type FilesystemInterfaces,
 } from '../generated/filesystem.ts';
+import type { Host } from '../host/host.ts';
 import { DiskDescriptor } from './filesystem/descriptor.ts';
 import { openDevices } from './filesystem/devices.ts';
 import { FilesystemError } from './filesystem/error.ts';
@@ -30,6 +31,7 @@ export interface VolumeMount {
 
 /** What {@link createFilesystem} needs. */
 export interface FilesystemOptions {
+  readonly host: Host;
   /**
    * Each becomes a preopened directory; their order is that of `get-directories`. The devices follow
    * at `/dev`, unless one of these is mounted there.
@@ -42,10 +44,11 @@ const DEVICES_PATH = '/dev';
 
 /** Implements wasi:filesystem over the given disks. They stay the caller's to close. */
 export function createFilesystem(options: FilesystemOptions): FilesystemInterfaces {
+  const { host } = options;
   const mounts = options.mounts.map((mount, index): MountPoint | VolumeMount => {
     if ('volume' in mount) return mount;
     const { path, disk, readOnly } = mount;
-    return { path, disk, readOnly: readOnly === true || disk.readOnly, id: index + 1 };
+    return { host, path, disk, readOnly: readOnly === true || disk.readOnly, id: index + 1 };
   });
   return {
     'wasi:filesystem/types': {
@@ -60,7 +63,7 @@ export function createFilesystem(options: FilesystemOptions): FilesystemInterfac
           return [new DiskDescriptor(mount, mount.disk.root, flags), mount.path];
         });
         if (!mounts.some(({ path }) => path === DEVICES_PATH)) {
-          directories.push([openDevices(mounts.length + 1), DEVICES_PATH]);
+          directories.push([openDevices(host, mounts.length + 1), DEVICES_PATH]);
         }
         return directories;
       },

@@ -5,6 +5,7 @@
 import { Trap, WitError } from '../abi/errors.ts';
 import type { Readiness } from '../abi/readiness.ts';
 import type { IoError, IoInterfaces, Pollable, StreamError } from '../generated/io.ts';
+import { microtask } from '../host/microtask.ts';
 import { Outside } from './outside.ts';
 import { PollSet, type Member } from './poll-set.ts';
 
@@ -39,7 +40,7 @@ export const alwaysReady: Readiness = {
   ready: () => true,
   watch(callback) {
     let cancelled = false;
-    queueMicrotask(() => {
+    microtask(() => {
       if (!cancelled) callback();
     });
     return () => {
@@ -57,8 +58,8 @@ interface Watch {
 /** Longer lists are for {@link pollMany}. */
 const FEW = 16;
 
-/** Who waits for many pollables: called when one of any list may have become ready. */
-const sleepers = new Set<() => void>();
+/** The threads of a program that wait for many pollables. Each is called when any may have become ready. */
+type Sleepers = Set<() => void>;
 
 /** The `pollable` resource: the only class of pollables, so that `poll` can watch many at once. */
 export class ReadinessPollable implements Pollable, Readiness {
@@ -67,6 +68,7 @@ export class ReadinessPollable implements Pollable, Readiness {
   #watches: Set<Watch> | undefined;
   /** Withdraws the watch of {@link ReadinessPollable.keepWatch}, until it has called. */
   #kept: (() => void) | undefined;
+  #sleepers: Sleepers | undefined;
   /** The poll set that has armed it; a program has one. */
   #set: PollSet | undefined;
   #member: Member | undefined;
@@ -107,13 +109,14 @@ export class ReadinessPollable implements Pollable, Readiness {
    * Whether it is ready. If not, it stays watched from one call to the next and wakes the sleepers when
    * it may have become so; until then the answer costs next to nothing.
    */
-  readyOrWatched(): boolean {
+  readyOrWatched(sleepers: Sleepers): boolean {
     if (this.#kept !== undefined) return false;
     if (this.#readiness.ready()) return true;
     if (this.#readiness.timed !== true) {
+      this.#sleepers = sleepers;
       this.#kept = this.#readiness.watch(() => {
         this.#kept = undefined;
-        wakeSleepers();
+        wakeAll(this.#sleepers);
       });
     }
     return false;
@@ -145,7 +148,7 @@ export class ReadinessPollable implements Pollable, Readiness {
       this.#kept();
       this.#kept = undefined;
       this.#readiness = alwaysReady;
-      wakeSleepers();
+      wakeAll(this.#sleepers);
     }
     if (this.#watches === undefined) return;
     this.#readiness = alwaysReady;
@@ -175,15 +178,19 @@ export function whenReady(readiness: Readiness): Promise<void> {
  * order; waits until there is one. An empty list traps, as the specification says.
  */
 export function createIo(): IoInterfaces {
-  return { 'wasi:io/poll': { poll } };
+  const sleepers: Sleepers = new Set();
+  return { 'wasi:io/poll': { poll: (pollables) => poll(pollables, sleepers) } };
 }
 
-function poll(pollables: readonly Pollable[]): readonly number[] | Promise<readonly number[]> {
+function poll(
+  pollables: readonly Pollable[],
+  sleepers: Sleepers,
+): readonly number[] | Promise<readonly number[]> {
   if (pollables.length === 0) throw new Trap('poll was called with an empty list');
   const [first] = pollables;
   const numbers = first instanceof ReadinessPollable ? first.pollAsExtension(pollables) : undefined;
   if (numbers !== undefined) return numbers;
-  if (pollables.length > FEW) return pollMany(pollables);
+  if (pollables.length > FEW) return pollMany(pollables, sleepers);
   const ready = readyIndices(pollables);
   return ready.length > 0 ? ready : pollLater(pollables);
 }
@@ -196,19 +203,22 @@ function readyIndices(pollables: readonly Pollable[]): number[] {
   return ready;
 }
 
-function wakeSleepers(): void {
-  for (const wake of Array.from(sleepers)) wake();
+function wakeAll(sleepers: Sleepers | undefined): void {
+  for (const wake of Array.from(sleepers ?? [])) wake();
 }
 
 /**
  * Polls what a server with many connections polls again and again: the idle ones stay watched from call
  * to call.
  */
-function pollMany(pollables: readonly Pollable[]): readonly number[] | Promise<readonly number[]> {
+function pollMany(
+  pollables: readonly Pollable[],
+  sleepers: Sleepers,
+): readonly number[] | Promise<readonly number[]> {
   const look = (): number[] => {
     const ready: number[] = [];
     for (let index = 0; index < pollables.length; index++) {
-      if ((pollables[index] as ReadinessPollable).readyOrWatched()) ready.push(index);
+      if ((pollables[index] as ReadinessPollable).readyOrWatched(sleepers)) ready.push(index);
     }
     return ready;
   };
@@ -262,7 +272,7 @@ function afterThis(look: () => void): () => void {
   return () => {
     if (isDue) return;
     isDue = true;
-    queueMicrotask(() => {
+    microtask(() => {
       isDue = false;
       look();
     });

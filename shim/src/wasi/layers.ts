@@ -5,6 +5,8 @@
  * `tools/worker.mjs` makes each a file `wasi-NAME.js` that imports nothing, because bundlers rename
  * the worker. It gets the modules that it shares with the worker by a call of its `link`.
  */
+import type { Host } from '../host/host.ts';
+import { perHost } from '../host/per-host.ts';
 import * as p1 from './p1/index.ts';
 import { sharedModules } from './shared-modules.ts';
 
@@ -41,11 +43,11 @@ interface LayerFile {
 }
 
 const loading = new Map<LayerName, Promise<unknown>>();
-let urls: LayerUrls = {};
+const urlsOf = perHost((): LayerUrls => ({}));
 
 /** Says where the page's copy of the package has the layers' files. */
-export function locateLayers(located: LayerUrls): void {
-  urls = located;
+export function locateLayers(host: Host, urls: LayerUrls): void {
+  Object.assign(urlsOf(host), urls);
 }
 
 /**
@@ -53,25 +55,30 @@ export function locateLayers(located: LayerUrls): void {
  *
  * @throws Error if its file cannot be loaded.
  */
-export function loadLayer<Name extends LayerName>(name: Name): Promise<Layer<Name>> {
-  const layer = loading.get(name) ?? load(name);
-  loading.set(name, layer);
+export function loadLayer<Name extends LayerName>(host: Host, name: Name): Promise<Layer<Name>> {
   // cast: it is the entry of that name, whether imported or linked.
-  return layer as Promise<Layer<Name>>;
+  return host.external(loadOnce(name, urlsOf(host))) as Promise<Layer<Name>>;
 }
 
-async function load(name: LayerName): Promise<unknown> {
-  const module = await importLayer(name);
+function loadOnce(name: LayerName, urls: LayerUrls): Promise<unknown> {
+  const layer = loading.get(name) ?? load(name, urls);
+  loading.set(name, layer);
+  // The next node tries again.
+  layer.catch(() => loading.delete(name));
+  return layer;
+}
+
+async function load(name: LayerName, urls: LayerUrls): Promise<unknown> {
+  const module = await importLayer(name, urls[name]);
   if (!isLayerFile(module)) return module;
-  await Promise.all(module.needs.map(loadLayer));
+  await Promise.all(module.needs.map((needed) => loadOnce(needed, urls)));
   // A copy has plain properties, where a bundled module has getters.
   const { entry, shared } = module.link((path) => ({ ...sharedModules[path] }));
   Object.assign(sharedModules, shared);
   return entry;
 }
 
-async function importLayer(name: LayerName): Promise<object> {
-  const url = urls[name];
+async function importLayer(name: LayerName, url: string | undefined): Promise<object> {
   const file = `wasi-${name}.js`;
   // cast: a module is an object.
   const fromPage = (from: string): Promise<object> =>

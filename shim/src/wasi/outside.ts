@@ -3,6 +3,7 @@
  * sdk/kernel/host/outside.h is the other end.
  */
 import type { Readiness } from '../abi/readiness.ts';
+import type { Clock } from '../host/clock.ts';
 import type { OutputSink } from './cli.ts';
 import { outsideEvents, PROCESSES_CLAIM, RAW_TERMINAL_CLAIM } from './extensions.ts';
 import type { ProcessInfo } from './process-info.ts';
@@ -27,6 +28,7 @@ export interface Claims {
 
 /** The events that wait for one program; ready while there are any. */
 export class Outside implements Readiness {
+  readonly #clock: Clock;
   /** By kind: an event replaces a waiting one of its kind. */
   readonly #events = new Map<number, number>();
   readonly #watchers = new Set<() => void>();
@@ -45,7 +47,12 @@ export class Outside implements Readiness {
    * @param onclaim - called whenever the program claims more
    * @param oncatch - takes the signals that the program survives, when those change
    */
-  constructor(onclaim: (claims: Claims) => void, oncatch?: (signals: number) => void) {
+  constructor(
+    clock: Clock,
+    onclaim: (claims: Claims) => void,
+    oncatch?: (signals: number) => void,
+  ) {
+    this.#clock = clock;
     this.#onclaim = onclaim;
     this.#oncatch = oncatch;
   }
@@ -143,10 +150,10 @@ export class Outside implements Readiness {
   /** Returns false if there have been too many. The last one is then reported after the interval. */
   #countReduction(): boolean {
     if (this.#reductions === 0) {
-      setTimeout(() => {
+      this.#clock.after(reductionLimit.intervalMs, () => {
         this.#reductions = 0;
         this.setCaught(this.#caught);
-      }, reductionLimit.intervalMs);
+      });
     }
     return ++this.#reductions <= reductionLimit.most;
   }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
+import { testHost } from '../host/testing/hosts.ts';
 import { examineProgram, loadProgram, ProgramError } from './program.ts';
 import { testProgram } from './testing/run-guest.ts';
 import { makeComponent } from './testing/components.ts';
@@ -46,7 +47,7 @@ test('a preview 1 command runs as it is', async () => {
     (import "wasi_snapshot_preview1" "proc_exit" (func (param i32)))
     (memory (export "memory") 1) (func (export "_start")))`);
   assert.deepEqual(examineProgram(binary), { kind: 'preview1' });
-  assert.equal((await loadProgram(binary)).kind, 'preview1');
+  assert.equal((await loadProgram(testHost, binary)).kind, 'preview1');
 });
 
 test('of a component that wit-component made, only the main module is instantiated', async () => {
@@ -55,7 +56,7 @@ test('of a component that wit-component made, only the main module is instantiat
     exports: ['wasi:cli/run'],
   });
   assert.deepEqual(examineProgram(component), { kind: 'component' });
-  const program = await loadProgram(component);
+  const program = await loadProgram(testHost, component);
   assert.equal(program.kind, 'component');
   assert.deepEqual(
     program.instances.map(({ module }) => module.exports),
@@ -71,7 +72,7 @@ test('what a component uses and cannot have is named', async () => {
     (export "wasi:cli/run@0.2.0" (instance $command))`;
   const load = async (more: string): Promise<string> => {
     const binary = await assemble(`(component ${run} ${more})`);
-    return await loadProgram(binary).then(
+    return await loadProgram(testHost, binary).then(
       () => 'loaded',
       (error: unknown) => {
         assert.ok(error instanceof ProgramError, String(error));

@@ -11,6 +11,7 @@ import { UnsupportedError } from '../abi/read-types.ts';
 import { Shims } from '../abi/shims.ts';
 import { withExportedStart } from '../abi/start-function.ts';
 import { interfaceNames } from '../generated/lowers.ts';
+import type { Host } from '../host/host.ts';
 import { explainImports, isPreview1 } from './imports.ts';
 import { loadLayer } from './layers.ts';
 import { embeddedProgram, PROCESS_INTERFACE } from './processes/image.ts';
@@ -121,14 +122,15 @@ export function examineProgram(binary: Uint8Array<ArrayBuffer>): ProgramShape {
  * @throws ProgramError as {@link examineProgram}.
  */
 export async function loadProgram(
+  host: Host,
   source: Uint8Array<ArrayBuffer> | AdaptedProgram,
 ): Promise<Program> {
-  if (source instanceof Uint8Array) return await loadBinary(source);
+  if (source instanceof Uint8Array) return await loadBinary(host, source);
   const component = source.modules[COMPONENT];
-  if (source.glue === '' && component !== undefined) return await loadBinary(component);
+  if (source.glue === '' && component !== undefined) return await loadBinary(host, component);
   const modules = await Promise.all(
     Object.entries(source.modules).map(
-      async ([name, bytes]) => [name, await compile(bytes)] as const,
+      async ([name, bytes]) => [name, await compile(host, bytes)] as const,
     ),
   );
   return {
@@ -138,15 +140,18 @@ export async function loadProgram(
   };
 }
 
-async function loadBinary(binary: Uint8Array<ArrayBuffer>): Promise<Program> {
+async function loadBinary(host: Host, binary: Uint8Array<ArrayBuffer>): Promise<Program> {
   const { kind } = examineProgram(binary);
-  if (kind === 'component') return await loadComponent(binary);
+  if (kind === 'component') return await loadComponent(host, binary);
   // cast: whatever is no component is a core module.
-  const [, compiled] = await compileModule(outlineOf(binary) as ModuleOutline, binary);
+  const [, compiled] = await compileModule(host, outlineOf(binary) as ModuleOutline, binary);
   return { kind, ...compiled, encoding: failClearly(() => embeddedEncoding(binary)) };
 }
 
-async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<ComponentProgram> {
+async function loadComponent(
+  host: Host,
+  binary: Uint8Array<ArrayBuffer>,
+): Promise<ComponentProgram> {
   const { needed, shims, components, parents, isAsync, exports, binaries } = failClearly(() => {
     const linked = linkComponent(binary);
     const passed = new Shims(linked.instances);
@@ -167,14 +172,14 @@ async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<Component
   const importsHttp = outlineOf(binary).imports.some(
     (name) => typeof name === 'string' && name.startsWith('wasi:http/'),
   );
-  const rewrite = isHandler ? (await loadLayer('http')).withExportedState : undefined;
+  const rewrite = isHandler ? (await loadLayer(host, 'http')).withExportedState : undefined;
   const outlines = new Set(needed.map(({ module }) => module));
   const first = failClearly(() => embeddedProgram(binary));
   const [, firstProcess, ...modules] = await Promise.all([
-    isAsync && loadLayer('p3').then((p3) => p3.checkImports({ instances: needed, shims })),
-    first && compile(first).then((module) => ({ module, bytes: first, file: binary })),
+    isAsync && loadLayer(host, 'p3').then((p3) => p3.checkImports({ instances: needed, shims })),
+    first && compile(host, first).then((module) => ({ module, bytes: first, file: binary })),
     ...Array.from(binaries).flatMap(([outline, bytes]) =>
-      outlines.has(outline) ? [compileModule(outline, rewrite?.(bytes) ?? bytes)] : [],
+      outlines.has(outline) ? [compileModule(host, outline, rewrite?.(bytes) ?? bytes)] : [],
     ),
   ]);
   return {
@@ -186,11 +191,12 @@ async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<Component
 }
 
 async function compileModule(
+  host: Host,
   outline: ModuleOutline,
   original: Uint8Array<ArrayBuffer>,
 ): Promise<[ModuleOutline, CompiledModule]> {
   const bytes = failClearly(() => withExportedStart(outline, original));
-  return [outline, { module: await compile(bytes), bytes }];
+  return [outline, { module: await compile(host, bytes), bytes }];
 }
 
 /** Says of a program that is malformed, or needs what is not here, what is wrong with it. */
@@ -257,9 +263,9 @@ function checkImport(name: string): void {
   }
 }
 
-async function compile(bytes: Uint8Array<ArrayBuffer>): Promise<WebAssembly.Module> {
+async function compile(host: Host, bytes: Uint8Array<ArrayBuffer>): Promise<WebAssembly.Module> {
   try {
-    return await WebAssembly.compile(bytes);
+    return await host.compile(bytes);
   } catch (error) {
     if (!(error instanceof WebAssembly.CompileError)) throw error;
     throw new ProgramError(`this engine cannot compile the program: ${error.message}`);

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ByteSink } from '../abi/byte-sink.ts';
+import { testHost } from '../host/testing/hosts.ts';
 import { createRandom } from './random.ts';
 
-const random = createRandom();
+const random = createRandom(testHost);
 
 /** The bytes that a function puts into its sink. */
 function bytesOf(fill: (sink: ByteSink) => void): Uint8Array {

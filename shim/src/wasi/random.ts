@@ -1,19 +1,19 @@
-/** wasi:random: cryptographic bytes from the browser, and fast ones that promise nothing. */
+/** wasi:random: cryptographic bytes from the host, and fast ones that promise nothing. */
 import type { ByteSink } from '../abi/byte-sink.ts';
 import type { RandomInterfaces } from '../generated/random.ts';
-
-/** The most that one call of `getRandomValues` fills. */
-const QUOTA = 65536;
+import type { Host } from '../host/host.ts';
 
 /** Makes the interfaces of wasi:random. */
-export function createRandom(): RandomInterfaces {
-  const generator = new Xoshiro128();
+export function createRandom(host: Host): RandomInterfaces {
+  const generator = new Xoshiro128(new Uint32Array(host.fillRandom(new Uint8Array(16)).buffer));
+  const secureWord = (): bigint =>
+    new DataView(host.fillRandom(new Uint8Array(8)).buffer).getBigUint64(0);
   return {
     'wasi:random/random': {
       getRandomBytes(len: number, sink: ByteSink): void {
-        fillSecurely(sink.allocate(len));
+        host.fillRandom(sink.allocate(len));
       },
-      getRandomU64: () => secureWords(1)[0],
+      getRandomU64: secureWord,
     },
     'wasi:random/insecure': {
       getInsecureRandomBytes(len: number, sink: ByteSink): void {
@@ -22,29 +22,18 @@ export function createRandom(): RandomInterfaces {
       getInsecureRandomU64: () => generator.next64(),
     },
     'wasi:random/insecure-seed': {
-      insecureSeed: () => secureWords(2),
+      insecureSeed: () => [secureWord(), secureWord()],
     },
   };
 }
 
-/** Fills a buffer of any size with cryptographic random bytes. */
-export function fillSecurely(bytes: Uint8Array): void {
-  for (let offset = 0; offset < bytes.length; offset += QUOTA) {
-    // Guest memory is never shared, which is what the narrower type of the library asks for.
-    const part = bytes.subarray(offset, offset + QUOTA) as Uint8Array<ArrayBuffer>;
-    crypto.getRandomValues(part);
-  }
-}
-
-function secureWords(count: 1): readonly [bigint];
-function secureWords(count: 2): readonly [bigint, bigint];
-function secureWords(count: number): readonly bigint[] {
-  return [...crypto.getRandomValues(new BigUint64Array(count))];
-}
-
-/** xoshiro128**, seeded from the browser's cryptographic source. */
+/** xoshiro128**. */
 class Xoshiro128 {
-  readonly #state = crypto.getRandomValues(new Uint32Array(4));
+  readonly #state: Uint32Array;
+
+  constructor(seed: Uint32Array) {
+    this.#state = seed;
+  }
 
   /** 64 random bits. */
   next64(): bigint {

@@ -23,11 +23,12 @@ async function traced(
   const lines: string[] = [];
   const parts = {
     ...createIo(),
-    ...createRandom(),
-    ...createFilesystem({ mounts: [{ path: '/', disk }] }),
+    ...createRandom(testHost),
+    ...createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] }),
   };
   // cast: the test calls only what is there.
   const world = traceWorld(parts as World, {
+    clock: testHost,
     packages: shown,
     write(line) {
       raw.push(line);
@@ -94,7 +95,11 @@ test('what a call has waited for is shown although the memory of the program has
     // cast: the test calls nothing else.
     'wasi:filesystem/preopens': { getDirectories: () => [[file as Descriptor, '/']] },
   };
-  const world = traceWorld(parts as World, { packages: [], write: (line) => lines.push(line) });
+  const world = traceWorld(parts as World, {
+    clock: testHost,
+    packages: [],
+    write: (line) => lines.push(line),
+  });
   const [[traced] = []] = world['wasi:filesystem/preopens'].getDirectories();
   let text = '';
   await traced?.read(5, 0, {

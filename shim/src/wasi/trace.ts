@@ -11,6 +11,7 @@ import {
 } from '../abi/wit.ts';
 import { packages } from '../generated/description.ts';
 import type { World } from '../generated/world.ts';
+import type { Clock } from '../host/clock.ts';
 import { formatBytes, formatFlags, formatText } from './trace-text.ts';
 
 /** What to show, and where. */
@@ -20,6 +21,8 @@ export interface Trace {
    * that has backtab's kernel, and all packages for other programs.
    */
   readonly packages: readonly string[];
+  /** Times the calls. */
+  readonly clock: Clock;
   /** Takes one line, without its end. */
   write(line: string): void;
 }
@@ -124,10 +127,10 @@ class Tracer {
       // A call that waits is shown while another thread runs.
       const thread = shown ? this.#threadName() : undefined;
       const caller = thread === undefined ? '' : `[${thread}] `;
-      const start = performance.now();
+      const start = this.#trace.clock.now();
       const report = (outcome: string): void => {
         if (!shown) return;
-        const time = (performance.now() - start).toFixed(3);
+        const time = (this.#trace.clock.now() - start).toFixed(3);
         this.#trace.write(`${caller}${label}(${given})${outcome} <${time} ms>`);
       };
       const succeeded = (value: unknown): unknown => {

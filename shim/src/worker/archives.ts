@@ -22,7 +22,7 @@ export interface ArchiveParts {
 
 /** Mounts the image or tar archive at an absolute URL. */
 export async function mountArchive(url: string, parts: ArchiveParts): Promise<Disk> {
-  const { HttpSource, openArchive } = await loadLayer('archive');
+  const { HttpSource, openArchive } = await loadLayer(parts.host, 'archive');
   const { host, cacheSize, openFile, signal, progress, warn } = parts;
   const name = nameOfUrl(url);
   let received = 0;

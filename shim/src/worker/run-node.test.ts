@@ -23,7 +23,7 @@ async function run(
   program: Promise<Program>,
   medium: MemoryMedium,
   disk: Promise<Disk> = openDisk(testHost, new MemoryStore(medium)),
-  outside = new Outside(() => undefined),
+  outside = new Outside(testHost, () => undefined),
 ): Promise<NodeResult & { stderr: string }> {
   let stderr = '';
   const output = (take: (bytes: Uint8Array) => void): PostedOutput => new PostedOutput(take, 65536);
@@ -57,7 +57,7 @@ async function mediumWithFile(): Promise<MemoryMedium> {
   return medium;
 }
 
-const idle = async (): Promise<Program> => loadProgram(await watCommand({ body: '' }));
+const idle = async (): Promise<Program> => loadProgram(testHost, await watCommand({ body: '' }));
 
 test('a program ends, its files come back, its disk is given up', async () => {
   const medium = await mediumWithFile();
@@ -72,6 +72,7 @@ test('no signal is fatal while the disks of an ended program are written back', 
   const medium = await mediumWithFile();
   const reports: [signals: number, hasDisk: boolean][] = [];
   const outside = new Outside(
+    testHost,
     () => undefined,
     (signals) => reports.push([signals, medium.owned]),
   );

@@ -142,8 +142,8 @@ async function runToEnd(host: Host, parts: NodeParts, signal: AbortSignal): Prom
   const world = {
     ...createCli(parts.cli, parts.outside),
     ...createClocks(host, parts.outside),
-    ...createRandom(),
-    ...createFilesystem({ mounts: mounts.all }),
+    ...createRandom(host),
+    ...createFilesystem({ host, mounts: mounts.all }),
     ...createSockets(stack),
   };
   const ended = await runProgram(program, world, { ...parts, stack, signal, onstarted });
@@ -165,7 +165,7 @@ async function runProgram(
   const reach = { stack, connect: http.connect, direct };
   let extension: Extension | undefined;
   if (program.kind === 'component' && (program.isHandler || program.importsHttp)) {
-    const layer = await loadLayer(program.isAsync ? 'http-p3' : 'http');
+    const layer = await loadLayer(stack.host, program.isAsync ? 'http-p3' : 'http');
     if (program.isHandler) {
       const options = { ...http, ...reach, stderr: cli.stderr, outside, trace, signal };
       return layer.serve(program, world, { ...options, onlistening: onstarted });
@@ -177,7 +177,7 @@ async function runProgram(
     );
   }
   onstarted();
-  return runCommand(program, world, { trace, extension, outside, signal });
+  return runCommand(stack.host, program, world, { trace, extension, outside, signal });
 }
 
 function describe(outcome: Outcome): WorkerOutcome {

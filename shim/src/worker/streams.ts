@@ -2,6 +2,7 @@
  * The worker's ends of the standard streams; the page's are in ../page/streams.ts. Bytes are
  * under way only within credits that the reading side granted.
  */
+import { microtask } from '../host/microtask.ts';
 import { Signal } from '../net/readiness.ts';
 import type { InputSource, OutputSink } from '../wasi/cli.ts';
 
@@ -45,7 +46,7 @@ export class PostedOutput implements OutputSink {
       this.#post(bytes.slice());
       return;
     }
-    if (held.length === 0) queueMicrotask(() => this.#post(Uint8Array.from(held.splice(0))));
+    if (held.length === 0) microtask(() => this.#post(Uint8Array.from(held.splice(0))));
     for (const byte of bytes) held.push(byte);
   }
 

@@ -85,13 +85,7 @@ export class WorkerNode {
   readonly #host: Host;
   readonly #locks: RemoteLocks;
   readonly #ports = new RemotePorts(this.#post);
-  readonly #outside = new Outside(
-    (claims) => {
-      if (claims.rawTerminal) this.#outputs.stdout.joinWrites();
-      this.#post({ type: 'claims', claims });
-    },
-    (signals) => this.#post({ type: 'catches', signals }),
-  );
+  readonly #outside: Outside;
   readonly #stdin: ReceivedInput;
   readonly #outputs: { readonly stdout: PostedOutput; readonly stderr: PostedOutput };
   #mounts: Mounts | undefined;
@@ -104,6 +98,14 @@ export class WorkerNode {
     this.#host = shell.createHost();
     this.#publisher = shell.createPublisher?.();
     this.#locks = new RemoteLocks(this.#post, this.#host.locks());
+    this.#outside = new Outside(
+      this.#host,
+      (claims) => {
+        if (claims.rawTerminal) this.#outputs.stdout.joinWrites();
+        this.#post({ type: 'claims', claims });
+      },
+      (signals) => this.#post({ type: 'catches', signals }),
+    );
     const output = (stream: 'stdout' | 'stderr', window: number): PostedOutput =>
       new PostedOutput((bytes) => {
         this.#post({ type: 'output', stream, bytes }, [bytes.buffer]);
@@ -117,7 +119,7 @@ export class WorkerNode {
     }, STREAM_WINDOW);
     if (start.console !== undefined) this.#outside.resize(start.console.size);
     if (start.console?.isRaw === true) this.#outside.reportRawTerminal();
-    locateLayers(start.layerUrls);
+    locateLayers(this.#host, start.layerUrls);
     const { network, faults: hasFaults = false } = start.node;
     this.#published = { host: this.#host, network, hasFaults, stack: () => this.#stack };
     this.#node = startNode(this.#host, (signal) => this.#prepare(start, signal));
@@ -218,7 +220,7 @@ export class WorkerNode {
     const openDirectory = this.#shell.directoryOpener?.();
     const mounting = { host, disks, openFile, openDirectory, signal, progress, warn };
     return {
-      program: fetchProgram(program, this.#shell, signal),
+      program: fetchProgram(host, program, this.#shell, signal),
       mounts: faulty.then(
         async (faults) => (this.#mounts = await openMounts(node, mounting, faults)),
       ),
@@ -236,7 +238,11 @@ export class WorkerNode {
         terminals: node.terminal,
       },
       outside: this.#outside,
-      trace: trace && { packages: trace, write: (line) => this.#post({ type: 'trace', line }) },
+      trace: trace && {
+        packages: trace,
+        clock: host,
+        write: (line) => this.#post({ type: 'trace', line }),
+      },
       files,
       outputs: node.outputs,
       http: node,
@@ -275,21 +281,22 @@ export class WorkerNode {
 }
 
 async function fetchProgram(
+  host: Host,
   source: ProgramSource,
-  host: WorkerHost,
+  shell: WorkerHost,
   signal: AbortSignal,
 ): Promise<Program> {
   switch (source.kind) {
     case 'bytes':
       // cast: bytes that were posted between threads lie in a buffer of their own, not a shared one.
-      return loadProgram(source.bytes as Uint8Array<ArrayBuffer>);
+      return loadProgram(host, source.bytes as Uint8Array<ArrayBuffer>);
     case 'adapted':
-      return loadProgram(source.program);
+      return loadProgram(host, source.program);
     case 'url': {
-      if (host.readProgram && source.url.startsWith('file:')) {
-        return loadProgram(host.readProgram(source.url));
+      if (shell.readProgram && source.url.startsWith('file:')) {
+        return loadProgram(host, shell.readProgram(source.url));
       }
-      return loadProgram(await downloadProgram(source.url, signal));
+      return loadProgram(host, await host.external(downloadProgram(source.url, signal)));
     }
   }
 }

@@ -1,6 +1,7 @@
 /** Modules and components of each kind, for all that reads a program before it runs. */
 import assert from 'node:assert/strict';
 import { customSections } from '../../../sdk/link/wasm.mjs';
+import { testHost } from '../../../shim/src/host/testing/hosts.ts';
 import { withExportedState } from '../../../shim/src/wasi/http/reset/exported-state.ts';
 import { handler, service } from '../../../shim/src/wasi/http/testing/programs.ts';
 import { cat } from '../../../shim/src/wasi/p3/testing/commands.ts';
@@ -31,7 +32,7 @@ const programs = [
 
 export const fuzz: Fuzzer = async (random) => {
   const binary = repeat(random, random.pick(programs), mutateBinary);
-  await compileImage(binary);
+  await compileImage(testHost, binary);
   const rewritten = withExportedState(binary);
   const isValid = WebAssembly.validate(binary);
   if (isValid)
@@ -43,7 +44,7 @@ export const fuzz: Fuzzer = async (random) => {
     if (isValid || !/^Error: (malformed wasm|not a WebAssembly)/.test(String(error))) throw error;
   }
   try {
-    await loadProgram(binary);
+    await loadProgram(testHost, binary);
     return true;
   } catch (error) {
     // The engine's own RangeErrors would pass for the readers' ones.

@@ -43,6 +43,7 @@ export class ChannelEnd extends Waitable {
     this.#isPlain = type.element === undefined || isNumber(type.element);
     this.#busyEnds = busyEnds;
     channel.guestEnds++;
+    channel.timeSlice = instance.guest.timeSlice;
   }
 
   /** @throws Trap unless the handle stands for such an end. */

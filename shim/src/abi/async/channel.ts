@@ -2,12 +2,12 @@
  * What the two ends of a stream or future share. A channel has no buffer: items go straight from the
  * writer's memory to the reader's when both are there. Either end belongs to a guest or to the host.
  */
+import type { TimeSlice } from '../../host/time-slice.ts';
 import { Trap } from '../errors.ts';
 import type { Readiness } from '../readiness.ts';
 import type { Chunk, GuestBuffer } from './buffer.ts';
 import type { Instance } from './instance.ts';
 import { disposeOf, onceReady } from './pending.ts';
-import { isTurnDue, takeTurn } from './time-slice.ts';
 
 /** How a read or write has ended, as guests see it. */
 export const copyResult = { completed: 0, dropped: 1, cancelled: 2 } as const;
@@ -66,6 +66,8 @@ export interface Copy {
 export abstract class Channel {
   /** How many of its two ends are in the tables of guests. */
   guestEnds = 0;
+  /** That of the last guest with an end. Only a guest can join the host to the host. */
+  timeSlice: TimeSlice | undefined;
   /** Called when no more items can pass. */
   onclose: (() => void) | undefined;
   /** Whether it carries one item in all, as a future does. */
@@ -278,7 +280,7 @@ export abstract class Channel {
 
   /** Moves one chunk from the host to the host. */
   async #forward(source: Source<Chunk>, sink: Sink<Chunk>): Promise<boolean> {
-    if (isTurnDue(false)) return takeTurn().then(() => true);
+    if (this.timeSlice?.isOver() === true) return this.timeSlice.yield().then(() => true);
     const room = sink.room();
     if (room === undefined) return false;
     const chunks: Chunk[] = [];

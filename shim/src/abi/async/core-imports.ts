@@ -3,6 +3,7 @@
  * As with the trampolines of WASI 0.2, a stack is suspended only if a call has to wait, and a trap is
  * `unreachable`, because an exception would run the guest's destructors.
  */
+import { type TimeSlice, timeSliceOf } from '../../host/time-slice.ts';
 import type { CoreType, CoreValue } from '../canonical.ts';
 import type {} from '../jspi.ts';
 import { ENDED, type Suspensions } from '../suspensions.ts';
@@ -18,7 +19,6 @@ import {
   valueType,
   vector,
 } from '../wasm-encoder.ts';
-import { isTurnDue, takeTurn } from './time-slice.ts';
 
 /** The result of a core function; a promise if its stack has to be suspended. */
 export type CoreResult = CoreValue | undefined | Promise<CoreValue | undefined>;
@@ -35,9 +35,6 @@ export interface CoreImport {
 
 /** What an import tells its trampoline beside its result. */
 const status = { done: 0, wait: 1, trap: 2 } as const;
-
-/** How many calls pass between two looks at the clock. */
-const CALLS_PER_LOOK = 64;
 
 const op = {
   unreachable: 0x00,
@@ -69,10 +66,11 @@ export class CoreImports {
   /** What the call that is about to wait has returned. Its trampoline asks for it at once. */
   #waiting: Promise<CoreValue | undefined> = Promise.resolve(undefined);
   readonly #suspensions: Suspensions;
-  #calls = 0;
+  readonly #timeSlice: TimeSlice;
 
   constructor(suspensions: Suspensions) {
     this.#suspensions = suspensions;
+    this.#timeSlice = timeSliceOf(suspensions.host);
     suspensions.onEnd(() => (this.#status.value = status.trap));
   }
 
@@ -110,14 +108,15 @@ export class CoreImports {
   ): (...args: never[]) => CoreValue | undefined {
     const placeholder = results[0] === 'i64' ? 0n : 0;
     const afterTurn = async (args: never[]): Promise<CoreValue | undefined> => {
-      await takeTurn();
+      await this.#timeSlice.yield();
       return this.#suspensions.isEnded ? undefined : await call(...args);
     };
     return (...args) => {
       if (this.#suspensions.isEnded) return placeholder;
       try {
         if (!staysInside) checkMayLeave();
-        const result = !staysInside && this.#isTurnDue() ? afterTurn(args) : call(...args);
+        const result =
+          !staysInside && this.#timeSlice.isOverAtCall() ? afterTurn(args) : call(...args);
         if (!(result instanceof Promise)) return result;
         this.#waiting = result;
         this.#setStatus(status.wait);
@@ -126,12 +125,6 @@ export class CoreImports {
       }
       return placeholder;
     };
-  }
-
-  #isTurnDue(): boolean {
-    if (++this.#calls < CALLS_PER_LOOK) return false;
-    this.#calls = 0;
-    return isTurnDue(false);
   }
 
   #wait(): Promise<unknown> {

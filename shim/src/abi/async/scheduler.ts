@@ -5,9 +5,10 @@
  * has its stack suspended for another reason, such as a blocking call of WASI 0.2. Control then
  * returns to what resumed it: another thread, or the loop over the run queue.
  */
+import { microtask } from '../../host/microtask.ts';
+import type { TimeSlice } from '../../host/time-slice.ts';
 import { Trap } from '../errors.ts';
 import type { Task } from './task.ts';
-import { isTurnDue, takeTurn } from './time-slice.ts';
 
 /** A thread of a task. It is running, suspended, or waiting for a condition. */
 export class Thread {
@@ -57,6 +58,7 @@ export class Scheduler {
   /** The current thread's context slots. Guests read and write them without leaving WebAssembly. */
   readonly context = [newSlot(), newSlot()] as const;
   readonly #host: SchedulerHost;
+  readonly #timeSlice: TimeSlice;
   #current: Thread | undefined;
   /** Who has resumed the current thread, who has resumed that one, and so on. */
   readonly #resumers: { readonly thread: Thread | undefined; readonly goOn: () => void }[] = [];
@@ -68,7 +70,8 @@ export class Scheduler {
   #hasYielded = false;
   #isStopped = false;
 
-  constructor(host: SchedulerHost) {
+  constructor(host: SchedulerHost, timeSlice: TimeSlice) {
+    this.#timeSlice = timeSlice;
     this.#host = host;
   }
 
@@ -106,7 +109,7 @@ export class Scheduler {
     this.#isStopped = true;
     this.#queue.clear();
     // By then, all that belongs to the program has ended.
-    queueMicrotask(() => this.runDeferred());
+    microtask(() => this.runDeferred());
   }
 
   /**
@@ -157,7 +160,7 @@ export class Scheduler {
    * @returns false if none is eligible.
    */
   async resumeOne(isEligible: (thread: Thread) => boolean): Promise<boolean> {
-    if (this.#isTurnDue()) await takeTurn();
+    if (this.#isTurnDue()) await this.#timeSlice.yield();
     for (const thread of this.#queue) {
       if (thread instanceof Thread && isEligible(thread) && thread.isReady?.() === true) {
         this.#queue.delete(thread);
@@ -218,7 +221,7 @@ export class Scheduler {
   async #drain(): Promise<void> {
     // The iterator also visits what is added on the way.
     for (const runnable of this.#queue) {
-      if (this.#isTurnDue()) await takeTurn();
+      if (this.#isTurnDue()) await this.#timeSlice.yield();
       if (!this.#queue.delete(runnable)) continue;
       if (!(runnable instanceof Thread)) await runnable();
       else if (runnable.isReady?.() === true) await this.resume(runnable);
@@ -233,7 +236,7 @@ export class Scheduler {
   #isTurnDue(): boolean {
     const isIdle = this.#hasYielded;
     this.#hasYielded = false;
-    return isTurnDue(isIdle);
+    return isIdle ? this.#timeSlice.isOverWhenIdle() : this.#timeSlice.isOver();
   }
 
   #block(thread: Thread, isCancellable: boolean, next: Thread | undefined): Promise<boolean> {

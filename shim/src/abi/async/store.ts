@@ -1,4 +1,5 @@
 /** One run of a component that uses the asynchronous ABI: its instances, tied together as it says. */
+import { timeSliceOf } from '../../host/time-slice.ts';
 import type { AsyncValues, CoreValue, Side, Value } from '../canonical.ts';
 import type { FunctionType, GuestResource, ResourceType } from '../component-types.ts';
 import {
@@ -19,7 +20,7 @@ import {
   type Linked,
   type ModuleInstance,
 } from '../link.ts';
-import { Suspensions } from '../suspensions.ts';
+import type { Suspensions } from '../suspensions.ts';
 import { makeTrampolines, type Lower } from '../trampolines.ts';
 import type { CoreInstance } from '../trap-details.ts';
 import { makeBuiltin, makeResourceBuiltin, makeThreadBuiltin } from './builtins.ts';
@@ -39,8 +40,8 @@ export type AsyncProgram = CoreProgram & Pick<Linked, 'parents' | 'exports'>;
 
 /** What a store gets from the run that it is part of. */
 export interface StoreHost {
-  /** For a host that stops the program before it calls {@link Store.end}. */
-  readonly suspensions?: Suspensions;
+  /** Ending these stops the program, as {@link Store.end} does. */
+  readonly suspensions: Suspensions;
   /** The host function with this name, if it is bound by its type. Those of WASI 0.3 are. */
   hostFunction(name: string, type: FunctionType): HostFunction | undefined;
   /** Returns what a guest calls in place of such a function, for the trace. */
@@ -90,14 +91,17 @@ export class Store {
   constructor(program: AsyncProgram, host: StoreHost) {
     this.#program = program;
     this.#host = host;
-    this.#suspensions = host.suspensions ?? new Suspensions();
+    this.#suspensions = host.suspensions;
     this.#imports = new CoreImports(this.#suspensions);
-    this.#scheduler = new Scheduler({
-      fail: (error) => this.end(error),
-      stepped: () => this.#deliver(),
-      idle: () => this.#idle(),
-      checkStacks: () => this.#checkStacks(),
-    });
+    this.#scheduler = new Scheduler(
+      {
+        fail: (error) => this.end(error),
+        stepped: () => this.#deliver(),
+        idle: () => this.#idle(),
+        checkStacks: () => this.#checkStacks(),
+      },
+      timeSliceOf(this.#suspensions.host),
+    );
     this.#suspensions.onEnd(() => this.#scheduler.stop());
     this.#hostCalls = new HostCalls(this.#scheduler);
     this.#kindNames = [...host.resourceKinds];

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { test, type TestContext } from 'node:test';
-import { hostWith, testHost } from '../../host/testing/hosts.ts';
+import { test } from 'node:test';
+import type { Host } from '../../host/host.ts';
+import { hostWith, ManualHost, testHost } from '../../host/testing/hosts.ts';
 import {
   DiskError,
   MemoryMedium,
@@ -22,16 +23,13 @@ import type { StoreRecord } from '../store/store.ts';
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 const quiet: DiskOptions = { writeBackMs: Infinity };
 
-/** Has only the test let time pass. */
-function stopTime(t: TestContext): (milliseconds: number) => Promise<void> {
-  let now = 0;
-  t.mock.method(performance, 'now', () => now);
-  t.mock.timers.enable({ apis: ['setTimeout'] });
-  return async (milliseconds) => {
-    now += milliseconds;
-    t.mock.timers.tick(milliseconds);
+/** A host in which only the test lets time pass. */
+function stopTime(): [Host, (milliseconds: number) => Promise<void>] {
+  const host = new ManualHost();
+  const settle = async (): Promise<void> => {
     for (let i = 0; i < 20; i++) await Promise.resolve();
   };
+  return [host, (milliseconds) => host.advance(milliseconds, settle).then(settle)];
 }
 
 async function rejects(operation: () => unknown, code: string): Promise<void> {
@@ -169,11 +167,11 @@ test('a full disk can be mounted, read and left; its owner is known once there i
   }, 'ENOSPC');
 });
 
-test('changes are written back within 100 ms of the first, without an fsync', async (t) => {
-  const pass = stopTime(t);
+test('changes are written back within 100 ms of the first, without an fsync', async () => {
+  const [host, pass] = stopTime();
   const medium = new MemoryMedium();
   const commits: CommitInfo[] = [];
-  const disk = await openDisk(testHost, new MemoryStore(medium), {
+  const disk = await openDisk(host, new MemoryStore(medium), {
     oncommit: (info) => commits.push(info),
   });
   commits.length = 0;
@@ -197,10 +195,10 @@ test('changes are written back within 100 ms of the first, without an fsync', as
   assert.equal((await readFile(again, 'f')).length, 11);
 });
 
-test('what an fsync will soon take along is not written back before', async (t) => {
-  const pass = stopTime(t);
+test('what an fsync will soon take along is not written back before', async () => {
+  const [host, pass] = stopTime();
   const commits: CommitInfo[] = [];
-  const disk = await openDisk(testHost, new MemoryStore(), {
+  const disk = await openDisk(host, new MemoryStore(), {
     oncommit: (info) => commits.push(info),
   });
   const file = disk.createFile(disk.root, 'f');

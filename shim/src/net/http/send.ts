@@ -1,4 +1,5 @@
 /** Writes HTTP/1.1 messages to a TCP connection. */
+import { microtask } from '../../host/microtask.ts';
 import type { Connection } from '../tcp/connection.ts';
 import { type Body, PIECE_SIZE } from './body.ts';
 import { bytesOf } from './byte-strings.ts';
@@ -62,7 +63,7 @@ export function sendMessage(connection: Connection, message: WireMessage): Promi
   const { body } = message;
   return new Promise((resolve, reject) => {
     let unsent: Uint8Array = new Uint8Array();
-    const schedule = (): void => queueMicrotask(pump);
+    const schedule = (): void => microtask(pump);
     const pump = (): void => {
       try {
         while (unsent.length > 0 || !encoder.isDone) {

@@ -1,4 +1,5 @@
 import type { Host } from '../../host/host.ts';
+import { microtask } from '../../host/microtask.ts';
 import { NetError } from '../errors.ts';
 import { Batcher } from './batches.ts';
 import { PlainStream } from './plain-stream.ts';
@@ -171,7 +172,7 @@ class Session {
       },
     };
     this.#entries.set(id, entry);
-    if (this.#packets !== undefined) queueMicrotask(() => this.#start(id));
+    if (this.#packets !== undefined) microtask(() => this.#start(id));
     return entry.stream;
   }
 

@@ -1,3 +1,4 @@
+import { microtask } from '../../host/microtask.ts';
 import { ByteQueue } from '../tcp/byte-queue.ts';
 import type { StreamUser } from './gateway.ts';
 import {
@@ -67,7 +68,7 @@ export class PlainStream implements StreamUser {
       this.#deliver();
     } else {
       this.#post(packet);
-      if (type === packetType.connect) queueMicrotask(() => this.#taken(0));
+      if (type === packetType.connect) microtask(() => this.#taken(0));
     }
   }
 
@@ -98,11 +99,11 @@ export class PlainStream implements StreamUser {
       this.#outbox.take(payload);
       this.#packets--;
       this.#post(packet);
-      queueMicrotask(() => this.#taken(length));
+      microtask(() => this.#taken(length));
     }
     if (!this.#endWanted || this.#outbox.length > 0) return;
     this.#endWanted = false;
-    queueMicrotask(() => this.#taken(1));
+    microtask(() => this.#taken(1));
   }
 
   /** Tells the user that so many bytes have left. */
@@ -134,6 +135,6 @@ export class PlainStream implements StreamUser {
   /** Does as a server that has closed and is sent more. */
   #refuse(): void {
     this.#outbox.clear();
-    queueMicrotask(() => this.#user.closed(closeReason.network));
+    microtask(() => this.#user.closed(closeReason.network));
   }
 }

@@ -1,3 +1,4 @@
+import { microtask } from '../../host/microtask.ts';
 import type { Outbox } from '../carrier/outbox.ts';
 import type { Connection, Wire } from '../tcp/connection.ts';
 import { ownsMessage } from '../tcp/wires.ts';
@@ -72,7 +73,7 @@ export class OutsideWire implements Wire {
 
   ping(): void {
     // The gateway keeps the connection alive or says that it is over: there is nobody else to ask.
-    queueMicrotask(() => this.#acknowledge());
+    microtask(() => this.#acknowledge());
   }
 
   close(): void {

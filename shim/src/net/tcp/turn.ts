@@ -1,4 +1,5 @@
 /** The end of a turn of the event loop, for all connections of a node: a microtask for each is costly. */
+import { microtask } from '../../host/microtask.ts';
 import { perHost } from '../../host/per-host.ts';
 
 /** Gets the function that calls back once the code that is running now waits. */
@@ -8,6 +9,6 @@ export const turnEndOf = perHost(() => {
     for (const callback of due.splice(0)) callback();
   };
   return (callback: () => void): void => {
-    if (due.push(callback) === 1) queueMicrotask(runDue);
+    if (due.push(callback) === 1) microtask(runDue);
   };
 });

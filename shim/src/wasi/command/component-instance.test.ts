@@ -94,7 +94,7 @@ test('a file system that a composition denies stays out of reach', async () => {
     'wasi:filesystem/preopens',
   ]);
   const disk = await openDisk(testHost, new MemoryStore());
-  const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
+  const filesystem = createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] });
   assert.notEqual((await runBoth(program, { filesystem })).stdout, '0');
   const from = { 'wasi:filesystem/preopens': 'denied' };
   const parts = [
@@ -125,7 +125,7 @@ test('what one component holds cannot be guessed by another', async () => {
     ['wasi:filesystem/types', 'test:parts/ask'],
   );
   const disk = await openDisk(testHost, new MemoryStore());
-  const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
+  const filesystem = createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] });
   const parts = [
     { name: 'jail', component: jail },
     { name: 'program', component: program, from: { 'test:parts/ask': 'jail' } },
@@ -408,7 +408,7 @@ for (const [encoding, text, path] of [
         (call $print (i32.load (i32.const 36)) (i32.load (i32.const 40)))`,
     });
     const disk = await openDisk(testHost, new MemoryStore());
-    const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
+    const filesystem = createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] });
     await disk.write(disk.createFile(disk.root, name), 0, new TextEncoder().encode('found'));
     const options = { args: ['aé€', 'bü'], filesystem };
     const expected = isCompact

@@ -47,11 +47,13 @@ export class ModuleInstance {
   async prepare(program: Exclude<Program, ComponentProgram>): Promise<() => Promise<unknown>> {
     const { guest } = this;
     if (program.kind === 'preview1') {
-      this.#preview1 = new (await loadLayer('p1')).Preview1(this.#host.world);
+      this.#preview1 = new (await loadLayer(guest.suspensions.host, 'p1')).Preview1(
+        this.#host.world,
+      );
     }
     const instances =
       program.kind === 'adapted'
-        ? await instantiateAdapted(program, (module, imports) =>
+        ? await instantiateAdapted(guest.suspensions.host, program, (module, imports) =>
             this.#instantiate(guest, module, imports, 'utf8'),
           )
         : [await this.#instantiate(guest, program.module, {}, program.encoding)];
@@ -97,12 +99,14 @@ export class ModuleInstance {
       if (value === undefined) throw new ProgramError(explainImport(from, name));
       (imports[from] ??= {})[name] = value;
     }
-    const instance = await WebAssembly.instantiate(module, imports).catch((error: unknown) => {
-      if (!(error instanceof WebAssembly.LinkError)) throw error;
-      throw new ProgramError(
-        `an import of the program has another type than in WASI (${error.message}); rebuild it with a current toolchain`,
-      );
-    });
+    const instance = await guest.suspensions.host
+      .instantiate(module, imports)
+      .catch((error: unknown) => {
+        if (!(error instanceof WebAssembly.LinkError)) throw error;
+        throw new ProgramError(
+          `an import of the program has another type than in WASI (${error.message}); rebuild it with a current toolchain`,
+        );
+      });
     guest.suspensions.throwIfEnded();
     guest.suspensions.onEnd(() => memory.detachAllocator());
     const { exports } = instance;

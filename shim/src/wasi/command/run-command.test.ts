@@ -406,7 +406,7 @@ for (const [how, imports, open, read] of [
   test(`a file larger than the memory is read in pieces by who asks for all, ${how}`, async () => {
     const disk = await openDisk(testHost, new MemoryStore());
     const size = 3 * 2 ** 20 + 5;
-    const filesystem = createFilesystem({ mounts: [{ path: '/', disk }] });
+    const filesystem = createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] });
     await disk.write(disk.createFile(disk.root, 'big'), 0, new Uint8Array(size));
     const { stdout, outcome } = await run(
       {

@@ -8,6 +8,7 @@ import type { CoreInstance } from '../../abi/trap-details.ts';
 import { reportTrap } from '../../abi/trap-report.ts';
 import { lowerAll } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
+import type { Host } from '../../host/host.ts';
 import { ComponentInstance } from './component-instance.ts';
 import { PROC_EXIT } from '../imports.ts';
 import { loadLayer } from '../layers.ts';
@@ -58,6 +59,7 @@ export interface RunOptions {
  *   the signal's reason after a kill.
  */
 export async function runCommand(
+  host: Host,
   program: Program,
   world: WorldParts,
   options: RunOptions = {},
@@ -65,18 +67,19 @@ export async function runCommand(
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
   options.signal?.throwIfAborted();
-  return await new Run(program, world, options).run(program, options.signal);
+  return await new Run(host, program, world, options).run(program, options.signal);
 }
 
 /** One run of one program. */
 class Run {
+  readonly #host: Host;
   /** Those of a component's instances, or the one of any other program. */
   #guests: readonly Guest[] = [];
   readonly #world: World;
   readonly #untracedWorld: World;
   readonly #extension: Extension | undefined;
   readonly #outside: Outside | undefined;
-  readonly #suspensions = new Suspensions();
+  readonly #suspensions: Suspensions;
   /** Undefined once the outcome is decided. */
   #decide: ((outcome: Outcome | Promise<Outcome>) => void) | undefined;
   /** A component, the only kind of program that has threads. */
@@ -87,8 +90,15 @@ class Run {
   readonly #instances: CoreInstance[] = [];
   readonly #tracer: ProgramTracer | undefined;
 
-  constructor(program: Program, parts: WorldParts, { trace, extension, outside }: RunOptions) {
+  constructor(
+    host: Host,
+    program: Program,
+    parts: WorldParts,
+    { trace, extension, outside }: RunOptions,
+  ) {
+    this.#host = host;
     const tracer = trace && new ProgramTracer(program, trace);
+    this.#suspensions = new Suspensions(host);
     this.#outside = outside;
     this.#extension = extension;
     this.#tracer = tracer;
@@ -175,12 +185,12 @@ class Run {
 
   /** @returns what runs the program */
   async #prepareStore(program: ComponentProgram): Promise<() => Promise<unknown>> {
-    const p3 = await loadLayer('p3');
+    const p3 = await loadLayer(this.#host, 'p3');
     this.#suspensions.throwIfEnded();
     const store = p3.createStore(program, {
       suspensions: this.#suspensions,
       interfaces: {
-        ...p3.createInterfaces(this.#untracedWorld),
+        ...p3.createInterfaces(this.#host, this.#untracedWorld),
         ...this.#extension?.asyncInterfaces,
       },
       trace: this.#tracer?.wasiTrace,
@@ -197,6 +207,7 @@ class Run {
 
   #hostProcesses(first: FirstProcess): ProcessHost {
     return new ProcessHost(first, {
+      host: this.#host,
       threads: () => this.#component?.threads,
       setCaught: (signals) => this.#outside?.setCaught(signals),
       endWithTrap: (report) => this.#end(async () => ({ kind: 'trap', ...(await report) })),
@@ -219,7 +230,10 @@ class Run {
   async #trapOutcome(error: unknown, thread?: string): Promise<Outcome> {
     const sources = this.#store === undefined ? this.#guests : [this.#store];
     const cause = sources.find(({ trapCause }) => trapCause !== undefined)?.trapCause;
-    return { kind: 'trap', ...(await reportTrap({ error, cause, thread }, this.#instances)) };
+    return {
+      kind: 'trap',
+      ...(await reportTrap(this.#host, { error, cause, thread }, this.#instances)),
+    };
   }
 
   #instantiated(instance: CoreInstance, processes?: ProcessHost): void {

@@ -93,7 +93,7 @@ function worldOf(gate: Gate, stdout: OutputSink): World {
   return {
     ...cli,
     ...createClocks(testHost),
-    ...createRandom(),
+    ...createRandom(testHost),
     ...absentSockets,
     ...absentFilesystem,
     // casts: the program calls nothing else of them.
@@ -193,7 +193,7 @@ async function outputOf(
   const instance = new ComponentInstance(program, {
     lower: (guest, memory) => lowerAll(guest, memory, worldOf(gate, stdout)),
     instantiated: () => undefined,
-    suspensions: new Suspensions(),
+    suspensions: new Suspensions(testHost),
     trap: (error) => assert.fail(inspect(error)),
   });
   const run = await instance.start();
@@ -231,7 +231,7 @@ async function numberedCommand(wasi: string, body: string): Promise<Uint8Array<A
 }
 
 async function loadComponent(binary: Uint8Array<ArrayBuffer>): Promise<ComponentProgram> {
-  const program = await loadProgram(binary);
+  const program = await loadProgram(testHost, binary);
   assert.ok(program.kind === 'component');
   return program;
 }
@@ -251,7 +251,7 @@ for (const [name, { body, printed }] of Object.entries(calls)) {
 test('stacks that share a stream can write what they were permitted', async (t) => {
   // Each look at the clock finds that a turn is due.
   let now = 0;
-  t.mock.method(performance, 'now', () => (now += 1000));
+  t.mock.method(testHost, 'now', () => (now += 1000));
   const command = await numberedCommand(
     `(import "wasi:io/streams@0.2.0" "[method]output-stream.check-write"
       (func $check-write (param i32 i32)))

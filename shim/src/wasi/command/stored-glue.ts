@@ -1,4 +1,5 @@
 /** Runs what `adapt` of the first release returned: core modules, and jco's JavaScript that links them. */
+import type { Host } from '../../host/host.ts';
 import { ProgramError, type Program } from '../program.ts';
 
 /** The imports of a core module. */
@@ -6,12 +7,13 @@ export type CoreImports = Record<string, Record<string, WebAssembly.ImportValue>
 
 /** Instantiates a program of an earlier version of `adapt`, by the JavaScript that came with it. */
 export async function instantiateAdapted(
+  host: Host,
   program: Extract<Program, { kind: 'adapted' }>,
   instantiate: (module: WebAssembly.Module, imports: CoreImports) => Promise<WebAssembly.Instance>,
 ): Promise<readonly WebAssembly.Instance[]> {
   const instances: WebAssembly.Instance[] = [];
   // The glue is jco's, made for asynchronous instantiation: this is what it exports.
-  const glue = (await import(program.glue).catch(refused)) as {
+  const glue = (await host.external(import(program.glue)).catch(refused)) as {
     instantiate(
       getCoreModule: (name: string) => WebAssembly.Module,
       imports: unknown,

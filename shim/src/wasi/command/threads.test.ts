@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
+import { testHost } from '../../host/testing/hosts.ts';
 import type { InputSource, OutputSink } from '../cli.ts';
 import { compose, makeComponent } from '../testing/components.ts';
 import { runGuest, type GuestOptions, type GuestResult } from '../testing/run-guest.ts';
@@ -268,7 +269,13 @@ test('--trace names the thread', async () => {
         (drop (call $suspend))
         (call $say (i32.const 0x2e))`,
     },
-    { trace: { packages: [], write: (line) => lines.push(line.replace(/ <.*>$/, '')) } },
+    {
+      trace: {
+        clock: testHost,
+        packages: [],
+        write: (line) => lines.push(line.replace(/ <.*>$/, '')),
+      },
+    },
   );
   // Sorted, as nobody knows how long a millisecond takes.
   assert.deepEqual(lines.sort(), [

@@ -201,7 +201,7 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
   }
 
   protected space(): Promise<MetadataHashValue> {
-    return findSpace();
+    return findSpace(this.#mount.host);
   }
 
   protected allocatedSize(pathFlags: number, path: string): number | Promise<number> {

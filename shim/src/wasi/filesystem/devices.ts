@@ -14,12 +14,12 @@ import {
   type MetadataHashValue,
 } from '../../generated/filesystem.ts';
 import type { InputStream, OutputStream } from '../../generated/io.ts';
+import type { Host } from '../../host/host.ts';
 import { FilesystemError, failWith } from './error.ts';
 import { hashWithMode } from './modes.ts';
 import { TRANSFER_LIMIT } from './streams.ts';
 import { alwaysReady, lastOperationFailed, streamClosed } from '../io.ts';
 import { ByteInputStream, ByteOutputStream } from '../io-streams.ts';
-import { fillSecurely } from '../random.ts';
 
 /** The most that one read of a device gives, so that a wrong length does not fill the memory. */
 const READ_LIMIT = 1 << 20;
@@ -28,32 +28,31 @@ const READ_LIMIT = 1 << 20;
 interface Device {
   readonly name: string;
   /** Fills the bytes, or is absent where there is nothing to read. */
-  readonly fill: ((bytes: Uint8Array) => void) | undefined;
+  readonly fill: ((bytes: Uint8Array, host: Host) => void) | undefined;
   /** Has no space for anything, for programs that want to see that. */
   readonly full?: true;
 }
 
 const zero = (bytes: Uint8Array): void => void bytes.fill(0);
+const random = (bytes: Uint8Array, host: Host): void => void host.fillRandom(bytes);
 
 const devices: readonly Device[] = [
   { name: 'null', fill: undefined },
   { name: 'zero', fill: zero },
   { name: 'full', fill: zero, full: true },
-  { name: 'random', fill: fillSecurely },
-  { name: 'urandom', fill: fillSecurely },
+  { name: 'random', fill: random },
+  { name: 'urandom', fill: random },
 ];
-
-const started = Date.now();
 
 /**
  * The descriptor of the directory of devices, for `get-directories`.
  *
  * @param id - tells its entries apart from those of other mounts in metadata hashes.
  */
-export function openDevices(id: number): Descriptor {
+export function openDevices(host: Host, id: number): Descriptor {
   // With the flag that says it may be changed, since access(…, W_OK) asks for it.
   const flags = DescriptorFlags.read | DescriptorFlags.mutateDirectory;
-  return new DeviceDescriptor(undefined, flags, id);
+  return new DeviceDescriptor(host, undefined, flags, id);
 }
 
 /** Whether a preopened directory is that of the devices. */
@@ -63,11 +62,13 @@ export function isDeviceDirectory(directory: Descriptor): boolean {
 
 /** The `descriptor` resource of a device, or of the directory (where `device` is undefined). */
 class DeviceDescriptor implements Descriptor {
+  readonly #host: Host;
   readonly #device: Device | undefined;
   readonly #flags: number;
   readonly #id: number;
 
-  constructor(device: Device | undefined, flags: number, id: number) {
+  constructor(host: Host, device: Device | undefined, flags: number, id: number) {
+    this.#host = host;
     this.#device = device;
     this.#flags = flags;
     this.#id = id;
@@ -76,7 +77,7 @@ class DeviceDescriptor implements Descriptor {
   // ---- data ----------------------------------------------------------------------------------
 
   readViaStream(): InputStream {
-    return new DeviceInputStream(this.#readable());
+    return new DeviceInputStream(this.#host, this.#readable());
   }
 
   writeViaStream(): OutputStream {
@@ -90,7 +91,7 @@ class DeviceDescriptor implements Descriptor {
   read(length: number, _offset: number, sink: ByteSink): boolean {
     const { fill } = this.#readable();
     if (fill === undefined) return true;
-    fill(sink.allocate(Math.min(length, READ_LIMIT)));
+    fill(sink.allocate(Math.min(length, READ_LIMIT)), this.#host);
     return false;
   }
 
@@ -128,11 +129,11 @@ class DeviceDescriptor implements Descriptor {
   }
 
   stat(): DescriptorStat {
-    return statOf(this.#device);
+    return statOf(this.#host, this.#device);
   }
 
   statAt(_pathFlags: number, path: string): DescriptorStat {
-    return statOf(this.#resolve(path));
+    return statOf(this.#host, this.#resolve(path));
   }
 
   setTimes(): void {
@@ -177,7 +178,7 @@ class DeviceDescriptor implements Descriptor {
       throw failWith('is-directory');
     }
     if (device !== undefined && (openFlags & OpenFlags.directory) !== 0) throw notDirectory;
-    return new DeviceDescriptor(device, flags, this.#id);
+    return new DeviceDescriptor(this.#host, device, flags, this.#id);
   }
 
   createDirectoryAt(path: string): void {
@@ -271,8 +272,8 @@ function typeOf(device: Device | undefined): DescriptorType {
   return device === undefined ? 'directory' : 'character-device';
 }
 
-function statOf(device: Device | undefined): DescriptorStat {
-  const time = { seconds: BigInt(Math.floor(started / 1000)), nanoseconds: 0 };
+function statOf(host: Host, device: Device | undefined): DescriptorStat {
+  const time = { seconds: BigInt(Math.floor(host.timeOrigin / 1000)), nanoseconds: 0 };
   return {
     type: typeOf(device),
     linkCount: device === undefined ? 2n : 1n,
@@ -294,17 +295,19 @@ class DeviceEntryStream implements DirectoryEntryStream {
 
 class DeviceInputStream extends ByteInputStream {
   protected readonly readiness = alwaysReady;
+  readonly #host: Host;
   readonly #device: Device;
 
-  constructor(device: Device) {
+  constructor(host: Host, device: Device) {
     super();
+    this.#host = host;
     this.#device = device;
   }
 
   override read(len: number, sink: ByteSink): void {
     const { fill } = this.#device;
     if (fill === undefined) throw streamClosed;
-    if (len !== 0) fill(sink.allocate(Math.min(len, READ_LIMIT)));
+    if (len !== 0) fill(sink.allocate(Math.min(len, READ_LIMIT)), this.#host);
   }
 }
 

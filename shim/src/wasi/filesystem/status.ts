@@ -8,12 +8,14 @@ import {
 } from '../../disk/index.ts';
 import type { Datetime } from '../../generated/clocks.ts';
 import type { DescriptorStat, NewTimestamp } from '../../generated/filesystem.ts';
+import type { Host } from '../../host/host.ts';
 import { typeOf } from './modes.ts';
 
 /** What a directory's size is reported as, as on ext4: one block. */
 const DIRECTORY_SIZE = 4096;
 
 export interface MountPoint {
+  readonly host: Host;
   /** Whether the program reads a time's seconds as a signed number, as backtab's kernel does. */
   hasSignedTimes?: boolean;
   readonly path: string;

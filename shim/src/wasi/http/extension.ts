@@ -47,7 +47,7 @@ export class HttpExtension implements Extension<HttpWorld> {
       [SERVER]: {
         accept: (exchange) => [
           new IncomingRequest(exchange.request),
-          new ResponseOutparam(exchange),
+          new ResponseOutparam(reach.stack.host, exchange),
         ],
       },
     };

@@ -1,10 +1,12 @@
 /** One instance of a handler: what it does with a request, and what becomes of it afterwards. */
 import { Trap } from '../../abi/errors.ts';
 import type { Guest } from '../../abi/guest.ts';
+import { Suspensions } from '../../abi/suspensions.ts';
 import type { Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { reportTrap } from '../../abi/trap-report.ts';
 import { lowerAll } from '../../generated/lowers.ts';
+import type { Host } from '../../host/host.ts';
 import type { Exchange } from '../../net/http/exchange.ts';
 import { completeWorld, type WorldParts } from '../command/world.ts';
 import { PROC_EXIT } from '../imports.ts';
@@ -17,6 +19,7 @@ import type { Runtime, RuntimeFactory } from './runtime.ts';
 
 /** What all instances of a handler have in common. */
 export interface Service {
+  readonly host: Host;
   readonly parts: WorldParts;
   readonly http: HttpExtension;
   readonly createRuntime: RuntimeFactory;
@@ -52,6 +55,7 @@ export class Handler implements HandlerInstance {
     this.#service = service;
     this.#tracer = tracer;
     this.#runtime = service.createRuntime({
+      suspensions: new Suspensions(service.host),
       world,
       lower: (guest, memory) =>
         new Map([
@@ -118,7 +122,11 @@ export class Handler implements HandlerInstance {
       this.#answerFor(exchange, `exited with status ${this.#exitStatus} without a response`);
     } else {
       respondWithError(exchange, 'trapped');
-      const { message, stack } = await reportTrap({ error, cause, thread: undefined }, this.#cores);
+      const { message, stack } = await reportTrap(
+        this.#service.host,
+        { error, cause, thread: undefined },
+        this.#cores,
+      );
       this.#service.report(exchange, `the handler trapped: ${message}\n${stack}`.trimEnd());
     }
   }

@@ -1,7 +1,7 @@
 /** Gives each request an instance of the handler, within the browser's limit on memories. */
-import { nextTask } from '../../host/event-loop.ts';
 import { every } from '../../host/clock.ts';
 import type { Host } from '../../host/host.ts';
+import { timeSliceOf } from '../../host/time-slice.ts';
 import { asError } from '../../net/http/errors.ts';
 import { textResponse, type Exchange } from '../../net/http/exchange.ts';
 
@@ -25,9 +25,6 @@ export interface PoolOptions {
   /** Takes a message about a request. */
   readonly report: (exchange: Exchange, message: string) => void;
 }
-
-/** How long the pool may run handlers before the event loop gets a turn, in ms. */
-const LONGEST_RUN_MS = 7;
 
 /** The interval at which idle and abandoned instances are looked for, in ms. */
 const SWEEP_MS = 5000;
@@ -88,7 +85,7 @@ export class InstancePool {
     if (this.#isGrowing) return;
     this.#isGrowing = true;
     while (this.#queue.size > 0 && this.#workers < this.#ceiling) {
-      await nextTask();
+      await this.#options.host.nextTask();
       if (this.#queue.size > 0 && this.#yielding === 0) void this.#work();
     }
     this.#isGrowing = false;
@@ -98,7 +95,7 @@ export class InstancePool {
     this.#workers++;
     let instance = this.#idle.pop();
     this.#unused = Math.min(this.#unused, this.#idle.length);
-    let lastTurn = performance.now();
+    const timeSlice = timeSliceOf(this.#options.host);
     while (this.#queue.size > 0) {
       try {
         instance ??= await this.#options.create();
@@ -115,13 +112,12 @@ export class InstancePool {
         instance.end();
         instance = undefined;
       }
-      if (this.#queue.size > 0 && performance.now() - lastTurn > LONGEST_RUN_MS) {
+      if (this.#queue.size > 0 && timeSlice.isOverBetweenJobs()) {
         // Another instance is ready to run, and two would only push each other out of the CPU's cache.
         if (this.#yielding > 0) break;
         this.#yielding++;
-        await nextTask();
+        await timeSlice.yield();
         this.#yielding--;
-        lastTurn = performance.now();
       }
     }
     if (instance !== undefined) this.#idle.push(instance);

@@ -1,6 +1,7 @@
 /** What the server needs from the two ways to run a component, and from the two versions of wasi:http. */
 import type { Guest } from '../../abi/guest.ts';
 import type { GuestMemory } from '../../abi/guest-memory.ts';
+import type { Suspensions } from '../../abi/suspensions.ts';
 import type { Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import type { World } from '../../generated/world.ts';
@@ -8,6 +9,8 @@ import type { Exchange } from '../../net/http/exchange.ts';
 
 /** What an instance gets from the server. */
 export interface RuntimeHost {
+  /** The stacks of this instance. */
+  readonly suspensions: Suspensions;
   /** The interfaces of a command in WASI 0.2, not traced. */
   readonly world: World;
   /** All functions of WASI 0.2, by interface, `#` and name. */

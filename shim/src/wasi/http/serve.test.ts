@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse, print } from '@bytecodealliance/jco-transpile/wasm-tools';
+import { testHost } from '../../host/testing/hosts.ts';
 import { RawClient } from '../../net/http/testing/raw-client.ts';
 import {
   accepted,
@@ -146,7 +147,7 @@ handlerTest('the trace shows the calls of wasi:http', async (handlers, text) => 
   const lines: string[] = [];
   await handlers.serve(program, { name: 'backend' });
   await handlers.serve(program, {
-    trace: { packages: ['http'], write: (line) => lines.push(line) },
+    trace: { clock: testHost, packages: ['http'], write: (line) => lines.push(line) },
   });
   assert.equal(await text('/proxy'), FRESH);
   const trace = lines.join('\n');

@@ -66,7 +66,7 @@ export async function serveWith(
   const report = ({ request }: Exchange, message: string): void =>
     log(stderr, `${request.method} ${request.path ?? request.authority}: ${message}`);
   const service: Service = {
-    ...{ parts, http, requestsPerInstance, report, createRuntime },
+    ...{ host, parts, http, requestsPerInstance, report, createRuntime },
     instances: new Set(),
     // The trace of system calls has state in the instance's memory.
     snapshots: trace ? undefined : Snapshots.of(program),

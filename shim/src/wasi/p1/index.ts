@@ -43,7 +43,7 @@ export class Preview1 {
         ...descriptorCalls(context),
         ...pathCalls(context),
         sched_yield: call('', () =>
-          guest.idleTurnDue() ? guest.turn().then(() => undefined) : undefined,
+          guest.timeSlice.isOverWhenIdle() ? guest.turn().then(() => undefined) : undefined,
         ),
       });
       return [

@@ -4,6 +4,7 @@ import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { GuestMemory } from '../../abi/guest-memory.ts';
 import { Guest, WAIT } from '../../abi/guest.ts';
 import { HandleTable } from '../../abi/handles.ts';
+import { Suspensions } from '../../abi/suspensions.ts';
 import { MemoryStore, openDisk, type Disk } from '../../disk/index.ts';
 import type { World } from '../../generated/world.ts';
 import { testHost } from '../../host/testing/hosts.ts';
@@ -60,7 +61,7 @@ class Pipe implements InputSource, OutputSink {
 class Caller {
   readonly stdin = new Pipe(true);
   readonly stdout = new Pipe(false);
-  readonly guest = new Guest(new HandleTable([]));
+  readonly guest = new Guest(new HandleTable([]), new Suspensions(testHost));
   readonly memory = new GuestMemory();
   readonly #lowers;
   readonly #module: string;
@@ -71,8 +72,8 @@ class Caller {
     const [args, env] = [['p', 'wörld'], [['A', 'b=c']] as const];
     const world = {
       ...createCli({ args, env, cwd: '/', stdin, stdout, stderr: stdout, terminals }),
-      ...{ ...createIo(), ...createClocks(testHost), ...createRandom() },
-      ...createFilesystem({ mounts: [{ path: '/', disk }] }),
+      ...{ ...createIo(), ...createClocks(testHost), ...createRandom(testHost) },
+      ...createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] }),
     };
     this.memory.attach(new WebAssembly.Memory({ initial: 4 }), undefined);
     // cast: preview 1 uses no sockets, and these tests do not exit.

@@ -2,6 +2,7 @@
 import { Pending } from '../../abi/async/pending.ts';
 import type { ClocksInterfaces } from '../../generated/p3/clocks.ts';
 import type { World } from '../../generated/world.ts';
+import type { Host } from '../../host/host.ts';
 import { readinessOf } from './streams.ts';
 
 const NANOSECONDS = 1_000_000_000n;
@@ -10,12 +11,12 @@ const NANOSECONDS = 1_000_000_000n;
 const DATE_RANGE = 8_640_000_000_000n;
 
 /** Makes the interfaces of wasi:clocks over those of 0.2. */
-export function createClocks(world: World): ClocksInterfaces {
+export function createClocks(host: Host, world: World): ClocksInterfaces {
   const monotonic = world['wasi:clocks/monotonic-clock'];
   const wall = world['wasi:clocks/wall-clock'];
   const waitUntil = (when: number): undefined | Pending<undefined> =>
     Pending.when(readinessOf(monotonic.subscribeInstant(when)), () => undefined);
-  const zone = (): string => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const zone = (): string => host.timeZone.id();
   return {
     'wasi:clocks/monotonic-clock': {
       now: () => BigInt(monotonic.now()),

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { assemble, lifted, partText, returning, taking } from '../../abi/async/testing/parts.ts';
 import { linkComponent } from '../../abi/link.ts';
 import { UnsupportedError } from '../../abi/read-types.ts';
+import { testHost } from '../../host/testing/hosts.ts';
 import { seededRandom, testSeeds } from '../../net/testing/random.ts';
 import { alwaysReady } from '../io.ts';
 import { loadProgram } from '../program.ts';
@@ -43,6 +44,7 @@ test('exit ends a program that has a timer running, and the trace shows the call
   );
   const lines: string[] = [];
   const trace = {
+    clock: testHost,
     packages: [],
     write: (line: string) => void lines.push(line.replace(/ <.*/, '')),
   };
@@ -115,6 +117,7 @@ test('a part for WASI 0.2 blocks inside a command for 0.3', async () => {
 test('an import that WASI 0.3.0 lacks, or has with another type, is refused by name', async () => {
   const importing = async (name: string, type: string): Promise<unknown> =>
     await loadProgram(
+      testHost,
       await command('(call $f (i64.const 0)) (i32.const 0)', {
         declarations: `(import "wasi:clocks/monotonic-clock@0.3.0-rc-2025-09-16" (instance $clock
           (export "${name}" ${type})))`,
@@ -136,7 +139,7 @@ test('threads that keep their stack pointer in a global are refused', async () =
   const program = await command('(call $thread.new (i32.const 0) (i32.const 0))', {
     code: '(global (export "__stack_pointer") (mut i32) (i32.const 0))',
   });
-  await assert.rejects(loadProgram(program), /combines WASI 0\.3 with threads/);
+  await assert.rejects(loadProgram(testHost, program), /combines WASI 0\.3 with threads/);
 });
 
 test('a corrupted command is linked, or refused as malformed or unsupported', async () => {

@@ -7,6 +7,7 @@ import { hostName } from '../../abi/wit.ts';
 import { resourceKinds } from '../../generated/lowers.ts';
 import { fingerprints } from '../../generated/p3/fingerprints.ts';
 import type { World } from '../../generated/world.ts';
+import type { Host } from '../../host/host.ts';
 import { ProgramError, type ComponentProgram } from '../program.ts';
 import type { Trace } from '../trace.ts';
 import { createCli } from './cli.ts';
@@ -30,10 +31,10 @@ export interface AsyncHost extends Pick<StoreHost, 'suspensions' | 'lower' | 'in
 }
 
 /** Makes the interfaces of a command over those of WASI 0.2, which must not be traced. */
-export function createInterfaces(world: World): Interfaces {
+export function createInterfaces(host: Host, world: World): Interfaces {
   return {
     ...createCli(world),
-    ...createClocks(world),
+    ...createClocks(host, world),
     ...createRandom(world),
     ...createFilesystem(world),
     ...createSockets(world),

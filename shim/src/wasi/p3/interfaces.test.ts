@@ -58,7 +58,10 @@ async function textOf(stream: Stream<Uint8Array>): Promise<string> {
 
 async function root(): Promise<Descriptor> {
   const disk = await openDisk(testHost, new MemoryStore(), { writeBackMs: Infinity });
-  const world = p2Filesystem.createFilesystem({ mounts: [{ path: '/', disk }] }) as World;
+  const world = p2Filesystem.createFilesystem({
+    host: testHost,
+    mounts: [{ path: '/', disk }],
+  }) as World;
   const [preopen, ...others] = createFilesystem(world)['wasi:filesystem/preopens'].getDirectories();
   assert.ok(preopen !== undefined);
   assert.deepEqual([preopen[1], others], ['/', []]);

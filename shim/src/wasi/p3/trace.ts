@@ -26,10 +26,10 @@ export class CallTracer {
       ? last.replace('[static]', '').replace('[constructor]', 'new ')
       : `${interfaceName}.${last}`;
     return (caller) => {
-      const start = performance.now();
+      const start = this.#trace.clock.now();
       let call = label;
       const report = (outcome: string): void =>
-        this.#trace.write(`${call}${outcome} <${(performance.now() - start).toFixed(3)} ms>`);
+        this.#trace.write(`${call}${outcome} <${(this.#trace.clock.now() - start).toFixed(3)} ms>`);
       return callee({
         start: () => {
           const values = caller.start();

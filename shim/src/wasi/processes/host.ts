@@ -6,6 +6,7 @@ import { DONE, type Guest, type WaitingCall } from '../../abi/guest.ts';
 import type { Threads } from '../../abi/threads.ts';
 import type { Lower } from '../../abi/trampolines.ts';
 import { reportTrap, type Failure } from '../../abi/trap-report.ts';
+import type { Host } from '../../host/host.ts';
 import type { CompiledModule, FirstProcess } from '../program.ts';
 import { compileImage, ENTER_EXPORT, PROCESS_INTERFACE } from './image.ts';
 import { Instances, type ProgramInstance } from './instances.ts';
@@ -21,6 +22,7 @@ export interface TrapReport {
 
 /** What the processes need of the run that they are part of. */
 export interface ProcessRun {
+  readonly host: Host;
   /** The kernel's threads. */
   threads(): Threads | undefined;
   /** Takes the signals from outside that the node survives. */
@@ -123,7 +125,7 @@ export class ProcessHost {
 
   /** Returns 0 for what is no program. */
   async #load(file: Uint8Array<ArrayBuffer>): Promise<number> {
-    const compiled = await compileImage(file);
+    const compiled = await compileImage(this.#run.host, file);
     if (compiled === undefined) return 0;
     this.#images.set(this.#nextImage, compiled);
     return this.#nextImage++;
@@ -136,7 +138,7 @@ export class ProcessHost {
       ...{ error: this.#run.threads()?.caught, cause: guest.trapCause, thread },
       base: program && entryFunction(program),
     };
-    return reportTrap(failure, program === undefined ? [] : [program]);
+    return reportTrap(this.#run.host, failure, program === undefined ? [] : [program]);
   }
 }
 

@@ -1,5 +1,6 @@
 /** The core modules that processes run, and how they are found in a program's file. */
 import { componentSections, readOutline } from '../../abi/component.ts';
+import type { Host } from '../../host/host.ts';
 import type { CompiledModule } from '../program.ts';
 
 /** The interface that only a kernel for processes imports; sdk/kernel/shared/host has its WIT. */
@@ -28,10 +29,10 @@ export function embeddedProgram(component: Bytes): Bytes | undefined {
  *
  * @returns undefined unless `backtab cc` or `backtab c++` of a release with processes has linked it.
  */
-export async function compileImage(file: Bytes): Promise<CompiledModule | undefined> {
+export async function compileImage(host: Host, file: Bytes): Promise<CompiledModule | undefined> {
   try {
     const bytes = findModule(file);
-    return bytes && { module: await WebAssembly.compile(bytes), bytes };
+    return bytes && { module: await host.compile(bytes), bytes };
   } catch (error) {
     if (error instanceof RangeError || error instanceof WebAssembly.CompileError) return undefined;
     throw error;

@@ -2,6 +2,8 @@
  * Shows the system calls of a program as strace does. sdk/kernel/trace/trace.h describes how the
  * kernel reports them.
  */
+import type { Cancel } from '../../host/clock.ts';
+import type { Trace } from '../trace.ts';
 import { errorName } from './constants.ts';
 import { Call, type Parameter } from './parameters.ts';
 import { parametersOf, returnsAddress } from './signatures.ts';
@@ -22,7 +24,7 @@ interface CallInFlight {
   /** The text of each argument, or its parameter if the call has yet to fill it in. */
   readonly shown: readonly (string | Parameter)[];
   readonly startMs: number;
-  timer: ReturnType<typeof setTimeout> | undefined;
+  cancelNotice: Cancel | undefined;
 }
 
 /** Calls that the C library makes for itself, and that strace would not show. */
@@ -38,15 +40,15 @@ export interface TracedMemories {
 export class SystemCallTracer {
   readonly #memories: TracedMemories;
   readonly #record: number;
-  readonly #write: (line: string) => void;
+  readonly #trace: Trace;
   /** By the address of their arguments. */
   readonly #inFlight = new Map<number, CallInFlight>();
 
   /** @param record - the address of the kernel's `TraceRecord` */
-  constructor(memories: TracedMemories, record: number, write: (line: string) => void) {
+  constructor(memories: TracedMemories, record: number, trace: Trace) {
     this.#memories = memories;
     this.#record = record >>> 0;
-    this.#write = write;
+    this.#trace = trace;
   }
 
   /** Shows what the kernel has recorded; returns whether there was anything. */
@@ -70,8 +72,8 @@ export class SystemCallTracer {
   /** Shows the calls that never return, such as `exit_group`. */
   end(): void {
     for (const inFlight of this.#inFlight.values()) {
-      clearTimeout(inFlight.timer);
-      this.#write(`${unfinished(inFlight)} = ?`);
+      inFlight.cancelNotice?.();
+      this.#trace.write(`${unfinished(inFlight)} = ?`);
     }
     this.#inFlight.clear();
   }
@@ -82,18 +84,17 @@ export class SystemCallTracer {
       shown: parametersOf(name).map((parameter) =>
         parameter.isOutput ? parameter : call.format(parameter),
       ),
-      startMs: performance.now(),
-      timer: undefined,
+      startMs: this.#trace.clock.now(),
+      cancelNotice: undefined,
     };
     if (name === 'exit' || name === 'exit_group') {
-      this.#write(`${unfinished(inFlight)} = ?`);
+      this.#trace.write(`${unfinished(inFlight)} = ?`);
       return;
     }
-    inFlight.timer = setTimeout(
-      () => this.#write(`${unfinished(inFlight)} <unfinished ...>`),
-      UNFINISHED_AFTER_MS,
+    inFlight.cancelNotice = this.#trace.clock.after(UNFINISHED_AFTER_MS, () =>
+      this.#trace.write(`${unfinished(inFlight)} <unfinished ...>`),
     );
-    clearTimeout(this.#inFlight.get(key)?.timer);
+    this.#inFlight.get(key)?.cancelNotice?.();
     this.#inFlight.set(key, inFlight);
   }
 
@@ -101,12 +102,12 @@ export class SystemCallTracer {
     const inFlight = this.#inFlight.get(key);
     if (inFlight === undefined) return;
     this.#inFlight.delete(key);
-    clearTimeout(inFlight.timer);
+    inFlight.cancelNotice?.();
     const shown = inFlight.shown.map((text) =>
       typeof text === 'string' ? text : call.format(text),
     );
-    const time = (performance.now() - inFlight.startMs).toFixed(3);
-    this.#write(
+    const time = (this.#trace.clock.now() - inFlight.startMs).toFixed(3);
+    this.#trace.write(
       `${inFlight.label}(${joined(shown)}) = ${formatResult(name, call.result)} <${time} ms>`,
     );
   }

@@ -74,12 +74,15 @@ export async function runGuest(
       options.outside,
     ),
     ...(options.clocks ?? createClocks(testHost, options.outside)),
-    ...createRandom(),
+    ...createRandom(testHost),
     ...options.filesystem,
     ...options.sockets,
   };
   const { trace, outside } = options;
-  const outcome = await runCommand(await loadProgram(program), world, { trace, outside });
+  const outcome = await runCommand(testHost, await loadProgram(testHost, program), world, {
+    trace,
+    outside,
+  });
   return { stdout: stdout.text(), stderr: stderr.text(), stdoutBytes: stdout.bytes(), outcome };
 }
 

@@ -69,8 +69,7 @@ export class ProgramTracer {
     // cast: the export returns the number of the calling process's instance.
     const callerMemory = (): ArrayBuffer =>
       processes?.bytes((instance as () => number)()).buffer ?? memory.buffer;
-    const write = (line: string): void => this.#trace.write(line);
-    this.#kernels.push(new SystemCallTracer({ kernel: memory, callerMemory }, record, write));
+    this.#kernels.push(new SystemCallTracer({ kernel: memory, callerMemory }, record, this.#trace));
   }
 
   /** Shows the calls that were in flight when the program ended. */

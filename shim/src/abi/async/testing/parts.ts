@@ -1,9 +1,11 @@
 /** Components in the text format for tests of the asynchronous ABI, and a store to run them in. */
 import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
+import { testHost } from '../../../host/testing/hosts.ts';
 import { describeTrapCause } from '../../guest.ts';
 import { linkComponent } from '../../link.ts';
 import { Shims } from '../../shims.ts';
 import { withExportedStart } from '../../start-function.ts';
+import { Suspensions } from '../../suspensions.ts';
 import type { HostFunction } from '../host-calls.ts';
 import { Store } from '../store.ts';
 
@@ -173,6 +175,7 @@ export async function instantiate(
   const store = new Store(
     { ...linked, shims: new Shims(linked.instances), modules: new Map(modules) },
     {
+      suspensions: new Suspensions(testHost),
       hostFunction: (name) => host[name.replace(/.*#/, '')] as HostFunction | undefined,
       ...{ lower: () => new Map(), resourceKinds: [], instantiated: () => undefined },
     },

@@ -1,8 +1,8 @@
 /** The requests and responses of wasi:http 0.2. */
 import { WitError } from '../../../abi/errors.ts';
-import { nextTask } from '../../../host/event-loop.ts';
 import type * as wit from '../../../generated/http.ts';
 import type { Pollable } from '../../../generated/io.ts';
+import type { Host } from '../../../host/host.ts';
 import { Body } from '../../../net/http/body.ts';
 import { HttpError } from '../../../net/http/errors.ts';
 import type { Exchange, ServerRequest } from '../../../net/http/exchange.ts';
@@ -239,9 +239,11 @@ class FutureResponse implements wit.FutureIncomingResponse {
 
 /** `response-outparam`. */
 export class ResponseOutparam implements wit.ResponseOutparam {
+  readonly #host: Host;
   readonly #exchange: Exchange;
 
-  constructor(exchange: Exchange) {
+  constructor(host: Host, exchange: Exchange) {
+    this.#host = host;
     this.#exchange = exchange;
   }
 
@@ -265,6 +267,8 @@ export class ResponseOutparam implements wit.ResponseOutparam {
 
   /** Waits for a turn, because a handler that ends now gets a more telling answer. */
   [Symbol.dispose](): void {
-    void nextTask().then(() => respondWithError(this.#exchange, 'dropped its response-outparam'));
+    void this.#host
+      .nextTask()
+      .then(() => respondWithError(this.#exchange, 'dropped its response-outparam'));
   }
 }

@@ -1,6 +1,5 @@
 /** Runs a handler that uses only WASI 0.2. */
 import type { LiftedFunction } from '../../../abi/link.ts';
-import { Suspensions } from '../../../abi/suspensions.ts';
 import { resourceKinds } from '../../../generated/lowers.ts';
 import type { Exchange } from '../../../net/http/exchange.ts';
 import { ComponentInstance } from '../../command/component-instance.ts';
@@ -13,7 +12,6 @@ const parameterKinds = ['incoming-request', 'response-outparam'].map((name) =>
 
 /** An instance of a component that exports `wasi:http/incoming-handler`. */
 export class ComponentRuntime implements Runtime {
-  readonly #suspensions = new Suspensions();
   readonly #component: ComponentInstance;
   readonly #host: RuntimeHost;
   readonly #handler: LiftedFunction;
@@ -24,7 +22,7 @@ export class ComponentRuntime implements Runtime {
     this.#host = host;
     this.#handler = program.run;
     this.#component = new ComponentInstance(program, {
-      suspensions: this.#suspensions,
+      suspensions: host.suspensions,
       lower: (guest, memory) => host.lower(guest, memory),
       instantiated: (instance) => host.instantiated(instance),
       trap: (error) => this.#fail(error),
@@ -59,7 +57,7 @@ export class ComponentRuntime implements Runtime {
   }
 
   end(): void {
-    this.#suspensions.end();
+    this.#host.suspensions.end();
     this.#fail(new Error('the handler was stopped'));
     this.clear();
   }

@@ -26,7 +26,8 @@ export class StoreRuntime implements Runtime {
     this.#host = host;
     this.#isService = program.exports.has(HANDLE);
     this.#store = createStore(program, {
-      interfaces: { ...createInterfaces(host.world), ...http },
+      suspensions: host.suspensions,
+      interfaces: { ...createInterfaces(host.suspensions.host, host.world), ...http },
       pipes: this.#pipes,
       lower: (guest, memory) => host.lower(guest, memory),
       instantiated: (instance) => host.instantiated(instance),

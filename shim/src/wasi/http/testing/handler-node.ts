@@ -38,7 +38,7 @@ export class HandlerNetwork {
     binary: Uint8Array<ArrayBuffer>,
     options: Partial<ServeOptions> & Pick<StackOptions, 'name' | 'policy'> = {},
   ): Promise<HandlerNode> {
-    const program = await loadProgram(binary);
+    const program = await loadProgram(testHost, binary);
     if (program.kind !== 'component') throw new TypeError('a handler is a component');
     const stack = await this.network.node({ name: options.name ?? 'web', policy: options.policy });
     let text = '';
@@ -53,13 +53,13 @@ export class HandlerNetwork {
     const parts = {
       ...createCli({ args: [], env: [], cwd: '/', terminals, ...streams }),
       ...createClocks(testHost),
-      ...createRandom(),
+      ...createRandom(testHost),
       ...createSockets(stack),
-      ...createFilesystem({ mounts: [{ path: '/', disk, readOnly: false }] }),
+      ...createFilesystem({ host: testHost, mounts: [{ path: '/', disk, readOnly: false }] }),
     };
-    const outside = new Outside(() => undefined);
+    const outside = new Outside(testHost, () => undefined);
     const { promise: listening, resolve } = Promise.withResolvers<undefined>();
-    const { serve } = await loadLayer(program.isAsync ? 'http-p3' : 'http');
+    const { serve } = await loadLayer(testHost, program.isAsync ? 'http-p3' : 'http');
     const onlistening = (): void => resolve(undefined);
     const ended = serve(program, parts, { stack, stderr, outside, onlistening, ...options });
     await Promise.race([listening, ended]);
