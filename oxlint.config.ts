@@ -1,11 +1,13 @@
 import { defineConfig, type OxlintOverride } from 'oxlint';
 import manifest from './package.json' with { type: 'json' };
+import { hostRules } from './tools/lint/host-rules.ts';
 
 /** The places where the shim's code runs, and what they have in common. */
 const places = ['page', 'worker', 'service-worker', 'nodejs', 'common'];
 
-/** The layers of the shim, places → wasi → abi, disk, net, and what each must not import. */
+/** The layers of the shim, places → wasi → abi, disk, net → host, and what each must not import. */
 const layers = {
+  host: ['abi', 'wasi', 'disk', 'net', ...places],
   abi: ['wasi', 'disk', 'net', ...places],
   disk: ['abi', 'wasi', 'net', ...places],
   net: ['abi', 'wasi', 'disk', ...places],
@@ -21,6 +23,16 @@ const publicEntries = Object.values(manifest.exports).flatMap((entry) =>
 const constant = ':matches(Program, ExportNamedDeclaration) > VariableDeclaration[kind="const"] >';
 const literal = '/^(Literal|TemplateLiteral|UnaryExpression|BinaryExpression)$/';
 const compound = '/^(Object|Array|New|TSAs|TSSatisfies)Expression$/';
+const naming = [
+  {
+    selector: `${constant} VariableDeclarator[id.name=/[a-z]/][init.type=${literal}]`,
+    message: 'A constant number, text or pattern is written in CAPITALS.',
+  },
+  {
+    selector: `${constant} VariableDeclarator[id.name=/^[A-Z][A-Z0-9_]*$/][init.type=${compound}]`,
+    message: 'A constant that is an object or a list is written in camelCase.',
+  },
+];
 
 export default defineConfig({
   ignorePatterns: ['build/', '.toolchain/', 'shim/src/generated/', 'shim/dist/'],
@@ -145,19 +157,10 @@ export default defineConfig({
       files: ['shim/src/**/*.ts'],
       excludeFiles: ['**/*.test.ts', '**/testing/**'],
       rules: {
-        'eslint-js/no-restricted-syntax': [
-          'error',
-          {
-            selector: `${constant} VariableDeclarator[id.name=/[a-z]/][init.type=${literal}]`,
-            message: 'A constant number, text or pattern is written in CAPITALS.',
-          },
-          {
-            selector: `${constant} VariableDeclarator[id.name=/^[A-Z][A-Z0-9_]*$/][init.type=${compound}]`,
-            message: 'A constant that is an object or a list is written in camelCase.',
-          },
-        ],
+        'eslint-js/no-restricted-syntax': ['error', ...naming],
       },
     },
+    ...hostRules(naming),
     {
       files: ['cli/**/*.ts', 'site/**/*.ts'],
       rules: {

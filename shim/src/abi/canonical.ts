@@ -68,6 +68,7 @@ const MAX_LIFTED_BYTES = 2 ** 29;
 const ITEM_OVERHEAD = 16;
 
 /** How much the values that are being lifted take so far. */
+// oxlint-disable-next-line eslint-js/no-restricted-syntax -- each lift resets it, and none waits
 let liftedBytes = 0;
 
 const coreTypes: Readonly<Record<string, CoreType>> = {

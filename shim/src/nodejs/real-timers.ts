@@ -6,7 +6,7 @@ type Start = (callback: () => void, ms?: number) => NodeJS.Timeout;
 type Stop = (timer: NodeJS.Timeout | undefined) => void;
 
 /** What this package and its dependencies use of `node:timers`. */
-interface Timers {
+export interface Timers {
   readonly setTimeout: Start;
   readonly setInterval: Start;
   readonly clearTimeout: Stop;

@@ -94,6 +94,7 @@ async function allowScripts(site: Site, allowed: boolean): Promise<void> {
   if (!allowed) return;
   const { promise: held, resolve: release } = Promise.withResolvers<undefined>();
   await new Promise<void>((resolve, reject) => {
+    // oxlint-disable-next-line eslint-js/no-restricted-syntax -- the service worker reads this lock
     const released = navigator.locks.request(name, { mode: 'shared' }, () => {
       resolve();
       return held;

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testHost } from '../../host/testing/hosts.ts';
+import { timeSliceOf } from '../../host/time-slice.ts';
 import type { Sink, Source } from './channel.ts';
 import { Future } from './future.ts';
 import { Stream } from './stream.ts';
@@ -258,6 +260,7 @@ test('a pipe between two ends of the host lets timers run', async () => {
     read: (_, target) => (target.put(new Uint8Array(1)), !hasFired && performance.now() < deadline),
     close: () => undefined,
   });
+  endless.timeSlice = timeSliceOf(testHost);
   await new Promise((close) =>
     endless.pipeTo({ ...always, room: () => 1, write: () => true, close }),
   );

@@ -190,6 +190,7 @@ function globalImport(key: string): number[] {
   return [...name(''), ...name(key), 0x03, i32, 0x01];
 }
 
+// oxlint-disable-next-line eslint-js/no-restricted-syntax -- compiled code, which has no state
 let slotModule: WebAssembly.Module | undefined;
 
 /**
@@ -205,6 +206,7 @@ export function slotAccessors(slot: WebAssembly.Global): WebAssembly.Exports {
   return new WebAssembly.Instance(slotModule, { '': { slot } }).exports;
 }
 
+// oxlint-disable-next-line eslint-js/no-restricted-syntax -- compiled code, which has no state
 let starter:
   | {
       readonly test: (fn: unknown) => number;

@@ -73,6 +73,7 @@ export function replaceFile(from: string, to: string): void {
     } catch (error) {
       const isOpen = ['EPERM', 'EACCES', 'EBUSY'].includes(String(codeOf(error)));
       if (process.platform !== 'win32' || !isOpen || waitMs > 1000) throw error;
+      // oxlint-disable-next-line eslint-js/no-restricted-syntax -- another process has the file open
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, waitMs);
     }
   }

@@ -69,7 +69,7 @@ export class IndexedDbStore implements NamedStore {
 
   constructor(options: IndexedDbStoreOptions) {
     this.name = options.name;
-    this.#indexedDB = options.indexedDB ?? globalThis.indexedDB;
+    this.#indexedDB = options.indexedDB ?? indexedDB;
     this.#ownership = new Ownership(this.name, options, () =>
       this.#lose('another owner has stolen its lock'),
     );

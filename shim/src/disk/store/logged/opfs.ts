@@ -10,9 +10,12 @@ interface WorkerFileHandle extends FileSystemFileHandle {
   createSyncAccessHandle?(): Promise<LogFile>;
 }
 
+/** Only workers have it. */
+declare const FileSystemSyncAccessHandle: unknown;
+
 /** Whether this worker has the APIs that a write-ahead log needs. */
 export function supportsLogs(): boolean {
-  return hasStorageMethod('getDirectory') && 'FileSystemSyncAccessHandle' in globalThis;
+  return hasStorageMethod('getDirectory') && typeof FileSystemSyncAccessHandle !== 'undefined';
 }
 
 /** A directory in the origin private file system. */

@@ -92,6 +92,7 @@ async function join(
 async function proofOf({ host, secret }: Machine, network: string): Promise<string | undefined> {
   if (secret === undefined) return undefined;
   const text = new TextEncoder().encode(`${secret}/${network}`);
+  // oxlint-disable-next-line no-restricted-globals -- a hash is not random
   const digest = await host.external(crypto.subtle.digest('SHA-256', text));
   return hex(new Uint8Array(digest).subarray(0, 16));
 }
