@@ -6,6 +6,7 @@
  *     toolchain.mjs     what cli/launcher.mjs needs for `setup`
  *     doctor.mjs        the same for `doctor`
  *     ports.mjs         the command `port`
+ *     build-runner*.mjs what runs the programs of a build under the wrappers
  *     NAME.mjs          the package's entries for other tools, which share their chunks with this one
  *     link/             sdk/link with the packages that it uses, for where these are not installed
  *     page/             what that process serves: the page of a tab and the worker of a node
@@ -93,6 +94,8 @@ if (!upToDate()) {
         doctor: 'cli/src/toolchain/doctor.ts',
         ports: 'cli/src/ports/main.ts',
         toolchain: 'cli/src/toolchain/index.ts',
+        'build-runner': 'cli/src/build-runner/main.ts',
+        'build-runner-listener': 'cli/src/build-runner/listener.ts',
         description: 'shim/src/nodejs/description.ts',
         gateway: 'shim/src/nodejs/gateway.ts',
         native: 'shim/src/nodejs/native.ts',

@@ -35,6 +35,9 @@ const loadToolchain = () => load('toolchain');
 /** @returns {Promise<typeof import('./src/toolchain/doctor.ts')>} */
 const loadDoctor = () => load('doctor');
 
+/** @returns {Promise<typeof import('./src/build-runner/listener.ts')>} */
+const loadListener = () => load('build-runner-listener');
+
 /** A checkout has its toolchain inside. An installed package may be read-only. */
 async function toolchainDirectory() {
   if (env['BACKTAB_TOOLCHAIN']) return resolve(env['BACKTAB_TOOLCHAIN']);
@@ -95,7 +98,9 @@ function become(program, args, variables = {}) {
   child.on('exit', (status, signal) => {
     if (signal === null) process.exit(status);
     // A shell stops its script only for a child that has died of the signal.
-    if (signal === 'SIGINT') process.removeAllListeners(signal).kill(process.pid, signal);
+    if (signal === 'SIGINT') {
+      process.on('exit', () => process.removeAllListeners(signal).kill(process.pid, signal));
+    }
     process.exit(128 + constants.signals[signal]);
   });
   return new Promise((_, reject) => {
@@ -195,13 +200,19 @@ async function dispatch(words) {
       return compile(command, args);
     case 'configure':
     case 'cmake':
+    case 'env':
     case 'meson':
     case 'make': {
       // After the name of a script or a command, --help is for that.
       if (asksForHelp(args[0])) return runTool(['help', command]);
       const toolchain = await toolchainDirectory();
       await requireToolchain(toolchain);
-      return runScript(command, join(root, 'sdk/cross/wrap.sh'), words, crossVariables(toolchain));
+      // A checkout can compile before its tool is built. The wrappers then say that programs cannot run.
+      const canRun = process.platform === 'linux' && existsSync(join(root, 'build/cli'));
+      return runScript(command, join(root, 'sdk/cross/wrap.sh'), words, {
+        ...crossVariables(toolchain),
+        ...(canRun && (await loadListener()).offerRunner(prefixOf(toolchain))),
+      });
     }
     case 'port':
       return args.length === 0 || args[0] === 'help' || args.some(asksForHelp)

@@ -1,36 +1,103 @@
 # shellcheck shell=bash
-# The body of the compilers that the build wrappers use. environment.sh puts $compiler, $prefix and $run
-# before it. It searches the prefix that the build was configured with, and ignores the variables that
-# add directories to this machine's own compiler.
+# The body of the compilers that the build wrappers use. environment.sh puts $compiler, $prefix and $cross
+# before it. It searches the prefix that the build was configured with, ignores the variables that add
+# directories to this machine's own compiler, and accepts the code that gcc 12 only warns of.
 #
-# While a configure script runs, BACKTAB_PROBES says what it does with its test programs: "link" or "run".
+# While a configure script runs, BACKTAB_PROBES says what becomes of its test programs: "native" if the
+# build can run programs, and otherwise "link" or "run".
 # shellcheck disable=SC2154
 
 unset CPATH C_INCLUDE_PATH CPLUS_INCLUDE_PATH LIBRARY_PATH
-command=("$compiler" "$@" -isystem "$prefix/include" "-L$prefix/lib")
-# Some probes of inline assembly crash clang, which would then spend minutes on a report.
-[ -z "${BACKTAB_PROBES-}" ] || command+=(-fno-crash-diagnostics)
-output=a.out links=yes
-while [ $# -gt 0 ]; do
-  case $1 in
-    -o) output=${2-} ;;
-    -o*) output=${1:2} ;;
-    -c | -E | -S | -M | -MM | -r) links=no ;;
+output=a.out links=yes strict=no previous=''
+for word; do
+  case $previous,$word in
+    -o,*) output=$word ;;
+    *,-o?*) output=${word:2} ;;
+    *,-c | *,-E | *,-S | *,-M | *,-MM | *,-r) links=no ;;
+    *,-Werror | *,-pedantic-errors) strict=yes ;;
+    *,-Wno-error) strict=no ;;
   esac
-  shift
+  previous=$word
 done
 
+# gcc has nothing against definitions in the style of K&R.
+command=("$compiler" -Wno-deprecated-non-prototype -fmismatched-calls)
+# A later -Werror would not undo these options, and checks rely on it.
+if [ $strict = no ]; then
+  command+=(-Wno-error={implicit-function-declaration,implicit-int,int-conversion}
+    -Wno-error={incompatible-pointer-types,incompatible-function-pointer-types,return-mismatch}
+    -Wno-error={atomic-access,c++11-narrowing,register,reserved-user-defined-literal})
+fi
+command+=("$@" -isystem "$prefix/include" "-L$prefix/lib")
+# Some probes of inline assembly crash clang, which would then spend minutes on a report.
+[ -z "${BACKTAB_PROBES-}" ] || command+=(-fno-crash-diagnostics)
+# Autoconf declares every function as `char f()`. Only WebAssembly's linker warns of the wrong type.
 case $links,${BACKTAB_PROBES-} in
-  # Autoconf declares every function as `char f()`. Only WebAssembly's linker warns of the wrong type.
-  yes,link) exec "${command[@]}" --no-component -Wl,--no-fatal-warnings ;;
-  yes,run) "${command[@]}" || exit ;;
-  *) exec "${command[@]}" ;;
+  yes,native) command+=('-Wl,--no-fatal-warnings') ;;
+  yes,link) command+=('-Wl,--no-fatal-warnings' --no-component) ;;
 esac
 
+# declare_function NAME DECLARATION : adds it to $command. The file stays, because the compiler may list
+# it as a dependency.
+declare_function() {
+  local file=$cross/declarations/$1.h
+  # Standard input cannot be read twice.
+  [[ " ${command[*]} " != *" $file "* && " ${command[*]} " != *' - '* ]] || return 0
+  if [ ! -e "$file" ]; then
+    mkdir -p "${file%/*}"
+    echo "$2" >"$file.$$" && mv "$file.$$" "$file"
+  fi
+  command+=(-include "$file")
+}
+
+# WebAssembly passes variable arguments differently, so these cannot be called without a prototype.
+variadic_prototype() {
+  case $1 in
+    execl | execle | execlp) echo "int $1(const char *, const char *, ...);" ;;
+    open | open64) echo "int $1(const char *, int, ...);" ;;
+    fcntl | ioctl) echo "int $1(int, int, ...);" ;;
+    asprintf) echo "int $1(char **, const char *, ...);" ;;
+    dprintf) echo "int $1(int, const char *, ...);" ;;
+    err | errx | syslog) echo "void $1(int, const char *, ...);" ;;
+    prctl) echo "int $1(int, ...);" ;;
+    syscall) echo "long $1(long, ...);" ;;
+  esac
+}
+
+# Compiles again while the messages name functions that have to be declared: those above, and any that
+# is called before it is defined as `void`, which is always an error in clang.
+compile_old_c() {
+  local named="(conflicting types for|undeclared function|implicit declaration of function) '([[:alnum:]_]+)'"
+  local count=0 status=1 messages rest name prototype
+  [[ ! -t 2 || ${TERM-} == dumb || -n ${NO_COLOR-} ]] ||
+    command=("$compiler" -fcolor-diagnostics "${command[@]:1}")
+  while [ "$count" != ${#command[@]} ]; do
+    count=${#command[@]}
+    { messages=$("${command[@]}" 2>&1 >&19 19>&-); } 19>&1
+    status=$? rest=$messages
+    while [[ $rest =~ $named ]]; do
+      name=${BASH_REMATCH[2]} rest=${rest#*"${BASH_REMATCH[0]}"}
+      if [[ ${BASH_REMATCH[1]} == conflicting* ]]; then
+        [[ $rest != *'previous implicit declaration'* ]] || declare_function "$name" "void $name();"
+      elif [[ $status == 0 || $messages == *'previous implicit declaration'* ]]; then
+        prototype=$(variadic_prototype "$name")
+        [[ -z $prototype || $messages == *"types for '$name'"* ]] ||
+          declare_function "$name-variadic" "$prototype"
+      fi
+    done
+  done
+  [ -z "$messages" ] || printf '%s\n' "$messages" >&2
+  return "$status"
+}
+
+if [[ $compiler == *gcc && $strict == no ]]; then compile_old_c; else "${command[@]}"; fi || exit
+
 # The program becomes a script that runs the rest of its own file with `backtab run`.
-if [ -f "$output" ] && cmp -s -n 8 "$output" <(printf '\0asm\r\0\1\0'); then
+if [[ $links,${BACKTAB_PROBES-} == yes,run && -f $output ]] &&
+  cmp -s -n 8 "$output" <(printf '\0asm\r\0\1\0'); then
   # shellcheck disable=SC2016
-  printf '#!/usr/bin/env bash\nexec %s <(tail -n +3 "$0") "$@"\n' "$run" | cat - "$output" >"$output.$$"
+  printf '#!/usr/bin/env bash\nexec %s <(tail -n +3 "$0") "$@"\n' "$cross/bin/run" |
+    cat - "$output" >"$output.$$"
   chmod +x "$output.$$"
   mv "$output.$$" "$output"
 fi

@@ -7,6 +7,8 @@
 
 readonly triple=wasm32-unknown-linux-musl
 cross_sources=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
+# shellcheck source=running.sh
+. "$cross_sources/running.sh"
 
 say() { echo "backtab: $*" >&2; }
 fail() {
@@ -43,8 +45,26 @@ generate() {
   text=$(cat)
   if [ -e "$file" ] && [ "$(<"$file")" = "$text" ]; then return; fi
   echo "$text" >"$file.$$"
-  [[ $1 != bin/* ]] || chmod +x "$file.$$"
+  [[ $1 != */* ]] || chmod +x "$file.$$"
   mv "$file.$$" "$file"
+}
+
+# Prints a value of the compiler driver's configuration.
+toolchain_setting() {
+  local line
+  while IFS= read -r line; do
+    [[ $line != "$1="* ]] || echo "${line#*=}"
+  done <"$toolchain/driver.conf"
+}
+
+# Exports READELF and the like, as far as the toolchain's LLVM has them.
+export_binary_tools() {
+  local names tool path
+  names=$(toolchain_setting names)
+  for tool in OBJCOPY:objcopy OBJDUMP:objdump READELF:readelf SIZE:size STRINGS:strings; do
+    path=${names%llvm-nm*}llvm-${tool#*:}${names##*llvm-nm}
+    if [[ -x $path && $path != *' '* ]]; then export "${tool%:*}=$path"; fi
+  done
 }
 
 generate_tools() {
@@ -53,13 +73,14 @@ generate_tools() {
   for tool in cc:gcc c++:g++; do
     generate "bin/backtab-${tool%:*}" <<END
 #!/usr/bin/env bash
-compiler=$toolchain/bin/$triple-${tool#*:} prefix=$prefix run=$cross/bin/run
+compiler=$toolchain/bin/$triple-${tool#*:} prefix=$prefix cross=$cross
 $(<"$cross_sources/compiler.sh")
 END
   done
-  generate bin/run <<END
-#!/usr/bin/env bash
-exec $(printf %q "$BACKTAB_LAUNCHER") run --runtime "\${BACKTAB_RUNTIME:-auto}" "\$@"
+  # Makefiles and "install -s" call it by this name. Ours strips this machine's programs too.
+  generate path/strip <<END
+#!/bin/sh
+exec $STRIP "\$@"
 END
   # There are no shared libraries, so a library's own dependencies always have to be linked.
   package_config=$(command -v pkg-config || echo pkg-config)
@@ -72,17 +93,12 @@ exec '$package_config' --static "\$@"
 END
 }
 
-# Whether there is Chromium, or a Node.js for `backtab run --runtime node`. Only a checkout has its own.
-can_run_programs() {
-  command -v "${BACKTAB_CHROMIUM:-chromium}" >/dev/null ||
-    [ -x "$cross_sources/../../node_modules/.bin/node" ] ||
-    [[ $(node --version 2>/dev/null) =~ ^v(2[4-9]|[3-9][0-9])\. ]]
-}
-
 generate_meson_file() {
   local wrapper=''
   # Meson stops if it is given a wrapper that does not work.
-  if can_run_programs; then wrapper="exe_wrapper = '$cross/bin/run'"; fi
+  if [ "$runs_programs" = yes ] || { command -v "${BACKTAB_CHROMIUM:-chromium}" || newer_node; } >/dev/null; then
+    wrapper="exe_wrapper = '$cross/bin/run'"
+  fi
   generate meson.ini <<END
 [binaries]
 c = '$CC'
@@ -122,6 +138,9 @@ set(CMAKE_ASM_COMPILER "$CC")
 set(CMAKE_INSTALL_PREFIX "$prefix" CACHE PATH "Where to install")
 set(CMAKE_INSTALL_LIBDIR lib CACHE STRING "Where to install libraries")
 set(PKG_CONFIG_EXECUTABLE "$PKG_CONFIG" CACHE FILEPATH "pkg-config")
+if(NOT BACKTAB_RUNTIME STREQUAL browser)
+  set(CMAKE_CROSSCOMPILING_EMULATOR "$cross/bin/run")
+endif()
 list(PREPEND CMAKE_FIND_ROOT_PATH "$prefix")
 list(APPEND CMAKE_PREFIX_PATH "$prefix")
 END
@@ -151,13 +170,14 @@ enter_cross_environment() {
   export NM=$toolchain/bin/$triple-nm STRIP=$toolchain/bin/$triple-strip CHOST=$triple
   export CC=$cross/bin/backtab-cc CXX=$cross/bin/backtab-c++ PKG_CONFIG=$cross/bin/pkg-config
   export CC_FOR_BUILD=${CC_FOR_BUILD:-cc} CXX_FOR_BUILD=${CXX_FOR_BUILD:-c++}
+  export CPP="$CC -E" CXXCPP="$CXX -E" CPP_FOR_BUILD="$CC_FOR_BUILD -E"
   export BUILD_CC=$CC_FOR_BUILD HOSTCC=$CC_FOR_BUILD HOSTCXX=$CXX_FOR_BUILD
   PKG_CONFIG_FOR_BUILD=$(command -v pkg-config || echo pkg-config)
   export PKG_CONFIG_FOR_BUILD
-  unset CPP CXXCPP LD PKG_CONFIG_PATH PKG_CONFIG_LIBDIR CMAKE_PREFIX_PATH
+  export_binary_tools
+  unset LD PKG_CONFIG_PATH PKG_CONFIG_LIBDIR CMAKE_PREFIX_PATH
   generate_tools
-  generate config.site <"$cross_sources/config.site"
-  export CONFIG_SITE=$cross/config.site
+  enter_running_environment
   generate_meson_file
   generate_cmake_file
   link_config_scripts

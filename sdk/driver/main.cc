@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "../rewrite/link_map.h"
+#include "../rewrite/mismatched_calls.h"
 #include "../rewrite/module_check.h"
 #include "../rewrite/passes.h"
 #include "clang_arguments.h"
@@ -200,6 +201,7 @@ class Driver {
         command.link_map.empty() ? (temporary_ / "link.map").string() : command.link_map;
     const std::string references = (temporary_ / "references").string();
     MakeDirectory(temporary_ / "core");
+    adapts_calls_ = command.action == Action::kLink && command.passes.mismatched_calls;
 
     // Like other linkers: no stale output survives a link that fails.
     if (IsFile(command.output)) Remove(command.output);
@@ -299,6 +301,9 @@ class Driver {
     if (!problem.empty()) return Fail(problem);
     const std::string messages = (temporary_ / "messages").string();
     int status = RunLinker(arguments, messages);
+    while (status == 0 && adapts_calls_ && ExportMismatchedFunctions(arguments, messages)) {
+      status = RunLinker(arguments, messages);
+    }
     if (status == 0 && processes != Processes::kNever &&
         (processes == Processes::kAlways ||
          UsesProcesses(ReadFile(LinkerOption(arguments, "-Map")).value_or("")))) {
@@ -310,6 +315,19 @@ class Driver {
     PrintError(ReadFile(messages).value_or(""));
     if (status == 0) problem = shared.Finish();
     return problem.empty() ? Started(configuration_.linker, status) : Fail(problem);
+  }
+
+  // Returns whether it has added to the linker's arguments; see mismatched_calls.h.
+  bool ExportMismatchedFunctions(std::vector<std::string>& arguments,
+                                 const std::string& messages) const {
+    const std::size_t count = arguments.size();
+    const std::string map = ReadFile(LinkerOption(arguments, "-Map")).value_or("");
+    for (const std::string& name :
+         MismatchedFunctions(ReadFile(messages).value_or(""), map, Libraries())) {
+      const std::string option = "--export=" + name;
+      if (std::ranges::count(arguments, option) == 0) arguments.push_back(option);
+    }
+    return arguments.size() > count;
   }
 
   int RunLinker(std::vector<std::string> command, const std::string& messages) {
@@ -374,6 +392,7 @@ class Driver {
   fs::path kept_components_;
   fs::path temporary_;
   bool verbose_ = false;
+  bool adapts_calls_ = false;
 };
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "exceptions.h"
 #include "function_casts.h"
 #include "loops.h"
+#include "mismatched_calls.h"
 #include "preemption.h"
 #include "recursion.h"
 #include "short_names.h"
@@ -26,6 +27,8 @@ bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
     switches.function_casts = false;
   } else if (argument == "-frecursion-frames") {
     switches.recursion_frames = true;
+  } else if (argument == "-fmismatched-calls") {
+    switches.mismatched_calls = true;
   } else if (argument == "-fpreempt-loops") {
     switches.loops = PreemptedLoops::kDefault;
   } else if (argument == "-fpreempt-loops=all") {
@@ -45,7 +48,8 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
     return changed.has_value();
   };
   const Symbols symbols(module, link_map);
-  // First, since the other passes have to see the calls that it adds.
+  // First, since the other passes have to see the calls that these add.
+  if (options.switches.mismatched_calls) apply(WithMismatchedCalls(module, symbols));
   apply(WithDynamicCalls(module, symbols));
   if (options.switches.recursion_frames) apply(WithRecursionFrames(module, symbols));
   const bool has_threads = HasThreads(link_map);

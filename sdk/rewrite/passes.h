@@ -16,6 +16,7 @@ enum class PreemptedLoops : std::uint8_t { kNone, kDefault, kAll };
 
 // What the command line chooses.
 struct PassSwitches {
+  bool mismatched_calls = false;
   bool function_casts = true;
   bool recursion_frames = false;
   PreemptedLoops loops = PreemptedLoops::kDefault;

@@ -1,6 +1,6 @@
 /** The build wrappers, each with the real tool on a small project. */
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { root, run, runOk, runProgram, temporaryDirectory } from './support.ts';
@@ -75,7 +75,7 @@ package:\n\tpkg-config --cflags lmdb\n`,
   }
 });
 
-test('configure cross-compiles an Autoconf project, which plain make then builds', async (t) => {
+test('configure sets up an Autoconf project, which plain make then builds', async (t) => {
   const { backtab, cwd, prefix, assertAnswers } = project(t, {
     'configure.ac': `AC_INIT([main], [1])
 AC_CANONICAL_HOST
@@ -114,6 +114,101 @@ test('another configure script can run its test programs', async (t) => {
     configure: '#!/bin/sh\n$CC probe.c -o probe && ./probe\necho "$? $*"\n',
   });
   assert.equal((await backtab('configure', '--own')).stdout, '4\n3 --own\n');
+});
+
+const standIn = `#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+int main(int argc, char **argv) {
+  if (!strcmp(argv[1], "name")) printf("%s %s\\n", argv[0], getenv("WORD"));
+  if (!strcmp(argv[1], "file")) fputs("written\\n", fopen(argv[2], "w"));
+  if (!strcmp(argv[1], "copy")) for (int c; (c = getchar()) != EOF;) putchar(c);
+  if (!strcmp(argv[1], "write")) return puts("x") < 0 || fflush(stdout);
+  if (!strcmp(argv[1], "raise")) raise(atoi(argv[2]));
+  if (!strcmp(argv[1], "exit")) return atoi(argv[2]);
+  if (!strcmp(argv[1], "spin")) for (puts("up"), fflush(stdout);;) {}
+}
+`;
+
+test('under env, a linked program runs like a native one, and nothing is left behind', async (t) => {
+  const { backtab, cwd } = project(t, {
+    'tool.c': standIn,
+    'build.sh': `#!/bin/sh
+$CC tool.c -o linked && mkdir bin && install -s linked bin/tool
+PATH=$PWD/bin:$PATH
+env -i WORD=kept sh -c 'bin/tool name'
+tool file 'a file'; cat 'a file'
+seq 300000 >numbers; cat numbers | tool copy | cmp - numbers && echo copied
+echo unread | { tool exit 3; echo $?; cat; }
+tool write >&-; echo closed $?
+perl -e 'for ("raise 15", "raise 6", "exit 143") { system "tool $_"; print $? & 127, " ", $? >> 8, "\\n" }'
+perl -e '$p = open F, "tool spin|"; <F>; kill TERM, $p; close F; print $?, "\\n"'
+printf %s "$BACKTAB_RUNNER" >socket
+`,
+  });
+  assert.equal(
+    (await backtab('env', './build.sh')).stdout,
+    'bin/tool kept\nwritten\ncopied\n3\nunread\nclosed 1\n15 0\n6 0\n0 143\n15\n',
+  );
+  assert.equal(readFileSync(join(cwd, 'bin/tool'), 'latin1').slice(0, 4), '\0asm');
+  assert(!existsSync(dirname(readFileSync(join(cwd, 'socket'), 'utf8'))));
+  const named = await backtab(
+    'run',
+    '--runtime=node',
+    '--argv0=other',
+    '--env=WORD=a',
+    'linked',
+    'name',
+  );
+  assert.equal(named.stdout, 'other a\n');
+});
+
+test('Autoconf runs its checks unless told not to, and plain make runs a generator', async (t) => {
+  const { backtab, cwd, env } = project(t, {
+    'tool.c': standIn,
+    'configure.ac': `AC_INIT([main], [1])
+AC_PROG_CC
+AC_RUN_IFELSE([AC_LANG_SOURCE([main() { return sizeof(long) != 4; }])], [a=true], [a=false], [a=guess])
+echo "answer: $a"
+AC_CONFIG_FILES([Makefile])
+AC_OUTPUT
+`,
+    'Makefile.in': 'CC = @CC@\nout: tool\n\t./tool file out\n',
+  });
+  await runOk('autoconf', [], { cwd });
+  const crossing = { ...env, BACKTAB_RUN_PROGRAMS: '0' };
+  assert.match(
+    (await runOk(launcher, ['configure'], { cwd, env: crossing })).stdout,
+    /answer: guess/,
+  );
+  assert.match((await backtab('configure')).stdout, /answer: true/);
+  await runOk('make', [], { cwd, env });
+  assert.equal(readFileSync(join(cwd, 'out'), 'utf8'), 'written\n');
+});
+
+test('C that gcc 12 only warns of compiles and runs, unless warnings are errors', async (t) => {
+  const { backtab, cwd, env } = project(t, {
+    'old.c': `#include <stdio.h>
+main(argc, argv) char **argv; {
+  char *text;
+  int *wrong = argv;
+  asprintf(&text, "%d %d", twice(-4), 7);
+  later(text);
+  show(3);
+  srand(time(0));
+}
+void later(text) char *text; { puts(text); }
+`,
+    'new.c': `#include <stdio.h>
+long long twice(long long x) { return 2 * x; }
+void show(int x) { printf("%d\\n", x); }
+`,
+  });
+  const { stdout } = await backtab('env', 'sh', '-c', '$CC old.c new.c -s -o old && ./old');
+  assert.equal(stdout, '-8 7\n3\n');
+  const strict = await run(launcher, ['env', 'sh', '-c', '$CC -Werror -c old.c'], { cwd, env });
+  assert.match(strict.stderr, /error: call to undeclared function 'twice'/);
 });
 
 test('cmake builds for Linux, finds only the prefix and installs into it', async (t) => {

@@ -57,6 +57,7 @@ function addCommonOptions(command: Command): void {
         parsePublication,
       ),
     )
+    .option('--argv0 <name>', "the value of argv[0] (default: the program's path as written)")
     .addOption(repeatable('--env <name=value>', 'set an environment variable', parseVariable))
     .addOption(pathPairOption('--file', 'copy a file in before the program starts'))
     .addOption(pathPairOption('--dir', 'copy a directory in before the program starts'))

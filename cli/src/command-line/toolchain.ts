@@ -28,7 +28,7 @@ export function compilerCommand(name: 'c++' | 'cc'): Command {
     ],
     notes: [
       `"backtab ${name} --help" lists clang's options. To build a whole project, use ` +
-        '"backtab configure", "backtab cmake", "backtab meson" or "backtab make".',
+        '"backtab configure", "backtab cmake", "backtab meson", "backtab make" or "backtab env".',
     ],
     manual: 'reference/cli.md#c-and-cc',
   })
@@ -42,14 +42,17 @@ const prefixNote =
   'Libraries are found in the prefix and installed into it. The prefix is prefix/ in the ' +
   "toolchain's directory, or BACKTAB_PREFIX. This machine's own headers and libraries are never used.";
 
+const runningNote =
+  'On Linux with Node.js 24 or newer, the build can run the programs that it links, with access to ' +
+  "this machine's files. BACKTAB_RUN_PROGRAMS=0 makes it a cross build instead.";
+
 /** The help of each build wrapper, and the arguments that show the help of the tool itself. */
 const wrappers: Record<string, Omit<HelpPage, 'manual'> & { usage: string; help: string }> = {
   configure: {
     summary: "run a project's configure script for backtab",
     description:
       "Runs ./configure, or the script that you name, with backtab's compilers. An Autoconf script " +
-      'also gets --host, --build and the answers that it cannot find out when it cross-compiles. ' +
-      'The test programs of any other script run in a tab.',
+      'also gets --host, --build and --prefix.',
     examples: [
       ['Configure the project in this directory', 'backtab configure --disable-nls'],
       ['Configure in a separate build directory', 'backtab configure ../source/configure'],
@@ -61,7 +64,7 @@ const wrappers: Record<string, Omit<HelpPage, 'manual'> & { usage: string; help:
     summary: 'run CMake for backtab',
     description:
       "Runs CMake with a toolchain file for Linux on wasm32 and backtab's compilers. Programs are " +
-      'named NAME.wasm. try_run and ctest run them in Node.js 24 or newer, or else in a tab.',
+      'named NAME.wasm.',
     examples: [
       ['Configure a project', 'backtab cmake -S . -B build -DCMAKE_BUILD_TYPE=Release'],
       ['Build it', 'backtab cmake --build build'],
@@ -72,8 +75,7 @@ const wrappers: Record<string, Omit<HelpPage, 'manual'> & { usage: string; help:
   meson: {
     summary: 'run Meson for backtab',
     description:
-      'Runs Meson. "setup" gets a cross file for Linux on wasm32 and backtab\'s compilers. Checks and ' +
-      'tests run in a tab if Chromium is installed.',
+      'Runs Meson. "setup" gets a cross file for Linux on wasm32 and backtab\'s compilers.',
     examples: [
       ['Configure a project', 'backtab meson setup build'],
       ['Build it', 'backtab meson compile -C build'],
@@ -93,13 +95,29 @@ const wrappers: Record<string, Omit<HelpPage, 'manual'> & { usage: string; help:
     usage: '[make options] [target...]',
     help: '-s --help',
   },
+  env: {
+    summary: 'run any other build script for backtab',
+    description:
+      "Runs a command with CC, CXX, AR and the other variables set to backtab's tools. Without a " +
+      'command, it prints the environment.',
+    examples: [
+      ["Run a project's own script", 'backtab env ./build.sh'],
+      ['Run the tests of a CMake project', 'backtab env ctest --test-dir build'],
+    ],
+    usage: '[name=value...] [command [args...]]',
+    help: 'env --help',
+  },
 };
 
 export function wrapperCommands(): Command[] {
   return Object.entries(wrappers).map(([name, { usage, help, ...page }]) =>
     launcherCommand(name, {
       ...page,
-      notes: [prefixNote, `"backtab ${name} ${help}" shows the help of the tool itself.`],
+      notes: [
+        runningNote,
+        prefixNote,
+        `"backtab ${name} ${help}" shows the help of the tool itself.`,
+      ],
       manual: 'reference/cli.md#configure-cmake-meson-and-make',
     })
       .usage(usage)

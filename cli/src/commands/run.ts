@@ -44,7 +44,7 @@ export interface RunOptions extends RuntimeOptions, Partial<Omit<NodeDescription
 function describe(program: string, args: readonly string[], options: RunOptions): NodeDescription {
   const description = {
     ...nodeFieldsOf(options),
-    argv0: program,
+    argv0: options.argv0 ?? program,
     args,
     env: Object.fromEntries(options.env),
     mounts: [...options.mount, ...options.archive, ...options.bind, ...options.tmp],

@@ -94,7 +94,9 @@ export class Steps {
       GIT_CEILING_DIRECTORIES: this.visible(work),
     };
     const script = join(this.#root, 'ports/port.sh');
-    const [program, ...args] = [...this.#enter, 'bash', script, step, recipe.folder];
+    // The runner of the build's programs has to be inside the namespace.
+    const wrapper = step === 'native' ? [] : [process.execPath, env.BACKTAB_LAUNCHER, 'env'];
+    const [program, ...args] = [...this.#enter, ...wrapper, 'bash', script, step, recipe.folder];
     const log = join(work, 'log');
     const output = openSync(log, 'a');
     const child = spawn(program, args, { env, stdio: ['ignore', output, output] });

@@ -4,8 +4,10 @@
 
 #include "fs/devices.h"
 #include "fs/host_inode.h"
+#include "fs/path_walk.h"
 #include "fs/synthetic.h"
 #include "host/filesystem.h"
+#include "process/arguments.h"
 #include "process/process.h"
 
 namespace kernel {
@@ -67,6 +69,16 @@ void MountAll() {
   }
 }
 
+// Other hosts may name a directory that they do not provide.
+Ref<Entry> FindInitialDirectory() {
+  PathWalk walk;
+  Ref<Entry> entry;
+  const bool found = walk.Start(AT_FDCWD, InitialWorkingDirectory()) == 0 &&
+                     walk.Resolve(true, O_DIRECTORY, entry) == 0 && entry->inode().is_directory();
+  if (!found) entry = &RootDirectory();
+  return entry;
+}
+
 }  // namespace
 
 Entry& RootDirectory() {
@@ -75,8 +87,9 @@ Entry& RootDirectory() {
 }
 
 Entry& WorkingDirectory() {
-  const Ref<Entry>& directory = CurrentProcess().working_directory;
-  return directory ? *directory : RootDirectory();
+  Ref<Entry>& directory = CurrentProcess().working_directory;
+  if (!directory) directory = FindInitialDirectory();
+  return *directory;
 }
 
 void SetWorkingDirectory(Entry& directory) { CurrentProcess().working_directory = &directory; }

@@ -32,6 +32,8 @@ extern "C" char __stack_low[], __stack_high[];
 
 namespace {
 
+constinit int fatal_signal = 0;
+
 // Appends the string and frees it.
 void MoveTo(String& block, WasiString text) {
   // jco allocates nothing for an empty string, and returns the address 1.
@@ -80,6 +82,12 @@ String InitialDirectory() {
 
 uintptr_t MainStackBegin() { return reinterpret_cast<uintptr_t>(__stack_low); }
 size_t MainStackSize() { return reinterpret_cast<uintptr_t>(__stack_high) - MainStackBegin(); }
+
+void NoteFatalSignal(int number) { fatal_signal = number; }
+
+extern "C" __attribute__((export_name("backtab:fatal-signal"))) int backtab_fatal_signal() {
+  return fatal_signal;
+}
 
 void Exit(int status) { backtab_host_exit(status); }
 

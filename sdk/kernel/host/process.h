@@ -26,6 +26,9 @@ String InitialDirectory();
 uintptr_t MainStackBegin();
 size_t MainStackSize();
 
+// Tells backtab's shim that the exit or trap that follows stands for death by this signal.
+void NoteFatalSignal(int number);
+
 [[noreturn]] void Exit(int status);
 
 }  // namespace kernel::host

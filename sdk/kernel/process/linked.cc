@@ -37,6 +37,7 @@ void NoteSignal(int) {}
 void TakeDefaultAction(int number) {
   // Nothing could continue the process.
   if ((kStopSignals & SetOf(number)) != 0) return;
+  host::NoteFatalSignal(number);
   if ((kDumpsCore & SetOf(number)) != 0) {
     RunExitHooks();
     // The host prints the stack.
@@ -46,7 +47,10 @@ void TakeDefaultAction(int number) {
   ExitProcess(128 + number);
 }
 
-void PrepareTrap(int) { RunExitHooks(); }
+void PrepareTrap(int number) {
+  host::NoteFatalSignal(number);
+  RunExitHooks();
+}
 
 Nanoseconds ProcessCpuTime() { return host::Now() - IdleTime(); }
 

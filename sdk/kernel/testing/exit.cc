@@ -5,6 +5,8 @@
 
 namespace kernel::host {
 
+void NoteFatalSignal(int /*number*/) {}
+
 void Exit(int /*status*/) { Panic("the test has ended its process"); }
 
 }  // namespace kernel::host

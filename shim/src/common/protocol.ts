@@ -24,6 +24,15 @@ export type ProgramSource =
 /** A description in which what other parts are called after is never left out. */
 export type NamedNode = NodeDescription & { readonly argv0: string; readonly network: string };
 
+/** The process of this machine that a node stands in for. */
+export interface RelayedProcess {
+  readonly cwd: string;
+  /** Whether standard error is the same file as standard output, so that their order matters. */
+  readonly isMerged: boolean;
+  /** Which standard streams are closed. */
+  readonly closed: NodeDescription['terminal'];
+}
+
 /** Everything a worker needs to start a node. It takes another one after `ended`. */
 export interface StartMessage {
   readonly type: 'start';
@@ -36,6 +45,7 @@ export interface StartMessage {
   readonly layerUrls: LayerUrls;
   /** The address of a WebSocket by which clients of published ports come. */
   readonly tunnel?: string | undefined;
+  readonly relayed?: RelayedProcess | undefined;
   /** The console that the streams offer, and whether its terminal is in raw mode already. */
   readonly console: { readonly size: WindowSize; readonly isRaw: boolean } | undefined;
 }
@@ -101,6 +111,8 @@ export type FromWorker =
   | { readonly type: 'started'; readonly name: string; readonly ip: string }
   /** The worker can take this many more bytes of stdin. */
   | { readonly type: 'stdin-credit'; readonly bytes: number }
+  /** With relayed streams: the program waits for at most this many bytes of stdin. */
+  | { readonly type: 'stdin-demand'; readonly bytes: number }
   /** The program closed its stdin. */
   | { readonly type: 'stdin-closed' }
   | { readonly type: 'claims'; readonly claims: Claims }
@@ -131,6 +143,8 @@ export type FromWorker =
   | {
       readonly type: 'ended';
       readonly outcome: WorkerOutcome;
+      /** The signal that the program has died of. */
+      readonly signal?: number | undefined;
       readonly outputs: readonly (readonly [string, Uint8Array])[];
     };
 

@@ -7,3 +7,5 @@
 export * from '../index.ts';
 export { runtimeProblem, runtimeProblem as browserProblem } from './engine.ts';
 export { setDiskDirectory } from './origin.ts';
+/** @internal */
+export { reuseWorkers } from './worker-pool.ts';

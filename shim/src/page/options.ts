@@ -1,6 +1,7 @@
 import { integer, JsonValue, object } from '../json.ts';
 import type { WindowSize } from '../wasi/window-size.ts';
 import type { AdaptedProgram } from '../wasi/program.ts';
+import type { RelayedProcess } from '../common/protocol.ts';
 import { guestPath, nodeFieldsOf, readNode, type NodeDescription } from '../common/description.ts';
 
 /** The fields of a description that `spawn` also takes in handier forms. */
@@ -85,6 +86,18 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
    * @internal
    */
   readonly tunnel?: string | undefined;
+  /**
+   * For a node that stands in for a process of this machine.
+   *
+   * @internal
+   */
+  readonly relay?: {
+    readonly process: RelayedProcess;
+    /** The program waits for input. It asks again after one write to `stdin`. */
+    wantsInput(mostBytes: number): void;
+    /** Called before `exited` resolves, which does not tell a signal from an exit status. */
+    diedOf(signal: number): void;
+  };
 }
 
 /**

@@ -118,6 +118,7 @@ class PageNode implements Node {
   readonly #exitedResolvers = Promise.withResolvers<ExitStatus>();
   readonly #trace: SpawnOptions['trace'];
   readonly #progress: SpawnOptions['progress'];
+  readonly #relay: SpawnOptions['relay'];
   /** What withdraws the node's requests for ports, by channel. */
   readonly #portRequests = new Map<string, () => void>();
   /** Tells other machines that the node is dead; undefined where there are none. */
@@ -148,6 +149,7 @@ class PageNode implements Node {
     if ([node, ...mounts].some(({ disk }) => disk !== undefined)) this.#watchdog.allow();
     this.#trace = options.trace;
     this.#progress = options.progress;
+    this.#relay = options.relay;
     this.started = this.#startedResolvers.promise;
     // Whoever waits only for `exited` must not be told of an unhandled rejection.
     this.started.catch(() => undefined);
@@ -187,6 +189,7 @@ class PageNode implements Node {
       natsUrl,
       layerUrls: layerUrls(),
       tunnel: options.tunnel,
+      relayed: options.relay?.process,
       console: size && { size, isRaw: this.#enterRawMode === undefined },
     });
   }
@@ -253,6 +256,9 @@ class PageNode implements Node {
       case 'stdin-credit':
         this.#input.grant(message.bytes);
         break;
+      case 'stdin-demand':
+        this.#relay?.wantsInput(message.bytes);
+        break;
       case 'stdin-closed':
         this.#input.close();
         break;
@@ -304,7 +310,8 @@ class PageNode implements Node {
         this.#publications.settle(message);
         break;
       case 'ended': {
-        const { outcome } = message;
+        const { outcome, signal } = message;
+        if (signal !== undefined) this.#relay?.diedOf(signal);
         const outputs = Object.fromEntries(message.outputs);
         if (outcome.reason === 'exit') {
           this.#end({ ...outcome, outputs });

@@ -28,6 +28,8 @@ export interface Claims {
 
 /** The events that wait for one program; ready while there are any. */
 export class Outside implements Readiness {
+  /** The signal that the program has died of, once it has ended. */
+  fatalSignal: number | undefined;
   readonly #clock: Clock;
   /** By kind: an event replaces a waiting one of its kind. */
   readonly #events = new Map<number, number>();

@@ -26,6 +26,7 @@ import {
 } from '../common/protocol.ts';
 import { answerProcessQuestions } from '../common/process-questions.ts';
 import { reachOf } from '../common/reach.ts';
+import { relayStreams } from './relayed-streams.ts';
 import { RemoteLocks } from './remote-locks.ts';
 import { RemotePorts } from './remote-ports.ts';
 import { startNode, type NodeParts, type RunningNode } from './run-node.ts';
@@ -125,7 +126,7 @@ export class WorkerNode {
     this.#node = startNode(this.#host, (signal) => this.#prepare(start, signal));
     void this.#node.ended.then((result) => {
       this.#hasEnded = true;
-      shell.post({ type: 'ended', ...result });
+      shell.post({ type: 'ended', ...result, signal: this.#outside.fatalSignal });
     });
   }
 
@@ -183,7 +184,7 @@ export class WorkerNode {
   }
 
   #prepare(
-    { program, node, files, natsUrl, tunnel }: StartMessage,
+    { program, node, files, natsUrl, tunnel, relayed }: StartMessage,
     signal: AbortSignal,
   ): NodeParts {
     const host = this.#host;
@@ -218,6 +219,8 @@ export class WorkerNode {
     const { openFile } = this.#shell;
     const disks = this.#shell.disks(host);
     const openDirectory = this.#shell.directoryOpener?.();
+    const streams = { stdin: this.#stdin, ...this.#outputs };
+    const demand = (bytes: number): void => this.#post({ type: 'stdin-demand', bytes });
     const mounting = { host, disks, openFile, openDirectory, signal, progress, warn };
     return {
       program: fetchProgram(host, program, this.#shell, signal),
@@ -232,9 +235,8 @@ export class WorkerNode {
           ...(node.name !== undefined && { HOSTNAME: node.name }),
           ...node.env,
         }),
-        cwd: '/',
-        stdin: this.#stdin,
-        ...this.#outputs,
+        cwd: relayed?.cwd ?? '/',
+        ...(relayed ? relayStreams(streams, relayed, demand) : streams),
         terminals: node.terminal,
       },
       outside: this.#outside,

@@ -109,7 +109,10 @@ void EndAllProcesses() {
 
 void NoteEndOfChild(const SharedProcess& process) {
   last_status = process.event.status + (process.event.code == CLD_EXITED ? 0 : 128);
-  if (process.id == kFirstProcessId) first_status = last_status;
+  if (process.id == kFirstProcessId) {
+    first_status = last_status;
+    if (process.event.code != CLD_EXITED) host::NoteFatalSignal(process.event.status);
+  }
   Wake(main_task);
 }
 

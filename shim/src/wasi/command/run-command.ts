@@ -13,7 +13,7 @@ import { ComponentInstance } from './component-instance.ts';
 import { PROC_EXIT } from '../imports.ts';
 import { loadLayer } from '../layers.ts';
 import type { Outside } from '../outside.ts';
-import { ProcessHost } from '../processes/host.ts';
+import { ProcessHost, signalOf } from '../processes/host.ts';
 import {
   ProgramError,
   type ComponentProgram,
@@ -24,6 +24,8 @@ import type { Trace } from '../trace.ts';
 import { ProgramTracer } from '../trace/index.ts';
 import { ModuleInstance } from './module-instance.ts';
 import { completeWorld, type Extension, type WorldParts } from './world.ts';
+
+const FATAL_SIGNAL_EXPORT = 'backtab:fatal-signal';
 
 /** How a program ended. */
 export type Outcome =
@@ -132,6 +134,7 @@ class Run {
     const decide = this.#decide;
     this.#decide = undefined;
     this.#suspensions.end();
+    if (decide) this.#noteFatalSignal();
     decide?.(outcome());
   }
 
@@ -228,12 +231,22 @@ class Run {
 
   /** @param thread - the thread that trapped, unless it was the main one */
   async #trapOutcome(error: unknown, thread?: string): Promise<Outcome> {
+    if (this.#outside) this.#outside.fatalSignal ??= signalOf(error);
     const sources = this.#store === undefined ? this.#guests : [this.#store];
     const cause = sources.find(({ trapCause }) => trapCause !== undefined)?.trapCause;
     return {
       kind: 'trap',
       ...(await reportTrap(this.#host, { error, cause, thread }, this.#instances)),
     };
+  }
+
+  /** WASI has only exit statuses, so the kernel of a C program has an export for its signal. */
+  #noteFatalSignal(): void {
+    const asked = this.#instances.find(({ exports }) => FATAL_SIGNAL_EXPORT in exports);
+    const ask = asked?.exports[FATAL_SIGNAL_EXPORT];
+    // cast: the export takes nothing and returns a number.
+    const noted = typeof ask === 'function' ? (ask as () => number)() : 0;
+    if (this.#outside && noted !== 0) this.#outside.fatalSignal = noted;
   }
 
   #instantiated(instance: CoreInstance, processes?: ProcessHost): void {

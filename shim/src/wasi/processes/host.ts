@@ -149,7 +149,7 @@ function entryFunction({ exports }: ProgramInstance): number | undefined {
 }
 
 /** Engines tell traps apart only by their messages. */
-function signalOf(error: unknown): number {
+export function signalOf(error: unknown): number {
   if (error instanceof WebAssembly.Exception) return signal.abort;
   const message = error instanceof Error ? error.message : '';
   if (/unreachable/i.test(message)) return signal.illegalInstruction;

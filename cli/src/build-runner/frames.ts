@@ -1,0 +1,58 @@
+/**
+ * The frames between the runner and sdk/cross/run_client.c. A frame is a letter, the size of its payload
+ * and the payload. Letters and numbers take 32 bits, in this machine's byte order.
+ *
+ * | From the client | Payload |
+ * |---|---|
+ * | `d`, `p` | The working directory; the program's path |
+ * | `a`, `e` | One argument, from `argv[0]` on; one variable as `NAME=VALUE` |
+ * | `r` | Runs the program. For each standard stream: `c` closed, `t` terminal, `=` the same file as standard output, or `p` |
+ * | `0` | Standard input; empty at its end |
+ * | `b` | The number of an output stream that has lost its reader |
+ * | `k` | The number of a signal for the program |
+ *
+ * | From the runner | Payload |
+ * |---|---|
+ * | `0` | The most bytes of input that the program waits for |
+ * | `1`, `2` | Standard output; standard error |
+ * | `x`, `k` | The exit status; the signal that has ended the program |
+ */
+
+const headerSize = 8;
+
+/** One frame. */
+export interface Frame {
+  readonly type: string;
+  readonly payload: Uint8Array;
+}
+
+/** The number that these bytes start with. */
+export function numberIn(bytes: Uint8Array): number {
+  return new Uint32Array(Uint8Array.from(bytes.subarray(0, 4)).buffer)[0] ?? 0;
+}
+
+/** The bytes of a frame. */
+export function encodeFrame(type: string, payload: Uint8Array | number): Uint8Array {
+  const bytes = typeof payload === 'number' ? bytesOf(payload) : payload;
+  return Buffer.concat([bytesOf(type.charCodeAt(0), bytes.length), bytes]);
+}
+
+function bytesOf(...numbers: number[]): Uint8Array {
+  return new Uint8Array(Uint32Array.from(numbers).buffer);
+}
+
+/** Splits a stream of bytes into frames. */
+export async function* readFrames(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Frame> {
+  let unread = new Uint8Array(0);
+  for await (const chunk of chunks) {
+    // Not a Buffer, whose slice() does not copy.
+    unread = new Uint8Array(Buffer.concat([unread, chunk]));
+    while (unread.length >= headerSize) {
+      const end = headerSize + numberIn(unread.subarray(4));
+      if (unread.length < end) break;
+      const type = String.fromCharCode(numberIn(unread));
+      yield { type, payload: unread.subarray(headerSize, end) };
+      unread = unread.subarray(end);
+    }
+  }
+}

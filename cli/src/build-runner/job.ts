@@ -1,0 +1,150 @@
+/** Runs the program that one client of the runner asks for. */
+import { isUtf8 } from 'node:buffer';
+import { accessSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import { constants } from 'node:os';
+import { resolve } from 'node:path';
+import { signalNames } from '../../../shim/src/nodejs/description.ts';
+import { spawn, type Node } from '../../../shim/src/nodejs/index.ts';
+import { messageOf, ToolError, toolStatus } from '../errors.ts';
+import { encodeFrame, numberIn, readFrames, type Frame } from './frames.ts';
+
+/** Resolves when the client has hung up, which kills a program that still runs. Never rejects. */
+export async function serveClient(socket: Socket): Promise<void> {
+  const job = new Job(socket);
+  // The loop below ends with the same error.
+  socket.on('error', () => undefined);
+  try {
+    for await (const frame of readFrames(socket)) job.receive(frame);
+  } catch {
+    // The client was killed.
+  }
+  job.kill();
+}
+
+const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
+
+const ignore = (): void => undefined;
+
+class Job {
+  readonly #socket: Socket;
+  /** The frames before the one that runs the program. */
+  readonly #request: Frame[] = [];
+  #node: Node | undefined;
+  #input: WritableStreamDefaultWriter<Uint8Array> | undefined;
+  #outputs: ReadableStreamDefaultReader<Uint8Array>[] = [];
+  #lastSignal: number | undefined;
+  #fatalSignal: number | undefined;
+
+  constructor(socket: Socket) {
+    this.#socket = socket;
+  }
+
+  receive(frame: Frame): void {
+    const { type, payload } = frame;
+    switch (type) {
+      case 'r':
+        void this.#run(textOf(payload));
+        break;
+      case '0':
+        // The program may have ended since it asked.
+        (payload.length > 0 ? this.#input?.write(payload) : this.#input?.close())?.catch(ignore);
+        break;
+      case 'b':
+        this.#outputs[numberIn(payload) - 1]?.cancel().catch(ignore);
+        break;
+      case 'k':
+        this.#lastSignal = numberIn(payload);
+        this.#node?.kill(signalNames.find((name) => constants.signals[name] === this.#lastSignal));
+        break;
+      default:
+        this.#request.push(frame);
+    }
+  }
+
+  kill(): void {
+    this.#node?.kill();
+  }
+
+  async #run(streams: string): Promise<void> {
+    try {
+      const node = (this.#node = this.#spawn(streams));
+      this.#input = node.stdin.getWriter();
+      this.#outputs = [node.stdout.getReader(), node.stderr.getReader()];
+      const copied = Promise.all(this.#outputs.map((from, index) => this.#copy(from, index + 1)));
+      const exit = await node.exited;
+      const signal = exit.reason === 'killed' ? exit.status - 128 : this.#fatalSignal;
+      // The client may be blocked on its output, and would not get as far as an answer.
+      if (signal !== undefined && signal === this.#lastSignal) return void this.#socket.destroy();
+      await copied;
+      if (exit.reason === 'error') throw new ToolError(exit.message);
+      if (exit.reason === 'trap') await this.#report(`trapped: ${exit.message?.trimEnd() ?? ''}`);
+      await (signal === undefined ? this.#send('x', exit.status) : this.#send('k', signal));
+    } catch (error) {
+      await this.#report(messageOf(error));
+      await this.#send('x', toolStatus.failure);
+    }
+  }
+
+  #spawn([stdin, stdout, stderr]: string): Node {
+    // One stray variable must not stop every program of a build.
+    const unreadable = this.#request.find(({ type, payload }) => type !== 'e' && !isUtf8(payload));
+    if (unreadable) {
+      throw new ToolError(
+        `WASI passes only UTF-8, which "${textOf(unreadable.payload)}" is not; rename or convert it`,
+      );
+    }
+    const [cwd = '/'] = this.#texts('d');
+    // A program that cannot enter its directory would start in the machine's root instead.
+    accessSync(cwd);
+    if (/^\/(dev|proc|sys)(\/|$)/.test(cwd)) {
+      throw new ToolError(`programs cannot see ${cwd}; build outside of /dev, /proc and /sys`);
+    }
+    const [argv0 = '', ...args] = this.#texts('a');
+    const variables = this.#texts('e').map((text) => text.split(/=(.*)/s, 2));
+    const isMerged = stderr === '=';
+    return spawn({
+      program: resolve(cwd, ...this.#texts('p')),
+      argv0,
+      args,
+      env: Object.fromEntries(variables.map(([name = '', value = '']) => [name, value])),
+      mounts: { '/': { directory: '/' } },
+      terminal: {
+        stdin: stdin === 't',
+        stdout: stdout === 't',
+        stderr: (isMerged ? stdout : stderr) === 't',
+      },
+      relay: {
+        process: {
+          cwd,
+          isMerged,
+          closed: { stdin: stdin === 'c', stdout: stdout === 'c', stderr: stderr === 'c' },
+        },
+        wantsInput: (bytes) => void this.#send('0', bytes),
+        diedOf: (signal) => (this.#fatalSignal = signal),
+      },
+      workerUrl: new URL('./page/node-worker.cjs', import.meta.url),
+    });
+  }
+
+  #texts(wanted: string): string[] {
+    return this.#request.flatMap(({ type, payload }) =>
+      type === wanted && isUtf8(payload) ? textOf(payload) : [],
+    );
+  }
+
+  async #copy(from: ReadableStreamDefaultReader<Uint8Array>, stream: number): Promise<void> {
+    for (let next = await from.read(); !next.done; next = await from.read()) {
+      await this.#send(String(stream), next.value);
+    }
+  }
+
+  #report(message: string): Promise<void> {
+    return this.#send('2', Buffer.from(`backtab: ${this.#texts('p').join()}: ${message}\n`));
+  }
+
+  /** Resolves when the socket has taken the frame, or is closed. */
+  #send(type: string, payload: Uint8Array | number): Promise<void> {
+    return new Promise((sent) => this.#socket.write(encodeFrame(type, payload), () => sent()));
+  }
+}

@@ -1,0 +1,19 @@
+/**
+ * The runner: the process that runs the programs of one build, on warm workers. Its parent passes it
+ * the clients' connections (listener.ts). Without such a parent it serves one client, on descriptor 3.
+ * It never outlives either.
+ */
+import { Socket } from 'node:net';
+import { reuseWorkers } from '../../../shim/src/nodejs/index.ts';
+import { serveClient } from './job.ts';
+
+if (process.send === undefined) {
+  await serveClient(new Socket({ fd: 3 }));
+  process.exit();
+}
+reuseWorkers();
+process.on('message', (_, socket) => {
+  if (socket instanceof Socket) void serveClient(socket);
+});
+process.on('disconnect', () => process.exit());
+if (!process.connected) process.exit();

@@ -1,0 +1,270 @@
+// run-client SOCKET PROGRAM ARGV0 [ARGUMENT…]
+//
+// Stands in for a WebAssembly program among a build's processes. The runner behind SOCKET runs the
+// program; this process passes on the standard streams and signals, and ends as the program does.
+// Without a runner there, it starts the script RUNNER, which the build defines, for this one
+// program. cli/src/build-runner/frames.ts describes the frames.
+
+#define _GNU_SOURCE
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+enum { kFailure = 125, kChunkSize = 1 << 16, kOwnRunnerDescriptor = 3 };
+
+struct Header {
+  uint32_t type;
+  uint32_t size;
+};
+
+static const int kForwarded[] = {SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM};
+
+static const char *program;
+static int runner = -1;
+static sigset_t forwarded;
+static volatile sig_atomic_t last_signal;
+static bool has_lost_data;
+
+static void Report(const char *problem, const char *cause) {
+  fprintf(stderr, "backtab: %s: %s: %s\n", program, problem, cause);
+}
+
+static _Noreturn void Fail(const char *problem, const char *cause) {
+  Report(problem, cause);
+  _exit(kFailure);
+}
+
+static _Noreturn void DieOf(int number) {
+  // A core file would show this process, and not the program.
+  setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
+  signal(number, SIG_DFL);
+  sigset_t none;
+  sigemptyset(&none);
+  sigprocmask(SIG_SETMASK, &none, NULL);
+  raise(number);
+  _exit(128 + number);
+}
+
+// The runner hangs up without an answer when one of our signals has ended the program.
+static _Noreturn void EndWithoutAnswer(void) {
+  if (last_signal) DieOf(last_signal);
+  Fail("the program did not finish", "the build's runner has ended");
+}
+
+// A failure is left to the next Receive, since the answer may have arrived already.
+static void SendBytes(const void *bytes, size_t size) {
+  for (ssize_t sent; size > 0 && (sent = send(runner, bytes, size, MSG_NOSIGNAL)) > 0;) {
+    bytes = (const char *)bytes + sent;
+    size -= sent;
+  }
+}
+
+static void Send(char type, const void *payload, size_t size) {
+  // The signal handler sends frames, too.
+  sigset_t before;
+  sigprocmask(SIG_BLOCK, &forwarded, &before);
+  SendBytes(&(struct Header){type, size}, sizeof(struct Header));
+  SendBytes(payload, size);
+  sigprocmask(SIG_SETMASK, &before, NULL);
+}
+
+static void SendText(char type, const char *text) { Send(type, text, strlen(text)); }
+
+static void SendNumber(char type, uint32_t number) { Send(type, &number, sizeof number); }
+
+static void Receive(void *bytes, size_t size) {
+  while (size > 0) {
+    const ssize_t received = read(runner, bytes, size);
+    if (received < 0 && errno == EINTR) continue;
+    if (received <= 0) EndWithoutAnswer();
+    bytes = (char *)bytes + received;
+    size -= received;
+  }
+}
+
+static void Forward(int number) {
+  const int error = errno;
+  last_signal = number;
+  SendNumber('k', number);
+  errno = error;
+}
+
+static void ForwardSignals(void) {
+  for (size_t i = 0; i < sizeof kForwarded / sizeof *kForwarded; ++i) {
+    struct sigaction action;
+    sigaction(kForwarded[i], NULL, &action);
+    // As after nohup, or in a shell's background job.
+    if (action.sa_handler == SIG_IGN) continue;
+    action = (struct sigaction){.sa_handler = Forward, .sa_mask = forwarded};
+    sigaction(kForwarded[i], &action, NULL);
+  }
+  signal(SIGPIPE, SIG_IGN);
+}
+
+static bool IsSameFile(const struct stat *a, const struct stat *b) {
+  return a->st_dev == b->st_dev && a->st_ino == b->st_ino;
+}
+
+// Whether another process has the same entry in /proc as this one.
+static bool Shares(pid_t other, const char *entry) {
+  char paths[2][64];
+  struct stat status[2];
+  snprintf(paths[0], sizeof *paths, "/proc/self/%s", entry);
+  snprintf(paths[1], sizeof *paths, "/proc/%d/%s", (int)other, entry);
+  return stat(paths[0], &status[0]) == 0 && stat(paths[1], &status[1]) == 0 &&
+         IsSameFile(&status[0], &status[1]);
+}
+
+// Whether the runner has our rights and sees our files. A build can use sudo, chroot or unshare,
+// and another user can take the path of a wrapper that has ended.
+static bool IsRunnerOurs(void) {
+  struct ucred peer;
+  socklen_t size = sizeof peer;
+  return getsockopt(runner, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 && peer.uid == geteuid() &&
+         Shares(peer.pid, "ns/mnt") && Shares(peer.pid, "root");
+}
+
+static bool Connect(const char *path) {
+  struct sockaddr_un address = {.sun_family = AF_UNIX};
+  if (!*path || strlen(path) >= sizeof address.sun_path) return false;
+  memcpy(address.sun_path, path, strlen(path));
+  runner = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (connect(runner, (struct sockaddr *)&address, sizeof address) == 0 && IsRunnerOurs())
+    return true;
+  close(runner);
+  return false;
+}
+
+// That runner exits when its connection closes.
+static void StartOwnRunner(void) {
+  int ends[2];
+  const pid_t child = socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0 ? fork() : -1;
+  if (child < 0) Fail("cannot start a runner", strerror(errno));
+  if (child == 0) {
+    // The terminal's signals reach the program through this process.
+    setsid();
+    close(ends[0]);
+    dup2(ends[1], kOwnRunnerDescriptor);
+    const int null = open("/dev/null", O_RDWR);
+    dup2(null, STDIN_FILENO);
+    dup2(null, STDOUT_FILENO);
+    execl(RUNNER, RUNNER, (char *)NULL);
+    Fail("cannot start " RUNNER, strerror(errno));
+  }
+  close(ends[1]);
+  runner = ends[0];
+}
+
+// Writes a letter for each standard stream. Closed ones are opened, so that no socket takes their
+// numbers.
+static void DescribeStreams(char letters[3]) {
+  struct stat status[3];
+  for (int stream = 0; stream < 3; ++stream) {
+    if (fstat(stream, &status[stream]) != 0) {
+      letters[stream] = 'c';
+      open("/dev/null", O_RDWR);
+    } else {
+      letters[stream] = isatty(stream) ? 't' : 'p';
+    }
+  }
+  if (letters[1] != 'c' && letters[2] != 'c' && IsSameFile(&status[1], &status[2])) {
+    letters[2] = '=';
+  }
+}
+
+static void Write(int stream, const char *bytes, size_t size) {
+  static bool is_broken[3];
+  while (size > 0 && !is_broken[stream]) {
+    struct pollfd ends[] = {{stream, POLLOUT, 0}, {runner, POLLRDHUP, 0}};
+    if (poll(ends, 2, -1) < 0) continue;
+    if (!ends[0].revents) EndWithoutAnswer();
+    const ssize_t written = write(stream, bytes, size);
+    if (written >= 0) {
+      bytes += written;
+      size -= written;
+    } else if (errno == EPIPE) {
+      is_broken[stream] = true;
+      SendNumber('b', stream);
+    } else if (errno != EINTR && errno != EAGAIN) {
+      is_broken[stream] = has_lost_data = true;
+      Report("cannot write its output", strerror(errno));
+    }
+  }
+}
+
+// Returns how much input the program still waits for.
+static size_t ReadInput(size_t wanted) {
+  static char chunk[kChunkSize];
+  const ssize_t size = read(STDIN_FILENO, chunk, wanted < sizeof chunk ? wanted : sizeof chunk);
+  if (size < 0 && (errno == EINTR || errno == EAGAIN)) return wanted;
+  if (size < 0) {
+    has_lost_data = true;
+    Report("cannot read its input", strerror(errno));
+  }
+  Send('0', chunk, size < 0 ? 0 : size);
+  return 0;
+}
+
+static _Noreturn void Relay(void) {
+  static char chunk[kChunkSize];
+  // Input is read only on demand. What the program does not take belongs to the next command.
+  size_t wanted = 0;
+  for (;;) {
+    struct pollfd ends[] = {{runner, POLLIN, 0}, {wanted ? STDIN_FILENO : -1, POLLIN, 0}};
+    if (poll(ends, 2, -1) < 0) continue;
+    if (!ends[0].revents) {
+      wanted = ReadInput(wanted);
+      continue;
+    }
+    struct Header header;
+    Receive(&header, sizeof header);
+    if (header.type == '1' || header.type == '2') {
+      for (size_t size; header.size > 0; header.size -= size) {
+        size = header.size < sizeof chunk ? header.size : sizeof chunk;
+        Receive(chunk, size);
+        Write((int)header.type - '0', chunk, size);
+      }
+      continue;
+    }
+    uint32_t number;
+    Receive(&number, sizeof number);
+    if (header.type == 'x') _exit(number == 0 && has_lost_data ? 1 : (int)number);
+    if (header.type == 'k') DieOf((int)number);
+    wanted = number;
+  }
+}
+
+int main(int count, char **arguments) {
+  if (count < 3) return kFailure;
+  // running.sh asks whether the hook leads here.
+  if (strcmp(arguments[1], "probe") == 0) return 0;
+  program = arguments[2];
+  char streams[3];
+  DescribeStreams(streams);
+  sigemptyset(&forwarded);
+  for (size_t i = 0; i < sizeof kForwarded / sizeof *kForwarded; ++i) {
+    sigaddset(&forwarded, kForwarded[i]);
+  }
+  char *directory = getcwd(NULL, 0);
+  if (!directory) Fail("cannot find the working directory", strerror(errno));
+  if (!Connect(arguments[1])) StartOwnRunner();
+  SendText('d', directory);
+  free(directory);
+  SendText('p', program);
+  for (int i = 3; i < count; ++i) SendText('a', arguments[i]);
+  for (char **variable = environ; *variable; ++variable) SendText('e', *variable);
+  Send('r', streams, sizeof streams);
+  ForwardSignals();
+  Relay();
+}
