@@ -140,6 +140,17 @@ test('disks have their faults from the start, and lose them on heal', async (t) 
   assert.equal(await flushed(kv), 'ok');
 });
 
+test('a commit that hangs fails when its node ends', async (t) => {
+  const fixture = new Fixture(t);
+  const life = new AbortController();
+  const disk = await fixture.disk(await fixture.parts(life), 'kv');
+  await fixture.faults().disk('kv', { hang: true });
+  const flushing = flushed(disk);
+  await turns(20);
+  life.abort();
+  assert.equal(await flushing, 'EIO');
+});
+
 test('faults of several pages add up, and each end with their page', async (t) => {
   const fixture = new Fixture(t);
   const [first, second] = [fixture.faults(), fixture.faults()];

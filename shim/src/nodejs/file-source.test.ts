@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -32,4 +32,14 @@ test('a mounted tar file may get another time, but no other contents', async (t)
   assert.deepEqual(await readFile(disk, 'a'), bodyOf(1));
   await write(2, 3);
   await assert.rejects(readFile(disk, 'b'), { code: 'EIO', message: /has changed/ });
+});
+
+test('the file is closed when its node ends', { skip: process.platform !== 'linux' }, async () => {
+  const life = new AbortController();
+  const source = new FileSource(import.meta.url, life.signal);
+  await source.read(0, 1);
+  const open = readdirSync('/proc/self/fd').length;
+  life.abort();
+  assert.equal(readdirSync('/proc/self/fd').length, open - 1);
+  await assert.rejects(source.read(0, 1), { name: 'AbortError' });
 });
