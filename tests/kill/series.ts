@@ -127,7 +127,7 @@ export class Series {
       await this.#explained(blocker.name, this.#live(blocker, 'blocked', 1));
     }
     const made = this.#made.splice(0);
-    const deadline = performance.now() + PATIENCE_MS / 2;
+    const deadline = performance.now() + PATIENCE_MS / 4;
     do {
       // A reference that was just read keeps its target until the task ends.
       await this.#host.nextTask();
@@ -289,10 +289,10 @@ export class Series {
     return instance;
   }
 
-  /** A host that reports events, and counts what is open. Every part of a node refers to it. */
-  #watchedHost(): Host {
+  /** An origin that counts what is open. */
+  #watchedOrigin(): Origin {
     const { origin } = this.#engine;
-    const host = new RealHost({
+    return {
       machine: () => origin.machine(),
       openChannel: (name) => {
         const channel = origin.openChannel(name);
@@ -321,7 +321,12 @@ export class Series {
         };
         return locks;
       },
-    });
+    };
+  }
+
+  /** A host that reports events. Every part of a node refers to it. */
+  #watchedHost(): Host {
+    const host = new RealHost(this.#watchedOrigin());
     const [now, compile] = [host.now.bind(host), host.compile.bind(host)];
     const instantiate = host.instantiate.bind(host);
     host.now = () => (this.#onevent('clock'), now());

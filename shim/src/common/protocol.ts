@@ -113,8 +113,6 @@ export type FromWorker =
   | { readonly type: 'stdin-credit'; readonly bytes: number }
   /** With relayed streams: the program waits for at most this many bytes of stdin. */
   | { readonly type: 'stdin-demand'; readonly bytes: number }
-  /** The program closed its stdin. */
-  | { readonly type: 'stdin-closed' }
   | { readonly type: 'claims'; readonly claims: Claims }
   /** The signals that the program survives from now on, in the form of claims. */
   | { readonly type: 'catches'; readonly signals: number }

@@ -92,14 +92,19 @@ export class WebLocks implements LockHolder {
 
   watch(name: string, gone: () => void): () => void {
     const controller = new AbortController();
+    // Firefox keeps a lock's callback after the request's end, when it must then refer to nothing.
+    const once = [gone];
     // Shared, so that all who watch one node learn of its end at the same moment.
     this.#manager
-      .request(name, { mode: 'shared', signal: controller.signal }, () => gone())
+      .request(name, { mode: 'shared', signal: controller.signal }, () => once.pop()?.())
       .catch(
         // Only an abort rejects this request, and that is the watch's regular end.
         () => undefined,
       );
-    return () => controller.abort();
+    return () => {
+      once.pop();
+      controller.abort();
+    };
   }
 
   /** Requests the lock; resolves once it is held (true) or was not to be had (false). */

@@ -259,9 +259,6 @@ class PageNode implements Node {
       case 'stdin-demand':
         this.#relay?.wantsInput(message.bytes);
         break;
-      case 'stdin-closed':
-        this.#input.close();
-        break;
       case 'claims':
         this.#claimedSignals = message.claims.signals;
         if (message.claims.shutdownMs) this.#watchdog.allow(message.claims.shutdownMs);

@@ -67,18 +67,28 @@ export class Ownership {
   take(cancel?: AbortSignal): Promise<undefined> {
     const name = nameInOrigin(this.#disk);
     const { promise, resolve, reject } = Promise.withResolvers<undefined>();
+    // Not AbortSignal.any, through which Firefox's copy of the request would keep the node alive.
+    const request = new AbortController();
+    const { signal } = request;
     const timeout = AbortSignal.timeout(this.#waitMs);
-    const signal = cancel ? AbortSignal.any([timeout, cancel]) : timeout;
-    const held = this.#locks.request(name, { signal }, () => {
-      resolve(undefined);
-      const { promise: released, resolve: release } = Promise.withResolvers<undefined>();
-      this.#release = () => release(undefined);
+    const abort = (): void => request.abort(timeout.reason);
+    if (cancel?.aborted === true) abort();
+    for (const source of [timeout, cancel]) source?.addEventListener('abort', abort);
+    const granted = Promise.withResolvers<boolean>();
+    const released = Promise.withResolvers<undefined>();
+    const hold = holding(granted.resolve, released.promise);
+    const held = this.#locks.request(name, { signal }, hold);
+    void granted.promise.then((isGranted) => {
+      for (const source of [timeout, cancel]) source?.removeEventListener('abort', abort);
+      if (!isGranted) return;
+      this.#release = () => released.resolve(undefined);
       // Nothing waits for the label: it only tells others whom to ask for the disk.
       const label = ownerPrefix(this.#disk) + encodeURIComponent(this.#owner);
-      if (this.#owner !== '') this.#locks.request(label, () => released).catch(() => undefined);
-      return released;
+      if (this.#owner !== '') this.#locks.request(label, hold).catch(() => undefined);
+      resolve(undefined);
     });
     held.catch(async (error: unknown) => {
+      granted.resolve(false);
       if (this.#release !== undefined) {
         // Granted before, so this is the end of the lock, not of the request.
         this.#stolen();
@@ -101,6 +111,14 @@ export class Ownership {
     this.#release?.();
     this.#release = undefined;
   }
+}
+
+/** Firefox keeps a lock's callback after its release, so this one must not refer to the store. */
+function holding(grant: (isGranted: true) => void, released: Promise<void>): () => Promise<void> {
+  return () => {
+    grant(true);
+    return released;
+  };
 }
 
 /** The error of whoever wants a disk that another has. */
