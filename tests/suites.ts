@@ -255,6 +255,7 @@ export const suites: Suite[] = [
     files: ['raft-wasm/jepsen.test.ts'],
     env: { BACKTAB_TEST_BROWSER: 'chromium' },
   },
+  { name: 'kill', kind: 'node', files: ['tests/kill/*.test.ts'] },
   {
     name: 'crash-chromium',
     kind: 'node',
