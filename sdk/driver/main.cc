@@ -24,6 +24,7 @@
 #include "earlier_objects.h"
 #include "failing_calls.h"
 #include "jobs.h"
+#include "large_functions.h"
 #include "link_step.h"
 #include "placement.h"
 #include "response_file.h"
@@ -133,7 +134,10 @@ class Driver {
 
   int Compile(const CommandLine& command) {
     std::vector<std::string> clang = ClangArguments(mode_, configuration_, command, "", "", "");
-    if (!configuration_.single_process.empty() && std::ranges::count(clang, "-###") == 0) {
+    const bool needs_jobs =
+        !configuration_.single_process.empty() ||
+        (std::ranges::count(clang, "-c") > 0 && MayHaveLargeFunctions(command.arguments));
+    if (needs_jobs && std::ranges::count(clang, "-###") == 0) {
       if (!MakeTemporary()) return Fail("cannot make a temporary directory");
       std::vector<Job> jobs;
       const int status = ListJobs(std::move(clang), jobs);
@@ -169,7 +173,9 @@ class Driver {
       int status = result;
       if (std::ranges::none_of(job, [&](const auto& file) { return missing.contains(file); })) {
         if (verbose_) PrintError(JobLine(job));
-        status = Started(job[0], Run(Shorten(job)));
+        status = RunInSteps(job, temporary_, [this](const Job& step) {
+          return Started(step[0], Run(Shorten(step)));
+        });
       }
       if (status == 0) continue;
       missing.insert(LinkerOption(job, "-o"));
