@@ -128,20 +128,8 @@ const crossVariables = (toolchain) => ({
 
 /** @param {readonly string[]} components */
 async function setUp(components) {
-  const toolchain = await toolchainDirectory();
-  let [sdk, left] = [join(root, 'sdk'), components];
-  if (!isCheckout) {
-    const installed = await loadToolchain();
-    const wantsToolchain = components.length === 0 || components.includes('toolchain');
-    if (wantsToolchain && (await installed.setUpFromPackage(root, toolchain))) {
-      left = components.filter((component) => component !== 'toolchain');
-      if (left.length === 0) return;
-    } else if (wantsToolchain || components.includes('demo')) {
-      sdk = installed.copySources(root, toolchain);
-    }
-  }
-  const what = ['setup', ...left].join(' ');
-  await runScript(what, join(sdk, 'setup.sh'), left, { BACKTAB_TOOLCHAIN: toolchain });
+  if (isCheckout) await become('bash', [join(root, 'sdk/setup.sh'), ...components]);
+  await (await loadToolchain()).setUpInstalled(root, await toolchainDirectory(), components);
 }
 
 /**

@@ -1,15 +1,14 @@
 #!/usr/bin/env bash
-# build-libcxx.sh SOURCES SYSROOT CLANG_BIN_DIRECTORY SUFFIX
+# build-libcxx.sh SOURCES SYSROOT
 #
 # Builds libc++, libc++abi and libunwind with WebAssembly exceptions, RTTI, <filesystem> and
-# <fstream> into SYSROOT, which has musl's headers. The tools are CLANG_BIN_DIRECTORY/clang$SUFFIX
-# and so on.
+# <fstream> into SYSROOT, which has musl's headers. WASM_CC, WASM_CXX and WASM_AR name the tools.
 #
 # SOURCES has the directories libcxx, libcxxabi and libunwind of LLVM, and its libc under that name or
 # as llvm-libc. LLVM's own build files are not used: they need much more of its sources, and they
 # compile the standard headers again for each file, which is most of the processor time.
 set -euo pipefail
-sources=$(readlink -f "$1") sysroot=$(readlink -f "$2") bin=$3 suffix=$4
+sources=$(readlink -f "$1") sysroot=$(readlink -f "$2")
 
 sdk=$(dirname "$(readlink -f "$0")")
 build=$(mktemp -d)
@@ -64,11 +63,11 @@ cpp_flags=("${flags[@]}" -std=c++23 -nostdinc++ -isystem "$include"
 printf '#include <%s>\n' algorithm chrono condition_variable filesystem format fstream functional \
   future locale memory_resource mutex random regex shared_mutex sstream system_error thread \
   unordered_map vector >"$build/standard.h"
-"$bin/clang++$suffix" "${cpp_flags[@]}" -fpch-instantiate-templates -x c++-header "$build/standard.h" \
+"$WASM_CXX" "${cpp_flags[@]}" -fpch-instantiate-templates -x c++-header "$build/standard.h" \
   -o "$build/standard.pch"
 
 # compile OPTION… -- SOURCE…
-compile() { "$sdk/compile-many.sh" "$bin/clang++$suffix" "${cpp_flags[@]}" "$@"; }
+compile() { "$sdk/compile-many.sh" "$WASM_CXX" "${cpp_flags[@]}" "$@"; }
 
 # library NAME SOURCE… : archives what the sources compile to.
 library() {
@@ -89,7 +88,7 @@ library() {
   # In another version of libc++, more of them may fail with the precompiled headers.
   for stub in "${together[@]}"; do [ -e "${stub%.cpp}.o" ] || apart+=("$stub"); done
   [ ${#apart[@]} = 0 ] || compile -- "${apart[@]}"
-  "$bin/llvm-ar$suffix" rcs "$libraries/$1.a" "$build/$1"/*.o
+  "$WASM_AR" rcs "$libraries/$1.a" "$build/$1"/*.o
 }
 
 # Two files call syscall(), which would link the whole kernel into most programs.
@@ -118,6 +117,6 @@ library libc++experimental "${files[@]}"
 mapfile -t files < <(ls "$sources"/libcxxabi/src/*.cpp |
   grep -vE '/cxa_(noexception|exception_emscripten|exception_js_utils|guard)\.cpp$')
 library libc++abi "$build/cxa_guard.cpp" "${files[@]}"
-"$bin/clang$suffix" "${flags[@]}" "-I$sources/libunwind/include" -D_LIBUNWIND_HIDE_SYMBOLS \
+"$WASM_CC" "${flags[@]}" "-I$sources/libunwind/include" -D_LIBUNWIND_HIDE_SYMBOLS \
   -D_LIBUNWIND_HAS_NO_THREADS -c "$sources/libunwind/src/Unwind-wasm.c" -o "$build/Unwind-wasm.o"
-"$bin/llvm-ar$suffix" rcs "$libraries/libunwind.a" "$build/Unwind-wasm.o"
+"$WASM_AR" rcs "$libraries/libunwind.a" "$build/Unwind-wasm.o"

@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
-# build-musl.sh headers|library SYSROOT CLANG_BIN_DIRECTORY SUFFIX
+# build-musl.sh SYSROOT
 #
 # musl for wasm32, from its unedited source in SYSROOT/src/musl and Linux's headers in
-# SYSROOT/src/linux. `headers` makes SYSROOT/include, and SYSROOT/src/arch for the library's own
-# use; `library` then makes SYSROOT/src/musl.a, which setup/runtime.mk completes to libc.a.
+# SYSROOT/src/linux. It makes SYSROOT/include, SYSROOT/src/arch for the library's own use, and
+# SYSROOT/src/musl.a, which setup/runtime.mk completes to libc.a. WASM_CC and WASM_AR name the tools.
 #
 # wasm32 takes its system call numbers and structures from riscv32, Linux's newest 32-bit port. What
 # differs is in libc/arch.
 set -euo pipefail
 sdk=$(dirname "$(readlink -f "$0")")
-step=$1 bin=$3 suffix=$4
-cd "$2"
+cd "$1"
 export LC_ALL=C
 musl=src/musl
 riscv=$musl/arch/riscv32
@@ -73,18 +72,25 @@ make_library() {
   while read -r count line; do
     ((count >= 30)) || break
     echo "$line" >src/first.h
-    "$bin/clang$suffix" "${flags[@]}" -x c-header src/first.h -o src/first.pch
+    "$WASM_CC" "${flags[@]}" -x c-header src/first.h -o src/first.pch
     mapfile -t group < <(grep -F ":$line" src/first-lines | cut -d : -f 1)
-    "$sdk/compile-many.sh" "$bin/clang$suffix" "${flags[@]}" -include-pch src/first.pch -- "${group[@]}"
+    "$sdk/compile-many.sh" "$WASM_CC" "${flags[@]}" -include-pch src/first.pch -- "${group[@]}"
   done < <(cut -d : -f 2 src/first-lines | grep '^#include' | sort | uniq -c | sort -rn)
   rm -f src/first[-.]*
   group=()
   for source in "${sources[@]}"; do [ -e "${source%.c}.o" ] || group+=("$source"); done
-  "$sdk/compile-many.sh" "$bin/clang$suffix" "${flags[@]}" -- "${group[@]}"
+  "$sdk/compile-many.sh" "$WASM_CC" "${flags[@]}" -- "${group[@]}"
   # An archive knows its members by their base name alone, and musl has two clone.c.
   mv $musl/src/linux/{,linux_}clone.o
-  "$bin/llvm-ar$suffix" rcS src/musl.a $musl/src/*/*.o
+  "$WASM_AR" rcS src/musl.a $musl/src/*/*.o
   rm $musl/src/*/*.o
 }
 
-"make_$step"
+make_headers
+make_library
+# Builds name these, and all their functions are in libc.a.
+mkdir lib
+for name in crypt dl m pthread resolv rt util xnet anl setjmp c-printscan-{long-double,no-floating-point} \
+  wasi-emulated-{getpid,mman,process-clocks,signal}; do
+  echo '!<arch>' >"lib/lib$name.a"
+done

@@ -1,5 +1,5 @@
 # The kernel's unit tests. They run natively, with testing/ in place of host/. The kernel that programs
-# are linked with is built by sdk/setup.sh.
+# are linked with is built by sdk/setup/runtime.mk.
 file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
 set(tests ${sources})
 list(FILTER tests INCLUDE REGEX "_test\\.cc$|^testing/")

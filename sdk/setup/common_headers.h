@@ -1,5 +1,5 @@
 // kernel_headers.h and the kernel's own headers that most of its sources include. They are compiled
-// once where all sources are compiled together, which saves a third of the time.
+// once for the kernel's native unit tests.
 #include "fd/table.h"
 #include "fs/path_file.h"
 #include "fs/path_walk.h"

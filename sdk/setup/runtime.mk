@@ -1,18 +1,19 @@
-# Builds what programs are linked with into the toolchain's runtime/, incrementally. setup/runtime.sh
+# Builds the compiler driver, and into the toolchain's runtime/ what programs are linked with. Set-up
 # runs it in the toolchain's objects/, where the links `sdk` and `sysroot` stand for those
 # directories. No path is absolute, so spaces do no harm and nothing depends on the checkout's place.
 #
-# Variables: bin and suffix, which name LLVM's tools; component_type, the script that encodes WIT.
+# Variables: WASM_CC and so on name LLVM's tools, CXX_FOR_BUILD this machine's compiler, and LINK the
+# directory of sdk/link.
 
-.DEFAULT_GOAL := ../stamps/runtime
+all: ../stamps/driver ../stamps/runtime
 .SUFFIXES:
 .DELETE_ON_ERROR:
 MAKEFLAGS += --no-builtin-rules
 export LC_ALL := C
 
-clang := "$(bin)/clang$(suffix)"
-ar := "$(bin)/llvm-ar$(suffix)"
-nm := "$(bin)/llvm-nm$(suffix)"
+clang := "$(WASM_CC)"
+ar := "$(WASM_AR)"
+nm := "$(WASM_NM)"
 out := ../runtime
 rules := sdk/setup/runtime.mk
 musl := sysroot/src/musl
@@ -59,6 +60,16 @@ $(shell mkdir -p libc kernel $(out)/gate $(out)/shared)
 	rm -rf ../components
 	touch $@
 
+# ---- The compiler driver ----
+# As one file, since most of the time goes into the standard headers.
+driver_sources := $(filter-out %_test.cc,$(sort $(wildcard sdk/driver/*.cc sdk/rewrite/*.cc)))
+../stamps/driver: $(driver_sources) $(wildcard sdk/driver/*.h sdk/rewrite/*.h)
+	printf '#include "%s"\n' $(driver_sources) >driver.cc
+	"$(CXX_FOR_BUILD)" -std=c++20 -O1 -Wall -Wextra -fno-exceptions -fno-rtti driver.cc -o driver
+	mkdir -p ../bin
+	mv driver ../bin/backtab-c++
+	touch $@
+
 # ---- The first build ----
 # compile_together SOURCES OPTIONS: compiles in few processes, in half the time. That yields no lists
 # of included files, so each object depends on all headers until it is compiled again by itself.
@@ -67,12 +78,16 @@ $(foreach source,$1,$(file >$(basename $(call object,$(source)))$(suffix $(sourc
 $(foreach source,$1,$(file >$(basename $(call object,$(source))).d,$(call object,$(source)): $$(all_headers)))
 sdk/compile-many.sh $(clang) -I. -ffile-prefix-map=./= $2 -- $(foreach source,$1,$(basename $(call object,$(source)))$(suffix $(source)))
 endef
-all_headers := $(wildcard sdk/kernel/*.h sdk/kernel/*/*.h sdk/kernel/*/*/*.h sdk/libc/*/*.h) $(headers)
+kernel_headers := $(filter-out sdk/kernel/testing/%,$(wildcard sdk/kernel/*.h sdk/kernel/*/*.h sdk/kernel/*/*/*.h))
+all_headers := $(kernel_headers) $(wildcard sdk/libc/*/*.h) $(headers)
 precompile := $(clang) $(kernel_flags) -Xclang -fno-pch-timestamp -fpch-instantiate-templates -x c++-header
 
-.PHONY: first
+# Precompiling the kernel's headers saves half of the time again. Those of shared/mm have names that
+# other folders use for themselves.
+.PHONY: all first
 first: kernel.pch
-	$(precompile) sdk/setup/common_headers.h -o common.pch
+	printf '#include "%s"\n' $(filter-out sdk/kernel/shared/mm/%,$(kernel_headers)) >common.h
+	$(precompile) -include-pch kernel.pch common.h -o common.pch
 	$(call compile_together,$(filter-out %/shared/entry.cc,$(filter %.cc,$(kernel_sources))),$(kernel_flags) -include-pch common.pch)
 	$(call compile_together,$(filter-out %.S %/syscall.c,$(libc_sources)),$(libc_flags) -mgc)
 
@@ -136,7 +151,7 @@ $(out)/libprocesses.a: calls.checked
 	grep -vxFf linked.calls all.calls | $(call failing_calls,processes)
 
 $(out)/processes_type.o: sdk/kernel/shared/host/instances.wit $(rules)
-	node "$(component_type)" $< processes | $(clang) $(target) -w -x assembler -c - -o $@
+	node "$(LINK)/component-type.mjs" $< processes | $(clang) $(target) -w -x assembler -c - -o $@
 
 # ---- The C library ----
 $(libc_objects): $(rules) headers.list
@@ -169,9 +184,9 @@ $(out)/mark.bc: sdk/runtime/mark.ll
 
 # The status of exit-with-code needs a component type, too.
 $(out)/exit.o: sdk/runtime/exit.c sdk/runtime/exit.wit $(rules)
-	node "$(component_type)" sdk/runtime/exit.wit runtime >exit_type.s
+	node "$(LINK)/component-type.mjs" sdk/runtime/exit.wit runtime >exit_type.s
 	$(clang) $(libc_flags) -c $< exit_type.s
-	"$(bin)/wasm-ld$(suffix)" -r exit.o exit_type.o -o $@
+	"$(WASM_LD)" -r exit.o exit_type.o -o $@
 
 # The types of WASI's functions, from which the encoder takes those that a program imports.
 $(out)/command_type.o: $(rules)

@@ -21,15 +21,7 @@ export function makeWasiSdk(directory: string): void {
   };
   const builtins = join(directory, 'lib/clang/22/lib/wasm32-unknown-wasip2');
   for (const path of [join(directory, 'bin'), builtins]) mkdirSync(path, { recursive: true });
-  const tools = [
-    'clang',
-    'clang++',
-    'wasm-ld',
-    'llvm-ar',
-    'llvm-nm',
-    'llvm-objcopy',
-    'llvm-ranlib',
-  ];
+  const tools = ['clang', 'clang++', 'wasm-ld', 'llvm-ar', 'llvm-nm', 'llvm-strip', 'llvm-ranlib'];
   for (const name of tools) {
     symlinkSync(value('clang').replace(/clang(?=[^/]*$)/, name), join(directory, 'bin', name));
   }

@@ -6,9 +6,10 @@ import { isExecutable, outputOf } from '../executables.ts';
 import type { Platform } from '../platform.ts';
 
 /** The version that the libraries are compiled with. Older ones cannot read its bitcode. */
-const oldestLlvm = 22;
+export const oldestLlvm = 22;
 
-const companions = ['clang++', 'llvm-ar', 'llvm-nm', 'llvm-ranlib', 'llvm-strip'] as const;
+/** The tools beside `clang` and `wasm-ld` that a toolchain needs. */
+export const companions = ['clang++', 'llvm-ar', 'llvm-nm', 'llvm-ranlib', 'llvm-strip'] as const;
 
 /** A complete LLVM. */
 export interface Llvm {
@@ -77,6 +78,11 @@ function examine(clang: string, linkerDirectories: string[], platform: Platform)
   return { version, tools: tools as Llvm['tools'] };
 }
 
+/** The variable by which the user has chosen an LLVM, if any. */
+export function llvmVariable(platform: Platform): string | undefined {
+  return ['WASI_SDK_PATH', 'BACKTAB_LLVM'].find((name) => platform.variable(name));
+}
+
 /**
  * The LLVM that WASI_SDK_PATH or BACKTAB_LLVM names, or else the first suitable one of the machine.
  *
@@ -85,7 +91,7 @@ function examine(clang: string, linkerDirectories: string[], platform: Platform)
  */
 export function findLlvm(platform: Platform, directories = platform.llvmDirectories): Llvm {
   const everywhere = [...new Set(directories.flatMap(expand))];
-  const variable = ['WASI_SDK_PATH', 'BACKTAB_LLVM'].find((name) => platform.variable(name));
+  const variable = llvmVariable(platform);
   const chosen = variable && platform.variable(variable);
   const searched = chosen ? [resolve(chosen, 'bin'), resolve(chosen)] : everywhere;
   const seen = new Set<string>();

@@ -1,34 +1,19 @@
 /**
  * Sets up a toolchain from the SDK package and the machine's LLVM. It has the layout of one that
- * sdk/setup.sh builds, and copies of all that it needs, so builds survive the removal of `node_modules`.
+ * from-source.ts builds, and copies of all that it needs, so builds survive the removal of `node_modules`.
  */
 import { spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ToolError } from '../errors.ts';
 import { thisPlatform, type Platform } from '../platform.ts';
+import { configuration, driverNames, linkTools } from './configuration.ts';
 import type { Llvm } from './llvm.ts';
 import { withLock } from './lock.ts';
-import { expectsSdk, findSdk, sdkIsMissing, type SdkPackage } from './sdk-package.ts';
-import { chooseLlvm, installWasmLlvm, wasmLlvmDirectory, type ChosenLlvm } from './wasm-llvm.ts';
-
-const triple = 'wasm32-unknown-linux-musl';
-
-/** The names of the compiler driver, as in sdk/setup/driver.sh. */
-const driverNames = [
-  'backtab-c++',
-  'backtab-cc',
-  ...['cc', 'c++', 'gcc', 'g++', 'strip'].map((name) => `${triple}-${name}`),
-];
+import { expectsSdk, findSdk, sdkIsMissing } from './sdk-package.ts';
+import { textOf } from './steps.ts';
+import { chooseLlvm, installWasmLlvm, wasmLlvmDirectory } from './wasm-llvm.ts';
 
 /** Written last. Its first line is the digest of the package. */
 const stampFile = 'stamps/sdk';
@@ -49,50 +34,14 @@ export function defaultToolchain(): string {
   return join(thisPlatform().cacheDirectory, 'toolchain');
 }
 
-function readStamp(toolchain: string): string {
-  const file = join(toolchain, stampFile);
-  return existsSync(file) ? readFileSync(file, 'utf8') : '';
-}
-
 /** @throws ToolError if the project has an SDK package, and the toolchain was made of something else */
 export function checkToolchain(root: string, toolchain: string): void {
   const sdk = findSdk(root);
-  if (sdk === undefined || readStamp(toolchain).startsWith(`${sdk.digest}\n`)) return;
+  if (sdk === undefined || textOf(join(toolchain, stampFile)).startsWith(`${sdk.digest}\n`)) return;
   throw new ToolError(
     `the toolchain in ${toolchain} belongs to another version of backtab; run npx backtab setup, ` +
       'or give this project its own with BACKTAB_TOOLCHAIN',
   );
-}
-
-/** The text of `driver.conf`; see sdk/driver/configuration.h. */
-function configuration(
-  sdk: SdkPackage,
-  llvm: ChosenLlvm,
-  toolchain: string,
-  platform: Platform,
-): string {
-  const { tools } = llvm;
-  const paths = {
-    clang: tools.clang,
-    'clang++': tools['clang++'],
-    linker: tools['wasm-ld'],
-    archiver: tools['llvm-ar'],
-    ranlib: tools['llvm-ranlib'],
-    names: tools['llvm-nm'],
-    strip: tools['llvm-strip'],
-    sysroot: join(toolchain, 'sysroot'),
-    builtins: join(toolchain, 'builtins/libclang_rt.builtins.a'),
-    runtime: join(toolchain, 'runtime'),
-    prefix: join(toolchain, 'prefix'),
-    componentize: join(toolchain, 'package/build/cli/link/component.mjs'),
-  };
-  return [
-    '# Written by backtab setup; read by the compiler driver.',
-    ...Object.entries(paths).map(([key, path]) => `${key}=${platform.withSlashes(path)}`),
-    `flags=${readFileSync(join(sdk.directory, 'driver/flags'), 'utf8').trim()}`,
-    ...(llvm.generated === undefined ? [] : ['single-process=1']),
-    `wasi-sdk=${platform.variable('WASI_SDK_PATH') ?? ''}\n`,
-  ].join('\n');
 }
 
 /** Writes the commands that build systems call. */
@@ -110,12 +59,7 @@ import(${driver}).then(({ compile }) => {
       writeFileSync(join(bin, file), text, { mode: 0o755 });
     }
   }
-  // Only the build wrappers use these.
-  for (const name of platform.runsShellScripts ? (['ar', 'nm', 'ranlib'] as const) : []) {
-    const link = join(bin, `${triple}-${name}`);
-    rmSync(link, { force: true });
-    symlinkSync(llvm.tools[`llvm-${name}`], link);
-  }
+  if (platform.runsShellScripts) linkTools(llvm, toolchain);
 }
 
 /** @throws ToolError unless the toolchain makes a program */
@@ -160,7 +104,11 @@ export async function setUpFromPackage(root: string, toolchain: string): Promise
   }
   const platform = thisPlatform();
   const llvm = chooseLlvm(root, toolchain, platform);
-  const text = configuration(sdk, llvm, toolchain, platform);
+  const builtins = join(toolchain, 'builtins/libclang_rt.builtins.a');
+  const linkSteps = join(toolchain, 'package/build/cli/link');
+  const flags = readFileSync(join(sdk.directory, 'driver/flags'), 'utf8').trim();
+  const more = llvm.generated === undefined ? '' : 'single-process=1\n';
+  const text = configuration(llvm, toolchain, builtins, linkSteps, flags) + more;
   const stamp = `${sdk.digest}\n${llvm.version}\n${text}`;
   checkOwnership(toolchain);
   for (const part of ['stamps', 'bin']) mkdirSync(join(toolchain, part), { recursive: true });
@@ -168,7 +116,7 @@ export async function setUpFromPackage(root: string, toolchain: string): Promise
     const isComplete = [...copied, 'driver.conf', 'package', 'bin/backtab-cc'].every((part) =>
       existsSync(join(toolchain, part)),
     );
-    if (isComplete && readStamp(toolchain) === stamp) return;
+    if (isComplete && textOf(join(toolchain, stampFile)) === stamp) return;
     remove(toolchain, replaced);
     try {
       for (const part of copied) {
@@ -177,7 +125,7 @@ export async function setUpFromPackage(root: string, toolchain: string): Promise
       for (const part of ['build/cli/link', 'build/cli/chunks']) {
         cpSync(join(root, part), join(toolchain, 'package', part), { recursive: true });
       }
-      await installWasmLlvm(llvm, join(toolchain, 'package/build/cli/link/wasm-llvm.mjs'));
+      await installWasmLlvm(llvm, join(linkSteps, 'wasm-llvm.mjs'));
       writeFileSync(join(toolchain, 'driver.conf'), text);
       writeCommands(llvm, toolchain, platform);
       tryCompiler(llvm, toolchain);

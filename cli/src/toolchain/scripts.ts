@@ -21,7 +21,7 @@ export function requireBash(command: string): void {
  * Copies what a toolchain is built from into that toolchain, which uses it for as long as it exists,
  * whatever becomes of the package. An unchanged copy keeps its times, so nothing is compiled again.
  *
- * @returns the copy of `sdk`
+ * @returns the directory of the copy
  */
 export function copySources(root: string, toolchain: string): string {
   requireBash('setup');
@@ -37,5 +37,5 @@ export function copySources(root: string, toolchain: string): string {
     for (const part of parts) cpSync(join(root, part), join(draft, part), { recursive: true });
     renameSync(draft, copy);
   }
-  return join(copy, 'sdk');
+  return copy;
 }

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { unpackTar } from 'modern-tar';
 import { ToolError } from '../errors.ts';
 import type { Platform } from '../platform.ts';
-import { findLlvm, type Llvm } from './llvm.ts';
+import { companions, findLlvm, llvmVariable, type Llvm } from './llvm.ts';
 
 const name = '@yowasp/clang';
 /** sdk/link/wasm-llvm.mjs depends on this exact build. */
@@ -69,7 +69,7 @@ export function chooseLlvm(
   try {
     return findLlvm(platform, directories);
   } catch (error) {
-    const isNamed = platform.variable('WASI_SDK_PATH') || platform.variable('BACKTAB_LLVM');
+    const isNamed = llvmVariable(platform) !== undefined;
     // Its tools are scripts, and know only POSIX paths.
     if (!(error instanceof ToolError) || isNamed || !platform.runsShellScripts) throw error;
     const generated = findPackage(root);
@@ -78,16 +78,9 @@ export function chooseLlvm(
       throw new ToolError(`${error.message}; ${advice}`);
     }
     const path = (tool: string): string => join(toolchain, wasmLlvmDirectory, 'bin', tool);
-    const tools = {
-      clang: path('clang'),
-      'clang++': path('clang++'),
-      'wasm-ld': path('wasm-ld'),
-      'llvm-ar': path('llvm-ar'),
-      'llvm-nm': path('llvm-nm'),
-      'llvm-ranlib': path('llvm-ranlib'),
-      'llvm-strip': path('llvm-strip'),
-    };
-    return { version, tools, generated };
+    const paths = ['clang', 'wasm-ld', ...companions].map((tool) => [tool, path(tool)]);
+    // cast: these are its keys.
+    return { version, tools: Object.fromEntries(paths) as Llvm['tools'], generated };
   }
 }
 

@@ -1,0 +1,63 @@
+/** `driver.conf` and the commands in `bin`, which are alike in built and in prebuilt toolchains. */
+import { rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { thisPlatform } from '../platform.ts';
+import type { Llvm } from './llvm.ts';
+
+/** `configure --host` looks for tools whose names begin with this. */
+const triple = 'wasm32-unknown-linux-musl';
+
+/** The names of the compiler driver. */
+export const driverNames = [
+  'backtab-c++',
+  'backtab-cc',
+  ...['cc', 'c++', 'gcc', 'g++', 'strip'].map((name) => `${triple}-${name}`),
+];
+
+/**
+ * The text of `driver.conf`; see sdk/driver/configuration.h.
+ *
+ * @param linkSteps the directory of sdk/link, or of its bundle
+ */
+export function configuration(
+  { tools }: Llvm,
+  toolchain: string,
+  builtins: string,
+  linkSteps: string,
+  flags: string,
+): string {
+  const platform = thisPlatform();
+  const paths = {
+    clang: tools.clang,
+    'clang++': tools['clang++'],
+    linker: tools['wasm-ld'],
+    archiver: tools['llvm-ar'],
+    ranlib: tools['llvm-ranlib'],
+    names: tools['llvm-nm'],
+    strip: tools['llvm-strip'],
+    sysroot: join(toolchain, 'sysroot'),
+    builtins,
+    runtime: join(toolchain, 'runtime'),
+    prefix: join(toolchain, 'prefix'),
+    componentize: join(linkSteps, 'component.mjs'),
+  };
+  return [
+    '# Written by backtab setup; read by the compiler driver.',
+    ...Object.entries(paths).map(([key, path]) => `${key}=${platform.withSlashes(path)}`),
+    `flags=${flags}`,
+    `wasi-sdk=${platform.variable('WASI_SDK_PATH') ?? ''}\n`,
+  ].join('\n');
+}
+
+/** Like `ln -sfn`. */
+export function link(target: string, path: string): void {
+  rmSync(path, { force: true });
+  symlinkSync(target, path);
+}
+
+/** Gives LLVM's tools the names that the build wrappers use. */
+export function linkTools({ tools }: Llvm, toolchain: string): void {
+  for (const name of ['ar', 'nm', 'ranlib'] as const) {
+    link(tools[`llvm-${name}`], join(toolchain, 'bin', `${triple}-${name}`));
+  }
+}

@@ -1,0 +1,114 @@
+/** The component `toolchain` without the SDK package: builds the driver, the libraries and the kernel. */
+import { spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { dirname, join } from 'node:path';
+import { ToolError } from '../errors.ts';
+import { outputOf } from '../executables.ts';
+import { thisPlatform } from '../platform.ts';
+import { configuration, driverNames, link, linkTools } from './configuration.ts';
+import { findLlvm, llvmVariable, oldestLlvm, type Llvm } from './llvm.ts';
+import type { Component } from './setup.ts';
+import { say, textOf, timeOf, type Steps } from './steps.ts';
+import * as sysroot from './sysroot.ts';
+import { absent, hasCommand, updatePackageLists } from './system-packages.ts';
+
+const nativeCompiler = thisPlatform().variable('CXX_FOR_BUILD') ?? 'c++';
+const isWasiSdk = llvmVariable(thisPlatform()) === 'WASI_SDK_PATH';
+
+/** The toolchain's link `llvm`, resolved. The linters and the sanitized build use it too. */
+function earlierLlvm(steps: Steps): string[] {
+  return fs.existsSync(steps.path('llvm')) ? [fs.realpathSync(steps.path('llvm'))] : [];
+}
+
+/** The earlier LLVM comes first, because another compiler means building everything again. */
+function chooseLlvm(steps: Steps): Llvm {
+  const own = [...earlierLlvm(steps), '/usr/lib/llvm-*'].map((home) => join(home, 'bin'));
+  return findLlvm(thisPlatform(), [...own, ...thisPlatform().searchPath]);
+}
+
+/** The version of Debian's LLVM that was used before, or the newest one that is installed or served. */
+export async function debianLlvm(steps: Steps): Promise<number> {
+  const newest = (names: string[]): number =>
+    Math.max(
+      ...(names.join('\n').match(/(?<=^\/usr\/lib\/llvm-|^clang-)\d+$/gm) ?? []).map(Number),
+    );
+  for (const names of [earlierLlvm(steps), fs.readdirSync('/usr/bin')]) {
+    if (newest(names) >= oldestLlvm) return newest(names);
+  }
+  await steps.once(updatePackageLists);
+  const served = newest((outputOf(['apt-cache', 'pkgnames', 'clang-']) ?? '').split('\n'));
+  if (served >= oldestLlvm) return served;
+  throw new ToolError(
+    `clang ${oldestLlvm} or newer is missing, and this system's packages have none; ` +
+      "install conda-forge's clangxx, lld and llvm-tools, or set WASI_SDK_PATH to a wasi-sdk",
+  );
+}
+
+/** Runs sdk/setup/runtime.mk, which builds the driver and the kernel, and completes the C library. */
+async function buildRuntime(steps: Steps, llvm: Llvm, linkSteps: string): Promise<void> {
+  const [sdk, objects] = [join(steps.root, 'sdk'), steps.path('objects')];
+  // make cannot see that the sources are another checkout's, or that the compiler was updated.
+  const { size, mtimeMs } = fs.statSync(llvm.tools.clang);
+  const key = `${sdk} ${size} ${Math.floor(mtimeMs / 1000)}\n`;
+  const begun = join(objects, 'begun');
+  if (textOf(begun) !== key || timeOf(steps.path('stamps/sysroot')) > timeOf(begun)) {
+    steps.remove('objects', 'runtime');
+    fs.mkdirSync(objects);
+    link('../sysroot', join(objects, 'sysroot'));
+    link(sdk, join(objects, 'sdk'));
+    fs.writeFileSync(begun, key);
+  }
+  const CXX_FOR_BUILD = hasCommand(nativeCompiler) ? nativeCompiler : llvm.tools['clang++'];
+  // The options of a make that runs set-up are not meant for this one.
+  const env = { ...sysroot.environment(llvm), CXX_FOR_BUILD, LINK: linkSteps, MAKEFLAGS: '' };
+  const make = ['-s', `-j${availableParallelism()}`, '-C', objects, '-f', 'sdk/setup/runtime.mk'];
+  const isMade = (...goals: string[]): boolean =>
+    spawnSync('make', [...make, '--question', ...goals], { env }).status === 0;
+  if (isMade()) return;
+  if (!isMade('../stamps/driver')) say('building the compiler driver');
+  if (!isMade('../stamps/runtime')) say('building the kernel and the runtime library');
+  // What fails here fails again below, where its errors are shown once.
+  if (!isMade('kernel.pch')) await steps.run('', ['make', ...make, 'first'], { env }).catch(String);
+  const failure = 'the driver, the kernel or the runtime library could not be built';
+  await steps.run(failure, ['make', ...make], { env, stdio: ['ignore', 2, 2] });
+}
+
+/** @param linkSteps the directory of sdk/link, or of its bundle */
+export function toolchainFromSource(linkSteps: string): Component {
+  let found: Llvm | undefined;
+  return {
+    async needs(steps) {
+      const packages = absent('make xz-utils=xz');
+      try {
+        found = chooseLlvm(steps);
+      } catch (error) {
+        if (llvmVariable(thisPlatform())) throw error;
+        const v = await debianLlvm(steps);
+        packages.push(`clang-${v}`, `lld-${v}`, `llvm-${v}`, `libclang-rt-${v}-dev-wasm32`);
+      }
+      // A wasi-sdk has no library for this machine, and Debian's clang uses that of g++.
+      const isComplete = !isWasiSdk && found?.tools.clang.startsWith('/usr/') === false;
+      if (!isComplete) packages.push(...absent(`g++=${nativeCompiler}`));
+      if (found === undefined || !sysroot.hasSysroot(steps, found))
+        void steps.once(sysroot.downloadLibraries);
+      return packages;
+    },
+    async install(steps) {
+      const llvm = found ?? chooseLlvm(steps);
+      const home = dirname(dirname(fs.realpathSync(llvm.tools.clang)));
+      if (!isWasiSdk && earlierLlvm(steps)[0] !== home) link(home, steps.path('llvm'));
+      if (!sysroot.hasSysroot(steps, llvm)) await sysroot.buildSysroot(steps, llvm);
+      await buildRuntime(steps, llvm, linkSteps);
+      const flags = textOf(join(steps.root, 'sdk/setup/target.flags')).match(/^[^#\n].*/gm) ?? [];
+      const builtins = await sysroot.findBuiltins(steps, llvm);
+      const text = configuration(llvm, steps.path(), builtins, linkSteps, flags.join(' '));
+      if (textOf(steps.path('driver.conf')) === text) return;
+      for (const name of driverNames.slice(1)) link('backtab-c++', steps.path('bin', name));
+      linkTools(llvm, steps.path());
+      // The toolchain may have come from the SDK package before.
+      steps.remove('stamps/sdk');
+      fs.writeFileSync(steps.path('driver.conf'), text);
+    },
+  };
+}

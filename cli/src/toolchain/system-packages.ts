@@ -1,0 +1,66 @@
+/** Finds out which of Debian's packages this machine lacks, and installs them. */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { messageOf, ToolError } from '../errors.ts';
+import { isExecutable, outputOf } from '../executables.ts';
+import { thisPlatform } from '../platform.ts';
+import { say, type Steps } from './steps.ts';
+
+/** Whether a program is in PATH. */
+export function hasCommand(name: string): boolean {
+  return thisPlatform().commandPlaces(name).some(isExecutable);
+}
+
+/** Whether set-up can install packages. */
+export function canInstall(): boolean {
+  return thisPlatform().isRoot && hasCommand('apt-get');
+}
+
+/**
+ * The packages that are not installed.
+ *
+ * @param wanted words of the form `PACKAGE=/FILE` or `PACKAGE=PROGRAM`; `NAME` stands for `NAME=NAME`
+ */
+export function absent(wanted: string): string[] {
+  return (wanted.match(/\S+/g) ?? []).flatMap((word) => {
+    const [name = word, sign = name] = word.split('=');
+    return (sign.startsWith('/') ? existsSync(sign) : hasCommand(sign)) ? [] : [name];
+  });
+}
+
+/** Updates apt's package lists, if the user may. */
+export async function updatePackageLists(steps: Steps): Promise<void> {
+  if (!canInstall()) return;
+  say("reading Debian's package lists");
+  const failure = 'apt-get update failed, so the old lists are used';
+  const update = steps.run(failure, ['apt-get', '-qq', 'update']);
+  await update.catch((error: unknown) => say(messageOf(error)));
+}
+
+/** The lists say which mirror to ask, and images of systems come without them. */
+export async function requirePackageLists(steps: Steps): Promise<void> {
+  const lists = outputOf(['apt-get', 'indextargets', 'Created-By: Packages']);
+  if (!lists) await steps.once(updatePackageLists);
+}
+
+/** @throws ToolError if the packages cannot be installed */
+export async function installPackages(steps: Steps, packages: readonly string[]): Promise<void> {
+  if (packages.length === 0) return;
+  const names = packages.join(' ');
+  if (!canInstall()) {
+    throw new ToolError(
+      hasCommand('apt-get')
+        ? `missing Debian packages; as root run: apt-get install ${names}`
+        : `missing: ${names} (here named as Debian names them); install them and try again`,
+    );
+  }
+  await steps.once(updatePackageLists);
+  const install = ['install', '--no-install-recommends', ...packages];
+  const env = { ...process.env, LC_ALL: 'C', DEBIAN_FRONTEND: 'noninteractive' };
+  const { stdout } = spawnSync('apt-get', [...install, '--assume-no'], { env, encoding: 'utf8' });
+  const size = /^Need to get ([^/]*?B)/m.exec(stdout)?.[1];
+  say(`installing Debian packages${size ? ` (${size})` : ''}: ${names}`);
+  // Another apt-get may be at work on this machine.
+  const command = ['apt-get', '-qq', '-y', '-o', 'DPkg::Lock::Timeout=600', ...install];
+  await steps.run(`apt-get could not install ${names}`, command, { env });
+}

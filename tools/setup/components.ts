@@ -1,0 +1,203 @@
+/** The components for working on backtab itself. The help in sdk/setup.sh describes them. */
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { ToolError } from '../../cli/src/errors.ts';
+import { outputOf } from '../../cli/src/executables.ts';
+import { link } from '../../cli/src/toolchain/configuration.ts';
+import { aptOptions, runTool } from '../../cli/src/toolchain/apt.ts';
+import { debianLlvm } from '../../cli/src/toolchain/from-source.ts';
+import { oldestLlvm } from '../../cli/src/toolchain/llvm.ts';
+import type { Component } from '../../cli/src/toolchain/setup.ts';
+import { say, textOf, type Steps } from '../../cli/src/toolchain/steps.ts';
+import { downloadLlvm } from '../../cli/src/toolchain/sysroot.ts';
+import {
+  absent,
+  hasCommand,
+  requirePackageLists,
+} from '../../cli/src/toolchain/system-packages.ts';
+
+type Step<T = void> = (steps: Steps) => Promise<T>;
+
+/** A step that fills a scratch directory and commits it, unless the toolchain's has these `files`. */
+function downloaded(part: string, what: string, fill: Step<unknown>, files = '.'): Step {
+  return async (steps) => {
+    if (files.split(' ').every((file) => fs.existsSync(steps.path(part, file)))) return;
+    say(`downloading ${what}`);
+    await steps.once(requirePackageLists);
+    await fill(steps);
+    steps.commit(part);
+  };
+}
+
+/** Installed, a server would start as a service, and the source of etcd would bring 150 packages. */
+function unpacked(part: string, name = part): Step {
+  const request = { name, release: 'installed', isBinary: true };
+  return downloaded(part, name, (steps) => steps.fetch(part, request));
+}
+
+/** The packages that others depend on, as far as their names match. */
+function dependencies(packages: string[], pattern: RegExp): string[] {
+  const text = outputOf(['apt-cache', 'depends', ...packages]) ?? '';
+  return (text.match(/(?<=^ *Depends: ).*/gm) ?? []).filter((name) => pattern.test(name));
+}
+
+/** This system's PostgreSQL is named after its version. */
+const postgres = (): string => dependencies(['postgresql'], /^postgresql-\d+$/).join();
+
+/** The libraries that packages lack, except LLVM, with which PostgreSQL only compiles queries. */
+async function librariesOf(steps: Steps, packages: () => string[]): Promise<string[]> {
+  await steps.once(requirePackageLists);
+  const query = ['dpkg-query', '--show', '--showformat=${db:Status-Status}'] as const;
+  const lacks = (name: string) => outputOf([...query, name])?.startsWith('installed') !== true;
+  return dependencies(packages(), /^lib(?!llvm)/).filter(lacks);
+}
+
+/** Unpacks packages of sid, and those of their dependencies whose names match. */
+async function fetchClosure(steps: Steps, part: string, packages: string, pattern = /./) {
+  const options = [...(await aptOptions('sid', steps.path('debian'))), '--no-install-recommends'];
+  const install = ['--print-uris', 'install', ...packages.split(/\s+/)];
+  const uris = await runTool('apt-get', [...options, ...install]);
+  for (const name of uris.match(/(?<=^'.*' )[^_]+/gm) ?? []) {
+    if (pattern.test(name)) await steps.fetchSid(name, part);
+  }
+}
+
+/** Creates an environment in place, since its files name their directory. */
+async function fromConda(steps: Steps, part: string, packages: string): Promise<void> {
+  if (fs.existsSync(steps.path('stamps', part))) return;
+  const installer = ['micromamba', 'mamba', 'conda'].find(hasCommand);
+  if (installer === undefined && part === 'go' && hasCommand('go')) return;
+  if (!installer) throw new ToolError('micromamba is missing; install it and try again');
+  say(`installing from conda-forge: ${packages}`);
+  steps.remove(part);
+  const args = `create --yes --override-channels --channel conda-forge ${packages}`.split(' ');
+  await steps.run(`${installer} failed`, [installer, ...args, '--prefix', steps.path(part)]);
+  fs.writeFileSync(steps.path('stamps', part), '');
+}
+
+const llhttpFiles = 'api.c http.c llhttp.c llhttp.h';
+
+/** Its C sources are a package of sid, and part of one for Node.js in Debian 12. */
+async function fetchLlhttp(steps: Steps): Promise<void> {
+  const names = llhttpFiles.split(' ').map((name) => `*/${name}`);
+  const flat = ['--transform=s|.*/||', '--wildcards', ...names];
+  const older = { name: 'node-llhttp', release: 'bookworm', isBinary: true };
+  await steps
+    .fetchSid('libllhttp-source', 'llhttp', flat)
+    .catch(() => steps.fetch('llhttp', older, flat));
+}
+
+const mbedtlsFiles = 'constant_time md platform_util sha256'.replaceAll(/\w+/g, 'library/$&.c');
+const fetchMbedtls = (steps: Steps) =>
+  steps.fetch('mbedtls', { name: 'mbedtls', release: 'bookworm' });
+
+/** Those of the libc++ that is tested, which may be older than the compiler. */
+async function fetchLibcxxTests(steps: Steps): Promise<void> {
+  const major = Number(/^libc\+\+: (\d+)/m.exec(textOf(steps.path('versions')))?.[1]);
+  await downloadLlvm(steps, major, ['*/libcxx/test/std/thread', '*/libcxx/test/support']);
+  fs.renameSync(steps.scratch('llvm/libcxx/test'), steps.scratch('libcxx-tests'));
+}
+
+/** A root directory with Safari's engine. Only sid's has JSPI, and it needs sid's libraries. */
+async function fetchWebkit(steps: Steps): Promise<void> {
+  // WebKit draws with OpenGL even without a display. Its package does not name all that it links.
+  const packages = `libwpewebkit-2.0-1 libwpebackend-fdo-1.0-1 libwayland-cursor0 libwayland-egl1
+    libwayland-server0 libegl-mesa0 libgl1-mesa-dri libgles2 fonts-dejavu-core`;
+  await fetchClosure(steps, 'webkit', packages);
+  for (const name of ['dev', 'proc', 'profile', 'sys', 'tmp'])
+    fs.mkdirSync(steps.scratch('webkit', name), { recursive: true });
+  for (const name of ['lib', 'lib64']) link(`usr/${name}`, steps.scratch('webkit', name));
+}
+
+/** Only sid has a Rust and crates that are new enough for tokio on WASI. */
+async function fetchRust(steps: Steps): Promise<void> {
+  const [cwd, home] = [steps.scratch('rust'), steps.path('rust')];
+  const compiler = 'rustc cargo rust-llvm libstd-rust-dev-wasm32';
+  await fetchClosure(steps, 'rust', compiler, /^(rustc|rust-llvm|cargo|zlib1g|lib)/);
+  const wanted = 'librust-axum-dev librust-tokio-dev librust-socket2-dev';
+  await fetchClosure(steps, 'rust', wanted, /^librust-/);
+  // Debian takes tokio back to a socket2 that has no networking on WASI.
+  const [crates, patch] = ['usr/share/cargo/registry', 'debian/patches/socket2-0.5.patch'];
+  for (const file of fs.globSync(`${crates}/tokio-1*/${patch}`, { cwd })) {
+    await runTool('patch', ['-Rp1', '-i', patch], join(cwd, file.replace(patch, '')));
+  }
+  const libraries = `${home}/usr/lib/${outputOf(['uname', '-m']) ?? ''}-linux-gnu`;
+  const path = `${home}/bin:/usr/lib/llvm-${await debianLlvm(steps)}/bin:$PATH`;
+  // Each program runs with the libraries of its release.
+  const wrap = (file: string, program: string): void => {
+    const script = `#!/bin/sh
+export PATH="${path}" CARGO_HOME="${home}/home"
+exec "${libraries}"/ld-linux*.so.? --library-path "${libraries}" "${home}/${program}" "$@"
+`;
+    fs.writeFileSync(join(cwd, file), script, { mode: 0o755 });
+  };
+  for (const name of ['bin', 'home']) fs.mkdirSync(join(cwd, name));
+  for (const name of ['cargo', 'rustc', 'rustdoc']) wrap(`bin/${name}`, `usr/bin/${name}`);
+  for (const linker of fs.globSync('usr/lib/rustlib/*/bin/wasm-component-ld', { cwd })) {
+    fs.renameSync(join(cwd, linker), join(cwd, `${linker}.real`));
+    wrap(linker, `${linker}.real`);
+  }
+  const sources = `source.crates-io.replace-with = "debian"
+source.debian.directory = "${home}/${crates}"
+`;
+  fs.writeFileSync(join(cwd, 'home/config.toml'), sources);
+}
+
+const buildTools = 'bzip2 openssl meson ninja-build=ninja pkgconf=pkg-config tcl=tclsh autoconf';
+const galleryTools = 'automake libtool=libtoolize libzmq3-dev=/usr/include/zmq.h';
+const webServers = ['nginx', 'memcached'];
+const condaLlvm = `clang=${oldestLlvm} lld=${oldestLlvm} llvm-tools=${oldestLlvm}`;
+const minimal = `nodejs=20 ${condaLlvm} firefox gtk3 alsa-lib`;
+const goCode = '/usr/share/gocode/src/github.com';
+
+/** In the order of installation. */
+export const developmentComponents: Record<string, Component> = {
+  cmake: { needs: () => absent('cmake') },
+  tests: {
+    async needs(steps) {
+      const llvm = await debianLlvm(steps);
+      return absent(`${buildTools} cmake make g++ curl shellcheck clang-format-19 clang-${llvm}
+        clang-tidy-${llvm} redis-tools=redis-cli xvfb=Xvfb iproute2=/usr/sbin/ip
+        libgtest-dev=/usr/include/gtest/gtest.h tzdata=/usr/share/zoneinfo/Europe/Berlin
+        autotools-dev=/usr/share/misc/config.sub liblmdb-dev=/usr/include/lmdb.h
+        chromium-headless-shell=/usr/lib/chromium/chromium-headless-shell
+        libclang-rt-${llvm}-dev=/usr/lib/llvm-${llvm}/lib/clang/${llvm}/include/fuzzer/FuzzedDataProvider.h`);
+    },
+    // A wasi-sdk cannot serve the linters and the sanitized build.
+    async install(steps) {
+      if (!fs.existsSync(steps.path('llvm')))
+        link(`/usr/lib/llvm-${await debianLlvm(steps)}`, steps.path('llvm'));
+    },
+  },
+  gallery: { needs: () => absent(`${buildTools} ${galleryTools}`) },
+  llhttp: { install: downloaded('llhttp', 'llhttp', fetchLlhttp, llhttpFiles) },
+  mbedtls: { install: downloaded('mbedtls', 'Mbed TLS', fetchMbedtls, mbedtlsFiles) },
+  nats: { install: unpacked('nats', 'nats-server') },
+  postgres: {
+    needs: (steps) => librariesOf(steps, () => [postgres()]),
+    install: (steps) => unpacked('postgresql', postgres())(steps),
+  },
+  servers: {
+    needs: async (steps) => absent('wrk').concat(await librariesOf(steps, () => webServers)),
+    install: (steps) => unpacked('nginx')(steps).then(() => unpacked('memcached')(steps)),
+  },
+  'etcd-server': { install: unpacked('etcd-server') },
+  etcd: {
+    needs: () =>
+      absent(`golang-go=/usr/bin/go golang-github-gogo-protobuf-dev=${goCode}/gogo/protobuf/proto
+        golang-github-golang-protobuf-1-3-dev=${goCode}/golang/protobuf/proto`),
+    install: unpacked('etcd', 'golang-etcd-server-dev'),
+  },
+  'libcxx-tests': { install: downloaded('libcxx-tests', 'LLVM (200 MB)', fetchLibcxxTests) },
+  webkit: { install: downloaded('webkit', 'WebKit from Debian sid (210 MB)', fetchWebkit) },
+  rust: {
+    async needs(steps) {
+      const llvm = await debianLlvm(steps);
+      return absent(`gcc=cc patch lld-${llvm}=wasm-ld-${llvm}`);
+    },
+    install: downloaded('rust', 'Rust and some crates (280 MB)', fetchRust),
+  },
+  go: { install: (steps) => fromConda(steps, 'go', 'go-nocgo=1.26') },
+  conda: { install: (steps) => fromConda(steps, 'conda', minimal) },
+  newcomer: { needs: () => absent('debootstrap=/usr/sbin/debootstrap') },
+};

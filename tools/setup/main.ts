@@ -1,0 +1,23 @@
+/** Set-up of a checkout: `main.ts TOOLCHAIN [COMPONENT…]`, which sdk/setup.sh runs. */
+import { join } from 'node:path';
+import { ToolError } from '../../cli/src/errors.ts';
+import { toolchainFromSource } from '../../cli/src/toolchain/from-source.ts';
+import { commonComponents, setUp, wantedComponents } from '../../cli/src/toolchain/setup.ts';
+import { say } from '../../cli/src/toolchain/steps.ts';
+import { developmentComponents } from './components.ts';
+import { npmPackages } from './npm.ts';
+
+const root = join(import.meta.dirname, '../..');
+const [toolchain = '', ...words] = process.argv.slice(2);
+const wanted = wantedComponents(words);
+const npm = npmPackages(words.includes('npm'));
+// The driver's link steps use npm packages.
+if (wanted.includes('toolchain')) wanted.push('npm', 'cmake');
+const common = commonComponents(npm, toolchainFromSource(join(root, 'sdk/link')));
+try {
+  await setUp(root, toolchain, { ...common, ...developmentComponents }, wanted);
+} catch (error) {
+  if (!(error instanceof ToolError || (error instanceof Error && 'syscall' in error))) throw error;
+  say(error.message);
+  process.exitCode ??= 1;
+}
