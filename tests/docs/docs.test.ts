@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { suite, test } from 'node:test';
 import { ports } from '../../tools/gallery.ts';
 import { jco } from '../http/components.ts';
-import { suites } from '../suites.ts';
+import { tiers } from '../tiers.ts';
 import { isLong } from '../support/settings.ts';
 import { blockOf, blocksOf } from './blocks.ts';
 import { deadLinks } from './links.ts';
@@ -72,9 +72,10 @@ test('README.md leads to every page', () => {
   assert.deepEqual(missing, []);
 });
 
-test('docs/internals/contributing.md has every suite', () => {
+test('docs/internals/contributing.md has every tier and part', () => {
   const page = readFileSync('docs/internals/contributing.md', 'utf8');
-  const missing = suites.filter(({ name }) => !page.includes(`\`${name}\``));
+  const names = Object.entries(tiers).flatMap(([tier, parts]) => [tier, ...parts.map(({ name }) => name)]);
+  const missing = names.filter((name) => !page.includes(`\`${name}\``));
   assert.deepEqual(missing, []);
 });
 

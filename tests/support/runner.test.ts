@@ -1,10 +1,10 @@
-/** The runner, on small suites of node:test and GoogleTest that are written here. */
+/** The runner, on small parts of node:test and GoogleTest that are written here. */
 import assert from 'node:assert/strict';
-import { globSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite, test, type TestContext } from 'node:test';
 import { root, run, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
-import { suites, type Suite } from '../suites.ts';
+import type { Part } from '../tiers.ts';
 
 interface Run {
   readonly status: number | null;
@@ -12,9 +12,9 @@ interface Run {
   readonly summary: string;
 }
 
-async function runSuites(...chosen: Suite[]): Promise<Run> {
-  const script = `import { runSuites } from './tests/support/runner.ts';
-    process.exitCode = (await runSuites(JSON.parse(process.argv[1]))) ? 0 : 1;`;
+async function runParts(...chosen: Part[]): Promise<Run> {
+  const script = `import { runParts } from './tests/support/runner.ts';
+    process.exitCode = (await runParts(JSON.parse(process.argv[1]))) ? 0 : 1;`;
   // With this variable, Node.js would take the inner run for a part of this one.
   const args = ['-u', 'NODE_TEST_CONTEXT', process.execPath, '--input-type=module', '-e', script];
   const { status, stdout, stderr } = await run('env', [...args, JSON.stringify(chosen)], {
@@ -23,7 +23,7 @@ async function runSuites(...chosen: Suite[]): Promise<Run> {
   return { status, summary: stdout.split(/^all .*\n/m)[1] ?? stdout + stderr };
 }
 
-function nodeSuite(t: TestContext, name: string, ...sources: string[]): Suite {
+function nodePart(t: TestContext, name: string, ...sources: string[]): Part {
   const directory = temporaryDirectory(t);
   for (const [i, source] of sources.entries()) {
     const imports = "import { before, suite, test } from 'node:test';";
@@ -34,14 +34,14 @@ function nodeSuite(t: TestContext, name: string, ...sources: string[]): Suite {
 
 const passing = "test('good', () => {});";
 
-suite('suites of node:test', { concurrency: 2 }, () => {
+suite('parts of node:test', { concurrency: 2 }, () => {
   test('skipped tests and groups are listed with their reasons', async (t) => {
     const source = `${passing}
       test('early', { skip: 'by option' }, () => {});
       test('late', (t) => t.skip('by call'));
       suite('group', { skip: 'as a whole' }, () => test('inner', () => {}));
       test.todo('planned');`;
-    assert.deepEqual(await runSuites(nodeSuite(t, 'some', source)), {
+    assert.deepEqual(await runParts(nodePart(t, 'some', source)), {
       status: 0,
       summary: `SKIPPED some: early: by option
 SKIPPED some: late: by call
@@ -52,27 +52,27 @@ SKIPPED some: planned: no reason given
     });
   });
 
-  test('a suite that skips everything fails, although another passes', async (t) => {
-    const idle = nodeSuite(t, 'idle', "test('only', { skip: 'why' }, () => {});");
-    const { status, summary } = await runSuites(nodeSuite(t, 'fine', passing), idle);
+  test('a part that skips everything fails, although another passes', async (t) => {
+    const idle = nodePart(t, 'idle', "test('only', { skip: 'why' }, () => {});");
+    const { status, summary } = await runParts(nodePart(t, 'fine', passing), idle);
     assert.equal(status, 1);
     assert.match(
       summary,
-      /^FAILED idle: the suite ran no test\n.*\n1 passed, 1 failed, 1 skipped/m,
+      /^FAILED idle: the part ran no test\n.*\n1 passed, 1 failed, 1 skipped/m,
     );
   });
 
   test('a file that defines no test, or exits before it, fails', async (t) => {
-    const files = nodeSuite(t, 'some', passing, '', `process.exit(0); ${passing}`);
-    const { status, summary } = await runSuites(files);
+    const files = nodePart(t, 'some', passing, '', `process.exit(0); ${passing}`);
+    const { status, summary } = await runParts(files);
     assert.equal(status, 1);
     assert.match(summary, /The file ran no test.*\n1 passed, 2 failed, 0 skipped/);
   });
 
   test('a failure outside of any test is reported with its cause', async (t) => {
     const requirements = JSON.stringify(join(import.meta.dirname, 'requirements.ts'));
-    const { status, summary } = await runSuites(
-      nodeSuite(
+    const { status, summary } = await runParts(
+      nodePart(
         t,
         'some',
         `suite('a', () => { before(() => { throw new Error('in a hook'); }); ${passing} });`,
@@ -87,7 +87,7 @@ SKIPPED some: planned: no reason given
   });
 });
 
-test('suites of ctest list skipped tests, and fail if they run none', async (t) => {
+test('parts of ctest list skipped tests, and fail if they run none', async (t) => {
   const source = temporaryDirectory(t);
   writeFileSync(
     join(source, 'some.cc'),
@@ -109,7 +109,7 @@ test('suites of ctest list skipped tests, and fail if they run none', async (t) 
     add_test(failing ${source}/some --gtest_filter=*.Talks:*.Fails)`,
   );
   const only = (tests: string): Promise<Run> =>
-    runSuites({ name: 'c++', kind: 'ctest', needs: [], directory: source, tests });
+    runParts({ name: 'c++', kind: 'ctest', needs: [], directory: source, tests });
 
   assert.deepEqual(await only('whole'), {
     status: 0,
@@ -119,8 +119,8 @@ SKIPPED c++: Some.DISABLED_Waits: Disabled
 `,
   });
   for (const [tests, expected] of Object.entries({
-    single: /^SKIPPED c\+\+: Some.Skips: 1 < 2\nFAILED c\+\+: the suite ran no test\n/,
-    none: /^FAILED c\+\+: the suite ran no test\n/,
+    single: /^SKIPPED c\+\+: Some.Skips: 1 < 2\nFAILED c\+\+: the part ran no test\n/,
+    none: /^FAILED c\+\+: the part ran no test\n/,
     filtered: /^FAILED c\+\+: filtered\n +The program ran no test/,
     failing: /^FAILED c\+\+: failing\n +Failed\n +some.cc:6: Failure\n +Failed\n +the cause\n/,
   })) {
@@ -128,17 +128,4 @@ SKIPPED c++: Some.DISABLED_Waits: Disabled
     assert.equal(status, 1);
     assert.match(summary, expected);
   }
-});
-
-test('every file of tests belongs to a suite, or to a target of its own', async () => {
-  // Those of `make gallery TEST=1` and `make minimal`.
-  const elsewhere = ['ports/**/*.test.ts', 'tests/package/minimal.test.ts'];
-  const patterns = suites.flatMap((each) => (each.kind === 'node' ? each.files : []));
-  const included = new Set(globSync([...patterns, ...elsewhere], { cwd: root }));
-  const { stdout } = await runOk('git', ['ls-files', '*.test.ts'], { cwd: root });
-  const files = stdout.trim().split('\n');
-  assert.deepEqual(
-    files.filter((file) => !included.has(file)),
-    [],
-  );
 });

@@ -1,10 +1,10 @@
-/** Builds what suites need, runs them, and prints their results. tests/run.ts chooses the suites. */
+/** Builds what parts need, runs them, and prints their results. tests/run.ts chooses the parts. */
 import { spawn } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Build, Suite } from '../suites.ts';
+import type { Build, Part } from '../tiers.ts';
 import { readCTestResults, withoutPassedTests } from './ctest.ts';
 import { messageOf, type Tally } from './reporter.ts';
 import { numberSetting } from './settings.ts';
@@ -28,7 +28,7 @@ process.env['NODE_COMPILE_CACHE'] = join(scratch, 'modules');
 const headlessShell = '/usr/lib/chromium/chromium-headless-shell';
 if (existsSync(headlessShell)) process.env['BACKTAB_CHROMIUM'] ??= headlessShell;
 
-/** What most suites need. */
+/** What most parts need. */
 const programs: readonly Build[] = ['typescript', 'native-programs', 'wasm'];
 
 /** As much of a failure's message as is repeated at the end of the run. */
@@ -36,10 +36,10 @@ const messageLines = 12;
 
 /** Prints one line of what `name` has to say. */
 function say(name: string, line: string): void {
-  console.log(`${name.padEnd(16)} ${line}`);
+  console.log(`${name.padEnd(20)} ${line}`);
 }
 
-/** Processor seconds of what has run, by the suite or build; without processes whose parents were killed. */
+/** Processor seconds of what has run, by the part or build; without processes whose parents were killed. */
 const processorSeconds = new Map<string, number>();
 
 /** Adds what bash's `times` says of its children: `0m1.234s 0m0.567s` in the second line. */
@@ -51,11 +51,16 @@ function addProcessorSeconds(name: string, times: string): void {
   processorSeconds.set(name, sum);
 }
 
+/** The lines of the final table, each with its CPU time. */
+const table: [seconds: number, line: string][] = [];
+
 /** What `name` took since it was started. */
 function taken(name: string, start: number): string {
   const wall = ((performance.now() - start) / 1000).toFixed(1).padStart(6);
-  const processor = (processorSeconds.get(name) ?? 0).toFixed(0).padStart(4);
-  return `${wall} s ${processor} s of processor time`;
+  const seconds = processorSeconds.get(name) ?? 0;
+  const times = `${wall} s ${seconds.toFixed(0).padStart(4)} s of CPU time`;
+  table.push([seconds, `${name.padEnd(20)} ${times}`]);
+  return times;
 }
 
 /** Seconds for which this machine's processors, taken together, have had nothing to do so far. */
@@ -91,24 +96,24 @@ function execute(
   });
 }
 
-async function runNodeTests(suite: Suite & { kind: 'node' }): Promise<Tally> {
-  const files = globSync(suite.files).sort();
-  if (files.length === 0) throw new Error(`no test file matches ${suite.files.join(' ')}`);
-  const tallyFile = join(scratch, suite.name);
+async function runNodeTests(part: Part & { kind: 'node' }): Promise<Tally> {
+  const files = globSync(part.files).sort();
+  if (files.length === 0) throw new Error(`no test file matches ${part.files.join(' ')}`);
+  const tallyFile = join(scratch, part.name);
   const status = await execute(
-    suite.name,
+    part.name,
     process.execPath,
     [
       '--disable-warning=ExperimentalWarning',
       '--test',
-      `--test-concurrency=${suite.concurrency ?? 2}`,
-      // Whatever hangs is named, and the other suites still run.
+      `--test-concurrency=${part.concurrency ?? 2}`,
+      // Whatever hangs is named, and the other parts still run.
       '--test-timeout=900000',
       '--test-reporter=./tests/support/reporter.ts',
       '--test-reporter-destination=stdout',
       ...files,
     ],
-    { ...process.env, ...suite.env, BACKTAB_TALLY: tallyFile },
+    { ...process.env, ...part.env, BACKTAB_TALLY: tallyFile },
   );
   const tally = addUp(
     readFileSync(tallyFile, 'utf8')
@@ -125,25 +130,25 @@ async function runNodeTests(suite: Suite & { kind: 'node' }): Promise<Tally> {
   return tally;
 }
 
-async function runCTest(suite: Suite & { kind: 'ctest' }): Promise<Tally> {
-  const report = join(scratch, `${suite.name}.xml`);
+async function runCTest(part: Part & { kind: 'ctest' }): Promise<Tally> {
+  const report = join(scratch, `${part.name}.xml`);
   const args = ['--output-on-failure', '--output-junit', report, '--parallel', '2'];
   // By default ctest keeps 1 kB of a passed test's output, and GoogleTest's results come last.
   for (const result of ['passed', 'failed'])
     args.push(`--test-output-size-${result}`, `${1 << 24}`);
-  if (suite.tests !== undefined) args.push('--tests-regex', suite.tests);
+  if (part.tests !== undefined) args.push('--tests-regex', part.tests);
   const lines: string[] = [];
   const status = await execute(
-    suite.name,
+    part.name,
     'ctest',
-    ['--test-dir', suite.directory, ...args],
+    ['--test-dir', part.directory, ...args],
     process.env,
     (line) => lines.push(line),
   );
   if (status !== 0) {
     const passed = /^\s*\d+\/\d+ Test .*Passed.*$|^\s*Start +\d+:.*$/;
     for (const line of withoutPassedTests(lines.join('\n')).split('\n')) {
-      if (!passed.test(line)) say(suite.name, line);
+      if (!passed.test(line)) say(part.name, line);
     }
   }
   const tally = readCTestResults(lines.join('\n'), readFileSync(report, 'utf8'));
@@ -165,29 +170,25 @@ async function succeed(name: string, command: string, args: string[]): Promise<v
   throw new Error([`exit status ${status}`, ...lines.slice(1 - messageLines)].join('\n'));
 }
 
-async function runCommands(suite: Suite & { kind: 'commands' }): Promise<Tally> {
-  const tally: Tally = { passed: 0, skipped: [], failures: [] };
-  for (const [command, ...args] of suite.commands) {
-    try {
-      await succeed(suite.name, command, args);
-      tally.passed++;
-    } catch (error) {
-      const failure = { test: [command, ...args].join(' '), message: messageOf(error) };
-      tally.failures.push(failure);
-      say(suite.name, `  FAILED: ${failure.test}`);
-    }
+async function runMake({ name, args }: Part & { kind: 'make' }): Promise<Tally> {
+  try {
+    await succeed(name, 'make', ['--silent', ...args]);
+    return { passed: 1, skipped: [], failures: [] };
+  } catch (error) {
+    const failure = { test: `make ${args.join(' ')}`, message: messageOf(error) };
+    say(name, `  FAILED: ${failure.test}`);
+    return { passed: 0, skipped: [], failures: [failure] };
   }
-  return tally;
 }
 
-function runTests(suite: Suite): Promise<Tally> {
-  switch (suite.kind) {
+function runTests(part: Part): Promise<Tally> {
+  switch (part.kind) {
     case 'node':
-      return runNodeTests(suite);
+      return runNodeTests(part);
     case 'ctest':
-      return runCTest(suite);
-    case 'commands':
-      return runCommands(suite);
+      return runCTest(part);
+    case 'make':
+      return runMake(part);
   }
 }
 
@@ -213,35 +214,35 @@ function build(target: Build): Promise<void> {
   return result;
 }
 
-/** Takes the first suite that need not wait for a build, or else the first. */
-function takeSuite(queue: Suite[]): Suite | undefined {
+/** Takes the first part that need not wait for a build, or else the first. */
+function takePart(queue: Part[]): Part | undefined {
   const ready = queue.findIndex(({ needs = programs }) =>
     needs.every((target) => finishedBuilds.has(target)),
   );
   return queue.splice(Math.max(ready, 0), 1)[0];
 }
 
-/** Runs a suite to its end, whatever happens in it. */
-async function runSuite(suite: Suite): Promise<Tally> {
+/** Runs a part to its end, whatever happens in it. */
+async function runPart(part: Part): Promise<Tally> {
   let tally: Tally;
   let start = performance.now();
   try {
-    for (const target of suite.needs ?? programs) await build(target);
+    for (const target of part.needs ?? programs) await build(target);
     start = performance.now();
-    say(suite.name, 'running');
-    tally = await runTests(suite);
+    say(part.name, 'running');
+    tally = await runTests(part);
     if (tally.passed === 0 && tally.failures.length === 0) {
-      const message = 'Its tests were all skipped, or it has none; see tests/suites.ts.';
-      tally.failures.push({ test: 'the suite ran no test', message });
+      const message = 'Its tests were all skipped, or it has none; see tests/tiers.ts.';
+      tally.failures.push({ test: 'the part ran no test', message });
     }
   } catch (error) {
-    const failure = { test: 'the suite did not run', message: messageOf(error) };
-    say(suite.name, `  FAILED: ${failure.test}: ${failure.message}`);
+    const failure = { test: 'the part did not run', message: messageOf(error) };
+    say(part.name, `  FAILED: ${failure.test}: ${failure.message}`);
     tally = { passed: 0, skipped: [], failures: [failure] };
   }
-  say(suite.name, `${taken(suite.name, start)}  ${totals(tally)}`);
+  say(part.name, `${taken(part.name, start)}  ${totals(tally)}`);
   for (const each of [...tally.failures, ...tally.skipped])
-    each.test = `${suite.name}: ${each.test}`;
+    each.test = `${part.name}: ${each.test}`;
   return tally;
 }
 
@@ -259,28 +260,30 @@ function totals({ passed, failures, skipped }: Tally): string {
   return `${passed} passed, ${failures.length} failed, ${skipped.length} skipped`;
 }
 
-/** @returns whether all suites passed */
-export async function runSuites(chosen: readonly Suite[]): Promise<boolean> {
+/** @returns whether all parts passed */
+export async function runParts(chosen: readonly Part[]): Promise<boolean> {
   const begin = performance.now();
   const idleBefore = idleSeconds();
-  // Everything is built from now on, behind the suites: those that need it wait, the others go first.
-  for (const suite of chosen) {
-    for (const target of suite.needs ?? programs) build(target).catch(() => undefined);
+  // Everything is built from now on, behind the parts: those that need it wait, the others go first.
+  for (const part of chosen) {
+    for (const target of part.needs ?? programs) build(target).catch(() => undefined);
   }
   const results: Tally[] = [];
-  const shared = chosen.filter((suite) => suite.alone !== true);
+  const shared = chosen.filter((part) => part.alone !== true);
   const jobs = Math.max(numberSetting('BACKTAB_TEST_JOBS', 3), 1);
   await Promise.all(
     Array.from({ length: jobs }, async () => {
-      for (let suite = takeSuite(shared); suite !== undefined; suite = takeSuite(shared)) {
-        results.push(await runSuite(suite));
+      for (let part = takePart(shared); part !== undefined; part = takePart(shared)) {
+        results.push(await runPart(part));
       }
     }),
   );
-  for (const suite of chosen) {
-    if (suite.alone === true) results.push(await runSuite(suite));
+  for (const part of chosen) {
+    if (part.alone === true) results.push(await runPart(part));
   }
   const total = addUp(results);
+  console.log('\nBy CPU time:');
+  for (const [, line] of table.sort(([one], [other]) => other - one)) console.log(line);
   processorSeconds.set(
     'all',
     [...processorSeconds.values()].reduce((sum, each) => sum + each, 0),
