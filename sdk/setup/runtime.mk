@@ -82,11 +82,11 @@ kernel_headers := $(filter-out sdk/kernel/testing/%,$(wildcard sdk/kernel/*.h sd
 all_headers := $(kernel_headers) $(wildcard sdk/libc/*/*.h) $(headers)
 precompile := $(clang) $(kernel_flags) -Xclang -fno-pch-timestamp -fpch-instantiate-templates -x c++-header
 
-# Precompiling the kernel's headers saves half of the time again. Those of shared/mm have names that
-# other folders use for themselves.
+# Precompiling the kernel's headers saves a third of the time. A source whose own names clash with
+# those of any header fails here, and the build then takes twice as long.
 .PHONY: all first
 first: kernel.pch
-	printf '#include "%s"\n' $(filter-out sdk/kernel/shared/mm/%,$(kernel_headers)) >common.h
+	printf '#include "%s"\n' $(kernel_headers) >common.h
 	$(precompile) -include-pch kernel.pch common.h -o common.pch
 	$(call compile_together,$(filter-out %/shared/entry.cc,$(filter %.cc,$(kernel_sources))),$(kernel_flags) -include-pch common.pch)
 	$(call compile_together,$(filter-out %.S %/syscall.c,$(libc_sources)),$(libc_flags) -mgc)

@@ -12,7 +12,7 @@
 namespace kernel {
 namespace {
 
-struct Range {
+struct LockedRange {
   FileId file;
   // A PathFile or a Process.
   const void* owner = nullptr;
@@ -24,17 +24,19 @@ struct Range {
   int64_t first = 0;
   int64_t last = INT64_MAX;
 
-  bool IsOnSameFile(const Range& other) const {
+  bool IsOnSameFile(const LockedRange& other) const {
     return file == other.file && is_flock == other.is_flock;
   }
-  bool Overlaps(const Range& other) const { return first <= other.last && other.first <= last; }
-  bool Touches(const Range& other) const {
+  bool Overlaps(const LockedRange& other) const {
+    return first <= other.last && other.first <= last;
+  }
+  bool Touches(const LockedRange& other) const {
     return first - 1 <= other.last && other.first - 1 <= last;
   }
 };
 
-struct HeldLock : Range, ListNode<>, Allocated {
-  explicit HeldLock(const Range& range) : Range(range) {}
+struct HeldLock : LockedRange, ListNode<>, Allocated {
+  explicit HeldLock(const LockedRange& range) : LockedRange(range) {}
 };
 
 // An owner's locks on a file never overlap, and those that touch have different types.
@@ -43,8 +45,8 @@ constinit List<HeldLock> awaited_locks;
 constinit WaitQueue lock_waiters;
 
 // The conflicting lock that starts first.
-const Range* FindConflict(const Range& wanted) {
-  const Range* found = nullptr;
+const LockedRange* FindConflict(const LockedRange& wanted) {
+  const LockedRange* found = nullptr;
   for (const HeldLock& held : held_locks) {
     if (held.IsOnSameFile(wanted) && held.owner != wanted.owner && held.Overlaps(wanted) &&
         (held.type == F_WRLCK || wanted.type == F_WRLCK) &&
@@ -56,7 +58,7 @@ const Range* FindConflict(const Range& wanted) {
 }
 
 // Replaces what the owner holds in the range.
-void Apply(Range wanted) {
+void Apply(LockedRange wanted) {
   for (HeldLock& held : held_locks) {
     if (!held.IsOnSameFile(wanted) || held.owner != wanted.owner) continue;
     if (held.type == wanted.type && held.Touches(wanted)) {
@@ -65,7 +67,7 @@ void Apply(Range wanted) {
       delete &held;
     } else if (held.Overlaps(wanted)) {
       if (held.last > wanted.last) {
-        auto* const rest = new HeldLock(static_cast<const Range&>(held));
+        auto* const rest = new HeldLock(static_cast<const LockedRange&>(held));
         rest->first = wanted.last + 1;
         held_locks.PushFront(*rest);
       }
@@ -79,9 +81,9 @@ void Apply(Range wanted) {
 
 // Whether the process that holds the lock waits, perhaps through others, for the calling one. As on
 // Linux, the search is bounded and knows only record locks.
-bool WouldDeadlock(const Range& wanted) {
+bool WouldDeadlock(const LockedRange& wanted) {
   constexpr int kLongestCycle = 10;
-  const Range* blocker = FindConflict(wanted);
+  const LockedRange* blocker = FindConflict(wanted);
   for (int step = 0; step < kLongestCycle && blocker != nullptr && blocker->process > 0; ++step) {
     if (blocker->owner == wanted.owner) return true;
     const void* const holder = std::exchange(blocker, nullptr)->owner;
@@ -92,7 +94,7 @@ bool WouldDeadlock(const Range& wanted) {
   return false;
 }
 
-long Acquire(const Range& wanted, bool waits) {
+long Acquire(const LockedRange& wanted, bool waits) {
   while (wanted.type != F_UNLCK && FindConflict(wanted) != nullptr) {
     if (!waits) return -EAGAIN;
     if (WouldDeadlock(wanted)) return -EDEADLK;
@@ -104,7 +106,7 @@ long Acquire(const Range& wanted, bool waits) {
   return 0;
 }
 
-long ReadRange(PathFile& file, const struct flock& request, Range& range) {
+long ReadRange(PathFile& file, const struct flock& request, LockedRange& range) {
   int64_t origin = 0;
   if (request.l_whence == SEEK_CUR) {
     origin = std::max<int64_t>(file.Seek(0, SEEK_CUR), 0);
@@ -138,8 +140,8 @@ void ReleaseLocksOf(const void* owner) {
   }
 }
 
-void DescribeConflict(const Range& wanted, struct flock& answer) {
-  const Range* const found = FindConflict(wanted);
+void DescribeConflict(const LockedRange& wanted, struct flock& answer) {
+  const LockedRange* const found = FindConflict(wanted);
   answer.l_type = found != nullptr ? found->type : int16_t{F_UNLCK};
   if (found == nullptr) return;
   answer.l_whence = SEEK_SET;
@@ -156,7 +158,7 @@ long ControlLocks(PathFile& file, int command, UserAddress argument) {
   const User<struct flock> address(argument);
   struct flock request;
   RETURN_IF_ERROR(address.Read(request));
-  Range wanted;
+  LockedRange wanted;
   wanted.owner = of_file ? static_cast<const void*>(&file) : &CurrentProcess();
   if (!of_file) wanted.process = ProcessId();
   RETURN_IF_ERROR(ReadRange(file, request, wanted));
@@ -198,7 +200,7 @@ SYSTEM_CALL(flock, (int descriptor, int operation)) {
   const PathFile* const opened = PathFile::From(file.get());
   // A socket or a stream has only this open file, so nothing can conflict.
   if (opened == nullptr) return 0;
-  Range wanted{.file = opened->inode().id(), .owner = opened, .is_flock = true};
+  LockedRange wanted{.file = opened->inode().id(), .owner = opened, .is_flock = true};
   // As on Linux, a conversion gives up the present lock first.
   Apply(wanted);
   if (kind == LOCK_UN) return 0;

@@ -15,7 +15,7 @@ namespace kernel {
 namespace {
 
 // Linux's __kernel_itimerspec.
-struct TimerSetting {
+struct TimerfdSetting {
   Timespec interval;
   Timespec value;
 };
@@ -46,7 +46,7 @@ class TimerFd final : public File, private Timer {
     return expirations_ > 0 || rests ? POLLIN : 0;
   }
 
-  TimerSetting Get() {
+  TimerfdSetting Get() {
     const Nanoseconds now = host::Now();
     if (deadline() <= now) waiters().Notify(kReadable);
     Count(now);
@@ -108,9 +108,9 @@ SYSTEM_CALL(timerfd_create, (int clock, int flags)) {
   return Descriptors().Add(MakeRef<TimerFd>(clock, flags), (flags & TFD_CLOEXEC) != 0);
 }
 
-SYSTEM_CALL(timerfd_settime64,
-            (int descriptor, int flags, User<TimerSetting> wanted, User<TimerSetting> previous)) {
-  TimerSetting setting;
+SYSTEM_CALL(timerfd_settime64, (int descriptor, int flags, User<TimerfdSetting> wanted,
+                                User<TimerfdSetting> previous)) {
+  TimerfdSetting setting;
   RETURN_IF_ERROR(wanted.Read(setting));
   const Nanoseconds value = ToNanoseconds(setting.value);
   const Nanoseconds interval = ToNanoseconds(setting.interval);
@@ -124,7 +124,7 @@ SYSTEM_CALL(timerfd_settime64,
   return previous ? previous.Write(setting) : 0;
 }
 
-SYSTEM_CALL(timerfd_gettime64, (int descriptor, User<TimerSetting> setting)) {
+SYSTEM_CALL(timerfd_gettime64, (int descriptor, User<TimerfdSetting> setting)) {
   Ref<TimerFd> timer;
   RETURN_IF_ERROR(FindTimerFd(descriptor, timer));
   return setting.Write(timer->Get());
