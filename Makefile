@@ -1,7 +1,7 @@
 # make          set up and build everything
 # make demo     build and show the main job (HEADLESS=1: without a display)
 # make site     put the demo and the docs into build/site as static files, for any web server
-# make test     set up, build, run every test; make test SUITE=disk: one suite (names in tests/suites.ts);
+# make test     set up, build, run every test; SUITE=unit: one tier of tests/tiers.ts, a folder or a file;
 #               LONG=1: with all that takes long
 # make check    the developer's loop: lint of what has changed, unit tests, one path through Chromium
 # make lint     formatting and static checks; CHANGED=1: of C, C++ and shell only what differs from upstream

@@ -74,7 +74,10 @@ test('README.md leads to every page', () => {
 
 test('docs/internals/contributing.md has every tier and part', () => {
   const page = readFileSync('docs/internals/contributing.md', 'utf8');
-  const names = Object.entries(tiers).flatMap(([tier, parts]) => [tier, ...parts.map(({ name }) => name)]);
+  const names = Object.entries(tiers).flatMap(([tier, parts]) => [
+    tier,
+    ...parts.map(({ name }) => name),
+  ]);
   const missing = names.filter((name) => !page.includes(`\`${name}\``));
   assert.deepEqual(missing, []);
 });

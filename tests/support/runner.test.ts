@@ -56,10 +56,7 @@ SKIPPED some: planned: no reason given
     const idle = nodePart(t, 'idle', "test('only', { skip: 'why' }, () => {});");
     const { status, summary } = await runParts(nodePart(t, 'fine', passing), idle);
     assert.equal(status, 1);
-    assert.match(
-      summary,
-      /^FAILED idle: the part ran no test\n.*\n1 passed, 1 failed, 1 skipped/m,
-    );
+    assert.match(summary, /^FAILED idle: the part ran no test\n.*\n1 passed, 1 failed, 1 skipped/m);
   });
 
   test('a file that defines no test, or exits before it, fails', async (t) => {

@@ -39,7 +39,10 @@ function choose(word: string, isLong: boolean): Choice[] {
  * @returns the parts in the order of tiers.ts, with only the chosen files
  */
 export function select(words: readonly string[], isLong: boolean): Part[] {
-  const chosen = Map.groupBy(words.flatMap((word) => choose(word, isLong)), ([part]) => part);
+  const chosen = Map.groupBy(
+    words.flatMap((word) => choose(word, isLong)),
+    ([part]) => part,
+  );
   return parts.flatMap((part) => {
     const files = chosen.get(part)?.flatMap(([, file]) => file ?? []);
     return files ? { ...part, ...(part.kind === 'node' && { files: [...new Set(files)] }) } : [];
