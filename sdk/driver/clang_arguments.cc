@@ -25,6 +25,10 @@ void AppendCompileOptions(const Configuration& configuration, const CommandLine&
   Append(list, {"-B" + configuration.runtime, "-B" + configuration.sysroot + "/lib"});
   // WebAssembly hides its call stack. Programs ask only to tell where something was called from.
   list.push_back("-D__builtin_return_address(level)=((void*)0)");
+  // There are no registers to save, but the link has to learn of the wish (rewrite/collectors.h).
+  list.push_back(
+      "-D__builtin_unwind_init()=__extension__({"
+      "extern void __save_registers(void)__asm__(\"__save_registers\");__save_registers();})");
   // See earlier_objects.h.
   Append(list, {"-Xclang", "-mlink-bitcode-file", "-Xclang", configuration.runtime + "/mark.bc"});
   // Assertions in headers name their file; programs must not depend on where those are.

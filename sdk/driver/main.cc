@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "../rewrite/collectors.h"
 #include "../rewrite/link_map.h"
 #include "../rewrite/mismatched_calls.h"
 #include "../rewrite/module_check.h"
@@ -384,6 +385,13 @@ class Driver {
     std::string linked = ReadFile(path).value_or("");
     std::string problem = CheckModule(linked, link_map);
     if (!problem.empty()) return Fail(problem);
+    if (!switches.conservative_gc) {
+      const std::string sign = FindCollector(linked, Symbols(linked, link_map), Libraries());
+      switches.conservative_gc = !sign.empty();
+      if (!sign.empty()) {
+        PrintError(program_ + ": note: linking with -fconservative-gc, because " + sign + "\n");
+      }
+    }
     const std::optional<std::string> module = RunPasses(
         std::move(linked), link_map, {.libraries = Libraries(), .switches = switches}, problem);
     if (!module) return Fail(problem);

@@ -104,7 +104,7 @@ std::optional<std::string> WithContinuations(std::string_view module, const Symb
     if (const auto function = symbols.FindFunction(name)) functions.push_back(*function);
   };
   for (const char* name : kBarriers) add(bounds.barriers, name);
-  if (!symbols.FindFunction("__switch_context") || !symbols.FindFunction("__kernel_rt_sigaction")) {
+  if (!symbols.FindFunction("__call_entry") || !symbols.FindFunction("__kernel_rt_sigaction")) {
     for (const char* name : kPreemptionPoints) add(bounds.barriers, name);
   }
   for (const char* name : {"__run_forkable", "__call_from_base"}) add(bounds.bases, name);

@@ -213,7 +213,12 @@ class FunctionCodeReader : ModuleReader {
     const Signature& type = TypeAt(is_indirect ? callee : context_.function_types.at(callee));
     const auto& roles = is_indirect ? context_.calls.types : context_.calls.functions;
     const bool unwinds = roles.at(callee) == UnwindRole::kUnwinds;
-    Pop(type.parameters.size() + (is_indirect ? 1 : 0));
+    const std::size_t operands = type.parameters.size() + (is_indirect ? 1 : 0);
+    if (context_.spills_before_calls && unwinds && stack_.size() > open_.back().height + operands) {
+      Spill(open_.back().height);
+      Reload(open_.back().height);
+    }
+    Pop(operands);
     stack_ += type.results;
     is_reachable_ = !is_tail;
     // A tail call leaves no frame to save, but a barrier has to stay on the stack.

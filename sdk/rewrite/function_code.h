@@ -64,6 +64,8 @@ struct CodeContext {
   // Whether a call gets a resume point even if the function returns right after it. Without one,
   // the frame is missing from stack traces after rewinding.
   bool keeps_frames;
+  // Whether the operands that wait below a call are in their locals during the call already.
+  bool spills_before_calls = false;
 };
 
 // Reads the body from `begin` to `end`, which ModuleReader has understood. A function with

@@ -193,6 +193,14 @@ std::uint64_t ModuleEditor::AddGlobal(std::int32_t value) {
   return globals_.size() + additions_[kGlobals].count - 1;
 }
 
+void ModuleEditor::AppendBlockType(std::string& code, const Signature& signature) {
+  if (!signature.parameters.empty() || signature.results.size() > 1) {
+    AppendSignedNumber(code, static_cast<std::int64_t>(AddType(signature)));
+  } else {
+    code += signature.results.empty() ? char{kNoResult} : signature.results[0];
+  }
+}
+
 void ModuleEditor::AddExport(std::string_view name, ExportKind kind, std::uint64_t index) {
   if (std::ranges::find(exports_, name) != exports_.end()) return;
   std::string bytes;

@@ -30,6 +30,10 @@ struct Signature {
 };
 
 class ModuleEditor : protected ModuleReader {
+ public:
+  // Adds the type to the module if the block needs one.
+  void AppendBlockType(std::string& code, const Signature& signature);
+
  protected:
   enum ExportKind : std::uint8_t { kTableExport = 1, kGlobalExport = 3 };
 

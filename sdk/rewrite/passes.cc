@@ -17,6 +17,7 @@
 #include "short_names.h"
 #include "symbols.h"
 #include "threads.h"
+#include "visible_pointers.h"
 
 namespace backtab {
 
@@ -29,6 +30,8 @@ bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
     switches.recursion_frames = true;
   } else if (argument == "-fmismatched-calls") {
     switches.mismatched_calls = true;
+  } else if (argument == "-fconservative-gc" || argument == "-fno-conservative-gc") {
+    switches.conservative_gc = argument == "-fconservative-gc";
   } else if (argument == "-fpreempt-loops") {
     switches.loops = PreemptedLoops::kDefault;
   } else if (argument == "-fpreempt-loops=all") {
@@ -63,6 +66,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   std::set<std::uint64_t> interruptible;
   if (has_threads || preempt_now) interruptible = InterruptibleFunctions(module, symbols);
 
+  const std::set<std::uint64_t> checked = has_threads ? interruptible : std::set<std::uint64_t>();
   PreemptionPoints at_atomics;
   if (has_threads) {
     at_atomics = {poll, interruptible};
@@ -88,6 +92,13 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
                              IsLinkedWithStubs(link_map)));
   }
   if (options.switches.function_casts) apply(WithFunctionCasts(module, symbols));
+  if (options.switches.conservative_gc.value_or(false) &&
+      !apply(WithVisiblePointers(module, symbols, options.libraries, checked))) {
+    problem =
+        "cannot show pointers to a collector in a module with unknown instructions; remove the -m "
+        "option that causes them, or link with -fno-conservative-gc";
+    return std::nullopt;
+  }
   // This comes last, because the functions that the other passes add are on the stack, too.
   if (symbols.FindFunction("__with_continuation") && !apply(WithContinuations(module, symbols))) {
     problem =

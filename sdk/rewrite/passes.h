@@ -18,6 +18,8 @@ enum class PreemptedLoops : std::uint8_t { kNone, kDefault, kAll };
 struct PassSwitches {
   bool mismatched_calls = false;
   bool function_casts = true;
+  // Unless it is given, the driver looks for such a collector (collectors.h).
+  std::optional<bool> conservative_gc;
   bool recursion_frames = false;
   PreemptedLoops loops = PreemptedLoops::kDefault;
 };

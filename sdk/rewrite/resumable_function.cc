@@ -4,29 +4,28 @@
 #include <cstddef>
 #include <utility>
 
+#include "code_writer.h"
 #include "module_writer.h"
 #include "resume_plan.h"
 
 namespace backtab {
 namespace {
 
-class ResumableWriter {
+class ResumableWriter : CodeWriter {
  public:
   // `number` is the function's, for UnwindHelpers::Leave. Unless it `rewinds`, the code only saves.
   ResumableWriter(const FunctionCode& code, const ResumePlan& plan, std::int32_t number,
                   bool rewinds, bool has_origins, UnwindHelpers& helpers)
-      : code_(code),
+      : CodeWriter(code, has_origins, helpers),
         plan_(plan),
         number_(number),
         rewinds_(rewinds),
-        has_origins_(has_origins),
         helpers_(helpers),
         index_local_(static_cast<std::uint32_t>(code.locals.size() - 1)),
-        levels_(code.labels.size()),
         save_levels_(plan.scopes.size()) {}
 
   RewrittenFunction Run() {
-    WriteLocals();
+    WriteLocals(code_.locals);
     if (code_.is_resumable) BeginScope();
     for (const Instruction& instruction : code_.instructions) Write(instruction);
     return {std::move(out_), std::move(origins_), std::move(rare_branches_)};
@@ -36,29 +35,11 @@ class ResumableWriter {
   // Locals of one type, which one call saves or restores.
   using Batch = std::vector<std::uint32_t>;
 
-  void WriteLocals() {
-    std::string runs;
-    std::size_t count = 0;
-    for (std::size_t i = code_.parameters; i < code_.locals.size(); ++count) {
-      const char type = code_.locals[i];
-      const std::size_t first = i;
-      while (i < code_.locals.size() && code_.locals[i] == type) ++i;
-      AppendNumber(runs, i - first);
-      runs += type;
-    }
-    AppendNumber(out_, count);
-    out_ += runs;
-  }
-
   void Write(const Instruction& instruction) {
     const std::uint8_t opcode = instruction.opcode;
     const std::uint32_t operand = instruction.operand;
     NoteOrigin(instruction.origin);
     switch (opcode) {
-      case kLocalGet:
-      case kLocalSet:
-      case kLocalTee:
-        return AppendInstruction(out_, opcode, operand);
       case kBlock:
       case kLoop:
       case kIf:
@@ -67,19 +48,12 @@ class ResumableWriter {
         if (opcode == kBlock) return rewinds_ ? void() : BeginOriginal(operand);
         if (rewinds_) End();
         return BeginScope();
-      case kElse:
-        return AppendBytes(out_, {kElse});
       case kEnd:
         return code_.is_resumable && operand == plan_.scopes[scope_].label ? EndScope() : End();
-      case kBranch:
-      case kBranchIf:
-        return Branch(opcode, levels_[operand]);
-      case kBranchTable:
-        return BranchTable(code_.labels[operand].targets);
       case kResumePoint:
         return WriteResumePoint(operand);
       default:
-        out_.append(code_.bytes, instruction.begin, instruction.end - instruction.begin);
+        return Copy(instruction);
     }
   }
 
@@ -218,63 +192,15 @@ class ResumableWriter {
     BranchTable(labels);
   }
 
-  // Returns the level of the new block.
-  std::uint32_t Begin(std::uint8_t opcode, const Signature& signature) {
-    AppendBytes(out_, {opcode});
-    helpers_.AppendBlockType(out_, signature);
-    return ++level_;
-  }
-
-  void BeginOriginal(std::uint32_t index) {
-    const Label& label = code_.labels[index];
-    levels_[index] = Begin(label.opcode, label.signature);
-    if (label.opcode != kTryTable) return;
-    AppendNumber(out_, label.handlers.size());
-    for (std::size_t i = 0; i < label.handlers.size(); ++i) {
-      out_ += label.handlers[i];
-      AppendNumber(out_, level_ - 1 - levels_[label.targets[i]]);
-    }
-  }
-
-  void End() {
-    AppendBytes(out_, {kEnd});
-    --level_;
-  }
-
-  void Branch(std::uint8_t opcode, std::uint32_t level) {
-    AppendInstruction(out_, opcode, level_ - level);
-  }
-
-  void BranchTable(const std::vector<std::uint32_t>& labels) {
-    AppendInstruction(out_, kBranchTable, labels.size() - 1);
-    for (const std::uint32_t label : labels) AppendNumber(out_, level_ - levels_[label]);
-  }
-
   void Constant(std::size_t value) { AppendConstant(out_, static_cast<std::int32_t>(value)); }
 
-  void NoteOrigin(std::uint32_t origin) {
-    if (!has_origins_) return;
-    const auto offset = static_cast<std::uint32_t>(out_.size());
-    if (!origins_.empty() && origins_.back().offset == offset) origins_.pop_back();
-    if (origins_.empty() || origins_.back().origin - origins_.back().offset != origin - offset) {
-      origins_.push_back({offset, origin});
-    }
-  }
-
-  const FunctionCode& code_;
   const ResumePlan& plan_;
   const std::int32_t number_;
   const bool rewinds_;
-  const bool has_origins_;
   UnwindHelpers& helpers_;
   const std::uint32_t index_local_;  // the target to resume, within the present scope
 
-  std::string out_;
-  std::vector<CodeOrigin> origins_;
   std::vector<std::uint32_t> rare_branches_;
-  // A level is the number of blocks that are open within the function.
-  std::uint32_t level_ = 0;
-  std::vector<std::uint32_t> levels_;       // by label
   std::vector<std::uint32_t> save_levels_;  // by scope
   std::uint32_t scope_ = 0;                 // the innermost that is open
   std::uint32_t scopes_begun_ = 0;

@@ -53,14 +53,6 @@ void UnwindHelpers::AppendZero(std::string& code, char type) {
   code.append(type >= kI64 ? 1 : SavedSize(type), 0);
 }
 
-void UnwindHelpers::AppendBlockType(std::string& code, const Signature& signature) {
-  if (!signature.parameters.empty() || signature.results.size() > 1) {
-    AppendSignedNumber(code, static_cast<std::int64_t>(AddType(signature)));
-  } else {
-    code += signature.results.empty() ? char{kNoResult} : signature.results[0];
-  }
-}
-
 void UnwindHelpers::AddGlobals() {
   cursor_ = AddGlobal(0);
   limit_ = AddGlobal(0);

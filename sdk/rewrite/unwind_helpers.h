@@ -15,7 +15,7 @@
 
 namespace backtab {
 
-class UnwindHelpers : protected ModuleEditor {
+class UnwindHelpers : public ModuleEditor {
  public:
   // The global with the address of the last saved byte. It is zero unless the stack is being
   // unwound or rewound. A call returns only during the one, and a function starts only during the
@@ -45,7 +45,6 @@ class UnwindHelpers : protected ModuleEditor {
   // Makes Resume start this version of a function instead.
   void ResumeInCopy(std::uint64_t function, std::string body, std::vector<CodeOrigin> origins);
 
-  void AppendBlockType(std::string& code, const Signature& signature);
   static void AppendZero(std::string& code, char type);
 
  protected:

@@ -1,5 +1,5 @@
 // Calls the function of makecontext. WebAssembly needs a call of the right type for each count of
-// arguments.
+// arguments. The driver knows by this function that a program switches contexts.
 #include "context.h"
 
 // clang-format off

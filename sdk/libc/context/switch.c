@@ -187,8 +187,7 @@ static void JumpBetweenStacks(struct Jump *jump) {
   Fail("longjmp cannot leave a context whose stack is full\n");
 }
 
-// The driver finds this by name.
-__attribute__((noinline)) int __switch_context(ucontext_t *from, const ucontext_t *to) {
+int __switch_context(ucontext_t *from, const ucontext_t *to) {
   uint64_t mask;
   __syscall(SYS_rt_sigprocmask, SIG_BLOCK, 0, &mask, kMaskSize);
   if (from) memcpy(&from->uc_sigmask, &mask, kMaskSize);
