@@ -70,12 +70,29 @@ export class CoreModule {
   }
 
   nameOf(index: number): string | undefined {
+    return this.#functionNames()?.find(([number]) => number === index)?.[1];
+  }
+
+  /** The index of the first function with a name. */
+  functionNamed(name: string): number | undefined {
+    return this.#functionNames()?.find(([, found]) => found === name)?.[0];
+  }
+
+  /** A function's locals and code, as a view of the module. */
+  bodyOf(index: number | undefined): Uint8Array<ArrayBuffer> | undefined {
+    return this.#find(section.code, (reader, i) => {
+      const body = reader.take(reader.unsigned());
+      return this.#imports.length + i === index ? body : undefined;
+    });
+  }
+
+  #functionNames(): (readonly [number, string])[] | undefined {
     const FUNCTION_NAMES = 1;
     return unlessUnknown(() => {
       const reader = new Reader(this.#sections.get('name') ?? nothing, 0);
       while (reader.byte() !== FUNCTION_NAMES) reader.take(reader.unsigned());
       reader.unsigned();
-      return new Map(list(reader, () => [reader.unsigned(), reader.name()] as const)).get(index);
+      return list(reader, () => [reader.unsigned(), reader.name()] as const);
     });
   }
 

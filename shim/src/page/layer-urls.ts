@@ -8,6 +8,7 @@ export function layerUrls(): LayerUrls {
   try {
     const urls: Record<LayerFileName, URL> = {
       archive: new URL('./wasi-archive.js', import.meta.url),
+      exec: new URL('./wasi-exec.js', import.meta.url),
       p3: new URL('./wasi-p3.js', import.meta.url),
       http: new URL('./wasi-http.js', import.meta.url),
       'http-p3': new URL('./wasi-http-p3.js', import.meta.url),

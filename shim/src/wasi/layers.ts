@@ -13,6 +13,7 @@ import { sharedModules } from './shared-modules.ts';
 /** A layer's name is the path of its entry: `./p3/index.ts` is `p3`, and `./a/b.ts` is `a-b`. */
 const entries = {
   archive: () => import('./archive/index.ts'),
+  exec: () => import('./exec/index.ts'),
   // Part of the worker, because sites that run such programs may serve no file but worker.js.
   p1: () => Promise.resolve(p1),
   p3: () => import('./p3/index.ts'),

@@ -93,6 +93,9 @@ export type Program =
       readonly modules: ReadonlyMap<string, WebAssembly.Module>;
     };
 
+/** Rewrites each core module of a command before it is compiled. */
+type ModuleChange = (bytes: Uint8Array<ArrayBuffer>) => Uint8Array<ArrayBuffer>;
+
 const RUN_EXPORT = /^wasi:cli\/run@0\.2\.\d+#run$/;
 const ENTRY_EXPORT = /^wasi:(cli\/run@0\.[23]|http\/(incoming-handler@0\.2|handler@0\.3))\./;
 const HTTP_IMPORT = /^wasi:http\/(types|outgoing-handler)@0\.2\./;
@@ -124,8 +127,9 @@ export function examineProgram(binary: Uint8Array<ArrayBuffer>): ProgramShape {
 export async function loadProgram(
   host: Host,
   source: Uint8Array<ArrayBuffer> | AdaptedProgram,
+  change?: ModuleChange,
 ): Promise<Program> {
-  if (source instanceof Uint8Array) return await loadBinary(host, source);
+  if (source instanceof Uint8Array) return await loadBinary(host, source, change);
   const component = source.modules[COMPONENT];
   if (source.glue === '' && component !== undefined) return await loadBinary(host, component);
   const modules = await Promise.all(
@@ -140,17 +144,26 @@ export async function loadProgram(
   };
 }
 
-async function loadBinary(host: Host, binary: Uint8Array<ArrayBuffer>): Promise<Program> {
+async function loadBinary(
+  host: Host,
+  binary: Uint8Array<ArrayBuffer>,
+  change?: ModuleChange,
+): Promise<Program> {
   const { kind } = examineProgram(binary);
-  if (kind === 'component') return await loadComponent(host, binary);
+  if (kind === 'component') return await loadComponent(host, binary, change);
   // cast: whatever is no component is a core module.
-  const [, compiled] = await compileModule(host, outlineOf(binary) as ModuleOutline, binary);
+  const [, compiled] = await compileModule(
+    host,
+    outlineOf(binary) as ModuleOutline,
+    change?.(binary) ?? binary,
+  );
   return { kind, ...compiled, encoding: failClearly(() => embeddedEncoding(binary)) };
 }
 
 async function loadComponent(
   host: Host,
   binary: Uint8Array<ArrayBuffer>,
+  change: ModuleChange | undefined,
 ): Promise<ComponentProgram> {
   const { needed, shims, components, parents, isAsync, exports, binaries } = failClearly(() => {
     const linked = linkComponent(binary);
@@ -172,7 +185,7 @@ async function loadComponent(
   const importsHttp = outlineOf(binary).imports.some(
     (name) => typeof name === 'string' && name.startsWith('wasi:http/'),
   );
-  const rewrite = isHandler ? (await loadLayer(host, 'http')).withExportedState : undefined;
+  const rewrite = isHandler ? (await loadLayer(host, 'http')).withExportedState : change;
   const outlines = new Set(needed.map(({ module }) => module));
   const first = failClearly(() => embeddedProgram(binary));
   const [, firstProcess, ...modules] = await Promise.all([

@@ -163,21 +163,30 @@ async function runProgram(
 ): Promise<Outcome> {
   const { stack, cli, outside, trace, http = {}, direct, signal, onstarted } = parts;
   const reach = { stack, connect: http.connect, direct };
-  let extension: Extension | undefined;
-  if (program.kind === 'component' && (program.isHandler || program.importsHttp)) {
+  if (program.kind === 'component' && program.isHandler) {
     const layer = await loadLayer(stack.host, program.isAsync ? 'http-p3' : 'http');
-    if (program.isHandler) {
-      const options = { ...http, ...reach, stderr: cli.stderr, outside, trace, signal };
-      return layer.serve(program, world, { ...options, onlistening: onstarted });
-    }
-    extension = new layer.HttpExtension(reach);
-  } else if (reach.connect !== undefined && http.gateway === undefined) {
+    const options = { ...http, ...reach, stderr: cli.stderr, outside, trace, signal };
+    return layer.serve(program, world, { ...options, onlistening: onstarted });
+  }
+  const extensionFor = async (command: Program): Promise<Extension | undefined> => {
+    if (command.kind !== 'component' || !command.importsHttp) return undefined;
+    const layer = await loadLayer(stack.host, command.isAsync ? 'http-p3' : 'http');
+    return new layer.HttpExtension(reach);
+  };
+  const extension = await extensionFor(program);
+  if (extension === undefined && reach.connect !== undefined && http.gateway === undefined) {
     throw new Error(
       'the option connect needs the option gateway, because this program does not use wasi:http',
     );
   }
   onstarted();
-  return runCommand(stack.host, program, world, { trace, extension, outside, signal });
+  return runCommand(stack.host, program, world, {
+    trace,
+    extension,
+    extensionFor,
+    outside,
+    signal,
+  });
 }
 
 function describe(outcome: Outcome): WorkerOutcome {

@@ -46,6 +46,10 @@ export interface RunOptions {
   readonly outside?: Outside | undefined;
   /** Kills the program: none of its code runs after the abort. */
   readonly signal?: AbortSignal | undefined;
+  /** Makes the extension of a command that a process executes. */
+  readonly extensionFor?: (program: Program) => Promise<Extension | undefined>;
+  /** Takes each instance of a core module before any of its code runs. */
+  readonly instantiated?: (instance: CoreInstance) => void;
 }
 
 /**
@@ -75,6 +79,8 @@ export async function runCommand(
 /** One run of one program. */
 class Run {
   readonly #host: Host;
+  readonly #options: RunOptions;
+  readonly #parts: WorldParts;
   /** Those of a component's instances, or the one of any other program. */
   #guests: readonly Guest[] = [];
   readonly #world: World;
@@ -92,12 +98,10 @@ class Run {
   readonly #instances: CoreInstance[] = [];
   readonly #tracer: ProgramTracer | undefined;
 
-  constructor(
-    host: Host,
-    program: Program,
-    parts: WorldParts,
-    { trace, extension, outside }: RunOptions,
-  ) {
+  constructor(host: Host, program: Program, parts: WorldParts, options: RunOptions) {
+    const { trace, extension, outside } = options;
+    this.#options = options;
+    this.#parts = parts;
     this.#host = host;
     const tracer = trace && new ProgramTracer(program, trace);
     this.#suspensions = new Suspensions(host);
@@ -211,6 +215,8 @@ class Run {
   #hostProcesses(first: FirstProcess): ProcessHost {
     return new ProcessHost(first, {
       host: this.#host,
+      world: this.#parts,
+      extensionFor: async (program) => await this.#options.extensionFor?.(program),
       threads: () => this.#component?.threads,
       setCaught: (signals) => this.#outside?.setCaught(signals),
       endWithTrap: (report) => this.#end(async () => ({ kind: 'trap', ...(await report) })),
@@ -251,6 +257,7 @@ class Run {
 
   #instantiated(instance: CoreInstance, processes?: ProcessHost): void {
     this.#instances.push(instance);
+    this.#options.instantiated?.(instance);
     this.#tracer?.attach(instance.exports, processes);
   }
 

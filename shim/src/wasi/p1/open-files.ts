@@ -69,7 +69,8 @@ export class BufferSink implements ByteSink {
 
 /** A file, a directory or a device. */
 export class DiskFile {
-  readonly descriptor: Descriptor;
+  /** It has `append` if other processes may write between two of its calls. */
+  readonly descriptor: Descriptor & { append?(buffer: Uint8Array): Promise<number> };
   readonly type: DescriptorType;
   /** Where the program sees a preopened directory. */
   readonly preopenedAt: string | undefined;
@@ -98,6 +99,13 @@ export class DiskFile {
 
   write(buffers: Uint8Array[]): Eventual<number> {
     const appends = (this.flags & fdFlags.append) !== 0 && buffers.length > 0;
+    const { descriptor } = this;
+    if (appends && descriptor.append !== undefined) {
+      const appending = transfer(buffers, (buffer) => descriptor.append?.(buffer) ?? 0);
+      return then(appending, (count) =>
+        then(this.size(), (size) => ((this.position = size), count)),
+      );
+    }
     return then(appends ? this.size() : this.position, (offset) =>
       then(this.writeAt(buffers, offset), (count) => {
         this.position = offset;
@@ -180,11 +188,14 @@ export class StandardInput extends StandardStream<InputStream> {
 
   #take(buffer: Uint8Array): Eventual<number> {
     const sink = new BufferSink(buffer);
-    try {
-      return then(this.stream.read(buffer.length, sink), () => sink.length);
-    } catch (error) {
+    const ended = (error: unknown): number => {
       if (codeOf(error) === 'pipe') return 0;
       throw error;
+    };
+    try {
+      return this.stream.read(buffer.length, sink)?.then(() => sink.length, ended) ?? sink.length;
+    } catch (error) {
+      return ended(error);
     }
   }
 }

@@ -2,13 +2,16 @@
  * What a kernel that processes share needs of its host: it compiles programs, creates their instances,
  * copies between memories and catches traps. sdk/kernel/host/instances.h describes the functions.
  */
+import { resourceKinds } from '../../generated/lowers.ts';
 import { DONE, type Guest, type WaitingCall } from '../../abi/guest.ts';
 import type { Threads } from '../../abi/threads.ts';
 import type { Lower } from '../../abi/trampolines.ts';
 import { reportTrap, type Failure } from '../../abi/trap-report.ts';
 import type { Host } from '../../host/host.ts';
-import type { CompiledModule, FirstProcess } from '../program.ts';
-import { compileImage, ENTER_EXPORT, PROCESS_INTERFACE } from './image.ts';
+import type { CommandNode } from '../exec/index.ts';
+import { loadLayer } from '../layers.ts';
+import type { FirstProcess } from '../program.ts';
+import { compileImage, ENTER_EXPORT, PROCESS_INTERFACE, type Image } from './image.ts';
 import { Instances, type ProgramInstance } from './instances.ts';
 import { SignalTap } from './signal-tap.ts';
 
@@ -21,7 +24,7 @@ export interface TrapReport {
 }
 
 /** What the processes need of the run that they are part of. */
-export interface ProcessRun {
+export interface ProcessRun extends Pick<CommandNode, 'world' | 'extensionFor'> {
   readonly host: Host;
   /** The kernel's threads. */
   threads(): Threads | undefined;
@@ -34,7 +37,7 @@ export interface ProcessRun {
 /** The host of one kernel. */
 export class ProcessHost {
   readonly #run: ProcessRun;
-  readonly #images: Map<number, CompiledModule>;
+  readonly #images: Map<number, Image>;
   readonly #firstFile: Uint8Array<ArrayBuffer>;
   readonly #tap: SignalTap;
   #nextImage = 1;
@@ -69,7 +72,7 @@ export class ProcessHost {
     const instances = (): Instances => this.#attached();
     const lowers: Record<string, Lower> = {
       'load-image': waiting(guest, 2, (address, size) =>
-        this.#load(instances().kernelBytes.slice(address >>> 0, (address >>> 0) + size)),
+        this.#load(guest, instances().kernelBytes.slice(address >>> 0, (address >>> 0) + size)),
       ),
       'first-file-size': query(guest, 0, () => this.#firstFile.length),
       'read-first-file': action(guest, 3, (address, size, offset) =>
@@ -124,11 +127,19 @@ export class ProcessHost {
   }
 
   /** Returns 0 for what is no program. */
-  async #load(file: Uint8Array<ArrayBuffer>): Promise<number> {
-    const compiled = await compileImage(this.#run.host, file);
+  async #load(guest: Guest, file: Uint8Array<ArrayBuffer>): Promise<number> {
+    const compiled =
+      (await compileImage(this.#run.host, file)) ?? (await this.#loadCommand(guest, file));
     if (compiled === undefined) return 0;
     this.#images.set(this.#nextImage, compiled);
     return this.#nextImage++;
+  }
+
+  async #loadCommand(guest: Guest, file: Uint8Array<ArrayBuffer>): Promise<Image | undefined> {
+    const kind = resourceKinds.indexOf('pollable');
+    const handleOf = (pollable: object): number => guest.handles.add(pollable, kind, 0);
+    const layer = await loadLayer(this.#run.host, 'exec');
+    return await layer.loadCommand({ ...this.#run, handleOf }, file);
   }
 
   /** Describes the calling thread's trap, in a program's instance or with 0 in the kernel. */

@@ -16,6 +16,12 @@ const section = { custom: 0, module: 1 } as const;
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
+/** A program that the kernel can instantiate. */
+export interface Image extends CompiledModule {
+  /** Makes the imports of an instance, if it calls any. */
+  readonly imports?: (memory: () => Uint8Array) => WebAssembly.Imports;
+}
+
 /** The program that a kernel's component starts; undefined in other components. */
 export function embeddedProgram(component: Bytes): Bytes | undefined {
   for (const { id, contents } of componentSections(component)) {

@@ -1,7 +1,6 @@
 /** The instances in which processes run, and the copies between their memories. */
 import type { CoreInstance } from '../../abi/trap-details.ts';
-import type { CompiledModule } from '../program.ts';
-import { ENTER_EXPORT } from './image.ts';
+import { ENTER_EXPORT, type Image } from './image.ts';
 import type { SignalTap } from './signal-tap.ts';
 
 const MEMORY_UNIT = 65_536;
@@ -65,16 +64,19 @@ export class Instances {
   }
 
   /** Returns the number of a new instance, or -1 if the engine has no memory for it. */
-  create({ module, bytes }: CompiledModule): number {
+  create({ module, bytes, imports }: Image): number {
     let exports: WebAssembly.Exports;
     try {
-      ({ exports } = new WebAssembly.Instance(module, dormantImports(module)));
+      ({ exports } = new WebAssembly.Instance(
+        module,
+        imports?.(() => memory.bytes) ?? dormantImports(module),
+      ));
     } catch (error) {
       // Firefox has no class for it.
       if (error instanceof RangeError || /out of memory/i.test(String(error))) return -1;
       throw error;
     }
-    const memory = memoryOf(exports);
+    const memory: Memory = memoryOf(exports);
     // cast: the export returns an address.
     const layout = (exports['backtab:layout'] as () => number)() >>> 0;
     const slot = new DataView(memory.linear.buffer).getUint32(layout, true);

@@ -19,7 +19,7 @@ import {
 } from '../../abi/wasm-encoder.ts';
 
 /** The FNV-1a hash of a call's name. */
-function callNumber(call: string): number {
+export function callNumber(call: string): number {
   let hash = 0x81_1c_9d_c5;
   for (const byte of new TextEncoder().encode(call)) hash = Math.imul(hash ^ byte, 0x1_00_01_93);
   return hash;
