@@ -17,7 +17,7 @@
  * Both sides create a channel by itself, at the same control message, and ids only grow; so a frame
  * for an id that was in use is late and ignored, and one for an id never used is an error.
  */
-import { Batcher, splitBatch } from '../../shim/src/nodejs/description.ts';
+import { Batcher, RealHost, splitBatch } from '../../shim/src/nodejs/description.ts';
 
 /** Bytes that may be under way in one direction of one channel. */
 export const window = 256 * 1024;
@@ -266,7 +266,7 @@ export class Multiplexer {
     if (this.#batcher || this.#closed) return;
     const header = encodeFrame(batchType, 0, noPayload);
     this.#transport(header);
-    this.#batcher = new Batcher({ post: setImmediate }, header, this.#transport, 'task');
+    this.#batcher = new Batcher(new RealHost(), header, this.#transport, 'task');
   }
 
   #send(frame: Uint8Array<ArrayBuffer>): void {

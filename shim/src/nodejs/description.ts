@@ -43,3 +43,5 @@ export { hideCredentials } from '../urls.ts';
 export { fetchUrl } from '../urls.ts';
 /** @internal */
 export { Batcher, splitBatch } from '../net/outside/batches.ts';
+/** @internal */
+export { RealHost } from '../host/real-host.ts';
