@@ -395,6 +395,7 @@ class Driver {
     const std::optional<std::string> module = RunPasses(
         std::move(linked), link_map, {.libraries = Libraries(), .switches = switches}, problem);
     if (!module) return Fail(problem);
+    if (!problem.empty()) PrintError(program_ + ": note: " + problem + "\n");
     return WriteFile(path, *module) ? 0 : Fail("cannot write " + path);
   }
 

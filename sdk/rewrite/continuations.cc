@@ -19,7 +19,7 @@ constexpr const char* kBarriers[] = {
     // No base is below these.
     "__run_action", "backtab_begin_thread",
     // These call signal handlers, and nearly every function calls one of them.
-    "__kernel_move_stack", "abort", "__assert_fail"};
+    "__kernel_move_stack", "backtab_stack_overflow", "abort", "__assert_fail"};
 
 // These are barriers for the same reason, unless the program can switch contexts in a handler. That
 // is how libraries of user-level threads preempt them.
@@ -33,6 +33,8 @@ class ContinuationRewriter : UnwindHelpers {
         unwind_stack_(unwind_stack),
         take_frames_(symbols.FindFunction("__take_frames")),
         rewind_stack_(symbols.FindFunction("__rewind_stack")),
+        stack_switch_(symbols.FindFunction("backtab_stack_switch")),
+        stack_base_(symbols.FindFunction("backtab_stack_base")),
         context_{module, types(), function_types(), {}, calls, false} {}
 
   std::optional<std::string> Run() {
@@ -61,6 +63,10 @@ class ContinuationRewriter : UnwindHelpers {
       rewritten.body = BodyOfTakeFrames();
     } else if (function_ == rewind_stack_) {
       rewritten.body = BodyOfRewindStack();
+    } else if (function_ == stack_switch_) {
+      Splice(end - 1, end, EndOfStackSwitch(function_));
+    } else if (function_ == stack_base_) {
+      Splice(begin, begin + 1, StartOfStackBase());
     } else if (role == UnwindRole::kUnwinds || role == UnwindRole::kBarrier) {
       FunctionCode code = ReadFunctionCode(context_, function_, begin, end);
       if (!code.is_resumable || code.labels[0].has_resume_point) {
@@ -87,6 +93,8 @@ class ContinuationRewriter : UnwindHelpers {
   const std::uint64_t unwind_stack_;
   const std::optional<std::uint64_t> take_frames_;
   const std::optional<std::uint64_t> rewind_stack_;
+  const std::optional<std::uint64_t> stack_switch_;
+  const std::optional<std::uint64_t> stack_base_;
   CodeContext context_;
   std::size_t unwind_stack_begin_ = 0;
   std::size_t unwind_stack_end_ = 0;

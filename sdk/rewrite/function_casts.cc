@@ -17,7 +17,7 @@ class CastRewriter : ModuleEditor {
   CastRewriter(std::string_view module, const Symbols& symbols)
       : ModuleEditor(module), stack_pointer_(symbols.FindGlobal("__stack_pointer")) {}
 
-  std::optional<std::string> Run() {
+  std::optional<std::string> Run(std::optional<std::uint64_t>& dispatcher) {
     if (!Open() || !ReadFunctions() || calls_.empty()) return std::nullopt;
     // The types of calls have the first tags, and an adapter each.
     const auto adapters = static_cast<std::uint32_t>(tagged_.size());
@@ -35,7 +35,7 @@ class CastRewriter : ModuleEditor {
     const Signature of_check = {{kI32, kI32}, {kI32}};
     const std::uint64_t mismatch = AddFunction("mismatch", of_check, BodyOfMismatch(layout_));
     RewriteCalls(AddFunction("check_call", of_check, BodyOfCheck(layout_, mismatch)));
-    AddAdapters(adapters);
+    dispatcher = AddAdapters(adapters);
     return Write();
   }
 
@@ -151,7 +151,7 @@ class CastRewriter : ModuleEditor {
     }
   }
 
-  void AddAdapters(std::uint32_t count) {
+  std::uint64_t AddAdapters(std::uint32_t count) {
     const std::uint64_t dispatcher =
         AddFunction("cast", {std::string(layout_.arguments, kI64), {kI64}},
                     BodyOfDispatcher(layout_, targets_));
@@ -161,6 +161,7 @@ class CastRewriter : ModuleEditor {
       AppendNumber(adapters, AddFunction("cast", call, BodyOfAdapter(layout_, call, dispatcher)));
     }
     AddElement(kElements, ActiveSegment(layout_.table_size, count, adapters));
+    return dispatcher;
   }
 
   const std::optional<std::uint64_t> stack_pointer_;
@@ -173,8 +174,9 @@ class CastRewriter : ModuleEditor {
 
 }  // namespace
 
-std::optional<std::string> WithFunctionCasts(std::string_view module, const Symbols& symbols) {
-  return CastRewriter(module, symbols).Run();
+std::optional<std::string> WithFunctionCasts(std::string_view module, const Symbols& symbols,
+                                             std::optional<std::uint64_t>& dispatcher) {
+  return CastRewriter(module, symbols).Run(dispatcher);
 }
 
 }  // namespace backtab

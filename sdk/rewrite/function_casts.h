@@ -15,6 +15,7 @@
 #ifndef BACKTAB_SDK_REWRITE_FUNCTION_CASTS_H_
 #define BACKTAB_SDK_REWRITE_FUNCTION_CASTS_H_
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,8 +26,9 @@ namespace backtab {
 
 // Returns nothing for a module that has no indirect calls or is not understood. The byte table is
 // taken from the top of the main thread's stack. Code keeps its offsets if it has debug
-// information.
-std::optional<std::string> WithFunctionCasts(std::string_view module, const Symbols& symbols);
+// information. Sets `dispatcher` to the function that all adapters call.
+std::optional<std::string> WithFunctionCasts(std::string_view module, const Symbols& symbols,
+                                             std::optional<std::uint64_t>& dispatcher);
 
 }  // namespace backtab
 

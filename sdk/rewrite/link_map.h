@@ -14,6 +14,8 @@ namespace backtab {
 struct Origin {
   std::string_view file;
   std::string_view symbol;
+
+  bool is_of_kernel() const { return file.find("/libkernel.a(") != std::string_view::npos; }
 };
 
 // Functions in their order in the module, by their place in the code section.

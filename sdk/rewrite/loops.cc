@@ -153,10 +153,11 @@ class LoopPreempter : LoopFinder {
   }
 
   // The padding that the linker leaves in a call usually has room for a second one. That adds no
-  // frame to a recursion, whose depth is limited.
+  // frame to a recursion.
   bool CountBeforeCall(const Movable& movable, const std::string& count) {
     std::string call;
-    AppendInstruction(call, kCall, OperandAt(movable.begin));
+    // With room for the number of a function that a later pass adds.
+    AppendInstruction(call, kCall, OperandAt(movable.begin), 2);
     const std::size_t middle = movable.end - call.size();
     if (!MoveOut(movable.begin, middle, {}, count)) return false;
     Splice(middle, movable.end, call);

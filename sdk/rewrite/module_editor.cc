@@ -101,6 +101,27 @@ bool ModuleEditor::ReadFunctions() {
   return understood_;
 }
 
+std::vector<ModuleEditor::TableEntry> ModuleEditor::ReadTableEntries() {
+  constexpr std::uint64_t kIsInactive = 1;
+  constexpr std::uint64_t kNamesTable = 2;
+  std::vector<TableEntry> entries;
+  if (!Seek(kElements)) return entries;
+  List([&] {
+    const std::uint64_t flags = Number();
+    if (flags > (kIsInactive | kNamesTable)) understood_ = false;
+    if (flags == kNamesTable) Number();
+    if ((flags & kIsInactive) == 0) ReadExpression();
+    if (flags != 0) Byte();
+    List([&] {
+      const std::size_t begin = position_;
+      const std::uint64_t function = Number();
+      SignatureOf(function);
+      if (understood_) entries.push_back({static_cast<std::size_t>(function), begin, position_});
+    });
+  });
+  return entries;
+}
+
 Signature ModuleEditor::SignatureOf(std::uint64_t function) {
   if (function < function_types_.size() && function_types_[function] < types_.size()) {
     return types_[function_types_[function]];

@@ -42,12 +42,21 @@ class ModuleEditor : protected ModuleReader {
     std::size_t end;
   };
 
+  struct TableEntry {
+    std::size_t function;
+    // Where that index is.
+    std::size_t begin;
+    std::size_t end;
+  };
+
   explicit ModuleEditor(std::string_view module) : ModuleReader(module) {}
 
   // Reads all but the code; returns whether the module was understood.
   bool Open();
   // Calls ReadFunction for each function with code; returns whether all were understood.
   bool ReadFunctions();
+  // The functions in all element segments.
+  std::vector<TableEntry> ReadTableEntries();
   // Moves `position_` to the contents of a section; returns false if the module has none.
   bool Seek(SectionId id);
 

@@ -89,6 +89,7 @@ enum Opcode : std::uint8_t {
   kVectorPrefix = 0xfd,
   kAtomicPrefix = 0xfe,
 };
+enum HandlerKind : std::uint8_t { kCatchTag = 0, kCatchAny = 2, kCatchAnyReference = 3 };
 
 // Derived classes override what they want to look at. Bytes that are not there or not known make
 // `understood_` false; reading on then does no harm.

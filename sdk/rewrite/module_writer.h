@@ -8,6 +8,9 @@
 #include <initializer_list>
 #include <string>
 #include <string_view>
+#include <vector>
+
+#include "module_reader.h"
 
 namespace backtab {
 
@@ -39,8 +42,7 @@ inline void AppendSignedNumber(std::string& module, std::int64_t value) {
 
 // Appends i32.const, whose operand is a signed LEB128 number.
 inline void AppendConstant(std::string& module, std::int32_t value) {
-  constexpr char kI32Constant = 0x41;
-  module += kI32Constant;
+  AppendBytes(module, {kI32Constant});
   AppendSignedNumber(module, value);
 }
 
@@ -48,6 +50,35 @@ inline void AppendConstant(std::string& module, std::int32_t value) {
 inline void AppendText(std::string& module, std::string_view text) {
   AppendNumber(module, text.size());
   module += text;
+}
+
+// Appends a load or a store. Those of numbers are in the reverse order of their types.
+inline void AppendAccess(std::string& code, std::uint8_t first_opcode, char type,
+                         std::size_t offset) {
+  constexpr std::uint8_t kVectorStore = 11;
+  if (type == kV128) {
+    AppendInstruction(code, kVectorPrefix, first_opcode == kFirstLoadOpcode ? 0 : kVectorStore);
+  } else {
+    code += static_cast<char>(first_opcode + kI32 - type);
+  }
+  AppendInstruction(code, 0 /* alignment */, offset);
+}
+
+// Appends code that pops a number and runs that one of `cases`, none of which may fall through.
+inline void AppendSwitch(std::string& code, const std::string& number,
+                         const std::vector<std::string>& cases) {
+  if (cases.empty()) return AppendBytes(code, {kUnreachable});
+  for (std::size_t i = 0; i < cases.size(); ++i) AppendBytes(code, {kBlock, kNoResult});
+  code += number;
+  AppendInstruction(code, kBranchTable, cases.size() - 1);
+  for (std::size_t i = 0; i < cases.size(); ++i) AppendNumber(code, i);
+  for (const std::string& one : cases) code.append(1, kEnd).append(one);
+}
+
+// The bytes that a value takes in memory.
+inline std::size_t SizeOf(char type) {
+  if (type == kV128) return 16;
+  return type == kI32 || type == kF32 ? 4 : 8;
 }
 
 }  // namespace backtab

@@ -54,7 +54,6 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   // First, since the other passes have to see the calls that these add.
   if (options.switches.mismatched_calls) apply(WithMismatchedCalls(module, symbols));
   apply(WithDynamicCalls(module, symbols));
-  if (options.switches.recursion_frames) apply(WithRecursionFrames(module, symbols));
   const bool has_threads = HasThreads(link_map);
   // A thread ends by unwinding its stack.
   if (!has_threads) apply(WithoutExceptions(module, link_map, options.libraries));
@@ -91,13 +90,23 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
                              options.switches.loops == PreemptedLoops::kAll,
                              IsLinkedWithStubs(link_map)));
   }
-  if (options.switches.function_casts) apply(WithFunctionCasts(module, symbols));
+  RecursionOptions recursion = {.cast_dispatcher = {},
+                                .has_large_frames = options.switches.recursion_frames};
+  if (options.switches.function_casts)
+    apply(WithFunctionCasts(module, symbols, recursion.cast_dispatcher));
   if (options.switches.conservative_gc.value_or(false) &&
       !apply(WithVisiblePointers(module, symbols, options.libraries, checked))) {
     problem =
         "cannot show pointers to a collector in a module with unknown instructions; remove the -m "
         "option that causes them, or link with -fno-conservative-gc";
     return std::nullopt;
+  }
+  // This pass reads all that the optional ones before it do.
+  if (CanChainStacks(symbols) && !apply(WithDepthChecks(module, symbols, recursion))) {
+    problem =
+        "a module with unknown instructions or imports other than functions gets no deep "
+        "recursion, preemption points or calls of cast function pointers; remove the -m or -Wl, "
+        "option that causes them";
   }
   // This comes last, because the functions that the other passes add are on the stack, too.
   if (symbols.FindFunction("__with_continuation") && !apply(WithContinuations(module, symbols))) {

@@ -34,7 +34,8 @@ struct PassOptions {
 };
 
 // Returns the finished module. `link_map` is the text of wasm-ld's map. Returns nothing, and sets
-// `problem`, if a pass that the program cannot run without does not understand the module.
+// `problem`, if a pass that the program cannot run without does not understand the module. If
+// another pass does not, `problem` is a note.
 std::optional<std::string> RunPasses(std::string module, std::string_view link_map,
                                      const PassOptions& options, std::string& problem);
 

@@ -20,7 +20,7 @@ class InterruptibleFinder : ModuleEditor {
     std::vector<std::uint64_t> pending;
     std::set<std::uint64_t> outside;
     for (const auto& [index, origin] : symbols_.functions()) {
-      if (origin.file.find("/libkernel.a(") != std::string_view::npos) {
+      if (origin.is_of_kernel()) {
         pending.push_back(index);
       } else {
         outside.insert(index);

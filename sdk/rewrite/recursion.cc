@@ -1,109 +1,320 @@
 #include "recursion.h"
 
+#include <algorithm>
 #include <map>
+#include <tuple>
 #include <utility>
 #include <vector>
 
+#include "call_graph.h"
+#include "link_map.h"
 #include "module_editor.h"
 #include "module_writer.h"
+#include "recursion_plan.h"
 
 namespace backtab {
 namespace {
 
-class RecursionEditor : ModuleEditor {
+class DepthCheckWriter : ModuleEditor {
  public:
-  RecursionEditor(std::string_view module, const Symbols& symbols)
-      : ModuleEditor(module), stack_pointer_(symbols.FindGlobal("__stack_pointer")) {}
+  DepthCheckWriter(std::string_view module, const Symbols& symbols, const RecursionOptions& options)
+      : ModuleEditor(module), symbols_(symbols), options_(options) {}
 
   std::optional<std::string> Run() {
-    if (!stack_pointer_ || !Open()) return std::nullopt;
-    functions_.resize(function_types().size());
-    if (!ReadFunctions()) return std::nullopt;
-    for (Function& function : functions_) {
-      if (!function.was_entered) Search(function);
-    }
-    if (!edited()) return std::nullopt;
+    std::optional<CallGraph> graph = ReadCallGraph(module_, symbols_);
+    if (!graph || !Open() || !FindRuntime()) return std::nullopt;
+    graph_ = std::move(*graph);
+    TakeRuntimeCalls();
+    for (const auto& [call, bytes] : PlanDepthChecks(graph_)) AddCheck(call, bytes);
+    WriteChecks();
+    if (Seek(kTags)) RedirectCalls(switch_, AddGuardedSwitch());
+    if (!understood_) return std::nullopt;
     return Write();
   }
 
  private:
-  static constexpr std::int32_t kFrameSize = 128;
+  // As in sdk/kernel/gate/stack_chain.h.
+  static constexpr std::int32_t kWindowSize = 4096;
+  static constexpr std::int64_t kAlignment = 16;
+  // What a call through a cast pointer takes. Its callee is not known.
+  static constexpr std::int64_t kBytesOfCast = 128;
+  static constexpr std::int64_t kBytesOfLargeFrames = 128;
 
-  struct Call {
-    std::size_t begin;
-    std::size_t end;
+  // A function that checks the depth and then calls `callee`.
+  struct Check {
     std::uint64_t callee;
-  };
-  struct Function {
-    std::vector<Call> calls;  // that the search has not followed yet
-    bool was_entered = false;
-    bool was_left = false;
-  };
+    std::int64_t bytes;  // as in DepthCheck
 
-  void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
-    if (opcode != kCall) return Operands(opcode);
-    const std::uint64_t callee = Number();
-    if (function_ >= functions_.size() || callee >= functions_.size()) {
-      understood_ = false;
+    auto operator<=>(const Check&) const = default;
+  };
+  using Checks = std::map<Check, std::vector<Call>>;
+
+  std::uint64_t Function(std::string_view name) {
+    const std::optional<std::uint64_t> index = symbols_.FindFunction(name);
+    if (!index || *index >= function_types().size()) understood_ = false;
+    return index.value_or(0);
+  }
+
+  std::uint64_t Global(std::string_view name) {
+    const std::optional<std::uint64_t> index = symbols_.FindGlobal(name);
+    if (!index) understood_ = false;
+    return index.value_or(0);
+  }
+
+  std::size_t ThreadLocalOffset(std::string_view name) {
+    const Segment variable = SegmentInMap(symbols_.link_map(), name);
+    if (variable.size == 0) understood_ = false;
+    return variable.address;
+  }
+
+  bool FindRuntime() {
+    stack_pointer_ = Global("__stack_pointer");
+    storage_base_ = Global("__tls_base");
+    window_ = ThreadLocalOffset("backtab_stack_windows");
+    limit_ = ThreadLocalOffset("backtab_stack_limit");
+    move_window_ = Function("backtab_stack_move_window");
+    overflow_ = Function("backtab_stack_overflow");
+    call_deeper_ = Function("backtab_stack_call_deeper");
+    call_ = Function("backtab_stack_call");
+    switch_ = Function("backtab_stack_switch");
+    return_ = Function("backtab_stack_return");
+    return understood_;
+  }
+
+  // Removes the calls that would put nearly all functions into one cycle. The kernel calls the
+  // program only for signals, and then checks the depth itself. Any pointer may have been cast.
+  // The base of a stack that can be captured must not get frames in between, either.
+  void TakeRuntimeCalls() {
+    for (std::size_t caller = 0; caller < graph_.size(); ++caller) {
+      const auto origin = symbols_.functions().find(caller);
+      const bool is_runtime = origin != symbols_.functions().end() &&
+                              (origin->second.is_of_kernel() ||
+                               origin->second.file.ends_with("/libc.a(process.continuation.o)"));
+      std::erase_if(graph_[caller].calls, [&](const Call& call) {
+        if (call.callee == call_ || call.callee == switch_) runtime_calls_.push_back(call);
+        if (call.callee == options_.cast_dispatcher) AddCheck(call, kBytesOfCast);
+        return is_runtime || call.callee == options_.cast_dispatcher;
+      });
+    }
+  }
+
+  void AddCheck(const Call& call, std::int64_t bytes) {
+    const Signature signature = SignatureOf(call.callee);
+    // References cannot be handed to another stack through memory.
+    const auto is_number = [](char type) { return type >= kV128; };
+    if (signature.results.size() > 1 ||
+        !std::ranges::all_of(signature.parameters + signature.results, is_number)) {
       return;
     }
-    functions_[function_].calls.push_back({place, position_, callee});
+    if (options_.has_large_frames && call.kind != CallKind::kTableEntry) {
+      bytes = std::max(bytes, kBytesOfLargeFrames - graph_[call.callee].memory_frame);
+    }
+    if (bytes > 0) {
+      bytes = std::min<std::int64_t>(bytes + kAlignment - 1, INT32_MAX) / kAlignment * kAlignment;
+    } else if (graph_[call.callee].memory_frame < kLargeFrame) {
+      bytes = 0;
+    }
+    checks_[signature][{call.callee, bytes}].push_back(call);
   }
 
-  // Every cycle has a call that leads back to a function on the path of a depth-first search.
-  void Search(Function& root) {
-    for (std::vector<Function*> path = {&root}; !path.empty();) {
-      Function& function = *path.back();
-      function.was_entered = true;
-      if (function.calls.empty()) {
-        function.was_left = true;
-        path.pop_back();
-        continue;
-      }
-      const Call call = function.calls.back();
-      function.calls.pop_back();
-      Function& callee = functions_[call.callee];
-      if (!callee.was_entered) {
-        path.push_back(&callee);
-      } else if (!callee.was_left) {
-        std::string code;
-        AppendInstruction(code, kCall, WrapperOf(call.callee), call.end - call.begin - 1);
-        Splice(call.begin, call.end, std::move(code));
-      }
+  void Redirect(const Call& call, std::uint64_t callee) {
+    std::string index;
+    AppendNumber(index, callee, keeps_offsets() ? call.end - call.begin : 1);
+    Splice(call.begin, call.end, std::move(index));
+  }
+
+  void RedirectCalls(std::uint64_t from, std::uint64_t to) {
+    for (const Call& call : runtime_calls_) {
+      if (call.callee == from) Redirect(call, to);
     }
   }
 
-  std::uint64_t WrapperOf(std::uint64_t callee) {
-    const auto [wrapper, is_new] = wrappers_.try_emplace(callee);
-    if (!is_new) return wrapper->second;
-    const Signature signature = SignatureOf(callee);
-    std::string body(1, '\0');
-    AppendMove(body, kI32Subtract);
-    for (std::size_t i = 0; i < signature.parameters.size(); ++i) {
-      AppendInstruction(body, kLocalGet, i);
+  // The checks of each signature share one function for when the stack pointer has left the window.
+  // It takes a check's arguments and its number.
+  void WriteChecks() {
+    std::vector<std::string> calls;
+    for (const auto& [signature, checks] : checks_) {
+      const std::uint64_t first = function_types().size();
+      const std::uint64_t outside = first + checks.size();
+      for (const auto& [check, sites] : checks) {
+        const auto number = static_cast<std::int32_t>(function_types().size() - first);
+        // The host's messages about a function pointer take the callee from this name.
+        const std::uint64_t function = AddFunction("depth_" + std::to_string(check.callee),
+                                                   signature, BodyOfCheck(check, outside, number));
+        for (const Call& site : sites) Redirect(site, function);
+      }
+      const Signature numbered = {signature.parameters + char{kI32}, signature.results};
+      AddFunction("window", numbered, BodyOfOutside(numbered, calls.size(), first, checks.size()));
+      calls.push_back(CallFromMemory(numbered, outside));
     }
-    AppendInstruction(body, kCall, callee);
-    AppendMove(body, kI32Add);
-    AppendBytes(body, {kEnd});
-    return wrapper->second = AddFunction("recursion", signature, body);
+    if (calls.empty()) return;
+    std::string number = {kLocalGet, 0};
+    AppendAccess(number, kFirstLoadOpcode, kI32, kGroupOffset);
+    std::string body = {0};
+    AppendSwitch(body, number, calls);
+    RedirectCalls(call_, AddFunction("call", {{kI32}, {}}, body + char{kEnd}));
   }
 
-  void AppendMove(std::string& body, Opcode direction) const {
-    AppendInstruction(body, kGlobalGet, stack_pointer_.value_or(0));
-    AppendConstant(body, kFrameSize);
-    AppendBytes(body, {direction});
-    AppendInstruction(body, kGlobalSet, stack_pointer_.value_or(0));
+  void AppendThreadLocal(std::string& code, std::size_t offset) const {
+    AppendInstruction(code, kGlobalGet, storage_base_);
+    AppendAccess(code, kFirstLoadOpcode, kI32, offset);
   }
 
-  const std::optional<std::uint64_t> stack_pointer_;
-  std::vector<Function> functions_;
-  std::map<std::uint64_t, std::uint64_t> wrappers_;  // by callee
+  void AppendMove(std::string& code, std::int64_t bytes) const {
+    AppendInstruction(code, kGlobalGet, stack_pointer_);
+    AppendConstant(code, static_cast<std::int32_t>(bytes));
+    AppendBytes(code, {kI32Add});
+    AppendInstruction(code, kGlobalSet, stack_pointer_);
+  }
+
+  static std::string Arguments(std::size_t count) {
+    std::string code;
+    for (std::size_t i = 0; i < count; ++i) AppendInstruction(code, kLocalGet, i);
+    return code;
+  }
+
+  std::string BodyOfCheck(const Check& check, std::uint64_t outside, std::int32_t number) {
+    const std::size_t parameters = SignatureOf(check.callee).parameters.size();
+    std::string code = check.bytes < 0 ? std::string{1, 1, kI32} : std::string{0};
+    // if (stack_pointer - window <= kWindowSize)
+    AppendInstruction(code, kGlobalGet, stack_pointer_);
+    AppendThreadLocal(code, window_);
+    if (check.bytes < 0) AppendInstruction(code, kLocalTee, parameters);
+    AppendBytes(code, {kI32Subtract});
+    AppendConstant(code, kWindowSize + 1);
+    AppendBytes(code, {kI32LessUnsigned, kIf, kNoResult});
+    if (check.bytes < 0) AppendLowering(code, check, parameters);
+    if (check.bytes > 0) AppendMove(code, -check.bytes);
+    code += Arguments(parameters);
+    AppendInstruction(code, kCall, check.callee);
+    if (check.bytes > 0) AppendMove(code, check.bytes);
+    if (check.bytes < 0) {
+      AppendInstruction(code, kGlobalGet, storage_base_);
+      AppendInstruction(code, kLocalGet, parameters);
+      AppendAccess(code, kFirstStoreOpcode, kI32, window_);
+    }
+    AppendBytes(code, {kReturn, kEnd});
+    code += Arguments(parameters);
+    AppendConstant(code, number);
+    AppendInstruction(code, kCall, outside);
+    return code + char{kEnd};
+  }
+
+  // Lowers the window, which is in the local `window`, by what the callee's frame has too much.
+  // That may take it below the stack's limit, so the frame itself is checked here.
+  void AppendLowering(std::string& code, const Check& check, std::size_t window) const {
+    AppendInstruction(code, kGlobalGet, stack_pointer_);
+    AppendThreadLocal(code, limit_);
+    AppendConstant(code, static_cast<std::int32_t>(graph_[check.callee].memory_frame));
+    AppendBytes(code, {kI32Add, kI32LessUnsigned, kIf, kNoResult});
+    AppendThreadLocal(code, limit_);
+    AppendInstruction(code, kCall, overflow_);
+    AppendBytes(code, {kUnreachable, kEnd});
+    AppendInstruction(code, kGlobalGet, storage_base_);
+    AppendInstruction(code, kLocalGet, window);
+    AppendConstant(code, static_cast<std::int32_t>(check.bytes));
+    AppendBytes(code, {kI32Add});
+    AppendAccess(code, kFirstStoreOpcode, kI32, window_);
+  }
+
+  // A call goes to a new stack as a record in memory: the result, the number of the signature, and
+  // the arguments.
+  static constexpr std::size_t kGroupOffset = 16;
+  static constexpr std::size_t kArgumentsOffset = 20;
+
+  std::string BodyOfOutside(const Signature& numbered, std::size_t group, std::uint64_t first,
+                            std::size_t count) const {
+    std::string record;
+    AppendInstruction(record, kGlobalGet, stack_pointer_);
+    std::string stores = record;
+    AppendConstant(stores, static_cast<std::int32_t>(group));
+    AppendAccess(stores, kFirstStoreOpcode, kI32, kGroupOffset);
+    std::size_t size = kArgumentsOffset;
+    for (std::size_t i = 0; i < numbered.parameters.size(); ++i) {
+      AppendInstruction(stores += record, kLocalGet, i);
+      AppendAccess(stores, kFirstStoreOpcode, numbered.parameters[i], size);
+      size += SizeOf(numbered.parameters[i]);
+    }
+    const std::int64_t aligned = (static_cast<std::int64_t>(size) + kAlignment - 1) & -kAlignment;
+
+    std::string code = char{0} + record;
+    AppendInstruction(code, kCall, move_window_);
+    AppendBytes(code, {kI32IsZero, kIf, kNoResult});
+    AppendMove(code, -aligned);
+    AppendInstruction(code += stores + record, kCall, call_deeper_);
+    for (const char type : numbered.results)
+      AppendAccess(code += record, kFirstLoadOpcode, type, 0);
+    AppendMove(code, aligned);
+    AppendBytes(code, {kReturn, kEnd});
+
+    const std::size_t parameters = numbered.parameters.size() - 1;
+    std::vector<std::string> retries(count, Arguments(parameters));
+    for (std::string& retry : retries) {
+      AppendInstruction(retry, kCall, first++);
+      AppendBytes(retry, {kReturn});
+    }
+    std::string number;
+    AppendInstruction(number, kLocalGet, parameters);
+    AppendSwitch(code, number, retries);
+    return code + char{kEnd};
+  }
+
+  static std::string CallFromMemory(const Signature& numbered, std::uint64_t outside) {
+    std::string code;
+    if (!numbered.results.empty()) AppendBytes(code, {kLocalGet, 0});
+    std::size_t offset = kArgumentsOffset;
+    for (const char type : numbered.parameters) {
+      AppendBytes(code, {kLocalGet, 0});
+      AppendAccess(code, kFirstLoadOpcode, type, offset);
+      offset += SizeOf(type);
+    }
+    AppendInstruction(code, kCall, outside);
+    for (const char type : numbered.results) AppendAccess(code, kFirstStoreOpcode, type, 0);
+    return code + char{kReturn};
+  }
+
+  // The kernel is compiled without exceptions, so that programs without any run in more hosts.
+  std::uint64_t AddGuardedSwitch() {
+    std::string code;
+    AppendBytes(code, {0, kBlock, kExceptionReference, kTryTable, kNoResult, 1, kCatchAnyReference,
+                       0, kLocalGet, 0});
+    AppendInstruction(code, kCall, switch_);
+    AppendBytes(code, {kEnd, kReturn, kEnd, kLocalGet, 0});
+    AppendInstruction(code, kCall, return_);
+    AppendBytes(code, {kThrowReference, kEnd});
+    return AddFunction("switch", {{kI32}, {}}, code);
+  }
+
+  const Symbols& symbols_;
+  const RecursionOptions& options_;
+  CallGraph graph_;
+  std::vector<Call> runtime_calls_;  // those of `call_` and `switch_`
+  std::map<Signature, Checks> checks_;
+
+  // Globals.
+  std::uint64_t stack_pointer_ = 0;
+  std::uint64_t storage_base_ = 0;
+  // Offsets in thread-local storage.
+  std::size_t window_ = 0;
+  std::size_t limit_ = 0;
+  // Functions of the run-time half.
+  std::uint64_t move_window_ = 0;
+  std::uint64_t overflow_ = 0;
+  std::uint64_t call_deeper_ = 0;
+  std::uint64_t call_ = 0;
+  std::uint64_t switch_ = 0;
+  std::uint64_t return_ = 0;
 };
 
 }  // namespace
 
-std::optional<std::string> WithRecursionFrames(std::string_view module, const Symbols& symbols) {
-  return RecursionEditor(module, symbols).Run();
+bool CanChainStacks(const Symbols& symbols) {
+  return symbols.FindFunction("backtab_stack_call_deeper").has_value();
+}
+
+std::optional<std::string> WithDepthChecks(std::string_view module, const Symbols& symbols,
+                                           const RecursionOptions& options) {
+  return DepthCheckWriter(module, symbols, options).Run();
 }
 
 }  // namespace backtab

@@ -1,12 +1,17 @@
-// Makes recursion use the stack in memory.
+// Lets a program recurse until its stack in memory is used up (docs/internals/recursion.md).
 //
-// Programs such as PostgreSQL stop a runaway recursion by comparing the addresses of local
-// variables. In WebAssembly, return addresses and most variables are on the engine's own stack, so
-// a recursion may overflow that one without moving the addresses at all.
+// Return addresses and most variables are on the engine's own stack, which is small and hidden. In
+// each cycle of calls, one call therefore goes through a function that checks the stack pointer and
+// moves it. The run-time half, sdk/kernel/gate/stack_chain.h, continues on a new stack of the
+// engine when the pointer has moved far enough.
+//
+//   call_graph.h      the calls, and the sizes of frames
+//   recursion_plan.h  which calls are checked, and how far each moves the pointer
 
 #ifndef BACKTAB_SDK_REWRITE_RECURSION_H_
 #define BACKTAB_SDK_REWRITE_RECURSION_H_
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,9 +20,19 @@
 
 namespace backtab {
 
-// In each cycle of direct calls, one call goes through a function that reserves 128 bytes of the
-// stack. Returns nothing for a module that has no such cycle or is not understood.
-std::optional<std::string> WithRecursionFrames(std::string_view module, const Symbols& symbols);
+struct RecursionOptions {
+  // The function through which calls of cast pointers go (function_casts.h).
+  std::optional<std::uint64_t> cast_dispatcher;
+  // -frecursion-frames: each cycle of direct calls takes at least 128 bytes.
+  bool has_large_frames = false;
+};
+
+// Whether the module has the run-time half.
+bool CanChainStacks(const Symbols& symbols);
+
+// Code keeps its offsets. Returns nothing for a module that is not understood.
+std::optional<std::string> WithDepthChecks(std::string_view module, const Symbols& symbols,
+                                           const RecursionOptions& options);
 
 }  // namespace backtab
 

@@ -212,9 +212,9 @@ std::size_t FrameSize(const FunctionCode& code, const ResumePlan& plan) {
   std::size_t largest = 0;
   for (std::size_t i = 0; i < sizes.size(); ++i) {
     const ResumeScope& scope = plan.scopes[i];
-    sizes[i] = sizes[plan.targets[scope.label].scope] + UnwindHelpers::SavedSize(kI32);
+    sizes[i] = sizes[plan.targets[scope.label].scope] + SizeOf(kI32);
     for (const std::uint32_t local : scope.saved) {
-      sizes[i] += UnwindHelpers::SavedSize(code.locals[local]);
+      sizes[i] += SizeOf(code.locals[local]);
     }
     if (sizes[i] > largest) largest = sizes[i];
   }

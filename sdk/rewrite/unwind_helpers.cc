@@ -12,45 +12,16 @@ namespace {
 constexpr std::int32_t kErrorAgain = 11;
 constexpr std::int32_t kErrorNoMemory = 12;
 
-enum HandlerKind : std::uint8_t { kCatchTag = 0, kCatchAny = 2, kCatchAnyReference = 3 };
-
-// Appends a load or a store. Those of numbers are in the reverse order of their types.
-void AppendAccess(std::string& code, std::uint8_t first_opcode, char type, std::size_t offset) {
-  constexpr std::uint8_t kVectorStore = 11;
-  if (type == kV128) {
-    AppendInstruction(code, kVectorPrefix, first_opcode == kFirstLoadOpcode ? 0 : kVectorStore);
-  } else {
-    code += static_cast<char>(first_opcode + kI32 - type);
-  }
-  AppendInstruction(code, 0 /* alignment */, offset);
-}
-
-// Appends code that pops a number and runs that one of `cases`, none of which may fall through.
-void AppendSwitch(std::string& code, const std::string& number,
-                  const std::vector<std::string>& cases) {
-  if (cases.empty()) return AppendBytes(code, {kUnreachable});
-  for (std::size_t i = 0; i < cases.size(); ++i) AppendBytes(code, {kBlock, kNoResult});
-  code += number;
-  AppendInstruction(code, kBranchTable, cases.size() - 1);
-  for (std::size_t i = 0; i < cases.size(); ++i) AppendNumber(code, i);
-  for (const std::string& one : cases) code.append(1, kEnd).append(one);
-}
-
 }  // namespace
 
 std::size_t UnwindHelpers::MostValues(char type) { return type == kExceptionReference ? 1 : 16; }
-
-std::size_t UnwindHelpers::SavedSize(char type) {
-  if (type == kV128) return 16;
-  return type == kI32 || type == kF32 ? 4 : 8;
-}
 
 void UnwindHelpers::AppendZero(std::string& code, char type) {
   constexpr std::uint8_t kSplat = 15;
   if (type == kV128) return AppendBytes(code, {kI32Constant, 0, kVectorPrefix, kSplat});
   if (type < kV128) return AppendBytes(code, {kNullReference, static_cast<std::uint8_t>(type)});
   code += static_cast<char>(kI32Constant + (kI32 - type));
-  code.append(type >= kI64 ? 1 : SavedSize(type), 0);
+  code.append(type >= kI64 ? 1 : SizeOf(type), 0);
 }
 
 void UnwindHelpers::AddGlobals() {
@@ -108,7 +79,7 @@ void UnwindHelpers::ResumeInCopy(std::uint64_t function, std::string body,
 }
 
 std::int32_t UnwindHelpers::Register(std::uint64_t function, std::size_t frame_size) {
-  largest_frame_ = std::max(largest_frame_, frame_size + SavedSize(kI32));
+  largest_frame_ = std::max(largest_frame_, frame_size + SizeOf(kI32));
   std::vector<std::uint64_t>& functions = resumable_[SignatureOf(function).results];
   functions.push_back(function);
   return static_cast<std::int32_t>(functions.size() - 1);
@@ -129,13 +100,13 @@ std::uint64_t UnwindHelpers::Restore(char type, std::size_t count) {
 std::string UnwindHelpers::BodyOfSave(char type, std::size_t count) const {
   std::string code = {0};
   AppendInstruction(code, kGlobalGet, cursor_);
-  AppendConstant(code, static_cast<std::int32_t>(count * SavedSize(type)));
+  AppendConstant(code, static_cast<std::int32_t>(count * SizeOf(type)));
   AppendBytes(code, {kI32Subtract});
   AppendInstruction(code, kGlobalSet, cursor_);
   for (std::size_t i = 0; i < count; ++i) {
     AppendInstruction(code, kGlobalGet, cursor_);
     AppendInstruction(code, kLocalGet, i);
-    AppendAccess(code, kFirstStoreOpcode, type, i * SavedSize(type));
+    AppendAccess(code, kFirstStoreOpcode, type, i * SizeOf(type));
   }
   return code;
 }
@@ -144,10 +115,10 @@ std::string UnwindHelpers::BodyOfRestore(char type, std::size_t count) const {
   std::string code = {0};
   for (std::size_t i = 0; i < count; ++i) {
     AppendInstruction(code, kGlobalGet, cursor_);
-    AppendAccess(code, kFirstLoadOpcode, type, i * SavedSize(type));
+    AppendAccess(code, kFirstLoadOpcode, type, i * SizeOf(type));
   }
   AppendInstruction(code, kGlobalGet, cursor_);
-  AppendConstant(code, static_cast<std::int32_t>(count * SavedSize(type)));
+  AppendConstant(code, static_cast<std::int32_t>(count * SizeOf(type)));
   AppendBytes(code, {kI32Add});
   AppendInstruction(code, kGlobalSet, cursor_);
   return code;
@@ -298,6 +269,25 @@ std::string UnwindHelpers::BodyOfRewindStack() {
   AppendInstruction(code, kGlobalSet, cursor_);
   AppendBytes(code, {kLocalGet, kResult});
   AppendInstruction(code, kGlobalSet, result_);
+  AppendInstruction(code, kReturnCall, Resume({}));
+  AppendBytes(code, {kEnd});
+  return code;
+}
+
+std::string UnwindHelpers::EndOfStackSwitch(std::uint64_t function) {
+  std::string code;
+  AppendInstruction(code, kGlobalGet, cursor_);
+  AppendBytes(code, {kIf, kNoResult});
+  AppendConstant(code, Register(function, 0));
+  AppendInstruction(code, kReturnCall, Leave({}));
+  AppendBytes(code, {kEnd, kEnd});
+  return code;
+}
+
+std::string UnwindHelpers::StartOfStackBase() {
+  std::string code = {0};
+  AppendInstruction(code, kGlobalGet, cursor_);
+  AppendBytes(code, {kIf, kNoResult});
   AppendInstruction(code, kReturnCall, Resume({}));
   AppendBytes(code, {kEnd});
   return code;

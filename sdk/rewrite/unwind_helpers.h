@@ -22,9 +22,8 @@ class UnwindHelpers : public ModuleEditor {
   // other, so no more state is needed.
   std::uint64_t cursor() const { return cursor_; }
 
-  // The most values of a type that one call saves or restores, and the bytes that each takes.
+  // The most values of a type that one call saves or restores.
   static std::size_t MostValues(char type);
-  static std::size_t SavedSize(char type);
 
   // These return functions. `results` are those of the frame or call in question.
   //
@@ -57,6 +56,10 @@ class UnwindHelpers : public ModuleEditor {
   std::string BodyOfUnwindStack(std::uint64_t function);
   std::string BodyOfTakeFrames() const;
   std::string BodyOfRewindStack();
+  // Rewinding has to go through each switch to a new stack of the engine again, so these two
+  // functions of sdk/kernel/gate/stack_switch.S get a new last and a new first byte.
+  std::string EndOfStackSwitch(std::uint64_t function);
+  std::string StartOfStackBase();
   // Before Write.
   void AddHelpers();
 

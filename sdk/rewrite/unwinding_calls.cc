@@ -17,7 +17,9 @@ class UnwindingCallFinder : ModuleEditor {
   std::optional<UnwindingCalls> Run(const UnwindBounds& bounds) {
     if (!Open()) return std::nullopt;
     callers_.resize(NodeOfType(types().size()));
-    if (Seek(kElements)) List([&] { ReadElements(); });
+    for (const TableEntry& entry : ReadTableEntries()) {
+      AddCall(NodeOfType(function_types()[entry.function]), entry.function);
+    }
     if (!ReadFunctions() || bounds.source >= function_types().size()) return std::nullopt;
 
     std::vector<UnwindRole> roles(callers_.size(), UnwindRole::kNone);
@@ -50,22 +52,6 @@ class UnwindingCallFinder : ModuleEditor {
     if (callers_[callee].empty() || callers_[callee].back() != caller) {
       callers_[callee].push_back(caller);
     }
-  }
-
-  // Reads a segment of function indices.
-  void ReadElements() {
-    constexpr std::uint64_t kIsInactive = 1;
-    constexpr std::uint64_t kNamesTable = 2;
-    const std::uint64_t flags = Number();
-    if (flags > (kIsInactive | kNamesTable)) understood_ = false;
-    if (flags == kNamesTable) Number();
-    if ((flags & kIsInactive) == 0) ReadExpression();
-    if (flags != 0) Byte();
-    List([&] {
-      const std::uint64_t function = Number();
-      if (function >= function_types().size()) understood_ = false;
-      if (understood_) AddCall(NodeOfType(function_types()[function]), function);
-    });
   }
 
   void ReadInstruction(std::size_t /*place*/, std::uint8_t opcode) override {

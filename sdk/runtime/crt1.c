@@ -10,6 +10,9 @@
 
 enum { kThreadStackSize = 1 << 20 };
 
+// The room at the end of the main stack for the frames that are not checked.
+enum { kReserve = 16 << 10 };
+
 // The driver finds the mark and fills in the rest, which wasm-ld has no symbols for.
 static const volatile struct {
   char mark[16];
@@ -20,11 +23,14 @@ static const volatile struct {
 } storage = {.mark = "backtab:storage"};
 
 // Defined by the linker.
-extern char __stack_low[], __heap_base[];
+extern char __stack_low[], __stack_high[], __heap_base[];
 
 // In sdk/kernel/gate.
 uint64_t backtab_gate_slot(long, long, long, long, long, long, long, long);
 uint32_t backtab_stack_pointer(void);
+void backtab_stack_base(void *), backtab_stack_call_deeper(void *);
+_Bool backtab_stack_move_window(uintptr_t);
+extern _Thread_local char *backtab_stack_limit;
 
 long __kernel_start(long, long, long, long, long, long);
 void __wasm_call_ctors(void);
@@ -58,6 +64,8 @@ static void Start(void *unused) {
   if (!__initial_stack) __builtin_trap();
   char **arguments = (char **)__initial_stack + 1;
   __init_libc(arguments + __initial_stack[0] + 1, arguments[0]);
+  const size_t eighth = (size_t)(__stack_high - __stack_low) / 8;
+  backtab_stack_limit = __stack_low + (eighth < kReserve ? eighth : kReserve);
   if (backtab_run_terminating) backtab_run_terminating(Run, unused);
   Run(unused);
 }
@@ -84,4 +92,13 @@ __attribute__((export_name("backtab:layout"))) const struct ImageLayout *backtab
   layout.constants_end = storage.constants_address + storage.constants_size;
   layout.heap_begin = (uint32_t)__heap_base;
   return &layout;
+}
+
+// The place in the function table at which the host may put a function that calls the present one
+// on a new stack (kernel/gate/stack_chain.h).
+__attribute__((export_name("backtab:stack-base"))) uint32_t backtab_stack_slot(void) {
+  // The driver adds the calls of these.
+  __attribute__((unused)) void *volatile linked[] = {backtab_stack_move_window,
+                                                     backtab_stack_call_deeper};
+  return (uint32_t)backtab_stack_base;
 }

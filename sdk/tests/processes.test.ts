@@ -65,7 +65,7 @@ test('a program with processes', async (t) => {
     assert.equal(stdout, 'Arithmetic exception\nAborted\nSegmentation fault\n');
     assert.match(stderr, /^process 43 \(program\) trapped: divide by zero\n/);
     assert.match(stderr, trapFrame);
-    assert.match(stderr, /^process 45 \(program\) trapped: the recursion is deeper/m);
+    assert.match(stderr, /^process 45 \(program\) trapped: stack overflow$/m);
     assert.match(stderr, /^process 44 \(program\) trapped: unreachable\n.*abort/m);
     assert.deepEqual(outcome, { kind: 'exit', status: 0 });
   });

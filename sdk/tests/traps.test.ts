@@ -103,8 +103,26 @@ test('a trap shows file and line, also of inlined functions', async (t) => {
   ]);
 });
 
-test("the engine's limit of recursion has a clear message and a short stack", async (t) => {
+test('endless recursion overflows the stack, and has a short trace', async (t) => {
   const { message, stack } = await trapOf(await build(t, 'recursion.c'));
-  assert.match(message, /^the recursion is deeper than the browser allows/);
+  assert.equal(message, 'stack overflow');
   assert.match(stack, /^( {4}at \S*descend.*\n){1,2} {4}… the same at least \d+ more times$/);
+});
+
+for (const forks of [false, true]) {
+  test(`a program ${forks ? 'with' : 'without'} processes recurses until its stack is full`, async (t) => {
+    const program = await build(t, 'deep_recursion.cc', forks ? ['-DFORKS'] : []);
+    const { stdout, outcome } = await runProgram(program);
+    const common = 'sleep 400000\nexception 5\nqsort 2000\nSIGSEGV\nthreads\n';
+    assert.equal(stdout, forks ? `${common}fork 100000 7\n` : common);
+    assert.deepEqual(outcome, { kind: 'exit', status: 0 });
+  });
+}
+
+test('the linker has a note for a module that its passes skip', async (t) => {
+  const output = join(temporaryDirectory(t), 'imports.wasm');
+  const args = [join(programs, 'recursion.c'), '--no-component', '-o', output];
+  assert.equal((await runOk(drivers.cc, args)).stderr, '');
+  const { stderr } = await runOk(drivers.cc, [...args, '-Wl,--import-memory']);
+  assert.match(stderr, /note: a module with unknown instructions .* gets no deep recursion/);
 });

@@ -7,6 +7,7 @@
 #include <cstring>
 
 #include "gate/forward.h"
+#include "gate/stack_chain.h"
 #include "gate/stack_check.h"
 #include "thread/preemption.h"
 
@@ -14,6 +15,7 @@ DECLARE_CALL(set_signal_action);
 DECLARE_CALL(has_signal);
 DECLARE_CALL(next_signal);
 DECLARE_CALL(end_signal);
+DECLARE_CALL(raise_stack_fault);
 
 namespace kernel::gate {
 namespace {
@@ -47,6 +49,12 @@ void CallHandler(void* argument) {
   // NOLINTEND(performance-no-int-to-ptr)
 }
 
+void CallOnAlternateStack(void* delivery) {
+  const SignalFrame& frame = static_cast<Delivery*>(delivery)->frame;
+  backtab_stack_limit = frame.stack_low;
+  backtab_call_on_stack(CallHandler, delivery, (frame.stack_low + frame.stack_size) & ~15U);
+}
+
 // Not inlined, so that looking for a further signal takes no room for a frame.
 [[gnu::noinline]] Handled RunNextHandler() {
   Delivery delivery{};
@@ -59,10 +67,10 @@ void CallHandler(void* argument) {
   std::memcpy(&context.uc_sigmask, frame.mask, sizeof frame.mask);
   std::memcpy(&context.uc_stack, frame.alternate_stack, sizeof frame.alternate_stack);
   if (frame.stack_size == 0) {
-    CallHandler(&delivery);
+    CallWithRoom(CallHandler, &delivery);
   } else {
-    handler_stack = {frame.stack_low, frame.stack_size};
-    backtab_call_on_stack(CallHandler, &delivery, (frame.stack_low + frame.stack_size) & ~15U);
+    // The windows of one stack of the engine all lie in one stack in memory.
+    CallOnNewStack(CallOnAlternateStack, &delivery);
   }
   std::memcpy(frame.mask, &context.uc_sigmask, sizeof frame.mask);
   __kernel_end_signal(address, 0, 0, 0, 0, 0);
@@ -86,10 +94,16 @@ bool DeliverSignals() {
   return RunHandlers() != Handled::kInterrupting && cancellations == before;
 }
 
+// As on Linux, the fault repeats when the handler returns.
+void HandleOverflow(uintptr_t pointer) {
+  while (__kernel_raise_stack_fault(static_cast<long>(pointer), 0, 0, 0, 0, 0) == 0) RunHandlers();
+}
+
 }  // namespace
 
 extern "C" long __kernel_rt_sigaction(long number, long change, long old, long size, long, long) {
   deliver_signals = DeliverSignals;
+  handle_overflow = HandleOverflow;
   LinkPreemption();
   return __kernel_set_signal_action(number, change, old, size, 0, 0);
 }

@@ -1,7 +1,7 @@
 # The check that the driver inserts where a function allocates its frame (stack_check.h).
     .globaltype __stack_pointer, i32
     .globaltype __tls_base, i32
-    .functype backtab_check_stack (i32) -> ()
+    .functype backtab_stack_check (i32) -> ()
 
     .section .text.__kernel_move_stack,"",@
     .globl __kernel_move_stack
@@ -16,7 +16,7 @@ __kernel_move_stack:
     i32.lt_u
     if
     local.get 0
-    call backtab_check_stack
+    call backtab_stack_check
     end_if
     local.get 0
     global.set __stack_pointer

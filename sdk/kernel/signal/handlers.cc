@@ -182,6 +182,19 @@ DIRECT_CALL(end_signal, (User<SignalFrame> address)) {
   return 0;
 }
 
+// Sends SIGSEGV for a stack overflow, if its handler has another stack to run on.
+SYSTEM_CALL(raise_stack_fault, (int32_t address)) {
+  Thread& thread = CurrentThread();
+  const bool is_handled = (Signals().handled & ~thread.signals.mask & SetOf(SIGSEGV)) != 0;
+  if (!is_handled || (ActionOf(SIGSEGV).flags & SA_ONSTACK) == 0 ||
+      (DescribeAlternateStack(thread.signals).flags & (SS_DISABLE | SS_ONSTACK)) != 0) {
+    return -EFAULT;
+  }
+  // si_addr is in the place of si_pid.
+  SendSignal(&thread, {.number = SIGSEGV, .code = SEGV_MAPERR, .sender = address});
+  return 0;
+}
+
 SYSTEM_CALL(sigaltstack, (User<AlternateStack> change, User<AlternateStack> old)) {
   ThreadSignals& signals = CurrentThread().signals;
   const AlternateStack before = DescribeAlternateStack(signals);

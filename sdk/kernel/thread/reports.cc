@@ -3,11 +3,9 @@
 #include <algorithm>
 #include <string_view>
 
-#include "host/process.h"
 #include "host/threads.h"
 #include "process/placement.h"
 #include "process/process.h"
-#include "system_call.h"
 
 namespace kernel {
 namespace {
@@ -24,18 +22,6 @@ const Thread* FindHostThread(int number) {
 }  // namespace
 
 void LinkThreadReports() {}
-
-DIRECT_CALL(report_stack_overflow, ()) {
-  const Thread& thread = CurrentThread();
-  const bool enters = !InKernel();
-  if (enters) EnterKernel();
-  host::WriteDiagnostic("stack overflow in thread ");
-  host::WriteDiagnostic(thread.named ? thread.name : "without a name");
-  host::WriteDiagnostic("; pthread_attr_setstacksize gives a thread more\n");
-  PrepareTrap(SIGSEGV);
-  if (enters) LeaveKernel();
-  return 0;
-}
 
 HOST_EXPORT("backtab:thread-name") const char* backtab_thread_name(int number) {
   const Thread* const thread = FindHostThread(number);

@@ -1,5 +1,4 @@
-// The answers to the host's questions when it reports a trap or a deadlock, and the report of a
-// stack overflow.
+// The answers to the host's questions when it reports a trap or a deadlock.
 
 #ifndef BACKTAB_KERNEL_THREAD_REPORTS_H_
 #define BACKTAB_KERNEL_THREAD_REPORTS_H_

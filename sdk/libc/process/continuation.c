@@ -25,6 +25,10 @@ KNOWN_TO_DRIVER const void *__take_frames(void) { return NULL; }
 // Rewinds, makes __unwind_stack return `result`, and returns when the outermost frame does.
 KNOWN_TO_DRIVER void __rewind_stack(const void *frames, long result) { (void)frames, (void)result; }
 
+// How much of the engine's stack is in use (kernel/gate/stack_chain.h); zero at a base.
+enum { kWindowWords = 12 };
+extern _Thread_local volatile uintptr_t backtab_stack_windows[kWindowWords];
+
 enum { kActionStackSize = 2048, kStackAlignment = 16, kLargestReserve = 16 << 10 };
 
 // What __with_continuation hands to the base, and what the action hands back. No other thread runs
@@ -121,7 +125,17 @@ long __with_continuation(long (*action)(struct Continuation *, void *), void *ar
   request.action = action;
   request.argument = argument;
   request.stack_pointer = top;
-  return __unwind_stack((uintptr_t)top, limit);
+  // Unrolled, so that the array becomes locals: the child of vfork overwrites this frame in memory.
+  uintptr_t windows[kWindowWords];
+#pragma unroll
+  for (int i = 0; i < kWindowWords; ++i) {
+    windows[i] = backtab_stack_windows[i];
+    backtab_stack_windows[i] = 0;
+  }
+  const long result = __unwind_stack((uintptr_t)top, limit);
+#pragma unroll
+  for (int i = 0; i < kWindowWords; ++i) backtab_stack_windows[i] = windows[i];
+  return result;
 }
 
 void __resume_continuation(const struct Continuation *continuation, long result) {

@@ -1,6 +1,7 @@
 import { type TimeSlice, timeSliceOf } from '../host/time-slice.ts';
 import { Trap, WitError } from './errors.ts';
 import type { HandleTable } from './handles.ts';
+import { StackChain } from './stack-chain.ts';
 import type { ENDED, Suspensions } from './suspensions.ts';
 
 /** Status of a lower whose work is done. */
@@ -61,6 +62,9 @@ export class Guest {
 
   readonly timeSlice: TimeSlice;
 
+  /** The stacks of deep recursions. */
+  readonly chain: StackChain;
+
   /** Why the program traps: what the host or a lower threw. */
   trapCause: unknown;
 
@@ -77,6 +81,7 @@ export class Guest {
   constructor(handles: HandleTable, suspensions: Suspensions) {
     this.timeSlice = timeSliceOf(suspensions.host);
     this.suspensions = suspensions;
+    this.chain = new StackChain(suspensions);
     this.handles = handles;
   }
 

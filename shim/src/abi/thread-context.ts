@@ -32,6 +32,7 @@ const op = {
   return: 0x0f,
   call: 0x10,
   callIndirect: 0x11,
+  drop: 0x1a,
   localGet: 0x20,
   localSet: 0x21,
   localTee: 0x22,
@@ -87,6 +88,16 @@ export interface ThreadStarter {
    * thread for the stack, or with 0 to end that.
    */
   readonly ended: WebAssembly.ImportValue;
+  /** A `WebAssembly.Suspending` that resolves at once. */
+  readonly pause: WebAssembly.ImportValue;
+}
+
+/** Globals of the type i32 that keep a stack from going on. */
+export interface ThreadGates {
+  /** Not 0 once the program has ended: then no stack gets back to it. */
+  readonly over: WebAssembly.Global;
+  /** Not 0 while another thread, which counts as running, moves to another stack. */
+  readonly switching: WebAssembly.Global;
 }
 
 /** Runs new threads on the stack that it is called on, one after the other. */
@@ -103,22 +114,21 @@ export class ThreadContext {
   readonly #starter: ThreadStarter;
   readonly #forwarding = new WebAssembly.Table({ element: 'anyfunc', initial: 0 });
   readonly #current = number(0);
-  readonly #over: WebAssembly.Global;
+  readonly #gates: ThreadGates;
   #globals: readonly WebAssembly.Global[] = [this.#current];
   #enter: () => void = () => undefined;
   #borrow: () => void = () => undefined;
   #giveBack: () => void = () => undefined;
   #run: StackFunction = () => undefined;
 
-  /** @param over - an i32, not 0 once the program has ended: then no stack gets back to it */
   constructor(
     suspending: readonly SuspendingFunction[],
     starter: ThreadStarter,
-    over: WebAssembly.Global,
+    gates: ThreadGates,
   ) {
     this.#suspending = suspending;
     this.#starter = starter;
-    this.#over = over;
+    this.#gates = gates;
     this.#forwarding.grow(suspending.length);
     this.functions = makeForwarders(suspending, this.#forwarding, this.#current);
     this.bind({});
@@ -134,7 +144,7 @@ export class ThreadContext {
     const { stackPointer, tlsBase } = program;
     this.#globals = [this.#current, stackPointer, tlsBase].filter((global) => global !== undefined);
     const { exports } = makeContext(this.#suspending, program, {
-      ...{ current: this.#current, over: this.#over },
+      ...{ current: this.#current, ...this.#gates },
       ...{ forwarding: this.#forwarding, starter: this.#starter },
     });
     // casts: the module made below has them.
@@ -178,7 +188,7 @@ export class ThreadContext {
 
   /** Forgets the thread that ran: it has trapped, and its context may be broken. */
   abandon(): void {
-    this.#current.value = 0;
+    if (this.#gates.switching.value === 0) this.#current.value = 0;
   }
 }
 
@@ -226,9 +236,8 @@ function imported(key: string, type: readonly number[]): number[] {
 }
 
 /** What the module that {@link makeContext} makes shares with the rest. */
-interface Shared {
+interface Shared extends ThreadGates {
   readonly current: WebAssembly.Global;
-  readonly over: WebAssembly.Global;
   readonly forwarding: WebAssembly.Table;
   readonly starter: ThreadStarter;
 }
@@ -238,13 +247,25 @@ const global = {
   ...{ current: 0, over: 1, stack: 2, tls: 3, mainStack: 4, mainTls: 5 },
   /** Not 0 while the host has called: it stands between the stack and JavaScript Promise Integration. */
   hosted: 6,
+  switching: 7,
 } as const;
 /** The indices of its functions that are no suspending imports. */
-const fixed = { functionOf: 0, argumentOf: 1, ended: 2 } as const;
+const fixed = { functionOf: 0, argumentOf: 1, ended: 2, pause: 3 } as const;
 
 const get = (index: number): number[] => [op.globalGet, index];
 const set = (index: number): number[] => [op.globalSet, index];
-const trapIfOver = trapIfSet(global.over);
+/** What a stack does first whenever the engine lets it go on. */
+const passGates = [
+  ...[
+    op.loop,
+    EMPTY_BLOCK,
+    ...trapIfSet(global.over),
+    ...get(global.switching),
+    op.if,
+    EMPTY_BLOCK,
+  ],
+  ...[op.i32Const, 0, op.call, fixed.pause, op.drop, op.br, 1, op.end, op.end],
+];
 const keepMain = [
   ...[...get(global.stack), ...set(global.mainStack)],
   ...[...get(global.tls), ...set(global.mainTls)],
@@ -264,7 +285,7 @@ const keepReturnedMain = [...isMain, op.if, EMPTY_BLOCK, ...keepMain, op.end];
 function makeContext(
   functions: readonly SuspendingFunction[],
   program: ProgramContext,
-  { current, over, forwarding, starter }: Shared,
+  { current, over, switching, forwarding, starter }: Shared,
 ): WebAssembly.Instance {
   const { errno, stackPointer = number(0), tlsBase = number(0) } = program;
   const types: number[][] = [];
@@ -273,7 +294,7 @@ function makeContext(
   const [nothing, mapping] = [type([], []), type([i32], [i32])];
   const [start, running] = [type([i32], []), type([i32, i32], [])];
   const importObject: Record<string, WebAssembly.ImportValue> = {
-    ...{ current, over, stack: stackPointer, tls: tlsBase },
+    ...{ current, over, switching, stack: stackPointer, tls: tlsBase },
     mainStack: number(Number(stackPointer.value)),
     mainTls: number(Number(tlsBase.value)),
     hosted: number(0),
@@ -281,11 +302,12 @@ function makeContext(
     functionOf: (thread: number) => starter.functionOf(thread),
     argumentOf: (thread: number) => starter.argumentOf(thread),
     ended: starter.ended,
+    pause: starter.pause,
   };
   const imports = [
     ...Object.keys(global).map((key) => imported(key, globalType)),
     ...[imported('forwarding', tableType), imported('table', tableType)],
-    ...['functionOf', 'argumentOf', 'ended'].map((key) => imported(key, [0x00, mapping])),
+    ...Object.keys(fixed).map((key) => imported(key, [0x00, mapping])),
   ];
   if (errno !== undefined) {
     importObject.memory = errno.memory;
@@ -377,7 +399,7 @@ function savingBody(
       ...[op.i32Const, 0, ...set(global.current)],
       ...(getsThread ? [op.localGet, ...thread] : []),
       ...params.flatMap((_, index) => [op.localGet, ...unsigned(index)]),
-      ...[op.call, ...unsigned(callee), ...trapIfOver, ...keepReturnedMain],
+      ...[op.call, ...unsigned(callee), ...passGates, ...keepReturnedMain],
       ...[op.localGet, ...thread, ...set(global.current)],
       ...[op.localGet, ...stack, ...set(global.stack), op.localGet, ...tls, ...set(global.tls)],
       ...(errno === undefined
@@ -394,7 +416,7 @@ function runBody(clearErrno: readonly number[], startType: number): number[] {
   return functionBody(
     [],
     [
-      ...[op.loop, EMPTY_BLOCK, ...trapIfOver, ...keepReturnedMain, ...toMain, ...clearErrno],
+      ...[op.loop, EMPTY_BLOCK, ...passGates, ...keepReturnedMain, ...toMain, ...clearErrno],
       ...[op.localGet, thread, ...set(global.current)],
       ...[op.localGet, thread, op.call, fixed.argumentOf],
       ...[op.localGet, thread, op.call, fixed.functionOf],

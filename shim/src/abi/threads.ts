@@ -81,9 +81,11 @@ export class Threads {
         functionOf: (thread) => this.#functions[thread] ?? 0,
         argumentOf: (thread) => this.#arguments[thread] ?? 0,
         ended: suspending((stack) => this.#ended(stack)),
+        pause: suspending(() => NOW),
       },
-      guest.suspensions.over,
+      { over: guest.suspensions.over, switching: guest.chain.switching },
     );
+    guest.chain.currentThread = () => this.current;
     // These waits are not `guest.suspensions.suspend`, which would slow down every switch.
     guest.suspensions.onEnd(() => {
       for (const resume of [...this.#spare.splice(0), ...this.#resumptions.splice(0)]) resume?.(0);
@@ -254,11 +256,12 @@ export class Threads {
     this.#newStack ??= WebAssembly.promising(this.#context.run);
     const run = this.#newStack;
     microtask(() => {
-      run(stack, thread).catch((error: unknown) => {
+      run(stack, thread).catch((thrown: unknown) => {
         this.#context.abandon();
         // `main` sets this as it returns, before the host hears of it.
         if (this.#guest.suspensions.over.value !== 0) return;
         const trapped = this.#served[stack] ?? thread;
+        const error = this.#guest.chain.originOf(thrown, trapped);
         if (this.#catching.delete(trapped)) {
           this.#caught.set(trapped, error);
           this.#endedStacks.push(stack);

@@ -80,7 +80,9 @@ export class TrapDetails {
     if (pointer === 0) return 'a null function pointer was called';
     const callee = module.functionInTable(pointer);
     if (callee === undefined) return undefined;
-    const name = module.nameOf(callee) ?? `function ${callee}`;
+    // The table may have a check of the recursion's depth in the function's place.
+    const checked = /^backtab:depth_(\d+)$/.exec(module.nameOf(callee) ?? '')?.[1];
+    const name = module.nameOf(Number(checked ?? callee)) ?? `function ${callee}`;
     return `function signature mismatch: ${name} has the type ${module.typeOf(callee)}, but was called through a pointer as ${type}; declare both with the same parameters and result`;
   }
 

@@ -5,6 +5,9 @@ import { describeTrapCause } from './guest.ts';
 import type { CoreInstance } from './trap-details.ts';
 import { formatFrame, wasmFrames } from './wasm-stack.ts';
 
+/** The function that traps when a stack in memory is used up (sdk/kernel/gate/stack_check.h). */
+const OVERFLOW_FRAME = 'backtab_stack_overflow';
+
 /** How a program trapped. */
 export interface Failure {
   /** What its stack threw. */
@@ -45,10 +48,11 @@ function describe(error: unknown, cause: unknown): string {
   // The limit can also be reached inside the host, which then records it as the cause.
   const overflow = [error, cause].find(isStackOverflow);
   if (overflow !== undefined) {
-    return `the recursion is deeper than the browser allows (${overflow.message}); no stack size raises that limit, so limit the depth or use a loop`;
+    return `the recursion is deeper than the browser allows (${overflow.message}); link the program with a current backtab cc, or limit the depth`;
   }
   if (cause !== undefined) return describeTrapCause(cause);
   if (error instanceof Trap) return error.reason;
+  if (error instanceof Error && error.stack?.includes(OVERFLOW_FRAME)) return 'stack overflow';
   if (error instanceof WebAssembly.Exception) return 'an exception was not caught';
   return error instanceof Error ? error.message : String(error);
 }

@@ -5,7 +5,7 @@ import { WorkerNode, type WorkerHost } from './worker-node.ts';
 /** Runs nodes in this worker, one after the other. Returns the handler for the supervisor's messages. */
 export function serveNode(workerHost: WorkerHost): (message: ToWorker) => void {
   // V8 keeps ten frames unless told; the interesting ones of a C++ program lie deeper than that.
-  Error.stackTraceLimit = 50;
+  Error.stackTraceLimit = 100;
   let node: WorkerNode | undefined;
   const post: WorkerHost['post'] = (message, transfer) => {
     // An idle worker must not keep the last node's disks in memory.

@@ -20,6 +20,6 @@ export function testTraps(tool: Tool): void {
   test('too deep a recursion is reported as such', async (t) => {
     const { status, stderr } = await tool.run([await build(t, 'recursion.c')]);
     assert.equal(status, 134);
-    assert.match(stderr, /the recursion is deeper than the browser allows[^]*at .*descend/);
+    assert.match(stderr, /trapped: stack overflow[^]*at .*descend/);
   });
 }

@@ -117,6 +117,7 @@ export class ComponentInstance {
       await this.#initializers.pop()?.();
       const instantiated = await this.#core.instantiate(instance, this.#importsOf(instance));
       this.#bindThreads(instance, instantiated.exports);
+      this.#guest(instance.component).chain.attach(instantiated.exports);
       this.#core.attachMemories();
       this.#host.instantiated(instantiated);
       const start = this.#core.startOf(instance);

@@ -110,6 +110,7 @@ export class ModuleInstance {
     guest.suspensions.throwIfEnded();
     guest.suspensions.onEnd(() => memory.detachAllocator());
     const { exports } = instance;
+    guest.chain.attach(exports);
     const linear = others.env?.memory ?? exports.memory;
     const realloc = exports.cabi_import_realloc ?? exports.cabi_realloc;
     if (linear instanceof WebAssembly.Memory) {

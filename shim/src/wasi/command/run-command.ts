@@ -236,7 +236,8 @@ class Run {
   }
 
   /** @param thread - the thread that trapped, unless it was the main one */
-  async #trapOutcome(error: unknown, thread?: string): Promise<Outcome> {
+  async #trapOutcome(thrown: unknown, thread?: string): Promise<Outcome> {
+    const error = this.#guests.reduce((last, { chain }) => chain.originOf(last), thrown);
     if (this.#outside) this.#outside.fatalSignal ??= signalOf(error);
     const sources = this.#store === undefined ? this.#guests : [this.#store];
     const cause = sources.find(({ trapCause }) => trapCause !== undefined)?.trapCause;

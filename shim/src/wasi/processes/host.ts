@@ -81,7 +81,9 @@ export class ProcessHost {
       'drop-image': action(guest, 1, (image) => this.#images.delete(image)),
       instantiate: query(guest, 1, (image) => {
         const compiled = this.#images.get(image);
-        return compiled === undefined ? -1 : instances().create(compiled);
+        const instance = compiled === undefined ? -1 : instances().create(compiled);
+        if (instance >= 0) guest.chain.attach(instances().program(instance).exports);
+        return instance;
       }),
       'drop-instance': action(guest, 1, (instance) => instances().drop(instance)),
       'layout-address': query(guest, 1, (instance) => instances().program(instance).layout | 0),
@@ -163,6 +165,9 @@ function entryFunction({ exports }: ProgramInstance): number | undefined {
 export function signalOf(error: unknown): number {
   if (error instanceof WebAssembly.Exception) return signal.abort;
   const message = error instanceof Error ? error.message : '';
+  if (error instanceof Error && error.stack?.includes('backtab_stack_overflow')) {
+    return signal.segmentation;
+  }
   if (/unreachable/i.test(message)) return signal.illegalInstruction;
   const isArithmetic = /by zero|divi|integer overflow|unrepresentable/i.test(message);
   return isArithmetic ? signal.arithmetic : signal.segmentation;

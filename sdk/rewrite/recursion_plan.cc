@@ -1,0 +1,192 @@
+#include "recursion_plan.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <utility>
+
+namespace backtab {
+namespace {
+
+// A check pays in advance for the deepest path to the next one. That is the *debt* of its callee,
+// in bytes of the engine's stack. Few checks make a program fast, but small debts keep a recursion
+// from paying for a path that it does not take.
+class DepthPlanner {
+ public:
+  explicit DepthPlanner(const CallGraph& graph)
+      : graph_(graph),
+        edges_(graph.size()),
+        is_tail_called_(graph.size()),
+        debts_(graph.size()),
+        prepaid_(graph.size()) {
+    for (std::size_t node = 0; node < graph.size(); ++node) {
+      for (const Call& call : graph[node].calls) {
+        edges_[node].push_back({&call});
+        if (call.kind == CallKind::kTail) is_tail_called_[call.callee] = true;
+      }
+    }
+  }
+
+  std::vector<DepthCheck> Run() {
+    KeepCycles();
+    CheckCheapCalls();
+    CheckEntriesInCycles();
+    Search([&](std::size_t caller, Edge& edge) { Check(caller, edge); },
+           [&](std::size_t node) { SumDebt(node); });
+
+    std::vector<DepthCheck> checks;
+    ForEachEdge([&](std::size_t caller, const Edge& edge) {
+      if (!edge.is_checked) return;
+      const std::int64_t debt = kFrameOfCheck + debts_[edge.callee()] - prepaid_[caller];
+      // Rounded up.
+      const std::int64_t bytes =
+          (debt + (debt > 0 ? kEngineBytesPerByte - 1 : 0)) / kEngineBytesPerByte;
+      checks.push_back({*edge.call, bytes});
+    });
+    return checks;
+  }
+
+ private:
+  static constexpr std::int64_t kFrameOfCheck = 64;
+  // A callee with a greater debt gets a check. All indirect calls of a type bear its greatest one.
+  static constexpr std::int64_t kGreatestDebt = 1024;
+  static constexpr std::int64_t kGreatestDebtInTable = 512;
+
+  struct Edge {
+    const Call* call;
+    bool is_checked = false;
+
+    std::size_t callee() const { return call->callee; }
+  };
+
+  template <typename Visit>
+  void ForEachEdge(const Visit& visit) {
+    for (std::size_t caller = 0; caller < edges_.size(); ++caller) {
+      for (Edge& edge : edges_[caller]) visit(caller, edge);
+    }
+  }
+
+  // A check is a function, which would make a tail call grow the stack.
+  void Check(std::size_t caller, Edge& edge) const {
+    const CallKind kind = edge.call->kind;
+    edge.is_checked = kind == CallKind::kTableEntry
+                          ? !is_tail_called_[caller]
+                          : kind == CallKind::kDirect || kind == CallKind::kFailing;
+  }
+
+  // A depth-first search along the calls without a check. `close` gets those that close a cycle,
+  // and `finish` each node after its callees.
+  template <typename Close, typename Finish>
+  void Search(const Close& close, const Finish& finish) {
+    enum State : std::uint8_t { kNew, kOnPath, kFinished };
+    std::vector<State> states(edges_.size(), kNew);
+    std::vector<std::pair<std::size_t, std::size_t>> path;  // nodes, and their next edges
+    for (std::size_t root = 0; root < edges_.size(); ++root) {
+      if (states[root] == kNew) path.emplace_back(root, 0);
+      while (!path.empty()) {
+        const std::size_t node = path.back().first;
+        states[node] = kOnPath;
+        if (path.back().second == edges_[node].size()) {
+          states[node] = kFinished;
+          finish(node);
+          path.pop_back();
+        } else if (Edge& edge = edges_[node][path.back().second++]; !edge.is_checked) {
+          if (states[edge.callee()] == kOnPath) close(node, edge);
+          if (states[edge.callee()] == kNew) path.emplace_back(edge.callee(), 0);
+        }
+      }
+    }
+  }
+
+  // Kosaraju's algorithm. Two nodes get the same number if a cycle without checks has both.
+  std::vector<std::size_t> FindComponents() {
+    std::vector<std::size_t> finished;
+    Search([](std::size_t, Edge&) {}, [&](std::size_t node) { finished.push_back(node); });
+    std::vector<std::vector<std::size_t>> callers(edges_.size());
+    ForEachEdge([&](std::size_t caller, const Edge& edge) {
+      if (!edge.is_checked) callers[edge.callee()].push_back(caller);
+    });
+    const std::size_t none = edges_.size();
+    std::vector<std::size_t> components(edges_.size(), none);
+    for (; !finished.empty(); finished.pop_back()) {
+      for (std::vector<std::size_t> pending = {finished.back()}; !pending.empty();) {
+        const std::size_t node = pending.back();
+        pending.pop_back();
+        if (components[node] != none) continue;
+        components[node] = finished.back();
+        pending.insert(pending.end(), callers[node].begin(), callers[node].end());
+      }
+    }
+    return components;
+  }
+
+  void KeepCycles() {
+    const std::vector<std::size_t> components = FindComponents();
+    for (std::size_t caller = 0; caller < edges_.size(); ++caller) {
+      std::erase_if(edges_[caller], [&](const Edge& edge) {
+        return components[edge.callee()] != components[caller];
+      });
+    }
+  }
+
+  // Most functions of a large program are in a cycle only because they can report an error.
+  void CheckCheapCalls() {
+    ForEachEdge([&](std::size_t caller, Edge& edge) {
+      if (edge.call->kind == CallKind::kFailing ||
+          graph_[edge.callee()].memory_frame >= kLargeFrame) {
+        Check(caller, edge);
+      }
+    });
+  }
+
+  // After this, each cycle that is left can be checked at any of its calls.
+  void CheckEntriesInCycles() {
+    const std::vector<std::size_t> components = FindComponents();
+    std::vector<bool> has_tail_call(edges_.size());
+    const auto is_in_cycle = [&](std::size_t caller, const Edge& edge) {
+      return components[caller] == components[edge.callee()];
+    };
+    ForEachEdge([&](std::size_t caller, const Edge& edge) {
+      if (is_in_cycle(caller, edge) &&
+          (edge.call->kind == CallKind::kTail ||
+           (edge.call->kind == CallKind::kTableEntry && is_tail_called_[caller]))) {
+        has_tail_call[components[caller]] = true;
+      }
+    });
+    ForEachEdge([&](std::size_t caller, Edge& edge) {
+      if (is_in_cycle(caller, edge) &&
+          (edge.call->kind == CallKind::kTableEntry || has_tail_call[components[caller]])) {
+        Check(caller, edge);
+      }
+    });
+  }
+
+  void SumDebt(std::size_t node) {
+    std::optional<std::int64_t> deepest;
+    for (Edge& edge : edges_[node]) {
+      const bool is_entry = edge.call->kind == CallKind::kTableEntry;
+      if (debts_[edge.callee()] > (is_entry ? kGreatestDebtInTable : kGreatestDebt))
+        Check(node, edge);
+      const std::int64_t debt = edge.is_checked ? 0 : debts_[edge.callee()];
+      deepest = std::max(deepest.value_or(debt), debt);
+    }
+    prepaid_[node] = deepest.value_or(0);
+    debts_[node] = graph_[node].engine_frame - graph_[node].memory_frame * kEngineBytesPerByte +
+                   prepaid_[node];
+  }
+
+  const CallGraph& graph_;
+  // All by node.
+  std::vector<std::vector<Edge>> edges_;
+  std::vector<bool> is_tail_called_;
+  std::vector<std::int64_t> debts_;
+  std::vector<std::int64_t> prepaid_;  // the part of the debt that is for callees
+};
+
+}  // namespace
+
+std::vector<DepthCheck> PlanDepthChecks(const CallGraph& graph) {
+  return DepthPlanner(graph).Run();
+}
+
+}  // namespace backtab

@@ -1,0 +1,174 @@
+/** New stacks for a deep recursion (docs/internals/recursion.md). */
+import { Trap } from './errors.ts';
+import type {} from './jspi.ts';
+import { trapIfSet, type StackFunction, type Suspensions } from './suspensions.ts';
+import {
+  encodeModule,
+  encodeSection,
+  functionBody,
+  functionNames,
+  functionType,
+  name,
+  section,
+  valueType,
+  vector,
+} from './wasm-encoder.ts';
+import { OWN_FRAME } from './wasm-stack.ts';
+
+/** A function that returns the index in the program's table of what begins on a new stack. */
+const BASE_EXPORT = 'backtab:stack-base';
+
+/** The name of the outermost frame on a new stack. */
+const BASE_FRAME = 'backtab:stack';
+
+/** How many stacks the recursions of all threads can have; with 24,000 stacks a tab crashes. */
+const MOST_STACKS = 12_000;
+
+/**
+ * Lets the functions of a program continue on a new stack, and suspends their own meanwhile.
+ *
+ * The program must not notice that. Each way takes a few microtasks, in which its other threads have
+ * to wait: see {@link StackChain.switching}.
+ */
+export class StackChain {
+  /** An i32 that is not 0 while the running thread is on its way from one stack to another. */
+  readonly switching = new WebAssembly.Global({ value: 'i32', mutable: true }, 0);
+  /** Returns the number of the running thread. */
+  currentThread = (): number => 1;
+  readonly #suspensions: Suspensions;
+  /** By thread: what the innermost stack has trapped with, while the others are being ended. */
+  readonly #traps = new Map<number, unknown>();
+  #module: WebAssembly.Module | undefined;
+  #stacks = 0;
+
+  constructor(suspensions: Suspensions) {
+    this.#suspensions = suspensions;
+  }
+
+  /** Takes the exports of a core instance before it runs. Most do not ask for new stacks. */
+  attach(exports: WebAssembly.Exports): void {
+    const { [BASE_EXPORT]: indexOfBase, __indirect_function_table: table } = exports;
+    if (typeof indexOfBase !== 'function' || !(table instanceof WebAssembly.Table)) return;
+    // casts: the export returns an index, and the table has a function there.
+    const index = (indexOfBase as () => number)();
+    const base = table.get(index) as WebAssembly.ExportValue;
+    // Made when it is first needed, because some engines compile code for it.
+    let start: StackFunction | undefined;
+    const suspend = new WebAssembly.Suspending((call: number) =>
+      // cast: the module exports it.
+      this.#call((start ??= this.#suspensions.promising(glue.run as CallableFunction)), call),
+    );
+    this.#module ??= compileGlue();
+    const glue: WebAssembly.Exports = new WebAssembly.Instance(this.#module, {
+      '': {
+        ...{ switching: this.switching, over: this.#suspensions.over, base },
+        // cast: TypeScript's library does not know that it is taken for a function.
+        suspend: suspend as WebAssembly.ImportValue,
+      },
+    }).exports;
+    table.set(index, glue.switch);
+  }
+
+  /** Takes what a thread's first stack has thrown, and returns the trap that has caused it. */
+  originOf(error: unknown, thread = 1): unknown {
+    const origin = this.#traps.has(thread) ? this.#traps.get(thread) : error;
+    this.#traps.delete(thread);
+    addCallers(origin, error);
+    return origin;
+  }
+
+  /** @returns 1 if the calling stack has to trap */
+  async #call(start: StackFunction, call: number): Promise<number> {
+    const thread = this.currentThread();
+    this.#stacks++;
+    try {
+      // From the import itself, each stack would also take room on the engine's main one.
+      await Promise.resolve();
+      this.switching.value = 0;
+      if (this.#stacks > MOST_STACKS) {
+        throw new Trap(
+          `a recursion needs more than ${MOST_STACKS} of the browser's stacks; limit its depth`,
+        );
+      }
+      await start(call);
+      return 0;
+    } catch (error) {
+      this.#traps.set(thread, this.originOf(error, thread));
+      return 1;
+    } finally {
+      this.#stacks--;
+    }
+  }
+}
+
+/** Continues a stack trace that ends at the base of its stack with that of the calling stack. */
+function addCallers(inner: unknown, outer: unknown): void {
+  if (inner === outer || !(inner instanceof Error && outer instanceof Error)) return;
+  const lines = inner.stack?.split('\n') ?? [];
+  const last = lines.findLast((line) => line.includes('wasm-function'));
+  if (lines.length < Error.stackTraceLimit && last?.includes(BASE_FRAME)) {
+    inner.stack = [...lines, outer.stack].join('\n');
+  }
+}
+
+const op = {
+  ...{ unreachable: 0x00, block: 0x02, if: 0x04, throwRef: 0x0a, end: 0x0b, call: 0x10 },
+  ...{ tryTable: 0x1f, localGet: 0x20, globalGet: 0x23, globalSet: 0x24, i32Const: 0x41 },
+  ...{ i32Eqz: 0x45, refNull: 0xd0, refIsNull: 0xd1 },
+} as const;
+const [EMPTY_BLOCK, EXNREF, CATCH_ALL_REF] = [0x40, 0x69, 0x03];
+
+/**
+ * `switch` takes the place of the program's `base`, and `run` calls that on the new stack. Exceptions
+ * go back through a global, so a promise is rejected only for a trap.
+ */
+function compileGlue(): WebAssembly.Module {
+  const global = { switching: 0, over: 1, exception: 2 };
+  const fn = { base: 0, suspend: 1, switch: 2, run: 3 };
+  const { i32 } = valueType;
+  const imported = (key: string, ...type: number[]): number[] => [
+    ...name(''),
+    ...name(key),
+    ...type,
+  ];
+  const setSwitching = (to: number): number[] => [op.i32Const, to, op.globalSet, global.switching];
+  const switchCode = [
+    ...setSwitching(1),
+    ...[op.localGet, 0, op.call, fn.suspend, op.if, EMPTY_BLOCK, op.unreachable, op.end],
+    ...[...trapIfSet(global.over), ...setSwitching(0)],
+    ...[op.globalGet, global.exception, op.refIsNull, op.i32Eqz, op.if, EMPTY_BLOCK],
+    ...[op.globalGet, global.exception, op.refNull, EXNREF, op.globalSet, global.exception],
+    ...[op.throwRef, op.end],
+  ];
+  const runCode = [
+    ...[op.block, EXNREF, op.tryTable, EMPTY_BLOCK, 1, CATCH_ALL_REF, 0],
+    ...[op.localGet, 0, op.call, fn.base, op.end, op.refNull, EXNREF, op.end],
+    ...[op.globalSet, global.exception, ...setSwitching(1)],
+  ];
+  return new WebAssembly.Module(
+    encodeModule([
+      encodeSection(section.type, vector([functionType([i32], []), functionType([i32], [i32])])),
+      encodeSection(
+        section.import,
+        vector([
+          ...[imported('switching', 0x03, i32, 1), imported('over', 0x03, i32, 1)],
+          ...[imported('base', 0x00, 0), imported('suspend', 0x00, 1)],
+        ]),
+      ),
+      encodeSection(section.function, vector([[0], [0]])),
+      encodeSection(section.global, vector([[EXNREF, 1, op.refNull, EXNREF, op.end]])),
+      encodeSection(
+        section.export,
+        vector([
+          [...name('switch'), 0x00, fn.switch],
+          [...name('run'), 0x00, fn.run],
+        ]),
+      ),
+      encodeSection(
+        section.code,
+        vector([functionBody([], switchCode), functionBody([], runCode)]),
+      ),
+      functionNames(fn.switch, [OWN_FRAME, BASE_FRAME]),
+    ]),
+  );
+}
