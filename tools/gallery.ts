@@ -1,18 +1,15 @@
 /** `node tools/gallery.ts [NAME…]` is `make gallery`. Tests, benchmarks and releases get their ports here too. */
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { ToolError } from '../cli/src/errors.ts';
-import { missingTools, PortCache, requireTools } from '../cli/src/ports/cache.ts';
+import { missingTools, PortCache } from '../cli/src/ports/cache.ts';
 import type { Recipe } from '../cli/src/ports/recipe.ts';
-
-const root = resolve(import.meta.dirname, '..');
+import { Steps } from '../cli/src/toolchain/steps.ts';
+import { installPackages } from '../cli/src/toolchain/system-packages.ts';
+import { root, toolchain } from './dist/files.ts';
 
 /** The checkout's ports, built as for a release. */
-export const ports = new PortCache(
-  root,
-  resolve(process.env['BACKTAB_TOOLCHAIN'] || join(root, '.toolchain')),
-);
+export const ports = new PortCache(root, toolchain);
 
 /** Where the cluster files expect the programs. */
 export const gallery = join(root, 'build/gallery');
@@ -22,11 +19,10 @@ export const portsWith = (file: string): Recipe[] =>
   ports.recipes.all().filter(({ folder }) => existsSync(join(folder, file)));
 
 /** Installs what these ports are built with. @throws ToolError if something is missing and cannot be installed */
-export function installTools(recipes: readonly Recipe[]): void {
-  const all = ports.recipes.withCompanions(recipes);
-  if (missingTools(all).size > 0)
-    execFileSync(join(root, 'sdk/setup.sh'), ['gallery'], { stdio: 'inherit' });
-  requireTools(all);
+export async function installTools(recipes: readonly Recipe[]): Promise<void> {
+  const missing = missingTools(ports.recipes.withCompanions(recipes));
+  const steps = new Steps(root, toolchain);
+  await installPackages(steps, [...new Set(missing.values())]).finally(() => steps.finish());
 }
 
 if (import.meta.main) {
@@ -34,7 +30,7 @@ if (import.meta.main) {
     const names = process.argv.slice(2);
     const chosen =
       names.length === 0 ? portsWith('cluster.json') : names.map((name) => ports.recipes.get(name));
-    installTools(chosen);
+    await installTools(chosen);
     for (const [{ name }, files] of await ports.copyPrograms(chosen, gallery)) {
       const shown = new Set(
         files.map((file) => `build/gallery/${file.includes('/') ? dirname(file) : file}`),

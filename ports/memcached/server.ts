@@ -17,6 +17,8 @@ export async function start(options: MemcachedOptions = {}): Promise<Server> {
   checkOptions(options, { memoryMiB: optional(between(2, 2048)) });
   const { port = 11211, memoryMiB = 64 } = options;
   const hasMemoryFile = options.args?.some((word) => /^(-e|--memory-file)/.test(word));
+  // memcached discards a memory file that it has saved in the current second.
+  if (hasMemoryFile) await new Promise((resolve) => setTimeout(resolve, 1000));
   return await launch(
     {
       title: 'memcached',

@@ -233,8 +233,9 @@ async function untilReady(
     try {
       if (await probe(await open(sockets, ip, port))) return;
     } catch (error) {
-      // A server that is starting may drop connections.
-      if (!['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes(String(codeOf(error)))) throw error;
+      // A server that is starting may drop connections, and one that fails leaves before it reports why.
+      const passing = ['ECONNREFUSED', 'ECONNRESET', 'EPIPE', 'EHOSTUNREACH'];
+      if (!passing.includes(String(codeOf(error)))) throw error;
     }
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }

@@ -43,7 +43,7 @@ if (servers.length > 0 && !ports.steps.isIsolated) {
     'the servers are built in a mount namespace, which this machine does not allow; run "make dist SERVERS=" for the other packages',
   );
 }
-installTools([...prebuilt, ...servers]);
+await installTools([...prebuilt, ...servers]);
 
 const staging = mkdtempSync(join(tmpdir(), 'backtab-dist-'));
 try {
