@@ -39,12 +39,13 @@ function fromSocket(): Timers {
   const timeout = Object.getOwnPropertySymbols(socket)
     .map((key): unknown => Reflect.get(socket, key))
     .find((value) => value?.constructor.name === 'Timeout');
-  socket.destroy();
   if (timeout === undefined || timeout === null) return timers;
   // cast: it has had these parameters since Node.js 12.
   const Timeout = timeout.constructor as TimeoutClass;
   const once: Start = (callback, ms) => new Timeout(callback, ms, undefined, false, true).refresh();
   const stop: Stop = (timer) => timer?.[Symbol.dispose]();
+  // cast: see above. The socket holds nothing else, and destroying it would call a fake.
+  stop(timeout as NodeJS.Timeout);
   return {
     setTimeout: once,
     setInterval: (callback, ms) => new Timeout(callback, ms, undefined, true, true).refresh(),
