@@ -26,7 +26,7 @@ suite('pages', { concurrency: 2 }, () => {
   // They compile again what `make` has compiled. The other examples need more, and their own tests follow them.
   const examples = isLong() ? ['examples/http/README.md', 'examples/kv/README.md'] : [];
   for (const page of [...written, ...examples]) {
-    // It needs other compilers, so the suite `languages` follows it.
+    // It needs other compilers, so the part `languages` follows it.
     if (page === 'docs/guide/languages.md') continue;
     // It builds every program, so `make gallery TEST=1` follows it.
     if (page === 'docs/guide/gallery.md') continue;

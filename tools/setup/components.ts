@@ -5,6 +5,7 @@ import { ToolError } from '../../cli/src/errors.ts';
 import { outputOf } from '../../cli/src/executables.ts';
 import { link } from '../../cli/src/toolchain/configuration.ts';
 import { aptOptions, runTool } from '../../cli/src/toolchain/apt.ts';
+import { unpack } from '../../cli/src/toolchain/debian.ts';
 import { debianLlvm } from '../../cli/src/toolchain/from-source.ts';
 import { oldestLlvm } from '../../cli/src/toolchain/llvm.ts';
 import type { Component } from '../../cli/src/toolchain/setup.ts';
@@ -57,9 +58,11 @@ async function fetchClosure(steps: Steps, part: string, packages: string, patter
   const options = [...(await aptOptions('sid', steps.path('debian'))), '--no-install-recommends'];
   const install = ['--print-uris', 'install', ...packages.split(/\s+/)];
   const uris = await runTool('apt-get', [...options, ...install]);
-  for (const name of uris.match(/(?<=^'.*' )[^_]+/gm) ?? []) {
-    if (pattern.test(name)) await steps.fetchSid(name, part);
-  }
+  const names = (uris.match(/(?<=^'.*' )[^_]+/gm) ?? []).filter((name) => pattern.test(name));
+  // One call for all of them, since each reads the package list.
+  const cwd = fs.mkdtempSync(steps.scratch('packages.'));
+  await runTool('apt-get', [...options, 'download', ...names], cwd);
+  for (const file of fs.readdirSync(cwd)) await unpack(join(cwd, file), steps.scratch(part));
 }
 
 /** Creates an environment in place, since its files name their directory. */

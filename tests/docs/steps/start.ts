@@ -3,7 +3,7 @@ import { hello, joined, prints, serveNats, servesTheRest, type Steps } from './c
 
 export const start: Steps = {
   'README.md': {
-    // The suite `first-run` is its first command, and all this is the second.
+    // The part `first-run` is its first command, and all this is the second.
     'make demo': () => Promise.resolve(),
     './backtab up': servesTheRest(undefined, hello),
   },

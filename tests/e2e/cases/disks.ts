@@ -43,7 +43,7 @@ export function testDisks(tool: Tool): void {
     assert.equal(memory.status, 1);
   });
 
-  // The suite `crash-firefox` does the same.
+  // The part `crash-firefox` does the same.
   testAlike(
     `nothing acknowledged is lost over ${KILL_ROUNDS} kills of the whole browser`,
     async () => {
