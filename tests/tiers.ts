@@ -136,7 +136,7 @@ export const tiers: Record<string, Part[]> = {
     make('first-run', 'demo HEADLESS=1', { alone: true }),
   ],
   integration: [
-    node('sdk', 'sdk/**/*', { needs }),
+    node('sdk', 'sdk/**/* ports/libffi/*', { needs }),
     node('nats', `shim/src/**/@(${slowNats})`, { needs }),
     node('conformance', 'tests/conformance/**/*'),
     node('nodejs', 'tests/nodejs/*'),

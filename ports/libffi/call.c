@@ -1,10 +1,4 @@
-// libffi's back end for clang's calling convention on wasm32:
-//
-// - A scalar is one parameter, except that a long double is two.
-// - A structure with a single scalar in it is treated as that scalar. Any other structure, and a
-//   complex number, is passed as a pointer to a copy.
-// - Those, and a long double, are returned through a pointer that is the first parameter.
-// - Variable arguments are in a buffer, whose address is the last parameter.
+// libffi's calls.
 
 #include <alloca.h>
 #include <ffi.h>
@@ -15,26 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "convention.h"
+
 int __backtab_dynamic_call(void (*function)(void), const uint64_t* arguments, uint64_t* result);
 
-// The value of ffi_cif's `flags`.
-enum { kFixed, kVariadic };
-
-static const ffi_type* Unwrapped(const ffi_type* type) {
-  const ffi_type* inner = type;
-  while (inner->type == FFI_TYPE_STRUCT && inner->elements[0] && !inner->elements[1]) {
-    inner = inner->elements[0];
-  }
-  return inner->size == type->size ? inner : type;
-}
-
-static bool IsAggregate(const ffi_type* type) {
-  return type->type == FFI_TYPE_STRUCT || type->type == FFI_TYPE_COMPLEX;
-}
-
-static size_t RoundUp(size_t size, size_t alignment) {
-  return (size + alignment - 1) & ~(alignment - 1);
-}
+bool (*ffi_wasm32_call_closure)(void (*function)(void), uint64_t* parameters, uint64_t* result);
 
 // Copies a scalar, and extends a small integer to 32 bits.
 static void StoreScalar(void* to, const ffi_type* type, const void* value) {
@@ -68,8 +47,7 @@ ffi_status ffi_prep_cif_machdep_var(ffi_cif* cif, unsigned fixed, unsigned total
 
 void ffi_call(ffi_cif* cif, void (*function)(void), void* result, void** values) {
   const ffi_type* result_type = Unwrapped(cif->rtype);
-  const bool result_in_memory =
-      IsAggregate(result_type) || result_type->type == FFI_TYPE_LONGDOUBLE;
+  const bool result_in_memory = IsReturnedInMemory(result_type);
   uint64_t parameters[2 * cif->nargs + 2];
   uint64_t* next = parameters;
   if (result_in_memory) *next++ = (uintptr_t)(result ? result : alloca(result_type->size));
@@ -99,7 +77,9 @@ void ffi_call(ffi_cif* cif, void (*function)(void), void* result, void** values)
   if (cif->flags == kVariadic) *next = (uintptr_t)variable;
 
   uint64_t returned = 0;
-  if (!__backtab_dynamic_call(function, parameters, &returned)) {
+  const bool was_closure =
+      ffi_wasm32_call_closure && ffi_wasm32_call_closure(function, parameters, &returned);
+  if (!was_closure && !__backtab_dynamic_call(function, parameters, &returned)) {
     fprintf(stderr, "ffi_call: %p is not a function that was linked into the program\n", function);
     abort();
   }

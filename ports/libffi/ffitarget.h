@@ -13,8 +13,9 @@ typedef enum ffi_abi {
   FFI_DEFAULT_ABI = FFI_WASM32
 } ffi_abi;
 
-// A closure is a new function, and a program cannot create code.
-#define FFI_CLOSURES 0
+#define FFI_CLOSURES 1
+// Unused: closures.c has a pool in place of trampolines.
+#define FFI_TRAMPOLINE_SIZE 4
 #define FFI_NATIVE_RAW_API 0
 
 #define FFI_TARGET_HAS_COMPLEX_TYPE

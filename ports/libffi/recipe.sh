@@ -1,4 +1,4 @@
-about='Calls of C functions whose types are known only at run time, without closures'
+about='Calls of C functions whose types are known only at run time'
 release=bookworm
 package=libffi
 archive=libffi_3.4.4.orig.tar.gz

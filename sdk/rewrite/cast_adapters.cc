@@ -127,15 +127,19 @@ std::string BodyOfDispatcher(const CastLayout& layout, const std::vector<CastTar
     const auto target = std::ranges::find(targets, tag, &CastTarget::tag);
     AppendNumber(code, static_cast<std::uint64_t>(target - targets.begin()));
   }
-  for (const auto& [tag, type, signature] : targets) {
+  for (const auto& [tag, type, signature, handler] : targets) {
     AppendBytes(code, {kEnd});
     for (std::size_t i = 0; i < signature.parameters.size(); ++i) {
       AppendInstruction(code, kLocalGet, i);
       Narrow(code, signature.parameters[i]);
     }
     AppendInstruction(code, kGlobalGet, layout.callee);
-    AppendInstruction(code, kCallIndirect, type);
-    AppendBytes(code, {0});
+    if (handler) {
+      AppendInstruction(code, kCall, *handler);
+    } else {
+      AppendInstruction(code, kCallIndirect, type);
+      AppendBytes(code, {0});
+    }
     if (signature.results.empty()) {
       AppendBytes(code, {kI64Constant, 0});
     } else {

@@ -15,7 +15,10 @@ namespace {
 class CastRewriter : ModuleEditor {
  public:
   CastRewriter(std::string_view module, const Symbols& symbols)
-      : ModuleEditor(module), stack_pointer_(symbols.FindGlobal("__stack_pointer")) {}
+      : ModuleEditor(module),
+        stack_pointer_(symbols.FindGlobal("__stack_pointer")),
+        placeholder_(symbols.FindFunction("__backtab_closure_0")),
+        closure_handler_(symbols.FindFunction("__backtab_closure_call")) {}
 
   std::optional<std::string> Run(std::optional<std::uint64_t>& dispatcher) {
     if (!Open() || !ReadFunctions() || calls_.empty()) return std::nullopt;
@@ -89,21 +92,33 @@ class CastRewriter : ModuleEditor {
     });
   }
 
+  // The function that takes the calls of closures, if `type` is that of their placeholders.
+  std::optional<std::uint64_t> HandlerOf(std::uint64_t type) const {
+    if (!placeholder_ || !closure_handler_) return std::nullopt;
+    if (std::max(*placeholder_, *closure_handler_) >= function_types().size()) return std::nullopt;
+    const std::uint64_t of_handler = function_types()[*closure_handler_];
+    if (of_handler >= types().size() || types()[of_handler].parameters.empty()) return std::nullopt;
+    return function_types()[*placeholder_] == type ? closure_handler_ : std::nullopt;
+  }
+
   void FindCompatiblePairs(std::uint32_t adapters) {
     layout_.tag_count = static_cast<std::uint32_t>(tagged_.size() + 1);
     std::string pairs((adapters + 1) * layout_.tag_count / 8 + 1, 0);
     for (std::uint32_t tag = 1; tag < layout_.tag_count; ++tag) {
       if (data_.find(static_cast<char>(tag)) == std::string::npos) continue;
-      const Signature& callee = types()[tagged_[tag - 1]];
+      const std::optional<std::uint64_t> handler = HandlerOf(tagged_[tag - 1]);
+      Signature callee = types()[handler ? function_types()[*handler] : tagged_[tag - 1]];
+      if (handler) callee.parameters.pop_back();
       bool is_target = false;
       for (std::uint32_t call = 1; call <= adapters; ++call) {
-        if (call == tag || !AreCompatible(types()[tagged_[call - 1]], callee)) continue;
+        if (call == tag || !(handler || AreCompatible(types()[tagged_[call - 1]], callee)))
+          continue;
         const std::uint32_t bit = call * layout_.tag_count + tag;
         pairs[bit / 8] = static_cast<char>(pairs[bit / 8] | 1 << bit % 8);
         is_target = true;
       }
       if (!is_target) continue;
-      targets_.push_back({static_cast<std::uint8_t>(tag), tagged_[tag - 1], callee});
+      targets_.push_back({static_cast<std::uint8_t>(tag), tagged_[tag - 1], callee, handler});
       layout_.arguments = std::max(layout_.arguments, callee.parameters.size());
     }
     data_ += pairs;
@@ -165,6 +180,8 @@ class CastRewriter : ModuleEditor {
   }
 
   const std::optional<std::uint64_t> stack_pointer_;
+  const std::optional<std::uint64_t> placeholder_;
+  const std::optional<std::uint64_t> closure_handler_;
   std::vector<std::uint64_t> tagged_;  // type indices, by their tag less one
   std::vector<Call> calls_;
   std::vector<CastTarget> targets_;

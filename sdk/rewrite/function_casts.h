@@ -11,6 +11,10 @@
 //
 // Two types are compatible if their parameters agree as far as both go, and their results agree or
 // one has none. Missing arguments and results are zero.
+//
+// libffi's closures use the same path. Their pointers are to placeholders that have the type of
+// `__backtab_closure_0`, which is compatible with every call. Such a call goes to
+// `__backtab_closure_call`, with each argument as an i64 and then the pointer.
 
 #ifndef BACKTAB_SDK_REWRITE_FUNCTION_CASTS_H_
 #define BACKTAB_SDK_REWRITE_FUNCTION_CASTS_H_
