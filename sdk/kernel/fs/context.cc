@@ -45,6 +45,7 @@ Ref<Entry> MountPoint(std::string_view path) {
     if (!child || !child->inode().is_directory()) {
       child = MakeRef<Entry>(directory.get(), name, EmptyDirectory(path.substr(0, end)));
     }
+    child->KeepInPlace();
     directory = child;
   }
   return directory;
@@ -63,7 +64,7 @@ void MountAll() {
       const host::Preopen& preopen = preopens[i];
       if (preopen.path.size() != size) continue;
       disks[i] = MountPoint(preopen.path);
-      disks[i]->Mount(NewHostRoot(preopen.directory, i + 1, preopen.read_only));
+      disks[i]->Mount(NewHostRoot(preopen, i + 1));
       --left;
     }
   }

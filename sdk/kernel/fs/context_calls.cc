@@ -33,6 +33,9 @@ SYSTEM_CALL(fchdir, (int descriptor)) {
 
 SYSTEM_CALL(getcwd, (UserAddress buffer, size_t size)) {
   if (WorkingDirectory().removed()) return -ENOENT;
+  for (const Entry* at = &WorkingDirectory(); at != nullptr; at = at->parent()) {
+    if (at->HasMoved()) return -ENOENT;
+  }
   const String path = WorkingDirectory().Path();
   if (path.size() >= kPathLimit) return -ENAMETOOLONG;
   if (path.size() >= size) return -ERANGE;

@@ -59,9 +59,19 @@ bool Entry::IsWithin(const Entry& ancestor) const {
   return at != nullptr;
 }
 
+bool Entry::HasMoved() const {
+  if (!parent_ || !may_move_ || is_default_ || !parent_->inode_->IsShared()) return false;
+  uint64_t number = 0;
+  const long found = parent_->inode_->NumberOf(name_, number);
+  return found == -ENOENT || (found == 0 && number != inode_->id().inode);
+}
+
 Entry* Entry::FindDirectory(std::string_view name) {
   for (Entry& child : directories_) {
-    if (child.name() == name) return &child;
+    if (child.name() != name) continue;
+    if (!child.HasMoved()) return &child;
+    child.Unlink();
+    break;
   }
   return nullptr;
 }

@@ -2,7 +2,7 @@
 // paths need no host. An entry exists while a call, an open file, a working directory, a child or
 // the cache of directories refers to it, and follows renames meanwhile.
 //
-// A directory has at most one entry. Other files have one for each lookup.
+// A name of a directory has at most one entry. Other files have one for each lookup.
 
 #ifndef BACKTAB_KERNEL_FS_ENTRY_H_
 #define BACKTAB_KERNEL_FS_ENTRY_H_
@@ -37,6 +37,10 @@ class Entry final : public RefCounted, public ListNode<Entry> {
   // Whether this is `ancestor` or lies below it.
   bool IsWithin(const Entry& ancestor) const;
 
+  // Whether a process outside the kernel has renamed or removed this directory. It still works for
+  // those that hold it, but its path and its parent are unknown. This asks the host.
+  bool HasMoved() const;
+
   // Finds a child without following it. `intent` is as for Inode::Lookup.
   long Lookup(std::string_view name, int intent, Ref<Entry>& child);
 
@@ -66,6 +70,9 @@ class Entry final : public RefCounted, public ListNode<Entry> {
   void ForbidLinks() { may_be_linked_ = false; }
   bool may_be_linked() const { return may_be_linked_; }
 
+  // For a mount point and the directories above it, which the host need not have.
+  void KeepInPlace() { may_move_ = false; }
+
   // Covers the directory with another for good.
   void Mount(Ref<Inode> root);
 
@@ -84,6 +91,7 @@ class Entry final : public RefCounted, public ListNode<Entry> {
   List<Entry, Entry> files_;
   bool removed_ = false;
   bool may_be_linked_ = true;
+  bool may_move_ = true;
   bool is_mount_ = false;
   bool is_default_ = false;
   bool may_be_stored_ = false;

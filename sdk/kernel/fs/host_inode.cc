@@ -1,6 +1,7 @@
 #include "fs/host_inode.h"
 
 #include <fcntl.h>
+#include <unistd.h>
 
 #include <algorithm>
 
@@ -26,6 +27,25 @@ constexpr size_t kLargestLoad = 4 << 20;
 struct Volume : Allocated {
   uint64_t device = 0;
   bool read_only = false;
+  bool is_shared = false;
+};
+
+// A name or a link's target as the host takes it. Only a shared volume has those that are not
+// UTF-8.
+class HostName {
+ public:
+  HostName(const Volume& volume, std::string_view name) : text_(name) {
+    if (volume.is_shared) text_ = escaped_ = EscapeBytes(name);
+  }
+  HostName(const HostName&) = delete;
+  HostName& operator=(const HostName&) = delete;
+
+  bool is_valid() const { return IsUtf8(text_); }
+  operator std::string_view() const { return text_; }
+
+ private:
+  String escaped_;
+  std::string_view text_;
 };
 
 // The access mode that the host's handle needs for these open flags.
@@ -53,7 +73,7 @@ class HostInode final : public Inode {
       status = status_;
     }
     RETURN_IF_ERROR(host::CompleteStatus(base(), relative_name(), status));
-    status.device = disk().device;
+    if (!IsShared()) status.device = disk().device;
     if (RemembersModes()) {
       if (const uint32_t mode = RecallMode({status.device, status.inode})) status.mode = mode;
     }
@@ -61,11 +81,14 @@ class HostInode final : public Inode {
   }
 
   long Open(Entry& entry, int flags, Ref<File>& file) override {
-    if (type() == S_IFSOCK || type() == S_IFIFO) return Inode::Open(entry, flags, file);
+    if (is_special()) return Inode::Open(entry, flags, file);
     const int access = HostAccess(flags);
     if (access != O_WRONLY && reader_ == kNoFile) RETURN_IF_ERROR(AddHandle(entry, O_RDONLY));
     if (access != O_RDONLY && writer_ == kNoFile) RETURN_IF_ERROR(AddHandle(entry, O_WRONLY));
-    if (is_directory()) return Inode::Open(entry, flags, file);
+    if (is_directory()) {
+      RETURN_IF_ERROR(CheckPermission(R_OK));
+      return Inode::Open(entry, flags, file);
+    }
     // Another host's devices are read and written like files.
     file = NewRegularFile(entry, flags);
     return 0;
@@ -76,9 +99,13 @@ class HostInode final : public Inode {
       RememberMode(id(), type() | permissions);
       return 0;
     }
-    RETURN_IF_ERROR(EnsureOpen());
-    const bool special = type() == S_IFSOCK || type() == S_IFIFO;
-    return host::SetMode(handle(), (special ? type() : 0) | permissions);
+    const uint32_t mode = (is_special() ? type() : 0) | permissions;
+    if (is_open()) return host::SetMode(handle(), mode);
+    const long file = OpenWithoutAccess();
+    RETURN_IF_ERROR(file);
+    const long result = host::SetMode(static_cast<FileHandle>(file), mode);
+    host::CloseFile(static_cast<FileHandle>(file));
+    return result;
   }
 
   long SetTimes(Timespec accessed, Timespec modified) override {
@@ -95,7 +122,25 @@ class HostInode final : public Inode {
 
   bool IsReadOnly() const override { return disk().read_only; }
 
-  long ReadLink(String& target) override { return host::ReadLinkAt(base(), name_, target); }
+  bool IsShared() const override { return disk().is_shared; }
+
+  // Opens the file for that access. The shim checks the permission before the file's type.
+  long CheckPermission(int wanted) override {
+    if (!IsShared() || wanted == 0 || type() == S_IFLNK) return 0;
+    const long file = is_open() ? handle() : OpenWithoutAccess();
+    RETURN_IF_ERROR(file);
+    const int access = wanted == R_OK ? O_RDONLY : wanted == W_OK ? O_WRONLY : O_RDWR;
+    const long opened = host::Reopen(static_cast<FileHandle>(file), access);
+    if (!is_open()) host::CloseFile(static_cast<FileHandle>(file));
+    if (opened >= 0) host::CloseFile(static_cast<FileHandle>(opened));
+    return opened >= 0 || opened == -EISDIR || opened == -ETXTBSY ? 0 : opened;
+  }
+
+  long ReadLink(String& target) override {
+    RETURN_IF_ERROR(host::ReadLinkAt(base(), name_, target));
+    if (IsShared()) target = UnescapeBytes(target);
+    return 0;
+  }
 
   long Read(Bytes to, int64_t offset, MayUnlock may_unlock) override {
     size_t done = 0;
@@ -117,6 +162,10 @@ class HostInode final : public Inode {
     return host::WriteFile(file, from, offset);
   }
 
+  long Append(ConstBytes from) override {
+    return writer_ == kNoFile ? -EBADF : host::AppendFile(writer_, from);
+  }
+
   int64_t Size() override {
     Status status;
     RETURN_IF_ERROR(host::StatAt(base(), relative_name(), status));
@@ -134,8 +183,9 @@ class HostInode final : public Inode {
     return host::SyncFile(file, data_only);
   }
 
-  long Lookup(std::string_view name, int intent, Ref<Inode>& child) override {
-    if (!IsUtf8(name)) return -ENOENT;
+  long Lookup(std::string_view bytes, int intent, Ref<Inode>& child) override {
+    const HostName name(disk(), bytes);
+    if (!name.is_valid()) return -ENOENT;
     RETURN_IF_ERROR(EnsureOpen());
     if (intent != kNoOpen) {
       const long result = OpenChild(name, intent, child);
@@ -154,74 +204,89 @@ class HostInode final : public Inode {
     const host::AddEntry add = [](void* list, std::string_view name, uint32_t type) {
       AddEntry(*static_cast<Vector<DirectoryEntry>*>(list), name, type);
     };
-    return host::ListDirectory(handle(), add, &entries);
+    RETURN_IF_ERROR(host::ListDirectory(handle(), add, &entries));
+    if (!IsShared()) return 0;
+    for (DirectoryEntry& entry : entries) entry.name = UnescapeBytes(entry.name);
+    return 0;
   }
 
   long NumberOf(std::string_view name, uint64_t& number) override {
     Status status;
-    const long result = host::CompleteStatus(handle(), name, status);
+    const long result = host::CompleteStatus(handle(), HostName(disk(), name), status);
     number = status.inode;
     return result;
   }
 
-  long Create(std::string_view name, uint32_t mode, Ref<Inode>& child) override {
+  long Create(std::string_view bytes, uint32_t mode, Ref<Inode>& child) override {
+    const HostName name(disk(), bytes);
     RETURN_IF_ERROR(PrepareName(name));
     Ref<HostInode> made = NewChild(mode & S_IFMT, name);
     if (S_ISDIR(mode)) {
       RETURN_IF_ERROR(host::CreateDirectoryAt(handle(), name));
       RETURN_IF_ERROR(made->EnsureOpen());
     } else {
-      if (name.empty() && !host::HasFileExtensions()) return -EOPNOTSUPP;
-      const long file = name.empty() ? host::CreateUnnamed(handle())
-                                     : host::OpenAt(handle(), name, O_RDWR | O_CREAT | O_EXCL);
+      if (bytes.empty() && !host::HasFileExtensions()) return -EOPNOTSUPP;
+      const long file = bytes.empty() ? host::CreateUnnamed(handle())
+                                      : host::OpenAt(handle(), name, O_RDWR | O_CREAT | O_EXCL);
       RETURN_IF_ERROR(file);
       made->Adopt(static_cast<FileHandle>(file), O_RDWR);
     }
     child = made;
+    if (IsShared()) return made->SetFirstMode(mode);
     if (mode != (S_IFREG | 0644) && mode != (S_IFDIR | 0755)) return made->SetMode(mode & 07777);
     if (RemembersModes()) RememberMode(made->id(), 0);
     return 0;
   }
 
-  long Symlink(std::string_view name, std::string_view target, int depth) override {
+  long Symlink(std::string_view bytes, std::string_view target, int depth) override {
+    const HostName name(disk(), bytes);
     RETURN_IF_ERROR(PrepareName(name));
-    if (!IsUtf8(target)) return -EILSEQ;
+    const HostName host_target(disk(), target);
+    if (!host_target.is_valid()) return -EILSEQ;
     String stored;
     if (target.front() == '/' && !host::HasFileExtensions()) {
       // WASI refuses absolute targets. This one leads to the same place until the link is moved.
       stored.append(".");
       for (int i = 0; i < depth; ++i) stored.append("/..");
     }
-    stored.append(target);
+    stored.append(std::string_view(host_target));
     return host::SymlinkAt(handle(), name, stored);
   }
 
-  long Link(std::string_view name, Entry& source) override {
+  long Link(std::string_view bytes, Entry& source) override {
+    const HostName name(disk(), bytes);
     RETURN_IF_ERROR(PrepareName(name));
     const HostInode& file = Of(source.inode());
     if (file.is_open() && host::HasFileExtensions()) {
       return host::LinkAt(file.handle(), "", handle(), name);
     }
     if (source.removed()) return -ENOENT;
-    return host::LinkAt(Of(source.parent()->inode()).handle(), source.name(), handle(), name);
+    return host::LinkAt(Of(source.parent()->inode()).handle(), HostName(disk(), source.name()),
+                        handle(), name);
   }
 
-  long Rename(std::string_view name, Inode& to, std::string_view new_name, bool exchange) override {
+  long Rename(std::string_view bytes, Inode& to, std::string_view new_bytes,
+              bool exchange) override {
     if (exchange && !host::HasFileExtensions()) return -EINVAL;
-    if (!IsUtf8(name)) return -ENOENT;
+    const HostName name(disk(), bytes);
+    const HostName new_name(disk(), new_bytes);
+    if (!name.is_valid()) return -ENOENT;
     RETURN_IF_ERROR(EnsureOpen());
     RETURN_IF_ERROR(Of(to).PrepareName(new_name));
     return host::RenameAt(handle(), name, Of(to).handle(), new_name, exchange);
   }
 
-  long Remove(std::string_view name, bool directory) override {
-    if (!IsUtf8(name)) return -ENOENT;
+  long Remove(std::string_view bytes, bool directory) override {
+    const HostName name(disk(), bytes);
+    if (!name.is_valid()) return -ENOENT;
     RETURN_IF_ERROR(EnsureOpen());
     return host::RemoveAt(handle(), name, directory);
   }
 
   // In backtab a disk belongs to one program.
-  bool IsCacheable() const override { return is_open() && host::HasFileExtensions(); }
+  bool IsCacheable() const override {
+    return is_open() && host::HasFileExtensions() && !IsShared();
+  }
 
  private:
   ~HostInode() override {
@@ -234,6 +299,8 @@ class HostInode final : public Inode {
 
   FileHandle handle() const { return writer_ != kNoFile ? writer_ : reader_; }
   bool is_open() const { return handle() != kNoFile; }
+
+  bool is_special() const { return type() == S_IFSOCK || type() == S_IFIFO; }
 
   // How the host's functions find this file.
   FileHandle base() const { return is_open() ? handle() : directory_->handle(); }
@@ -248,8 +315,8 @@ class HostInode final : public Inode {
 
   long OpenChild(std::string_view name, int intent, Ref<Inode>& child) {
     const int access = HostAccess(intent);
-    // Elsewhere Create must see each new file, for RememberMode.
-    const int wanted = O_DIRECTORY | (host::HasFileExtensions() ? O_CREAT : 0);
+    // Except on a disk, Create must see each new file to give it its mode.
+    const int wanted = O_DIRECTORY | (host::HasFileExtensions() && !IsShared() ? O_CREAT : 0);
     const long file = host::OpenAt(handle(), name, access | (intent & wanted));
     RETURN_IF_ERROR(file);
     const Ref<HostInode> opened = MakeRef<HostInode>(S_IFDIR, volume());
@@ -278,14 +345,29 @@ class HostInode final : public Inode {
     return 0;
   }
 
-  long PrepareName(std::string_view name) { return IsUtf8(name) ? EnsureOpen() : -EILSEQ; }
+  // For an inode without handles. It works whatever the file's mode forbids.
+  long OpenWithoutAccess() { return host::OpenAt(base(), name_, O_PATH); }
+
+  // The host has applied its own umask. Like Linux, this lets a directory inherit S_ISGID, and
+  // succeeds on a file system without modes.
+  long SetFirstMode(uint32_t mode) {
+    Status status;
+    RETURN_IF_ERROR(Stat(status));
+    const uint32_t permissions = (mode & 01777) | (status.mode & S_ISGID);
+    if (is_special()) return SetMode(permissions);
+    if (permissions != (status.mode & 07777)) SetMode(permissions);
+    return 0;
+  }
+
+  long PrepareName(const HostName& name) { return name.is_valid() ? EnsureOpen() : -EILSEQ; }
 
   long AddHandle(Entry& entry, int access) {
     long file = -ENOENT;
     if (is_open() && host::HasFileExtensions()) {
       file = host::Reopen(handle(), access);
     } else if (!entry.removed()) {
-      file = host::OpenAt(Of(entry.parent()->inode()).handle(), entry.name(), access);
+      file = host::OpenAt(Of(entry.parent()->inode()).handle(), HostName(disk(), entry.name()),
+                          access);
     }
     RETURN_IF_ERROR(file);
     Adopt(static_cast<FileHandle>(file), access);
@@ -318,12 +400,13 @@ class HostInode final : public Inode {
 
 }  // namespace
 
-Ref<Inode> NewHostRoot(FileHandle directory, uint64_t device, bool read_only) {
+Ref<Inode> NewHostRoot(const host::Preopen& preopen, uint64_t device) {
   auto* const volume = new Volume;
   volume->device = device;
-  volume->read_only = read_only;
+  volume->read_only = preopen.read_only;
+  volume->is_shared = preopen.is_shared;
   const Ref<HostInode> root = MakeRef<HostInode>(S_IFDIR, volume);
-  root->Adopt(directory, O_RDONLY);
+  root->Adopt(preopen.directory, O_RDONLY);
   return root;
 }
 

@@ -11,8 +11,8 @@
 
 namespace kernel {
 
-// The root of a new volume, which owns the handle. `device` becomes st_dev.
-Ref<Inode> NewHostRoot(host::FileHandle directory, uint64_t device, bool read_only);
+// The root of a new volume, which owns the handle. `device` becomes st_dev unless it is shared.
+Ref<Inode> NewHostRoot(const host::Preopen& preopen, uint64_t device);
 
 }  // namespace kernel
 

@@ -47,6 +47,8 @@ long Inode::SetMode(uint32_t) { return -EPERM; }
 long Inode::SetTimes(Timespec, Timespec) { return -EPERM; }
 long Inode::GetSpace(Space&) { return 0; }
 bool Inode::IsReadOnly() const { return false; }
+bool Inode::IsShared() const { return false; }
+long Inode::CheckPermission(int) { return 0; }
 long Inode::Revalidate() { return 0; }
 
 long Inode::ReadLink(String&) { return -EINVAL; }
@@ -55,6 +57,7 @@ Ref<Entry> Inode::LinkedEntry() { return nullptr; }
 long Inode::Read(Bytes, int64_t, MayUnlock) { return -EINVAL; }
 long Inode::Write(ConstBytes, int64_t, MayUnlock) { return -EINVAL; }
 
+long Inode::Append(ConstBytes) { return -EINVAL; }
 int64_t Inode::Size() {
   Status status;
   RETURN_IF_ERROR(Stat(status));

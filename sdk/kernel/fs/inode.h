@@ -80,6 +80,10 @@ class Inode : public RefCounted {
   virtual long SetTimes(Timespec accessed, Timespec modified);
   virtual long GetSpace(Space& space);
   virtual bool IsReadOnly() const;
+  // Whether processes outside this kernel can change the file.
+  virtual bool IsShared() const;
+  // Whether the host permits R_OK and W_OK. The kernel itself enforces no modes.
+  virtual long CheckPermission(int wanted);
   // Returns 0, unless the inode has vanished without a call to Remove, as those of a process in
   // /proc do. Lookups in it then fail with the result.
   virtual long Revalidate();
@@ -95,6 +99,8 @@ class Inode : public RefCounted {
   // Reads less than asked only at the end of the file. Returns the count.
   virtual long Read(Bytes to, int64_t offset, MayUnlock may_unlock);
   virtual long Write(ConstBytes from, int64_t offset, MayUnlock may_unlock);
+  // For a shared file: writes at its end, atomically also for those other processes.
+  virtual long Append(ConstBytes from);
   virtual int64_t Size();
   virtual long Resize(int64_t size);
   // Releases the kernel lock. Also for directories.

@@ -80,7 +80,10 @@ long FindOrCreate(PathWalk& walk, int flags, uint32_t permissions, Ref<Entry>& e
     if (entry->inode().type() != S_IFLNK || (flags & O_NOFOLLOW) != 0) return 0;
     RETURN_IF_ERROR(walk.Follow(*entry));
   }
-  RETURN_IF_ERROR(CreateIn(walk.directory(), walk.name(), permissions, entry));
+  const long created = CreateIn(walk.directory(), walk.name(), permissions, entry);
+  // Another process of the host has been faster.
+  if (created == -EEXIST && (flags & O_EXCL) == 0) return walk.Lookup(flags & ~O_CREAT, entry);
+  RETURN_IF_ERROR(created);
   if (replaced) RETURN_IF_ERROR(CopyContents(*replaced, entry->inode()));
   return 1;
 }

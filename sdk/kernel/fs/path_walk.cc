@@ -112,7 +112,9 @@ long PathWalk::WalkToLast() {
 
 long PathWalk::Lookup(int intent, Ref<Entry>& entry) const {
   if (has_name()) return directory_->Lookup(name_, intent, entry);
-  entry = name_.size() == 2 && directory_->parent() != nullptr ? directory_->parent() : directory_;
+  const bool goes_up = name_.size() == 2 && directory_->parent() != nullptr;
+  if (goes_up && !directory_->removed() && directory_->HasMoved()) return -ENOENT;
+  entry = goes_up ? directory_->parent() : directory_;
   return 0;
 }
 

@@ -16,6 +16,9 @@
 namespace kernel {
 namespace {
 
+// The most that is appended to a shared file in one piece.
+constexpr size_t kLargestAppend = 1 << 20;
+
 long ExceedSizeLimit() {
   RaiseSignal(SIGXFSZ);
   return -EFBIG;
@@ -118,20 +121,33 @@ class RegularFile final : public PathFile {
     // The kernel lock keeps other threads' writes out from between the parts of this one.
     const bool has_parts = appends || may_be_mapped || vector.contiguous() < vector.remaining();
     const MayUnlock may_unlock = has_parts ? MayUnlock::kNo : MayUnlock::kYes;
+    const bool has_rivals = appends && inode().IsShared();
     long count = 0;
     do {
       const int64_t offset = start + static_cast<int64_t>(vector.done());
-      count =
-          vector.Drain([&](ConstBytes from) { return inode().Write(from, offset, may_unlock); });
+      count = has_rivals ? Append(vector) : vector.Drain([&](ConstBytes from) {
+        return inode().Write(from, offset, may_unlock);
+      });
     } while (count > 0 && vector.remaining() > 0);
     if (vector.done() == 0) return count;
 
     position = start + static_cast<int64_t>(vector.done());
+    if (has_rivals) position = std::max(position, inode().Size());
     if (mapping_hooks.after_write != nullptr) {
       RETURN_IF_ERROR(mapping_hooks.after_write(inode(), start, vector.done()));
     }
     ReportChange(entry(), IN_MODIFY);
     return vector.DoneOr(0);
+  }
+
+  // Joins the vector's parts, so that another process's write cannot come between them.
+  long Append(IoVector& vector) {
+    const Buffer joined(std::min(vector.remaining(), kLargestAppend));
+    if (!joined) return -ENOMEM;
+    vector.CopyIn(joined.bytes());
+    const long count = inode().Append(joined.bytes());
+    if (count < 0) vector.Rewind(joined.size());
+    return count;
   }
 
   long FinishWrite(long count) {

@@ -91,7 +91,13 @@ SYSTEM_CALL(sync, ()) {
   return 0;
 }
 
-SYSTEM_CALL(syncfs, (int descriptor)) { return GetFile(descriptor) ? SyncDisks() : -EBADF; }
+SYSTEM_CALL(syncfs, (int descriptor)) {
+  const Ref<File> file = GetFile(descriptor);
+  if (!file) return -EBADF;
+  // Node.js has no call that commits a file system of the host.
+  const PathFile* const opened = PathFile::From(file.get());
+  return opened != nullptr && opened->inode().IsShared() ? -ENOSYS : SyncDisks();
+}
 
 SYSTEM_CALL(sync_file_range, (int descriptor, uint32_t offset_low, uint32_t offset_high,
                               uint32_t size_low, uint32_t size_high, unsigned flags)) {

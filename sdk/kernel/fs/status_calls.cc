@@ -77,7 +77,7 @@ long WriteSpace(const Entry* entry, size_t size, User<struct statfs> result) {
   return result.Write(status);
 }
 
-// Modes are not enforced, as for root.
+// Modes are not enforced, as for root, except by the host in its directories.
 long CheckAccess(int directory, UserAddress path, int wanted, int flags) {
   if ((wanted & ~(R_OK | W_OK | X_OK)) != 0) return -EINVAL;
   if ((flags & ~(AT_EACCESS | AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)) != 0) return -EINVAL;
@@ -85,6 +85,7 @@ long CheckAccess(int directory, UserAddress path, int wanted, int flags) {
   RETURN_IF_ERROR(ResolvePath(directory, path, flags, entry));
   Inode& inode = entry->inode();
   if ((wanted & W_OK) != 0 && inode.IsReadOnly()) return -EROFS;
+  RETURN_IF_ERROR(inode.CheckPermission(wanted & ~X_OK));
   if ((wanted & X_OK) == 0 || inode.is_directory()) return 0;
   Status status;
   RETURN_IF_ERROR(inode.Stat(status));

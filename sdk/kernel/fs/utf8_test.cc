@@ -19,5 +19,18 @@ TEST(IsUtf8, RefusesOverlongFormsSurrogatesAndBrokenSequences) {
   }
 }
 
+TEST(EscapeBytes, ChangesOnlyInvalidBytesAndEscapes) {
+  EXPECT_EQ(EscapeBytes("a\u00e9\U0010ffff"), "a\u00e9\U0010ffff");
+  EXPECT_EQ(EscapeBytes("\xe9t\xe2\x82"), "\U0010fee9t\U0010fee2\U0010fe82");
+  EXPECT_EQ(EscapeBytes("\U0010fe80"), "\U0010fef4\U0010fe8f\U0010feba\U0010fe80");
+}
+
+TEST(EscapeBytes, IsReversible) {
+  for (const char* bytes : {"", "a", "\x80\xff", "\xf4\x8f\xba", "\xf4\x8f\xbbx", "\U0010feff"}) {
+    EXPECT_TRUE(IsUtf8(EscapeBytes(bytes))) << bytes;
+    EXPECT_EQ(UnescapeBytes(EscapeBytes(bytes)), bytes);
+  }
+}
+
 }  // namespace
 }  // namespace kernel

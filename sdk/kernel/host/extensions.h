@@ -72,6 +72,9 @@ inline constexpr uint64_t kLoadLength = uint64_t{2} << 40;
 // Paths that start with a NUL, which are sent only to a host that marks its hashes.
 // metadata-hash-at: whether the mount is read-only; fails for the shim's /dev.
 inline constexpr std::string_view kMountPath("\0mount", 6);
+// The upper half of that answer for a directory of the host, whose files other processes can
+// change. There, the lowest 16 bits of each hash's upper half are the file's st_dev.
+inline constexpr uint64_t kSharedMount = 1;
 // metadata-hash-at: the disk's capacity and its free bytes.
 inline constexpr std::string_view kSpacePath("\0space", 6);
 // metadata-hash-at, followed by a path or nothing: the bytes of a file that are not holes.

@@ -23,6 +23,23 @@ struct WasiRead {
   bool at_end;
 };
 
+template <typename T>
+struct FileStreamResult {
+  bool failed;
+  union {
+    T value;
+    struct {
+      bool closed;
+      int32_t handle;  // unless the stream is closed
+    } error;
+  };
+};
+
+struct OptionalFileError {
+  bool present;
+  uint8_t code;
+};
+
 WASI_IMPORT("filesystem/preopens", "get-directories")
 void wasi_get_directories(WasiList<WasiPreopen>* result);
 WASI_IMPORT("filesystem/types", "[resource-drop]descriptor") void wasi_drop_file(int32_t self);
@@ -38,6 +55,17 @@ void wasi_write_file(int32_t self, const uint8_t* bytes, size_t size, uint64_t o
 FILESYSTEM_IMPORT("set-size") void wasi_set_size(int32_t self, uint64_t size, FileResult<>* result);
 FILESYSTEM_IMPORT("sync") void wasi_sync(int32_t self, FileResult<>* result);
 FILESYSTEM_IMPORT("sync-data") void wasi_sync_data(int32_t self, FileResult<>* result);
+FILESYSTEM_IMPORT("append-via-stream")
+void wasi_append_via_stream(int32_t self, FileResult<int32_t>* result);
+WASI_IMPORT("filesystem/types", "filesystem-error-code")
+void wasi_file_error_code(int32_t error, OptionalFileError* result);
+WASI_IMPORT("io/streams", "[method]output-stream.check-write")
+void wasi_file_check_write(int32_t self, FileStreamResult<uint64_t>* result);
+WASI_IMPORT("io/streams", "[method]output-stream.write")
+void wasi_file_stream_write(int32_t self, const uint8_t* bytes, size_t size,
+                            FileStreamResult<char>* result);
+WASI_IMPORT("io/streams", "[resource-drop]output-stream") void wasi_file_drop_stream(int32_t self);
+WASI_IMPORT("io/error", "[resource-drop]error") void wasi_file_drop_error(int32_t self);
 
 namespace {
 
@@ -89,6 +117,7 @@ Vector<Preopen> GetPreopens() {
       preopen.directory = directory;
       preopen.path.append(path.items, path.size);
       preopen.read_only = described && mount.lower != 0;
+      preopen.is_shared = described && mount.upper == kSharedMount;
     }
     FreeResult(path.items);
   }
@@ -105,7 +134,7 @@ long OpenAt(FileHandle directory, std::string_view name, int flags) {
                          ((flags & O_DIRECTORY) != 0 ? kDirectory : 0) |
                          ((flags & O_EXCL) != 0 ? kExclusive : 0);
   // O_RDONLY, O_WRONLY and O_RDWR are one less than WASI's bits for reading and writing.
-  const int access = (flags & 3) + 1;
+  const int access = (flags & O_PATH) != 0 ? 0 : (flags & 3) + 1;
   FileResult<FileHandle> result;
   wasi_open_at(directory, 0, name.data(), name.size(), open_flags, access, &result);
   return result.failed ? result.error() : result.value;
@@ -153,6 +182,24 @@ long SyncFile(FileHandle file, bool data_only) {
     wasi_sync(file, &result);
   }
   return result.error();
+}
+
+long AppendFile(FileHandle file, ConstBytes from) {
+  FileResult<int32_t> stream;
+  wasi_append_via_stream(file, &stream);
+  if (stream.failed) return stream.error();
+  // The shim's streams for files always permit as much as one write(2) can pass.
+  FileStreamResult<uint64_t> permit;
+  wasi_file_check_write(stream.value, &permit);
+  FileStreamResult<char> result;
+  wasi_file_stream_write(stream.value, from.data(), from.size(), &result);
+  wasi_file_drop_stream(stream.value);
+  if (!result.failed) return static_cast<long>(from.size());
+  if (result.error.closed) return -EIO;
+  OptionalFileError error;
+  wasi_file_error_code(result.error.handle, &error);
+  wasi_file_drop_error(result.error.handle);
+  return error.present ? FromFileError(error.code) : -EIO;
 }
 
 long ResizeFile(FileHandle file, int64_t size) {

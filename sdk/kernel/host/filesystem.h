@@ -20,6 +20,8 @@ struct Preopen {
   FileHandle directory;
   String path;
   bool read_only;
+  // Other processes can change its files: it is a directory of the shim's host.
+  bool is_shared;
 };
 
 // Call this first, and once. It leaves out the shim's /dev, since the kernel has the same devices.
@@ -28,7 +30,8 @@ Vector<Preopen> GetPreopens();
 // Whether the host is backtab's shim. The functions marked "Extension" need that.
 bool HasFileExtensions();
 
-// Takes the access mode, O_CREAT, O_EXCL and O_DIRECTORY from `flags`. Returns a handle.
+// Takes the access mode, O_CREAT, O_EXCL and O_DIRECTORY from `flags`. With O_PATH, the file can
+// be neither read nor written. Returns a handle.
 long OpenAt(FileHandle directory, std::string_view name, int flags);
 // Extension: opens an open file again, also a removed one.
 long Reopen(FileHandle file, int flags);
@@ -43,6 +46,7 @@ long GetType(FileHandle file);
 // Sets the type, the links, the size and the times.
 long StatAt(FileHandle file, std::string_view name, Status& status);
 // Adds the inode number, the blocks and the permissions, which are defaults without extensions.
+// In a shared directory it also adds the device.
 long CompleteStatus(FileHandle file, std::string_view name, Status& status);
 // The nanoseconds may be UTIME_NOW or UTIME_OMIT.
 long SetTimesAt(FileHandle file, std::string_view name, Timespec accessed, Timespec modified);
@@ -62,6 +66,8 @@ long LoadFile(FileHandle file, size_t size, int64_t offset);
 long WriteFile(FileHandle file, ConstBytes from, int64_t offset);
 long SyncFile(FileHandle file, bool data_only);
 
+// Writes at the end of the file, atomically also for other processes.
+long AppendFile(FileHandle file, ConstBytes from);
 long ResizeFile(FileHandle file, int64_t size);
 
 // Calls `add` with the name and type of each entry.

@@ -100,6 +100,7 @@ long CompleteStatus(FileHandle file, std::string_view name, Status& status) {
   MetadataHash hash{};
   RETURN_IF_ERROR(GetHash(file, name, hash));
   status.inode = hash.lower;
+  status.device = static_cast<uint16_t>(hash.upper);
   uint64_t allocated = S_ISLNK(status.mode) ? 0 : status.size;
   if (HasFileExtensions()) {
     const auto stored = static_cast<uint16_t>(hash.upper >> 16);

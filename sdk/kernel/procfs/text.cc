@@ -311,11 +311,13 @@ void AppendVariable(String& text, char variable, const Thread& thread, Subject s
       }
       return;
     case 'd':
-      for (uint64_t device = 1; const Ref<Entry>& disk : Disks()) {
-        // The device's number is also the mount's id.
-        AppendNumber(text, device);
-        Append(text, " 1 0:");
-        AppendNumber(text, device++);
+      for (uint64_t id = 1; const Ref<Entry>& disk : Disks()) {
+        const uint64_t device = disk->inode().id().device;
+        AppendNumber(text, id++);
+        Append(text, " 1 ");
+        AppendNumber(text, device >> 8);
+        Append(text, ":");
+        AppendNumber(text, device & 0xff);
         Append(text, " / ");
         Append(text, disk->Path());
         Append(text, " rw - backtab disk rw\n");
