@@ -114,7 +114,7 @@ export async function launch(recipe: Recipe, options: ServerOptions): Promise<Se
 
   const shutDown = async (): Promise<void> => {
     const storage = new Storage(options);
-    if (ended.signal.aborted || !storage.hasNamedDisk) {
+    if (ended.signal.aborted || !storage.hasStoredFiles) {
       node.kill();
       await exited;
       return;

@@ -1,13 +1,8 @@
 /** Finds out where a server's files are stored, whichever option has given it its disks. */
-import {
-  DEFAULT_NETWORK,
-  openDisk,
-  type DiskEntry,
-  type NamedDisk,
-  type SpawnOptions,
-} from '../../shim/src/index.ts';
+import { DEFAULT_NETWORK, openDisk, type SpawnOptions } from '../../shim/src/index.ts';
 import { codeOf } from './errors.ts';
 import type { ServerOptions } from './options.ts';
+import { storedDirectory, type StoredFiles } from './stored-directory.ts';
 import { textOf } from './text.ts';
 
 type Mounts = NonNullable<SpawnOptions['mounts']>;
@@ -21,6 +16,7 @@ interface Mount {
   readonly path: string;
   readonly disk?: string | undefined;
   readonly archive?: URL | string | undefined;
+  readonly directory?: URL | string | undefined;
   readonly readOnly?: boolean | undefined;
 }
 
@@ -63,8 +59,9 @@ export class Storage {
     this.#mounts = [...new Map(all.map((each) => [each.path, each])).values()];
   }
 
-  get hasNamedDisk(): boolean {
-    return this.#mounts.some(({ disk }) => disk !== undefined);
+  /** Whether the server may have something to save when it stops. */
+  get hasStoredFiles(): boolean {
+    return this.#mounts.some((mount) => mount.disk !== undefined || isPersistent(mount));
   }
 
   /**
@@ -76,7 +73,7 @@ export class Storage {
       ?.path;
   }
 
-  /** Whether what the server writes at this path is stored on a named disk. */
+  /** Whether what the server writes at this path is stored on a named disk or in a host directory. */
   isPersistent(path: string): boolean {
     return isPersistent(this.#mountOf(path));
   }
@@ -96,7 +93,7 @@ export class Storage {
     return this.#givenFiles().findLast(([name]) => name === absolute(path))?.[1];
   }
 
-  /** Whether the server will find a file at this path, from `files` or on a named disk. */
+  /** Whether the server will find a file at this path, from `files` or among the stored ones. */
   async exists(path: string): Promise<boolean> {
     return this.given(path) !== undefined || (await this.stat(path)) !== undefined;
   }
@@ -123,17 +120,19 @@ export class Storage {
     return [...new Set(paths)].sort();
   }
 
-  /** The metadata of a path, if it exists on a named disk. */
-  stat(path: string): Promise<DiskEntry | undefined> {
+  /** The metadata of a path, if it exists on a named disk or in a host directory. */
+  stat(path: string): Promise<Awaited<ReturnType<StoredFiles['stat']>> | undefined> {
     return this.#ifStored(path, (disk, inside) => disk.stat(inside));
   }
 
-  /** Calls `use` with the named disk that holds a path, and the path on that disk. */
-  async onDisk<T>(path: string, use: (disk: NamedDisk, inside: string) => Promise<T>): Promise<T> {
-    const { disk: name = '', path: mountPoint } = this.#mountOf(path);
+  /** Calls `use` with the named disk or host directory that holds a path, and the path in it. */
+  async onDisk<T>(path: string, use: (disk: StoredFiles, inside: string) => Promise<T>): Promise<T> {
+    const { disk: name = '', directory, path: mountPoint } = this.#mountOf(path);
+    const inside = absolute(absolute(path).slice(mountPoint.length));
+    if (directory !== undefined) return use(storedDirectory(directory), inside);
     const disk = openDisk(name, { network: this.#options.network ?? DEFAULT_NETWORK });
     try {
-      return await use(disk, absolute(absolute(path).slice(mountPoint.length)));
+      return await use(disk, inside);
     } finally {
       await disk.close();
     }
@@ -141,9 +140,10 @@ export class Storage {
 
   async #ifStored<T>(
     path: string,
-    use: (disk: NamedDisk, inside: string) => Promise<T>,
+    use: (disk: StoredFiles, inside: string) => Promise<T>,
   ): Promise<T | undefined> {
-    if (this.#mountOf(path).disk === undefined) return undefined;
+    const { disk, directory } = this.#mountOf(path);
+    if ((disk ?? directory) === undefined) return undefined;
     try {
       return await this.onDisk(path, use);
     } catch (error) {
@@ -162,6 +162,6 @@ export class Storage {
   }
 }
 
-function isPersistent({ disk, readOnly }: Mount): boolean {
-  return disk !== undefined && readOnly !== true;
+function isPersistent({ disk, directory, readOnly }: Mount): boolean {
+  return (disk ?? directory) !== undefined && readOnly !== true;
 }
