@@ -1,9 +1,10 @@
 /**
- * The one place where names from a program or a disk become paths of this machine. Such a name may be
- * anything that Linux allows, and may have been chosen to reach a file of the user.
+ * The one place in the tool where names from a program or a disk become paths of this machine. Such a
+ * name may be anything that Linux allows, and may have been chosen to reach a file of the user.
  */
 import fs from 'node:fs';
 import { basename, isAbsolute, join, relative, sep } from 'node:path';
+import { allowsLinkTarget, nameProblem } from '../../shim/src/nodejs/description.ts';
 import { errorCode, fileProblem, ToolError } from './errors.ts';
 import { thisPlatform, type Platform } from './platform.ts';
 import { printable } from './terminal.ts';
@@ -90,7 +91,7 @@ export class HostTree {
 
   /** Makes a symbolic link, which may lead anywhere. @returns its path on this machine */
   makeSymlink(path: string, target: string): string {
-    if (!this.#platform.allowsLinkTarget(target)) {
+    if (!allowsLinkTarget(target, this.#platform.system)) {
       throw new Error(`Windows would misread its target, ${target}; change it`);
     }
     const place = this.#claim(...this.#parentOf(path));
@@ -124,7 +125,7 @@ export class HostTree {
   #parentOf(path: string): [parent: Directory, name: string] {
     const names = path.split('/');
     for (const name of names) {
-      const problem = this.#platform.nameProblem(name);
+      const problem = nameProblem(name, this.#platform.system);
       if (problem !== undefined) throw new Error(`${problem}; rename it`);
     }
     const name = names.pop() ?? '';

@@ -56,18 +56,6 @@ const browserPlaces = {
 /** The snaps that have a browser. */
 const browserSnaps = ['chromium', 'firefox'];
 
-/** Windows takes these names for devices, in any directory and with any extension. */
-const windowsDevices = /^(con|prn|aux|nul|conin\$|conout\$|(com|lpt)[0-9¹²³]) *(\.|$)/i;
-
-/** Why Windows cannot have a file of this name, or would take it for another. */
-export function windowsNameProblem(name: string): string | undefined {
-  // A colon selects a drive, or a stream of another file.
-  const [reserved] = /[<>:"\\|?*]|[^ -\u{10ffff}]/u.exec(name) ?? [];
-  if (reserved !== undefined) return `Windows does not allow '${reserved}' in a name`;
-  if (/[. ]$/.test(name)) return 'Windows does not allow a name that ends in a dot or a space';
-  return windowsDevices.test(name) ? `${name} is the name of a device on Windows` : undefined;
-}
-
 function powerShell(script: string): CommandLine {
   // The default encoding of its output is a legacy code page, which would garble paths.
   const utf8 = '[Console]::OutputEncoding = [Text.Encoding]::UTF8';
@@ -252,17 +240,8 @@ export class Platform {
     return this.#isWindows ? path.replaceAll('\\', '/') : path;
   }
 
-  /** Why a name is not that of one entry in a directory; undefined if it is. */
-  nameProblem(name: string): string | undefined {
-    if (/^\.{0,2}$|\//.test(name) || name.includes('\0')) return `"${name}" is not a file name`;
-    return this.#isWindows ? windowsNameProblem(name) : undefined;
-  }
-
-  /** Whether the target of a symbolic link means what it does on Linux, and not a drive or a server. */
-  allowsLinkTarget(target: string): boolean {
-    if (!this.#isWindows) return true;
-    const names = target.split('/').filter((name) => name !== '.' && name !== '..');
-    return !target.startsWith('//') && names.every((name) => !windowsNameProblem(name));
+  get system(): NodeJS.Platform {
+    return this.#machine.system;
   }
 
   /** Whether files have execute bits. Windows reports the mode 0666 or 0444 for everything. */

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { windowsNameProblem } from '../../cli/src/platform.ts';
+import { nameProblem } from '../../shim/src/nodejs/host-directory/names.ts';
 import { filesBelow, root, toolchain } from './files.ts';
 
 /** @throws Error for what would make a package depend on its build, or fail to install somewhere */
@@ -14,7 +14,7 @@ export function checkPortable(directory: string, localPaths: readonly string[]):
     if (twin !== undefined)
       throw new Error(`${twin} and ${file} are one file on macOS and Windows`);
     folded.set(file.toLowerCase(), file);
-    if (file.split('/').some(windowsNameProblem)) {
+    if (file.split('/').some((name) => nameProblem(name, 'win32'))) {
       throw new Error(`Windows does not allow the file name ${file}`);
     }
     const content = readFileSync(join(directory, file));

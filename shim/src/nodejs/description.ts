@@ -45,3 +45,5 @@ export { fetchUrl } from '../urls.ts';
 export { Batcher, splitBatch } from '../net/outside/batches.ts';
 /** @internal */
 export { RealHost } from '../host/real-host.ts';
+/** @internal */
+export { allowsLinkTarget, nameProblem } from './host-directory/names.ts';
