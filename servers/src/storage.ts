@@ -126,7 +126,10 @@ export class Storage {
   }
 
   /** Calls `use` with the named disk or host directory that holds a path, and the path in it. */
-  async onDisk<T>(path: string, use: (disk: StoredFiles, inside: string) => Promise<T>): Promise<T> {
+  async onDisk<T>(
+    path: string,
+    use: (disk: StoredFiles, inside: string) => Promise<T>,
+  ): Promise<T> {
     const { disk: name = '', directory, path: mountPoint } = this.#mountOf(path);
     const inside = absolute(absolute(path).slice(mountPoint.length));
     if (directory !== undefined) return use(storedDirectory(directory), inside);

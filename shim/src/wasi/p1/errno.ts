@@ -2,6 +2,7 @@
 import { WitError } from '../../abi/errors.ts';
 import type { ErrorCode } from '../../generated/filesystem.ts';
 import type { StreamError } from '../../generated/io.ts';
+import { FilesystemError } from '../filesystem/error.ts';
 
 /** The codes of wasi:filesystem, and those that only preview 1 has. */
 type Code = ErrorCode | 'not-implemented' | 'not-socket' | 'too-many-files';
@@ -60,7 +61,8 @@ export function codeOf(error: unknown): Code {
   // cast: preview 1 calls only functions of files and of streams.
   const payload = error.payload as Code | StreamError;
   if (typeof payload === 'string') return payload;
-  return payload.tag === 'closed' ? 'pipe' : 'io';
+  if (payload.tag === 'closed') return 'pipe';
+  return payload.val instanceof FilesystemError ? payload.val.code : 'io';
 }
 
 /** The error number of what a function threw; see {@link codeOf}. */

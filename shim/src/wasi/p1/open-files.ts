@@ -106,12 +106,8 @@ export class DiskFile {
         then(this.size(), (size) => ((this.position = size), count)),
       );
     }
-    return then(appends ? this.size() : this.position, (offset) =>
-      then(this.writeAt(buffers, offset), (count) => {
-        this.position = offset;
-        return this.#advance(count);
-      }),
-    );
+    if (appends) return this.#append(buffers);
+    return then(this.writeAt(buffers, this.position), (count) => this.#advance(count));
   }
 
   writeAt(buffers: Uint8Array[], offset: number): Eventual<number> {
@@ -128,10 +124,42 @@ export class DiskFile {
     this.descriptor[Symbol.dispose]?.();
   }
 
+  /** In one write, so that another process of the host cannot come between the buffers. */
+  #append(buffers: Uint8Array[]): Eventual<number> {
+    const stream = this.descriptor.appendViaStream();
+    try {
+      const bytes = join(buffers, stream.checkWrite());
+      const { length } = bytes;
+      return then(stream.write(bytes), () =>
+        then(this.size(), (size) => {
+          this.position = size;
+          return length;
+        }),
+      );
+    } finally {
+      // A write that waits holds the file by itself.
+      stream[Symbol.dispose]?.();
+    }
+  }
+
   #advance(count: number): number {
     this.position += count;
     return count;
   }
+}
+
+/** The first bytes of some buffers, up to a limit. */
+function join(buffers: Uint8Array[], limit: number): Uint8Array {
+  const [first] = buffers;
+  if (first !== undefined && buffers.length === 1) return first.subarray(0, limit);
+  const total = buffers.reduce((sum, { length }) => sum + length, 0);
+  const joined = new Uint8Array(Math.min(total, limit));
+  buffers.reduce((at, buffer) => {
+    const part = buffer.subarray(0, joined.length - at);
+    joined.set(part, at);
+    return at + part.length;
+  }, 0);
+  return joined;
 }
 
 /** Transferring nothing still fails on a file that is not open for it. */
