@@ -1,6 +1,6 @@
 # Programs that the end-to-end tests run in real browsers. They may throw: they stand for other
 # people's code.
-foreach(program IN ITEMS bulk busy-writer carry echo ends event-loop exceptions family launch metronome peer
+foreach(program IN ITEMS bulk busy-writer carry echo ends event-loop exceptions family host-files launch metronome peer
         records restless ring shutdown stuck threads)
   add_executable(${program} ${program}.cc)
   # Natively tests run a few, to compare with, or as a server outside the browser.

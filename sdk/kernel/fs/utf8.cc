@@ -46,7 +46,7 @@ String EscapeBytes(std::string_view bytes) {
   for (size_t size = 0; !bytes.empty(); bytes.remove_prefix(size)) {
     size = StartsWithEscape(bytes) ? 0 : CharacterSize(bytes);
     if (size != 0) {
-      text.append(bytes.data(), size);
+      text.append(bytes.substr(0, size));
       continue;
     }
     const auto byte = static_cast<uint8_t>(bytes[size++]);

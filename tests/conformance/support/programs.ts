@@ -57,9 +57,14 @@ export function runNatively(program: string, args: readonly string[] = []): Prom
 
 let runs = 0;
 
-/** Runs the component on a fresh disk in memory, with a network of its own. */
-export async function runInShim(program: string, args: readonly string[] = []): Promise<Run> {
+/** Runs the component on a fresh disk in memory or in a host directory, with a network of its own. */
+export async function runInShim(
+  program: string,
+  args: readonly string[] = [],
+  directory?: string,
+): Promise<Run> {
   const node = spawn({
+    mounts: directory === undefined ? {} : { '/': { directory } },
     program: join(root, 'build/wasm/tests/conformance', `${program}.wasm`),
     args,
     network: `conformance-${++runs}`,

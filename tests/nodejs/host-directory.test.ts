@@ -1,0 +1,103 @@
+/** A directory of this machine in a node, with a program that has the kernel. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { test, type TestContext } from 'node:test';
+import { spawn } from 'backtab';
+import { root, Running, wasmProgram } from '../e2e/support/tool.ts';
+import { scratchDirectory } from './support.ts';
+
+const scratch = scratchDirectory();
+const fresh = (): string => fs.realpathSync(fs.mkdtempSync(join(scratch, 'with space ')));
+
+/** Starts host-files.cc. Commands and answers are bytes, written as Latin-1. */
+function start(t: TestContext, directory: string, readOnly = false) {
+  const mounts = { '/work': { directory, readOnly } };
+  const node = spawn({ program: wasmProgram('host-files'), mounts });
+  t.after(() => node.kill());
+  const input = node.stdin.getWriter();
+  const output = Readable.from(node.stdout, { objectMode: false }).setEncoding('latin1');
+  const answers = createInterface(output)[Symbol.asyncIterator]();
+  const ask = async (command: string): Promise<string> => {
+    await input.write(new Uint8Array(Buffer.from(`${command}\n`, 'latin1')));
+    return String((await answers.next()).value);
+  };
+  return { node, ask };
+}
+
+test('the program sees a directory that the host has replaced', async (t) => {
+  const directory = fresh();
+  fs.mkdirSync(join(directory, 'a'));
+  const { ask } = start(t, directory);
+  assert.equal(await ask('chdir /work/a'), 'ok');
+  fs.renameSync(join(directory, 'a'), join(directory, 'b'));
+  fs.mkdirSync(join(directory, 'a/new'), { recursive: true });
+  assert.equal(await ask('list /work/a'), 'new ok');
+  assert.equal(await ask('create mine'), 'ok');
+  assert.deepEqual(fs.readdirSync(join(directory, 'b')), ['mine']);
+  assert.equal(await ask('getcwd -'), 'No such file or directory');
+});
+
+test('names need not be UTF-8, and a FIFO is one on the host', async (t) => {
+  const directory = fresh();
+  const { ask } = start(t, directory);
+  assert.equal(await ask('create /work/caf\xe9'), 'ok');
+  assert.deepEqual(fs.readdirSync(directory, 'latin1'), ['caf\xe9']);
+  assert.equal(await ask('list /work'), 'caf\xe9 ok');
+  assert.equal(await ask('mkfifo /work/fifo'), 'ok');
+  assert.equal(fs.statSync(join(directory, 'fifo')).mode, fs.constants.S_IFIFO | 0o600);
+});
+
+test('two nodes append to one file without losing or mixing lines', async (t) => {
+  const directory = fresh();
+  const nodes = [start(t, directory), start(t, directory)];
+  await Promise.all(nodes.map(({ ask }) => ask('list /work')));
+  await Promise.all(nodes.map(({ ask }) => ask('append /work/log')));
+  const log = fs.readFileSync(join(directory, 'log'), 'utf8');
+  assert.ok(log === 'first half, second half\n'.repeat(4000), `${log.length} bytes`);
+});
+
+test('a link out of the directory is resolved in the node, and read-only means EROFS', async (t) => {
+  const directory = fresh();
+  fs.symlinkSync(scratch, join(directory, 'out'));
+  const { ask } = start(t, directory, true);
+  assert.equal(await ask('list /work/out'), 'No such file or directory');
+  assert.equal(await ask('create /work/new'), 'Read-only file system');
+});
+
+test("a killed node's files are closed", async (t) => {
+  const directory = fresh();
+  const targetOf = (fd: string): string => {
+    try {
+      return fs.readlinkSync(`/proc/self/fd/${fd}`);
+    } catch {
+      return '';
+    }
+  };
+  const held = () =>
+    fs.readdirSync('/proc/self/fd').filter((fd) => targetOf(fd).startsWith(directory));
+  const { node, ask } = start(t, directory);
+  await ask('create /work/open');
+  assert.notDeepEqual(held(), []);
+  node.kill();
+  await node.exited;
+  assert.deepEqual(held(), []);
+});
+
+test('a missing directory is an error that names it', async (t) => {
+  const { message } = await start(t, join(scratch, 'missing')).node.exited;
+  assert.match(message ?? '', /missing cannot be mounted \(ENOENT\); create it first$/);
+});
+
+test('run --bind needs Node.js', async () => {
+  const directory = fresh();
+  const run = (...options: string[]) => {
+    const args = ['run', ...options, `--bind=/=${directory}`, wasmProgram('host-files')];
+    return new Running(join(root, 'backtab'), args, 'create /made\n').finished;
+  };
+  assert.match((await run()).stderr, /a browser cannot mount .* use --runtime node/);
+  assert.equal((await run('--runtime=node')).stdout, 'ok\n');
+  assert.deepEqual(fs.readdirSync(directory), ['made']);
+});

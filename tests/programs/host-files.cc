@@ -1,0 +1,57 @@
+// Runs file commands from standard input, one on each line, and answers each with a line. A test
+// changes the mounted directory between them.
+#include <dirent.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <string_view>
+
+namespace {
+
+// Each line is written in two parts, as stdio does.
+int AppendLines(const char* path) {
+  FILE* const file = std::fopen(path, "a");
+  if (file == nullptr) return -1;
+  std::setvbuf(file, nullptr, _IOLBF, 0);
+  for (int i = 0; i < 2000; ++i) {
+    std::fputs("first half, ", file);
+    std::fputs("second half\n", file);
+  }
+  return std::fclose(file);
+}
+
+int List(const char* path) {
+  DIR* const directory = opendir(path);
+  if (directory == nullptr) return -1;
+  while (const dirent* entry = readdir(directory)) {
+    if (entry->d_name[0] != '.') std::printf("%s ", entry->d_name);
+  }
+  return closedir(directory);
+}
+
+int Run(std::string_view command, const char* path) {
+  char buffer[256];
+  if (command == "append") return AppendLines(path);
+  if (command == "chdir") return chdir(path);
+  if (command == "create") return open(path, O_WRONLY | O_CREAT, 0644);
+  if (command == "getcwd") return getcwd(buffer, sizeof buffer) != nullptr ? 0 : -1;
+  if (command == "list") return List(path);
+  if (command == "mkfifo") return mkfifo(path, 0600);
+  errno = EINVAL;
+  return -1;
+}
+
+}  // namespace
+
+int main() {
+  char command[16];
+  char path[256];
+  while (std::scanf("%15s %255s", command, path) == 2) {
+    std::puts(Run(command, path) < 0 ? std::strerror(errno) : "ok");
+    std::fflush(stdout);
+  }
+}
