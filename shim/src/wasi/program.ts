@@ -155,7 +155,7 @@ async function loadBinary(
   const [, compiled] = await compileModule(
     host,
     outlineOf(binary) as ModuleOutline,
-    change?.(binary) ?? binary,
+    failClearly(() => change?.(binary) ?? binary),
   );
   return { kind, ...compiled, encoding: failClearly(() => embeddedEncoding(binary)) };
 }
@@ -192,7 +192,15 @@ async function loadComponent(
     isAsync && loadLayer(host, 'p3').then((p3) => p3.checkImports({ instances: needed, shims })),
     first && compile(host, first).then((module) => ({ module, bytes: first, file: binary })),
     ...Array.from(binaries).flatMap(([outline, bytes]) =>
-      outlines.has(outline) ? [compileModule(host, outline, rewrite?.(bytes) ?? bytes)] : [],
+      outlines.has(outline)
+        ? [
+            compileModule(
+              host,
+              outline,
+              failClearly(() => rewrite?.(bytes) ?? bytes),
+            ),
+          ]
+        : [],
     ),
   ]);
   return {

@@ -140,8 +140,11 @@ export class ProcessHost {
   async #loadCommand(guest: Guest, file: Uint8Array<ArrayBuffer>): Promise<Image | undefined> {
     const kind = resourceKinds.indexOf('pollable');
     const handleOf = (pollable: object): number => guest.handles.add(pollable, kind, 0);
-    const layer = await loadLayer(this.#run.host, 'exec');
-    return await layer.loadCommand({ ...this.#run, handleOf }, file);
+    // On a site that serves only worker.js, exec fails and the node goes on.
+    const layer = await loadLayer(this.#run.host, 'exec').catch((error: unknown) => {
+      console.warn(error);
+    });
+    return await layer?.loadCommand({ ...this.#run, handleOf }, file);
   }
 
   /** Describes the calling thread's trap, in a program's instance or with 0 in the kernel. */
