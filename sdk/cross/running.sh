@@ -92,7 +92,10 @@ enter_running_environment() {
   # What CMake and Meson put before a program.
   generate bin/run <<END
 #!/usr/bin/env bash
-if [[ \${BACKTAB_RUNTIME-} != browser && -f \$1 && -e $native && -e $cross/bin/runner ]]; then
+# Outside the wrappers, tests get an empty disk instead of this machine's files.
+is_test=\${CTEST_INTERACTIVE_DEBUG_MODE-}\${MESON_TEST_ITERATION-}
+if [[ ( -z \$is_test || -n \${BACKTAB_RUNNER-} ) && \${BACKTAB_RUN_PROGRAMS-} != 0 &&
+  \${BACKTAB_RUNTIME-} != browser && -f \$1 && -e $native && -e $cross/bin/runner ]]; then
   exec $native/run-client "\${BACKTAB_RUNNER-}" "\$1" "\$@"
 fi
 exec $(printf %q "$BACKTAB_LAUNCHER") run --runtime "\${BACKTAB_RUNTIME:-auto}" "\$@"

@@ -1,6 +1,6 @@
 /** Runs the program that one client of the runner asks for. */
 import { isUtf8 } from 'node:buffer';
-import { accessSync } from 'node:fs';
+import { accessSync, readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { resolve } from 'node:path';
@@ -103,12 +103,15 @@ class Job {
     const [argv0 = '', ...args] = this.#texts('a');
     const variables = this.#texts('e').map((text) => text.split(/=(.*)/s, 2));
     const isMerged = stderr === '=';
+    const program = resolve(cwd, ...this.#texts('p'));
+    // Programs that do not ask for their directory would take relative paths from the machine's root.
+    const knowsDirectory = readFileSync(program).includes('initial-cwd');
     return spawn({
-      program: resolve(cwd, ...this.#texts('p')),
+      program,
       argv0,
       args,
       env: Object.fromEntries(variables.map(([name = '', value = '']) => [name, value])),
-      mounts: { '/': { directory: '/' } },
+      mounts: knowsDirectory ? { '/': { directory: '/' } } : {},
       terminal: {
         stdin: stdin === 't',
         stdout: stdout === 't',
