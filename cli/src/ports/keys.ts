@@ -42,6 +42,7 @@ export function libraryKey(toolchain: string): string {
   return digest(
     ...stamps,
     versions,
+    digestBelow(join(toolchain, 'runtime/include'), /^$/),
     configured(toolchain, 'flags'),
     ...[...new Set(symbols)].sort(),
   );

@@ -4,7 +4,6 @@
  */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ToolError } from '../errors.ts';
 import { isExecutable, outputOf } from '../executables.ts';
@@ -59,10 +58,9 @@ async function keyringIn(state: string): Promise<string> {
 
 /** The options that every call of apt needs. */
 export const commonAptOptions = (): string[] =>
-  [`APT::Sandbox::User=${userInfo().username}`, 'Acquire::Retries=3'].flatMap((each) => [
-    '-o',
-    each,
-  ]);
+  [...(process.getuid?.() === 0 ? ['APT::Sandbox::User=root'] : []), 'Acquire::Retries=3'].flatMap(
+    (each) => ['-o', each],
+  );
 
 /**
  * Updates the package lists of a release.

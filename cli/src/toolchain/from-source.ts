@@ -90,7 +90,9 @@ export function toolchainFromSource(linkSteps: string): Component {
       // A wasi-sdk has no library for this machine, and Debian's clang uses that of g++.
       const isComplete = !isWasiSdk && found?.tools.clang.startsWith('/usr/') === false;
       if (!isComplete) packages.push(...absent(`g++=${nativeCompiler}`));
-      if (found === undefined || !sysroot.hasSysroot(steps, found))
+      // The download runs beside apt, unless it needs apt's xz to unpack.
+      const canUnpack = !packages.includes('xz-utils');
+      if (canUnpack && (found === undefined || !sysroot.hasSysroot(steps, found)))
         void steps.once(sysroot.downloadLibraries);
       return packages;
     },

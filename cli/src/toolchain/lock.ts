@@ -11,8 +11,9 @@ function isAbandoned(file: string): boolean {
     const pid = Number(readFileSync(file, 'utf8'));
     // The file is empty for a moment after its creation.
     if (!(pid > 0)) return age > 5000;
+    if (age > longestHold) return true;
     process.kill(pid, 0);
-    return age > longestHold;
+    return false;
   } catch (error) {
     return errorCode(error) === 'ESRCH';
   }
