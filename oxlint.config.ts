@@ -35,7 +35,11 @@ const naming = [
 ];
 
 export default defineConfig({
-  ignorePatterns: ['build/', '.toolchain/', 'shim/src/generated/', 'shim/dist/'],
+  ignorePatterns: [
+    ...['build/', '.toolchain/', 'shim/src/generated/', 'shim/dist/'],
+    // Links into ports/.
+    'examples/{gallery,leveldb,lmdb,sqlite}/',
+  ],
   options: { typeAware: true, reportUnusedDisableDirectives: 'error' },
   plugins: ['oxc'],
   jsPlugins: [{ name: 'eslint-js', specifier: 'oxlint-plugin-eslint' }],

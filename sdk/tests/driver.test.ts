@@ -348,7 +348,7 @@ test('the C library and the kernel define each symbol once, and all that they us
   // The library has adapters with the names of main's other forms.
   writeFileSync(join(directory, 'x.c'), 'int main(int count, char **v, char **e) { return 0; }\n');
   const all = ['-Wl,--whole-archive', '-lc', '-lkernel', '-Wl,--no-whole-archive,--no-gc-sections'];
-  const args = ['--no-component', '-Wl,--fatal-warnings', 'x.c', ...all];
+  const args = ['--no-component', '-fno-conservative-gc', '-Wl,--fatal-warnings', 'x.c', ...all];
   const { stderr } = await run(drivers.cc, args, { cwd: directory });
   assert.equal(stderr, '');
 });
