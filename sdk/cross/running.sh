@@ -15,30 +15,30 @@ newer_node() {
   return 1
 }
 
-# Compiles the hook and the client for this machine, into $native.
+# Compiles the hook and the client for this machine, into $hooks.
 build_native_parts() {
-  local compiler draft=$native.$$
-  local options=(-O1 -DHOOK="\"$native/hook.so\"" -DCLIENT="\"$native/run-client\""
+  local compiler draft=$hooks.$$
+  local options=(-O1 -DHOOK="\"$hooks/hook.so\"" -DCLIENT="\"$hooks/run-client\""
     -DRUNNER="\"$cross/bin/runner\"")
-  [ ! -e "$native" ] || return 0
-  mkdir -p "$draft/${native##*/}"
+  [ ! -e "$hooks" ] || return 0
+  mkdir -p "$draft/${hooks##*/}"
   for compiler in cc "$CC_FOR_BUILD" "$(toolchain_setting clang)"; do
     (
-      cd "$draft/${native##*/}" &&
+      cd "$draft/${hooks##*/}" &&
         $compiler "${options[@]}" -shared -fPIC "$cross_sources/exec_hook.c" -ldl -o hook.so &&
         $compiler "${options[@]}" "$cross_sources/run_client.c" -o run-client &&
         printf '\0asm' >probe && chmod +x probe
     ) >/dev/null 2>&1 || continue
     # This fails if another build was faster.
-    mv "$draft/${native##*/}" "$cross" 2>/dev/null
+    mv "$draft/${hooks##*/}" "$cross" 2>/dev/null
     break
   done
   rm -rf "$draft"
-  [ -e "$native" ]
+  [ -e "$hooks" ]
 }
 
-# Whether the hook works in this command, which executes $native/probe.
-is_hooked() { LD_PRELOAD=$native/hook.so BACKTAB_RUNNER=probe MAKEFLAGS='' "$@" >/dev/null 2>&1; }
+# Whether the hook works in this command, which executes $hooks/probe.
+is_hooked() { LD_PRELOAD=$hooks/hook.so BACKTAB_RUNNER=probe MAKEFLAGS='' "$@" >/dev/null 2>&1; }
 
 # Prepares all that running programs needs, or prints what prevents it.
 find_obstacle() {
@@ -56,8 +56,8 @@ find_obstacle() {
 #!/usr/bin/env bash
 NODE_OPTIONS= exec $(printf '%q ' "$node" "$runner")
 END
-    is_hooked /bin/sh -c "$native/probe" &&
-      { ! command -v make >/dev/null || is_hooked make -f - <<<"probe:;$native/probe"; } ||
+    is_hooked /bin/sh -c "$hooks/probe" &&
+      { ! command -v make >/dev/null || is_hooked make -f - <<<"probe:;$hooks/probe"; } ||
       echo '/bin/sh or make ignores LD_PRELOAD, as statically linked programs do'
   fi
 }
@@ -67,8 +67,8 @@ END
 # there. With other flags for the shell, make leaves every command to the shell, which gets the hook.
 generate_running_files() {
   generate running.mk <<END
-ifeq (,\$(findstring $native/hook.so,\$(LD_PRELOAD)))
-export LD_PRELOAD += $native/hook.so
+ifeq (,\$(findstring $hooks/hook.so,\$(LD_PRELOAD)))
+export LD_PRELOAD += $hooks/hook.so
 export CONFIG_SITE = $cross/running.site
 .SHELLFLAGS += --
 endif
@@ -83,11 +83,11 @@ extrasub='/^CC[[:blank:]]*=[[:blank:]]\\{1,\\}@CC@[[:blank:]]*\$/a\\\\
 END
 }
 
-# Sets $native, and $runs_programs to yes or no. Exports what the build needs in either case.
+# Sets $hooks, and $runs_programs to yes or no. Exports what the build needs in either case.
 enter_running_environment() {
   local obstacle key
   key=$(cat "$cross_sources"/{exec_hook,run_client}.c - <<<"$MACHTYPE $cross" | cksum)
-  native=$cross/native-${key%% *}
+  hooks=$cross/native-${key%% *}
   runs_programs=no
   # What CMake and Meson put before a program.
   generate bin/run <<END
@@ -95,8 +95,8 @@ enter_running_environment() {
 # Outside the wrappers, tests get an empty disk instead of this machine's files.
 is_test=\${CTEST_INTERACTIVE_DEBUG_MODE-}\${MESON_TEST_ITERATION-}
 if [[ ( -z \$is_test || -n \${BACKTAB_RUNNER-} ) && \${BACKTAB_RUN_PROGRAMS-} != 0 &&
-  \${BACKTAB_RUNTIME-} != browser && -f \$1 && -e $native && -e $cross/bin/runner ]]; then
-  exec $native/run-client "\${BACKTAB_RUNNER-}" "\$1" "\$@"
+  \${BACKTAB_RUNTIME-} != browser && -f \$1 && -e $hooks && -e $cross/bin/runner ]]; then
+  exec $hooks/run-client "\${BACKTAB_RUNNER-}" "\$1" "\$@"
 fi
 exec $(printf %q "$BACKTAB_LAUNCHER") run --runtime "\${BACKTAB_RUNTIME:-auto}" "\$@"
 END
@@ -113,8 +113,8 @@ END
   if [ $runs_programs = yes ]; then
     generate_running_files
     export CONFIG_SITE=$cross/running.site
-    [[ ${LD_PRELOAD-} == *"$native/hook.so"* ]] ||
-      export LD_PRELOAD=${LD_PRELOAD:+$LD_PRELOAD:}$native/hook.so
+    [[ ${LD_PRELOAD-} == *"$hooks/hook.so"* ]] ||
+      export LD_PRELOAD=${LD_PRELOAD:+$LD_PRELOAD:}$hooks/hook.so
   else
     cat "$cross_sources"/{config,guessing}.site | generate config.site
     export CONFIG_SITE=$cross/config.site
