@@ -127,17 +127,18 @@ std::string BodyOfDispatcher(const CastLayout& layout, const std::vector<CastTar
     const auto target = std::ranges::find(targets, tag, &CastTarget::tag);
     AppendNumber(code, static_cast<std::uint64_t>(target - targets.begin()));
   }
-  for (const auto& [tag, type, signature, handler] : targets) {
+  for (const CastTarget& target : targets) {
+    const Signature& signature = target.signature;
     AppendBytes(code, {kEnd});
     for (std::size_t i = 0; i < signature.parameters.size(); ++i) {
       AppendInstruction(code, kLocalGet, i);
       Narrow(code, signature.parameters[i]);
     }
     AppendInstruction(code, kGlobalGet, layout.callee);
-    if (handler) {
-      AppendInstruction(code, kCall, *handler);
+    if (target.handler != 0) {
+      AppendInstruction(code, kCall, target.handler);
     } else {
-      AppendInstruction(code, kCallIndirect, type);
+      AppendInstruction(code, kCallIndirect, target.type);
       AppendBytes(code, {0});
     }
     if (signature.results.empty()) {

@@ -9,7 +9,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,8 +33,8 @@ struct CastTarget {
   std::uint8_t tag;
   std::uint64_t type;
   Signature signature;
-  // For the type of closures: the function that stands for all, and gets the pointer last.
-  std::optional<std::uint64_t> handler;
+  // For the type of closures, the function that stands for all and gets the pointer last. Else 0.
+  std::uint64_t handler;
 };
 
 // Both take a pointer and the tag of the call, and return the pointer to call. The first is small

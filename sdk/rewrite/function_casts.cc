@@ -118,7 +118,8 @@ class CastRewriter : ModuleEditor {
         is_target = true;
       }
       if (!is_target) continue;
-      targets_.push_back({static_cast<std::uint8_t>(tag), tagged_[tag - 1], callee, handler});
+      targets_.push_back(
+          {static_cast<std::uint8_t>(tag), tagged_[tag - 1], callee, handler.value_or(0)});
       layout_.arguments = std::max(layout_.arguments, callee.parameters.size());
     }
     data_ += pairs;

@@ -79,6 +79,10 @@ function compilerFlags(file: string): string[] {
     return wasmFlags(file);
   }
   const language = file.endsWith('.c') ? ['-D_GNU_SOURCE'] : ['-xc++', '-std=c++20'];
+  // sdk/cross/running.sh defines these paths.
+  if (file.startsWith('sdk/cross/')) language.push('-DHOOK="h"', '-DCLIENT="c"', '-DRUNNER="r"');
+  // The machine's ffi.h must find our target's header.
+  if (file.startsWith('ports/libffi/')) language.push('-Iports/libffi');
   // A port's own programs see the libraries of its build.
   const port = /^ports\/[^/]+\//.exec(file)?.[0] ?? '';
   const prefix = [`${port}prefix/include`, `${port}library/include`];
@@ -136,8 +140,10 @@ async function passesClangTidy(file: string, headers: string[] = []): Promise<bo
   const subject = headers[0] ?? file;
   const flags = headers.length > 0 ? wasmFlags(subject) : compilerFlags(file);
   const off: string[] = [];
-  // System calls pass addresses as integers.
-  if (/^sdk\/(libc|kernel|tests\/libc)\//.test(subject)) off.push('-performance-no-int-to-ptr');
+  // System calls and closures pass addresses as integers.
+  if (/^(sdk\/(libc|kernel|tests\/libc)|ports\/libffi)\//.test(subject)) {
+    off.push('-performance-no-int-to-ptr');
+  }
   // dlmalloc computes an offset from a null pointer.
   if (file === 'sdk/libc/malloc/allocator.c') off.push('-clang-analyzer-core.NullPointerArithm');
   // Unit tests run under the sanitizers, and GoogleTest's macros are most of the paths to analyze.
