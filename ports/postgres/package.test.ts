@@ -48,3 +48,31 @@ test('@backtab/postgres runs in a page', async (t) => {
   // AuthenticationOk comes first, and ReadyForQuery last.
   assert.deepEqual([answer.slice(0, 9), answer.slice(-6)], ['R\0\0\0\x08\0\0\0\0', 'Z\0\0\0\x05I']);
 });
+
+test('queries nest half as deep as on Linux, and an endless recursion is an error', async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Postgres>('postgres');
+  await using server = await start();
+  const query = (sql: string): string => native('psql', '-XAtqc', sql, server.url).trim();
+  const list = (count: number, item: string, separator: string): string =>
+    Array.from({ length: count }, (_, index) => item.replaceAll('#', `${index}`)).join(separator);
+  assert.equal(query('show max_stack_depth'), '2MB');
+  query(`create table t(a int, b int);
+    create function down(n int) returns int language plpgsql as
+      $$ begin if n = 0 then return 0; end if; return 1 + down(n - 1); end $$;
+    create function again() returns trigger language plpgsql as
+      $$ begin if new.a > 1 then insert into t values (new.a - 1, 0); end if; return new; end $$;
+    create trigger again after insert on t for each row execute function again()`);
+  assert.equal(query(`select count(*) from t where (a, b) in (${list(3840, '(#,#)', ',')})`), '0');
+  assert.equal(query(`select ${list(2016, '1', '+')}`), '2016');
+  assert.equal(
+    query("select jsonb_typeof((repeat('[', 6528) || repeat(']', 6528))::jsonb)"),
+    'array',
+  );
+  assert.equal(query('select down(416)'), '416');
+  assert.equal(query('insert into t values (304, 0); select count(*) from t'), '304');
+  for (const endless of ['select down(-1)', "select repeat('[', 1000000)::jsonb"]) {
+    assert.throws(() => query(endless), /stack depth limit exceeded/);
+  }
+  assert.doesNotMatch(server.logs(), /terminated by signal/);
+});

@@ -30,8 +30,7 @@ programs() {
 
   modules=("$PWD"/root/usr/lib/postgresql/*.so)
   rm -f src/backend/postgres
-  # The server detects a runaway recursion by the addresses of variables.
-  make -C src/backend "${install[@]}" "LDFLAGS_EX=-frecursion-frames ${modules[*]/#/-Wl,--dlopen=}"
+  make -C src/backend "${install[@]}" "LDFLAGS_EX=${modules[*]/#/-Wl,--dlopen=}"
   make -C src/timezone "${install[@]}"
   mkdir "$out/postgresql"
   mv root/usr/bin/postgres "$out/postgresql"
