@@ -114,9 +114,10 @@ int RunInSteps(const Job& job, const std::string& directory,
   if (std::optional<std::string> repaired =
           HasLargeFunction(module) ? WithSingleEntryLoops(module) : std::nullopt) {
     module = std::move(*repaired);
-    // Duplicating a loop's header would give it several entries again.
+    // Duplicating a loop's header, or merging the ends of blocks, would add entries again.
     second.insert(second.end(), {"-mllvm", "-wasm-disable-fix-irreducible-control-flow-pass",
-                                 "-mllvm", "-disable-early-taildup"});
+                                 "-mllvm", "-disable-early-taildup", "-mllvm",
+                                 "-disable-tail-duplicate", "-mllvm", "-disable-branch-fold"});
   }
   return WriteFile(path, module) ? run(second) : run(job);
 }
