@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <memory>
 #include <set>
 #include <utility>
 #include <vector>
@@ -304,7 +305,7 @@ class IrFunction {
 
 std::optional<std::string> WithSingleEntryLoops(std::string_view module) {
   std::string text;
-  std::optional<IrFunction> function;
+  std::unique_ptr<IrFunction> function;
   while (!module.empty()) {
     const std::string_view line = module.substr(0, module.find('\n'));
     module.remove_prefix(std::min(line.size() + 1, module.size()));
@@ -317,7 +318,7 @@ std::optional<std::string> WithSingleEntryLoops(std::string_view module) {
       function->Write(text);
       function.reset();
     }
-    if (line.starts_with("define ")) function.emplace();
+    if (line.starts_with("define ")) function = std::make_unique<IrFunction>();
     text.append(line).append("\n");
   }
   return text;

@@ -24,7 +24,7 @@ uintptr_t backtab_stack_pointer();
 namespace kernel::gate {
 
 // Runs the program's handler of SIGSEGV. Null until the program installs a handler.
-inline constinit void (*handle_overflow)(uintptr_t pointer) = nullptr;
+inline void (*handle_overflow)(uintptr_t pointer) = nullptr;
 
 // The stack of a linked kernel's own thread, which has the main thread's variables, its limit too.
 inline constinit StackRange poller_stack;
