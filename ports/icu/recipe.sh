@@ -1,0 +1,28 @@
+title=ICU
+about='Unicode collation, case, conversion and formats, with all locales'
+release=trixie
+package=icu
+archive=icu_76.1.orig.tar.gz
+sha256=dfacb46bfe4747410472ce3e1144bf28a102feeaa4e3875bac9b4c6cf30f4f3e
+license=Unicode-3.0
+license_files=LICENSE
+
+build() {
+  local data symbol
+  cd source || return
+  # The source has its data ready-made, so the tools that a cross build asks for are not needed.
+  mkdir -p no-tools/config
+  touch no-tools/config/icucross.{mk,inc}
+  configure --with-cross-build="$PWD/no-tools" --enable-static --with-data-packaging=archive \
+    --disable-{shared,dyload,tools,extras,tests,samples,layoutex} --datarootdir="$prefix/share"
+  make install
+
+  # -licudata links the data in. -licustubdata leaves it to be read from $ICU_DATA.
+  data=$(echo data/in/icudt*l.dat)
+  symbol=$(basename "$data" l.dat)_dat
+  install -D -m 644 -t "$stage/share/icu" "$data"
+  mv "$stage/lib/libicudata.a" "$stage/lib/libicustubdata.a"
+  printf '%s\n' ".section .rodata.$symbol,\"\",@" ".globl $symbol" '.p2align 4' "$symbol:" \
+    ".incbin \"$data\"" ".size $symbol, $(wc -c <"$data")" | "$CC" -x assembler -c - -o data.o
+  "$AR" rcs "$stage/lib/libicudata.a" data.o
+}
