@@ -1,6 +1,7 @@
 // Who is told of I/O: SIGIO, mq_notify, nested epoll, and credentials, also across fork.
 
 #include <mqueue.h>
+#include <pthread.h>
 #include <semaphore.h>
 #include <sys/epoll.h>
 #include <sys/signalfd.h>
@@ -105,7 +106,11 @@ void Queues() {
   static sem_t called;
   sem_init(&called, 0, 0);
   event.sigev_notify = SIGEV_THREAD;
-  event.sigev_notify_function = [](sigval) { sem_post(&called); };
+  event.sigev_notify_function = [](sigval) {
+    // glibc unblocks all signals in this thread, which may still exist when the next one is sent.
+    pthread_sigmask(SIG_BLOCK, &watched, nullptr);
+    sem_post(&called);
+  };
   if (TRY(mq_notify(queue, &event)) && TRY(mq_send(queue, "x", 1, 0))) TRY(sem_wait(&called));
 }
 
