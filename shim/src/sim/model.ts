@@ -1,0 +1,122 @@
+/**
+ * What a fault model sees of a run. A model takes all its randomness and all its decisions from here,
+ * so that a run can be replayed from its seed, and shrunk by leaving faults out.
+ */
+import type { Disk } from '../disk/index.ts';
+import type { Host } from '../host/host.ts';
+import type { Mounted } from '../worker/mounts.ts';
+import type { Random } from './random.ts';
+
+/** The families of faults that a simulation can inject. */
+export const faultFamilies = ['threads', 'network', 'kill', 'power', 'disk', 'clock'] as const;
+
+/** The name of a family of faults. */
+export type FaultFamily = (typeof faultFamilies)[number];
+
+/** One kind of fault, and the events at which it can happen. */
+export interface FaultKind {
+  readonly family: FaultFamily;
+  /** Such as `partition` or `sync-error`. */
+  readonly kind: string;
+  /** What is counted, such as `write`, `sync` or `message`. */
+  readonly event: string;
+  /**
+   * The most faults of this kind that a run expects on one node; the default is 4. Each seed turns the
+   * kind off, or picks a number up to this, and spreads it over the events of a run without faults.
+   */
+  readonly most?: number;
+}
+
+/** A fault that happens now. */
+export interface Injection {
+  /** The source of its parameters. It is the same whichever other faults are left out. */
+  readonly random: Random;
+  /** Says what it does, for the report and the timeline: `fsync of /log fails with EIO`. Call it once. */
+  describe(text: string): void;
+}
+
+/** The events of one {@link FaultKind} on one node, counted over all its lives. */
+export interface FaultPoint {
+  /** Counts an event, and returns the fault that happens at it, if any. It is cheap. */
+  next(): Injection | undefined;
+}
+
+/** A node of the run, across its restarts. */
+export interface SimNode {
+  readonly name: string;
+  readonly run: SimRun;
+  /** Whether it is marked as a workload, and so is never killed. A single program is not. */
+  readonly isWorkload: boolean;
+  /** The node's stream for a purpose. Each call with the same purpose returns the same object. */
+  random(purpose: string): Random;
+  /** Returns the same object for the same kind and event. It never fires unless its family is on. */
+  faultPoint(kind: FaultKind): FaultPoint;
+  /**
+   * Adds an event to the hash and the timeline. Nothing in it may depend on the engine.
+   *
+   * @param type - such as `write`, `sync` or `switch`
+   * @param bytes - hashed immediately, and copied only for an observer
+   */
+  record(type: string, text: string, bytes?: Uint8Array): void;
+}
+
+/** A node from one start to its exit or crash. */
+export interface Life {
+  readonly node: SimNode;
+  /** 0 for the first life. */
+  readonly number: number;
+  /** Its timers and tasks end with the life. It is also the key of `perHost` state. */
+  readonly host: Host;
+  /** Aborted at the end of the life. */
+  readonly signal: AbortSignal;
+  /** The program's environment, which {@link Model.start} may change. */
+  readonly env: Record<string, string>;
+  /** Further mounts, to which {@link Model.start} may add. */
+  readonly mounts: Mounted[];
+  /**
+   * Offers a moment for `kill` and `power`, such as before a `write` or after a `sync`.
+   *
+   * @returns whether the life is over; {@link SimDisk.crash} has then been called
+   */
+  crashPoint(event: string): boolean;
+  /** Says that the program was given an I/O error. A server that exits because of it is restarted. */
+  tolerateExit(): void;
+}
+
+/** One run of one seed. */
+export interface SimRun {
+  readonly seed: number;
+  readonly nodes: readonly SimNode[];
+  /** Whether this family of faults is on. */
+  has(family: FaultFamily): boolean;
+  /** Virtual milliseconds since the start. Unlike a host's clock, reading it takes no time. */
+  now(): number;
+  /** The run's stream for a purpose. Each call with the same purpose returns the same object. */
+  random(purpose: string): Random;
+  /** Adds an integer to the hash alone, for what is too frequent to be an event. */
+  mix(word: number): void;
+  /** Whether faults have ended. No fault point fires any more. */
+  readonly isHealed: boolean;
+  /** Ends a lasting fault after `ms`, or when the run heals if that is sooner. Crashes do not cancel it. */
+  healAfter(ms: number, heal: () => void): void;
+  /** Ends the run with a failed assertion. Only the first failure counts. */
+  fail(node: SimNode | undefined, message: string): void;
+  /** Notes a `sometimes` or `reachable` assertion. A search reports those that held in no seed. */
+  cover(message: string, held: boolean): void;
+}
+
+/** Hooks into a run. models.ts lists what creates them. */
+export interface Model {
+  /** Called for each life, before its disks are opened and its program is instantiated. */
+  start?(life: Life): void;
+  /** Called when the workloads have ended, before the run's result is decided. */
+  finish?(): void;
+}
+
+/** A disk that survives its node's restarts. disk/index.ts creates it. */
+export interface SimDisk {
+  /** Mounts it for a life. The node closes it after an exit, and abandons it after a crash. */
+  open(life: Life): Promise<Disk>;
+  /** Called at the moment of a crash, before the node abandons the disk. */
+  crash(kind: 'kill' | 'power', random: Random): void;
+}

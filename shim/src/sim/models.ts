@@ -1,0 +1,4 @@
+import type { Model, SimRun } from './model.ts';
+
+/** What creates the models of each run, in the order in which their hooks are called. */
+export const models: readonly ((run: SimRun) => Model)[] = [];
