@@ -35,3 +35,25 @@ test('a mistake is found in any of several files, which share precompiled header
   assert.equal(status, 1);
   for (const file of files) assert.ok(stderr.includes(`${file}:1:25: error: both sides`), stderr);
 });
+
+test('files of one folder are checked together, also if their names clash', async (t) => {
+  const directory = temporaryDirectory(t);
+  const lint = (sources: Record<string, string>) => {
+    const files = Object.entries(sources).map(([name, text]) => {
+      writeFileSync(join(directory, name), `${text}\n`);
+      return join(directory, name);
+    });
+    return run(process.execPath, ['tools/lint/sources.ts', ...files], { cwd: root });
+  };
+  const good = 'int f(int a) { return a - 1; }';
+  assert.deepEqual(await lint({ 'a.cc': good, 'b.cc': good }), {
+    status: 0,
+    stdout: '',
+    stderr: '',
+  });
+  const source = await lint({ 'c.cc': good, 'd+.cc': 'int g(int* a) { return a ? 0 : *a; }' });
+  assert.match(source.stderr, /d\+\.cc:1:.*NullDeref/);
+  const header = await lint({ 'e.cc': good, 'f.h': 'inline int g(int a) { return a - a; }' });
+  assert.match(header.stderr, /f\.h:1:.*redundant-expr/);
+  assert.deepEqual([source.status, header.status], [1, 1]);
+});

@@ -16,7 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 
 const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? '.toolchain';
 /** Has a file for each source that clang-tidy has passed, so that `make check` repeats none. */
@@ -92,12 +92,12 @@ function compilerFlags(file: string): string[] {
   return [...language, '-I.', '-Isdk/kernel', '-Itests/conformance', ...libraries];
 }
 
-function succeeds(command: string, args: string[]): Promise<boolean> {
-  return new Promise((resolve) => {
+function succeeds(command: string, args: string[], reports = true): Promise<boolean> {
+  return new Promise((settle) => {
     execFile(command, args, { maxBuffer: Infinity }, (error, stdout, stderr) => {
       const missing = `${command} cannot be started; run make setup-tests.`;
-      if (error) console.error(error.code === 'ENOENT' ? missing : stdout + stderr);
-      resolve(error === null);
+      if (error && reports) console.error(error.code === 'ENOENT' ? missing : stdout + stderr);
+      settle(error === null);
     });
   });
 }
@@ -135,42 +135,65 @@ function digest(...parts: (string | Uint8Array)[]): string {
   return parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest('hex');
 }
 
-/** @param headers - the files that `file` includes and that are checked with it */
-async function passesClangTidy(file: string, headers: string[] = []): Promise<boolean> {
-  const subject = headers[0] ?? file;
-  const flags = headers.length > 0 ? wasmFlags(subject) : compilerFlags(file);
+function isKernelHeader(file: string): boolean {
+  return /^sdk\/kernel\/(?!testing\/).*\.h$/.test(file);
+}
+
+/** How clang-tidy is run on a file: its own arguments, and the compiler's. */
+function tidyArguments(file: string): [own: string[], flags: string[]] {
   const off: string[] = [];
   // System calls and closures pass addresses as integers.
-  if (/^(sdk\/(libc|kernel|tests\/libc)|ports\/libffi)\//.test(subject)) {
+  if (/^(sdk\/(libc|kernel|tests\/libc)|ports\/libffi)\//.test(file)) {
     off.push('-performance-no-int-to-ptr');
   }
   // dlmalloc computes an offset from a null pointer.
   if (file === 'sdk/libc/malloc/allocator.c') off.push('-clang-analyzer-core.NullPointerArithm');
   // Unit tests run under the sanitizers, and GoogleTest's macros are most of the paths to analyze.
   if (file.endsWith('_test.cc')) off.push('-clang-analyzer-*');
-  const args = ['--quiet', '--config-file=.clang-tidy', `--checks=${off.join()}`];
-  if (headers.length > 0) args.push('--header-filter=sdk/kernel/');
-  args.push(file, '--', ...flags);
-  const inputs = ['.clang-tidy', file, ...headers].map((input) => readFileSync(input));
-  const stamp = join(PASSED, digest(args.join('\0'), ...inputs));
-  if (existsSync(stamp)) return true;
-  args.push(...precompiledHeaders(file, flags));
-  if (!(await succeeds(`${toolchain}/llvm/bin/clang-tidy`, args))) return false;
-  writeFileSync(stamp, '');
-  return true;
+  return [
+    ['--quiet', '--config-file=.clang-tidy', `--checks=${off.join()}`],
+    isKernelHeader(file) ? wasmFlags(file) : compilerFlags(file),
+  ];
 }
 
-function isKernelHeader(file: string): boolean {
-  return /^sdk\/kernel\/(?!testing\/).*\.h$/.test(file);
+function stampOf(file: string): string {
+  const inputs = ['.clang-tidy', file].map((input) => readFileSync(input));
+  return join(PASSED, digest(file, tidyArguments(file).join('\0'), ...inputs));
 }
 
-/** One run for all of the kernel's headers takes as long as two for single ones. */
-async function kernelHeadersPass(headers: string[]): Promise<boolean> {
-  if (headers.length === 0) return true;
-  const source = join(PASSED, 'kernel_headers.cc');
-  const names = headers.map((header) => relative('sdk/kernel', header));
-  writeFileSync(source, names.map((name) => `#include "${name}"\n`).join(''));
-  return await passesClangTidy(source, headers);
+/** Writes a source that includes the files. Only under this name does the static analyzer enter them. */
+function unifiedSource(files: string[]): string {
+  const source = join(scratch, `UnifiedSource-${digest(...files)}.cc`);
+  const lines = files.map((file) => `#include "${resolve(file)}"  // NOLINT\n`);
+  writeFileSync(source, lines.join(''));
+  return source;
+}
+
+/** Checks files in one run. If that fails, perhaps only because their names clash, it checks each half. */
+async function passClangTidy(files: string[]): Promise<boolean> {
+  const [first = ''] = files;
+  const [own, flags] = tidyArguments(first);
+  const isAlone = files.length === 1;
+  const source = isAlone && !isKernelHeader(first) ? first : unifiedSource(files);
+  const names = files.join('\n').replace(/[^\w/\n-]/g, '\\$&');
+  const filter = `--header-filter=(^|/)(${names.replaceAll('\n', '|')})$`;
+  const args = [...own, filter, source, '--', ...flags, ...precompiledHeaders(first, flags)];
+  if (await succeeds(`${toolchain}/llvm/bin/clang-tidy`, args, isAlone)) {
+    for (const file of files) writeFileSync(stampOf(file), '');
+    return true;
+  }
+  if (isAlone) return false;
+  const half = files.length >> 1;
+  const passed = await passClangTidy(files.slice(0, half));
+  return (await passClangTidy(files.slice(half))) && passed;
+}
+
+/** Files with the same key are checked together, since most of the time goes into their common headers. */
+function groupOf(file: string): string {
+  if (isKernelHeader(file)) return 'kernel headers';
+  const [own, flags] = tidyArguments(file);
+  const isProgram = file.endsWith('_test.cc') || /\bmain\(/.test(readFileSync(file, 'latin1'));
+  return isProgram || !flags.includes('-xc++') ? file : [dirname(file), own, flags].join();
 }
 
 function isShellScript(file: string): boolean {
@@ -183,18 +206,21 @@ function lacksHeader(file: string): boolean {
   return spawnSync(`${toolchain}/llvm/bin/clang`, args).stderr.includes('file not found');
 }
 
-async function passes(file: string): Promise<boolean> {
-  if (lstatSync(file).isSymbolicLink() || file.endsWith('/probe.cc')) return true;
-  if (/\.(c|cc|h)$/.test(file)) return lacksHeader(file) || (await passesClangTidy(file));
-  return !isShellScript(file) || (await succeeds('shellcheck', ['--format=gcc', file]));
+function needsClangTidy(file: string): boolean {
+  if (!/\.(c|cc|h)$/.test(file) || file.endsWith('/probe.cc')) return false;
+  return !existsSync(stampOf(file)) && !lacksHeader(file);
 }
 
 /** Checks the files on all processors. */
 async function allPass(files: string[]): Promise<boolean> {
-  const queue = files.values();
+  const groups = Map.groupBy(files.filter(needsClangTidy), groupOf).values();
+  const queue = [
+    ...groups.map((group) => () => passClangTidy(group)),
+    ...files.filter(isShellScript).map((file) => () => succeeds('shellcheck', ['-fgcc', file])),
+  ].values();
   const workers = Array.from({ length: availableParallelism() }, async () => {
     let passed = true;
-    for (const file of queue) passed = (await passes(file)) && passed;
+    for (const check of queue) passed = (await check()) && passed;
     return passed;
   });
   return (await Promise.all(workers)).every(Boolean);
@@ -222,6 +248,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'backtab-lint-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
 mkdirSync(PASSED, { recursive: true });
 const exempt = new Set(readFileSync(join(import.meta.dirname, 'exempt.txt'), 'utf8').split('\n'));
-const checked = chosenFiles(process.argv.slice(2)).filter((file) => !exempt.has(file));
-const passed = await allPass(checked.filter((file) => !isKernelHeader(file)));
-process.exitCode = (await kernelHeadersPass(checked.filter(isKernelHeader))) && passed ? 0 : 1;
+const checked = chosenFiles(process.argv.slice(2)).filter(
+  (file) => !exempt.has(file) && !lstatSync(file).isSymbolicLink(),
+);
+process.exitCode = (await allPass(checked)) ? 0 : 1;
