@@ -12,6 +12,7 @@ import { useLauncher, type Launcher } from '../page/launcher.ts';
 import { nameOfUrl, parseUrl } from '../urls.ts';
 import { CodeCache, type CacheMessage } from './code-cache.ts';
 import { enableFeatures, runtimeProblem } from './engine.ts';
+import { runtimeName } from './runtime-name.ts';
 import { createClientState, resetClients } from './publish/reset-on-kill.ts';
 import { serveLocks } from './thread-locks.ts';
 import { threadOrigin, type ThreadData } from './thread-platform.ts';
@@ -67,8 +68,8 @@ const threadLauncher: Launcher = {
       name: node.name ?? 'backtab node',
       workerData,
       transferList: [port2],
-      // The options and preloads of the user's process are not meant for a node.
-      execArgv: ['--disable-warning=ExperimentalWarning'],
+      // The options and preloads of the user's process are not meant for a node. Deno rejects this one.
+      execArgv: runtimeName === 'deno' ? [] : ['--disable-warning=ExperimentalWarning'],
       env: { ...process.env, NODE_OPTIONS: '' },
     });
     const releaseLocks = serveLocks(locks, port1);

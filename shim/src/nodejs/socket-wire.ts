@@ -5,6 +5,7 @@ import { perHost } from '../host/per-host.ts';
 import type { Outbox } from '../net/carrier/outbox.ts';
 import type { Stack } from '../net/stack.ts';
 import type { Connection, Wire } from '../net/tcp/connection.ts';
+import { runtimeName } from './runtime-name.ts';
 import { resetSocket } from './sockets.ts';
 
 /** How many bytes may wait for the system to take them. */
@@ -32,9 +33,11 @@ export function joinSocket(accepted: Socket, stack: Stack, port: number): Socket
 
 /**
  * Moves a connection to a paused socket with the option `onread`, which servers lack. That saves an
- * allocation and a pass through `Readable` for each read, a sixth of the time of a Redis request.
+ * allocation and a pass through `Readable` for each read, a sixth of the time of a Redis request. Other
+ * runtimes have other handles.
  */
 function withReadCallback(accepted: Socket, receive: (bytes: Uint8Array) => void): Socket {
+  if (runtimeName !== 'node') return accepted.on('data', receive);
   // cast: `_handle` and the option `handle` are how Node.js itself passes connections on.
   const holder = accepted as Socket & { _handle: SocketConstructorOpts['handle'] | null };
   const callback = (length: number): boolean => {

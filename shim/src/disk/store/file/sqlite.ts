@@ -10,7 +10,7 @@ import type { Records, TableRecord } from './records.ts';
 const BUSY_TIMEOUT_MS = 5000;
 
 /** SQLite's primary result codes that callers tell apart. */
-export const resultCodes = { busy: 5, cannotOpen: 14 } as const;
+export const resultCodes = { other: 1, busy: 5, cannotOpen: 14 } as const;
 
 /** The files that SQLite keeps beside a database. */
 export function sqliteCompanionsOf(path: string): string[] {
@@ -20,8 +20,12 @@ export function sqliteCompanionsOf(path: string): string[] {
 /** The primary result code of an error of node:sqlite; undefined for other errors. */
 export function resultCodeOf(error: unknown): number | undefined {
   // cast: any member of an error can be asked for.
-  const { errcode } = error as { errcode?: unknown };
-  return typeof errcode === 'number' ? errcode & 0xff : undefined;
+  const { errcode, code, message } = error as Record<string, unknown>;
+  if (typeof errcode === 'number') return errcode & 0xff;
+  if (code !== 'ERR_SQLITE_ERROR') return undefined;
+  // Deno reports only SQLite's message.
+  if (String(message).startsWith('database is locked')) return resultCodes.busy;
+  return String(message).startsWith('unable to open') ? resultCodes.cannotOpen : resultCodes.other;
 }
 
 /** Opens a connection. The module is loaded on first use, since some versions warn about it. */
