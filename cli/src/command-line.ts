@@ -13,6 +13,7 @@ import {
   wrapperCommands,
 } from './command-line/toolchain.ts';
 import { reportUsageErrors } from './command-line/usage-errors.ts';
+import { withCommand } from './command-line/with.ts';
 import { NatsCredentials } from './nats-credentials.ts';
 
 /**
@@ -89,6 +90,7 @@ export function commandLine(ended: Ended): Command {
     .version(version, '--version', 'print the version')
     .enablePositionalOptions()
     .commandsGroup('Common commands:')
+    .addCommand(withCommand(ended))
     .addCommand(runCommand(ended, credentials))
     .addCommand(upCommand(ended, credentials))
     .addCommand(psCommand(ended))

@@ -4,6 +4,10 @@ export const toolStatus = {
   timeout: 124,
   /** backtab itself failed: usage, files, browser, profile. */
   failure: 125,
+  /** The command of `with` cannot be executed. */
+  notExecutable: 126,
+  /** The command of `with` does not exist. */
+  notFound: 127,
   /** The program trapped (128 + SIGABRT, as a native program that aborts). */
   trap: 134,
   /** The program was killed (128 + SIGKILL). */

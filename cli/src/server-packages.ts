@@ -1,0 +1,125 @@
+/** The server packages that a user names on the command line, and their options. */
+import { isUtf8 } from 'node:buffer';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { basename, extname, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { errorCode, fileError, messageOf, ToolError } from './errors.ts';
+
+/** A server that is to be started. */
+export interface ServerRequest {
+  /** As the user wrote it. */
+  readonly name: string;
+  /** For the package's `start`, which checks them. */
+  readonly options: Record<string, unknown>;
+}
+
+/** What the tool uses of a package's server. */
+export interface RunningServer {
+  readonly url: string;
+  /** Packages of earlier releases have none. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly exited: Promise<{ readonly status: number; readonly message?: string | undefined }>;
+  logs(): string;
+  stop(): Promise<void>;
+}
+
+/** A package's function `start`. A user's own may forget to return the server. */
+export type StartServer = (options: object) => Promise<RunningServer | undefined>;
+
+/** `KEY=TEXT`, `KEY=@FILE` or `KEY:=JSON`, where KEY may be `OPTION.MEMBER`. */
+const OPTION = /^(\w+)(?:\.([^=]+?))?(:=|=@|=)(.*)$/s;
+
+/**
+ * Reads names of servers, each followed by its options.
+ *
+ * @throws ToolError
+ */
+export function parseServers(words: readonly string[]): ServerRequest[] {
+  const requests: ServerRequest[] = [];
+  for (const word of words) {
+    const [, key, member, operator = '', text = ''] = OPTION.exec(word) ?? [];
+    if (key === undefined) {
+      if (word.startsWith('-')) throw new ToolError(`${word} must come before the first server`);
+      if (requests.some(({ name }) => name === word)) {
+        throw new ToolError(`the server ${word} is named twice; name it once`);
+      }
+      requests.push({ name: word, options: dictionary() });
+      continue;
+    }
+    const options = requests.at(-1)?.options;
+    if (options === undefined) throw new ToolError(`the option ${key} must follow its server`);
+    const value = valueOf(key, operator, text);
+    if (member === undefined) {
+      add(options, key, value);
+      continue;
+    }
+    const members = (options[key] ??= dictionary());
+    if (typeof members !== 'object' || Array.isArray(members) || ArrayBuffer.isView(members)) {
+      throw new ToolError(`the option ${key} is given both as a value and with members`);
+    }
+    // cast: it is an object that was made here, or parsed from JSON.
+    add(members as Record<string, unknown>, member, value);
+  }
+  return requests;
+}
+
+/** It inherits no members, so any word can be a key. */
+// cast: Object.create has no useful type.
+const dictionary = (): Record<string, unknown> => Object.create(null) as Record<string, unknown>;
+
+/** A repeated key makes a list. */
+function add(options: Record<string, unknown>, key: string, value: unknown): void {
+  options[key] = Object.hasOwn(options, key) ? [options[key], value].flat() : value;
+}
+
+function valueOf(key: string, operator: string, text: string): unknown {
+  if (operator === '=') return text;
+  try {
+    if (operator === ':=') return JSON.parse(text);
+    const content = readFileSync(text);
+    return isUtf8(content) && !content.includes(0) ? content.toString() : content;
+  } catch (error) {
+    if (operator === '=@') throw fileError(text, error);
+    throw new ToolError(`the value of ${key}:= is not JSON; write ${key}=TEXT for a string`);
+  }
+}
+
+/**
+ * Imports a server package from the project of the working directory, or else from beside the tool, where
+ * `npm install --global` and `npx --package` put it.
+ *
+ * @param name - `redis` stands for `@backtab/redis`. A name with a slash is a package's or a module's own.
+ * @throws ToolError
+ */
+export async function loadServer(name: string): Promise<StartServer> {
+  const specifier = name.includes('/') ? name : `@backtab/${name}`;
+  const isPath = /^[./]/.test(specifier);
+  for (const parent of [resolve('package.json'), ...(isPath ? [] : [import.meta.url])]) {
+    let module;
+    try {
+      const file = createRequire(parent).resolve(specifier);
+      // cast: any member of a module can be asked for.
+      module = (await import(pathToFileURL(file).href)) as { start?: unknown };
+    } catch (error) {
+      // What the package itself cannot import has another code.
+      if (errorCode(error) === 'MODULE_NOT_FOUND') continue;
+      throw new ToolError(`${specifier} cannot be loaded: ${messageOf(error)}`);
+    }
+    if (typeof module.start !== 'function') {
+      throw new ToolError(`${specifier} is not a server package: it exports no function "start"`);
+    }
+    // cast: the function of that name in all server packages.
+    return module.start as StartServer;
+  }
+  if (isPath) throw new ToolError(`${specifier}: there is no such file`);
+  throw new ToolError(
+    `the package ${specifier} is not installed in ${process.cwd()}; run "npm install --save-dev ${specifier}"`,
+  );
+}
+
+/** The variable that holds a server's URL whatever other servers run, such as `POSTGRES_18_URL`. */
+export function urlVariable(name: string): string {
+  const stem = basename(name, /^[./]/.test(name) ? extname(name) : '');
+  return `${stem.toUpperCase().replaceAll(/\W/g, '_')}_URL`;
+}
