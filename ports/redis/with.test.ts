@@ -97,8 +97,8 @@ test('Ctrl-C in a terminal reaches the command once', async (t) => {
 test('a server that ends early is reported', async (t) => {
   const script = `echo ready; ${redis} SHUTDOWN; read line; exit 0`;
   const { child, result } = await started(t, process.execPath, argumentsOf('redis', script));
-  const [report]: unknown[] = await once(child.stderr, 'data');
-  assert.match(String(report), /^backtab: redis has ended before the command: [^]*bye bye/);
+  const report = String((await once(child.stderr, 'data'))[0]);
+  assert.match(report, /^backtab: redis has ended before the command: [^]*bye bye/);
   child.stdin.end();
   assert.deepEqual((await result)[1], [0, null]);
 });
