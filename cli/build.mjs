@@ -3,6 +3,7 @@
  *
  *     backtab.mjs       the tool, for Node 20
  *     host.mjs          the process that owns a profile's browser
+ *     sim-worker.mjs    the threads of the command `sim`
  *     toolchain.mjs     what cli/launcher.mjs needs for `setup`
  *     doctor.mjs        the same for `doctor`
  *     ports.mjs         the command `port`
@@ -91,6 +92,7 @@ if (!upToDate()) {
       entryPoints: {
         backtab: 'cli/src/main.ts',
         host: 'cli/src/host/main.ts',
+        'sim-worker': 'cli/src/sim/worker.ts',
         doctor: 'cli/src/toolchain/doctor.ts',
         ports: 'cli/src/ports/main.ts',
         toolchain: 'cli/src/toolchain/index.ts',

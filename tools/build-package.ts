@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { build, type BuildOptions, type Plugin } from 'esbuild';
+import manifest from '../shim/package.json' with { type: 'json' };
 import { nodeModule, nodeScript, writeRequireEntry } from './node-bundle.ts';
 import { writeNotices } from './notices.mjs';
 import { buildServiceWorker } from './service-worker.mjs';
@@ -38,7 +39,9 @@ const runtime = await build({
     adapt: 'shim/src/wasi/adapt.ts',
     nats: 'shim/src/net/carrier/nats/index.ts',
     fetch: FETCH,
+    sim: 'shim/src/sim/index.ts',
   },
+  define: { BACKTAB_VERSION: JSON.stringify(manifest.version) },
   outdir: 'shim/dist',
   plugins: [separateFetch('./fetch.js')],
   external: ['node:*'],

@@ -61,6 +61,8 @@ export interface ClusterNode {
   description: NodeDescription;
   /** Whether the node gets a tab of its own, else it is a worker of the first page. */
   tab: boolean;
+  /** Whether its exit ends a simulation. */
+  workload: boolean;
   waitFor: readonly Endpoint[];
   publish: readonly Publication[];
   /** What is copied onto the node's disk before the start. */
@@ -174,6 +176,7 @@ const writtenNode = object({
   tmp: temporaryMounts,
   cache: optional(mebibytes),
   tab: optional(boolean, true),
+  workload: optional(boolean, false),
   waitFor: optional(list(written('HOST:PORT', parseEndpoint)), []),
   publish: optional(list(written('[ADDRESS:]HOSTPORT:PORT[/udp]', readPublication)), []),
   file: copies('file'),
@@ -291,7 +294,7 @@ export function parseCluster(
       ...cluster,
       faults,
       nodes: nodes.map((node, index) => {
-        const { name, mount, tmp, tab, waitFor, publish } = node;
+        const { name, mount, tmp, tab, workload, waitFor, publish } = node;
         const start = node.start === undefined ? undefined : readStart(beside(file, node.start));
         const place = new JsonValue(node.program, ['nodes', index, 'program']);
         const program = node.program ?? start?.program ?? string(place);
@@ -316,7 +319,7 @@ export function parseCluster(
           name,
           path: beside(file, program),
           description: readNode(new JsonValue(description, ['nodes', index])),
-          ...{ tab, waitFor, publish },
+          ...{ tab, workload, waitFor, publish },
           file: [...(start?.file ?? []), ...node.file.map(below)],
           dir: node.dir.map(below),
         };

@@ -5,6 +5,7 @@ import { DocumentedCommand } from './command-line/help.ts';
 import { faultsCommand, gatewayCommand, joinCommand, psCommand } from './command-line/network.ts';
 import { runCommand, upCommand } from './command-line/run.ts';
 import type { Ended } from './command-line/shared-options.ts';
+import { simCommand } from './command-line/sim.ts';
 import {
   compilerCommand,
   doctorCommand,
@@ -27,7 +28,8 @@ function completeTrace(command: Command, words: readonly string[]): string[] {
   const completed = [...words];
   for (let i = 0; i < completed.length; i++) {
     const word = completed[i] ?? '';
-    if (!word.startsWith('-') || word === '--') break;
+    // Only `sim` takes options behind its program.
+    if (word === '--' || (!word.startsWith('-') && command.name() !== 'sim')) break;
     if (word === '--trace') completed[i] = '--trace=';
     else if (command.options.some(({ long, required }) => long === word && required)) i++;
   }
@@ -93,6 +95,7 @@ export function commandLine(ended: Ended): Command {
     .addCommand(withCommand(ended))
     .addCommand(runCommand(ended, credentials))
     .addCommand(upCommand(ended, credentials))
+    .addCommand(simCommand(ended))
     .addCommand(psCommand(ended))
     .addCommand(diskCommand(ended))
     .addCommand(compilerCommand('c++'))

@@ -259,8 +259,9 @@ export class Threads {
       run(stack, thread).catch((thrown: unknown) => {
         this.#context.abandon();
         // `main` sets this as it returns, before the host hears of it.
-        if (this.#guest.suspensions.over.value !== 0) return;
+        const { over, host } = this.#guest.suspensions;
         const trapped = this.#served[stack] ?? thread;
+        if (over.value !== 0) return host.onstackend?.(thrown, this.nameOf(trapped));
         const error = this.#guest.chain.originOf(thrown, trapped);
         if (this.#catching.delete(trapped)) {
           this.#caught.set(trapped, error);

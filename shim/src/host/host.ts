@@ -58,6 +58,9 @@ export interface Host extends Clock, Origin {
    */
   external<Result>(work: Promise<Result>): Promise<Result>;
 
+  /** Takes the error that has ended a thread's stack. It shows where the thread was. */
+  readonly onstackend?: ((error: unknown, thread?: string) => void) | undefined;
+
   /** The origin's quota and usage in bytes, as far as they are known. */
   estimateStorage(): Promise<StorageEstimate>;
 

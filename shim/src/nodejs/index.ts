@@ -6,6 +6,8 @@
  */
 export * from '../index.ts';
 export { runtimeProblem, runtimeProblem as browserProblem } from './engine.ts';
+/** @internal */
+export { enableFeatures } from './engine.ts';
 export { setDiskDirectory } from './origin.ts';
 /** @internal */
 export { reuseWorkers } from './worker-pool.ts';

@@ -22,7 +22,7 @@ export interface FaultKind {
   readonly event: string;
   /**
    * The most faults of this kind that a run expects on one node; the default is 4. Each seed turns the
-   * kind off, or picks a number up to this, and spreads it over the events of a run without faults.
+   * kind off, or picks a number up to this, and spreads it over the events of the pilot run.
    */
   readonly most?: number;
 }
@@ -31,14 +31,23 @@ export interface FaultKind {
 export interface Injection {
   /** The source of its parameters. It is the same whichever other faults are left out. */
   readonly random: Random;
-  /** Says what it does, for the report and the timeline: `fsync of /log fails with EIO`. Call it once. */
-  describe(text: string): void;
+  /**
+   * Says what it does, for the report and the timeline: `fsync of /log fails with EIO`. Call it once.
+   *
+   * @param detail - more lines, such as a stack. It is called only if {@link SimRun.isObserved}, and is
+   *   not hashed.
+   */
+  describe(text: string, detail?: () => string): void;
 }
 
 /** The events of one {@link FaultKind} on one node, counted over all its lives. */
 export interface FaultPoint {
-  /** Counts an event, and returns the fault that happens at it, if any. It is cheap. */
-  next(): Injection | undefined;
+  /**
+   * Counts an event, and returns the fault that happens at it, if any. It is cheap.
+   *
+   * @param wanted - makes the model decide instead of the seed's plan. An explicit list overrides it.
+   */
+  next(wanted?: boolean): Injection | undefined;
 }
 
 /** A node of the run, across its restarts. */
@@ -69,6 +78,8 @@ export interface Life {
   readonly host: Host;
   /** Aborted at the end of the life. */
   readonly signal: AbortSignal;
+  /** The frames of the node's programs in an error's stack, one a line, with source positions. */
+  stackOf(error: unknown): string;
   /** The program's environment, which {@link Model.start} may change. */
   readonly env: Record<string, string>;
   /** Further mounts, to which {@link Model.start} may add. */
@@ -87,6 +98,12 @@ export interface Life {
 export interface SimRun {
   readonly seed: number;
   readonly nodes: readonly SimNode[];
+  /** Whether this is the run without faults that comes before all others, and counts events. */
+  readonly isPilot: boolean;
+  /** Whether someone will read the details of this run. It must not change what happens. */
+  readonly isObserved: boolean;
+  /** An object that the pilot fills, and that all other runs only read. */
+  learned<Value>(key: string, create: () => Value): Value;
   /** Whether this family of faults is on. */
   has(family: FaultFamily): boolean;
   /** Virtual milliseconds since the start. Unlike a host's clock, reading it takes no time. */

@@ -46,6 +46,8 @@ export interface NodeParts {
   readonly direct?: OutsideConnector | undefined;
   /** Called right before the program's main(), or when a handler's server listens. */
   onstarted(name: string, ip: string): void;
+  /** Called when the program has ended, before its disks and its stack are closed. */
+  onended?(outcome: WorkerOutcome): void;
   /** Releases what the parts were made of, after the disks and the stack are closed. Never rejects. */
   close?(): Promise<void>;
 }
@@ -148,7 +150,9 @@ async function runToEnd(host: Host, parts: NodeParts, signal: AbortSignal): Prom
   };
   const ended = await runProgram(program, world, { ...parts, stack, signal, onstarted });
   parts.outside?.noteEnd();
-  return { outcome: describe(ended), outputs: await mounts.read(parts.outputs) };
+  const outcome = describe(ended);
+  parts.onended?.(outcome);
+  return { outcome, outputs: await mounts.read(parts.outputs) };
 }
 
 /** Serves a handler, or runs a command. */

@@ -1,6 +1,6 @@
 import type { Host } from '../../host/host.ts';
 import { xxh32 } from '../commit/checksum.ts';
-import { openReadOnlyDisk } from '../commit/read-only.ts';
+import { openReadOnlyDisk, type ReadOnlyTree } from '../commit/read-only.ts';
 import { DiskError, messageOf } from '../error.ts';
 import { streamOf } from '../streams.ts';
 import { gunzipIfNeeded, isCompressed } from '../tar/gunzip.ts';
@@ -40,22 +40,30 @@ export async function openArchive(
   source: Source,
   options: ArchiveOptions,
 ): Promise<Disk> {
+  return openReadOnlyDisk(host, (await readArchive(host, source, options))());
+}
+
+/** As {@link openArchive}, for any number of disks. The result makes the tree of one. */
+export async function readArchive(
+  host: Host,
+  source: Source,
+  options: ArchiveOptions,
+): Promise<() => ReadOnlyTree> {
   const { name, cacheSize, warn } = options;
-  let tar, tree;
+  let tar, entries;
+  let checked: ArchiveTree | undefined;
   try {
-    const contents = await readContents(host, source);
-    tar = contents.tar;
-    tree = new ArchiveTree(contents.entries);
+    ({ tar, entries } = await readContents(host, source));
+    checked = new ArchiveTree(entries);
   } catch (cause) {
     const code = cause instanceof DiskError ? cause.code : 'EIO';
     throw new DiskError(code, `cannot mount ${name}: ${problemOf(cause)}`, { cause });
   }
   const warnings = new Set<string>();
-  return openReadOnlyDisk(host, {
-    name,
-    cacheSize,
-    root: tree.root,
-    read: async (file, offset, length) => {
+  return () => {
+    const tree = checked ?? new ArchiveTree(entries);
+    checked = undefined;
+    const read: ReadOnlyTree['read'] = async (file, offset, length) => {
       try {
         const bytes = await tar.read(tree.offsetOf(file) + offset, length);
         if (bytes.length < length) throw new ChangedError();
@@ -66,8 +74,9 @@ export async function openArchive(
         warnings.add(message);
         throw new DiskError('EIO', message, { cause });
       }
-    },
-  });
+    };
+    return { name, cacheSize, root: tree.root, read };
+  };
 }
 
 function problemOf(error: unknown): string {

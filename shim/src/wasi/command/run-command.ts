@@ -154,6 +154,7 @@ class Run {
       const status = (await main()) === 0 ? 0 : 1;
       this.#end(() => ({ kind: 'exit', status }));
     } catch (error) {
+      this.#host.onstackend?.(error);
       const hasBegun = main !== undefined;
       this.#end(async () => {
         if (!hasBegun || error instanceof ProgramError) throw error;

@@ -1,0 +1,49 @@
+import { formatDuration, type SimEvent } from '../../../shim/src/sim/index.ts';
+
+const NEWLINE = 10;
+
+/** Shows the output and the faults of a run while it happens. */
+export class LiveOutput {
+  readonly #hasPrefixes: boolean;
+  /** The node whose last line on each stream is unfinished. */
+  readonly #open = new Map<NodeJS.WriteStream, string>();
+
+  /** @param hasPrefixes - whether each line begins with its node's name */
+  constructor(hasPrefixes: boolean) {
+    this.#hasPrefixes = hasPrefixes;
+  }
+
+  show({ type, node, text, bytes, timeMs }: SimEvent): void {
+    const stream = type === 'stdout' ? process.stdout : process.stderr;
+    if (bytes === undefined) {
+      this.#endLine(stream);
+      const line = type === 'fault' ? `backtab: at ${formatDuration(timeMs)}: ${text}` : text;
+      stream.write(`${this.#prefix(node)}${line}\n`);
+      return;
+    }
+    if (this.#open.get(stream) !== node) this.#endLine(stream);
+    for (let start = 0; start < bytes.length;) {
+      const end = this.#hasPrefixes
+        ? bytes.indexOf(NEWLINE, start) + 1 || bytes.length
+        : bytes.length;
+      const prefix = Buffer.from(this.#open.has(stream) ? '' : this.#prefix(node));
+      stream.write(Buffer.concat([prefix, bytes.subarray(start, end)]));
+      if (bytes[end - 1] === NEWLINE) this.#open.delete(stream);
+      else this.#open.set(stream, node);
+      start = end;
+    }
+  }
+
+  /** Finishes the last lines, so that the tool's own start at the margin. */
+  end(): void {
+    for (const stream of [process.stdout, process.stderr]) this.#endLine(stream);
+  }
+
+  #prefix(node: string): string {
+    return this.#hasPrefixes ? `${node} | ` : '';
+  }
+
+  #endLine(stream: NodeJS.WriteStream): void {
+    if (this.#open.delete(stream)) stream.write('\n');
+  }
+}

@@ -1,0 +1,36 @@
+/** What `backtab sim` and its worker threads tell each other. */
+import type {
+  FailedRun,
+  RunRequest,
+  RunResult,
+  SimEvent,
+  SimulationOptions,
+} from '../../../shim/src/sim/index.ts';
+
+/** What a worker is started with. */
+export interface WorkerStart {
+  readonly options: SimulationOptions;
+  /** One number in shared memory, which the worker increments while its run advances. */
+  readonly heartbeat: Int32Array;
+}
+
+/** The global function of a worker that the watchdog calls on top of a stack that never yields. */
+export const INTERRUPT = 'backtabInterrupt';
+
+/** A request to a worker, which handles one at a time. */
+export type ToWorker =
+  | {
+      readonly type: 'run';
+      readonly request: RunRequest;
+      /** Whether to send the run's output and faults. */
+      readonly isShown: boolean;
+      readonly trace: readonly string[] | undefined;
+    }
+  | { readonly type: 'save'; readonly run: FailedRun };
+
+/** A worker's answer, or an event on the way to it. */
+export type FromWorker =
+  | { readonly type: 'event'; readonly event: SimEvent }
+  | { readonly type: 'result'; readonly result: RunResult }
+  | { readonly type: 'saved'; readonly text: string }
+  | { readonly type: 'error'; readonly message: string; readonly isExpected: boolean };

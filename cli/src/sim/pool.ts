@@ -1,0 +1,102 @@
+import { Worker } from 'node:worker_threads';
+import { enableFeatures } from '../../../shim/src/nodejs/index.ts';
+import type {
+  FailedRun,
+  RunRequest,
+  RunResult,
+  SimEvent,
+  SimulationOptions,
+} from '../../../shim/src/sim/index.ts';
+import { ToolError } from '../errors.ts';
+import type { FromWorker, ToWorker, WorkerStart } from './messages.ts';
+import { watch } from './watchdog.ts';
+
+/** The watchdog's patience once it has found a loop, in milliseconds. Replays need only confirm it. */
+const REPLAY_WATCHDOG_MS = 1500;
+
+interface Thread {
+  readonly worker: Worker;
+  readonly heartbeat: Int32Array;
+}
+
+/** How a run is shown while it happens. */
+export interface Observer {
+  readonly onevent: (event: SimEvent) => void;
+  readonly trace: readonly string[] | undefined;
+}
+
+/** Worker threads that run seeds. It starts one for each request that finds none idle. */
+export class Pool {
+  readonly #options: SimulationOptions;
+  readonly #watchdogMs: number;
+  readonly #idle: Thread[] = [];
+  readonly #workers = new Set<Worker>();
+  /** The seeds that the watchdog has ended. */
+  readonly #stuck = new Set<number>();
+
+  constructor(options: SimulationOptions, watchdogMs: number) {
+    this.#options = options;
+    this.#watchdogMs = watchdogMs;
+    enableFeatures();
+  }
+
+  /** Runs a seed. @throws ToolError if the simulation cannot run */
+  async run(request: RunRequest, observer?: Observer): Promise<RunResult> {
+    const message = { request, isShown: observer !== undefined, trace: observer?.trace };
+    const answer = await this.#ask({ type: 'run', ...message }, observer);
+    if (answer.type !== 'result') throw new Error(`a worker answered a run with ${answer.type}`);
+    return answer.result;
+  }
+
+  /** Returns the text of a failure's file. */
+  async save(run: FailedRun): Promise<string> {
+    const answer = await this.#ask({ type: 'save', run });
+    if (answer.type !== 'saved') throw new Error(`a worker answered with ${answer.type}`);
+    return answer.text;
+  }
+
+  /** Ends all threads. */
+  close(): void {
+    for (const worker of this.#workers) void worker.terminate();
+  }
+
+  async #ask(message: ToWorker, observer?: Observer): Promise<FromWorker> {
+    const thread = this.#idle.pop() ?? this.#start();
+    const { worker, heartbeat } = thread;
+    const { promise, resolve, reject } = Promise.withResolvers<FromWorker>();
+    const receive = (answer: FromWorker): void => {
+      if (answer.type === 'event') observer?.onevent(answer.event);
+      else resolve(answer);
+    };
+    const seed = message.type === 'run' ? message.request.seed : -1;
+    const limitMs = Math.min(
+      this.#watchdogMs,
+      this.#stuck.has(seed) ? REPLAY_WATCHDOG_MS : Infinity,
+    );
+    Atomics.store(heartbeat, 0, 0);
+    const unwatch = watch(worker, heartbeat, limitMs, reject);
+    worker.on('message', receive).on('error', reject).postMessage(message);
+    const answer = await promise.finally(() => {
+      unwatch();
+      worker.off('message', receive).off('error', reject);
+    });
+    if (answer.type === 'error') {
+      throw answer.isExpected ? new ToolError(answer.message) : new Error(answer.message);
+    }
+    if (answer.type === 'result' && answer.result.failure?.kind === 'watchdog') {
+      this.#stuck.add(seed);
+      await worker.terminate();
+    } else {
+      this.#idle.push(thread);
+    }
+    return answer;
+  }
+
+  #start(): Thread {
+    const heartbeat = new Int32Array(new SharedArrayBuffer(4));
+    const workerData: WorkerStart = { options: this.#options, heartbeat };
+    const worker = new Worker(new URL('./sim-worker.mjs', import.meta.url), { workerData });
+    this.#workers.add(worker);
+    return { worker, heartbeat };
+  }
+}

@@ -1,0 +1,113 @@
+/** Turns the argument of `backtab sim` into a simulation: a program, a cluster file or a failure file. */
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import {
+  isFailureFile,
+  readFailureFile,
+  SimulationError,
+  type FailureFile,
+  type SimNodeOptions,
+  type SimulationOptions,
+} from '../../../shim/src/sim/index.ts';
+import { isName } from '../../../shim/src/nodejs/description.ts';
+import { parseCluster, type ClusterNode } from '../cluster.ts';
+import { fileError, ToolError } from '../errors.ts';
+import { readGuestFiles } from '../guest-files.ts';
+import type { MountOption, PathPair } from '../options.ts';
+import { prepareProgram } from '../program.ts';
+import { decodeText } from '../text-file.ts';
+
+/** The options that describe a single program's node. */
+export interface ProgramOptions {
+  env: [name: string, value: string][];
+  file: PathPair[];
+  dir: PathPair[];
+  archive: MountOption[];
+}
+
+/** What to simulate. */
+export interface Target {
+  readonly options: SimulationOptions;
+  /** Present if the argument was a failure file. */
+  readonly failure?: FailureFile;
+}
+
+/** @throws ToolError if the file is none of the three, or cannot be simulated */
+export async function readTarget(
+  path: string,
+  args: readonly string[],
+  program: ProgramOptions,
+): Promise<Target> {
+  const bytes = readBytes(path);
+  if (bytes[0] === 0 && bytes[1] === 0x61) return { options: ofProgram(path, args, program) };
+  // It says why the file is no program.
+  if (path.endsWith('.wasm')) prepareProgram(path);
+  const flags = ['env', 'file', 'dir', 'archive'] as const;
+  const extra = args[0] ?? flags.flatMap((flag) => program[flag].map(() => `--${flag}`))[0];
+  if (extra !== undefined) {
+    throw new ToolError(`${extra} is for a single program, and ${path} describes its own nodes`);
+  }
+  const text = decodeText(bytes, path);
+  if (!isFailureFile(text)) return { options: ofCluster(text, path) };
+  try {
+    const failure = readFailureFile(text);
+    if (failure.hasWorkload) {
+      throw new ToolError(
+        `${path}: this failure needs its JavaScript workload; replay it with readFailureFile of backtab/sim`,
+      );
+    }
+    return { options: await failure.options(), failure };
+  } catch (error) {
+    throw error instanceof SimulationError ? new ToolError(`${path}: ${error.message}`) : error;
+  }
+}
+
+function readBytes(path: string): Uint8Array {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    throw fileError(path, error);
+  }
+}
+
+function readProgram(path: string): Uint8Array {
+  return prepareProgram(path).parts[0]?.[1] ?? new Uint8Array();
+}
+
+function ofProgram(
+  path: string,
+  args: readonly string[],
+  { env, file, dir, archive }: ProgramOptions,
+): SimulationOptions {
+  // The path as it was written would make the hash depend on the working directory.
+  const argv0 = basename(path);
+  const name = argv0.replace(/\.wasm$/, '').replaceAll('_', '-');
+  const node = {
+    ...{ name: isName(name) ? name : 'program', argv0, args, mounts: archive },
+    program: readProgram(path),
+    env: Object.fromEntries(env),
+    files: Object.fromEntries(readGuestFiles(file, dir)),
+  };
+  return { nodes: [node] };
+}
+
+function ofCluster(text: string, path: string): SimulationOptions {
+  const { network, faults, nodes } = parseCluster(text, path);
+  if (faults !== undefined) {
+    throw new ToolError(
+      `${path}: "faults" is for "backtab up"; remove it, and choose the simulation's with --faults`,
+    );
+  }
+  const programs = new Map(nodes.map((node) => [node.path, readProgram(node.path)]));
+  const ofNode = ({ description, ...node }: ClusterNode): SimNodeOptions => ({
+    ...description,
+    // The simulator refuses it by name.
+    ...(node.publish.length > 0 && { publish: node.publish }),
+    name: node.name,
+    program: programs.get(node.path) ?? new Uint8Array(),
+    files: Object.fromEntries(readGuestFiles(node.file, node.dir, '')),
+    workload: node.workload,
+    waitFor: node.waitFor.map(({ host, port }) => `${host}:${port}`),
+  });
+  return { network, nodes: nodes.map(ofNode) };
+}

@@ -1,0 +1,39 @@
+/** What the simulator needs of the real world: tasks, compilation, downloads and digests. */
+import { hex } from '../hex.ts';
+import { RealHost } from '../host/real-host.ts';
+import { fetchUrl, nameOfUrl, reasonOf } from '../urls.ts';
+import { SimulationError } from './error.ts';
+
+/** Set by the build; absent when the sources run as they are. */
+declare const BACKTAB_VERSION: string;
+
+/** The version of the package. */
+export const version = typeof BACKTAB_VERSION === 'undefined' ? 'source' : BACKTAB_VERSION;
+
+/** Creates a host in real time. The caller closes it. */
+export function realHost(): RealHost {
+  return new RealHost();
+}
+
+/** The SHA-256 digest in hexadecimal. */
+export async function sha256(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
+  return hex(new Uint8Array(await crypto.subtle.digest('SHA-256', bytes)));
+}
+
+/** Reads a URL. In Node.js, a string that is no URL is a path. */
+export async function download(location: string | URL): Promise<Uint8Array<ArrayBuffer>> {
+  const url = String(location);
+  const files = typeof process === 'object' ? process.getBuiltinModule('node:fs') : undefined;
+  try {
+    if (files !== undefined && !/^(https?|data|blob):/i.test(url)) {
+      return new Uint8Array(files.readFileSync(url.startsWith('file:') ? new URL(url) : url));
+    }
+    const base = typeof document === 'object' ? document.baseURI : undefined;
+    const response = await fetchUrl(URL.parse(url, base)?.href ?? url, {});
+    if (!response.ok) throw new Error(`HTTP ${response.status}`);
+    return new Uint8Array(await response.arrayBuffer());
+  } catch (cause) {
+    const name = URL.canParse(url) ? nameOfUrl(url) : url;
+    throw new SimulationError(`cannot read ${name}: ${reasonOf(cause)}`, { cause });
+  }
+}

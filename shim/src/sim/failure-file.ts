@@ -1,0 +1,226 @@
+/** The file that replays a failure. docs/reference/simulation.md describes the format. */
+import { nodeFields } from '../common/description.ts';
+import {
+  boolean,
+  dictionary,
+  integer,
+  JsonValue,
+  list,
+  object,
+  oneOf,
+  optional,
+  string,
+  stringOf,
+  type Reader,
+} from '../json.ts';
+import { sha256, version } from './engine.ts';
+import { SimulationError } from './error.ts';
+import { readFamilies, type SimNodeOptions, type SimulationOptions } from './options.ts';
+import { failureKinds, type Failure, type FaultPlace } from './result.ts';
+import type { FailedRun } from './search.ts';
+import type { Setup } from './setup.ts';
+
+type Bytes = Uint8Array<ArrayBuffer>;
+
+const FORMAT = 'backtab-failure';
+const FORMAT_VERSION = 1;
+
+/** The bytes that one call of `String.fromCharCode` takes. */
+const BASE64_PIECE = 3 << 12;
+
+const digest = stringOf('a SHA-256 digest', (text) => /^[0-9a-f]{64}$/.test(text));
+
+const duration: Reader<number> = (value) => {
+  if (typeof value.raw !== 'number' || value.raw < 0) throw value.wrong('a time in milliseconds');
+  return value.raw;
+};
+
+const { args, env, ip, domain, policy, httpPort, maxInstances, requestsPerInstance } = nodeFields;
+
+const sharedFields = { args, env, ip, domain, policy, httpPort, maxInstances, requestsPerInstance };
+
+const readNode = object({
+  name: string,
+  argv0: string,
+  program: digest,
+  workload: boolean,
+  waitFor: list(string),
+  files: dictionary(digest),
+  mounts: list(
+    object({ path: string, readOnly: boolean, disk: optional(string), archive: optional(digest) }),
+  ),
+  ...sharedFields,
+});
+
+const readDocument = object({
+  format: string,
+  version: integer,
+  backtab: string,
+  seed: integer,
+  hash: string,
+  failure: object({ kind: oneOf(...failureKinds), node: optional(string), message: string }),
+  families: readFamilies,
+  timeLimitMs: optional(duration),
+  faults: list(
+    object({
+      ...{ node: string, kind: string, event: string, index: integer },
+      ...{ timeMs: optional(duration), text: optional(string) },
+    }),
+  ),
+  network: string,
+  hasWorkload: boolean,
+  nodes: list(readNode),
+  contents: optional(dictionary(string), {}),
+});
+
+/** A failure file that has been read. */
+export interface FailureFile {
+  /** The version of backtab that wrote it. Another version can run the seed differently. */
+  readonly backtab: string;
+  /** The seed to replay. */
+  readonly seed: number;
+  /** The faults to replay. */
+  readonly faults: readonly FaultPlace[];
+  /** The hash that the replay must have. */
+  readonly hash: string;
+  /** What went wrong. */
+  readonly failure: Pick<Failure, 'kind' | 'node' | 'message'>;
+  /** Whether the run had a JavaScript workload. The file does not contain it, so the caller must add it. */
+  readonly hasWorkload: boolean;
+  /** The programs and files that it names and does not contain. */
+  readonly missing: readonly { readonly name: string; readonly sha256: string }[];
+  /**
+   * Returns the options for `simulation`.
+   *
+   * @param supplied - The missing programs and files, in any order.
+   * @throws SimulationError if one is still missing.
+   */
+  options(supplied?: readonly Uint8Array[]): Promise<SimulationOptions>;
+}
+
+/** Writes the text of a failure file. */
+export async function writeFailureFile(
+  setup: Setup,
+  { seed, hash, faults, failure: { kind, node, message } }: FailedRun,
+  embed: boolean,
+): Promise<string> {
+  const contents: Record<string, string> = {};
+  const add = async (bytes: Bytes): Promise<string> => {
+    const key = await sha256(bytes);
+    if (embed) contents[key] ??= toBase64(bytes);
+    return key;
+  };
+  const nodes = [];
+  for (const { name, description, ...each } of setup.nodes) {
+    const files: Record<string, string> = {};
+    for (const [path, bytes] of Object.entries(each.files)) files[path] = await add(bytes);
+    const mounts = [];
+    for (const { path, readOnly, ...mount } of each.mounts.slice(1)) {
+      const disk = description.mounts.find((given) => given.path === path)?.disk;
+      const archive = 'archive' in mount ? await add(mount.archive) : undefined;
+      mounts.push({ path, readOnly, disk, archive });
+    }
+    nodes.push({
+      ...{ name, argv0: description.argv0, program: await add(each.binary) },
+      ...Object.fromEntries(Object.entries(description).filter(([key]) => key in sharedFields)),
+      ...{ workload: each.isWorkload, files, mounts },
+      waitFor: each.waitFor.map(({ host, port }) => `${host}:${port}`),
+    });
+  }
+  const document = {
+    ...{ format: FORMAT, version: FORMAT_VERSION, backtab: version, seed, hash },
+    failure: { kind, node, message },
+    ...{ families: setup.families, timeLimitMs: setup.timeLimitMs },
+    faults: faults.map((fault) => ({ ...fault, detail: undefined })),
+    ...{ network: setup.network, hasWorkload: setup.workload !== undefined, nodes },
+    ...(embed && { contents }),
+  };
+  return `${JSON.stringify(document, undefined, 2)}\n`;
+}
+
+/** Whether a text looks like a failure file, valid or not. */
+export function isFailureFile(text: string): boolean {
+  return /"format"\s*:\s*"backtab-failure"/.test(text);
+}
+
+/**
+ * Reads the text of a failure file.
+ *
+ * @throws SimulationError if it is none, or has a newer format.
+ */
+export function readFailureFile(text: string): FailureFile {
+  const document = parse(text);
+  const { backtab, seed, faults, hash, failure, hasWorkload, contents } = document;
+  const needed = document.nodes.flatMap((node) => [
+    { name: node.argv0, sha256: node.program },
+    ...Object.entries(node.files).map(([name, key]) => ({ name, sha256: key })),
+    ...node.mounts.flatMap(({ path, archive }) => (archive ? { name: path, sha256: archive } : [])),
+  ]);
+  const distinct = new Map(needed.map((each) => [each.sha256, each]));
+  const missing = [...distinct.values()].filter((each) => !(each.sha256 in contents));
+  const options = async (supplied: readonly Uint8Array[] = []): Promise<SimulationOptions> => {
+    const found = new Map<string, Bytes>();
+    const given = [...supplied.map((bytes) => new Uint8Array(bytes)), new Uint8Array(0)];
+    for (const bytes of [...Object.values(contents).map(fromBase64), ...given]) {
+      found.set(await sha256(bytes), bytes);
+    }
+    const get = (key: string): Bytes => {
+      const bytes = found.get(key);
+      if (bytes !== undefined) return bytes;
+      throw new SimulationError(
+        `the failure needs ${distinct.get(key)?.name} with the SHA-256 digest ${key}; supply exactly that file`,
+      );
+    };
+    const nodes = document.nodes.map((node): SimNodeOptions => ({
+      ...node,
+      program: get(node.program),
+      files: Object.fromEntries(Object.entries(node.files).map(([path, key]) => [path, get(key)])),
+      mounts: node.mounts.map(({ archive, ...mount }) => ({
+        ...mount,
+        ...(archive && { archive: get(archive) }),
+      })),
+    }));
+    const { families, network, timeLimitMs } = document;
+    return { nodes, faults: families, network, ...(timeLimitMs && { timeLimitMs }) };
+  };
+  return { backtab, seed, faults, hash, failure, hasWorkload, missing, options };
+}
+
+function parse(text: string): ReturnType<typeof readDocument> {
+  if (!isFailureFile(text)) throw new SimulationError('this is not a failure file of backtab sim');
+  try {
+    const value = new JsonValue(JSON.parse(text));
+    const given = new Map(value.entries()).get('version')?.raw;
+    if (typeof given === 'number' && given > FORMAT_VERSION) {
+      throw new SimulationError(
+        `the failure file has format ${given}, and this backtab reads up to ${FORMAT_VERSION}; update backtab`,
+      );
+    }
+    return readDocument(value);
+  } catch (cause) {
+    if (!(cause instanceof SyntaxError || cause instanceof TypeError)) throw cause;
+    throw new SimulationError(`the failure file is damaged: ${cause.message}`, { cause });
+  }
+}
+
+function toBase64(bytes: Uint8Array): string {
+  const pieces = [];
+  for (let at = 0; at < bytes.length; at += BASE64_PIECE) {
+    pieces.push(btoa(String.fromCharCode(...bytes.subarray(at, at + BASE64_PIECE))));
+  }
+  return pieces.join('');
+}
+
+function fromBase64(text: string): Bytes {
+  let characters;
+  try {
+    characters = atob(text);
+  } catch (cause) {
+    throw new SimulationError('the failure file is damaged: its contents are not base64', {
+      cause,
+    });
+  }
+  const bytes = new Uint8Array(characters.length);
+  for (let index = 0; index < bytes.length; index++) bytes[index] = characters.charCodeAt(index);
+  return bytes;
+}

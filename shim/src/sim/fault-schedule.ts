@@ -1,0 +1,177 @@
+/**
+ * Decides at which events faults happen. The pilot run counts the events. Each seed then turns some kinds
+ * of faults on ("swarm testing", Groce et al., 2012), and picks how many there are and where.
+ */
+import type { FaultFamily, FaultKind, FaultPoint, Injection } from './model.ts';
+import { Random } from './random.ts';
+import type { FaultPlace } from './result.ts';
+
+/** The default of {@link FaultKind.most}. */
+const USUAL_MOST = 4;
+
+/** A follow-up is at most this many events behind the fault that causes it. */
+const FOLLOW_UP_EVENTS = 24;
+
+/** The most follow-ups in one run. */
+const MOST_FOLLOW_UPS = 8;
+
+/** The events of one kind on one node in a whole run. */
+export interface EventCount extends FaultKind {
+  readonly node: string;
+  readonly count: number;
+}
+
+/** What a schedule needs of its run. */
+export interface ScheduleOwner {
+  readonly seed: number;
+  readonly isHealed: boolean;
+  has(family: FaultFamily): boolean;
+  /** Returns what describes the fault. */
+  injected(place: FaultPlace): Injection['describe'];
+}
+
+/** Where the faults of a run come from: a list, or the seed and the pilot's counts. */
+export type FaultSource =
+  | { readonly places: readonly FaultPlace[] }
+  | { readonly census: readonly EventCount[] };
+
+class Point implements FaultPoint {
+  readonly node: string;
+  readonly kind: FaultKind;
+  count = 0;
+  /** Whether its model decides. */
+  isSteered = false;
+  /** The numbers of the events that have a fault. */
+  readonly due: Set<number>;
+  readonly #schedule: FaultSchedule;
+
+  constructor(schedule: FaultSchedule, node: string, kind: FaultKind, due: Set<number>) {
+    this.#schedule = schedule;
+    this.node = node;
+    this.kind = kind;
+    this.due = due;
+  }
+
+  next(wanted?: boolean): Injection | undefined {
+    this.count++;
+    this.isSteered = wanted !== undefined;
+    const isDue =
+      wanted !== undefined && !this.#schedule.isExplicit
+        ? wanted
+        : this.due.size > 0 && this.due.has(this.count);
+    return isDue ? this.#schedule.inject(this) : undefined;
+  }
+}
+
+/** The fault points of one run. */
+export class FaultSchedule {
+  /** Whether the faults were given as a list. */
+  readonly isExplicit: boolean;
+  readonly #owner: ScheduleOwner;
+  readonly #random: Random;
+  readonly #points = new Map<string, Point>();
+  readonly #due = new Map<string, Set<number>>();
+  /** The counts of the families that are on, by kind. */
+  readonly #kinds: readonly (readonly EventCount[])[] = [];
+  readonly #followUpChance: number = 0;
+  #followUps = 0;
+
+  constructor(owner: ScheduleOwner, source: FaultSource) {
+    this.#owner = owner;
+    this.#random = new Random(owner.seed, 'faults');
+    this.isExplicit = 'places' in source;
+    if ('places' in source) {
+      for (const place of source.places) this.#dueAt(keyOf(place.node, place)).add(place.index);
+      return;
+    }
+    const usable = source.census.filter(({ family }) => owner.has(family));
+    this.#kinds = [...Map.groupBy(usable, ({ kind }) => kind).values()];
+    this.#followUpChance = this.#random.pick([0, 0.3, 0.6]);
+    if (this.#kinds.length > 0) this.#plan();
+  }
+
+  /** The point of a kind on a node. */
+  point(node: string, kind: FaultKind): FaultPoint {
+    return this.#pointAt(node, kind);
+  }
+
+  /** The events so far, of the points that a seed can plan faults for. */
+  census(): EventCount[] {
+    return [...this.#points.values()]
+      .filter(({ count, isSteered }) => count > 0 && !isSteered)
+      .map(({ node, kind, count }) => ({ ...kind, node, count }));
+  }
+
+  /** @internal */
+  inject({ node, kind: { family, kind, event }, count, isSteered }: Point): Injection | undefined {
+    const owner = this.#owner;
+    if (owner.isHealed || !owner.has(family)) return undefined;
+    if (!isSteered && this.#random.chance(this.#followUpChance)) this.#followUp(node);
+    return {
+      random: new Random(owner.seed, 'fault', node, kind, event, count),
+      describe: owner.injected({ node, kind, event, index: count }),
+    };
+  }
+
+  #plan(): void {
+    const random = this.#random;
+    const share = random.pick([0, 0.25, 0.5, 0.5, 1]);
+    // By family first, so that one with many kinds does not crowd out the others.
+    const { family } = random.pick(random.pick(this.#kinds));
+    const families = new Set(this.#kinds.map(([first]) => first?.family));
+    const chosen = random.chance(0.5) ? family : random.pick([...families]);
+    const certain = random.pick(this.#kinds.filter(([first]) => first?.family === chosen));
+    // Faults make a run longer than the pilot.
+    const stretch = random.pick([1, 1, 1, 2]);
+    for (const counts of this.#kinds) {
+      if (counts !== certain && !random.chance(share)) continue;
+      const nodes = new Set(counts.map(({ node }) => node)).size;
+      const events = counts.reduce((sum, { count }) => sum + count, 0);
+      const most = Math.min((counts[0]?.most ?? USUAL_MOST) * nodes, Math.ceil(events / 3));
+      for (let left = Math.floor(random.scale(1, most + 1)); left > 0; left--) {
+        // Each point is as likely as another, which favors rare events, such as a rename.
+        const at = random.pick(counts);
+        const span = at.count * (left === 1 ? 1 : stretch);
+        this.#dueAt(keyOf(at.node, at)).add(1 + pickEvent(random, span));
+      }
+    }
+  }
+
+  /** Plans a fault soon after another one, such as a crash during recovery. */
+  #followUp(node: string): void {
+    if (this.#followUps++ >= MOST_FOLLOW_UPS) return;
+    const random = this.#random;
+    const counts = random.pick(this.#kinds);
+    const here = counts.filter((each) => each.node === node);
+    const at = random.pick(here.length > 0 && random.chance(0.7) ? here : counts);
+    const point = this.#pointAt(at.node, at);
+    point.due.add(point.count + Math.floor(random.scale(1, FOLLOW_UP_EVENTS)));
+  }
+
+  #pointAt(node: string, kind: FaultKind): Point {
+    const key = keyOf(node, kind);
+    let point = this.#points.get(key);
+    if (point === undefined) {
+      point = new Point(this, node, kind, this.#dueAt(key));
+      this.#points.set(key, point);
+    }
+    return point;
+  }
+
+  #dueAt(key: string): Set<number> {
+    let due = this.#due.get(key);
+    if (due === undefined) this.#due.set(key, (due = new Set()));
+    return due;
+  }
+}
+
+/** Any event, with more weight on the first and the last ones, where programs set up and finish. */
+function pickEvent(random: Random, count: number): number {
+  if (random.chance(0.75)) return random.below(count);
+  const distance = Math.floor(random.scale(1, count + 1)) - 1;
+  return random.chance(0.6) ? distance : count - 1 - distance;
+}
+
+function keyOf(node: string, { kind, event }: Pick<FaultKind, 'kind' | 'event'>): string {
+  return `${node}\n${kind}\n${event}`;
+}

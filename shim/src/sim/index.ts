@@ -1,0 +1,28 @@
+/**
+ * Deterministic simulation, in Node.js and in pages. It runs programs in one thread in virtual time,
+ * injects faults, and replays any run from its seed.
+ *
+ * @packageDocumentation
+ */
+export { simulation, SimulationFailure, type Simulation } from './simulation.ts';
+export { SimulationError } from './error.ts';
+export { faultFamilies, type FaultFamily } from './model.ts';
+export type { SimMount, SimNodeOptions, SimulationOptions } from './options.ts';
+export type { ReadFiles, RunOptions } from './run.ts';
+export type { Failure, Fault, FaultPlace, RunResult, SimEvent, ThreadStack } from './result.ts';
+export type { FailedRun, Finding, SearchOptions, SearchProgress, SearchResult } from './search.ts';
+export type { World } from './workload.ts';
+export type { SimConnection } from './connection.ts';
+export type { ExplicitFaults } from './explicit-faults.ts';
+export { readFailureFile, type FailureFile } from './failure-file.ts';
+export { formatReport, formatSummary } from './report.ts';
+/** @internal */
+export { defaultFaults } from './options.ts';
+/** @internal */
+export { isFailureFile } from './failure-file.ts';
+/** @internal */
+export { counted } from './report.ts';
+/** @internal */
+export { formatDuration } from './duration.ts';
+/** @internal */
+export { hasFailed, investigate, search, type Runner, type RunRequest } from './search.ts';

@@ -1,0 +1,264 @@
+/**
+ * The carrier of a simulated network. The nodes run the product's own TCP and UDP. This moves their
+ * frames with latency and faults, and answers for a program that is gone, as its kernel would.
+ */
+import type { Carrier, Channel } from '../../net/carrier/carrier.ts';
+import { connectionChannel, isTrunk, nodeChannel } from '../../net/directory/directory.ts';
+import {
+  dataFrame,
+  decodeConnectionFrame,
+  decodeControlFrame,
+  encodeReset,
+  type Side,
+} from '../../net/frame.ts';
+import type { Machine } from '../machine.ts';
+import { SimDirectory } from './directory.ts';
+import { SenderFaults, type Topology } from './faults.ts';
+import { Link, type Flow } from './link.ts';
+
+/** The longest time after a reboot until an idle peer learns that its connection is gone, in milliseconds. */
+const LONGEST_HALF_OPEN_MS = 30_000;
+
+type Receive = (message: unknown) => void;
+
+/** A machine's place in the network. */
+interface Port {
+  readonly machine: Machine;
+  readonly faults: SenderFaults;
+  readonly links: Map<Machine, Link>;
+  /** The open channels of its current life, by name. */
+  channels: Map<string, Receive>;
+  hasPower: boolean;
+  /** The ends that it had when it lost power. */
+  lost: End[];
+}
+
+/** One end of a TCP connection. */
+class End implements Flow {
+  lastDue = 0;
+  readonly port: Port;
+  readonly side: Side;
+  readonly channel: string;
+  /** The connection's name in events. */
+  readonly label: string;
+  peer: End = this;
+  /** Whether a fault has reset the connection, after which nothing passes. */
+  isBroken = false;
+  /** Whether it has sent the end of its stream, or a reset. */
+  hasEnded = false;
+
+  constructor(port: Port, side: Side, channel: string, label: string) {
+    this.port = port;
+    this.side = side;
+    this.channel = channel;
+    this.label = label;
+  }
+}
+
+/** The network of one run. */
+export class SimNetwork implements Topology {
+  readonly directory: SimDirectory;
+  readonly machines: Machine[] = [];
+  readonly #name: string;
+  /** By the machine, and by the name of the channel on which it takes packets. */
+  readonly #ports = new Map<Machine | string, Port>();
+  /** The client's end of each connection, by the name of its channel. */
+  readonly #connections = new Map<string, End>();
+
+  constructor(name: string) {
+    this.#name = name;
+    this.directory = new SimDirectory(name);
+  }
+
+  /** Plugs a machine in. */
+  add(machine: Machine): void {
+    this.machines.push(machine);
+    this.directory.add(machine.name, machine.number);
+    const faults = new SenderFaults(this, machine);
+    const [links, channels] = [new Map<Machine, Link>(), new Map<string, Receive>()];
+    const port = { machine, faults, links, channels, lost: [], hasPower: true };
+    this.#ports.set(machine, port).set(nodeChannel(this.#name, machine.number), port);
+  }
+
+  link(from: Machine, to: Machine): Link {
+    const { links } = this.#portOf(from);
+    let link = links.get(to);
+    if (link === undefined) links.set(to, (link = new Link(from, to)));
+    return link;
+  }
+
+  /** Creates the carrier of a machine's next life. */
+  attach(machine: Machine): Carrier {
+    const port = this.#portOf(machine);
+    const channels = (port.channels = new Map<string, Receive>());
+    port.hasPower = true;
+    for (const end of port.lost.splice(0)) {
+      const delayMs = machine.random('half-open').scale(1, LONGEST_HALF_OPEN_MS);
+      machine.run.healAfter(delayMs, () => this.#carry(end, encodeReset(end.side, false)));
+    }
+    return {
+      open: (name, receive): Channel => {
+        // Without trunks, each connection has its own delays and can overtake another.
+        if (isTrunk(name)) return { post: () => undefined, close: () => undefined };
+        channels.set(name, receive);
+        return {
+          post: (frame) => {
+            if (port.channels === channels && channels.has(name)) this.#post(port, name, frame);
+          },
+          close: () => {
+            if (!channels.delete(name) || port.channels !== channels) return;
+            // A program that ends with unsent data leaves its peer waiting for it.
+            const end = this.#endAt(port, name);
+            if (end?.hasEnded === false) this.#carry(end, encodeReset(end.side, false));
+          },
+        };
+      },
+    };
+  }
+
+  /** Takes a machine off the network without a word to its peers. */
+  powerOff(machine: Machine): void {
+    const port = this.#portOf(machine);
+    port.lost.push(...this.#endsAt(port));
+    port.channels = new Map();
+    port.hasPower = false;
+    for (const link of port.links.values()) link.dropHeld();
+  }
+
+  /** Resets the connections of a machine: all of them, or those to one other. */
+  reset(machine: Machine, other?: Machine): void {
+    for (const end of this.#endsAt(this.#portOf(machine))) {
+      if (other === undefined || end.peer.port.machine === other) this.#break(end);
+    }
+  }
+
+  #endsAt(port: Port): End[] {
+    return [...port.channels.keys()].flatMap((name) => this.#endAt(port, name) ?? []);
+  }
+
+  #endAt(port: Port, channel: string): End | undefined {
+    const client = this.#connections.get(channel);
+    return client?.port === port ? client : client?.peer;
+  }
+
+  #portOf(machine: Machine): Port {
+    const port = this.#ports.get(machine);
+    if (port === undefined) throw new Error(`${machine.name} is not in the network`);
+    return port;
+  }
+
+  #post(port: Port, channel: string, frame: ArrayBuffer): void {
+    const end = this.#endAt(port, channel);
+    if (end === undefined) this.#postPacket(port, channel, frame);
+    else this.#postSegment(end, frame);
+  }
+
+  #postPacket(from: Port, channel: string, frame: ArrayBuffer): void {
+    const packet = decodeControlFrame(frame);
+    const to = this.#ports.get(channel);
+    if (packet === undefined || to === undefined) return;
+    const [sender, receiver] = [from.machine, to.machine];
+    const link = this.link(sender, receiver);
+    const ports = `${packet.source.port} > ${packet.destination.port}`;
+    let [text, delays] = [`UDP ${ports}: port unreachable`, [0]];
+    if (packet.type === 'syn') {
+      text = `TCP ${ports}: connect`;
+      this.#connect(from, to, connectionChannel(this.#name, packet.token), packet);
+    }
+    const payload = packet.type === 'datagram' ? packet.payload : undefined;
+    if (payload !== undefined) text = `UDP ${ports}: ${payload.length} bytes`;
+    sender.record('message', text, payload, receiver.name);
+    if (packet.type !== 'unreachable') from.faults.message(link);
+    if (payload !== undefined) delays = from.faults.datagram(link);
+    for (const delayMs of delays) {
+      link.sendPacket(delayMs, () => {
+        if (to.channels.has(channel) && receiver.crashPoint?.('receive') === true) return;
+        const receive = to.channels.get(channel);
+        if (receive !== undefined) receiver.record('receive', text, undefined, sender.name);
+        receive?.(frame.slice(0));
+      });
+    }
+    if (payload !== undefined) sender.crashPoint?.('send');
+  }
+
+  #connect(
+    from: Port,
+    to: Port,
+    channel: string,
+    { source, destination }: Record<'source' | 'destination', { readonly port: number }>,
+  ): void {
+    if (this.#connections.has(channel)) return;
+    const client = new End(from, 'client', channel, `TCP ${source.port} > ${destination.port}`);
+    const server = new End(to, 'server', channel, `TCP ${destination.port} > ${source.port}`);
+    [client.peer, server.peer] = [server, client];
+    this.#connections.set(channel, client);
+  }
+
+  #postSegment(end: End, frame: ArrayBuffer): void {
+    if (end.isBroken) return;
+    const segment = decodeConnectionFrame(frame, end.side);
+    const [sender, receiver] = [end.port.machine, end.peer.port.machine];
+    if (segment?.type !== 'data') {
+      if (segment?.type === 'fin' || segment?.type === 'reset') {
+        end.hasEnded = true;
+        const what = segment.type === 'fin' ? 'end of stream' : 'reset';
+        sender.record('message', `${end.label}: ${what}`, undefined, receiver.name);
+      }
+      this.#carry(end, frame);
+      return;
+    }
+    const { offset, payload } = segment;
+    const link = this.link(sender, receiver);
+    sender.record('message', `${end.label}: ${payload.length} bytes`, payload, receiver.name);
+    end.port.faults.message(link);
+    const { delayMs, prompt, reset } = end.port.faults.segment(link, payload.length);
+    const part = (start: number, stop: number): ArrayBuffer => {
+      const made = dataFrame(end.side, offset + start, stop - start);
+      made.payload.set(payload.subarray(start, stop));
+      return made.frame;
+    };
+    if (reset !== 'before') {
+      if (prompt > 0) this.#carry(end, part(0, prompt));
+      this.#carry(end, prompt > 0 ? part(prompt, payload.length) : frame, delayMs);
+    }
+    if (reset !== undefined) this.#break(end);
+    sender.crashPoint?.('send');
+  }
+
+  /** Resets a connection in the middle, as a firewall does. What is in flight still arrives. */
+  #break(end: End): void {
+    for (const each of [end, end.peer]) {
+      each.isBroken = true;
+      this.#carry(each, encodeReset(each.side, false));
+    }
+  }
+
+  /** Sends a frame to the other end. */
+  #carry(end: End, frame: ArrayBuffer, delayMs = 0): void {
+    const link = this.link(end.port.machine, end.peer.port.machine);
+    link.sendReliably(end, delayMs, () => this.#arrive(end, frame));
+  }
+
+  #arrive(from: End, frame: ArrayBuffer): void {
+    const { peer: end } = from;
+    const { machine } = end.port;
+    const segment = decodeConnectionFrame(frame, from.side);
+    const isData = segment?.type === 'data';
+    if (isData && end.port.channels.has(end.channel)) machine.crashPoint?.('receive');
+    const receive = end.port.channels.get(end.channel);
+    if (receive !== undefined) {
+      const sender = from.port.machine.name;
+      if (isData) {
+        machine.record(
+          'receive',
+          `${from.label}: ${segment.payload.length} bytes`,
+          undefined,
+          sender,
+        );
+      }
+      receive(frame);
+    } else if (end.port.hasPower && segment?.type !== 'reset' && segment?.type !== 'ack') {
+      this.#carry(end, encodeReset(end.side, false));
+    }
+  }
+}

@@ -1,0 +1,294 @@
+import { openReadOnlyDisk } from '../disk/index.ts';
+import type { WorkerOutcome } from '../common/protocol.ts';
+import { waitForListener } from '../net/directory/wait-for-listener.ts';
+import type { Stack } from '../net/stack.ts';
+import type { InputSource, OutputSink } from '../wasi/cli.ts';
+import { alwaysReady } from '../wasi/io.ts';
+import { Outside } from '../wasi/outside.ts';
+import { Mounts, type Mounted } from '../worker/mounts.ts';
+import { startNode, type NodeParts, type RunningNode } from '../worker/run-node.ts';
+import { createSimDisk } from './disk/index.ts';
+import { formatDuration } from './duration.ts';
+import { SimulationError } from './error.ts';
+import { Machine } from './machine.ts';
+import type { FaultPoint, Life, SimDisk } from './model.ts';
+import type { Random } from './random.ts';
+import type { ThreadStack } from './result.ts';
+import type { Run } from './run.ts';
+import { copyMedium, openMedium, type NodeSetup } from './setup.ts';
+
+/** The range of the time for which a node is down after each kind of crash, in milliseconds. */
+const downtimeMs = { kill: [1, 10_000], power: [50, 20_000] } as const;
+
+/** A server that aborts this soon after an I/O error has reacted to it, in milliseconds. */
+const ABORT_AFTER_ERROR_MS = 1000;
+
+/** What a program may write at once. Its output never blocks. */
+const OUTPUT_ROOM = 1 << 20;
+
+const SIGABRT = 6;
+
+const noInput: InputSource = { ...alwaysReady, take: () => undefined };
+
+/** The two kinds of crash. */
+export type Crash = keyof typeof downtimeMs;
+
+/** What a node holds from one start to the next. */
+interface Current {
+  readonly life: Life;
+  readonly end: AbortController;
+  running?: RunningNode;
+  stack?: Stack;
+  mounts?: Mounts;
+  /** A program can crash only while it runs. */
+  state: 'starting' | 'running' | 'exited' | 'crashed';
+  /** When it was last given an I/O error. */
+  errorMs?: number;
+  /** The stacks that its end has unwound. */
+  readonly stacks: { readonly error: unknown; readonly thread: string | undefined }[];
+}
+
+/** A machine that runs a program, and restarts it on the same disks after a crash. */
+export class ProgramNode extends Machine {
+  /** Whether its program has exited for good. */
+  hasExited = false;
+  readonly #setup: NodeSetup;
+  readonly #disks = new Map<string, SimDisk>();
+  readonly #crashPoints = new Map<string, readonly [FaultPoint, FaultPoint]>();
+  #current: Current | undefined;
+  #lives = 0;
+  #holds = 0;
+  #hasLostPower = false;
+
+  constructor(run: Run, setup: NodeSetup) {
+    super(run, setup.name, setup.number, setup.isWorkload);
+    this.#setup = setup;
+  }
+
+  /** The file systems of the running program. */
+  get mounts(): Mounts | undefined {
+    return this.#current?.state === 'crashed' ? undefined : this.#current?.mounts;
+  }
+
+  /** Whether its program has begun and not ended. */
+  get isRunning(): boolean {
+    return this.#current?.state === 'running';
+  }
+
+  /** Starts the program for the first time, once the ports that it waits for listen. */
+  async boot(): Promise<void> {
+    for (const mount of this.#setup.mounts) {
+      if (!('medium' in mount) || !mount.isPersistent) continue;
+      this.#disks.set(mount.path, createSimDisk(this, mount.path, copyMedium(mount.medium)));
+    }
+    const start = this.#hold();
+    const { network } = this.run.setup;
+    const domain = this.#setup.description.domain ?? `${network}.internal`;
+    const { clock, network: net } = this.run;
+    for (const endpoint of this.#setup.waitFor) {
+      await waitForListener(network, { ...endpoint, domain, clock, locks: net.directory.holder() });
+    }
+    // Nodes start in any order.
+    clock.after(this.random('boot').fraction(), start);
+  }
+
+  override crashPoint(event: string): boolean {
+    if (!this.isRunning || this.isWorkload) return this.#current?.state === 'crashed';
+    let points = this.#crashPoints.get(event);
+    if (points === undefined) {
+      const point = (kind: Crash): FaultPoint => this.faultPoint({ family: kind, kind, event });
+      this.#crashPoints.set(event, (points = [point('kill'), point('power')]));
+    }
+    const [kill, power] = [points[0].next(), points[1].next()];
+    const fault = power ?? kill;
+    if (fault === undefined) return false;
+    const kind = fault === power ? 'power' : 'kill';
+    const [least, most] = downtimeMs[kind];
+    const ms = fault.random.scale(least, most);
+    const what = kind === 'kill' ? 'killed' : 'power loss';
+    fault.describe(`${what}, and restarted after ${formatDuration(ms)}`);
+    this.run.healAfter(ms, this.crash(kind, fault.random));
+    return true;
+  }
+
+  /** Ends the program now. Returns what restarts it. */
+  crash(kind: Crash, random: Random): () => void {
+    const current = this.#current;
+    if (this.hasExited || this.run.isOver) return () => undefined;
+    const wasUp = current?.state === 'starting' || current?.state === 'running';
+    if (current !== undefined) current.state = 'crashed';
+    for (const disk of this.#disks.values()) disk.crash(kind, random);
+    if (kind === 'power') {
+      this.#hasLostPower = true;
+      this.run.network.powerOff(this);
+    } else {
+      // Linux closes the sockets of a killed process as it does at an exit.
+      void current?.stack?.close('exit');
+    }
+    if (wasUp) this.record('exit', kind === 'kill' ? 'killed' : 'power loss');
+    current?.end.abort();
+    current?.running?.kill();
+    return this.#hold();
+  }
+
+  /** Ends the program at the end of the run. Resolves when its stacks are unwound. */
+  async stop(): Promise<void> {
+    const current = this.#current;
+    if (current === undefined) return;
+    if (current.state === 'crashed') current.stacks.length = 0;
+    current.state = 'crashed';
+    current.end.abort();
+    current.running?.kill();
+    await current.running?.ended;
+  }
+
+  /** Where the threads of the last life were at its end. */
+  stacks(): ThreadStack[] {
+    return (this.#current?.stacks ?? []).flatMap(({ error, thread }) => {
+      const frames = this.stackOf(error);
+      return frames === '' ? [] : { node: this.name, ...(thread && { thread }), frames };
+    });
+  }
+
+  /** The frames of the node's programs in an error's stack. */
+  stackOf(error: unknown): string {
+    return this.#setup.symbols.stackOf(error);
+  }
+
+  protected override compile(bytes: Uint8Array<ArrayBuffer>): Promise<WebAssembly.Module> {
+    return super.compile(bytes).finally(() => this.#setup.symbols.add(bytes));
+  }
+
+  /** Keeps the node down. It starts when the result has been called, and all others like it. */
+  #hold(): () => void {
+    this.#holds++;
+    const release = (): void => {
+      if (--this.#holds === 0) this.#start();
+    };
+    const { running } = this.#current ?? {};
+    return () => {
+      void Promise.resolve(running?.ended).then(() => {
+        this.run.loop.at(this.run.now(), this.name, release);
+      });
+    };
+  }
+
+  #start(): void {
+    if (this.run.isOver) return;
+    if (this.#hasLostPower) this.reboot();
+    this.#hasLostPower = false;
+    this.record('start', this.#lives === 0 ? 'start' : 'restart');
+    const stacks: Current['stacks'] = [];
+    const host = this.createHost({
+      onstep: () => this.crashPoint('step'),
+      onstackend: (error, thread) => stacks.push({ error, thread }),
+    });
+    const end = new AbortController();
+    const life: Life = {
+      node: this,
+      number: this.#lives++,
+      host,
+      signal: end.signal,
+      env: { HOSTNAME: this.name, ...this.#setup.description.env },
+      mounts: [],
+      stackOf: (error) => this.stackOf(error),
+      crashPoint: (event) => this.#current !== current || this.crashPoint(event),
+      tolerateExit: () => (current.errorMs = this.run.now()),
+    };
+    const current: Current = { life, end, stacks, state: 'starting' };
+    this.#current = current;
+    for (const model of this.run.models) model.start?.(life);
+    current.running = startNode(host, () => this.#parts(current));
+    void current.running.ended.then(({ outcome }) => {
+      end.abort();
+      // After an exit, it is an injected error in the last write-back.
+      if (outcome.reason !== 'error' || current.state === 'exited') return;
+      this.run.abort(new SimulationError(`the node "${this.name}" cannot run: ${outcome.message}`));
+    });
+  }
+
+  #parts(current: Current): NodeParts {
+    const { life } = current;
+    const { description, program } = this.#setup;
+    const outside = new Outside(life.host, () => undefined);
+    return {
+      program: Promise.resolve(program),
+      mounts: this.#mount(life).then((mounts) => (current.mounts = mounts)),
+      stack: this.joinNetwork(life.host, description).then((stack) => (current.stack = stack)),
+      cli: {
+        args: [description.argv0, ...description.args],
+        env: Object.entries(life.env),
+        cwd: '/',
+        stdin: noInput,
+        stdout: this.#sink(life, 'stdout'),
+        stderr: this.#sink(life, 'stderr'),
+        terminals: { stdin: false, stdout: false, stderr: false },
+      },
+      outside,
+      files: {},
+      outputs: [],
+      http: description,
+      trace: this.run.traceOf(this),
+      onstarted: () => (current.state = 'running'),
+      onended: (outcome) => this.#ended(current, outcome, outside.fatalSignal),
+    };
+  }
+
+  async #mount(life: Life): Promise<Mounts> {
+    const { host } = life;
+    const all: Mounted[] = [];
+    for (const { path, readOnly, ...mount } of this.#setup.mounts) {
+      if ('tree' in mount) {
+        const tree = mount.tree();
+        // The caller can still read it when the loop has stopped.
+        const read: typeof tree.read = (...range) =>
+          this.run.isOver ? tree.read(...range) : host.external(tree.read(...range));
+        all.push({ path, readOnly, disk: openReadOnlyDisk(host, { ...tree, read }) });
+      } else {
+        const opening = this.#disks.get(path)?.open(life);
+        const disk = await (opening ?? openMedium(host, copyMedium(mount.medium)));
+        all.push({ path, readOnly, disk });
+      }
+    }
+    return new Mounts([...all, ...life.mounts]);
+  }
+
+  #sink(life: Life, stream: 'stdout' | 'stderr'): OutputSink {
+    return {
+      ...alwaysReady,
+      room: () => OUTPUT_ROOM,
+      write: (bytes) => {
+        if (life.signal.aborted) return;
+        this.print(stream, bytes);
+        life.crashPoint('output');
+      },
+    };
+  }
+
+  #ended(current: Current, outcome: WorkerOutcome, signal: number | undefined): void {
+    if (current.state !== 'running') return;
+    current.state = 'exited';
+    const status = outcome.reason === 'exit' ? outcome.status : undefined;
+    this.record('exit', status === undefined ? 'trap' : `status ${status}`);
+    if (status === 0) {
+      this.hasExited = true;
+      this.run.nodeExited();
+      return;
+    }
+    const message = 'message' in outcome ? outcome.message : '';
+    const sinceError = this.run.now() - (current.errorMs ?? -Infinity);
+    const isAbort = signal === SIGABRT && sinceError < ABORT_AFTER_ERROR_MS;
+    if (!this.run.endsWith(this) && sinceError < Infinity && (status !== undefined || isAbort)) {
+      // As a supervisor does with a server that gives up on a failing disk.
+      const ms = this.random('supervisor').scale(...downtimeMs.kill);
+      this.run.healAfter(ms, this.#hold());
+    } else if (status !== undefined) {
+      const cause = signal === undefined ? '' : ` (signal ${signal})`;
+      this.run.failWith('status', this, `exited with status ${status}${cause}`);
+    } else if (message.startsWith('deadlock')) {
+      this.run.failWith('deadlock', this, message.trimEnd());
+    } else {
+      this.run.failWith('trap', this, `trapped: ${message.trimEnd()}`);
+    }
+  }
+}

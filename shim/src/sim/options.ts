@@ -1,0 +1,127 @@
+/** The description of a simulation, and what in it cannot be deterministic. */
+import { nodeFieldsOf, readNode, type NodeDescription } from '../common/description.ts';
+import { JsonValue, list, oneOf } from '../json.ts';
+import { SimulationError } from './error.ts';
+import { faultFamilies, type FaultFamily } from './model.ts';
+import type { World } from './workload.ts';
+
+/** The options of `spawn` that have a meaning in a simulation. */
+type SpawnFields = Pick<
+  NodeDescription,
+  | 'argv0'
+  | 'args'
+  | 'env'
+  | 'ip'
+  | 'domain'
+  | 'policy'
+  | 'httpPort'
+  | 'maxInstances'
+  | 'requestsPerInstance'
+  | 'cacheSize'
+>;
+
+/** A further file system of a simulated node. */
+export interface SimMount {
+  /** The mount point. */
+  readonly path: string;
+  /** Any name makes it a disk that survives restarts. Without this or `archive`, each restart empties it. */
+  readonly disk?: string;
+  /** An image or tar archive, or its URL or path. It is read-only. */
+  readonly archive?: Uint8Array | string | URL;
+  /** Whether writes fail with `EROFS`. */
+  readonly readOnly?: boolean;
+}
+
+/** A node of a simulation. It has a disk at `/`, which starts with `files` in every run. */
+export interface SimNodeOptions extends Partial<SpawnFields> {
+  /** The host name. The default is `node-1` for the first node, and so on. */
+  readonly name?: string;
+  /** The program, or its URL. In Node.js, a string can also be a path. */
+  readonly program: Uint8Array | string | URL;
+  /** Files by absolute path: their contents, or a URL to read them from. A path that ends in `/` is a directory. */
+  readonly files?: Readonly<Record<string, Uint8Array | string | URL>>;
+  /** More file systems. */
+  readonly mounts?: readonly SimMount[];
+  /** Whether the run ends when this node and all other workloads have exited. A workload is never killed. */
+  readonly workload?: boolean;
+  /** Ports that must listen before its first start, each as `HOST:PORT`. */
+  readonly waitFor?: readonly string[];
+}
+
+/** What to simulate. */
+export interface SimulationOptions {
+  /** The programs. If neither they nor the simulation have a workload, a run ends when all have exited. */
+  readonly nodes: readonly SimNodeOptions[];
+  /** The families of faults that seeds inject. The default is `threads`. */
+  readonly faults?: readonly FaultFamily[];
+  /**
+   * A client in JavaScript. It is called in each run, on a node named `workload`, and fails the run by
+   * throwing. It must take time, randomness and sockets only from `world`.
+   */
+  readonly workload?: (world: World) => Promise<void>;
+  /**
+   * The virtual time within which a run must end, in milliseconds. Faults end after half of it. The
+   * default is 10 minutes, or ten times as long as a run without faults if that is more.
+   */
+  readonly timeLimitMs?: number;
+  /** The name of the network, which is part of host names such as `db.default.internal`. */
+  readonly network?: string;
+}
+
+/** The families of faults that are on by default: what also happens on a healthy machine. */
+export const defaultFaults: readonly FaultFamily[] = ['threads'];
+
+/** Reads a list of families, and returns them in their usual order. */
+export function readFamilies(value: JsonValue): FaultFamily[] {
+  const given = list(oneOf(...faultFamilies))(value);
+  return faultFamilies.filter((family) => given.includes(family));
+}
+
+/** The options of a node that lead out of the simulation, each with what to do instead. */
+const outsideOptions = {
+  connect: 'lets it reach outside servers; run those as nodes',
+  gateway: 'lets it reach outside servers; run those as nodes',
+  publish: 'lets outside clients reach it; run those as workloads',
+};
+
+const ownOptions = ['program', 'files', 'workload', 'waitFor'];
+
+/**
+ * Validates the options that a simulated node shares with any other.
+ *
+ * @throws SimulationError for what cannot be deterministic, and TypeError for what is invalid
+ */
+export function describeNode(node: SimNodeOptions, index: number): NodeDescription {
+  const value = new JsonValue(node, ['nodes', index]);
+  const given = new Map(value.entries().filter(([, { raw }]) => raw !== undefined));
+  const refuse = (what: string, why: string): never => {
+    const name = node.name ?? `node-${index + 1}`;
+    throw new SimulationError(`the node "${name}" cannot be deterministic: ${what} ${why}`);
+  };
+  for (const [key, why] of Object.entries(outsideOptions)) {
+    const raw = given.get(key)?.raw;
+    if (Array.isArray(raw) ? raw.length > 0 : raw !== undefined) refuse(`"${key}"`, why);
+    given.delete(key);
+  }
+  const fields = nodeFieldsOf(node);
+  for (const [key, member] of given) {
+    if (!(key in fields) && !ownOptions.includes(key)) throw member.error('unknown option');
+  }
+  const mounts = node.mounts?.map((mount) => ({
+    ...mount,
+    readOnly: mount.readOnly ?? mount.archive !== undefined,
+    archive: mount.archive === undefined ? undefined : 'archive',
+  }));
+  const description = readNode(new JsonValue({ ...fields, mounts }, value.path));
+  if (typeof description.carrier === 'object') {
+    refuse(
+      '"carrier"',
+      'is a NATS server; remove it, since all nodes run in one simulated network',
+    );
+  }
+  for (const { path, directory } of description.mounts) {
+    if (directory === undefined) continue;
+    refuse(`the mount at ${path} ("bind")`, 'is a directory of this machine; copy its files in');
+  }
+  return description;
+}

@@ -1,0 +1,93 @@
+/** What a run produces. All of it can be cloned, and all but events can be serialized as JSON. */
+
+/** The place of a fault: the nth event of some kind on a node. */
+export interface FaultPlace {
+  /** The node's name. */
+  readonly node: string;
+  /** What happens, such as `kill`, `partition` or `clock-jump`. */
+  readonly kind: string;
+  /** What is counted, such as `write`, `sync` or `message`. */
+  readonly event: string;
+  /** The number of the event, from 1, over all restarts of the node. */
+  readonly index: number;
+}
+
+/** A fault that has happened. */
+export interface Fault extends FaultPlace {
+  /** The virtual time in milliseconds. */
+  readonly timeMs: number;
+  /** What it did, in words. */
+  readonly text: string;
+  /** More lines, such as the stack of a stalled thread. */
+  readonly detail?: string;
+}
+
+/** The ways in which a run can fail. */
+export const failureKinds = [
+  'status',
+  'trap',
+  'deadlock',
+  'assertion',
+  'time-limit',
+  'watchdog',
+] as const;
+
+/** Where a thread was when its run failed. */
+export interface ThreadStack {
+  /** The node's name. */
+  readonly node: string;
+  /** The thread's name or number. It is absent for the main thread. */
+  readonly thread?: string;
+  /** One line for each function, the innermost first. Programs built with `-g` have source lines. */
+  readonly frames: string;
+}
+
+/** Why a run failed. */
+export interface Failure {
+  /** The way in which it failed. */
+  readonly kind: (typeof failureKinds)[number];
+  /** The node that failed. It is absent if the run as a whole did not end. */
+  readonly node?: string;
+  /** What happened, in words. */
+  readonly message: string;
+  /** The threads of the node that failed, or of all nodes. */
+  readonly stacks: readonly ThreadStack[];
+  /** The last output of the same nodes, by name. */
+  readonly output: Readonly<Record<string, string>>;
+}
+
+/** The result of one run. */
+export interface RunResult {
+  /** The seed of the run. */
+  readonly seed: number;
+  /** 16 hexadecimal digits that cover the schedule, messages, writes, output and faults, with their times. */
+  readonly hash: string;
+  /** The virtual time at the end, in milliseconds. */
+  readonly timeMs: number;
+  /** The number of steps. A step is one task of one node, such as a timer or the arrival of a message. */
+  readonly steps: number;
+  /** The faults that were injected, in order. */
+  readonly faults: readonly Fault[];
+  /** Absent if the run passed. */
+  readonly failure?: Failure;
+  /** For the message of each `sometimes` or `reachable` assertion, whether it held in this run. */
+  readonly coverage: readonly (readonly [message: string, held: boolean])[];
+}
+
+/** Something that happened in a run. */
+export interface SimEvent {
+  /** The step in which it happened, from 1. */
+  readonly step: number;
+  /** The virtual time in milliseconds. */
+  readonly timeMs: number;
+  /** The node's name. */
+  readonly node: string;
+  /** Such as `start`, `exit`, `fault`, `stdout`, `stderr`, `message`, `receive`, `write`, `sync` or `syscall`. */
+  readonly type: string;
+  /** What happened, in words. It is empty for output. */
+  readonly text: string;
+  /** The output, or the payload of a message. */
+  readonly bytes?: Uint8Array;
+  /** The other node of a message. */
+  readonly peer?: string;
+}

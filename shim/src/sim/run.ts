@@ -1,0 +1,389 @@
+import type { Clock } from '../host/clock.ts';
+import type { Host } from '../host/host.ts';
+import { MAX_HOST } from '../net/address.ts';
+import type { Trace } from '../wasi/trace.ts';
+import { formatDuration } from './duration.ts';
+import { realHost } from './engine.ts';
+import { FaultSchedule, type FaultSource, type ScheduleOwner } from './fault-schedule.ts';
+import { Hash } from './hash.ts';
+import { Loop } from './loop.ts';
+import { Machine } from './machine.ts';
+import type { FaultFamily, Injection, Model, SimNode, SimRun } from './model.ts';
+import { models } from './models.ts';
+import { SimNetwork } from './network/network.ts';
+import { ProgramNode } from './node.ts';
+import { Random } from './random.ts';
+import type { Failure, Fault, FaultPlace, RunResult, SimEvent } from './result.ts';
+import { FIRST_DAY_MS, WORKLOAD_NODE, type Setup } from './setup.ts';
+import { runWorkload } from './workload.ts';
+
+const DAY_MS = 86_400_000;
+
+/** Longer than the period of a network stack's own timer, in milliseconds. */
+const HOUSEKEEPING_MS = 2000;
+
+/** Nodes that have done nothing for this long, and have no timer, are deadlocked. TCP gives up sooner. */
+const DEADLOCK_MS = 130_000;
+
+/** The steps and clock readings for which the pilot may go on beyond the time limit. */
+const PILOT_OVERTIME = 400_000;
+
+/** The frames that engines record. Programs with processes print them, so it is the same everywhere. */
+const STACK_FRAMES = 100;
+
+/** Reads the files and directories at and below a path. A directory's path ends in `/`. */
+export type ReadFiles = (
+  node: string,
+  path: string,
+) => Promise<(readonly [path: string, contents: Uint8Array])[] | undefined>;
+
+/** How to run one seed. Only `faults` changes what happens. */
+export interface RunOptions {
+  /** The faults to inject, instead of those that the seed chooses. */
+  readonly faults?: readonly FaultPlace[] | undefined;
+  /** Called for each event. */
+  readonly onevent?: ((event: SimEvent) => void) | undefined;
+  /** Adds events of the type `syscall`, as the option `trace` of `spawn` does. */
+  readonly trace?: readonly string[] | undefined;
+  /** Ends the run after this step. */
+  readonly stopAt?: number | undefined;
+  /** Called at the end, while the disks are open. `read` resolves to undefined for a node that is down. */
+  readonly onstop?: ((read: ReadFiles) => Promise<void>) | undefined;
+  /** Whether to leave out stacks, which take time to resolve. @internal */
+  readonly isQuick?: boolean | undefined;
+}
+
+/** What a run takes from its simulation. */
+export interface RunContext {
+  readonly setup: Setup;
+  readonly faults: FaultSource;
+  readonly timeLimitMs: number;
+  readonly isPilot: boolean;
+  readonly learned: Map<string, unknown>;
+  readonly heartbeat: (() => void) | undefined;
+}
+
+/** One run of one seed: its nodes, its network, and the record of what happens. */
+export class Run implements SimRun, ScheduleOwner {
+  readonly seed: number;
+  readonly setup: Setup;
+  readonly isPilot: boolean;
+  readonly isObserved: boolean;
+  readonly engine: Host = realHost();
+  readonly loop: Loop;
+  /** Timers that belong to no node. Reading it takes no time. */
+  readonly clock: Clock;
+  /** The true time at the start, in milliseconds since 1970. */
+  readonly epochMs: number;
+  readonly schedule: FaultSchedule;
+  readonly network: SimNetwork;
+  readonly nodes: readonly ProgramNode[];
+  readonly models: readonly Model[];
+  isHealed = false;
+  /** Whether the result is decided. Nothing is recorded any more. */
+  isOver = false;
+  readonly #context: RunContext;
+  readonly #options: RunOptions;
+  readonly #hash = new Hash();
+  readonly #streams = new Map<string, Random>();
+  readonly #faults: Fault[] = [];
+  readonly #coverage = new Map<string, boolean>();
+  /** What ends each lasting fault. */
+  readonly #cures = new Set<() => void>();
+  /** The nodes whose exit ends the run. */
+  readonly #awaited: readonly ProgramNode[];
+  #isWorkloadPending: boolean;
+  #limitMs: number;
+  /** When a program last read its clock, or something was recorded. */
+  #activeMs = 0;
+  #readings = 0;
+  #failure: (Pick<Failure, 'kind' | 'message'> & { readonly node?: SimNode }) | undefined;
+  #error: Error | undefined;
+
+  constructor(seed: number, context: RunContext, options: RunOptions) {
+    const { setup } = context;
+    this.seed = seed;
+    this.setup = setup;
+    this.#context = context;
+    this.#options = options;
+    this.isPilot = context.isPilot;
+    this.isObserved = options.isQuick !== true;
+    this.#limitMs = context.timeLimitMs;
+    const loop = (this.loop = new Loop(this.engine, context.heartbeat));
+    this.clock = {
+      now: () => loop.now,
+      after: (ms, callback) => {
+        const task = loop.at(loop.now + Math.max(ms, 0.1), undefined, callback);
+        return () => (task.run = undefined);
+      },
+    };
+    this.epochMs = FIRST_DAY_MS + DAY_MS + this.random('epoch').below(DAY_MS);
+    this.schedule = new FaultSchedule(this, context.faults);
+    this.network = new SimNetwork(setup.network);
+    this.nodes = setup.nodes.map((node) => new ProgramNode(this, node));
+    for (const node of this.nodes) this.network.add(node);
+    this.#isWorkloadPending = setup.workload !== undefined;
+    const marked = this.nodes.filter(({ isWorkload }) => isWorkload);
+    this.#awaited = marked.length > 0 || this.#isWorkloadPending ? marked : this.nodes;
+    this.models = models.map((create) => create(this));
+  }
+
+  /** Runs to the end. @throws SimulationError if a node cannot run */
+  async execute(): Promise<RunResult> {
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = STACK_FRAMES;
+    try {
+      this.loop.at(0, undefined, () => this.#begin());
+      await this.loop.run((due) => this.#proceed(due));
+      this.isOver = true;
+      const result = this.#result();
+      if (this.#options.onstop && this.#error === undefined) {
+        await this.#inspect(this.#options.onstop);
+      }
+      await this.#stopNodes();
+      if (this.#error !== undefined) throw this.#error;
+      return { ...result, ...(this.#failure && { failure: this.#describe(this.#failure) }) };
+    } finally {
+      this.isOver = true;
+      Error.stackTraceLimit = stackTraceLimit;
+      this.engine.close();
+    }
+  }
+
+  /** The result of a run whose current step never ends. @param error - created on top of its stack */
+  interrupt(error: Error): RunResult {
+    const node = this.nodes.find(({ name }) => name === this.loop.current?.owner);
+    const frames = node?.stackOf(error) ?? '';
+    const failure: Failure = {
+      kind: 'watchdog',
+      message:
+        'is in a loop that never yields: it makes no system call and has no preemption point',
+      ...(node && { node: node.name }),
+      stacks: node && frames !== '' ? [{ node: node.name, frames }] : [],
+      output: node ? { [node.name]: node.output } : {},
+    };
+    return { ...this.#result(), failure };
+  }
+
+  has(family: FaultFamily): boolean {
+    return this.setup.families.includes(family);
+  }
+
+  now(): number {
+    return this.loop.now;
+  }
+
+  random(purpose: string): Random {
+    let stream = this.#streams.get(purpose);
+    if (stream === undefined) {
+      this.#streams.set(purpose, (stream = new Random(this.seed, 'run', purpose)));
+    }
+    return stream;
+  }
+
+  learned<Value>(key: string, create: () => Value): Value {
+    const { learned } = this.#context;
+    if (!learned.has(key)) learned.set(key, create());
+    // cast: one model uses each key.
+    return learned.get(key) as Value;
+  }
+
+  mix(word: number): void {
+    if (!this.isOver) this.#hash.word(word);
+  }
+
+  /** Adds an event to the hash, and shows it to the observer. */
+  record(node: Machine, type: string, text: string, bytes?: Uint8Array, peer?: string): void {
+    if (this.isOver) return;
+    this.#activeMs = this.loop.now;
+    this.#hash.number(this.loop.now).word(node.number).text(type).text(text);
+    if (bytes !== undefined) this.#hash.bytes(bytes);
+    if (this.#options.onevent === undefined) return;
+    this.#show(node, { type, text, ...(bytes && { bytes: bytes.slice() }), ...(peer && { peer }) });
+  }
+
+  /** What shows the system calls of a node, if they are wanted. */
+  traceOf(node: Machine): Trace | undefined {
+    const packages = this.#options.trace;
+    const write = (text: string): void => this.#show(node, { type: 'syscall', text });
+    return packages && { packages, clock: this.clock, write };
+  }
+
+  injected(place: FaultPlace): Injection['describe'] {
+    if (this.isOver) return () => undefined;
+    const fault = { ...place, timeMs: this.loop.now, text: place.kind };
+    this.#faults.push(fault);
+    return (text, detail) => {
+      Object.assign(fault, { text }, this.isObserved && detail && { detail: detail() });
+      const node = this.network.machines.find(({ name }) => name === place.node);
+      node?.record('fault', text);
+    };
+  }
+
+  healAfter(ms: number, heal: () => void): void {
+    const cure = (): void => {
+      if (this.#cures.delete(cure)) heal();
+    };
+    this.#cures.add(cure);
+    if (this.isHealed) this.loop.at(this.loop.now, undefined, cure);
+    else if (ms !== Infinity) this.loop.at(this.loop.now + ms, undefined, cure);
+  }
+
+  /** Ends all lasting faults, and injects no more. */
+  heal(): void {
+    this.isHealed = true;
+    for (const cure of [...this.#cures]) cure();
+  }
+
+  /** Gives the run more time. */
+  extendLimit(ms: number): void {
+    this.#limitMs += ms;
+  }
+
+  fail(node: SimNode | undefined, message: string): void {
+    this.failWith('assertion', node, message);
+  }
+
+  /** Ends the run with a failure, unless it has ended. */
+  failWith(kind: Failure['kind'], node: SimNode | undefined, message: string): void {
+    if (this.isOver) return;
+    // The message of a trap depends on the engine.
+    this.#hash.text(kind);
+    this.#failure = { kind, message, ...(node && { node }) };
+    this.isOver = true;
+  }
+
+  cover(message: string, held: boolean): void {
+    if (!this.isOver) this.#coverage.set(message, held || this.#coverage.get(message) === true);
+  }
+
+  /** Ends the run with an error of its description, or of backtab. */
+  abort(error: unknown): void {
+    if (this.isOver) return;
+    this.#error = error instanceof Error ? error : new Error(String(error));
+    this.isOver = true;
+  }
+
+  /** Whether the run waits for this node's exit. */
+  endsWith(node: ProgramNode): boolean {
+    return this.#awaited.includes(node);
+  }
+
+  /** Ends the run if no workload is left. */
+  nodeExited(): void {
+    if (this.#isWorkloadPending || this.#awaited.some(({ hasExited }) => !hasExited)) return;
+    for (const model of this.models) model.finish?.();
+    this.isOver = true;
+  }
+
+  #begin(): void {
+    for (const node of this.nodes) node.boot().catch((error: unknown) => this.abort(error));
+    const { workload } = this.setup;
+    if (workload === undefined) return;
+    let number = MAX_HOST;
+    while (this.nodes.some((node) => node.number === number)) number--;
+    const machine = new Machine(this, WORKLOAD_NODE, number, true);
+    this.network.add(machine);
+    void runWorkload(machine, workload).then(() => {
+      this.#isWorkloadPending = false;
+      this.nodeExited();
+    });
+  }
+
+  /** Decides whether the next step runs. */
+  #proceed(due: number): boolean {
+    const { loop } = this;
+    if (this.isOver || loop.steps === this.#options.stopAt) return false;
+    if (loop.readings !== this.#readings) {
+      this.#readings = loop.readings;
+      this.#activeMs = loop.now;
+    }
+    const time = Math.max(due, loop.now);
+    if (!this.isHealed && time >= this.#context.timeLimitMs / 2) {
+      const healAt = Math.max(loop.now, this.#context.timeLimitMs / 2);
+      this.isHealed = true;
+      loop.at(healAt, undefined, () => this.heal());
+      return true;
+    }
+    const isIdle = due === Infinity || loop.now - this.#activeMs > DEADLOCK_MS;
+    if (isIdle && this.#cures.size === 0 && !loop.hasTaskAfter(loop.now + HOUSEKEEPING_MS)) {
+      const message = 'deadlock: every node waits, and no timer or message is left to wake one';
+      this.failWith('deadlock', undefined, message + this.#waiting());
+    } else if (time > this.#limitMs && !this.#hasOvertime()) {
+      const limit = formatDuration(this.#limitMs);
+      const message = `the run did not end within ${limit} of virtual time`;
+      this.failWith('time-limit', undefined, message + this.#waiting());
+    } else {
+      this.#hash.number(time);
+    }
+    return this.#failure === undefined;
+  }
+
+  /** The default limit comes from the pilot, so a program that mostly sleeps gets all the time it needs. */
+  #hasOvertime(): boolean {
+    const { steps, readings } = this.loop;
+    return (
+      this.isPilot && this.setup.timeLimitMs === undefined && steps + readings < PILOT_OVERTIME
+    );
+  }
+
+  /** Names what has kept the run from ending. */
+  #waiting(): string {
+    const names = this.#awaited.filter(({ hasExited }) => !hasExited).map(({ name }) => name);
+    if (this.#isWorkloadPending) names.push(WORKLOAD_NODE);
+    if (this.network.machines.length === 1) return '';
+    const hint =
+      this.#awaited === this.nodes ? '. Mark the nodes that end a run with "workload": true' : '';
+    return `; it waits for ${names.join(', ')}${hint}`;
+  }
+
+  #show(node: Machine, event: Omit<SimEvent, 'step' | 'timeMs' | 'node'>): void {
+    if (this.isOver) return;
+    const { steps: step, now: timeMs } = this.loop;
+    try {
+      this.#options.onevent?.({ step, timeMs, node: node.name, ...event });
+    } catch (error) {
+      // It would otherwise pass for a trap of the program.
+      this.abort(error);
+    }
+  }
+
+  #result(): RunResult {
+    return {
+      seed: this.seed,
+      hash: this.#hash.toString(),
+      timeMs: this.loop.now,
+      steps: this.loop.steps,
+      faults: this.#faults,
+      coverage: [...this.#coverage],
+    };
+  }
+
+  #describe({ node, ...failure }: Pick<Failure, 'kind' | 'message'> & { node?: SimNode }): Failure {
+    const involved = this.nodes.filter((each) => node === undefined || each === node);
+    // A client's failure is often explained by what a server has printed.
+    const printing = this.network.machines.filter(({ output }) => output !== '');
+    return {
+      ...failure,
+      ...(node && { node: node.name }),
+      stacks: this.isObserved ? involved.flatMap((each) => each.stacks()) : [],
+      output: Object.fromEntries(printing.map(({ name, output }) => [name, output])),
+    };
+  }
+
+  /** Lets the caller read the disks. No step runs meanwhile. */
+  async #inspect(onstop: NonNullable<RunOptions['onstop']>): Promise<void> {
+    const read: ReadFiles = async (name, path) =>
+      await this.nodes.find((node) => node.name === name)?.mounts?.read([path]);
+    await onstop(read).catch((error: unknown) => {
+      this.#error = error instanceof Error ? error : new Error(String(error));
+    });
+  }
+
+  /** Unwinds all stacks, without which the engine would keep the programs' memories. */
+  async #stopNodes(): Promise<void> {
+    const state = { isStopped: false };
+    void Promise.all(this.nodes.map((node) => node.stop())).then(() => (state.isStopped = true));
+    await this.loop.run(() => !state.isStopped);
+  }
+}

@@ -1,0 +1,203 @@
+/** The search for a failing seed, and the shrinking of its faults. It runs seeds wherever it is told to. */
+import type { Failure, FaultPlace, RunResult } from './result.ts';
+
+/** The most runs that shrinking one failure takes. */
+const MOST_SHRINKING_RUNS = 400;
+
+/** The same after a watchdog's failure, where each run that still fails takes seconds. */
+const MOST_WATCHDOG_RUNS = 6;
+
+/** One run to make. */
+export interface RunRequest {
+  readonly seed: number;
+  /** The faults to inject, instead of those that the seed chooses. */
+  readonly faults?: readonly FaultPlace[] | undefined;
+  /** Whether stacks can be left out. */
+  readonly isQuick: boolean;
+}
+
+/** Makes a run, in this thread or in another. */
+export type Runner = (request: RunRequest) => Promise<RunResult>;
+
+/** A run that has failed. */
+export type FailedRun = RunResult & {
+  /** Why it failed. */
+  readonly failure: Failure;
+};
+
+/** A failure that was replayed and shrunk. */
+export interface Finding {
+  /** The run of the seed, with all its faults. */
+  readonly original: FailedRun;
+  /** The run with the fewest faults that fails in the same way. */
+  readonly shrunk: FailedRun;
+  /** Whether a replay had the same hash. If not, nothing was shrunk. */
+  readonly isReplayable: boolean;
+}
+
+/** How far a search has got. */
+export interface SearchProgress {
+  /** The seeds that have run. */
+  readonly done: number;
+  /** The seeds that were asked for. */
+  readonly total: number;
+  /** The seeds that have failed. */
+  readonly failed: number;
+  /** The runs that shrinking has taken, once it has begun. */
+  readonly shrinkingRuns?: number;
+}
+
+/** Which seeds to run. */
+export interface SearchOptions {
+  /** How many seeds to run, from 1, or the first and the last one. The default is 100. */
+  readonly seeds?: number | readonly [first: number, last: number] | undefined;
+  /** Whether to run all seeds, also after one has failed. */
+  readonly keepGoing?: boolean | undefined;
+  /** Called after each run. */
+  readonly onprogress?: ((progress: SearchProgress) => void) | undefined;
+  /** Aborting it rejects the search with its reason, after the current run. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What a search has found. */
+export interface SearchResult {
+  /** The number of seeds that have run. */
+  readonly runs: number;
+  /** The sum of their virtual times, in milliseconds. */
+  readonly timeMs: number;
+  /** How many faults of each kind they have injected. */
+  readonly faultCounts: Readonly<Record<string, number>>;
+  /** The seeds that have failed, in ascending order. */
+  readonly failedSeeds: readonly number[];
+  /** The failure of the lowest of them. */
+  readonly finding?: Finding;
+  /** The messages of the `sometimes` and `reachable` assertions that held in no run. */
+  readonly uncovered: readonly string[];
+}
+
+/** @throws TypeError unless the value is a seed */
+export function checkSeed(seed: unknown): void {
+  if (typeof seed === 'number' && Number.isSafeInteger(seed) && seed >= 0) return;
+  throw new TypeError(`a seed is a non-negative integer, and ${String(seed)} is none`);
+}
+
+/**
+ * Runs seeds in ascending order until one fails. The finding does not depend on the concurrency.
+ *
+ * @param concurrency - how many runs the runner can make at once
+ */
+export async function search(
+  run: Runner,
+  concurrency: number,
+  { seeds = 100, keepGoing = false, onprogress, signal }: SearchOptions,
+): Promise<SearchResult> {
+  const [first, last] = typeof seeds === 'number' ? [1, seeds] : seeds;
+  for (const seed of [first, last]) checkSeed(seed);
+  if (last < first) throw new TypeError(`there are no seeds from ${first} to ${last}`);
+  const failedSeeds: number[] = [];
+  const coverage = new Map<string, boolean>();
+  const faultCounts: Record<string, number> = {};
+  let lowest: FailedRun | undefined;
+  let [next, done, timeMs] = [first, 0, 0];
+  const progress = (): SearchProgress => ({
+    done,
+    total: last - first + 1,
+    failed: failedSeeds.length,
+  });
+  const work = async (): Promise<void> => {
+    while (next <= last && (keepGoing || lowest === undefined)) {
+      signal?.throwIfAborted();
+      const result = await run({ seed: next++, isQuick: true });
+      done++;
+      timeMs += result.timeMs;
+      for (const { kind } of result.faults) faultCounts[kind] = (faultCounts[kind] ?? 0) + 1;
+      for (const [message, held] of result.coverage) {
+        coverage.set(message, held || coverage.get(message) === true);
+      }
+      if (hasFailed(result)) {
+        failedSeeds.push(result.seed);
+        if (lowest === undefined || result.seed < lowest.seed) lowest = result;
+      }
+      onprogress?.(progress());
+    }
+  };
+  await Promise.all(Array.from({ length: concurrency }, work));
+  let shrinkingRuns = 0;
+  const counted: Runner = (request) => {
+    signal?.throwIfAborted();
+    onprogress?.({ ...progress(), shrinkingRuns: shrinkingRuns++ });
+    return run(request);
+  };
+  return {
+    ...{ runs: done, timeMs, faultCounts },
+    failedSeeds: failedSeeds.sort((a, b) => a - b),
+    uncovered: [...coverage].flatMap(([message, held]) => (held ? [] : message)).sort(),
+    ...(lowest && { finding: await investigate(counted, lowest) }),
+  };
+}
+
+/** Whether a run has failed. */
+export function hasFailed(result: RunResult): result is FailedRun {
+  return result.failure !== undefined;
+}
+
+/** Replays a failure from the list of its faults, and shrinks that. */
+export async function investigate(run: Runner, found: FailedRun): Promise<Finding> {
+  const { seed } = found;
+  const original = await run({ seed, faults: found.faults, isQuick: false });
+  if (!hasFailed(original) || original.hash !== found.hash) {
+    return { original: found, shrunk: found, isReplayable: false };
+  }
+  const fewest = await shrink(run, original);
+  const shrunk =
+    fewest === original ? original : await run({ seed, faults: fewest.faults, isQuick: false });
+  return { original, shrunk: hasFailed(shrunk) ? shrunk : original, isReplayable: true };
+}
+
+/**
+ * Leaves faults out while the failure stays the same (delta debugging, Zeller and Hildebrandt, 2002).
+ * At the end no single fault can be left out, unless the runs were used up.
+ */
+async function shrink(run: Runner, original: FailedRun): Promise<FailedRun> {
+  const { seed, failure } = original;
+  let best = original;
+  let left = failure.kind === 'watchdog' ? MOST_WATCHDOG_RUNS : MOST_SHRINKING_RUNS;
+  const tried = new Set<string>();
+  const attempt = async (faults: readonly FaultPlace[]): Promise<boolean> => {
+    const key = JSON.stringify(
+      faults.map(({ node, kind, event, index }) => [node, kind, event, index]),
+    );
+    if (tried.has(key) || left <= 0) return false;
+    tried.add(key);
+    left--;
+    const result = await run({ seed, faults, isQuick: true });
+    if (!hasFailed(result) || signatureOf(result.failure) !== signatureOf(failure)) return false;
+    // Some of the listed events may no longer have happened.
+    best = result;
+    return true;
+  };
+  if (best.faults.length === 0 || (await attempt([]))) return best;
+  // Leaving a fault out moves the events behind it, so whole kinds often go more easily than parts.
+  for (const kind of new Set(original.faults.map((fault) => fault.kind))) {
+    const others = best.faults.filter((fault) => fault.kind !== kind);
+    if (others.length < best.faults.length) await attempt(others);
+  }
+  for (let size = Math.ceil(best.faults.length / 2); left > 0;) {
+    const before = best.faults.length;
+    // From the end, where a removal leaves the earlier events as they are.
+    for (let end = before; end > 0; end = Math.min(end - size, best.faults.length)) {
+      const start = Math.max(0, end - size);
+      await attempt(best.faults.toSpliced(start, end - start));
+    }
+    if (size === 1 && best.faults.length === before) break;
+    size = Math.ceil(size / 2);
+  }
+  return best;
+}
+
+/** What makes two failures the same. Numbers in an assertion's message may be the values that it saw. */
+function signatureOf({ kind, node, message }: Failure): string {
+  const [line = ''] = message.split('\n');
+  if (kind === 'time-limit' || kind === 'deadlock') return kind;
+  return `${kind} ${node} ${kind === 'status' ? line : line.replace(/\d+/g, '0')}`;
+}

@@ -1,0 +1,245 @@
+/** What all runs of a simulation share: compiled programs, and the first contents of disks. */
+import { DEFAULT_NETWORK, checkName, type NodeDescription } from '../common/description.ts';
+import { readArchive } from '../disk/archive/open-archive.ts';
+import { piecesOf, type Source } from '../disk/archive/source.ts';
+import { DEFAULT_EXTENT_BLOCKS } from '../disk/commit/format.ts';
+import type { ReadOnlyTree } from '../disk/commit/read-only.ts';
+import { MemoryMedium, MemoryStore, openDisk, openReadOnlyDisk, type Disk } from '../disk/index.ts';
+import { tables } from '../disk/store/store.ts';
+import type { Host } from '../host/host.ts';
+import { JsonValue } from '../json.ts';
+import { parseHost } from '../net/address.ts';
+import { loadProgram, ProgramError, type Program } from '../wasi/program.ts';
+import { Mounts } from '../worker/mounts.ts';
+import { Compiler } from './compiler.ts';
+import { download, realHost, sha256 } from './engine.ts';
+import { SimulationError } from './error.ts';
+import { Loop } from './loop.ts';
+import type { FaultFamily } from './model.ts';
+import {
+  defaultFaults,
+  describeNode,
+  readFamilies,
+  type SimNodeOptions,
+  type SimulationOptions,
+} from './options.ts';
+import { Random } from './random.ts';
+import { Symbols } from './stacks.ts';
+import { VirtualHost } from './virtual-host.ts';
+
+type Bytes = Uint8Array<ArrayBuffer>;
+
+/** The time of the files that disks start with. Runs begin on the next day. */
+export const FIRST_DAY_MS = 1_767_225_600_000;
+
+/** The name of the JavaScript workload's node. */
+export const WORKLOAD_NODE = 'workload';
+
+/** A file system of a node before any run. */
+export type MountSetup = { readonly path: string; readonly readOnly: boolean } & (
+  | { readonly medium: MemoryMedium; readonly isPersistent: boolean }
+  | { readonly archive: Bytes; readonly tree: () => ReadOnlyTree }
+);
+
+/** A node before any run. */
+export interface NodeSetup {
+  readonly name: string;
+  /** The last part of its IP addresses. */
+  readonly number: number;
+  readonly description: NodeDescription & { readonly argv0: string };
+  readonly isWorkload: boolean;
+  readonly waitFor: readonly { readonly host: string; readonly port: number }[];
+  readonly binary: Bytes;
+  readonly program: Program;
+  readonly symbols: Symbols;
+  readonly files: Readonly<Record<string, Bytes>>;
+  /** The one at `/` first. */
+  readonly mounts: readonly MountSetup[];
+}
+
+/** A simulation before any run. */
+export interface Setup {
+  readonly network: string;
+  readonly families: readonly FaultFamily[];
+  readonly timeLimitMs: number | undefined;
+  readonly nodes: readonly NodeSetup[];
+  readonly workload: SimulationOptions['workload'];
+  readonly compiler: Compiler;
+}
+
+/** Validates the options, and reads and compiles what they name. */
+export async function createSetup(options: SimulationOptions): Promise<Setup> {
+  const { nodes, workload, timeLimitMs, network = DEFAULT_NETWORK } = options;
+  const known = ['nodes', 'faults', 'workload', 'timeLimitMs', 'network'];
+  for (const [key, value] of new JsonValue(options).entries()) {
+    if (!known.includes(key)) throw value.error(`unknown option (known: ${known.join(', ')})`);
+  }
+  checkName('network', network);
+  const families = readFamilies(new JsonValue(options.faults ?? defaultFaults, ['faults']));
+  if (timeLimitMs !== undefined && !(timeLimitMs > 0 && Number.isFinite(timeLimitMs))) {
+    throw new JsonValue(timeLimitMs, ['timeLimitMs']).wrong('a positive number');
+  }
+  if (!(nodes instanceof Array) || (nodes.length === 0 && workload === undefined)) {
+    throw new JsonValue(nodes, ['nodes']).wrong('at least one node');
+  }
+  const descriptions = nodes.map(describeNode);
+  const names = descriptions.map(({ name }, index) => name ?? `node-${index + 1}`);
+  const numbers = numbersOf(descriptions);
+  const allNames = workload === undefined ? names : [...names, WORKLOAD_NODE];
+  const twice = allNames.find((name, index) => allNames.indexOf(name) < index);
+  if (twice !== undefined) throw new SimulationError(`two nodes are named "${twice}"; rename one`);
+  const loader = new Loader();
+  const setups: NodeSetup[] = [];
+  for (const [index, node] of nodes.entries()) {
+    const [name = '', number = 0, description] = [
+      names[index],
+      numbers[index],
+      descriptions[index],
+    ];
+    if (description !== undefined) setups.push(await loader.node(node, description, name, number));
+  }
+  return { network, families, timeLimitMs, workload, nodes: setups, compiler: new Compiler() };
+}
+
+/** A copy of a disk's records. */
+export function copyMedium(medium: MemoryMedium): MemoryMedium {
+  const copy = new MemoryMedium();
+  for (const table of tables) {
+    copy.apply(medium.read(table, undefined).map((record) => ({ kind: 'put', table, ...record })));
+  }
+  return copy;
+}
+
+/** Opens a disk with the same layout in every engine. */
+export function openMedium(host: Host, medium: MemoryMedium): Promise<Disk> {
+  return openDisk(host, new MemoryStore(medium), { extentBlocks: DEFAULT_EXTENT_BLOCKS });
+}
+
+/** The nodes' numbers: those of their `ip`, and otherwise the first free ones. */
+function numbersOf(nodes: readonly NodeDescription[]): number[] {
+  const given = nodes.map(({ ip }) => (ip === undefined ? undefined : parseHost(ip)));
+  const twice = given.findIndex((number, index) => number && given.indexOf(number) < index);
+  if (twice !== -1) {
+    throw new SimulationError(`two nodes have the address ${nodes[twice]?.ip}; change one`);
+  }
+  let last = 0;
+  return given.map((number) => {
+    if (number !== undefined) return number;
+    while (given.includes(++last));
+    return last;
+  });
+}
+
+/** Loads what nodes have in common only once. */
+class Loader {
+  readonly #host = realHost();
+  readonly #downloads = new Map<string, Promise<Bytes>>();
+  readonly #programs = new Map<string, Program>();
+
+  async node(
+    node: SimNodeOptions,
+    description: NodeDescription,
+    name: string,
+    number: number,
+  ): Promise<NodeSetup> {
+    const binary = await this.#bytes(node.program);
+    const program = await this.#program(binary, name);
+    const files: Record<string, Bytes> = {};
+    for (const [path, given] of Object.entries(node.files ?? {})) {
+      if (!path.startsWith('/')) throw new TypeError(`files: "${path}" does not begin with "/"`);
+      files[path] =
+        typeof given === 'string' ? new TextEncoder().encode(given) : await this.#bytes(given);
+    }
+    const root = { path: '/', readOnly: false, medium: new MemoryMedium(), isPersistent: true };
+    const mounts: MountSetup[] = [root];
+    for (const { path, readOnly, disk } of description.mounts) {
+      const given = node.mounts?.findLast((mount) => mount.path === path)?.archive;
+      if (given === undefined) {
+        mounts.push({ path, readOnly, medium: new MemoryMedium(), isPersistent: Boolean(disk) });
+        continue;
+      }
+      const archive = await this.#bytes(given);
+      const tree = await readArchive(this.#host, sourceOver(archive), { name: path });
+      mounts.push({ path, readOnly: true, archive, tree });
+    }
+    await fillDisks(mounts, files);
+    const location = ArrayBuffer.isView(node.program) ? 'program' : String(node.program);
+    const argv0 = description.argv0 ?? location.replace(/[?#].*/, '').replace(/.*[\\/]/, '');
+    return {
+      ...{ name, number, binary, program, files, mounts },
+      description: { ...description, argv0 },
+      isWorkload: node.workload === true,
+      waitFor: (node.waitFor ?? []).map(parseEndpoint),
+      symbols: new Symbols(program),
+    };
+  }
+
+  #bytes(given: Uint8Array | string | URL): Promise<Bytes> {
+    if (ArrayBuffer.isView(given)) return Promise.resolve(new Uint8Array(given));
+    const bytes = this.#downloads.get(String(given)) ?? download(given);
+    this.#downloads.set(String(given), bytes);
+    return bytes;
+  }
+
+  async #program(binary: Bytes, node: string): Promise<Program> {
+    const digest = await sha256(binary);
+    try {
+      const program = this.#programs.get(digest) ?? (await loadProgram(this.#host, binary));
+      this.#programs.set(digest, program);
+      return program;
+    } catch (cause) {
+      if (!(cause instanceof ProgramError)) throw cause;
+      throw new SimulationError(`the node "${node}" cannot run: ${cause.message}`, { cause });
+    }
+  }
+}
+
+function parseEndpoint(text: string): { host: string; port: number } {
+  const [, host, port] = /^\[?(.+?)\]?:(\d{1,5})$/.exec(text) ?? [];
+  if (host === undefined) throw new JsonValue(text, ['waitFor']).wrong('HOST:PORT');
+  return { host, port: Number(port) };
+}
+
+function sourceOver(bytes: Bytes): Source {
+  const source: Source = {
+    detectsChanges: true,
+    read: (offset, length) => Promise.resolve(bytes.subarray(offset, offset + length)),
+    readWhole: (consume) => consume(piecesOf(source)),
+    reopen: () => source,
+  };
+  return source;
+}
+
+/** Writes a node's files, in virtual time, so that the disks have the same bytes everywhere. */
+async function fillDisks(all: readonly MountSetup[], files: NodeSetup['files']): Promise<void> {
+  const engine = realHost();
+  const loop = new Loop(engine);
+  const random = new Random('disks');
+  const absent = (): never => {
+    throw new Error('a disk has no use for this');
+  };
+  const host = new VirtualHost({
+    ...{ name: '', loop, bootMs: 0, timeOrigin: FIRST_DAY_MS, systemTime: () => FIRST_DAY_MS },
+    ...{ entropy: random, timers: random, locks: absent, compile: absent, instantiate: absent },
+  });
+  const fill = async (): Promise<void> => {
+    const opened = [];
+    for (const { path, ...mount } of all) {
+      const disk =
+        'tree' in mount
+          ? openReadOnlyDisk(host, mount.tree())
+          : await openMedium(host, mount.medium);
+      opened.push({ path, disk, readOnly: 'tree' in mount });
+    }
+    const mounts = new Mounts(opened);
+    await mounts.makeMountPoints();
+    await mounts.write(files);
+    await mounts.close();
+  };
+  const filled = fill();
+  try {
+    await Promise.all([filled, loop.run(() => true)]);
+  } finally {
+    engine.close();
+  }
+}

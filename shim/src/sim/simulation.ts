@@ -1,0 +1,160 @@
+import { SimulationError } from './error.ts';
+import { writeFailureFile } from './failure-file.ts';
+import type { EventCount } from './fault-schedule.ts';
+import type { SimulationOptions } from './options.ts';
+import { formatReport } from './report.ts';
+import type { RunResult } from './result.ts';
+import { Run, type RunContext, type RunOptions } from './run.ts';
+import {
+  checkSeed,
+  search,
+  type FailedRun,
+  type Finding,
+  type SearchOptions,
+  type SearchResult,
+} from './search.ts';
+import { createSetup, type Setup } from './setup.ts';
+
+/** The least default of the time limit, in milliseconds. */
+const USUAL_LIMIT_MS = 600_000;
+
+/** The default time limit as a multiple of the pilot's time. */
+const LIMIT_PER_PILOT = 10;
+
+/** Programs that are ready to run under any seed. Runs are made in the caller's thread, one at a time. */
+export interface Simulation {
+  /**
+   * Runs one seed. The same seed gives the same result in every engine.
+   *
+   * @throws SimulationError if a node cannot run. A failure of the run is part of the result.
+   */
+  run(seed: number, options?: RunOptions): Promise<RunResult>;
+  /** Runs seeds until one fails. It then replays the failure, and shrinks it to the fewest faults. */
+  search(options?: SearchOptions): Promise<SearchResult>;
+  /**
+   * Searches as a test does.
+   *
+   * @throws SimulationFailure if a seed fails, or if a `sometimes` or `reachable` assertion never held.
+   */
+  check(options?: SearchOptions): Promise<SearchResult>;
+  /**
+   * Returns the text of a file that replays a failure.
+   *
+   * @param options - With `embed: false`, programs and files are only named, by their SHA-256 digests.
+   */
+  failureFile(run: FailedRun, options?: { readonly embed?: boolean }): Promise<string>;
+  /** Returns the result of the current run, from within a step that never ends. @internal */
+  interrupt(error: Error): RunResult | undefined;
+}
+
+/** What `check` throws. Its message is the report. */
+export class SimulationFailure extends Error {
+  /** Always `SimulationFailure`. */
+  override readonly name = 'SimulationFailure';
+  /** The failure. It is absent if only an assertion never held. */
+  readonly finding: Finding | undefined;
+
+  /** @internal */
+  constructor(message: string, finding?: Finding) {
+    super(message);
+    this.finding = finding;
+  }
+}
+
+/** What the run without faults has shown. */
+interface Pilot {
+  readonly census: readonly EventCount[];
+  readonly timeLimitMs: number;
+}
+
+class Simulator implements Simulation {
+  readonly #setup: Setup;
+  readonly #heartbeat: (() => void) | undefined;
+  readonly #learned = new Map<string, unknown>();
+  #pilot: Pilot | undefined;
+  #current: Run | undefined;
+  /** Settles when the last run that was asked for has ended. */
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(setup: Setup, heartbeat: (() => void) | undefined) {
+    this.#setup = setup;
+    this.#heartbeat = heartbeat;
+  }
+
+  run(seed: number, options: RunOptions = {}): Promise<RunResult> {
+    const result = this.#queue.then(async () => {
+      checkSeed(seed);
+      const { census, timeLimitMs } = (this.#pilot ??= await this.#runPilot());
+      const faults = options.faults ? { places: options.faults } : { census };
+      return await this.#create(seed, { faults, timeLimitMs, isPilot: false }, options).execute();
+    });
+    this.#queue = result.catch(() => undefined);
+    return result;
+  }
+
+  search(options: SearchOptions = {}): Promise<SearchResult> {
+    return search(({ seed, ...request }) => this.run(seed, request), 1, options);
+  }
+
+  async check(options?: SearchOptions): Promise<SearchResult> {
+    const result = await this.search(options);
+    const { finding, uncovered } = result;
+    if (finding !== undefined) {
+      const { seed } = finding.original;
+      const replay = `Replay it with check({ seeds: [${seed}, ${seed}] }), or see its events with run(${seed}, { onevent }).`;
+      throw new SimulationFailure(`${formatReport(finding)}\n\n${replay}`, finding);
+    }
+    if (uncovered.length === 0) return result;
+    const lines = uncovered.map((message) => `\n    ${message}`).join('');
+    throw new SimulationFailure(`These assertions held in none of ${result.runs} runs:${lines}`);
+  }
+
+  failureFile(run: FailedRun, { embed = true } = {}): Promise<string> {
+    return writeFailureFile(this.#setup, run, embed);
+  }
+
+  interrupt(error: Error): RunResult | undefined {
+    return this.#current?.interrupt(error);
+  }
+
+  async #runPilot(): Promise<Pilot> {
+    const given = this.#setup.timeLimitMs;
+    const context = { faults: { places: [] }, timeLimitMs: given ?? USUAL_LIMIT_MS, isPilot: true };
+    this.#learned.clear();
+    const run = this.#create(0, context, { isQuick: true });
+    const { timeMs, failure } = await run.execute();
+    const hasEnded = failure?.kind !== 'time-limit' && failure?.kind !== 'deadlock';
+    const needed = hasEnded ? Math.ceil(timeMs * LIMIT_PER_PILOT) : 0;
+    const timeLimitMs = given ?? Math.max(USUAL_LIMIT_MS, needed);
+    return { census: run.schedule.census(), timeLimitMs };
+  }
+
+  #create(
+    seed: number,
+    context: Pick<RunContext, 'faults' | 'timeLimitMs' | 'isPilot'>,
+    options: RunOptions,
+  ): Run {
+    const shared = { setup: this.#setup, learned: this.#learned, heartbeat: this.#heartbeat };
+    return (this.#current = new Run(seed, { ...context, ...shared }, options));
+  }
+}
+
+/**
+ * Reads and compiles the programs of a simulation.
+ *
+ * @param hooks - `onheartbeat` is called very often while a run advances. A program that never yields
+ *   stops it, which a watchdog in another thread can notice.
+ * @throws SimulationError for a program that cannot run, and for an option that cannot be deterministic.
+ * @throws TypeError for an invalid option.
+ */
+export async function simulation(
+  options: SimulationOptions,
+  hooks: { readonly onheartbeat?: () => void } = {},
+): Promise<Simulation> {
+  if (!('Suspending' in WebAssembly)) {
+    throw new SimulationError(
+      'this engine has no WebAssembly JavaScript Promise Integration (JSPI); use a current browser or Node.js, or start Node.js 24 with --experimental-wasm-jspi',
+    );
+  }
+  return new Simulator(await createSetup(options), hooks.onheartbeat);
+}

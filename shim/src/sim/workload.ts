@@ -1,0 +1,126 @@
+/** A client in JavaScript that runs inside the simulation, on a node of its own. */
+import { sleep, within } from '../host/clock.ts';
+import type { Host } from '../host/host.ts';
+import {
+  socketConstructors,
+  type SocketConstructors,
+} from '../net/direct-sockets/direct-sockets.ts';
+import { waitForListener } from '../net/directory/wait-for-listener.ts';
+import { NetError } from '../net/errors.ts';
+import type { Stack } from '../net/stack.ts';
+import { connectSocket } from '../net/tcp/connect.ts';
+import { BufferedConnection, type SimConnection } from './connection.ts';
+import { explicitFaults, type ExplicitFaults } from './explicit-faults.ts';
+import type { Machine } from './machine.ts';
+
+/** The time that an attempt to connect takes before it reaches the network, in milliseconds. */
+const CONNECT_MS = 0.1;
+
+/** What a workload has instead of the real world's sockets, timers and randomness. */
+export interface World extends SocketConstructors {
+  /** The seed of the run. */
+  readonly seed: number;
+  /** Injects faults now, in addition to those that the seed chooses. */
+  readonly faults: ExplicitFaults;
+  /** The virtual time since the start of the run, in milliseconds. No fault affects it. */
+  now(): number;
+  /** Resolves after this much virtual time. */
+  sleep(ms: number): Promise<void>;
+  /** Settles as the promise does, or resolves to `undefined` after this much virtual time. */
+  within<Result>(ms: number, promise: Promise<Result>): Promise<Result | undefined>;
+  /** A seeded number from 0 (inclusive) to 1 (exclusive). */
+  random(): number;
+  /**
+   * Opens a TCP connection to a node.
+   *
+   * @param options - `timeoutMs` limits the handshake, and each later wait for the peer.
+   * @throws NetError such as `ECONNREFUSED` or `ETIMEDOUT`.
+   */
+  connect(
+    host: string,
+    port: number,
+    options?: { readonly timeoutMs?: number },
+  ): Promise<SimConnection>;
+  /** Resolves once a node listens on a TCP port. */
+  waitForListener(host: string, port: number): Promise<void>;
+  /** Prints a line as the workload's output. It is part of the hash. */
+  log(line: string): void;
+  /** Fails the run if the condition is false. */
+  always(condition: boolean, message: string): void;
+  /** Asks a search to report it if the condition is true in none of its runs. */
+  sometimes(condition: boolean, message: string): void;
+  /** Notes that this place was reached. Call `sometimes(false, message)` first to declare it. */
+  reachable(message: string): void;
+}
+
+/** Runs a workload on its machine. Resolves at its end, also if it has failed the run. */
+export async function runWorkload(
+  machine: Machine,
+  workload: (world: World) => Promise<void>,
+): Promise<void> {
+  const { run } = machine;
+  const host = machine.createHost();
+  machine.record('start', 'start');
+  try {
+    await workload(createWorld(machine, host, await machine.joinNetwork(host)));
+    machine.record('exit', 'status 0');
+  } catch (error) {
+    run.fail(machine, describeError(error));
+  }
+  // The stack is left as it is: closing it would reject what the workload no longer waits for.
+  host.close();
+  run.network.powerOff(machine);
+}
+
+function createWorld(machine: Machine, host: Host, stack: Stack): World {
+  const { run } = machine;
+  const { network } = run.setup;
+  return {
+    ...socketConstructors(() => Promise.resolve(stack)),
+    seed: run.seed,
+    faults: explicitFaults(run),
+    now: () => run.now(),
+    sleep: (ms) => {
+      // A reading tells a workload that sleeps in a loop from a deadlocked one.
+      host.now();
+      return sleep(host, ms);
+    },
+    within: (ms, promise) => within(host, ms, promise),
+    random: () => machine.random('workload').fraction(),
+    async connect(name, port, { timeoutMs } = {}) {
+      const timeout = new AbortController();
+      const expire = (): void =>
+        timeout.abort(new NetError('ETIMEDOUT', `${name} did not answer within ${timeoutMs} ms`));
+      const cancel = timeoutMs === undefined ? undefined : host.after(timeoutMs, expire);
+      try {
+        // A refusal needs no message, and a loop of attempts must still let the other nodes run.
+        await sleep(host, CONNECT_MS);
+        const socket = await connectSocket(stack, { host: name, port }, timeout.signal);
+        return new BufferedConnection(socket, host, timeoutMs);
+      } finally {
+        cancel?.();
+      }
+    },
+    waitForListener: (name, port) =>
+      waitForListener(network, {
+        ...{ host: name, port, clock: host },
+        ...{ domain: `${network}.internal`, locks: host.locks() },
+      }),
+    log: (line) => machine.print('stdout', new TextEncoder().encode(`${line}\n`)),
+    always: (condition, message) => {
+      if (!condition) run.fail(machine, describeError(new Error(`always: ${message}`)));
+    },
+    sometimes: (condition, message) => run.cover(message, condition),
+    reachable: (message) => run.cover(message, true),
+  };
+}
+
+/** The message, and the frames in the form that every engine gives them. */
+function describeError(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at |@.*:\d+$/.test(line));
+  const own = frames.filter(
+    (line) => !/node:internal|[\\/](sim[\\/][\w-]+\.ts|sim\.js):/.test(line),
+  );
+  return [error.message, ...own.map((line) => `    ${line.trim()}`)].join('\n');
+}
