@@ -83,7 +83,10 @@ int64_t DirectoryFile::Seek(int64_t offset, int whence) {
   return position_ = position;
 }
 
-long DirectoryFile::Sync(bool data_only) { return SyncInode(inode(), data_only); }
+// To a simulated disk, a full sync of its root means sync().
+long DirectoryFile::Sync(bool data_only) {
+  return SyncInode(inode(), data_only || inode().IsSimulated());
+}
 
 SYSTEM_CALL(getdents64, (int descriptor, UserAddress buffer, size_t size)) {
   const Ref<File> file = GetFile(descriptor);

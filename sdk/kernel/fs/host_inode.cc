@@ -28,6 +28,7 @@ struct Volume : Allocated {
   uint64_t device = 0;
   bool read_only = false;
   bool is_shared = false;
+  bool is_simulated = false;
 };
 
 // A name or a link's target as the host takes it. Only a shared volume has those that are not
@@ -89,8 +90,16 @@ class HostInode final : public Inode {
       RETURN_IF_ERROR(CheckPermission(R_OK));
       return Inode::Open(entry, flags, file);
     }
+    // Each open file description is told of a failed write-back, so it syncs by its own handle.
+    Ref<HostInode> own;
+    if (IsSimulated()) {
+      const long reopened = host::Reopen(handle(), O_RDONLY);
+      RETURN_IF_ERROR(reopened);
+      own = MakeRef<HostInode>(type(), volume());
+      own->Adopt(static_cast<FileHandle>(reopened), O_RDONLY);
+    }
     // Another host's devices are read and written like files.
-    file = NewRegularFile(entry, flags);
+    file = NewRegularFile(entry, flags, own.get());
     return 0;
   }
 
@@ -123,6 +132,8 @@ class HostInode final : public Inode {
   bool IsReadOnly() const override { return disk().read_only; }
 
   bool IsShared() const override { return disk().is_shared; }
+
+  bool IsSimulated() const override { return disk().is_simulated; }
 
   // Opens the file for that access. The shim checks the permission before the file's type.
   long CheckPermission(int wanted) override {
@@ -181,6 +192,10 @@ class HostInode final : public Inode {
     const FileHandle file = handle();
     const Unlocked unlocked;
     return host::SyncFile(file, data_only);
+  }
+
+  void MarkStores(bool begins) override {
+    if (IsSimulated()) host::MarkStores(handle(), begins);
   }
 
   long Lookup(std::string_view bytes, int intent, Ref<Inode>& child) override {
@@ -405,6 +420,7 @@ Ref<Inode> NewHostRoot(const host::Preopen& preopen, uint64_t device) {
   volume->device = device;
   volume->read_only = preopen.read_only;
   volume->is_shared = preopen.is_shared;
+  volume->is_simulated = preopen.is_simulated;
   const Ref<HostInode> root = MakeRef<HostInode>(S_IFDIR, volume);
   root->Adopt(preopen.directory, O_RDONLY);
   return root;

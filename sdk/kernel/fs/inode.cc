@@ -48,6 +48,7 @@ long Inode::SetTimes(Timespec, Timespec) { return -EPERM; }
 long Inode::GetSpace(Space&) { return 0; }
 bool Inode::IsReadOnly() const { return false; }
 bool Inode::IsShared() const { return false; }
+bool Inode::IsSimulated() const { return false; }
 long Inode::CheckPermission(int) { return 0; }
 long Inode::Revalidate() { return 0; }
 
@@ -66,6 +67,7 @@ int64_t Inode::Size() {
 
 long Inode::Resize(int64_t) { return -EINVAL; }
 long Inode::Sync(bool) { return 0; }
+void Inode::MarkStores(bool) {}
 int* Inode::seals() { return nullptr; }
 
 long Inode::Lookup(std::string_view, int, Ref<Inode>&) { return -ENOENT; }

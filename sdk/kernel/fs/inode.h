@@ -82,6 +82,8 @@ class Inode : public RefCounted {
   virtual bool IsReadOnly() const;
   // Whether processes outside this kernel can change the file.
   virtual bool IsShared() const;
+  // Whether the file is on a disk of the simulator, which tells apart what other disks need not.
+  virtual bool IsSimulated() const;
   // Whether the host permits R_OK and W_OK. The kernel itself enforces no modes.
   virtual long CheckPermission(int wanted);
   // Returns 0, unless the inode has vanished without a call to Remove, as those of a process in
@@ -105,6 +107,9 @@ class Inode : public RefCounted {
   virtual long Resize(int64_t size);
   // Releases the kernel lock. Also for directories.
   virtual long Sync(bool data_only);
+  // Encloses the writes, to any files, that stand for stores to shared mappings. Simulated disks
+  // apply them together, and never fail them.
+  virtual void MarkStores(bool begins);
   // The F_SEAL_ bits, or null if the file cannot have seals.
   virtual int* seals();
 

@@ -16,8 +16,8 @@
 namespace kernel {
 namespace {
 
-// The most that is appended to a shared file in one piece.
-constexpr size_t kLargestAppend = 1 << 20;
+// The most that is joined into one write to the host.
+constexpr size_t kLargestJoin = 1 << 20;
 
 long ExceedSizeLimit() {
   RaiseSignal(SIGXFSZ);
@@ -36,7 +36,7 @@ long LimitWrite(IoVector& vector, int64_t offset) {
 
 class RegularFile final : public PathFile {
  public:
-  using PathFile::PathFile;
+  RegularFile(Entry& entry, int flags, Inode* synced) : PathFile(entry, flags), synced_(synced) {}
 
   long Read(IoVector& vector) override {
     const MutexLock lock(position_mutex_);
@@ -93,7 +93,7 @@ class RegularFile final : public PathFile {
     return position_ = origin + offset;
   }
 
-  long Sync(bool data_only) override { return SyncInode(inode(), data_only); }
+  long Sync(bool data_only) override { return SyncInode(synced_ ? *synced_ : inode(), data_only); }
 
   long Ioctl(uint32_t request, UserAddress argument) override {
     if (request != FIONREAD) return -ENOTTY;
@@ -122,12 +122,14 @@ class RegularFile final : public PathFile {
     const bool has_parts = appends || may_be_mapped || vector.contiguous() < vector.remaining();
     const MayUnlock may_unlock = has_parts ? MayUnlock::kNo : MayUnlock::kYes;
     const bool has_rivals = appends && inode().IsShared();
+    const bool joins = has_rivals || inode().IsSimulated();
     long count = 0;
     do {
       const int64_t offset = start + static_cast<int64_t>(vector.done());
-      count = has_rivals ? Append(vector) : vector.Drain([&](ConstBytes from) {
-        return inode().Write(from, offset, may_unlock);
-      });
+      const auto write = [&](ConstBytes from) {
+        return has_rivals ? inode().Append(from) : inode().Write(from, offset, may_unlock);
+      };
+      count = joins ? WriteJoined(vector, write) : vector.Drain(write);
     } while (count > 0 && vector.remaining() > 0);
     if (vector.done() == 0) return count;
 
@@ -140,13 +142,18 @@ class RegularFile final : public PathFile {
     return vector.DoneOr(0);
   }
 
-  // Joins the vector's parts, so that another process's write cannot come between them.
-  long Append(IoVector& vector) {
-    const Buffer joined(std::min(vector.remaining(), kLargestAppend));
+  // Joins the vector's parts, so that neither another process's write nor a simulated kill can
+  // come between them. A short write ends the call.
+  template <typename Function>
+  static long WriteJoined(IoVector& vector, Function write) {
+    const Buffer joined(std::min(vector.remaining(), kLargestJoin));
     if (!joined) return -ENOMEM;
     vector.CopyIn(joined.bytes());
-    const long count = inode().Append(joined.bytes());
-    if (count < 0) vector.Rewind(joined.size());
+    const long count = write(joined.bytes());
+    if (const size_t left = joined.size() - std::max(count, 0L); left > 0) {
+      vector.Rewind(left);
+      vector.Truncate(0);
+    }
     return count;
   }
 
@@ -156,13 +163,16 @@ class RegularFile final : public PathFile {
     return count;
   }
 
+  const Ref<Inode> synced_;
   Mutex position_mutex_;
   int64_t position_ = 0;
 };
 
 }  // namespace
 
-Ref<File> NewRegularFile(Entry& entry, int flags) { return MakeRef<RegularFile>(entry, flags); }
+Ref<File> NewRegularFile(Entry& entry, int flags, Inode* synced) {
+  return MakeRef<RegularFile>(entry, flags, synced);
+}
 
 long ResizeFile(Entry& entry, int64_t size) {
   Inode& inode = entry.inode();

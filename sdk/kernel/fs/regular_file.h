@@ -11,7 +11,8 @@
 
 namespace kernel {
 
-Ref<File> NewRegularFile(Entry& entry, int flags);
+// If `synced` is given, it stands for the entry's inode in fsync.
+Ref<File> NewRegularFile(Entry& entry, int flags, Inode* synced = nullptr);
 
 // Sets the size of a regular file as truncate does. Returns 0 or a negative errno.
 long ResizeFile(Entry& entry, int64_t size);

@@ -75,6 +75,12 @@ inline constexpr std::string_view kMountPath("\0mount", 6);
 // The upper half of that answer for a directory of the host, whose files other processes can
 // change. There, the lowest 16 bits of each hash's upper half are the file's st_dev.
 inline constexpr uint64_t kSharedMount = 1;
+// The upper half of that answer for a disk of the simulator. There, `sync` on the preopened
+// directory covers the whole disk, and all other syncs one file or directory. `advise` with the
+// mark ("maps") as its length encloses the writes that stand for stores to shared mappings: the
+// offset is 1 before them and 0 after them.
+inline constexpr uint64_t kSimulatedMount = 2;
+inline constexpr uint64_t kStoresMark = 0x6d61'7073;
 // metadata-hash-at: the disk's capacity and its free bytes.
 inline constexpr std::string_view kSpacePath("\0space", 6);
 // metadata-hash-at, followed by a path or nothing: the bytes of a file that are not holes.

@@ -118,6 +118,7 @@ Vector<Preopen> GetPreopens() {
       preopen.path.append(path.items, path.size);
       preopen.read_only = described && mount.lower != 0;
       preopen.is_shared = described && mount.upper == kSharedMount;
+      preopen.is_simulated = described && mount.upper == kSimulatedMount;
     }
     FreeResult(path.items);
   }

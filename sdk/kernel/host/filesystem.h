@@ -22,6 +22,8 @@ struct Preopen {
   bool read_only;
   // Other processes can change its files: it is a directory of the shim's host.
   bool is_shared;
+  // It is a disk of the simulator, whose page cache survives a kill.
+  bool is_simulated;
 };
 
 // Call this first, and once. It leaves out the shim's /dev, since the kernel has the same devices.
@@ -53,6 +55,8 @@ long SetTimesAt(FileHandle file, std::string_view name, Timespec accessed, Times
 
 // Extension: stores the permissions, and S_IFSOCK or S_IFIFO.
 long SetMode(FileHandle file, uint32_t mode);
+// Extension, for any file on a simulated disk: see Inode::MarkStores.
+void MarkStores(FileHandle file, bool begins);
 // Extension: bytes. It may be called without the kernel lock.
 long GetSpace(FileHandle file, uint64_t& capacity, uint64_t& free);
 

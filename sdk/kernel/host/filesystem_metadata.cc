@@ -142,6 +142,11 @@ long SetMode(FileHandle file, uint32_t mode) {
   return result.error();
 }
 
+void MarkStores(FileHandle file, bool begins) {
+  FileResult<> result;
+  wasi_advise(file, begins ? 1 : 0, kStoresMark, 0, &result);
+}
+
 long GetSpace(FileHandle file, uint64_t& capacity, uint64_t& free) {
   MetadataHash answer{};
   RETURN_IF_ERROR(GetHash(file, kSpacePath, answer));

@@ -27,8 +27,12 @@ constinit Nanoseconds last_write_back = 0;
 
 // Stores that cannot be written are tried again later; fsync and msync report the error.
 long FlushDiskFiles() {
+  if (disk_views.empty()) return 0;
+  Inode& any = *disk_views.front()->source().inode;
   long result = 0;
+  any.MarkStores(true);
   for (FileView& view : disk_views) result = std::min(result, view.FlushRange(0, kLargestFile));
+  any.MarkStores(false);
   return result;
 }
 
@@ -62,6 +66,9 @@ bool FlushOverlaps(FileView& view, const FileViews& others) {
 }
 
 void BeforeCall() {
+  // On Linux a store survives SIGKILL. So it must be in the file before anyone can learn of it.
+  const bool flushes = !disk_views.empty() && disk_views.front()->source().inode->IsSimulated();
+  if (flushes) FlushDiskFiles();
   for (FileView& view : overlapping_views) {
     bool overlaps = false;
     for (const FileViews& others : view.file().shared_views()) {
@@ -69,7 +76,8 @@ void BeforeCall() {
     }
     if (!overlaps) view.ListNode<Overlapping>::Unlink();
   }
-  if (!disk_views.empty() && write_back_timer.deadline() == kNever) ScheduleWriteBack();
+  if (flushes || disk_views.empty()) return;
+  if (write_back_timer.deadline() == kNever) ScheduleWriteBack();
 }
 
 int64_t EndOf(int64_t offset, size_t size) {

@@ -30,6 +30,16 @@ export class DiskError extends Error {
   }
 }
 
+/** A write has failed and changed nothing, but a write of its first {@link room} bytes succeeds. */
+export class NoRoomForAll extends DiskError {
+  readonly room: number;
+
+  constructor(room: number) {
+    super('ENOSPC', `there is space for only ${room} bytes`);
+    this.room = room;
+  }
+}
+
 /** What is known of a failure that is none of the disk's own, for a message. */
 export function messageOf(error: unknown): string {
   return error instanceof Error || error instanceof DOMException

@@ -5,9 +5,9 @@
 export { openDisk, viewDisk } from './commit/mount.ts';
 export { openReadOnlyDisk } from './commit/read-only.ts';
 export { Disk, byteLength } from './tree/disk.ts';
-export type { DiskOptions, NewTime } from './tree/disk.ts';
+export type { DiskOptions, NewTime, Syncable } from './tree/disk.ts';
 export type { CommitInfo } from './commit/committer.ts';
-export { DiskError } from './error.ts';
+export { DiskError, NoRoomForAll } from './error.ts';
 export type { Errno } from './error.ts';
 export { DirectoryInode, FileInode, SymlinkInode, Timestamp } from './tree/inode.ts';
 export type { Inode, InodeType } from './tree/inode.ts';

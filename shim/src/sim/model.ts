@@ -134,6 +134,14 @@ export interface Model {
 export interface SimDisk {
   /** Mounts it for a life. The node closes it after an exit, and abandons it after a crash. */
   open(life: Life): Promise<Disk>;
-  /** Called at the moment of a crash, before the node abandons the disk. */
-  crash(kind: 'kill' | 'power', random: Random): void;
+  /**
+   * Called at the moment of a crash, before the node abandons the disk.
+   *
+   * @returns what is lost, in words such as `undoes rename /a to /b`
+   */
+  crash(kind: 'kill' | 'power', random: Random): string[];
+  /** A read-only copy of what a program would read now. Making it does not change the run. */
+  view(host: Host): Disk;
+  /** The changes that a power loss could undo now, in words. */
+  unsynced(): string[];
 }

@@ -55,6 +55,15 @@ export const LOAD_LENGTH = 2 ** 41;
 /** The upper half of the answer to `specialPaths.mount` if other processes can change the files. */
 export const SHARED_MOUNT = 1n;
 
+/** The upper half of that answer for a disk of the simulator. */
+export const SIMULATED_MOUNT = 2n;
+
+/**
+ * "maps", in ASCII: `advise` with this length encloses the writes that stand for stores to shared
+ * mappings. The offset is 1 before them and 0 after them. Only a simulated disk gets it.
+ */
+export const STORES_MARK = 0x6d_61_70_73;
+
 /** Paths, or their beginnings, that are requests. No real path contains a NUL. */
 export const specialPaths = {
   /** `metadata-hash-at`: whether the mount is read-only. From then on, its times are signed. */

@@ -60,7 +60,7 @@ export function createFilesystem(options: FilesystemOptions): FilesystemInterfac
           if ('volume' in mount) return [mount.volume.openRoot(), mount.path];
           const flags =
             DescriptorFlags.read | (mount.readOnly ? 0 : DescriptorFlags.mutateDirectory);
-          return [new DiskDescriptor(mount, mount.disk.root, flags), mount.path];
+          return [new DiskDescriptor(mount, mount.disk.root, flags, true), mount.path];
         });
         if (!mounts.some(({ path }) => path === DEVICES_PATH)) {
           directories.push([openDevices(host, mounts.length + 1), DEVICES_PATH]);

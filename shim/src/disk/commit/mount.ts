@@ -16,6 +16,7 @@ import {
   type Format,
 } from './format.ts';
 import type { Damage } from '../tree/damage.ts';
+import type { FileDataParts } from '../tree/file-data.ts';
 import { InodeGroup } from '../tree/inode.ts';
 import { Journal } from './journal.ts';
 import { Page } from '../tree/page.ts';
@@ -86,7 +87,9 @@ async function mount(host: Host, store: Store, options: DiskOptions): Promise<Di
   const { format, isNew } = await readFormat(host, store, options.extentBlocks);
   if (isNew) await storeFormat(store, format);
   const tree = await readTwice(host, store, format, options);
-  const { disk, committer } = assemble(host, tree, options);
+  const parts = diskParts(host, tree, options);
+  const disk = new Disk(parts, tree.directories, tree.root);
+  const { committer } = parts;
   store.onlost = (error) => committer.fail(error);
   if (tree.parts.damage.exists) return disk;
   if (!tree.root.stored) committer.inodeChanged(tree.root);
@@ -99,16 +102,17 @@ async function mount(host: Host, store: Store, options: DiskOptions): Promise<Di
 export async function mountView(host: Host, store: Store): Promise<{ disk: Disk; damage: Damage }> {
   const options = { readOnly: true, cacheSize: 16 << 20 };
   const tree = await readTwice(host, store, (await readFormat(host, store)).format, options);
-  return { disk: assemble(host, tree, options).disk, damage: tree.parts.damage };
+  const disk = new Disk(diskParts(host, tree, options), tree.directories, tree.root);
+  return { disk, damage: tree.parts.damage };
 }
 
-/** Builds the disk around a tree that has been read. */
-export function assemble(
+/** Builds the parts of a disk around a tree that has been read. */
+export function diskParts(
   host: Host,
   tree: Tree,
   options: DiskOptions,
   blocks: BlockSource = new StoredBlocks(tree.parts),
-): { disk: Disk; committer: Committer } {
+): FileDataParts {
   const { parts, inodes } = tree;
   const { writeBackMs = 80, readOnly = false } = options;
   const clock = wallClockOf(host);
@@ -130,8 +134,7 @@ export function assemble(
       oncommit: options.oncommit,
     },
   );
-  const all = { ...parts, committer, inodes, blocks, readOnly, now };
-  return { disk: new Disk(all, tree.directories, tree.root), committer };
+  return { ...parts, committer, inodes, blocks, readOnly, now };
 }
 
 /** An earlier owner that still runs may commit between the reads, which looks like damage. */

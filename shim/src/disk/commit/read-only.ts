@@ -2,13 +2,14 @@ import type { Host } from '../../host/host.ts';
 import { MemoryStore } from '../store/memory.ts';
 import { Damage } from '../tree/damage.ts';
 import { Directories } from '../tree/directories.ts';
-import type { Disk } from '../tree/disk.ts';
+import { Disk } from '../tree/disk.ts';
 import { InodeTable } from '../tree/inode-table.ts';
 import type { DirectoryInode, FileInode } from '../tree/inode.ts';
 import { PageCache } from '../tree/page-cache.ts';
 import type { BlockSource } from '../tree/stored-blocks.ts';
 import { Codec, DEFAULT_BLOCK_SIZE, DEFAULT_EXTENT_BLOCKS } from './format.ts';
-import { assemble } from './mount.ts';
+import { diskParts } from './mount.ts';
+import type { Tree } from './read-tree.ts';
 
 /** A file tree that is kept outside a store, such as an archive. */
 export interface ReadOnlyTree {
@@ -33,7 +34,8 @@ export function openReadOnlyDisk(host: Host, { name, root, cacheSize, read }: Re
       if (inode.type === 'file') inode.storedBlocks = Math.ceil(inode.size / blockSize);
     }
   }
-  const cache = new PageCache(cacheSize);
+  const tree = treeWithoutStore(name, root, 0, cacheSize);
+  const { cache } = tree.parts;
   const blocks: BlockSource = {
     async read(file, first, end) {
       const offset = first * blockSize;
@@ -49,11 +51,25 @@ export function openReadOnlyDisk(host: Host, { name, root, cacheSize, read }: Re
     },
     indexes: (file) => Promise.resolve(Array.from({ length: file.storedBlocks }, (_, i) => i)),
   };
-  const codec = new Codec({ blockSize, extentBlocks: DEFAULT_EXTENT_BLOCKS, diskId: 0 });
-  const parts = { store: new MemoryStore(undefined, name), codec, cache, damage: new Damage(name) };
-  const inodes = new InodeTable(parts, 0, 0);
+  return new Disk(diskParts(host, tree, { readOnly: true }, blocks), tree.directories, root);
+}
+
+/** A tree that is wholly in memory, as if it had been read from an empty store. */
+export function treeWithoutStore(
+  name: string,
+  root: DirectoryInode,
+  nextIno: number,
+  cacheSize?: number,
+): Tree {
+  const format = { blockSize: DEFAULT_BLOCK_SIZE, extentBlocks: DEFAULT_EXTENT_BLOCKS, diskId: 0 };
+  const parts = {
+    store: new MemoryStore(undefined, name),
+    codec: new Codec(format),
+    cache: new PageCache(cacheSize),
+    damage: new Damage(name),
+  };
+  const inodes = new InodeTable(parts, nextIno, 0);
   const directories = new Directories(parts, inodes);
   const journal = { nextSequence: 1, mounts: [], records: [], units: [] };
-  const tree = { parts, inodes, directories, root, orphans: [], journal };
-  return assemble(host, tree, { readOnly: true }, blocks).disk;
+  return { parts, inodes, directories, root, orphans: [], journal };
 }

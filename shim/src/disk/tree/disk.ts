@@ -52,6 +52,20 @@ export interface DiskOptions {
 /** A new value for one of an inode's times: a time, the present, or what it was. */
 export type NewTime = 'keep' | 'now' | { readonly seconds: number; readonly nanoseconds: number };
 
+/** What an fsync covers. */
+export interface Syncable {
+  /** Makes it durable. Returns undefined if it already is. */
+  sync(): Promise<void> | undefined;
+}
+
+/** What a disk of the simulator is told besides. Other disks commit everything together. */
+export interface SimulationHooks {
+  /** Returns what an fsync covers through a descriptor that is opened now. */
+  open(inode: Inode): Syncable;
+  /** Encloses the writes that stand for stores to shared mappings. */
+  markStores(begins: boolean): void;
+}
+
 /**
  * A mounted disk: a tree of inodes that is loaded on demand, file data in a page cache, everything persistent in a
  * {@link Store}.
@@ -67,6 +81,7 @@ export type NewTime = 'keep' | 'now' | { readonly seconds: number; readonly nano
 export class Disk extends FileData {
   /** The root directory. */
   readonly root: DirectoryInode;
+  readonly simulation: SimulationHooks | undefined;
   #isAbandoned = false;
   readonly #inodes: InodeTable;
   readonly #directories: Directories;

@@ -106,7 +106,7 @@ export abstract class FileData {
     if (bytes === undefined || from + length > bytes.length) this.#copy(file, offset, into);
     else if (length > SHORT_READ) into.set(bytes.subarray(from, from + length));
     else for (let i = 0; i < length; i++) into[i] = bytes[from + i] ?? 0;
-    this.#touchAccessed(file);
+    this.touchAccessed(file);
   }
 
   /**
@@ -264,7 +264,7 @@ export abstract class FileData {
    * As Linux's relatime: the time of access moves only when it is older than the last change. It is
    * written with the inode's next change, never for itself, so that reading dirties nothing.
    */
-  #touchAccessed(inode: Inode): void {
+  protected touchAccessed(inode: Inode): void {
     if (inode.accessed.compare(inode.modified) <= 0 && !this.readOnly) {
       inode.accessed.setMilliseconds(this.now());
     }
@@ -482,6 +482,7 @@ export abstract class FileData {
   }
 }
 
-function tooLarge(): DiskError {
+/** The error for a size beyond {@link MAX_FILE_SIZE}. */
+export function tooLarge(): DiskError {
   return new DiskError('EFBIG', `a file cannot exceed ${MAX_FILE_SIZE} bytes`);
 }

@@ -1,6 +1,7 @@
 import type { ByteSink } from '../../abi/byte-sink.ts';
 import {
   DiskError,
+  NoRoomForAll,
   resolve,
   whenLoaded,
   type DirectoryInode,
@@ -9,6 +10,7 @@ import {
   type Inode,
   type LastLink,
   type Resolved,
+  type Syncable,
 } from '../../disk/index.ts';
 import {
   DescriptorFlags,
@@ -23,12 +25,13 @@ import {
   type NewTimestamp,
 } from '../../generated/filesystem.ts';
 import type { InputStream, OutputStream } from '../../generated/io.ts';
+import { SIMULATED_MOUNT, STORES_MARK } from '../extensions.ts';
 import { fail, failWith } from './error.ts';
 import { hashWithMode, typeOf } from './modes.ts';
 import { ExtendedDescriptor } from './requests.ts';
 import { findSpace } from './space.ts';
 import { newTime, statOf, type MountPoint } from './status.ts';
-import { FileInputStream, FileOutputStream, keepWhile, readLength } from './streams.ts';
+import { FileInputStream, FileOutputStream, keepWhile, readLength, thenSync } from './streams.ts';
 
 const nothing = new Uint8Array(0);
 
@@ -43,15 +46,21 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
   readonly #disk: Disk;
   readonly #inode: Inode;
   readonly #flags: number;
+  /** What `sync-data` covers, and what `sync` covers. */
+  readonly #own: Syncable;
+  readonly #whole: Syncable;
   #hash: MetadataHashValue | undefined;
   #hashedMode = 0;
 
-  constructor(mount: MountPoint, inode: Inode, flags: number) {
+  /** @param isPreopen - its `sync` is how a program syncs the whole disk */
+  constructor(mount: MountPoint, inode: Inode, flags: number, isPreopen = false) {
     super();
     this.#mount = mount;
     this.#disk = mount.disk;
     this.#inode = inode;
     this.#flags = flags;
+    this.#own = this.#disk.simulation?.open(inode) ?? this.#disk;
+    this.#whole = isPreopen ? this.#disk : this.#own;
     this.#disk.acquire(inode);
   }
 
@@ -66,11 +75,11 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
   }
 
   writeViaStream(offset: number): OutputStream {
-    return new FileOutputStream(this.#disk, this.#writable(), offset, this.#isSync);
+    return new FileOutputStream(this.#disk, this.#writable(), offset, this.#afterWrite);
   }
 
   appendViaStream(): OutputStream {
-    return new FileOutputStream(this.#disk, this.#writable(), undefined, this.#isSync);
+    return new FileOutputStream(this.#disk, this.#writable(), undefined, this.#afterWrite);
   }
 
   protected readRange(
@@ -101,12 +110,10 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
     const file = this.#writable();
     const { length } = buffer;
     try {
-      const writing = this.#disk.write(file, offset, buffer);
-      if (writing !== undefined) return this.#finishWrite(writing, length);
-      if ((this.#flags & SYNC_FLAGS) === 0) return length;
-      const syncing = this.#disk.sync();
-      return syncing === undefined ? length : this.#finishWrite(syncing, length);
+      const pending = thenSync(this.#disk.write(file, offset, buffer), this.#afterWrite);
+      return pending === undefined ? length : this.#finishWrite(pending, length);
     } catch (error) {
+      if (error instanceof NoRoomForAll) return this.write(buffer.subarray(0, error.room), offset);
       throw fail(error);
     }
   }
@@ -131,11 +138,16 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
   }
 
   sync(): void | Promise<void> {
-    return this.#pass(() => this.#disk.sync());
+    return this.#pass(() => this.#whole.sync());
   }
 
   syncData(): void | Promise<void> {
-    return this.sync();
+    return this.#pass(() => this.#own.sync());
+  }
+
+  override advise(offset: number, length: number): void {
+    if (length === STORES_MARK && offset <= 1) this.#disk.simulation?.markStores(offset === 1);
+    else super.advise(offset, length);
   }
 
   // ---- metadata ------------------------------------------------------------------------------
@@ -197,7 +209,8 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
 
   protected describeMount(): MetadataHashValue {
     this.#mount.hasSignedTimes = true;
-    return { lower: this.#mount.readOnly ? 1n : 0n, upper: 0n };
+    const upper = this.#disk.simulation === undefined ? 0n : SIMULATED_MOUNT;
+    return { lower: this.#mount.readOnly ? 1n : 0n, upper };
   }
 
   protected space(): Promise<MetadataHashValue> {
@@ -325,8 +338,9 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
 
   // ---- inside --------------------------------------------------------------------------------
 
-  get #isSync(): boolean {
-    return (this.#flags & SYNC_FLAGS) !== 0;
+  /** What is synced after each write, as with O_SYNC. */
+  get #afterWrite(): Syncable | undefined {
+    return (this.#flags & SYNC_FLAGS) === 0 ? undefined : this.#own;
   }
 
   /** The file, if it may be read. */
@@ -389,7 +403,6 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
   async #finishWrite(pending: Promise<void>, length: number): Promise<number> {
     try {
       await keepWhile(this.#disk, this.#inode, pending);
-      if (this.#isSync) await this.#disk.sync();
       return length;
     } catch (error) {
       throw fail(error);

@@ -1,6 +1,6 @@
 /** Streams over files: `read-via-stream`, `write-via-stream` and `append-via-stream`. */
 import type { ByteSink } from '../../abi/byte-sink.ts';
-import type { Disk, FileInode, Inode } from '../../disk/index.ts';
+import type { Disk, FileInode, Inode, Syncable } from '../../disk/index.ts';
 import { failStream } from './error.ts';
 import { alwaysReady, streamClosed } from '../io.ts';
 import { ByteInputStream, ByteOutputStream } from '../io-streams.ts';
@@ -35,6 +35,15 @@ export async function keepWhile<T>(
   } finally {
     disk.release(inode);
   }
+}
+
+/** What to wait for after a write, which may be pending, if `synced` is to be synced after it. */
+export function thenSync(
+  writing: Promise<void> | undefined,
+  synced: Syncable | undefined,
+): Promise<void> | undefined {
+  if (synced === undefined) return writing;
+  return writing === undefined ? synced.sync() : writing.then(() => synced.sync());
 }
 
 /** Reads a file from a position on. It ends at the end of the file, and goes on if the file grows. */
@@ -101,15 +110,20 @@ export class FileOutputStream extends ByteOutputStream {
   protected readonly readiness = alwaysReady;
   readonly #disk: Disk;
   readonly #file: FileInode;
-  readonly #sync: boolean;
+  readonly #sync: Syncable | undefined;
   /** Undefined for appending. */
   #position: number | undefined;
 
   /**
    * @param position - where to write first, or undefined to append.
-   * @param sync - every write is durable when it returns (O_SYNC).
+   * @param sync - what is synced after each write (O_SYNC).
    */
-  constructor(disk: Disk, file: FileInode, position: number | undefined, sync: boolean) {
+  constructor(
+    disk: Disk,
+    file: FileInode,
+    position: number | undefined,
+    sync: Syncable | undefined,
+  ) {
     super();
     this.#disk = disk;
     this.#file = file;
@@ -137,10 +151,8 @@ export class FileOutputStream extends ByteOutputStream {
           : this.#disk.write(this.#file, start, contents);
       // Before it waits: what another stack of the program writes here meanwhile comes behind.
       if (start !== undefined) this.#position = start + contents.length;
-      if (writing !== undefined) return this.#finish(writing, start, contents.length);
-      if (!this.#sync) return;
-      const syncing = this.#disk.sync();
-      if (syncing !== undefined) return this.#finish(syncing, start, contents.length);
+      const pending = thenSync(writing, this.#sync);
+      if (pending !== undefined) return this.#finish(pending, start, contents.length);
     } catch (error) {
       throw failStream(error);
     }
@@ -149,7 +161,6 @@ export class FileOutputStream extends ByteOutputStream {
   async #finish(pending: Promise<void>, start: number | undefined, length: number): Promise<void> {
     try {
       await keepWhile(this.#disk, this.#file, pending);
-      if (this.#sync) await this.#disk.sync();
     } catch (error) {
       if (start !== undefined && this.#position === start + length) this.#position = start;
       throw failStream(error);

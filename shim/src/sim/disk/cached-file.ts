@@ -1,0 +1,153 @@
+import type { Random } from '../random.ts';
+import { forEachUnit, writesByUnit, type Change } from './change.ts';
+import { PAGE_SIZE, pageEnd, type Contents } from './contents.ts';
+import { tearFile } from './torn-file.ts';
+
+/** Beyond these, the older half of a file's changes is written back, which bounds the memory. */
+const MAX_CHANGES = 1 << 14;
+const MAX_CHANGED_BYTES = 32 << 20;
+
+/** A regular file: what the page cache shows, what the device has, and the changes between them. */
+export class CachedFile {
+  /** The number of write-backs that have failed. */
+  errors = 0;
+  #cached: Contents;
+  #stored: Contents;
+  #changes: Change[] = [];
+  #changedBytes = 0;
+  /** The number of changes that have left the list. */
+  #finished = 0;
+  /** Pages that count as clean although their write-back has failed. */
+  readonly #forgotten = new Set<number>();
+
+  constructor(contents: Contents) {
+    this.#cached = contents.copy();
+    this.#stored = contents.copy();
+  }
+
+  /** What a program reads. It must not be modified. */
+  get contents(): Contents {
+    return this.#cached;
+  }
+
+  /** The number of changes that a power loss can undo. */
+  get unsynced(): number {
+    return this.#changes.length;
+  }
+
+  /** Whether the device has what the cache has. */
+  get isClean(): boolean {
+    return this.#changes.length === 0 && this.#forgotten.size === 0;
+  }
+
+  /** Stands for the changes so far: an fsync does not cover what is written while it waits. */
+  get mark(): number {
+    return this.#finished + this.#changes.length;
+  }
+
+  /** Keeps `bytes`, which must not change afterwards. */
+  write(offset: number, bytes: Uint8Array): void {
+    const write = { offset, bytes, size: Math.max(this.#cached.size, offset + bytes.length) };
+    if (this.#forgotten.size !== 0) forEachUnit(write, PAGE_SIZE, (page) => this.#dirtyAgain(page));
+    this.#cached.write(offset, bytes);
+    this.#add(write);
+  }
+
+  resize(size: number): void {
+    const before = this.#cached.size;
+    if (size === before) return;
+    // Linux zeroes the rest of the last page, which is written back like other data.
+    const rest = Math.min(before, pageEnd(size)) - size;
+    if (rest > 0) this.write(size, new Uint8Array(rest));
+    for (const page of this.#forgotten) if (page * PAGE_SIZE >= size) this.#forgotten.delete(page);
+    this.#cached.resize(size);
+    this.#add({ size });
+  }
+
+  /** Makes the changes before a {@link mark} durable, apart from those of the pages that fail. */
+  writeBack(mark: number, failing?: ReadonlySet<number>): void {
+    const done = this.#changes.splice(0, mark - this.#finished);
+    this.#finished += done.length;
+    for (const change of done) {
+      this.#changedBytes -= change.bytes?.length ?? 0;
+      this.#stored.resize(change.size);
+      if (change.bytes === undefined) continue;
+      forEachUnit(change, PAGE_SIZE, (page, offset, part) => {
+        if (failing?.has(page) === true) this.#forgotten.add(page);
+        else this.#stored.write(offset, part);
+      });
+    }
+  }
+
+  /**
+   * Like {@link writeBack}, but some pages do not reach the device. Linux marks them clean, so that a
+   * second fsync succeeds without writing them.
+   *
+   * @returns the number of those pages
+   */
+  failWriteBack(mark: number, random: Random): number {
+    const covered = Math.max(0, mark - this.#finished);
+    const later = this.#changes.slice(covered);
+    // A page that has been cut off or written since then is not forgotten.
+    const end = later.reduce(
+      (least, { size }) => Math.min(least, size),
+      this.#changes[covered - 1]?.size ?? 0,
+    );
+    const pages = [...writesByUnit(this.#changes, PAGE_SIZE)]
+      .filter(([page, writes]) => page * PAGE_SIZE < end && writes.every((at) => at < covered))
+      .map(([page]) => page);
+    const failing = new Set(
+      pages.length === 0 || random.chance(0.5) ? pages : [random.pick(pages)],
+    );
+    this.writeBack(mark, failing);
+    return failing.size;
+  }
+
+  /** Evicts the forgotten pages from the cache, so that reads show what the device has. */
+  evict(): void {
+    const { size } = this.#cached;
+    for (const page of this.#forgotten) {
+      const offset = page * PAGE_SIZE;
+      this.#cached.write(offset, this.#stored.read(offset, new Uint8Array(PAGE_SIZE)));
+    }
+    this.#cached.resize(size);
+    this.#forgotten.clear();
+  }
+
+  /** Empties the cache. Returns what is lost, for a report, or undefined if nothing is. */
+  losePower(random: Random): string | undefined {
+    const { size } = this.#cached;
+    const losses: string[] = [];
+    if (this.#changes.length !== 0) {
+      const { contents, sectors, lostSectors } = tearFile(this.#stored, this.#changes, random);
+      this.#stored = contents;
+      if (lostSectors !== 0) losses.push(`loses ${lostSectors} of ${sectors} unsynced sectors`);
+      if (contents.size !== size) losses.push(`has ${contents.size} bytes instead of ${size}`);
+    }
+    if (this.#forgotten.size !== 0) losses.push('loses what a failed fsync has forgotten');
+    this.#cached = this.#stored.copy();
+    this.#finished += this.#changes.length;
+    this.#changes = [];
+    this.#changedBytes = 0;
+    this.#forgotten.clear();
+    return losses.length === 0 ? undefined : losses.join(' and ');
+  }
+
+  /** A write to any part of a forgotten page makes all of it dirty. */
+  #dirtyAgain(page: number): void {
+    if (!this.#forgotten.delete(page)) return;
+    this.#add({
+      offset: page * PAGE_SIZE,
+      bytes: this.#cached.page(page),
+      size: this.#cached.size,
+    });
+  }
+
+  #add(change: Change): void {
+    const count = this.#changes.push(change);
+    this.#changedBytes += change.bytes?.length ?? 0;
+    if (count > MAX_CHANGES || this.#changedBytes > MAX_CHANGED_BYTES) {
+      this.writeBack(this.#finished + (count >> 1));
+    }
+  }
+}

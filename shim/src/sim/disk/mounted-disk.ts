@@ -1,0 +1,216 @@
+import { diskParts } from '../../disk/commit/mount.ts';
+import { treeWithoutStore } from '../../disk/commit/read-only.ts';
+import { Disk, type DirectoryInode, type FileInode, type Inode } from '../../disk/index.ts';
+import type { SimulationHooks } from '../../disk/tree/disk.ts';
+import { MAX_FILE_SIZE, tooLarge } from '../../disk/tree/file-data.ts';
+import type { SymlinkInode } from '../../disk/tree/inode.ts';
+import { perHost } from '../../host/per-host.ts';
+import type { Binding } from './names.ts';
+import { FileNode } from './node.ts';
+import { OpenFile, syncFileSystem, type MountParts } from './syncs.ts';
+
+/** The stores to mappings that a node's kernel is writing to any of its disks, if it is. */
+const storesOf = perHost((): { pending: (() => void)[] | undefined } => ({ pending: undefined }));
+
+/**
+ * A simulated disk during one life of its node. `Disk` checks and applies the changes of the tree as
+ * for any node, but has no data and commits nothing: everything goes to the `FileSystem`.
+ */
+export class MountedDisk extends Disk {
+  override readonly simulation: SimulationHooks = {
+    open: (inode) => new OpenFile(this.#parts, this.#nodeOf(inode)),
+    markStores: (begins) => this.#markStores(begins),
+  };
+  readonly #parts: MountParts;
+  readonly #nodes: WeakMap<Inode, FileNode>;
+
+  constructor(parts: MountParts) {
+    const { life, fileSystem } = parts;
+    const { root, nodes } = fileSystem.mount();
+    const tree = treeWithoutStore(life.node.name, root, fileSystem.nextIno);
+    super(diskParts(life.host, tree, { writeBackMs: Infinity }), tree.directories, root);
+    this.#parts = parts;
+    this.#nodes = new WeakMap(nodes);
+  }
+
+  // ---- data ----------------------------------------------------------------------------------
+
+  override read(file: FileInode, offset: number, into: Uint8Array): void {
+    this.#nodeOf(file).data.contents.read(offset, into);
+    this.touchAccessed(file);
+  }
+
+  override write(file: FileInode, offset: number, bytes: Uint8Array): undefined {
+    this.checkWritable();
+    const { length } = bytes;
+    if (offset + length > MAX_FILE_SIZE) throw tooLarge();
+    if (length === 0) return;
+    const { life, fileSystem, faults, mapped } = this.#parts;
+    const node = this.#nodeOf(file);
+    const path = fileSystem.pathOf(node);
+    const { pending } = storesOf(life.host);
+    if (pending === undefined)
+      faults.checkWrite(life, { path, fileSize: file.size, offset, length });
+    const copy = bytes.slice();
+    const apply = (): void => {
+      node.data.write(offset, copy);
+      this.#dataChanged(file, node);
+      life.node.record('write', `${path}: ${length} bytes at ${offset}`, copy);
+    };
+    if (pending === undefined) {
+      apply();
+      life.crashPoint('write');
+    } else {
+      mapped.add(node);
+      pending.push(apply);
+    }
+  }
+
+  override truncate(file: FileInode, size: number): undefined {
+    this.checkWritable();
+    if (size > MAX_FILE_SIZE) throw tooLarge();
+    const { life, fileSystem } = this.#parts;
+    const node = this.#nodeOf(file);
+    node.data.resize(size);
+    this.#dataChanged(file, node);
+    life.node.record('write', `${fileSystem.pathOf(node)}: size ${size}`);
+    life.crashPoint('write');
+  }
+
+  #dataChanged(file: FileInode, node: FileNode): void {
+    file.size = node.data.contents.size;
+    this.touchModified(file, this.now());
+    this.#parts.fileSystem.changed.add(node);
+  }
+
+  /** The kernel writes stores in the order of their addresses, so a kill must not see a part. */
+  #markStores(begins: boolean): void {
+    const { life } = this.#parts;
+    const stores = storesOf(life.host);
+    const { pending = [] } = stores;
+    stores.pending = begins ? [] : undefined;
+    if (pending.length === 0 || this.closed !== undefined) return;
+    for (const apply of pending) apply();
+    life.crashPoint('write');
+  }
+
+  // ---- the tree ------------------------------------------------------------------------------
+
+  override createFile(directory: DirectoryInode, name: string, mode?: number): FileInode {
+    return this.#created('create', directory, name, super.createFile(directory, name, mode));
+  }
+
+  override createUnnamedFile(): FileInode {
+    const file = super.createUnnamedFile();
+    this.#addNode(file);
+    return file;
+  }
+
+  override createDirectory(directory: DirectoryInode, name: string, mode?: number): DirectoryInode {
+    return this.#created('mkdir', directory, name, super.createDirectory(directory, name, mode));
+  }
+
+  override createSymlink(directory: DirectoryInode, name: string, target: string): SymlinkInode {
+    return this.#created('symlink', directory, name, super.createSymlink(directory, name, target));
+  }
+
+  override link(inode: Inode, directory: DirectoryInode, name: string): void {
+    super.link(inode, directory, name);
+    const node = this.#nodeOf(inode);
+    const call = `link ${this.#parts.fileSystem.pathOf(node)} to`;
+    this.#namesChanged(call, { directory: this.#nodeOf(directory), name, after: node });
+  }
+
+  override unlink(directory: DirectoryInode, name: string): void {
+    const entry = this.#entry(directory, name);
+    super.unlink(directory, name);
+    this.#namesChanged('unlink', entry);
+  }
+
+  override removeDirectory(directory: DirectoryInode, name: string): void {
+    const entry = this.#entry(directory, name);
+    super.removeDirectory(directory, name);
+    this.#namesChanged('rmdir', entry);
+  }
+
+  override rename(from: DirectoryInode, name: string, to: DirectoryInode, newName: string): void {
+    const source = this.#entry(from, name);
+    const target = this.#entry(to, newName);
+    super.rename(from, name, to, newName);
+    if (source.before === target.before) return;
+    this.#namesChanged('rename', source, { ...target, after: source.before });
+  }
+
+  override exchange(one: DirectoryInode, name: string, other: DirectoryInode, as: string): void {
+    const first = this.#entry(one, name);
+    const second = this.#entry(other, as);
+    super.exchange(one, name, other, as);
+    if (first.before === second.before) return;
+    const bindings = [
+      { ...first, after: second.before },
+      { ...second, after: first.before },
+    ];
+    this.#namesChanged('exchange', ...bindings);
+  }
+
+  override release(inode: Inode): void {
+    super.release(inode);
+    if (inode.freed) this.#parts.fileSystem.changed.delete(this.#nodeOf(inode));
+  }
+
+  #created<Kind extends Inode>(call: string, parent: Inode, name: string, inode: Kind): Kind {
+    this.#namesChanged(call, {
+      directory: this.#nodeOf(parent),
+      name,
+      after: this.#addNode(inode),
+    });
+    return inode;
+  }
+
+  #addNode(inode: Inode): FileNode {
+    const node = new FileNode(inode);
+    this.#nodes.set(inode, node);
+    this.#parts.fileSystem.nextIno = inode.ino + 1;
+    return node;
+  }
+
+  /** The removal of a name. */
+  #entry(directory: DirectoryInode, name: string): Binding {
+    const inode = this.lookup(directory, name);
+    return { directory: this.#nodeOf(directory), name, before: inode && this.#nodeOf(inode) };
+  }
+
+  #namesChanged(call: string, ...bindings: readonly Binding[]): void {
+    const { life, fileSystem } = this.#parts;
+    const paths = bindings.map(({ directory, name }) => fileSystem.pathOf(directory, name));
+    const text = `${call} ${paths.join(' to ')}`;
+    fileSystem.names.add(text, bindings);
+    for (const { directory, name, before, after } of bindings) {
+      if (after !== undefined) after.place = { directory, name };
+      if (before?.inode.freed === true) fileSystem.changed.delete(before);
+    }
+    life.node.record('write', text);
+    life.crashPoint('name');
+  }
+
+  #nodeOf(inode: Inode): FileNode {
+    const node = this.#nodes.get(inode);
+    if (node === undefined) throw new Error(`inode ${inode.ino} is not on this disk`);
+    return node;
+  }
+
+  // ---- durability ----------------------------------------------------------------------------
+
+  override throttle(): undefined {
+    return undefined;
+  }
+
+  override sync(): Promise<void> {
+    return syncFileSystem(this.#parts);
+  }
+
+  /** An exit syncs nothing. */
+  override close(): Promise<void> {
+    return (this.closed ??= Promise.resolve());
+  }
+}

@@ -1,0 +1,121 @@
+/**
+ * The changes of directories that are not durable yet. Each is atomic. They reach the device in any
+ * order, except that a change never arrives without the earlier ones that it depends on.
+ */
+import type { Random } from '../random.ts';
+import type { FileNode } from './node.ts';
+
+/** Beyond this many, the older half of the changes is written back. */
+const MAX_CHANGES = 1024;
+
+/** What a name stands for before and after a change; undefined is nothing. */
+export interface Binding {
+  readonly directory: FileNode;
+  readonly name: string;
+  readonly before?: FileNode | undefined;
+  readonly after?: FileNode | undefined;
+}
+
+interface NameChange {
+  /** Counts up from 0. */
+  readonly number: number;
+  /** Such as `rename /a to /b`. */
+  readonly text: string;
+  readonly bindings: readonly Binding[];
+  /** The names and the nodes that it changes. */
+  readonly keys: readonly (string | FileNode)[];
+}
+
+/** The unsynced changes of one disk's directories. */
+export class Names {
+  #changes: NameChange[] = [];
+  #count = 0;
+
+  /** Stands for the changes so far. */
+  get mark(): number {
+    return this.#count;
+  }
+
+  /** The changes that a power loss can undo, in words. */
+  get unsynced(): string[] {
+    return this.#changes.map(({ text }) => text);
+  }
+
+  add(text: string, bindings: readonly Binding[]): void {
+    const keys = bindings.flatMap(({ directory, name, before, after }) =>
+      [`${directory.inode.ino}/${name}`, before, after].filter((key) => key !== undefined),
+    );
+    const count = this.#changes.push({ number: this.#count++, text, bindings, keys });
+    if (count > MAX_CHANGES) this.#store((_, index) => index < count >> 1);
+  }
+
+  /**
+   * Makes changes before a {@link mark} durable.
+   *
+   * @param directory - only those of its entries and of its own name; by default all
+   */
+  writeBack(mark: number, directory?: FileNode): void {
+    const concerns = ({ bindings }: NameChange): boolean =>
+      directory === undefined ||
+      bindings.some((each) => each.directory === directory || each.after === directory);
+    this.#store((change) => change.number < mark && concerns(change));
+  }
+
+  /** Keeps some of the changes. Returns the others, in words. */
+  losePower(random: Random): string[] {
+    const all = this.#changes.length;
+    const some = all - Math.floor(random.scale(1, all + 1));
+    this.#store(
+      random.pick<(change: NameChange, index: number) => boolean>([
+        () => true,
+        () => false,
+        (_, index) => index < some,
+        (_, index) => index === some,
+        (_, index) => index !== some,
+        () => random.chance(0.5),
+      ]),
+    );
+    const lost = this.unsynced;
+    this.#changes = [];
+    return lost;
+  }
+
+  /** Returns a function that gives a directory's entries as a program sees them now. */
+  current(): (directory: FileNode) => ReadonlyMap<string, FileNode> {
+    const changed = new Map<FileNode, Map<string, FileNode>>();
+    for (const binding of this.#changes.flatMap(({ bindings }) => bindings)) {
+      const names = changed.get(binding.directory) ?? new Map(binding.directory.storedNames);
+      changed.set(binding.directory, names);
+      bind(names, binding);
+    }
+    return (directory) => changed.get(directory) ?? directory.storedNames;
+  }
+
+  /**
+   * Writes the chosen changes to the device, with the earlier ones that they depend on: those of the
+   * same names, of the same files, and of the names of their directories.
+   */
+  #store(isChosen: (change: NameChange, index: number) => boolean): void {
+    const stored = new Set<NameChange>();
+    const needed = new Set<string | FileNode>();
+    let needsAll = false;
+    for (const [index, change] of [...this.#changes.entries()].reverse()) {
+      const { keys, bindings } = change;
+      if (!needsAll && !isChosen(change, index) && !keys.some((key) => needed.has(key))) continue;
+      stored.add(change);
+      for (const key of keys) needed.add(key);
+      for (const { directory } of bindings) needed.add(directory);
+      // Otherwise a directory could be removed with files in it, or moved into itself.
+      needsAll ||= bindings.some(({ before }) => before?.inode.type === 'directory');
+    }
+    for (const { bindings } of [...stored].reverse()) {
+      for (const binding of bindings) bind(binding.directory.storedNames, binding);
+    }
+    this.#changes = this.#changes.filter((change) => !stored.has(change));
+  }
+}
+
+function bind(names: Map<string, FileNode>, { name, after }: Binding): void {
+  if (after === undefined) names.delete(name);
+  else names.set(name, after);
+}

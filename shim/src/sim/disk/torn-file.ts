@@ -1,0 +1,132 @@
+/**
+ * What a power loss leaves of a file's unsynced changes. Each sector has the contents that it had at
+ * some moment since it was synced, and so has the size, all independently of each other.
+ */
+import type { Random } from '../random.ts';
+import { forEachUnit, writesByUnit, type Change } from './change.ts';
+import { PAGE_SIZE, pageEnd, type Contents } from './contents.ts';
+
+/** The device writes this many bytes atomically. */
+export const SECTOR_SIZE = 512;
+
+/** For a sector, the index of the first change that has not reached it. */
+type Progress = (sector: number) => number;
+
+/** One of the possible outcomes. */
+interface Outcome {
+  readonly progress: Progress;
+  /** The index of the first change that has not reached the inode, which has the size. */
+  readonly sizeProgress: number;
+}
+
+/** A file after a power loss. */
+export interface TornFile {
+  readonly contents: Contents;
+  /** How many sectors had unsynced writes, and how many of them lack one. */
+  readonly sectors: number;
+  readonly lostSectors: number;
+}
+
+/**
+ * @param stored - the contents before the changes; not modified
+ * @param changes - at least one
+ */
+export function tearFile(stored: Contents, changes: readonly Change[], random: Random): TornFile {
+  const { progress, sizeProgress } = chooseOutcome(changes, random);
+  const contents = stored.copy();
+  const written = new Set<number>();
+  const lost = new Set<number>();
+  let { size } = stored;
+  // What is written behind a truncation goes to new blocks, which the old inode does not have.
+  let reachable = Infinity;
+  for (const [index, change] of changes.entries()) {
+    if (change.bytes !== undefined) {
+      forEachUnit(change, SECTOR_SIZE, (sector, offset, part) => {
+        written.add(sector);
+        if (index < progress(sector) && offset < reachable) contents.write(offset, part);
+        else lost.add(sector);
+      });
+    } else if (index < sizeProgress) {
+      contents.resize(change.size);
+    } else {
+      reachable = Math.min(reachable, pageEnd(change.size));
+    }
+    if (index < sizeProgress) size = change.size;
+  }
+  const next = changes[sizeProgress];
+  if (next?.bytes !== undefined && random.chance(0.5)) size = growPartly(size, next.size, random);
+  contents.resize(size);
+  for (const sector of written) if (sector * SECTOR_SIZE >= size) lost.add(sector);
+  return { contents, sectors: written.size, lostSectors: lost.size };
+}
+
+/** A size at which the write-back of an append can stand: the end of a sector. */
+function growPartly(from: number, to: number, random: Random): number {
+  const first = Math.floor(from / SECTOR_SIZE) + 1;
+  const count = Math.ceil(to / SECTOR_SIZE) - first;
+  return count > 0 ? (first + random.below(count)) * SECTOR_SIZE : from;
+}
+
+/**
+ * Independent choices for all sectors would hardly ever keep one file and lose another, or lose a
+ * single sector. Those outcomes expose most bugs, so they are chosen directly.
+ */
+function chooseOutcome(changes: readonly Change[], random: Random): Outcome {
+  const all = changes.length;
+  // The latest changes are the likeliest to matter.
+  const some = all - Math.floor(random.scale(1, all + 1));
+  const sizeProgress = random.chance(0.75) ? all : random.below(all + 1);
+  return random.pick<() => Outcome>([
+    () => ({ progress: () => all, sizeProgress: all }),
+    () => ({ progress: () => all, sizeProgress: all }),
+    () => ({ progress: () => 0, sizeProgress: 0 }),
+    () => ({ progress: () => 0, sizeProgress: random.chance(0.5) ? 0 : sizeProgress }),
+    () => ({
+      progress: stopWithin(some, sectorsOf(changes[some]), random),
+      sizeProgress: some + random.below(2),
+    }),
+    () => ({ progress: skip(some, sectorsOf(changes[some]), all), sizeProgress }),
+    () => ({ progress: skip(some, oneOf(sectorsOf(changes[some]), random), all), sizeProgress }),
+    () => ({ progress: scatter(changes, SECTOR_SIZE, random), sizeProgress }),
+    () => ({ progress: scatter(changes, PAGE_SIZE, random), sizeProgress }),
+  ])();
+}
+
+/** Sectors from `first` to before `end`. */
+interface Sectors {
+  readonly first: number;
+  readonly end: number;
+}
+
+function sectorsOf(change: Change | undefined): Sectors {
+  if (change?.bytes === undefined) return { first: 0, end: 0 };
+  const end = Math.ceil((change.offset + change.bytes.length) / SECTOR_SIZE);
+  return { first: Math.floor(change.offset / SECTOR_SIZE), end };
+}
+
+function oneOf({ first, end }: Sectors, random: Random): Sectors {
+  const sector = first + random.below(end - first);
+  return { first: sector, end: Math.min(end, sector + 1) };
+}
+
+/** The changes arrive in order, and the one with this index only in its front or back part. */
+function stopWithin(index: number, sectors: Sectors, random: Random): Progress {
+  const border = oneOf(sectors, random).end;
+  const hasFront = random.chance(0.5);
+  return (sector) => (sector < border === hasFront ? index + 1 : index);
+}
+
+/** Everything arrives, but these sectors stay as they were before the change with this index. */
+function skip(index: number, { first, end }: Sectors, all: number): Progress {
+  return (sector) => (sector >= first && sector < end ? index : all);
+}
+
+/** Each unit is up to date, or else lacks one of its writes and those after it. */
+function scatter(changes: readonly Change[], unitSize: number, random: Random): Progress {
+  const lossRate = random.pick([0.1, 0.5, 0.5, 0.9]);
+  const behind = new Map<number, number>();
+  for (const [unit, writes] of writesByUnit(changes, unitSize)) {
+    if (random.chance(lossRate)) behind.set(unit, random.pick(writes));
+  }
+  return (sector) => behind.get(Math.floor((sector * SECTOR_SIZE) / unitSize)) ?? changes.length;
+}
