@@ -42,7 +42,8 @@ export function libraryKey(toolchain: string): string {
   return digest(
     ...stamps,
     versions,
-    digestBelow(join(toolchain, 'runtime/include'), /^$/),
+    // No port includes backtab's own headers.
+    digestBelow(join(toolchain, 'runtime/include'), /^backtab\//),
     configured(toolchain, 'flags'),
     ...[...new Set(symbols)].sort(),
   );
