@@ -2,6 +2,8 @@
 
 #include <initializer_list>
 
+#include "../rewrite/access_points.h"
+
 namespace backtab {
 namespace {
 
@@ -73,6 +75,9 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
                 runtime + "libwasi.a", configuration.builtins});
   // Only the host calls it.
   list.push_back("-Wl,--undefined=cabi_realloc");
+  if (command.passes.simulation) {
+    list.push_back(std::string("-Wl,--undefined=").append(kAccessPointFunction));
+  }
   // A process starts in crt1.o, and its kernel is a component.
   if (command.processes != Processes::kNever && command.start_files && command.component) {
     list.push_back("-Wl," + LinkStepArgument(command.processes));

@@ -3,6 +3,7 @@
 #ifndef BACKTAB_KERNEL_RUN_CALL_H_
 #define BACKTAB_KERNEL_RUN_CALL_H_
 
+#include "gate/switch_points.h"
 #include "system_call.h"
 #include "trace/trace.h"
 #include "wait/scheduler.h"
@@ -10,9 +11,14 @@
 
 namespace kernel {
 
+[[gnu::always_inline]] inline void OfferSwitch(const char* name, uint32_t kind) {
+  if (gate::point_at_system_call != nullptr) gate::point_at_system_call(name, kind);
+}
+
 [[gnu::always_inline]] inline long RunCall(Task& task, Handler handler, const char* name,
                                            const long* arguments) {
   task.in_kernel = true;
+  OfferSwitch(name, kPointBeforeSystemCall);
   Lock();
   if (call_hooks.before_call != nullptr) call_hooks.before_call();
   const long result = is_traced ? RunTraced(handler, name, arguments) : handler(arguments);
@@ -20,6 +26,7 @@ namespace kernel {
   if (prompt_timers > 0) RunDueTimers();
   if (task.needs_attention) call_hooks.after_call(result);
   Unlock();
+  OfferSwitch(name, kPointAfterSystemCall);
   task.in_kernel = false;
   return result;
 }

@@ -23,7 +23,8 @@ constexpr const char* kBarriers[] = {
 
 // These are barriers for the same reason, unless the program can switch contexts in a handler. That
 // is how libraries of user-level threads preempt them.
-constexpr const char* kPreemptionPoints[] = {"__kernel_preempt", "__kernel_preempt_now"};
+constexpr const char* kPreemptionPoints[] = {"__kernel_preempt", "__kernel_preempt_now",
+                                             "backtab_point_at_access", "backtab_point_at_lock"};
 
 class ContinuationRewriter : UnwindHelpers {
  public:

@@ -1,7 +1,6 @@
 #include "loops.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <map>
 #include <utility>
@@ -16,11 +15,6 @@ namespace {
 constexpr std::int32_t kIterationsPerCheck = 32'768;
 // An iteration with a call or an inner loop probably takes longer, and counts more.
 constexpr std::int32_t kWeightOfCalls = 16;
-
-// The types of the values of loads and stores, in the order of their opcodes.
-constexpr std::array<char, kLastStoreOpcode - kFirstLoadOpcode + 1> kAccessTypes = {
-    kI32, kI64, kF32, kF64, kI32, kI32, kI32, kI32, kI64, kI64, kI64, kI64,
-    kI64, kI64, kI32, kI64, kF32, kF64, kI32, kI32, kI64, kI64, kI64};
 
 class LoopPreempter : LoopFinder {
  public:
@@ -183,7 +177,7 @@ class LoopPreempter : LoopFinder {
     if (opcode == kVectorPrefix) return {{kI32}, {kV128}};
     if (opcode == kI32Constant) return {{}, {kI32}};
     if (opcode == kI64Constant) return {{}, {kI64}};
-    const char type = kAccessTypes[opcode - kFirstLoadOpcode];
+    const char type = TypeOfAccess(opcode);
     return opcode < kFirstStoreOpcode ? Signature{{kI32}, {type}} : Signature{{kI32, type}, {}};
   }
 

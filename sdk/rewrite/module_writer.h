@@ -3,6 +3,7 @@
 #ifndef BACKTAB_SDK_REWRITE_MODULE_WRITER_H_
 #define BACKTAB_SDK_REWRITE_MODULE_WRITER_H_
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <initializer_list>
@@ -73,6 +74,14 @@ inline void AppendSwitch(std::string& code, const std::string& number,
   AppendInstruction(code, kBranchTable, cases.size() - 1);
   for (std::size_t i = 0; i < cases.size(); ++i) AppendNumber(code, i);
   for (const std::string& one : cases) code.append(1, kEnd).append(one);
+}
+
+// The type of the value of a load or a store that has no prefix.
+inline char TypeOfAccess(std::uint8_t opcode) {
+  constexpr std::array<char, kLastStoreOpcode - kFirstLoadOpcode + 1> kTypesByOpcode = {
+      kI32, kI64, kF32, kF64, kI32, kI32, kI32, kI32, kI64, kI64, kI64, kI64,
+      kI64, kI64, kI32, kI64, kF32, kF64, kI32, kI32, kI64, kI64, kI64};
+  return kTypesByOpcode[opcode - kFirstLoadOpcode];
 }
 
 // The bytes that a value takes in memory.

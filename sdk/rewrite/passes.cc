@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "access_points.h"
 #include "atomics.h"
 #include "branch_hints.h"
 #include "continuations.h"
@@ -20,6 +21,28 @@
 #include "visible_pointers.h"
 
 namespace backtab {
+namespace {
+
+// The program's own code gets points. So does libc++, which has the code of std::string and is
+// correct with any schedule.
+AccessPoints ChooseAccessPoints(std::uint64_t point, const Symbols& symbols,
+                                const std::set<std::uint64_t>& interruptible,
+                                const std::vector<std::string>& libraries) {
+  AccessPoints points = {point, {}, {}};
+  for (const auto& [function, origin] : symbols.functions()) {
+    const std::string_view file = origin.file;
+    const bool is_own = std::ranges::none_of(
+        libraries, [file](const std::string& library) { return file.starts_with(library); });
+    if (is_own || file.find("/libc++.a(") != std::string_view::npos) {
+      if (interruptible.contains(function)) points.allowed.insert(function);
+    } else if (file.find("/libc.a(") != std::string_view::npos) {
+      points.library.insert(function);
+    }
+  }
+  return points;
+}
+
+}  // namespace
 
 bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
   if (argument == "-ffunction-casts") {
@@ -28,6 +51,8 @@ bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
     switches.function_casts = false;
   } else if (argument == "-frecursion-frames") {
     switches.recursion_frames = true;
+  } else if (argument == "-fsimulation" || argument == "-fno-simulation") {
+    switches.simulation = argument == "-fsimulation";
   } else if (argument == "-fmismatched-calls") {
     switches.mismatched_calls = true;
   } else if (argument == "-fconservative-gc" || argument == "-fno-conservative-gc") {
@@ -76,6 +101,20 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
       return std::nullopt;
     }
   }
+  // A program without preemption points has no other thread or process to switch to.
+  const std::optional<std::uint64_t> point = symbols.FindFunction(kAccessPointFunction);
+  const bool has_access_points = options.switches.simulation && preempt_now && point;
+  if (has_access_points) {
+    const AccessPoints points =
+        ChooseAccessPoints(*point, symbols, interruptible, options.libraries);
+    if (!apply(WithAccessPoints(module, points))) {
+      problem =
+          "cannot apply -fsimulation to a module with unknown instructions or imports other than "
+          "functions; remove the -m or -Wl, option that causes them";
+      return std::nullopt;
+    }
+    for (const std::uint64_t function : points.allowed) at_atomics.allowed.erase(function);
+  }
   apply(WithoutAtomics(module, at_atomics));
 
   if (options.switches.loops != PreemptedLoops::kNone) {
@@ -88,7 +127,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
     // One process must be able to kill another, and the rewrite for fork moves code anyway.
     apply(WithPreemptedLoops(module, {preempt_now, std::move(interruptible), poll},
                              options.switches.loops == PreemptedLoops::kAll,
-                             IsLinkedWithStubs(link_map)));
+                             IsLinkedWithStubs(link_map) || has_access_points));
   }
   RecursionOptions recursion = {.cast_dispatcher = {},
                                 .has_large_frames = options.switches.recursion_frames};

@@ -21,6 +21,7 @@ struct PassSwitches {
   // Unless it is given, the driver looks for such a collector (collectors.h).
   std::optional<bool> conservative_gc;
   bool recursion_frames = false;
+  bool simulation = false;
   PreemptedLoops loops = PreemptedLoops::kDefault;
 };
 

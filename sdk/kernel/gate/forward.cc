@@ -1,5 +1,9 @@
 #include "gate/forward.h"
 
+#include "gate/switch_points.h"
+
+constinit bool backtab_is_simulated = false;
+
 namespace kernel::gate {
 
 constinit SignalDeliverer deliver_signals = nullptr;

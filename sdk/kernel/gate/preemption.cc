@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "gate/forward.h"
+#include "gate/switch_points.h"
 
 DECLARE_CALL(is_turn_over);
 DECLARE_CALL(end_turn);
@@ -30,9 +31,16 @@ long Preempt(bool is_polling) {
 
 }  // namespace
 
+void gate::YieldFromProgram() { Preempt(true); }
+
+extern "C" void backtab_point_at_lock(uintptr_t lock) {
+  if (gate::ShouldYield(lock << kPointKindBits | kPointAtLock, lock)) Preempt(true);
+}
+
 // Before an atomic load, or in a loop that only polls. A thread that makes many probably waits for
 // another.
 extern "C" [[gnu::noinline]] void __kernel_preempt() {
+  if (backtab_is_simulated && gate::ShouldYield(kPointAtPoll, 0)) Preempt(true);
   if (--polls_left > 0) return;
   polls_left = kPollsPerTurn;
   Preempt(true);

@@ -2,6 +2,9 @@
 
 #include "base/check.h"
 #include "gate/forward.h"
+#include "gate/switch_points.h"
+
+constinit bool backtab_is_simulated = false;
 
 namespace kernel::gate {
 

@@ -4,6 +4,7 @@
 #ifndef BACKTAB_KERNEL_THREAD_SHORT_PATH_H_
 #define BACKTAB_KERNEL_THREAD_SHORT_PATH_H_
 
+#include "gate/switch_points.h"
 #include "system_call.h"
 #include "trace/trace.h"
 #include "wait/scheduler.h"
@@ -15,7 +16,7 @@ namespace kernel {
 // Whether the program has threads, and Dispatch would have nothing to do around a call.
 inline bool CanTakeShortPath() {
   return thread_hooks != nullptr && !locked && !is_traced && prompt_timers == 0 &&
-         call_hooks.before_call == nullptr && !current_task->interrupted;
+         call_hooks.before_call == nullptr && !current_task->interrupted && !backtab_is_simulated;
 }
 
 }  // namespace kernel

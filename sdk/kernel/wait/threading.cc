@@ -1,10 +1,12 @@
 #include "wait/threading.h"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "base/list.h"
 #include "gate/stack_check.h"
+#include "gate/switch_points.h"
 #include "host/clock.h"
 #include "host/poll.h"
 #include "host/results.h"
@@ -176,6 +178,14 @@ void CreatePoller() {
   poller = host::CreateThread(&start);
 }
 
+void PointAtSystemCall(const char* name, uint32_t kind) {
+  // The other points yield by that call.
+  if (name == nullptr || std::string_view(name) == "end_turn") return;
+  if (!gate::ShouldYield(reinterpret_cast<uintptr_t>(name) << kPointKindBits | kind, 0)) return;
+  host::YieldThread();
+  if (awake_tasks > 0) accounting.SwitchTo(current_task);
+}
+
 Nanoseconds CpuTimeOf(const Task& task) { return accounting.TimeOf(task); }
 
 bool OnPoller() { return host::CurrentThread() == poller; }
@@ -194,6 +204,7 @@ void StartThreading() {
   accounting.Charge(host::Now(), &main_task);
   locked = true;
   thread_hooks = &kHooks;
+  if (backtab_is_simulated) gate::point_at_system_call = PointAtSystemCall;
   main_task.host_thread = host::CurrentThread();
 }
 

@@ -6,6 +6,7 @@
 
 #include <setjmp.h>
 
+#include "../../kernel/gate/switch_points.h"
 #include "../../kernel/thread/interface.h"
 #include "pthread_impl.h"
 
@@ -57,15 +58,16 @@ hidden void __end_turn(void);
 
 // Counts an attempt to take a lock. A loop that polls under a lock, or tries one again and again,
 // would otherwise keep the thread that it waits for from running.
-static inline void UseTurn(int cost) {
+static inline void UseTurn(const volatile void *lock, int cost) {
+  if (backtab_is_simulated) backtab_point_at_lock((uintptr_t)lock);
   __turn_used += cost;
   if (__turn_used >= kTurnLength) __end_turn();
 }
 
 // The same for a lock with waiters. One that has been woken gets the lock only if it runs while the
 // lock is free, so taking it ahead of that thread counts more.
-static inline void UseTurnForLock(int state, int waiters) {
-  UseTurn(waiters && !state ? kTurnLength / 4 : 1);
+static inline void UseTurnForLock(const volatile void *lock, int state, int waiters) {
+  UseTurn(lock, waiters && !state ? kTurnLength / 4 : 1);
 }
 
 #endif  // BACKTAB_LIBC_THREAD_COOPERATION_H_

@@ -6,6 +6,6 @@ static int Lock(pthread_mutex_t *mutex);
 #undef __pthread_mutex_lock
 
 int __pthread_mutex_lock(pthread_mutex_t *mutex) {
-  UseTurnForLock(mutex->_m_lock, mutex->_m_waiters);
+  UseTurnForLock(mutex, mutex->_m_lock, mutex->_m_waiters);
   return Lock(mutex);
 }

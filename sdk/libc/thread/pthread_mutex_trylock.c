@@ -6,6 +6,6 @@ static int Try(pthread_mutex_t *lock);
 #undef __pthread_mutex_trylock
 
 int __pthread_mutex_trylock(pthread_mutex_t *lock) {
-  UseTurn(1);
+  UseTurn(lock, 1);
   return Try(lock);
 }

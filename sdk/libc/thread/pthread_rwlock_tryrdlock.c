@@ -6,6 +6,6 @@ static int Try(pthread_rwlock_t *lock);
 #undef __pthread_rwlock_tryrdlock
 
 int __pthread_rwlock_tryrdlock(pthread_rwlock_t *lock) {
-  UseTurnForLock(lock->_rw_lock, lock->_rw_waiters);
+  UseTurnForLock(lock, lock->_rw_lock, lock->_rw_waiters);
   return Try(lock);
 }

@@ -6,7 +6,7 @@ static int Try(pthread_rwlock_t *lock);
 #undef __pthread_rwlock_trywrlock
 
 int __pthread_rwlock_trywrlock(pthread_rwlock_t *lock) {
-  UseTurnForLock(lock->_rw_lock, lock->_rw_waiters);
+  UseTurnForLock(lock, lock->_rw_lock, lock->_rw_waiters);
   const int error = Try(lock);
   if (error == 0) lock->_rw_writer = __pthread_self()->tid;
   return error;

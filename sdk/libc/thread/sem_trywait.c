@@ -8,6 +8,6 @@ static int Try(sem_t *semaphore);
 #undef sem_trywait
 
 int sem_trywait(sem_t *semaphore) {
-  UseTurn(1);
+  UseTurn(semaphore, 1);
   return Try(semaphore);
 }
