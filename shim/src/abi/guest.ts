@@ -1,3 +1,4 @@
+import type { Scheduler, Stall } from '../host/scheduler.ts';
 import { type TimeSlice, timeSliceOf } from '../host/time-slice.ts';
 import { Trap, WitError } from './errors.ts';
 import type { HandleTable } from './handles.ts';
@@ -62,6 +63,9 @@ export class Guest {
 
   readonly timeSlice: TimeSlice;
 
+  /** Only a simulated node has one. */
+  readonly scheduler: Scheduler | undefined;
+
   /** The stacks of deep recursions. */
   readonly chain: StackChain;
 
@@ -77,9 +81,13 @@ export class Guest {
    */
   #next: WaitingCall<unknown, unknown> | undefined;
 
+  /** What the next {@link Guest.turn} waits for, in place of the event loop. */
+  #stall: Stall | undefined;
+
   /** @param handles - an empty table */
   constructor(handles: HandleTable, suspensions: Suspensions) {
     this.timeSlice = timeSliceOf(suspensions.host);
+    this.scheduler = suspensions.host.scheduler;
     this.suspensions = suspensions;
     this.chain = new StackChain(suspensions);
     this.handles = handles;
@@ -90,7 +98,8 @@ export class Guest {
    * before it does anything.
    */
   turnDue(): boolean {
-    if (!this.timeSlice.isOverAtCall()) return false;
+    const isStalled = this.scheduler && (this.#stall = this.scheduler.stallAtCall());
+    if (!isStalled && !this.timeSlice.isOverAtCall()) return false;
     // A call is left behind where the engine did not let the stack wait.
     this.#next = undefined;
     return true;
@@ -129,8 +138,11 @@ export class Guest {
 
   /** Suspends the calling stack for a turn of the event loop. */
   turn(): Promise<null | typeof ENDED> {
+    const stall = this.#stall;
+    this.#stall = undefined;
     return this.suspensions.suspend((resume) => {
-      void this.timeSlice.yield().then(() => resume(null));
+      if (stall) stall(() => resume(null));
+      else void this.timeSlice.yield().then(() => resume(null));
     });
   }
 }

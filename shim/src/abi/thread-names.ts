@@ -7,20 +7,18 @@ export type Question = 'name' | 'title' | 'wait';
  * takes the number of a thread and returns a string that ends with a zero, or 0.
  */
 export class ThreadNames {
+  /** Whether the program has processes, and so says how messages call each of their threads. */
+  readonly tellsTitles: boolean;
   readonly #exports: WebAssembly.Exports;
 
   constructor(exports: WebAssembly.Exports) {
     this.#exports = exports;
+    this.tellsTitles = 'backtab:thread-title' in exports;
   }
 
   /** Whether the program says what its threads wait for. */
   get tellsWaits(): boolean {
     return 'backtab:thread-wait' in this.#exports;
-  }
-
-  /** Whether the program has processes, and so says how messages call each of their threads. */
-  get tellsTitles(): boolean {
-    return 'backtab:thread-title' in this.#exports;
   }
 
   /** The name or title of a thread, or what it waits for as a clause; empty when the program does not say. */

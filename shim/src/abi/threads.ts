@@ -63,7 +63,7 @@ export class Threads {
     this.#guest = guest;
     this.#host = host;
     const { i32, externref } = valueType;
-    const suspending = (fn: (given: number) => Promise<number | null>): WebAssembly.ImportValue =>
+    const suspending = (fn: (given: number) => Promise<unknown>): WebAssembly.ImportValue =>
       // cast: TypeScript's library does not know that it is taken for a function.
       new WebAssembly.Suspending(fn) as unknown as WebAssembly.ImportValue;
     const ofThread = { params: [], results: [i32], getsThread: true };
@@ -73,7 +73,7 @@ export class Threads {
         { name: 'suspend', ...ofThread, suspending: suspending((thread) => this.#suspend(thread)) },
         {
           ...{ name: 'yield', ...ofThread, isOptional: true },
-          suspending: suspending(() => this.#yield()),
+          suspending: suspending((thread) => this.#yield(thread)),
         },
         ...calls,
       ],
@@ -86,6 +86,7 @@ export class Threads {
       { over: guest.suspensions.over, switching: guest.chain.switching },
     );
     guest.chain.currentThread = () => this.current;
+    guest.scheduler?.watch(this);
     // These waits are not `guest.suspensions.suspend`, which would slow down every switch.
     guest.suspensions.onEnd(() => {
       for (const resume of [...this.#spare.splice(0), ...this.#resumptions.splice(0)]) resume?.(0);
@@ -112,6 +113,11 @@ export class Threads {
   /** The number of the thread that runs; 0 while none does. */
   get current(): number {
     return this.#context.current;
+  }
+
+  /** Whether the program has a second thread or process. A kernel has a poller, and perhaps init. */
+  get isConcurrent(): boolean {
+    return this.#functions.length - 1 - this.#free.length > (this.#names.tellsTitles ? 3 : 2);
   }
 
   /** What the running thread trapped with before it was started again. */
@@ -232,7 +238,9 @@ export class Threads {
     return resumed;
   }
 
-  #yield(): Promise<number | null> {
+  #yield(thread: number): Promise<unknown> {
+    const stall = this.#guest.scheduler?.stallAtYield(thread);
+    if (stall) return this.#guest.suspensions.suspend((resume) => stall(() => resume(0)));
     // A thread that spins must not keep out one that has only yielded to the event loop.
     if (this.#turn === undefined && this.#guest.timeSlice.isOverWhenIdle()) {
       this.#turn = this.#guest.turn().then(() => {

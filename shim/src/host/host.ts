@@ -1,5 +1,6 @@
 import type { Clock } from './clock.ts';
 import type { LockHolder } from './locks.ts';
+import type { Scheduler } from './scheduler.ts';
 
 /** The rules of a time zone. Times are milliseconds since 1970, within the range of a `Date`. */
 export interface TimeZone {
@@ -41,6 +42,9 @@ export interface Host extends Clock, Origin {
   post(callback: () => void): void;
   /** Resolves in a later task, a separate one for each caller. Due timers get their turn too. */
   nextTask(): Promise<void>;
+
+  /** Set by the simulator, before the node's program is instantiated. */
+  scheduler?: Scheduler;
 
   /** Fills a buffer of any size with cryptographic random bytes, and returns it. */
   fillRandom(bytes: Uint8Array): Uint8Array;

@@ -48,6 +48,8 @@ export class Mounts {
       const parent = this.#find(path.slice(0, path.lastIndexOf('/')) || '/');
       // The user's directory is not the node's to change.
       if ('volume' in parent) continue;
+      // The devices hide that part of the root disk.
+      if (parent.path === '/' && path.startsWith('/dev/')) continue;
       const { disk, below, readOnly } = parent;
       const name = path.slice(path.lastIndexOf('/') + 1);
       // What is read-only must not be changed; the mount is there without its directory.

@@ -259,6 +259,7 @@ class Run {
 
   #instantiated(instance: CoreInstance, processes?: ProcessHost): void {
     this.#instances.push(instance);
+    this.#host.scheduler?.attach(instance.exports);
     this.#options.instantiated?.(instance);
     this.#tracer?.attach(instance.exports, processes);
   }

@@ -25,18 +25,20 @@ import { ByteInputStream, ByteOutputStream } from '../io-streams.ts';
 const READ_LIMIT = 1 << 20;
 
 /** A character device: what reading it gives, and whether it takes what is written. */
-interface Device {
+export interface Device {
   readonly name: string;
   /** Fills the bytes, or is absent where there is nothing to read. */
   readonly fill: ((bytes: Uint8Array, host: Host) => void) | undefined;
   /** Has no space for anything, for programs that want to see that. */
   readonly full?: true;
+  /** Gets what is written. Such a device looks like an empty file, which programs can truncate and sync. */
+  readonly take?: (bytes: Uint8Array) => void;
 }
 
 const zero = (bytes: Uint8Array): void => void bytes.fill(0);
 const random = (bytes: Uint8Array, host: Host): void => void host.fillRandom(bytes);
 
-const devices: readonly Device[] = [
+const standardDevices: readonly Device[] = [
   { name: 'null', fill: undefined },
   { name: 'zero', fill: zero },
   { name: 'full', fill: zero, full: true },
@@ -49,10 +51,10 @@ const devices: readonly Device[] = [
  *
  * @param id - tells its entries apart from those of other mounts in metadata hashes.
  */
-export function openDevices(host: Host, id: number): Descriptor {
+export function openDevices(host: Host, id: number, devices = standardDevices): Descriptor {
   // With the flag that says it may be changed, since access(…, W_OK) asks for it.
   const flags = DescriptorFlags.read | DescriptorFlags.mutateDirectory;
-  return new DeviceDescriptor(host, undefined, flags, id);
+  return new DeviceDescriptor(host, devices, undefined, flags, id);
 }
 
 /** Whether a preopened directory is that of the devices. */
@@ -63,12 +65,20 @@ export function isDeviceDirectory(directory: Descriptor): boolean {
 /** The `descriptor` resource of a device, or of the directory (where `device` is undefined). */
 class DeviceDescriptor implements Descriptor {
   readonly #host: Host;
+  readonly #devices: readonly Device[];
   readonly #device: Device | undefined;
   readonly #flags: number;
   readonly #id: number;
 
-  constructor(host: Host, device: Device | undefined, flags: number, id: number) {
+  constructor(
+    host: Host,
+    devices: readonly Device[],
+    device: Device | undefined,
+    flags: number,
+    id: number,
+  ) {
     this.#host = host;
+    this.#devices = devices;
     this.#device = device;
     this.#flags = flags;
     this.#id = id;
@@ -97,11 +107,12 @@ class DeviceDescriptor implements Descriptor {
 
   write(buffer: Uint8Array): number {
     if (this.#writable().full) throw failWith('insufficient-space');
+    this.#device?.take?.(buffer);
     return buffer.length;
   }
 
   setSize(): void {
-    throw failWith('invalid');
+    if (!this.#device?.take) throw failWith('invalid');
   }
 
   advise(): void {
@@ -109,7 +120,7 @@ class DeviceDescriptor implements Descriptor {
   }
 
   sync(): void {
-    if (this.#device !== undefined) throw failWith('invalid');
+    if (typeOf(this.#device) === 'character-device') throw failWith('invalid');
   }
 
   syncData(): void {
@@ -161,7 +172,7 @@ class DeviceDescriptor implements Descriptor {
 
   readDirectory(): DirectoryEntryStream {
     this.#checkDirectory();
-    return new DeviceEntryStream();
+    return new DeviceEntryStream(this.#devices);
   }
 
   openAt(_pathFlags: number, path: string, openFlags: number, flags: number): Descriptor {
@@ -178,7 +189,7 @@ class DeviceDescriptor implements Descriptor {
       throw failWith('is-directory');
     }
     if (device !== undefined && (openFlags & OpenFlags.directory) !== 0) throw notDirectory;
-    return new DeviceDescriptor(this.#host, device, flags, this.#id);
+    return new DeviceDescriptor(this.#host, this.#devices, device, flags, this.#id);
   }
 
   createDirectoryAt(path: string): void {
@@ -242,7 +253,7 @@ class DeviceDescriptor implements Descriptor {
       if (device !== undefined) throw notDirectory;
       if (name === '' || name === '.') continue;
       if (name === '..') throw failWith('not-permitted');
-      device = devices.find((candidate) => candidate.name === name);
+      device = this.#devices.find((candidate) => candidate.name === name);
       if (device === undefined) throw noEntry;
     }
     return device;
@@ -259,7 +270,7 @@ class DeviceDescriptor implements Descriptor {
   }
 
   #hashOf(device: Device | undefined): MetadataHashValue {
-    const index = device === undefined ? 0 : devices.indexOf(device) + 1;
+    const index = device === undefined ? 0 : this.#devices.indexOf(device) + 1;
     const mode = device === undefined ? 0o755 : 0o666;
     return { lower: BigInt(index + 1), upper: hashWithMode(this.#id, mode) };
   }
@@ -269,7 +280,8 @@ const noEntry = failWith('no-entry');
 const notDirectory = failWith('not-directory');
 
 function typeOf(device: Device | undefined): DescriptorType {
-  return device === undefined ? 'directory' : 'character-device';
+  if (device === undefined) return 'directory';
+  return device.take ? 'regular-file' : 'character-device';
 }
 
 function statOf(host: Host, device: Device | undefined): DescriptorStat {
@@ -285,11 +297,16 @@ function statOf(host: Host, device: Device | undefined): DescriptorStat {
 }
 
 class DeviceEntryStream implements DirectoryEntryStream {
+  readonly #devices: readonly Device[];
   #next = 0;
 
+  constructor(devices: readonly Device[]) {
+    this.#devices = devices;
+  }
+
   readDirectoryEntry(): DirectoryEntry | undefined {
-    const device = devices[this.#next++];
-    return device && { type: 'character-device', name: device.name };
+    const device = this.#devices[this.#next++];
+    return device && { type: typeOf(device), name: device.name };
   }
 }
 
@@ -324,8 +341,8 @@ class DeviceOutputStream extends ByteOutputStream {
     return TRANSFER_LIMIT;
   }
 
-  /** Devices forget what is written. */
-  protected override accept(): void {
+  protected override accept(contents: Uint8Array): void {
+    this.#device.take?.(contents);
     if (this.#device.full) {
       throw lastOperationFailed(new FilesystemError('insufficient-space', 'a full device'));
     }

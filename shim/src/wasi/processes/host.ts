@@ -82,7 +82,9 @@ export class ProcessHost {
       instantiate: query(guest, 1, (image) => {
         const compiled = this.#images.get(image);
         const instance = compiled === undefined ? -1 : instances().create(compiled);
-        if (instance >= 0) guest.chain.attach(instances().program(instance).exports);
+        if (instance < 0) return instance;
+        guest.chain.attach(instances().program(instance).exports);
+        guest.scheduler?.attach(instances().program(instance).exports);
         return instance;
       }),
       'drop-instance': action(guest, 1, (instance) => instances().drop(instance)),
