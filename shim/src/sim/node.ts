@@ -7,7 +7,7 @@ import { alwaysReady } from '../wasi/io.ts';
 import { Outside } from '../wasi/outside.ts';
 import { Mounts, type Mounted } from '../worker/mounts.ts';
 import { startNode, type NodeParts, type RunningNode } from '../worker/run-node.ts';
-import { createSimDisk } from './disk/index.ts';
+import { createSimDisk, openTemporaryDisk } from './disk/index.ts';
 import { formatDuration } from './duration.ts';
 import { SimulationError } from './error.ts';
 import { Machine } from './machine.ts';
@@ -15,7 +15,7 @@ import type { FaultPoint, Life, SimDisk } from './model.ts';
 import type { Random } from './random.ts';
 import type { ThreadStack } from './result.ts';
 import type { Run } from './run.ts';
-import { copyMedium, openMedium, type NodeSetup } from './setup.ts';
+import type { NodeSetup } from './setup.ts';
 
 /** The range of the time for which a node is down after each kind of crash, in milliseconds. */
 const downtimeMs = { kill: [1, 10_000], power: [50, 20_000] } as const;
@@ -25,6 +25,9 @@ const ABORT_AFTER_ERROR_MS = 1000;
 
 /** What a program may write at once. Its output never blocks. */
 const OUTPUT_ROOM = 1 << 20;
+
+/** How many of a power loss's effects a report lists. */
+const MOST_LOSSES = 8;
 
 const SIGABRT = 6;
 
@@ -78,8 +81,8 @@ export class ProgramNode extends Machine {
   /** Starts the program for the first time, once the ports that it waits for listen. */
   async boot(): Promise<void> {
     for (const mount of this.#setup.mounts) {
-      if (!('medium' in mount) || !mount.isPersistent) continue;
-      this.#disks.set(mount.path, createSimDisk(this, mount.path, copyMedium(mount.medium)));
+      if (!('image' in mount) || !mount.isPersistent) continue;
+      this.#disks.set(mount.path, createSimDisk(this, mount.path, mount.image));
     }
     const start = this.#hold();
     const { network } = this.run.setup;
@@ -106,18 +109,26 @@ export class ProgramNode extends Machine {
     const [least, most] = downtimeMs[kind];
     const ms = fault.random.scale(least, most);
     const what = kind === 'kill' ? 'killed' : 'power loss';
-    fault.describe(`${what}, and restarted after ${formatDuration(ms)}`);
-    this.run.healAfter(ms, this.crash(kind, fault.random));
+    const text = `${what}, and restarted after ${formatDuration(ms)}`;
+    const describe = (losses: readonly string[]): void =>
+      fault.describe(text, () => formatLosses(losses));
+    this.run.healAfter(ms, this.crash(kind, fault.random, describe));
     return true;
   }
 
-  /** Ends the program now. Returns what restarts it. */
-  crash(kind: Crash, random: Random): () => void {
+  /**
+   * Ends the program now. Returns what restarts it.
+   *
+   * @param describe - gets what the disks have lost, before anything is recorded
+   */
+  crash(kind: Crash, random: Random, describe?: (losses: readonly string[]) => void): () => void {
     const current = this.#current;
     if (this.hasExited || this.run.isOver) return () => undefined;
     const wasUp = current?.state === 'starting' || current?.state === 'running';
     if (current !== undefined) current.state = 'crashed';
-    for (const disk of this.#disks.values()) disk.crash(kind, random);
+    const losses = [...this.#disks.values()].flatMap((disk) => disk.crash(kind, random));
+    describe?.(losses);
+    for (const loss of losses) this.record('disk', loss);
     if (kind === 'power') {
       this.#hasLostPower = true;
       this.run.network.powerOff(this);
@@ -246,7 +257,7 @@ export class ProgramNode extends Machine {
         all.push({ path, readOnly, disk: openReadOnlyDisk(host, { ...tree, read }) });
       } else {
         const opening = this.#disks.get(path)?.open(life);
-        const disk = await (opening ?? openMedium(host, copyMedium(mount.medium)));
+        const disk = await (opening ?? openTemporaryDisk(life, path, mount.image));
         all.push({ path, readOnly, disk });
       }
     }
@@ -291,4 +302,11 @@ export class ProgramNode extends Machine {
       this.run.failWith('trap', this, `trapped: ${message.trimEnd()}`);
     }
   }
+}
+
+/** The lines below a power loss in a report. */
+function formatLosses(losses: readonly string[]): string {
+  const more = losses.length - MOST_LOSSES;
+  const lines = more > 1 ? [...losses.slice(0, MOST_LOSSES), `… and ${more} more losses`] : losses;
+  return lines.map((line) => `${' '.repeat(19)}${line}`).join('\n');
 }

@@ -2,16 +2,14 @@
 import { DEFAULT_NETWORK, checkName, type NodeDescription } from '../common/description.ts';
 import { readArchive } from '../disk/archive/open-archive.ts';
 import { piecesOf, type Source } from '../disk/archive/source.ts';
-import { DEFAULT_EXTENT_BLOCKS } from '../disk/commit/format.ts';
 import type { ReadOnlyTree } from '../disk/commit/read-only.ts';
-import { MemoryMedium, MemoryStore, openDisk, openReadOnlyDisk, type Disk } from '../disk/index.ts';
-import { tables } from '../disk/store/store.ts';
-import type { Host } from '../host/host.ts';
+import { MemoryStore, openDisk, openReadOnlyDisk } from '../disk/index.ts';
 import { JsonValue } from '../json.ts';
 import { parseHost } from '../net/address.ts';
 import { loadProgram, ProgramError, type Program } from '../wasi/program.ts';
 import { Mounts } from '../worker/mounts.ts';
 import { Compiler } from './compiler.ts';
+import { readDiskImage, type DiskImage } from './disk/index.ts';
 import { download, realHost, sha256 } from './engine.ts';
 import { SimulationError } from './error.ts';
 import { Loop } from './loop.ts';
@@ -35,11 +33,14 @@ export const FIRST_DAY_MS = 1_767_225_600_000;
 /** The name of the JavaScript workload's node. */
 export const WORKLOAD_NODE = 'workload';
 
-/** A file system of a node before any run. */
-export type MountSetup = { readonly path: string; readonly readOnly: boolean } & (
-  | { readonly medium: MemoryMedium; readonly isPersistent: boolean }
+/** A file system of a node: a disk, of which `Contents` says more, or an archive. */
+type Mount<Contents> = { readonly path: string; readonly readOnly: boolean } & (
+  | (Contents & { readonly isPersistent: boolean })
   | { readonly archive: Bytes; readonly tree: () => ReadOnlyTree }
 );
+
+/** A file system of a node before any run. */
+export type MountSetup = Mount<{ readonly image: DiskImage }>;
 
 /** A node before any run. */
 export interface NodeSetup {
@@ -101,20 +102,6 @@ export async function createSetup(options: SimulationOptions): Promise<Setup> {
   return { network, families, timeLimitMs, workload, nodes: setups, compiler: new Compiler() };
 }
 
-/** A copy of a disk's records. */
-export function copyMedium(medium: MemoryMedium): MemoryMedium {
-  const copy = new MemoryMedium();
-  for (const table of tables) {
-    copy.apply(medium.read(table, undefined).map((record) => ({ kind: 'put', table, ...record })));
-  }
-  return copy;
-}
-
-/** Opens a disk with the same layout in every engine. */
-export function openMedium(host: Host, medium: MemoryMedium): Promise<Disk> {
-  return openDisk(host, new MemoryStore(medium), { extentBlocks: DEFAULT_EXTENT_BLOCKS });
-}
-
 /** The nodes' numbers: those of their `ip`, and otherwise the first free ones. */
 function numbersOf(nodes: readonly NodeDescription[]): number[] {
   const given = nodes.map(({ ip }) => (ip === undefined ? undefined : parseHost(ip)));
@@ -150,19 +137,18 @@ class Loader {
       files[path] =
         typeof given === 'string' ? new TextEncoder().encode(given) : await this.#bytes(given);
     }
-    const root = { path: '/', readOnly: false, medium: new MemoryMedium(), isPersistent: true };
-    const mounts: MountSetup[] = [root];
+    const empty: Mount<unknown>[] = [{ path: '/', readOnly: false, isPersistent: true }];
     for (const { path, readOnly, disk } of description.mounts) {
       const given = node.mounts?.findLast((mount) => mount.path === path)?.archive;
       if (given === undefined) {
-        mounts.push({ path, readOnly, medium: new MemoryMedium(), isPersistent: Boolean(disk) });
+        empty.push({ path, readOnly, isPersistent: Boolean(disk) });
         continue;
       }
       const archive = await this.#bytes(given);
       const tree = await readArchive(this.#host, sourceOver(archive), { name: path });
-      mounts.push({ path, readOnly: true, archive, tree });
+      empty.push({ path, readOnly: true, archive, tree });
     }
-    await fillDisks(mounts, files);
+    const mounts = await fillDisks(empty, files);
     const location = ArrayBuffer.isView(node.program) ? 'program' : String(node.program);
     const argv0 = description.argv0 ?? location.replace(/[?#].*/, '').replace(/.*[\\/]/, '');
     return {
@@ -211,7 +197,10 @@ function sourceOver(bytes: Bytes): Source {
 }
 
 /** Writes a node's files, in virtual time, so that the disks have the same bytes everywhere. */
-async function fillDisks(all: readonly MountSetup[], files: NodeSetup['files']): Promise<void> {
+async function fillDisks(
+  all: readonly Mount<unknown>[],
+  files: NodeSetup['files'],
+): Promise<MountSetup[]> {
   const engine = realHost();
   const loop = new Loop(engine);
   const random = new Random('disks');
@@ -222,23 +211,28 @@ async function fillDisks(all: readonly MountSetup[], files: NodeSetup['files']):
     ...{ name: '', loop, bootMs: 0, timeOrigin: FIRST_DAY_MS, systemTime: () => FIRST_DAY_MS },
     ...{ entropy: random, timers: random, locks: absent, compile: absent, instantiate: absent },
   });
-  const fill = async (): Promise<void> => {
+  const fill = async (): Promise<MountSetup[]> => {
     const opened = [];
-    for (const { path, ...mount } of all) {
+    for (const mount of all) {
       const disk =
         'tree' in mount
           ? openReadOnlyDisk(host, mount.tree())
-          : await openMedium(host, mount.medium);
-      opened.push({ path, disk, readOnly: 'tree' in mount });
+          : await openDisk(host, new MemoryStore());
+      opened.push({ mount, path: mount.path, disk, readOnly: 'tree' in mount });
     }
     const mounts = new Mounts(opened);
     await mounts.makeMountPoints();
     await mounts.write(files);
+    const setups: MountSetup[] = [];
+    for (const { mount, disk } of opened) {
+      setups.push('tree' in mount ? mount : { ...mount, image: await readDiskImage(disk) });
+    }
     await mounts.close();
+    return setups;
   };
   const filled = fill();
   try {
-    await Promise.all([filled, loop.run(() => true)]);
+    return (await Promise.all([filled, loop.run(() => true)]))[0];
   } finally {
     engine.close();
   }

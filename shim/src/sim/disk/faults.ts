@@ -21,7 +21,6 @@ export interface SyncFailure {
 /** The faults of one disk, across the lives of its node. */
 export class DiskFaults {
   readonly #node: SimNode;
-  /** A workload checks the servers, so its own files are reliable. */
   readonly #isExempt: boolean;
   readonly #syncMs: number;
   /** While the disk is full, the number of writes that it is still going to refuse. */
@@ -29,9 +28,10 @@ export class DiskFaults {
   /** The shorter write that follows {@link NoRoomForAll}. */
   #granted: WriteRequest | undefined;
 
-  constructor(node: SimNode) {
+  /** @param isExempt - whether the disk is reliable */
+  constructor(node: SimNode, isExempt: boolean) {
     this.#node = node;
-    this.#isExempt = node.isWorkload && node.run.nodes.some(({ isWorkload }) => !isWorkload);
+    this.#isExempt = isExempt;
     this.#syncMs = node.random('disk').scale(0.05, 4);
   }
 

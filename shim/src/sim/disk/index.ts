@@ -1,6 +1,6 @@
 /** The simulated disk. docs/reference/simulated-disk.md describes what it may do to a program. */
-import { openReadOnlyDisk } from '../../disk/index.ts';
-import type { SimDisk, SimNode } from '../model.ts';
+import { openReadOnlyDisk, type Disk } from '../../disk/index.ts';
+import type { Life, SimDisk, SimNode } from '../model.ts';
 import { DiskFaults } from './faults.ts';
 import { FileSystem } from './file-system.ts';
 import type { DiskImage } from './image.ts';
@@ -15,7 +15,9 @@ export { readDiskImage, type DiskImage } from './image.ts';
  */
 export function createSimDisk(node: SimNode, path: string, image: DiskImage): SimDisk {
   const fileSystem = new FileSystem(path, image);
-  const faults = new DiskFaults(node);
+  // A workload checks the servers, so its own files are reliable.
+  const isChecker = node.isWorkload && node.run.nodes.some(({ isWorkload }) => !isWorkload);
+  const faults = new DiskFaults(node, isChecker);
   let mounted: MountedDisk | undefined;
   return {
     open(life) {
@@ -26,9 +28,7 @@ export function createSimDisk(node: SimNode, path: string, image: DiskImage): Si
     },
     crash(kind, random) {
       void mounted?.close();
-      const losses = kind === 'power' ? fileSystem.losePower(random) : [];
-      for (const loss of losses) node.record('disk', loss);
-      return losses;
+      return kind === 'power' ? fileSystem.losePower(random) : [];
     },
     view(host) {
       const { root, nodes } = fileSystem.currentTree();
@@ -45,4 +45,14 @@ export function createSimDisk(node: SimNode, path: string, image: DiskImage): Si
     },
     unsynced: () => fileSystem.unsynced(),
   };
+}
+
+/** Mounts a file system in memory, such as `/tmp`. It has no faults, and ends with the life. */
+export function openTemporaryDisk(life: Life, path: string, image: DiskImage): Disk {
+  return new MountedDisk({
+    life: { ...life, crashPoint: () => life.signal.aborted },
+    fileSystem: new FileSystem(path, image),
+    faults: new DiskFaults(life.node, true),
+    mapped: new WeakSet(),
+  });
 }
