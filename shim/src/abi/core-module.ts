@@ -86,6 +86,18 @@ export class CoreModule {
     });
   }
 
+  /** The bodies of the functions with a type, which is written as by {@link CoreModule.typeOf}. */
+  bodiesOfType(type: string): Uint8Array<ArrayBuffer>[] {
+    const all = <T>(id: number, read: (reader: Reader) => T): T[] => {
+      const reader = new Reader(this.#sections.get(id) ?? nothing, 0);
+      return unlessUnknown(() => list(reader, () => read(reader))) ?? [];
+    };
+    const indices = all(section.function, (reader) => reader.unsigned());
+    const wanted = new Set([...new Set(indices)].filter((index) => this.#type(index) === type));
+    const bodies = all(section.code, (reader) => reader.take(reader.unsigned()));
+    return bodies.filter((_, position) => wanted.has(indices[position] ?? -1));
+  }
+
   #functionNames(): (readonly [number, string])[] | undefined {
     const FUNCTION_NAMES = 1;
     return unlessUnknown(() => {

@@ -2,6 +2,7 @@
 // command waits on one for the command's next request (shim/src/wasi/exec).
 
 #include "fd/table.h"
+#include "host/threads.h"
 #include "system_call.h"
 #include "wait/host_event.h"
 
@@ -21,6 +22,9 @@ class Doorbell final : public File {
 };
 
 }  // namespace
+
+// The host loads commands only for a kernel with this export. In earlier ones, exec gives ENOEXEC.
+HOST_EXPORT("backtab:doorbell") void backtab_has_doorbell() {}
 
 // The file owns the pollable, so the host learns when the process ends.
 SYSTEM_CALL(open_doorbell, (host::Pollable pollable)) {

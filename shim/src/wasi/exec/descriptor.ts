@@ -40,20 +40,29 @@ export class KernelDescriptor implements Descriptor {
   readonly #file: OpenFile;
   readonly #flags: number;
   readonly #opened: Status;
+  readonly #beforePath: (() => void) | undefined;
 
-  private constructor(file: OpenFile, flags: number, status: Status) {
+  private constructor(file: OpenFile, flags: number, status: Status, beforePath?: () => void) {
+    this.#beforePath = beforePath;
     this.#file = file;
     this.#flags = flags;
     this.#opened = status;
   }
 
-  /** Opens the root directory. The result makes a descriptor of it for each caller. */
-  static async openRoot(calls: SystemCalls): Promise<() => KernelDescriptor> {
+  /**
+   * Opens the root directory. The result makes a descriptor of it for each caller.
+   *
+   * @param beforePath - called whenever such a descriptor is given a path
+   */
+  static async openRoot(
+    calls: SystemCalls,
+    beforePath: () => void,
+  ): Promise<() => KernelDescriptor> {
     const AT_FDCWD = -100;
     const fd = checked(await calls.call('openat', AT_FDCWD, '/', open.directory));
     const [file, status] = [new OpenFile(calls, fd), await statusOf(calls, fd, '', at.emptyPath)];
     const flags = DescriptorFlags.read | DescriptorFlags.mutateDirectory;
-    return () => new KernelDescriptor(file.acquire(), flags, status);
+    return () => new KernelDescriptor(file.acquire(), flags, status, beforePath);
   }
 
   [Symbol.dispose](): void {
@@ -63,7 +72,7 @@ export class KernelDescriptor implements Descriptor {
   async openAt(pathFlags: number, path: string, how: number, flags: number): Promise<Descriptor> {
     const { calls, fd: directory } = this.#file;
     const linux = linuxFlags(pathFlags, how, flags);
-    const fd = checked(await calls.call('openat', directory, valid(path), linux, 0o666));
+    const fd = checked(await calls.call('openat', directory, this.#path(path), linux, 0o666));
     const status = await statusOf(calls, fd, '', at.emptyPath);
     return new KernelDescriptor(new OpenFile(calls, fd), flags, status);
   }
@@ -131,7 +140,7 @@ export class KernelDescriptor implements Descriptor {
     const { calls, fd } = this.#file;
     const [size, target] = await calls.callWith(
       (count, memory, buffer) => [count, memory.slice(buffer, buffer + count)] as const,
-      ...['readlinkat', fd, valid(path), { output: TRANSFER_SIZE }, TRANSFER_SIZE],
+      ...['readlinkat', fd, this.#path(path), { output: TRANSFER_SIZE }, TRANSFER_SIZE],
     );
     checked(size);
     return decode(target);
@@ -142,7 +151,7 @@ export class KernelDescriptor implements Descriptor {
   }
 
   statAt(pathFlags: number, path: string): Promise<Status> {
-    return statusOf(this.#file.calls, this.#file.fd, valid(path), atFlags(pathFlags));
+    return statusOf(this.#file.calls, this.#file.fd, this.#path(path), atFlags(pathFlags));
   }
 
   metadataHash(): MetadataHashValue {
@@ -177,32 +186,45 @@ export class KernelDescriptor implements Descriptor {
   }
 
   setTimesAt(flags: number, path: string, ...given: [NewTimestamp, NewTimestamp]): Promise<void> {
-    return this.#call('utimensat_time64', valid(path), times(...given), atFlags(flags));
+    return this.#call('utimensat_time64', this.#path(path), times(...given), atFlags(flags));
   }
 
   createDirectoryAt(path: string): Promise<void> {
-    return this.#call('mkdirat', valid(path), 0o777);
+    return this.#call('mkdirat', this.#path(path), 0o777);
   }
 
   removeDirectoryAt(path: string): Promise<void> {
-    return this.#call('unlinkat', valid(path), at.removeDirectory);
+    return this.#call('unlinkat', this.#path(path), at.removeDirectory);
   }
 
   unlinkFileAt(path: string): Promise<void> {
-    return this.#call('unlinkat', valid(path));
+    return this.#call('unlinkat', this.#path(path));
   }
 
   renameAt(path: string, directory: KernelDescriptor, newPath: string): Promise<void> {
-    return this.#call('renameat2', valid(path), directory.#file.fd, valid(newPath));
+    return this.#call('renameat2', this.#path(path), directory.#file.fd, directory.#path(newPath));
   }
 
   linkAt(flags: number, path: string, directory: KernelDescriptor, newPath: string): Promise<void> {
     const follows = atFlags(flags) === 0 ? at.follow : 0;
-    return this.#call('linkat', valid(path), directory.#file.fd, valid(newPath), follows);
+    return this.#call(
+      'linkat',
+      this.#path(path),
+      directory.#file.fd,
+      directory.#path(newPath),
+      follows,
+    );
   }
 
   async symlinkAt(target: string, path: string): Promise<void> {
-    checked(await this.#file.calls.call('symlinkat', valid(target), this.#file.fd, valid(path)));
+    checked(
+      await this.#file.calls.call('symlinkat', valid(target), this.#file.fd, this.#path(path)),
+    );
+  }
+
+  #path(path: string): string {
+    this.#beforePath?.();
+    return valid(path);
   }
 
   /** Pipes and devices have no offsets. */

@@ -15,8 +15,8 @@ import { loadProgram, ProgramError, type Program } from '../program.ts';
 import { KernelDescriptor } from './descriptor.ts';
 import { checked, Input, OpenFile, Output } from './open-file.ts';
 import { encodeStandIn, type StandInHost } from './stand-in.ts';
-import { errno, SystemCalls } from './system-calls.ts';
-import { setWorkingDirectory, withJoinedPaths } from './working-directory.ts';
+import { SystemCalls } from './system-calls.ts';
+import { withJoinedPaths, WorkingDirectory } from './working-directory.ts';
 
 /** What commands share with the node's first program. */
 export interface CommandNode {
@@ -89,21 +89,14 @@ async function runProcess(
   let outcome: Outcome;
   let name = 'a WASI command';
   try {
-    const error = await opening;
-    if (error === -errno.notImplemented) {
-      throw new Error("the node's first program is of an earlier release; link it again");
-    }
-    checked(error);
+    checked(await opening);
     const { args, env } = await readStrings(calls);
     name = args[0] ?? name;
-    const cwd = await workingDirectory(calls);
+    const cwd = new WorkingDirectory(await workingDirectory(calls));
     const world = { ...node.world, ...(await createWorld(node.host, calls, args, env, cwd)) };
     outcome = await runCommand(node.host, program, world, {
       ...{ signal, extension: await node.extensionFor(program) },
-      instantiated: (instance) => {
-        if (setWorkingDirectory(instance, cwd)) return;
-        throw new ProgramError('the path of the working directory is too long; use another');
-      },
+      instantiated: (instance) => cwd.setIn(instance),
     });
   } catch (error) {
     if (signal.aborted) return;
@@ -152,7 +145,7 @@ async function createWorld(
   calls: SystemCalls,
   args: readonly string[],
   env: readonly string[],
-  cwd: string,
+  cwd: WorkingDirectory,
 ): Promise<Partial<WorldParts>> {
   const [TCGETS, F_GETFD, O_PATH, AT_FDCWD] = [0x5401, 1, 0x20_0000, -100];
   const terminals: (object | undefined)[] = [];
@@ -163,21 +156,21 @@ async function createWorld(
       await calls.call('openat', AT_FDCWD, '/', O_PATH);
     }
   }
-  const root = await KernelDescriptor.openRoot(calls);
+  const root = await KernelDescriptor.openRoot(calls, () => cwd.requireKnown());
   const variables = env.flatMap((variable): [string, string][] => {
     const [, key, value = ''] = /^([^=]*)=(.*)$/s.exec(variable) ?? [];
     return key === undefined || key === 'PWD' ? [] : [[key, value]];
   });
   // Go takes its working directory from this.
-  if (cwd !== '/' || env.some((variable) => variable.startsWith('PWD='))) {
-    variables.push(['PWD', cwd]);
+  if (cwd.path !== '/' || env.some((variable) => variable.startsWith('PWD='))) {
+    variables.push(['PWD', cwd.path]);
   }
   return {
     ...createClocks(host),
     'wasi:cli/environment': {
       getArguments: () => args,
       getEnvironment: () => variables,
-      initialCwd: () => cwd,
+      initialCwd: () => cwd.tell(),
     },
     'wasi:cli/stdin': { getStdin: () => new Input(new OpenFile(calls, 0), 'position') },
     'wasi:cli/stdout': { getStdout: () => new Output(new OpenFile(calls, 1), 'position') },

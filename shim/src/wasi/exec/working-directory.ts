@@ -1,35 +1,42 @@
 /**
  * Starts a program of wasi-libc, as Rust's are, in a working directory. That library never asks the host
  * for one, and sends `a` and `/a` to it as the same path, so the program itself has to be changed. Its
- * functions are found by their names.
+ * functions are found by their names, or in a stripped program with `chdir` by their code.
  *
  * The directory is stored below the program's data, at the far end of its stack if that comes first.
  */
 import { componentSections, Reader } from '../../abi/component.ts';
 import { CoreModule } from '../../abi/core-module.ts';
+import { Trap } from '../../abi/errors.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { section, signed, unsigned } from '../../abi/wasm-encoder.ts';
+import { ProgramError } from '../program.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
 /** Addresses: two buffers, since a call may have two paths; the directory's length; the directory. */
 const [OLDER, NEWER, LENGTH, DIRECTORY, END] = [16, 20, 24, 32, 1024];
 const BUFFER_SIZE = 8192;
-const SLASH = 0x2f;
+const [SLASH, ERANGE, CONSTANT] = [0x2f, 68, 0x41];
 
 /** In programs that can call `chdir`, this joins a path to the variable with the working directory. */
 const JOINING = '__wasilibc_find_relpath_alloc';
 /** This takes every path for an absolute one. */
 const MATCHING = '__wasilibc_find_abspath';
 
-/** Makes a module without `chdir` join relative paths to the directory, too. */
-export function withJoinedPaths(bytes: Bytes): Bytes {
-  const module = new CoreModule(bytes);
+/** The body of {@link MATCHING} and the allocator's index, in a module that has no {@link JOINING}. */
+function functionsToChange(module: CoreModule): { body: Bytes; malloc: number } | undefined {
   const malloc = module.functionNamed('malloc') ?? module.functionNamed('dlmalloc');
   const body = module.bodyOf(module.functionNamed(MATCHING));
-  if (body === undefined || malloc === undefined || module.functionNamed(JOINING) !== undefined) {
-    return bytes;
-  }
+  const isJoining = module.functionNamed(JOINING) !== undefined;
+  return body === undefined || malloc === undefined || isJoining ? undefined : { body, malloc };
+}
+
+/** Makes a module without `chdir` join relative paths to the directory, too. */
+export function withJoinedPaths(bytes: Bytes): Bytes {
+  const functions = functionsToChange(new CoreModule(bytes));
+  if (functions === undefined) return bytes;
+  const { body, malloc } = functions;
   const reader = new Reader(body, 0);
   const groups = Array.from({ length: reader.count() }, () => [reader.unsigned(), reader.byte()]);
   const PARAMETERS = 3;
@@ -47,26 +54,67 @@ export function withJoinedPaths(bytes: Bytes): Bytes {
   return withBody(bytes, body, code);
 }
 
-/** Sets the directory in a new instance. Returns false if it is too long. */
-export function setWorkingDirectory({ bytes, exports }: CoreInstance, path: string): boolean {
-  const module = new CoreModule(bytes);
-  const { memory } = exports;
-  if (path === '/' || !(memory instanceof WebAssembly.Memory)) return true;
-  if (module.functionNamed(MATCHING) === undefined) return true;
-  const directory = new TextEncoder().encode(`${path}\0`);
-  if (DIRECTORY + directory.length > END) return false;
-  const view = new DataView(memory.buffer);
-  new Uint8Array(memory.buffer).set(directory, DIRECTORY);
-  view.setUint32(LENGTH, directory.length - 1, true);
-  const user = module.bodyOf(module.functionNamed('getcwd') ?? module.functionNamed(JOINING));
-  const variable = user && findVariable(user, view);
-  if (variable !== undefined) view.setUint32(variable, DIRECTORY, true);
-  return true;
+/** The working directory of one command, and whether the command has learned of it. */
+export class WorkingDirectory {
+  readonly path: string;
+  #isKnown: boolean;
+
+  constructor(path: string) {
+    this.path = path;
+    this.#isKnown = path === '/';
+  }
+
+  /** Answers a command that asks through WASI. */
+  tell(): string {
+    this.#isKnown = true;
+    return this.path;
+  }
+
+  /** Takes each new instance of the command. @throws ProgramError if the path is too long for it */
+  setIn({ bytes, exports: { memory } }: CoreInstance): void {
+    if (this.path === '/' || !(memory instanceof WebAssembly.Memory)) return;
+    const module = new CoreModule(bytes);
+    // Go takes it from the variable PWD.
+    this.#isKnown ||= module.customSection('go:buildid').length > 0;
+    const view = new DataView(memory.buffer);
+    const variable = variableOf(module, view);
+    if (variable === undefined && functionsToChange(module) === undefined) return;
+    const directory = new TextEncoder().encode(`${this.path}\0`);
+    if (DIRECTORY + directory.length > END) {
+      throw new ProgramError('the path of the working directory is too long; use another');
+    }
+    new Uint8Array(memory.buffer).set(directory, DIRECTORY);
+    view.setUint32(LENGTH, directory.length - 1, true);
+    if (variable !== undefined) view.setUint32(variable, DIRECTORY, true);
+    this.#isKnown = true;
+  }
+
+  /** Precedes each use of a path from the root. @throws Trap if that may have been a relative one */
+  requireKnown(): void {
+    if (this.#isKnown) return;
+    throw new Trap(
+      'the program cannot learn its working directory, so its paths would start at /; run it from /, or do not strip it',
+    );
+  }
+}
+
+/** The address of wasi-libc's pointer to the working directory. */
+function variableOf(module: CoreModule, memory: DataView): number | undefined {
+  const named = module.bodyOf(module.functionNamed(JOINING) ?? module.functionNamed('getcwd'));
+  if (named !== undefined) return findVariable(named, memory);
+  // Without names, the joining function is known by its type and by the constants '/' and ERANGE.
+  const has = (body: Bytes, code: number[]): boolean =>
+    body.some((_, start) => code.every((byte, index) => body[start + index] === byte));
+  const found = module
+    .bodiesOfType('(i32, i32, i32, i32, i32) -> i32')
+    .filter((body) => has(body, [CONSTANT, SLASH]) && has(body, [CONSTANT, ...signed(ERANGE)]))
+    .flatMap((body) => findVariable(body, memory) ?? []);
+  return found.length === 1 ? found[0] : undefined;
 }
 
 /** The address in a function's code at which there is a pointer to the string `/`. */
 function findVariable(body: Bytes, memory: DataView): number | undefined {
-  const [LOAD, ALIGNMENT, CONSTANT] = [0x28, 2, 0x41];
+  const [LOAD, ALIGNMENT] = [0x28, 2];
   const isAddress = (value: number): boolean => value >= END && value <= memory.byteLength - 4;
   const padded = Uint8Array.of(...body, 0, 0, 0, 0, 0);
   for (const [index, byte] of body.entries()) {

@@ -42,6 +42,8 @@ export class ProcessHost {
   readonly #tap: SignalTap;
   #nextImage = 1;
   #instances: Instances | undefined;
+  /** Whether the kernel has the system call that the processes of other WASI commands need. */
+  #hasDoorbell = false;
   #kept: Promise<TrapReport> | undefined;
 
   /** @param first - the program that the node starts with */
@@ -60,6 +62,7 @@ export class ProcessHost {
   attach(exports: WebAssembly.Exports): void {
     const call = exports['backtab:call'];
     if (call !== undefined) this.#instances = new Instances(exports, call, this.#tap);
+    this.#hasDoorbell ||= 'backtab:doorbell' in exports;
   }
 
   /** The memory of an instance. */
@@ -140,6 +143,7 @@ export class ProcessHost {
   }
 
   async #loadCommand(guest: Guest, file: Uint8Array<ArrayBuffer>): Promise<Image | undefined> {
+    if (!this.#hasDoorbell) return undefined;
     const kind = resourceKinds.indexOf('pollable');
     const handleOf = (pollable: object): number => guest.handles.add(pollable, kind, 0);
     // On a site that serves only worker.js, exec fails and the node goes on.
