@@ -86,6 +86,17 @@ handlerTest(
   },
 );
 
+handlerTest('a trap on a chained stack is reported with its cause', async (handlers, text) => {
+  const chained = `(table (export "__indirect_function_table") 1 funcref) (elem (i32.const 0) $base)
+    (func $base (param i32) (drop (i32.div_u (i32.const 1) (local.get 0))))
+    (func (export "backtab:stack-base") (result i32) (i32.const 0))`;
+  const onNewStack = '(call_indirect (param i32) (i32.const 0) (i32.const 0))';
+  const node = await handlers.serve(await handler(chained, onNewStack));
+  assert.equal(await text('/trap'), '500 The handler trapped.\n');
+  await until(() => node.output().includes('trapped'));
+  assert.match(node.output(), /the handler trapped: .*by zero/);
+});
+
 handlerTest('requests beyond the limit wait for an instance', async (handlers, text) => {
   await handlers.serve(program, { maxInstances: 2 });
   const [first, second] = [await beginEcho(handlers), await beginEcho(handlers)];

@@ -64,8 +64,12 @@ export class ComponentRuntime implements Runtime {
 
   #run(call: Promise<unknown>): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#fail = reject;
-      call.then(() => resolve(), reject);
+      const fail = (this.#fail = reject);
+      call.then(
+        () => resolve(),
+        (thrown: unknown) =>
+          fail(this.#component.guests.reduce((last, { chain }) => chain.originOf(last), thrown)),
+      );
     });
   }
 }

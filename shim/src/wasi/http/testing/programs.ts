@@ -56,8 +56,12 @@ const on = (letter: string, code: string): string =>
  * give no response; `/unfinished` traps in the middle of one; `/forever` never returns.
  *
  * @param definitions - more parts of its module
+ * @param trap - the instructions of `/trap`
  */
-export function handler(definitions = ''): Promise<Uint8Array<ArrayBuffer>> {
+export function handler(
+  definitions = '',
+  trap = '(unreachable)',
+): Promise<Uint8Array<ArrayBuffer>> {
   const count = (address: number): string =>
     `(i32.store8 (i32.const ${address}) (i32.add (i32.load8_u (i32.const ${address})) (i32.const 1)))`;
   return component(
@@ -100,7 +104,7 @@ export function handler(definitions = ''): Promise<Uint8Array<ArrayBuffer>> {
       (local $letter i32) (local $it i32) (local $body i32) (local $input i32) (local $output i32)
       (call $path (local.get $request) (i32.const 0))
       (local.set $letter (i32.load8_u offset=1 (call $result)))
-      ${on('t', '(unreachable)')}
+      ${on('t', trap)}
       ${on('q', '(call $exit (i32.const 1))')}
       ${on('n', '(return)')}
       ${on('f', '(call $block (call $sleep (i64.const -1)))')}
