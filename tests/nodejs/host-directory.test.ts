@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { test, type TestContext } from 'node:test';
+import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { spawn } from 'backtab';
 import { root, Running, wasmProgram } from '../e2e/support/tool.ts';
 import { scratchDirectory } from './support.ts';
@@ -89,6 +90,34 @@ test("a killed node's files are closed", async (t) => {
 test('a missing directory is an error that names it', async (t) => {
   const { message } = await start(t, join(scratch, 'missing')).node.exited;
   assert.match(message ?? '', /missing cannot be mounted \(ENOENT\); create it first$/);
+});
+
+test('an append that fits in part returns its count, and the next one fails', async () => {
+  const preview1 = join(scratch, 'append.wasm');
+  const wat = `(module
+    (import "wasi_snapshot_preview1" "path_open" (func $open (param i32 i32 i32 i32 i32 i64 i64 i32 i32) (result i32)))
+    (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+    (import "wasi_snapshot_preview1" "proc_exit" (func $exit (param i32)))
+    (memory (export "memory") 1)
+    (data (i32.const 0) "\\00\\00\\00\\00\\b8\\0b\\00\\00log")
+    (func (export "_start")
+      (drop (call $open (i32.const 3) (i32.const 0) (i32.const 8) (i32.const 3) (i32.const 0)
+        (i64.const 64) (i64.const 0) (i32.const 1) (i32.const 16)))
+      (drop (call $write (i32.load (i32.const 16)) (i32.const 0) (i32.const 1) (i32.const 20)))
+      (call $exit (i32.load (i32.const 20)))))`;
+  fs.writeFileSync(preview1, await parse(wat));
+  // A limit on the size of files cuts a write short as a full disk does.
+  const LIMIT = 1 << 26;
+  const run = (program: string, input = '') => {
+    const directory = fresh();
+    fs.writeFileSync(join(directory, 'log'), '');
+    fs.truncateSync(join(directory, 'log'), LIMIT - 100);
+    const tool = [join(root, 'backtab'), 'run', '--runtime=node', `--bind=/=${directory}`, program];
+    return new Running('prlimit', [`--fsize=${LIMIT}`, ...tool], input).finished;
+  };
+  const { stdout } = await run(wasmProgram('host-files'), 'block /log\nblock /log\n');
+  assert.equal(stdout, '100 ok\nFile too large\n');
+  assert.equal((await run(preview1)).status, 100);
 });
 
 test('run --bind needs Node.js', async () => {

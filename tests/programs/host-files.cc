@@ -24,6 +24,13 @@ int AppendLines(const char* path) {
   return std::fclose(file);
 }
 
+// Prints the count of one large append.
+int AppendBlock(const char* path) {
+  static char block[3000];
+  const long count = write(open(path, O_WRONLY | O_CREAT | O_APPEND, 0644), block, sizeof block);
+  return count < 0 ? -1 : std::printf("%ld ", count);
+}
+
 int List(const char* path) {
   DIR* const directory = opendir(path);
   if (directory == nullptr) return -1;
@@ -36,6 +43,7 @@ int List(const char* path) {
 int Run(std::string_view command, const char* path) {
   char buffer[256];
   if (command == "append") return AppendLines(path);
+  if (command == "block") return AppendBlock(path);
   if (command == "chdir") return chdir(path);
   if (command == "create") return open(path, O_WRONLY | O_CREAT, 0644);
   if (command == "getcwd") return getcwd(buffer, sizeof buffer) != nullptr ? 0 : -1;

@@ -73,7 +73,8 @@ inline constexpr uint64_t kLoadLength = uint64_t{2} << 40;
 // metadata-hash-at: whether the mount is read-only; fails for the shim's /dev.
 inline constexpr std::string_view kMountPath("\0mount", 6);
 // The upper half of that answer for a directory of the host, whose files other processes can
-// change. There, the lowest 16 bits of each hash's upper half are the file's st_dev.
+// change. There, the lowest 16 bits of each hash's upper half are the file's st_dev, and if an
+// append fails after some bytes, the text of the error begins with their number.
 inline constexpr uint64_t kSharedMount = 1;
 // The upper half of that answer for a disk of the simulator. There, `sync` on the preopened
 // directory covers the whole disk, and all other syncs one file or directory. `advise` with the

@@ -65,6 +65,8 @@ WASI_IMPORT("io/streams", "[method]output-stream.write")
 void wasi_file_stream_write(int32_t self, const uint8_t* bytes, size_t size,
                             FileStreamResult<char>* result);
 WASI_IMPORT("io/streams", "[resource-drop]output-stream") void wasi_file_drop_stream(int32_t self);
+WASI_IMPORT("io/error", "[method]error.to-debug-string")
+void wasi_file_describe_error(int32_t self, WasiList<char>* result);
 WASI_IMPORT("io/error", "[resource-drop]error") void wasi_file_drop_error(int32_t self);
 
 namespace {
@@ -75,6 +77,19 @@ constinit bool has_extensions = false;
 bool DescribeMount(FileHandle directory, MetadataHash& answer) {
   return GetHash(directory, "", answer) == 0 && answer.upper >> 32 == kModeMark &&
          GetHash(directory, kMountPath, answer) == 0;
+}
+
+// How many bytes a stream has written before it failed; see extensions.h.
+long WrittenBefore(int32_t error) {
+  WasiList<char> text;
+  wasi_file_describe_error(error, &text);
+  long count = 0;
+  for (const char digit : std::string_view(text.items, text.size)) {
+    if (digit < '0' || digit > '9') break;
+    count = 10 * count + (digit - '0');
+  }
+  FreeResult(text.items);
+  return count;
 }
 
 }  // namespace
@@ -199,7 +214,9 @@ long AppendFile(FileHandle file, ConstBytes from) {
   if (result.error.closed) return -EIO;
   OptionalFileError error;
   wasi_file_error_code(result.error.handle, &error);
+  const long written = WrittenBefore(result.error.handle);
   wasi_file_drop_error(result.error.handle);
+  if (written > 0) return written;
   return error.present ? FromFileError(error.code) : -EIO;
 }
 

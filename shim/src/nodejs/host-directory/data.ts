@@ -89,14 +89,16 @@ export class HostOutputStream extends ByteOutputStream {
   }
 
   protected override accept(contents: Uint8Array): void {
-    attemptInStream(() => {
-      for (let done = 0; done < contents.length;) {
-        const position = this.#position === 'end' ? Number(this.#file.stat().size) : this.#position;
-        const offset = position === 'append' ? undefined : position;
-        const count = writeAt(this.#file, contents.subarray(done), offset);
-        if (typeof this.#position === 'number') this.#position += count;
-        done += count;
-      }
-    });
+    for (let done = 0; done < contents.length;) {
+      const rest = contents.subarray(done);
+      done += attemptInStream(() => this.#writeSome(rest), done);
+    }
+  }
+
+  #writeSome(bytes: Uint8Array): number {
+    const position = this.#position === 'end' ? Number(this.#file.stat().size) : this.#position;
+    const count = writeAt(this.#file, bytes, position === 'append' ? undefined : position);
+    if (typeof this.#position === 'number') this.#position += count;
+    return count;
   }
 }

@@ -64,13 +64,15 @@ export function attempt<T>(operation: () => T): T {
   }
 }
 
-/** Runs the operation of a function of a stream. */
-export function attemptInStream<T>(operation: () => T): T {
+/** Runs the operation of a function of a stream. @param written - the bytes that it has stored before */
+export function attemptInStream<T>(operation: () => T, written = 0): T {
   try {
     return operation();
   } catch (error) {
     const code = codeOf(error);
     if (code === undefined) throw error;
-    throw lastOperationFailed(new FilesystemError(code, `the host's file failed with ${code}`));
+    throw lastOperationFailed(
+      new FilesystemError(code, `the host's file failed with ${code}`, written),
+    );
   }
 }

@@ -28,11 +28,14 @@ const codes: Readonly<Record<Errno, ErrorCode>> = {
 export class FilesystemError implements IoError {
   /** What `filesystem-error-code` returns for it. */
   readonly code: ErrorCode;
+  /** How many bytes the failed write has stored. The kernel reads that from the start of the text. */
+  readonly written: number;
   readonly #message: string;
 
-  constructor(code: ErrorCode, message: string) {
+  constructor(code: ErrorCode, message: string, written = 0) {
     this.code = code;
-    this.#message = message;
+    this.written = written;
+    this.#message = written > 0 ? `${written} bytes were written, and ${message}` : message;
   }
 
   toDebugString(): string {

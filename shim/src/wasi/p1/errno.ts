@@ -65,6 +65,15 @@ export function codeOf(error: unknown): Code {
   return payload.val instanceof FilesystemError ? payload.val.code : 'io';
 }
 
+/** How many bytes a stream's write has stored before it threw. If none, the error is thrown on. */
+export function writtenBefore(error: unknown): number {
+  // cast: it comes from a function of a stream.
+  const payload = error instanceof WitError ? (error.payload as StreamError) : undefined;
+  const cause = payload?.tag === 'last-operation-failed' ? payload.val : undefined;
+  if (cause instanceof FilesystemError && cause.written > 0) return cause.written;
+  throw error;
+}
+
 /** The error number of what a function threw; see {@link codeOf}. */
 export function errnoOf(error: unknown): number {
   return numbers[codeOf(error)];

@@ -6,7 +6,7 @@ import type { ByteSink } from '../../abi/byte-sink.ts';
 import type { Descriptor, DescriptorType, DirectoryEntry } from '../../generated/filesystem.ts';
 import type { InputStream, OutputStream, Pollable } from '../../generated/io.ts';
 import { then, type Eventual } from './calls.ts';
-import { codeOf, failure } from './errno.ts';
+import { codeOf, failure, writtenBefore } from './errno.ts';
 
 /** `fdflags`. */
 export const fdFlags = { append: 1, dsync: 2, nonblock: 4, rsync: 8, sync: 16 } as const;
@@ -102,9 +102,7 @@ export class DiskFile {
     const { descriptor } = this;
     if (appends && descriptor.append !== undefined) {
       const appending = transfer(buffers, (buffer) => descriptor.append?.(buffer) ?? 0);
-      return then(appending, (count) =>
-        then(this.size(), (size) => ((this.position = size), count)),
-      );
+      return then(appending, (count) => this.#moveToEnd(count));
     }
     if (appends) return this.#append(buffers);
     return then(this.writeAt(buffers, this.position), (count) => this.#advance(count));
@@ -130,16 +128,17 @@ export class DiskFile {
     try {
       const bytes = join(buffers, stream.checkWrite());
       const { length } = bytes;
-      return then(stream.write(bytes), () =>
-        then(this.size(), (size) => {
-          this.position = size;
-          return length;
-        }),
-      );
+      return then(stream.write(bytes), () => this.#moveToEnd(length));
+    } catch (error) {
+      return this.#moveToEnd(writtenBefore(error));
     } finally {
       // A write that waits holds the file by itself.
       stream[Symbol.dispose]?.();
     }
+  }
+
+  #moveToEnd(count: number): Eventual<number> {
+    return then(this.size(), (size) => ((this.position = size), count));
   }
 
   #advance(count: number): number {
