@@ -119,6 +119,11 @@ for (const forks of [false, true]) {
   });
 }
 
+test('a loop stops switching stacks, at whatever depth it is', async (t) => {
+  const { stdout } = await runProgram(await build(t, 'loop_on_boundary.cc'));
+  assert.equal(stdout, '16\n');
+});
+
 test('the linker has a note for a module that its passes skip', async (t) => {
   const output = join(temporaryDirectory(t), 'imports.wasm');
   const args = [join(programs, 'recursion.c'), '--no-component', '-o', output];

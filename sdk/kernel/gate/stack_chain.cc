@@ -8,9 +8,9 @@
 namespace kernel::gate {
 namespace {
 
-// Beyond this many windows, the first call that leaves the last one goes to a new stack. Further
-// calls from there come from a loop on the boundary, and get another window, which costs far less.
-constexpr int kFreeWindows = 7;
+// After this many switches, calls get the next spare window, which costs far less. The numbers
+// grow, so that a recursion with a few calls on each level leaves windows for a real loop.
+constexpr uint8_t kSwitchesForSpare[StackWindows::kSpare] = {1, 16, 128};
 
 // A new window reaches this far above the stack pointer, so that it also covers the next calls of
 // the function that has left the previous one.
@@ -40,15 +40,16 @@ void backtab_stack_switch(ChainedCall* call);
 // Moves the current window to the stack pointer. Returns false if the call needs a new stack.
 [[gnu::noinline]] bool backtab_stack_move_window(uintptr_t pointer) {
   if (pointer < backtab_stack_limit) backtab_stack_overflow(pointer);
-  auto& [current, count, left, lows] = backtab_stack_windows;
+  auto& [current, count, switches, lows] = backtab_stack_windows;
   while (count > 0 && pointer > lows[count - 1] + kWindowSize) --count;
   if (count == 0 || pointer < lows[count - 1]) {
-    const unsigned bit = 1U << count;
-    if (count == StackWindows::kMost || (count >= kFreeWindows && (left & bit) == 0)) {
-      left |= bit;
+    const int spare = count - StackWindows::kFree;
+    if (spare == StackWindows::kSpare) return false;
+    if (spare >= 0 && switches[spare] < kSwitchesForSpare[spare]) {
+      ++switches[spare];
       return false;
     }
-    left &= ~(bit << 1);
+    if (spare >= -1 && spare + 1 < StackWindows::kSpare) switches[spare + 1] = 0;
     lows[count++] = pointer - std::min(pointer - backtab_stack_limit, kWindowSize - kOverlap);
   }
   current = lows[count - 1];

@@ -17,14 +17,18 @@ inline constexpr uintptr_t kWindowSize = 4096;
 // The windows of the current stack of the engine. Those that a recursion has left, also by longjmp
 // or an exception, are dropped when a check finds the stack pointer above them.
 struct StackWindows {
-  static constexpr int kMost = 10;
+  // Beyond the free ones, a call that leaves the last window goes to a new stack. The spare ones
+  // are for loops that do so again and again.
+  static constexpr int kFree = 7;
+  static constexpr int kSpare = 3;
+  static constexpr int kMost = kFree + kSpare;
 
   // The low end of the window that checks use. It is lowered during the call of a function with a
   // large frame, so that the frame does not count.
   uintptr_t current = 0;
-  uint16_t count = 0;
-  // Bit N is set if a call from the last of N windows has gone to a new stack.
-  uint16_t left = 0;
+  uint8_t count = 0;
+  // For each spare window, how many calls have gone to a new stack instead of getting it.
+  uint8_t switches[kSpare] = {};
   uintptr_t lows[kMost] = {};
 };
 
