@@ -46,7 +46,8 @@ for (const source of portable) {
     const directory = temporaryDirectory(t);
     const native = join(directory, 'native');
     const [compiler, ...flags] = source.endsWith('.cc') ? ['g++', '-std=c++20'] : ['gcc'];
-    await runOk(compiler, [...flags, '-D_GNU_SOURCE', join(programs, source), '-o', native]);
+    const inputs = [join(programs, source), '-latomic'];
+    await runOk(compiler, [...flags, '-D_GNU_SOURCE', ...inputs, '-o', native]);
     const expected = await run(native, [], { cwd: directory });
     const { stdout, stderr, outcome } = await runProgram(await build(t, source));
     assert.equal(stdout, expected.stdout);

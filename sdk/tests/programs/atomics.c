@@ -24,7 +24,27 @@
     printf(" %" format "\n", (type)(value += 50));                       \
   } while (0)
 
+typedef struct {
+  int64_t parts[3];
+} Large;
+
+#ifdef __clang__
+#pragma clang diagnostic ignored "-Watomic-alignment"
+#endif
+
+static void TryLarge(void) {
+  static _Atomic Large value;
+  atomic_store(&value, ((Large){{1, 2, 3}}));
+  Large expected = atomic_exchange(&value, ((Large){{4, 5, 6}}));
+  for (int round = 0; round < 2; ++round) {
+    const bool changed = atomic_compare_exchange_strong(&value, &expected, ((Large){{7, 8, 9}}));
+    const Large now = atomic_load(&value);
+    printf("large %d %d %d\n", changed, (int)expected.parts[2], (int)now.parts[2]);
+  }
+}
+
 int main(void) {
+  TryLarge();
   TRY(int8_t, "hhd");
   TRY(uint8_t, "hhu");
   TRY(int16_t, "hd");
