@@ -36,6 +36,8 @@ wrap_configure() {
     build=$($CC_FOR_BUILD -dumpmachine 2>/dev/null) || build=$(uname -m)-unknown-linux-gnu
     options=("--host=$(host_triple "$(dirname "$script")")" "--build=$build" "--prefix=$prefix")
     export BACKTAB_PROBES=link
+    # In a native build, scripts like that of ncurses give this compiler the flags and libraries of $CC.
+    [ "$runs_programs,$CC_FOR_BUILD" != yes,cc ] || unset BUILD_CC
   else
     if grep -qsE -e '--prefix' "$script"; then options=("--prefix=$prefix"); fi
     export BACKTAB_PROBES=run
