@@ -8,7 +8,7 @@
 # shellcheck disable=SC2154
 
 unset CPATH C_INCLUDE_PATH CPLUS_INCLUDE_PATH LIBRARY_PATH
-output=a.out links=yes strict=no previous=''
+output=a.out links=yes strict=no hides_calls=no previous=''
 for word; do
   case $previous,$word in
     -o,*) output=$word ;;
@@ -16,12 +16,18 @@ for word; do
     *,-c | *,-E | *,-S | *,-M | *,-MM | *,-r) links=no ;;
     *,-Werror | *,-pedantic-errors) strict=yes ;;
     *,-Wno-error) strict=no ;;
+    *,- | *,-w | *,-ansi | *,-std=*89 | *,-std=*90 | *,-Wno-everything | *,-Wno-implicit | \
+      *,-Wno-implicit-function-declaration | *,-Wno-deprecated-non-prototype) hides_calls=yes ;;
   esac
   previous=$word
 done
 
-# gcc has nothing against definitions in the style of K&R.
-command=("$compiler" -Wno-deprecated-non-prototype -fmismatched-calls)
+# gcc has nothing against C in the style of K&R. Compiling it takes another step, so compile_old_c first
+# finds out whether that is needed.
+style=-Wno-deprecated-non-prototype
+[[ $compiler != *gcc || $strict,$hides_calls != no,no ]] || style=-Werror=deprecated-non-prototype
+command=("$compiler" "$style" -fmismatched-calls)
+[[ $compiler != *gcc || $hides_calls == no ]] || command+=(-funprototyped-calls)
 # A later -Werror would not undo these options, and checks rely on it.
 if [ $strict = no ]; then
   command+=(-Wno-error={implicit-function-declaration,implicit-int,int-conversion}
@@ -65,7 +71,8 @@ variadic_prototype() {
 }
 
 # Compiles again while the messages name functions that have to be declared: those above, and any that
-# is called before it is defined as `void`, which is always an error in clang.
+# is called before it is defined as `void`, which is always an error in clang. It also does so for calls
+# without a prototype, which the driver has to know of.
 compile_old_c() {
   local named="(conflicting types for|undeclared function|implicit declaration of function) '([[:alnum:]_]+)'"
   local count=0 status=1 messages rest name prototype
@@ -75,6 +82,9 @@ compile_old_c() {
     count=${#command[@]}
     { messages=$("${command[@]}" 2>&1 >&19 19>&-); } 19>&1
     status=$? rest=$messages
+    if [[ $messages =~ -non-prototype|undeclared\ function && $hides_calls == no ]]; then
+      command+=(-Wno-deprecated-non-prototype -funprototyped-calls) hides_calls=yes
+    fi
     while [[ $rest =~ $named ]]; do
       name=${BASH_REMATCH[2]} rest=${rest#*"${BASH_REMATCH[0]}"}
       if [[ ${BASH_REMATCH[1]} == conflicting* ]]; then

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "../rewrite/link_map.h"
+#include "../rewrite/text.h"
 #include "link_step.h"
 
 namespace backtab {
@@ -42,12 +43,6 @@ constexpr std::pair<std::string_view, std::string_view> kSystemCalls[] = {
     {"syslog", "sendto"},
     {"umount", "umount2"},
 };
-
-std::string_view TakeUntil(std::string_view& text, char separator) {
-  const std::string_view part = text.substr(0, text.find(separator));
-  text.remove_prefix(std::min(part.size() + 1, text.size()));
-  return part;
-}
 
 bool AlwaysFails(std::string_view function, const std::set<std::string_view>& missing) {
   if (std::ranges::count(kProcessFunctions, function) > 0) {

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <optional>
 #include <set>
-#include <string_view>
 
-#include "single_entry_loops.h"
+#include "ir_text.h"
 #include "system.h"
 
 namespace backtab {
@@ -15,12 +13,8 @@ namespace {
 // LLVM's own pass takes about a second for a loop of this many blocks.
 constexpr std::size_t kManyBlocks = 1500;
 constexpr std::size_t kManyJumps = 500;
-
-std::string_view TakeTextLine(std::string_view& text) {
-  const std::string_view line = text.substr(0, text.find('\n'));
-  text.remove_prefix(std::min(line.size() + 1, text.size()));
-  return line;
-}
+// Both its `goto`s and its blocks. SQLite has about 1,000 of the former, and PHP's dates 10,000.
+constexpr std::size_t kHugeScanner = 4000;
 
 std::size_t CountOf(std::string_view text, std::string_view word) {
   std::size_t count = 0;
@@ -52,21 +46,28 @@ bool HasManyJumps(const std::filesystem::path& path, const std::vector<std::stri
   return false;
 }
 
-// The module is the first document of LLVM's YAML, indented by two spaces.
-std::string ModuleInYaml(std::string_view yaml) {
-  std::string module;
-  TakeTextLine(yaml);
-  while (yaml.starts_with("  ")) module.append(TakeTextLine(yaml).substr(2)).append("\n");
-  return module;
-}
-
-bool HasLargeFunction(std::string_view module) {
+// Calls `visit` with the place of each definition that has at least so many blocks.
+template <typename Visit>
+void ForEachFunctionOf(std::size_t blocks, std::string_view module, const Visit& visit) {
   for (std::size_t at = 0; (at = module.find("\ndefine ", at)) != std::string_view::npos; ++at) {
     // An empty line precedes each block.
-    if (CountOf(module.substr(at, module.find("\n}\n", at) - at), "\n\n") >= kManyBlocks)
-      return true;
+    if (CountOf(module.substr(at, module.find("\n}\n", at) - at), "\n\n") >= blocks) visit(at + 1);
   }
-  return false;
+}
+
+// The attributes of a group such as "#3", without those that contradict `optnone`.
+std::string UnoptimizedAttributes(std::string_view module, std::string_view group) {
+  const std::string head = "\nattributes " + std::string(group) + " = {";
+  const std::size_t at = module.find(head);
+  if (at == std::string_view::npos) return std::string(group);
+  module.remove_prefix(at + head.size());
+  std::string attributes(TakeTextLine(module));
+  attributes.pop_back();
+  for (const std::string_view word : {" alwaysinline ", " minsize ", " optsize ", " optdebug "}) {
+    const std::size_t found = attributes.find(word);
+    if (found != std::string::npos) attributes.erase(found, word.size() - 1);
+  }
+  return "noinline optnone" + attributes;
 }
 
 }  // namespace
@@ -86,40 +87,26 @@ bool MayHaveLargeFunctions(const std::vector<std::string>& arguments) {
   });
 }
 
-int RunInSteps(const Job& job, const std::string& directory,
-               const std::function<int(const Job&)>& run) {
-  // Such a job ends with "-o OUTPUT -x LANGUAGE SOURCE".
-  const std::size_t size = job.size();
-  if (size < 7 || job[size - 5] != "-o" || job[size - 3] != "-x" ||
-      std::ranges::count(job, "-emit-obj") == 0 || !MayHaveLargeFunctions(job)) {
-    return run(job);
-  }
-  const std::string path = directory + "/module.ll";
-  Job first = job;
-  first[size - 4] = path;
-  first.insert(first.end(), {"-mllvm", "-stop-after=indirectbr-expand"});
-  if (const int status = run(first); status != 0) return status;
+bool HasLargeFunction(std::string_view module) {
+  bool found = false;
+  ForEachFunctionOf(kManyBlocks, module, [&](std::size_t) { found = true; });
+  return found;
+}
 
-  std::string module = ModuleInYaml(ReadFile(path).value_or(""));
-  Job second;
-  for (std::size_t i = 0; i < size - 2; ++i) {
-    if (job[i] == "-mlink-bitcode-file" || job[i] == "-dependency-file" || job[i] == "-MT") {
-      ++i;
-    } else if (job[i] != "-discard-value-names") {
-      second.push_back(job[i]);
-    }
-  }
-  second.insert(second.end(),
-                {"ir", path, "-disable-llvm-passes", "-mllvm", "-start-after=indirectbr-expand"});
-  if (std::optional<std::string> repaired =
-          HasLargeFunction(module) ? WithSingleEntryLoops(module) : std::nullopt) {
-    module = std::move(*repaired);
-    // Duplicating a loop's header, or merging the ends of blocks, would add entries again.
-    second.insert(second.end(), {"-mllvm", "-wasm-disable-fix-irreducible-control-flow-pass",
-                                 "-mllvm", "-disable-early-taildup", "-mllvm",
-                                 "-disable-tail-duplicate", "-mllvm", "-disable-branch-fold"});
-  }
-  return WriteFile(path, module) ? run(second) : run(job);
+bool MayBeHugeScanner(std::string_view source) { return CountOf(source, "goto") >= kHugeScanner; }
+
+std::string WithUnoptimizedScanners(std::string_view module) {
+  std::string result;
+  std::size_t copied = 0;
+  ForEachFunctionOf(kHugeScanner, module, [&](std::size_t at) {
+    const std::size_t group = module.rfind(" #", module.find('\n', at)) + 1;
+    if (group <= at) return;
+    const std::size_t end = module.find(' ', group);
+    result.append(module.substr(copied, group - copied));
+    result += UnoptimizedAttributes(module, module.substr(group, end - group));
+    copied = end;
+  });
+  return result.append(module.substr(copied));
 }
 
 }  // namespace backtab

@@ -1,14 +1,12 @@
-// Compiles sources with very large functions, such as generated scanners, in two steps. Between
-// them, single_entry_loops.h does the work of the one pass of LLVM that is too slow for such code.
+// Recognizes very large functions, such as generated scanners, for which some of LLVM's passes take
+// minutes. single_entry_loops.h replaces one of those passes.
 
 #ifndef BACKTAB_SDK_DRIVER_LARGE_FUNCTIONS_H_
 #define BACKTAB_SDK_DRIVER_LARGE_FUNCTIONS_H_
 
-#include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
-
-#include "jobs.h"
 
 namespace backtab {
 
@@ -16,9 +14,15 @@ namespace backtab {
 // jumps or a macro with a `goto`. A wrong answer costs only time.
 bool MayHaveLargeFunctions(const std::vector<std::string>& arguments);
 
-// Runs one of clang's jobs by `run`, in steps if it needs that. `directory` is for temporary files.
-int RunInSteps(const Job& job, const std::string& directory,
-               const std::function<int(const Job&)>& run);
+// `module` is LLVM's textual IR.
+bool HasLargeFunction(std::string_view module);
+
+// Whether a source has more `goto`s than code that people write.
+bool MayBeHugeScanner(std::string_view source);
+
+// Turns optimization off for the largest functions in the front end's IR of such a source. The
+// time to optimize them, and to allocate their registers, grows with the square of their size.
+std::string WithUnoptimizedScanners(std::string_view module);
 
 }  // namespace backtab
 

@@ -20,12 +20,12 @@
 #include "../rewrite/passes.h"
 #include "clang_arguments.h"
 #include "command_line.h"
+#include "compile_steps.h"
 #include "component.h"
 #include "configuration.h"
 #include "earlier_objects.h"
 #include "failing_calls.h"
 #include "jobs.h"
-#include "large_functions.h"
 #include "link_step.h"
 #include "placement.h"
 #include "response_file.h"
@@ -61,6 +61,7 @@ class Driver {
     if (!Configure()) return 1;
     if (program_.ends_with("-strip")) return Strip(arguments);
     const CommandLine command = ParseCommandLine(mode_, ExpandResponseFiles(arguments, ReadFile));
+    switches_ = command.passes;
     switch (command.action) {
       case Action::kRefuse:
         return Fail(command.refusal);
@@ -137,7 +138,7 @@ class Driver {
     std::vector<std::string> clang = ClangArguments(mode_, configuration_, command, "", "", "");
     const bool needs_jobs =
         !configuration_.single_process.empty() ||
-        (std::ranges::count(clang, "-c") > 0 && MayHaveLargeFunctions(command.arguments));
+        (std::ranges::count(clang, "-c") > 0 && MayNeedSteps(command.arguments, switches_));
     if (needs_jobs && std::ranges::count(clang, "-###") == 0) {
       if (!MakeTemporary()) return Fail("cannot make a temporary directory");
       std::vector<Job> jobs;
@@ -174,8 +175,8 @@ class Driver {
       int status = result;
       if (std::ranges::none_of(job, [&](const auto& file) { return missing.contains(file); })) {
         if (verbose_) PrintError(JobLine(job));
-        status = RunInSteps(job, temporary_, [this](const Job& step) {
-          return Started(step[0], Run(Shorten(step)));
+        status = RunInSteps(job, switches_, temporary_, [this](const Job& step, const auto& file) {
+          return Started(step[0], Run(Shorten(step), file));
         });
       }
       if (status == 0) continue;
@@ -406,6 +407,7 @@ class Driver {
   // Components by the hash of the interface that they were made of, behind that interface.
   fs::path kept_components_;
   fs::path temporary_;
+  PassSwitches switches_;
   bool verbose_ = false;
   bool adapts_calls_ = false;
 };

@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "ir_text.h"
+
 namespace backtab {
 namespace {
 
@@ -25,25 +27,6 @@ struct IrBlock {
   std::vector<std::size_t> successors;  // once for each edge
   std::set<std::size_t> predecessors;
 };
-
-// Splits at the commas that are outside of brackets and quotes.
-std::vector<std::string_view> SplitOperands(std::string_view text) {
-  std::vector<std::string_view> parts;
-  int depth = 0;
-  bool quoted = false;
-  for (std::size_t i = 0, begin = 0; i <= text.size(); ++i) {
-    if (i == text.size() || (text[i] == ',' && depth == 0 && !quoted)) {
-      parts.push_back(text.substr(begin, i - begin));
-      begin = i + 2;
-    } else if (text[i] == '"') {
-      quoted = !quoted;
-    } else if (!quoted) {
-      depth += static_cast<int>(std::string_view("([{<").find(text[i]) != std::string_view::npos);
-      depth -= static_cast<int>(std::string_view(")]}>").find(text[i]) != std::string_view::npos);
-    }
-  }
-  return parts;
-}
 
 // Reads "  %NAME = phi TYPE [ VALUE, %LABEL ], …, !METADATA".
 IrPhi ReadPhi(std::string_view line, std::size_t keyword) {
@@ -127,6 +110,12 @@ class IrFunction {
       }
     }
     return true;
+  }
+
+  // Whether Repair would leave it as it is.
+  bool IsReducible() {
+    const std::size_t count = blocks_.size();
+    return Repair() && blocks_.size() == count;
   }
 
   void Write(std::string& text) const {
@@ -307,8 +296,7 @@ std::optional<std::string> WithSingleEntryLoops(std::string_view module) {
   std::string text;
   std::unique_ptr<IrFunction> function;
   while (!module.empty()) {
-    const std::string_view line = module.substr(0, module.find('\n'));
-    module.remove_prefix(std::min(line.size() + 1, module.size()));
+    const std::string_view line = TakeTextLine(module);
     if (function && line != "}") {
       function->Read(line);
       continue;
@@ -322,6 +310,37 @@ std::optional<std::string> WithSingleEntryLoops(std::string_view module) {
     text.append(line).append("\n");
   }
   return text;
+}
+
+bool HasSingleEntryLoops(std::string_view messages, std::string& others) {
+  std::unique_ptr<IrFunction> function;
+  std::size_t blocks = 0;
+  while (!messages.empty()) {
+    std::string_view line = TakeTextLine(messages);
+    if (line.starts_with("# *** IR Dump")) function = std::make_unique<IrFunction>();
+    if (!function) {
+      if (!line.empty()) others.append(line).append("\n");
+      continue;
+    }
+    // The number of a slot and a tab may come first.
+    line.remove_prefix(line.substr(0, 12).find('\t') + 1);
+    if (line.starts_with("bb.")) {
+      function->Read(std::string(line.substr(0, line.find_first_not_of("0123456789", 3))) + ":");
+      function->Read("  nop");
+      ++blocks;
+    } else if (line.starts_with("  successors: ")) {
+      const std::size_t comment = line.find(';');
+      for (std::size_t at = 0; (at = line.find("%bb.", at)) < comment; ++at) {
+        const std::size_t end = line.find_first_not_of("0123456789", at + 4);
+        function->Read("  br label " + std::string(line.substr(at, end - at)));
+      }
+    } else if (line.starts_with("# End machine code")) {
+      if (!function->IsReducible()) return false;
+      function.reset();
+    }
+  }
+  // Otherwise the format has changed.
+  return blocks > 0 && !function;
 }
 
 }  // namespace backtab

@@ -21,6 +21,10 @@ namespace backtab {
 // exception handler is one of several entries of a loop.
 std::optional<std::string> WithSingleEntryLoops(std::string_view module);
 
+// Checks the machine code that LLVM has printed among its `messages`, as for -print-before. It
+// appends the other messages to `others`.
+bool HasSingleEntryLoops(std::string_view messages, std::string& others);
+
 }  // namespace backtab
 
 #endif  // BACKTAB_SDK_DRIVER_SINGLE_ENTRY_LOOPS_H_

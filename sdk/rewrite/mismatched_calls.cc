@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 
+#include "call_records.h"
 #include "link_map.h"
 #include "module_editor.h"
 #include "module_writer.h"
@@ -18,7 +19,7 @@ constexpr std::string_view kLinkerFile = "<internal>";
 class MismatchedCallWriter : ModuleEditor {
  public:
   MismatchedCallWriter(std::string_view module, const Symbols& symbols)
-      : ModuleEditor(module), symbols_(symbols) {}
+      : ModuleEditor(module), symbols_(symbols), records_(module) {}
 
   std::optional<std::string> Run() {
     if (!Open() || !Seek(kExports)) return std::nullopt;
@@ -64,9 +65,13 @@ class MismatchedCallWriter : ModuleEditor {
     const Signature call = SignatureOf(stub);
     const Signature definition = SignatureOf(callee);
     if (call.results.size() > 1 || definition.results.size() > 1) return;
-    // It may be variadic, and would take an argument for the address of the others.
+    // It may be variadic, and would take an argument for the address of the others. A recorded
+    // call has been checked for that.
     const std::size_t count = definition.parameters.size();
-    if (count > 1 && call.parameters.size() > count && definition.parameters.back() == kI32) return;
+    if (count > 1 && call.parameters.size() > count && definition.parameters.back() == kI32 &&
+        !records_.HasCallOf(name)) {
+      return;
+    }
     std::string code = {0};
     for (std::size_t i = 0; i < definition.parameters.size(); ++i) {
       if (i >= call.parameters.size()) {
@@ -109,6 +114,7 @@ class MismatchedCallWriter : ModuleEditor {
   }
 
   const Symbols& symbols_;
+  const CallRecords records_;
   std::map<std::uint64_t, std::uint64_t> adapters_;  // by stub
 };
 

@@ -4,7 +4,8 @@
 // This pass leads them to an adapter instead, which does what native calling conventions do: it
 // ignores extra arguments and results, and converts between the two sizes of integers. Missing
 // arguments and results are zero. A call that confuses integers and floating-point numbers still
-// traps, and so does one with extra arguments for what may be a variadic function.
+// traps, and so does one with extra arguments for what may be a variadic function
+// (call_records.h).
 
 #ifndef BACKTAB_SDK_REWRITE_MISMATCHED_CALLS_H_
 #define BACKTAB_SDK_REWRITE_MISMATCHED_CALLS_H_

@@ -7,6 +7,7 @@
 #include "access_points.h"
 #include "atomics.h"
 #include "branch_hints.h"
+#include "call_records.h"
 #include "continuations.h"
 #include "dynamic_calls.h"
 #include "exceptions.h"
@@ -55,6 +56,8 @@ bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
     switches.simulation = argument == "-fsimulation";
   } else if (argument == "-fmismatched-calls") {
     switches.mismatched_calls = true;
+  } else if (argument == "-funprototyped-calls") {
+    switches.unprototyped_calls = true;
   } else if (argument == "-fconservative-gc" || argument == "-fno-conservative-gc") {
     switches.conservative_gc = argument == "-fconservative-gc";
   } else if (argument == "-fpreempt-loops") {
@@ -76,8 +79,11 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
     return changed.has_value();
   };
   const Symbols symbols(module, link_map);
+  problem = CallRecords(module).FindProblem(symbols, options.libraries);
+  if (!problem.empty()) return std::nullopt;
   // First, since the other passes have to see the calls that these add.
   if (options.switches.mismatched_calls) apply(WithMismatchedCalls(module, symbols));
+  apply(CallRecords(module).ModuleWithoutRecords());
   apply(WithDynamicCalls(module, symbols));
   const bool has_threads = HasThreads(link_map);
   // A thread ends by unwinding its stack.

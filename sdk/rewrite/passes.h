@@ -17,6 +17,8 @@ enum class PreemptedLoops : std::uint8_t { kNone, kDefault, kAll };
 // What the command line chooses.
 struct PassSwitches {
   bool mismatched_calls = false;
+  // For the compiler; see driver/unprototyped_calls.h.
+  bool unprototyped_calls = false;
   bool function_casts = true;
   // Unless it is given, the driver looks for such a collector (collectors.h).
   std::optional<bool> conservative_gc;

@@ -211,6 +211,32 @@ void show(int x) { printf("%d\\n", x); }
   assert.match(strict.stderr, /error: call to undeclared function 'twice'/);
 });
 
+test('calls without a prototype pass all arguments, or do not link', async (t) => {
+  const caller = (calls: string) => `int show(), say();\nint main(void) { ${calls} }\n`;
+  const { backtab, cwd, env } = project(t, {
+    'right.c': caller('show("a\\n"); show("%d %d\\n", 1, 2, 3); show("%d\\n", 4); say("b\\n");'),
+    // The types of these two calls match those of the functions.
+    'wrong.c': caller('say("%d\\n", 5);'),
+    'hidden.c': 'int main(void) { return fcntl(0, 2, 1); }\n',
+    'library.c': `#include <stdarg.h>
+#include <stdio.h>
+int show(format, a, b) char *format; { return printf(format, a, b); }
+int say(const char *format, ...) { va_list list; va_start(list, format); return vprintf(format, list); }
+`,
+  });
+  const build = '$CC -O2 -c library.c && $AR rc library.a library.o && $CC -O2 right.c library.a';
+  const { stdout } = await backtab('env', 'sh', '-c', `${build} && ./a.out`);
+  assert.equal(stdout, 'a\n1 2\n4\nb\n');
+  assert.ok(!readFileSync(join(cwd, 'a.out')).includes('backtab:calls'));
+  const link = async (command: string) =>
+    (await run(launcher, ['env', 'sh', '-c', command], { cwd, env })).stderr;
+  assert.match(
+    await link('$CC wrong.c library.a -s'),
+    /error: wrong.c calls the variadic function say /,
+  );
+  assert.match(await link('$CC -w hidden.c'), /error: hidden.c calls the variadic function fcntl /);
+});
+
 test('cmake builds for Linux, finds only the prefix and installs into it', async (t) => {
   const { backtab, assertAnswers } = project(t, {
     'CMakeLists.txt': `cmake_minimum_required(VERSION 3.20)

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { longOnly } from '../../tests/support/settings.ts';
 import { root, runOk, runProgram, temporaryDirectory } from './support.ts';
 
@@ -44,19 +44,25 @@ done:
 `;
 }
 
-for (const flags of [['-O0'], ['-O2', '-g']]) {
-  test(
-    `10,000 gotos compile with ${flags.join(' ')} and run as natively (seed ${seed})`,
-    flags[0] === '-O0' ? {} : longOnly,
-    async (t) => {
-      const cwd = temporaryDirectory(t);
-      writeFileSync(join(cwd, 'machine.c'), machine(1000));
-      await runOk('cc', ['machine.c', '-o', 'native'], { cwd });
-      await runOk(join(root, 'backtab'), ['cc', ...flags, 'machine.c', '-o', 'machine.wasm'], {
-        cwd,
-      });
-      const { stdout } = await runProgram(join(cwd, 'machine.wasm'));
-      assert.equal(stdout, (await runOk('./native', [], { cwd })).stdout);
-    },
-  );
+async function assertRunsAsNatively(
+  t: TestContext,
+  source: string,
+  flags: string[],
+): Promise<void> {
+  const cwd = temporaryDirectory(t);
+  writeFileSync(join(cwd, 'machine.c'), source);
+  await runOk('cc', ['machine.c', '-o', 'native'], { cwd });
+  await runOk(join(root, 'backtab'), ['cc', ...flags, 'machine.c', '-o', 'machine.wasm'], { cwd });
+  const { stdout } = await runProgram(join(cwd, 'machine.wasm'));
+  assert.equal(stdout, (await runOk('./native', [], { cwd })).stdout);
+}
+
+for (const [states, flags, options] of [
+  [1000, ['-Os', '-g'], {}],
+  [1000, ['-O0'], longOnly],
+  // Too few to be left unoptimized.
+  [350, ['-O2', '-g'], longOnly],
+] as const) {
+  const name = `${10 * states} gotos compile with ${flags.join(' ')} and run as natively (seed ${seed})`;
+  test(name, options, (t) => assertRunsAsNatively(t, machine(states), [...flags]));
 }

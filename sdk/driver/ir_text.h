@@ -1,0 +1,39 @@
+// Takes LLVM's textual IR apart. It has one declaration or instruction on each line.
+
+#ifndef BACKTAB_SDK_DRIVER_IR_TEXT_H_
+#define BACKTAB_SDK_DRIVER_IR_TEXT_H_
+
+#include <cstddef>
+#include <string_view>
+#include <vector>
+
+#include "../rewrite/text.h"
+
+namespace backtab {
+
+// Removes the first line from `text`, and returns it without its end.
+inline std::string_view TakeTextLine(std::string_view& text) { return TakeUntil(text, '\n'); }
+
+// Splits at the commas that are outside of brackets and quotes. It stops at a closing bracket that
+// has no opening one.
+inline std::vector<std::string_view> SplitOperands(std::string_view text) {
+  std::vector<std::string_view> parts;
+  int depth = 0;
+  bool quoted = false;
+  for (std::size_t i = 0, begin = 0; i <= text.size() && depth >= 0; ++i) {
+    if (i < text.size() && text[i] == '"') quoted = !quoted;
+    if (i < text.size() && !quoted) {
+      depth += static_cast<int>(std::string_view("([{<").find(text[i]) != std::string_view::npos);
+      depth -= static_cast<int>(std::string_view(")]}>").find(text[i]) != std::string_view::npos);
+    }
+    if (i == text.size() || depth < 0 || (text[i] == ',' && depth == 0 && !quoted)) {
+      if (i > begin) parts.push_back(text.substr(begin, i - begin));
+      begin = i + 2;
+    }
+  }
+  return parts;
+}
+
+}  // namespace backtab
+
+#endif  // BACKTAB_SDK_DRIVER_IR_TEXT_H_
