@@ -213,7 +213,7 @@ function needsClangTidy(file: string): boolean {
 
 /** Checks the files on all processors. */
 async function allPass(files: string[]): Promise<boolean> {
-  const groups = Map.groupBy(files.filter(needsClangTidy), groupOf).values();
+  const groups = [...Map.groupBy(files.filter(needsClangTidy), groupOf).values()];
   const queue = [
     ...groups.map((group) => () => passClangTidy(group)),
     ...files.filter(isShellScript).map((file) => () => succeeds('shellcheck', ['-fgcc', file])),
