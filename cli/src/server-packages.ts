@@ -114,7 +114,7 @@ export async function loadServer(name: string): Promise<StartServer> {
   }
   if (isPath) throw new ToolError(`${specifier}: there is no such file`);
   throw new ToolError(
-    `the package ${specifier} is not installed in ${process.cwd()}; run "npm install --save-dev ${specifier}"`,
+    `the package ${specifier} is not installed in ${process.cwd()}; check the name, or add the package to your project`,
   );
 }
 
