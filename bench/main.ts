@@ -17,6 +17,7 @@ const suites: Record<string, string> = {
   compute: './compute/main.ts',
   threads: './threads/main.ts',
   processes: './processes/main.ts',
+  sim: './sim/main.ts',
   raft: './raft/main.ts',
   cluster: './cluster/main.ts',
   page: './page/main.ts',

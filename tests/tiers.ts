@@ -117,6 +117,7 @@ export const tiers: Record<string, Part[]> = {
     node('cli', 'cli/**/*'),
     node('network', 'tests/{machines,outside}/*'),
     node('examples', 'examples/!(rust)/*'),
+    node('sim', 'tests/sim/*'),
     node('kill', 'tests/kill/*'),
     node('raftd-chromium', 'raft-wasm/jepsen', { env: { BACKTAB_TEST_BROWSER: 'chromium' } }),
     node('raftd-firefox', 'raft-wasm/jepsen', { long, env: firefox }),

@@ -114,6 +114,7 @@ class SimCommand {
     const { seeds = DEFAULT_SEEDS, keepGoing, jobs = availableParallelism() } = this.#options;
     const [first, last] = seeds;
     const threads = Math.min(jobs, last - first + 1);
+    await this.#pool.prepare(threads);
     const families = this.#simulation.faults ?? defaultFaults;
     const hint = this.#options.faults ? '' : ' (--faults adds more)';
     process.stderr.write(

@@ -19,6 +19,7 @@ export const INTERRUPT = 'backtabInterrupt';
 
 /** A request to a worker, which handles one at a time. */
 export type ToWorker =
+  | { readonly type: 'prepare' }
   | {
       readonly type: 'run';
       readonly request: RunRequest;
@@ -30,6 +31,7 @@ export type ToWorker =
 
 /** A worker's answer, or an event on the way to it. */
 export type FromWorker =
+  | { readonly type: 'prepared' }
   | { readonly type: 'event'; readonly event: SimEvent }
   | { readonly type: 'result'; readonly result: RunResult }
   | { readonly type: 'saved'; readonly text: string }

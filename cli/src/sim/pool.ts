@@ -40,6 +40,11 @@ export class Pool {
     enableFeatures();
   }
 
+  /** Starts so many threads. @throws ToolError if the simulation cannot run */
+  async prepare(threads: number): Promise<void> {
+    await Promise.all(Array.from({ length: threads }, () => this.#ask({ type: 'prepare' })));
+  }
+
   /** Runs a seed. @throws ToolError if the simulation cannot run */
   async run(request: RunRequest, observer?: Observer): Promise<RunResult> {
     const message = { request, isShown: observer !== undefined, trace: observer?.trace };

@@ -18,6 +18,7 @@ function onevent(event: SimEvent): void {
 
 async function answer(message: ToWorker): Promise<FromWorker> {
   const sim = await ready;
+  if (message.type === 'prepare') return { type: 'prepared' };
   if (message.type === 'save') return { type: 'saved', text: await sim.failureFile(message.run) };
   const { request, isShown, trace } = message;
   Object.assign(globalThis, {

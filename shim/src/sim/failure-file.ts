@@ -16,14 +16,16 @@ import {
 import { sha256, version } from './engine.ts';
 import { SimulationError } from './error.ts';
 import { readFamilies, type SimNodeOptions, type SimulationOptions } from './options.ts';
-import { failureKinds, type Failure, type FaultPlace } from './result.ts';
-import type { FailedRun } from './search.ts';
+import { failureKinds, type FailedRun, type Failure, type FaultPlace } from './result.ts';
 import type { Setup } from './setup.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
 const FORMAT = 'backtab-failure';
 const FORMAT_VERSION = 1;
+
+/** The digest of an empty file or a directory, which no one needs to supply. */
+const EMPTY_DIGEST = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
 /** The bytes that one call of `String.fromCharCode` takes. */
 const BASE64_PIECE = 3 << 12;
@@ -157,7 +159,9 @@ export function readFailureFile(text: string): FailureFile {
     ...node.mounts.flatMap(({ path, archive }) => (archive ? { name: path, sha256: archive } : [])),
   ]);
   const distinct = new Map(needed.map((each) => [each.sha256, each]));
-  const missing = [...distinct.values()].filter((each) => !(each.sha256 in contents));
+  const missing = [...distinct.values()].filter(
+    (each) => each.sha256 !== EMPTY_DIGEST && !(each.sha256 in contents),
+  );
   const options = async (supplied: readonly Uint8Array[] = []): Promise<SimulationOptions> => {
     const found = new Map<string, Bytes>();
     const given = [...supplied.map((bytes) => new Uint8Array(bytes)), new Uint8Array(0)];

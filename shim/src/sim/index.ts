@@ -9,8 +9,16 @@ export { SimulationError } from './error.ts';
 export { faultFamilies, type FaultFamily } from './model.ts';
 export type { SimMount, SimNodeOptions, SimulationOptions } from './options.ts';
 export type { ReadFiles, RunOptions } from './run.ts';
-export type { Failure, Fault, FaultPlace, RunResult, SimEvent, ThreadStack } from './result.ts';
-export type { FailedRun, Finding, SearchOptions, SearchProgress, SearchResult } from './search.ts';
+export type {
+  FailedRun,
+  Failure,
+  Fault,
+  FaultPlace,
+  RunResult,
+  SimEvent,
+  ThreadStack,
+} from './result.ts';
+export type { Finding, SearchOptions, SearchProgress, SearchResult } from './search.ts';
 export type { World } from './workload.ts';
 export type { SimConnection } from './connection.ts';
 export type { ExplicitFaults } from './explicit-faults.ts';
@@ -25,4 +33,6 @@ export { counted } from './report.ts';
 /** @internal */
 export { formatDuration } from './duration.ts';
 /** @internal */
-export { hasFailed, investigate, search, type Runner, type RunRequest } from './search.ts';
+export { hasFailed } from './result.ts';
+/** @internal */
+export { investigate, search, type Runner, type RunRequest } from './search.ts';

@@ -82,9 +82,9 @@ export class Loop {
     this.#external.push(work);
   }
 
-  /** Whether a task is due after this time. */
-  hasTaskAfter(time: number): boolean {
-    return this.#tasks.some(({ due, run }) => due > time && run !== undefined);
+  /** The time of the last task, or the present. */
+  lastDue(): number {
+    return this.#tasks.reduce((last, { due, run }) => (run ? Math.max(last, due) : last), this.now);
   }
 
   /**

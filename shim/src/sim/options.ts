@@ -103,6 +103,11 @@ export function describeNode(node: SimNodeOptions, index: number): NodeDescripti
     if (Array.isArray(raw) ? raw.length > 0 : raw !== undefined) refuse(`"${key}"`, why);
     given.delete(key);
   }
+  const program = given.get('program') ?? value.below('program', undefined);
+  const { raw } = program;
+  if (!(ArrayBuffer.isView(raw) || typeof raw === 'string' || raw instanceof URL)) {
+    throw program.wrong('a Uint8Array, a URL or a path');
+  }
   const fields = nodeFieldsOf(node);
   for (const [key, member] of given) {
     if (!(key in fields) && !ownOptions.includes(key)) throw member.error('unknown option');

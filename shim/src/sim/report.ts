@@ -61,10 +61,9 @@ function faultLines(faults: readonly Fault[]): string[] {
   return hidden > 0 ? [`  … ${counted(hidden, 'earlier fault')}`, ...lines] : lines;
 }
 
-/** Threads with the same stack share a section, and a trap's own is in its message. */
-function stackSections({ stacks, message }: Failure): string[] {
-  const others = stacks.filter(({ frames }) => !message.includes(frames.replace(/\n {4}…$/, '')));
-  const groups = Map.groupBy(others, ({ node, frames }) => `${node}\n${frames}`);
+/** Threads with the same stack share a section. */
+function stackSections({ stacks }: Failure): string[] {
+  const groups = Map.groupBy(stacks, ({ node, frames }) => `${node}\n${frames}`);
   return [...groups.values()].map((group) => {
     const threads = group.map(({ thread }) => thread ?? 'the main thread').join(', ');
     return `Stack of ${threads} on ${group[0]?.node}:\n${group[0]?.frames}`;

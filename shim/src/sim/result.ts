@@ -74,6 +74,17 @@ export interface RunResult {
   readonly coverage: readonly (readonly [message: string, held: boolean])[];
 }
 
+/** A run that has failed. */
+export type FailedRun = RunResult & {
+  /** Why it failed. */
+  readonly failure: Failure;
+};
+
+/** Whether a run has failed. @internal */
+export function hasFailed(result: RunResult): result is FailedRun {
+  return result.failure !== undefined;
+}
+
 /** Something that happened in a run. */
 export interface SimEvent {
   /** The step in which it happened, from 1. */

@@ -15,12 +15,10 @@ import { ProgramNode } from './node.ts';
 import { Random } from './random.ts';
 import type { Failure, Fault, FaultPlace, RunResult, SimEvent } from './result.ts';
 import { FIRST_DAY_MS, WORKLOAD_NODE, type Setup } from './setup.ts';
+import { splitTrap } from './stacks.ts';
 import { runWorkload } from './workload.ts';
 
 const DAY_MS = 86_400_000;
-
-/** Longer than the period of a network stack's own timer, in milliseconds. */
-const HOUSEKEEPING_MS = 2000;
 
 /** Nodes that have done nothing for this long, and have no timer, are deadlocked. TCP gives up sooner. */
 const DEADLOCK_MS = 130_000;
@@ -97,6 +95,8 @@ export class Run implements SimRun, ScheduleOwner {
   /** When a program last read its clock, or something was recorded. */
   #activeMs = 0;
   #readings = 0;
+  /** When the last timer is due that was set when the nodes had fallen silent. */
+  #lastChanceMs = 0;
   #failure: (Pick<Failure, 'kind' | 'message'> & { readonly node?: SimNode }) | undefined;
   #error: Error | undefined;
 
@@ -206,7 +206,9 @@ export class Run implements SimRun, ScheduleOwner {
   traceOf(node: Machine): Trace | undefined {
     const packages = this.#options.trace;
     const write = (text: string): void => this.#show(node, { type: 'syscall', text });
-    return packages && { packages, clock: this.clock, write };
+    // Timers would add steps, so a call is shown only when it returns.
+    const clock = { now: () => this.loop.now, after: () => () => undefined };
+    return packages && { packages, clock, write };
   }
 
   injected(place: FaultPlace): Injection['describe'] {
@@ -305,8 +307,7 @@ export class Run implements SimRun, ScheduleOwner {
       loop.at(healAt, undefined, () => this.heal());
       return true;
     }
-    const isIdle = due === Infinity || loop.now - this.#activeMs > DEADLOCK_MS;
-    if (isIdle && this.#cures.size === 0 && !loop.hasTaskAfter(loop.now + HOUSEKEEPING_MS)) {
+    if (this.#isDeadlocked(due)) {
       const message = 'deadlock: every node waits, and no timer or message is left to wake one';
       this.failWith('deadlock', undefined, message + this.#waiting());
     } else if (time > this.#limitMs && !this.#hasOvertime()) {
@@ -317,6 +318,16 @@ export class Run implements SimRun, ScheduleOwner {
       this.#hash.number(time);
     }
     return this.#failure === undefined;
+  }
+
+  /** Whether nothing has happened for long, and only the network stacks' own timers are left. */
+  #isDeadlocked(due: number): boolean {
+    const { loop } = this;
+    if (due === Infinity) return true;
+    if (loop.now - this.#activeMs < DEADLOCK_MS) return false;
+    // Any timer that is set now gets its chance. The stacks' own keep coming without any effect.
+    if (this.#lastChanceMs < this.#activeMs + DEADLOCK_MS) this.#lastChanceMs = loop.lastDue();
+    return loop.now > this.#lastChanceMs;
   }
 
   /** The default limit comes from the pilot, so a program that mostly sleeps gets all the time it needs. */
@@ -330,8 +341,9 @@ export class Run implements SimRun, ScheduleOwner {
   /** Names what has kept the run from ending. */
   #waiting(): string {
     const names = this.#awaited.filter(({ hasExited }) => !hasExited).map(({ name }) => name);
-    if (this.#isWorkloadPending) names.push(WORKLOAD_NODE);
-    if (this.network.machines.length === 1) return '';
+    if (this.#isWorkloadPending)
+      names.push(`${WORKLOAD_NODE}, which may only await what \`world\` provides`);
+    if (this.nodes.length === 1 && !this.#isWorkloadPending) return '';
     const hint =
       this.#awaited === this.nodes ? '. Mark the nodes that end a run with "workload": true' : '';
     return `; it waits for ${names.join(', ')}${hint}`;
@@ -361,14 +373,18 @@ export class Run implements SimRun, ScheduleOwner {
 
   #describe({ node, ...failure }: Pick<Failure, 'kind' | 'message'> & { node?: SimNode }): Failure {
     const involved = this.nodes.filter((each) => node === undefined || each === node);
+    let stacks = this.isObserved ? involved.flatMap((each) => each.stacks()) : [];
+    let { message } = failure;
+    if (node !== undefined && (failure.kind === 'trap' || failure.kind === 'deadlock')) {
+      const { message: cause, ...trapped } = splitTrap(message);
+      const others = stacks.filter(({ thread }) => thread !== trapped.thread);
+      if (trapped.frames !== '') stacks = [{ node: node.name, ...trapped }, ...others];
+      message = cause;
+    }
     // A client's failure is often explained by what a server has printed.
     const printing = this.network.machines.filter(({ output }) => output !== '');
-    return {
-      ...failure,
-      ...(node && { node: node.name }),
-      stacks: this.isObserved ? involved.flatMap((each) => each.stacks()) : [],
-      output: Object.fromEntries(printing.map(({ name, output }) => [name, output])),
-    };
+    const output = Object.fromEntries(printing.map((each) => [each.name, each.output]));
+    return { kind: failure.kind, message, ...(node && { node: node.name }), stacks, output };
   }
 
   /** Lets the caller read the disks. No step runs meanwhile. */

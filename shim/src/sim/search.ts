@@ -1,11 +1,6 @@
-/** The search for a failing seed, and the shrinking of its faults. It runs seeds wherever it is told to. */
-import type { Failure, FaultPlace, RunResult } from './result.ts';
-
-/** The most runs that shrinking one failure takes. */
-const MOST_SHRINKING_RUNS = 400;
-
-/** The same after a watchdog's failure, where each run that still fails takes seconds. */
-const MOST_WATCHDOG_RUNS = 6;
+/** The search for a failing seed. It runs seeds wherever it is told to. */
+import { hasFailed, type FailedRun, type FaultPlace, type RunResult } from './result.ts';
+import { shrink } from './shrink.ts';
 
 /** One run to make. */
 export interface RunRequest {
@@ -18,12 +13,6 @@ export interface RunRequest {
 
 /** Makes a run, in this thread or in another. */
 export type Runner = (request: RunRequest) => Promise<RunResult>;
-
-/** A run that has failed. */
-export type FailedRun = RunResult & {
-  /** Why it failed. */
-  readonly failure: Failure;
-};
 
 /** A failure that was replayed and shrunk. */
 export interface Finding {
@@ -136,11 +125,6 @@ export async function search(
   };
 }
 
-/** Whether a run has failed. */
-export function hasFailed(result: RunResult): result is FailedRun {
-  return result.failure !== undefined;
-}
-
 /** Replays a failure from the list of its faults, and shrinks that. */
 export async function investigate(run: Runner, found: FailedRun): Promise<Finding> {
   const { seed } = found;
@@ -148,56 +132,8 @@ export async function investigate(run: Runner, found: FailedRun): Promise<Findin
   if (!hasFailed(original) || original.hash !== found.hash) {
     return { original: found, shrunk: found, isReplayable: false };
   }
-  const fewest = await shrink(run, original);
+  const fewest = await shrink((faults) => run({ seed, faults, isQuick: true }), original);
   const shrunk =
     fewest === original ? original : await run({ seed, faults: fewest.faults, isQuick: false });
   return { original, shrunk: hasFailed(shrunk) ? shrunk : original, isReplayable: true };
-}
-
-/**
- * Leaves faults out while the failure stays the same (delta debugging, Zeller and Hildebrandt, 2002).
- * At the end no single fault can be left out, unless the runs were used up.
- */
-async function shrink(run: Runner, original: FailedRun): Promise<FailedRun> {
-  const { seed, failure } = original;
-  let best = original;
-  let left = failure.kind === 'watchdog' ? MOST_WATCHDOG_RUNS : MOST_SHRINKING_RUNS;
-  const tried = new Set<string>();
-  const attempt = async (faults: readonly FaultPlace[]): Promise<boolean> => {
-    const key = JSON.stringify(
-      faults.map(({ node, kind, event, index }) => [node, kind, event, index]),
-    );
-    if (tried.has(key) || left <= 0) return false;
-    tried.add(key);
-    left--;
-    const result = await run({ seed, faults, isQuick: true });
-    if (!hasFailed(result) || signatureOf(result.failure) !== signatureOf(failure)) return false;
-    // Some of the listed events may no longer have happened.
-    best = result;
-    return true;
-  };
-  if (best.faults.length === 0 || (await attempt([]))) return best;
-  // Leaving a fault out moves the events behind it, so whole kinds often go more easily than parts.
-  for (const kind of new Set(original.faults.map((fault) => fault.kind))) {
-    const others = best.faults.filter((fault) => fault.kind !== kind);
-    if (others.length < best.faults.length) await attempt(others);
-  }
-  for (let size = Math.ceil(best.faults.length / 2); left > 0;) {
-    const before = best.faults.length;
-    // From the end, where a removal leaves the earlier events as they are.
-    for (let end = before; end > 0; end = Math.min(end - size, best.faults.length)) {
-      const start = Math.max(0, end - size);
-      await attempt(best.faults.toSpliced(start, end - start));
-    }
-    if (size === 1 && best.faults.length === before) break;
-    size = Math.ceil(size / 2);
-  }
-  return best;
-}
-
-/** What makes two failures the same. Numbers in an assertion's message may be the values that it saw. */
-function signatureOf({ kind, node, message }: Failure): string {
-  const [line = ''] = message.split('\n');
-  if (kind === 'time-limit' || kind === 'deadlock') return kind;
-  return `${kind} ${node} ${kind === 'status' ? line : line.replace(/\d+/g, '0')}`;
 }

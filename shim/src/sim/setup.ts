@@ -1,5 +1,5 @@
 /** What all runs of a simulation share: compiled programs, and the first contents of disks. */
-import { DEFAULT_NETWORK, checkName, type NodeDescription } from '../common/description.ts';
+import { DEFAULT_NETWORK, checkName, isName, type NodeDescription } from '../common/description.ts';
 import { readArchive } from '../disk/archive/open-archive.ts';
 import { piecesOf, type Source } from '../disk/archive/source.ts';
 import type { ReadOnlyTree } from '../disk/commit/read-only.ts';
@@ -89,6 +89,14 @@ export async function createSetup(options: SimulationOptions): Promise<Setup> {
   const allNames = workload === undefined ? names : [...names, WORKLOAD_NODE];
   const twice = allNames.find((name, index) => allNames.indexOf(name) < index);
   if (twice !== undefined) throw new SimulationError(`two nodes are named "${twice}"; rename one`);
+  for (const [index, { waitFor = [] }] of nodes.entries()) {
+    for (const { host } of waitFor.map(parseEndpoint)) {
+      if (!isName(host) || allNames.includes(host)) continue;
+      throw new SimulationError(
+        `the node "${names[index]}" waits for "${host}", and no node has that name`,
+      );
+    }
+  }
   const loader = new Loader();
   const setups: NodeSetup[] = [];
   for (const [index, node] of nodes.entries()) {

@@ -3,12 +3,11 @@ import { writeFailureFile } from './failure-file.ts';
 import type { EventCount } from './fault-schedule.ts';
 import type { SimulationOptions } from './options.ts';
 import { formatReport } from './report.ts';
-import type { RunResult } from './result.ts';
+import type { FailedRun, RunResult } from './result.ts';
 import { Run, type RunContext, type RunOptions } from './run.ts';
 import {
   checkSeed,
   search,
-  type FailedRun,
   type Finding,
   type SearchOptions,
   type SearchResult,
@@ -88,7 +87,7 @@ class Simulator implements Simulation {
       const faults = options.faults ? { places: options.faults } : { census };
       return await this.#create(seed, { faults, timeLimitMs, isPilot: false }, options).execute();
     });
-    this.#queue = result.catch(() => undefined);
+    this.#queue = result.catch(() => undefined).then(() => (this.#current = undefined));
     return result;
   }
 

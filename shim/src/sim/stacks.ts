@@ -1,5 +1,5 @@
 import { TrapDetails } from '../abi/trap-details.ts';
-import { formatFrame, wasmFrames, type WasmFrame } from '../abi/wasm-stack.ts';
+import { formatFrame, wasmFrames } from '../abi/wasm-stack.ts';
 import type { Program } from '../wasi/program.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
@@ -7,8 +7,10 @@ type Bytes = Uint8Array<ArrayBuffer>;
 /** The most frames of one thread in a report. */
 const MOST_FRAMES = 24;
 
-const KERNEL_FRAME = /^$|^(wasi:|backtab[:_]|__kernel_|__syscall)|(^| )kernel::/;
-const START_FRAME = /^(__main_void|start|CallEntry|backtab_run_terminating|backtab_begin_thread)$/;
+const NAMELESS_FRAME = /^ {4}at (wasm-function|wasi:)/;
+const KERNEL_FRAME = /^ {4}at (backtab[:_]|__kernel_|__syscall|([^(]* )?kernel::)/;
+const START_FRAME =
+  /^ {4}at (__main_void|start|CallEntry|backtab_(run_terminating|begin_thread)) \(wasm-/;
 
 /** Turns the engine's stack traces into functions and source lines, for the programs of one node. */
 export class Symbols {
@@ -34,26 +36,37 @@ export class Symbols {
   /** One line for each function of a program, the innermost first. */
   stackOf(error: unknown): string {
     const frames = error instanceof Error ? wasmFrames(error.stack ?? '') : [];
-    this.#details ??= new TrapDetails(this.#modules.map((bytes) => ({ bytes, exports: {} })));
-    const own = ownFrames(frames);
-    const lines = own
-      .slice(0, MOST_FRAMES)
-      .map((frame) => this.#details?.sourceLines(frame) ?? formatFrame(frame));
-    if (own.length > MOST_FRAMES) lines.push('    …');
-    return lines.join('\n');
+    const details = (this.#details ??= new TrapDetails(
+      this.#modules.map((bytes) => ({ bytes, exports: {} })),
+    ));
+    const text = frames.map((frame) => details.sourceLines(frame) ?? formatFrame(frame)).join('\n');
+    const lines = text === '' ? [] : ownLines(text.split('\n'));
+    // Without names, the kernel's frames cannot be told from the program's.
+    if (lines.every((line) => NAMELESS_FRAME.test(line))) return shortened(lines);
+    const start = lines.findIndex((line) => !NAMELESS_FRAME.test(line) && !KERNEL_FRAME.test(line));
+    return start === -1 ? '' : shortened(lines.slice(start));
   }
 }
 
-/** Leaves out the frames of backtab's kernel above a thread's own, and those that have started it. */
-function ownFrames(frames: readonly WasmFrame[]): WasmFrame[] {
-  // Engines put the module's name first.
-  const named = frames.map((frame) => ({
-    ...frame,
-    name: frame.name.replace(/^\S*?\.wasm\./, ''),
-  }));
-  if (named.every(({ name }) => name === '' || name.startsWith('wasi:'))) return named;
-  const start = named.findIndex(({ name }) => !KERNEL_FRAME.test(name));
-  const own = start === -1 ? [] : named.slice(start);
-  const end = own.findIndex(({ name }) => START_FRAME.test(name));
-  return end === -1 ? own : own.slice(0, end);
+/** Takes the report of a trap apart. */
+export function splitTrap(report: string): { message: string; frames: string; thread?: string } {
+  const lines = report.trimEnd().split('\n');
+  const thread = /^ {4}in (.*)$/.exec(lines.at(-1) ?? '')?.[1];
+  if (thread !== undefined) lines.pop();
+  const first = lines.findIndex((line) => line.startsWith('    at '));
+  const frames = first === -1 ? '' : shortened(ownLines(lines.splice(first)));
+  return { message: lines.join('\n').trimEnd(), frames, ...(thread && { thread }) };
+}
+
+/** Leaves out the frames that have started a thread, and the module's name before each function. */
+function ownLines(lines: readonly string[]): string[] {
+  const plain = lines.map((line) => line.replace(/^( {4}at )\S*?\.wasm\./, '$1'));
+  const end = plain.findIndex((line) => START_FRAME.test(line));
+  return end === -1 ? plain : plain.slice(0, end);
+}
+
+function shortened(lines: readonly string[]): string {
+  return [...lines.slice(0, MOST_FRAMES), ...(lines.length > MOST_FRAMES ? ['    …'] : [])].join(
+    '\n',
+  );
 }

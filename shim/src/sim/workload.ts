@@ -1,5 +1,5 @@
 /** A client in JavaScript that runs inside the simulation, on a node of its own. */
-import { sleep, within } from '../host/clock.ts';
+import { sleep, within, type Clock } from '../host/clock.ts';
 import type { Host } from '../host/host.ts';
 import {
   socketConstructors,
@@ -75,28 +75,34 @@ export async function runWorkload(
 function createWorld(machine: Machine, host: Host, stack: Stack): World {
   const { run } = machine;
   const { network } = run.setup;
+  // As a program's timers do, these read the clock. So time passes in any loop of them, and the
+  // run does not take the workload for deadlocked.
+  const clock: Clock = {
+    now: () => host.now(),
+    after: (ms, callback) =>
+      host.after(ms, () => {
+        host.now();
+        callback();
+      }),
+  };
   return {
     ...socketConstructors(() => Promise.resolve(stack)),
     seed: run.seed,
     faults: explicitFaults(run),
     now: () => run.now(),
-    sleep: (ms) => {
-      // A reading tells a workload that sleeps in a loop from a deadlocked one.
-      host.now();
-      return sleep(host, ms);
-    },
-    within: (ms, promise) => within(host, ms, promise),
+    sleep: (ms) => sleep(clock, ms),
+    within: (ms, promise) => within(clock, ms, promise),
     random: () => machine.random('workload').fraction(),
     async connect(name, port, { timeoutMs } = {}) {
       const timeout = new AbortController();
       const expire = (): void =>
         timeout.abort(new NetError('ETIMEDOUT', `${name} did not answer within ${timeoutMs} ms`));
-      const cancel = timeoutMs === undefined ? undefined : host.after(timeoutMs, expire);
+      const cancel = timeoutMs === undefined ? undefined : clock.after(timeoutMs, expire);
       try {
         // A refusal needs no message, and a loop of attempts must still let the other nodes run.
-        await sleep(host, CONNECT_MS);
+        await sleep(clock, CONNECT_MS);
         const socket = await connectSocket(stack, { host: name, port }, timeout.signal);
-        return new BufferedConnection(socket, host, timeoutMs);
+        return new BufferedConnection(socket, clock, timeoutMs);
       } finally {
         cancel?.();
       }

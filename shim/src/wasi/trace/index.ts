@@ -46,12 +46,12 @@ export class ProgramTracer {
   wrap<W extends World>(world: W, threadName: () => string | undefined, more?: WitPackages): W {
     const traced = this.#showsWasi ? traceWorld(world, this.#trace, threadName, more) : world;
     const clock = traced['wasi:clocks/monotonic-clock'];
-    const untraced = world['wasi:clocks/monotonic-clock'];
     return {
       ...traced,
       'wasi:clocks/monotonic-clock': {
+        // A kernel that reports a call ignores the time, and a reading would advance a virtual clock.
         now: () =>
-          (this.#kernels.some((kernel) => kernel.takeRecord(threadName)) ? untraced : clock).now(),
+          this.#kernels.some((kernel) => kernel.takeRecord(threadName)) ? 0 : clock.now(),
         resolution: () => clock.resolution(),
         subscribeInstant: (when) => clock.subscribeInstant(when),
         subscribeDuration: (when) => clock.subscribeDuration(when),

@@ -1,0 +1,21 @@
+import { testEngines } from '../sim/engines.ts';
+import { rustExample } from '../support/languages.ts';
+
+const [files, sockets] = [rustExample('files'), rustExample('sockets')];
+
+testEngines(
+  {
+    "Rust's files": { faults: ['threads', 'kill', 'power', 'clock'], nodes: [{ program: files }] },
+    "Rust's sockets": {
+      faults: ['threads', 'network'],
+      nodes: [
+        { name: 'server', program: sockets, args: ['serve', '0.0.0.0:7'] },
+        {
+          ...{ program: sockets, args: ['ask', 'server:7', 'one', 'two', 'three'] },
+          ...{ waitFor: ['server:7'], workload: true },
+        },
+      ],
+    },
+  },
+  10,
+);

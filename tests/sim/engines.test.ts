@@ -1,0 +1,31 @@
+/** Rust's programs are in tests/languages, because they need its compiler. */
+import { faultFamilies } from '../../shim/src/sim/index.ts';
+import { roundsSetting } from '../support/settings.ts';
+import { testEngines } from './engines.ts';
+
+const [simulated, ring] = ['simulated', 'ring'].map(
+  (name) => `build/wasm/tests/programs/${name}.wasm`,
+) as [string, string];
+
+testEngines(
+  {
+    'C++ with all faults': {
+      faults: faultFamilies,
+      nodes: [
+        { name: 'server', program: simulated, args: ['counter', 'correct'] },
+        { program: simulated, args: ['increment', '20'], workload: true },
+      ],
+    },
+    threads: {
+      nodes: [
+        { name: 'server', program: ring, args: ['serve', '7', '4'] },
+        { program: ring, args: ['join', 'server', '7', '4', '10'], waitFor: ['server:7'] },
+      ],
+    },
+    processes: {
+      faults: ['threads', 'kill', 'clock'],
+      nodes: [{ program: 'build/wasm/tests/conformance/process-fork.wasm' }],
+    },
+  },
+  roundsSetting(3, 50),
+);
