@@ -17,6 +17,8 @@ const realWorld = [
   'disk/store/ownership.ts',
   // The loader of the thread's code. Nodes wait for it with `host.external`.
   'wasi/{layers,shared-modules}.ts',
+  // Compiled code, which the nodes of a thread may share.
+  'abi/generated-modules.ts',
 ];
 
 const bannedGlobals = [

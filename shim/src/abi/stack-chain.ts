@@ -1,5 +1,6 @@
 /** New stacks for a deep recursion (docs/internals/recursion.md). */
 import { Trap } from './errors.ts';
+import { generatedModule } from './generated-modules.ts';
 import type {} from './jspi.ts';
 import { trapIfSet, type StackFunction, type Suspensions } from './suspensions.ts';
 import {
@@ -38,7 +39,6 @@ export class StackChain {
   readonly #suspensions: Suspensions;
   /** By thread: what the innermost stack has trapped with, while the others are being ended. */
   readonly #traps = new Map<number, unknown>();
-  #module: WebAssembly.Module | undefined;
   #stacks = 0;
 
   constructor(suspensions: Suspensions) {
@@ -58,8 +58,8 @@ export class StackChain {
       // cast: the module exports it.
       this.#call((start ??= this.#suspensions.promising(glue.run as CallableFunction)), call),
     );
-    this.#module ??= compileGlue();
-    const glue: WebAssembly.Exports = new WebAssembly.Instance(this.#module, {
+    const module = generatedModule('stack chain', encodeGlue);
+    const glue: WebAssembly.Exports = new WebAssembly.Instance(module, {
       '': {
         ...{ switching: this.switching, over: this.#suspensions.over, base },
         // cast: TypeScript's library does not know that it is taken for a function.
@@ -122,7 +122,7 @@ const [EMPTY_BLOCK, EXNREF, CATCH_ALL_REF] = [0x40, 0x69, 0x03];
  * `switch` takes the place of the program's `base`, and `run` calls that on the new stack. Exceptions
  * go back through a global, so a promise is rejected only for a trap.
  */
-function compileGlue(): WebAssembly.Module {
+function encodeGlue(): Uint8Array<ArrayBuffer> {
   const global = { switching: 0, over: 1, exception: 2 };
   const fn = { base: 0, suspend: 1, switch: 2, run: 3 };
   const { i32 } = valueType;
@@ -145,30 +145,25 @@ function compileGlue(): WebAssembly.Module {
     ...[op.localGet, 0, op.call, fn.base, op.end, op.refNull, EXNREF, op.end],
     ...[op.globalSet, global.exception, ...setSwitching(1)],
   ];
-  return new WebAssembly.Module(
-    encodeModule([
-      encodeSection(section.type, vector([functionType([i32], []), functionType([i32], [i32])])),
-      encodeSection(
-        section.import,
-        vector([
-          ...[imported('switching', 0x03, i32, 1), imported('over', 0x03, i32, 1)],
-          ...[imported('base', 0x00, 0), imported('suspend', 0x00, 1)],
-        ]),
-      ),
-      encodeSection(section.function, vector([[0], [0]])),
-      encodeSection(section.global, vector([[EXNREF, 1, op.refNull, EXNREF, op.end]])),
-      encodeSection(
-        section.export,
-        vector([
-          [...name('switch'), 0x00, fn.switch],
-          [...name('run'), 0x00, fn.run],
-        ]),
-      ),
-      encodeSection(
-        section.code,
-        vector([functionBody([], switchCode), functionBody([], runCode)]),
-      ),
-      functionNames(fn.switch, [OWN_FRAME, BASE_FRAME]),
-    ]),
-  );
+  return encodeModule([
+    encodeSection(section.type, vector([functionType([i32], []), functionType([i32], [i32])])),
+    encodeSection(
+      section.import,
+      vector([
+        ...[imported('switching', 0x03, i32, 1), imported('over', 0x03, i32, 1)],
+        ...[imported('base', 0x00, 0), imported('suspend', 0x00, 1)],
+      ]),
+    ),
+    encodeSection(section.function, vector([[0], [0]])),
+    encodeSection(section.global, vector([[EXNREF, 1, op.refNull, EXNREF, op.end]])),
+    encodeSection(
+      section.export,
+      vector([
+        [...name('switch'), 0x00, fn.switch],
+        [...name('run'), 0x00, fn.run],
+      ]),
+    ),
+    encodeSection(section.code, vector([functionBody([], switchCode), functionBody([], runCode)])),
+    functionNames(fn.switch, [OWN_FRAME, BASE_FRAME]),
+  ]);
 }

@@ -1,3 +1,4 @@
+import { generatedModule } from './generated-modules.ts';
 import { DONE, WAIT, type Guest } from './guest.ts';
 import type {} from './jspi.ts';
 import { trapIfSet } from './suspensions.ts';
@@ -115,33 +116,44 @@ export function makeTrampolines(
   guest: Guest,
   waitFunction = suspendingWait(guest),
 ): Map<string, WebAssembly.ExportValue> {
+  const imports: Record<string, WebAssembly.ImportValue> = {
+    trapped: guest.trapFlag,
+    over: guest.suspensions.over,
+    wait: waitFunction,
+  };
+  const shapes = [...lowers].map(([key, { params, result, begin, end }], index) => {
+    imports[2 * index] = begin;
+    if (end !== undefined) imports[2 * index + 1] = end;
+    return `${key.length} ${key} ${params.join()} ${result} ${end === undefined}`;
+  });
+  const module = generatedModule(shapes.join(), () => encodeTrampolines(lowers));
+  return new Map(Object.entries(new WebAssembly.Instance(module, { '': imports }).exports));
+}
+
+/** The halves of the nth lower are imported by the names 2n and 2n + 1. */
+function encodeTrampolines(lowers: ReadonlyMap<string, Lower>): Uint8Array<ArrayBuffer> {
   const types: number[][] = [];
   const imports: number[][] = [];
   const functions: number[][] = [];
   const exports: number[][] = [];
   const bodies: number[][] = [];
-  const importObject: Record<string, WebAssembly.ImportValue> = {
-    trapped: guest.trapFlag,
-    over: guest.suspensions.over,
-  };
 
   const addType = (params: readonly number[], results: readonly number[]): number =>
     types.push(functionType(params, results)) - 1;
   let importCount = 0;
-  const addImport = (key: string, type: number, value: WebAssembly.ImportValue): number => {
+  const addImport = (key: string, type: number): number => {
     imports.push([...name(''), ...name(key), 0x00, ...unsigned(type)]);
-    importObject[key] = value;
     return importCount++;
   };
 
-  const wait = addImport('wait', addType([], [valueType.externref]), waitFunction);
-  const halves = [...lowers].map(([key, lower]) => {
+  const wait = addImport('wait', addType([], [valueType.externref]));
+  const halves = [...lowers].map(([key, lower], index) => {
     const params = lower.params.map((param) => lowerParamType[param]);
     const type = addType(params, [lowerResultType[lower.result]]);
-    const begin = addImport(`begin ${key}`, type, lower.begin);
+    const begin = addImport(String(2 * index), type);
     if (lower.end === undefined) return { lower, key, begin, end: undefined };
     const endType = addType([...params, valueType.externref], [valueType.i32]);
-    return { lower, key, begin, end: addImport(`end ${key}`, endType, lower.end) };
+    return { lower, key, begin, end: addImport(String(2 * index + 1), endType) };
   });
   for (const { lower, key, begin, end } of halves) {
     const index = importCount + functions.length;
@@ -157,19 +169,15 @@ export function makeTrampolines(
     imports.push([...name(''), ...name(key), 0x03, valueType.i32, 0x01]);
   }
 
-  const module = new WebAssembly.Module(
-    encodeModule([
-      encodeSection(section.type, vector(types)),
-      encodeSection(section.import, vector(imports)),
-      encodeSection(section.function, vector(functions)),
-      encodeSection(section.export, vector(exports)),
-      encodeSection(section.code, vector(bodies)),
-      // A trap in an import then tells which one.
-      functionNames(importCount, lowers.keys()),
-    ]),
-  );
-  const instance = new WebAssembly.Instance(module, { '': importObject });
-  return new Map(Object.entries(instance.exports));
+  return encodeModule([
+    encodeSection(section.type, vector(types)),
+    encodeSection(section.import, vector(imports)),
+    encodeSection(section.function, vector(functions)),
+    encodeSection(section.export, vector(exports)),
+    encodeSection(section.code, vector(bodies)),
+    // A trap in an import then tells which one.
+    functionNames(importCount, lowers.keys()),
+  ]);
 }
 
 /** What a trampoline calls to wait, with the program's stack set aside. */
