@@ -1,5 +1,9 @@
 /** How runs end, and what is refused. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import {
   readFailureFile,
@@ -9,7 +13,7 @@ import {
 } from '../../shim/src/sim/index.ts';
 import { collectGarbage } from '../../shim/src/host/testing/garbage.ts';
 import { testProgram } from '../../shim/src/wasi/testing/run-guest.ts';
-import { alone, counting, program } from './subjects.ts';
+import { alone, counter, counting, program } from './subjects.ts';
 
 async function failed(nodes: SimNodeOptions[], timeLimitMs = 300_000): Promise<FailedRun> {
   const { failure, ...result } = await (await simulation({ nodes, timeLimitMs })).run(1);
@@ -123,7 +127,7 @@ test('what cannot be deterministic is refused by name', async () => {
     ['/data ("bind")', { mounts: [{ path: '/data', directory: '.' }] }],
   ] as const) {
     await assert.rejects(
-      simulation({ nodes: [{ name: 'db', program, ...option }] }),
+      simulation({ nodes: [{ name: 'db', program, ...(option as object) }] }),
       ({ message }: Error) =>
         message.startsWith('the node "db" cannot be deterministic') && message.includes(name),
     );
@@ -170,6 +174,36 @@ test('a failure file replays its run, and insists on the programs that it names'
   await assert.rejects(replay(bare, [text, testProgram('ring')]), /needs program with the SHA-256/);
   assert.throws(() => readFailureFile(whole.replace('"version": 1', '"version": 2')), /update/);
   assert.throws(() => readFailureFile(whole.slice(0, 999)), /damaged/);
+});
+
+test('disks start with their archives and files, which survive a power loss', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'backtab-sim-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'packed'), 'from tar');
+  const tar = execFileSync('tar', ['-czf', '-', '-C', directory, 'packed']);
+  const node = {
+    ...counter('correct'),
+    mounts: [{ path: '/tmp' }, { path: '/data', disk: 'data' }, { path: '/usr', archive: tar }],
+    unpack: { '/data/old': tar },
+    files: { '/tmp/given': 'given' },
+  };
+  const sim = await simulation({
+    nodes: [node],
+    async workload(world) {
+      await world.waitForListener('server', 7);
+      world.faults.powerOff('server')();
+      await world.waitForListener('server', 7);
+    },
+  });
+  const texts: string[] = [];
+  await sim.run(1, {
+    async onstop(read) {
+      for (const path of ['/data/old/packed', '/usr/packed', '/tmp/given']) {
+        texts.push(Buffer.from((await read('server', path))?.[0]?.[1] ?? []).toString());
+      }
+    },
+  });
+  assert.deepEqual(texts, ['from tar', 'from tar', 'given']);
 });
 
 test('a failure file of format 1 is read', async () => {

@@ -47,6 +47,7 @@ const readNode = object({
   program: digest,
   workload: boolean,
   waitFor: list(string),
+  unpack: optional(dictionary(digest), {}),
   files: dictionary(digest),
   mounts: list(
     object({ path: string, readOnly: boolean, disk: optional(string), archive: optional(digest) }),
@@ -112,10 +113,14 @@ export async function writeFailureFile(
     if (embed) contents[key] ??= toBase64(bytes);
     return key;
   };
+  const addAll = async (all: Readonly<Record<string, Bytes>>): Promise<Record<string, string>> => {
+    const keys: Record<string, string> = {};
+    for (const [path, bytes] of Object.entries(all)) keys[path] = await add(bytes);
+    return keys;
+  };
   const nodes = [];
   for (const { name, description, ...each } of setup.nodes) {
-    const files: Record<string, string> = {};
-    for (const [path, bytes] of Object.entries(each.files)) files[path] = await add(bytes);
+    const [unpack, files] = [await addAll(each.unpack), await addAll(each.files)];
     const mounts = [];
     for (const { path, readOnly, ...mount } of each.mounts.slice(1)) {
       const disk = description.mounts.find((given) => given.path === path)?.disk;
@@ -125,7 +130,7 @@ export async function writeFailureFile(
     nodes.push({
       ...{ name, argv0: description.argv0, program: await add(each.binary) },
       ...Object.fromEntries(Object.entries(description).filter(([key]) => key in sharedFields)),
-      ...{ workload: each.isWorkload, files, mounts },
+      ...{ workload: each.isWorkload, unpack, files, mounts },
       waitFor: each.waitFor.map(({ host, port }) => `${host}:${port}`),
     });
   }
@@ -140,7 +145,7 @@ export async function writeFailureFile(
   return `${JSON.stringify(document, undefined, 2)}\n`;
 }
 
-/** Whether a text looks like a failure file, valid or not. */
+/** Whether a text looks like a failure file, valid or not. @internal */
 export function isFailureFile(text: string): boolean {
   return /"format"\s*:\s*"backtab-failure"/.test(text);
 }
@@ -155,7 +160,9 @@ export function readFailureFile(text: string): FailureFile {
   const { backtab, seed, faults, hash, failure, hasWorkload, contents } = document;
   const needed = document.nodes.flatMap((node) => [
     { name: node.argv0, sha256: node.program },
-    ...Object.entries(node.files).map(([name, key]) => ({ name, sha256: key })),
+    ...[node.unpack, node.files].flatMap((keys) =>
+      Object.entries(keys).map(([name, key]) => ({ name, sha256: key })),
+    ),
     ...node.mounts.flatMap(({ path, archive }) => (archive ? { name: path, sha256: archive } : [])),
   ]);
   const distinct = new Map(needed.map((each) => [each.sha256, each]));
@@ -175,10 +182,13 @@ export function readFailureFile(text: string): FailureFile {
         `the failure needs ${distinct.get(key)?.name} with the SHA-256 digest ${key}; supply exactly that file`,
       );
     };
+    const getAll = (keys: Readonly<Record<string, string>>): Record<string, Bytes> =>
+      Object.fromEntries(Object.entries(keys).map(([path, key]) => [path, get(key)]));
     const nodes = document.nodes.map((node): SimNodeOptions => ({
       ...node,
       program: get(node.program),
-      files: Object.fromEntries(Object.entries(node.files).map(([path, key]) => [path, get(key)])),
+      unpack: getAll(node.unpack),
+      files: getAll(node.files),
       mounts: node.mounts.map(({ archive, ...mount }) => ({
         ...mount,
         ...(archive && { archive: get(archive) }),

@@ -17,7 +17,6 @@ type SpawnFields = Pick<
   | 'httpPort'
   | 'maxInstances'
   | 'requestsPerInstance'
-  | 'cacheSize'
 >;
 
 /** A further file system of a simulated node. */
@@ -38,6 +37,8 @@ export interface SimNodeOptions extends Partial<SpawnFields> {
   readonly name?: string;
   /** The program, or its URL. In Node.js, a string can also be a path. */
   readonly program: Uint8Array | string | URL;
+  /** Tar archives, plain or gzipped, or their URLs, by the directory to unpack each into. `files` follow them. */
+  readonly unpack?: Readonly<Record<string, Uint8Array | string | URL>>;
   /** Files by absolute path: their contents, or a URL to read them from. A path that ends in `/` is a directory. */
   readonly files?: Readonly<Record<string, Uint8Array | string | URL>>;
   /** More file systems. */
@@ -68,7 +69,7 @@ export interface SimulationOptions {
   readonly network?: string;
 }
 
-/** The families of faults that are on by default: what also happens on a healthy machine. */
+/** The families of faults that are on by default: what also happens on a healthy machine. @internal */
 export const defaultFaults: readonly FaultFamily[] = ['threads'];
 
 /** Reads a list of families, and returns them in their usual order. */
@@ -84,7 +85,7 @@ const outsideOptions = {
   publish: 'lets outside clients reach it; run those as workloads',
 };
 
-const ownOptions = ['program', 'files', 'workload', 'waitFor'];
+const ownOptions = ['program', 'unpack', 'files', 'workload', 'waitFor'];
 
 /**
  * Validates the options that a simulated node shares with any other.

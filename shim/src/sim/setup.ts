@@ -3,7 +3,8 @@ import { DEFAULT_NETWORK, checkName, isName, type NodeDescription } from '../com
 import { readArchive } from '../disk/archive/open-archive.ts';
 import { piecesOf, type Source } from '../disk/archive/source.ts';
 import type { ReadOnlyTree } from '../disk/commit/read-only.ts';
-import { MemoryStore, openDisk, openReadOnlyDisk } from '../disk/index.ts';
+import { DiskError, MemoryStore, openDisk, openReadOnlyDisk } from '../disk/index.ts';
+import { importTar } from '../disk/tar/import-tar.ts';
 import { JsonValue } from '../json.ts';
 import { parseHost } from '../net/address.ts';
 import { loadProgram, ProgramError, type Program } from '../wasi/program.ts';
@@ -12,7 +13,6 @@ import { Compiler } from './compiler.ts';
 import { readDiskImage, type DiskImage } from './disk/index.ts';
 import { download, realHost, sha256 } from './engine.ts';
 import { SimulationError } from './error.ts';
-import { Loop } from './loop.ts';
 import type { FaultFamily } from './model.ts';
 import {
   defaultFaults,
@@ -21,9 +21,7 @@ import {
   type SimNodeOptions,
   type SimulationOptions,
 } from './options.ts';
-import { Random } from './random.ts';
 import { Symbols } from './stacks.ts';
-import { VirtualHost } from './virtual-host.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -53,6 +51,7 @@ export interface NodeSetup {
   readonly binary: Bytes;
   readonly program: Program;
   readonly symbols: Symbols;
+  readonly unpack: Readonly<Record<string, Bytes>>;
   readonly files: Readonly<Record<string, Bytes>>;
   /** The one at `/` first. */
   readonly mounts: readonly MountSetup[];
@@ -105,7 +104,13 @@ export async function createSetup(options: SimulationOptions): Promise<Setup> {
       numbers[index],
       descriptions[index],
     ];
-    if (description !== undefined) setups.push(await loader.node(node, description, name, number));
+    if (description !== undefined) {
+      const loading = loader.node(node, description, name, number).catch((cause: unknown) => {
+        if (!(cause instanceof DiskError || cause instanceof ProgramError)) throw cause;
+        throw new SimulationError(`the node "${name}" cannot run: ${cause.message}`, { cause });
+      });
+      setups.push(await loading);
+    }
   }
   return { network, families, timeLimitMs, workload, nodes: setups, compiler: new Compiler() };
 }
@@ -138,13 +143,16 @@ class Loader {
     number: number,
   ): Promise<NodeSetup> {
     const binary = await this.#bytes(node.program);
-    const program = await this.#program(binary, name);
+    const program = await this.#program(binary);
     const files: Record<string, Bytes> = {};
     for (const [path, given] of Object.entries(node.files ?? {})) {
       if (!path.startsWith('/')) throw new TypeError(`files: "${path}" does not begin with "/"`);
       files[path] =
         typeof given === 'string' ? new TextEncoder().encode(given) : await this.#bytes(given);
     }
+    const unpack: Record<string, Bytes> = {};
+    for (const [path, tar] of Object.entries(node.unpack ?? {}))
+      unpack[path] = await this.#bytes(tar);
     const empty: Mount<unknown>[] = [{ path: '/', readOnly: false, isPersistent: true }];
     for (const { path, readOnly, disk } of description.mounts) {
       const given = node.mounts?.findLast((mount) => mount.path === path)?.archive;
@@ -156,11 +164,11 @@ class Loader {
       const tree = await readArchive(this.#host, sourceOver(archive), { name: path });
       empty.push({ path, readOnly: true, archive, tree });
     }
-    const mounts = await fillDisks(empty, files);
+    const mounts = await fillDisks(empty, { unpack, files });
     const location = ArrayBuffer.isView(node.program) ? 'program' : String(node.program);
     const argv0 = description.argv0 ?? location.replace(/[?#].*/, '').replace(/.*[\\/]/, '');
     return {
-      ...{ name, number, binary, program, files, mounts },
+      ...{ name, number, binary, program, unpack, files, mounts },
       description: { ...description, argv0 },
       isWorkload: node.workload === true,
       waitFor: (node.waitFor ?? []).map(parseEndpoint),
@@ -175,16 +183,11 @@ class Loader {
     return bytes;
   }
 
-  async #program(binary: Bytes, node: string): Promise<Program> {
+  async #program(binary: Bytes): Promise<Program> {
     const digest = await sha256(binary);
-    try {
-      const program = this.#programs.get(digest) ?? (await loadProgram(this.#host, binary));
-      this.#programs.set(digest, program);
-      return program;
-    } catch (cause) {
-      if (!(cause instanceof ProgramError)) throw cause;
-      throw new SimulationError(`the node "${node}" cannot run: ${cause.message}`, { cause });
-    }
+    const program = this.#programs.get(digest) ?? (await loadProgram(this.#host, binary));
+    this.#programs.set(digest, program);
+    return program;
   }
 }
 
@@ -204,22 +207,13 @@ function sourceOver(bytes: Bytes): Source {
   return source;
 }
 
-/** Writes a node's files, in virtual time, so that the disks have the same bytes everywhere. */
+/** Writes a node's files. The clock stands still, so that they have the same times everywhere. */
 async function fillDisks(
   all: readonly Mount<unknown>[],
-  files: NodeSetup['files'],
+  { unpack, files }: Pick<NodeSetup, 'unpack' | 'files'>,
 ): Promise<MountSetup[]> {
-  const engine = realHost();
-  const loop = new Loop(engine);
-  const random = new Random('disks');
-  const absent = (): never => {
-    throw new Error('a disk has no use for this');
-  };
-  const host = new VirtualHost({
-    ...{ name: '', loop, bootMs: 0, timeOrigin: FIRST_DAY_MS, systemTime: () => FIRST_DAY_MS },
-    ...{ entropy: random, timers: random, locks: absent, compile: absent, instantiate: absent },
-  });
-  const fill = async (): Promise<MountSetup[]> => {
+  const host = Object.assign(realHost(), { systemTime: () => FIRST_DAY_MS });
+  try {
     const opened = [];
     for (const mount of all) {
       const disk =
@@ -230,6 +224,15 @@ async function fillDisks(
     }
     const mounts = new Mounts(opened);
     await mounts.makeMountPoints();
+    for (const [path, tar] of Object.entries(unpack)) {
+      const holders = opened.filter((each) =>
+        `${path}/`.startsWith(each.path.replace(/\/?$/, '/')),
+      );
+      const [holder] = holders.sort((a, b) => b.path.length - a.path.length);
+      if (holder === undefined) throw new TypeError(`unpack: "${path}" does not begin with "/"`);
+      const inside = `/${path.slice(holder.path.length)}`;
+      await importTar(holder.disk, new Blob([tar]).stream(), inside);
+    }
     await mounts.write(files);
     const setups: MountSetup[] = [];
     for (const { mount, disk } of opened) {
@@ -237,11 +240,7 @@ async function fillDisks(
     }
     await mounts.close();
     return setups;
-  };
-  const filled = fill();
-  try {
-    return (await Promise.all([filled, loop.run(() => true)]))[0];
   } finally {
-    engine.close();
+    host.close();
   }
 }
