@@ -47,6 +47,7 @@ suite('cluster files', () => {
           path: '/clusters/a.wasm',
           description: { ...plain, network: 'default', name: 'a', argv0: 'a.wasm' },
           tab: true,
+          workload: false,
           waitFor: [],
           publish: [],
           file: [],
@@ -84,6 +85,7 @@ suite('cluster files', () => {
           tmp: ['/tmp'],
           cache: 64,
           tab: false,
+          workload: true,
           waitFor: ['a:80', '10.0.0.1:81', '[fd00:b7ab::1]:82'],
           publish: ['8080:80', '0.0.0.0:8081:80'],
           file: ['/etc/b.conf=b.conf'],
@@ -109,6 +111,7 @@ suite('cluster files', () => {
         cacheSize: 2 ** 26,
       },
       tab: false,
+      workload: true,
       waitFor: [
         { host: 'a', port: 80 },
         { host: '10.0.0.1', port: 81 },

@@ -9,7 +9,7 @@ const MOST_FAULTS = 40;
 /** The lines of output that a report shows, of the node that failed and of each other one. */
 const outputLines = { failed: 12, other: 4 };
 
-/** A count with its noun. */
+/** A count with its noun. @internal */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -2,7 +2,7 @@
 import { hasFailed, type FailedRun, type FaultPlace, type RunResult } from './result.ts';
 import { shrink } from './shrink.ts';
 
-/** One run to make. */
+/** One run to make. @internal */
 export interface RunRequest {
   readonly seed: number;
   /** The faults to inject, instead of those that the seed chooses. */
@@ -11,7 +11,7 @@ export interface RunRequest {
   readonly isQuick: boolean;
 }
 
-/** Makes a run, in this thread or in another. */
+/** Makes a run, in this thread or in another. @internal */
 export type Runner = (request: RunRequest) => Promise<RunResult>;
 
 /** A failure that was replayed and shrunk. */
@@ -74,6 +74,7 @@ export function checkSeed(seed: unknown): void {
  * Runs seeds in ascending order until one fails. The finding does not depend on the concurrency.
  *
  * @param concurrency - how many runs the runner can make at once
+ * @internal
  */
 export async function search(
   run: Runner,
@@ -125,7 +126,7 @@ export async function search(
   };
 }
 
-/** Replays a failure from the list of its faults, and shrinks that. */
+/** Replays a failure from the list of its faults, and shrinks that. @internal */
 export async function investigate(run: Runner, found: FailedRun): Promise<Finding> {
   const { seed } = found;
   const original = await run({ seed, faults: found.faults, isQuick: false });
