@@ -3,17 +3,8 @@
  * the shim goes, and once through the memory of a second wasm instance, as a disk or network stack
  * in wasm would have to.
  */
-import {
-  encodeModule,
-  encodeSection,
-  functionBody,
-  functionType,
-  name,
-  section,
-  unsigned,
-  valueType,
-  vector,
-} from '../../shim/src/abi/wasm-encoder.ts';
+import { externalKind, ModuleBuilder } from '../../shim/src/abi/module-builder.ts';
+import { getParams, name, op, section, valueType } from '../../shim/src/abi/wasm-encoder.ts';
 import { nanosecondsPer } from '../support/time.ts';
 
 /** What is timed. */
@@ -29,24 +20,16 @@ export interface CopyTimes {
   readonly through: number;
 }
 
-const { i32 } = valueType;
-
 /** A module with a memory, whose `take(pointer, length)` calls the import `host.post` with the same. */
-const stackModule = encodeModule([
-  encodeSection(section.type, vector([functionType([i32, i32], [])])),
-  encodeSection(section.import, vector([[...name('host'), ...name('post'), 0, ...unsigned(0)]])),
-  encodeSection(section.function, vector([unsigned(0)])),
-  encodeSection(section.memory, vector([[0, ...unsigned(16)]])),
-  encodeSection(
-    section.export,
-    vector([
-      [...name('memory'), 2, ...unsigned(0)],
-      [...name('take'), 0, ...unsigned(1)],
-    ]),
-  ),
-  // local.get 0, local.get 1, call 0
-  encodeSection(section.code, vector([functionBody([], [0x20, 0, 0x20, 1, 0x10, 0])])),
-]);
+function stackModule(): Uint8Array<ArrayBuffer> {
+  const module = new ModuleBuilder('host');
+  const params = [valueType.i32, valueType.i32];
+  const post = module.importFunction('post', { params });
+  module.define({ exportAs: 'take', params, code: [...getParams(params), op.call, ...post] });
+  module.add(section.memory, [0, 16]);
+  module.add(section.export, [...name('memory'), externalKind.memory, 0]);
+  return module.encode();
+}
 
 async function measure({ size, end }: CopyRequest): Promise<CopyTimes> {
   const page = new Uint8Array(size);
@@ -62,7 +45,7 @@ async function measure({ size, end }: CopyRequest): Promise<CopyTimes> {
   });
 
   let to = page;
-  const { instance } = await WebAssembly.instantiate(stackModule, {
+  const { instance } = await WebAssembly.instantiate(stackModule(), {
     host: {
       post: () => {
         deliver(to);

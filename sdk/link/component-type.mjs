@@ -8,7 +8,8 @@
 import { readFile } from 'node:fs/promises';
 import process from 'node:process';
 import { componentEmbed } from '@bytecodealliance/jco-transpile/wasm-tools';
-import { customSections } from './wasm.mjs';
+
+const { Module } = globalThis.WebAssembly;
 
 const [witPath, worldName] = process.argv.slice(2);
 if (witPath === undefined || worldName === undefined) {
@@ -20,11 +21,11 @@ const embedded = await componentEmbed({
   witSource: await readFile(witPath, 'utf8'),
   worldName,
 });
-const section = customSections(embedded).find(({ name }) => name.startsWith('component-type'));
+const [section] = Module.customSections(new Module(new Uint8Array(embedded)), 'component-type');
 if (section === undefined) {
   throw new Error(`${witPath}: the encoder made no component type`);
 }
 process.stdout.write(
   `.section ".custom_section.component-type:backtab-${worldName}","",@\n` +
-    `.byte ${Array.from(section.payload).join(',')}\n`,
+    `.byte ${new Uint8Array(section).join(',')}\n`,
 );

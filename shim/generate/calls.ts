@@ -237,15 +237,11 @@ ${lines.map((line) => `      ${line}`).join('\n')}
       throw new Error('errors are enums or variants');
     }
     const offset = payloadOffset(fn.result);
-    const name = `fail${pascalCase(err.name)}${offset}`;
-    const { helpers } = this.#values;
-    if (!helpers.has(name)) {
+    const fail = this.#values.helper(`fail${pascalCase(err.name)}${offset}`, (name) => {
       const store = this.#values
         .store(err, 'ret', offset, 'payload', '0')
         .map((line) => `      ${line}`);
-      helpers.set(
-        name,
-        `  function ${name}(error: unknown, ret: number): number {
+      return `  function ${name}(error: unknown, ret: number): number {
     if (!(error instanceof WitError)) return guest.trap(error);
     try {
       ${refresh}
@@ -257,10 +253,9 @@ ${store.join('\n')}
     } catch (failure) {
       return guest.trap(failure);
     }
-  }`,
-      );
-    }
-    return `${name}(error, ret)`;
+  }`;
+    });
+    return `${fail}(error, ret)`;
   }
 }
 

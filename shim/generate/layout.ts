@@ -1,64 +1,71 @@
 /** The canonical ABI's layout of types in memory and their flattening to core values. */
+import { layoutOf, MAX_FLAT_PARAMS } from '../src/abi/canonical.ts';
+import type { ValueType } from '../src/abi/component-types.ts';
 import type { Fields, WitType } from '../src/abi/wit.ts';
 import type { CoreParam } from '../src/abi/trampolines.ts';
 
-/** Size and alignment in memory, in bytes. */
-export interface Layout {
-  readonly size: number;
-  readonly alignment: number;
-}
-
-/** The most core parameters a function may have; beyond it they would go through memory. */
-export const MAX_FLAT_PARAMS = 16;
-
-const primitiveSizes = { bool: 1, u8: 1, u16: 2, u32: 4, s32: 4, u64: 8, s64: 8 } as const;
-
-/** The layout of a type. */
-export function layout(type: WitType): Layout {
+/**
+ * A type as the shim reads it from a component.
+ *
+ * @param definedBy - returns the interface that defines a resource
+ */
+export function toValueType(
+  type: WitType,
+  definedBy: (resource: string) => string = () => '',
+): ValueType {
+  const convert = (part: WitType): ValueType => toValueType(part, definedBy);
+  const optional = (part: WitType | undefined): ValueType | undefined => part && convert(part);
   switch (type.kind) {
-    case 'primitive': {
-      if (type.name === 'string') return { size: 8, alignment: 4 };
-      const size = primitiveSizes[type.name];
-      return { size, alignment: size };
-    }
+    case 'primitive':
+      return { kind: type.name };
     case 'count':
-      return { size: 8, alignment: 8 };
+      return { kind: 'u64' };
+    case 'alias':
+      return convert(type.type);
     case 'list':
-      return { size: 8, alignment: 4 };
+      return { kind: 'list', element: convert(type.element) };
+    case 'tuple':
+      return { kind: 'record', fields: type.elements.map(convert) };
+    case 'record':
+      return {
+        kind: 'record',
+        fields: Object.values(type.fields).map(convert),
+        names: Object.keys(type.fields),
+      };
+    case 'variant':
+      return {
+        kind: 'variant',
+        cases: Object.values(type.cases).map(optional),
+        names: Object.keys(type.cases),
+      };
+    case 'enum':
+      return {
+        kind: 'variant',
+        form: 'enum',
+        cases: type.cases.map(() => undefined),
+        names: type.cases,
+      };
+    case 'option':
+      return { kind: 'variant', form: 'option', cases: [undefined, convert(type.some)] };
+    case 'result':
+      return { kind: 'variant', form: 'result', cases: [type.ok, type.err].map(optional) };
+    case 'flags':
+      return { kind: 'flags', count: type.names.length, names: type.names };
     case 'own':
-    case 'borrow':
+    case 'borrow': {
+      const name = type.resource;
+      return { kind: type.kind, resource: { kind: 'host', name, definedBy: definedBy(name) } };
+    }
     case 'stream':
     case 'future':
-      return { size: 4, alignment: 4 };
-    case 'alias':
-      return layout(type.type);
-    case 'record':
-      return recordLayout(Object.values(type.fields));
-    case 'tuple':
-      return recordLayout(type.elements);
-    case 'enum': {
-      const size = discriminantSize(type.cases.length);
-      return { size, alignment: size };
-    }
-    case 'flags': {
-      if (type.names.length > 32) throw new Error('flags beyond 32 names do not occur');
-      const size = type.names.length <= 8 ? 1 : type.names.length <= 16 ? 2 : 4;
-      return { size, alignment: size };
-    }
-    case 'option':
-    case 'result':
-    case 'variant': {
-      const payloads = cases(type).flatMap(([, payload]) =>
-        payload === undefined ? [] : [layout(payload)],
-      );
-      const alignment = Math.max(
-        discriminantSize(cases(type).length),
-        ...payloads.map((payload) => payload.alignment),
-      );
-      const end = payloadOffset(type) + Math.max(0, ...payloads.map((payload) => payload.size));
-      return { size: align(end, alignment), alignment };
-    }
+      return { kind: type.kind, element: optional(type.element) };
   }
+}
+
+/** The size and alignment of a type in memory, in bytes. */
+export function layout(type: WitType): { readonly size: number; readonly alignment: number } {
+  const { size, alignment } = layoutOf(toValueType(type));
+  return { size, alignment };
 }
 
 /** A type with cases. */
@@ -84,21 +91,12 @@ export function cases(type: CaseType): (readonly [string, WitType | undefined])[
 
 /** Where the payload lies behind the discriminant. */
 export function payloadOffset(type: CaseType): number {
-  const alignments = cases(type).map(([, payload]) =>
-    payload === undefined ? 1 : layout(payload).alignment,
-  );
-  return align(discriminantSize(alignments.length), Math.max(...alignments));
+  return layoutOf(toValueType(type)).offsets[0] ?? 0;
 }
 
 /** The offset of each field of a record or element of a tuple. */
-export function offsets(types: readonly WitType[]): number[] {
-  let end = 0;
-  return types.map((type) => {
-    const { size, alignment } = layout(type);
-    const offset = align(end, alignment);
-    end = offset + size;
-    return offset;
-  });
+export function offsets(types: readonly WitType[]): readonly number[] {
+  return layoutOf(toValueType({ kind: 'tuple', elements: types })).offsets;
 }
 
 /** The core values that a type flattens to. */
@@ -106,7 +104,7 @@ export function flatten(type: WitType): CoreParam[] {
   switch (type.kind) {
     case 'primitive':
       if (type.name === 'string') return ['i32', 'i32'];
-      return primitiveSizes[type.name] === 8 ? ['i64'] : ['i32'];
+      return type.name.endsWith('64') ? ['i64'] : ['i32'];
     case 'count':
       return ['count'];
     case 'list':
@@ -156,21 +154,4 @@ export function flattenParams(params: Fields, isMethod: boolean): CoreParam[] {
     throw new Error(`${flat.length} core parameters would have to go through memory`);
   }
   return flat;
-}
-
-function recordLayout(types: readonly WitType[]): Layout {
-  const starts = offsets(types);
-  const alignment = Math.max(1, ...types.map((type) => layout(type).alignment));
-  const last = types.at(-1);
-  const end = last === undefined ? 0 : (starts.at(-1) ?? 0) + layout(last).size;
-  return { size: align(end, alignment), alignment };
-}
-
-function discriminantSize(count: number): number {
-  if (count > 256) throw new Error('types with more than 256 cases do not occur');
-  return 1;
-}
-
-function align(offset: number, alignment: number): number {
-  return Math.ceil(offset / alignment) * alignment;
 }

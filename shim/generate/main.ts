@@ -3,7 +3,7 @@
  * descriptions for the trace. Run with Node 22 or newer: `node shim/generate/main.ts`. Files whose
  * text did not change are left alone, so that build tools see nothing new.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withConventions } from './conventions.ts';
 import { emitDescription } from './description.ts';
@@ -35,14 +35,5 @@ write('p3/fingerprints.ts', emitFingerprints(p3));
 
 function write(name: string, text: string): void {
   const path = join(directory, name);
-  if (current(path) !== text) writeFileSync(path, text);
-}
-
-function current(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
-    throw error;
-  }
+  if (!existsSync(path) || readFileSync(path, 'utf8') !== text) writeFileSync(path, text);
 }

@@ -3,6 +3,7 @@ import { fingerprintOf } from '../src/abi/async/signature.ts';
 import type { ValueType } from '../src/abi/component-types.ts';
 import { P3 } from '../src/abi/link.ts';
 import type { WitFunction, WitPackages, WitType } from '../src/abi/wit.ts';
+import { toValueType } from './layout.ts';
 import { HEADER } from './names.ts';
 
 /** The functions that are not `async` and still have to wait in a browser. */
@@ -26,62 +27,15 @@ export function withP3Conventions(packages: WitPackages): WitPackages {
 /** Writes the table by which the types of a program's imports are checked. */
 export function emitFingerprints(packages: WitPackages): string {
   const interfaces = Object.values(packages).flat();
-  const handle = (kind: 'own' | 'borrow', name: string): ValueType => {
-    const definedBy = `${interfaces.find((wit) => name in wit.resources)?.name ?? ''}${P3}`;
-    return { kind, resource: { kind: 'host', name, definedBy } };
-  };
-  const optional = (type: WitType | undefined): ValueType | undefined => type && convert(type);
-  const convert = (type: WitType): ValueType => {
-    switch (type.kind) {
-      case 'primitive':
-        return { kind: type.name };
-      case 'count':
-        return { kind: 'u64' };
-      case 'alias':
-        return convert(type.type);
-      case 'list':
-        return { kind: 'list', element: convert(type.element) };
-      case 'tuple':
-        return { kind: 'record', fields: type.elements.map(convert) };
-      case 'record':
-        return {
-          kind: 'record',
-          fields: Object.values(type.fields).map(convert),
-          names: Object.keys(type.fields),
-        };
-      case 'variant':
-        return {
-          kind: 'variant',
-          cases: Object.values(type.cases).map(optional),
-          names: Object.keys(type.cases),
-        };
-      case 'enum':
-        return {
-          kind: 'variant',
-          form: 'enum',
-          cases: type.cases.map(() => undefined),
-          names: type.cases,
-        };
-      case 'option':
-        return { kind: 'variant', form: 'option', cases: [undefined, convert(type.some)] };
-      case 'result':
-        return { kind: 'variant', form: 'result', cases: [type.ok, type.err].map(optional) };
-      case 'flags':
-        return { kind: 'flags', count: type.names.length, names: type.names };
-      case 'own':
-      case 'borrow':
-        return handle(type.kind, type.resource);
-      case 'stream':
-      case 'future':
-        return { kind: type.kind, element: optional(type.element) };
-    }
-  };
+  const definedBy = (resource: string): string =>
+    `${interfaces.find((wit) => resource in wit.resources)?.name ?? ''}${P3}`;
+  const convert = (type: WitType): ValueType => toValueType(type, definedBy);
   const row = (name: string, fn: WitFunction, ...self: ValueType[]): string => {
     const params = [...self, ...Object.values(fn.params).map(convert)];
     const fingerprint = fingerprintOf({
       kind: 'function',
       params,
-      result: optional(fn.result),
+      result: fn.result && convert(fn.result),
       isAsync: fn.isAsync,
     });
     return `    '${name}': ${fingerprint},`;
@@ -91,7 +45,7 @@ export function emitFingerprints(packages: WitPackages): string {
       ...Object.entries(functions).map(([key, fn]) => row(key, fn)),
       ...Object.entries(resources).flatMap(([resource, methods]) =>
         Object.entries(methods).map(([key, fn]) =>
-          row(`[method]${resource}.${key}`, fn, handle('borrow', resource)),
+          row(`[method]${resource}.${key}`, fn, convert({ kind: 'borrow', resource })),
         ),
       ),
     ];

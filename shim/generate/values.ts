@@ -9,6 +9,15 @@ import { cases, flatten, layout, offsets, payloadOffset } from './layout.ts';
 import type { CaseType } from './layout.ts';
 import { pascalCase } from './names.ts';
 
+/** What follows `get` and `set` in the names of a DataView's methods. */
+const accessors = {
+  u16: 'Uint16',
+  u32: 'Uint32',
+  s32: 'Int32',
+  u64: 'BigUint64',
+  s64: 'BigInt64',
+} as const;
+
 /** Writes the values of one generated module. */
 export class ValueCode {
   /** Helper functions and tables by name, in order of first use. */
@@ -22,6 +31,12 @@ export class ValueCode {
   constructor(kinds: readonly string[], typeText: (type: WitType) => string) {
     this.#kinds = kinds;
     this.typeText = typeText;
+  }
+
+  /** Adds a helper to the module unless it is there, and returns its name. */
+  helper(name: string, write: (name: string) => string): string {
+    if (!this.helpers.has(name)) this.helpers.set(name, write(name));
+    return name;
   }
 
   /** Begins a function: its temporary names need to differ only from each other. */
@@ -53,20 +68,11 @@ export class ValueCode {
             return [`memory.view.setUint8(${position}, ${value} ? 1 : 0);`];
           case 'u8':
             return [`memory.view.setUint8(${position}, ${value});`];
-          case 'u16':
-            return [`memory.view.setUint16(${position}, ${value}, true);`];
-          case 'u32':
-            return [`memory.view.setUint32(${position}, ${value}, true);`];
-          case 's32':
-            return [`memory.view.setInt32(${position}, ${value}, true);`];
-          case 'u64':
-            return [`memory.view.setBigUint64(${position}, ${value}, true);`];
-          case 's64':
-            return [`memory.view.setBigInt64(${position}, ${value}, true);`];
           case 'string':
             return [`memory.storeString(${position}, ${value});`];
+          default:
+            return [`memory.view.set${accessors[type.name]}(${position}, ${value}, true);`];
         }
-        break;
       case 'count':
         return [`memory.storeCount(${position}, ${value});`];
       case 'alias':
@@ -130,8 +136,7 @@ export class ValueCode {
   }
 
   #storeHelper(type: Extract<WitType, { kind: 'record' | 'variant' | 'result' }>): string {
-    const name = `store${identifier(type)}`;
-    if (!this.helpers.has(name)) {
+    return this.helper(`store${identifier(type)}`, (name) => {
       const lines: string[] = [];
       if (type.kind === 'record') {
         const starts = offsets(Object.values(type.fields));
@@ -151,14 +156,10 @@ export class ValueCode {
         });
         lines.push('}');
       }
-      this.helpers.set(
-        name,
-        `  function ${name}(at: number, value: ${this.typeText(type)}): void {
+      return `  function ${name}(at: number, value: ${this.typeText(type)}): void {
 ${lines.map((line) => `    ${line}`).join('\n')}
-  }`,
-      );
-    }
-    return name;
+  }`;
+    });
   }
 
   /** The expression of a host value; takes its core values from the front of \`flat\`. */
@@ -235,8 +236,7 @@ ${lines.map((line) => `    ${line}`).join('\n')}
   }
 
   #liftHelper(type: CaseType): string {
-    const name = `lift${identifier(type)}`;
-    if (!this.helpers.has(name)) {
+    return this.helper(`lift${identifier(type)}`, (name) => {
       const cores = flatten(type).slice(1);
       const names = cores.map((_, index) => `p${index}`);
       // Where another case needs 64 bits, this one gets its 32 in them.
@@ -248,14 +248,10 @@ ${lines.map((line) => `    ${line}`).join('\n')}
       const params = names.map(
         (core, index) => `${core}: ${cores[index] === 'i64' ? 'bigint' : 'number'}`,
       );
-      this.helpers.set(
-        name,
-        `  function ${name}(${['tag: number', ...params].join(', ')}): ${this.typeText(type)} {
+      return `  function ${name}(${['tag: number', ...params].join(', ')}): ${this.typeText(type)} {
 ${this.#switchCases(type, 'tag', (payload) => this.lift(payload, narrowed(payload)))}
-  }`,
-      );
-    }
-    return name;
+  }`;
+    });
   }
 
   /** The expression that loads a value from \`base + offset\`. */
@@ -268,20 +264,11 @@ ${this.#switchCases(type, 'tag', (payload) => this.lift(payload, narrowed(payloa
             return `memory.view.getUint8(${position}) !== 0`;
           case 'u8':
             return `memory.view.getUint8(${position})`;
-          case 'u16':
-            return `memory.view.getUint16(${position}, true)`;
-          case 'u32':
-            return `memory.view.getUint32(${position}, true)`;
-          case 's32':
-            return `memory.view.getInt32(${position}, true)`;
-          case 'u64':
-            return `memory.view.getBigUint64(${position}, true)`;
-          case 's64':
-            return `memory.view.getBigInt64(${position}, true)`;
           case 'string':
             return `memory.loadString(${this.#words(base, offset)})`;
+          default:
+            return `memory.view.get${accessors[type.name]}(${position}, true)`;
         }
-        break;
       case 'alias':
         return this.#load(type.type, base, offset);
       case 'list':
@@ -321,26 +308,18 @@ ${this.#switchCases(type, 'tag', (payload) => this.lift(payload, narrowed(payloa
   }
 
   #loadHelper(type: Extract<WitType, { kind: 'variant' }>): string {
-    const name = `load${pascalCase(type.name)}`;
-    if (!this.helpers.has(name)) {
-      this.helpers.set(
-        name,
-        `  function ${name}(at: number): ${this.typeText(type)} {
+    return this.helper(`load${pascalCase(type.name)}`, (name) => {
+      return `  function ${name}(at: number): ${this.typeText(type)} {
 ${this.#switchCases(type, 'memory.view.getUint8(at)', (payload) => this.#load(payload, 'at', payloadOffset(type)))}
-  }`,
-      );
-    }
-    return name;
+  }`;
+    });
   }
 
   #loadListHelper(element: WitType): string {
-    const name = `load${identifier(element)}List`;
-    if (!this.helpers.has(name)) {
+    return this.helper(`load${identifier(element)}List`, (name) => {
       const { size, alignment } = layout(element);
       const text = this.typeText(element);
-      this.helpers.set(
-        name,
-        `  function ${name}(pointer: number, length: number): Array<${text}> {
+      return `  function ${name}(pointer: number, length: number): Array<${text}> {
     memory.check(pointer, ${alignment}, length * ${size});
     // With its length given at once: a server polls a thousand connections again and again.
     const items = new Array<${text}>(length);
@@ -348,10 +327,8 @@ ${this.#switchCases(type, 'memory.view.getUint8(at)', (payload) => this.#load(pa
       items[index] = ${this.#load(element, 'at', 0)};
     }
     return items;
-  }`,
-      );
-    }
-    return name;
+  }`;
+    });
   }
 
   #switchCases(
@@ -393,8 +370,7 @@ ${this.#switchCases(type, 'memory.view.getUint8(at)', (payload) => this.#load(pa
   }
 
   #table(name: string, text: string): string {
-    this.helpers.set(name, `  const ${name} = ${text} as const;`);
-    return name;
+    return this.helper(name, () => `  const ${name} = ${text} as const;`);
   }
 
   kind(resource: string): number {

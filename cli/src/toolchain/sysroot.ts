@@ -2,7 +2,6 @@
 import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
-import { customSections } from '../../../sdk/link/wasm.mjs';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
 import type { Llvm } from './llvm.ts';
@@ -89,11 +88,11 @@ async function takeWasiBindings(steps: Steps, llvm: Llvm): Promise<void> {
     fs.cpSync(join(from, header), join(to, header));
   }
   const [libraries, cwd] = [join(from, 'lib/wasm32-wasip2'), join(to, 'src/wasi')];
-  const sections = customSections(fs.readFileSync(join(libraries, 'crt1-command.o')));
-  const type = sections.find(({ name }) => name === 'component-type');
+  const start = new WebAssembly.Module(fs.readFileSync(join(libraries, 'crt1-command.o')));
+  const [type] = WebAssembly.Module.customSections(start, 'component-type');
   if (type === undefined) throw new ToolError('wasi-libc has no component type of a command');
   fs.mkdirSync(cwd);
-  fs.writeFileSync(join(cwd, 'command.type'), type.payload);
+  fs.writeFileSync(join(cwd, 'command.type'), new Uint8Array(type));
   const args = ['x', join(libraries, 'libc.a'), 'wasip2.c.obj', 'wasip2_component_type.o'];
   await steps.run('wasi-libc lacks its bindings', [llvm.tools['llvm-ar'], ...args], { cwd });
   fs.renameSync(join(cwd, 'wasip2.c.obj'), join(cwd, 'wasip2.o'));

@@ -2,6 +2,7 @@
 import type { ChannelType, ResourceType, ValueType } from './component-types.ts';
 import { Trap } from './errors.ts';
 import type { GuestMemory } from './guest-memory.ts';
+import { perType } from './per-type.ts';
 import type { SharedHandleTable } from './shared-handles.ts';
 
 /** A value on its way: its parts are such values again, and resources are the objects behind handles. */
@@ -78,17 +79,8 @@ const sizes: Readonly<Record<string, number>> = {
   ...{ bool: 1, s8: 1, u8: 1, s16: 2, u16: 2, s64: 8, u64: 8, f64: 8 },
 };
 
-const flatTypes = new WeakMap<ValueType, readonly CoreType[]>();
-
 /** The core values that a type becomes. */
-export function flatten(type: ValueType): readonly CoreType[] {
-  let flat = flatTypes.get(type);
-  if (flat === undefined) {
-    flat = computeFlat(type);
-    flatTypes.set(type, flat);
-  }
-  return flat;
-}
+export const flatten = perType(computeFlat);
 
 function computeFlat(type: ValueType): readonly CoreType[] {
   switch (type.kind) {
@@ -125,17 +117,8 @@ interface Layout {
   readonly offsets: readonly number[];
 }
 
-const layouts = new WeakMap<ValueType, Layout>();
-
 /** How a type lies in memory. */
-export function layoutOf(type: ValueType): Layout {
-  let layout = layouts.get(type);
-  if (layout === undefined) {
-    layout = computeLayout(type);
-    layouts.set(type, layout);
-  }
-  return layout;
-}
+export const layoutOf = perType(computeLayout);
 
 function computeLayout(type: ValueType): Layout {
   switch (type.kind) {

@@ -2,6 +2,8 @@
  * Reads the outline of a WebAssembly binary: enough to tell what it is, what it imports and exports.
  */
 
+import { section } from './wasm-encoder.ts';
+
 /** An import of a core module. */
 export interface CoreImport {
   readonly module: string;
@@ -32,7 +34,6 @@ const MAGIC = 0x6d736100;
 const MODULE_VERSION = 1;
 const COMPONENT_VERSION = 0x0001000d;
 
-const coreSection = { import: 2, export: 7, start: 8 } as const;
 const componentSection = { import: 10, export: 11 } as const;
 
 /**
@@ -57,18 +58,18 @@ function readModule(binary: Uint8Array<ArrayBuffer>): ModuleOutline {
   const exports: string[] = [];
   let start: number | undefined;
   for (const { id, contents } of componentSections(binary)) {
-    if (id === coreSection.import) {
+    if (id === section.import) {
       for (let count = contents.unsigned(); count > 0; count--) {
         imports.push({ module: contents.name(), name: contents.name() });
         skipCoreImportType(contents);
       }
-    } else if (id === coreSection.export) {
+    } else if (id === section.export) {
       for (let count = contents.unsigned(); count > 0; count--) {
         exports.push(contents.name());
         contents.byte();
         contents.unsigned();
       }
-    } else if (id === coreSection.start) {
+    } else if (id === section.start) {
       start = contents.unsigned();
     }
   }
@@ -228,5 +229,15 @@ export class Reader {
     const form = this.byte();
     if (form > 1) throw new RangeError(`names of form ${form} are unknown`);
     return this.name();
+  }
+}
+
+/** The result of `read`, or undefined if it finds its input malformed, which is a RangeError. */
+export function unlessMalformed<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
   }
 }

@@ -1,7 +1,7 @@
 /** Looks up the functions of a core module that an engine has accepted. */
-import { componentSections, Reader, skipCoreImportType } from './component.ts';
+import { componentSections, Reader, skipCoreImportType, unlessMalformed } from './component.ts';
+import { section } from './wasm-encoder.ts';
 
-const section = { custom: 0, type: 1, import: 2, function: 3, element: 9, code: 10 } as const;
 const valueTypes = new Map([
   [0x7f, 'i32'],
   [0x7e, 'i64'],
@@ -90,7 +90,7 @@ export class CoreModule {
   bodiesOfType(type: string): Uint8Array<ArrayBuffer>[] {
     const all = <T>(id: number, read: (reader: Reader) => T): T[] => {
       const reader = new Reader(this.#sections.get(id) ?? nothing, 0);
-      return unlessUnknown(() => list(reader, () => read(reader))) ?? [];
+      return unlessMalformed(() => list(reader, () => read(reader))) ?? [];
     };
     const indices = all(section.function, (reader) => reader.unsigned());
     const wanted = new Set([...new Set(indices)].filter((index) => this.#type(index) === type));
@@ -100,7 +100,7 @@ export class CoreModule {
 
   #functionNames(): (readonly [number, string])[] | undefined {
     const FUNCTION_NAMES = 1;
-    return unlessUnknown(() => {
+    return unlessMalformed(() => {
       const reader = new Reader(this.#sections.get('name') ?? nothing, 0);
       while (reader.byte() !== FUNCTION_NAMES) reader.take(reader.unsigned());
       reader.unsigned();
@@ -122,7 +122,7 @@ export class CoreModule {
     const [CALL_INDIRECT, RETURN_CALL_INDIRECT] = [0x11, 0x13];
     const opcode = this.#bytes[offset];
     if (opcode !== CALL_INDIRECT && opcode !== RETURN_CALL_INDIRECT) return undefined;
-    return this.#type(unlessUnknown(() => new Reader(this.#bytes, offset + 1).unsigned()));
+    return this.#type(unlessMalformed(() => new Reader(this.#bytes, offset + 1).unsigned()));
   }
 
   #type(index: number | undefined): string | undefined {
@@ -138,7 +138,7 @@ export class CoreModule {
 
   /** Reads the elements of a section until `read` returns something. */
   #find<T>(id: number, read: (reader: Reader, index: number) => T | undefined): T | undefined {
-    return unlessUnknown(() => {
+    return unlessMalformed(() => {
       const reader = new Reader(this.#sections.get(id) ?? nothing, 0);
       for (let i = 0, count = reader.unsigned(); i < count; i++) {
         const found = read(reader, i);
@@ -153,13 +153,4 @@ function list<T>(reader: Reader, read: () => T): T[] {
   const elements: T[] = [];
   for (let count = reader.unsigned(); count > 0; count--) elements.push(read());
   return elements;
-}
-
-function unlessUnknown<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
 }

@@ -2,18 +2,9 @@
 import { Trap } from './errors.ts';
 import { generatedModule } from './generated-modules.ts';
 import type {} from './jspi.ts';
-import { trapIfSet, type StackFunction, type Suspensions } from './suspensions.ts';
-import {
-  encodeModule,
-  encodeSection,
-  functionBody,
-  functionNames,
-  functionType,
-  name,
-  section,
-  valueType,
-  vector,
-} from './wasm-encoder.ts';
+import { ModuleBuilder } from './module-builder.ts';
+import type { StackFunction, Suspensions } from './suspensions.ts';
+import { EMPTY_BLOCK, op, section, trapIf, trapIfSet, valueType } from './wasm-encoder.ts';
 import { OWN_FRAME } from './wasm-stack.ts';
 
 /** A function that returns the index in the program's table of what begins on a new stack. */
@@ -111,12 +102,7 @@ function addCallers(inner: unknown, outer: unknown): void {
   }
 }
 
-const op = {
-  ...{ unreachable: 0x00, block: 0x02, if: 0x04, throwRef: 0x0a, end: 0x0b, call: 0x10 },
-  ...{ tryTable: 0x1f, localGet: 0x20, globalGet: 0x23, globalSet: 0x24, i32Const: 0x41 },
-  ...{ i32Eqz: 0x45, refNull: 0xd0, refIsNull: 0xd1 },
-} as const;
-const [EMPTY_BLOCK, EXNREF, CATCH_ALL_REF] = [0x40, 0x69, 0x03];
+const CATCH_ALL_REF = 0x03;
 
 /**
  * `switch` takes the place of the program's `base`, and `run` calls that on the new stack. Exceptions
@@ -124,46 +110,28 @@ const [EMPTY_BLOCK, EXNREF, CATCH_ALL_REF] = [0x40, 0x69, 0x03];
  */
 function encodeGlue(): Uint8Array<ArrayBuffer> {
   const global = { switching: 0, over: 1, exception: 2 };
-  const fn = { base: 0, suspend: 1, switch: 2, run: 3 };
-  const { i32 } = valueType;
-  const imported = (key: string, ...type: number[]): number[] => [
-    ...name(''),
-    ...name(key),
-    ...type,
-  ];
+  const { i32, exnref } = valueType;
+  const module = new ModuleBuilder();
+  module.importGlobals('switching', 'over');
+  module.add(section.global, [exnref, 1, op.refNull, exnref, op.end]);
+  const params = [i32];
+  const base = module.importFunction('base', { params });
+  const suspend = module.importFunction('suspend', { params, results: [i32] });
   const setSwitching = (to: number): number[] => [op.i32Const, to, op.globalSet, global.switching];
   const switchCode = [
     ...setSwitching(1),
-    ...[op.localGet, 0, op.call, fn.suspend, op.if, EMPTY_BLOCK, op.unreachable, op.end],
+    ...[op.localGet, 0, op.call, ...suspend, ...trapIf],
     ...[...trapIfSet(global.over), ...setSwitching(0)],
     ...[op.globalGet, global.exception, op.refIsNull, op.i32Eqz, op.if, EMPTY_BLOCK],
-    ...[op.globalGet, global.exception, op.refNull, EXNREF, op.globalSet, global.exception],
+    ...[op.globalGet, global.exception, op.refNull, exnref, op.globalSet, global.exception],
     ...[op.throwRef, op.end],
   ];
   const runCode = [
-    ...[op.block, EXNREF, op.tryTable, EMPTY_BLOCK, 1, CATCH_ALL_REF, 0],
-    ...[op.localGet, 0, op.call, fn.base, op.end, op.refNull, EXNREF, op.end],
+    ...[op.block, exnref, op.tryTable, EMPTY_BLOCK, 1, CATCH_ALL_REF, 0],
+    ...[op.localGet, 0, op.call, ...base, op.end, op.refNull, exnref, op.end],
     ...[op.globalSet, global.exception, ...setSwitching(1)],
   ];
-  return encodeModule([
-    encodeSection(section.type, vector([functionType([i32], []), functionType([i32], [i32])])),
-    encodeSection(
-      section.import,
-      vector([
-        ...[imported('switching', 0x03, i32, 1), imported('over', 0x03, i32, 1)],
-        ...[imported('base', 0x00, 0), imported('suspend', 0x00, 1)],
-      ]),
-    ),
-    encodeSection(section.function, vector([[0], [0]])),
-    encodeSection(section.global, vector([[EXNREF, 1, op.refNull, EXNREF, op.end]])),
-    encodeSection(
-      section.export,
-      vector([
-        [...name('switch'), 0x00, fn.switch],
-        [...name('run'), 0x00, fn.run],
-      ]),
-    ),
-    encodeSection(section.code, vector([functionBody([], switchCode), functionBody([], runCode)])),
-    functionNames(fn.switch, [OWN_FRAME, BASE_FRAME]),
-  ]);
+  module.define({ params, code: switchCode, exportAs: 'switch', frameName: OWN_FRAME });
+  module.define({ params, code: runCode, exportAs: 'run', frameName: BASE_FRAME });
+  return module.encode();
 }

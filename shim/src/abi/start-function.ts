@@ -1,12 +1,10 @@
+import { concatenate } from '../concatenate.ts';
 import { componentSections, type ModuleOutline } from './component.ts';
 import { name, section, unsigned } from './wasm-encoder.ts';
 
 /** The export under which {@link withExportedStart} leaves a module's start function. */
 export const START_EXPORT = 'backtab:start';
 
-const START_SECTION = 8;
-/** The only section with a higher number that comes before the exports. */
-const TAG_SECTION = 13;
 const HEADER_SIZE = 8;
 
 /**
@@ -22,7 +20,7 @@ export function withExportedStart(
 ): Uint8Array<ArrayBuffer> {
   if (start === undefined) return bytes;
   const entry = [...name(START_EXPORT), 0x00, ...unsigned(start)];
-  return withExports(bytes, [entry], { remove: START_SECTION });
+  return withExports(bytes, [entry], { remove: section.start });
 }
 
 /**
@@ -46,18 +44,13 @@ export function withExports(
   };
   for (const { id, contents } of componentSections(bytes)) {
     if (id === section.export) add(contents.unsigned(), contents.rest());
-    else if (id >= START_SECTION && id !== TAG_SECTION) add();
+    // Tags are the only section with a higher number that comes before the exports.
+    else if (id >= section.start && id !== section.tag) add();
     if (id === section.export || id === changes.remove) continue;
     const rest = contents.rest();
     parts.push(Uint8Array.from([id, ...unsigned(rest.length)]), rest);
   }
   add();
   parts.push(Uint8Array.from(changes.append ?? []));
-  const whole = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let offset = 0;
-  for (const part of parts) {
-    whole.set(part, offset);
-    offset += part.length;
-  }
-  return whole;
+  return concatenate(parts);
 }

@@ -1,18 +1,8 @@
 /** How a program is stopped without ending its thread. */
 import type { Host } from '../host/host.ts';
 import type {} from './jspi.ts';
-import {
-  encodeModule,
-  encodeSection,
-  functionBody,
-  functionNames,
-  functionType,
-  name,
-  section,
-  unsigned,
-  valueType,
-  vector,
-} from './wasm-encoder.ts';
+import { ModuleBuilder, type Signature } from './module-builder.ts';
+import { getParams, op, trapIfSet } from './wasm-encoder.ts';
 import { OWN_FRAME } from './wasm-stack.ts';
 
 /** A function that runs on a new stack. */
@@ -83,9 +73,9 @@ export class Suspensions {
     params: readonly number[],
     results: readonly number[],
   ): WebAssembly.ImportValue {
-    const type = functionType(params, results);
-    const module = this.#modules.get(type.join()) ?? compileTrapping(type, params.length);
-    this.#modules.set(type.join(), module);
+    const type = `${params.join()} ${results.join()}`;
+    const module = this.#modules.get(type) ?? compileTrapping({ params, results });
+    this.#modules.set(type, module);
     const { exports } = new WebAssembly.Instance(module, { '': { over: this.over, suspending } });
     // cast: the module exports it.
     return exports.call as WebAssembly.ExportValue;
@@ -127,28 +117,11 @@ export class Suspensions {
   }
 }
 
-/** The instructions that trap if the global with this index is not 0. */
-export function trapIfSet(global: number): number[] {
-  const [GLOBAL_GET, IF, EMPTY_BLOCK, UNREACHABLE, END] = [0x23, 0x04, 0x40, 0x00, 0x0b];
-  return [GLOBAL_GET, global, IF, EMPTY_BLOCK, UNREACHABLE, END];
-}
-
-function compileTrapping(type: number[], paramCount: number): WebAssembly.Module {
-  const [LOCAL_GET, CALL] = [0x20, 0x10];
-  const args = Array.from({ length: paramCount }, (_, index) => [LOCAL_GET, ...unsigned(index)]);
-  const imports = [
-    [...name(''), ...name('over'), 0x03, valueType.i32, 0x01],
-    [...name(''), ...name('suspending'), 0x00, 0],
-  ];
-  const body = functionBody([], [...args.flat(), CALL, 0, ...trapIfSet(0)]);
-  return new WebAssembly.Module(
-    encodeModule([
-      encodeSection(section.type, vector([type])),
-      encodeSection(section.import, vector(imports)),
-      encodeSection(section.function, vector([[0]])),
-      encodeSection(section.export, vector([[...name('call'), 0x00, 1]])),
-      encodeSection(section.code, vector([body])),
-      functionNames(1, [OWN_FRAME]),
-    ]),
-  );
+function compileTrapping(signature: Signature): WebAssembly.Module {
+  const module = new ModuleBuilder();
+  module.importGlobals('over');
+  const suspending = module.importFunction('suspending', signature);
+  const code = [...getParams(signature.params), op.call, ...suspending, ...trapIfSet(0)];
+  module.define({ ...signature, code, exportAs: 'call', frameName: OWN_FRAME });
+  return module.compile();
 }

@@ -7,44 +7,20 @@
  * The globals exist only after the program has been given its imports. So the functions that it
  * imports are made twice: as forwarders that call through a table, then as what fills the table.
  */
-import { trapIfSet } from './suspensions.ts';
+import { ModuleBuilder, type Definition, type Signature } from './module-builder.ts';
 import {
-  encodeModule,
-  encodeSection,
-  functionBody,
-  functionNames,
-  functionType,
-  name,
+  EMPTY_BLOCK,
+  getParams,
+  i32Const,
+  op,
   section,
-  signed,
+  trapIfSet,
   unsigned,
   valueType,
   vector,
 } from './wasm-encoder.ts';
 import { OWN_FRAME } from './wasm-stack.ts';
 
-const op = {
-  loop: 0x03,
-  if: 0x04,
-  end: 0x0b,
-  br: 0x0c,
-  brIf: 0x0d,
-  return: 0x0f,
-  call: 0x10,
-  callIndirect: 0x11,
-  drop: 0x1a,
-  localGet: 0x20,
-  localSet: 0x21,
-  localTee: 0x22,
-  globalGet: 0x23,
-  globalSet: 0x24,
-  i32Load: 0x28,
-  i32Store: 0x36,
-  i32Const: 0x41,
-  i32Eqz: 0x45,
-  i32Eq: 0x46,
-} as const;
-const EMPTY_BLOCK = 0x40;
 const { i32 } = valueType;
 
 /** The number of the thread in which a component is entered. Number 0 is none. */
@@ -54,12 +30,9 @@ export const MAIN = 1;
 const THREAD_INDEX = 'index';
 
 /** An import that sets the calling stack aside. */
-export interface SuspendingFunction {
+export interface SuspendingFunction extends Signature {
   /** What stacks show. */
   readonly name: string;
-  /** Core value types. */
-  readonly params: readonly number[];
-  readonly results: readonly number[];
   /** Whether it gets the number of the calling thread before its parameters. */
   readonly getsThread?: boolean;
   /** Whether it does nothing, and returns 0, where the host has called and no stack can be set aside. */
@@ -198,41 +171,17 @@ function makeForwarders(
   table: WebAssembly.Table,
   current: WebAssembly.Global,
 ): Map<string, WebAssembly.ExportValue> {
-  const all = [
-    ...functions.map(({ name: key, params, results }, index) => ({
-      ...{ key, type: functionType(params, results) },
-      code: [
-        ...params.flatMap((_, param) => [op.localGet, ...unsigned(param)]),
-        ...[op.i32Const, ...signed(index), op.callIndirect, ...unsigned(index), 0],
-      ],
-    })),
-    { key: THREAD_INDEX, type: functionType([], [i32]), code: get(global.current) },
-  ];
-  const binary = encodeModule([
-    encodeSection(section.type, vector(all.map(({ type }) => type))),
-    encodeSection(
-      section.import,
-      vector([imported('current', globalType), imported('table', tableType)]),
-    ),
-    encodeSection(section.function, vector(all.map((_, index) => unsigned(index)))),
-    encodeSection(
-      section.export,
-      vector(all.map(({ key }, index) => [...name(key), 0x00, ...unsigned(index)])),
-    ),
-    encodeSection(section.code, vector(all.map(({ code }) => functionBody([], code)))),
-  ]);
-  const { exports } = new WebAssembly.Instance(new WebAssembly.Module(binary), {
-    '': { current, table },
-  });
+  const module = new ModuleBuilder();
+  module.importGlobals('current');
+  module.importTables('table');
+  for (const [index, { name, params, results }] of functions.entries()) {
+    const type = module.type({ params, results });
+    const code = [...getParams(params), ...i32Const(index), op.callIndirect, ...type, 0];
+    module.define({ params, results, code, exportAs: name });
+  }
+  module.define({ results: [i32], code: get(global.current), exportAs: THREAD_INDEX });
+  const { exports } = new WebAssembly.Instance(module.compile(), { '': { current, table } });
   return new Map(Object.entries(exports));
-}
-
-const tableType = [0x01, valueType.funcref, 0x00, 0x00];
-const memoryType = [0x02, 0x00, 0x00];
-const globalType = [0x03, i32, 0x01];
-
-function imported(key: string, type: readonly number[]): number[] {
-  return [...name(''), ...name(key), ...type];
 }
 
 /** What the module that {@link makeContext} makes shares with the rest. */
@@ -288,11 +237,6 @@ function makeContext(
   { current, over, switching, forwarding, starter }: Shared,
 ): WebAssembly.Instance {
   const { errno, stackPointer = number(0), tlsBase = number(0) } = program;
-  const types: number[][] = [];
-  const type = (params: readonly number[], results: readonly number[]): number =>
-    types.push(functionType(params, results)) - 1;
-  const [nothing, mapping] = [type([], []), type([i32], [i32])];
-  const [start, running] = [type([i32], []), type([i32, i32], [])];
   const importObject: Record<string, WebAssembly.ImportValue> = {
     ...{ current, over, switching, stack: stackPointer, tls: tlsBase },
     mainStack: number(Number(stackPointer.value)),
@@ -304,128 +248,81 @@ function makeContext(
     ended: starter.ended,
     pause: starter.pause,
   };
-  const imports = [
-    ...Object.keys(global).map((key) => imported(key, globalType)),
-    ...[imported('forwarding', tableType), imported('table', tableType)],
-    ...Object.keys(fixed).map((key) => imported(key, [0x00, mapping])),
-  ];
+  const module = new ModuleBuilder();
+  module.importGlobals(...Object.keys(global));
+  module.importTables('forwarding', 'table');
+  for (const key of Object.keys(fixed))
+    module.importFunction(key, { params: [i32], results: [i32] });
   if (errno !== undefined) {
     importObject.memory = errno.memory;
-    imports.push(imported('memory', memoryType));
+    module.importMemory('memory');
   }
-  const firstCall = Object.keys(fixed).length;
-  const wrapped = functions.map((own, index) => {
+  const saving = functions.map((own, index) => {
     const { params, results, getsThread = false, suspending } = own;
     importObject[`call ${index}`] = suspending;
     const given = getsThread ? [i32, ...params] : params;
-    imports.push(imported(`call ${index}`, [0x00, ...unsigned(type(given, results))]));
-    return {
-      type: type(params, results),
-      body: savingBody(own, firstCall + index, errno?.address),
-    };
+    const callee = module.importFunction(`call ${index}`, { params: given, results });
+    return savingFunction(own, callee, errno?.address);
   });
+  const behindForwarders = saving.map((own) => module.define(own));
+  module.add(section.element, [0x00, ...i32Const(0), op.end, ...vector(behindForwarders)]);
   const clearErrno =
-    errno === undefined
-      ? []
-      : [...[op.i32Const, ...signed(errno.address), op.i32Const, 0], op.i32Store, 2, 0];
+    errno === undefined ? [] : [...i32Const(errno.address), ...i32Const(0), op.i32Store, 2, 0];
+  const unlessRunning = [...get(global.current), op.i32Eqz, op.if, EMPTY_BLOCK, ...toMain, op.end];
   const entrances = {
-    enter: {
-      type: nothing,
-      body: functionBody(
-        [],
-        [
-          ...[...get(global.current), op.i32Eqz, op.if, EMPTY_BLOCK, ...toMain, op.end],
-          ...[op.i32Const, MAIN, ...set(global.current)],
-        ],
-      ),
-    },
-    borrow: {
-      type: nothing,
-      body: functionBody(
-        [],
-        [
-          ...[...get(global.current), op.i32Eqz, op.if, EMPTY_BLOCK, ...toMain, op.end],
-          ...[op.i32Const, 1, ...set(global.hosted)],
-        ],
-      ),
-    },
-    giveBack: { type: nothing, body: functionBody([], [op.i32Const, 0, ...set(global.hosted)]) },
-    run: { type: running, body: runBody(clearErrno, start) },
+    enter: [...unlessRunning, ...i32Const(MAIN), ...set(global.current)],
+    borrow: [...unlessRunning, ...i32Const(1), ...set(global.hosted)],
+    giveBack: [...i32Const(0), ...set(global.hosted)],
   };
-  const all = [...wrapped, ...Object.values(entrances)];
-  const firstOwn = firstCall + functions.length;
-  const exports = Object.keys(entrances).map((key, index) => [
-    ...[...name(key), 0x00],
-    ...unsigned(firstOwn + wrapped.length + index),
-  ]);
-  const elements = [
-    ...[0x00, op.i32Const, 0, op.end],
-    ...vector(wrapped.map((_, index) => unsigned(firstOwn + index))),
-  ];
-  const binary = encodeModule([
-    encodeSection(section.type, vector(types)),
-    encodeSection(section.import, vector(imports)),
-    encodeSection(section.function, vector(all.map((own) => unsigned(own.type)))),
-    encodeSection(section.export, vector(exports)),
-    encodeSection(section.element, [1, ...elements]),
-    encodeSection(section.code, vector(all.map(({ body }) => body))),
-    functionNames(firstOwn + all.length - 1, [OWN_FRAME]),
-  ]);
-  return new WebAssembly.Instance(new WebAssembly.Module(binary), { '': importObject });
+  for (const [exportAs, code] of Object.entries(entrances)) module.define({ exportAs, code });
+  const code = runCode(clearErrno, module.type({ params: [i32] }));
+  module.define({ params: [i32, i32], code, exportAs: 'run', frameName: OWN_FRAME });
+  return new WebAssembly.Instance(module.compile(), { '': importObject });
 }
 
 const emptyTable = { element: 'anyfunc', initial: 0 } as const;
 
 /** Calls an import that sets the stack aside, and keeps the thread's context meanwhile. */
-function savingBody(
-  { params, getsThread, isOptional }: SuspendingFunction,
-  callee: number,
+function savingFunction(
+  { params, results, getsThread, isOptional }: SuspendingFunction,
+  callee: readonly number[],
   errno: number | undefined,
-): number[] {
+): Definition {
   const local = (offset: number): number[] => unsigned(params.length + offset);
   const [thread, stack, tls, error] = [local(0), local(1), local(2), local(3)];
-  return functionBody(
-    [{ count: 4, type: i32 }],
-    [
-      ...(isOptional
-        ? [...get(global.hosted), op.if, EMPTY_BLOCK, op.i32Const, 0, op.return, op.end]
-        : []),
-      ...[...get(global.stack), op.localSet, ...stack, ...get(global.tls), op.localSet, ...tls],
-      ...(errno === undefined
-        ? []
-        : [op.i32Const, ...signed(errno), op.i32Load, 2, 0, op.localSet, ...error]),
-      ...[...get(global.current), op.localSet, ...thread, ...isMain],
-      ...[op.if, EMPTY_BLOCK, ...keepMain, op.end],
-      ...[op.i32Const, 0, ...set(global.current)],
-      ...(getsThread ? [op.localGet, ...thread] : []),
-      ...params.flatMap((_, index) => [op.localGet, ...unsigned(index)]),
-      ...[op.call, ...unsigned(callee), ...passGates, ...keepReturnedMain],
-      ...[op.localGet, ...thread, ...set(global.current)],
-      ...[op.localGet, ...stack, ...set(global.stack), op.localGet, ...tls, ...set(global.tls)],
-      ...(errno === undefined
-        ? []
-        : [op.i32Const, ...signed(errno), op.localGet, ...error, op.i32Store, 2, 0]),
-    ],
-  );
+  const code = [
+    ...(isOptional
+      ? [...get(global.hosted), op.if, EMPTY_BLOCK, op.i32Const, 0, op.return, op.end]
+      : []),
+    ...[...get(global.stack), op.localSet, ...stack, ...get(global.tls), op.localSet, ...tls],
+    ...(errno === undefined ? [] : [...i32Const(errno), op.i32Load, 2, 0, op.localSet, ...error]),
+    ...[...get(global.current), op.localSet, ...thread, ...isMain],
+    ...[op.if, EMPTY_BLOCK, ...keepMain, op.end],
+    ...[op.i32Const, 0, ...set(global.current)],
+    ...(getsThread ? [op.localGet, ...thread] : []),
+    ...getParams(params),
+    ...[op.call, ...callee, ...passGates, ...keepReturnedMain],
+    ...[op.localGet, ...thread, ...set(global.current)],
+    ...[op.localGet, ...stack, ...set(global.stack), op.localGet, ...tls, ...set(global.tls)],
+    ...(errno === undefined ? [] : [...i32Const(errno), op.localGet, ...error, op.i32Store, 2, 0]),
+  ];
+  return { params, results, locals: [i32, i32, i32, i32], code };
 }
 
 /** Runs one thread after the other: making a stack is what costs most in starting a thread. */
-function runBody(clearErrno: readonly number[], startType: number): number[] {
+function runCode(clearErrno: readonly number[], startType: readonly number[]): number[] {
   const PROGRAM_TABLE = 1;
   const [stack, thread] = [0, 1];
-  return functionBody(
-    [],
-    [
-      ...[op.loop, EMPTY_BLOCK, ...passGates, ...keepReturnedMain, ...toMain, ...clearErrno],
-      ...[op.localGet, thread, ...set(global.current)],
-      ...[op.localGet, thread, op.call, fixed.argumentOf],
-      ...[op.localGet, thread, op.call, fixed.functionOf],
-      ...[op.callIndirect, ...unsigned(startType), PROGRAM_TABLE],
-      ...[op.i32Const, 0, ...set(global.current)],
-      ...[op.localGet, stack, op.call, fixed.ended],
-      ...[op.localTee, thread, op.brIf, 0, op.end],
-    ],
-  );
+  return [
+    ...[op.loop, EMPTY_BLOCK, ...passGates, ...keepReturnedMain, ...toMain, ...clearErrno],
+    ...[op.localGet, thread, ...set(global.current)],
+    ...[op.localGet, thread, op.call, fixed.argumentOf],
+    ...[op.localGet, thread, op.call, fixed.functionOf],
+    ...[op.callIndirect, ...startType, PROGRAM_TABLE],
+    ...[op.i32Const, 0, ...set(global.current)],
+    ...[op.localGet, stack, op.call, fixed.ended],
+    ...[op.localTee, thread, op.brIf, 0, op.end],
+  ];
 }
 
 /**
@@ -433,22 +330,13 @@ function runBody(clearErrno: readonly number[], startType: number): number[] {
  * have run, and threads that are about to go on would miss what they destroyed.
  */
 export function endingProgram(run: CallableFunction, over: WebAssembly.Global): CallableFunction {
-  const binary = encodeModule([
-    encodeSection(section.type, vector([functionType([], [i32])])),
-    encodeSection(
-      section.import,
-      vector([imported('over', globalType), imported('run', [0x00, 0])]),
-    ),
-    encodeSection(section.function, vector([[0]])),
-    encodeSection(section.export, vector([[...name('run'), 0x00, 1]])),
-    encodeSection(
-      section.code,
-      vector([functionBody([], [op.call, 0, op.i32Const, 1, op.globalSet, 0])]),
-    ),
-    functionNames(1, [OWN_FRAME]),
-  ]);
+  const module = new ModuleBuilder();
+  module.importGlobals('over');
+  const results = [i32];
+  const code = [op.call, ...module.importFunction('run', { results }), ...i32Const(1), ...set(0)];
+  module.define({ results, code, exportAs: 'run', frameName: OWN_FRAME });
   // casts: the one is a function of the program, the other of the module that was just made.
   const imports = { '': { over, run: run as WebAssembly.ExportValue } };
-  const { exports } = new WebAssembly.Instance(new WebAssembly.Module(binary), imports);
+  const { exports } = new WebAssembly.Instance(module.compile(), imports);
   return exports.run as CallableFunction;
 }

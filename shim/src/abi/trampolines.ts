@@ -1,19 +1,15 @@
 import { generatedModule } from './generated-modules.ts';
 import { DONE, WAIT, type Guest } from './guest.ts';
 import type {} from './jspi.ts';
-import { trapIfSet } from './suspensions.ts';
+import { ModuleBuilder, type Definition } from './module-builder.ts';
 import {
-  encodeModule,
-  encodeSection,
-  functionBody,
-  functionNames,
-  functionType,
-  name,
-  section,
-  signed,
+  EMPTY_BLOCK,
+  i32Const,
+  op,
+  trapIf,
+  trapIfSet,
   unsigned,
   valueType,
-  vector,
 } from './wasm-encoder.ts';
 
 /**
@@ -70,28 +66,8 @@ const lowerResultType = {
   u64: valueType.i64,
 } as const;
 
-const op = {
-  unreachable: 0x00,
-  loop: 0x03,
-  if: 0x04,
-  else: 0x05,
-  end: 0x0b,
-  brIf: 0x0d,
-  call: 0x10,
-  drop: 0x1a,
-  localGet: 0x20,
-  localTee: 0x22,
-  i32Const: 0x41,
-  i32Ne: 0x47,
-  i32LtS: 0x48,
-  f64Ne: 0x62,
-  f64ConvertI64U: 0xba,
-  refIsNull: 0xd1,
-  truncSat: 0xfc,
-} as const;
 const I32_TRUNC_SAT_F64_S = 2;
 const I64_TRUNC_SAT_F64_U = 7;
-const EMPTY_BLOCK = 0x40;
 
 /** The indices of the imported globals: `Guest.trapFlag` and `Suspensions.over`. */
 const global = { trapped: 0, over: 1 } as const;
@@ -132,52 +108,30 @@ export function makeTrampolines(
 
 /** The halves of the nth lower are imported by the names 2n and 2n + 1. */
 function encodeTrampolines(lowers: ReadonlyMap<string, Lower>): Uint8Array<ArrayBuffer> {
-  const types: number[][] = [];
-  const imports: number[][] = [];
-  const functions: number[][] = [];
-  const exports: number[][] = [];
-  const bodies: number[][] = [];
+  const module = new ModuleBuilder();
+  module.importGlobals(...Object.keys(global));
+  const addImport = (key: string | number, params: number[], result: number): number[] =>
+    module.importFunction(String(key), { params, results: [result] });
 
-  const addType = (params: readonly number[], results: readonly number[]): number =>
-    types.push(functionType(params, results)) - 1;
-  let importCount = 0;
-  const addImport = (key: string, type: number): number => {
-    imports.push([...name(''), ...name(key), 0x00, ...unsigned(type)]);
-    return importCount++;
-  };
-
-  const wait = addImport('wait', addType([], [valueType.externref]));
+  const wait = addImport('wait', [], valueType.externref);
   const halves = [...lowers].map(([key, lower], index) => {
     const params = lower.params.map((param) => lowerParamType[param]);
-    const type = addType(params, [lowerResultType[lower.result]]);
-    const begin = addImport(String(2 * index), type);
-    if (lower.end === undefined) return { lower, key, begin, end: undefined };
-    const endType = addType([...params, valueType.externref], [valueType.i32]);
-    return { lower, key, begin, end: addImport(String(2 * index + 1), endType) };
+    const begin = addImport(2 * index, params, lowerResultType[lower.result]);
+    const end =
+      lower.end && addImport(2 * index + 1, [...params, valueType.externref], valueType.i32);
+    return { lower, key, begin, end };
   });
   for (const { lower, key, begin, end } of halves) {
-    const index = importCount + functions.length;
-    const type = addType(
-      lower.params.map((param) => coreParamType[param]),
-      coreResultType[lower.result],
-    );
-    functions.push(unsigned(type));
-    exports.push([...name(key), 0x00, ...unsigned(index)]);
-    bodies.push(trampolineBody(lower, { begin, end, wait }));
+    module.define({
+      params: lower.params.map((param) => coreParamType[param]),
+      results: coreResultType[lower.result],
+      ...trampolineBody(lower, { begin, end, wait }),
+      exportAs: key,
+      // A trap in an import then tells which one.
+      frameName: key,
+    });
   }
-  for (const key of Object.keys(global)) {
-    imports.push([...name(''), ...name(key), 0x03, valueType.i32, 0x01]);
-  }
-
-  return encodeModule([
-    encodeSection(section.type, vector(types)),
-    encodeSection(section.import, vector(imports)),
-    encodeSection(section.function, vector(functions)),
-    encodeSection(section.export, vector(exports)),
-    encodeSection(section.code, vector(bodies)),
-    // A trap in an import then tells which one.
-    functionNames(importCount, lowers.keys()),
-  ]);
+  return module.encode();
 }
 
 /** What a trampoline calls to wait, with the program's stack set aside. */
@@ -187,63 +141,63 @@ export function suspendingWait(guest: Guest): WebAssembly.ImportValue {
   return new WebAssembly.Suspending(() => guest.wait()) as unknown as WebAssembly.ImportValue;
 }
 
-/** The indices of the functions that a trampoline calls. */
+/** The encoded indices of the functions that a trampoline calls. */
 interface Callees {
-  readonly begin: number;
-  readonly end: number | undefined;
-  readonly wait: number;
+  readonly begin: number[];
+  readonly end: number[] | undefined;
+  readonly wait: number[];
 }
 
-function trampolineBody(lower: Lower, { begin, end, wait }: Callees): number[] {
+function trampolineBody(lower: Lower, { begin, end, wait }: Callees): Definition {
   const args = lower.params.flatMap((param, index) => [
     op.localGet,
     ...unsigned(index),
     ...(param === 'count' ? [op.f64ConvertI64U] : []),
   ]);
   const result = unsigned(lower.params.length);
-  const trap = [op.if, EMPTY_BLOCK, op.unreachable, op.end];
   // The program can end during a call: by `exit`, or by a kill that the call sets off.
-  const callBegin = [...args, op.call, ...unsigned(begin), ...trapIfSet(global.over)];
+  const callBegin = [...args, op.call, ...begin, ...trapIfSet(global.over)];
 
-  if (lower.result === 'u64') {
-    return functionBody([], [...callBegin, ...trapIfSet(global.trapped)]);
-  }
+  if (lower.result === 'u64') return { code: [...callBegin, ...trapIfSet(global.trapped)] };
   if (lower.result === 's32' || lower.result === 'count') {
     const isNaN = [op.localTee, ...result, op.localGet, ...result, op.f64Ne];
     const convert = lower.result === 's32' ? I32_TRUNC_SAT_F64_S : I64_TRUNC_SAT_F64_U;
-    return functionBody(
-      [{ count: 1, type: valueType.f64 }],
-      [...callBegin, ...isNaN, ...trap, op.localGet, ...result, op.truncSat, convert],
-    );
+    const code = [
+      ...callBegin,
+      ...isNaN,
+      ...trapIf,
+      op.localGet,
+      ...result,
+      op.miscPrefix,
+      convert,
+    ];
+    return { locals: [valueType.f64], code };
   }
 
   const call = unsigned(lower.params.length + 1);
-  const isStatus = [op.localTee, ...result, op.i32Const, ...signed(DONE), op.i32LtS];
+  const isStatus = [op.localTee, ...result, ...i32Const(DONE), op.i32LtS];
   const goOn =
     end === undefined
       ? [op.drop, ...callBegin]
       : [
           ...[op.localTee, ...call, op.refIsNull],
           ...[op.if, valueType.i32, ...callBegin],
-          ...[op.else, ...args, op.localGet, ...call, op.call, ...unsigned(end), op.end],
+          ...[op.else, ...args, op.localGet, ...call, op.call, ...end, op.end],
         ];
   // All that is done for a call that waits is out of the way of those that do not.
   const handleStatus = [
     ...[op.loop, EMPTY_BLOCK],
-    ...[op.localGet, ...result, op.i32Const, ...signed(WAIT), op.i32Ne, ...trap],
-    ...[op.call, ...unsigned(wait), ...trapIfSet(global.over), ...goOn, ...isStatus, op.brIf, 0],
+    ...[op.localGet, ...result, ...i32Const(WAIT), op.i32Ne, ...trapIf],
+    ...[op.call, ...wait, ...trapIfSet(global.over), ...goOn, ...isStatus, op.brIf, 0],
     op.end,
   ];
-  return functionBody(
-    [
-      { count: 1, type: valueType.i32 },
-      { count: 1, type: valueType.externref },
-    ],
-    [
+  return {
+    locals: [valueType.i32, valueType.externref],
+    code: [
       ...callBegin,
       ...isStatus,
       ...[op.if, EMPTY_BLOCK, ...handleStatus, op.end],
       ...(lower.result === 'i32' ? [op.localGet, ...result] : []),
     ],
-  );
+  };
 }

@@ -1,6 +1,6 @@
 /** What a program's binary tells about a trap: source positions, and why an indirect call failed. */
+import { unlessMalformed } from './component.ts';
 import { CoreModule } from './core-module.ts';
-import { unlessCorrupt } from './dwarf/cursor.ts';
 import { originOf, ORIGINS_SECTION } from './dwarf/origins.ts';
 import { Symbolizer } from './dwarf/symbolizer.ts';
 import type { WasmFrame } from './wasm-stack.ts';
@@ -25,7 +25,7 @@ function debugAddress(module: CoreModule, offset: number): number | undefined {
   const origins = module.customSection(ORIGINS_SECTION);
   if (origins.length === 0) return offset - module.codeOffset;
   const body = module.bodyAt(offset);
-  return body && unlessCorrupt(() => originOf(origins, body.position, offset - body.begin));
+  return body && unlessMalformed(() => originOf(origins, body.position, offset - body.begin));
 }
 
 /** Answers `undefined` where the binary tells nothing. */

@@ -1,4 +1,4 @@
-/** Encodes the few parts of a core WebAssembly module that trampolines (and tests) need. */
+/** The numbers and the encoding of values in WebAssembly's binary format, as far as the shim writes it. */
 
 /** Value types. */
 export const valueType = {
@@ -8,6 +8,7 @@ export const valueType = {
   f64: 0x7c,
   funcref: 0x70,
   externref: 0x6f,
+  exnref: 0x69,
 } as const;
 
 /** Section numbers. */
@@ -20,10 +21,59 @@ export const section = {
   memory: 5,
   global: 6,
   export: 7,
+  start: 8,
   element: 9,
   code: 10,
   data: 11,
+  tag: 13,
 } as const;
+
+/** Opcodes. */
+export const op = {
+  unreachable: 0x00,
+  block: 0x02,
+  loop: 0x03,
+  if: 0x04,
+  else: 0x05,
+  throwRef: 0x0a,
+  end: 0x0b,
+  br: 0x0c,
+  brIf: 0x0d,
+  return: 0x0f,
+  call: 0x10,
+  callIndirect: 0x11,
+  callRef: 0x14,
+  drop: 0x1a,
+  tryTable: 0x1f,
+  localGet: 0x20,
+  localSet: 0x21,
+  localTee: 0x22,
+  globalGet: 0x23,
+  globalSet: 0x24,
+  i32Load: 0x28,
+  i32Load8U: 0x2d,
+  i32Store: 0x36,
+  i32Store8: 0x3a,
+  i32Const: 0x41,
+  i32Eqz: 0x45,
+  i32Eq: 0x46,
+  i32Ne: 0x47,
+  i32LtS: 0x48,
+  i32LtU: 0x49,
+  f64Ne: 0x62,
+  i32Add: 0x6a,
+  i32Sub: 0x6b,
+  i32Or: 0x72,
+  i32WrapI64: 0xa7,
+  f64ConvertI64U: 0xba,
+  refNull: 0xd0,
+  refIsNull: 0xd1,
+  gcPrefix: 0xfb,
+  miscPrefix: 0xfc,
+} as const;
+
+/** The type of a block without parameters and results. */
+export const EMPTY_BLOCK = 0x40;
 
 /** An unsigned number in LEB128. */
 export function unsigned(value: number): number[] {
@@ -70,35 +120,20 @@ export function encodeSection(id: number, contents: readonly number[]): number[]
   return [id].concat(unsigned(contents.length), contents);
 }
 
-/** A function type. */
-export function functionType(params: readonly number[], results: readonly number[]): number[] {
-  return [0x60, ...unsigned(params.length), ...params, ...unsigned(results.length), ...results];
+/** The instruction that pushes a number. */
+export function i32Const(value: number): number[] {
+  return [op.i32Const, ...signed(value)];
 }
 
-/** A function's body: groups of locals, then instructions, with the final `end` added. */
-export function functionBody(
-  locals: readonly { readonly count: number; readonly type: number }[],
-  code: readonly number[],
-): number[] {
-  const body = [
-    ...vector(locals.map(({ count, type }) => [...unsigned(count), type])),
-    ...code,
-    0x0b,
-  ];
-  return [...unsigned(body.length), ...body];
+/** The instructions that push all parameters of a function. */
+export function getParams(params: readonly unknown[]): number[] {
+  return params.flatMap((_, index) => [op.localGet, ...unsigned(index)]);
 }
 
-/** A module from its sections, in order. */
-export function encodeModule(sections: readonly (readonly number[])[]): Uint8Array<ArrayBuffer> {
-  return new Uint8Array([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0].concat(...sections));
-}
+/** The instructions that take an i32, and trap unless it is 0. */
+export const trapIf: readonly number[] = [op.if, EMPTY_BLOCK, op.unreachable, op.end];
 
-/** The custom section with the names of functions, which stacks show, from an index on. */
-export function functionNames(firstIndex: number, names: Iterable<string>): number[] {
-  const FUNCTION_NAMES = 1;
-  const named = Array.from(names, (key, index) => [...unsigned(firstIndex + index), ...name(key)]);
-  return encodeSection(section.custom, [
-    ...name('name'),
-    ...encodeSection(FUNCTION_NAMES, vector(named)),
-  ]);
+/** The instructions that trap if the global with this index is not 0. */
+export function trapIfSet(global: number): number[] {
+  return [op.globalGet, global, ...trapIf];
 }

@@ -1,3 +1,4 @@
+import { concatenate } from '../concatenate.ts';
 import {
   DiskError,
   checkDisk,
@@ -153,13 +154,7 @@ export class NamedDisk {
     // Not through a Response: what goes wrong with its stream, browsers report as an error of theirs.
     const sink = new WritableStream<Uint8Array>({ write: (piece) => void pieces.push(piece) });
     await this.stream(path).pipeTo(sink);
-    const bytes = new Uint8Array(pieces.reduce((size, { length }) => size + length, 0));
-    let at = 0;
-    for (const piece of pieces) {
-      bytes.set(piece, at);
-      at += piece.length;
-    }
-    return bytes;
+    return concatenate(pieces);
   }
 
   /**

@@ -1,7 +1,7 @@
 import { within, type Clock } from '../host/clock.ts';
 import { NetError } from '../net/errors.ts';
 import { untilReady, type Readiness } from '../net/readiness.ts';
-import { concatenate } from '../disk/archive/source.ts';
+import { concatenate } from '../concatenate.ts';
 import type { ConnectedSocket } from '../net/tcp/connect.ts';
 
 const NEWLINE = 10;

@@ -7,7 +7,7 @@ import { CoreModule } from '../../../shim/src/abi/core-module.ts';
 import { ORIGINS_SECTION } from '../../../shim/src/abi/dwarf/origins.ts';
 import { TrapDetails } from '../../../shim/src/abi/trap-details.ts';
 import { name } from '../../../shim/src/abi/wasm-encoder.ts';
-import { concatenate } from '../../../shim/src/disk/archive/source.ts';
+import { concatenate } from '../../../shim/src/concatenate.ts';
 import type { Random } from '../../../shim/src/disk/testing/random.ts';
 import type { Fuzzer } from './main.ts';
 import { mutateBytes, repeat, sectionsOf, withSections, type Bytes } from './mutate.ts';

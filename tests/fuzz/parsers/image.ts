@@ -1,9 +1,9 @@
 /** Images whose index or chunks are changed below their compression and checksums. */
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { packTar } from 'modern-tar';
+import { concatenate } from '../../../shim/src/concatenate.ts';
 import { readIndex, encodeIndex } from '../../../shim/src/disk/archive/image-format.ts';
 import { makeImage } from '../../../shim/src/disk/archive/make-image.ts';
-import { concatenate } from '../../../shim/src/disk/archive/source.ts';
 import { xxh32 } from '../../../shim/src/disk/commit/checksum.ts';
 import type { Random } from '../../../shim/src/disk/testing/random.ts';
 import { testHost } from '../../../shim/src/host/testing/hosts.ts';

@@ -1,7 +1,7 @@
 /** Mutations that keep the frame around what they change, so that parsers get past their first checks. */
 import { componentSections } from '../../../shim/src/abi/component.ts';
 import { unsigned } from '../../../shim/src/abi/wasm-encoder.ts';
-import { concatenate } from '../../../shim/src/disk/archive/source.ts';
+import { concatenate } from '../../../shim/src/concatenate.ts';
 import type { Random } from '../../../shim/src/disk/testing/random.ts';
 
 export type Bytes = Uint8Array<ArrayBuffer>;

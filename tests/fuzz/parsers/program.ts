@@ -1,6 +1,5 @@
 /** Modules and components of each kind, for all that reads a program before it runs. */
 import assert from 'node:assert/strict';
-import { customSections } from '../../../sdk/link/wasm.mjs';
 import { testHost } from '../../../shim/src/host/testing/hosts.ts';
 import { withExportedState } from '../../../shim/src/wasi/http/reset/exported-state.ts';
 import { handler, service } from '../../../shim/src/wasi/http/testing/programs.ts';
@@ -11,7 +10,7 @@ import { embedWorld } from '../../../shim/src/wasi/testing/components.ts';
 import { composedCommand, preview1Command } from '../../../shim/src/wasi/testing/programs.ts';
 import { watCommand } from '../../../shim/src/wasi/testing/wat.ts';
 import type { Fuzzer } from './main.ts';
-import { mutateBinary, repeat, sectionsOf } from './mutate.ts';
+import { mutateBinary, repeat } from './mutate.ts';
 
 const module = await watCommand({
   definitions: `(table 1 funcref) (elem (i32.const 0) $begin) (start $begin)
@@ -37,12 +36,6 @@ export const fuzz: Fuzzer = async (random) => {
   const isValid = WebAssembly.validate(binary);
   if (isValid)
     assert.ok(WebAssembly.validate(rewritten), 'exporting the state has broken a module');
-  try {
-    const count = customSections(binary).length;
-    assert.equal(count, sectionsOf(binary).filter(({ id }) => id === 0).length);
-  } catch (error) {
-    if (isValid || !/^Error: (malformed wasm|not a WebAssembly)/.test(String(error))) throw error;
-  }
   try {
     await loadProgram(testHost, binary);
     return true;

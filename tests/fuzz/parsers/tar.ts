@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
+import { concatenate } from '../../../shim/src/concatenate.ts';
 import { makeImage } from '../../../shim/src/disk/archive/make-image.ts';
-import { concatenate } from '../../../shim/src/disk/archive/source.ts';
 import { MemoryMedium, MemoryStore, openDisk } from '../../../shim/src/disk/index.ts';
 import { exportTar } from '../../../shim/src/disk/tar/export-tar.ts';
 import { BLOCK_SIZE, fields, padded, sumOf } from '../../../shim/src/disk/tar/headers.ts';

@@ -6,19 +6,9 @@
 import { type TimeSlice, timeSliceOf } from '../../host/time-slice.ts';
 import type { CoreType, CoreValue } from '../canonical.ts';
 import type {} from '../jspi.ts';
+import { ModuleBuilder } from '../module-builder.ts';
 import { ENDED, type Suspensions } from '../suspensions.ts';
-import {
-  encodeModule,
-  encodeSection,
-  functionBody,
-  functionNames,
-  functionType,
-  name,
-  section,
-  unsigned,
-  valueType,
-  vector,
-} from '../wasm-encoder.ts';
+import { EMPTY_BLOCK, getParams, op, trapIf, trapIfSet, valueType } from '../wasm-encoder.ts';
 
 /** The result of a core function; a promise if its stack has to be suspended. */
 export type CoreResult = CoreValue | undefined | Promise<CoreValue | undefined>;
@@ -36,23 +26,8 @@ export interface CoreImport {
 /** What an import tells its trampoline beside its result. */
 const status = { done: 0, wait: 1, trap: 2 } as const;
 
-const op = {
-  unreachable: 0x00,
-  if: 0x04,
-  end: 0x0b,
-  return: 0x0f,
-  call: 0x10,
-  callRef: 0x14,
-  localGet: 0x20,
-  globalGet: 0x23,
-  globalSet: 0x24,
-  i32Const: 0x41,
-  i32Eq: 0x46,
-  gc: 0xfb,
-} as const;
 const REF_TEST = 0x14;
 const REF_CAST = 0x16;
-const EMPTY_BLOCK = 0x40;
 const { i32, funcref } = valueType;
 
 /** Compiled trampolines, for programs that are instantiated many times. */
@@ -87,7 +62,7 @@ export class CoreImports {
   ): WebAssembly.Exports {
     let module = compiled.get(key);
     if (module === undefined) {
-      module = new WebAssembly.Module(encodeTrampolines(imports));
+      module = compileTrampolines(imports);
       compiled.set(key, module);
     }
     // cast: TypeScript's library does not know that it is taken for a function.
@@ -147,47 +122,26 @@ export class CoreImports {
   }
 }
 
-function encodeTrampolines(imports: ReadonlyMap<string, CoreImport>): Uint8Array<ArrayBuffer> {
-  const all = [...imports.values()];
+function compileTrampolines(imports: ReadonlyMap<string, CoreImport>): WebAssembly.Module {
+  const module = new ModuleBuilder();
+  module.importGlobals('status');
   const codes = (types: readonly CoreType[]): number[] => types.map((type) => valueType[type]);
-  const trapIf = [op.if, EMPTY_BLOCK, op.unreachable, op.end];
   const getStatus = [op.globalGet, 0];
-  // Import number n has the types and the imported functions 2n (begin) and 2n + 1 (wait).
-  const types = all.flatMap(({ params, results }) => [
-    functionType(codes(params), codes(results)),
-    functionType([], codes(results)),
-  ]);
-  const imported = all.flatMap((_, n) => [
-    [...name(''), ...name(`begin${n}`), 0x00, ...unsigned(2 * n)],
-    [...name(''), ...name(`wait${n}`), 0x00, ...unsigned(2 * n + 1)],
-  ]);
-  const bodies = all.map(({ params }, n) =>
-    functionBody(
-      [],
-      [
-        ...params.flatMap((_, index) => [op.localGet, ...unsigned(index)]),
-        ...[op.call, ...unsigned(2 * n)],
-        ...[...getStatus, op.if, EMPTY_BLOCK],
-        ...[...getStatus, op.i32Const, status.trap, op.i32Eq, ...trapIf],
-        ...[op.call, ...unsigned(2 * n + 1), ...getStatus, ...trapIf, op.return],
-        op.end,
-      ],
-    ),
-  );
-  const first = imported.length;
-  const exports = [...imports.keys()].map((key, n) => [...name(key), 0x00, ...unsigned(first + n)]);
-  return encodeModule([
-    encodeSection(section.type, vector(types)),
-    encodeSection(section.import, vector([...imported, globalImport('status')])),
-    encodeSection(section.function, vector(all.map((_, n) => unsigned(2 * n)))),
-    encodeSection(section.export, vector(exports)),
-    encodeSection(section.code, vector(bodies)),
-    functionNames(first, imports.keys()),
-  ]);
-}
-
-function globalImport(key: string): number[] {
-  return [...name(''), ...name(key), 0x03, i32, 0x01];
+  const trampolines = [...imports].map(([key, imported], n) => {
+    const [params, results] = [codes(imported.params), codes(imported.results)];
+    const begin = module.importFunction(`begin${n}`, { params, results });
+    const wait = module.importFunction(`wait${n}`, { results });
+    const code = [
+      ...[...getParams(params), op.call, ...begin],
+      ...[...getStatus, op.if, EMPTY_BLOCK],
+      ...[...getStatus, op.i32Const, status.trap, op.i32Eq, ...trapIf],
+      ...[op.call, ...wait, ...trapIfSet(0), op.return],
+      op.end,
+    ];
+    return { params, results, code, exportAs: key, frameName: key };
+  });
+  for (const trampoline of trampolines) module.define(trampoline);
+  return module.compile();
 }
 
 // oxlint-disable-next-line eslint-js/no-restricted-syntax -- compiled code, which has no state
@@ -198,11 +152,13 @@ let slotModule: WebAssembly.Module | undefined;
  * stack pointer there and calls them in almost every function.
  */
 export function slotAccessors(slot: WebAssembly.Global): WebAssembly.Exports {
-  slotModule ??= smallModule(
-    [globalImport('slot')],
-    ['get', functionType([], [i32]), [op.globalGet, 0]],
-    ['set', functionType([i32], []), [op.localGet, 0, op.globalSet, 0]],
-  );
+  if (slotModule === undefined) {
+    const module = new ModuleBuilder();
+    module.importGlobals('slot');
+    module.define({ exportAs: 'get', results: [i32], code: [op.globalGet, 0] });
+    module.define({ exportAs: 'set', params: [i32], code: [op.localGet, 0, op.globalSet, 0] });
+    slotModule = module.compile();
+  }
   return new WebAssembly.Instance(slotModule, { '': { slot } }).exports;
 }
 
@@ -221,48 +177,19 @@ let starter:
  */
 export function threadStart(fn: unknown, argument: number): (() => Promise<unknown>) | undefined {
   if (starter === undefined) {
-    // JavaScript cannot see the type of a function. The wanted one is type 0, that of `model`.
-    const cast = [op.localGet, 0, op.gc, REF_CAST, 0];
-    const { test, start } = new WebAssembly.Instance(
-      smallModule(
-        [],
-        ['model', functionType([i32], []), []],
-        ['test', functionType([funcref], [i32]), [op.localGet, 0, op.gc, REF_TEST, 0]],
-        ['start', functionType([funcref, i32], []), [op.localGet, 1, ...cast, op.callRef, 0]],
-      ),
-      // cast: as just defined.
-    ).exports as Record<'test' | 'start', (fn: unknown) => number>;
+    const module = new ModuleBuilder();
+    // JavaScript cannot see the type of a function.
+    const type = module.type({ params: [i32] });
+    const check = (how: number): number[] => [op.localGet, 0, op.gcPrefix, how, ...type];
+    const call = [op.localGet, 1, ...check(REF_CAST), op.callRef, ...type];
+    module.define({ exportAs: 'test', params: [funcref], results: [i32], code: check(REF_TEST) });
+    module.define({ exportAs: 'start', params: [funcref, i32], code: call });
+    const { exports } = new WebAssembly.Instance(module.compile());
+    // cast: as just defined.
+    const { test, start } = exports as Record<'test' | 'start', (fn: unknown) => number>;
     // Made once, since it costs a compilation in Firefox.
     starter = { test, start: WebAssembly.promising(start) };
   }
   const { test, start } = starter;
   return typeof fn === 'function' && test(fn) === 1 ? () => start(fn, argument) : undefined;
-}
-
-type FunctionParts = readonly [exported: string, type: number[], code: number[]];
-
-function smallModule(imports: number[][], ...functions: FunctionParts[]): WebAssembly.Module {
-  const items = (encode: (parts: FunctionParts, index: number) => number[]): number[] =>
-    vector(functions.map(encode));
-  return new WebAssembly.Module(
-    encodeModule([
-      encodeSection(
-        section.type,
-        items(([, type]) => type),
-      ),
-      encodeSection(section.import, vector(imports)),
-      encodeSection(
-        section.function,
-        items((_, index) => [index]),
-      ),
-      encodeSection(
-        section.export,
-        items(([key], index) => [...name(key), 0x00, index]),
-      ),
-      encodeSection(
-        section.code,
-        items(([, , code]) => functionBody([], code)),
-      ),
-    ]),
-  );
 }

@@ -6,6 +6,7 @@
  */
 import type { Value } from '../canonical.ts';
 import type { ValueType } from '../component-types.ts';
+import { perType } from '../per-type.ts';
 import { camelCase } from '../wit.ts';
 
 type Variant = Extract<ValueType, { kind: 'variant' }>;
@@ -19,17 +20,11 @@ export interface Conversion {
 // The casts in this file hold because both sides make their values by the same type.
 
 const unchanged: Conversion = { toHost: (value) => value, fromHost: (value) => value as Value };
-const conversions = new WeakMap<ValueType, Conversion>();
+const conversion = perType(makeConversion);
 
 /** The conversions for a type; `undefined` stands for a missing payload or result. */
 export function conversionOf(type: ValueType | undefined): Conversion {
-  if (type === undefined) return unchanged;
-  let conversion = conversions.get(type);
-  if (conversion === undefined) {
-    conversion = makeConversion(type);
-    conversions.set(type, conversion);
-  }
-  return conversion;
+  return type === undefined ? unchanged : conversion(type);
 }
 
 function makeConversion(type: ValueType): Conversion {

@@ -1,16 +1,11 @@
 import type { FunctionType, ResourceType, ValueType } from '../component-types.ts';
+import { perType } from '../per-type.ts';
 
-const signatures = new WeakMap<ValueType | FunctionType, string>();
+const described = perType(describe);
 
 /** A type as text. Two types are equal if their signatures are. */
 export function signatureOf(type: ValueType | FunctionType | undefined): string {
-  if (type === undefined) return '_';
-  let signature = signatures.get(type);
-  if (signature === undefined) {
-    signature = describe(type);
-    signatures.set(type, signature);
-  }
-  return signature;
+  return type === undefined ? '_' : described(type);
 }
 
 function describe(type: ValueType | FunctionType): string {

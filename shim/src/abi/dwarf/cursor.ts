@@ -62,15 +62,5 @@ export class Cursor {
   }
 }
 
-/** The result of reading, or undefined if the debug information is corrupt. */
-export function unlessCorrupt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
-}
-
 /** The contents of a section, by its name without `.debug_`; empty if there is none. */
 export type Sections = (name: string) => Uint8Array;

@@ -1,5 +1,6 @@
 /** Translates addresses of code into source positions, with the functions that were inlined there. */
-import { Cursor, unlessCorrupt, type Sections } from './cursor.ts';
+import { unlessMalformed } from '../component.ts';
+import { Cursor, type Sections } from './cursor.ts';
 import { numberOf } from './forms.ts';
 import { LineTable } from './line-table.ts';
 import { covers } from './ranges.ts';
@@ -25,11 +26,11 @@ export class Symbolizer {
 
   constructor(sections: Sections) {
     const cursor = new Cursor(sections('info'));
-    unlessCorrupt(() => {
+    unlessMalformed(() => {
       while (!cursor.atEnd()) {
         const start = cursor.offset;
         cursor.offset = cursor.unitEnd();
-        unlessCorrupt(() => this.#units.push(new Unit(sections, start)));
+        unlessMalformed(() => this.#units.push(new Unit(sections, start)));
       }
     });
   }
@@ -40,7 +41,7 @@ export class Symbolizer {
    */
   locate(address: number): SourceFrame[] {
     for (const unit of this.#units) {
-      const frames = unlessCorrupt(() =>
+      const frames = unlessMalformed(() =>
         covers(unit, unit.root, address) ? this.#locateIn(unit, address) : undefined,
       );
       if (frames !== undefined) return frames;

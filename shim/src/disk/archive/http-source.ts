@@ -1,3 +1,4 @@
+import { concatenate } from '../../concatenate.ts';
 import { type Clock, sleep } from '../../host/clock.ts';
 import { fetchUrl, reasonOf } from '../../urls.ts';
 import { DiskError } from '../error.ts';
@@ -5,7 +6,6 @@ import { isCompressedResponse } from './compression.ts';
 import {
   ChangedError,
   chunksOf,
-  concatenate,
   keep,
   piecesOf,
   type RandomAccess,

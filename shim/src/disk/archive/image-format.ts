@@ -1,10 +1,11 @@
 /** The bytes of an image: a gzipped tar archive with an index. See docs/internals/image-format.md. */
+import { concatenate } from '../../concatenate.ts';
 import type { Host } from '../../host/host.ts';
 import { ByteReader, ByteWriter } from '../commit/bytes.ts';
 import { DiskError } from '../error.ts';
 import { entryTypes, type Entry } from '../tar/read-tar.ts';
 import { CHUNK_SIZE } from './chunk-cache.ts';
-import { chunksOf, concatenate, type RandomAccess } from './source.ts';
+import { chunksOf, type RandomAccess } from './source.ts';
 
 const MAGIC = 'BACKTABI';
 const VERSION = 1;

@@ -1,3 +1,4 @@
+import { concatenate } from '../../concatenate.ts';
 import { DiskError } from '../error.ts';
 
 /** Bytes that can be read at any offset. */
@@ -65,17 +66,6 @@ export function inOnePass(
       return concatenate(parts);
     },
   };
-}
-
-/** Joins arrays. */
-export function concatenate(pieces: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
-  const bytes = new Uint8Array(pieces.reduce((size, { length }) => size + length, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, at);
-    at += piece.length;
-  }
-  return bytes;
 }
 
 /** The most bytes of an archive that is read whole. A small gzip file can hold far more. */

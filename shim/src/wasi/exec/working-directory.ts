@@ -9,7 +9,8 @@ import { componentSections, Reader } from '../../abi/component.ts';
 import { CoreModule } from '../../abi/core-module.ts';
 import { Trap } from '../../abi/errors.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
-import { section, signed, unsigned } from '../../abi/wasm-encoder.ts';
+import { EMPTY_BLOCK, i32Const, op, section, unsigned } from '../../abi/wasm-encoder.ts';
+import { concatenate } from '../../concatenate.ts';
 import { ProgramError } from '../program.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
@@ -17,7 +18,7 @@ type Bytes = Uint8Array<ArrayBuffer>;
 /** Addresses: two buffers, since a call may have two paths; the directory's length; the directory. */
 const [OLDER, NEWER, LENGTH, DIRECTORY, END] = [16, 20, 24, 32, 1024];
 const BUFFER_SIZE = 8192;
-const [SLASH, ERANGE, CONSTANT] = [0x2f, 68, 0x41];
+const [SLASH, ERANGE] = [0x2f, 68];
 
 /** In programs that can call `chdir`, this joins a path to the variable with the working directory. */
 const JOINING = '__wasilibc_find_relpath_alloc';
@@ -107,18 +108,18 @@ function variableOf(module: CoreModule, memory: DataView): number | undefined {
     body.some((_, start) => code.every((byte, index) => body[start + index] === byte));
   const found = module
     .bodiesOfType('(i32, i32, i32, i32, i32) -> i32')
-    .filter((body) => has(body, [CONSTANT, SLASH]) && has(body, [CONSTANT, ...signed(ERANGE)]))
+    .filter((body) => has(body, i32Const(SLASH)) && has(body, i32Const(ERANGE)))
     .flatMap((body) => findVariable(body, memory) ?? []);
   return found.length === 1 ? found[0] : undefined;
 }
 
 /** The address in a function's code at which there is a pointer to the string `/`. */
 function findVariable(body: Bytes, memory: DataView): number | undefined {
-  const [LOAD, ALIGNMENT] = [0x28, 2];
+  const ALIGNMENT = 2;
   const isAddress = (value: number): boolean => value >= END && value <= memory.byteLength - 4;
   const padded = Uint8Array.of(...body, 0, 0, 0, 0, 0);
   for (const [index, byte] of body.entries()) {
-    if (byte !== CONSTANT && (byte !== ALIGNMENT || body[index - 1] !== LOAD)) continue;
+    if (byte !== op.i32Const && (byte !== ALIGNMENT || body[index - 1] !== op.i32Load)) continue;
     if (padded.subarray(index + 1, index + 6).every((part) => part >= 0x80)) continue;
     const address = new Reader(padded, index + 1).unsigned();
     const pointer = isAddress(address) ? memory.getUint32(address, true) : 0;
@@ -129,38 +130,39 @@ function findVariable(body: Bytes, memory: DataView): number | undefined {
 
 /** Code that replaces a relative path in local 0 by an absolute one. It uses two new locals. */
 function joining(first: number, malloc: number): number[] {
-  const get = (local: number): number[] => [0x20, ...unsigned(local)];
-  const set = (local: number): number[] => [0x21, ...unsigned(local)];
-  const constant = (value: number): number[] => [0x41, ...signed(value)];
-  const word = (address: number): number[] => [...constant(address), 0x28, 2, 0];
+  const get = (local: number): number[] => [op.localGet, ...unsigned(local)];
+  const set = (local: number): number[] => [op.localSet, ...unsigned(local)];
+  const word = (address: number): number[] => [...i32Const(address), op.i32Load, 2, 0];
   const setWord = (address: number, value: number[]): number[] => [
-    ...[...constant(address), ...value],
-    ...[0x36, 2, 0],
+    ...[...i32Const(address), ...value],
+    ...[op.i32Store, 2, 0],
   ];
-  const [loadByte, storeByte, copy] = [
-    [0x2d, 0, 0],
-    [0x3a, 0, 0],
-    [0xfc, 10, 0, 0],
-  ];
-  const [BLOCK, LOOP, IF, EMPTY, END_BLOCK, BR_IF, CALL] = [2, 3, 4, 0x40, 0x0b, 0x0d, 0x10];
-  const [IS_ZERO, EQUAL, LESS, ADD, SUBTRACT] = [0x45, 0x46, 0x49, 0x6a, 0x6b];
+  const loadByte = [op.i32Load8U, 0, 0];
+  const storeByte = [op.i32Store8, 0, 0];
+  const copy = [op.miscPrefix, 10, 0, 0];
   const [path, buffer, next] = [0, first, first + 1];
-  const advance = (local: number): number[] => [...get(local), ...constant(1), ADD, ...set(local)];
+  const advance = (local: number): number[] => [
+    ...get(local),
+    ...i32Const(1),
+    op.i32Add,
+    ...set(local),
+  ];
   return [
-    ...[BLOCK, EMPTY, ...word(LENGTH), IS_ZERO, BR_IF, 0],
-    ...[...get(path), ...loadByte, ...constant(SLASH), EQUAL, BR_IF, 0],
-    ...[...word(OLDER), ...set(buffer), ...get(buffer), IS_ZERO, IF, EMPTY],
-    ...[...constant(BUFFER_SIZE), CALL, ...unsigned(malloc), ...set(buffer), END_BLOCK],
+    ...[op.block, EMPTY_BLOCK, ...word(LENGTH), op.i32Eqz, op.brIf, 0],
+    ...[...get(path), ...loadByte, ...i32Const(SLASH), op.i32Eq, op.brIf, 0],
+    ...[...word(OLDER), ...set(buffer), ...get(buffer), op.i32Eqz, op.if, EMPTY_BLOCK],
+    ...[...i32Const(BUFFER_SIZE), op.call, ...unsigned(malloc), ...set(buffer), op.end],
     ...[...setWord(OLDER, word(NEWER)), ...setWord(NEWER, get(buffer))],
-    ...[...get(buffer), ...constant(DIRECTORY), ...word(LENGTH), ...copy],
-    ...[...get(buffer), ...word(LENGTH), ADD, ...set(next)],
-    ...[...get(next), ...constant(SLASH), ...storeByte],
+    ...[...get(buffer), ...i32Const(DIRECTORY), ...word(LENGTH), ...copy],
+    ...[...get(buffer), ...word(LENGTH), op.i32Add, ...set(next)],
+    ...[...get(next), ...i32Const(SLASH), ...storeByte],
     // A path that is cut off is still too long for the kernel.
-    ...[BLOCK, EMPTY, LOOP, EMPTY, ...advance(next), ...get(path), ...loadByte, IS_ZERO, BR_IF, 1],
+    ...[op.block, EMPTY_BLOCK, op.loop, EMPTY_BLOCK, ...advance(next)],
+    ...[...get(path), ...loadByte, op.i32Eqz, op.brIf, 1],
     ...[...get(next), ...get(path), ...loadByte, ...storeByte, ...advance(path)],
-    ...[...get(next), ...get(buffer), SUBTRACT, ...constant(BUFFER_SIZE - 1), LESS, BR_IF, 0],
-    ...[END_BLOCK, END_BLOCK, ...get(next), ...constant(0), ...storeByte],
-    ...[...get(buffer), ...set(path), END_BLOCK],
+    ...[...get(next), ...get(buffer), op.i32Sub, ...i32Const(BUFFER_SIZE - 1), op.i32LtU],
+    ...[op.brIf, 0, op.end, op.end, ...get(next), ...i32Const(0), ...storeByte],
+    ...[...get(buffer), ...set(path), op.end],
   ];
 }
 
@@ -184,7 +186,5 @@ function withBody(bytes: Bytes, old: Bytes, body: readonly number[]): Bytes {
     }
     parts.push(Uint8Array.of(id), ...sized(inner));
   }
-  const result = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  parts.reduce((offset, part) => (result.set(part, offset), offset + part.length), 0);
-  return result;
+  return concatenate(parts);
 }

@@ -1,4 +1,4 @@
-/** What the TCP and UDP sockets of WASI 0.3 share: error codes and checks of arguments. */
+/** What the TCP and UDP sockets of WASI 0.3 share: error codes, checks of arguments, and options. */
 import { WitError } from '../../abi/errors.ts';
 import type { ErrorCode, IpSocketAddress } from '../../generated/p3/sockets.ts';
 import type * as p2 from '../../generated/sockets.ts';
@@ -61,7 +61,39 @@ export function anyAddress(family: p2.IpAddressFamily): IpSocketAddress {
     : { tag: 'ipv6', val: { port: 0, address: [0, 0, 0, 0, 0, 0, 0, 0], flowInfo: 0, scopeId: 0 } };
 }
 
-/** A size for `set-send-buffer-size` of 0.2. */
-export function bufferSize(size: bigint): bigint {
-  return size < LARGEST_BUFFER ? size : LARGEST_BUFFER;
+/** The methods that TCP and UDP sockets have in common. */
+export class AsyncSocket<Inner extends p2.TcpSocket | p2.UdpSocket> {
+  protected readonly inner: Inner;
+
+  constructor(inner: Inner) {
+    this.inner = inner;
+  }
+
+  getLocalAddress(): IpSocketAddress {
+    return attempt(() => this.inner.localAddress());
+  }
+
+  getRemoteAddress(): IpSocketAddress {
+    return attempt(() => this.inner.remoteAddress());
+  }
+
+  getAddressFamily(): p2.IpAddressFamily {
+    return this.inner.addressFamily();
+  }
+
+  getReceiveBufferSize(): bigint {
+    return this.inner.receiveBufferSize();
+  }
+
+  setReceiveBufferSize(value: bigint): void {
+    attempt(() => this.inner.setReceiveBufferSize(value));
+  }
+
+  getSendBufferSize(): bigint {
+    return this.inner.sendBufferSize();
+  }
+
+  setSendBufferSize(value: bigint): void {
+    attempt(() => this.inner.setSendBufferSize(value < LARGEST_BUFFER ? value : LARGEST_BUFFER));
+  }
 }

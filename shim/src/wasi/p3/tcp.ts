@@ -3,15 +3,10 @@ import type { Future } from '../../abi/async/future.ts';
 import { Pending } from '../../abi/async/pending.ts';
 import { Stream } from '../../abi/async/stream.ts';
 import type { InputStream, IoError, OutputStream } from '../../generated/io.ts';
-import type {
-  ErrorCode,
-  IpAddressFamily,
-  IpSocketAddress,
-  TcpSocket,
-} from '../../generated/p3/sockets.ts';
+import type { ErrorCode, IpSocketAddress, TcpSocket } from '../../generated/p3/sockets.ts';
 import type * as p2 from '../../generated/sockets.ts';
 import { SocketStreamError } from '../sockets/network.ts';
-import { anyAddress, attempt, bufferSize, rethrow, toErrorCode, unmapped } from './network.ts';
+import { anyAddress, AsyncSocket, attempt, rethrow, toErrorCode, unmapped } from './network.ts';
 import { failed, readFrom, readinessOf, writeTo, type Outcome } from './streams.ts';
 
 type Ending = Future<Outcome<ErrorCode>>;
@@ -19,8 +14,7 @@ type Ending = Future<Outcome<ErrorCode>>;
 const invalidState: ErrorCode = { tag: 'invalid-state' };
 
 /** A TCP socket. It is closed when its handle and all its streams are gone. */
-export class AsyncTcpSocket implements TcpSocket {
-  readonly #inner: p2.TcpSocket;
+export class AsyncTcpSocket extends AsyncSocket<p2.TcpSocket> implements TcpSocket {
   readonly #network: p2.Network;
   /** The directions of the connection, until `receive` and `send` take them. */
   #input: InputStream | undefined;
@@ -34,40 +28,40 @@ export class AsyncTcpSocket implements TcpSocket {
     network: p2.Network,
     streams?: readonly [InputStream, OutputStream],
   ) {
-    this.#inner = inner;
+    super(inner);
     this.#network = network;
     [this.#input, this.#output] = streams ?? [];
     this.#isUnbound = streams === undefined;
   }
 
   [Symbol.dispose](): void {
-    if (--this.#owners === 0) this.#inner[Symbol.dispose]?.();
+    if (--this.#owners === 0) this.inner[Symbol.dispose]?.();
   }
 
   bind(localAddress: IpSocketAddress): void {
     attempt(() => {
-      this.#inner.startBind(this.#network, unmapped(localAddress));
-      this.#inner.finishBind();
+      this.inner.startBind(this.#network, unmapped(localAddress));
+      this.inner.finishBind();
     });
     this.#isUnbound = false;
   }
 
   connect(remoteAddress: IpSocketAddress): undefined | Pending<undefined> {
-    attempt(() => this.#inner.startConnect(this.#network, remoteAddress));
+    attempt(() => this.inner.startConnect(this.#network, remoteAddress));
     this.#isUnbound = false;
     return Pending.when(
-      readinessOf(this.#inner.subscribe()),
-      () => void ([this.#input, this.#output] = attempt(() => this.#inner.finishConnect())),
+      readinessOf(this.inner.subscribe()),
+      () => void ([this.#input, this.#output] = attempt(() => this.inner.finishConnect())),
       // A socket connects only once, so a cancellation closes it.
-      () => this.#inner[Symbol.dispose]?.(),
+      () => this.inner[Symbol.dispose]?.(),
     );
   }
 
   listen(): Stream<readonly TcpSocket[]> | Promise<Stream<readonly TcpSocket[]>> {
-    if (this.#isUnbound) this.bind(anyAddress(this.#inner.addressFamily()));
+    if (this.#isUnbound) this.bind(anyAddress(this.inner.addressFamily()));
     const starting = attempt(() => {
-      this.#inner.startListen();
-      return this.#inner.finishListen();
+      this.inner.startListen();
+      return this.inner.finishListen();
     });
     return starting?.then(() => this.#connections(), rethrow) ?? this.#connections();
   }
@@ -91,94 +85,66 @@ export class AsyncTcpSocket implements TcpSocket {
     return readFrom(input, { errorOf, done: () => this.#shutDown('receive') });
   }
 
-  getLocalAddress(): IpSocketAddress {
-    return attempt(() => this.#inner.localAddress());
-  }
-
-  getRemoteAddress(): IpSocketAddress {
-    return attempt(() => this.#inner.remoteAddress());
-  }
-
   getIsListening(): boolean {
-    return this.#inner.isListening();
-  }
-
-  getAddressFamily(): IpAddressFamily {
-    return this.#inner.addressFamily();
+    return this.inner.isListening();
   }
 
   setListenBacklogSize(value: bigint): void {
-    attempt(() => this.#inner.setListenBacklogSize(value));
+    attempt(() => this.inner.setListenBacklogSize(value));
   }
 
   getKeepAliveEnabled(): boolean {
-    return this.#inner.keepAliveEnabled();
+    return this.inner.keepAliveEnabled();
   }
 
   setKeepAliveEnabled(value: boolean): void {
-    attempt(() => this.#inner.setKeepAliveEnabled(value));
+    attempt(() => this.inner.setKeepAliveEnabled(value));
   }
 
   getKeepAliveIdleTime(): bigint {
-    return this.#inner.keepAliveIdleTime();
+    return this.inner.keepAliveIdleTime();
   }
 
   setKeepAliveIdleTime(value: bigint): void {
-    attempt(() => this.#inner.setKeepAliveIdleTime(value));
+    attempt(() => this.inner.setKeepAliveIdleTime(value));
   }
 
   getKeepAliveInterval(): bigint {
-    return this.#inner.keepAliveInterval();
+    return this.inner.keepAliveInterval();
   }
 
   setKeepAliveInterval(value: bigint): void {
-    attempt(() => this.#inner.setKeepAliveInterval(value));
+    attempt(() => this.inner.setKeepAliveInterval(value));
   }
 
   getKeepAliveCount(): number {
-    return this.#inner.keepAliveCount();
+    return this.inner.keepAliveCount();
   }
 
   setKeepAliveCount(value: number): void {
-    attempt(() => this.#inner.setKeepAliveCount(value));
+    attempt(() => this.inner.setKeepAliveCount(value));
   }
 
   getHopLimit(): number {
-    return this.#inner.hopLimit();
+    return this.inner.hopLimit();
   }
 
   setHopLimit(value: number): void {
-    attempt(() => this.#inner.setHopLimit(value));
-  }
-
-  getReceiveBufferSize(): bigint {
-    return this.#inner.receiveBufferSize();
-  }
-
-  setReceiveBufferSize(value: bigint): void {
-    attempt(() => this.#inner.setReceiveBufferSize(value));
-  }
-
-  getSendBufferSize(): bigint {
-    return this.#inner.sendBufferSize();
-  }
-
-  setSendBufferSize(value: bigint): void {
-    attempt(() => this.#inner.setSendBufferSize(bufferSize(value)));
+    attempt(() => this.inner.setHopLimit(value));
   }
 
   /** The stream of a listener. A connection is accepted only when the guest reads it. */
   #connections(): Stream<readonly TcpSocket[]> {
-    const readiness = readinessOf(this.#inner.subscribe());
+    const readiness = readinessOf(this.inner.subscribe());
     this.#owners++;
     return Stream.from<readonly TcpSocket[]>({
       ready: () => readiness.ready(),
       watch: (callback) => readiness.watch(callback),
       read: (limit, target) => {
-        if (!this.#inner.isListening()) return false;
+        if (!this.inner.isListening()) return false;
         const accepted: TcpSocket[] = [];
         while (accepted.length < limit && readiness.ready()) {
-          const [socket, ...streams] = this.#inner.accept();
+          const [socket, ...streams] = this.inner.accept();
           accepted.push(new AsyncTcpSocket(socket, this.#network, streams));
         }
         target.put(accepted);
@@ -190,7 +156,7 @@ export class AsyncTcpSocket implements TcpSocket {
 
   /** Ends one direction, and its stream's share in the socket. */
   #shutDown(direction: 'send' | 'receive'): void {
-    this.#inner.shutdown(direction);
+    this.inner.shutdown(direction);
     this[Symbol.dispose]();
   }
 }

@@ -1,28 +1,27 @@
 /** The `udp-socket` resource of WASI 0.3. */
 import { Pending } from '../../abi/async/pending.ts';
 import { WitError } from '../../abi/errors.ts';
-import type { IpAddressFamily, IpSocketAddress, UdpSocket } from '../../generated/p3/sockets.ts';
+import type { IpSocketAddress, UdpSocket } from '../../generated/p3/sockets.ts';
 import type * as p2 from '../../generated/sockets.ts';
-import { anyAddress, attempt, bufferSize, unmapped } from './network.ts';
+import { anyAddress, AsyncSocket, attempt, unmapped } from './network.ts';
 import { readinessOf } from './streams.ts';
 
 type Received = readonly [Uint8Array, IpSocketAddress];
 type Streams = readonly [p2.IncomingDatagramStream, p2.OutgoingDatagramStream];
 
 /** A UDP socket. */
-export class AsyncUdpSocket implements UdpSocket {
-  readonly #inner: p2.UdpSocket;
+export class AsyncUdpSocket extends AsyncSocket<p2.UdpSocket> implements UdpSocket {
   readonly #network: p2.Network;
   /** There once it is bound. */
   #streams: Streams | undefined;
 
   constructor(inner: p2.UdpSocket, network: p2.Network) {
-    this.#inner = inner;
+    super(inner);
     this.#network = network;
   }
 
   [Symbol.dispose](): void {
-    this.#inner[Symbol.dispose]?.();
+    this.inner[Symbol.dispose]?.();
   }
 
   bind(localAddress: IpSocketAddress): void {
@@ -32,15 +31,15 @@ export class AsyncUdpSocket implements UdpSocket {
   connect(remoteAddress: IpSocketAddress): void {
     attempt(() => {
       this.#bound();
-      this.#streams = this.#inner.stream(unmapped(remoteAddress));
+      this.#streams = this.inner.stream(unmapped(remoteAddress));
     });
   }
 
   disconnect(): void {
     attempt(() => {
       // It fails unless the socket is connected.
-      this.#inner.remoteAddress();
-      this.#streams = this.#inner.stream(undefined);
+      this.inner.remoteAddress();
+      this.#streams = this.inner.stream(undefined);
     });
   }
 
@@ -66,50 +65,22 @@ export class AsyncUdpSocket implements UdpSocket {
     });
   }
 
-  getLocalAddress(): IpSocketAddress {
-    return attempt(() => this.#inner.localAddress());
-  }
-
-  getRemoteAddress(): IpSocketAddress {
-    return attempt(() => this.#inner.remoteAddress());
-  }
-
-  getAddressFamily(): IpAddressFamily {
-    return this.#inner.addressFamily();
-  }
-
   getUnicastHopLimit(): number {
-    return this.#inner.unicastHopLimit();
+    return this.inner.unicastHopLimit();
   }
 
   setUnicastHopLimit(value: number): void {
-    attempt(() => this.#inner.setUnicastHopLimit(value));
-  }
-
-  getReceiveBufferSize(): bigint {
-    return this.#inner.receiveBufferSize();
-  }
-
-  setReceiveBufferSize(value: bigint): void {
-    attempt(() => this.#inner.setReceiveBufferSize(value));
-  }
-
-  getSendBufferSize(): bigint {
-    return this.#inner.sendBufferSize();
-  }
-
-  setSendBufferSize(value: bigint): void {
-    attempt(() => this.#inner.setSendBufferSize(bufferSize(value)));
+    attempt(() => this.inner.setUnicastHopLimit(value));
   }
 
   #bind(localAddress: IpSocketAddress): Streams {
-    this.#inner.startBind(this.#network, unmapped(localAddress));
-    this.#inner.finishBind();
-    return (this.#streams = this.#inner.stream(undefined));
+    this.inner.startBind(this.#network, unmapped(localAddress));
+    this.inner.finishBind();
+    return (this.#streams = this.inner.stream(undefined));
   }
 
   /** Binds the socket to a free port, unless it is bound. */
   #bound(): Streams {
-    return this.#streams ?? this.#bind(anyAddress(this.#inner.addressFamily()));
+    return this.#streams ?? this.#bind(anyAddress(this.inner.addressFamily()));
   }
 }

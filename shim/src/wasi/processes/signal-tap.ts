@@ -5,18 +5,8 @@
  *
  * Where the calls leave doubt, a signal counts as caught.
  */
-import {
-  encodeModule,
-  encodeSection,
-  functionBody,
-  functionNames,
-  functionType,
-  name,
-  section,
-  signed,
-  valueType,
-  vector,
-} from '../../abi/wasm-encoder.ts';
+import { ModuleBuilder } from '../../abi/module-builder.ts';
+import { EMPTY_BLOCK, getParams, i32Const, op, valueType } from '../../abi/wasm-encoder.ts';
 
 /** The FNV-1a hash of a call's name. */
 export function callNumber(call: string): number {
@@ -78,9 +68,9 @@ export class SignalTap {
 
   /** Returns the entry for the instance that has this memory. Other calls stay in WebAssembly. */
   wrap(kernel: WebAssembly.ExportValue, memory: () => Uint8Array): WebAssembly.ExportValue {
-    this.#module ??= new WebAssembly.Module(encodeTap());
+    this.#module ??= compileTap();
     const note = (call: number, a: number, b: number): void => this.#note(memory(), call, a, b);
-    const { exports } = new WebAssembly.Instance(this.#module, { tap: { kernel, note } });
+    const { exports } = new WebAssembly.Instance(this.#module, { '': { kernel, note } });
     return exports['call'] ?? kernel;
   }
 
@@ -168,32 +158,22 @@ function wordAt(memory: Uint8Array, pointer: number): number | undefined {
 }
 
 /** A function with the type of `backtab:call`: six arguments, the call's number, a stack pointer. */
-function encodeTap(): Uint8Array<ArrayBuffer> {
-  const op = { if: 0x04, end: 0x0b, call: 0x10, get: 0x20, constant: 0x41, equal: 0x46, or: 0x72 };
-  const [KERNEL, NOTE, OWN] = [0, 1, 2];
-  const [NUMBER, EMPTY_BLOCK, FUNCTION] = [6, 0x40, 0x00];
+function compileTap(): WebAssembly.Module {
   const { i32, i64 } = valueType;
-  const params = Array.from({ length: 8 }, () => i32);
+  const signature = { params: Array.from({ length: 8 }, () => i32), results: [i64] };
+  const module = new ModuleBuilder();
+  const kernel = module.importFunction('kernel', signature);
+  const note = module.importFunction('note', { params: [i32, i32, i32] });
+  const getNumber = [op.localGet, 6];
   const isNoted = Object.values(calls).flatMap((call, index) => [
-    ...[op.get, NUMBER, op.constant, ...signed(call), op.equal],
-    ...(index > 0 ? [op.or] : []),
+    ...[...getNumber, ...i32Const(call), op.i32Eq],
+    ...(index > 0 ? [op.i32Or] : []),
   ]);
   const code = [
     ...[...isNoted, op.if, EMPTY_BLOCK],
-    ...[op.get, NUMBER, op.get, 0, op.get, 1, op.call, NOTE, op.end],
-    ...[...params.flatMap((_, index) => [op.get, index]), op.call, KERNEL],
+    ...[...getNumber, op.localGet, 0, op.localGet, 1, op.call, ...note, op.end],
+    ...[...getParams(signature.params), op.call, ...kernel],
   ];
-  const imports = ['kernel', 'note'].map((field, type) => [
-    ...[...name('tap'), ...name(field)],
-    ...[FUNCTION, type],
-  ]);
-  const types = [functionType(params, [i64]), functionType([i32, i32, i32], [])];
-  return encodeModule([
-    encodeSection(section.type, vector(types)),
-    encodeSection(section.import, vector(imports)),
-    encodeSection(section.function, vector([[KERNEL]])),
-    encodeSection(section.export, vector([[...name('call'), FUNCTION, OWN]])),
-    encodeSection(section.code, vector([functionBody([], code)])),
-    functionNames(OWN, ['backtab:tap']),
-  ]);
+  module.define({ ...signature, code, exportAs: 'call', frameName: 'backtab:tap' });
+  return module.compile();
 }

@@ -1,13 +1,17 @@
 /** Rewrites a core module so that the host can reach all of its state. */
-import { componentSections, skipCoreImportType, type Reader } from '../../../abi/component.ts';
+import {
+  componentSections,
+  skipCoreImportType,
+  unlessMalformed,
+  type Reader,
+} from '../../../abi/component.ts';
+import { externalKind } from '../../../abi/module-builder.ts';
 import { withExports } from '../../../abi/start-function.ts';
 import { encodeSection, name, section, unsigned } from '../../../abi/wasm-encoder.ts';
 import { changesOnlyMemoriesAndGlobals, skipExpression, skipType } from './instructions.ts';
 
 /** The prefix of the added exports, and the name of the custom section that marks such a module. */
 export const STATE = 'backtab:state';
-
-const externalKind = { memory: 2, global: 3 } as const;
 
 /** The value types that JavaScript can read and write without a loss. */
 const integerTypes = [0x7f, 0x7e];
@@ -21,17 +25,12 @@ const ALL_PAGES = 65536;
  * @returns the module as it is if it has other state, or is malformed
  */
 export function withExportedState(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
-  try {
-    const exports = stateOf(bytes)?.map(([kind, index], number) => [
-      ...name(`${STATE}-${number}`),
-      ...[kind, ...unsigned(index)],
-    ]);
-    if (exports === undefined) return bytes;
-    return withExports(bytes, exports, { append: encodeSection(section.custom, name(STATE)) });
-  } catch (error) {
-    if (error instanceof RangeError) return bytes;
-    throw error;
-  }
+  const exports = unlessMalformed(() => stateOf(bytes))?.map(([kind, index], number) => [
+    ...name(`${STATE}-${number}`),
+    ...[kind, ...unsigned(index)],
+  ]);
+  if (exports === undefined) return bytes;
+  return withExports(bytes, exports, { append: encodeSection(section.custom, name(STATE)) });
 }
 
 /** The kinds and indices of a module's state; undefined if it has any that cannot be restored. */
