@@ -1,5 +1,7 @@
 /** Datagrams in a byte stream: each is preceded by its length (u16, big-endian). */
 
+import { concatenate } from '../../shim/src/nodejs/description.ts';
+
 const headerSize = 2;
 
 /** A datagram of at most 65,535 bytes with its header. */
@@ -15,9 +17,7 @@ export function splitDatagrams(): TransformStream<Uint8Array, Uint8Array> {
   let rest = new Uint8Array(0);
   return new TransformStream({
     transform(chunk, controller) {
-      const bytes = new Uint8Array(rest.length + chunk.length);
-      bytes.set(rest);
-      bytes.set(chunk, rest.length);
+      const bytes = concatenate([rest, chunk]);
       const view = new DataView(bytes.buffer);
       let start = 0;
       while (start + headerSize <= bytes.length) {

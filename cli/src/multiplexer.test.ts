@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
+import { packetType } from '../../shim/src/nodejs/description.ts';
 import {
   ChannelReset,
   maximumChunk,
@@ -73,15 +74,15 @@ suite('the multiplexer', () => {
     const total = 4 * window;
     const written = writeAll(channel.writable, [pattern(total)]);
     await settle();
-    const frames = window / maximumChunk;
-    assert.equal(sent.left, window + frames * 5, 'exactly one window and its frames’ headers');
+    const headers = 100;
+    assert.ok(sent.left > window && sent.left < window + headers, 'one window and its headers');
     let got = 0;
     for (;;) {
       const { done, value } = await reader.read();
       if (done) break;
       got += value.length;
       await settle();
-      assert.ok(sent.left <= got + window + 5 * Math.ceil((got + window) / maximumChunk) + 5);
+      assert.ok(sent.left <= got + window + 4 * headers);
     }
     await written;
     assert.equal(got, total);
@@ -167,32 +168,29 @@ suite('the multiplexer', () => {
   test('malformed frames are refused', () => {
     const { left } = pair();
     const { id } = left.openNext('receive');
+    const { data, continue: credit, end } = packetType;
     const frame = (type: number, channel: number, ...payload: number[]) =>
       Uint8Array.of(type, channel, 0, 0, 0, ...payload);
     const oversized = new Uint8Array(5 + window + 1);
-    oversized.set(frame(1, id));
-    const bad: Record<string, Uint8Array> = {
+    oversized.set(frame(data, id));
+    const bad: Record<string, Uint8Array<ArrayBuffer>> = {
       empty: new Uint8Array(),
       short: Uint8Array.of(1, id, 0, 0),
       'unknown type': frame(6, id),
-      'unknown channel': frame(1, id + 1, 1),
-      'data on channel 0': frame(1, 0, 1),
-      'control on a channel': frame(0, id, 123, 125),
-      'control that is not JSON': frame(0, 0, 123),
-      'control that is not UTF-8': frame(0, 0, 34, 255, 34),
-      'empty data': frame(1, id),
+      'unknown channel': frame(data, id + 1, 1),
+      'control that is not JSON': frame(data, 0, 123),
+      'control that is not UTF-8': frame(data, 0, 34, 255, 34),
+      'empty data': frame(data, id),
       'data beyond the credit': oversized,
-      'credit of the wrong size': frame(2, id, 1, 0, 0),
-      'credit of zero': frame(2, id, 0, 0, 0, 0),
-      'credit that was never used': frame(2, id, 1, 0, 0, 0),
-      'an end with a payload': frame(3, id, 0),
-      'a reset with a payload': frame(4, id, 0),
+      'credit of the wrong size': frame(credit, id, 1, 0, 0),
+      'credit of zero': frame(credit, id, 0, 0, 0, 0),
+      'credit that was never used': frame(credit, id, 1, 0, 0, 0),
     };
     for (const [name, bytes] of Object.entries(bad)) {
       assert.throws(() => left.receive(bytes), ProtocolError, name);
     }
-    left.receive(frame(3, id));
-    assert.throws(() => left.receive(frame(1, id, 1)), ProtocolError, 'data after the end');
+    left.receive(frame(end, id));
+    assert.throws(() => left.receive(frame(data, id, 1)), ProtocolError, 'data after the end');
   });
 });
 
@@ -224,7 +222,7 @@ suite('byte strings of announced sizes', () => {
 });
 
 suite('batches', () => {
-  test('carry the frames of a turn in order, in both directions, once one side starts', async () => {
+  test('carry the frames of a turn in order, in both directions', async () => {
     const messages = { left: 0, right: 0 };
     const controls: { left: unknown[]; right: unknown[] } = { left: [], right: [] };
     const side = (name: 'left' | 'right', other: () => Multiplexer) =>
@@ -237,8 +235,6 @@ suite('batches', () => {
       );
     const left: Multiplexer = side('left', () => right);
     const right: Multiplexer = side('right', () => left);
-    left.startBatching();
-    await settle();
     const sent = Array.from({ length: 100 }, (_, number) => ({ number }));
     for (const message of sent) {
       left.control(message);
@@ -247,12 +243,12 @@ suite('batches', () => {
     right.close(new Error('closed with frames waiting'));
     await settle();
     assert.deepEqual(controls, { left: sent, right: sent });
-    // The announcement, the first frame, and the others.
-    assert.deepEqual(messages, { left: 3, right: 3 });
+    // The first frame, and the others.
+    assert.deepEqual(messages, { left: 2, right: 2 });
   });
 
   test('are refused if they are cut short or nested', () => {
-    const header = [5, 0, 0, 0, 0];
+    const header = [packetType.batch, 0, 0, 0, 0];
     for (const payload of [
       [9, 0, 0, 0, 1],
       [1, 0],

@@ -3,21 +3,24 @@
  * credits per stream: a side sends at most {@link window} bytes that the other side's reader has not
  * taken yet, so a slow reader slows its writer and nothing buffers without bound.
  *
- * A frame is one binary message: type (u8), channel (u32, little-endian; 0 for control), payload.
- *
- * | type | payload | meaning |
- * |---|---|---|
- * | 0 control | UTF-8 JSON | a message of ./protocol.ts |
- * | 1 data | 1 to {@link maximumChunk} bytes | the next bytes of the channel |
- * | 2 credit | u32 | so many more bytes may be sent |
- * | 3 end | none | no more data in this direction |
- * | 4 reset | none | neither direction goes on; what is queued is dropped |
- * | 5 batch | other frames, each after its length (u32) | these frames; the receiver may send batches, too |
+ * The frames are the packets of Wisp with the extensions FLOW and BATCH, as in a gateway's protocol
+ * (shim/src/net/outside/wisp.ts). Each `data` packet of stream 0 is a message of ./protocol.ts, as JSON.
  *
  * Both sides create a channel by itself, at the same control message, and ids only grow; so a frame
  * for an id that was in use is late and ignored, and one for an id never used is an error.
  */
-import { Batcher, RealHost, splitBatch } from '../../shim/src/nodejs/description.ts';
+import {
+  Batcher,
+  concatenate,
+  numberIn,
+  packetOf,
+  packetOfNumber,
+  packetType,
+  parsePacket,
+  RealHost,
+  splitBatch,
+  type Packet,
+} from '../../shim/src/nodejs/description.ts';
 
 /** Bytes that may be under way in one direction of one channel. */
 export const window = 256 * 1024;
@@ -31,11 +34,6 @@ const maximumJoined = 4096;
 /** Credit goes back in steps of at least this many bytes. */
 const creditStep = window / 4;
 
-const headerSize = 5;
-const frameType = { control: 0, data: 1, credit: 2, end: 3, reset: 4 } as const;
-const batchType = 5;
-type FrameType = (typeof frameType)[keyof typeof frameType];
-
 /** The other side broke the protocol: the connection cannot go on. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
@@ -45,20 +43,6 @@ export class ProtocolError extends Error {
 export class ChannelReset extends Error {
   override readonly name = 'ChannelReset';
 }
-
-function encodeFrame(
-  type: FrameType | typeof batchType,
-  channel: number,
-  payload: Uint8Array,
-): Uint8Array<ArrayBuffer> {
-  const frame = new Uint8Array(headerSize + payload.length);
-  frame[0] = type;
-  new DataView(frame.buffer).setUint32(1, channel, true);
-  frame.set(payload, headerSize);
-  return frame;
-}
-
-const noPayload = new Uint8Array(0);
 
 /** Which directions a channel has, seen from the side that holds it. */
 export type ChannelDirections = 'send' | 'receive' | 'both';
@@ -70,7 +54,8 @@ export type ChannelDirections = 'send' | 'receive' | 'both';
 export class Channel {
   readonly readable: ReadableStream<Uint8Array>;
   readonly writable: WritableStream<Uint8Array>;
-  readonly #send: (type: FrameType, payload: Uint8Array) => void;
+  readonly #id: number;
+  readonly #send: (frame: Uint8Array<ArrayBuffer>) => void;
   readonly #finished: () => void;
   #receiving: boolean;
   #sending: boolean;
@@ -87,12 +72,14 @@ export class Channel {
 
   /** @param finished called once, when neither direction can carry anything any more */
   constructor(
+    id: number,
     directions: ChannelDirections,
-    send: (type: FrameType, payload: Uint8Array) => void,
+    send: (frame: Uint8Array<ArrayBuffer>) => void,
     finished: () => void,
   ) {
     this.#receiving = directions !== 'send';
     this.#sending = directions !== 'receive';
+    this.#id = id;
     this.#send = send;
     this.#finished = finished;
     // A high-water mark of 0 lets credit follow the real reader, not a queue before it.
@@ -137,24 +124,15 @@ export class Channel {
       size += length;
       count++;
     }
-    if (count <= 1) return this.#received.shift();
-    const joined = new Uint8Array(size);
-    let offset = 0;
-    for (const frame of this.#received.splice(0, count)) {
-      joined.set(frame, offset);
-      offset += frame.length;
-    }
-    return joined;
+    return count <= 1 ? this.#received.shift() : concatenate(this.#received.splice(0, count));
   }
 
   #grant(bytes: number): void {
     this.#taken += bytes;
     if (this.#taken < creditStep || this.#ended) return;
-    const payload = new Uint8Array(4);
-    new DataView(payload.buffer).setUint32(0, this.#taken, true);
+    this.#send(packetOfNumber(packetType.continue, this.#id, this.#taken));
     this.#receiveCredit += this.#taken;
     this.#taken = 0;
-    this.#send(frameType.credit, payload);
   }
 
   async #write(chunk: Uint8Array): Promise<void> {
@@ -168,7 +146,7 @@ export class Channel {
         continue;
       }
       this.#sendCredit -= size;
-      this.#send(frameType.data, rest.subarray(0, size));
+      this.#send(packetOf(packetType.data, this.#id, rest.subarray(0, size)));
       rest = rest.subarray(size);
     }
   }
@@ -176,7 +154,7 @@ export class Channel {
   #close(): void {
     if (this.#failure) throw this.#failure;
     if (!this.#sending) return;
-    this.#send(frameType.end, noPayload);
+    this.#send(packetOf(packetType.end, this.#id));
     this.#sending = false;
     if (!this.#receiving) this.#finished();
   }
@@ -189,7 +167,7 @@ export class Channel {
 
   #reset(): void {
     if (this.#failure || (!this.#sending && !this.#receiving)) return;
-    this.#send(frameType.reset, noPayload);
+    this.#send(packetOf(packetType.close, this.#id));
     this.fail(new ChannelReset('the channel was reset here'));
   }
 
@@ -206,9 +184,9 @@ export class Channel {
   }
 
   /** Handles a frame of the other side. */
-  receive(type: FrameType, payload: Uint8Array): void {
+  receive({ type, payload }: Packet): void {
     switch (type) {
-      case frameType.data:
+      case packetType.data:
         if (payload.length === 0 || payload.length > this.#receiveCredit || this.#ended) {
           throw new ProtocolError('data beyond the credit or the end of its channel');
         }
@@ -216,9 +194,8 @@ export class Channel {
         this.#received.push(payload);
         this.#wakeReader?.();
         break;
-      case frameType.credit: {
-        if (payload.length !== 4) throw new ProtocolError('a credit frame of the wrong size');
-        const credit = new DataView(payload.buffer, payload.byteOffset).getUint32(0, true);
+      case packetType.continue: {
+        const credit = numberIn(payload) ?? 0;
         if (credit === 0 || this.#sendCredit + credit > window) {
           throw new ProtocolError('more credit than was used');
         }
@@ -226,27 +203,22 @@ export class Channel {
         this.#wakeWriter?.();
         break;
       }
-      case frameType.end:
-        if (payload.length !== 0) throw new ProtocolError('an end frame with a payload');
+      case packetType.end:
         this.#ended = true;
         this.#wakeReader?.();
         break;
-      case frameType.reset:
-        if (payload.length !== 0) throw new ProtocolError('a reset frame with a payload');
+      case packetType.close:
         this.fail(new ChannelReset('the other side reset the channel'));
         break;
-      case frameType.control:
-        throw new ProtocolError('a control frame on a data channel');
+      default:
+        throw new ProtocolError(`a frame of the unknown type ${type}`);
     }
   }
 }
 
-const frameTypes: readonly number[] = Object.values(frameType);
-
 /** One side of a connection; owns its channels and ends them all when the connection ends. */
 export class Multiplexer {
-  readonly #transport: (message: Uint8Array) => void;
-  #batcher: Batcher | undefined;
+  readonly #batcher: Batcher;
   readonly #onControl: (message: unknown) => void;
   readonly #channels = new Map<number, Channel>();
   #highest = 0;
@@ -256,29 +228,21 @@ export class Multiplexer {
    * @param send hands one message to the transport; called in order, never after {@link close}
    * @param onControl receives each control message, parsed but not yet validated
    */
-  constructor(send: (frame: Uint8Array) => void, onControl: (message: unknown) => void) {
-    this.#transport = send;
+  constructor(
+    send: (frame: Uint8Array<ArrayBuffer>) => void,
+    onControl: (message: unknown) => void,
+  ) {
+    this.#batcher = new Batcher(new RealHost(), packetOf(packetType.batch, 0), send, 'task');
     this.#onControl = onControl;
   }
 
-  /** Makes both sides send batches. Earlier releases do not know them, so ask the other side first. */
-  startBatching(): void {
-    if (this.#batcher || this.#closed) return;
-    const header = encodeFrame(batchType, 0, noPayload);
-    this.#transport(header);
-    this.#batcher = new Batcher(new RealHost(), header, this.#transport, 'task');
-  }
-
-  #send(frame: Uint8Array<ArrayBuffer>): void {
-    if (this.#batcher) this.#batcher.add(frame);
-    else this.#transport(frame);
-  }
+  readonly #send = (frame: Uint8Array<ArrayBuffer>): void => {
+    if (!this.#closed) this.#batcher.add(frame);
+  };
 
   /** Sends a control message. Does nothing once the connection has ended. */
   control(message: object): void {
-    if (this.#closed) return;
-    const payload = new TextEncoder().encode(JSON.stringify(message));
-    this.#send(encodeFrame(frameType.control, 0, payload));
+    this.#send(packetOf(packetType.data, 0, new TextEncoder().encode(JSON.stringify(message))));
   }
 
   /** A channel with an id that is free on both sides, for the side that assigns ids. */
@@ -297,13 +261,7 @@ export class Multiplexer {
       throw new ProtocolError(`channel id ${id} is not new`);
     }
     this.#highest = id;
-    const channel = new Channel(
-      directions,
-      (type, payload) => {
-        if (!this.#closed) this.#send(encodeFrame(type, id, payload));
-      },
-      () => this.#channels.delete(id),
-    );
+    const channel = new Channel(id, directions, this.#send, () => this.#channels.delete(id));
     if (this.#closed) channel.fail(this.#closed);
     else this.#channels.set(id, channel);
     return channel;
@@ -314,39 +272,24 @@ export class Multiplexer {
    *
    * @throws ProtocolError when the frame is malformed; the caller then ends the connection
    */
-  receive(message: Uint8Array): void {
-    if (message[0] !== batchType || message.length < headerSize) {
-      this.#receiveFrame(message);
-      return;
-    }
-    const frames = splitBatch(message.subarray(headerSize));
+  receive(message: Uint8Array<ArrayBuffer>): void {
+    const isBatch = message[0] === packetType.batch;
+    const frames = isBatch ? splitBatch(parsePacket(message)?.payload ?? message) : [message];
     if (!frames) throw new ProtocolError('a batch that ends within a frame');
-    this.startBatching();
-    for (const frame of frames) this.#receiveFrame(frame);
+    for (const frame of frames) this.#receiveFrame(parsePacket(frame));
   }
 
-  #receiveFrame(frame: Uint8Array): void {
-    const type = frame[0];
-    if (frame.length < headerSize || type === undefined || !frameTypes.includes(type)) {
-      throw new ProtocolError('a frame that is too short or of an unknown type');
-    }
-    const id = new DataView(frame.buffer, frame.byteOffset).getUint32(1, true);
-    const payload = frame.subarray(headerSize);
-    if (type === frameType.control) {
-      if (id !== 0) throw new ProtocolError('a control frame on a channel');
-      this.#onControl(parse(payload));
-      return;
-    }
-    const channel = this.#channels.get(id);
-    // cast: `type` was found among the values of frameType just above.
-    if (channel) channel.receive(type as FrameType, payload);
-    else if (id === 0 || id > this.#highest) throw new ProtocolError(`no channel ${id}`);
+  #receiveFrame(frame: Packet | undefined): void {
+    if (frame === undefined) throw new ProtocolError('a frame that is too short');
+    if (frame.stream > this.#highest) throw new ProtocolError(`no channel ${frame.stream}`);
+    if (frame.stream === 0) this.#onControl(parse(frame.payload));
+    else this.#channels.get(frame.stream)?.receive(frame);
   }
 
   /** Ends every channel with an error; later calls do nothing. */
   close(error: Error): void {
     if (this.#closed) return;
-    this.#batcher?.flush();
+    this.#batcher.flush();
     this.#closed = error;
     for (const channel of [...this.#channels.values()]) channel.fail(error);
   }

@@ -1,20 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { needsAdapting, ProgramError } from '../../shim/src/wasi/adapt.ts';
 import { fileError, ToolError } from './errors.ts';
-import type { StartMessage } from './protocol.ts';
-
-/** A program as a page can load it; see {@link StartMessage} for its parts. */
-export interface PreparedProgram {
-  form: StartMessage['program']['form'];
-  parts: [name: string, bytes: Uint8Array][];
-}
 
 /**
  * Reads a program, and checks it before a browser is started for it.
  *
  * @throws ToolError when there is no such file or it is no program that can run here
  */
-export function prepareProgram(path: string): PreparedProgram {
+export function prepareProgram(path: string): Uint8Array {
   const binary = read(path);
   try {
     needsAdapting(binary);
@@ -22,7 +15,7 @@ export function prepareProgram(path: string): PreparedProgram {
     if (error instanceof ProgramError) throw new ToolError(`${path}: ${error.message}`);
     throw error;
   }
-  return { form: 'component', parts: [['program', binary]] };
+  return binary;
 }
 
 function read(path: string): Uint8Array<ArrayBuffer> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { JsonError, JsonValue, nodeFieldsOf, readNode } from '../../shim/src/nodejs/description.ts';
+import { JsonError } from '../../shim/src/nodejs/description.ts';
 import {
   readPageMessage,
   readToolMessage,
@@ -12,7 +12,7 @@ import {
 const start: StartMessage = {
   type: 'start',
   node: 1,
-  program: { form: 'component', parts: [{ path: '', size: 10 }] },
+  programSize: 10,
   files: [{ path: '/a', size: 3 }],
   outputs: ['/b'],
   argv0: 'x.wasm',
@@ -64,12 +64,12 @@ const toolMessages: ToolMessage[] = [
     disk: { kv: { latency: 50 } },
   },
   { type: 'kill', node: 1 },
-  { type: 'connect', node: 1, port: 80, channel: 6 },
-  { type: 'watch-listener', watch: 2, network: 'demo', host: 'a', port: 80 },
+  { type: 'connect', request: 6, node: 1, port: 80, channel: 6 },
+  { type: 'watch-listener', request: 2, network: 'demo', host: 'a', port: 80 },
 ];
 
 const pageMessages: PageMessage[] = [
-  { type: 'ready', version: 1, problem: 'no JSPI' },
+  { type: 'ready', problem: 'no JSPI' },
   { type: 'progress', node: 1, message: 'reading a large disk' },
   { type: 'started', node: 1, name: 'n', ip: '10.0.0.1' },
   {
@@ -80,11 +80,8 @@ const pageMessages: PageMessage[] = [
     message: 'm',
     outputs: [{ path: '/b', size: 0 }],
   },
-  { type: 'connected', channel: 6 },
-  { type: 'refused', channel: 6, message: 'ECONNREFUSED' },
-  { type: 'listening', watch: 2 },
-  { type: 'faults-made', request: 5 },
-  { type: 'disk-done', request: 3, message: 'there is no such file', code: 'ENOENT' },
+  { type: 'done', request: 5, notice: 'no node has faults' },
+  { type: 'done', request: 3, message: 'there is no such file', code: 'ENOENT' },
 ];
 
 /** What arrives on the other side of the wire. */
@@ -103,25 +100,8 @@ suite('control messages', () => {
     assert.ok(name && network && ip && disk);
     const read = readToolMessage(wire(bare));
     assert.ok(read.type === 'start' && read.disk === undefined && read.name === undefined);
-    const ready = readPageMessage({ type: 'ready', version: 1 });
+    const ready = readPageMessage({ type: 'ready' });
     assert.ok(ready.type === 'ready' && ready.problem === undefined);
-  });
-
-  test('a page of the first version takes a start that asks for nothing newer, and the other way', () => {
-    // What tool and page told each other then: all of these but the last six had to be there.
-    const first = {
-      ...{ type: 'start', node: 1, program: { form: 'component', parts: [] }, files: [] },
-      ...{ outputs: [], argv0: 'p.wasm', args: [], env: {}, mounts: [] },
-      terminal: { stdin: false, stdout: false, stderr: false },
-      ...{ contents: 1, stdin: 2, stdout: 3, stderr: 4, results: 5 },
-      ...{ name: 'n', network: 'demo', ip: '10.0.0.1', disk: 'd', cacheSize: 1, trace: [] },
-    };
-    const sent = {
-      ...first,
-      ...readNode(new JsonValue(nodeFieldsOf({ ...first, args: undefined }))),
-    };
-    assert.deepEqual(wire(sent), first);
-    assert.deepEqual(readToolMessage(first), first);
   });
 
   test('every member is checked: any one of the wrong type or unknown is refused', () => {

@@ -3,8 +3,8 @@
  * travel as control frames of one {@link Multiplexer}; the tool assigns all channel ids, in the order
  * in which the messages name them. Both sides validate what they receive.
  *
- * A tool meets the pages of another version when that has started the browser. So members are added
- * only as ones that can be left out, and are left out where nobody asks for what they do.
+ * A page comes from the version of the tool that has started the browser, so a change of these
+ * messages or of ./multiplexer.ts needs a new `hostVersion` in ./host/messages.ts.
  */
 import {
   boolean,
@@ -23,22 +23,11 @@ import {
   type Reader,
 } from '../../shim/src/nodejs/description.ts';
 
-/** Raised with every incompatible change of this file or ./multiplexer.ts. */
-export const protocolVersion = 1;
-
-/**
- * Raised with every addition that a tool uses without being asked. Revision 1 has batches of frames,
- * signals, consoles and processes, and revision 2 tunnels. The tool names its revision in the page's address, and only then
- * does the page name its own: older tools refuse a member that they do not know.
- */
-export const protocolRevision = 2;
-
 const windowSize = object({ columns: integer, rows: integer });
 export type WindowSize = ReturnType<typeof windowSize>;
 
 /** Name and length of a byte string that follows on a channel, in the order of its list. */
 const sizedFile = object({ path: string, size: integer });
-export type SizedFile = ReturnType<typeof sizedFile>;
 
 const exitStatus: Reader<number> = (value) => {
   const status = integer(value);
@@ -46,18 +35,16 @@ const exitStatus: Reader<number> = (value) => {
   return status;
 };
 
-/** What the tool tells the page. */
+/**
+ * What the tool tells the page. A message with a `request`, which is a number that is unique on the
+ * connection, is answered by `done`, after the end of its `output` if it has one.
+ */
 const toolMessages = {
   /** Starts the node that its fields of a description describe. */
   start: {
     /** The tool's number of the node, unique on the connection. */
     node: integer,
-    /**
-     * How the program's parts are to be loaded: `component` has one, a plain component or core module;
-     * `adapted`, which only earlier releases of the tool send, has the glue module's source and then each
-     * core module by its name.
-     */
-    program: object({ form: oneOf('component', 'adapted'), parts: list(sizedFile) }),
+    programSize: integer,
     files: list(sizedFile),
     ...nodeFields,
     /** Offers the node a console of this size; the page may answer with `raw-mode`. */
@@ -68,7 +55,7 @@ const toolMessages = {
     publish: optional(
       list(object({ address: string, hostPort: integer, port: integer, udp: optional(boolean) })),
     ),
-    /** The channel that carries the program's parts and then each file. */
+    /** The channel that carries the program and then each file. */
     contents: integer,
     stdin: integer,
     stdout: integer,
@@ -76,11 +63,10 @@ const toolMessages = {
     /** The channel that carries the outputs' contents after `exited`. */
     results: integer,
   },
-  /** Makes faults in a network, which end with the page; answered by `faults-made`. */
+  /** Makes faults in a network, which end with the page. Done when each affected node has them. */
   faults: { request: integer, network: string, ...faultFields },
-  /** Does something with a disk; answered by `disk-done` after the end of its output. */
+  /** Does something with a disk. */
   disk: {
-    /** The tool's number of the request, unique on the connection. */
     request: integer,
     /** The method of that name of the package's `NamedDisk`. */
     operation: oneOf(
@@ -106,35 +92,30 @@ const toolMessages = {
     input: integer,
     output: integer,
   },
-  /** Lists all disks as JSON on the `output` channel; answered likewise. */
+  /** Lists all disks as JSON on the `output` channel. */
   disks: { request: integer, output: integer },
-  /** Lists the nodes of one network, or of all, as JSON on the `output` channel; answered likewise. */
-  nodes: {
-    request: integer,
-    output: integer,
-    network: optional(string),
-    processes: optional(boolean),
-  },
+  /** Lists the nodes of one network, or of all, as JSON on the `output` channel. */
+  nodes: { request: integer, output: integer, network: optional(string) },
   kill: { node: integer, signal: optional(oneOf(...signalNames)) },
   resize: { node: integer, size: windowSize },
-  /**
-   * Connects to a port the node listens on; answered by `connected` or `refused`. With `udp` the channel
-   * carries datagrams, as ./datagram-frames.ts says.
-   */
-  connect: { node: integer, port: integer, channel: integer, udp: optional(boolean) },
-  /** Answered by `listening` once some node of the network listens on host:port. */
-  'watch-listener': { watch: integer, network: string, host: string, port: integer },
+  /** Connects to a port of the node. With `udp` the channel carries ./datagram-frames.ts. */
+  connect: {
+    request: integer,
+    node: integer,
+    port: integer,
+    channel: integer,
+    udp: optional(boolean),
+  },
+  /** Done once some node of the network listens on host:port. */
+  'watch-listener': { request: integer, network: string, host: string, port: integer },
 };
 
 /** What the page tells the tool. */
 const pageMessages = {
   /** The first message; `problem` says why this browser cannot run nodes. */
-  ready: { version: integer, revision: optional(integer), problem: optional(string) },
+  ready: { problem: optional(string) },
   started: { node: integer, name: string, ip: string },
-  /**
-   * What takes noticeable time before the program starts. With the number of a `faults` request, which
-   * no node has: what its user should know of it. Older tools pass over that.
-   */
+  /** What takes noticeable time before the program starts. */
   progress: { node: integer, message: string },
   /** The node's console needs the terminal in raw mode. */
   'raw-mode': { node: integer },
@@ -148,20 +129,26 @@ const pageMessages = {
     message: optional(string),
     outputs: list(sizedFile),
   },
-  connected: { channel: integer },
-  refused: { channel: integer, message: string },
-  listening: { watch: integer },
-  /** Each node that obeys has the faults now. */
-  'faults-made': { request: integer },
-  /** `message` and the errno name `code` say why it failed; absent when it did not. */
-  'disk-done': { request: integer, message: optional(string), code: optional(string) },
+  /** `message` and the errno name `code` say why a request failed. A `notice` is for the user. */
+  done: {
+    request: integer,
+    message: optional(string),
+    code: optional(string),
+    notice: optional(string),
+  },
 };
 
 export type ToolMessage = Message<typeof toolMessages>;
 export type StartMessage = Extract<ToolMessage, { type: 'start' }>;
 export type DiskMessage = Extract<ToolMessage, { type: 'disk' }>;
+export type RequestMessage = Extract<ToolMessage, { request: number }>;
 export type PageMessage = Message<typeof pageMessages>;
 export type ExitedMessage = Extract<PageMessage, { type: 'exited' }>;
+
+/** A message to send. Its optional members may be undefined, because JSON leaves those out. */
+export type Outgoing<M> = {
+  [Key in keyof M]: undefined extends M[Key] ? M[Key] | undefined : M[Key];
+};
 
 const toolMessage = message(toolMessages);
 const pageMessage = message(pageMessages);

@@ -3,7 +3,7 @@ import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 import { setDiskDirectory } from '../../../shim/src/nodejs/index.ts';
 import { Multiplexer } from '../multiplexer.ts';
 import { NodeRunner } from '../page/node-runner.ts';
-import { protocolRevision, protocolVersion, readToolMessage } from '../protocol.ts';
+import { readToolMessage } from '../protocol.ts';
 import { Gateways } from './gateways.ts';
 import { PageConnection } from './page-connection.ts';
 import type { Session } from './session.ts';
@@ -19,7 +19,7 @@ export class LocalSession implements Pick<Session, keyof Session> {
     setDiskDirectory(diskDirectory);
     // Frames arrive in a later microtask: as with a socket, no sender sees the answer within its call.
     const socket = Object.assign(new EventEmitter(), {
-      send: (frame: Uint8Array) => queueMicrotask(() => multiplexer.receive(frame)),
+      send: (frame: Uint8Array<ArrayBuffer>) => queueMicrotask(() => multiplexer.receive(frame)),
       terminate: () => undefined,
     });
     const multiplexer = new Multiplexer(
@@ -28,7 +28,7 @@ export class LocalSession implements Pick<Session, keyof Session> {
     );
     this.#runner = new NodeRunner(multiplexer, { workerUrl });
     this.#connection = new PageConnection(socket);
-    multiplexer.control({ type: 'ready', version: protocolVersion, revision: protocolRevision });
+    multiplexer.control({ type: 'ready' });
   }
 
   complete(description: NodeDescription): Promise<NodeDescription> {

@@ -7,16 +7,15 @@ import {
 import type { SignalName } from '../../../shim/src/index.ts';
 import { deferred, type Deferred } from '../deferred.ts';
 import { messageOf, ToolError, toolStatus } from '../errors.ts';
-import { Multiplexer, ProtocolError, readSized, writeAll } from '../multiplexer.ts';
-import type { Channel } from '../multiplexer.ts';
+import { Multiplexer, ProtocolError, readSized, writeAll, type Channel } from '../multiplexer.ts';
 import type { Publication } from '../options.ts';
-import type { PreparedProgram } from '../program.ts';
 import {
-  protocolVersion,
   readPageMessage,
   type DiskMessage,
   type ExitedMessage,
+  type Outgoing,
   type PageMessage,
+  type RequestMessage,
   type ToolMessage,
   type WindowSize,
 } from '../protocol.ts';
@@ -33,7 +32,7 @@ export interface ExpectedSocket {
 
 /** What a connection uses of its WebSocket. */
 export interface PageSocket {
-  send(frame: Uint8Array): void;
+  send(frame: Uint8Array<ArrayBuffer>): void;
   on(event: 'message', listener: (data: unknown) => void): unknown;
   on(event: 'error' | 'close', listener: (code: unknown, reason: Buffer) => void): unknown;
   terminate(): void;
@@ -41,7 +40,7 @@ export interface PageSocket {
 
 /** What a node is started with besides its description. */
 export interface NodeParts {
-  program: PreparedProgram;
+  program: Uint8Array;
   /** Absolute guest paths and their contents; a path that ends in `/` makes a directory. */
   files?: ReadonlyMap<string, Uint8Array>;
   /** The node's published ports. */
@@ -76,7 +75,7 @@ export interface RemoteNode {
   /** Resolves, never rejects, when the node has ended; also when its page was lost. */
   readonly exited: Promise<NodeExit>;
   kill(): void;
-  /** Sends a signal. @returns false if the node has ended, or its page is too old for signals */
+  /** Sends a signal. @returns false if the node has ended */
   signal(name: SignalName): boolean;
   resize(size: WindowSize): void;
   /**
@@ -95,7 +94,7 @@ export interface DiskRequest {
   /** To be read to its end. */
   readonly output: ReadableStream<Uint8Array>;
   /** Resolves after the output's end. @throws RemoteError when it failed, ToolError without a page */
-  readonly done: Promise<undefined>;
+  readonly done: Promise<unknown>;
 }
 
 /** A failure in the page, with its errno name where it has one. */
@@ -123,14 +122,10 @@ export class PageConnection {
   readonly #expectSocket: (() => ExpectedSocket) | undefined;
   readonly #multiplexer: Multiplexer;
   readonly #nodes = new Map<number, NodeRecord>();
-  readonly #connects = new Map<number, Deferred<undefined>>();
-  readonly #watches = new Map<number, () => void>();
-  readonly #requests = new Map<number, Deferred<undefined>>();
-  /** Take what is to be known of a request, by its number. */
-  readonly #notices = new Map<number, (message: string) => void>();
+  /** Each resolves to the notice that the page has for the user, if it has one. */
+  readonly #requests = new Map<number, Deferred<string | undefined>>();
   readonly #ready = deferred<undefined>();
   readonly #ended = deferred<never>();
-  #revision = 0;
   #nextNumber = 1;
   #lost: string | undefined;
 
@@ -150,7 +145,7 @@ export class PageConnection {
     socket.on('message', (data) => {
       try {
         // cast: with the default binaryType, `ws` hands over messages as one Buffer.
-        this.#multiplexer.receive(data as Buffer);
+        this.#multiplexer.receive(data as Buffer<ArrayBuffer>);
       } catch (error) {
         if (!(error instanceof ProtocolError) && !(error instanceof JsonError)) throw error;
         this.end(`its page sent an invalid message: ${error.message}`);
@@ -160,11 +155,7 @@ export class PageConnection {
     socket.on('close', (_code, reason) => {
       const detail = reason.toString();
       if (detail !== '') {
-        // It understands every message, unless an older tool has started its browser.
-        this.end(
-          `the profile is in use by another version of backtab, which cannot do this (${detail}); ` +
-            'stop it first, or use another --profile',
-        );
+        this.end(`its page has refused a message: ${detail}`);
       } else {
         // A page that says nothing went down with its tab, its browser or the host of both, which the
         // session hears of in a moment.
@@ -176,11 +167,6 @@ export class PageConnection {
   /** Resolves when the page can run nodes. @throws ToolError when its browser cannot */
   get ready(): Promise<undefined> {
     return this.#ready.promise;
-  }
-
-  /** The page's revision of the protocol, once it is ready. */
-  get revision(): number {
-    return this.#revision;
   }
 
   /** Never resolves. @throws ToolError with the reason when the connection has ended */
@@ -197,37 +183,25 @@ export class PageConnection {
     this.#ready.reject(lost);
     this.#ended.reject(lost);
     for (const node of [...this.#nodes.values()]) node.lost(reason);
-    for (const waiting of [...this.#connects.values(), ...this.#requests.values()]) {
-      waiting.reject(lost);
-    }
+    for (const waiting of this.#requests.values()) waiting.reject(lost);
     this.#socket.terminate();
   }
 
-  #send(message: ToolMessage): void {
+  #send(message: Outgoing<ToolMessage>): void {
     this.#multiplexer.control(message);
   }
 
   #handle(message: PageMessage): void {
     switch (message.type) {
       case 'ready':
-        if (message.version !== protocolVersion) {
-          this.end(
-            'its page belongs to another version of backtab; stop the other runs on this profile first',
-          );
-        } else if (message.problem !== undefined) {
-          this.#ready.reject(new ToolError(message.problem));
-        } else {
-          this.#revision = message.revision ?? 0;
-          if (this.#revision >= 1) this.#multiplexer.startBatching();
-          this.#ready.resolve(undefined);
-        }
+        if (message.problem === undefined) this.#ready.resolve(undefined);
+        else this.#ready.reject(new ToolError(message.problem));
         break;
       case 'started':
         this.#nodes.get(message.node)?.started({ name: message.name, ip: message.ip });
         break;
       case 'progress':
         this.#nodes.get(message.node)?.progress(message.message);
-        this.#notices.get(message.node)?.(message.message);
         break;
       case 'raw-mode':
         this.#nodes.get(message.node)?.enterRawMode();
@@ -238,27 +212,10 @@ export class PageConnection {
       case 'exited':
         this.#nodes.get(message.node)?.exited(message);
         break;
-      case 'connected':
-        this.#connects.get(message.channel)?.resolve(undefined);
-        this.#connects.delete(message.channel);
-        break;
-      case 'refused':
-        this.#connects.get(message.channel)?.reject(new ToolError(message.message));
-        this.#connects.delete(message.channel);
-        break;
-      case 'listening':
-        this.#watches.get(message.watch)?.();
-        this.#watches.delete(message.watch);
-        break;
-      case 'faults-made':
-        this.#requests.get(message.request)?.resolve(undefined);
-        this.#requests.delete(message.request);
-        this.#notices.delete(message.request);
-        break;
-      case 'disk-done': {
+      case 'done': {
         const request = this.#requests.get(message.request);
         this.#requests.delete(message.request);
-        if (message.message === undefined) request?.resolve(undefined);
+        if (message.message === undefined) request?.resolve(message.notice);
         else request?.reject(new RemoteError(message.message, message.code));
         break;
       }
@@ -270,62 +227,46 @@ export class PageConnection {
    *
    * @throws ToolError when the page is lost
    */
-  watchListener(network: string, host: string, port: number): Promise<void> {
-    const watch = this.#nextNumber++;
-    const listening = new Promise<void>((resolve) => {
-      this.#watches.set(watch, resolve);
-      this.#send({ type: 'watch-listener', watch, network, host, port });
-    });
-    return Promise.race([listening, this.ended]);
+  async watchListener(network: string, host: string, port: number): Promise<void> {
+    await this.#ask((request) => ({ type: 'watch-listener', request, network, host, port }));
   }
 
   /**
    * Makes faults in a network until the page ends. Resolves when each node that obeys has them.
    *
-   * @param notice is told when there is none
+   * @returns a notice for the user if there is none
    */
-  makeFaults(
-    network: string,
-    faults: FaultList,
-    notice?: (message: string) => void,
-  ): Promise<undefined> {
-    const { request, done } = this.#expectAnswer();
-    if (notice) this.#notices.set(request, notice);
-    this.#send({ type: 'faults', request, network, ...faults });
-    return done;
+  makeFaults(network: string, faults: FaultList): Promise<string | undefined> {
+    return this.#ask((request) => ({ type: 'faults', request, network, ...faults }));
   }
 
   /** Does something with a disk; see {@link DiskMessage}. */
   disk(
-    work: Omit<DiskMessage, 'type' | 'request' | 'input' | 'output'>,
+    work: Omit<Outgoing<DiskMessage>, 'type' | 'request' | 'input' | 'output'>,
   ): DiskRequest & { input: WritableStream<Uint8Array> } {
     const input = this.#multiplexer.openNext('send');
     const request = this.request((ids) => ({ type: 'disk', ...work, ...ids, input: input.id }));
     return { ...request, input: input.channel.writable };
   }
 
-  /** Lists the disks of the profile, as JSON. */
-  disks(): DiskRequest {
-    return this.request((ids) => ({ type: 'disks', ...ids }));
-  }
-
   /** Sends a request that the page answers on an output channel. */
-  request(message: (ids: { request: number; output: number }) => ToolMessage): DiskRequest {
-    const { request, done } = this.#expectAnswer();
-    const { id, channel } = this.#multiplexer.openNext('receive');
-    this.#send(message({ request, output: id }));
-    return { output: channel.readable, done };
+  request(
+    message: (ids: { request: number; output: number }) => Outgoing<RequestMessage>,
+  ): DiskRequest {
+    const { id: output, channel } = this.#multiplexer.openNext('receive');
+    return { output: channel.readable, done: this.#ask((request) => message({ request, output })) };
   }
 
-  /** A new request's number, and what its answer settles. */
-  #expectAnswer(): { request: number; done: Promise<undefined> } {
+  /** Sends a request with a new number, and returns its answer. */
+  #ask(message: (request: number) => Outgoing<RequestMessage>): Promise<string | undefined> {
     const request = this.#nextNumber++;
-    const done = deferred<undefined>();
+    const done = deferred<string | undefined>();
     // Whoever reads the output first learns of a failure later.
     done.promise.catch(() => undefined);
     this.#requests.set(request, done);
     if (this.#lost !== undefined) done.reject(new ToolError(this.#lost));
-    return { request, done: done.promise };
+    this.#send(message(request));
+    return done.promise;
   }
 
   /** Starts a node in the page. */
@@ -375,26 +316,23 @@ export class PageConnection {
     if (this.#lost !== undefined) lost(this.#lost);
 
     const files = [...(options.files ?? [])];
-    const { form, parts } = options.program;
-    const consoleSize = this.#revision >= 1 ? options.console?.size : undefined;
-    const { publish = [] } = options;
-    const hasTunnel = publish.some(({ udp }) => udp !== true) && this.#revision >= 2;
+    const { program, publish = [] } = options;
+    const consoleSize = options.console?.size;
+    const hasTunnel = publish.some(({ udp }) => udp !== true);
     const tunnel = hasTunnel ? this.#expectSocket?.() : undefined;
     const exiting = deferred<undefined>();
     const join =
       tunnel &&
       joinerOf(tunnel.socket, started.promise, exited.promise, () => exiting.resolve(undefined));
-    const sized = (list: readonly (readonly [string, Uint8Array])[]) =>
-      list.map(([path, bytes]) => ({ path, size: bytes.length }));
     this.#send({
       type: 'start',
       node,
       ...description,
-      ...(consoleSize && { console: consoleSize }),
-      ...(tunnel && { tunnel: tunnel.address }),
+      console: consoleSize,
+      tunnel: tunnel?.address,
       ...(this.#expectSocket === undefined && { publish }),
-      program: { form, parts: sized(parts) },
-      files: sized(files),
+      programSize: program.length,
+      files: files.map(([path, bytes]) => ({ path, size: bytes.length })),
       contents: contents.id,
       stdin: stdin.id,
       stdout: stdout.id,
@@ -402,10 +340,8 @@ export class PageConnection {
       results: results.id,
     });
     // A failure here is the connection's end, which `exited` reports.
-    writeAll(
-      contents.channel.writable,
-      [...parts, ...files].map(([, bytes]) => bytes),
-    ).catch(() => undefined);
+    const bytes = [program, ...files.map(([, file]) => file)];
+    writeAll(contents.channel.writable, bytes).catch(() => undefined);
 
     return {
       stdin: stdin.channel.writable,
@@ -416,7 +352,7 @@ export class PageConnection {
       exited: exited.promise,
       kill: () => this.#send({ type: 'kill', node }),
       signal: (signal) => {
-        if (this.#revision < 1 || !this.#nodes.has(node)) return false;
+        if (!this.#nodes.has(node)) return false;
         this.#send({ type: 'kill', node, signal });
         return true;
       },
@@ -425,11 +361,7 @@ export class PageConnection {
       },
       connect: async (port, udp) => {
         const { id, channel } = multiplexer.openNext('both');
-        const answered = deferred<undefined>();
-        this.#connects.set(id, answered);
-        if (this.#lost !== undefined) answered.reject(new ToolError(this.#lost));
-        this.#send({ type: 'connect', node, port, channel: id, ...(udp && { udp }) });
-        await answered.promise;
+        await this.#ask((request) => ({ type: 'connect', request, node, port, channel: id, udp }));
         return channel;
       },
       // Faults are made in the network, which a tunnel bypasses.

@@ -60,7 +60,7 @@ export class RemoteDisk {
 
   /** All disks of the profile. */
   static async all(page: PageConnection): Promise<readonly DiskSummary[]> {
-    return list(summary)(await jsonOf(page.disks()));
+    return list(summary)(await jsonOf(page.request((ids) => ({ type: 'disks', ...ids }))));
   }
 
   async stat(path: string): Promise<DiskEntry> {
@@ -95,7 +95,7 @@ export class RemoteDisk {
     operation: 'write' | 'import',
     path: string,
     encoding?: string,
-  ): { input: WritableStream<Uint8Array>; done: Promise<undefined> } {
+  ): DiskRequest & { input: WritableStream<Uint8Array> } {
     return this.#start(operation, path, false, encoding);
   }
 
@@ -113,9 +113,8 @@ export class RemoteDisk {
     recursive = false,
     encoding?: string,
   ): DiskRequest & { input: WritableStream<Uint8Array> } {
-    const { network, disk } = { network: this.#network, disk: this.#disk };
-    const work = { operation, network, disk, path, recursive };
-    return this.#page.disk(encoding === undefined ? work : { ...work, encoding });
+    const [network, disk] = [this.#network, this.#disk];
+    return this.#page.disk({ operation, network, disk, path, recursive, encoding });
   }
 
   #ask(

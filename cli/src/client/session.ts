@@ -3,7 +3,6 @@ import { browserTitle } from '../browsers.ts';
 import { deferred } from '../deferred.ts';
 import { ToolError } from '../errors.ts';
 import type { Profile } from '../host/profile.ts';
-import { protocolRevision } from '../protocol.ts';
 import { ArchiveServer } from './archive-server.ts';
 import { Gateways } from './gateways.ts';
 import { HostConnection } from './host-connection.ts';
@@ -50,11 +49,7 @@ export class Session {
     const { address, connection } = this.#pages.expect();
     const ended = deferred<never>();
     ended.promise.catch(() => undefined);
-    const fragment = new URLSearchParams({
-      server: address,
-      title,
-      revision: `${protocolRevision}`,
-    });
+    const fragment = new URLSearchParams({ server: address, title });
     await this.#host.openTab(`/#${fragment.toString()}`, (message) => {
       ended.reject(new ToolError(message));
       void connection.then((page) => page.end(message));

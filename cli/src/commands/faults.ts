@@ -40,7 +40,8 @@ export function makeFaults(options: FaultOptions): Promise<number> {
     );
   }
   return withPage(options, true, async (page) => {
-    await page.makeFaults(network, faults, report);
+    const notice = await page.makeFaults(network, faults);
+    if (notice !== undefined) report(notice);
     report(`the network "${network}" has these faults until this command ends`);
     const over = new Promise<number>((resolve) => {
       if (options.for !== undefined) setTimeout(() => resolve(0), options.for);

@@ -65,8 +65,7 @@ export function ps(options: PsOptions): Promise<number> {
   if (!isInUse(profileDirectory(options))) return show([], options);
   const { network } = options;
   return withPage(options, false, async (page) => {
-    const wishes = { ...(network && { network }), ...(page.revision >= 1 && { processes: true }) };
-    const answer = page.request((ids) => ({ type: 'nodes', ...ids, ...wishes }));
+    const answer = page.request((ids) => ({ type: 'nodes', ...ids, network }));
     return show(list(nodeStatus)(await jsonOf(answer)), options);
   });
 }

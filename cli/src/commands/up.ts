@@ -14,7 +14,7 @@ import { deferred } from '../deferred.ts';
 import { ToolError, toolStatus } from '../errors.ts';
 import { checkMounts, readGuestFiles } from '../guest-files.ts';
 import type { NatsCredentials, SecretFile } from '../nats-credentials.ts';
-import { prepareProgram, type PreparedProgram } from '../program.ts';
+import { prepareProgram } from '../program.ts';
 import { openSession, type AnySession, type RuntimeOptions } from '../runtime.ts';
 import { readTextFile } from '../text-file.ts';
 import { killNode } from './farewell.ts';
@@ -52,7 +52,7 @@ export async function up(
     );
   }
 
-  const programs = new Map<string, PreparedProgram>();
+  const programs = new Map<string, Uint8Array>();
   for (const { path, description } of cluster.nodes) {
     checkMounts(description, options);
     if (!programs.has(path)) programs.set(path, prepareProgram(path));
@@ -85,7 +85,7 @@ export async function up(
 class ClusterRun {
   readonly #cluster: Cluster;
   readonly #session: AnySession;
-  readonly #programs: ReadonlyMap<string, PreparedProgram>;
+  readonly #programs: ReadonlyMap<string, Uint8Array>;
   readonly #published: ReadonlyMap<ClusterNode, ListeningPort[]>;
   /** Each node's end, by its name; resolves to its exit status. */
   readonly #ends = new Map<string, Promise<number>>();
@@ -106,7 +106,7 @@ class ClusterRun {
   constructor(
     cluster: Cluster,
     session: AnySession,
-    programs: ReadonlyMap<string, PreparedProgram>,
+    programs: ReadonlyMap<string, Uint8Array>,
     published: ReadonlyMap<ClusterNode, ListeningPort[]>,
     trace: readonly string[] | undefined,
   ) {

@@ -8,8 +8,8 @@ import {
   type Message,
 } from '../../../shim/src/nodejs/description.ts';
 
-/** Raised with every incompatible change, so that a host that still runs is not misunderstood. */
-export const hostVersion = 1;
+/** Raised with every change of these messages or of ../protocol.ts: another version's host may still run. */
+export const hostVersion = 2;
 
 /** The path on the profile's origin where clients connect. */
 export const controlPath = '/control';

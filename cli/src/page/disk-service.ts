@@ -1,29 +1,22 @@
-import { listDisks, openDisk, type NamedDisk } from '../../../shim/src/index.ts';
-import type { Multiplexer } from '../multiplexer.ts';
+import { openDisk, type NamedDisk } from '../../../shim/src/index.ts';
 import type { DiskMessage } from '../protocol.ts';
-import { answer, type Result } from './answer.ts';
+
+/** What comes out of an operation: bytes, a value that JSON can hold, or nothing. */
+export type Result = ReadableStream<Uint8Array> | object | undefined;
 
 /** Does with a disk what the tool asks for. */
-export async function serveDisk(message: DiskMessage, multiplexer: Multiplexer): Promise<void> {
-  const input = multiplexer.open(message.input, 'receive').readable;
-  await answer(message, multiplexer, async () => {
-    const disk = openDisk(message.disk, { network: message.network });
-    try {
-      return await perform(disk, message, input);
-    } finally {
-      // The tool stops sending what nobody has taken.
-      if (!input.locked) await input.cancel();
-      await disk.close();
-    }
-  });
-}
-
-/** Tells the tool which disks there are. */
-export async function serveDisks(
-  message: { request: number; output: number },
-  multiplexer: Multiplexer,
-): Promise<void> {
-  await answer(message, multiplexer, listDisks);
+export async function serveDisk(
+  message: DiskMessage,
+  input: ReadableStream<Uint8Array>,
+): Promise<Result> {
+  const disk = openDisk(message.disk, { network: message.network });
+  try {
+    return await perform(disk, message, input);
+  } finally {
+    // The tool stops sending what nobody has taken.
+    if (!input.locked) await input.cancel();
+    await disk.close();
+  }
 }
 
 async function perform(

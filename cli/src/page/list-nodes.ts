@@ -5,13 +5,10 @@ import type { NodeStatus } from '../node-status.ts';
 const attempts = 8;
 
 /** The nodes of one network, or of all, by network and address. */
-export async function listNodes(
-  only: string | undefined,
-  withProcesses: boolean,
-): Promise<NodeStatus[]> {
+export async function listNodes(only: string | undefined): Promise<NodeStatus[]> {
   const names = only === undefined ? await listNetworks() : [only];
   const nodes = (await Promise.all(names.map(nodesOf))).flat();
-  return withProcesses ? Promise.all(nodes.map(addProcesses)) : nodes;
+  return Promise.all(nodes.map(addProcesses));
 }
 
 async function addProcesses(node: NodeStatus): Promise<NodeStatus> {

@@ -1,9 +1,9 @@
 import {
   DEFAULT_NETWORK,
   Faults,
+  listDisks,
   network as networkOf,
   spawn,
-  type AdaptedProgram,
   type Network,
   type Node,
   type SignalName,
@@ -12,30 +12,16 @@ import { errorCode, messageOf } from '../errors.ts';
 import { ChannelReset, readSized, writeAll, type Multiplexer } from '../multiplexer.ts';
 import type {
   ExitedMessage,
+  Outgoing,
   PageMessage,
-  SizedFile,
+  RequestMessage,
   StartMessage,
   ToolMessage,
 } from '../protocol.ts';
-import { answer } from './answer.ts';
 import { openFlow } from './datagram-flow.ts';
-import { serveDisk, serveDisks } from './disk-service.ts';
+import { serveDisk, type Result } from './disk-service.ts';
 import { listNodes } from './list-nodes.ts';
 import type { NodeView } from './node-view.ts';
-
-/** Puts together what `adapt` made: the glue, then the core modules. */
-function adaptedProgram(
-  parts: readonly SizedFile[],
-  [glue, ...modules]: readonly Uint8Array<ArrayBuffer>[],
-): AdaptedProgram {
-  return {
-    kind: 'adapted',
-    glue: new TextDecoder().decode(glue),
-    modules: Object.fromEntries(
-      modules.map((bytes, index) => [parts[index + 1]?.path ?? '', bytes]),
-    ),
-  };
-}
 
 /** Where a {@link NodeRunner} runs. */
 export interface RunnerOptions {
@@ -64,41 +50,65 @@ export class NodeRunner {
       case 'start':
         void this.#start(message);
         break;
-      case 'faults':
-        void this.#makeFaults(message);
-        break;
-      case 'disk':
-        void serveDisk(message, this.#multiplexer);
-        break;
-      case 'disks':
-        void serveDisks(message, this.#multiplexer);
-        break;
-      case 'nodes':
-        void answer(message, this.#multiplexer, () =>
-          listNodes(message.network, message.processes === true),
-        );
-        break;
       case 'kill':
         this.#kill(message.node, message.signal);
         break;
       case 'resize':
         this.#nodes.get(message.node)?.node.resize(message.size.columns, message.size.rows);
         break;
-      case 'connect':
-        void this.#connect(message);
-        break;
-      case 'watch-listener': {
-        const { watch, network, host, port } = message;
-        void this.#network(network)
-          .waitForListener(host, port)
-          .then(() => this.#send({ type: 'listening', watch }));
-        break;
-      }
+      default:
+        this.#serve(message).then(
+          (notice) => this.#send({ type: 'done', request: message.request, notice }),
+          (error: unknown) => {
+            const failure = { message: messageOf(error), code: errorCode(error) };
+            this.#send({ type: 'done', request: message.request, ...failure });
+          },
+        );
     }
   }
 
-  async #makeFaults(message: Extract<ToolMessage, { type: 'faults' }>): Promise<void> {
-    const { request, network } = message;
+  /** Opens the request's channels before it awaits anything. @returns a notice for the user */
+  async #serve(message: RequestMessage): Promise<string | undefined> {
+    switch (message.type) {
+      case 'faults':
+        return this.#makeFaults(message);
+      case 'disk': {
+        const input = this.#multiplexer.open(message.input, 'receive').readable;
+        return this.#output(message.output, () => serveDisk(message, input));
+      }
+      case 'disks':
+        return this.#output(message.output, listDisks);
+      case 'nodes':
+        return this.#output(message.output, () => listNodes(message.network));
+      case 'connect':
+        return this.#connect(message);
+      case 'watch-listener':
+        await this.#network(message.network).waitForListener(message.host, message.port);
+        return undefined;
+    }
+  }
+
+  /** Sends the result of `work` on a channel. */
+  async #output(channel: number, work: () => Promise<Result>): Promise<undefined> {
+    const output = this.#multiplexer.open(channel, 'send').writable;
+    try {
+      const result = await work();
+      const bytes =
+        result instanceof ReadableStream
+          ? result
+          : new Blob(result === undefined ? [] : [JSON.stringify(result)]).stream();
+      await bytes.pipeTo(output, { preventAbort: true });
+    } catch (error) {
+      // The output ends in order, since the answer says that it is not whole.
+      await output.close().catch(() => undefined);
+      throw error;
+    }
+  }
+
+  async #makeFaults(
+    message: Extract<ToolMessage, { type: 'faults' }>,
+  ): Promise<string | undefined> {
+    const { network } = message;
     const faults = new Faults(network);
     await Promise.all([
       ...message.cut.map((nodes) => faults.cut(...nodes)),
@@ -107,16 +117,11 @@ export class NodeRunner {
       ...message.freeze.map((node) => faults.freeze(...node)),
       ...Object.entries(message.disk).map(([disk, wrong]) => faults.disk(disk, wrong)),
     ]);
-    if (faults.nodes === 0) {
-      this.#send({
-        type: 'progress',
-        node: request,
-        message:
-          `no node of the network "${network}" has fault injection enabled yet: ` +
-          'start one with "backtab run --faults" and the same --profile and --network',
-      });
-    }
-    this.#send({ type: 'faults-made', request });
+    if (faults.nodes > 0) return undefined;
+    return (
+      `no node of the network "${network}" has fault injection enabled yet: ` +
+      'start one with "backtab run --faults" and the same --profile and --network'
+    );
   }
 
   #kill(number: number, signal: SignalName | undefined): void {
@@ -139,7 +144,7 @@ export class NodeRunner {
   }
 
   /** Connects a channel to a node's port. Half-closes and resets pass in both directions. */
-  async #connect(message: Extract<ToolMessage, { type: 'connect' }>): Promise<void> {
+  async #connect(message: Extract<ToolMessage, { type: 'connect' }>): Promise<undefined> {
     const { node: number, port, channel: id } = message;
     const channel = this.#multiplexer.open(id, 'both');
     try {
@@ -150,17 +155,16 @@ export class NodeRunner {
       const { readable, writable } = await (message.udp === true
         ? openFlow(network, ip, port)
         : new network.TCPSocket(ip, port).opened);
-      this.#send({ type: 'connected', channel: id });
       // Each ends with its sender's end-of-stream, or by a reset, which passes to the other side.
       channel.readable.pipeTo(writable).catch(() => undefined);
       readable.pipeTo(channel.writable).catch(() => undefined);
     } catch (error) {
       channel.fail(new ChannelReset(messageOf(error)));
-      this.#send({ type: 'refused', channel: id, message: messageOf(error) });
+      throw error;
     }
   }
 
-  #send(message: PageMessage): void {
+  #send(message: Outgoing<PageMessage>): void {
     this.#multiplexer.control(message);
   }
 
@@ -194,14 +198,8 @@ export class NodeRunner {
 
     let node: Node;
     try {
-      const { form, parts } = message.program;
-      const received = await readSized(
-        contents.readable,
-        [...parts, ...message.files].map(({ size }) => size),
-      );
-      const files = received.splice(parts.length);
-      const program = form === 'component' ? received[0] : adaptedProgram(parts, received);
-      if (!program) throw new Error('the program has no parts');
+      const sizes = [message.programSize, ...message.files.map(({ size }) => size)];
+      const [program = new Uint8Array(), ...files] = await readSized(contents.readable, sizes);
       if (this.#killed.has(message.node)) {
         await Promise.all([stdout.writable.close(), stderr.writable.close()]);
         exit({ status: 137, reason: 'killed' });

@@ -2,7 +2,7 @@
 import { browserProblem } from '../../../shim/src/index.ts';
 import { messageOf } from '../errors.ts';
 import { Multiplexer } from '../multiplexer.ts';
-import { protocolRevision, protocolVersion, readToolMessage } from '../protocol.ts';
+import { readToolMessage } from '../protocol.ts';
 import { NodeRunner } from './node-runner.ts';
 import { NodeView } from './node-view.ts';
 
@@ -18,22 +18,14 @@ const socket = new WebSocket(required(parameters.get('server'), 'server'));
 socket.binaryType = 'arraybuffer';
 
 const multiplexer: Multiplexer = new Multiplexer(
-  // A frame is an array of its own, never over shared memory.
-  (frame) => socket.send(frame as Uint8Array<ArrayBuffer>),
+  (frame) => socket.send(frame),
   (message) => runner.handle(readToolMessage(message)),
 );
 const main = document.querySelector('main');
 if (!main) throw new Error('the page has no <main>');
 const runner = new NodeRunner(multiplexer, { createView: (title) => new NodeView(main, title) });
 
-socket.onopen = () => {
-  multiplexer.control({
-    type: 'ready',
-    version: protocolVersion,
-    ...(parameters.has('revision') && { revision: protocolRevision }),
-    problem: browserProblem(),
-  });
-};
+socket.onopen = () => multiplexer.control({ type: 'ready', problem: browserProblem() });
 socket.onmessage = (event: MessageEvent<ArrayBuffer>) => {
   try {
     multiplexer.receive(new Uint8Array(event.data));

@@ -70,10 +70,6 @@ function readBytes(path: string): Uint8Array {
   }
 }
 
-function readProgram(path: string): Uint8Array {
-  return prepareProgram(path).parts[0]?.[1] ?? new Uint8Array();
-}
-
 function ofProgram(
   path: string,
   args: readonly string[],
@@ -84,7 +80,7 @@ function ofProgram(
   const name = argv0.replace(/\.wasm$/, '').replaceAll('_', '-');
   const node = {
     ...{ name: isName(name) ? name : 'program', argv0, args, mounts: archive },
-    program: readProgram(path),
+    program: prepareProgram(path),
     env: Object.fromEntries(env),
     files: Object.fromEntries(readGuestFiles(file, dir)),
   };
@@ -98,7 +94,7 @@ function ofCluster(text: string, path: string): SimulationOptions {
       `${path}: "faults" is for "backtab up"; remove it, and choose the simulation's with --faults`,
     );
   }
-  const programs = new Map(nodes.map((node) => [node.path, readProgram(node.path)]));
+  const programs = new Map(nodes.map((node) => [node.path, prepareProgram(node.path)]));
   const ofNode = ({ description, ...node }: ClusterNode): SimNodeOptions => ({
     ...description,
     // The simulator refuses it by name.

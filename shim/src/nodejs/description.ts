@@ -44,6 +44,17 @@ export { fetchUrl } from '../urls.ts';
 /** @internal */
 export { Batcher, splitBatch } from '../net/outside/batches.ts';
 /** @internal */
+export {
+  numberIn,
+  packetOf,
+  packetOfNumber,
+  packetType,
+  parsePacket,
+  type Packet,
+} from '../net/outside/wisp.ts';
+/** @internal */
+export { concatenate } from '../concatenate.ts';
+/** @internal */
 export { RealHost } from '../host/real-host.ts';
 /** @internal */
 export { allowsLinkTarget, nameProblem } from './host-directory/names.ts';
