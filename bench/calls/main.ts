@@ -3,14 +3,11 @@
  * on the same component and the same host objects, in one worker, in Chromium and Firefox. Prints
  * a table and writes build/bench/calls.json.
  */
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { transpileBytes } from '@bytecodealliance/jco-transpile';
-import { build } from 'esbuild';
 import type { Page } from 'puppeteer-core';
-import { askWorker, inBrowsers } from '../support/in-browsers.ts';
-import { median, output, save, table } from '../support/report.ts';
+import { root } from '../../tests/e2e/support/tool.ts';
+import { bundleWorker, compile, transpile } from '../support/build.ts';
+import { askWorker, inBrowsers, inTab } from '../support/in-browsers.ts';
+import { median, save, table } from '../support/report.ts';
 import { operations } from './operations.ts';
 import type { Binding } from './operations.ts';
 import type { Request } from './worker.ts';
@@ -24,50 +21,25 @@ interface CallFigures {
   readonly jco: number;
 }
 
-const root = join(import.meta.dirname, '../..');
 const rounds = 3;
 
-async function buildFiles(): Promise<Map<string, string | Uint8Array>> {
-  mkdirSync(output, { recursive: true });
-  const program = join(output, 'calls.wasm');
-  execFileSync(join(root, 'backtab'), [
-    'c++',
-    ...['-std=c++20', '-O2', '-fno-exceptions', '-fno-rtti', '-Wall', '-Wextra', '-Werror'],
-    ...[join(import.meta.dirname, 'calls.cc'), '-o', program],
-  ]);
-  const component = readFileSync(program);
-  const transpiled = await transpileBytes(component, {
-    name: 'calls',
-    instantiation: 'async',
-    asyncMode: 'jspi',
-    asyncImports: [
-      'wasi:io/poll#poll',
-      'wasi:io/poll#[method]pollable.block',
-      'wasi:io/streams#[method]output-stream.blocking-flush',
-    ],
-    asyncExports: ['wasi:cli/run#run', 'run'],
-    nodejsCompat: false,
-    bindgenEnableWasmExnref: true,
-  });
-  const worker = await build({
-    entryPoints: [join(import.meta.dirname, 'worker.ts')],
-    bundle: true,
-    format: 'esm',
-    write: false,
-  });
-  const files = new Map<string, string | Uint8Array>([
-    ['worker.js', worker.outputFiles[0]?.text ?? ''],
-    ['calls.wasm', component],
-  ]);
-  for (const [name, contents] of Object.entries(transpiled.files)) {
-    files.set(`jco/${name}`, contents);
-  }
-  return files;
-}
+const program = compile('calls/calls.cc', 'calls/calls.wasm', root, [
+  '-fno-exceptions',
+  '-fno-rtti',
+]);
+await transpile(program, 'calls', {
+  asyncMode: 'jspi',
+  asyncImports: [
+    'wasi:io/poll#poll',
+    'wasi:io/poll#[method]pollable.block',
+    'wasi:io/streams#[method]output-stream.blocking-flush',
+  ],
+  asyncExports: ['wasi:cli/run#run', 'run'],
+});
+const worker = await bundleWorker('calls/worker');
 
 async function measureIn(page: Page): Promise<CallFigures[]> {
-  const measure = (request: Request): Promise<number> =>
-    askWorker<number>(page, 'worker.js', request);
+  const measure = (request: Request): Promise<number> => askWorker<number>(page, worker, request);
   const figures: CallFigures[] = [];
   for (const { name, title } of operations) {
     const times: Record<Binding, number[]> = { bare: [], backtab: [], jco: [] };
@@ -87,7 +59,7 @@ async function measureIn(page: Page): Promise<CallFigures[]> {
   return figures;
 }
 
-const figures = await inBrowsers(await buildFiles(), measureIn);
+const figures = await inBrowsers((pages) => inTab(pages, measureIn));
 save('calls', figures);
 for (const [browser, rows] of Object.entries(figures)) {
   console.log(

@@ -11,6 +11,7 @@ import { loadProgram } from '../../shim/src/wasi/program.ts';
 import { createRandom } from '../../shim/src/wasi/random.ts';
 import { runCommand } from '../../shim/src/wasi/command/run-command.ts';
 import { nanosecondsPer } from '../support/time.ts';
+import { answerWith, instantiateByJco } from '../support/worker.ts';
 import { bareOperation } from './bare.ts';
 import { ExitedError, jcoImports } from './jco-host.ts';
 import type { Binding, Operation } from './operations.ts';
@@ -26,13 +27,7 @@ const always: Readiness = {
   watch: () => () => undefined,
 };
 
-self.onmessage = (event: MessageEvent<Request>): void => {
-  void measure(event.data).then(
-    (nanoseconds) => self.postMessage(nanoseconds),
-    (error: unknown) =>
-      self.postMessage(error instanceof Error ? `${error.message}\n${error.stack ?? ''}` : error),
-  );
-};
+answerWith(measure);
 
 async function measure({ binding, operation }: Request): Promise<number> {
   if (binding === 'bare') {
@@ -64,7 +59,7 @@ async function measure({ binding, operation }: Request): Promise<number> {
     ...createFilesystem({ host: testHost, mounts: [{ path: '/', disk }] }),
   };
   if (binding === 'backtab') {
-    const program = await loadProgram(testHost, await fetchBytes('calls.wasm'));
+    const program = await loadProgram(testHost, await (await fetch('calls.wasm')).bytes());
     const outcome = await runCommand(testHost, program, world);
     if (outcome.kind !== 'exit' || outcome.status !== 0) throw new Error(JSON.stringify(outcome));
   } else {
@@ -77,25 +72,10 @@ async function measure({ binding, operation }: Request): Promise<number> {
 }
 
 async function runByJco(world: Parameters<typeof jcoImports>[0]): Promise<void> {
-  // The module that jco wrote at the start of the benchmark, under its own name.
-  const address = new URL('jco/calls.js', self.location.href).href;
-  const glue = (await import(address)) as {
-    instantiate(
-      getCoreModule: (name: string) => Promise<WebAssembly.Module>,
-      imports: Record<string, unknown>,
-    ): Promise<{ run: { run(): Promise<void> } }>;
-  };
-  const { run } = await glue.instantiate(
-    async (name) => await WebAssembly.compile(await fetchBytes(`jco/${name}`)),
-    jcoImports(world),
-  );
+  const { run } = await instantiateByJco(jcoImports(world));
   try {
     await run.run();
   } catch (error) {
     if (!(error instanceof ExitedError)) throw error;
   }
-}
-
-async function fetchBytes(path: string): Promise<Uint8Array<ArrayBuffer>> {
-  return new Uint8Array(await (await fetch(path)).arrayBuffer());
 }

@@ -7,7 +7,8 @@
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
+import type { BrowserName } from '../../cli/src/browsers.ts';
+import { browsers, inIsolatedBrowser } from '../support/in-browsers.ts';
 import { median, output, save, table } from '../support/report.ts';
 import { measureFailover } from './failover.ts';
 import {
@@ -132,8 +133,8 @@ console.log(
 
 const tabs: Partial<Record<BrowserName, TabFigures>> = {};
 save('cluster', { native, failover, tabs });
-for (const browser of browserNames) {
-  const figures = await measureInTabs(browser);
+for (const browser of browsers) {
+  const figures = await inIsolatedBrowser(browser, measureInTabs);
   tabs[browser] = figures;
   save('cluster', { native, failover, tabs });
   const { commit, roundTrip, most, rows } = figures;

@@ -1,14 +1,12 @@
 /** Three nodes of raftd in tabs, with their clients in a fourth, and what the browser needs at least. */
-import { join } from 'node:path';
-import { build } from 'esbuild';
-import type { BrowserName } from '../../cli/src/browsers.ts';
 import { until } from '../../raft-wasm/testing/raftd-node.ts';
-import { KillableBrowser, type TabProgram } from '../../tests/support/killable-browser.ts';
+import type { KillableBrowser, TabProgram } from '../../tests/support/killable-browser.ts';
 import { settleLog } from '../../tests/support/settled-log.ts';
 import type { BareRequest as CommitRequest } from '../disk/bare.ts';
 import type { BareFigures, BareRequest as ChannelRequest } from '../net/bare.ts';
-import { askWorker, runInTab, startWorker } from '../support/in-browsers.ts';
-import { median, output } from '../support/report.ts';
+import { bundleWorker } from '../support/build.ts';
+import { askWorker, inTab, runInTab, startWorker } from '../support/in-browsers.ts';
+import { median } from '../support/report.ts';
 import { argumentsFor, type Load, loads, rounds, summarize, type Writes } from './load.ts';
 
 /** Where the nodes' disks put what has to last. */
@@ -33,22 +31,11 @@ const network = 'cluster';
 const carrier = 'auto';
 const clientPort = 6379;
 const names = ['node1', 'node2', 'node3'];
-const workers = '/build/bench/cluster';
+const commitWorker = await bundleWorker('disk/bare');
+const channelWorker = await bundleWorker('net/bare');
 const commitMilliseconds = 2000;
 /** From 64 KiB on, Chromium makes a file of each. */
 const largeRecord = 60 << 10;
-
-async function buildWorkers(): Promise<void> {
-  await build({
-    entryPoints: {
-      commits: join(import.meta.dirname, '../disk/bare.ts'),
-      channel: join(import.meta.dirname, '../net/bare.ts'),
-    },
-    bundle: true,
-    format: 'esm',
-    outdir: join(output, 'cluster'),
-  });
-}
 
 /**
  * Commits of one record each, in as many databases at once as there are nodes.
@@ -56,17 +43,14 @@ async function buildWorkers(): Promise<void> {
  * @returns the microseconds that each took
  */
 async function measureCommits(browser: KillableBrowser, size: number): Promise<number[]> {
-  const latencies = names.map(async (database) => {
-    const page = await browser.open();
+  const latencies = names.map((database) => {
     const request: CommitRequest = {
       measure: 'commits',
       database: `${database}-${size}`,
       size,
       milliseconds: commitMilliseconds,
     };
-    const measured = await askWorker<number[]>(page, `${workers}/commits.js`, request);
-    await page.close();
-    return measured;
+    return inTab(browser, (page) => askWorker<number[]>(page, commitWorker, request));
   });
   return (await Promise.all(latencies)).flat();
 }
@@ -74,7 +58,7 @@ async function measureCommits(browser: KillableBrowser, size: number): Promise<n
 async function measureRoundTrip(browser: KillableBrowser): Promise<number> {
   const [answering, measuring] = [await browser.open(), await browser.open()];
   const ask = (page: typeof answering, role: ChannelRequest['role']): Promise<unknown> =>
-    startWorker(page, `${workers}/channel.js`, { role, channel: 'bare' });
+    startWorker(page, channelWorker, { role, channel: 'bare' });
   await ask(answering, 'answer');
   // cast: the measuring worker answers with nothing else.
   const { roundTrip } = (await ask(measuring, 'measure')) as BareFigures;
@@ -130,27 +114,21 @@ async function measureLoads(browser: KillableBrowser, storage: Storage): Promise
 }
 
 /** Measures in a fresh browser. */
-export async function measureInTabs(name: BrowserName): Promise<TabFigures> {
-  await buildWorkers();
-  const browser = await KillableBrowser.start(name, { isolated: true });
-  try {
-    const commit = median(await measureCommits(browser, 100));
-    const { length: commits } = await measureCommits(browser, largeRecord);
-    const perNode = commits / names.length / (commitMilliseconds / 1000);
-    const most = (perNode * largeRecord) / 1024;
-    const roundTrip = await measureRoundTrip(browser);
-    const page = await browser.open();
-    for (const each of names) await settleLog(page, `${network}/opfs-${each}`);
-    await page.close();
-    const indexeddb = await measureLoads(browser, 'indexeddb');
-    const opfs = await measureLoads(browser, 'opfs');
-    const rows = loads.flatMap((load, i) => {
-      const [without, withLog] = [indexeddb[i], opfs[i]];
-      if (without === undefined || withLog === undefined) return [];
-      return { ...load, raftd: { indexeddb: without, opfs: withLog } };
-    });
-    return { commit, roundTrip, most, rows };
-  } finally {
-    await browser.stop();
-  }
+export async function measureInTabs(browser: KillableBrowser): Promise<TabFigures> {
+  const commit = median(await measureCommits(browser, 100));
+  const { length: commits } = await measureCommits(browser, largeRecord);
+  const perNode = commits / names.length / (commitMilliseconds / 1000);
+  const most = (perNode * largeRecord) / 1024;
+  const roundTrip = await measureRoundTrip(browser);
+  const page = await browser.open();
+  for (const each of names) await settleLog(page, `${network}/opfs-${each}`);
+  await page.close();
+  const indexeddb = await measureLoads(browser, 'indexeddb');
+  const opfs = await measureLoads(browser, 'opfs');
+  const rows = loads.flatMap((load, i) => {
+    const [without, withLog] = [indexeddb[i], opfs[i]];
+    if (without === undefined || withLog === undefined) return [];
+    return { ...load, raftd: { indexeddb: without, opfs: withLog } };
+  });
+  return { commit, roundTrip, most, rows };
 }

@@ -3,7 +3,7 @@
  * built in several ways. Prints a table and writes build/bench/compute.json.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../shim/src/index.ts';
@@ -11,7 +11,7 @@ import { nativeProgram, programs } from '../../ports/sqlite/testing.ts';
 import { buildProgram, sourceOf } from '../../ports/testing.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
 import { makeScripts } from '../sqlite/scripts.ts';
-import { inBrowsers } from '../support/in-browsers.ts';
+import { inBrowsers, inTab } from '../support/in-browsers.ts';
 import { save, table } from '../support/report.ts';
 import { optimize } from './wasm-opt.ts';
 
@@ -60,19 +60,6 @@ function build(): void {
   writeFileSync(join(root, OUT, 'settings.sql'), 'PRAGMA temp_store = memory; SELECT 1;');
 }
 
-function collectFiles(): Map<string, Uint8Array> {
-  const paths = [
-    ...readdirSync(join(root, 'shim/dist')).flatMap((name) =>
-      name.endsWith('.js') ? `shim/dist/${name}` : [],
-    ),
-    ...Object.values(workloads).flatMap(([program, ...args]) => [
-      ...builds.map((name) => `${OUT}/${name}/${program}`),
-      ...args.filter((argument) => argument.includes('/')),
-    ]),
-  ];
-  return new Map(paths.map((path) => [path, readFileSync(join(root, path))]));
-}
-
 function runInPage(page: Page, program: string, args: readonly string[]): Promise<string> {
   return page.evaluate(
     async (url, program, args) => {
@@ -116,7 +103,7 @@ async function measure(page: Page): Promise<Record<string, Record<string, number
 }
 
 build();
-const figures = await inBrowsers(collectFiles(), measure);
+const figures = await inBrowsers((pages) => inTab(pages, measure));
 save('compute', figures);
 for (const [browser, byProgram] of Object.entries(figures)) {
   const rows = Object.entries(byProgram).map(([program, { linux = NaN, ...times }]) => [

@@ -2,8 +2,7 @@
  * The suite `copies`: what a second wasm memory on the way from a program to a browser API costs.
  * docs/internals/architecture.md draws the conclusion.
  */
-import { join } from 'node:path';
-import { build } from 'esbuild';
+import { bundleWorker } from '../support/build.ts';
 import { askWorker, inBrowsers } from '../support/in-browsers.ts';
 import { median, save, table } from '../support/report.ts';
 import type { CopyRequest, CopyTimes } from './worker.ts';
@@ -13,20 +12,15 @@ const requests: readonly CopyRequest[] = (['new', 'kept'] as const).flatMap((end
 );
 const rounds = 5;
 
-const worker = await build({
-  entryPoints: [join(import.meta.dirname, 'worker.ts')],
-  bundle: true,
-  format: 'esm',
-  write: false,
-});
-const files = new Map([['worker.js', worker.outputFiles[0]?.text ?? '']]);
+const worker = await bundleWorker('copies/worker');
 
-const figures = await inBrowsers(files, async (page) => {
+const figures = await inBrowsers(async (pages) => {
+  const page = await pages.open();
   const rows: (CopyRequest & CopyTimes)[] = [];
   for (const request of requests) {
     const times: CopyTimes[] = [];
     for (let round = 0; round < rounds; round++) {
-      times.push(await askWorker<CopyTimes>(page, 'worker.js', request));
+      times.push(await askWorker<CopyTimes>(page, worker, request));
     }
     rows.push({
       ...request,

@@ -6,6 +6,7 @@
 import { externalKind, ModuleBuilder } from '../../shim/src/abi/module-builder.ts';
 import { getParams, name, op, section, valueType } from '../../shim/src/abi/wasm-encoder.ts';
 import { nanosecondsPer } from '../support/time.ts';
+import { answerWith } from '../support/worker.ts';
 
 /** What is timed. */
 export interface CopyRequest {
@@ -66,13 +67,4 @@ async function measure({ size, end }: CopyRequest): Promise<CopyTimes> {
   return { straight, through };
 }
 
-self.onmessage = (event: MessageEvent<CopyRequest>) => {
-  void measure(event.data).then(
-    (times) => {
-      postMessage(times);
-    },
-    (error: unknown) => {
-      postMessage(String(error));
-    },
-  );
-};
+answerWith(measure);

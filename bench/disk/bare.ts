@@ -3,6 +3,8 @@
  * numbers as keys, nothing else.
  */
 
+import { answerWith } from '../support/worker.ts';
+
 /** What to measure, and in which database. */
 export type BareRequest = { readonly database: string } & (
   | {
@@ -142,9 +144,4 @@ async function measure(request: BareRequest): Promise<number[]> {
   }
 }
 
-self.onmessage = (event: MessageEvent<BareRequest>): void => {
-  void measure(event.data).then(
-    (figures) => self.postMessage(figures),
-    (error: unknown) => self.postMessage(String(error)),
-  );
-};
+answerWith(measure);

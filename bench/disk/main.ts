@@ -6,16 +6,15 @@
  * `BACKTAB_PARTS` chooses among the parts below, and `BACKTAB_TEST_BROWSER` one browser.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { build } from 'esbuild';
-import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
+import type { BrowserName } from '../../cli/src/browsers.ts';
 import type * as backtab from '../../shim/src/index.ts';
-import { KillableBrowser } from '../../tests/support/killable-browser.ts';
+import type { KillableBrowser } from '../../tests/support/killable-browser.ts';
 import { settleLog } from '../../tests/support/settled-log.ts';
-import { askWorker, runInTab } from '../support/in-browsers.ts';
-import { median, output, percentile, save, table } from '../support/report.ts';
+import { bundleWorker, compileBoth, inScratch, runInMemory, served } from '../support/build.ts';
+import { Figures } from '../support/figures.ts';
+import { askWorker, browsers, inIsolatedBrowser, inTab, runInTab } from '../support/in-browsers.ts';
+import { median, percentile, save, table } from '../support/report.ts';
 import type { BareRequest } from './bare.ts';
 import { buildPeers, measurePeers, type PeerRow } from './peers/main.ts';
 
@@ -28,10 +27,9 @@ interface Row {
   readonly yardstick?: number;
 }
 
-const root = join(import.meta.dirname, '../..');
-const directory = join(output, 'disk');
-const program = '/build/bench/disk/files.wasm';
-const bareWorker = '/build/bench/disk/bare.js';
+const { native, wasm } = compileBoth('disk/files');
+const program = served(wasm);
+const bareWorker = await bundleWorker('disk/bare');
 
 const rounds = 3;
 /** How long commits are timed in each round. */
@@ -40,30 +38,6 @@ const mebibytes = 64;
 /** Candidates for the best record size, which differs between browsers. */
 const recordSizes = [16 << 10, 256 << 10, 1 << 20];
 const starts = 7;
-
-async function buildFiles(): Promise<void> {
-  mkdirSync(directory, { recursive: true });
-  const source = join(import.meta.dirname, 'files.cc');
-  const flags = ['-std=c++20', '-O2', '-Wall', '-Wextra', '-Werror', source, '-o'];
-  execFileSync('c++', [...flags, join(directory, 'files')]);
-  execFileSync(join(root, 'backtab'), ['c++', ...flags, join(directory, 'files.wasm')]);
-  await build({
-    entryPoints: [join(import.meta.dirname, 'bare.ts')],
-    bundle: true,
-    format: 'esm',
-    outdir: directory,
-  });
-}
-
-/** Runs the program on Linux, on a file system in memory: the strictest yardstick there is. */
-function runNatively(...args: string[]): string {
-  const scratch = mkdtempSync('/dev/shm/backtab-bench-');
-  try {
-    return execFileSync(join(directory, 'files'), args, { cwd: scratch, encoding: 'utf8' });
-  } finally {
-    rmSync(scratch, { recursive: true });
-  }
-}
 
 /** Runs the program in a tab of its own. */
 function runFiles(browser: KillableBrowser, disk: string, ...args: string[]): Promise<string> {
@@ -76,19 +50,12 @@ async function runLogged(
   disk: string,
   ...args: string[]
 ): Promise<string> {
-  const page = await browser.open();
-  await settleLog(page, disk);
-  await page.close();
+  await inTab(browser, (page) => settleLog(page, disk));
   return runInTab(browser, { program, args, disk, storage: 'opfs' });
 }
 
-async function askBare(browser: KillableBrowser, request: BareRequest): Promise<number[]> {
-  const page = await browser.open();
-  try {
-    return await askWorker<number[]>(page, bareWorker, request);
-  } finally {
-    await page.close();
-  }
+function askBare(browser: KillableBrowser, request: BareRequest): Promise<number[]> {
+  return inTab(browser, (page) => askWorker<number[]>(page, bareWorker, request));
 }
 
 function numbers(lines: string): number[] {
@@ -96,26 +63,16 @@ function numbers(lines: string): number[] {
 }
 
 async function measureCalls(browser: KillableBrowser): Promise<Row[]> {
-  const times = new Map<string, { disk: number[]; yardstick: number[] }>();
+  const times = new Figures();
   for (let round = 0; round < rounds; round++) {
-    const outputs = {
-      disk: await runFiles(browser, `calls-${round}`, 'calls'),
-      yardstick: runNatively('calls'),
-    };
-    for (const side of ['disk', 'yardstick'] as const) {
-      for (const line of outputs[side].trim().split('\n')) {
-        const [name = '', nanoseconds] = line.split(' ');
-        const row = times.get(name) ?? { disk: [], yardstick: [] };
-        times.set(name, row);
-        row[side].push(Number(nanoseconds));
-      }
-    }
+    times.addLines('disk', await runFiles(browser, `calls-${round}`, 'calls'));
+    times.addLines('linux', runInMemory(native, ['calls']));
   }
-  return Array.from(times, ([what, { disk, yardstick }]) => ({
+  return times.rows.map((what) => ({
     what,
     unit: 'ns',
-    disk: median(disk),
-    yardstick: median(yardstick),
+    disk: times.median(what, 'disk'),
+    yardstick: times.median(what, 'linux'),
   }));
 }
 
@@ -238,16 +195,13 @@ async function measureStarts(browser: KillableBrowser): Promise<Row[]> {
 }
 
 function measureFilesNatively(args: readonly string[]): { fill: number; scan: number } {
-  const cwd = mkdtempSync(join(tmpdir(), 'backtab-bench-'));
-  const run = (mode: string): number =>
-    Number(execFileSync(join(directory, 'files'), [mode, ...args], { cwd, encoding: 'utf8' }));
-  try {
+  return inScratch(tmpdir(), (cwd) => {
+    const run = (mode: string): number =>
+      Number(execFileSync(native, [mode, ...args], { cwd, encoding: 'utf8' }));
     // Otherwise the program's sync would write what the browser has left.
     execFileSync('sync', ['-f', cwd]);
     return { fill: run('fill'), scan: run('scan') };
-  } finally {
-    rmSync(cwd, { recursive: true });
-  }
+  });
 }
 
 /**
@@ -287,19 +241,6 @@ async function measureFiles(
   ];
 }
 
-/** Measures on a profile of its own, so that what one leaves behind does not slow the next down. */
-async function inBrowser<T>(
-  name: BrowserName,
-  measure: (browser: KillableBrowser) => Promise<T>,
-): Promise<T> {
-  const browser = await KillableBrowser.start(name, { isolated: true });
-  try {
-    return await measure(browser);
-  } finally {
-    await browser.stop();
-  }
-}
-
 /** The parts of the suite, except for `peers`. */
 const parts: Readonly<Record<string, readonly ((browser: KillableBrowser) => Promise<Row[]>)[]>> = {
   calls: [measureCalls],
@@ -322,20 +263,19 @@ const parts: Readonly<Record<string, readonly ((browser: KillableBrowser) => Pro
 };
 
 const chosen = process.env['BACKTAB_PARTS']?.split(' ') ?? [...Object.keys(parts), 'peers'];
-const only = process.env['BACKTAB_TEST_BROWSER'];
 for (const part of chosen) {
   if (part !== 'peers' && !(part in parts)) {
     throw new Error(`there is no part "${part}"; use ${Object.keys(parts).join(', ')} or peers`);
   }
 }
 
-await buildFiles();
-if (chosen.includes('peers')) await buildPeers(directory);
+if (chosen.includes('peers')) await buildPeers(wasm);
 const figures: Partial<Record<BrowserName, { rows: Row[]; peers: PeerRow[] }>> = {};
-for (const name of browserNames.filter((each) => only === undefined || each === only)) {
+for (const name of browsers) {
   const rows: Row[] = [];
+  // Each on a profile of its own, so that what one leaves behind does not slow the next down.
   for (const measure of chosen.flatMap((part) => parts[part] ?? [])) {
-    rows.push(...(await inBrowser(name, measure)));
+    rows.push(...(await inIsolatedBrowser(name, measure)));
   }
   console.log(
     table([
@@ -350,7 +290,7 @@ for (const name of browserNames.filter((each) => only === undefined || each === 
   );
   figures[name] = { rows, peers: [] };
   if (!chosen.includes('peers')) continue;
-  const peers = await inBrowser(name, (browser) =>
+  const peers = await inIsolatedBrowser(name, (browser) =>
     measurePeers(browser, (...args) => runFiles(browser, 'peers', ...args)),
   );
   figures[name] = { rows, peers };

@@ -3,6 +3,7 @@
  * connections that do nothing, and what it costs to move bytes.
  */
 import { readFileSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
 import { type NatsConnection, wsconnect } from '@nats-io/nats-core';
 import { randomId } from '../../shim/src/host/random.ts';
 import { testHost } from '../../shim/src/host/testing/hosts.ts';
@@ -17,8 +18,6 @@ const counts = (process.env.BACKTAB_NODES ?? '25,50,100').split(',').map(Number)
 /** How long the server is watched, in seconds: several rounds of renewals. */
 const seconds = 24;
 const megabytes = 200;
-
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** What the server has used: processor time in milliseconds, and its memory in MB. */
 function used(server: NatsServer): { readonly cpu: number; readonly memory: number } {

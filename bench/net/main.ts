@@ -5,21 +5,18 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { build } from 'esbuild';
 import type { Page } from 'puppeteer-core';
-import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
 import type * as backtab from '../../shim/src/index.ts';
-import { Pages } from '../../tests/e2e/support/pages.ts';
+import type { Pages } from '../../tests/e2e/support/pages.ts';
 import { program, start } from '../../tests/e2e/support/spawned.ts';
-import { startWorker } from '../support/in-browsers.ts';
+import { bundleWorker, compileBoth, served } from '../support/build.ts';
+import { inBrowsers, runInPage, startWorker } from '../support/in-browsers.ts';
 import { memoryOf } from '../support/memory.ts';
-import { median, output, save, table } from '../support/report.ts';
-import type { BareFigures, BareRequest } from './bare.ts';
+import { median, save, table } from '../support/report.ts';
+import type { BareFigures } from './bare.ts';
 
-const root = join(import.meta.dirname, '../..');
-const directory = join(output, 'net');
+const traffic = compileBoth('net/traffic');
+const bareWorker = await bundleWorker('net/bare');
 const rounds = 3;
 const port = '7071';
 const milliseconds = '500';
@@ -37,20 +34,6 @@ const measurements: readonly (readonly string[])[] = [
 /** Figures by what was measured. */
 type Figures = Map<string, { values: number[]; unit: string }>;
 
-async function buildFiles(): Promise<void> {
-  mkdirSync(directory, { recursive: true });
-  const source = join(import.meta.dirname, 'traffic.cc');
-  const flags = ['-std=c++20', '-O2', '-Wall', '-Wextra', '-Werror', source, '-o'];
-  execFileSync('c++', [...flags, join(directory, 'traffic')]);
-  execFileSync(join(root, 'backtab'), ['c++', ...flags, join(directory, 'traffic.wasm')]);
-  await build({
-    entryPoints: [join(import.meta.dirname, 'bare.ts')],
-    bundle: true,
-    format: 'esm',
-    outdir: directory,
-  });
-}
-
 /** Adds the lines that a client has printed. */
 function add(figures: Figures, lines: string): void {
   for (const line of lines.trim().split('\n')) {
@@ -63,14 +46,13 @@ function add(figures: Figures, lines: string): void {
 
 async function measureNatively(): Promise<Figures> {
   const figures: Figures = new Map();
-  const program = join(directory, 'traffic');
-  const server = spawn(program, ['serve', port], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const server = spawn(traffic.native, ['serve', port], { stdio: ['ignore', 'pipe', 'inherit'] });
   try {
     await once(server.stdout, 'data');
     for (let round = 0; round < rounds; round++) {
       for (const args of measurements) {
         const given = args.map((arg) => (arg === 'HOST' ? '127.0.0.1' : arg));
-        add(figures, execFileSync(program, given, { encoding: 'utf8' }));
+        add(figures, execFileSync(traffic.native, given, { encoding: 'utf8' }));
       }
     }
   } finally {
@@ -79,37 +61,15 @@ async function measureNatively(): Promise<Figures> {
   return figures;
 }
 
-interface TabRequest {
-  readonly args: readonly string[];
-  readonly name?: string;
-  readonly carrier: backtab.CarrierName;
-}
+const inNetwork = { program: served(traffic.wasm), network: 'bench' };
 
-/** Starts a program in a page; resolves to its first output, or to all of it when it has ended. */
-function run(page: Page, request: TabRequest, until: 'first output' | 'end'): Promise<string> {
-  return page.evaluate(
-    async (url, { args, name, carrier }, all) => {
-      // cast: the package that the page serves is the one whose types are imported above.
-      const { spawn: spawnNode } = (await import(url)) as typeof backtab;
-      const program = '/build/bench/net/traffic.wasm';
-      const options = { program, args, carrier, network: 'bench' };
-      const node = spawnNode(name === undefined ? options : { ...options, name });
-      if (!all) {
-        const reader = node.stdout.getReader();
-        return new TextDecoder().decode((await reader.read()).value);
-      }
-      const [stdout, stderr, { status, message }] = await Promise.all([
-        new Response(node.stdout).text(),
-        new Response(node.stderr).text(),
-        node.exited,
-      ]);
-      if (status !== 0) throw new Error(`${args.join(' ')}: ${message ?? ''} ${stderr}`);
-      return stdout;
-    },
-    '/shim/dist/index.js',
-    request,
-    until === 'end',
-  );
+/** Starts the program in a page, and resolves once it has printed a line. */
+async function startTraffic(
+  page: Page,
+  options: Omit<backtab.SpawnOptions, 'program'>,
+): Promise<void> {
+  const printed = await start(page, { ...inNetwork, ...options });
+  if (printed.startsWith('ended: ')) throw new Error(printed);
 }
 
 async function measureTcp(
@@ -118,34 +78,30 @@ async function measureTcp(
   carrier: backtab.CarrierName,
 ): Promise<Figures> {
   const name = `server-${carrier}`;
-  await run(server, { args: ['serve', port], name, carrier }, 'first output');
+  await startTraffic(server, { args: ['serve', port], name, carrier });
   const figures: Figures = new Map();
   for (let round = 0; round < rounds; round++) {
     for (const args of measurements) {
       const given = args.map((arg) => (arg === 'HOST' ? name : arg));
-      add(figures, await run(client, { args: given, carrier }, 'end'));
+      add(figures, await runInPage(client, { ...inNetwork, args: given, carrier }));
     }
   }
   return figures;
 }
 
-function askBare(page: Page, request: BareRequest): Promise<unknown> {
-  return startWorker(page, '/build/bench/net/bare.js', request);
-}
-
 /** The same between two workers of one page, over a MessagePort. */
 function askBarePorts(page: Page): Promise<unknown> {
-  return page.evaluate(async () => {
+  return page.evaluate(async (url) => {
     const { port1, port2 } = new MessageChannel();
     const ask = (role: string, own: MessagePort): Promise<unknown> =>
       new Promise((resolve) => {
-        const worker = new Worker('/build/bench/net/bare.js', { type: 'module' });
+        const worker = new Worker(url, { type: 'module' });
         worker.onmessage = (event: MessageEvent<unknown>) => resolve(event.data);
         worker.postMessage({ role, channel: '', port: own }, [own]);
       });
     await ask('answer', port1);
     return ask('measure', port2);
-  });
+  }, bareWorker);
 }
 
 async function measureBare(ask: (round: number) => Promise<unknown>): Promise<BareFigures> {
@@ -189,10 +145,10 @@ async function measureMemory(
 ): Promise<number> {
   const [server, client] = [await pages.open(), await pages.open()];
   const carrier = 'broadcastchannel';
-  await run(server, { args: ['serve', port], name: 'memory', carrier }, 'first output');
+  await startTraffic(server, { args: ['serve', port], name: 'memory', carrier });
   const before = memoryOf(pages.pid ?? 0);
   const hold = ['hold', 'memory', port, String(connections), String(bytes)];
-  await run(client, { args: hold, carrier }, 'first output');
+  await startTraffic(client, { args: hold, carrier });
   const after = memoryOf(pages.pid ?? 0);
   for (const page of [server, client]) await page.close();
   return (after - before) / connections;
@@ -225,38 +181,33 @@ interface BrowserFigures {
   readonly unreadConnection: number;
 }
 
-async function measure(name: BrowserName, native: Figures): Promise<BrowserFigures> {
-  const pages = await Pages.start(name);
-  try {
-    const [one, other] = [await pages.open(), await pages.open()];
-    const broadcastChannel = await measureBare(async (round) => {
-      const channel = `bare-${round}`;
-      await askBare(one, { role: 'answer', channel });
-      return askBare(other, { role: 'measure', channel });
-    });
-    const messagePort = await measureBare(() => askBarePorts(one));
-    const tabs = await measureTcp(one, other, 'broadcastchannel');
-    const page = await measureTcp(one, one, 'auto');
-    const rows = Array.from(tabs, ([what, { values, unit }]) => ({
-      what,
-      unit,
-      native: median(native.get(what)?.values ?? []),
-      tabs: median(values),
-      broadcastChannel: yardstick(what, broadcastChannel),
-      page: median(page.get(what)?.values ?? []),
-      messagePort: yardstick(what, messagePort),
-    }));
-    const resetAfterKill = await measureDeath(one, other);
-    for (const each of [one, other]) await each.close();
-    return {
-      rows,
-      resetAfterKill,
-      idleConnection: await measureMemory(pages, { connections: 1000, bytes: 0 }),
-      unreadConnection: await measureMemory(pages, { connections: 20, bytes: 16 << 20 }),
-    };
-  } finally {
-    await pages.stop();
-  }
+async function measure(pages: Pages, native: Figures): Promise<BrowserFigures> {
+  const [one, other] = [await pages.open(), await pages.open()];
+  const broadcastChannel = await measureBare(async (round) => {
+    const channel = `bare-${round}`;
+    await startWorker(one, bareWorker, { role: 'answer', channel });
+    return startWorker(other, bareWorker, { role: 'measure', channel });
+  });
+  const messagePort = await measureBare(() => askBarePorts(one));
+  const tabs = await measureTcp(one, other, 'broadcastchannel');
+  const page = await measureTcp(one, one, 'auto');
+  const rows = Array.from(tabs, ([what, { values, unit }]) => ({
+    what,
+    unit,
+    native: median(native.get(what)?.values ?? []),
+    tabs: median(values),
+    broadcastChannel: yardstick(what, broadcastChannel),
+    page: median(page.get(what)?.values ?? []),
+    messagePort: yardstick(what, messagePort),
+  }));
+  const resetAfterKill = await measureDeath(one, other);
+  for (const each of [one, other]) await each.close();
+  return {
+    rows,
+    resetAfterKill,
+    idleConnection: await measureMemory(pages, { connections: 1000, bytes: 0 }),
+    unreadConnection: await measureMemory(pages, { connections: 20, bytes: 16 << 20 }),
+  };
 }
 
 function number(value: number): string {
@@ -267,16 +218,13 @@ function beside(value: number, bare: number | undefined): string[] {
   return bare === undefined ? ['', ''] : [number(bare), `${(value / bare).toFixed(2)}×`];
 }
 
-await buildFiles();
 const native = await measureNatively();
-const results: Partial<Record<BrowserName, BrowserFigures>> = {};
-for (const browser of browserNames) {
-  const figures = await measure(browser, native);
-  results[browser] = figures;
+const results = await inBrowsers(async (pages) => {
+  const figures = await measure(pages, native);
   const heads = ['Linux', 'two tabs', 'BroadcastChannel', 'ratio', 'one page', 'port', 'ratio'];
   console.log(
     table([
-      [browser, ...heads],
+      [pages.browser, ...heads],
       ...figures.rows.map((row) => [
         `${row.what}, ${row.unit}`,
         number(row.native),
@@ -292,5 +240,6 @@ for (const browser of browserNames) {
       `an idle connection takes ${number(figures.idleConnection)} kB, ` +
       `one whose peer never reads ${number(figures.unreadConnection)} kB\n`,
   );
-}
+  return figures;
+});
 save('net', results);

@@ -5,10 +5,11 @@
  */
 import { join } from 'node:path';
 import type { Page } from 'puppeteer-core';
-import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
+import type { BrowserName } from '../../cli/src/browsers.ts';
 import { openTab } from '../../cli/src/host/browser.ts';
 import { serveDemo } from '../../site/serve.ts';
 import { startFreshBrowser } from '../../tests/support/browser.ts';
+import { browsers } from '../support/in-browsers.ts';
 import { median, percentile, save, table } from '../support/report.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -125,7 +126,7 @@ const rows = [
   ],
 ];
 try {
-  for (const name of browserNames) {
+  for (const name of browsers) {
     const { on, off } = (results[name] = await measureIn(name, server.url));
     const rate = ({ operations }: Figures): number =>
       operations.reduce((sum, each) => sum + each, 0) / operations.length;

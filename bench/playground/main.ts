@@ -6,11 +6,12 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
+import type { BrowserName } from '../../cli/src/browsers.ts';
 import { PlaygroundPage } from '../../site/playground/page.ts';
 import { serveDemo } from '../../site/serve.ts';
 import { cppFlags } from '../../site/src/playground/compiler/builder.ts';
 import { startFreshBrowser } from '../../tests/support/browser.ts';
+import { browsers } from '../support/in-browsers.ts';
 import { median, output, save, table } from '../support/report.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -77,7 +78,7 @@ const rows = [
   ['seconds', 'first run', 'next visit', 'after an edit', 'slowest', 'backtab c++', 'ratio'],
 ];
 try {
-  for (const name of browserNames) {
+  for (const name of browsers) {
     const figures = await measure(name, `${server.url}playground.html#example=files`);
     results[name] = figures;
     const [edit, native] = [median(figures.edits), median(figures.native)];

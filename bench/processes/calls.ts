@@ -1,11 +1,9 @@
 /** Runs calls.cc on Linux and in a tab. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import type { BrowserName } from '../../cli/src/browsers.ts';
-import { root, Tool } from '../../tests/e2e/support/tool.ts';
-import { output } from '../support/report.ts';
-import { ROUNDS, type Figures } from './figures.ts';
+import { Tool } from '../../tests/e2e/support/tool.ts';
+import { compileBoth } from '../support/build.ts';
+import { ROUNDS, type Figures } from '../support/figures.ts';
 
 /** The rows, by the program's argument. */
 const operations = {
@@ -16,13 +14,7 @@ const operations = {
 
 /** Adds microseconds per operation to `figures`. */
 export async function measureCalls(browser: BrowserName, figures: Figures): Promise<void> {
-  const directory = join(output, 'processes');
-  const [native, wasm] = [join(directory, 'calls'), join(directory, 'calls.wasm')];
-  mkdirSync(directory, { recursive: true });
-  const flags = ['-std=c++20', '-O2', '-Wall', '-Wextra', '-Werror'];
-  flags.push(join(import.meta.dirname, 'calls.cc'), '-o');
-  execFileSync('c++', [...flags, native]);
-  execFileSync(join(root, 'backtab'), ['c++', ...flags, wasm]);
+  const { native, wasm } = compileBoth('processes/calls');
 
   const tool = new Tool(browser);
   try {

@@ -2,16 +2,16 @@
  * The suite `processes`: creating processes, and PostgreSQL, in a tab and on Linux. Prints two tables
  * and writes build/bench/processes.json.
  */
-import { browserNames } from '../../cli/src/browsers.ts';
-import { median, save, table } from '../support/report.ts';
+import { Figures } from '../support/figures.ts';
+import { browsers } from '../support/in-browsers.ts';
+import { save, table } from '../support/report.ts';
 import { measureCalls } from './calls.ts';
-import { Figures } from './figures.ts';
 import { measurePostgres } from './postgres.ts';
 
 function print(unit: string, figures: Figures, digits: number): unknown {
   const rows = figures.rows.map((what) => ({
     what,
-    values: figures.columns.map((column) => median(figures.of(what, column))),
+    values: figures.columns.map((column) => figures.median(what, column)),
   }));
   const cell = (value: number): string => (Number.isNaN(value) ? '-' : value.toFixed(digits));
   const lines = rows.map(({ what, values }) => [what, ...values.map(cell)]);
@@ -20,7 +20,7 @@ function print(unit: string, figures: Figures, digits: number): unknown {
 }
 
 const calls = new Figures();
-for (const browser of browserNames) await measureCalls(browser, calls);
+for (const browser of browsers) await measureCalls(browser, calls);
 const ofCalls = print('µs', calls, 1);
 
 const postgres = new Figures();

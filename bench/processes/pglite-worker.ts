@@ -1,5 +1,7 @@
 /** pgbench's two built-in scripts on PGlite, which has no socket for pgbench itself. */
 
+import { answerWith } from '../support/worker.ts';
+
 /** What of PGlite is used here. The package is installed only for this suite. */
 interface Database {
   exec(sql: string): Promise<unknown>;
@@ -49,8 +51,8 @@ async function transact(database: Database, script: Script): Promise<unknown> {
 }
 
 async function measure({ runs }: PgliteRequest): Promise<number[]> {
-  const address = new URL('pglite/index.js', import.meta.url).href;
-  // cast: the suite serves the package at this address.
+  const address = new URL('node_modules/@electric-sql/pglite/dist/index.js', import.meta.url).href;
+  // cast: the suite installs the package at this address.
   const { PGlite } = (await import(address)) as {
     PGlite: { create(directory: string): Promise<Database> };
   };
@@ -68,9 +70,4 @@ async function measure({ runs }: PgliteRequest): Promise<number[]> {
   return rates;
 }
 
-addEventListener('message', ({ data }: MessageEvent<PgliteRequest>) => {
-  measure(data).then(
-    (rates) => postMessage(rates),
-    (error: unknown) => postMessage(String(error)),
-  );
-});
+answerWith(measure);

@@ -2,12 +2,13 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
+import type { BrowserName } from '../../cli/src/browsers.ts';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { startPostgres } from '../../ports/postgres/native.ts';
 import { Clients, outputOf, startServer } from '../../ports/postgres/testing.ts';
 import { root, Tool } from '../../tests/e2e/support/tool.ts';
-import { ROUNDS, type Figures } from './figures.ts';
+import { ROUNDS, type Figures } from '../support/figures.ts';
+import { browsers } from '../support/in-browsers.ts';
 import type { Script } from './pglite-worker.ts';
 import { measurePglite } from './pglite.ts';
 
@@ -75,7 +76,7 @@ export async function measurePostgres(figures: Figures): Promise<void> {
   try {
     const native = new Clients(port, 'user=tester password=secret');
     await outputOf(native.pgbench('--initialize').finished);
-    for (const browser of browserNames) await measureInBrowser(browser, native, figures);
+    for (const browser of browsers) await measureInBrowser(browser, native, figures);
   } finally {
     await server.stop();
   }

@@ -4,11 +4,10 @@
  * tabs. Prints tables and writes build/bench/raft.json.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { browserNames } from '../../cli/src/browsers.ts';
-import { KillableBrowser } from '../../tests/support/killable-browser.ts';
-import { runInTab } from '../support/in-browsers.ts';
+import { inScratch } from '../support/build.ts';
+import { browsers, inIsolatedBrowser, runInTab } from '../support/in-browsers.ts';
 import { median, output, save, table } from '../support/report.ts';
 
 /** Entries of `size` bytes, `batch` of them proposed or saved at once. */
@@ -85,13 +84,9 @@ function priority(): string[] {
 
 function runNatively(...[program, ...args]: Parameters<Run>): Promise<string> {
   mkdirSync(output, { recursive: true });
-  const scratch = mkdtempSync(join(output, 'raft-'));
   const [command = '', ...rest] = [...priority(), native[program], ...args];
-  try {
-    return Promise.resolve(execFileSync(command, rest, { cwd: scratch, encoding: 'utf8' }));
-  } finally {
-    rmSync(scratch, { recursive: true });
-  }
+  const run = (cwd: string): string => execFileSync(command, rest, { cwd, encoding: 'utf8' });
+  return Promise.resolve(inScratch(output, run));
 }
 
 /** The lines of numbers that a program printed. */
@@ -181,18 +176,15 @@ async function measure(place: string, run: Run, besideEtcd = false): Promise<Fig
 
 buildEtcd();
 const figures: Record<string, Figures> = { linux: await measure('Linux', runNatively, true) };
-for (const name of browserNames) {
-  const browser = await KillableBrowser.start(name, { isolated: true });
-  try {
+for (const name of browsers) {
+  figures[name] = await inIsolatedBrowser(name, (browser) => {
     const run: Run = (program, ...args) =>
       runInTab(browser, {
         program: `/build/wasm/bench/raft/bench-raft-${program}.wasm`,
         args,
         disk: 'raft',
       });
-    figures[name] = await measure(name, run);
-  } finally {
-    await browser.stop();
-  }
+    return measure(name, run);
+  });
 }
 save('raft', figures);

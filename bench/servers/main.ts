@@ -4,8 +4,8 @@
  * and BACKTAB_TEST_BROWSER a browser.
  */
 import { execFileSync } from 'node:child_process';
-import { browserNames } from '../../cli/src/browsers.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
+import { browsers } from '../support/in-browsers.ts';
 import { save } from '../support/report.ts';
 import { measureServer } from './paths.ts';
 import { measurePostgres } from './postgres.ts';
@@ -14,13 +14,12 @@ import { servers } from './servers.ts';
 
 const all = [...servers.map(({ name }) => name), 'postgres'];
 const chosen = process.env['BACKTAB_SERVERS']?.split(' ') ?? all;
-const only = process.env['BACKTAB_TEST_BROWSER'];
 
 execFileSync('make', ['gallery', `PROGRAM=${chosen.join(' ')}`], { cwd: root, stdio: 'inherit' });
 execFileSync('sdk/setup.sh', ['servers', 'postgres'], { cwd: root, stdio: 'inherit' });
 
 const results: Record<string, Row[]> = {};
-for (const browser of browserNames.filter((name) => !only || name === only)) {
+for (const browser of browsers) {
   const rows: Row[] = [];
   for (const server of servers.filter(({ name }) => chosen.includes(name))) {
     rows.push(...(await measureServer(browser, server)));

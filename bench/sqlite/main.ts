@@ -3,17 +3,17 @@
  * same journal mode and durability. Prints a table and writes build/bench/sqlite.json.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { build } from 'esbuild';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../shim/src/index.ts';
 import { nativeProgram, programs } from '../../ports/sqlite/testing.ts';
 import { buildProgram } from '../../ports/testing.ts';
-import { root } from '../../tests/e2e/support/tool.ts';
+import { PACKAGE } from '../../tests/e2e/support/spawned.ts';
 import { settleLog } from '../../tests/support/settled-log.ts';
-import { askWorker, inBrowsers } from '../support/in-browsers.ts';
+import { bundleWorker, inScratch } from '../support/build.ts';
+import { askWorker, inBrowsers, inTab } from '../support/in-browsers.ts';
 import { median, save, table } from '../support/report.ts';
 import { makeScripts, settings } from './scripts.ts';
 import type { Script, ScriptName } from './scripts.ts';
@@ -33,28 +33,7 @@ interface Figures extends Record<ScriptName, number> {
 buildProgram('sqlite');
 const scripts = makeScripts(nativeProgram('speedtest1'), 5);
 
-async function collectFiles(): Promise<Map<string, string | Uint8Array>> {
-  const files = new Map<string, string | Uint8Array>();
-  const addAll = (directory: string, prefix: string): void => {
-    for (const name of readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' })) {
-      if (/\.(js|mjs|wasm)$/.test(name)) {
-        files.set(`${prefix}/${name}`, readFileSync(join(root, directory, name)));
-      }
-    }
-  };
-  addAll('shim/dist', 'backtab');
-  addAll('node_modules/@journeyapps/wa-sqlite', 'wa-sqlite');
-  addAll('node_modules/@sqlite.org/sqlite-wasm/dist', 'sqlite-wasm');
-  files.set('script.wasm', readFileSync(join(root, programs, 'script.wasm')));
-  const worker = await build({
-    entryPoints: [join(import.meta.dirname, 'worker.ts')],
-    bundle: true,
-    format: 'esm',
-    write: false,
-  });
-  files.set('worker.js', worker.outputFiles[0]?.text ?? '');
-  return files;
-}
+const worker = await bundleWorker('sqlite/worker');
 
 /** The milliseconds in the output of the program `script`, which names the journal mode first. */
 function readTime(output: string, journal: Journal): number {
@@ -75,7 +54,6 @@ async function runInBacktab(
       const { spawn } = (await import(url)) as typeof backtab;
       const encoder = new TextEncoder();
       const node = spawn({
-        program: 'script.wasm',
         args: ['/test.db', '/sql/preparation', '/sql/script'],
         ...given,
         mounts: { '/sql': 'memory' },
@@ -90,23 +68,20 @@ async function runInBacktab(
       await node.exited;
       return stdout + (await stderr);
     },
-    '/backtab/index.js',
-    options,
+    PACKAGE,
+    { ...options, program: `/${programs}/script.wasm` },
     preparation,
     sql,
   );
 }
 
 function runNatively(preparation: string, sql: string): string {
-  const directory = mkdtempSync(join(tmpdir(), 'backtab-sqlite-'));
-  try {
+  return inScratch(tmpdir(), (directory) => {
     const files = ['test.db', 'preparation', 'script'].map((name) => join(directory, name));
     writeFileSync(join(directory, 'preparation'), preparation);
     writeFileSync(join(directory, 'script'), sql);
     return execFileSync(nativeProgram('script'), files, { encoding: 'utf8' });
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  });
 }
 
 let databases = 0;
@@ -123,7 +98,7 @@ async function runIn(page: Page, side: Side, journal: Journal, script: Script): 
     return readTime(await runInBacktab(page, options, preparation, sql), journal);
   }
   const request: Request = { side, database, preparation, journal, sql };
-  return await askWorker<number>(page, 'worker.js', request);
+  return await askWorker<number>(page, worker, request);
 }
 
 /** Someone who runs scripts: a side in a browser, or Linux. */
@@ -179,7 +154,7 @@ async function measureIn(page: Page): Promise<Figures[]> {
   }));
 }
 
-const figures = await inBrowsers(await collectFiles(), measureIn);
+const figures = await inBrowsers((pages) => inTab(pages, measureIn));
 save('sqlite', figures);
 for (const [browser, rows] of Object.entries(figures)) {
   const ratio = (row: Figures, script: ScriptName): string => {

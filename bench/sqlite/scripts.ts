@@ -1,8 +1,9 @@
 /** The SQL that every side runs. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { inScratch } from '../support/build.ts';
 import type { Journal } from './sides.ts';
 
 /** What is measured: much in few transactions, or little in each of many. */
@@ -61,13 +62,10 @@ export function makeScripts(speedtest1: string, size: number): readonly Script[]
 }
 
 function recordSql(speedtest1: string, size: number): string {
-  const directory = mkdtempSync(join(tmpdir(), 'backtab-speedtest1-'));
-  try {
+  return inScratch(tmpdir(), (directory) => {
     const file = join(directory, 'sql');
     const options = ['--size', String(size), '--script', file];
     execFileSync(speedtest1, [...options, join(directory, 'test.db')]);
     return readFileSync(file, 'utf8');
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  });
 }

@@ -2,6 +2,7 @@
  * The worker in which a peer runs one script; it answers with the milliseconds that this took. The
  * peers' modules come from the page's server as their packages hold them.
  */
+import { answerWith } from '../support/worker.ts';
 import type { Journal, PeerSide } from './sides.ts';
 
 /** What the page asks for. */
@@ -23,12 +24,7 @@ interface Database {
   journalMode(): unknown;
 }
 
-self.onmessage = (event: MessageEvent<Request>): void => {
-  void run(event.data).then(
-    (milliseconds) => self.postMessage(milliseconds),
-    (error: unknown) => self.postMessage(error instanceof Error ? error.message : String(error)),
-  );
-};
+answerWith(run);
 
 async function run({ side, database, preparation, journal, sql }: Request): Promise<number> {
   const handle =
@@ -43,6 +39,8 @@ async function run({ side, database, preparation, journal, sql }: Request): Prom
   return performance.now() - start;
 }
 
+const WA_SQLITE = '/node_modules/@journeyapps/wa-sqlite';
+
 /** What is used of the package @journeyapps/wa-sqlite. */
 interface WaSqlite {
   vfs_register(vfs: object, makeDefault: boolean): void;
@@ -51,7 +49,7 @@ interface WaSqlite {
 }
 
 async function openWaSqlite(vfs: string, build: string, database: string): Promise<Database> {
-  const load = (path: string): Promise<unknown> => import(`/wa-sqlite/${path}`);
+  const load = (path: string): Promise<unknown> => import(`${WA_SQLITE}/${path}`);
   // casts: the three modules are the package's own, see its src/types/index.d.ts.
   const { default: createModule } = (await load(`dist/${build}.mjs`)) as {
     default: () => Promise<object>;
@@ -87,7 +85,7 @@ interface SqliteWasm {
 }
 
 async function openSqliteWasm(database: string): Promise<Database> {
-  const path = '/sqlite-wasm/index.mjs';
+  const path = '/node_modules/@sqlite.org/sqlite-wasm/dist/index.mjs';
   // cast: the module is the package's own, see its dist/index.d.mts.
   const { default: initialize } = (await import(path)) as { default: () => Promise<SqliteWasm> };
   const sqlite = await initialize();

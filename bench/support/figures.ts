@@ -1,3 +1,5 @@
+import { median } from './report.ts';
+
 /** How often each figure is measured. The sides take turns, so that other load affects all alike. */
 export const ROUNDS = 3;
 
@@ -8,6 +10,14 @@ export class Figures {
   add(row: string, column: string, value: number): void {
     if (!(value > 0)) throw new Error(`no figure for ${row}, ${column}`);
     this.#all.push({ row, column, value });
+  }
+
+  /** Adds lines of `ROW VALUE`, or of only a value for the row `unnamed`. */
+  addLines(column: string, printed: string, unnamed = ''): void {
+    for (const line of printed.split('\n').filter(Boolean)) {
+      const [value, row = unnamed] = line.split(' ').reverse();
+      this.add(row, column, Number(value));
+    }
   }
 
   get rows(): string[] {
@@ -21,5 +31,10 @@ export class Figures {
   of(row: string, column: string): number[] {
     const matches = this.#all.filter((each) => each.row === row && each.column === column);
     return matches.map(({ value }) => value);
+  }
+
+  /** NaN where there is no figure. */
+  median(row: string, column: string): number {
+    return median(this.of(row, column));
   }
 }

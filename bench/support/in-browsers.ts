@@ -1,65 +1,57 @@
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import type { Page } from 'puppeteer-core';
 import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
-import { openTab } from '../../cli/src/host/browser.ts';
 import type { SpawnOptions } from '../../shim/src/index.ts';
-import { startFreshBrowser } from '../../tests/support/browser.ts';
-import type { KillableBrowser } from '../../tests/support/killable-browser.ts';
+import { Pages } from '../../tests/e2e/support/pages.ts';
+import { run } from '../../tests/e2e/support/spawned.ts';
+import { KillableBrowser } from '../../tests/support/killable-browser.ts';
+import { browserSetting, isSet } from '../../tests/support/settings.ts';
 
-const TYPES: Record<string, string> = {
-  js: 'text/javascript',
-  mjs: 'text/javascript',
-  wasm: 'application/wasm',
-};
+/** The browsers to measure in: the one that `BACKTAB_TEST_BROWSER` names, or all. */
+export const browsers = isSet('BACKTAB_TEST_BROWSER') ? [browserSetting()] : browserNames;
 
-/**
- * Opens a page in Chromium and in Firefox, one after the other, and measures in it.
- *
- * @param files - what the page's server serves, by path without the leading slash; the page itself
- *   is empty
- * @param measure - called with the page of each browser
- * @returns what `measure` returned, by browser
- */
+/** Measures in one browser after the other, whose pages are served the checkout. */
 export async function inBrowsers<T>(
-  files: ReadonlyMap<string, string | Uint8Array>,
-  measure: (page: Page) => Promise<T>,
-): Promise<Record<BrowserName, T>> {
-  const server = createServer((request, response) => {
-    const path = new URL(request.url ?? '/', 'http://localhost').pathname.slice(1);
-    const body = path === '' ? '<!doctype html><title>measuring</title>' : files.get(path);
-    const type = TYPES[path.split('.').at(-1) ?? ''] ?? 'text/html';
-    response.writeHead(body === undefined ? 404 : 200, { 'content-type': type });
-    response.end(body);
-  });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  // cast: a server that listens on TCP has an AddressInfo.
-  const { port } = server.address() as AddressInfo;
+  measure: (pages: Pages) => Promise<T>,
+): Promise<Partial<Record<BrowserName, T>>> {
   const results: Partial<Record<BrowserName, T>> = {};
-  try {
-    for (const name of browserNames) {
-      const fresh = await startFreshBrowser(name);
-      try {
-        const page = await openTab(fresh.browser);
-        await page.goto(`http://127.0.0.1:${port}/`);
-        results[name] = await measure(page);
-      } finally {
-        await fresh.close();
-      }
-    }
-  } finally {
-    server.close();
+  for (const name of browsers) {
+    const pages = await Pages.start(name);
+    results[name] = await measure(pages).finally(() => pages.stop());
   }
-  // cast: the loop above has filled it for every name.
-  return results as Record<BrowserName, T>;
+  return results;
+}
+
+/** Measures on a new profile, in pages that are cross-origin isolated for their finer clocks. */
+export async function inIsolatedBrowser<T>(
+  name: BrowserName,
+  measure: (browser: KillableBrowser) => Promise<T>,
+): Promise<T> {
+  const browser = await KillableBrowser.start(name, { isolated: true });
+  return measure(browser).finally(() => browser.stop());
+}
+
+/** Does something in a tab of its own. */
+export async function inTab<T>(
+  browser: Pages | KillableBrowser,
+  work: (page: Page) => Promise<T>,
+): Promise<T> {
+  const page = await browser.open();
+  return work(page).finally(() => page.close());
 }
 
 /**
- * Runs a program in a tab of its own.
+ * Runs a program in a page.
  *
  * @returns what it printed
  * @throws Error when it fails
  */
+export async function runInPage(page: Page, options: SpawnOptions): Promise<string> {
+  const { status, message, stdout } = await run(page, options);
+  if (status !== 0) throw new Error(`${options.args?.join(' ')}: ${message}`);
+  return stdout;
+}
+
+/** Like {@link runInPage} in a tab of its own, for as long as the program takes. */
 export async function runInTab(browser: KillableBrowser, options: SpawnOptions): Promise<string> {
   const tab = await browser.run(options);
   const { status, message, stdout, stderr } = await tab.ended;

@@ -4,20 +4,18 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { browserNames, type BrowserName } from '../../cli/src/browsers.ts';
-import { Pages } from '../../tests/e2e/support/pages.ts';
-import { run, start } from '../../tests/e2e/support/spawned.ts';
+import type { BrowserName } from '../../cli/src/browsers.ts';
+import type { Pages } from '../../tests/e2e/support/pages.ts';
+import { start } from '../../tests/e2e/support/spawned.ts';
+import { compileBoth, served } from '../support/build.ts';
+import { Figures, ROUNDS } from '../support/figures.ts';
+import { browsers, inBrowsers, inTab, runInPage } from '../support/in-browsers.ts';
 import { memoryOf } from '../support/memory.ts';
-import { median, output, save, table } from '../support/report.ts';
-import { measureSingle, singlePrograms, type SingleRow } from './single.ts';
+import { save, table } from '../support/report.ts';
+import { measureSingle, type SingleRow } from './single.ts';
 
-const directory = join(output, 'threads');
-const native = join(directory, 'threads');
-const served = '/build/bench/threads';
-const program = `${served}/threads.wasm`;
-const rounds = 3;
+const { native, wasm } = compileBoth('threads/threads');
+const program = served(wasm);
 const held = 1000;
 
 /** What is measured in nanoseconds, by the program's argument. */
@@ -26,32 +24,9 @@ const measurements = {
   create: 'create + join',
   lock: 'lock + unlock, uncontended',
 } as const;
-type Measurement = keyof typeof measurements;
 
 type Side = BrowserName | 'linux';
-const sides = ['linux', ...browserNames] as const;
-
-function buildPrograms(): void {
-  mkdirSync(directory, { recursive: true });
-  const source = (name: string): string => join(import.meta.dirname, `${name}.cc`);
-  const flags = ['-std=c++20', '-O2', '-Wall', '-Wextra', '-Werror'];
-  execFileSync('c++', [...flags, source('threads'), '-o', native]);
-  const driver = join(import.meta.dirname, '../../backtab');
-  execFileSync(driver, ['c++', ...flags, source('threads'), '-o', `${native}.wasm`]);
-  for (const [name, own] of Object.entries(singlePrograms)) {
-    const result = join(directory, `${name}.wasm`);
-    execFileSync(driver, ['c++', ...flags, ...own, source('single'), '-o', result]);
-  }
-}
-
-/** Runs one measurement in a page of its own. */
-async function measureInTab(pages: Pages, measurement: Measurement): Promise<number> {
-  const page = await pages.open();
-  const { status, stdout, message } = await run(page, { program, args: [measurement] });
-  await page.close();
-  if (status !== 0) throw new Error(`${measurement}: ${message}`);
-  return Number(stdout);
-}
+const sides = ['linux', ...browsers] as const;
 
 /** Kilobytes for each of many threads that wait. */
 async function memoryInTab(pages: Pages): Promise<number> {
@@ -82,39 +57,28 @@ function perThread([few = NaN, many = NaN]: readonly number[]): number {
   return (many - few) / held;
 }
 
-buildPrograms();
-const times = new Map<string, number[]>();
+const times = new Figures();
 const memory: Partial<Record<Side, number>> = { linux: await memoryOnLinux() };
 const single: SingleRow[] = [];
-for (const browser of browserNames) {
-  const pages = await Pages.start(browser);
-  try {
-    for (const measurement of Object.keys(measurements) as Measurement[]) {
-      // In turn, so that whatever else the machine does meets both.
-      for (let round = 0; round < rounds; round++) {
-        const onLinux = Number(execFileSync(native, [measurement], { encoding: 'utf8' }));
-        const inTab = await measureInTab(pages, measurement);
-        for (const [side, time] of [
-          ['linux', onLinux],
-          [browser, inTab],
-        ] as const) {
-          const key = `${side} ${measurement}`;
-          times.set(key, [...(times.get(key) ?? []), time]);
-        }
-      }
+await inBrowsers(async (pages) => {
+  for (const measurement of Object.keys(measurements)) {
+    const args = [measurement];
+    // In turn, so that whatever else the machine does meets both.
+    for (let round = 0; round < ROUNDS; round++) {
+      times.add(measurement, 'linux', Number(execFileSync(native, args, { encoding: 'utf8' })));
+      const printed = await inTab(pages, (page) => runInPage(page, { program, args }));
+      times.add(measurement, pages.browser, Number(printed));
     }
-    memory[browser] = await memoryInTab(pages);
-    single.push(...(await measureSingle(pages, served)));
-  } finally {
-    await pages.stop();
   }
-}
+  memory[pages.browser] = await memoryInTab(pages);
+  single.push(...(await measureSingle(pages)));
+});
 
 const rows = [
   ...Object.entries(measurements).map(([measurement, what]) => ({
     what,
     unit: 'ns',
-    values: sides.map((side) => median(times.get(`${side} ${measurement}`) ?? [])),
+    values: sides.map((side) => times.median(measurement, side)),
   })),
   {
     what: `a thread that waits, of ${held}`,

@@ -1,10 +1,15 @@
 import { type BrowserName } from '../../cli/src/browsers.ts';
 import type { Pages } from '../../tests/e2e/support/pages.ts';
-import { run } from '../../tests/e2e/support/spawned.ts';
+import { root } from '../../tests/e2e/support/tool.ts';
+import { compile, served } from '../support/build.ts';
+import { Figures, ROUNDS } from '../support/figures.ts';
+import { inTab, runInPage } from '../support/in-browsers.ts';
 
-/** How the program without threads is compiled, by its name: as any, and as if there were no threads. */
-export const singlePrograms = { single: [], 'single-plain': ['-mno-atomics'] } as const;
-type Program = keyof typeof singlePrograms;
+/** The program without threads, compiled as any is, and as if there were no threads. */
+const programs = {
+  time: compile('threads/single.cc', 'threads/single.wasm', root),
+  plain: compile('threads/single.cc', 'threads/single-plain.wasm', root, ['-mno-atomics']),
+};
 
 /** What single.cc measures, in its order. */
 const operations = [
@@ -23,27 +28,21 @@ export interface SingleRow {
   readonly plain: number;
 }
 
-/** Measures both programs, of `directory`, in turn. */
-export async function measureSingle(pages: Pages, directory: string): Promise<SingleRow[]> {
-  const shortest = new Map<string, number>();
-  for (let round = 0; round < 3; round++) {
-    for (const name of Object.keys(singlePrograms) as Program[]) {
-      const page = await pages.open();
-      const program = `${directory}/${name}.wasm`;
-      const { status, stdout, message } = await run(page, { program });
-      await page.close();
-      if (status !== 0) throw new Error(`${name}: ${message}`);
-      for (const [index, line] of stdout.trim().split('\n').entries()) {
-        const key = `${name} ${index}`;
-        shortest.set(key, Math.min(shortest.get(key) ?? Infinity, Number(line)));
-      }
+/** Measures both programs in turn. */
+export async function measureSingle(pages: Pages): Promise<SingleRow[]> {
+  const times = new Figures();
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [column, path] of Object.entries(programs)) {
+      const printed = await inTab(pages, (page) => runInPage(page, { program: served(path) }));
+      const lines = printed.split('\n');
+      for (const [index, what] of operations.entries())
+        times.add(what, column, Number(lines[index]));
     }
   }
-  const time = (name: Program, index: number): number => shortest.get(`${name} ${index}`) ?? NaN;
-  return operations.map((what, index) => ({
+  return operations.map((what) => ({
     browser: pages.browser,
     what,
-    time: time('single', index),
-    plain: time('single-plain', index),
+    time: Math.min(...times.of(what, 'time')),
+    plain: Math.min(...times.of(what, 'plain')),
   }));
 }

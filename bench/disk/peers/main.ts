@@ -2,14 +2,10 @@
  * The disk's peers: what else keeps files in a browser. ZenFS on IndexedDB through its own interface,
  * since it runs no programs; jco's WASI host with the program itself.
  */
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { transpileBytes } from '@bytecodealliance/jco-transpile';
-import { build } from 'esbuild';
 import type { KillableBrowser } from '../../../tests/support/killable-browser.ts';
-import { askWorker } from '../../support/in-browsers.ts';
+import { bundleWorker, installPeers, transpile } from '../../support/build.ts';
+import { askWorker, inTab } from '../../support/in-browsers.ts';
 import { median } from '../../support/report.ts';
 import type { ShimAnswer, ShimRequest } from './preview2-shim.ts';
 import type { ZenRequest } from './zenfs.ts';
@@ -38,30 +34,11 @@ const commitMilliseconds = 500;
 const patience = 60_000;
 const noAnswer = 'no answer';
 
-/** Installs the peers and builds their workers, below `directory`, which holds files.wasm. */
-export async function buildPeers(directory: string): Promise<void> {
-  const peers = join(directory, 'peers');
-  mkdirSync(peers, { recursive: true });
-  copyFileSync(join(import.meta.dirname, 'package.json'), join(peers, 'package.json'));
-  execFileSync('npm', ['install', '--silent', '--no-package-lock'], { cwd: peers });
-  await build({
-    entryPoints: ['zenfs.ts', 'preview2-shim.ts'].map((name) => join(import.meta.dirname, name)),
-    bundle: true,
-    format: 'esm',
-    outdir: peers,
-    nodePaths: [join(peers, 'node_modules')],
-  });
-  const { files } = await transpileBytes(readFileSync(join(directory, 'files.wasm')), {
-    name: 'files',
-    instantiation: 'async',
-    nodejsCompat: false,
-    bindgenEnableWasmExnref: true,
-  });
-  for (const [name, contents] of Object.entries(files)) {
-    const path = join(peers, 'glue', name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, contents);
-  }
+/** Installs the peers and builds their workers. @param program - files.cc for tabs */
+export async function buildPeers(program: string): Promise<void> {
+  installPeers('disk/peers');
+  for (const name of ['zenfs', 'preview2-shim']) await bundleWorker(`disk/peers/${name}`);
+  await transpile(program, 'disk/peers');
 }
 
 /**
@@ -73,22 +50,18 @@ export async function measurePeers(
   browser: KillableBrowser,
   runOnDisk: (...args: string[]) => Promise<string>,
 ): Promise<PeerRow[]> {
-  const ask = async <Answer>(worker: string, request: unknown): Promise<Answer | undefined> => {
-    const page = await browser.open();
-    try {
+  const ask = <Answer>(worker: string, request: unknown): Promise<Answer | undefined> =>
+    inTab(browser, (page) => {
       const answer = askWorker<Answer>(page, `/build/bench/disk/peers/${worker}.js`, request);
       // Closing the page ends a question that was given up.
       answer.catch(() => undefined);
-      return await Promise.race([answer, setTimeout(patience, undefined, { ref: false })]);
-    } finally {
-      await page.close();
-    }
-  };
+      return Promise.race([answer, setTimeout(patience, undefined, { ref: false })]);
+    });
   const silent = new Set<ShimRequest['store']>();
   const zenfs = async (request: ZenRequest): Promise<number | string> => {
     try {
-      const answer = await ask<number[]>('zenfs', request);
-      return answer?.[0] === undefined ? noAnswer : answer[0] * 1000;
+      const answer = await ask<number>('zenfs', request);
+      return answer === undefined ? noAnswer : answer * 1000;
     } catch (error) {
       return error instanceof Error ? error.message : String(error);
     }

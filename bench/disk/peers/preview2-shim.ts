@@ -1,6 +1,7 @@
 /** The worker that runs the program through jco, on the file systems of jco's own WASI host. */
 import { cli, filesystem } from '@bytecodealliance/preview2-shim';
 import { WASIShim } from '@bytecodealliance/preview2-shim/instantiation';
+import { answerWith, instantiateByJco } from '../../support/worker.ts';
 
 /** What to run. */
 export interface ShimRequest {
@@ -14,14 +15,6 @@ export interface ShimAnswer {
   readonly stdout: string;
   readonly stderr: string;
   readonly flush: number;
-}
-
-/** What jco makes of a component. */
-interface Glue {
-  instantiate(
-    getCoreModule: (name: string) => Promise<WebAssembly.Module>,
-    imports: Record<string, unknown>,
-  ): Promise<{ readonly run: { run(): void } }>;
 }
 
 async function run({ store, args }: ShimRequest): Promise<ShimAnswer> {
@@ -43,15 +36,9 @@ async function run({ store, args }: ShimRequest): Promise<ShimAnswer> {
     sandbox: { args: ['files', ...args] },
     browserFilesystem: { adapter, preopens: { '/': root } },
   });
-  const address = new URL('glue/files.js', self.location.href).href;
-  // cast: jco has made this module of the program.
-  const glue = (await import(address)) as Glue;
-  const program = await glue.instantiate(async (name) => {
-    const response = await fetch(new URL(`glue/${name}`, self.location.href));
-    return WebAssembly.compile(await response.arrayBuffer());
-  }, shim.getImportObject());
+  const program = await instantiateByJco(shim.getImportObject());
   try {
-    program.run.run();
+    await program.run.run();
   } catch (error) {
     // This is how a program ends there; whether it did what it should shows in its output.
     if (!(error instanceof Error && 'exitError' in error)) output.stderr += String(error);
@@ -61,9 +48,4 @@ async function run({ store, args }: ShimRequest): Promise<ShimAnswer> {
   return { ...output, flush: performance.now() - before };
 }
 
-self.onmessage = (event: MessageEvent<ShimRequest>): void => {
-  void run(event.data).then(
-    (answer) => self.postMessage(answer),
-    (error: unknown) => self.postMessage(String(error)),
-  );
-};
+answerWith(run);

@@ -1,6 +1,7 @@
 /** The worker that does with ZenFS on IndexedDB what files.cc does; it has no way to run a program. */
 import { configure, fs } from '@zenfs/core';
 import { IndexedDB } from '@zenfs/dom';
+import { answerWith } from '../../support/worker.ts';
 
 /** A call by its name in files.cc, appends with fsync, or writing a file of so many MiB. */
 export type ZenRequest =
@@ -68,9 +69,4 @@ async function measure(what: ZenRequest): Promise<number> {
   }
 }
 
-self.onmessage = (event: MessageEvent<ZenRequest>): void => {
-  void measure(event.data).then(
-    (milliseconds) => self.postMessage([milliseconds]),
-    (error: unknown) => self.postMessage(String(error)),
-  );
-};
+answerWith(measure);
