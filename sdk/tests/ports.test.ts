@@ -1,9 +1,11 @@
 /** `backtab port`: its bookkeeping on ports of the test's own, and in long runs every real library. */
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import {
   appendFileSync,
   copyFileSync,
   cpSync,
+  createReadStream,
   existsSync,
   globSync,
   mkdirSync,
@@ -44,7 +46,7 @@ function project(t: TestContext, recipes: Record<string, string>) {
     run(join(root, 'backtab'), ['port', ...line.split(' ')], { cwd, env: { ...env, ...more } });
   const include = join(toolchain, 'prefix/include');
   return {
-    ...{ cwd, toolchain, write, recipe, port },
+    ...{ cwd, env, toolchain, write, recipe, port },
     said: async (line: string, more = {}) =>
       (await port(line, more)).stderr.replaceAll('backtab: ', ''),
     headers: () => (existsSync(include) ? readdirSync(include) : []),
@@ -137,6 +139,23 @@ test('a port that fails installs nothing, and mistakes are explained', async (t)
     assert.match(stderr, message);
     assert.deepEqual(headers(), []);
   }
+});
+
+test('SIGTERM ends the build too', async (t) => {
+  const { cwd, env } = project(t, {
+    slow: 'build() { (echo started; sleep 60; echo survived) >"$PIPE"; }',
+  });
+  const PIPE = join(cwd, 'pipe');
+  await runOk('mkfifo', [PIPE]);
+  const options = { cwd, env: { ...process.env, ...env, PIPE } };
+  const tool = spawn(join(root, 'backtab'), ['port', 'add', 'ports/slow'], options);
+  let written = '';
+  // The pipe ends when no process of the build is left.
+  for await (const text of createReadStream(PIPE, 'utf8')) {
+    written += String(text);
+    tool.kill('SIGTERM');
+  }
+  assert.equal(written, 'started\n');
 });
 
 test('every port pins its source, names its license, and has a probe or a cluster file', () => {

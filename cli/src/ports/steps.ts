@@ -17,6 +17,12 @@ const FIXED_TOOLCHAIN = '/var/opt';
 /** The compilers always search the default prefix, where configure would find what no recipe has named. */
 const MOUNTS = `mount -t tmpfs empty "$0/prefix"; mount --rbind "$0" ${FIXED_TOOLCHAIN}; exec "$@"`;
 
+/**
+ * Runs a command, and ends its whole process group when standard input ends. That is a pipe from this
+ * process, so a build does not outlive it, whichever signal ends it.
+ */
+const TETHERED = 'exec 3<&0 </dev/null; (read -r _ <&3; kill 0) & exec "$@" 3<&-';
+
 /** What the make that has started this process was told is not for the ports' own Makefiles. */
 const hiddenVariables = ['MFLAGS', 'MAKELEVEL', 'PROGRAM', 'TEST', 'PORTS', 'SERVERS', 'DESTDIR'];
 
@@ -96,10 +102,14 @@ export class Steps {
     const script = join(this.#root, 'ports/port.sh');
     // The runner of the build's programs has to be inside the namespace.
     const wrapper = step === 'native' ? [] : [process.execPath, env.BACKTAB_LAUNCHER, 'env'];
-    const [program, ...args] = [...this.#enter, ...wrapper, 'bash', script, step, recipe.folder];
+    const command = [...this.#enter, ...wrapper, 'bash', script, step, recipe.folder];
     const log = join(work, 'log');
     const output = openSync(log, 'a');
-    const child = spawn(program, args, { env, stdio: ['ignore', output, output] });
+    const child = spawn('sh', ['-c', TETHERED, 'sh', ...command], {
+      env,
+      stdio: ['pipe', output, output],
+      detached: true,
+    });
     closeSync(output);
     await once(child, 'exit');
     if (child.exitCode === 0) return;
