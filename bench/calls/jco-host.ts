@@ -46,11 +46,16 @@ class JcoPollable {
   }
 }
 
-/** Stands for a resource that the guest imports and never gets. */
-function neverMade(): CallableFunction {
-  return function resource() {
-    throw new Error('the benchmark has no such resource');
-  };
+/** Adds stand-ins for what the guest's kernel imports, and the operations never use. */
+function withUnused(provided: Record<string, Record<string, unknown>>): Record<string, unknown> {
+  const unused = (name: string) =>
+    function call(): never {
+      throw new Error(`the benchmark's host has no ${name}`);
+    };
+  return new Proxy(provided, {
+    get: (_, key: string) =>
+      new Proxy(provided[key] ?? {}, { get: (own, name: string) => own[name] ?? unused(name) }),
+  });
 }
 
 class JcoInputStream {
@@ -111,7 +116,7 @@ export function jcoImports(parts: WorldParts): Record<string, unknown> {
   const world = parts as World;
   const environment = world['wasi:cli/environment'];
   const clock = world['wasi:clocks/monotonic-clock'];
-  return {
+  return withUnused({
     'wasi:cli/environment': {
       getEnvironment: () => environment.getEnvironment(),
       getArguments: () => environment.getArguments(),
@@ -132,8 +137,6 @@ export function jcoImports(parts: WorldParts): Record<string, unknown> {
     'wasi:cli/stderr': {
       getStderr: () => new JcoOutputStream(world['wasi:cli/stderr'].getStderr()),
     },
-    'wasi:cli/terminal-input': { TerminalInput: neverMade() },
-    'wasi:cli/terminal-output': { TerminalOutput: neverMade() },
     'wasi:cli/terminal-stdin': { getTerminalStdin: () => undefined },
     'wasi:cli/terminal-stdout': { getTerminalStdout: () => undefined },
     'wasi:cli/terminal-stderr': { getTerminalStderr: () => undefined },
@@ -142,7 +145,6 @@ export function jcoImports(parts: WorldParts): Record<string, unknown> {
       subscribeDuration: (when: bigint) => new JcoPollable(clock.subscribeDuration(Number(when))),
     },
     'wasi:clocks/wall-clock': { now: () => world['wasi:clocks/wall-clock'].now() },
-    'wasi:io/error': { Error: neverMade() },
     'wasi:io/poll': {
       Pollable: JcoPollable,
       poll: async (pollables: JcoPollable[]) =>
@@ -151,17 +153,14 @@ export function jcoImports(parts: WorldParts): Record<string, unknown> {
         ),
     },
     'wasi:io/streams': { InputStream: JcoInputStream, OutputStream: JcoOutputStream },
-    'wasi:filesystem/types': {
-      Descriptor: JcoDescriptor,
-      DirectoryEntryStream: neverMade(),
-    },
+    'wasi:filesystem/types': { Descriptor: JcoDescriptor },
     'wasi:filesystem/preopens': {
       getDirectories: () =>
         world['wasi:filesystem/preopens']
           .getDirectories()
           .map(([descriptor, path]) => [new JcoDescriptor(descriptor), path]),
     },
-  };
+  });
 }
 
 /** How the guest ends under jco: by an exception. */
