@@ -5,12 +5,9 @@ import {
   type DiskUsage,
   type NamedDisk,
 } from '../../shim/src/index.ts';
-import { part } from './part.ts';
+import { createButton, keepUpdated, part } from './part.ts';
 import { saveFile } from './save-file.ts';
 import { sizes } from './sizes.ts';
-
-/** How often the disk is looked at, in ms. Looking takes a moment in which its owner cannot commit. */
-const LOOK_EVERY = 1000;
 
 /** More files than this are counted, not listed. */
 const ROWS = 500;
@@ -63,16 +60,7 @@ export class DiskPanel {
         if (persisted) this.#showPersisted();
       });
     } else this.#buttons.persist.hidden = true;
-    void this.#follow();
-  }
-
-  async #follow(): Promise<void> {
-    // A page that shows another one replaces the element.
-    while (this.#element.isConnected) {
-      // Nobody sees a page in the background, and its timers are slow.
-      if (!document.hidden) await this.#look();
-      await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY));
-    }
+    void keepUpdated(this.#element, () => this.#look());
   }
 
   async #look(): Promise<void> {
@@ -204,11 +192,8 @@ class Row {
     this.#modified = this.element.insertCell();
     const action = this.element.insertCell();
     if (type !== 'file') return;
-    const button = document.createElement('button');
-    button.type = 'button';
-    button.textContent = 'Download';
+    const button = createButton('Download', download);
     button.setAttribute('aria-label', `Download ${path}`);
-    button.onclick = download;
     action.append(button);
   }
 

@@ -6,6 +6,7 @@ import { browserProblem, spawn } from '../../shim/src/index.ts';
 import { DiskPanel } from './disk-panel.ts';
 import { NetworkPanel } from './network-panel.ts';
 import { NodePanel } from './node-panel.ts';
+import { byId } from './part.ts';
 
 const NETWORK = 'demo';
 const SERVER = 'server';
@@ -20,20 +21,14 @@ const programs = {
   client: new URL('programs/kv-client.wasm', document.baseURI),
 };
 
-function element(id: string): HTMLElement {
-  const found = document.getElementById(id);
-  if (found === null) throw new Error(`the page has no #${id}`);
-  return found;
-}
-
 /** Shows one of the page's notices, which are in its HTML, and hides the others. */
 function notice(id?: 'no-jspi' | 'server-elsewhere'): void {
-  for (const section of element('notices').children) {
+  for (const section of byId('notices').children) {
     section.toggleAttribute('hidden', section.id !== id);
   }
 }
 
-const nodes = element('nodes');
+const nodes = byId('nodes');
 
 function addClient(name?: string): NodePanel {
   const client = new NodePanel(nodes, {
@@ -49,10 +44,10 @@ function addClient(name?: string): NodePanel {
     stop: (panel) => panel.closeInput(),
     stopTitle: 'Closes the client’s standard input, like Ctrl-D, so that it exits',
   });
-  for (const button of element('suggestions').querySelectorAll('button')) {
+  for (const button of byId('suggestions').querySelectorAll('button')) {
     button.onclick = () => client.enter(button.textContent);
   }
-  element('suggestions').hidden = false;
+  byId('suggestions').hidden = false;
   return client;
 }
 
@@ -89,7 +84,7 @@ function runServerAndClient(): void {
       if (SERVER_ELSEWHERE.includes(code)) notice('server-elsewhere');
     },
   });
-  element('try-again').onclick = () => {
+  byId('try-again').onclick = () => {
     notice();
     void server.restart();
   };
@@ -98,8 +93,8 @@ function runServerAndClient(): void {
 
 function runClient(): void {
   document.title = 'Client · backtab';
-  element('about').hidden = true;
-  element('about-client').hidden = false;
+  byId('about').hidden = true;
+  byId('about-client').hidden = false;
   const client = addClient();
   client.start();
   client.focus();
@@ -107,11 +102,11 @@ function runClient(): void {
 
 const problem = browserProblem();
 if (problem !== undefined) {
-  element('no-jspi').append(problem);
+  byId('no-jspi').append(problem);
   notice('no-jspi');
 } else {
   if (new URLSearchParams(location.search).get('role') === 'client') runClient();
   else runServerAndClient();
-  new DiskPanel(element('disk'), DISK, NETWORK).show();
-  new NetworkPanel(element('network'), NETWORK).show();
+  new DiskPanel(byId('disk'), DISK, NETWORK).show();
+  new NetworkPanel(byId('network'), NETWORK).show();
 }

@@ -1,9 +1,6 @@
 import { network, type Network, type NodeInfo } from '../../shim/src/index.ts';
-import { part } from './part.ts';
+import { keepUpdated, part } from './part.ts';
 import { sizes } from './sizes.ts';
-
-/** How often the network is looked at, in ms. */
-const LOOK_EVERY = 1000;
 
 /** One line of the table: a node's listener, connection, or that it has neither. */
 interface Line {
@@ -34,16 +31,7 @@ export class NetworkPanel {
   /** Shows the network from now on. */
   show(): void {
     this.#element.hidden = false;
-    void this.#follow();
-  }
-
-  async #follow(): Promise<void> {
-    // A page that shows another one replaces the element.
-    while (this.#element.isConnected) {
-      // Nobody sees a page in the background, and its timers are slow.
-      if (!document.hidden) this.#render(await this.#network.inspect());
-      await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY));
-    }
+    void keepUpdated(this.#element, async () => this.#render(await this.#network.inspect()));
   }
 
   #render(nodes: readonly NodeInfo[]): void {

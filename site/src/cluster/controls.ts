@@ -1,4 +1,4 @@
-import { part } from '../part.ts';
+import { byId } from '../part.ts';
 import { leaderOf } from '../raft/history.ts';
 import type { Cluster } from './cluster.ts';
 import { act, runsElsewhere } from './node-actions.ts';
@@ -6,14 +6,11 @@ import { formatSetup, type Setup } from './setup.ts';
 import { simulatorLink } from './simulator-link.ts';
 import type { View } from './view.ts';
 
-const get = <T extends HTMLElement>(id: string, type: new () => T): T =>
-  part(document.body, `#${id}`, type);
-
 /** Gives the buttons that are for the whole cluster something to do. */
 export function listenToControls(cluster: Cluster, view: View, say: (text: string) => void): void {
   const { setup, links } = cluster;
   const on = (id: string, act: () => unknown): void => {
-    get(id, HTMLButtonElement).onclick = () => {
+    byId(id, HTMLButtonElement).onclick = () => {
       say('');
       void act();
     };
@@ -36,7 +33,7 @@ export function listenToControls(cluster: Cluster, view: View, say: (text: strin
     );
   });
   on('heal', async () => {
-    get('delay', HTMLSelectElement).value = '0';
+    byId('delay', HTMLSelectElement).value = '0';
     // One that is killed while this takes its time has to stay down.
     const { down } = cluster;
     await Promise.all([
@@ -46,7 +43,7 @@ export function listenToControls(cluster: Cluster, view: View, say: (text: strin
     ]);
     for (const id of down) cluster.startNode(id);
   });
-  const delay = get('delay', HTMLSelectElement);
+  const delay = byId('delay', HTMLSelectElement);
   delay.onchange = () => void links.slow(cluster.ids, Number(delay.value));
 
   on('start-over', async () => {
@@ -60,19 +57,19 @@ export function listenToControls(cluster: Cluster, view: View, say: (text: strin
   const change = (changed: Partial<Setup>): void => {
     location.hash = formatSetup({ ...setup, ...changed });
   };
-  const nodes = get('size', HTMLSelectElement);
+  const nodes = byId('size', HTMLSelectElement);
   nodes.value = String(setup.nodes);
   nodes.onchange = () => change({ nodes: Number(nodes.value) });
-  const speed = get('speed', HTMLSelectElement);
+  const speed = byId('speed', HTMLSelectElement);
   speed.value = String(setup.slowness);
   speed.onchange = () => change({ slowness: Number(speed.value) });
-  const preVote = get('pre-vote', HTMLInputElement);
+  const preVote = byId('pre-vote', HTMLInputElement);
   preVote.checked = setup.preVote;
   preVote.onchange = () => change({ preVote: preVote.checked });
-  const checkQuorum = get('check-quorum', HTMLInputElement);
+  const checkQuorum = byId('check-quorum', HTMLInputElement);
   checkQuorum.checked = setup.checkQuorum;
   checkQuorum.onchange = () => change({ checkQuorum: checkQuorum.checked });
-  const elsewhere = get('own-tab', HTMLAnchorElement);
+  const elsewhere = byId('own-tab', HTMLAnchorElement);
   const address = (): void => {
     elsewhere.href = `?node=${cluster.nextId}${formatSetup(setup)}`;
   };
@@ -86,7 +83,7 @@ export function listenToControls(cluster: Cluster, view: View, say: (text: strin
       say(`Node ${id} is starting in a new tab. It appears here when the cluster has added it.`);
     }
   };
-  const simulator = get('simulator', HTMLAnchorElement);
+  const simulator = byId('simulator', HTMLAnchorElement);
   simulator.onclick = () => {
     simulator.href = simulatorLink(view.nodes, links.cuts);
   };

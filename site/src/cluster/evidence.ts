@@ -1,4 +1,4 @@
-import { DiskError, openDisk, spawn, type StackInfo } from '../../../shim/src/index.ts';
+import { DiskError, openDisk, spawn } from '../../../shim/src/index.ts';
 import { part } from '../part.ts';
 import { saveFile } from '../save-file.ts';
 import { sizes } from '../sizes.ts';
@@ -112,15 +112,9 @@ export class Evidence {
   async #showSockets(node: number): Promise<void> {
     const nodes = await this.#cluster.network.inspect();
     const stack = nodes.find(({ name }) => name === hostOf(node))?.stack;
-    const rows = (stack?.connections ?? []).map((each: StackInfo['connections'][number]) => {
+    const rows = (stack?.connections ?? []).map(({ state, local, remote, sent, received }) => {
       const row = document.createElement('tr');
-      for (const text of [
-        each.state,
-        each.local,
-        each.remote,
-        sizes.format(each.sent),
-        sizes.format(each.received),
-      ]) {
+      for (const text of [state, local, remote, sizes.format(sent), sizes.format(received)]) {
         row.insertCell().textContent = text;
       }
       return row;

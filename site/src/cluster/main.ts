@@ -3,7 +3,7 @@
  * of its own. The page draws what they tell of themselves, and breaks them for real.
  */
 import { browserProblem } from '../../../shim/src/index.ts';
-import { part } from '../part.ts';
+import { byId, part } from '../part.ts';
 import { showLegend } from '../raft/message-kinds.ts';
 import { Cluster } from './cluster.ts';
 import { listenToControls } from './controls.ts';
@@ -18,10 +18,9 @@ const ELSEWHERE = ['EADDRINUSE', 'EBUSY'];
 const setup = parseSetup(location.hash);
 /** The network of the cluster; tabs that show one of the same size show the same. */
 const name = `cluster-${setup.nodes}`;
-const get = (id: string): HTMLElement => part(document.body, `#${id}`, HTMLElement);
 
 function say(text: string): void {
-  get('failure').textContent = text;
+  byId('failure').textContent = text;
 }
 
 const onEnd: OnEnd = (id, { code = '', message }, lastWords) => {
@@ -37,27 +36,27 @@ const onEnd: OnEnd = (id, { code = '', message }, lastWords) => {
 async function showOneNode(id: number): Promise<void> {
   document.title = `Node ${id} · backtab`;
   document.body.dataset['role'] = 'node';
-  get('alone').hidden = false;
-  part(get('alone'), 'b', HTMLElement).textContent = `node ${id}`;
+  byId('alone').hidden = false;
+  part(byId('alone'), 'b', HTMLElement).textContent = `node ${id}`;
   await runOneNode(
     id,
     name,
     setup,
     (ended, exit, lastWords) => {
-      get('alone').hidden = true;
+      byId('alone').hidden = true;
       if (ELSEWHERE.includes(exit.code ?? '')) say(`Node ${id} is already running in another tab.`);
       else onEnd(ended, exit, lastWords);
     },
     () => {
-      get('alone').hidden = true;
+      byId('alone').hidden = true;
       say(`Node ${id} was removed from the cluster, and its disk was deleted. Close this tab.`);
     },
   );
 }
 
 async function showCluster(): Promise<void> {
-  get('count').textContent = setup.nodes === 3 ? 'Three' : setup.nodes === 5 ? 'Five' : 'Seven';
-  showLegend(get('legend'));
+  byId('count').textContent = setup.nodes === 3 ? 'Three' : setup.nodes === 5 ? 'Five' : 'Seven';
+  showLegend(byId('legend'));
   const cluster = new Cluster(name, setup, onEnd);
   const view = new View(cluster, say);
   listenToControls(cluster, view, say);
@@ -68,8 +67,8 @@ async function showCluster(): Promise<void> {
 
 const problem = browserProblem();
 if (problem !== undefined) {
-  get('no-jspi').textContent = problem;
-  get('no-jspi').hidden = false;
+  byId('no-jspi').textContent = problem;
+  byId('no-jspi').hidden = false;
 } else {
   addEventListener('hashchange', () => {
     // A node takes its options at its start.

@@ -1,4 +1,4 @@
-import { part } from '../part.ts';
+import { createButton, part } from '../part.ts';
 import { stories, tellWhenWell, type Stage, type Step } from './stories.ts';
 
 /** Tells a story step by step, while the cluster does what it says. */
@@ -20,11 +20,8 @@ export class Storyteller {
     this.#element = element;
     this.#stage = stage;
     for (const { name, title } of stories) {
-      const button = document.createElement('button');
-      button.type = 'button';
-      button.textContent = title;
+      const button = createButton(title, () => this.begin(name));
       button.dataset['story'] = name;
-      button.onclick = () => this.begin(name);
       list.append(button);
     }
     this.#part('next', HTMLButtonElement).onclick = () => void this.#act();

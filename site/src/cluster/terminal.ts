@@ -1,6 +1,6 @@
 import { spawn, type Node } from '../../../shim/src/index.ts';
 import { LineTerminal } from '../line-terminal.ts';
-import { part } from '../part.ts';
+import { createButton, part } from '../part.ts';
 import { hostOf } from './links.ts';
 import { CLIENT_PORT, CLIENT_PROGRAM } from './session.ts';
 
@@ -47,14 +47,11 @@ export class ClientTerminal {
     if (ids.join() === [...this.#nodes.children].map((each) => each.textContent).join()) return;
     this.#nodes.replaceChildren(
       ...ids.map((id) => {
-        const button = document.createElement('button');
-        button.type = 'button';
-        button.textContent = String(id);
-        button.setAttribute('aria-label', `Connect to node ${id}`);
-        button.onclick = () => {
+        const button = createButton(String(id), () => {
           this.#used = true;
           this.talkTo(id);
-        };
+        });
+        button.setAttribute('aria-label', `Connect to node ${id}`);
         return button;
       }),
     );

@@ -1,4 +1,4 @@
-import { part } from '../part.ts';
+import { byId } from '../part.ts';
 import { EventList } from '../raft/event-list.ts';
 import { lastAt, leaderOf, type Event, type Moment, type NodeState } from '../raft/history.ts';
 import { Inspector, setText } from '../raft/inspector.ts';
@@ -31,8 +31,6 @@ const SLOWEST = 200;
 
 /** Where movement is not wanted, messages fly only when somebody asks for slow motion. */
 const stillness = matchMedia('(prefers-reduced-motion: reduce)');
-
-const get = (id: string): HTMLElement => part(document.body, `#${id}`, HTMLElement);
 
 /** Everything that shows the cluster, brought up to date many times a second. */
 export class View {
@@ -71,7 +69,7 @@ export class View {
       toggleLink,
       drag: (id) => void cluster.links.changeSide(id, cluster.ids),
     });
-    this.#inspector = new Inspector(get('inspector'), {
+    this.#inspector = new Inspector(byId('inspector'), {
       act: (action, node) => {
         say('');
         act(cluster, action, node).then(say, (error: unknown) => say(String(error)));
@@ -79,21 +77,21 @@ export class View {
       isPossible,
       toggleLink,
     });
-    this.#logs = new LogView(get('logs'), () => undefined);
+    this.#logs = new LogView(byId('logs'), () => undefined);
     this.#events = new EventList(
-      get('events'),
+      byId('events'),
       (timeUs) => this.#slowMotion.begin(timeUs),
       (timeUs) => `${((timeUs - beganUs) / 1e6).toFixed(1)} s`,
     );
-    this.#terminal = new ClientTerminal(get('terminal'), cluster.name);
-    this.#storyteller = new Storyteller(get('stories'), get('story'), {
+    this.#terminal = new ClientTerminal(byId('terminal'), cluster.name);
+    this.#storyteller = new Storyteller(byId('stories'), byId('story'), {
       cluster,
       nodes: () => this.nodes,
     });
     const upNodes = (): number[] => this.nodes.filter(({ up }) => up).map(({ id }) => id);
-    new Load(get('load'), cluster.name, upNodes);
-    new Evidence(get('evidence'), cluster, () => this.#selected ?? this.#leader ?? 1);
-    const tape = new WriteTape(get('writes'));
+    new Load(byId('load'), cluster.name, upNodes);
+    new Evidence(byId('evidence'), cluster, () => this.#selected ?? this.#leader ?? 1);
+    const tape = new WriteTape(byId('writes'));
     const writes: Writes = new Writes({
       network: cluster.name,
       nodes: upNodes,
@@ -110,7 +108,7 @@ export class View {
   }
 
   start(): void {
-    get('replay').onclick = () => this.#replay();
+    byId('replay').onclick = () => this.#replay();
     this.#writes.run();
     requestAnimationFrame(() => this.#draw());
   }
@@ -186,9 +184,9 @@ export class View {
       pastUs === undefined
         ? text
         : `${this.#slowMotion.slowness} times slower: ${event?.text ?? ''}`;
-    setText(get('caption'), words);
-    get('replay').hidden = pastUs === undefined && this.#lastElection() === undefined;
-    setText(get('replay'), pastUs === undefined ? 'Replay the election' : 'Back to live view');
+    setText(byId('caption'), words);
+    byId('replay').hidden = pastUs === undefined && this.#lastElection() === undefined;
+    setText(byId('replay'), pastUs === undefined ? 'Replay the election' : 'Back to live view');
   }
 
   #offerActions(): void {
@@ -196,11 +194,11 @@ export class View {
     const leader = leaderOf(nodes)?.id;
     if (leader !== undefined && leader !== this.#leader) this.#writes.recheck();
     this.#leader = leader;
-    part(document.body, '#kill-leader', HTMLButtonElement).disabled = leader === undefined;
-    get('elsewhere').hidden = !this.#cluster.isElsewhere;
+    byId('kill-leader', HTMLButtonElement).disabled = leader === undefined;
+    byId('elsewhere').hidden = !this.#cluster.isElsewhere;
     const down = nodes.filter(({ up }) => !up).length;
-    get('revive').hidden = down === 0;
-    setText(get('revive'), down > 1 ? 'Start them again' : 'Start it again');
+    byId('revive').hidden = down === 0;
+    setText(byId('revive'), down > 1 ? 'Start them again' : 'Start it again');
     const up = leader === undefined ? [] : nodes.filter((node) => node.up);
     this.#terminal.offer(
       nodes.map(({ id }) => id),

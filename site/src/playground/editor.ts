@@ -6,6 +6,7 @@ import { searchKeymap } from '@codemirror/search';
 import { type ChangeDesc, EditorState, type Text } from '@codemirror/state';
 import { EditorView, highlightActiveLineGutter, keymap, lineNumbers } from '@codemirror/view';
 import { classHighlighter } from '@lezer/highlight';
+import { createButton } from '../part.ts';
 import { indexOfColumn, type Mark, type Position } from './positions.ts';
 import type { SourceFile } from './project.ts';
 
@@ -152,13 +153,9 @@ export class Editor {
   }
 
   #listFiles(): void {
-    const buttons = [...this.#files.keys()].map((name) => {
-      const button = document.createElement('button');
-      button.type = 'button';
-      button.textContent = name;
-      button.onclick = () => this.#show(name);
-      return button;
-    });
+    const buttons = [...this.#files.keys()].map((name) =>
+      createButton(name, () => this.#show(name)),
+    );
     this.#tabs.replaceChildren(...buttons);
   }
 

@@ -1,3 +1,4 @@
+import { createButton } from '../part.ts';
 import type { Editor } from './editor.ts';
 import { splitAtPositions, type Mark, type Position } from './positions.ts';
 
@@ -40,10 +41,7 @@ export class Messages {
 
   #linkTo(position: Position): HTMLElement {
     const { file, line, column } = position;
-    const button = document.createElement('button');
-    button.type = 'button';
-    button.textContent = column === 0 ? `${file}:${line}` : `${file}:${line}:${column}`;
-    button.onclick = () => this.#editor.reveal(position, { focus: true });
-    return button;
+    const text = column === 0 ? `${file}:${line}` : `${file}:${line}:${column}`;
+    return createButton(text, () => this.#editor.reveal(position, { focus: true }));
   }
 }

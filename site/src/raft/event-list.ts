@@ -1,3 +1,4 @@
+import { createButton } from '../part.ts';
 import { lastAt, type Event } from './history.ts';
 
 /** What happens to a cluster, in plain words; what is still to come is dimmed. */
@@ -95,14 +96,12 @@ export class EventList {
   #itemFor({ timeUs, kind, text, line }: Event): HTMLLIElement {
     const item = document.createElement('li');
     item.className = `${kind} future`;
-    const button = document.createElement('button');
-    button.type = 'button';
+    const button = createButton(text, () => this.#seek(timeUs));
     const time = document.createElement('time');
     time.textContent = this.#formatTime(timeUs);
-    button.append(time, text);
+    button.prepend(time);
     button.title = line;
     button.tabIndex = -1;
-    button.onclick = () => this.#seek(timeUs);
     item.append(button);
     return item;
   }

@@ -1,4 +1,4 @@
-import { part } from '../part.ts';
+import { createButton, part } from '../part.ts';
 import type { Moment, NodeState } from './history.ts';
 import { describeRole } from './roles.ts';
 
@@ -75,14 +75,11 @@ export class Inspector<Action extends string> {
     const focused = document.activeElement?.getAttribute('data-to');
     this.#part('links').replaceChildren(
       ...links.map(({ to, cut }) => {
-        const button = document.createElement('button');
-        button.type = 'button';
-        button.textContent = String(to);
+        const button = createButton(String(to), () => this.#actions.toggleLink(from, to));
         button.disabled = !active;
         button.dataset['to'] = String(to);
         button.setAttribute('aria-pressed', String(cut));
         button.setAttribute('aria-label', `Cut the link from node ${from} to node ${to}`);
-        button.onclick = () => this.#actions.toggleLink(from, to);
         return button;
       }),
     );

@@ -1,8 +1,5 @@
 import { network, type Network } from '../../../shim/src/index.ts';
-import { part } from '../part.ts';
-
-/** How often the network is asked who listens, in ms. */
-const LOOK_EVERY = 1000;
+import { createButton, keepUpdated, part } from '../part.ts';
 
 /** Shows what the nodes of a network serve by HTTP: a button for each port, and the site in a frame. */
 export class SiteView {
@@ -30,7 +27,7 @@ export class SiteView {
       if (!this.#scripts.checked) this.#revokeScripts();
       if (this.#shown !== undefined) void this.open(this.#shown.host, this.#shown.port);
     };
-    void this.#follow();
+    void keepUpdated(element, () => this.#look());
   }
 
   /** Shows the sites of this network from now on; without a name, shows nothing. */
@@ -73,14 +70,9 @@ export class SiteView {
     this.#revoked = Promise.allSettled([this.#revoked, ...started]);
   }
 
-  async #follow(): Promise<void> {
-    for (;;) {
-      if (!document.hidden && this.#network !== undefined) await this.#look(this.#network);
-      await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY));
-    }
-  }
-
-  async #look(followed: Network): Promise<void> {
+  async #look(): Promise<void> {
+    const followed = this.#network;
+    if (followed === undefined) return;
     const nodes = await followed.inspect();
     const sites = nodes.flatMap(({ name, listening }) => {
       const ports = listening.map((address) => Number(/\d+$/.exec(address)?.[0]));
@@ -91,13 +83,9 @@ export class SiteView {
     this.#ports = ports;
     if (sites.length > 0) this.#element.hidden = false;
     this.#part('ports').replaceChildren(
-      ...sites.map(({ name, port }) => {
-        const button = document.createElement('button');
-        button.type = 'button';
-        button.textContent = `Open ${name}:${port}`;
-        button.onclick = () => void this.open(name, port);
-        return button;
-      }),
+      ...sites.map(({ name, port }) =>
+        createButton(`Open ${name}:${port}`, () => void this.open(name, port)),
+      ),
     );
   }
 }

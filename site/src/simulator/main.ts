@@ -5,7 +5,7 @@
  * which is the same up to that moment.
  */
 import { browserProblem } from '../../../shim/src/index.ts';
-import { part } from '../part.ts';
+import { byId } from '../part.ts';
 import { EventList } from '../raft/event-list.ts';
 import { History, type Moment } from '../raft/history.ts';
 import { Inspector } from '../raft/inspector.ts';
@@ -39,9 +39,7 @@ const PROGRAM = 'build/native/raft-sim/simulate';
 /** How long a button shows what came of it. */
 const ANSWER_MS = 1500;
 
-const get = <T extends HTMLElement>(id: string, type: new () => T): T =>
-  part(document.body, `#${id}`, type);
-const button = (id: string): HTMLButtonElement => get(id, HTMLButtonElement);
+const button = (id: string): HTMLButtonElement => byId(id, HTMLButtonElement);
 
 let setup = parseSetup(location.hash);
 let history: History | undefined;
@@ -54,13 +52,9 @@ let address = '';
 let loads = 0;
 
 const player = new Player(show);
-const timeline = new Timeline(get('timeline', HTMLElement), seekByHand, (direction) =>
-  player.step(direction),
-);
-const events = new EventList(get('events', HTMLElement), seekByHand, (timeUs) =>
-  (timeUs / 1000).toFixed(1),
-);
-const logs = new LogView(get('logs', HTMLElement), show);
+const timeline = new Timeline(byId('timeline'), seekByHand, (direction) => player.step(direction));
+const events = new EventList(byId('events'), seekByHand, (timeUs) => (timeUs / 1000).toFixed(1));
+const logs = new LogView(byId('logs'), show);
 const picture = document.querySelector<SVGSVGElement>('svg#ring');
 if (picture === null) throw new Error('the page has no #ring');
 const ring = new Ring(picture, {
@@ -72,7 +66,7 @@ const ring = new Ring(picture, {
 });
 /** What a person can do to a node; the names are those of the simulator's actions. */
 type NodeAction = 'kill' | 'power-loss' | 'start' | 'pause' | 'isolate' | 'transfer' | 'remove';
-const inspector = new Inspector<NodeAction>(get('inspector', HTMLElement), {
+const inspector = new Inspector<NodeAction>(byId('inspector'), {
   act: (kind, { id, up, paused_until_us: pausedUntilUs }) => {
     if (kind === 'pause' && up && player.timeUs < pausedUntilUs) act(kind, id, 0, 0);
     else act(kind, id);
@@ -103,13 +97,13 @@ function show(): void {
   const words =
     last === undefined || last.timeUs === 0 ? 'The cluster has just started' : last.text;
   const time = `${(timeUs / 1000).toFixed(1)} ms`;
-  get('caption', HTMLElement).textContent = words;
-  get('time', HTMLElement).textContent = time;
-  get('completed', HTMLElement).textContent = String(moment.completed);
+  byId('caption').textContent = words;
+  byId('time').textContent = time;
+  byId('completed').textContent = String(moment.completed);
   timeline.show(timeUs, `${time}: ${words}`);
   button('play').textContent = playing ? 'Pause' : 'Play';
   for (const id of ['split', 'heal']) button(id).disabled = !active;
-  get('too-late', HTMLElement).hidden = active;
+  byId('too-late').hidden = active;
   button('add').disabled = !active || moment.nodes.length >= NODES.most;
   addressTimer ??= window.setTimeout(writeAddress, ADDRESS_DELAY);
 }
@@ -187,7 +181,7 @@ async function load(next: Setup, play: boolean): Promise<void> {
   const number = ++loads;
   showSetup();
   document.body.dataset['state'] = 'running';
-  get('failure', HTMLElement).textContent = '';
+  byId('failure').textContent = '';
   try {
     const lines = await record(next);
     // Another one may have been asked for meanwhile.
@@ -195,15 +189,15 @@ async function load(next: Setup, play: boolean): Promise<void> {
     history = new History(lines);
   } catch (error) {
     if (number !== loads) return;
-    get('failure', HTMLElement).textContent = String(error);
+    byId('failure').textContent = String(error);
     document.body.dataset['state'] = 'failed';
     return;
   }
-  get('verdict', HTMLElement).textContent =
+  byId('verdict').textContent =
     history.violation === ''
       ? 'Raft’s invariants hold after every event, and the clients’ history is linearizable.'
       : `Invariant violated: ${history.violation}`;
-  get('hash', HTMLElement).textContent = history.hash;
+  byId('hash').textContent = history.hash;
   timeline.load(history);
   events.clear();
   player.load(history, next.timeUs ?? beginning(next, history));
@@ -221,21 +215,21 @@ function beginning({ story: name }: Setup, { events: all }: History): number {
 /** Shows what the setup says in the page's controls. */
 function showSetup(): void {
   const { seed, nodes, scenario, slowness, story: name } = setup;
-  get('seed', HTMLInputElement).valueAsNumber = seed;
-  get('nodes', HTMLInputElement).valueAsNumber = nodes;
-  get('scenario', HTMLSelectElement).value = scenario;
-  get('command', HTMLElement).textContent = [PROGRAM, ...argumentsOf(setup)]
+  byId('seed', HTMLInputElement).valueAsNumber = seed;
+  byId('nodes', HTMLInputElement).valueAsNumber = nodes;
+  byId('scenario', HTMLSelectElement).value = scenario;
+  byId('command').textContent = [PROGRAM, ...argumentsOf(setup)]
     .map((word) => (word.includes(' ') ? `'${word}'` : word))
     .join(' ');
   player.slowness = slowness;
   const speed = SLOWNESS.findLastIndex((each) => each >= slowness);
-  get('speed', HTMLInputElement).valueAsNumber = Math.max(speed, 0);
-  get('speed-text', HTMLElement).textContent = slowness === 1 ? 'real time' : `1/${slowness}`;
+  byId('speed', HTMLInputElement).valueAsNumber = Math.max(speed, 0);
+  byId('speed-text').textContent = slowness === 1 ? 'real time' : `1/${slowness}`;
   const story = stories.find((each) => each.name === name);
-  get('story', HTMLElement).textContent =
+  byId('story').textContent =
     story?.text ??
     'Click a node to inspect, kill or freeze it. Click a link to cut it in one direction. Each action changes the rest of the run.';
-  for (const link of get('stories', HTMLElement).children) {
+  for (const link of byId('stories').children) {
     if (link.getAttribute('href') === `#story=${name}`) link.setAttribute('aria-current', 'page');
     else link.removeAttribute('aria-current');
   }
@@ -255,10 +249,10 @@ function followAddress(): void {
 
 /** Begins anew with what the controls say. */
 function applyControls(): void {
-  const scenario = get('scenario', HTMLSelectElement).value;
+  const scenario = byId('scenario', HTMLSelectElement).value;
   const { seed, nodes, slowness } = setup;
   const read = (id: string, otherwise: number): number => {
-    const input = get(id, HTMLInputElement);
+    const input = byId(id, HTMLInputElement);
     return input.validity.valid && input.value !== '' ? input.valueAsNumber : otherwise;
   };
   const next: Setup = {
@@ -283,7 +277,7 @@ function togglePlaying(): void {
   else player.play();
 }
 
-const speed = get('speed', HTMLInputElement);
+const speed = byId('speed', HTMLInputElement);
 const keys: Readonly<Record<string, () => void>> = {
   ' ': togglePlaying,
   '.': () => player.step(1),
@@ -304,13 +298,13 @@ function buildPage(): void {
     const link = document.createElement('a');
     link.href = `#story=${name}`;
     link.textContent = title;
-    get('stories', HTMLElement).append(link);
+    byId('stories').append(link);
   }
   for (const [name, text] of Object.entries(scenarios)) {
-    get('scenario', HTMLSelectElement).add(new Option(text, name));
+    byId('scenario', HTMLSelectElement).add(new Option(text, name));
   }
-  showLegend(get('legend', HTMLElement));
-  const nodes = get('nodes', HTMLInputElement);
+  showLegend(byId('legend'));
+  const nodes = byId('nodes', HTMLInputElement);
   nodes.min = String(NODES.least);
   nodes.max = String(NODES.most);
   speed.max = String(SLOWNESS.length - 1);
@@ -327,7 +321,7 @@ function listen(): void {
   // Nodes with an even number against those with an odd one.
   button('split').onclick = () => act('split', 0, 0b1010101010101010);
   button('random').onclick = () => {
-    get('seed', HTMLInputElement).valueAsNumber = Math.floor(Math.random() * 1_000_000);
+    byId('seed', HTMLInputElement).valueAsNumber = Math.floor(Math.random() * 1_000_000);
     applyControls();
   };
   const share = button('share');
@@ -344,7 +338,7 @@ function listen(): void {
     );
   };
   speed.oninput = () => setSlowness(speed.valueAsNumber);
-  for (const id of ['seed', 'nodes', 'scenario']) get(id, HTMLElement).onchange = applyControls;
+  for (const id of ['seed', 'nodes', 'scenario']) byId(id).onchange = applyControls;
   window.addEventListener('hashchange', followAddress);
   document.addEventListener('keydown', (event) => {
     const { target, key, ctrlKey, metaKey, altKey } = event;
@@ -362,7 +356,7 @@ function listen(): void {
 
 const problem = browserProblem();
 if (problem !== undefined) {
-  const notice = get('no-jspi', HTMLElement);
+  const notice = byId('no-jspi');
   notice.textContent = problem;
   notice.hidden = false;
 } else {
