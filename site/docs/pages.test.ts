@@ -17,11 +17,8 @@ function checkout(t: TestContext, files: Record<string, string>): string {
 }
 
 const files = {
-  'README.md': [
-    '# Top\n\n[a](docs/guide/a.md) ![picture](docs/p.png)\n',
-    '| limit |\n|---|\n| [b](docs/guide/b.md) |\n',
-    '| page |\n|---|\n| [c](docs/guide/c.md), [b](docs/guide/b.md#x) |\n',
-  ].join('\n'),
+  'README.md': '# Top\n\n[a](docs/guide/a.md) ![picture](docs/p.png)',
+  'docs/README.md': '# Index\n\n[c](guide/c.md), [b](guide/b.md#x)',
   'docs/p.png': '',
   'docs/guide/a.md': '# A\n\n[code](../../src) `[no link](nowhere)` [example](../../examples/x)',
   'docs/guide/b.md': '# `B`',
@@ -30,7 +27,7 @@ const files = {
   'src/main.cc': '// ```\n// [no link](nowhere)\n',
 };
 
-test('the guide has the order of the README’s table of pages, then the unlisted pages', (t) => {
+test('the guide has the order of the index, then the unlisted pages', (t) => {
   const guide = findDocs(checkout(t, files)).groups.find(({ title }) => title === 'Guide');
   assert.deepEqual(
     guide?.pages.map(({ title }) => title),
@@ -49,6 +46,7 @@ test('links become relative links between pages', (t) => {
   for (const [link, expected] of [
     ['b.md#x', 'b.html#x'],
     ['../../README.md', '../index.html'],
+    ['../README.md', '../contents.html'],
     ['../../examples/x/', '../examples/x/index.html'],
     ['../../src/main.cc', '../source/src/main.cc.html'],
     ['../p.png', '../p.png'],

@@ -27,8 +27,11 @@ export interface Docs {
   readonly images: readonly string[];
 }
 
+/** Lists all pages in reading order. */
+const INDEX = 'docs/README.md';
+
 const groupPatterns = {
-  Overview: 'README.md',
+  Overview: '{,docs/}README.md',
   Guide: 'docs/guide/**/*.md',
   Reference: 'docs/reference/**/*.md',
   Examples: '{examples/!(gallery|leveldb|lmdb|sqlite),ports,ports/*}/README.md',
@@ -55,6 +58,8 @@ const isImage = (path: string): boolean => /\.(png|jpe?g|gif|svg|webp)$/.test(pa
 
 /** Returns where a file or directory of the checkout is on the docs site. */
 export function addressOf(source: string): string {
+  // The README at the top is the site's index.
+  if (source === INDEX) return 'contents.html';
   const path = source.replace(/^docs\//, '');
   if (isImage(source)) return path;
   if (!source.endsWith('.md')) return `source/${source}.html`;
@@ -110,20 +115,13 @@ function readPage(root: string, source: string): Page {
   return listing(`${fence}${languages[extname(source)] ?? ''}\n${text.trimEnd()}\n${fence}`);
 }
 
-/** Returns the pages in reading order: that of the README's table with the most links. */
-function readingOrder(root: string): string[] {
-  const tables = readFileSync(join(root, 'README.md'), 'utf8').match(/(^\|.*\n)+/gm) ?? [];
-  const orders = tables.map((table) => targetsOf(root, 'README.md', table));
-  return orders.sort((a, b) => b.length - a.length)[0] ?? [];
-}
-
 /**
  * Finds the pages of a checkout.
  *
  * @throws Error that names a link whose target does not exist
  */
 export function findDocs(root: string): Docs {
-  const order = readingOrder(root);
+  const order = targetsOf(root, INDEX, readFileSync(join(root, INDEX), 'utf8'));
   const rank = (source: string) => (order.includes(source) ? order.indexOf(source) : order.length);
   const groups = Object.entries(groupPatterns).map(([title, pattern]) => ({
     title,

@@ -66,9 +66,11 @@ test('links between pages lead somewhere', () => {
   );
 });
 
-test('README.md leads to every page', () => {
-  const readme = readFileSync('README.md', 'utf8');
-  const missing = pages.slice(1).filter((page) => !readme.includes(`](${page})`));
+test('the index leads to every page', () => {
+  const index = readFileSync('docs/README.md', 'utf8');
+  const missing = globSync('*/**/*.md', { cwd: 'docs' }).filter(
+    (page) => !index.includes(`](${page})`),
+  );
   assert.deepEqual(missing, []);
 });
 
