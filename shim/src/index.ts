@@ -43,4 +43,8 @@ export type { Errno } from './disk/error.ts';
 export { Faults } from './page/faults.ts';
 export type { StoreFaults } from './disk/index.ts';
 export { tracePackages } from './wasi/trace-packages.ts';
+/** @internal */
+export { frozenDisks } from './page/frozen-disks.ts';
+/** @internal */
+export { ServerSlot } from './page/server-slot.ts';
 export type { AdaptedProgram } from './wasi/program.ts';

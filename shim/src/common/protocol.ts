@@ -1,5 +1,7 @@
+import type { FrozenDisk } from '../disk/frozen/format.ts';
 import type { LayerUrls } from '../wasi/layers.ts';
 import type { Claims } from '../wasi/outside.ts';
+import type { ServerRequest } from '../wasi/server/control.ts';
 import type { WindowSize } from '../wasi/window-size.ts';
 import type { AdaptedProgram } from '../wasi/program.ts';
 import type { NodeDescription } from './description.ts';
@@ -48,6 +50,24 @@ export interface StartMessage {
   readonly relayed?: RelayedProcess | undefined;
   /** The console that the streams offer, and whether its terminal is in raw mode already. */
   readonly console: { readonly size: WindowSize; readonly isRaw: boolean } | undefined;
+  /** For a server's node, whose worker keeps its ports and its root disk until `release` or the next start. */
+  readonly server?: ServerStart | undefined;
+}
+
+/** What the node of a server's package starts with. */
+export interface ServerStart {
+  /** The first contents of disks in memory, by mount point. */
+  readonly frozen: Readonly<Record<string, FrozenDisk>>;
+}
+
+/** A request of a server's package, or that the worker give up what it has kept of the last node. */
+export type SlotRequest = ServerRequest | { readonly type: 'release' };
+
+/** A request that is answered by an `answer` with the same `id`. */
+export interface RequestMessage {
+  readonly type: 'request';
+  readonly id: number;
+  readonly request: SlotRequest;
 }
 
 /** A port of this machine that is forwarded to a port of the node. */
@@ -74,6 +94,7 @@ export type OutputName = 'stdout' | 'stderr';
 
 export type ToWorker =
   | StartMessage
+  | RequestMessage
   /** Bytes for stdin; never more than the worker granted. */
   | { readonly type: 'stdin'; readonly bytes: Uint8Array }
   | { readonly type: 'stdin-end' }
@@ -136,6 +157,12 @@ export type FromWorker =
   | { readonly type: 'lock-release'; readonly name: string }
   | { readonly type: 'lock-release-all' }
   | PublishedMessage
+  | {
+      readonly type: 'answer';
+      readonly id: number;
+      readonly frozen?: FrozenDisk | undefined;
+      readonly problem?: string;
+    }
   /** Asks for a port to the other end of a channel. */
   | { readonly type: 'port-request' | 'port-withdraw'; readonly channel: string }
   | {

@@ -20,6 +20,7 @@ import type { Gateway } from './outside/gateway.ts';
 import { Outside, type OutsideOptions } from './outside/outside.ts';
 import { Tunnel } from './outside/tunnel.ts';
 import type { Caller } from './tcp/callers.ts';
+import type { Clients } from './tcp/clients.ts';
 import { Access, type Policy } from './policy.ts';
 import { parseHostName } from './directory/resolve.ts';
 import { TcpLayer } from './tcp/tcp.ts';
@@ -169,6 +170,11 @@ export class Stack {
   /** The way to servers outside of the browser, if the node has one. */
   get gateway(): Gateway | undefined {
     return this.#outside?.gateway;
+  }
+
+  /** The connections that the node has accepted from elsewhere. */
+  get clients(): Clients {
+    return this.#tcp.clients;
   }
 
   /** A new TCP socket. */

@@ -10,4 +10,4 @@ export { runtimeProblem, runtimeProblem as browserProblem } from './engine.ts';
 export { enableFeatures } from './engine.ts';
 export { setDiskDirectory } from './origin.ts';
 /** @internal */
-export { reuseWorkers } from './worker-pool.ts';
+export { reuseWorkers } from '../page/worker-pool.ts';

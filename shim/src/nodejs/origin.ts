@@ -48,6 +48,7 @@ function checkVersion(): void {
 
 const threadLauncher: Launcher = {
   check: checkVersion,
+  keyOf: directoryOfDisks,
   resolveUrl: (url) =>
     typeof url !== 'string' || /^(file:|https?:|data:|blob:|[a-z][a-z0-9+.-]+:\/\/)/i.test(url)
       ? parseUrl(url)
@@ -86,6 +87,9 @@ const threadLauncher: Launcher = {
       ports: pagePorts,
       // cast: only buffers and ports are transferred, which Node.js has too.
       post: (message, transfer) => worker.postMessage(message, transfer as ArrayBuffer[]),
+      setIdle(isIdle) {
+        for (const handle of [worker, port1]) handle[isIdle ? 'unref' : 'ref']();
+      },
       terminate() {
         resetClients(workerData.clients, () =>
           worker.postMessage({ type: 'kill' } satisfies ToWorker),

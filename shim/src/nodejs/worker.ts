@@ -10,7 +10,7 @@ import type { OutsideConnector } from '../net/outside/connector.ts';
 import { serveNode } from '../worker/worker.ts';
 import { FileSource } from './file-source.ts';
 import { directoryOpener } from './host-directory/index.ts';
-import { ThreadPublisher } from './publish/publisher.ts';
+import { ThreadPublisher, type KeptPorts } from './publish/publisher.ts';
 import { UnfinishedClients } from './publish/reset-on-kill.ts';
 import { locksOver } from './thread-locks.ts';
 import { threadOrigin, type ThreadData } from './thread-platform.ts';
@@ -57,6 +57,7 @@ function readProgram(url: string): Uint8Array<ArrayBuffer> {
 }
 
 const unfinished = new UnfinishedClients(clients);
+const kept: KeptPorts = new Map();
 const receive = serveNode({
   createHost: () => new RealHost(thread),
   disks: (host) => fileStorage(host, diskDirectory),
@@ -69,7 +70,11 @@ const receive = serveNode({
   directConnector,
   directoryOpener,
   openFile: (url, signal) => new FileSource(url, signal),
-  createPublisher: () => new ThreadPublisher(unfinished),
+  createPublisher: (keepsPorts) => new ThreadPublisher(unfinished, keepsPorts ? kept : undefined),
+  closeKeptPorts() {
+    for (const port of kept.values()) port.close();
+    kept.clear();
+  },
 });
 supervisor.on('message', (message: ToWorker) => {
   receive(message);

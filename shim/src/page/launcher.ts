@@ -14,6 +14,8 @@ export interface NodeWorker {
   post(message: ToWorker, transfer: Transferable[]): void;
   /** Ends the worker. Returns a promise if the platform reports when its resources are free. */
   terminate(): Promise<unknown> | undefined;
+  /** An idle worker does not keep a process of Node.js alive. */
+  readonly setIdle?: (isIdle: boolean) => void;
 }
 
 /** The events of a {@link NodeWorker}. */
@@ -36,6 +38,8 @@ export interface Launcher {
    * @throws Error with the cause and the remedy.
    */
   launch(node: NodeDescription, script: URL | string | undefined, events: WorkerEvents): NodeWorker;
+  /** All that `launch` depends on beside the script, as JSON, for deciding whether a worker can be reused. */
+  keyOf(node: NodeDescription): unknown;
 }
 
 /** The launcher of this thread: a browser's, unless the entry point for Node.js has replaced it. */
@@ -51,6 +55,7 @@ export let launcher: Launcher = {
     return parseUrl(url, typeof document === 'undefined' ? location.href : document.baseURI);
   },
   launch: launchWebWorker,
+  keyOf: (node) => [namedDisksOf(node).length > 0, node.persist, typeof node.carrier],
 };
 
 /** Replaces the launcher. An entry point calls it before the first `spawn`. */

@@ -361,7 +361,8 @@ function absolute(path: string): string {
   return `/${path.split('/').filter(Boolean).join('/')}`;
 }
 
-function entryOf(path: string, inode: Inode): DiskEntry {
+/** The entry of an inode. @internal */
+export function entryOf(path: string, inode: Inode): DiskEntry {
   const { type, ino, mode, uid, gid, nlink, modified } = inode;
   return {
     path,

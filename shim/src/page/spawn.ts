@@ -1,14 +1,15 @@
 import { JsonValue, oneOf } from '../json.ts';
 import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
+import type { LockHolder } from '../host/locks.ts';
 import { platform } from './platform.ts';
-import { launcher, type NodeWorker } from './launcher.ts';
+import { launcher, type Launcher, type NodeWorker } from './launcher.ts';
 import { layerUrls } from './layer-urls.ts';
 import { natsModule } from './nats-module.ts';
 import { describeNode, readWindowSize, type SpawnOptions } from './options.ts';
 import { Publications, type PublishedPort, type PublishOptions } from './publish.ts';
 import { SignalWatchdog } from './signal-watchdog.ts';
 import { InputWriter, OutputReader } from './streams.ts';
-import type { FromWorker, ProgramSource, ToWorker } from '../common/protocol.ts';
+import type { FromWorker, ProgramSource, ServerStart, ToWorker } from '../common/protocol.ts';
 import { reportDeath } from '../common/reach.ts';
 import {
   isFatal,
@@ -98,9 +99,21 @@ export interface Node {
  *   other failures are reported by `exited`.
  */
 export function spawn(options: SpawnOptions): Node {
+  return spawnOn(options);
+}
+
+/** What a node is given that does not get a worker and locks of its own. @internal */
+export interface Placement {
+  readonly launch: Launcher['launch'];
+  readonly locks: LockHolder;
+  readonly server: ServerStart;
+}
+
+/** As {@link spawn}. @internal */
+export function spawnOn(options: SpawnOptions, placement?: Placement): Node {
   const node = describeNode(options);
   launcher.check();
-  return new PageNode(options, node);
+  return new PageNode(options, node, placement);
 }
 
 class PageNode implements Node {
@@ -110,7 +123,7 @@ class PageNode implements Node {
   readonly started: Promise<{ readonly name: string; readonly ip: string }>;
   readonly exited: Promise<ExitStatus>;
 
-  readonly #locks = platform.host.locks();
+  readonly #locks: LockHolder;
   readonly #worker: NodeWorker | undefined;
   readonly #input: InputWriter;
   readonly #outputs: { readonly stdout: OutputReader; readonly stderr: OutputReader };
@@ -136,7 +149,8 @@ class PageNode implements Node {
   readonly #publications = new Publications((message) => this.#post(message));
   #ended = false;
 
-  constructor(options: SpawnOptions, node: NodeDescription) {
+  constructor(options: SpawnOptions, node: NodeDescription, placement: Placement | undefined) {
+    this.#locks = placement?.locks ?? platform.host.locks();
     const { source, argv0 } = programSource(options.program);
     const mounts = node.mounts.map(({ archive, directory, ...mount }) => ({
       ...mount,
@@ -164,7 +178,7 @@ class PageNode implements Node {
     this.stderr = this.#outputs.stderr.readable;
 
     try {
-      this.#worker = launcher.launch(node, options.workerUrl, {
+      this.#worker = (placement ?? launcher).launch(node, options.workerUrl, {
         message: (message) => this.#receive(message),
         failed: (reason) => this.#fail(reason),
         pagehide: () => this.#onPageHide(),
@@ -190,6 +204,7 @@ class PageNode implements Node {
       layerUrls: layerUrls(),
       tunnel: options.tunnel,
       relayed: options.relay?.process,
+      server: placement?.server,
       console: size && { size, isRaw: this.#enterRawMode === undefined },
     });
   }
@@ -250,6 +265,9 @@ class PageNode implements Node {
     // What a terminated worker still had under way is not the node's word any more.
     if (this.#ended) return;
     switch (message.type) {
+      // A server's slot has taken it.
+      case 'answer':
+        break;
       case 'started':
         this.#startedResolvers.resolve({ name: message.name, ip: message.ip });
         break;

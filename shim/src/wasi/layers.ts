@@ -17,6 +17,7 @@ const entries = {
   // Part of the worker, because sites that run such programs may serve no file but worker.js.
   p1: () => Promise.resolve(p1),
   p3: () => import('./p3/index.ts'),
+  server: () => import('./server/index.ts'),
   http: () => import('./http/index.ts'),
   'http-p3': () => import('./http/p3.ts'),
 };

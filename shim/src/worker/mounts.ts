@@ -1,5 +1,13 @@
 import { startsAsProgram } from '../common/executable.ts';
-import { DiskError, findInode, listTree, readFile, writeFiles, type Disk } from '../disk/index.ts';
+import {
+  DiskError,
+  findInode,
+  listTree,
+  readFile,
+  writeFiles,
+  type Disk,
+  type Store,
+} from '../disk/index.ts';
 import type { Descriptor } from '../generated/filesystem.ts';
 
 /** Symbolic links followed in one path, as on Linux. */
@@ -11,6 +19,8 @@ export interface MountedDisk {
   readonly path: string;
   readonly disk: Disk;
   readonly readOnly: boolean;
+  /** The store of a disk in memory. */
+  readonly memory?: Store;
 }
 
 /** A file system that is not a disk: a directory of the host. Paths begin at its root, with a slash. */

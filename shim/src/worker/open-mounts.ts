@@ -1,7 +1,8 @@
 /** Opens the disks, archives and directories that a node's description names. */
-import type { NamedNode } from '../common/protocol.ts';
+import type { NamedNode, ServerStart } from '../common/protocol.ts';
 import { MemoryStore, openDisk, type Disk, type NamedDisks } from '../disk/index.ts';
 import { every } from '../host/clock.ts';
+import { loadLayer } from '../wasi/layers.ts';
 import { mountArchive, type ArchiveParts } from './archives.ts';
 import type { FaultyParts } from './faulty-parts.ts';
 import { Mounts, type Mounted, type Volume } from './mounts.ts';
@@ -9,6 +10,7 @@ import { Mounts, type Mounted, type Volume } from './mounts.ts';
 /** What opening disks and archives needs from their node. */
 export interface MountParts extends Omit<ArchiveParts, 'cacheSize'> {
   readonly disks: NamedDisks;
+  readonly frozen?: ServerStart['frozen'] | undefined;
   readonly openDirectory?: DirectoryOpener | undefined;
 }
 
@@ -40,11 +42,16 @@ export async function openMounts(
           `a page cannot mount a directory of its machine at ${path}; run the node in Node.js, or mount an image of the directory as an archive`,
         );
       }
-      const opened =
-        archive === undefined
-          ? openNodeDisk(disk, node, parts, faults)
-          : mountArchive(archive, { ...parts, cacheSize: node.cacheSize });
-      return { path, disk: await opened, readOnly };
+      const { cacheSize } = node;
+      if (archive !== undefined)
+        return { path, disk: await mountArchive(archive, { ...parts, cacheSize }), readOnly };
+      if (disk !== undefined)
+        return { path, disk: await openNamedDisk(disk, node, parts, faults), readOnly };
+      const frozen = parts.frozen?.[path];
+      const memory = frozen
+        ? new (await loadLayer(parts.host, 'server')).CopyOnWriteStore(frozen)
+        : new MemoryStore();
+      return { path, disk: await openDisk(parts.host, memory, { cacheSize }), readOnly, memory };
     }),
   );
   const mounts = new Mounts(opening.flatMap((each) => ('value' in each ? each.value : [])));
@@ -57,15 +64,14 @@ export async function openMounts(
 /** How long opening a disk may take before the page is told, in ms; then it is told as often. */
 const NOTICEABLE_MS = 500;
 
-/** @param disk - its name in the node's network; without one it is in memory */
-async function openNodeDisk(
-  disk: string | undefined,
+/** @param disk - its name in the node's network */
+async function openNamedDisk(
+  disk: string,
   node: NamedNode,
   { host, disks, signal, progress }: MountParts,
   faults: FaultyParts | undefined,
 ): Promise<Disk> {
   const { cacheSize, durability = 'strict', storage } = node;
-  if (disk === undefined) return openDisk(host, new MemoryStore(), { cacheSize });
   const name = `${node.network}/${disk}`;
   const owner = node.name ?? node.argv0;
   const store = disks.store(name, owner, { log: storage === 'opfs' });

@@ -1,14 +1,16 @@
 /** A node that is driven by messages: makes the parts from the start message, runs the program, reports the end. */
 import type { Source } from '../disk/archive/source.ts';
 import type { NamedDisks } from '../disk/index.ts';
+import type { FrozenDisk } from '../disk/frozen/format.ts';
 import type { Host } from '../host/host.ts';
 import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
 import { Stack } from '../net/stack.ts';
-import { locateLayers } from '../wasi/layers.ts';
+import { loadLayer, locateLayers, type LayerUrls } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
+import type { ServerRequest } from '../wasi/server/control.ts';
 import { downloadProgram } from './download-program.ts';
 import { FaultyParts } from './faulty-parts.ts';
 import type { Mounts } from './mounts.ts';
@@ -21,6 +23,7 @@ import {
   type ProgramSource,
   type Publication,
   type PublishedMessage,
+  type RequestMessage,
   type StartMessage,
   type ToWorker,
 } from '../common/protocol.ts';
@@ -64,7 +67,10 @@ export interface WorkerHost {
   readonly openFile?: (url: string, signal: AbortSignal) => Source;
   /** Makes what mounts the directories of one node. */
   readonly directoryOpener?: () => DirectoryOpener;
-  readonly createPublisher?: () => Publisher;
+  /** @param keepsPorts - whether its ports go on listening after `close`, for the next node */
+  readonly createPublisher?: (keepsPorts: boolean) => Publisher;
+  /** Closes the ports that were kept, and that no node has published again. */
+  readonly closeKeptPorts?: () => void;
   /** Makes what connects to these destinations without a gateway. */
   readonly directConnector?: (
     host: Host,
@@ -93,11 +99,16 @@ export class WorkerNode {
   /** Undefined until the node has joined its network. */
   #stack: Stack | undefined;
   readonly #published: PublishedNode;
+  readonly #layerUrls: LayerUrls;
+  readonly #serverPrograms: Map<string, Program>;
 
-  constructor(start: StartMessage, shell: WorkerHost) {
+  /** @param serverPrograms - The programs of this worker's earlier servers, by URL. */
+  constructor(start: StartMessage, shell: WorkerHost, serverPrograms: Map<string, Program>) {
+    this.#serverPrograms = serverPrograms;
     this.#shell = shell;
     this.#host = shell.createHost();
-    this.#publisher = shell.createPublisher?.();
+    this.#publisher = shell.createPublisher?.(start.server !== undefined);
+    this.#layerUrls = start.layerUrls;
     this.#locks = new RemoteLocks(this.#post, this.#host.locks());
     this.#outside = new Outside(
       this.#host,
@@ -130,7 +141,7 @@ export class WorkerNode {
     });
   }
 
-  receive(message: Exclude<ToWorker, StartMessage>): void {
+  receive(message: Exclude<ToWorker, StartMessage | RequestMessage>): void {
     switch (message.type) {
       case 'stdin':
         this.#stdin.push(message.bytes);
@@ -174,6 +185,17 @@ export class WorkerNode {
     }
   }
 
+  /** Carries out a request of a server's package, also after the node's end. */
+  async control(request: ServerRequest): Promise<FrozenDisk | undefined> {
+    // The node's own host loads nothing once it is closed.
+    const host = this.#shell.createHost();
+    locateLayers(host, this.#layerUrls);
+    const { controlServer } = await loadLayer(host, 'server').finally(() => host.close());
+    const [mounts, stack] = [this.#mounts, this.#stack];
+    if (mounts === undefined || stack === undefined) throw new Error('the node has not started');
+    return await controlServer({ mounts, stack, hasEnded: this.#hasEnded }, request);
+  }
+
   async #publish(id: number, publication: Publication): Promise<void> {
     const result = (await this.#publisher?.publish(publication, this.#published)) ?? {
       message:
@@ -184,7 +206,7 @@ export class WorkerNode {
   }
 
   #prepare(
-    { program, node, files, natsUrl, tunnel, relayed }: StartMessage,
+    { program, node, files, natsUrl, tunnel, relayed, server }: StartMessage,
     signal: AbortSignal,
   ): NodeParts {
     const host = this.#host;
@@ -221,9 +243,12 @@ export class WorkerNode {
     const openDirectory = this.#shell.directoryOpener?.();
     const streams = { stdin: this.#stdin, ...this.#outputs };
     const demand = (bytes: number): void => this.#post({ type: 'stdin-demand', bytes });
-    const mounting = { host, disks, openFile, openDirectory, signal, progress, warn };
+    const frozen = server?.frozen;
+    const mounting = { host, frozen, disks, openFile, openDirectory, signal, progress, warn };
     return {
-      program: fetchProgram(host, program, this.#shell, signal),
+      program: server
+        ? this.#fetchServer(program, signal)
+        : fetchProgram(host, program, this.#shell, signal),
       mounts: faulty.then(
         async (faults) => (this.#mounts = await openMounts(node, mounting, faults)),
       ),
@@ -259,6 +284,14 @@ export class WorkerNode {
         await reaching.then((reach) => reach.close()).catch(() => undefined);
       },
     };
+  }
+
+  /** A package's files do not change while it is in use. */
+  async #fetchServer(source: ProgramSource, signal: AbortSignal): Promise<Program> {
+    const known = source.kind === 'url' ? this.#serverPrograms.get(source.url) : undefined;
+    const program = known ?? (await fetchProgram(this.#host, source, this.#shell, signal));
+    if (source.kind === 'url') this.#serverPrograms.set(source.url, program);
+    return program;
   }
 
   async #join(

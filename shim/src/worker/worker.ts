@@ -1,5 +1,7 @@
 /** The shell of a node: passes it the messages of the thread that supervises its worker. */
-import type { ToWorker } from '../common/protocol.ts';
+import type { RequestMessage, ToWorker } from '../common/protocol.ts';
+import { messageOf } from '../disk/error.ts';
+import type { Program } from '../wasi/program.ts';
 import { WorkerNode, type WorkerHost } from './worker-node.ts';
 
 /** Runs nodes in this worker, one after the other. Returns the handler for the supervisor's messages. */
@@ -7,13 +9,35 @@ export function serveNode(workerHost: WorkerHost): (message: ToWorker) => void {
   // V8 keeps ten frames unless told; the interesting ones of a C++ program lie deeper than that.
   Error.stackTraceLimit = 100;
   let node: WorkerNode | undefined;
+  /** A server's node, also after its end. */
+  let server: WorkerNode | undefined;
+  const serverPrograms = new Map<string, Program>();
   const post: WorkerHost['post'] = (message, transfer) => {
     // An idle worker must not keep the last node's disks in memory.
     if (message.type === 'ended') node = undefined;
     workerHost.post(message, transfer);
   };
+  const answer = async ({ id, request }: RequestMessage): Promise<void> => {
+    try {
+      if (request.type !== 'release') {
+        post({ type: 'answer', id, frozen: await server?.control(request) });
+        return;
+      }
+      server = undefined;
+      workerHost.closeKeptPorts?.();
+      post({ type: 'answer', id });
+    } catch (error) {
+      post({ type: 'answer', id, problem: messageOf(error) });
+    }
+  };
   return (message) => {
-    if (message.type !== 'start') node?.receive(message);
-    else node = new WorkerNode(message, { ...workerHost, post });
+    if (message.type === 'request') {
+      void answer(message);
+    } else if (message.type === 'start') {
+      node = new WorkerNode(message, { ...workerHost, post }, serverPrograms);
+      server = message.server && node;
+    } else {
+      node?.receive(message);
+    }
   };
 }

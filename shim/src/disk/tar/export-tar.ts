@@ -17,8 +17,14 @@ import { formatTime } from './time.ts';
  * fails behind its end with EIO, which names the files.
  *
  * The stream also fails with ENOENT and with what `resolve` throws.
+ *
+ * @param withTop - whether a directory has an entry `./` for its own permissions
  */
-export function exportTar(disk: Disk, path: string): ReadableStream<Uint8Array<ArrayBuffer>> {
+export function exportTar(
+  disk: Disk,
+  path: string,
+  withTop = false,
+): ReadableStream<Uint8Array<ArrayBuffer>> {
   const { readable, controller } = createTarPacker();
   /** The first name of each file that has several. */
   const names = new Map<Inode, string>();
@@ -27,6 +33,7 @@ export function exportTar(disk: Disk, path: string): ReadableStream<Uint8Array<A
     const top = await findInode(disk, path);
     const ownName = path.split('/').findLast((name) => name !== '') ?? '';
     const entries = top.type === 'directory' ? below(disk, top, '') : [[ownName, top] as const];
+    if (withTop) await controller.add(headerOf('.', top, undefined)).close();
     for await (const [name, inode] of entries) {
       const first = names.get(inode);
       const body = controller.add(keepingMarks(headerOf(name, inode, first))).getWriter();

@@ -31,6 +31,8 @@ export interface FileDataParts extends ReaderParts {
 export abstract class FileData {
   /** Bytes per block, also the preferred size of transfers. */
   readonly blockSize: number;
+  /** A fault for tests: while it is set, making a file larger fails with ENOSPC. */
+  isFull = false;
 
   protected readonly store: Store;
   protected readonly committer: Committer;
@@ -164,6 +166,7 @@ export abstract class FileData {
     const { length } = bytes;
     if (offset + length > MAX_FILE_SIZE) throw tooLarge();
     if (length === 0) return undefined;
+    if (this.isFull && offset + length > file.size) throw noSpace();
     if (this.committer.hasRoom(length)) {
       if (this.#overwriteLastPage(file, offset, bytes)) return undefined;
       if (this.#canOverwrite(file, offset, length)) {
@@ -187,6 +190,7 @@ export abstract class FileData {
   truncate(file: FileInode, size: number): Promise<void> | undefined {
     this.checkWritable();
     if (size > MAX_FILE_SIZE) throw tooLarge();
+    if (this.isFull && size > file.size) throw noSpace();
     const tail = Math.floor(size / this.blockSize);
     const within = size - tail * this.blockSize;
     const start = this.#splitExtent(file, size);
@@ -480,6 +484,10 @@ export abstract class FileData {
     if (page.dirtyTo === 0) this.committer.keepImage(page);
     this.committer.pageChanged(page, from, to);
   }
+}
+
+function noSpace(): DiskError {
+  return new DiskError('ENOSPC', 'the disk was filled by a fault');
 }
 
 /** The error for a size beyond {@link MAX_FILE_SIZE}. */

@@ -74,6 +74,11 @@ export function hasTwoEnds(name: string): boolean {
   return name.startsWith('backtab/1/connection/') || isTrunk(name);
 }
 
+/** Whether a lock reserves a node's address or name. */
+export function isAddressLock(name: string): boolean {
+  return name.startsWith('backtab/1/ip/') || name.startsWith('backtab/1/name/');
+}
+
 /** Whether a channel is a trunk. */
 export function isTrunk(name: string): boolean {
   return name.startsWith('backtab/1/trunk/');

@@ -163,6 +163,14 @@ export class Connection {
     this.#outbox.headroom = wire.headroom ?? 0;
   }
 
+  /** Puts another wire in front of the attached one, and returns it. */
+  wrap<Wrapper extends Wire>(wrapper: (wire: Wire) => Wrapper): Wrapper {
+    if (this.#wire === undefined) throw new Error('the connection has no wire yet');
+    const wire = wrapper(this.#wire);
+    this.#wire = wire;
+    return wire;
+  }
+
   /** The options that the connection obeys. */
   get options(): TcpOptions {
     return this.#options;

@@ -15,6 +15,7 @@ import {
 } from '../address.ts';
 import type { Clock } from '../../host/clock.ts';
 import { type Caller, CallerPorts } from './callers.ts';
+import { Clients } from './clients.ts';
 import { ClosedListeners } from './closed-listeners.ts';
 import type { Counters } from '../counters.ts';
 import { shortToken } from '../directory/directory.ts';
@@ -81,6 +82,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   readonly host: Host;
   /** Fires when a peer took something or a connection ended. */
   readonly progress = new Signal();
+  readonly clients = new Clients();
   readonly #uplink: Uplink | undefined;
   readonly #counters: Counters;
   readonly #access: Access;
@@ -273,6 +275,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   ended(connection: Connection): void {
     const remote = this.#connections.get(connection);
     this.#connections.delete(connection);
+    this.clients.delete(connection);
     if (remote === 'caller') this.#callerPorts.release(connection.remote.port);
     if (typeof remote !== 'object') return;
     if (this.#accepted.delete(remote.token)) this.#past.add(remote.token);
@@ -317,6 +320,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
       const connection = new Connection(this, local, remote, options, window, caller.sendLimit);
       connection.attach(caller.wire);
       this.#connections.set(connection, 'caller');
+      this.clients.add(connection);
       caller.accepted(connection, window);
       listener.admit(connection);
     });
@@ -380,6 +384,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     const answer = (): void => wire.accept(id, window);
     this.#accepted.set(syn.token, { syn, wire, answer });
     this.#connections.set(connection, { peer: syn.node, token: syn.token });
+    this.clients.add(connection);
     uplink.peers.add(syn.node, connection);
     answer();
     listener.admit(connection);

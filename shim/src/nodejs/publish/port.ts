@@ -30,6 +30,8 @@ export interface ListeningPort {
   serve(route: Route): void;
   /** Resolves when all that the node sent before its end has been delivered, or its client reset. */
   delivered(): Promise<void>;
+  /** Resets the clients as `close` does. New connections wait for the next call of `serve`. */
+  suspend(): void;
   /** Stops listening, and resets the clients that do not have all their data. */
   close(): void;
 }
@@ -69,8 +71,11 @@ async function listening(server: EventEmitter & { close(): unknown }): Promise<v
 async function openTcpPort(host: string, port: number): Promise<ListeningPort> {
   const clients = new Bridges();
   let route: Route | undefined;
+  /** The connections that have arrived while the port is suspended. */
+  let waiting: Socket[] | undefined;
   const take = async (socket: Socket): Promise<void> => {
     clients.add(socket);
+    if (waiting !== undefined) return void waiting.push(socket);
     const joined = await route?.join?.(socket);
     if (joined === undefined) await clients.join(socket, () => route?.connect());
     else clients.add(joined);
@@ -81,7 +86,15 @@ async function openTcpPort(host: string, port: number): Promise<ListeningPort> {
   return {
     // cast: the server listens on an IP address, not on a pipe.
     address: server.address() as AddressInfo,
-    serve: (next) => void (route = next),
+    serve(next) {
+      const sockets = waiting ?? [];
+      [route, waiting] = [next, undefined];
+      for (const socket of sockets) if (!socket.destroyed) void take(socket);
+    },
+    suspend() {
+      [route, waiting] = [undefined, []];
+      clients.close();
+    },
     delivered: () => clients.delivered(),
     close() {
       server.close();
@@ -99,6 +112,7 @@ async function openUdpPort(host: string, port: number): Promise<ListeningPort> {
   return {
     address: socket.address(),
     serve: (route) => flows.serve(route.openFlow),
+    suspend: () => flows.serve(undefined),
     // A flow has no end that could be waited for.
     delivered: () => delay(LAST_ANSWERS_MS),
     close() {

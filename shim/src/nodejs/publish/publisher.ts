@@ -14,6 +14,9 @@ import { openPort, type ListeningPort } from './port.ts';
 import type { UnfinishedClients } from './reset-on-kill.ts';
 import type { OpenFlow } from './udp-flows.ts';
 
+/** The ports that listen between two nodes of a thread, by their numbers. */
+export type KeptPorts = Map<number, ListeningPort>;
+
 /**
  * Listens on ports of this machine in the node's own thread, so that no request crosses threads, and
  * the node answers while the thread that started it is blocked.
@@ -23,10 +26,13 @@ export class ThreadPublisher implements Publisher {
   #relay: Promise<Stack> | undefined;
   readonly #ports: ListeningPort[] = [];
   readonly #unfinished: UnfinishedClients;
+  readonly #kept: KeptPorts | undefined;
   #watchesExit = false;
   #isClosed = false;
 
-  constructor(unfinished: UnfinishedClients) {
+  /** @param kept - where ports are taken from, and left in place of closing them */
+  constructor(unfinished: UnfinishedClients, kept?: KeptPorts) {
+    this.#kept = kept;
     this.#unfinished = unfinished;
   }
 
@@ -40,9 +46,12 @@ export class ThreadPublisher implements Publisher {
     };
     try {
       const relay = udp ? await this.#joinNetwork(node) : undefined;
-      const listening = await openPort(host, hostPort, udp);
+      const listening = this.#kept?.get(hostPort) ?? (await openPort(host, hostPort, udp));
+      this.#kept?.delete(hostPort);
       this.#ports.push(listening);
       if (this.#isClosed) {
+        // It may be too late for anybody to close a port that is kept.
+        this.#ports.pop()?.close();
         await this.close();
         return { message: 'the node has ended' };
       }
@@ -72,7 +81,11 @@ export class ThreadPublisher implements Publisher {
   /** Closes the ports, and resets the clients that do not have all their data. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const port of this.#ports.splice(0)) port.close();
+    for (const port of this.#ports.splice(0)) {
+      if (this.#kept === undefined) port.close();
+      else port.suspend();
+      this.#kept?.set(port.address.port, port);
+    }
     await this.#relay?.then(
       (stack) => stack.close('kill'),
       () => undefined,

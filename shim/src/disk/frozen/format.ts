@@ -1,0 +1,279 @@
+/** A frozen disk: the records of a store in one block of bytes. See docs/internals/snapshot-format.md. */
+import { xxh32 } from '../commit/checksum.ts';
+import { DiskError } from '../error.ts';
+import { tables, type Key, type KeyRange, type Store, type Table } from '../store/store.ts';
+
+/**
+ * The bytes of a frozen disk, in a form that another thread receives without a copy: shared memory, or a
+ * Blob in a page that has none. They never change.
+ */
+export type FrozenDisk = Uint8Array | Blob;
+
+const HEADER_SIZE = 8;
+const RECORD_SIZE = 24;
+const PIECE_SIZE = 16;
+
+/**
+ * A value is cut into pieces of a page and a tail. That is a block of a file and its checksum, which
+ * depends on the block's place. Equal blocks therefore have equal pages.
+ */
+const PAGE_SIZE = 16384;
+const TAIL_SIZE = 4;
+const STRIDE = PAGE_SIZE + TAIL_SIZE;
+
+/** The offset of a page of zeros, which is not stored. */
+const ZEROS = -1;
+
+/** A record has at most 256 MiB, so that a small file cannot ask for much memory. */
+const MAX_PIECES = 16384;
+
+/** The only record of the table `meta` that is frozen. Others belong to the store, not to the disk. */
+export const formatRange = { from: 'format', to: 'format' } as const;
+
+/** Puts bytes of a known total size where threads can share them. */
+export async function share(
+  size: number,
+  parts: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+): Promise<FrozenDisk> {
+  if (typeof SharedArrayBuffer !== 'function') {
+    const all: BlobPart[] = [];
+    // cast: none of them is in shared memory, since there is none.
+    for await (const part of parts) all.push(part as Uint8Array<ArrayBuffer>);
+    return new Blob(all);
+  }
+  const bytes = new Uint8Array(new SharedArrayBuffer(size));
+  let at = 0;
+  for await (const part of parts) {
+    bytes.set(part, at);
+    at += part.length;
+  }
+  return bytes;
+}
+
+/** The size of a frozen disk in bytes. */
+export function sizeOf(disk: FrozenDisk): number {
+  return ArrayBuffer.isView(disk) ? disk.length : disk.size;
+}
+
+/** A range of a frozen disk. The caller must not change it. */
+export async function readRange(disk: FrozenDisk, from: number, to: number): Promise<Uint8Array> {
+  if (ArrayBuffer.isView(disk)) return disk.subarray(from, to);
+  return new Uint8Array(await disk.slice(from, to).arrayBuffer());
+}
+
+/** Freezes an open store. It must answer reads that start together from one state. */
+export async function freeze(store: Store): Promise<FrozenDisk> {
+  const all = await Promise.all(
+    tables.map((table) => store.read(table, table === 'meta' ? formatRange : undefined)),
+  );
+  const records = all.flatMap((each, table) => each.map((record) => ({ ...record, table })));
+  const pieceCount = records.reduce((sum, { value }) => sum + Math.ceil(value.length / STRIDE), 0);
+  const piecesStart = HEADER_SIZE + records.length * RECORD_SIZE;
+  const index = new Uint8Array(piecesStart + pieceCount * PIECE_SIZE);
+  const view = new DataView(index.buffer);
+  view.setUint32(0, records.length, true);
+  view.setUint32(4, pieceCount, true);
+  const pages = new Pages(index.length);
+  let piece = 0;
+  for (const [number, { table, key, value }] of records.entries()) {
+    const row = HEADER_SIZE + number * RECORD_SIZE;
+    const [first, second] = numbersOf(key);
+    view.setFloat64(row, first, true);
+    view.setFloat64(row + 8, second, true);
+    view.setUint32(row + 16, table, true);
+    view.setUint32(row + 20, piece, true);
+    for (let start = 0; start < value.length; start += STRIDE) {
+      const at = piecesStart + piece++ * PIECE_SIZE;
+      const end = Math.min(start + STRIDE, value.length);
+      const tail = Math.max(start, end - TAIL_SIZE);
+      view.setFloat64(at, pages.add(value.subarray(start, tail)), true);
+      view.setUint32(at + 8, end - start, true);
+      index.set(value.subarray(tail, end), at + 12);
+    }
+  }
+  return await share(pages.end, [index, ...pages.stored]);
+}
+
+/** The pages of a frozen disk, each stored once. */
+class Pages {
+  readonly stored: Uint8Array[] = [];
+  /** The offset after the last page. */
+  end: number;
+  readonly #byHash = new Map<number, { readonly page: Uint8Array; readonly offset: number }>();
+
+  constructor(start: number) {
+    this.end = start;
+  }
+
+  /** Returns the page's offset. */
+  add(page: Uint8Array): number {
+    if (areEqual(page, noData.subarray(0, page.length))) return ZEROS;
+    const hash = xxh32(page, 0, page.length, 0);
+    const known = this.#byHash.get(hash);
+    if (known !== undefined && areEqual(known.page, page)) return known.offset;
+    const offset = this.end;
+    this.#byHash.set(hash, { page, offset });
+    this.stored.push(page);
+    this.end += page.length;
+    return offset;
+  }
+}
+
+const noData = new Uint8Array(PAGE_SIZE);
+
+function areEqual(a: Uint8Array, b: Uint8Array): boolean {
+  if (a.length !== b.length) return false;
+  const [x, y] = [new DataView(a.buffer, a.byteOffset), new DataView(b.buffer, b.byteOffset)];
+  let at = 0;
+  for (; at + 4 <= a.length; at += 4)
+    if (x.getInt32(at, true) !== y.getInt32(at, true)) return false;
+  for (; at < a.length; at++) if (a[at] !== b[at]) return false;
+  return true;
+}
+
+/** A key as two numbers. In a pair, a string sorts after all numbers, as it does in a store. */
+function numbersOf(key: Key): readonly [number, number] {
+  if (typeof key === 'string') return [0, 0];
+  if (typeof key === 'number') return [key, 0];
+  return [key[0], typeof key[1] === 'number' ? key[1] : Infinity];
+}
+
+/** The records of a frozen disk, by their numbers. Opening it reads no record, and parses no index. */
+export class FrozenRecords {
+  readonly #disk: FrozenDisk;
+  readonly #index: DataView;
+  readonly #recordCount: number;
+  readonly #pieceCount: number;
+
+  private constructor(disk: FrozenDisk, index: Uint8Array) {
+    this.#disk = disk;
+    this.#index = new DataView(index.buffer, index.byteOffset, index.length);
+    this.#recordCount = this.#index.getUint32(0, true);
+    this.#pieceCount = this.#index.getUint32(4, true);
+  }
+
+  /** @throws DiskError EIO if the bytes are too short for their index */
+  static async open(disk: FrozenDisk): Promise<FrozenRecords> {
+    if (sizeOf(disk) < HEADER_SIZE) throw damaged();
+    const header = new FrozenRecords(disk, await readRange(disk, 0, HEADER_SIZE));
+    const size = header.#pieceAt(header.#pieceCount);
+    if (size > sizeOf(disk)) throw damaged();
+    return new FrozenRecords(disk, await readRange(disk, 0, size));
+  }
+
+  /**
+   * Checks the whole index, for bytes that come from a file.
+   *
+   * @throws DiskError EIO
+   */
+  check(): void {
+    const [index, size] = [this.#index, sizeOf(this.#disk)];
+    for (let record = 0; record < this.#recordCount; record++) {
+      const [table, first, second] = this.#row(record);
+      const pieces = this.#firstPiece(record + 1) - this.#firstPiece(record);
+      const isValid =
+        table < tables.length &&
+        [first, second].every((part) => Number.isSafeInteger(part) && part >= 0) &&
+        (record === 0 || this.#compare(record - 1, table, first, second) < 0) &&
+        pieces >= 0 &&
+        pieces <= MAX_PIECES;
+      if (!isValid) throw damaged();
+    }
+    for (let at = this.#pieceAt(0); at < index.byteLength; at += PIECE_SIZE) {
+      const [offset, length] = [index.getFloat64(at, true), index.getUint32(at + 8, true)];
+      const isInside = offset >= index.byteLength && offset + pageSizeOf(length) <= size;
+      if (length > STRIDE || !(offset === ZEROS || (isInside && Number.isInteger(offset))))
+        throw damaged();
+    }
+  }
+
+  /** The numbers of the records in a range, or in the whole table, in key order. */
+  find(name: Table, range?: KeyRange): number[] {
+    const table = tables.indexOf(name);
+    if (name === 'meta' && range && !(range.from <= 'format' && range.to >= 'format')) return [];
+    const from = range ? numbersOf(range.from) : ([0, 0] as const);
+    const to = range ? numbersOf(range.to) : ([Infinity, Infinity] as const);
+    let [low, high] = [0, this.#recordCount];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.#compare(middle, table, ...from) < 0) low = middle + 1;
+      else high = middle;
+    }
+    const found: number[] = [];
+    while (low < this.#recordCount && this.#compare(low, table, ...to) <= 0) found.push(low++);
+    return found;
+  }
+
+  key(record: number): Key {
+    const [table, first, second] = this.#row(record);
+    const name = tables[table];
+    if (name === 'meta') return 'format';
+    return name === 'journal' || name === 'inodes' ? first : [first, second];
+  }
+
+  /** The values of records, each in a buffer of its own. */
+  async values(records: readonly number[]): Promise<Uint8Array[]> {
+    const index = this.#index;
+    /** Adjacent pages are read together, since each read of a Blob is a message to another process. */
+    const runs: { readonly from: number; to: number; readonly targets: Uint8Array[] }[] = [];
+    const values = records.map((record) => {
+      const start = this.#pieceAt(this.#firstPiece(record));
+      const end = this.#pieceAt(this.#firstPiece(record + 1));
+      let size = 0;
+      for (let at = start; at < end; at += PIECE_SIZE) size += index.getUint32(at + 8, true);
+      const value = new Uint8Array(size);
+      for (let at = start, done = 0; at < end; at += PIECE_SIZE) {
+        const [offset, length] = [index.getFloat64(at, true), index.getUint32(at + 8, true)];
+        const page = value.subarray(done, done + pageSizeOf(length));
+        for (let i = page.length; i < length; i++)
+          value[done + i] = index.getUint8(at + 12 + i - page.length);
+        done += length;
+        if (offset === ZEROS) continue;
+        let run = runs.at(-1);
+        if (run?.to !== offset) runs.push((run = { from: offset, to: offset, targets: [] }));
+        run.to += page.length;
+        run.targets.push(page);
+      }
+      return value;
+    });
+    await Promise.all(
+      runs.map(async ({ from, to, targets }) => {
+        const bytes = await readRange(this.#disk, from, to);
+        let at = 0;
+        for (const page of targets) page.set(bytes.subarray(at, (at += page.length)));
+      }),
+    );
+    return values;
+  }
+
+  #row(record: number): [table: number, first: number, second: number] {
+    const [index, at] = [this.#index, HEADER_SIZE + record * RECORD_SIZE];
+    return [
+      index.getUint32(at + 16, true),
+      index.getFloat64(at, true),
+      index.getFloat64(at + 8, true),
+    ];
+  }
+
+  #compare(record: number, table: number, first: number, second: number): number {
+    const row = this.#row(record);
+    return row[0] - table || row[1] - first || row[2] - second;
+  }
+
+  #firstPiece(record: number): number {
+    if (record === this.#recordCount) return this.#pieceCount;
+    return this.#index.getUint32(HEADER_SIZE + record * RECORD_SIZE + 20, true);
+  }
+
+  #pieceAt(piece: number): number {
+    return HEADER_SIZE + this.#recordCount * RECORD_SIZE + piece * PIECE_SIZE;
+  }
+}
+
+function pageSizeOf(pieceSize: number): number {
+  return Math.max(0, pieceSize - TAIL_SIZE);
+}
+
+function damaged(): DiskError {
+  return new DiskError('EIO', 'the index of the frozen disk is damaged');
+}

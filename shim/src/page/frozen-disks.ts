@@ -1,0 +1,123 @@
+/** What the thread that supervises servers does with frozen disks. */
+import { DEFAULT_NETWORK } from '../common/description.ts';
+import { formatRange, freeze, type FrozenDisk } from '../disk/frozen/format.ts';
+import { CopyOnWriteStore } from '../disk/frozen/store.ts';
+import {
+  findInode,
+  listTree,
+  MemoryStore,
+  openDisk,
+  readFile,
+  viewDisk,
+  whenLoaded,
+  type Disk,
+} from '../disk/index.ts';
+import { tables, type StoreOperation } from '../disk/store/store.ts';
+import { exportTar } from '../disk/tar/export-tar.ts';
+import { importTar } from '../disk/tar/import-tar.ts';
+import { ownStore } from './disk-changes.ts';
+import { entryOf, type DiskEntry } from './named-disk.ts';
+import { platform } from './platform.ts';
+
+/** A named disk. */
+interface Named {
+  readonly disk: string;
+  readonly network?: string | undefined;
+}
+
+/** The files of a frozen disk. @internal */
+export interface FrozenFiles {
+  read(path: string): Promise<Uint8Array>;
+  stat(path: string): Promise<DiskEntry>;
+  /** What is in a directory, with names as paths. */
+  list(path: string): Promise<DiskEntry[]>;
+  /** A directory, with the path `''`, and all below it by relative paths. Parents come first. */
+  tree(path: string): Promise<DiskEntry[]>;
+  /** A tar archive of a directory, which is `./` there. */
+  export(path: string): Promise<ReadableStream<Uint8Array>>;
+}
+
+const fullName = ({ disk, network = DEFAULT_NETWORK }: Named): string => `${network}/${disk}`;
+
+/** @internal The servers' packages use it. */
+export const frozenDisks = {
+  /** The files of a frozen disk. */
+  view(frozen: FrozenDisk): FrozenFiles {
+    let mounted: Promise<Disk> | undefined;
+    const disk = (): Promise<Disk> =>
+      (mounted ??= viewDisk(platform.backgroundHost, new CopyOnWriteStore(frozen)));
+    return {
+      read: async (path) => await readFile(await disk(), path),
+      stat: async (path) => entryOf(path, await findInode(await disk(), path)),
+      async list(path) {
+        const [mounted, directory] = [await disk(), await findInode(await disk(), path)];
+        if (directory.type !== 'directory') return [];
+        return [...(await whenLoaded(() => mounted.entries(directory)))].map((each) =>
+          entryOf(...each),
+        );
+      },
+      tree: async (path) =>
+        (await listTree(await disk(), path)).map((each) => entryOf(each.path, each.inode)),
+      export: async (path) => exportTar(await disk(), path, true),
+    };
+  },
+
+  /** Returns a copy of a frozen disk, or of an empty one, with a tar archive unpacked into a directory. */
+  async unpack(
+    base: FrozenDisk | undefined,
+    tar: ReadableStream<Uint8Array>,
+    into: string,
+  ): Promise<FrozenDisk> {
+    const store = base === undefined ? new MemoryStore() : new CopyOnWriteStore(base);
+    const disk = await openDisk(platform.host, store);
+    try {
+      await importTar(disk, tar, into, {});
+    } finally {
+      await disk.close();
+    }
+    await store.open();
+    return await freeze(store);
+  },
+
+  /** Freezes a named disk as it is at its last commit. A node may be using it. */
+  async ofNamed(named: Named): Promise<FrozenDisk> {
+    const store = platform.disks().snapshot(fullName(named));
+    await store.open();
+    try {
+      return await freeze(store);
+    } finally {
+      await store.close();
+    }
+  },
+
+  /**
+   * Makes a named disk a copy of a frozen one, atomically and durably.
+   *
+   * @param existing - What happens to a disk that exists.
+   * @returns whether it was written
+   * @throws DiskError EBUSY if a node is using the disk
+   */
+  async toNamed(frozen: FrozenDisk, named: Named, existing: 'keep' | 'replace'): Promise<boolean> {
+    const [source, target] = [new CopyOnWriteStore(frozen), ownStore(fullName(named))];
+    await source.open();
+    await target.open();
+    try {
+      if (existing === 'keep' && (await target.read('meta', formatRange)).length > 0) return false;
+      const operations: StoreOperation[] = [];
+      for (const table of tables) {
+        const isPaired = table === 'entries' || table === 'blocks';
+        const last = Number.MAX_SAFE_INTEGER;
+        const range = isPaired
+          ? ({ from: [0, 0], to: [last, Infinity] } as const)
+          : { from: 0, to: last };
+        if (table !== 'meta') operations.push({ kind: 'delete', table, range });
+        for (const record of await source.read(table))
+          operations.push({ kind: 'put', table, ...record });
+      }
+      await target.commit(operations, 'strict');
+      return true;
+    } finally {
+      await target.close();
+    }
+  },
+};

@@ -1,0 +1,134 @@
+import type { NodeDescription } from '../common/description.ts';
+import type { SlotRequest } from '../common/protocol.ts';
+import type { FrozenDisk } from '../disk/frozen/format.ts';
+import type { LockHolder } from '../host/locks.ts';
+import { isAddressLock } from '../net/directory/directory.ts';
+import type { ServerRequest } from '../wasi/server/control.ts';
+import { launcher, type NodeWorker, type WorkerEvents } from './launcher.ts';
+import type { SpawnOptions } from './options.ts';
+import { platform } from './platform.ts';
+import { spawnOn, type Node } from './spawn.ts';
+import { WorkerPool, type PooledWorker } from './worker-pool.ts';
+
+/** Tests start the next server within moments, and an idle worker holds tens of MiB. */
+const pool = new WorkerPool(4, 5000);
+
+/**
+ * The place of one server, whose nodes follow each other. Between them it keeps the warm worker, the
+ * address and name in the network, and the published ports, where new clients wait.
+ *
+ * @internal The servers' packages use it.
+ */
+export class ServerSlot {
+  readonly #address = platform.host.locks();
+  readonly #addressLocks = new Set<string>();
+  readonly #answers = new Map<number, PromiseWithResolvers<FrozenDisk | undefined>>();
+  #nextId = 0;
+  #pooled: PooledWorker | undefined;
+  #node: Node | undefined;
+
+  /**
+   * Starts the next node, after the last one has ended. A port that it publishes again keeps its listener.
+   *
+   * @param frozen - What the disks in memory start with, by mount point.
+   */
+  spawn(options: SpawnOptions, frozen: Readonly<Record<string, FrozenDisk>> = {}): Node {
+    const { program } = options;
+    const purpose = program instanceof URL ? program.href : '';
+    this.#node = spawnOn(options, {
+      locks: this.#nodeLocks(),
+      launch: (node, script, events) => this.#launch(node, script, events, purpose),
+      server: { frozen },
+    });
+    return this.#node;
+  }
+
+  /** Sends a request to the worker. `freeze` also works after the node's end, unless the worker ended too. */
+  request(request: ServerRequest): Promise<FrozenDisk | undefined> {
+    return this.#ask(request);
+  }
+
+  /** Kills the node but not its worker, unless the program keeps that busy for `patienceMs`. */
+  async kill(patienceMs: number): Promise<void> {
+    const node = this.#node;
+    if (this.#pooled?.isClean === false) this.#pooled.worker.post({ type: 'kill' }, []);
+    const cancel = platform.host.after(patienceMs, () => node?.kill());
+    await node?.exited;
+    cancel();
+  }
+
+  /** Frees the ports, the address and the worker, after the last node has ended. */
+  async close(): Promise<void> {
+    this.#address.releaseAll();
+    // It fails if the worker is gone, and with it the ports.
+    await this.#ask({ type: 'release' }).catch(() => undefined);
+    if (this.#pooled !== undefined) pool.give(this.#pooled);
+    this.#pooled = undefined;
+  }
+
+  #ask(request: SlotRequest): Promise<FrozenDisk | undefined> {
+    if (this.#pooled === undefined) return Promise.reject(new Error(WORKER_ENDED));
+    const id = this.#nextId++;
+    const answer = Promise.withResolvers<FrozenDisk | undefined>();
+    this.#answers.set(id, answer);
+    this.#pooled.worker.post({ type: 'request', id, request }, []);
+    return answer.promise;
+  }
+
+  #launch(
+    node: NodeDescription,
+    script: URL | string | undefined,
+    events: WorkerEvents,
+    purpose: string,
+  ): NodeWorker {
+    const pooled = (this.#pooled ??= pool.take(launcher, node, script, purpose));
+    pooled.isClean = false;
+    const discard = (): Promise<unknown> | undefined => {
+      if (this.#pooled !== pooled) return undefined;
+      this.#pooled = undefined;
+      for (const { reject } of this.#answers.values()) reject(new Error(WORKER_ENDED));
+      this.#answers.clear();
+      return pooled.worker.terminate();
+    };
+    pooled.events = {
+      message: (message) => {
+        if (message.type !== 'answer') {
+          events.message(message);
+          return;
+        }
+        const answer = this.#answers.get(message.id);
+        this.#answers.delete(message.id);
+        if (message.problem === undefined) answer?.resolve(message.frozen);
+        else answer?.reject(new Error(message.problem));
+      },
+      failed(reason) {
+        events.failed(reason);
+        void discard();
+      },
+      pagehide() {
+        events.pagehide();
+        this.failed('the page was closed');
+      },
+    };
+    return { ...pooled.worker, terminate: () => (pooled.isClean ? undefined : discard()) };
+  }
+
+  /** A holder for one node, which leaves the locks of the address and the name to the slot. */
+  #nodeLocks(): LockHolder {
+    const own = platform.host.locks();
+    return {
+      acquire: async (name, waitMs) => {
+        if (!isAddressLock(name)) return await own.acquire(name, waitMs);
+        const isHeld = this.#addressLocks.has(name) || (await this.#address.acquire(name, waitMs));
+        if (isHeld) this.#addressLocks.add(name);
+        return isHeld;
+      },
+      release: (name) => own.release(name),
+      releaseAll: () => own.releaseAll(),
+      query: (prefix) => own.query(prefix),
+      watch: (name, gone) => own.watch(name, gone),
+    };
+  }
+}
+
+const WORKER_ENDED = "the server's worker has ended";

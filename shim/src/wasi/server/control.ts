@@ -1,0 +1,79 @@
+/** What a server's package asks of its node's worker, beyond running the program. */
+import { freeze, type FrozenDisk } from '../../disk/frozen/format.ts';
+import type { Disk, Store } from '../../disk/index.ts';
+import type { Stack } from '../../net/stack.ts';
+import type { Connection } from '../../net/tcp/connection.ts';
+import { DelayedWire } from '../../net/tcp/delayed-wire.ts';
+
+/** What a server's package asks of its node. */
+export type ServerRequest =
+  /** Writes files and all dirty data. The answer has the root disk, if that is in memory. */
+  | { readonly type: 'freeze'; readonly files: Readonly<Record<string, Uint8Array>> }
+  | { readonly type: 'drop-connections' }
+  | { readonly type: 'latency'; readonly ms: number }
+  | { readonly type: 'fill-disk'; readonly isFull: boolean };
+
+/** The parts of a node that has started. */
+export interface ServerNode {
+  readonly mounts: {
+    /** The root comes first. */
+    readonly all: readonly (
+      | { readonly disk: Disk; readonly memory?: Store }
+      | { readonly volume: unknown }
+    )[];
+    readonly disks: readonly Disk[];
+    write(files: Readonly<Record<string, Uint8Array>>): Promise<void>;
+  };
+  readonly stack: Stack;
+  readonly hasEnded: boolean;
+}
+
+const delayed = new WeakMap<Connection, DelayedWire>();
+
+/** Carries out a request. Only `freeze` has a result. */
+export async function controlServer(
+  node: ServerNode,
+  request: ServerRequest,
+): Promise<FrozenDisk | undefined> {
+  const { mounts, stack } = node;
+  switch (request.type) {
+    case 'freeze':
+      return await freezeRoot(node, request.files);
+    case 'drop-connections':
+      for (const connection of stack.clients.all()) connection.reset('ECONNRESET');
+      break;
+    case 'latency': {
+      const delay = (connection: Connection): void => {
+        const wire =
+          delayed.get(connection) ?? connection.wrap((plain) => new DelayedWire(stack.host, plain));
+        delayed.set(connection, wire);
+        wire.delayMs = request.ms;
+      };
+      for (const connection of stack.clients.all()) {
+        if (request.ms > 0 || delayed.has(connection)) delay(connection);
+      }
+      stack.clients.onaccept = request.ms > 0 ? delay : undefined;
+      break;
+    }
+    case 'fill-disk':
+      for (const disk of mounts.disks) disk.isFull = request.isFull;
+      break;
+  }
+  return undefined;
+}
+
+/** Writes the root disk back. Resolves to its frozen form, unless it is a named disk. */
+async function freezeRoot(
+  { mounts, hasEnded }: ServerNode,
+  files: Readonly<Record<string, Uint8Array>>,
+): Promise<FrozenDisk | undefined> {
+  const [root] = mounts.all;
+  if (root === undefined || !('disk' in root)) return undefined;
+  if (!hasEnded) {
+    await mounts.write(files);
+    await root.disk.flush();
+  }
+  if (root.memory === undefined) return undefined;
+  if (hasEnded) await root.memory.open();
+  return await freeze(root.memory);
+}
