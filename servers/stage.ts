@@ -3,7 +3,8 @@ import { isUtf8 } from 'node:buffer';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, resolve } from 'node:path';
+import { basename, join, posix, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { build, type BuildOptions } from 'esbuild';
 import { readStart, type Start } from '../cli/src/cluster.ts';
 import { ToolError } from '../cli/src/errors.ts';
@@ -28,25 +29,63 @@ const RUNTIME = '../../shim/src/index.ts';
 /** A text up to this many bytes is part of the code, which saves a page a request. */
 const LONGEST_INLINE = 4096;
 
+/** How a package starts its server, if a port's `package.ts` makes that differ from its `start.json`. */
+export interface PackageStart extends Start {
+  readonly argv0?: string;
+  /** The contents of short files, by absolute path. */
+  readonly texts?: Readonly<Record<string, string>>;
+  /** The paths of snapshot files, with the keys of `disks` in src/start.ts. */
+  readonly disks?: Readonly<Record<string, string>>;
+  /** The programs of the gallery that are in those files, for the licenses. */
+  readonly used?: readonly string[];
+  /** The source of the package's command. */
+  readonly command?: string;
+}
+
+async function startOf({ folder }: Recipe): Promise<PackageStart> {
+  const start = readStart(join(folder, 'start.json'));
+  const path = join(folder, 'package.ts');
+  if (!existsSync(path)) return start;
+  // cast: docs/guide/adding-a-server.md describes this module.
+  const { packageStart } = (await import(pathToFileURL(path).href)) as {
+    packageStart: (start: Start) => Promise<PackageStart>;
+  };
+  return await packageStart(start);
+}
+
 /** Copies the files that a server starts with into its package, and returns the text of src/start.ts. */
-function stageStart({ program, args, env, file, tmp }: Start, directory: string): string {
+function stageStart(name: string, start: PackageStart, directory: string): string {
+  const { program, argv0, args, env, file, tmp, texts = {}, disks = {} } = start;
+  const copy = (content: Buffer, fileName: string): string => {
+    const target = join(directory, fileName);
+    if (existsSync(target) && !readFileSync(target).equals(content)) {
+      throw new Error(`two files of a start.json have the name ${fileName}`);
+    }
+    writeFileSync(target, content);
+    // Bundlers find a file only by an expression of this form.
+    return `new URL(${JSON.stringify(`./${fileName}`)}, import.meta.url)`;
+  };
   const stage = (path: string): string => {
     const content = readFileSync(path);
     const isProgram = content.toString('latin1', 0, 4) === '\0asm';
     if (!isProgram && content.length <= LONGEST_INLINE && isUtf8(content))
       return JSON.stringify(content.toString());
-    const name = basename(path) + (isProgram && !path.endsWith('.wasm') ? '.wasm' : '');
-    const target = join(directory, name);
-    if (existsSync(target) && !readFileSync(target).equals(content)) {
-      throw new Error(`two files of a start.json have the name ${name}`);
-    }
-    writeFileSync(target, content);
-    // Bundlers find a file only by an expression of this form.
-    return `new URL(${JSON.stringify(`./${name}`)}, import.meta.url)`;
+    return copy(content, basename(path) + (isProgram && !path.endsWith('.wasm') ? '.wasm' : ''));
   };
-  const files = file.map(({ guest, host }) => `${JSON.stringify(guest)}: ${stage(host)}`);
-  const plain = JSON.stringify({ args, env, tmp }).slice(1, -1);
-  return `export const serverStart = { program: ${stage(program)}, files: { ${files.join()} }, ${plain} };`;
+  const members = (entries: readonly (readonly [string, string])[]): string =>
+    `{ ${entries.map(([key, code]) => `${JSON.stringify(key)}: ${code}`).join()} }`;
+  const copies = members(
+    Object.entries(disks).map(([key, path]) => [
+      key,
+      copy(readFileSync(path), `${basename(key)}.snapshot`),
+    ]),
+  );
+  const files = members([
+    ...file.map(({ guest, host }) => [guest, stage(host)] as const),
+    ...Object.entries(texts).map(([path, text]) => [path, JSON.stringify(text)] as const),
+  ]);
+  const plain = JSON.stringify({ name, argv0, args, env, tmp }).slice(1, -1);
+  return `export const serverStart = { program: ${stage(program)}, files: ${files}, disks: ${copies}, ${plain} };`;
 }
 
 /**
@@ -59,16 +98,17 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
   const entryPoint = join(folder, 'server.ts');
   if (!existsSync(entryPoint))
     throw new ToolError(`the port ${name} is not a server; it has no server.ts`);
-  const start = readStart(join(folder, 'start.json'));
-  const used = [start.program, ...start.file.map(({ host }) => host)];
-  const providers = [...(await ports.copyPrograms([server], gallery))]
+  const copied = await ports.copyPrograms([server], gallery);
+  const start = await startOf(server);
+  const used = [start.program, ...start.file.map(({ host }) => host), ...(start.used ?? [])];
+  const providers = [...copied]
     .filter(([, files]) => files.some((file) => used.includes(join(gallery, file))))
     .map(([recipe]) => recipe);
   const parts = [server, ...withDependencies(providers)].flatMap((each) => [each, ...each.sources]);
   const upstreams = [...new Set(parts)].filter(({ source }) => source !== undefined);
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
-  const contents = stageStart(start, directory);
+  const contents = stageStart(name, start, directory);
   const bundle = (entry: string, runtime: string, options: BuildOptions): Promise<unknown> =>
     build({
       ...options,
@@ -127,16 +167,17 @@ export function stageTypes(directory: string, servers: readonly Recipe[]): void 
       stdio: 'inherit',
     });
     for (const { name } of servers) {
-      const modules = {
-        index: `ports/${name}/server`,
-        options: 'servers/src/options',
-        server: 'servers/src/server',
-      };
-      for (const [module, source] of Object.entries(modules)) {
+      // The declarations of the entry, and of all that they import, in one flat directory.
+      const modules = new Map([[`ports/${name}/server`, 'index']]);
+      for (const [source, module] of modules) {
         const text = readFileSync(join(emitted, `${source}.d.ts`), 'utf8')
           .replaceAll(RUNTIME, 'backtab')
-          .replaceAll('../../servers/src/', './')
-          .replaceAll(".ts';", ".js';");
+          .replaceAll(/'(\.[^']*)\.ts';/g, (_, path: string) => {
+            const imported = posix.join(source, '..', path);
+            const flat = imported.replace(/^(servers\/src|ports)\//, '').replaceAll('/', '-');
+            if (!modules.has(imported)) modules.set(imported, flat);
+            return `'./${modules.get(imported)}.js';`;
+          });
         writeFileSync(join(directory, name, `${module}.d.ts`), text);
       }
     }

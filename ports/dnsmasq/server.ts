@@ -2,10 +2,10 @@ import { dictionary, optional, string, stringOf } from '../../shim/src/json.ts';
 import { closesEmptyConnection } from '../../servers/src/conversation.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
-import { checkOptions } from '../../servers/src/read-options.ts';
-import type { Server } from '../../servers/src/server.ts';
+import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 
-export type { Server, ServerOptions };
+export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
 
 /** The options of dnsmasq. It has no upstream servers by default, and its published port is UDP. */
 export interface DnsmasqOptions extends ServerOptions {
@@ -18,8 +18,12 @@ export interface DnsmasqOptions extends ServerOptions {
 const address = stringOf('an IP address', (text) => /^[\da-f.:]+$/i.test(text));
 
 /** Starts the DNS server dnsmasq, and resolves when it listens. */
-export async function start(options: DnsmasqOptions = {}): Promise<Server> {
-  checkOptions(options, { hosts: optional(dictionary(address)), config: optional(string) });
+export function start(options: DnsmasqOptions = {}): Promise<Server> {
+  const own = { hosts: optional(dictionary(address)), config: optional(string) };
+  return launch<DnsmasqOptions>({ options: own, recipe }, options);
+}
+
+function recipe(options: DnsmasqOptions): Recipe {
   const { port = 53, hosts = {} } = options;
   const records = Object.entries(hosts).map(([name, ip]) => `--host-record=${name},${ip}`);
   const { config = '', args = [], files = {} } = options;
@@ -28,17 +32,14 @@ export async function start(options: DnsmasqOptions = {}): Promise<Server> {
     '/etc/resolv.conf' in files ||
     /^\s*resolv-file\s*=/m.test(config) ||
     args.some((word) => /^(-r|--resolv-file)/.test(word));
-  return await launch(
-    {
-      title: 'dnsmasq',
-      args: [...(hasResolvFile ? [] : ['--no-resolv']), `--port=${port}`, ...records],
-      files: { '/etc/dnsmasq.conf': `${config}\n` },
-      port,
-      udp: true,
-      shutdown: 'SIGTERM',
-      url: (authority) => `dns://${authority}`,
-      probe: closesEmptyConnection,
-    },
-    options,
-  );
+  return {
+    title: 'dnsmasq',
+    args: [...(hasResolvFile ? [] : ['--no-resolv']), `--port=${port}`, ...records],
+    files: { '/etc/dnsmasq.conf': `${config}\n` },
+    port,
+    udp: true,
+    shutdown: 'SIGTERM',
+    url: (authority) => `dns://${authority}`,
+    probe: closesEmptyConnection,
+  };
 }

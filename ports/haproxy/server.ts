@@ -1,10 +1,10 @@
 import { string } from '../../shim/src/json.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
-import { checkOptions } from '../../servers/src/read-options.ts';
-import type { Server } from '../../servers/src/server.ts';
+import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 
-export type { Server, ServerOptions };
+export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
 
 /** The options of HAProxy. */
 export interface HaproxyOptions extends ServerOptions {
@@ -13,17 +13,20 @@ export interface HaproxyOptions extends ServerOptions {
 }
 
 /** Starts HAProxy, and resolves when it listens. */
-export async function start(options: HaproxyOptions): Promise<Server> {
-  checkOptions(options, { config: string });
-  return await launch(
-    {
-      title: 'HAProxy',
-      // HAProxy refuses a file whose last line is not terminated.
-      files: { '/etc/haproxy.cfg': `${options.config}\n` },
-      port: options.port ?? 80,
-      shutdown: 'SIGTERM',
-      url: (authority) => `http://${authority}/`,
-    },
-    options,
-  );
+export function start(
+  options: HaproxyOptions | (ServerOptions & { readonly from: SnapshotSource }),
+): Promise<Server> {
+  const own = { config: string };
+  return launch<HaproxyOptions>({ options: own, recipe }, options);
+}
+
+function recipe(options: HaproxyOptions): Recipe {
+  return {
+    title: 'HAProxy',
+    // HAProxy refuses a file whose last line is not terminated.
+    files: { '/etc/haproxy.cfg': `${options.config}\n` },
+    port: options.port ?? 80,
+    shutdown: 'SIGTERM',
+    url: (authority) => `http://${authority}/`,
+  };
 }

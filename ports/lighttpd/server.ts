@@ -1,12 +1,13 @@
 import { optional, string } from '../../shim/src/json.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { Files, ServerOptions } from '../../servers/src/options.ts';
-import { checkOptions, files } from '../../servers/src/read-options.ts';
-import type { Server } from '../../servers/src/server.ts';
+import { files } from '../../servers/src/read-options.ts';
+import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 import { mediaTypes, SITE, siteFiles } from '../../servers/src/site.ts';
 import { textOf } from '../../servers/src/text.ts';
 
-export type { Server, ServerOptions };
+export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
 
 /** The options of lighttpd. It has the modules `rewrite`, `redirect`, `access`, `indexfile` and `staticfile`. */
 export interface LighttpdOptions extends ServerOptions {
@@ -17,8 +18,12 @@ export interface LighttpdOptions extends ServerOptions {
 }
 
 /** Starts lighttpd, and resolves when it listens. */
-export async function start(options: LighttpdOptions = {}): Promise<Server> {
-  checkOptions(options, { site: optional(files), config: optional(string) });
+export function start(options: LighttpdOptions = {}): Promise<Server> {
+  const own = { site: optional(files), config: optional(string) };
+  return launch<LighttpdOptions>({ options: own, seeds: ['site'], recipe }, options);
+}
+
+function recipe(options: LighttpdOptions): Recipe {
   // lighttpd only warns of the settings of a module that it lacks.
   const included = Object.entries(options.files ?? {}).filter(([path]) => path.endsWith('.conf'));
   const texts = [options.config ?? '', ...included.map(([, data]) => textOf(data))];
@@ -37,14 +42,11 @@ index-file.names = ("index.html")
 mimetype.assign = (${types})
 ${options.config ?? ''}
 `;
-  return await launch(
-    {
-      title: 'lighttpd',
-      files: { '/etc/lighttpd.conf': config, ...siteFiles(options.site) },
-      port,
-      shutdown: 'SIGTERM',
-      url: (authority) => `http://${authority}/`,
-    },
-    options,
-  );
+  return {
+    title: 'lighttpd',
+    files: { '/etc/lighttpd.conf': config, ...siteFiles(options.site) },
+    port,
+    shutdown: 'SIGTERM',
+    url: (authority) => `http://${authority}/`,
+  };
 }

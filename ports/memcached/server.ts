@@ -1,10 +1,16 @@
 import { optional } from '../../shim/src/json.ts';
+import { converse } from '../../servers/src/conversation.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
-import { between, checkOptions } from '../../servers/src/read-options.ts';
-import type { Server } from '../../servers/src/server.ts';
+import { between } from '../../servers/src/read-options.ts';
+import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import type { Storage } from '../../servers/src/storage.ts';
+import { bytesOf } from '../../servers/src/text.ts';
+import { sleep } from '../../servers/src/timers.ts';
+import { dumpItems, loadItems } from './items.ts';
 
-export type { Server, ServerOptions };
+export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
 
 /** The options of memcached. */
 export interface MemcachedOptions extends ServerOptions {
@@ -12,23 +18,40 @@ export interface MemcachedOptions extends ServerOptions {
   readonly memoryMiB?: number;
 }
 
+/** The items in a snapshot. */
+const ITEMS = '/memcached.items';
+
 /** Starts memcached, and resolves when it listens. */
-export async function start(options: MemcachedOptions = {}): Promise<Server> {
-  checkOptions(options, { memoryMiB: optional(between(2, 2048)) });
+export function start(options: MemcachedOptions = {}): Promise<Server> {
+  const own = { memoryMiB: optional(between(2, 2048)) };
+  return launch<MemcachedOptions>({ options: own, recipe }, options);
+}
+
+async function recipe(options: MemcachedOptions, storage: Storage): Promise<Recipe> {
   const { port = 11211, memoryMiB = 64 } = options;
   const hasMemoryFile = options.args?.some((word) => /^(-e|--memory-file)/.test(word));
   // memcached discards a memory file that it has saved in the current second.
-  if (hasMemoryFile) await new Promise((resolve) => setTimeout(resolve, 1000));
-  return await launch(
-    {
-      title: 'memcached',
-      // Threads take turns, so more would only add switches.
-      args: [`--port=${port}`, `--memory-limit=${memoryMiB}`, '--threads=1'],
-      port,
-      // Only the graceful shutdown saves what a restart from a memory file needs.
-      shutdown: hasMemoryFile ? 'SIGUSR1' : 'SIGTERM',
-      url: (authority) => `memcached://${authority}`,
+  if (hasMemoryFile) await sleep(1000);
+  return {
+    title: 'memcached',
+    // Threads take turns, so more would only add switches.
+    args: [`--port=${port}`, `--memory-limit=${memoryMiB}`, '--threads=1'],
+    port,
+    // Only the graceful shutdown saves what a restart from a memory file needs.
+    shutdown: hasMemoryFile ? 'SIGUSR1' : 'SIGTERM',
+    url: (authority) => `memcached://${authority}`,
+    async setUp({ connect }) {
+      if (!storage.isRestored) return;
+      // A memory file may have brought older items back.
+      const flush = hasMemoryFile ? 'flush_all noreply\r\n' : '';
+      const items = bytesOf((await storage.read(ITEMS)) ?? '');
+      await converse(await connect(), async (memcached) => {
+        await memcached.send(bytesOf(flush));
+        await loadItems(memcached, items);
+      });
     },
-    options,
-  );
+    save: async ({ connect }) => ({
+      files: { [ITEMS]: await converse(await connect(), dumpItems) },
+    }),
+  };
 }

@@ -2,12 +2,13 @@ import { optional, string } from '../../shim/src/json.ts';
 import { closesEmptyConnection } from '../../servers/src/conversation.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
-import { checkOptions } from '../../servers/src/read-options.ts';
-import type { Server } from '../../servers/src/server.ts';
-import { absolute, Storage } from '../../servers/src/storage.ts';
+import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { absolute, type Storage } from '../../servers/src/storage.ts';
 import { textOf } from '../../servers/src/text.ts';
+import { sleep } from '../../servers/src/timers.ts';
 
-export type { Server, ServerOptions };
+export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
 
 /** The options of Mosquitto. With a named disk, `stop()` saves retained messages and sessions. */
 export interface MosquittoOptions extends ServerOptions {
@@ -26,10 +27,13 @@ const USUAL_DIRECTORY = /^(\/data|\/mosquitto(\/data)?|\/var\/lib\/mosquitto)$/;
 type Setting = readonly [name: string, value: string];
 
 /** Starts the MQTT broker Mosquitto, and resolves when it listens. */
-export async function start(options: MosquittoOptions = {}): Promise<Server> {
-  checkOptions(options, { config: optional(string) });
+export function start(options: MosquittoOptions = {}): Promise<Server> {
+  const own = { config: optional(string) };
+  return launch<MosquittoOptions>({ options: own, recipe }, options);
+}
+
+async function recipe(options: MosquittoOptions, storage: Storage): Promise<Recipe> {
   const { port = 1883, config = '', args = [] } = options;
-  const storage = new Storage(options);
   const replacement = storage.given(CONFIG);
   const first = await settingsOf(textOf(replacement ?? config), storage);
   const settings = [...first];
@@ -53,23 +57,37 @@ export async function start(options: MosquittoOptions = {}): Promise<Server> {
   const all = replacement === undefined ? [...defaults, ...settings] : settings;
   const database = databaseOf(all);
   const directory = absolute(`${database}/..`);
-  const saves = isOn('persistence', all) && storage.isPersistent(database);
-  return await launch(
-    {
-      title: 'Mosquitto',
-      files: {
-        [CONFIG]: `${defaults.map((setting) => setting.join(' ')).join('\n')}\n${config}\n`,
-        // Mosquitto does not create it, and notices that only when it saves.
-        ...(saves && directory !== '/' && { [`${directory}/`]: '' }),
-      },
-      port,
-      shutdown: 'SIGTERM',
-      savedFile: saves && isComplete ? database : undefined,
-      url: (authority) => `mqtt://${authority}`,
-      probe: closesEmptyConnection,
+  const persists = isOn('persistence', all);
+  const saves = persists && storage.isPersistent(database);
+  return {
+    title: 'Mosquitto',
+    files: {
+      [CONFIG]: `${defaults.map((setting) => setting.join(' ')).join('\n')}\n${config}\n`,
+      // Mosquitto does not create it, and notices that only when it saves.
+      ...(persists &&
+        (saves || storage.isInMemory(database)) &&
+        directory !== '/' && { [`${directory}/`]: '' }),
     },
-    options,
-  );
+    port,
+    shutdown: 'SIGTERM',
+    savedFile: saves && isComplete ? database : undefined,
+    url: (authority) => `mqtt://${authority}`,
+    probe: closesEmptyConnection,
+    dataDirectory: directory,
+    async save({ kill, versionOf, ended }) {
+      if (!persists)
+        throw new Error(
+          'Mosquitto cannot take a snapshot with "persistence false"; remove that line',
+        );
+      const before = await versionOf(database);
+      kill('SIGUSR1');
+      while ((await versionOf(database)) === before) {
+        ended.throwIfAborted();
+        await sleep(20);
+      }
+      return {};
+    },
+  };
 }
 
 /** The default settings for storing data, given the user's. */
@@ -79,7 +97,9 @@ function persistenceOf(settings: readonly Setting[], storage: Storage): Setting[
     valueOf('persistence_file', settings)?.includes('/');
   const directory = isChosen ? '/' : (storage.defaultDirectory(USUAL_DIRECTORY) ?? '/');
   const location: Setting[] = directory === '/' ? [] : [['persistence_location', directory]];
-  const persists = storage.isPersistent(databaseOf([...location, ...settings]));
+  const database = databaseOf([...location, ...settings]);
+  // In memory, the file is for snapshots.
+  const persists = storage.isPersistent(database) || storage.isInMemory(database);
   return [['persistence', String(persists)], ...location];
 }
 

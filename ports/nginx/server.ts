@@ -1,11 +1,12 @@
 import { optional, string } from '../../shim/src/json.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { Files, ServerOptions } from '../../servers/src/options.ts';
-import { checkOptions, files } from '../../servers/src/read-options.ts';
-import type { Server } from '../../servers/src/server.ts';
+import { files } from '../../servers/src/read-options.ts';
+import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 import { mediaTypes, SITE, siteFiles } from '../../servers/src/site.ts';
 
-export type { Server, ServerOptions };
+export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
 
 /** The options of nginx. */
 export interface NginxOptions extends ServerOptions {
@@ -18,12 +19,16 @@ export interface NginxOptions extends ServerOptions {
 }
 
 /** Starts nginx, and resolves when it listens. */
-export async function start(options: NginxOptions = {}): Promise<Server> {
-  checkOptions(options, {
+export function start(options: NginxOptions = {}): Promise<Server> {
+  const own = {
     site: optional(files),
     server: optional(string),
     config: optional(string),
-  });
+  };
+  return launch<NginxOptions>({ options: own, seeds: ['site'], recipe }, options);
+}
+
+function recipe(options: NginxOptions): Recipe {
   if (options.config !== undefined && options.server !== undefined) {
     throw new TypeError('the option config replaces the option server; give only one of them');
   }
@@ -46,14 +51,11 @@ http {
   }
 }
 `;
-  return await launch(
-    {
-      title: 'nginx',
-      files: { '/nginx/conf/nginx.conf': config, '/nginx/logs/': '', ...siteFiles(options.site) },
-      port,
-      shutdown: 'SIGTERM',
-      url: (authority) => `http://${authority}/`,
-    },
-    options,
-  );
+  return {
+    title: 'nginx',
+    files: { '/nginx/conf/nginx.conf': config, '/nginx/logs/': '', ...siteFiles(options.site) },
+    port,
+    shutdown: 'SIGTERM',
+    url: (authority) => `http://${authority}/`,
+  };
 }

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { ServerOptions } from '../../servers/src/options.ts';
+import { Storage } from '../../servers/src/storage.ts';
 import { dataDirectoryOf } from './directories.ts';
 import { openDisk, setDiskDirectory } from '../../shim/src/nodejs/index.ts';
 
@@ -30,6 +31,7 @@ test('the data goes to the disk that is meant for it, and stays where it is', as
     [{ ...at('/usr/pg'), env: { PGDATA: '/usr/pg/15' } }, '/usr/pg/15'],
   ];
   for (const [options, expected] of cases) {
-    assert.equal(await dataDirectoryOf(options), expected, JSON.stringify(options));
+    const storage = new Storage(options, ['/bin', '/usr', '/tmp']);
+    assert.equal(await dataDirectoryOf(options, storage), expected, JSON.stringify(options));
   }
 });

@@ -1,17 +1,15 @@
 /** Decides where PostgreSQL has its files. */
 import type { ServerOptions } from '../../servers/src/options.ts';
-import { serverStart } from '../../servers/src/start.ts';
-import { absolute, Storage } from '../../servers/src/storage.ts';
+import { absolute, type Storage } from '../../servers/src/storage.ts';
 
 /** The data directory by default. */
-const DATA = '/data';
+export const DATA = '/data';
 
 /** Where Debian and Docker images have the data, and so where users mount a disk for it. */
-const USUAL_DIRECTORY = /^(\/data|\/var\/lib\/postgresql(\/\d+)?(\/(data|main|docker))?)$/;
+export const USUAL_DIRECTORY = /^(\/data|\/var\/lib\/postgresql(\/\d+)?(\/(data|main|docker))?)$/;
 
 /** The value for `PGDATA`. */
-export async function dataDirectoryOf(options: ServerOptions): Promise<string> {
-  const storage = new Storage(options, serverStart.tmp);
+export async function dataDirectoryOf(options: ServerOptions, storage: Storage): Promise<string> {
   const hasCluster = (directory: string): Promise<boolean> =>
     storage.exists(`${directory}/PG_VERSION`);
   // Stored data is never left behind for a new, empty directory.
@@ -23,7 +21,7 @@ export async function dataDirectoryOf(options: ServerOptions): Promise<string> {
   const directory = absolute(
     applies ? chosen : usual === undefined || usual === '/' ? DATA : usual,
   );
-  // start.sh renames a new directory into place, which a mount point does not allow.
+  // A new directory is renamed into place, which a mount point does not allow.
   const needsSubdirectory = storage.isMountPoint(directory) && !(await hasCluster(directory));
   return needsSubdirectory ? absolute(`${directory}${DATA}`) : directory;
 }

@@ -1,10 +1,13 @@
 import type { TCPSocketOpenInfo } from '../../shim/src/index.ts';
+import { textOf } from './text.ts';
 
 /** Requests and answers on a connection. */
 export interface Conversation {
   send(bytes: Uint8Array): Promise<void>;
   /** @throws Error with the code `ECONNRESET` if the server closes the connection first. */
   receive(length: number): Promise<Uint8Array>;
+  /** The next line, without its LF or CR LF. Fails as `receive` does. */
+  receiveLine(): Promise<string>;
 }
 
 /** Lets `talk` use a connection, and closes it afterwards. */
@@ -12,21 +15,38 @@ export async function converse<T>(
   { readable, writable }: TCPSocketOpenInfo,
   talk: (conversation: Conversation) => Promise<T>,
 ): Promise<T> {
-  const reader = readable.getReader({ mode: 'byob' });
+  const reader = readable.getReader();
   const writer = writable.getWriter();
-  const receive = async (length: number): Promise<Uint8Array> => {
-    let bytes = new Uint8Array(length);
-    for (let filled = 0; filled < length;) {
-      const { done, value } = await reader.read(bytes.subarray(filled));
+  let unread: Uint8Array = new Uint8Array(0);
+  /** Takes as many bytes of the next chunk as `count` says. */
+  const take = async (count: (chunk: Uint8Array) => number): Promise<Uint8Array> => {
+    if (unread.length === 0) {
+      const { done, value } = await reader.read();
       if (done)
         throw Object.assign(new Error('the server closed the connection'), { code: 'ECONNRESET' });
-      bytes = new Uint8Array(value.buffer);
-      filled += value.length;
+      unread = value;
+    }
+    const part = unread.subarray(0, count(unread));
+    unread = unread.subarray(part.length);
+    return part;
+  };
+  const receive = async (length: number): Promise<Uint8Array> => {
+    const bytes = new Uint8Array(length);
+    for (let filled = 0; filled < length;) {
+      const part = await take(() => length - filled);
+      bytes.set(part, filled);
+      filled += part.length;
     }
     return bytes;
   };
+  const receiveLine = async (): Promise<string> => {
+    let line = '';
+    while (!line.endsWith('\n'))
+      line += textOf(await take((chunk) => chunk.indexOf(10) + 1 || Infinity));
+    return line.replace(/\r?\n$/, '');
+  };
   try {
-    return await talk({ send: (bytes) => writer.write(bytes), receive });
+    return await talk({ send: (bytes) => writer.write(bytes), receive, receiveLine });
   } finally {
     await Promise.allSettled([writer.close(), reader.cancel()]);
   }

@@ -1,4 +1,5 @@
 import type { PublishOptions, SpawnOptions } from '../../shim/src/index.ts';
+import type { SnapshotSource } from './server.ts';
 
 /** The options of `spawn` that every server accepts too. */
 export const spawnKeys = [
@@ -12,6 +13,11 @@ export type Files = Readonly<Record<string, string | Uint8Array>>;
 
 /** The options that all servers have. Without `disk`, a server keeps its files in memory. */
 export interface ServerOptions extends Pick<SpawnOptions, (typeof spawnKeys)[number]> {
+  /**
+   * Starts an independent copy of a snapshot. The copy inherits the options that only this kind of server
+   * has, and `port` and `args`. With `disk`, the snapshot is used only if that disk does not exist yet.
+   */
+  readonly from?: SnapshotSource | undefined;
   /** The port that the server listens on in its network. The default is its usual one. */
   readonly port?: number;
   /**
@@ -25,6 +31,6 @@ export interface ServerOptions extends Pick<SpawnOptions, (typeof spawnKeys)[num
   readonly files?: Files;
   /** Receives what the server prints. */
   readonly log?: (text: string) => void;
-  /** How long `start` and `stop` may take, in milliseconds. The default is two minutes. */
+  /** How long `start`, `stop`, `snapshot` and `restore` may take, in milliseconds. The default is two minutes. */
   readonly timeoutMs?: number;
 }

@@ -6,16 +6,39 @@ const KEPT = 65_536;
 /** How many lines an error message quotes. */
 const QUOTED_LINES = 20;
 
-/** Reads a node's output, since the node blocks if that is left unread, and keeps the end of it. */
+/** Reads a server's output, since its node blocks if that is left unread, and keeps the end of it. */
 export class Output {
-  /** Resolves when all output has been read. */
-  readonly complete: Promise<unknown>;
   readonly #log: ((text: string) => void) | undefined;
   #text = '';
+  /** The number of characters that the latest node has printed. */
+  #latest = 0;
+  #complete: Promise<unknown> = Promise.resolve();
+  #onText: (() => void) | undefined;
 
-  constructor(node: Node, log: ((text: string) => void) | undefined) {
+  constructor(log: ((text: string) => void) | undefined) {
     this.#log = log;
-    this.complete = Promise.all([this.#read(node.stdout), this.#read(node.stderr)]);
+  }
+
+  /** Adds the output of the server's next node. Resolves when all of it has been read. */
+  follow(node: Node): Promise<unknown> {
+    this.#latest = 0;
+    return (this.#complete = Promise.allSettled([
+      this.#read(node.stdout),
+      this.#read(node.stderr),
+    ]));
+  }
+
+  /** Resolves to whether the latest node has printed a text before its end. */
+  waitFor(text: string): Promise<boolean> {
+    return new Promise((resolve) => {
+      this.#onText = () => {
+        if (!this.#text.includes(text, this.#text.length - this.#latest)) return;
+        this.#onText = undefined;
+        resolve(true);
+      };
+      this.#onText();
+      void this.#complete.then(() => resolve(false));
+    });
   }
 
   get text(): string {
@@ -34,6 +57,8 @@ export class Output {
     for (let read = await reader.read(); !read.done; read = await reader.read()) {
       const text = decoder.decode(read.value, { stream: true });
       this.#text = (this.#text.length > 2 * KEPT ? this.text : this.#text) + text;
+      this.#latest += text.length;
+      this.#onText?.();
       // An exception of the user's function must not end the reading.
       queueMicrotask(() => this.#log?.(text));
     }

@@ -11,6 +11,7 @@ import {
   type Reader,
 } from '../../shim/src/json.ts';
 import { spawnKeys, type ServerOptions } from './options.ts';
+import type { Kind } from './recipe.ts';
 
 /** For what `spawn` or `publish` validates. */
 const anything: Reader<unknown> = ({ raw }) => raw;
@@ -38,6 +39,7 @@ export const files = dictionary((value) => {
 
 const commonFields = {
   ...Object.fromEntries(spawnKeys.map((key) => [key, anything])),
+  from: anything,
   port: optional(between(1, 65535)),
   publish: optional((value) =>
     value.raw === false ? boolean(value) : object({ host: anything, hostPort: anything })(value),
@@ -51,12 +53,15 @@ const commonFields = {
 };
 
 /**
- * @param own - The reader of each option that only this server has.
+ * Returns the same options, with their type.
+ *
  * @throws TypeError that names an invalid or unknown option.
  */
 export function checkOptions<Options extends ServerOptions>(
-  options: Options,
-  own: Record<Exclude<keyof Options, keyof ServerOptions>, Reader<unknown>>,
-): void {
-  object({ ...own, ...commonFields })(new JsonValue(options, ['options']));
+  options: object,
+  kind: Kind<Options>,
+): Options {
+  object({ ...kind.options, ...commonFields })(new JsonValue(options, ['options']));
+  // cast: each member has just been checked, or will be by `spawn`.
+  return options as Options;
 }

@@ -1,6 +1,44 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 import type { ExitStatus, SignalName, TCPSocketOpenInfo } from '../../shim/src/index.ts';
 
+/** A server's data at one moment. It never changes, and the garbage collector frees it. */
+export interface Snapshot {
+  /** The package that can start it, without the scope, such as `postgres-18`. */
+  readonly server: string;
+  /** Resolves to the contents of its file, which include the server's password. */
+  bytes(): Promise<Uint8Array<ArrayBuffer>>;
+  /**
+   * Writes its file, for `from` in other processes or pages.
+   *
+   * @param location - A file in Node.js, which is replaced atomically, or an HTTP URL that accepts `PUT`.
+   */
+  save(location: string | URL): Promise<void>;
+}
+
+/** A snapshot, or the path, URL or contents of a saved one. In a page, a string is a URL. */
+export type SnapshotSource = Snapshot | string | URL | Uint8Array | Blob;
+
+/** Faults for testing a server's clients. Each method resolves when its fault is in effect. */
+export interface ServerFaults {
+  /** Resets the TCP connections of all clients. The server goes on, and accepts new ones. */
+  dropConnections(): Promise<void>;
+  /**
+   * Delays all that the server sends to its clients over TCP.
+   *
+   * @param ms - 0 to 30,000 milliseconds.
+   */
+  latency(ms: number): Promise<void>;
+  /**
+   * Kills the server and starts it again at the same `url`, without other faults. Only data that it has
+   * synced is sure to survive. Resolves when it has recovered.
+   */
+  crash(): Promise<void>;
+  /** Makes each write fail with `ENOSPC` that would make a file larger. */
+  fillDisk(): Promise<void>;
+  /** Ends `latency` and `fillDisk`. */
+  heal(): Promise<void>;
+}
+
 /** A server that is ready for clients. `await using` stops it. */
 export interface Server extends AsyncDisposable {
   /**
@@ -12,6 +50,11 @@ export interface Server extends AsyncDisposable {
   readonly port: number;
   /** The URL for clients, such as `redis://127.0.0.1:40123`. It includes a password if there is one. */
   readonly url: string;
+  /**
+   * The environment variables from which the usual clients take the server's address: `DATABASE_URL` and
+   * `PG*` for PostgreSQL, and `REDIS_URL` for Redis and Valkey.
+   */
+  readonly env: Readonly<Record<string, string>>;
   /** Where other nodes of its network reach the server. Use `name` for `Faults`. */
   readonly node: {
     readonly network: string;
@@ -19,16 +62,32 @@ export interface Server extends AsyncDisposable {
     readonly ip: string;
     readonly port: number;
   };
-  /** Resolves when the server has ended, for any reason. It never rejects. */
+  /** Resolves when the server has ended, but not when it restarts. It never rejects. */
   readonly exited: Promise<ExitStatus>;
   /** Opens a TCP connection to the server through its network, in a page or in Node.js. */
   connect(): Promise<TCPSocketOpenInfo>;
   /** Returns the last 65,536 characters that the server has printed. */
   logs(): string;
+  /**
+   * Captures the server's data, for `from` and `restore`. The server goes on.
+   *
+   * @throws Error with the code `ENOTSUP` if the data is in one of `mounts`.
+   */
+  snapshot(): Promise<Snapshot>;
+  /**
+   * Replaces the server's data, also on its named `disk`, and resolves when it is ready again. It keeps its
+   * `url` and its options, and loses its faults. Open connections are reset, and new ones wait.
+   *
+   * @throws Error with the code `EINVAL` if the snapshot is damaged or of another package. The server then
+   *   goes on unchanged.
+   */
+  restore(snapshot: SnapshotSource): Promise<void>;
+  /** Faults for testing its clients. They need no option. */
+  readonly faults: ServerFaults;
   /** Sends a signal. Without one, the server crashes: only data that it has synced survives. */
   kill(signal?: SignalName): void;
   /**
-   * Ends the server, and resolves when its thread, ports and disks are free. A server with a named
+   * Ends the server, and resolves when its ports and disks are free. A server with a named
    * disk shuts down cleanly first. Calling it again, or after the server has ended, does nothing.
    *
    * @throws Error if the shutdown failed or timed out. The server has then ended too.

@@ -1,8 +1,9 @@
 /** Finds out where a server's files are stored, whichever option has given it its disks. */
-import { DEFAULT_NETWORK, openDisk, type SpawnOptions } from '../../shim/src/index.ts';
+import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
+import { DEFAULT_NETWORK, frozenDisks, openDisk, type SpawnOptions } from '../../shim/src/index.ts';
 import { codeOf } from './errors.ts';
 import type { ServerOptions } from './options.ts';
-import { storedDirectory, type StoredFiles } from './stored-directory.ts';
+import { copyToDirectory, storedDirectory, type StoredFiles } from './stored-directory.ts';
 import { textOf } from './text.ts';
 
 type Mounts = NonNullable<SpawnOptions['mounts']>;
@@ -37,12 +38,19 @@ function isWithin(path: string, directory: string): boolean {
 
 /** The file tree that a server's options describe, before the server runs. */
 export class Storage {
+  /** Whether the root disk has just been copied from a snapshot. */
+  isRestored = false;
   readonly #options: ServerOptions;
+  /** What the disks in memory start with, by mount point. */
+  readonly #frozen = new Map<string, FrozenDisk>();
   readonly #root: Mount;
   readonly #mounts: readonly Mount[];
 
-  /** @param temporary - The directories that the package keeps in memory. */
-  constructor(options: ServerOptions, temporary: readonly string[] = []) {
+  /**
+   * @param temporary - The directories that the package keeps in memory.
+   * @param root - What the root disk starts with, if it is in memory.
+   */
+  constructor(options: ServerOptions, temporary: readonly string[] = [], root?: FrozenDisk) {
     const { disk } = options;
     // `spawn` validates them later, and takes null for none.
     const mounts = options.mounts ?? {};
@@ -57,6 +65,12 @@ export class Storage {
     // A later mount covers an earlier one at the same path.
     const all = [this.#root, ...temporary.map((path) => ({ path })), ...listed];
     this.#mounts = [...new Map(all.map((each) => [each.path, each])).values()];
+    if (root !== undefined) this.fill('/', root);
+  }
+
+  /** Whether the server can write to a directory of this machine. */
+  get hasHostDirectory(): boolean {
+    return this.#mounts.some((mount) => mount.directory !== undefined && isPersistent(mount));
   }
 
   /** Whether the server may have something to save when it stops. */
@@ -76,6 +90,21 @@ export class Storage {
   /** Whether what the server writes at this path is stored on a named disk or in a host directory. */
   isPersistent(path: string): boolean {
     return isPersistent(this.#mountOf(path));
+  }
+
+  isInMemory(path: string): boolean {
+    const { disk, directory, archive } = this.#mountOf(path);
+    return (disk ?? directory ?? archive) === undefined;
+  }
+
+  /** Whether a snapshot includes this path. */
+  isOnRootDisk(path: string): boolean {
+    return this.#mountOf(path) === this.#root;
+  }
+
+  /** Whether this path is in a mount that each start creates anew. */
+  isTemporary(path: string): boolean {
+    return this.isInMemory(path) && !this.isOnRootDisk(path);
   }
 
   /** @param path - An {@link absolute} path. */
@@ -120,9 +149,45 @@ export class Storage {
     return [...new Set(paths)].sort();
   }
 
-  /** The metadata of a path, if it exists on a named disk or in a host directory. */
+  /** The metadata of a path, if it exists on a named disk, in a snapshot or in a host directory. */
   stat(path: string): Promise<Awaited<ReturnType<StoredFiles['stat']>> | undefined> {
     return this.#ifStored(path, (disk, inside) => disk.stat(inside));
+  }
+
+  /** A value that changes when a stored file is replaced. */
+  async versionOf(path: string): Promise<string | undefined> {
+    const entry = await this.stat(path);
+    return entry && `${entry.ino} ${entry.modified.getTime()}`;
+  }
+
+  /** Copies a directory, which is all that a frozen disk holds, to a path. A crash leaves all or nothing. */
+  async install(source: FrozenDisk, from: string, to: string): Promise<void> {
+    const { disk: name, directory, path: mountPoint } = this.#mountOf(to);
+    const inside = absolute(to.slice(mountPoint.length));
+    const files = filesOf(source);
+    if (directory !== undefined) {
+      await copyToDirectory(files, from, directory, inside);
+    } else if (name !== undefined) {
+      const disk = openDisk(name, { network: this.#options.network ?? DEFAULT_NETWORK });
+      await disk.import(await files.export(from), inside).finally(() => disk.close());
+    } else {
+      const base = this.#frozen.get(mountPoint);
+      const isSame = base === undefined && inside === from;
+      const copy = isSame
+        ? source
+        : await frozenDisks.unpack(base, await files.export(from), inside);
+      this.#frozen.set(mountPoint, copy);
+    }
+  }
+
+  /** What the disks in memory start with, by mount point. */
+  get frozen(): Record<string, FrozenDisk> {
+    return Object.fromEntries(this.#frozen);
+  }
+
+  /** Sets what a disk in memory starts with. */
+  fill(mountPoint: string, disk: FrozenDisk): void {
+    if (this.isInMemory(mountPoint)) this.#frozen.set(mountPoint, disk);
   }
 
   /** Calls `use` with the named disk or host directory that holds a path, and the path in it. */
@@ -143,12 +208,14 @@ export class Storage {
 
   async #ifStored<T>(
     path: string,
-    use: (disk: StoredFiles, inside: string) => Promise<T>,
+    use: (disk: Omit<StoredFiles, 'write'>, inside: string) => Promise<T>,
   ): Promise<T | undefined> {
-    const { disk, directory } = this.#mountOf(path);
-    if ((disk ?? directory) === undefined) return undefined;
+    const { disk, directory, path: mountPoint } = this.#mountOf(path);
+    const frozen = this.#frozen.get(mountPoint);
+    if ((disk ?? directory ?? frozen) === undefined) return undefined;
     try {
-      return await this.onDisk(path, use);
+      if (frozen === undefined) return await this.onDisk(path, use);
+      return await use(filesOf(frozen), absolute(absolute(path).slice(mountPoint.length)));
     } catch (error) {
       if (['ENOENT', 'ENOTDIR', 'EISDIR'].includes(String(codeOf(error)))) return undefined;
       throw error;
@@ -163,6 +230,17 @@ export class Storage {
     const holders = this.#mounts.filter((mount) => isWithin(absolute(path), mount.path));
     return holders.sort((a, b) => b.path.length - a.path.length)[0] ?? this.#root;
   }
+}
+
+type FrozenFiles = ReturnType<typeof frozenDisks.view>;
+
+/** Each start from a snapshot looks at the same few files. */
+const views = new WeakMap<FrozenDisk, FrozenFiles>();
+
+function filesOf(disk: FrozenDisk): FrozenFiles {
+  const files = views.get(disk) ?? frozenDisks.view(disk);
+  views.set(disk, files);
+  return files;
 }
 
 function isPersistent({ disk, directory, readOnly }: Mount): boolean {

@@ -1,4 +1,5 @@
 /** The files of a mounted directory of this machine, as a server's launcher needs them. */
+import type { FrozenFiles } from '../../shim/src/page/frozen-disks.ts';
 
 /** What a named disk and a directory of this machine have in common. */
 export interface StoredFiles {
@@ -21,8 +22,7 @@ export function storedDirectory(directory: URL | string): StoredFiles {
   if (typeof process === 'undefined' || !('getBuiltinModule' in process)) throw missing();
   const fs = process.getBuiltinModule('node:fs/promises');
   const { basename, dirname, join, sep } = process.getBuiltinModule('node:path');
-  const isUrl = typeof directory !== 'string' || /^file:/i.test(directory);
-  const root = isUrl ? process.getBuiltinModule('node:url').fileURLToPath(directory) : directory;
+  const root = pathOf(directory);
   const inside = async (path: string): Promise<string> => {
     const real = await fs.realpath(join(root, path));
     if (!(real + sep).startsWith(join(await fs.realpath(root), sep))) throw missing();
@@ -42,4 +42,58 @@ export function storedDirectory(directory: URL | string): StoredFiles {
       await fs.rename(temporary, target);
     },
   };
+}
+
+function pathOf(directory: URL | string): string {
+  const isUrl = typeof directory !== 'string' || /^file:/i.test(directory);
+  return isUrl ? process.getBuiltinModule('node:url').fileURLToPath(directory) : directory;
+}
+
+/**
+ * Copies the files and directories at `from` to a new path `to` in a directory. The copy gets its name when
+ * it is complete and durable. Nothing is written through a symbolic link, which may lead anywhere.
+ */
+export async function copyToDirectory(
+  files: FrozenFiles,
+  from: string,
+  directory: URL | string,
+  to: string,
+): Promise<void> {
+  // `spawn` explains what is wrong with a directory in a page, or with one that is missing.
+  if (typeof process === 'undefined' || !('getBuiltinModule' in process)) return;
+  const fs = process.getBuiltinModule('node:fs/promises');
+  const { join } = process.getBuiltinModule('node:path');
+  let parent = await fs.realpath(pathOf(directory)).catch(() => undefined);
+  if (parent === undefined) return;
+  const names = to.split('/').filter(Boolean);
+  for (const name of names.slice(0, -1)) {
+    parent = join(parent, name);
+    const existing = await fs.lstat(parent).catch(() => undefined);
+    if (existing === undefined) await fs.mkdir(parent);
+    else if (!existing.isDirectory()) throw new Error(`${parent} is not a directory; remove it`);
+  }
+  const target = join(parent, names.at(-1) ?? '');
+  const temporary = `${target}.new`;
+  await fs.rm(temporary, { recursive: true, force: true });
+  const entries = await files.tree(from);
+  const directories = entries.filter(({ type }) => type === 'directory');
+  for (const { path, mode } of directories) await fs.mkdir(join(temporary, path), { mode });
+  const pending = entries.filter(({ type }) => type === 'file').values();
+  const copyFiles = async (): Promise<void> => {
+    for (const { path, mode } of pending) {
+      const bytes = await files.read(`${from}/${path}`);
+      await fs.writeFile(join(temporary, path), bytes, { mode, flag: 'wx', flush: true });
+    }
+  };
+  // Concurrent syncs share the file system's commits.
+  await Promise.all(Array.from({ length: 8 }, copyFiles));
+  const sync = async (path: string): Promise<void> => {
+    // Windows cannot sync a directory.
+    if (process.platform === 'win32') return;
+    const handle = await fs.open(path);
+    await handle.sync().finally(() => handle.close());
+  };
+  for (const { path } of directories) await sync(join(temporary, path));
+  await fs.rename(temporary, target);
+  await sync(parent);
 }

@@ -1,0 +1,6 @@
+import type { Start } from '../../cli/src/cluster.ts';
+import type { PackageStart } from '../../servers/stage.ts';
+import { postgresStart } from '../postgres/package.ts';
+
+/** The start of `@backtab/postgres-17`. */
+export const packageStart = (start: Start): Promise<PackageStart> => postgresStart(start, 17);

@@ -1,0 +1,171 @@
+/** How every major version of PostgreSQL starts, and how its files become a snapshot. */
+import { Instance } from '../../servers/src/instance.ts';
+import { scalar } from '../../servers/src/read-options.ts';
+import type { Kind, Running, Saved } from '../../servers/src/recipe.ts';
+import { packagedDisk } from '../../servers/src/snapshot.ts';
+import { serverStart } from '../../servers/src/start.ts';
+import type { Storage } from '../../servers/src/storage.ts';
+import { bytesOf } from '../../servers/src/text.ts';
+import { dictionary, optional, stringOf } from '../../shim/src/json.ts';
+import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
+import { targetOf } from './clients.ts';
+import { DATA, dataDirectoryOf, USUAL_DIRECTORY } from './directories.ts';
+import { load, readInit } from './init.ts';
+import { inSession, type Login } from './protocol.ts';
+import type { PostgresOptions } from './server.ts';
+import { ADMIN, HBA_FILE, hbaFileOf, setUp } from './setup.ts';
+
+/** The longest name, in bytes. PostgreSQL would truncate a longer one. */
+const MAX_NAME = 63;
+
+/** The SQLSTATE of a server that is starting. */
+const CANNOT_CONNECT_NOW = '57P03';
+
+const isText = (text: string): boolean => /^[^\0]+$/.test(text) && text.isWellFormed();
+
+const name = stringOf(
+  `a name of 1 to ${MAX_NAME} bytes`,
+  (text) => isText(text) && bytesOf(text).length <= MAX_NAME,
+);
+
+/** PostgreSQL, for `launch`. */
+export const postgres: Kind<PostgresOptions> = {
+  options: {
+    database: optional(name),
+    user: optional(name),
+    password: optional((value) => {
+      // The message must not quote it.
+      if (typeof value.raw !== 'string' || !isText(value.raw))
+        throw value.error('expected a string that is not empty, without NUL');
+    }),
+    locale: optional(stringOf('a locale such as de_DE.UTF-8', (text) => /^[\w.@-]+$/.test(text))),
+    init: optional(readInit),
+    settings: optional(dictionary(scalar)),
+  },
+  seeds: ['init'],
+
+  async recipe(options, storage, origin) {
+    const { locale, init, port = Number(options.settings?.['port'] ?? 5432) } = options;
+    if (options.from !== undefined && init !== undefined)
+      throw new TypeError('the options from and init both supply the data; give only one of them');
+    const login = loginOf(options);
+    const directory = await dataDirectoryOf(options, storage);
+    const isNew = await prepare(directory, options, storage);
+    const hasOurRules =
+      login.password !== undefined &&
+      storage.given(`${directory}/pg_hba.conf`) === undefined &&
+      ![...Object.keys(options.settings ?? {}), ...(options.args ?? [])].some((word) =>
+        /hba[-_]file/i.test(word),
+      );
+    const wanted = { ...login, locale, isNew, hasOurRules };
+    const isSetUp =
+      JSON.stringify([login, locale]) === JSON.stringify([loginOf(origin ?? {}), origin?.locale]);
+    const settings = { ...options.settings, port, ...(hasOurRules && { hba_file: HBA_FILE }) };
+    const mounted = storage.isRestored ? storage.defaultDirectory(USUAL_DIRECTORY) : undefined;
+    return {
+      title: 'PostgreSQL',
+      args: Object.entries(settings).flatMap(([key, value]) => ['-c', `${key}=${value}`]),
+      env: { PGDATA: directory },
+      files: hasOurRules ? { [HBA_FILE]: hbaFileOf(isSetUp) } : {},
+      port,
+      // The fast shutdown, which does not wait for clients.
+      shutdown: 'SIGINT',
+      dataDirectory: String(options.settings?.['data_directory'] ?? mounted ?? directory),
+      url: (authority) => urlOf(login, authority),
+      clientEnv: ({ host, port: published, url }) => ({
+        DATABASE_URL: url,
+        ...environmentOf(login, host, published),
+      }),
+      readyOutput: 'database system is ready to accept connections',
+      // The user's own pg_hba.conf may keep this client out of a server that is ready.
+      probe: async (connection) =>
+        (await inSession(connection, ADMIN))?.sqlState !== CANNOT_CONNECT_NOW,
+      async setUp(running) {
+        if (!isSetUp) await setUp(running, wanted);
+        if (!isNew || init === undefined) return;
+        await load(init, targetOf(options, environmentOf(login, running.node.ip, port)));
+      },
+      save: (running) => save(running, login),
+    };
+  },
+};
+
+function loginOf({
+  user = ADMIN.user,
+  password,
+  database = ADMIN.database,
+}: PostgresOptions): Login {
+  return { user, password, database };
+}
+
+function urlOf({ user, password, database }: Login, authority: string): string {
+  const credentials = [user, password ?? []].flat().map(encodeURIComponent).join(':');
+  return `postgres://${credentials}@${authority}/${encodeURIComponent(database)}`;
+}
+
+function environmentOf(login: Login, host: string, port: number): Record<string, string> {
+  const { user, password = '', database } = login;
+  return {
+    PGHOST: host,
+    PGPORT: String(port),
+    PGUSER: user,
+    PGPASSWORD: password,
+    PGDATABASE: database,
+  };
+}
+
+/**
+ * Creates the data directory if there is none.
+ *
+ * @returns whether it is new, and has yet to get its locale and `init`
+ * @throws Error with the code `EINVAL` if it is of another major version.
+ */
+async function prepare(
+  directory: string,
+  options: PostgresOptions,
+  storage: Storage,
+): Promise<boolean> {
+  const major = serverStart.env['PG_MAJOR'];
+  const found = await storage.read(`${directory}/PG_VERSION`);
+  if (found !== undefined) {
+    const version = (await storage.text(`${directory}/PG_VERSION`)).trim().slice(0, 20);
+    if (version === major) return false;
+    const message = `the data in ${directory} is of PostgreSQL ${version}, and @backtab/${serverStart.name} is PostgreSQL ${major}; open it with the package of its own version, or move it with pgDump() and the option init`;
+    throw Object.assign(new Error(message), { code: 'EINVAL' });
+  }
+  // A disk must not keep a directory that was loaded in part, since the next start would accept it.
+  const loadsFirst =
+    storage.isPersistent(directory) && (options.init ?? options.locale) !== undefined;
+  await storage.install(await (loadsFirst ? loaded(options) : preparedDisk()), DATA, directory);
+  return !loadsFirst;
+}
+
+function preparedDisk(): Promise<FrozenDisk> {
+  const { data } = serverStart.disks;
+  if (data === undefined) throw new Error('the package has no prepared data directory');
+  return packagedDisk(data);
+}
+
+/** The disk of a server in memory that has got the options' locale and `init`. */
+async function loaded(options: PostgresOptions): Promise<FrozenDisk> {
+  const { user, database, locale, init, settings, files, timeoutMs, workerUrl, log } = options;
+  const given = { user, database, locale, init, settings, files, timeoutMs, workerUrl, log };
+  const network = `init-${crypto.randomUUID()}`;
+  return await (await Instance.start(postgres, { ...given, network, publish: false })).finish();
+}
+
+/** A checkpoint leaves out unlogged tables, and recovery empties them. */
+const FIND_UNLOGGED = `SELECT 1 FROM pg_ls_dir('base') AS base, pg_ls_dir('base/' || base) AS file
+  WHERE file LIKE '%init' AND file NOT LIKE 'pg%' UNION ALL SELECT 1 FROM pg_ls_dir('pg_tblspc') LIMIT 1`;
+
+/** Keeps the server and its connections running if it can. */
+async function save(running: Running, login: Login): Promise<Saved> {
+  let saved: Saved = 'restart';
+  await inSession(await running.connect(), login, async (query) => {
+    if ((await query(FIND_UNLOGGED)).length > 0) return;
+    await query('CHECKPOINT');
+    saved = 'recover';
+    // The user may have lost the right to do this.
+  }).catch(() => undefined);
+  return saved;
+}

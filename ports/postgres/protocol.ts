@@ -1,0 +1,138 @@
+/** As much of a PostgreSQL client as the launcher needs: logging in, and simple queries. */
+import { converse, type Conversation } from '../../servers/src/conversation.ts';
+import { bytesOf, fromBase64, textOf, toBase64 } from '../../servers/src/text.ts';
+import type { TCPSocketOpenInfo } from '../../shim/src/index.ts';
+
+/** Who connects, and to which database. */
+export interface Login {
+  readonly user: string;
+  readonly password?: string | undefined;
+  readonly database: string;
+}
+
+/** Runs SQL, and resolves to the first column of its rows. @throws PostgresError */
+export type Query = (sql: string) => Promise<string[]>;
+
+/** An error of the server. */
+export class PostgresError extends Error {
+  readonly sqlState: string;
+
+  constructor(sqlState: string, message: string) {
+    super(message);
+    this.sqlState = sqlState;
+  }
+}
+
+/** The SQLSTATE of a refused password. */
+const INVALID_PASSWORD = '28P01';
+
+/** The codes of authentication requests. */
+const [AUTHENTICATED, CLEARTEXT, SASL, SASL_CONTINUE, SASL_FINAL] = [0, 3, 10, 11, 12];
+
+/** Quotes a name for SQL. */
+export const identifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
+/** Quotes a text for SQL, whatever `standard_conforming_strings` is. */
+export const literal = (text: string): string => `E'${text.replaceAll(/['\\]/g, '$&$&')}'`;
+
+/** Logs in, and lets `use` run queries. Resolves to the server's refusal, if there is one. */
+export function inSession(
+  connection: TCPSocketOpenInfo,
+  login: Login,
+  use?: (query: Query) => Promise<void>,
+): Promise<PostgresError | undefined> {
+  return converse(connection, async (postgres) => {
+    try {
+      await logIn(postgres, login);
+    } catch (error) {
+      if (error instanceof PostgresError) return error;
+      throw error;
+    }
+    await use?.(async (sql) => {
+      await postgres.send(messageOf('Q', `${sql}\0`));
+      return await rowsOf(postgres);
+    });
+    await postgres.send(messageOf('X', ''));
+    return undefined;
+  });
+}
+
+async function logIn(postgres: Conversation, { user, password, database }: Login): Promise<void> {
+  // Protocol 3.0. The user's settings are meant for their own statements.
+  const parameters = { user, database, client_encoding: 'UTF8', statement_timeout: '0' };
+  await postgres.send(
+    messageOf('', `\0\x03\0\0${Object.entries(parameters).flat().join('\0')}\0\0`),
+  );
+  const first = `n=,r=${toBase64(crypto.getRandomValues(new Uint8Array(18)))}`;
+  for (;;) {
+    const { type, body } = await receive(postgres);
+    if (type === 'Z') return;
+    const request = type === 'R' ? new DataView(body.buffer).getUint32(0) : AUTHENTICATED;
+    if (request === AUTHENTICATED || request === SASL_FINAL) continue;
+    if (password === undefined) throw new PostgresError(INVALID_PASSWORD, 'it asks for a password');
+    if (request === CLEARTEXT) {
+      await postgres.send(messageOf('p', `${password}\0`));
+    } else if (request === SASL) {
+      const size = String.fromCharCode(0, 0, 0, first.length + 3);
+      await postgres.send(messageOf('p', `SCRAM-SHA-256\0${size}n,,${first}`));
+    } else if (request === SASL_CONTINUE) {
+      await postgres.send(messageOf('p', await proofOf(password, first, textOf(body.subarray(4)))));
+    } else {
+      throw new PostgresError(INVALID_PASSWORD, 'it asks for an unsupported authentication');
+    }
+  }
+}
+
+/** The client's final message of SCRAM (RFC 5802). The server is our own, so its proof is not checked. */
+async function proofOf(password: string, first: string, challenge: string): Promise<string> {
+  const [nonce, salt = '', rounds] = challenge.split(',').map((field) => field.slice(2));
+  const { subtle } = crypto;
+  const utf8 = (text: string): Uint8Array<ArrayBuffer> => new Uint8Array(bytesOf(text));
+  const hmac = async (secret: ArrayBuffer, text: string): Promise<ArrayBuffer> => {
+    const key = await subtle.importKey('raw', secret, { name: 'HMAC', hash: 'SHA-256' }, false, [
+      'sign',
+    ]);
+    return await subtle.sign('HMAC', key, utf8(text));
+  };
+  const salted = await subtle.deriveBits(
+    { name: 'PBKDF2', hash: 'SHA-256', salt: fromBase64(salt), iterations: Number(rounds) },
+    await subtle.importKey('raw', utf8(password.normalize('NFKC')), 'PBKDF2', false, [
+      'deriveBits',
+    ]),
+    256,
+  );
+  const last = `c=biws,r=${nonce}`;
+  const key = await hmac(salted, 'Client Key');
+  const stored = await subtle.digest('SHA-256', key);
+  const signature = new Uint8Array(await hmac(stored, [first, challenge, last].join()));
+  return `${last},p=${toBase64(new Uint8Array(key).map((byte, i) => byte ^ (signature[i] ?? 0)))}`;
+}
+
+async function rowsOf(postgres: Conversation): Promise<string[]> {
+  const rows: string[] = [];
+  for (;;) {
+    const { type, body } = await receive(postgres);
+    if (type === 'Z') return rows;
+    if (type !== 'D') continue;
+    const size = new DataView(body.buffer).getInt32(2);
+    rows.push(textOf(body.subarray(6, 6 + Math.max(size, 0))));
+  }
+}
+
+function messageOf(type: string, body: string): Uint8Array {
+  const bytes = bytesOf(`${type}\0\0\0\0${body}`);
+  new DataView(bytes.buffer).setUint32(type.length, bytes.length - type.length);
+  return bytes;
+}
+
+/** @throws PostgresError if the message is an error, after which the session cannot be used. */
+async function receive(postgres: Conversation): Promise<{ type: string; body: Uint8Array }> {
+  const header = new DataView((await postgres.receive(5)).buffer);
+  const body = await postgres.receive(header.getUint32(1) - 4);
+  const type = String.fromCharCode(header.getUint8(0));
+  if (type !== 'E') return { type, body };
+  const fields = textOf(body).split('\0');
+  const field = (key: string): string =>
+    fields.find((text) => text.startsWith(key))?.slice(1) ?? '';
+  throw new PostgresError(field('C'), field('M'));
+}

@@ -1,0 +1,166 @@
+/** How Redis and Valkey start, and how their data becomes a snapshot. */
+import { dictionary, list, optional, string } from '../../shim/src/json.ts';
+import { converse, type Conversation } from '../../servers/src/conversation.ts';
+import type { Files } from '../../servers/src/options.ts';
+import { scalar } from '../../servers/src/read-options.ts';
+import type { Kind, Recipe } from '../../servers/src/recipe.ts';
+import { absolute, type Storage } from '../../servers/src/storage.ts';
+import { bytesOf } from '../../servers/src/text.ts';
+import { sleep } from '../../servers/src/timers.ts';
+import { argumentsOf, valueOf, withIncluded, type Directive } from './directives.ts';
+import type { RedisOptions, RedisValue } from './server.ts';
+
+/** Where Debian and the Docker images have the data, and so where users mount a disk for it. */
+const USUAL_DIRECTORY = /^(\/data|\/var\/lib\/(redis|valkey))$/;
+
+/** Redis or Valkey, for `launch`. */
+export function redisKind(title: string): Kind<RedisOptions> {
+  return {
+    options: {
+      password: optional(string),
+      config: optional(
+        dictionary((value) => (Array.isArray(value.raw) ? list(scalar) : scalar)(value)),
+      ),
+    },
+    recipe: (options, storage, origin) => recipeOf(title, options, storage, origin !== undefined),
+  };
+}
+
+/** @param hasRun - Whether the root disk is that of an earlier run. */
+async function recipeOf(
+  title: string,
+  options: RedisOptions,
+  storage: Storage,
+  hasRun: boolean,
+): Promise<Recipe> {
+  const { password, port = Number(valueOf('port', directivesOf(options.config)) ?? 6379) } =
+    options;
+  const chosen = { ...options.config, ...(password !== undefined && { requirepass: password }) };
+  const directives = await withIncluded(
+    [...directivesOf(chosen), ...argumentsOf(options.args)],
+    storage,
+  );
+  const config = {
+    ...(await persistenceOf(storage, directives)),
+    ...chosen,
+    port,
+  };
+  const all = [...directivesOf(config), ...directives];
+  const dataDirectory = absolute(valueOf('dir', all) ?? '/');
+  const secret = valueOf('requirepass', directives) ?? '';
+  // Without files to load, Redis answers as soon as it listens.
+  const mayHaveData = hasRun || (options.disk ?? options.mounts ?? options.files) !== undefined;
+  const probe = async (redis: Conversation): Promise<boolean> => {
+    if (password && (await ask(redis, 'PING')).startsWith('+PONG')) {
+      throw new Error(
+        `${title} admits clients without the password, because its ACL overrides it; give the user "default" that password there`,
+      );
+    }
+    if (secret !== '') await ask(redis, 'AUTH', secret);
+    return !(await ask(redis, 'PING')).startsWith('-LOADING');
+  };
+  const save = async (redis: Conversation): Promise<void> => {
+    if (secret !== '') await ask(redis, 'AUTH', secret);
+    let answer;
+    while ((answer = await ask(redis, 'SAVE')).includes('in progress')) await sleep(10);
+    if (answer !== '+OK')
+      throw new Error(`${title} cannot take a snapshot; it answered SAVE with "${answer}"`);
+  };
+  const isRestored = storage.isRestored && storage.isOnRootDisk(dataDirectory);
+  return {
+    title,
+    args: Object.entries(config).flatMap(([name, value]) => [`--${name}`, ...wordsOf(value)]),
+    files: isRestored ? await restoredFiles(storage, dataDirectory, all) : {},
+    port,
+    shutdown: 'SIGTERM',
+    dataDirectory,
+    url: (authority) => `redis://${secret && `:${encodeURIComponent(secret)}@`}${authority}`,
+    clientEnv: ({ url }) => ({ REDIS_URL: url }),
+    probe: mayHaveData || password ? (connection) => converse(connection, probe) : undefined,
+    async save({ connect }) {
+      await converse(await connect(), save);
+      return {};
+    },
+  };
+}
+
+/**
+ * The data of a snapshot is its RDB file. A server with an append-only file would ignore that, and load
+ * an older state or nothing, so the RDB file becomes the base of a new append-only file.
+ */
+async function restoredFiles(
+  storage: Storage,
+  directory: string,
+  directives: readonly Directive[],
+): Promise<Files> {
+  const setting = (name: string): string | undefined => valueOf(name, directives);
+  const dump = absolute(`${directory}/${setting('dbfilename') ?? 'dump.rdb'}`);
+  if (!(await storage.exists(dump)))
+    throw new Error(
+      `the snapshot has no file ${dump}; keep the "dir" and "dbfilename" of its server`,
+    );
+  if (setting('appendonly')?.toLowerCase() !== 'yes') return {};
+  const name = setting('appendfilename') ?? 'appendonly.aof';
+  const path = absolute(`${directory}/${setting('appenddirname') ?? 'appendonlydir'}/${name}`);
+  return {
+    [`${path}.1.base.rdb`]: (await storage.read(dump)) ?? '',
+    [`${path}.manifest`]: `file ${JSON.stringify(`${name}.1.base.rdb`)} seq 1 type b\n`,
+  };
+}
+
+function directivesOf(config: RedisOptions['config'] = {}): Directive[] {
+  return Object.entries(config).map(([name, value]) => [name, wordsOf(value).join(' ')]);
+}
+
+/** Prepares the data directory, and returns the default directives for it, given the user's. */
+async function persistenceOf(
+  storage: Storage,
+  directives: readonly Directive[],
+): Promise<Record<string, RedisValue>> {
+  const setting = (name: string): string | undefined => valueOf(name, directives);
+  const chosen = setting('dir');
+  const dir = chosen ?? storage.defaultDirectory(USUAL_DIRECTORY);
+  if (dir === undefined || !storage.isPersistent(dir)) return { save: '' };
+  const defaults = { ...(chosen === undefined && { dir }), appendfsync: 'always' };
+  // Save points on a mount are a choice of snapshots, and a file in an archive may make that choice.
+  const mayWantSnapshots =
+    Boolean(setting('save')) ||
+    directives.some(([name, path]) => /^include$/i.test(name) && storage.isInArchive(path));
+  const appends =
+    setting('appendonly') ?? (mayWantSnapshots && !storage.isPersistent('/') ? 'no' : 'yes');
+  // Redis's own save points remain, since it saves at shutdown only if it has some.
+  if (appends.toLowerCase() === 'no') return defaults;
+
+  // With an append-only file, Redis ignores a snapshot and starts empty. It does load a snapshot that has
+  // the name of the append-only file of Redis 6, and moves that into its directory of such files.
+  const name = setting('appendfilename') ?? 'appendonly.aof';
+  const log = `${dir}/${name}`;
+  const manifest = `${dir}/${setting('appenddirname') ?? 'appendonlydir'}/${name}.manifest`;
+  if (!storage.isRestored && !(await storage.exists(manifest)) && !(await storage.exists(log))) {
+    const dump = setting('dbfilename') ?? 'dump.rdb';
+    const snapshot =
+      storage.given(`${chosen ?? ''}/${dump}`) ?? (await storage.read(`${dir}/${dump}`));
+    if (snapshot !== undefined) {
+      await storage.onDisk(log, (disk, path) =>
+        disk.write(path, new Uint8Array(bytesOf(snapshot))),
+      );
+    }
+  }
+  return { ...defaults, save: '', appendonly: true };
+}
+
+/** Sends a command, and resolves to the first line of the answer. */
+async function ask(redis: Conversation, ...words: string[]): Promise<string> {
+  await redis.send(commandOf(...words));
+  return await redis.receiveLine();
+}
+
+function wordsOf(value: RedisValue): string[] {
+  return typeof value === 'boolean' ? [value ? 'yes' : 'no'] : [value].flat().map(String);
+}
+
+function commandOf(...words: string[]): Uint8Array {
+  const encoder = new TextEncoder();
+  const bulk = words.map((word) => `$${encoder.encode(word).length}\r\n${word}\r\n`);
+  return encoder.encode(`*${words.length}\r\n${bulk.join('')}`);
+}

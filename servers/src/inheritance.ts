@@ -1,0 +1,67 @@
+/** Which of a server's options its snapshots keep, and how a copy combines them with its own. */
+import type { Files, ServerOptions } from './options.ts';
+import type { Kind, Recipe } from './recipe.ts';
+import type { SnapshotContents } from './snapshot-file.ts';
+import { fileBytesOf } from './spawn-options.ts';
+import type { Storage } from './storage.ts';
+
+type Members = Readonly<Record<string, unknown>>;
+
+function keysOf<Options extends ServerOptions>({ options, seeds = [] }: Kind<Options>): string[] {
+  const own = Object.keys(options).filter((key) => !seeds.some((seed) => seed === key));
+  return [...own, 'port', 'args'];
+}
+
+function pick(members: object, keys: readonly string[]): Members {
+  const entries: [string, unknown][] = Object.entries(members);
+  return Object.fromEntries(entries.filter(([key]) => keys.includes(key)));
+}
+
+/**
+ * The user's files that a start on the server's old root disk has to write again: those that are not on it,
+ * and those that replace the recipe's. Writing the others again would undo the server's changes.
+ */
+export function repeatedFiles(options: ServerOptions, recipe: Recipe, storage: Storage): Files {
+  const isRepeated = ([path]: [string, unknown]): boolean =>
+    storage.isTemporary(path) || path in (recipe.files ?? {});
+  return Object.fromEntries(Object.entries(options.files ?? {}).filter(isRepeated));
+}
+
+/** What a snapshot says about its server's options. It leaves out the user's `env`, which may hold secrets. */
+export function heritageOf<Options extends ServerOptions>(
+  kind: Kind<Options>,
+  options: Options,
+  recipe: Recipe,
+): Pick<SnapshotContents, 'options' | 'files'> {
+  return {
+    // A copy, as the file has it, which the user's later changes do not reach.
+    // cast: an object stays one.
+    options: JSON.parse(
+      JSON.stringify({ ...pick(options, keysOf(kind)), env: recipe.env }),
+    ) as Members,
+    files: fileBytesOf(options.files),
+  };
+}
+
+/** The options of a snapshot's server. A file cannot give others, such as `mounts` or `publish`. */
+export function inheritedFrom<Options extends ServerOptions>(
+  kind: Kind<Options>,
+  { options, files }: SnapshotContents,
+): Members {
+  return { ...pick(options, [...keysOf(kind), 'env']), files };
+}
+
+/** Given options replace inherited ones. Dictionaries, such as `settings`, are combined. */
+export function combine(origin: object, given: object): Members {
+  const inherited: Members = { ...origin };
+  const isDictionary = (value: unknown): value is object =>
+    Object.prototype.toString.call(value) === '[object Object]';
+  const entries: [string, unknown][] = Object.entries(given);
+  const overrides = entries
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]): [string, unknown] => {
+      const old = inherited[key];
+      return [key, isDictionary(old) && isDictionary(value) ? { ...old, ...value } : value];
+    });
+  return { ...inherited, ...Object.fromEntries(overrides) };
+}

@@ -1,0 +1,83 @@
+/** Reads and writes whole files, on this machine or at a URL. */
+import { fetchUrl, nameOfUrl, parseUrl, reasonOf } from '../../shim/src/urls.ts';
+import { codeOf } from './errors.ts';
+
+/** Not an import, which bundlers for pages would try to resolve. */
+const builtin: typeof process.getBuiltinModule = (name: string) => process.getBuiltinModule(name);
+
+/** A URL as it is. Any other string is a path in Node.js, and relative to the page elsewhere. */
+export function locate(location: string | URL): URL {
+  if (typeof location !== 'string') return parseUrl(location.href);
+  if (/^(file|https?|data|blob):/i.test(location)) return parseUrl(location);
+  if (typeof process === 'object' && 'getBuiltinModule' in process)
+    return builtin('node:url').pathToFileURL(location);
+  return parseUrl(
+    location,
+    typeof document === 'undefined' ? self.location.href : document.baseURI,
+  );
+}
+
+/** The path or URL for messages, without a password or a query. */
+export function nameOf(url: URL): string {
+  return url.protocol === 'file:' ? builtin('node:url').fileURLToPath(url.href) : nameOfUrl(url);
+}
+
+/**
+ * @param remedy - What the user can do if it fails.
+ * @throws Error with the `code` of the system, or `ENOENT` for HTTP 404.
+ */
+export async function readWhole(url: URL, remedy: string): Promise<Uint8Array> {
+  try {
+    if (url.protocol === 'file:') return await builtin('node:fs/promises').readFile(nameOf(url));
+    return new Uint8Array(await successOf(await fetchUrl(url.href, {})).arrayBuffer());
+  } catch (cause) {
+    const verb = url.protocol === 'file:' ? 'read' : 'fetched';
+    throw failure(`${nameOf(url)} cannot be ${verb}`, cause, remedy);
+  }
+}
+
+/** A value that changes with a file of this machine. It is undefined for other URLs and missing files. */
+export async function versionOf(url: URL): Promise<string | undefined> {
+  if (url.protocol !== 'file:') return undefined;
+  const status = await builtin('node:fs/promises')
+    .stat(nameOf(url), { bigint: true })
+    .catch(() => undefined);
+  return status && [url.href, status.ino, status.size, status.ctimeNs].join(' ');
+}
+
+/** Replaces a file atomically and creates its directory, or sends the bytes with PUT. */
+export async function writeWhole(url: URL, bytes: Uint8Array<ArrayBuffer>): Promise<void> {
+  try {
+    if (url.protocol === 'file:') await replaceFile(nameOf(url), bytes);
+    else successOf(await fetchUrl(url.href, { method: 'PUT', body: bytes }));
+  } catch (cause) {
+    const remedy = url.protocol === 'file:' ? 'check the path' : 'the server must accept PUT';
+    throw failure(`${nameOf(url)} cannot be written`, cause, remedy);
+  }
+}
+
+async function replaceFile(path: string, bytes: Uint8Array): Promise<void> {
+  const fs = builtin('node:fs/promises');
+  const temporary = `${path}.${crypto.randomUUID()}`;
+  await fs.mkdir(builtin('node:path').dirname(path), { recursive: true });
+  try {
+    await fs.writeFile(temporary, bytes, { flag: 'wx', flush: true });
+    await fs.rename(temporary, path);
+  } finally {
+    await fs.rm(temporary, { force: true });
+  }
+}
+
+function successOf(response: Response): Response {
+  if (response.ok) return response;
+  void response.body?.cancel();
+  const error = new Error(`HTTP ${response.status}`);
+  throw Object.assign(error, { status: response.status });
+}
+
+function failure(what: string, cause: unknown, remedy: string): Error {
+  const code = codeOf(cause);
+  const message = `${what} (${typeof code === 'string' ? code : reasonOf(cause)}); ${remedy}`;
+  const isMissing = cause instanceof Error && 'status' in cause && cause.status === 404;
+  return Object.assign(new Error(message, { cause }), { code: isMissing ? 'ENOENT' : code });
+}

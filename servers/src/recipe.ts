@@ -1,0 +1,79 @@
+/** What a port's server.ts tells `launch`. */
+import type { SignalName, TCPSocketOpenInfo } from '../../shim/src/index.ts';
+import type { Reader } from '../../shim/src/json.ts';
+import type { Files, ServerOptions } from './options.ts';
+import type { Server } from './server.ts';
+import type { Storage } from './storage.ts';
+
+/** The options that only one kind of server has. */
+export type OwnKeys<Options> = Exclude<keyof Options, keyof ServerOptions>;
+
+/** One kind of server. */
+export interface Kind<Options extends ServerOptions> {
+  /** The reader of each of its own options. */
+  readonly options: Record<OwnKeys<Options>, Reader<unknown>>;
+  /**
+   * Those that supply data. The snapshot has that data, so only the first start sees them. Copies inherit
+   * the other own options, which must be JSON values.
+   */
+  readonly seeds?: readonly OwnKeys<Options>[];
+  /**
+   * Called for each start of the program, also for those of `restore` and after a crash.
+   *
+   * @param origin - The options that the files were last used with, unless the files are new or the user's.
+   */
+  recipe(options: Options, storage: Storage, origin?: Options): Recipe | Promise<Recipe>;
+}
+
+/** A server's program while it runs, for its recipe. */
+export interface Running {
+  readonly node: Server['node'];
+  readonly connect: () => Promise<TCPSocketOpenInfo>;
+  readonly kill: (signal: SignalName) => void;
+  /** A value that changes when a file on the root disk is replaced. */
+  readonly versionOf: (path: string) => Promise<string | undefined>;
+  /** Aborted when the program has ended. */
+  readonly ended: AbortSignal;
+}
+
+/** How a server's files become a snapshot. */
+export type Saved =
+  /** They are complete, once these are added. */
+  | { readonly files?: Files }
+  /** A server would recover from them as from a crash. A copy does that once, and then shuts down. */
+  | 'recover'
+  /** Only a shutdown completes them, after which the server starts again. */
+  | 'restart';
+
+/** How to run one server, beyond its `start.json`. */
+export interface Recipe {
+  /** The server's name in messages. */
+  readonly title: string;
+  /** They follow those of `start.json`. */
+  readonly args?: readonly string[];
+  /** They override the user's variables. Unlike those, copies inherit them. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly files?: Files;
+  /** The port in the network. */
+  readonly port: number;
+  /** Publishes the port for UDP. Readiness still needs a TCP listener on it. */
+  readonly udp?: boolean;
+  /** The signal for a clean shutdown. */
+  readonly shutdown: SignalName;
+  /** The file that a shutdown replaces, for a server that exits with status 0 even if it cannot. */
+  readonly savedFile?: string | undefined;
+  /** Where the server has its data. Snapshots need that to be on the root disk. The default is `/`. */
+  readonly dataDirectory?: string;
+  /** @param authority - `HOST:PORT` */
+  url(authority: string): string;
+  /** The environment variables from which the server's usual clients take its address. */
+  clientEnv?(server: Pick<Server, 'host' | 'port' | 'url'>): Readonly<Record<string, string>>;
+  /** Resolves to whether the server is ready, for one that listens before that. */
+  readonly probe?: ((connection: TCPSocketOpenInfo) => Promise<boolean>) | undefined;
+  /** Output that shows that the server is ready, which saves probing one for which connections are costly. */
+  readonly readyOutput?: string;
+  /** Runs when the server is ready, before its port is published. */
+  readonly setUp?: ((running: Running) => Promise<void>) | undefined;
+  /** Has the server write what it holds in memory, for a snapshot. */
+  save?(running: Running): Promise<Saved>;
+}

@@ -1,0 +1,105 @@
+/** Snapshots as users hold them, and the frozen disks of a package. */
+import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
+import { JsonValue } from '../../shim/src/json.ts';
+import { locate, nameOf, readWhole, versionOf, writeWhole } from './locations.ts';
+import type { Snapshot } from './server.ts';
+import { decodeSnapshot, encodeSnapshot, type SnapshotContents } from './snapshot-file.ts';
+import { serverStart } from './start.ts';
+
+/** A registered symbol, so that each package recognizes the snapshots of the others. */
+const CONTENTS = Symbol.for('backtab.snapshot.1');
+
+/** Makes the object for users. */
+export function snapshotOf(contents: SnapshotContents): Snapshot {
+  const snapshot: Snapshot = {
+    server: contents.server,
+    bytes: () => encodeSnapshot(contents),
+    async save(location) {
+      if (!isLocation(location))
+        throw new JsonValue(location, ['location']).wrong('a path or a URL');
+      await writeWhole(locate(location), await encodeSnapshot(contents));
+    },
+  };
+  return Object.defineProperty(snapshot, CONTENTS, { value: contents });
+}
+
+/**
+ * Opens what a user gave as a snapshot of this package's server.
+ *
+ * @param path - Names the value in a TypeError.
+ * @throws Error with the code `EINVAL` if it is damaged, or of another server.
+ */
+export async function openSnapshot(source: unknown, path: string[]): Promise<SnapshotContents> {
+  const contents = await contentsOf(source, path);
+  if (contents.server === serverStart.name) return contents;
+  const [theirs, ours] = [contents.server, serverStart.name].map((name) => `@backtab/${name}`);
+  const message = `the snapshot is of ${theirs}, and ${ours} cannot use its files; start it with that package, or move the data with a dump`;
+  throw Object.assign(new Error(message), { code: 'EINVAL' });
+}
+
+function isLocation(value: unknown): value is string | URL {
+  return (typeof value === 'string' && value !== '') || value instanceof URL;
+}
+
+async function contentsOf(source: unknown, path: string[]): Promise<SnapshotContents> {
+  if (isLocation(source)) return await read(locate(source));
+  if (typeof source === 'object' && source !== null) {
+    // cast: only `snapshotOf` sets this member.
+    if (CONTENTS in source) return source[CONTENTS] as SnapshotContents;
+    const bytes = await bytesIn(source);
+    if (bytes !== undefined) return await decodeSnapshot(bytes, 'the data');
+  }
+  throw new JsonValue(source, path).wrong(
+    'the result of snapshot() in this thread, or the path, URL, bytes or Blob of a saved one',
+  );
+}
+
+/** The bytes of a typed array or a Blob, also of one from a test runner's realm. */
+export async function bytesIn(source: object): Promise<Uint8Array | undefined> {
+  if (ArrayBuffer.isView(source))
+    return new Uint8Array(source.buffer, source.byteOffset, source.byteLength);
+  // cast: it has a Blob's method.
+  return 'arrayBuffer' in source ? new Uint8Array(await (source as Blob).arrayBuffer()) : undefined;
+}
+
+/** The files that were read last, the oldest first. Copies share their memory. */
+const recent = new Map<string, Promise<SnapshotContents>>();
+const MAX_RECENT = 4;
+
+async function read(url: URL): Promise<SnapshotContents> {
+  const version = await versionOf(url);
+  const load = async (): Promise<SnapshotContents> =>
+    await decodeSnapshot(await readWhole(url, 'save a snapshot there first'), nameOf(url));
+  if (version === undefined) return await load();
+  const contents = remember(recent, version, load);
+  const [oldest = version] = recent.keys();
+  if (recent.size > MAX_RECENT) recent.delete(oldest);
+  return await contents;
+}
+
+const packaged = new Map<string, Promise<FrozenDisk>>();
+
+/** A frozen disk that is a file of the package. It is read once. */
+export function packagedDisk(url: URL): Promise<FrozenDisk> {
+  return remember(packaged, url.href, async () => {
+    return (await decodeSnapshot(await readAsset(url), nameOf(url))).disk;
+  });
+}
+
+/** Reads a file of the package. */
+export function readAsset(url: URL): Promise<Uint8Array> {
+  return readWhole(url, 'serve all files of the package');
+}
+
+/** Makes a value once, unless that fails. It becomes the map's last entry. */
+function remember<T>(
+  map: Map<string, Promise<T>>,
+  key: string,
+  make: () => Promise<T>,
+): Promise<T> {
+  const value = map.get(key) ?? make();
+  map.delete(key);
+  map.set(key, value);
+  value.catch(() => map.delete(key));
+  return value;
+}

@@ -1,0 +1,65 @@
+/** Combines a package's start, its recipe and the user's options into those of a node. */
+import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
+import type { SpawnOptions } from '../../shim/src/index.ts';
+import { spawnKeys, type Files, type ServerOptions } from './options.ts';
+import type { Recipe } from './recipe.ts';
+import { packagedDisk, readAsset } from './snapshot.ts';
+import { serverStart } from './start.ts';
+import { isList, Storage } from './storage.ts';
+import { bytesOf } from './text.ts';
+
+/** The same files as bytes. */
+export function fileBytesOf(files: Files = {}): Record<string, Uint8Array> {
+  return Object.fromEntries(Object.entries(files).map(([path, data]) => [path, bytesOf(data)]));
+}
+
+/** The files that the package writes for each node. */
+export async function packageFiles(): Promise<Record<string, Uint8Array>> {
+  const files = Object.entries(serverStart.files).map(
+    async ([path, data]) =>
+      [path, data instanceof URL ? await readAsset(data) : bytesOf(data)] as const,
+  );
+  return Object.fromEntries(await Promise.all(files));
+}
+
+/** The mounts of the package, followed by those that are given. */
+export function withPackageMounts(
+  mounts: SpawnOptions['mounts'] = {},
+): NonNullable<SpawnOptions['mounts']> {
+  const { tmp } = serverStart;
+  if (isList(mounts)) return [...tmp.map((path) => ({ path, readOnly: false })), ...mounts];
+  return { ...Object.fromEntries(tmp.map((path) => [path, 'memory' as const])), ...mounts };
+}
+
+/**
+ * The files that a node of this package finds.
+ *
+ * @param root - What the root disk starts with, if it is in memory.
+ */
+export async function storageOf(options: ServerOptions, root?: FrozenDisk): Promise<Storage> {
+  const storage = new Storage(options, serverStart.tmp, root);
+  const mounted = Object.entries(serverStart.disks).filter(([key]) =>
+    serverStart.tmp.includes(key),
+  );
+  await Promise.all(
+    mounted.map(async ([path, url]) => storage.fill(path, await packagedDisk(url))),
+  );
+  return storage;
+}
+
+/** The options for the server's node. */
+export async function spawnOptionsOf(
+  recipe: Recipe,
+  options: ServerOptions,
+): Promise<SpawnOptions> {
+  return {
+    ...Object.fromEntries(spawnKeys.map((key) => [key, options[key]])),
+    program: serverStart.program,
+    // Bundlers rename the file.
+    argv0: serverStart.argv0 ?? recipe.title.toLowerCase(),
+    args: [...serverStart.args, ...(recipe.args ?? []), ...(options.args ?? [])],
+    env: { ...serverStart.env, ...options.env, ...recipe.env },
+    files: { ...(await packageFiles()), ...fileBytesOf({ ...recipe.files, ...options.files }) },
+    mounts: withPackageMounts(options.mounts),
+  };
+}

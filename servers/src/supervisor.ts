@@ -1,0 +1,275 @@
+import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
+import {
+  DEFAULT_NETWORK,
+  frozenDisks,
+  network,
+  ServerSlot,
+  type ExitStatus,
+  type Network,
+  type Node,
+  type PublishedPort,
+  type SignalName,
+  type TCPSocketOpenInfo,
+} from '../../shim/src/index.ts';
+import { codeOf } from './errors.ts';
+import type { Files, ServerOptions } from './options.ts';
+import { Output } from './output.ts';
+import { knock, untilReady } from './readiness.ts';
+import type { Recipe, Running } from './recipe.ts';
+import { fileBytesOf, spawnOptionsOf } from './spawn-options.ts';
+import { Storage } from './storage.ts';
+import { after } from './timers.ts';
+
+const DEFAULT_TIMEOUT_MS = 120_000;
+
+/** How long `stop` waits for a busy program before it gives up the warm worker, in milliseconds. */
+const STOP_PATIENCE_MS = 250;
+
+/** One run of the server's program. */
+interface Run {
+  readonly node: Node;
+  readonly recipe: Recipe;
+  readonly ended: AbortSignal;
+  /** Resolves after all its output has been read. */
+  readonly exited: Promise<ExitStatus>;
+}
+
+/** Runs a server's program, as often as it is restarted, at one address. */
+export class Supervisor {
+  /** Resolves when the last run has ended and everything is free. */
+  readonly exited: Promise<ExitStatus>;
+  readonly output: Output;
+  readonly slot = new ServerSlot();
+  /** The address on this machine, once the server has one. */
+  published: PublishedPort | undefined;
+  readonly #options: ServerOptions;
+  readonly #timeoutMs: number;
+  readonly #sockets: Network;
+  readonly #last = Promise.withResolvers<ExitStatus>();
+  #run: Run | undefined;
+  #running: Running | undefined;
+  #isRestarting = false;
+  #isOver = false;
+
+  constructor(options: ServerOptions) {
+    this.#options = options;
+    this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
+    this.#sockets = network(options.network ?? DEFAULT_NETWORK);
+    this.output = new Output(options.log);
+    this.exited = this.#last.promise.then(async (status) => {
+      await Promise.allSettled([this.#sockets.leave(), this.slot.close()]);
+      return status;
+    });
+  }
+
+  /** Whether the server has ended, or was told to. */
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  /** The current run, once it has joined its network. */
+  get running(): Running {
+    if (this.#running === undefined) throw new Error('the server has not started');
+    return this.#running;
+  }
+
+  /**
+   * Starts the program, and resolves when it is ready.
+   *
+   * @throws Error with the server's last output, if it ends or is not ready in time. Nothing of it is
+   *   then left running. The error's `code` is the errno name, if there is one.
+   */
+  async start(recipe: Recipe, options: ServerOptions, storage: Storage): Promise<void> {
+    const spawnOptions = await spawnOptionsOf(recipe, options);
+    if (this.#isOver) throw new Error(`${recipe.title} has ended`);
+    const ip = this.#running?.node.ip;
+    const node = this.slot.spawn(
+      { ...spawnOptions, ...(ip !== undefined && { ip }) },
+      storage.frozen,
+    );
+    const run = this.#follow(node, recipe);
+    const endStart = this.#setDeadline(run);
+    try {
+      await this.#prepare(run);
+    } catch (error) {
+      const hasTimedOut = !endStart();
+      this.kill();
+      const status = await this.exited;
+      if (hasTimedOut) {
+        const what = `was not ready on port ${recipe.port} within ${this.#timeoutMs} ms; check the options port and timeoutMs`;
+        throw this.#failure(run, what, 'ETIMEDOUT');
+      }
+      if (status.reason === 'killed') throw error;
+      throw this.#failure(run, `could not start: ${describe(status)}`, status.code);
+    } finally {
+      endStart();
+    }
+  }
+
+  /** Lets `work` end the run and start the next one. If it fails or leaves none running, the server ends. */
+  async restart<T>(work: () => Promise<T>): Promise<T> {
+    this.#isRestarting = true;
+    try {
+      return await work();
+    } catch (error) {
+      this.kill();
+      await this.exited;
+      throw error;
+    } finally {
+      this.#isRestarting = false;
+      if (this.#run?.ended.aborted) this.kill();
+    }
+  }
+
+  /** Kills the run, and keeps its worker unless the program is too busy. By default it has `timeoutMs`. */
+  async crash(patienceMs = this.#timeoutMs): Promise<void> {
+    await this.slot.kill(patienceMs);
+    await this.#run?.exited;
+  }
+
+  /**
+   * Ends the run cleanly.
+   *
+   * @throws Error if that failed or timed out. The run has then ended too.
+   */
+  async shutDown(): Promise<void> {
+    const run = this.#run;
+    if (run === undefined) return;
+    const storage = new Storage(this.#options);
+    const { savedFile, shutdown } = run.recipe;
+    // A disk that cannot be read must not keep the server running.
+    const before = savedFile && (await storage.versionOf(savedFile).catch(() => undefined));
+    const endShutdown = this.#setDeadline(run);
+    run.node.kill(shutdown);
+    const status = await run.exited;
+    if (!endShutdown()) {
+      throw this.#failure(run, `did not shut down within ${this.#timeoutMs} ms, and was killed`);
+    }
+    // A server without a handler for the signal has nothing to save.
+    if (status.status !== 0 && status.reason !== 'killed') {
+      throw this.#failure(run, `failed to shut down: ${describe(status)}`, status.code);
+    }
+    // One that the signal has killed had not yet served a client.
+    if (savedFile && status.status === 0 && (await storage.versionOf(savedFile)) === before) {
+      throw this.#failure(run, `could not save its data in ${savedFile}`);
+    }
+  }
+
+  /** Ends the server, cleanly if it may have something to save. */
+  async stop(): Promise<void> {
+    const saves =
+      !this.#isOver && !this.#run?.ended.aborted && new Storage(this.#options).hasStoredFiles;
+    this.#isOver = true;
+    try {
+      await (saves ? this.shutDown() : this.crash(STOP_PATIENCE_MS));
+    } finally {
+      this.kill();
+      await this.exited;
+    }
+  }
+
+  /** Sends a signal, or without one ends the server and its worker immediately. */
+  kill(signal?: SignalName): void {
+    const run = this.#run;
+    run?.node.kill(signal);
+    // A page may use the method as an event listener, which gets the event.
+    if (typeof signal === 'string' && signal !== 'SIGKILL') return;
+    this.#isOver = true;
+    this.#last.resolve(run?.exited ?? { status: 137, reason: 'killed', outputs: {} });
+  }
+
+  /** Freezes the root disk with all that the program has written, and these files. */
+  async freeze(files?: Files): Promise<FrozenDisk> {
+    const frozen = await this.slot.request({ type: 'freeze', files: fileBytesOf(files) });
+    const { disk = '', network: name } = this.#options;
+    return frozen ?? (await frozenDisks.ofNamed({ disk, network: name }));
+  }
+
+  /** Does work that needs the program's answer. It fails after `timeoutMs`, and the server goes on. */
+  async inTime<T>(what: string, work: Promise<T>): Promise<T> {
+    const late = Promise.withResolvers<never>();
+    const message = `${what} did not finish within ${this.#timeoutMs} ms; check the option timeoutMs`;
+    const cancel = after(this.#timeoutMs, () =>
+      late.reject(Object.assign(new Error(message), { code: 'ETIMEDOUT' })),
+    );
+    return await Promise.race([work, late.promise]).finally(cancel);
+  }
+
+  #follow(node: Node, recipe: Recipe): Run {
+    const ended = new AbortController();
+    const complete = this.output.follow(node);
+    node.stdin.close().catch(() => undefined);
+    const exited = node.exited.then(async (status) => {
+      ended.abort();
+      if (!this.#isRestarting) {
+        this.#isOver = true;
+        this.#last.resolve(exited);
+      }
+      await complete;
+      return status;
+    });
+    return (this.#run = { node, recipe, ended: ended.signal, exited });
+  }
+
+  async #prepare({ node, recipe, ended }: Run): Promise<void> {
+    const { name, ip } = await node.started;
+    const { network: networkName = DEFAULT_NETWORK, faults } = this.#options;
+    const running: Running = {
+      node: { network: networkName, name, ip, port: recipe.port },
+      connect: () => open(this.#sockets, ip, recipe.port),
+      kill: (signal) => node.kill(signal),
+      versionOf: async (path) => await new Storage({}, [], await this.freeze()).versionOf(path),
+      ended,
+    };
+    this.#running = running;
+    await untilReady(recipe, running, this.#sockets, this.output);
+    await recipe.setUp?.(running);
+    this.published = await this.#publish(node, recipe);
+    // A server that has announced that it is ready has opened all its listeners.
+    const needsKnock = recipe.udp !== true && (recipe.readyOutput === undefined || faults === true);
+    if (this.published !== undefined && needsKnock) await knock(this.published);
+    ended.throwIfAborted();
+  }
+
+  /** Resolves to undefined if the server is to have no port on this machine, or is in a page. */
+  async #publish(node: Node, { port, udp }: Recipe): Promise<PublishedPort | undefined> {
+    const { publish: where = {} } = this.#options;
+    if (where === false) return undefined;
+    const same = this.published && { host: this.published.host, hostPort: this.published.port };
+    try {
+      return await node.publish(port, { ...where, ...same, udp });
+    } catch (error) {
+      if (codeOf(error) === 'ENOTSUP') return undefined;
+      throw error;
+    }
+  }
+
+  /** Kills the run unless the returned function is called in time, which tells whether it was. */
+  #setDeadline({ node }: Run): () => boolean {
+    let isMet = true;
+    const cancel = after(this.#timeoutMs, () => {
+      isMet = false;
+      node.kill();
+    });
+    return () => {
+      cancel();
+      return isMet;
+    };
+  }
+
+  #failure({ recipe }: Run, what: string, code?: string): Error {
+    const message = `${recipe.title} ${what}${this.output.excerpt()}`;
+    return Object.assign(new Error(message), code && { code });
+  }
+}
+
+function open(sockets: Network, ip: string, port: number): Promise<TCPSocketOpenInfo> {
+  const socket = new sockets.TCPSocket(ip, port);
+  // The streams report the same failure.
+  socket.closed.catch(() => undefined);
+  return socket.opened;
+}
+
+function describe({ status, message }: ExitStatus): string {
+  return message ?? `it exited with status ${status}`;
+}
