@@ -42,16 +42,20 @@ class InterruptibleFinder : ModuleEditor {
 
  private:
   void ReadFunction(std::size_t place, std::size_t end) override {
-    reads_stack_pointer_ = writes_stack_pointer_ = false;
+    is_after_read_ = has_frame_ = writes_stack_pointer_ = false;
     ModuleReader::ReadFunction(place, end);
-    if (reads_stack_pointer_ && !writes_stack_pointer_) with_red_zone_.push_back(function_);
+    if (has_frame_ && !writes_stack_pointer_) with_red_zone_.push_back(function_);
   }
 
   void ReadInstruction(std::size_t /*place*/, std::uint8_t opcode) override {
+    // Only a subtraction makes a frame. Where clang has optimized one away, it still reads the
+    // pointer.
+    has_frame_ |= is_after_read_ && opcode == kI32Subtract;
+    is_after_read_ &= opcode == kI32Constant || (opcode >= kLocalGet && opcode <= kLocalTee);
     if (opcode == kCall || opcode == kReturnCall) {
       callees_[function_].push_back(Number());
     } else if (opcode == kGlobalGet) {
-      reads_stack_pointer_ |= Number() == stack_pointer_;
+      is_after_read_ = Number() == stack_pointer_;
     } else if (opcode == kGlobalSet) {
       writes_stack_pointer_ |= Number() == stack_pointer_;
     } else {
@@ -63,7 +67,8 @@ class InterruptibleFinder : ModuleEditor {
   const std::optional<std::uint64_t> stack_pointer_;
   std::map<std::uint64_t, std::vector<std::uint64_t>> callees_;
   std::vector<std::uint64_t> with_red_zone_;
-  bool reads_stack_pointer_ = false;
+  bool is_after_read_ = false;  // of the stack pointer, with only moves and constants since
+  bool has_frame_ = false;
   bool writes_stack_pointer_ = false;
 };
 

@@ -105,5 +105,9 @@ TEST(Preemption, SparesFunctionsWithARedZone) {
   EXPECT_TRUE(Interruptible({.user = {0, 0x23, 0, 0x41, 16, 0x6b, 0x1a, 0x0b}}).empty());
 }
 
+TEST(Preemption, TakesAnUnusedStackPointerForNoRedZone) {
+  EXPECT_FALSE(Interruptible({.user = {0, 0x23, 0, 0x1a, 0x0b}}).empty());
+}
+
 }  // namespace
 }  // namespace backtab
