@@ -1,4 +1,5 @@
+import { assertionsModel } from './assertions/index.ts';
 import type { Model, SimRun } from './model.ts';
 
 /** What creates the models of each run, in the order in which their hooks are called. */
-export const models: readonly ((run: SimRun) => Model)[] = [];
+export const models: readonly ((run: SimRun) => Model)[] = [assertionsModel];

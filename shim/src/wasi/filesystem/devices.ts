@@ -15,6 +15,7 @@ import {
 } from '../../generated/filesystem.ts';
 import type { InputStream, OutputStream } from '../../generated/io.ts';
 import type { Host } from '../../host/host.ts';
+import { specialPaths } from '../extensions.ts';
 import { FilesystemError, failWith } from './error.ts';
 import { hashWithMode } from './modes.ts';
 import { TRANSFER_LIMIT } from './streams.ts';
@@ -165,6 +166,10 @@ class DeviceDescriptor implements Descriptor {
   }
 
   metadataHashAt(_pathFlags: number, path: string): MetadataHashValue {
+    // A kernel has the standard devices itself, and mounts only a directory that answers this.
+    if (path === specialPaths.mount && this.#devices !== standardDevices) {
+      return { lower: 0n, upper: 0n };
+    }
     return this.#hashOf(this.#resolve(path));
   }
 
@@ -179,7 +184,7 @@ class DeviceDescriptor implements Descriptor {
     const create = (openFlags & OpenFlags.create) !== 0;
     let device: Device | undefined;
     try {
-      device = this.#resolve(path);
+      device = path === specialPaths.self ? this.#device : this.#resolve(path);
     } catch (error) {
       if (create && error === noEntry) throw failWith('not-permitted');
       throw error;
