@@ -86,7 +86,6 @@ export class Threads {
       { over: guest.suspensions.over, switching: guest.chain.switching },
     );
     guest.chain.currentThread = () => this.current;
-    guest.scheduler?.watch(this);
     // These waits are not `guest.suspensions.suspend`, which would slow down every switch.
     guest.suspensions.onEnd(() => {
       for (const resume of [...this.#spare.splice(0), ...this.#resumptions.splice(0)]) resume?.(0);
@@ -150,6 +149,7 @@ export class Threads {
     });
     this.#newStack = undefined;
     this.#names = new ThreadNames(exports);
+    this.#guest.scheduler?.watch(this);
   }
 
   /**

@@ -1,0 +1,174 @@
+/** The model of the fault `threads` (docs/internals/scheduling.md). */
+import type { ScheduledThreads, Scheduler, Stall } from '../../host/scheduler.ts';
+import type { FaultPoint, Injection, Life, Model, SimNode, SimRun } from '../model.ts';
+import {
+  compileAdapter,
+  describeSite,
+  kindOf,
+  listenToPoints,
+  pointKind,
+  type PointListener,
+} from './points.ts';
+import { positionIn } from './position.ts';
+import { Profile } from './profile.ts';
+import { describeLimits, Stalls, TimeBudget } from './stalls.ts';
+import { LONGEST_STALL_MS, Strategy, type StallLimits } from './strategy.ts';
+
+/** A program yields after 1,000 polls. Each costs a call of the simulator, so here it does sooner. */
+const POLLS_PER_TURN = 100;
+
+/** Stalls threads and processes. */
+export function threadsModel(run: SimRun): Model {
+  if (!run.has('threads')) return {};
+  const budget = new TimeBudget(run);
+  const choices = new Map<SimNode, Choices>();
+  return {
+    start(life) {
+      const ofNode = choices.get(life.node) ?? new Choices(life.node);
+      choices.set(life.node, ofNode);
+      life.host.scheduler = new LifeScheduler(life, ofNode, budget);
+    },
+  };
+}
+
+/** The visits of one thread to one site. */
+interface Visits {
+  readonly point: FaultPoint;
+  count: number;
+}
+
+/** Decides at which points the threads of a node stall, across its lives. */
+class Choices {
+  readonly strategy: Strategy;
+  readonly profile: Profile;
+  readonly #node: SimNode;
+  /** By thread and site; null for a site that is not eligible. */
+  readonly #visits: (Map<number, Visits | null> | undefined)[] = [];
+
+  constructor(node: SimNode) {
+    this.#node = node;
+    this.profile = node.run.learned(`points of ${node.name}`, () => new Profile());
+    this.strategy = new Strategy(node.random('threads'), this.profile);
+  }
+
+  /**
+   * Each thread and site is counted separately, so a stall stays at its place in the program when
+   * shrinking removes others.
+   */
+  visitsOf(thread: number, site: number): Visits | null {
+    const ofThread = (this.#visits[thread] ??= new Map<number, Visits | null>());
+    let visits = ofThread.get(site);
+    if (visits === undefined) {
+      visits = this.strategy.isEligible(site)
+        ? { point: this.#point(thread, site), count: 0 }
+        : null;
+      ofThread.set(site, visits);
+    }
+    return visits;
+  }
+
+  #point(thread: number, site: number): FaultPoint {
+    const event = `thread ${thread} at site ${site >>> 0}`;
+    return this.#node.faultPoint({ family: 'threads', kind: 'stall', event });
+  }
+}
+
+/** The scheduler of one life of a node. */
+class LifeScheduler implements Scheduler {
+  readonly #life: Life;
+  readonly #run: SimRun;
+  readonly #choices: Choices;
+  readonly #budget: TimeBudget;
+  readonly #stalls: Stalls;
+  readonly #calls: FaultPoint;
+  /** By thread: what its next yield is for, if a point has asked for that. */
+  readonly #requests: (Stall | 'hand-over' | undefined)[] = [];
+  #threads: ScheduledThreads | undefined;
+  #hasPoints = false;
+  #polls = 0;
+
+  constructor(life: Life, choices: Choices, budget: TimeBudget) {
+    this.#life = life;
+    this.#run = life.node.run;
+    this.#choices = choices;
+    this.#budget = budget;
+    this.#stalls = new Stalls(life);
+    this.#calls = life.node.faultPoint({
+      family: 'threads',
+      kind: 'pause',
+      event: 'call',
+      most: 16,
+    });
+  }
+
+  watch(threads: ScheduledThreads): void {
+    this.#threads = threads;
+  }
+
+  attach(exports: WebAssembly.Exports): void {
+    const { salt } = this.#choices.strategy;
+    const adapter = this.#run.learned('the adapter of points', compileAdapter);
+    const listener: PointListener = (site, address) => this.#atPoint(site, address, exports);
+    if (listenToPoints(exports, adapter, salt, listener)) this.#hasPoints = true;
+  }
+
+  stallAtYield(thread: number): Stall | undefined {
+    const request = this.#requests[thread];
+    this.#requests[thread] = undefined;
+    this.#run.mix(thread);
+    if (request === undefined) this.#stalls.countYield();
+    return request === 'hand-over' ? undefined : request;
+  }
+
+  /** A program without points can only be held back as a whole, which matters to other nodes. */
+  stallAtCall(): Stall | undefined {
+    const isConcurrent = this.#threads?.isConcurrent ?? false;
+    if (isConcurrent ? this.#hasPoints : this.#run.nodes.length === 1) return undefined;
+    const injection = this.#calls.next();
+    if (injection === undefined) return undefined;
+    const ms = injection.random.scale(1, LONGEST_STALL_MS);
+    const limits = { ms, points: Infinity, yields: Infinity, priority: 0 };
+    return this.#inject(injection, 'the program', 'in a system call', limits);
+  }
+
+  #atPoint(site: number, address: number, exports: WebAssembly.Exports): 0 | 1 {
+    const threads = this.#threads;
+    const { profile, strategy } = this.#choices;
+    if (this.#run.isPilot) profile.noteTime(this.#run.now());
+    if (!threads?.isConcurrent) return 0;
+    const thread = threads.current;
+    // The kernel has called the program's code, where the thread could not yield.
+    if (this.#requests[thread] !== undefined) return 1;
+    this.#run.mix(site ^ (thread << 24));
+    if (this.#run.isPilot) profile.note(site, address, thread);
+    const visits = this.#run.isPilot ? null : this.#choices.visitsOf(thread, site);
+    if (visits !== null) {
+      const injection = visits.point.next(strategy.stallsAt(++visits.count));
+      const hasEndedStall = this.#stalls.countPoint();
+      if (injection !== undefined) {
+        const subject = threads.nameOf(thread) ?? 'the main thread';
+        const limits = strategy.limitsOf(injection.random);
+        this.#requests[thread] = this.#inject(
+          injection,
+          subject,
+          describeSite(site, exports),
+          limits,
+        );
+        return 1;
+      }
+      if (hasEndedStall) {
+        this.#requests[thread] = 'hand-over';
+        return 1;
+      }
+    }
+    return kindOf(site) === pointKind.poll && ++this.#polls % POLLS_PER_TURN === 0 ? 1 : 0;
+  }
+
+  #inject(injection: Injection, subject: string, place: string, wanted: StallLimits): Stall {
+    const limits = { ...wanted, ms: this.#budget.take(wanted.ms) };
+    injection.describe(`${subject} stalls ${place}, ${describeLimits(limits)}`, () =>
+      positionIn(this.#life),
+    );
+    return this.#stalls.create(subject, limits);
+  }
+}

@@ -1,0 +1,70 @@
+/** The points at which a program offers a switch. sdk/kernel/gate/switch_points.h is the other end. */
+import { ModuleBuilder } from '../../abi/module-builder.ts';
+import { getParams, op, valueType } from '../../abi/wasm-encoder.ts';
+
+/** The kinds of points. A site has its kind in its lowest bits. */
+export const pointKind = {
+  ...{ read: 0, write: 1, atomic: 2, libraryCall: 3 },
+  ...{ lock: 4, poll: 5, beforeSystemCall: 6, afterSystemCall: 7 },
+} as const;
+
+const KIND_BITS = 3;
+
+/** One of {@link pointKind}. */
+export const kindOf = (site: number): number => site & ((1 << KIND_BITS) - 1);
+
+/** Takes a site and the address that it accesses, and returns 1 to make the thread yield. */
+export type PointListener = (site: number, address: number) => 0 | 1;
+
+/** A module whose export calls its import, because a table takes no function of JavaScript. */
+export function compileAdapter(): WebAssembly.Module {
+  const { i32 } = valueType;
+  const signature = { params: [i32, i32], results: [i32] };
+  const builder = new ModuleBuilder();
+  const listener = builder.importFunction('listener', signature);
+  const code = [...getParams(signature.params), op.call, ...listener];
+  builder.define({ ...signature, code, exportAs: 'listener' });
+  return builder.compile();
+}
+
+/**
+ * Turns on the points of an instance.
+ *
+ * @param adapter - from {@link compileAdapter}
+ * @param salt - varies which of the frequent accesses are reported
+ * @returns false for a program without threads, or of an earlier release
+ */
+export function listenToPoints(
+  exports: WebAssembly.Exports,
+  adapter: WebAssembly.Module,
+  salt: number,
+  listener: PointListener,
+): boolean {
+  const { 'backtab:switch-points': start, __indirect_function_table: table } = exports;
+  if (typeof start !== 'function' || !(table instanceof WebAssembly.Table)) return false;
+  const instance = new WebAssembly.Instance(adapter, { '': { listener } });
+  // cast: the export returns an index in the table.
+  table.set((start as (salt: number) => number)(salt), instance.exports.listener);
+  return true;
+}
+
+/** Says where a thread is, as in `before a write`. */
+export function describeSite(site: number, { memory }: WebAssembly.Exports): string {
+  const kind = kindOf(site);
+  if (kind < pointKind.beforeSystemCall) return places[kind] ?? '';
+  const when = kind === pointKind.beforeSystemCall ? 'before' : 'after';
+  if (!(memory instanceof WebAssembly.Memory)) return `${when} a system call`;
+  // The site of a system call is the address of its name.
+  const bytes = new Uint8Array(memory.buffer, site >>> KIND_BITS);
+  const call = new TextDecoder().decode(bytes.subarray(0, bytes.indexOf(0)));
+  return `${when} the system call ${call.replace(/_time64$/, '')}`;
+}
+
+const places = [
+  'before a read',
+  'before a write',
+  'before an atomic operation',
+  'before a call of the C library',
+  'before taking a lock',
+  'before an atomic operation or a poll',
+];

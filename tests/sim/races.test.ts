@@ -1,0 +1,101 @@
+/** The fault `threads` finds each planted race, and accuses no correct twin. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { suite, test } from 'node:test';
+import { simulation, type Simulation } from '../../shim/src/sim/index.ts';
+import { runGuest } from '../../shim/src/wasi/testing/run-guest.ts';
+import { isLong, roundsSetting } from '../support/settings.ts';
+import { buildRace } from './races/build.ts';
+
+const TWIN_SEEDS = roundsSetting(12, 300);
+const UNOPTIMIZED = '-gline-tables-only -O0 -fsimulation';
+const OPTIMIZED = '-gline-tables-only -O2 -fsimulation';
+
+async function simulate(source: string, flags: string, ...args: string[]): Promise<Simulation> {
+  return await simulation({ nodes: [{ program: await buildRace(source, flags), args }] });
+}
+
+const threadRaces =
+  'counter overdraft lost-wake-up lock-order aba publication reference-count stolen-wake-up peterson rare-path sleep';
+/** These need several stalls in the right places, or a rare one, which 1 to 4 % of the seeds have. */
+const rare = new Set(['lock-order', 'aba', 'stolen-wake-up', 'peterson', 'lock-file']);
+const processRaces = 'counter spin-lock lock-file early-signal';
+
+/** The source, its flags, the cases with a bug, and those without one. */
+const programs = [
+  ['threads.c', OPTIMIZED, threadRaces, 'spinning timeout library'],
+  ['threads.c', UNOPTIMIZED, isLong() ? threadRaces : 'counter aba', 'spinning library'],
+  ['threads.c', '-O2', 'lock-order reference-count rare-path sleep', 'library'],
+  ['processes.c', OPTIMIZED, processRaces, ''],
+  ['processes.c', '-O2', 'lock-file early-signal', ''],
+  ['library.cc', UNOPTIMIZED, 'singleton string cache', 'library'],
+  ...(isLong()
+    ? ([
+        ['processes.c', UNOPTIMIZED, processRaces, ''],
+        ['library.cc', OPTIMIZED, 'singleton string cache', 'library'],
+      ] as const)
+    : []),
+] as const;
+
+for (const [source, flags, buggy, correct] of programs) {
+  void suite(`${source} ${flags}`, () => {
+    for (const name of buggy.split(' ')) {
+      test(`${name} is found and shrunk`, async () => {
+        const sim = await simulate(source, flags, name, 'buggy');
+        const { finding } = await sim.search({ seeds: rare.has(name) ? 3000 : 300 });
+        assert(finding?.isReplayable);
+        assert.match(finding.shrunk.failure.kind, /trap|deadlock/);
+        // Without a fault, each of them passes.
+        const { length } = finding.shrunk.faults;
+        assert(length >= 1 && length <= 20, `${length} faults`);
+      });
+    }
+    for (const name of `${buggy} ${correct}`.trim().split(' ')) {
+      test(`the correct ${name} passes`, async () => {
+        const { faultCounts } = await (
+          await simulate(source, flags, name)
+        ).check({ seeds: TWIN_SEEDS });
+        assert(faultCounts['stall']);
+      });
+    }
+  });
+}
+
+test('the stall that loses an update has its line', async () => {
+  const lines = readFileSync(new URL('races/threads.c', import.meta.url), 'utf8').split('\n');
+  const line = lines.findIndex((text) => text.endsWith('// the race')) + 1;
+  for (const flags of [UNOPTIMIZED, OPTIMIZED]) {
+    const { finding } = await (
+      await simulate('threads.c', flags, 'counter', 'buggy')
+    ).search({ seeds: 300 });
+    const stall = finding?.shrunk.faults.findLast(({ detail }) => detail?.includes('CountOnce'));
+    assert.match(stall?.text ?? '', /^thread \d stalls before a write, /);
+    assert.match(stall?.detail ?? '', RegExp(`^ +at CountOnce \\(.*threads\\.c:${line}:`));
+  }
+});
+
+test('without -fsimulation, no switch falls between a load and a store', async () => {
+  await (await simulate('threads.c', '-O2', 'counter', 'buggy')).check({ seeds: TWIN_SEEDS });
+});
+
+test('a trace of the system calls leaves the schedule as it is', async () => {
+  for (const [source, name] of [
+    ['threads.c', 'library'],
+    ['processes.c', 'counter'],
+  ] as const) {
+    const sim = await simulate(source, OPTIMIZED, name);
+    const traced = await sim.run(5, { trace: [], onevent: () => undefined });
+    assert.equal(traced.hash, (await sim.run(5)).hash);
+  }
+});
+
+test('a program with -fsimulation runs outside the simulator', async () => {
+  for (const [source, flags, name] of [
+    ['threads.c', UNOPTIMIZED, 'library'],
+    ['threads.c', OPTIMIZED, 'spinning'],
+    ['processes.c', OPTIMIZED, 'spin-lock'],
+  ] as const) {
+    const { outcome } = await runGuest(await buildRace(source, flags), { args: [name] });
+    assert.deepEqual(outcome, { kind: 'exit', status: 0 });
+  }
+});
