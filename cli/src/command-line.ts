@@ -5,7 +5,7 @@ import { DocumentedCommand } from './command-line/help.ts';
 import { faultsCommand, gatewayCommand, joinCommand, psCommand } from './command-line/network.ts';
 import { runCommand, upCommand } from './command-line/run.ts';
 import type { Ended } from './command-line/shared-options.ts';
-import { simCommand } from './command-line/sim.ts';
+import { checkHistoryCommand, simCommand } from './command-line/sim.ts';
 import {
   compilerCommand,
   doctorCommand,
@@ -107,6 +107,7 @@ export function commandLine(ended: Ended): Command {
     .commandsGroup('Other commands:')
     .addCommand(imageCommand(ended))
     .addCommand(faultsCommand(ended))
+    .addCommand(checkHistoryCommand(ended))
     .addCommand(gatewayCommand(ended))
     .addCommand(joinCommand(ended, credentials))
     .addCommand(setupCommand())

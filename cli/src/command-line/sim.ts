@@ -1,6 +1,7 @@
-/** The command `sim`. */
+/** The commands `sim` and `check-history`. */
 import { Option, type Command } from 'commander';
 import { faultFamilies, type FaultFamily } from '../../../shim/src/sim/index.ts';
+import { checkHistory } from '../commands/check-history.ts';
 import { sim, type SimOptions } from '../commands/sim.ts';
 import { ToolError } from '../errors.ts';
 import {
@@ -148,4 +149,21 @@ export function simCommand(ended: Ended): Command {
       await settleRuntime({ runtime: 'node' });
       ended(await sim(file, args, options));
     });
+}
+
+export function checkHistoryCommand(ended: Ended): Command {
+  return new DocumentedCommand('check-history', {
+    summary: 'check recorded histories for linearizability',
+    description:
+      'Decides whether what clients saw of a key-value store or a register is linearizable. Each line ' +
+      "of a file is one event: a JSON object, an EDN map, or a line of Jepsen's log.",
+    examples: [['Check a history', 'backtab check-history history.jsonl']],
+    notes: [
+      'The exit status is 0 if all histories are linearizable, 1 if one is not, 2 if one is too hard ' +
+        'to decide, and 125 if one cannot be read.',
+    ],
+    manual: 'reference/linearizability.md',
+  })
+    .argument('<file...>', 'the histories')
+    .action((files: string[]) => ended(checkHistory(files)));
 }

@@ -22,6 +22,20 @@ export type { Finding, SearchOptions, SearchProgress, SearchResult } from './sea
 export type { World } from './workload.ts';
 export type { SimConnection } from './connection.ts';
 export type { ExplicitFaults } from './explicit-faults.ts';
+export { OperationHistory, type PendingOperation } from './history/history.ts';
+export {
+  keyValueModel,
+  type KeyValue,
+  type KeyValueInput,
+  type KeyValueOutput,
+} from './history/key-value.ts';
+export {
+  checkLinearizability,
+  type Linearizability,
+  type Operation,
+  type SequentialModel,
+} from './history/linearizability.ts';
+export { parseHistory } from './history/parse.ts';
 export { readFailureFile, type FailureFile } from './failure-file.ts';
 export { formatReport, formatSummary } from './report.ts';
 /** @internal */

@@ -1,0 +1,24 @@
+/** The command `check-history`. */
+import { checkLinearizability, keyValueModel, parseHistory } from '../../../shim/src/sim/index.ts';
+import { ToolError } from '../errors.ts';
+import { readTextFile } from '../text-file.ts';
+
+/** Prints the verdict of each file. Returns the exit status. */
+export function checkHistory(files: readonly string[]): number {
+  const verdicts = new Set<string>();
+  for (const file of files) {
+    const { verdict, explanation } = checkLinearizability(read(file), keyValueModel);
+    verdicts.add(verdict);
+    console.log(`${file}: ${verdict}${explanation.replace(/^(?=.)|\n/g, '\n  ')}`);
+  }
+  return verdicts.has('not-linearizable') ? 1 : verdicts.has('undecided') ? 2 : 0;
+}
+
+function read(file: string): ReturnType<typeof parseHistory> {
+  try {
+    return parseHistory(readTextFile(file));
+  } catch (cause) {
+    if (!(cause instanceof SyntaxError)) throw cause;
+    throw new ToolError(`${file}: ${cause.message}`, { cause });
+  }
+}

@@ -1,0 +1,48 @@
+import { checkLinearizability, type Operation, type SequentialModel } from './linearizability.ts';
+
+/** An operation that has been sent. If neither method is called, its outcome is unknown. */
+export interface PendingOperation<Output> {
+  /** Records its reply. */
+  ok(output?: Output): void;
+  /** Records that it certainly had no effect. A timeout or a lost connection does not show that. */
+  fail(): void;
+}
+
+/** Records the operations of concurrent clients in the order in which they start and end. */
+export class OperationHistory<State, Input, Output> {
+  readonly #model: SequentialModel<State, Input, Output>;
+  readonly #operations = new Map<number, Operation<Input, Output>>();
+  #events = 0;
+
+  /** @param model - what the operations are checked against */
+  constructor(model: SequentialModel<State, Input, Output>) {
+    this.#model = model;
+  }
+
+  /** The operations so far, without the failed ones. Their times count the events from 1. */
+  get operations(): Operation<Input, Output>[] {
+    return [...this.#operations.values()];
+  }
+
+  /** Records the start of an operation. Call it before the request is sent. */
+  invoke(input: Input): PendingOperation<Output> {
+    const start = ++this.#events;
+    this.#operations.set(start, { input, start });
+    return {
+      ok: (output) =>
+        void this.#operations.set(start, { input, output, start, end: ++this.#events }),
+      fail: () => void this.#operations.delete(start),
+    };
+  }
+
+  /** @throws Error with an explanation, unless the history is found to be linearizable. */
+  check(): void {
+    const { verdict, explanation } = checkLinearizability(this.operations, this.#model);
+    if (verdict === 'linearizable') return;
+    const problem =
+      verdict === 'undecided'
+        ? 'the history is too hard to check; use more keys, or fewer concurrent clients'
+        : 'the history is not linearizable';
+    throw new Error(`${problem}\n${explanation}`);
+  }
+}
