@@ -71,6 +71,7 @@ export class Machine implements SimNode {
     this.#outputSize += kept.length;
     while (this.#outputSize > 3 * OUTPUT_TAIL)
       this.#outputSize -= this.#output.shift()?.length ?? 0;
+    this.run.lines.write(this.name, stream, bytes);
   }
 
   /** Offers a moment for a crash. Returns whether there was one. */

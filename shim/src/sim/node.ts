@@ -188,6 +188,7 @@ export class ProgramNode extends Machine {
     if (this.run.isOver) return;
     if (this.#hasLostPower) this.reboot();
     this.#hasLostPower = false;
+    this.run.lines.restart(this.name);
     this.record('start', this.#lives === 0 ? 'start' : 'restart');
     const stacks: Current['stacks'] = [];
     const host = this.createHost({

@@ -12,6 +12,7 @@ import type { FaultFamily, Injection, Model, SimNode, SimRun } from './model.ts'
 import { models } from './models.ts';
 import { SimNetwork } from './network/network.ts';
 import { ProgramNode } from './node.ts';
+import { OutputLines } from './output-lines.ts';
 import { Random } from './random.ts';
 import type { Failure, Fault, FaultPlace, RunResult, SimEvent } from './result.ts';
 import { FIRST_DAY_MS, WORKLOAD_NODE, type Setup } from './setup.ts';
@@ -75,6 +76,7 @@ export class Run implements SimRun, ScheduleOwner {
   readonly epochMs: number;
   readonly schedule: FaultSchedule;
   readonly network: SimNetwork;
+  readonly lines = new OutputLines();
   readonly nodes: readonly ProgramNode[];
   readonly models: readonly Model[];
   isHealed = false;

@@ -43,6 +43,12 @@ export interface World extends SocketConstructors {
   ): Promise<SimConnection>;
   /** Resolves once a node listens on a TCP port. */
   waitForListener(host: string, port: number): Promise<void>;
+  /**
+   * Calls back with each line that a program prints from now on, to standard output or standard error.
+   * The program waits meanwhile, so a fault injected here happens at exactly that point. An exception
+   * fails the run.
+   */
+  onOutput(listener: (line: string, node: string) => void): void;
   /** Prints a line as the workload's output. It is part of the hash. */
   log(line: string): void;
   /** Fails the run if the condition is false. */
@@ -111,6 +117,14 @@ function createWorld(machine: Machine, host: Host, stack: Stack): World {
       waitForListener(network, {
         ...{ host: name, port, clock: host },
         ...{ domain: `${network}.internal`, locks: host.locks() },
+      }),
+    onOutput: (listener) =>
+      run.lines.listen((line, node) => {
+        try {
+          if (node !== machine.name) listener(line, node);
+        } catch (error) {
+          run.fail(machine, describeError(error));
+        }
       }),
     log: (line) => machine.print('stdout', new TextEncoder().encode(`${line}\n`)),
     always: (condition, message) => {

@@ -8,6 +8,7 @@ import { perHost } from '../../host/per-host.ts';
 import type { Binding } from './names.ts';
 import { FileNode } from './node.ts';
 import { OpenFile, syncFileSystem, type MountParts } from './syncs.ts';
+import { SECTOR_SIZE } from './torn-file.ts';
 
 /** The stores to mappings that a node's kernel is writing to any of its disks, if it is. */
 const storesOf = perHost((): { pending: (() => void)[] | undefined } => ({ pending: undefined }));
@@ -59,7 +60,9 @@ export class MountedDisk extends Disk {
     };
     if (pending === undefined) {
       apply();
-      life.crashPoint('write');
+      // Each kind of event gets its share of the crashes, however rare it is.
+      const canTear = (offset % SECTOR_SIZE) + length > SECTOR_SIZE;
+      life.crashPoint(canTear ? 'write across sectors' : 'write');
     } else {
       mapped.add(node);
       pending.push(apply);
@@ -74,7 +77,7 @@ export class MountedDisk extends Disk {
     node.data.resize(size);
     this.#dataChanged(file, node);
     life.node.record('write', `${fileSystem.pathOf(node)}: size ${size}`);
-    life.crashPoint('write');
+    life.crashPoint('truncation');
   }
 
   #dataChanged(file: FileInode, node: FileNode): void {
@@ -91,7 +94,7 @@ export class MountedDisk extends Disk {
     stores.pending = begins ? [] : undefined;
     if (pending.length === 0 || this.closed !== undefined) return;
     for (const apply of pending) apply();
-    life.crashPoint('write');
+    life.crashPoint('store to a mapping');
   }
 
   // ---- the tree ------------------------------------------------------------------------------
@@ -116,9 +119,8 @@ export class MountedDisk extends Disk {
 
   override link(inode: Inode, directory: DirectoryInode, name: string): void {
     super.link(inode, directory, name);
-    const node = this.#nodeOf(inode);
-    const call = `link ${this.#parts.fileSystem.pathOf(node)} to`;
-    this.#namesChanged(call, { directory: this.#nodeOf(directory), name, after: node });
+    const after = this.#nodeOf(inode);
+    this.#namesChanged('link', { directory: this.#nodeOf(directory), name, after });
   }
 
   override unlink(directory: DirectoryInode, name: string): void {
@@ -190,7 +192,7 @@ export class MountedDisk extends Disk {
       if (before?.inode.freed === true) fileSystem.changed.delete(before);
     }
     life.node.record('write', text);
-    life.crashPoint('name');
+    life.crashPoint(call);
   }
 
   #nodeOf(inode: Inode): FileNode {

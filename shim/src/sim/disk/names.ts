@@ -71,6 +71,7 @@ export class Names {
         () => false,
         (_, index) => index < some,
         (_, index) => index === some,
+        (_, index) => index === all - 1,
         (_, index) => index !== some,
         () => random.chance(0.5),
       ]),

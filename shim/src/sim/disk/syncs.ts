@@ -74,5 +74,5 @@ async function runSync(parts: MountParts, what: string, complete: () => void): P
   await waiting;
   if (life.signal.aborted) return;
   complete();
-  life.crashPoint('sync');
+  life.crashPoint('end of a sync');
 }

@@ -76,20 +76,15 @@ function chooseOutcome(changes: readonly Change[], random: Random): Outcome {
   // The latest changes are the likeliest to matter.
   const some = all - Math.floor(random.scale(1, all + 1));
   const sizeProgress = random.chance(0.75) ? all : random.below(all + 1);
-  return random.pick<() => Outcome>([
-    () => ({ progress: () => all, sizeProgress: all }),
-    () => ({ progress: () => all, sizeProgress: all }),
-    () => ({ progress: () => 0, sizeProgress: 0 }),
-    () => ({ progress: () => 0, sizeProgress: random.chance(0.5) ? 0 : sizeProgress }),
-    () => ({
-      progress: stopWithin(some, sectorsOf(changes[some]), random),
-      sizeProgress: some + random.below(2),
-    }),
-    () => ({ progress: skip(some, sectorsOf(changes[some]), all), sizeProgress }),
-    () => ({ progress: skip(some, oneOf(sectorsOf(changes[some]), random), all), sizeProgress }),
-    () => ({ progress: scatter(changes, SECTOR_SIZE, random), sizeProgress }),
-    () => ({ progress: scatter(changes, PAGE_SIZE, random), sizeProgress }),
-  ])();
+  const sectors = sectorsOf(changes[some]);
+  const style = random.below(12);
+  if (style < 2) return { progress: () => all, sizeProgress: all };
+  if (style < 4) return { progress: () => 0, sizeProgress: random.chance(0.75) ? 0 : sizeProgress };
+  if (style < 5)
+    return { progress: stopWithin(some, sectors, random), sizeProgress: some + random.below(2) };
+  if (style < 6) return { progress: skip(some, sectors, all), sizeProgress };
+  if (style < 9) return { progress: skip(some, oneOf(sectors, random), all), sizeProgress };
+  return { progress: scatter(changes, style < 11 ? SECTOR_SIZE : PAGE_SIZE, random), sizeProgress };
 }
 
 /** Sectors from `first` to before `end`. */

@@ -1,0 +1,73 @@
+/** The faults `kill`, `power` and `disk` find each bug of disk-bugs.cc, and accuse no correct twin. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { simulation, type FaultFamily } from '../../shim/src/sim/index.ts';
+import { testProgram } from '../../shim/src/wasi/testing/run-guest.ts';
+import { roundsSetting } from '../support/settings.ts';
+
+const program = testProgram('disk-bugs');
+const TWIN_SEEDS = roundsSetting(10, 1000);
+
+const all: FaultFamily[] = ['threads', 'kill', 'power', 'disk', 'clock'];
+
+/** Each bug, the fault that exposes it, what it violates, and the faults that its twin tolerates. */
+const pairs: [string, FaultFamily, RegExp, FaultFamily[]?][] = [
+  ['missing-file-sync', 'power', /the value is (whole|as new as promised)/],
+  ['missing-directory-sync', 'power', /the value is as new as promised/],
+  ['overwrite-in-place', 'kill', /the value is whole/],
+  ['unsynced-creation', 'power', /a promised segment exists/],
+  ['early-removal', 'power', /a snapshot exists/],
+  ['missing-checksum', 'power', /a committed record is whole/],
+  ['missing-barrier', 'power', /a counted value is whole/],
+  ['retried-sync', 'disk', /the log has what was promised/],
+  ['ignored-sync-error', 'disk', /the log has what was promised/],
+  ['ignored-short-write', 'disk', /the log has what was promised/],
+  ['missing-sync-flag', 'power', /the log has what was promised/],
+  ['sync-of-root-only', 'power', /the log has what was promised/],
+  ['missing-msync', 'power', /the log has what was promised/],
+  ['header-before-data', 'kill', /a counted slot is filled/, ['threads', 'kill']],
+  ['split-record', 'kill', /the log has whole records/, ['threads', 'kill']],
+  ['late-group-commit', 'power', /the log has what was promised/, ['threads', 'kill', 'power']],
+];
+
+const simulate = (faults: FaultFamily[], ...args: string[]) =>
+  simulation({ nodes: [{ name: 'store', program, args }], faults });
+
+for (const [name, family, violated, tolerated = all] of pairs) {
+  test(`${family} exposes ${name}`, async () => {
+    const { finding } = await (await simulate([family], name, 'buggy')).search({ seeds: 300 });
+    assert(finding?.isReplayable);
+    assert.match(finding.shrunk.failure.output['store'] ?? '', violated);
+    assert.notEqual(finding.shrunk.faults.length, 0);
+  });
+
+  test(`the twin of ${name} passes`, async () => {
+    const sim = await simulate(tolerated, name, 'correct');
+    assert((await sim.check({ seeds: TWIN_SEEDS })).faultCounts['kill']);
+  });
+}
+
+test('a kill loses nothing that was written', async () => {
+  for (const name of ['missing-file-sync', 'missing-directory-sync', 'missing-msync']) {
+    await (await simulate(['kill'], name, 'buggy')).check({ seeds: TWIN_SEEDS });
+  }
+});
+
+test('a workload sees whole lines, and can cut the power right after one', async () => {
+  const seen: string[] = [];
+  const sim = await simulation({
+    nodes: [{ name: 'store', program }],
+    workload: (world) =>
+      new Promise((resolve) => {
+        seen.length = 0;
+        world.onOutput((line, node) => {
+          // The program would exit with status 2 next.
+          const restart = world.faults.powerOff(node);
+          if (seen.push(`${node}: ${line}`) === 2) resolve();
+          else restart();
+        });
+      }),
+  });
+  await sim.check({ seeds: 1 });
+  assert.deepEqual(seen, Array(2).fill('store: usage: disk-bugs NAME buggy|correct'));
+});
