@@ -56,7 +56,12 @@ export function checkLinearizability<State, Input, Output>(
 ): Linearizability {
   const wrong = operations.find(({ start, end = Infinity }) => !(start <= end));
   if (wrong !== undefined) throw new TypeError(`${describe(wrong)} does not start before its end`);
-  const objects = Map.groupBy(operations, ({ input }) => model.objectOf?.(input));
+  // The command also runs in releases of Node.js that lack Map.groupBy and toSorted.
+  const objects = new Map<string | undefined, Operation<Input, Output>[]>();
+  for (const operation of operations) {
+    const name = model.objectOf?.(operation.input);
+    if (objects.get(name)?.push(operation) === undefined) objects.set(name, [operation]);
+  }
   const open = new Set([...objects.values()].map((each) => new Search(each, model)));
   for (let limit = Math.min(FIRST_STATES, maxStates); ; limit = Math.min(4 * limit, maxStates)) {
     for (const search of open) {
@@ -99,7 +104,7 @@ class Search<State, Input, Output> {
     operations: readonly Operation<Input, Output>[],
     model: SequentialModel<State, Input, Output>,
   ) {
-    const sorted = operations.toSorted((a, b) => a.start - b.start);
+    const sorted = [...operations].sort((a, b) => a.start - b.start);
     this.#model = model;
     this.#completed = sorted.filter(({ end = Infinity }) => end < Infinity);
     this.#unknown = sorted.filter(({ end = Infinity }) => end === Infinity);
@@ -120,10 +125,11 @@ class Search<State, Input, Output> {
         const next = (used & bit) === 0n ? this.#apply(state, operation) : undefined;
         if (next !== undefined) this.#push(next[0], started, waiting, used | bit);
       }
-      for (const index of waiting.toSorted((a, b) => this.#endOf(b) - this.#endOf(a))) {
+      for (const index of [...waiting].sort((a, b) => this.#endOf(b) - this.#endOf(a))) {
         const next = this.#apply(state, this.#completed[index]);
         if (next === undefined) continue;
-        this.#push(next[0], started, waiting.toSpliced(waiting.indexOf(index), 1), used);
+        const left = waiting.filter((other) => other !== index);
+        this.#push(next[0], started, left, used);
       }
     }
     return undefined;
