@@ -13,6 +13,7 @@
 #   gallery       the tools that ports are built with: Meson, Autotools, pkg-config and so on
 #   llhttp, mbedtls   the libraries that raftd is built with
 #   nats, postgres, etcd-server   these servers, unpacked in .toolchain/; `servers` is nginx and memcached
+#   python        Django, pytest and their database drivers, for examples/databases
 #   etcd          Go and the source of etcd's Raft library, for `make bench SUITE=raft`
 #   libcxx-tests  libc++'s own tests of threads
 #   webkit        WPE WebKit from Debian sid, with all its libraries

@@ -143,6 +143,8 @@ export const tiers: Record<string, Part[]> = {
     node('nodejs', 'tests/nodejs/*'),
     node('raftd', 'raft-{wasm,sim}/**/* tests/redis/*'),
     node('power-loss', 'tests/crash/!(kills|storage|raft-storage)'),
+    node('postgres', 'tests/databases/guide', { long, needs }),
+    node('databases', 'tests/databases/!(guide)', { long, needs, concurrency: 1 }),
     node('libcxx', 'tests/libcxx/*', { long, needs }),
   ],
 };

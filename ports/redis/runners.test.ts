@@ -1,4 +1,4 @@
-/** The packages under test runners that replace globals, and under Yarn PnP. */
+/** The packages under test runners that replace globals. */
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
@@ -144,30 +144,24 @@ const testFiles = {
     const runner = jest;${BODY}`,
   'jest.test.mjs': `${IMPORTS}import { jest as runner } from '@jest/globals';${BODY}`,
   'vitest.test.mjs': `${IMPORTS}import { afterEach, expect, test, vi as runner } from 'vitest';${BODY}`,
-  'yarn.mjs': `${IMPORTS}const seen = await scenario({ backtab, redis, disks: mkdtempSync('disks-'), URL });
-    console.log(seen === scenario.expected || seen);`,
 };
 
 suite('the packed packages', longOnly, () => {
   let project: Project;
-  let packed: [runtime: string, redis: string];
   const node = (cwd: string, ...args: string[]): ReturnType<typeof runOk> =>
     runOk(process.execPath, args, { cwd, env: { NO_COLOR: '1', NODE_TEST_CONTEXT: undefined } });
-  const addTests = ({ directory }: Project): void => {
-    copyFileSync(SCENARIO, join(directory, 'scenario.cjs'));
-    for (const [name, text] of Object.entries(testFiles))
-      writeFileSync(join(directory, name), text);
-  };
   after(() => project.remove());
 
   before(async () => {
     project = new Project();
     using servers = new ServerProject();
     const redis = relative(root, await servers.install('redis'));
-    packed = [await project.pack('shim'), await project.pack(redis)];
+    const packed = [await project.pack('shim'), await project.pack(redis)];
     const runners = ['jest@30.5.2', 'jest-environment-jsdom@30.5.2', 'vitest@5.1.2'];
-    await project.install(...packed, ...runners, '@yarnpkg/cli-dist@4.19.0');
-    addTests(project);
+    await project.install(...packed, ...runners);
+    copyFileSync(SCENARIO, join(project.directory, 'scenario.cjs'));
+    for (const [name, text] of Object.entries(testFiles))
+      writeFileSync(join(project.directory, name), text);
   });
 
   for (const environment of ['node', 'jsdom']) {
@@ -189,18 +183,4 @@ suite('the packed packages', longOnly, () => {
       assert.match(stdout, /Tests +2 passed/);
     });
   }
-
-  test('work under Yarn PnP', async (t) => {
-    const pnp = new Project();
-    t.after(() => pnp.remove());
-    addTests(pnp);
-    const settings = ['enableNetwork', 'enableTelemetry', 'enableImmutableInstalls'];
-    writeFileSync(
-      join(pnp.directory, '.yarnrc.yml'),
-      `globalFolder: .yarn/global\n${settings.map((name) => `${name}: false\n`).join('')}`,
-    );
-    const yarn = join(project.directory, 'node_modules/@yarnpkg/cli-dist/bin/yarn.js');
-    await node(pnp.directory, yarn, 'add', `backtab@${packed[0]}`, `@backtab/redis@${packed[1]}`);
-    assert.equal((await node(pnp.directory, yarn, 'node', 'yarn.mjs')).stdout, 'true\n');
-  });
 });

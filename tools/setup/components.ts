@@ -151,6 +151,9 @@ const galleryTools = 'automake libtool=libtoolize libzmq3-dev=/usr/include/zmq.h
 const webServers = ['nginx', 'memcached'];
 const condaLlvm = `clang=${oldestLlvm} lld=${oldestLlvm} llvm-tools=${oldestLlvm}`;
 const minimal = `nodejs=20 ${condaLlvm} firefox gtk3 alsa-lib`;
+const pythonModules = ['django', 'psycopg2', 'pytest', 'redis'].map(
+  (name) => `python3-${name}=/usr/lib/python3/dist-packages/${name}`,
+);
 const goCode = '/usr/share/gocode/src/github.com';
 
 /** In the order of installation. */
@@ -184,6 +187,7 @@ export const developmentComponents: Record<string, Component> = {
     needs: async (steps) => absent('wrk').concat(await librariesOf(steps, () => webServers)),
     install: (steps) => unpacked('nginx')(steps).then(() => unpacked('memcached')(steps)),
   },
+  python: { needs: () => absent(pythonModules.join(' ')) },
   'etcd-server': { install: unpacked('etcd-server') },
   etcd: {
     needs: () =>

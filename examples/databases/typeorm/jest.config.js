@@ -1,0 +1,1 @@
+module.exports = { globalSetup: './global-setup.js', setupFilesAfterEnv: ['./fresh-database.js'] };

@@ -1,0 +1,121 @@
+/** The guide "Databases in tests", from the packed packages and with the runners' default timeouts. */
+import assert from 'node:assert/strict';
+import { existsSync, globSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, suite, test } from 'node:test';
+import example from '../../examples/databases/package.json' with { type: 'json' };
+import { root } from '../../sdk/tests/support.ts';
+import { blocksOf } from '../docs/blocks.ts';
+import { Project } from '../package/project.ts';
+import { packServers, runOffline, write } from './project.ts';
+
+const project = new Project();
+after(() => project.remove());
+
+before(async () => {
+  const { pg, jest, vitest } = { ...example.dependencies, ...example.devDependencies };
+  const runners = [`vitest@${vitest}`, `jest@${jest}`, `jest-environment-jsdom@${jest}`];
+  const packed = Object.values(await packServers(project));
+  await project.install(...packed, `pg@${pg}`, ...runners);
+});
+
+/** The reader's migrations, which count how often they run. */
+const MIGRATE = `import { appendFileSync } from 'node:fs';
+  import pg from 'pg';
+  const client = await new pg.Client().connect();
+  await client.query('CREATE TABLE users (id serial, name text)');
+  await client.end();
+  appendFileSync('migrations.log', 'ran\\n');`;
+
+/** Tests that fail unless each has a database of its own. */
+const isolated = (fakeTimers: string): string => `
+  const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL }).on('error', () => {});
+  afterAll(() => pool.end());
+  for (const timers of ['real', 'fake', 'still fake']) test(timers, async () => {
+    if (timers === 'fake') ${fakeTimers};
+    const { rows } = await pool.query('INSERT INTO users DEFAULT VALUES RETURNING id');
+    if (rows[0].id !== 1) throw new Error('the database is not fresh');
+    await pool.query('DROP TABLE users');
+  });`;
+
+const vitestFile = `import pg from 'pg'; import { afterAll, test, vi } from 'vitest';
+  ${isolated('vi.useFakeTimers()')}`;
+
+// pg needs a TextEncoder, which Jest's jsdom lacks.
+const jestFile = `globalThis.TextEncoder = require('node:util').TextEncoder; const pg = require('pg');
+  ${isolated("jest.useFakeTimers({ doNotFake: ['nextTick'] })")}`;
+
+const nodeFile = `import pg from 'pg'; import { after as afterAll, mock, test } from 'node:test';
+  ${isolated('mock.timers.enable()')}`;
+
+interface Step {
+  readonly prints: RegExp;
+  /** For a test runner: the flag for two workers, and the reader's tests. */
+  readonly runner?: readonly [flag: string, files: Record<string, string>];
+}
+
+/** By how a command begins. */
+const steps: Record<string, Step> = {
+  'node first.mjs': { prints: /distance: 5/ },
+  'npx vitest': {
+    prints: /Tests +8 passed/,
+    runner: [
+      '--maxWorkers=2',
+      { 'a.test.mjs': vitestFile, 'b.test.mjs': `// @vitest-environment jsdom\n${vitestFile}` },
+    ],
+  },
+  'npx jest': {
+    prints: /Tests: +6 passed/,
+    runner: [
+      '--maxWorkers=2',
+      { 'a.test.js': jestFile, 'b.test.js': `/** @jest-environment jsdom */\n${jestFile}` },
+    ],
+  },
+  'node --test': {
+    prints: /pass 6/,
+    runner: ['--test-concurrency=2', { 'a.test.mjs': nodeFile, 'b.test.mjs': nodeFile }],
+  },
+  'npx backtab with': { prints: /^postgres:\S+\/shop redis:\S+$/m },
+  'node retry.mjs': { prints: /cents: 500[^]*cents: 500/ },
+};
+
+suite('docs/guide/databases-in-tests.md', () => {
+  const directory = join(project.directory, 'guide');
+  const blocks = blocksOf(join(root, 'docs/guide/databases-in-tests.md'));
+  const files: [name: string, text: string][] = [
+    ['package.json', JSON.stringify({ scripts: { migrate: 'node migrate.mjs' } })],
+    ['migrate.mjs', MIGRATE],
+  ];
+  for (const { file, text } of blocks) {
+    if (file !== undefined) {
+      files.push([file, text]);
+      continue;
+    }
+    const [command, shown] = [text.trim(), files.splice(0)];
+    test(command, async () => {
+      for (const [name, content] of shown) write(directory, name, content);
+      if (command.startsWith('npm install')) {
+        // The project has installed these already.
+        for (const name of command.split(' ').slice(3))
+          assert(
+            existsSync(join(project.directory, name.startsWith('.') ? '' : 'node_modules', name)),
+            name,
+          );
+        return;
+      }
+      const [, step] = Object.entries(steps).find(([key]) => command.startsWith(key)) ?? [];
+      const { prints, runner: [flag, tests] = ['', {}] } = step ?? assert.fail('it has no step');
+      for (const [name, content] of Object.entries(tests)) write(directory, name, content);
+      try {
+        const printed = await runOffline(directory, `${command} ${flag}`);
+        assert.match(printed, prints);
+        assert.doesNotMatch(printed, /did not exit|failed to exit|Warning/);
+        if (flag) assert.equal(readFileSync(join(directory, 'migrations.log'), 'utf8'), 'ran\n');
+      } finally {
+        for (const name of globSync('*.{test.*,log,snapshot}', { cwd: directory }))
+          rmSync(join(directory, name));
+      }
+    });
+  }
+  test('every file is used', () => assert.deepEqual(files, []));
+});
