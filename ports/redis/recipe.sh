@@ -9,9 +9,21 @@ license_files='COPYING deps/lua/COPYRIGHT deps/hiredis/COPYING deps/hdr_histogra
 code='{src,deps/hiredis,deps/lua/src}/*.{c,h}'
 example="{ disk: 'cache' }"
 
-programs() {
+# make_programs NAME OPTION… : links NAME-server and NAME-cli, with the numbers of a 64-bit build.
+make_programs() {
+  # make cannot take every path that the checkout may have.
+  cp "$ports"/redis/src/* .
+  compile -c wide_index.cc
   # NODEPS saves the time of listing each file's headers.
-  make -C src redis-server redis-cli NODEPS=redis-server MALLOC=libc "OPTIMIZATION=$CFLAGS" DEBUG=
-  finish src/redis-{server,cli}
-  cp redis.conf "$out"
+  make -C src "$1"-{server,cli} "NODEPS=$1-server" MALLOC=libc "OPTIMIZATION=$CFLAGS" DEBUG= "${@:2}" \
+    --eval="$1-server: private FINAL_LIBS += $PWD/wide_index.o" \
+    --eval='t_list.o t_zset.o sort.o: private FINAL_CFLAGS += -DgetLongFromObjectOrReply=getIndexOrReply' \
+    --eval="lstrlib.o: private override CFLAGS += -I. -include $PWD/wide_format.h" \
+    --eval="lbaselib.o lua_struct.o: private override CFLAGS += -include $PWD/wide_long.h"
+  finish src/"$1"-{server,cli}
+  cp "$1.conf" "$out"
+}
+
+programs() {
+  make_programs redis
 }

@@ -1,0 +1,3 @@
+import { testNumbers } from './numbers.ts';
+
+testNumbers('redis');

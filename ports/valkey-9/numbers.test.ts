@@ -1,0 +1,3 @@
+import { testNumbers } from '../redis/numbers.ts';
+
+testNumbers('valkey-9');

@@ -1,0 +1,17 @@
+. "$ports/redis/recipe.sh"
+title=Valkey
+about='Key-value server that continues Redis 7.2, version 9, with valkey-cli'
+release=sid
+package=valkey
+archive=valkey_9.1.2.orig.tar.gz
+sha256=8e8557da7426a51b4e0fb514a65ef6241dc7c85cb408243af389070abf379cec
+license='BSD-3-Clause AND BSD-2-Clause AND MIT AND BSL-1.0'
+license_files='COPYING deps/lua/COPYRIGHT deps/libvalkey/COPYING deps/hdr_histogram/LICENSE.txt deps/fpconv/LICENSE.txt'
+code='{src,src/modules/lua,deps/fast_float,deps/lua/src}/*.{c,h}'
+
+programs() {
+  # Its modules' header defines common symbols, which WebAssembly lacks.
+  CFLAGS+=' -D__common__=__weak__'
+  # The server finds its Lua engine with dlsym.
+  make_programs valkey PYTHON= '--eval=valkey-server: private FINAL_LIBS += -Wl,--export-dynamic-symbol=ValkeyModule_On*_lua'
+}
