@@ -8,6 +8,7 @@
 # make format   apply the formatting
 # make api-reference  generate docs/reference/api from the TSDoc
 # make gallery  build well-known programs for the tab; PROGRAM=redis: one; TEST=1: test them, too
+# make upstream-tests  run the test suites of PostgreSQL, Redis and Valkey; PROGRAM=postgres-18: of one port
 # make soak     programs in tabs that nobody looks at, for 15 minutes: SECONDS=900
 # make sim      run simulated Raft clusters until one goes wrong: SEEDS=100000, from SEED=1 on
 # make jepsen   stop, kill, part and change clusters of raftd while clients write: ROUNDS=100 SEED=1; in tabs: BROWSER=chromium|firefox
@@ -144,6 +145,10 @@ gallery: $(if $(TEST),setup-tests build,typescript)
 	@$(if $(TEST),sdk/setup.sh gallery postgres)
 	$(if $(TEST),@$(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 \
 	  $(foreach name,$(or $(PROGRAM),**),'ports/$(name)/*.test.ts'))
+
+.PHONY: upstream-tests
+upstream-tests: typescript
+	@BACKTAB_PROGRAMS='$(PROGRAM)' $(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 'ports/*/upstream.ts'
 
 crash: setup-tests build
 	@for work in kills raft-storage; do \

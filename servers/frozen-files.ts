@@ -36,15 +36,25 @@ export async function frozenFile(
   return file;
 }
 
-/** Runs a program to its end, and resolves to its root disk. */
-export async function diskAfter({ program, args, env, file, tmp }: Start): Promise<FrozenDisk> {
+/**
+ * Runs a program to its end, and resolves to its root disk.
+ *
+ * @param mounted - What its disks in memory start with, by mount point.
+ */
+export async function diskAfter(
+  { program, args, env, file, tmp }: Start,
+  mounted: Readonly<Record<string, FrozenDisk>>,
+): Promise<FrozenDisk> {
   const slot = new ServerSlot();
-  const node = slot.spawn({
-    ...{ program, args, env },
-    files: Object.fromEntries(file.map(({ guest, host }) => [guest, readFileSync(host)])),
-    mounts: tmp.map((path) => ({ path, readOnly: false })),
-    workerUrl: join(root, 'shim/dist/node-worker.cjs'),
-  });
+  const node = slot.spawn(
+    {
+      ...{ program, args, env },
+      files: Object.fromEntries(file.map(({ guest, host }) => [guest, readFileSync(host)])),
+      mounts: tmp.map((path) => ({ path, readOnly: false })),
+      workerUrl: join(root, 'shim/dist/node-worker.cjs'),
+    },
+    mounted,
+  );
   try {
     const [{ status, message }, ...output] = await Promise.all([
       node.exited,

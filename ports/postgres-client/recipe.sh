@@ -1,6 +1,11 @@
 . "$ports/postgres/recipe.sh"
 about="A client on PostgreSQL's libpq"
-companions=
+depends='' sources='' companions='' tools=bzip2=bzip2
+
+build() {
+  configure --prefix=/usr --without-readline --without-zlib --disable-rpath
+  make -C src/backend generated-headers
+}
 
 programs() {
   local library

@@ -31,8 +31,9 @@ export async function postgresStart(start: Start, major: number): Promise<Packag
   const hosts = (files: Start['file']): string[] => files.map(({ host }) => host);
   // `@backtab/postgres` keeps the locale C of its first release. The later ones have that of the Docker image.
   const env = { LOCALE: major === 15 ? 'C' : 'en_US.utf8' };
-  const initdb = { ...start, env, args: [...start.args, '--version'] };
+  const initdb = { ...start, env, args: [...start.args, '--create'] };
   const tar = source('/usr/data.tar');
+  const usr = () => unpack(readFileSync(tar));
   return {
     program: source(PROGRAM),
     argv0: PROGRAM,
@@ -43,8 +44,10 @@ export async function postgresStart(start: Start, major: number): Promise<Packag
     // The server finds its other files by this one, and never runs it.
     texts: { [PROGRAM]: '#!/bin/sh\nexit 126\n' },
     disks: {
-      data: await frozenFile(hosts(start.file), initdb, () => diskAfter(initdb)),
-      '/usr': await frozenFile([tar], 'usr', () => unpack(readFileSync(tar))),
+      data: await frozenFile(hosts(start.file), initdb, async () =>
+        diskAfter(initdb, { '/usr': await usr() }),
+      ),
+      '/usr': await frozenFile([tar], 'usr', usr),
       ...(hasShell && {
         '/bin': await frozenFile(hosts(shell), 'bin', async () => await unpack(await shellTar())),
       }),

@@ -3,6 +3,20 @@
 # an empty one with the locale LOCALE, or a replica if PRIMARY names a server.
 set -e
 export PATH=/usr/bin:/bin PGDATA="${PGDATA:-/data}"
+
+create() {
+  TZ=UTC initdb --pgdata="$1" --username=postgres --auth=trust --encoding=UTF8 \
+    --locale="${LOCALE:-C}" --no-sync --no-instructions
+  printf 'host %s all all trust\n' all replication >>"$1/pg_hba.conf"
+  while IFS= read -r line; do printf '%s\n' "$line"; done </usr/settings.conf >>"$1/postgresql.conf"
+}
+
+# This makes the directory of a package. It finds /usr unpacked, and needs no other commands.
+if [ "$1" = --create ]; then
+  create "$PGDATA"
+  exit
+fi
+
 tar -xf /usr/data.tar -C /usr
 
 if [ ! -d "$PGDATA" ]; then
@@ -13,10 +27,7 @@ if [ ! -d "$PGDATA" ]; then
     pg_basebackup --host="$PRIMARY" --username=postgres --pgdata="$new" --write-recovery-conf \
       --checkpoint=fast --no-sync
   else
-    TZ=UTC initdb --pgdata="$new" --username=postgres --auth=trust --encoding=UTF8 \
-      --locale="${LOCALE:-C}" --no-sync --no-instructions
-    printf 'host %s all all trust\n' all replication >>"$new/pg_hba.conf"
-    cat /usr/settings.conf >>"$new/postgresql.conf"
+    create "$new"
   fi
   sync
   mv "$new" "$PGDATA"

@@ -1,0 +1,19 @@
+about='Universally unique identifiers, from util-linux'
+release=trixie
+package=util-linux
+archive=util-linux_2.41.5.orig.tar.xz
+sha256=f586e35d320ff537aab3ffeca37e9ecd482ccbe013590db4429a414d8aa6a728
+license=BSD-3-Clause
+license_files='libuuid/COPYING Documentation/licenses/COPYING.BSD-3-Clause'
+code='libuuid/src/*.c'
+
+build() {
+  # The configure script checks for all of util-linux, and takes far longer than the library.
+  # shellcheck disable=SC2086
+  "$CC" $CFLAGS -c -Iinclude -Ilibuuid/src -D_GNU_SOURCE '-D_PATH_RUNSTATEDIR="/run"' '-D_PATH_LOCALSTATEDIR="/var"' \
+    -DHAVE_{ERR_H,INTTYPES_H,STDLIB_H,UNISTD_H,SYS_{FILE,RANDOM,TIME}_H,GETRANDOM,NANOSLEEP,REALLOCARRAY,SRANDOM,SYSCONF,TLS,USLEEP} \
+    libuuid/src/{clear,compare,copy,gen_uuid,isnull,pack,parse,predefined,unpack,unparse,uuid_time}.c \
+    lib/{md5,randutils,sha1}.c
+  "$AR" rcs "$stage/lib/libuuid.a" ./*.o
+  install -D -m 644 -t "$stage/include/uuid" libuuid/src/uuid.h
+}

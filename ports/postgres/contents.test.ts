@@ -1,0 +1,3 @@
+import { testContents } from './contents.ts';
+
+testContents('postgres');

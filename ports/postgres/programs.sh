@@ -1,0 +1,66 @@
+# The function `programs` of every major version. It links one program, with the extensions and the
+# clients as its modules, and collects the files of /usr in data.tar. A recipe can set these first:
+#   contrib    the folders of contrib to build. By default, all but programs and what needs another language
+#              or SELinux.
+#   clients    the client programs, as paths below src
+#   target     the folder for the results
+#   link       further options for the server's linker. Further files for /usr are in the folder `added`.
+folder=${port##*/}
+[ -v target ] || target=$out/${folder/postgres/postgresql}
+[ -v contrib ] || mapfile -t contrib < <(cd contrib && dirname -- */Makefile |
+  grep -vE '_pl(perl|python)$|^(oid2name|vacuumlo|sepgsql|vector)$')
+[ -v clients ] || clients=(bin/{initdb/initdb,pg_basebackup/pg_basebackup,pgbench/pgbench,psql/psql}
+  bin/pg_dump/pg_{dump,dumpall,restore} test/regress/pg_regress)
+
+rm -rf root backtab
+mkdir -p root/usr/bin added "$target"
+# The server's messages name their source files, and must not depend on where the checkout is.
+cp -r "$ports/postgres/src" backtab
+# A library that a module named would be copied into it. The program has them all, once.
+install=("DESTDIR=$PWD/root" SHLIB_LINK=)
+
+make -C src/interfaces/libpq all-lib SHLIB_LINK=
+for folder in src/pl/plpgsql src/backend/{snowball,utils/mb/conversion_procs} \
+  src/backend/replication/{libpqwalreceiver,pgoutput}; do
+  make -C "$folder" install "${install[@]}"
+done
+# shellcheck disable=SC2046
+make -C contrib $(printf 'install-%s-recurse ' "${contrib[@]}") "${install[@]}" \
+  --eval="openssl.o: private override CPPFLAGS += -include $PWD/backtab/legacy_ciphers.h"
+[ -d contrib/vector ] || cp -r "$unpacked/pgvector" contrib/vector
+make -C contrib/vector -f "$PWD/backtab/pgvector.mk" install "${install[@]}"
+make -C src/test/regress install-lib "${install[@]}"
+cp src/test/regress/regress.so root/usr/lib/postgresql
+cp -r added/. root/usr
+modules=("$PWD"/root/usr/lib/postgresql/*.so)
+link+=("${modules[@]/#/-Wl,--dlopen=}")
+
+for client in "${clients[@]}"; do
+  make -C "src/${client%/*}" "${client##*/}" LDFLAGS_EX=-shared 'LIBS=-lpgcommon -lpgport' ICU_LIBS= SHLIB_LINK=
+  link+=("-Wl,--dlopen=$PWD/src/$client")
+  ln -s postgres "root/usr/bin/${client##*/}"
+done
+
+# These files replace functions. Each __wrap_NAME in them is called in place of NAME.
+replacements=(main.cc locales.cc)
+[ "$package" != postgresql-15 ] || replacements+=(earlier_directories.cc)
+(cd backtab && compile -fno-exceptions -D_GNU_SOURCE -isystem ../src/include -c "${replacements[@]}")
+mapfile -t -O ${#link[@]} link < <(cd backtab && sed -n 's/.* __wrap_\(\w*\)(.*/-Wl,--wrap=\1/p' "${replacements[@]}")
+link+=("$PWD"/backtab/*.o -luuid)
+rm -f src/backend/postgres
+make -C src/backend install "${install[@]}" --eval="postgres: private override LDFLAGS += ${link[*]}"
+make -C src/timezone install "${install[@]}"
+[ "$package" = postgresql-15 ] || make -C src/include/catalog install "${install[@]}"
+mv root/usr/bin/postgres "$target"
+rm -f src/backend/postgres root/usr/bin/postmaster
+for client in "${clients[@]}"; do ln "$target/postgres" "$target/${client##*/}"; done
+
+# The server checks that a module's file exists before it calls dlopen.
+truncate --size=0 "${modules[@]}"
+cp -r "$prefix/share/icu" root/usr/share
+# initdb makes a collation of each locale that this lists. The official Docker image has the same.
+printf '#!/bin/sh\necho C.utf8\necho en_US.utf8\n' >root/usr/bin/locale
+chmod +x root/usr/bin/locale
+rm -rf root/usr/share/doc
+# A page downloads one archive faster than 2,000 files.
+tar -cf "$target/data.tar" --owner=0 --group=0 --mode=u+w,go=u-w --sort=name --mtime=@0 -C root/usr bin share lib
