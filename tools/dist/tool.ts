@@ -1,5 +1,6 @@
 /** The package `backtab`: the runtime and the command-line tool. */
 import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sdkName } from '../../cli/src/toolchain/sdk-package.ts';
 import { copyFile, readManifest, root, writeManifest } from './files.ts';
@@ -12,7 +13,18 @@ export function stageTool(directory: string): void {
   });
   // cast: what `npm pack --json` prints, by its documentation.
   const [{ files }] = JSON.parse(listing) as [{ files: { path: string }[] }];
-  for (const { path } of files) copyFile(join(root, path), join(directory, path));
+  for (const { path } of files) {
+    // Source maps would be 40% of the download, and the bundles keep their names.
+    if (/\.c?js\.map$/.test(path)) continue;
+    const target = join(directory, path);
+    copyFile(join(root, path), target);
+    // Bundlers warn of a map that is missing.
+    if (/\.c?js$/.test(path))
+      writeFileSync(
+        target,
+        readFileSync(target, 'utf8').replace(/\n\/\/# sourceMappingURL=.*\n$/, '\n'),
+      );
+  }
 
   const manifest = readManifest(root);
   const forCheckout = ['scripts', 'workspaces', 'devDependencies', 'files'];
