@@ -17,6 +17,12 @@ import { createClientState, resetClients } from './publish/reset-on-kill.ts';
 import { serveLocks } from './thread-locks.ts';
 import { threadOrigin, type ThreadData } from './thread-platform.ts';
 
+/**
+ * Deno searches all that a worker receives for ports, and visits each byte of an array. That takes many
+ * seconds for a disk. It does not look into a Set.
+ */
+const WALKS_MESSAGES = runtimeName === 'deno';
+
 const origin = crypto.randomUUID();
 const thread = threadOrigin(origin, (): LockHolder => {
   checkVersion();
@@ -57,7 +63,7 @@ const threadLauncher: Launcher = {
     enableFeatures();
     const { port1, port2 } = new MessageChannel();
     const url = this.resolveUrl(script ?? new URL('./node-worker.cjs', import.meta.url));
-    const scriptCache = codeCache.forWorker(url.href);
+    const scriptCache = WALKS_MESSAGES ? 'none' : codeCache.forWorker(url.href);
     const workerData: ThreadData = {
       origin,
       diskDirectory: directoryOfDisks(),
@@ -85,8 +91,13 @@ const threadLauncher: Launcher = {
     });
     return {
       ports: pagePorts,
-      // cast: only buffers and ports are transferred, which Node.js has too.
-      post: (message, transfer) => worker.postMessage(message, transfer as ArrayBuffer[]),
+      post(message, transfer) {
+        // cast: only buffers and ports are transferred, which Node.js has too.
+        worker.postMessage(
+          WALKS_MESSAGES ? new Set([message]) : message,
+          transfer as ArrayBuffer[],
+        );
+      },
       setIdle(isIdle) {
         for (const handle of [worker, port1]) handle[isIdle ? 'unref' : 'ref']();
       },

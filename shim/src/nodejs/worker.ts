@@ -76,7 +76,10 @@ const receive = serveNode({
     kept.clear();
   },
 });
-supervisor.on('message', (message: ToWorker) => {
-  receive(message);
-  if (message.type === 'kill') unfinished.confirmReset();
+supervisor.on('message', (data: ToWorker | Set<ToWorker>) => {
+  // origin.ts says why it can be a Set.
+  for (const message of data instanceof Set ? data : [data]) {
+    receive(message);
+    if (message.type === 'kill') unfinished.confirmReset();
+  }
 });
