@@ -2,10 +2,11 @@ import { dictionary, optional, string, stringOf } from '../../shim/src/json.ts';
 import { closesEmptyConnection } from '../../servers/src/conversation.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
-import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Kind, Recipe } from '../../servers/src/recipe.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 
-export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of dnsmasq. It has no upstream servers by default, and its published port is UDP. */
 export interface DnsmasqOptions extends ServerOptions {
@@ -17,10 +18,19 @@ export interface DnsmasqOptions extends ServerOptions {
 
 const address = stringOf('an IP address', (text) => /^[\da-f.:]+$/i.test(text));
 
+const kind: Kind<DnsmasqOptions> = {
+  options: { hosts: optional(dictionary(address)), config: optional(string) },
+  recipe,
+};
+
 /** Starts the DNS server dnsmasq, and resolves when it listens. */
 export function start(options: DnsmasqOptions = {}): Promise<Server> {
-  const own = { hosts: optional(dictionary(address)), config: optional(string) };
-  return launch<DnsmasqOptions>({ options: own, recipe }, options);
+  return launch(kind, options);
+}
+
+/** Describes the server as a node for `simulation` of `backtab/sim`. */
+export function simNode(options: SimOptions<DnsmasqOptions> = {}): Promise<SimNode> {
+  return simNodeOf(kind, options);
 }
 
 function recipe(options: DnsmasqOptions): Recipe {

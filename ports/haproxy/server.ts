@@ -1,10 +1,11 @@
 import { string } from '../../shim/src/json.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
-import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Kind, Recipe } from '../../servers/src/recipe.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 
-export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of HAProxy. */
 export interface HaproxyOptions extends ServerOptions {
@@ -12,12 +13,25 @@ export interface HaproxyOptions extends ServerOptions {
   readonly config: string;
 }
 
+const kind: Kind<HaproxyOptions> = {
+  options: { config: string },
+  recipe,
+};
+
 /** Starts HAProxy, and resolves when it listens. */
 export function start(
   options: HaproxyOptions | (ServerOptions & { readonly from: SnapshotSource }),
 ): Promise<Server> {
-  const own = { config: string };
-  return launch<HaproxyOptions>({ options: own, recipe }, options);
+  return launch<HaproxyOptions>(kind, options);
+}
+
+/** Describes the server as a node for `simulation` of `backtab/sim`. */
+export function simNode(
+  options:
+    | SimOptions<HaproxyOptions>
+    | (SimOptions<ServerOptions> & { readonly from: SnapshotSource }),
+): Promise<SimNode> {
+  return simNodeOf(kind, options);
 }
 
 function recipe(options: HaproxyOptions): Recipe {

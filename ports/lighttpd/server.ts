@@ -2,12 +2,13 @@ import { optional, string } from '../../shim/src/json.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { Files, ServerOptions } from '../../servers/src/options.ts';
 import { files } from '../../servers/src/read-options.ts';
-import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Kind, Recipe } from '../../servers/src/recipe.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import { mediaTypes, SITE, siteFiles } from '../../servers/src/site.ts';
 import { textOf } from '../../servers/src/text.ts';
 
-export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of lighttpd. It has the modules `rewrite`, `redirect`, `access`, `indexfile` and `staticfile`. */
 export interface LighttpdOptions extends ServerOptions {
@@ -17,10 +18,20 @@ export interface LighttpdOptions extends ServerOptions {
   readonly config?: string;
 }
 
+const kind: Kind<LighttpdOptions> = {
+  options: { site: optional(files), config: optional(string) },
+  seeds: ['site'],
+  recipe,
+};
+
 /** Starts lighttpd, and resolves when it listens. */
 export function start(options: LighttpdOptions = {}): Promise<Server> {
-  const own = { site: optional(files), config: optional(string) };
-  return launch<LighttpdOptions>({ options: own, seeds: ['site'], recipe }, options);
+  return launch(kind, options);
+}
+
+/** Describes the server as a node for `simulation` of `backtab/sim`. */
+export function simNode(options: SimOptions<LighttpdOptions> = {}): Promise<SimNode> {
+  return simNodeOf(kind, options);
 }
 
 function recipe(options: LighttpdOptions): Recipe {

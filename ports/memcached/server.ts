@@ -3,14 +3,15 @@ import { converse } from '../../servers/src/conversation.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
 import { between } from '../../servers/src/read-options.ts';
-import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Kind, Recipe } from '../../servers/src/recipe.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import type { Storage } from '../../servers/src/storage.ts';
 import { bytesOf } from '../../servers/src/text.ts';
 import { sleep } from '../../servers/src/timers.ts';
 import { dumpItems, loadItems } from './items.ts';
 
-export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of memcached. */
 export interface MemcachedOptions extends ServerOptions {
@@ -21,10 +22,22 @@ export interface MemcachedOptions extends ServerOptions {
 /** The items in a snapshot. */
 const ITEMS = '/memcached.items';
 
+const kind: Kind<MemcachedOptions> = {
+  options: { memoryMiB: optional(between(2, 2048)) },
+  setUpKeys: ['from'],
+  recipe,
+};
+
 /** Starts memcached, and resolves when it listens. */
 export function start(options: MemcachedOptions = {}): Promise<Server> {
-  const own = { memoryMiB: optional(between(2, 2048)) };
-  return launch<MemcachedOptions>({ options: own, recipe }, options);
+  return launch(kind, options);
+}
+
+/** Describes the server as a node for `simulation` of `backtab/sim`. */
+export function simNode(
+  options: Omit<SimOptions<MemcachedOptions>, 'from'> = {},
+): Promise<SimNode> {
+  return simNodeOf(kind, options);
 }
 
 async function recipe(options: MemcachedOptions, storage: Storage): Promise<Recipe> {

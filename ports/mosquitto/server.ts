@@ -2,13 +2,14 @@ import { optional, string } from '../../shim/src/json.ts';
 import { closesEmptyConnection } from '../../servers/src/conversation.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
-import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Kind, Recipe } from '../../servers/src/recipe.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import { absolute, type Storage } from '../../servers/src/storage.ts';
 import { textOf } from '../../servers/src/text.ts';
 import { sleep } from '../../servers/src/timers.ts';
 
-export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of Mosquitto. With a named disk, `stop()` saves retained messages and sessions. */
 export interface MosquittoOptions extends ServerOptions {
@@ -26,10 +27,19 @@ const USUAL_DIRECTORY = /^(\/data|\/mosquitto(\/data)?|\/var\/lib\/mosquitto)$/;
 
 type Setting = readonly [name: string, value: string];
 
+const kind: Kind<MosquittoOptions> = {
+  options: { config: optional(string) },
+  recipe,
+};
+
 /** Starts the MQTT broker Mosquitto, and resolves when it listens. */
 export function start(options: MosquittoOptions = {}): Promise<Server> {
-  const own = { config: optional(string) };
-  return launch<MosquittoOptions>({ options: own, recipe }, options);
+  return launch(kind, options);
+}
+
+/** Describes the server as a node for `simulation` of `backtab/sim`. */
+export function simNode(options: SimOptions<MosquittoOptions> = {}): Promise<SimNode> {
+  return simNodeOf(kind, options);
 }
 
 async function recipe(options: MosquittoOptions, storage: Storage): Promise<Recipe> {

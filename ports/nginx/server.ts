@@ -2,11 +2,12 @@ import { optional, string } from '../../shim/src/json.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { Files, ServerOptions } from '../../servers/src/options.ts';
 import { files } from '../../servers/src/read-options.ts';
-import type { Recipe } from '../../servers/src/recipe.ts';
+import type { Kind, Recipe } from '../../servers/src/recipe.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import { mediaTypes, SITE, siteFiles } from '../../servers/src/site.ts';
 
-export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of nginx. */
 export interface NginxOptions extends ServerOptions {
@@ -18,14 +19,24 @@ export interface NginxOptions extends ServerOptions {
   readonly config?: string;
 }
 
-/** Starts nginx, and resolves when it listens. */
-export function start(options: NginxOptions = {}): Promise<Server> {
-  const own = {
+const kind: Kind<NginxOptions> = {
+  options: {
     site: optional(files),
     server: optional(string),
     config: optional(string),
-  };
-  return launch<NginxOptions>({ options: own, seeds: ['site'], recipe }, options);
+  },
+  seeds: ['site'],
+  recipe,
+};
+
+/** Starts nginx, and resolves when it listens. */
+export function start(options: NginxOptions = {}): Promise<Server> {
+  return launch(kind, options);
+}
+
+/** Describes the server as a node for `simulation` of `backtab/sim`. */
+export function simNode(options: SimOptions<NginxOptions> = {}): Promise<SimNode> {
+  return simNodeOf(kind, options);
 }
 
 function recipe(options: NginxOptions): Recipe {

@@ -43,6 +43,7 @@ export const postgres: Kind<PostgresOptions> = {
     settings: optional(dictionary(scalar)),
   },
   seeds: ['init'],
+  setUpKeys: ['database', 'user', 'password', 'locale', 'init'],
 
   async recipe(options, storage, origin) {
     const { locale, init, port = Number(options.settings?.['port'] ?? 5432) } = options;

@@ -2,12 +2,13 @@ import { launch } from '../../servers/src/launch.ts';
 import type { Files, ServerOptions } from '../../servers/src/options.ts';
 import { files } from '../../servers/src/read-options.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import { textOf } from '../../servers/src/text.ts';
 import { JsonValue, list, object, optional, string } from '../../shim/src/json.ts';
 import { runClient, targetOf, type ClientName } from './clients.ts';
 import { postgres } from './launcher.ts';
 
-export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** SQL text, or the bytes or URL of a file: a script for psql or a dump of pg_dump, plain or gzipped. */
 export type InitScript = string | Uint8Array | Blob | URL;
@@ -80,4 +81,14 @@ export async function start(options: PostgresOptions = {}): Promise<PostgresServ
       await run('pg_restore', ['--dbname=', '/dump'], args, { files: { '/dump': dump } });
     },
   };
+}
+
+/** Describes the server as a node for `simulation` of `backtab/sim`. */
+export function simNode(
+  options: Omit<
+    SimOptions<PostgresOptions>,
+    'database' | 'user' | 'password' | 'locale' | 'init'
+  > = {},
+): Promise<SimNode> {
+  return simNodeOf(postgres, options);
 }

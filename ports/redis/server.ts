@@ -1,9 +1,10 @@
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import { redisKind } from './launcher.ts';
 
-export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The value of a directive. A boolean stands for `yes` or `no`, and an array for several arguments. */
 export type RedisValue = string | number | boolean | readonly (string | number)[];
@@ -19,4 +20,9 @@ export interface RedisOptions extends ServerOptions {
 /** Starts Redis, and resolves when it has loaded its data and answers commands. */
 export function start(options: RedisOptions = {}): Promise<Server> {
   return launch(redisKind('Redis'), options);
+}
+
+/** Describes the server as a node for `simulation` of `backtab/sim`. */
+export function simNode(options: SimOptions<RedisOptions> = {}): Promise<SimNode> {
+  return simNodeOf(redisKind('Redis'), options);
 }

@@ -1,13 +1,19 @@
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import { redisKind } from '../redis/launcher.ts';
 import type { RedisOptions as ValkeyOptions, RedisValue as ValkeyValue } from '../redis/server.ts';
 
-export type { Server, ServerFaults, ServerOptions, Snapshot, SnapshotSource };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 export type { ValkeyOptions, ValkeyValue };
 
 /** Starts Valkey, and resolves when it has loaded its data and answers commands. */
 export function start(options: ValkeyOptions = {}): Promise<Server> {
   return launch(redisKind('Valkey'), options);
+}
+
+/** Describes the server as a node for `simulation` of `backtab/sim`. */
+export function simNode(options: SimOptions<ValkeyOptions> = {}): Promise<SimNode> {
+  return simNodeOf(redisKind('Valkey'), options);
 }

@@ -17,6 +17,8 @@ export interface Kind<Options extends ServerOptions> {
    * the other own options, which must be JSON values.
    */
   readonly seeds?: readonly OwnKeys<Options>[];
+  /** The options that {@link Recipe.setUp} applies. A simulated server has no such step, and refuses them. */
+  readonly setUpKeys?: readonly (OwnKeys<Options> | 'from')[];
   /**
    * Called for each start of the program, also for those of `restore` and after a crash.
    *

@@ -19,6 +19,8 @@ interface Mount {
   readonly archive?: URL | string | undefined;
   readonly directory?: URL | string | undefined;
   readonly readOnly?: boolean | undefined;
+  /** Whether it is prepared in memory, and then becomes a disk of a simulation. */
+  isSimulated?: boolean;
 }
 
 /** Makes a path absolute, without `.`, `..` or a final `/`. A server starts in the root directory. */
@@ -66,6 +68,11 @@ export class Storage {
     const all = [this.#root, ...temporary.map((path) => ({ path })), ...listed];
     this.#mounts = [...new Map(all.map((each) => [each.path, each])).values()];
     if (root !== undefined) this.fill('/', root);
+  }
+
+  /** Makes the root disk count as stored, which it is for a simulated node. */
+  simulate(): void {
+    this.#root.isSimulated = true;
   }
 
   /** Whether the server can write to a directory of this machine. */
@@ -195,7 +202,11 @@ export class Storage {
     path: string,
     use: (disk: StoredFiles, inside: string) => Promise<T>,
   ): Promise<T> {
-    const { disk: name = '', directory, path: mountPoint } = this.#mountOf(path);
+    const { disk: name = '', directory, path: mountPoint, isSimulated } = this.#mountOf(path);
+    if (isSimulated)
+      throw new TypeError(
+        `a simulated server cannot convert its files into ${path}; use the option from`,
+      );
     const inside = absolute(absolute(path).slice(mountPoint.length));
     if (directory !== undefined) return use(storedDirectory(directory), inside);
     const disk = openDisk(name, { network: this.#options.network ?? DEFAULT_NETWORK });
@@ -243,6 +254,6 @@ function filesOf(disk: FrozenDisk): FrozenFiles {
   return files;
 }
 
-function isPersistent({ disk, directory, readOnly }: Mount): boolean {
-  return (disk ?? directory) !== undefined && readOnly !== true;
+function isPersistent({ disk, directory, readOnly, isSimulated }: Mount): boolean {
+  return isSimulated ?? ((disk ?? directory) !== undefined && readOnly !== true);
 }

@@ -1,0 +1,85 @@
+/** Describes a server as a node for `backtab/sim`. Nothing runs here, so the result is the same each time. */
+import { frozenDisks } from '../../shim/src/index.ts';
+import { JsonValue } from '../../shim/src/json.ts';
+import { combine, inheritedFrom } from './inheritance.ts';
+import type { ServerOptions } from './options.ts';
+import { checkOptions } from './read-options.ts';
+import type { Kind } from './recipe.ts';
+import { openSnapshot } from './snapshot.ts';
+import { spawnOptionsOf, storageOf } from './spawn-options.ts';
+import { serverStart } from './start.ts';
+import { readAll } from './streams.ts';
+
+/** The options of all servers that also apply in a simulation. */
+const keptKeys = [
+  'name',
+  'ip',
+  'domain',
+  'policy',
+  'env',
+  'from',
+  'port',
+  'args',
+  'files',
+] as const;
+
+/** A server's options, without those about its storage and about the world outside the simulation. */
+export type SimOptions<Options> = Omit<
+  Options,
+  Exclude<keyof ServerOptions, (typeof keptKeys)[number]>
+>;
+
+/** An element of the option `nodes` of `simulation`. */
+export interface SimNode extends Pick<ServerOptions, 'ip' | 'domain' | 'policy'> {
+  readonly name: string;
+  readonly program: URL;
+  readonly argv0: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly mounts: readonly { readonly path: string }[];
+  readonly unpack: Readonly<Record<string, Uint8Array>>;
+  readonly files: Readonly<Record<string, Uint8Array>>;
+}
+
+/**
+ * Returns the node of a server that is configured as it would be on a named disk.
+ *
+ * @throws TypeError that names an option that is invalid, or that cannot be deterministic.
+ */
+export async function simNodeOf<Options extends ServerOptions>(
+  kind: Kind<Options>,
+  given: object,
+): Promise<SimNode> {
+  const members = new JsonValue(given, ['options']).entries();
+  const known: readonly string[] = [...keptKeys, ...Object.keys(kind.options)];
+  for (const [key, value] of members.filter(([, { raw }]) => raw !== undefined)) {
+    if (kind.setUpKeys?.some((each) => each === key)) {
+      const remedy =
+        key === 'from'
+          ? 'let the workload write the data'
+          : 'start a server with it, and give its saved snapshot as the option from';
+      throw value.error(`this needs a running server, so it cannot be deterministic; ${remedy}`);
+    }
+    if (!known.includes(key))
+      throw value.error(`a simulated server has no such option (known: ${known.join(', ')})`);
+  }
+  const from = members.find(([key]) => key === 'from')?.[1].raw;
+  const snapshot = from === undefined ? undefined : await openSnapshot(from, ['options', 'from']);
+  const origin = snapshot && checkOptions(inheritedFrom(kind, snapshot), kind);
+  const options = checkOptions(origin ? combine(origin, given) : given, kind);
+  const storage = await storageOf(options, snapshot?.disk);
+  storage.isRestored = snapshot !== undefined;
+  storage.simulate();
+  const recipe = await kind.recipe(options, storage, origin);
+  const { argv0 = '', args = [], env = {}, files = {} } = await spawnOptionsOf(recipe, options);
+  const unpack: Record<string, Uint8Array> = {};
+  // In the order of their paths, since they are loaded in any order.
+  for (const [path, disk] of Object.entries(storage.frozen).sort(([a], [b]) => (a < b ? -1 : 1)))
+    unpack[path] = await readAll(await frozenDisks.view(disk).export('/'));
+  const { name = serverStart.name, ip, domain, policy } = options;
+  return {
+    ...{ name, program: serverStart.program, argv0, args, env, unpack, files },
+    ...{ ...(ip && { ip }), ...(domain && { domain }), ...(policy && { policy }) },
+    mounts: serverStart.tmp.map((path) => ({ path })),
+  };
+}
