@@ -1,17 +1,22 @@
 /**
- * The suite `sim`: how fast the simulator runs in one thread of Node.js. Prints a table and writes
- * build/bench/sim.json. Times are the CPU time of the whole process, with the engine's compilers.
+ * The suite `sim`: how fast the simulator runs in one thread of Node.js. Prints two tables and writes
+ * build/bench/sim.json. Times are the CPU time of the whole process, with the engine's own threads.
  */
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Sim from '../../shim/src/sim/index.ts';
-import { save, table } from '../support/report.ts';
+import { root } from '../../tests/e2e/support/tool.ts';
+import { output, save, table } from '../support/report.ts';
 
 const built = '../../shim/dist/sim.js';
 const { simulation } = (await import(built)) as typeof Sim;
 
-const wasm = (path: string): string => join(import.meta.dirname, '../../build/wasm', path);
-const simulated = wasm('tests/programs/simulated.wasm');
+const wasm = (path: string): string => join(root, 'build/wasm', path);
+const program = wasm('tests/programs/simulated.wasm');
+
+const CLUSTER_SEEDS = 4;
 
 /** The virtual time for which the raftd cluster runs, in milliseconds. */
 const CLUSTER_MS = 60_000;
@@ -37,47 +42,50 @@ function raftd(writesPerSecond: number): Sim.SimulationOptions {
   };
 }
 
-const cases: [name: string, seeds: number, Sim.SimulationOptions][] = [
-  ['hello', 500, { nodes: [{ program: simulated, args: ['clocks'] }] }],
-  [
-    'one program, kill',
-    300,
-    { faults: ['kill'], nodes: [{ program: simulated, args: ['ledger', 'correct'] }] },
-  ],
-  [
-    'client and server, network',
-    300,
-    {
-      faults: ['network'],
-      nodes: [
-        { name: 'server', program: simulated, args: ['counter', 'correct'] },
-        { program: simulated, args: ['increment', '20'], workload: true },
-      ],
-    },
-  ],
-  ['three raftd, idle', 5, raftd(0)],
-  ['three raftd, 10 writes/s', 5, raftd(10)],
-];
-
-const figures = [];
-for (const [name, seeds, options] of cases) {
-  const sim = await simulation(options);
-  await sim.check({ seeds: Math.ceil(seeds / 5) });
-  const before = process.cpuUsage();
-  const { timeMs } = await sim.check({ seeds: [1001, 1000 + seeds] });
-  const { user, system } = process.cpuUsage(before);
-  const cpuMs = (user + system) / 1000;
-  figures.push({ name, seedsPerSecond: (1000 * seeds) / cpuMs, timesRealTime: timeMs / cpuMs });
+/** Searches with the command. Its start is included. */
+function seedsPerSecond(seeds: number, ...args: string[]): number {
+  const command = [join(root, 'backtab'), 'sim', ...args, '--jobs', '1', '--seeds', String(seeds)];
+  const timed = ['-c', 'TIMEFORMAT="%U %S"; time "$@"', '-', process.execPath, ...command];
+  const env = { ...process.env, LC_ALL: 'C' };
+  const { status, stdout, stderr } = spawnSync('bash', timed, { encoding: 'utf8', env });
+  assert.equal(status, 0, stdout + stderr);
+  const [user = NaN, system = NaN] = stderr.trim().split(/\s/).slice(-2).map(Number);
+  return seeds / (user + system);
 }
 
-console.log(
-  table([
-    ['', 'seeds/s', 'times real time'],
-    ...figures.map((row) => [
-      row.name,
-      row.seedsPerSecond.toFixed(1),
-      row.timesRealTime.toFixed(1),
-    ]),
-  ]),
-);
-save('sim', figures);
+/** Searches with the API, after one seed that warms the engine up. */
+async function timesRealTime(options: Sim.SimulationOptions): Promise<number> {
+  const sim = await simulation(options);
+  await sim.check({ seeds: 1 });
+  const before = process.cpuUsage();
+  const { timeMs } = await sim.check({ seeds: [2, 1 + CLUSTER_SEEDS] });
+  const { user, system } = process.cpuUsage(before);
+  return (1000 * timeMs) / (user + system);
+}
+
+const cluster = join(output, 'sim-cluster.json');
+const nodes = [
+  { name: 'server', program, args: ['counter', 'correct'] },
+  { name: 'client', program, args: ['increment', '20'], workload: true },
+];
+mkdirSync(output, { recursive: true });
+writeFileSync(cluster, JSON.stringify({ nodes }));
+
+const searches = {
+  'a program that prints a line': seedsPerSecond(1500, program, 'clocks'),
+  'a ledger, kill': seedsPerSecond(500, program, 'ledger', 'correct', '--faults', 'kill'),
+  'a client and a server, network': seedsPerSecond(500, cluster, '--faults', 'network'),
+};
+const clusters = {
+  'three raftd, idle': await timesRealTime(raftd(0)),
+  'three raftd, 10 writes/s': await timesRealTime(raftd(10)),
+};
+
+for (const [unit, figures] of [
+  ['seeds/s', searches],
+  ['times real time', clusters],
+] as const) {
+  const rows = Object.entries(figures).map(([name, figure]) => [name, figure.toFixed(0)]);
+  console.log(table([['', unit], ...rows]));
+}
+save('sim', { seedsPerSecond: searches, timesRealTime: clusters });

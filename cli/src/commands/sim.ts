@@ -120,6 +120,9 @@ class SimCommand {
     process.stderr.write(
       `Searching seeds ${first} to ${last} on ${counted(threads, 'thread')}; faults: ${families.join(', ') || 'none'}${hint}\n`,
     );
+    if (this.#options.faults?.join() === 'network' && this.#simulation.nodes.length === 1) {
+      report('a single program has no network faults, as loopback has none; use a cluster file');
+    }
     const result = await search((request) => this.#pool.run(request), threads, {
       ...{ seeds, keepGoing },
       onprogress: (progress) => this.#showProgress(progress),

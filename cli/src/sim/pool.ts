@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { enableFeatures } from '../../../shim/src/nodejs/index.ts';
 import type {
@@ -25,6 +26,17 @@ export interface Observer {
   readonly trace: readonly string[] | undefined;
 }
 
+/**
+ * V8 collects its whole heap after each 64 MiB of new memories, which is every eighth start of a program,
+ * and half of a search's time. With these flags, later workers wait for 512 MiB, most of it untouched.
+ */
+function collectLessOften(): void {
+  // V8 prints an error for a flag that it no longer has.
+  if (Number.parseInt(process.versions.v8) > 14) return;
+  setFlagsFromString('--external-memory-accounted-in-global-limit');
+  setFlagsFromString('--initial-old-space-size=256');
+}
+
 /** Worker threads that run seeds. It starts one for each request that finds none idle. */
 export class Pool {
   readonly #options: SimulationOptions;
@@ -38,6 +50,7 @@ export class Pool {
     this.#options = options;
     this.#watchdogMs = watchdogMs;
     enableFeatures();
+    collectLessOften();
   }
 
   /** Starts so many threads. @throws ToolError if the simulation cannot run */

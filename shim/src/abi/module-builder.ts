@@ -1,4 +1,5 @@
 /** Assembles the small modules that the shim puts between a program and its host. */
+import { generatedModule } from './generated-modules.ts';
 import { encodeSection, name, op, section, unsigned, valueType, vector } from './wasm-encoder.ts';
 
 /** A function type. */
@@ -98,7 +99,8 @@ export class ModuleBuilder {
   }
 
   compile(): WebAssembly.Module {
-    return new WebAssembly.Module(this.encode());
+    const bytes = this.encode();
+    return generatedModule(bytes.join(), () => bytes);
   }
 
   #import(field: string, description: readonly number[]): void {
