@@ -93,7 +93,9 @@ export class Site {
       const failures = await page.evaluate(async (module) => {
         const map = document.createElement('script');
         map.type = 'importmap';
-        map.text = JSON.stringify({ imports: { backtab: '/watched.js' } });
+        map.text = JSON.stringify({
+          imports: { backtab: '/watched.js', 'backtab/sim': '/package/sim.js' },
+        });
         document.head.append(map);
         const url = URL.createObjectURL(new Blob([module], { type: 'text/javascript' }));
         await import(url);

@@ -37,6 +37,37 @@ test('a killed server closes its sockets, refuses connections, and keeps what it
     assert.equal(await increment(await connected(world), 2), 2);
   }));
 
+test('reads return what they ask for, however it was split', () =>
+  check(async (world) => {
+    const listener = await new world.TCPServerSocket('0.0.0.0', { localPort: 9 }).opened;
+    const connection = await world.connect('workload', 9);
+    const accepted = await (await listener.readable.getReader().read()).value?.opened;
+    const writer = accepted?.writable.getWriter() ?? assert.fail();
+    void (async () => {
+      for (const text of ['o', 'ne\r', '\ntwo\n\nab', 'cde', 'f']) {
+        await writer.write(new TextEncoder().encode(text));
+        await world.sleep(1);
+      }
+      await writer.close();
+    })();
+    for (const line of ['one', 'two', '']) assert.equal(await connection.readLine(), line);
+    assert.deepEqual(await connection.read(3), new TextEncoder().encode('abc'));
+    for (const rest of ['de', 'f', '']) {
+      assert.deepEqual(await connection.read(), new TextEncoder().encode(rest));
+    }
+    await assert.rejects(connection.read(-1), TypeError);
+  }));
+
+test('healing ends the delays of messages in flight', () =>
+  check(async (world) => {
+    const connection = await connected(world);
+    world.faults.delay('server', 'workload', 40_000);
+    const answer = increment(connection, 1);
+    await world.sleep(100);
+    world.faults.heal();
+    assert.equal(await world.within(10, answer), 1);
+  }));
+
 test('a power loss is silent until the server is back', () =>
   check(async (world) => {
     const connection = await connected(world);

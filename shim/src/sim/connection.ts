@@ -13,8 +13,11 @@ const NEWLINE = 10;
 export interface SimConnection {
   /** Sends text as UTF-8, or bytes. */
   write(data: string | Uint8Array): Promise<void>;
-  /** Reads exactly so many bytes. The end of the stream before that is `ECONNRESET`. */
-  read(length: number): Promise<Uint8Array>;
+  /**
+   * Reads exactly so many bytes; the end of the stream before that is `ECONNRESET`. Without a length, it
+   * waits for any bytes, and resolves to none at the end of the stream.
+   */
+  read(length?: number): Promise<Uint8Array>;
   /** Reads a line of UTF-8, and returns it without its `\n` or `\r\n`. */
   readLine(): Promise<string>;
   /** Closes the connection. What was written still arrives. */
@@ -26,7 +29,9 @@ export class BufferedConnection implements SimConnection {
   readonly #socket: ConnectedSocket;
   readonly #clock: Clock;
   readonly #timeoutMs: number | undefined;
-  #buffer = new Uint8Array(0);
+  /** What has been received and not read. */
+  #pieces: Uint8Array[] = [];
+  #size = 0;
 
   constructor(socket: ConnectedSocket, clock: Clock, timeoutMs: number | undefined) {
     this.#socket = socket;
@@ -45,31 +50,56 @@ export class BufferedConnection implements SimConnection {
     }
   }
 
-  async read(length: number): Promise<Uint8Array> {
-    while (this.#buffer.length < length) await this.#receive();
-    const bytes = this.#buffer.slice(0, length);
-    this.#buffer = this.#buffer.subarray(length);
-    return bytes;
+  async read(length?: number): Promise<Uint8Array> {
+    if (length === undefined) {
+      if (this.#size === 0) await this.#receive();
+      return this.#take(this.#size);
+    }
+    if (!Number.isSafeInteger(length) || length < 0) {
+      throw new TypeError(`read takes a number of bytes, and ${length} is none`);
+    }
+    while (this.#size < length) await this.#receiveMore();
+    return this.#take(length);
   }
 
   async readLine(): Promise<string> {
-    while (!this.#buffer.includes(NEWLINE)) await this.#receive();
-    const line = await this.read(this.#buffer.indexOf(NEWLINE) + 1);
-    return new TextDecoder().decode(line).replace(/\r?\n$/, '');
+    let length = 0;
+    for (let index = 0, end = 0; end === 0; index++) {
+      if (index === this.#pieces.length) await this.#receiveMore();
+      const piece = this.#pieces[index] ?? new Uint8Array(0);
+      end = piece.indexOf(NEWLINE) + 1;
+      length += end || piece.length;
+    }
+    return new TextDecoder().decode(this.#take(length)).replace(/\r?\n$/, '');
   }
 
   close(): void {
     this.#socket.close();
   }
 
-  async #receive(): Promise<void> {
+  #take(length: number): Uint8Array {
+    const pieces = this.#pieces;
+    const all = pieces.length > 1 ? concatenate(pieces) : (pieces[0] ?? new Uint8Array(0));
+    this.#pieces = length < all.length ? [all.subarray(length)] : [];
+    this.#size -= length;
+    return all.slice(0, length);
+  }
+
+  async #receiveMore(): Promise<void> {
+    if (await this.#receive()) return;
+    throw new NetError('ECONNRESET', 'the peer has closed the connection');
+  }
+
+  /** Resolves to false at the end of the stream. */
+  async #receive(): Promise<boolean> {
     const { connection } = this.#socket;
     await this.#until(connection.readable);
     const count = connection.available();
-    if (count === -1) throw new NetError('ECONNRESET', 'the peer has closed the connection');
+    if (count === -1) return false;
     const bytes = new Uint8Array(count);
-    connection.receive(bytes);
-    this.#buffer = concatenate([this.#buffer, bytes]);
+    this.#size += connection.receive(bytes);
+    this.#pieces.push(bytes);
+    return true;
   }
 
   async #until(readiness: Readiness): Promise<void> {

@@ -15,6 +15,12 @@ const FOLLOW_UP_EVENTS = 24;
 /** The most follow-ups in one run. */
 const MOST_FOLLOW_UPS = 8;
 
+/** Kinds with at least this {@link FaultKind.most} come in bursts, such as at all copies of a broadcast. */
+const BURSTY_MOST = 8;
+
+/** The most faults that bursts add to one run. */
+const MOST_IN_BURSTS = 64;
+
 /** The events of one kind on one node in a whole run. */
 export interface EventCount extends FaultKind {
   readonly node: string;
@@ -74,7 +80,9 @@ export class FaultSchedule {
   /** The counts of the families that are on, by kind. */
   readonly #kinds: readonly (readonly EventCount[])[] = [];
   readonly #followUpChance: number = 0;
+  readonly #burstChance: number = 0;
   #followUps = 0;
+  #inBursts = 0;
 
   constructor(owner: ScheduleOwner, source: FaultSource) {
     this.#owner = owner;
@@ -87,6 +95,7 @@ export class FaultSchedule {
     const usable = source.census.filter(({ family }) => owner.has(family));
     this.#kinds = [...Map.groupBy(usable, ({ kind }) => kind).values()];
     this.#followUpChance = this.#random.pick([0, 0.3, 0.6]);
+    this.#burstChance = this.#random.pick([0, 0.4, 0.7]);
     if (this.#kinds.length > 0) this.#plan();
   }
 
@@ -103,10 +112,14 @@ export class FaultSchedule {
   }
 
   /** @internal */
-  inject({ node, kind: { family, kind, event }, count, isSteered }: Point): Injection | undefined {
+  inject({ node, kind: faultKind, count, due, isSteered }: Point): Injection | undefined {
+    const { family, kind, event, most = USUAL_MOST } = faultKind;
     const owner = this.#owner;
     if (owner.isHealed || !owner.has(family)) return undefined;
     if (!isSteered && this.#random.chance(this.#followUpChance)) this.#followUp(node);
+    const isBurst = most >= BURSTY_MOST && this.#random.chance(this.#burstChance);
+    if (isBurst && this.#inBursts++ < MOST_IN_BURSTS)
+      due.add(count + this.#random.pick([1, 1, 2, 3]));
     return {
       random: new Random(owner.seed, 'fault', node, kind, event, count),
       describe: owner.injected({ node, kind, event, index: count }),
@@ -139,7 +152,7 @@ export class FaultSchedule {
 
   /** Plans a fault soon after another one, such as a crash during recovery. */
   #followUp(node: string): void {
-    if (this.#followUps++ >= MOST_FOLLOW_UPS) return;
+    if (this.#kinds.length === 0 || this.#followUps++ >= MOST_FOLLOW_UPS) return;
     const random = this.#random;
     const counts = random.pick(this.#kinds);
     const here = counts.filter((each) => each.node === node);

@@ -109,6 +109,7 @@ export class Machine implements SimNode {
         this.#upsetClock(this.#jumps.next(), 'jumps');
         return Math.floor(run.epochMs + run.now() + this.#clockErrorMs);
       },
+      ontimer: run.isPilot ? (ms) => run.timeouts.note(ms) : undefined,
       entropy: this.random('entropy'),
       timers: this.random('timers'),
       locks: () => run.network.directory.holder(),

@@ -17,8 +17,11 @@ import type { ThreadStack } from './result.ts';
 import type { Run } from './run.ts';
 import type { NodeSetup } from './setup.ts';
 
-/** The range of the time for which a node is down after each kind of crash, in milliseconds. */
-const downtimeMs = { kill: [1, 10_000], power: [50, 20_000] } as const;
+/** The least time for which a node is down after each kind of crash, in milliseconds. */
+const leastDowntimeMs = { kill: 1, power: 50 } as const;
+
+/** Workloads start this much later than the others, as a test starts after its servers, in milliseconds. */
+const WORKLOAD_DELAY_MS = 10;
 
 /** A server that aborts this soon after an I/O error has reacted to it, in milliseconds. */
 const ABORT_AFTER_ERROR_MS = 1000;
@@ -34,7 +37,7 @@ const SIGABRT = 6;
 const noInput: InputSource = { ...alwaysReady, take: () => undefined };
 
 /** The two kinds of crash. */
-export type Crash = keyof typeof downtimeMs;
+export type Crash = keyof typeof leastDowntimeMs;
 
 /** What a node holds from one start to the next. */
 interface Current {
@@ -91,8 +94,8 @@ export class ProgramNode extends Machine {
     for (const endpoint of this.#setup.waitFor) {
       await waitForListener(network, { ...endpoint, domain, clock, locks: net.directory.holder() });
     }
-    // Nodes start in any order.
-    clock.after(this.random('boot').fraction(), start);
+    // Among themselves, servers and workloads start in any order.
+    clock.after((this.isWorkload ? WORKLOAD_DELAY_MS : 0) + this.random('boot').fraction(), start);
   }
 
   override crashPoint(event: string): boolean {
@@ -106,8 +109,9 @@ export class ProgramNode extends Machine {
     const fault = power ?? kill;
     if (fault === undefined) return false;
     const kind = fault === power ? 'power' : 'kill';
-    const [least, most] = downtimeMs[kind];
-    const ms = fault.random.scale(least, most);
+    // A quick restart meets the messages that were meant for the last life.
+    const least = leastDowntimeMs[kind];
+    const ms = fault.random.chance(0.3) ? least : this.run.faultTimes.pick(fault.random, least);
     const what = kind === 'kill' ? 'killed' : 'power loss';
     const text = `${what}, and restarted after ${formatDuration(ms)}`;
     const describe = (losses: readonly string[]): void =>
@@ -157,7 +161,8 @@ export class ProgramNode extends Machine {
   stacks(): ThreadStack[] {
     return (this.#current?.stacks ?? []).flatMap(({ error, thread }) => {
       const frames = this.stackOf(error);
-      return frames === '' ? [] : { node: this.name, ...(thread && { thread }), frames };
+      if (frames === '' || thread === 'the kernel') return [];
+      return { node: this.name, ...(thread && { thread }), frames };
     });
   }
 
@@ -292,7 +297,7 @@ export class ProgramNode extends Machine {
     const isAbort = signal === SIGABRT && sinceError < ABORT_AFTER_ERROR_MS;
     if (!this.run.endsWith(this) && sinceError < Infinity && (status !== undefined || isAbort)) {
       // As a supervisor does with a server that gives up on a failing disk.
-      const ms = this.random('supervisor').scale(...downtimeMs.kill);
+      const ms = this.run.faultTimes.pick(this.random('supervisor'), leastDowntimeMs.kill);
       this.run.healAfter(ms, this.#hold());
     } else if (status !== undefined) {
       const cause = signal === undefined ? '' : ` (signal ${signal})`;

@@ -94,6 +94,7 @@ const ownOptions = ['program', 'unpack', 'files', 'workload', 'waitFor'];
  */
 export function describeNode(node: SimNodeOptions, index: number): NodeDescription {
   const value = new JsonValue(node, ['nodes', index]);
+  if (node instanceof Promise) throw value.error('this is a promise; await it');
   const given = new Map(value.entries().filter(([, { raw }]) => raw !== undefined));
   const refuse = (what: string, why: string): never => {
     const name = node.name ?? `node-${index + 1}`;

@@ -9,6 +9,8 @@ const MOST_FAULTS = 40;
 /** The lines of output that a report shows, of the node that failed and of each other one. */
 const outputLines = { failed: 12, other: 4 };
 
+const SOURCE_LINE = /:\d+(, inlined)?\)$/m;
+
 /** A count with its noun. @internal */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
@@ -64,10 +66,12 @@ function faultLines(faults: readonly Fault[]): string[] {
 /** Threads with the same stack share a section. */
 function stackSections({ stacks }: Failure): string[] {
   const groups = Map.groupBy(stacks, ({ node, frames }) => `${node}\n${frames}`);
-  return [...groups.values()].map((group) => {
+  const sections = [...groups.values()].map((group) => {
     const threads = group.map(({ thread }) => thread ?? 'the main thread').join(', ');
     return `Stack of ${threads} on ${group[0]?.node}:\n${group[0]?.frames}`;
   });
+  const hasNoLines = stacks.length > 0 && !stacks.some(({ frames }) => SOURCE_LINE.test(frames));
+  return hasNoLines ? [...sections, 'For source lines, compile and link with -g.'] : sections;
 }
 
 function outputSections({ output, node }: Failure): string[] {

@@ -5,6 +5,7 @@ import type { Trace } from '../wasi/trace.ts';
 import { formatDuration } from './duration.ts';
 import { realHost } from './engine.ts';
 import { FaultSchedule, type FaultSource, type ScheduleOwner } from './fault-schedule.ts';
+import { FaultTimes, Timeouts } from './fault-times.ts';
 import { Hash } from './hash.ts';
 import { Loop } from './loop.ts';
 import { Machine } from './machine.ts';
@@ -17,7 +18,7 @@ import { Random } from './random.ts';
 import type { Failure, Fault, FaultPlace, RunResult, SimEvent } from './result.ts';
 import { FIRST_DAY_MS, WORKLOAD_NODE, type Setup } from './setup.ts';
 import { splitTrap } from './stacks.ts';
-import { runWorkload } from './workload.ts';
+import { startWorkload, type RunningWorkload } from './workload.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -75,6 +76,8 @@ export class Run implements SimRun, ScheduleOwner {
   /** The true time at the start, in milliseconds since 1970. */
   readonly epochMs: number;
   readonly schedule: FaultSchedule;
+  readonly timeouts: Timeouts;
+  readonly faultTimes: FaultTimes;
   readonly network: SimNetwork;
   readonly lines = new OutputLines();
   readonly nodes: readonly ProgramNode[];
@@ -92,6 +95,7 @@ export class Run implements SimRun, ScheduleOwner {
   readonly #cures = new Set<() => void>();
   /** The nodes whose exit ends the run. */
   readonly #awaited: readonly ProgramNode[];
+  #workload: RunningWorkload | undefined;
   #isWorkloadPending: boolean;
   #limitMs: number;
   /** When a program last read its clock, or something was recorded. */
@@ -121,6 +125,8 @@ export class Run implements SimRun, ScheduleOwner {
     };
     this.epochMs = FIRST_DAY_MS + DAY_MS + this.random('epoch').below(DAY_MS);
     this.schedule = new FaultSchedule(this, context.faults);
+    this.timeouts = this.learned('timeouts', () => new Timeouts());
+    this.faultTimes = new FaultTimes(seed, this.timeouts);
     this.network = new SimNetwork(setup.network);
     this.nodes = setup.nodes.map((node) => new ProgramNode(this, node));
     for (const node of this.nodes) this.network.add(node);
@@ -237,6 +243,7 @@ export class Run implements SimRun, ScheduleOwner {
   heal(): void {
     this.isHealed = true;
     for (const cure of [...this.#cures]) cure();
+    this.network.hurry();
   }
 
   /** Gives the run more time. */
@@ -288,7 +295,8 @@ export class Run implements SimRun, ScheduleOwner {
     while (this.nodes.some((node) => node.number === number)) number--;
     const machine = new Machine(this, WORKLOAD_NODE, number, true);
     this.network.add(machine);
-    void runWorkload(machine, workload).then(() => {
+    this.#workload = startWorkload(machine, workload);
+    void this.#workload.ended.then(() => {
       this.#isWorkloadPending = false;
       this.nodeExited();
     });
@@ -400,6 +408,7 @@ export class Run implements SimRun, ScheduleOwner {
 
   /** Unwinds all stacks, without which the engine would keep the programs' memories. */
   async #stopNodes(): Promise<void> {
+    this.#workload?.stop();
     const state = { isStopped: false };
     void Promise.all(this.nodes.map((node) => node.stop())).then(() => (state.isStopped = true));
     await this.loop.run(() => !state.isStopped);

@@ -79,6 +79,9 @@ export async function createSetup(options: SimulationOptions): Promise<Setup> {
   if (timeLimitMs !== undefined && !(timeLimitMs > 0 && Number.isFinite(timeLimitMs))) {
     throw new JsonValue(timeLimitMs, ['timeLimitMs']).wrong('a positive number');
   }
+  if (workload !== undefined && typeof workload !== 'function') {
+    throw new JsonValue(workload, ['workload']).wrong('a function');
+  }
   if (!(nodes instanceof Array) || (nodes.length === 0 && workload === undefined)) {
     throw new JsonValue(nodes, ['nodes']).wrong('at least one node');
   }

@@ -28,6 +28,8 @@ export interface HostParts {
   readonly instantiate: Host['instantiate'];
   /** Called before each task. */
   readonly onstep?: () => void;
+  /** Called with the delay of each timer. */
+  readonly ontimer?: ((ms: number) => void) | undefined;
   readonly onstackend?: NonNullable<Host['onstackend']>;
 }
 
@@ -62,6 +64,7 @@ export class VirtualHost implements Host {
 
   after(ms: number, callback: () => void): Cancel {
     const delay = ms > 0 ? Math.min(ms, LONGEST_TIMEOUT_MS) : 0;
+    this.#parts.ontimer?.(delay);
     const task = this.#schedule(delay + this.#parts.timers.fraction() * TIMER_SLACK_MS, callback);
     return () => {
       task.run = undefined;

@@ -59,23 +59,36 @@ export interface World extends SocketConstructors {
   reachable(message: string): void;
 }
 
-/** Runs a workload on its machine. Resolves at its end, also if it has failed the run. */
-export async function runWorkload(
+/** A workload that has started. */
+export interface RunningWorkload {
+  /** Resolves at its end, also if it has failed the run. */
+  readonly ended: Promise<void>;
+  /** Leaves all that it waits for pending for ever. */
+  stop(): void;
+}
+
+/** Starts a workload on its machine. */
+export function startWorkload(
   machine: Machine,
   workload: (world: World) => Promise<void>,
-): Promise<void> {
+): RunningWorkload {
   const { run } = machine;
   const host = machine.createHost();
+  const stop = (): void => {
+    // The stack is left as it is: closing it would reject what the workload no longer waits for.
+    host.close();
+    run.network.powerOff(machine);
+  };
   machine.record('start', 'start');
-  try {
-    await workload(createWorld(machine, host, await machine.joinNetwork(host)));
-    machine.record('exit', 'status 0');
-  } catch (error) {
-    run.fail(machine, describeError(error));
-  }
-  // The stack is left as it is: closing it would reject what the workload no longer waits for.
-  host.close();
-  run.network.powerOff(machine);
+  const ended = machine
+    .joinNetwork(host)
+    .then((stack) => workload(createWorld(machine, host, stack)))
+    .then(
+      () => machine.record('exit', 'status 0'),
+      (error: unknown) => run.fail(machine, describeError(error)),
+    )
+    .then(stop);
+  return { ended, stop };
 }
 
 function createWorld(machine: Machine, host: Host, stack: Stack): World {

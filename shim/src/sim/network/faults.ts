@@ -5,22 +5,22 @@ import type { FaultPoint, Injection } from '../model.ts';
 import type { Random } from '../random.ts';
 import type { Link } from './link.ts';
 
-/**
- * The longest delay or partition, in milliseconds. It is below the minute after which the stack gives a
- * connection up, because Linux would retransmit for much longer.
- */
-const LONGEST_FAULT_MS = 20_000;
+/** The most that congestion adds at random to a message's latency, in milliseconds. */
+const LONGEST_JITTER_MS = 1000;
 
-/** The smallest segment that TCP over IPv4 uses, in bytes. A write is split at a multiple of it. */
-const SMALLEST_SEGMENT = 536;
+/** A part of a segment. */
+export interface Piece {
+  /** The offset in the segment at which it ends. */
+  readonly end: number;
+  readonly delayMs: number;
+}
 
 /** What happens to one segment of a connection. */
 export interface SegmentFate {
-  readonly delayMs: number;
-  /** How many bytes arrive without the delay. */
-  readonly prompt: number;
-  /** Whether the connection is reset instead of the segment, or right behind it. */
-  readonly reset: 'before' | 'after' | undefined;
+  /** What arrives, in order. */
+  readonly pieces: readonly Piece[];
+  /** Whether the connection is reset behind that. */
+  readonly isReset: boolean;
 }
 
 /** The links between machines. */
@@ -35,6 +35,7 @@ export class SenderFaults {
   readonly #partition: FaultPoint;
   readonly #congestion: FaultPoint;
   readonly #delay: FaultPoint;
+  readonly #split: FaultPoint;
   readonly #reset: FaultPoint;
   readonly #loss: FaultPoint;
   readonly #duplicate: FaultPoint;
@@ -47,6 +48,7 @@ export class SenderFaults {
     this.#partition = point('partition', 'message', 2);
     this.#congestion = point('congestion', 'message', 1);
     this.#delay = point('delay', 'segment', 8);
+    this.#split = point('split', 'segment', 8);
     this.#reset = point('reset', 'segment', 3);
     this.#loss = point('loss', 'datagram', 32);
     this.#duplicate = point('duplicate', 'datagram', 32);
@@ -56,7 +58,7 @@ export class SenderFaults {
   /** Counts a handshake, a segment or a datagram, before it leaves. */
   message(link: Link): void {
     const partition = this.#partition.next();
-    if (partition) this.#split(partition, link);
+    if (partition) this.#cut(partition, link);
     const congestion = this.#congestion.next();
     if (congestion) this.#congest(congestion, link);
   }
@@ -64,24 +66,33 @@ export class SenderFaults {
   /** Decides about a segment of so many bytes. */
   segment({ to }: Link, length: number): SegmentFate {
     const [delay, reset] = [this.#delay.next(), this.#reset.next()];
-    let [delayMs, prompt] = [0, 0];
-    if (delay) {
-      delayMs = delay.random.scale(1, LONGEST_FAULT_MS);
-      prompt = delay.random.below(Math.ceil(length / SMALLEST_SEGMENT)) * SMALLEST_SEGMENT;
-      const what =
-        prompt === 0 ? `${length} bytes` : `the last ${length - prompt} of ${length} bytes`;
-      delay.describe(`${what} to ${to.name} are delayed by ${formatDuration(delayMs)}`);
-    }
-    const moment = reset?.random.pick(['before', 'after'] as const);
-    reset?.describe(`the connection to ${to.name} is reset ${moment} ${length} bytes arrive`);
-    return { delayMs, prompt, reset: moment };
+    const delayMs = delay ? to.run.faultTimes.pick(delay.random, 1) : 0;
+    delay?.describe(`${length} bytes to ${to.name} are delayed by ${formatDuration(delayMs)}`);
+    const end = reset?.random.pick([0, 0, length, length, reset.random.below(length)]) ?? length;
+    reset?.describe(`the connection to ${to.name} is reset after ${end} of ${length} bytes`);
+    const isReset = reset !== undefined;
+    const split = end > 1 ? this.#split.next() : undefined;
+    if (split === undefined) return { pieces: end > 0 ? [{ end, delayMs }] : [], isReset };
+    const { random } = split;
+    // Headers and line ends are near the edges.
+    const edge = Math.floor(random.scale(1, end));
+    const at = random.pick([edge, end - edge, 1 + random.below(end - 1)]);
+    const gapMs = random.chance(0.7) ? random.scale(1, 10) : to.run.faultTimes.pick(random, 1);
+    split.describe(
+      `${at} of ${end} bytes to ${to.name} arrive ${formatDuration(gapMs)} before the rest`,
+    );
+    const rest = { end, delayMs: delayMs + gapMs };
+    return { pieces: [{ end: at, delayMs }, rest], isReset };
   }
 
   /** Decides about a datagram. Returns the delay of each copy that arrives. */
   datagram({ to }: Link): number[] {
     const [loss, twin, late] = [this.#loss.next(), this.#duplicate.next(), this.#reorder.next()];
     const delayOf = (fault: Injection, what: string): number => {
-      const ms = fault.random.scale(0.5, LONGEST_FAULT_MS / 2);
+      const { random } = fault;
+      // A copy close behind its original falls into the same round of a protocol.
+      const isClose = random.chance(fault === twin ? 0.4 : 0.15);
+      const ms = isClose ? random.scale(0.01, 2) : to.run.faultTimes.pick(random, 0.5);
       fault.describe(`a datagram to ${to.name} ${what} ${formatDuration(ms)} later`);
       return ms;
     };
@@ -90,11 +101,11 @@ export class SenderFaults {
     return [...(loss ? [] : [first]), ...(twin ? [delayOf(twin, 'is repeated')] : [])];
   }
 
-  #split(fault: Injection, { from, to }: Link): void {
+  #cut(fault: Injection, { from, to }: Link): void {
     const { random } = fault;
     const [near, far] = sidesOf(random, this.#topology.machines, from, to);
     const way = random.pick(['both', 'both', 'out', 'in'] as const);
-    const ms = random.scale(random.pick([5, 200]), LONGEST_FAULT_MS);
+    const ms = from.run.faultTimes.pick(random, random.pick([5, 200]));
     const [senders, receivers] = way === 'in' ? [far, near] : [near, far];
     const names = (side: readonly Machine[]): string => side.map(({ name }) => name).join(', ');
     const what =
@@ -107,12 +118,24 @@ export class SenderFaults {
 
   #congest(fault: Injection, link: Link): void {
     const { random } = fault;
-    const jitterMs = random.scale(1, 1000);
+    const { run } = link.from;
+    const jitterMs = random.scale(1, LONGEST_JITTER_MS);
     const delayMs = random.chance(0.5) ? 0 : jitterMs;
-    const ms = random.scale(50, LONGEST_FAULT_MS);
+    const ms = run.faultTimes.pick(random, 50);
+    const { machines } = this.#topology;
+    const [what, senders, receivers] = random.pick([
+      [`messages to ${link.to.name}`, [link.from], [link.to]],
+      ['its messages', [link.from], machines],
+      ['the messages of all nodes', machines, machines],
+    ] as const);
     const range = `${formatDuration(delayMs)} to ${formatDuration(delayMs + jitterMs)}`;
-    fault.describe(`messages to ${link.to.name} take ${range} longer for ${formatDuration(ms)}`);
-    link.from.run.healAfter(ms, link.congest({ delayMs, jitterMs }));
+    fault.describe(`${what} take ${range} longer for ${formatDuration(ms)}`);
+    const ends = senders.flatMap((from) =>
+      receivers.map((to) => this.#topology.link(from, to).congest({ delayMs, jitterMs })),
+    );
+    run.healAfter(ms, () => {
+      for (const end of ends) end();
+    });
   }
 }
 

@@ -14,7 +14,7 @@ import {
 import type { Machine } from '../machine.ts';
 import { SimDirectory } from './directory.ts';
 import { SenderFaults, type Topology } from './faults.ts';
-import { Link, type Flow } from './link.ts';
+import { Flow, Link } from './link.ts';
 
 /** The longest time after a reboot until an idle peer learns that its connection is gone, in milliseconds. */
 const LONGEST_HALF_OPEN_MS = 30_000;
@@ -34,8 +34,7 @@ interface Port {
 }
 
 /** One end of a TCP connection. */
-class End implements Flow {
-  lastDue = 0;
+class End extends Flow {
   readonly port: Port;
   readonly side: Side;
   readonly channel: string;
@@ -48,6 +47,7 @@ class End implements Flow {
   hasEnded = false;
 
   constructor(port: Port, side: Side, channel: string, label: string) {
+    super();
     this.port = port;
     this.side = side;
     this.channel = channel;
@@ -132,6 +132,13 @@ export class SimNetwork implements Topology {
     }
   }
 
+  /** Ends the delays of all frames in flight. */
+  hurry(): void {
+    for (const machine of this.machines) {
+      for (const link of this.#portOf(machine).links.values()) link.hurry();
+    }
+  }
+
   #endsAt(port: Port): End[] {
     return [...port.channels.keys()].flatMap((name) => this.#endAt(port, name) ?? []);
   }
@@ -211,17 +218,15 @@ export class SimNetwork implements Topology {
     const link = this.link(sender, receiver);
     sender.record('message', `${end.label}: ${payload.length} bytes`, payload, receiver.name);
     end.port.faults.message(link);
-    const { delayMs, prompt, reset } = end.port.faults.segment(link, payload.length);
-    const part = (start: number, stop: number): ArrayBuffer => {
-      const made = dataFrame(end.side, offset + start, stop - start);
-      made.payload.set(payload.subarray(start, stop));
-      return made.frame;
-    };
-    if (reset !== 'before') {
-      if (prompt > 0) this.#carry(end, part(0, prompt));
-      this.#carry(end, prompt > 0 ? part(prompt, payload.length) : frame, delayMs);
+    const { pieces, isReset } = end.port.faults.segment(link, payload.length);
+    let start = 0;
+    for (const { end: stop, delayMs } of pieces) {
+      const piece = dataFrame(end.side, offset + start, stop - start);
+      piece.payload.set(payload.subarray(start, stop));
+      this.#carry(end, piece.frame, delayMs);
+      start = stop;
     }
-    if (reset !== undefined) this.#break(end);
+    if (isReset) this.#break(end);
     sender.crashPoint?.('send');
   }
 
