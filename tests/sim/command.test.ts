@@ -57,7 +57,7 @@ test('a failure has status 1, and both commands of its report replay it', async 
     '--jobs',
     '3',
   );
-  assert.equal(found.status, 1);
+  assert.equal(found.status, 1, found.err);
   const [, seed] = /^Seed (\d+) failed at .*: client exited with status 1$/m.exec(found.out) ?? [];
   assert.match(found.out, /server {2}killed, and restarted after/);
   assert.match(found.out, /at Require \(\S*simulated\.cc:\d+/);

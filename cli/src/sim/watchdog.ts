@@ -16,14 +16,14 @@ export function watch(
   limitMs: number,
   fail: (error: unknown) => void,
 ): () => void {
-  // A worker that has not begun its first run is still compiling.
   let last = { beat: 0, cpuMs: Infinity };
   let isOver = false;
   const check = async (): Promise<void> => {
-    const cpuMs = await cpuTime(worker);
+    // Until its run begins, a worker is compiling, or is not even there to be asked.
+    const cpuMs = Atomics.load(heartbeat, 0) === 0 ? 0 : await cpuTime(worker);
     const beat = Atomics.load(heartbeat, 0);
     if (isOver) return;
-    if (beat !== last.beat) last = { beat, cpuMs };
+    if (beat !== last.beat && cpuMs > 0) last = { beat, cpuMs };
     if (cpuMs - last.cpuMs >= limitMs) await interrupt(worker);
     else timer.refresh();
   };
