@@ -16,7 +16,13 @@ const ledger = (variant: string): SimNodeOptions[] => alone('ledger', variant);
 const lease = (variant: string): SimNodeOptions[] => alone('lease', variant);
 
 const bugs: [typeof ledger, string, FaultFamily, fewest: RegExp, output: string][] = [
-  [counting, 'repeats', 'network', /^(reset|delay|partition|congestion)$/, 'the count is wrong'],
+  [
+    counting,
+    'repeats',
+    'network',
+    /^(reset|delay|split|partition|congestion)$/,
+    'the count is wrong',
+  ],
   [counting, 'forgets', 'kill', /^kill$/, 'the count is wrong'],
   [
     datagrams,
@@ -26,7 +32,7 @@ const bugs: [typeof ledger, string, FaultFamily, fewest: RegExp, output: string]
     'an old datagram was taken',
   ],
   [ledger, 'hasty', 'kill', /^kill kill$/, 'money was lost'],
-  [lease, 'wall', 'clock', /^clock-jump$/, 'the lease was used after its end'],
+  [lease, 'wall', 'clock', /^clock-(jump|skew)$/, 'the lease was used after its end'],
 ];
 
 for (const [nodes, variant, family, fewest, output] of bugs) {
