@@ -1,1 +1,5 @@
-module.exports = { globalSetup: './global-setup.js', setupFilesAfterEnv: ['./fresh-database.js'] };
+module.exports = {
+  globalSetup: './global-setup.js',
+  setupFiles: ['./start.js'],
+  setupFilesAfterEnv: ['./hooks.js'],
+};

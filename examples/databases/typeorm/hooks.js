@@ -1,0 +1,2 @@
+beforeEach(() => server.restore('migrated.snapshot'));
+afterAll(() => server.stop());
