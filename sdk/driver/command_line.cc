@@ -65,6 +65,14 @@ constexpr std::array<std::string_view, 9> kMeaningless = {
     "-static-libstdc++", "-shared-libgcc", "-nopie",
 };
 
+// Options of gcc that only tune its output or harden it for x86. clang would refuse them.
+constexpr std::array<std::string_view, 10> kGccTuning = {
+    "-march=native",    "-fanalyzer",        "-fcf-protection",
+    "-fconserve-stack", "-fipa-pta",         "-fno-crossjumping",
+    "-fno-tree-pre",    "-fno-var-tracking", "-fno-var-tracking-assignments",
+    "-fvar-tracking",
+};
+
 // Libraries of native toolchains whose contents are in the C and C++ library or in clang here.
 constexpr std::array<std::string_view, 8> kBuiltInLibraries = {
     "gcc", "gcc_s", "gcc_eh", "atomic", "stdc++", "supc++", "nsl", "c++abi",
@@ -217,6 +225,7 @@ class Parser {
     if (argument == "-shared" || argument == "--shared") return MakeShared();
     ParseMode(argument);
     if (Contains(kMeaningless, argument) || argument.starts_with("-fuse-ld=")) return;
+    if (Contains(kGccTuning, argument) || argument.starts_with("-fcf-protection=")) return;
     // clang would take it for shared memory. Any program may have threads.
     if (argument == "-pthread" || argument == "-pthreads") return Keep("-D_REENTRANT");
     Keep(argument);

@@ -133,6 +133,11 @@ TEST(ParseCommandLine, LeavesSharedObjectsToTheLinkStep) {
   EXPECT_EQ(Parse({"-dynamiclib", "x.o"}).action, Action::kRefuse);
 }
 
+TEST(ParseCommandLine, DropsTuningOptionsOfGcc) {
+  EXPECT_EQ(Parse({"-march=native", "-fcf-protection=full", "x.o", "-fipa-pta"}).arguments,
+            Arguments({"x.o"}));
+}
+
 TEST(ParseCommandLine, DropsWhatConcernsOnlyDynamicLoading) {
   EXPECT_EQ(Parse({"-Wl,--version-script,v.map", "-fuse-ld=gold", "-rdynamic", "-pie", "x.o",
                    "-static-libgcc"})

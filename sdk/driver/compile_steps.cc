@@ -5,6 +5,7 @@
 #include <optional>
 #include <string_view>
 
+#include "common_symbols.h"
 #include "ir_text.h"
 #include "large_functions.h"
 #include "single_entry_loops.h"
@@ -106,7 +107,8 @@ int CompileLargeFunctions(const Job& job, const std::string& directory, const Jo
 bool MayNeedSteps(const std::vector<std::string>& arguments, const PassSwitches& switches) {
   return switches.unprototyped_calls || MayHaveLargeFunctions(arguments) ||
          std::ranges::any_of(arguments, [&](const std::string& argument) {
-           return argument.ends_with(".c") && HasCallsToRecord(argument, switches);
+           return argument == "-fcommon" ||
+                  (argument.ends_with(".c") && HasCallsToRecord(argument, switches));
          });
 }
 
@@ -116,8 +118,9 @@ int RunInSteps(const Job& job, const PassSwitches& switches, const std::string& 
   const bool is_large = MayHaveLargeFunctions(job);
   const bool has_scanner = is_large && MayBeHugeScanner(ReadFile(job.back()).value_or(""));
   const bool has_calls = job[job.size() - 2] == "c" && HasCallsToRecord(job.back(), switches);
+  const bool has_common = job[job.size() - 2] != "ir" && std::ranges::count(job, "-fcommon") > 0;
   Job rest = job;
-  if (has_scanner || has_calls) {
+  if (has_scanner || has_calls || has_common) {
     const std::string path = directory + "/module.ll";
     Job front_end = WithOptions(WithOutput(job, path), {"-disable-llvm-passes"});
     *std::ranges::find(front_end, "-emit-obj") = "-emit-llvm";
@@ -125,6 +128,7 @@ int RunInSteps(const Job& job, const PassSwitches& switches, const std::string& 
     std::string module = ReadFile(path).value_or("");
     if (has_scanner) module = WithUnoptimizedScanners(module);
     if (has_calls) module = WithRecordedCalls(module, BaseName(job.back()));
+    if (has_common) module = WithoutCommonSymbols(module);
     if (!WriteFile(path, module)) return CannotWrite(path);
     rest = WithIrInput(job, path);
   }

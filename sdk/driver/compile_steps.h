@@ -1,6 +1,7 @@
 // Splits one of clang's jobs into steps, so that the driver can edit LLVM's IR between them. Few
 // sources need that:
 //
+//   common_symbols.h      C that is compiled with -fcommon
 //   large_functions.h     generated scanners and other very large functions
 //   unprototyped_calls.h  C that calls functions without a prototype, or defines variadic ones
 

@@ -4,6 +4,7 @@
 #define BACKTAB_SDK_DRIVER_IR_TEXT_H_
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -32,6 +33,25 @@ inline std::vector<std::string_view> SplitOperands(std::string_view text) {
     }
   }
   return parts;
+}
+
+inline std::string AsMetadataString(std::string_view text) {
+  constexpr std::string_view kDigits = "0123456789ABCDEF";
+  std::string result = "!\"";
+  for (const char character : text) {
+    const auto byte = static_cast<unsigned char>(character);
+    result += {'\\', kDigits[byte / 16], kDigits[byte % 16]};
+  }
+  return result + '"';
+}
+
+// The lines that add `bytes` to a custom section of the object. Each caller has its own `digit`.
+inline std::string CustomSectionInIr(std::string_view name, std::string_view bytes, int digit) {
+  if (bytes.empty()) return "";
+  // No module has this many nodes.
+  const std::string node = "!99999999" + std::to_string(digit);
+  return "!wasm.custom_sections = !{" + node + "}\n" + node + " = !{" + AsMetadataString(name) +
+         ", " + AsMetadataString(bytes) + "}\n";
 }
 
 }  // namespace backtab

@@ -38,16 +38,6 @@ std::string ParametersFor(const std::vector<std::string_view>& arguments) {
   return parameters;
 }
 
-std::string AsMetadataString(std::string_view text) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::string result = "!\"";
-  for (const char character : text) {
-    const auto byte = static_cast<unsigned char>(character);
-    result += {'\\', kDigits[byte / 16], kDigits[byte % 16]};
-  }
-  return result + '"';
-}
-
 }  // namespace
 
 bool MayDefineVariadicFunction(std::string_view source) {
@@ -90,10 +80,7 @@ std::string WithRecordedCalls(std::string_view module, std::string_view file) {
       result.append(before).append("@").append(name).append("(" + replaced + ")\n");
     }
   }
-  if (records.empty()) return result;
-  // No module has this many nodes.
-  return result + "!wasm.custom_sections = !{!999999999}\n!999999999 = !{" +
-         AsMetadataString(CallRecords::kSection) + ", " + AsMetadataString(records) + "}\n";
+  return result + CustomSectionInIr(CallRecords::kSection, records, 0);
 }
 
 }  // namespace backtab

@@ -30,6 +30,10 @@ std::string CallRecords::OfCall(std::string_view name, std::size_t arguments,
          std::string(TakeUntil(source, '\n')) + "\n";
 }
 
+std::string CallRecords::OfCommonSymbol(std::string_view name, std::size_t size) {
+  return "common " + std::string(name) + " " + std::to_string(size) + "\n";
+}
+
 CallRecords::CallRecords(std::string_view module) : ModuleReader(module) { ReadModule(); }
 
 void CallRecords::ReadSection(const Section& section) {
@@ -37,17 +41,28 @@ void CallRecords::ReadSection(const Section& section) {
   section_ = section;
   for (std::string_view text = module_.substr(position_, section.end - position_); !text.empty();) {
     std::string_view line = TakeUntil(text, '\n');
-    auto& records = TakeUntil(line, ' ') == "call" ? calls_ : variadic_;
-    Record& record = records[TakeUntil(line, ' ')];
+    const std::string_view kind = TakeUntil(line, ' ');
+    const std::string_view name = TakeUntil(line, ' ');
     const std::string_view digits = TakeUntil(line, ' ');
     std::size_t count = 0;
     std::from_chars(digits.data(), digits.data() + digits.size(), count);
+    if (kind == "common") {
+      if (count > common_.try_emplace(name, count).first->second) truncated_ = name;
+      continue;
+    }
+    Record& record = (kind == "call" ? calls_ : variadic_)[name];
     if (count > record.count) record = {count, line};
   }
 }
 
 std::string CallRecords::FindProblem(const Symbols& symbols,
                                      const std::vector<std::string>& libraries) const {
+  if (!truncated_.empty()) {
+    return "the variable " + std::string(truncated_) +
+           " has definitions of different sizes under -fcommon; link the file with the largest "
+           "first, "
+           "or declare the others extern";
+  }
   if (calls_.empty()) return "";
   for (const auto& [index, origin] : symbols.functions()) {
     const auto call = calls_.find(origin.symbol);

@@ -6,6 +6,10 @@
 //
 //   variadic NAME FIXED-PARAMETERS
 //   call NAME MOST-ARGUMENTS SOURCE
+//
+// The section also has the sizes of variables from -fcommon (driver/common_symbols.h):
+//
+//   common NAME BYTES
 
 #ifndef BACKTAB_SDK_REWRITE_CALL_RECORDS_H_
 #define BACKTAB_SDK_REWRITE_CALL_RECORDS_H_
@@ -28,11 +32,12 @@ class CallRecords : ModuleReader {
 
   static std::string OfVariadicFunction(std::string_view name, std::size_t parameters);
   static std::string OfCall(std::string_view name, std::size_t arguments, std::string_view source);
+  static std::string OfCommonSymbol(std::string_view name, std::size_t size);
 
   explicit CallRecords(std::string_view module);
 
-  // Describes a call that cannot work; empty if there is none. The C library, whose files are below
-  // `libraries`, has no records.
+  // Describes a call or a variable that cannot work; empty if there is none. The C library, whose
+  // files are below `libraries`, has no records.
   std::string FindProblem(const Symbols& symbols, const std::vector<std::string>& libraries) const;
   bool HasCallOf(std::string_view name) const { return calls_.contains(name); }
   std::string ModuleWithoutRecords() const;
@@ -46,7 +51,9 @@ class CallRecords : ModuleReader {
   void ReadSection(const Section& section) override;
 
   std::map<std::string_view, Record> variadic_;
-  std::map<std::string_view, Record> calls_;  // the one with the most arguments
+  std::map<std::string_view, Record> calls_;        // the one with the most arguments
+  std::map<std::string_view, std::size_t> common_;  // the first, which the linker has taken
+  std::string_view truncated_;                      // a variable with a larger definition than that
   Section section_{};
 };
 
