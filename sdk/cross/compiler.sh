@@ -8,8 +8,9 @@
 # shellcheck disable=SC2154
 
 unset CPATH C_INCLUDE_PATH CPLUS_INCLUDE_PATH LIBRARY_PATH
-output=a.out links=yes strict=no hides_calls=no previous=''
+output=a.out links=yes strict=no hides_calls=no reads_input=no previous=''
 for word; do
+  [ "$word" != - ] || reads_input=yes
   case $previous,$word in
     -o,*) output=$word ;;
     *,-o?*) output=${word:2} ;;
@@ -22,7 +23,7 @@ for word; do
   previous=$word
 done
 
-# gcc has nothing against C in the style of K&R. Compiling it takes another step, so compile_old_c first
+# gcc has nothing against C in the style of K&R. Compiling it takes another step, so remedy_old_c first
 # finds out whether that is needed.
 style=-Wno-deprecated-non-prototype
 [[ $compiler != *gcc || $strict,$hides_calls != no,no ]] || style=-Werror=deprecated-non-prototype
@@ -43,17 +44,21 @@ case $links,${BACKTAB_PROBES-} in
   yes,link) command+=('-Wl,--no-fatal-warnings' --no-component) ;;
 esac
 
+# add_options WORD… : adds them to $command, unless it has the last already. Standard input cannot be
+# read twice.
+add_options() {
+  [[ " ${command[*]} " == *" ${!#} "* || $reads_input == yes ]] || command+=("$@")
+}
+
 # declare_function NAME DECLARATION : adds it to $command. The file stays, because the compiler may list
 # it as a dependency.
 declare_function() {
   local file=$cross/declarations/$1.h
-  # Standard input cannot be read twice.
-  [[ " ${command[*]} " != *" $file "* && " ${command[*]} " != *' - '* ]] || return 0
   if [ ! -e "$file" ]; then
     mkdir -p "${file%/*}"
     echo "$2" >"$file.$$" && mv "$file.$$" "$file"
   fi
-  command+=(-include "$file")
+  add_options -include "$file"
 }
 
 # WebAssembly passes variable arguments differently, so these cannot be called without a prototype.
@@ -70,37 +75,77 @@ variadic_prototype() {
   esac
 }
 
-# Compiles again while the messages name functions that have to be declared: those above, and any that
-# is called before it is defined as `void`, which is always an error in clang. It also does so for calls
-# without a prototype, which the driver has to know of.
-compile_old_c() {
+# Each remedy reads the compiler's $messages and $status, and extends $command if another attempt can help.
+
+# Declares the functions above, and any that is called before it is defined as `void`, which is always an
+# error in clang. The driver also has to know of calls without a prototype.
+remedy_old_c() {
   local named="(conflicting types for|undeclared function|implicit declaration of function) '([[:alnum:]_]+)'"
-  local count=0 status=1 messages rest name prototype
-  [[ ! -t 2 || ${TERM-} == dumb || -n ${NO_COLOR-} ]] ||
-    command=("$compiler" -fcolor-diagnostics "${command[@]:1}")
-  while [ "$count" != ${#command[@]} ]; do
-    count=${#command[@]}
-    { messages=$("${command[@]}" 2>&1 >&19 19>&-); } 19>&1
-    status=$? rest=$messages
-    if [[ $messages =~ -non-prototype|undeclared\ function && $hides_calls == no ]]; then
-      command+=(-Wno-deprecated-non-prototype -funprototyped-calls) hides_calls=yes
+  local rest=$messages name prototype
+  if [[ $messages =~ -non-prototype|undeclared\ function && $hides_calls == no ]]; then
+    command+=(-Wno-deprecated-non-prototype -funprototyped-calls) hides_calls=yes
+  fi
+  while [[ $rest =~ $named ]]; do
+    name=${BASH_REMATCH[2]} rest=${rest#*"${BASH_REMATCH[0]}"}
+    if [[ ${BASH_REMATCH[1]} == conflicting* ]]; then
+      [[ $rest != *'previous implicit declaration'* ]] || declare_function "$name" "void $name();"
+    elif [[ $status == 0 || $messages == *'previous implicit declaration'* ]]; then
+      prototype=$(variadic_prototype "$name")
+      [[ -z $prototype || $messages == *"types for '$name'"* ]] ||
+        declare_function "$name-variadic" "$prototype"
     fi
-    while [[ $rest =~ $named ]]; do
-      name=${BASH_REMATCH[2]} rest=${rest#*"${BASH_REMATCH[0]}"}
-      if [[ ${BASH_REMATCH[1]} == conflicting* ]]; then
-        [[ $rest != *'previous implicit declaration'* ]] || declare_function "$name" "void $name();"
-      elif [[ $status == 0 || $messages == *'previous implicit declaration'* ]]; then
-        prototype=$(variadic_prototype "$name")
-        [[ -z $prototype || $messages == *"types for '$name'"* ]] ||
-          declare_function "$name-variadic" "$prototype"
-      fi
-    done
   done
-  [ -z "$messages" ] || printf '%s\n' "$messages" >&2
-  return "$status"
+  # clang insists on the types of main's parameters, but not under the name that it gives that function.
+  [[ $messages != *"parameter of 'main' (argument"* ]] || add_options -Dmain=__main_argc_argv
 }
 
-if [[ $compiler == *gcc && $strict == no ]]; then compile_old_c; else "${command[@]}"; fi || exit
+# Every header of glibc defines the macros of <sys/cdefs.h>. Including that first would be too early for
+# a source's own _GNU_SOURCE.
+remedy_glibc_macros() {
+  [[ $messages =~ __(BEGIN_DECLS|END_DECLS|THROW|P)[^[:alnum:]_] ]] || return 0
+  if [[ $compiler == *gcc ]]; then
+    add_options -D__BEGIN_DECLS= -D__END_DECLS= -D__THROW= '-D__P(parameters)=parameters'
+  else
+    add_options '-D__BEGIN_DECLS=extern "C" {' '-D__END_DECLS=}' -D__THROW=noexcept '-D__P(parameters)=parameters'
+  fi
+}
+
+# On Linux, a shared library that is written in C++ brings the C++ library into a C program.
+remedy_cxx_library() {
+  local missing='undefined symbol: (operator (new|delete)|std::|__cxa_|(vtable|typeinfo) for (std|__cxxabiv1)::)'
+  [[ ! $messages =~ $missing ]] || add_options -lstdc++
+}
+
+# A project with -Werror is free of the warnings of its authors' compiler, but not of this one's. Some stay
+# errors: all of them in a build's checks, those that checks rely on, and signs of code that needs 64 bits.
+remedy_warnings() {
+  local named='\[-Werror,-W([[:alnum:]+#-]+)\]' rest=$messages name
+  [[ -z ${BACKTAB_PROBES-} && ! "$PWD ${command[*]}" =~ conftest|CMakeTmp|CMakeScratch|meson-private|/dev/null ]] ||
+    return 0
+  while [[ $rest =~ $named ]]; do
+    name=${BASH_REMATCH[1]} rest=${rest#*"${BASH_REMATCH[0]}"}
+    case $name in
+      implicit-function-declaration | implicit-int | int-conversion | incompatible-* | return-* | *-attributes) ;;
+      format | constant-conversion | integer-overflow | shift-count-overflow) ;;
+      *) [[ " ${command[*]} " == *" -Werror=$name "* ]] || add_options "-Wno-error=$name" ;;
+    esac
+  done
+}
+
+[[ ! -t 2 || ${TERM-} == dumb || -n ${NO_COLOR-} ]] || command=("$compiler" -fcolor-diagnostics "${command[@]:1}")
+count=0
+while [ "$count" != ${#command[@]} ]; do
+  count=${#command[@]}
+  { messages=$("${command[@]}" 2>&1 >&19 19>&-); } 19>&1
+  status=$?
+  [[ $compiler != *gcc || $strict == yes ]] || remedy_old_c
+  [ "$status" != 0 ] || continue
+  remedy_glibc_macros
+  remedy_cxx_library
+  [ "$strict" = no ] || remedy_warnings
+done
+[ -z "$messages" ] || printf '%s\n' "$messages" >&2
+[ "$status" = 0 ] || exit "$status"
 
 # The program becomes a script that runs the rest of its own file with `backtab run`.
 if [[ $links,${BACKTAB_PROBES-} == yes,run && -f $output ]] &&

@@ -159,13 +159,14 @@ link_config_scripts() {
 
 # Sets $toolchain, $prefix and $cross, and exports what build systems read.
 enter_cross_environment() {
+  local directory
   mkdir -p "$BACKTAB_PREFIX"/{include,lib,share/backtab/{bin,path}} ||
     fail "cannot create the prefix $BACKTAB_PREFIX; set BACKTAB_PREFIX to a directory that you can write"
   toolchain=$(plain_path "$BACKTAB_TOOLCHAIN") || exit
   prefix=$(plain_path "$BACKTAB_PREFIX") || exit
   cross=$prefix/share/backtab
   # A wrapper may run inside another.
-  PATH=${PATH//"$cross/path:"/}
+  for directory in path compilers linkers; do PATH=${PATH//"$cross/$directory:"/}; done
   export AR=$toolchain/bin/$triple-ar RANLIB=$toolchain/bin/$triple-ranlib
   export NM=$toolchain/bin/$triple-nm STRIP=$toolchain/bin/$triple-strip CHOST=$triple
   export CC=$cross/bin/backtab-cc CXX=$cross/bin/backtab-c++ PKG_CONFIG=$cross/bin/pkg-config
