@@ -175,18 +175,23 @@ void UnsyncedCreation() {
   }
 }
 
-// Each snapshot has its own name. The bug removes the old one before the new name is durable.
+// Snapshots alternate between two directories. The bug removes the old one before the new name is
+// durable.
 void EarlyRemoval() {
+  const auto directory = [](uint32_t number) { return number % 2 == 0 ? "even/" : "odd/"; };
+  const auto path = [&](uint32_t number) { return directory(number) + std::to_string(number); };
+  mkdir("even", 0755);
+  mkdir("odd", 0755);
   Promise promise;
   uint32_t newest = kRounds;
-  while (newest > 0 && access(std::to_string(newest).c_str(), F_OK) != 0) --newest;
+  while (newest > 0 && access(path(newest).c_str(), F_OK) != 0) --newest;
   Require(newest >= promise.Get(), "a snapshot exists");
   for (; newest < kRounds; ++newest) {
     WriteDurably(File("new"), Value(newest + 1), 0);
-    Require(rename("new", std::to_string(newest + 1).c_str()) == 0, "rename works");
-    if (!buggy) SyncDirectory();
-    unlink(std::to_string(newest).c_str());
-    SyncDirectory();
+    Require(rename("new", path(newest + 1).c_str()) == 0, "rename works");
+    if (!buggy) SyncDirectory(directory(newest + 1));
+    unlink(path(newest).c_str());
+    SyncDirectory(directory(newest + 1));
     promise.Set(newest + 1);
   }
 }

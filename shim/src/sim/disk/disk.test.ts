@@ -229,8 +229,8 @@ test('replacing a file is safe only with an fsync of the file and of its directo
 
 test('fsync of a directory covers its own name and its entries, but no others', async () => {
   const states = await outcomes({}, async (m) => {
-    await m.open('other');
     await m.root.createDirectoryAt('d');
+    await m.open('other');
     await m.open('d/f');
     await m.syncDirectory('d');
   });
@@ -245,12 +245,15 @@ test('only sync on the preopened directory covers the whole disk', async () => {
   assert.deepEqual(await after((m) => m.syncDirectory('.')), ['f=n', 'f=o']);
 });
 
-test('unrelated names change in any order, and those of one file in their own', async () => {
-  const unrelated = await outcomes({ a: 'a', b: 'b' }, async (m) => {
-    await m.root.renameAt('a', m.root, 'c');
-    await m.root.unlinkFileAt('b');
-  });
-  assert.deepEqual(unrelated, ['a=a', 'a=a b=b', 'b=b c=a', 'c=a']);
+test('names change in order within a directory and for one file, and otherwise in any', async () => {
+  const renameAndRemove = (path: string): Promise<string[]> =>
+    outcomes({ a: 'a', [path]: 'b' }, async (m) => {
+      await m.root.renameAt('a', m.root, 'c');
+      await m.root.unlinkFileAt(path);
+    });
+  assert.deepEqual(await renameAndRemove('b'), ['a=a b=b', 'b=b c=a', 'c=a']);
+  const unrelated = await renameAndRemove('d/b');
+  assert.deepEqual(unrelated, ['a=a d/', 'a=a d/ d/b=b', 'c=a d/', 'c=a d/ d/b=b']);
   const related = await outcomes({ 'd/a': 'a' }, async (m) => {
     await m.root.createDirectoryAt('e');
     await m.root.linkAt(0, 'd/a', m.root, 'e/a');

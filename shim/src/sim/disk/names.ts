@@ -1,6 +1,6 @@
 /**
- * The changes of directories that are not durable yet. Each is atomic. They reach the device in any
- * order, except that a change never arrives without the earlier ones that it depends on.
+ * The changes of directories that are not durable yet. Each is atomic. Those of one directory reach the
+ * device in order: POSIX does not promise that, but ext4 and XFS do it, and Redis and LevelDB need it.
  */
 import type { Random } from '../random.ts';
 import type { FileNode } from './node.ts';
@@ -22,8 +22,8 @@ interface NameChange {
   /** Such as `rename /a to /b`. */
   readonly text: string;
   readonly bindings: readonly Binding[];
-  /** The names and the nodes that it changes. */
-  readonly keys: readonly (string | FileNode)[];
+  /** The inode numbers of the directories whose entries it changes, and the nodes of those entries. */
+  readonly keys: readonly (number | FileNode)[];
 }
 
 /** The unsynced changes of one disk's directories. */
@@ -42,8 +42,8 @@ export class Names {
   }
 
   add(text: string, bindings: readonly Binding[]): void {
-    const keys = bindings.flatMap(({ directory, name, before, after }) =>
-      [`${directory.inode.ino}/${name}`, before, after].filter((key) => key !== undefined),
+    const keys = bindings.flatMap(({ directory, before, after }) =>
+      [directory.inode.ino, before, after].filter((key) => key !== undefined),
     );
     const count = this.#changes.push({ number: this.#count++, text, bindings, keys });
     if (count > MAX_CHANGES) this.#store((_, index) => index < count >> 1);
@@ -94,11 +94,11 @@ export class Names {
 
   /**
    * Writes the chosen changes to the device, with the earlier ones that they depend on: those of the
-   * same names, of the same files, and of the names of their directories.
+   * same directories, of the same files, and of the names of their directories.
    */
   #store(isChosen: (change: NameChange, index: number) => boolean): void {
     const stored = new Set<NameChange>();
-    const needed = new Set<string | FileNode>();
+    const needed = new Set<number | FileNode>();
     let needsAll = false;
     for (const [index, change] of [...this.#changes.entries()].reverse()) {
       const { keys, bindings } = change;
