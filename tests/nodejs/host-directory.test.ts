@@ -28,6 +28,31 @@ function start(t: TestContext, directory: string, readOnly = false) {
   return { node, ask };
 }
 
+test('a program starts in its cwd, and not at all if that is missing', async () => {
+  const directory = fresh();
+  fs.mkdirSync(join(directory, 'a'));
+  const mounts = { '/in': { directory } };
+  const run = async (cwd: string) => {
+    const node = spawn({
+      program: wasmProgram('host-files'),
+      mounts,
+      cwd,
+      outputs: ['/new'],
+      files: { '/new/': new Uint8Array() },
+    });
+    await new Blob(['create mine\n'])
+      .stream()
+      .pipeTo(node.stdin)
+      .catch(() => undefined);
+    return await node.exited;
+  };
+  await run('/in/a');
+  assert.deepEqual(fs.readdirSync(join(directory, 'a')), ['mine']);
+  assert.ok('/new/mine' in (await run('/new')).outputs);
+  for (const cwd of ['/in/b', '/in/a/mine', '/none'])
+    assert.match((await run(cwd)).message ?? '', /the working directory .* does not exist/);
+});
+
 test('the program sees a directory that the host has replaced', async (t) => {
   const directory = fresh();
   fs.mkdirSync(join(directory, 'a'));

@@ -58,6 +58,7 @@ function addCommonOptions(command: Command): void {
       ),
     )
     .option('--argv0 <name>', "the value of argv[0] (default: the program's path as written)")
+    .option('--cwd <guest>', 'the working directory (default: /)')
     .addOption(repeatable('--env <name=value>', 'set an environment variable', parseVariable))
     .addOption(pathPairOption('--file', 'copy a file in before the program starts'))
     .addOption(pathPairOption('--dir', 'copy a directory in before the program starts'))

@@ -110,6 +110,8 @@ export const nodeFields = {
   argv0: optional(string),
   /** The command-line arguments, without `argv[0]`. */
   args: optional(list(string), []),
+  /** The working directory, which must exist once `files` are written. The default is `/`. */
+  cwd: optional(guestPath),
   /** The environment variables. */
   env: optional(dictionary(string), {}),
   /**

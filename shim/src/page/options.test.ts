@@ -30,6 +30,7 @@ function refuses(options: object, start: string): void {
 test('every option of a node is in its description, which JSON carries whole', () => {
   const plain = {
     argv0: 'p',
+    cwd: '/home',
     args: ['--port', '80'],
     env: { LEVEL: '1' },
     disk: 'main',

@@ -235,7 +235,7 @@ export class ProgramNode extends Machine {
       cli: {
         args: [description.argv0, ...description.args],
         env: Object.entries(life.env),
-        cwd: '/',
+        cwd: description.cwd ?? '/',
         stdin: noInput,
         stdout: this.#sink(life, 'stdout'),
         stderr: this.#sink(life, 'stderr'),

@@ -10,6 +10,7 @@ type SpawnFields = Pick<
   NodeDescription,
   | 'argv0'
   | 'args'
+  | 'cwd'
   | 'env'
   | 'ip'
   | 'domain'

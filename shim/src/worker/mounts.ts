@@ -117,6 +117,18 @@ export class Mounts {
     return found;
   }
 
+  /** Whether an absolute guest path leads to a directory that can be looked at. */
+  async isDirectory(path: string): Promise<boolean> {
+    try {
+      const mount = this.#find(await this.#follow(path));
+      if ('disk' in mount) return (await findInode(mount.disk, mount.below)).type === 'directory';
+      const root = mount.volume.openRoot();
+      return (await root.statAt(0, `.${mount.below}`)).type === 'directory';
+    } catch {
+      return false;
+    }
+  }
+
   /**
    * Writes everything back and gives all disks up.
    *

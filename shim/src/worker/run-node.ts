@@ -135,6 +135,13 @@ async function runToEnd(host: Host, parts: NodeParts, signal: AbortSignal): Prom
   }
   await mounts.makeMountPoints();
   await mounts.write(parts.files);
+  const { cwd } = parts.cli;
+  // A kernel would start in `/` instead.
+  if (cwd !== '/' && !(await mounts.isDirectory(cwd)))
+    throw new DiskError(
+      'ENOENT',
+      `the working directory ${cwd} does not exist; create or mount it`,
+    );
   const address = stack.address('ipv4');
   const ip = address === undefined ? '' : formatAddress(address);
   const onstarted = (): void => {
