@@ -61,7 +61,7 @@ export async function diskAfter(
       text(node.stdout),
       text(node.stderr),
     ]);
-    const disk = status === 0 && (await slot.request({ type: 'freeze', files: {} }));
+    const disk = status === 0 && (await slot.request({ type: 'freeze', files: {} })).frozen;
     if (!disk) throw new Error(`${program} has failed: ${message ?? output.join('')}`);
     return disk;
   } finally {

@@ -29,6 +29,12 @@ const RUNTIME = '../../shim/src/index.ts';
 /** A text up to this many bytes is part of the code, which saves a page a request. */
 const LONGEST_INLINE = 4096;
 
+const executable = {
+  format: 'esm',
+  platform: 'node',
+  banner: { js: '#!/usr/bin/env node' },
+} as const;
+
 /** How a package starts its server, if a port's `package.ts` makes that differ from its `start.json`. */
 export interface PackageStart extends Start {
   readonly argv0?: string;
@@ -109,11 +115,16 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const contents = stageStart(name, start, directory);
-  const bundle = (entry: string, runtime: string, options: BuildOptions): Promise<unknown> =>
+  const bundle = (
+    entry: string,
+    runtime: string,
+    options: BuildOptions,
+    source = entryPoint,
+  ): Promise<unknown> =>
     build({
       ...options,
       absWorkingDir: root,
-      entryPoints: { [entry]: entryPoint },
+      entryPoints: { [entry]: source },
       outdir: directory,
       ...{ bundle: true, target: 'es2022', logLevel: 'warning' },
       plugins: [
@@ -132,6 +143,7 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
     bundle('index', 'backtab', { format: 'esm' }),
     bundle('node', 'backtab/node', nodeModule),
     bundle('node', 'backtab/node', nodeScript),
+    start.command && bundle('command', 'backtab/node', executable, start.command),
   ]);
   writeRequireEntry(directory);
   const licenses = [
@@ -150,6 +162,8 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
     preferUnplugged: true,
     exports: { '.': { types: './index.d.ts', ...entryConditions('.') } },
     browser: browserField('.'),
+    // Not the server's own name, which would hide a native one from the project's scripts.
+    ...(start.command && { bin: { [`backtab-${name}`]: 'command.js' } }),
     // Servers share a network only if they share one copy of the runtime.
     peerDependencies: { backtab: `^${manifest.version}` },
     sources: await Promise.all(upstreams.map(describeSource)),

@@ -3,19 +3,17 @@ import type { Files, ServerOptions } from '../../servers/src/options.ts';
 import {
   fileBytesOf,
   packageFiles,
+  preparedSlot,
   storageOf,
   withPackageMounts,
 } from '../../servers/src/spawn-options.ts';
 import { serverStart } from '../../servers/src/start.ts';
 import { readAll } from '../../servers/src/streams.ts';
 import { bytesOf, textOf } from '../../servers/src/text.ts';
-import { ServerSlot, type Node, type SpawnOptions } from '../../shim/src/index.ts';
-
-/** The names of the client programs. */
-export const clientNames = ['psql', 'pg_dump', 'pg_restore'] as const;
+import type { Node, SpawnOptions } from '../../shim/src/index.ts';
 
 /** The name of a client program. */
-export type ClientName = (typeof clientNames)[number];
+export type ClientName = 'psql' | 'pg_dump' | 'pg_restore';
 
 /** Where a client finds its server. */
 export interface Target extends Pick<ServerOptions, 'network' | 'carrier' | 'workerUrl'> {
@@ -36,12 +34,11 @@ export function targetOf(
 }
 
 /** Starts a client. Its worker is kept for the next client or server. */
-export async function spawnClient(
+async function spawnClient(
   name: ClientName,
   options: Omit<SpawnOptions, 'program'>,
 ): Promise<Node> {
-  const { frozen } = await storageOf({});
-  const slot = new ServerSlot();
+  const [{ frozen }, slot] = await Promise.all([storageOf({}), preparedSlot(options)]);
   const node = slot.spawn(
     {
       ...options,

@@ -1,5 +1,5 @@
 /** Loads the scripts and dumps of the option `init`. */
-import { locate, readWhole } from '../../servers/src/locations.ts';
+import { isUrl, locate, readWhole } from '../../servers/src/locations.ts';
 import { bytesIn } from '../../servers/src/snapshot.ts';
 import { readAll } from '../../servers/src/streams.ts';
 import { bytesOf, textOf } from '../../servers/src/text.ts';
@@ -11,9 +11,9 @@ export type Script = string | Uint8Array | Blob | URL;
 
 const script: Reader<unknown> = (value) => {
   const { raw } = value;
-  if (typeof raw === 'string' && /^[\w./\\:-]+\.(sql|dump|tar|gz)$/.test(raw))
+  if (typeof raw === 'string' && /^(?!\s*--)[^\n;'"]+\.(sql|dump|tar|gz)$/i.test(raw))
     throw value.error('a string is SQL; give a file as a URL, such as pathToFileURL(path)');
-  if (typeof raw === 'string' || raw instanceof URL || ArrayBuffer.isView(raw)) return raw;
+  if (typeof raw === 'string' || isUrl(raw) || ArrayBuffer.isView(raw)) return raw;
   if (typeof raw === 'object' && raw !== null && 'arrayBuffer' in raw) return raw;
   throw value.wrong('SQL, or the bytes, Blob or URL of a script or dump');
 };
@@ -40,27 +40,52 @@ export async function load(init: Script | readonly Script[], target: Target): Pr
       }
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause);
-      throw new Error(`PostgreSQL cannot load the option ${name}: ${reason}`, { cause });
+      throw new Error(`PostgreSQL cannot load the option ${name}: ${reason}${hintFor(reason)}`, {
+        cause,
+      });
     }
   }
 }
 
-async function contentsOf(source: Script): Promise<Uint8Array> {
+/** The remedies for what commonly goes wrong with a file from elsewhere. */
+function hintFor(reason: string): string {
+  if (/role ".*" does not exist/.test(reason))
+    return '\nDump with --no-owner --no-acl, or create the role with the option user or an earlier script.';
+  return reason.includes('invalid byte sequence for encoding "UTF8"')
+    ? "\nSave the file as UTF-8, or begin it with a line such as SET client_encoding = 'WIN1252';"
+    : '';
+}
+
+async function bytesAt(source: Script): Promise<Uint8Array> {
   if (typeof source === 'string') return bytesOf(source);
-  let bytes =
-    source instanceof URL
-      ? await readWhole(locate(source), 'check the URL')
-      : ((await bytesIn(source)) ?? new Uint8Array(0));
+  if (isUrl(source)) return await readWhole(locate(source), 'check the URL');
+  return (await bytesIn(source)) ?? new Uint8Array(0);
+}
+
+async function contentsOf(source: Script): Promise<Uint8Array> {
+  let bytes = await bytesAt(source);
   if (bytes[0] === 0x1f && bytes[1] === 0x8b) {
     const plain = new Blob([new Uint8Array(bytes)])
       .stream()
       .pipeThrough(new DecompressionStream('gzip'));
     bytes = await readAll(plain);
   }
-  // PowerShell redirects output as UTF-16.
-  const mark = [...bytes.subarray(0, 2)].join();
-  const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[mark];
-  return encoding === undefined ? bytes : bytesOf(new TextDecoder(encoding).decode(bytes));
+  if (isArchive(bytes)) return bytes;
+  const encoding = wideEncodingOf(bytes);
+  if (encoding !== undefined)
+    bytes = bytesOf(new TextDecoder(encoding, { fatal: true }).decode(bytes));
+  // psql would drop the rest of each line.
+  if (bytes.includes(0))
+    throw new Error('it is neither SQL in a known encoding nor a dump of pg_dump');
+  return bytes;
+}
+
+/** PowerShell redirects output as UTF-16. SQL begins with an ASCII character, unless it has a byte order mark. */
+function wideEncodingOf([first, second]: Uint8Array): string | undefined {
+  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
+  return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
+    ? 'utf-16be'
+    : undefined;
 }
 
 /** Whether it is in the custom or the tar format of pg_dump. */

@@ -52,12 +52,14 @@ export const postgres: Kind<PostgresOptions> = {
     const login = loginOf(options);
     const directory = await dataDirectoryOf(options, storage);
     const isNew = await prepare(directory, options, storage);
+    const sets = (setting: RegExp): boolean =>
+      [...Object.keys(options.settings ?? {}), ...(options.args ?? [])].some((word) =>
+        setting.test(word),
+      );
     const hasOurRules =
       login.password !== undefined &&
       storage.given(`${directory}/pg_hba.conf`) === undefined &&
-      ![...Object.keys(options.settings ?? {}), ...(options.args ?? [])].some((word) =>
-        /hba[-_]file/i.test(word),
-      );
+      !sets(/hba[-_]file/i);
     const wanted = { ...login, locale, isNew, hasOurRules };
     const isSetUp =
       JSON.stringify([login, locale]) === JSON.stringify([loginOf(origin ?? {}), origin?.locale]);
@@ -77,7 +79,9 @@ export const postgres: Kind<PostgresOptions> = {
         DATABASE_URL: url,
         ...environmentOf(login, host, published),
       }),
-      readyOutput: 'database system is ready to accept connections',
+      readyOutput: sets(/^(-c|--)?(logging.collector|log.destination|log.min.messages)/i)
+        ? undefined
+        : 'database system is ready to accept connections',
       // The user's own pg_hba.conf may keep this client out of a server that is ready.
       probe: async (connection) =>
         (await inSession(connection, ADMIN))?.sqlState !== CANNOT_CONNECT_NOW,
@@ -86,6 +90,8 @@ export const postgres: Kind<PostgresOptions> = {
         if (!isNew || init === undefined) return;
         await load(init, targetOf(options, environmentOf(login, running.node.ip, port)));
       },
+      isSlowToWarm: true,
+      isPassive: true,
       save: (running) => save(running, login),
     };
   },

@@ -1,6 +1,6 @@
 /** What the packages of PostgreSQL have in place of start.sh: `/usr`, and a data directory that is ready. */
 import { readFileSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { packTar } from 'modern-tar';
 import type { Start } from '../../cli/src/cluster.ts';
 import { diskAfter, frozenFile } from '../../servers/frozen-files.ts';
@@ -53,6 +53,7 @@ export async function postgresStart(start: Start, major: number): Promise<Packag
       }),
     },
     used: hosts(shell),
+    command: join(import.meta.dirname, 'command.ts'),
   };
 }
 

@@ -59,7 +59,14 @@ export function inSession(
 
 async function logIn(postgres: Conversation, { user, password, database }: Login): Promise<void> {
   // Protocol 3.0. The user's settings are meant for their own statements.
-  const parameters = { user, database, client_encoding: 'UTF8', statement_timeout: '0' };
+  const parameters = {
+    user,
+    database,
+    client_encoding: 'UTF8',
+    statement_timeout: '0',
+    default_transaction_read_only: 'off',
+    search_path: 'pg_catalog',
+  };
   await postgres.send(
     messageOf('', `\0\x03\0\0${Object.entries(parameters).flat().join('\0')}\0\0`),
   );

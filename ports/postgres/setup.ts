@@ -77,7 +77,7 @@ async function step(what: string, work: Promise<void>): Promise<void> {
 
 /** Nothing in a new database depends on its locale, which is why `template0` can be copied with any. */
 async function setLocale(query: Query, locale: string): Promise<void> {
-  await query(`BEGIN; CREATE COLLATION probe (locale = ${literal(locale)}); ROLLBACK`);
+  await query(`BEGIN; CREATE COLLATION public.probe (locale = ${literal(locale)}); ROLLBACK`);
   await query(
     `UPDATE pg_database SET datcollate = ${literal(locale)}, datctype = ${literal(locale)}`,
   );

@@ -9,6 +9,9 @@ create() {
     --locale="${LOCALE:-C}" --no-sync --no-instructions
   printf 'host %s all all trust\n' all replication >>"$1/pg_hba.conf"
   while IFS= read -r line; do printf '%s\n' "$line"; done </usr/settings.conf >>"$1/postgresql.conf"
+  # Processes take turns, so workers for I/O would only add switches.
+  read -r major <"$1/PG_VERSION"
+  [ "$major" -lt 18 ] || echo 'io_method = sync' >>"$1/postgresql.conf"
 }
 
 # This makes the directory of a package. It finds /usr unpacked, and needs no other commands.

@@ -77,6 +77,7 @@ async function recipeOf(
     url: (authority) => `redis://${secret && `:${encodeURIComponent(secret)}@`}${authority}`,
     clientEnv: ({ url }) => ({ REDIS_URL: url }),
     probe: mayHaveData || password ? (connection) => converse(connection, probe) : undefined,
+    isPassive: true,
     async save({ connect }) {
       await converse(await connect(), save);
       return {};

@@ -1,5 +1,5 @@
 import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
-import { frozenDisks } from '../../shim/src/index.ts';
+import { frozenDisks, type ServerSlot } from '../../shim/src/index.ts';
 import { JsonValue } from '../../shim/src/json.ts';
 import { combine, heritageOf, inheritedFrom, repeatedFiles } from './inheritance.ts';
 import type { ServerOptions } from './options.ts';
@@ -7,7 +7,7 @@ import { checkOptions } from './read-options.ts';
 import type { Kind, Recipe } from './recipe.ts';
 import { openSnapshot } from './snapshot.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
-import { storageOf } from './spawn-options.ts';
+import { preloadDisks, preparedSlot, storageOf } from './spawn-options.ts';
 import { serverStart } from './start.ts';
 import type { Storage } from './storage.ts';
 import { Supervisor } from './supervisor.ts';
@@ -28,11 +28,13 @@ export class Instance<Options extends ServerOptions> {
   /** Without what only the first start writes. */
   readonly #options: Options;
   #plan: Plan;
+  /** The snapshot that the current run is an exact copy of in memory, apart from what clients have done. */
+  #origin: FrozenDisk | undefined;
 
-  private constructor(kind: Kind<Options>, options: Options, plan: Plan) {
+  private constructor(kind: Kind<Options>, options: Options, plan: Plan, slot: ServerSlot) {
     const noSeeds = Object.fromEntries((kind.seeds ?? []).map((key) => [key, undefined]));
     const files = repeatedFiles(options, plan.recipe, plan.storage);
-    this.supervisor = new Supervisor(options);
+    this.supervisor = new Supervisor(options, slot);
     this.#kind = kind;
     this.#options = { ...options, ...noSeeds, files, from: undefined };
     this.#plan = plan;
@@ -44,16 +46,21 @@ export class Instance<Options extends ServerOptions> {
     given: object,
   ): Promise<Instance<Options>> {
     const from = new JsonValue(given, ['options']).entries().find(([key]) => key === 'from')?.[1];
-    const snapshot =
-      from?.raw === undefined ? undefined : await openSnapshot(from.raw, ['options', 'from']);
-    return await Instance.#startFrom(kind, given, snapshot);
+    const opening =
+      from?.raw === undefined ? undefined : openSnapshot(from.raw, ['options', 'from']);
+    return await Instance.#startFrom(kind, given, opening);
   }
 
   static async #startFrom<Options extends ServerOptions>(
     kind: Kind<Options>,
     given: object,
-    snapshot: SnapshotContents | undefined,
+    opening: Promise<SnapshotContents> | SnapshotContents | undefined,
   ): Promise<Instance<Options>> {
+    const slot = preparedSlot(given);
+    // A later error of the same cause is reported.
+    slot.catch(() => undefined);
+    preloadDisks(opening === undefined && !('disk' in given || 'mounts' in given));
+    const snapshot = await opening;
     const origin = snapshot && checkOptions(inheritedFrom(kind, snapshot), kind);
     const options = checkOptions(origin ? combine(origin, given) : given, kind);
     const { disk, network } = options;
@@ -63,8 +70,10 @@ export class Instance<Options extends ServerOptions> {
       (disk === undefined || (await frozenDisks.toNamed(snapshot.disk, { disk, network }, 'keep')));
     const plan = await planOf(kind, options, isCopy ? snapshot.disk : undefined, origin);
     if (isCopy) checkData(plan);
-    const instance = new Instance(kind, options, plan);
+    const instance = new Instance(kind, options, plan, await slot);
+    instance.supervisor.keepsWorker = snapshot !== undefined || plan.recipe.isSlowToWarm === true;
     await instance.supervisor.start(plan.recipe, options, plan.storage);
+    if (disk === undefined && !('files' in given)) instance.#origin = snapshot?.disk;
     return instance;
   }
 
@@ -103,6 +112,9 @@ export class Instance<Options extends ServerOptions> {
     const { disk, network } = this.#options;
     checkData(this.#plan);
     const origin = checkOptions(inheritedFrom(this.#kind, snapshot), this.#kind);
+    // So it is before the first test of a file, and after each test that did not use the server.
+    const mayBeUnchanged = this.#origin === snapshot.disk && this.recipe.isPassive === true;
+    if (mayBeUnchanged && (await supervisor.isUntouched(RESTORE_PATIENCE_MS))) return;
     const options = { ...this.#options, env: { ...this.#options.env, ...origin.env } };
     await supervisor.restart(async () => {
       await supervisor.crash(RESTORE_PATIENCE_MS);
@@ -110,6 +122,7 @@ export class Instance<Options extends ServerOptions> {
         await frozenDisks.toNamed(snapshot.disk, { disk, network }, 'replace');
       await this.#start(options, await planOf(this.#kind, options, snapshot.disk, origin));
     });
+    if (disk === undefined) this.#origin = snapshot.disk;
   }
 
   /** Kills the program, and starts it again on what has reached its disks. */
@@ -146,6 +159,7 @@ export class Instance<Options extends ServerOptions> {
 
   async #start(options: Options, plan: Plan): Promise<void> {
     this.#plan = plan;
+    this.#origin = undefined;
     await this.supervisor.start(plan.recipe, options, plan.storage);
   }
 

@@ -1,12 +1,12 @@
 /** What all servers' packages share: the object that `start` resolves to. */
 import { JsonValue } from '../../shim/src/json.ts';
+import type { ServerAnswer, ServerRequest } from '../../shim/src/wasi/server/control.ts';
 import { Instance } from './instance.ts';
 import type { ServerOptions } from './options.ts';
 import { between } from './read-options.ts';
 import type { Kind } from './recipe.ts';
 import type { Server, ServerFaults } from './server.ts';
 import { openSnapshot, snapshotOf } from './snapshot.ts';
-import type { Supervisor } from './supervisor.ts';
 import { sleep } from './timers.ts';
 
 /** Connections time out if their data is not acknowledged for a minute. */
@@ -71,11 +71,11 @@ function faultsOf<Options extends ServerOptions>(
   inTurn: InTurn,
 ): ServerFaults {
   const { supervisor } = instance;
-  const inject = (...requests: Parameters<Supervisor['slot']['request']>[0][]): Promise<void> =>
-    inTurn(async () => {
-      for (const request of requests)
-        await supervisor.inTime('the fault', supervisor.slot.request(request));
-    });
+  const request = async (fault: ServerRequest): Promise<ServerAnswer> => {
+    supervisor.touch();
+    return await supervisor.inTime('the fault', supervisor.slot.request(fault));
+  };
+  const inject = (fault: ServerRequest): Promise<unknown> => inTurn(() => request(fault));
   return {
     async dropConnections() {
       await inject({ type: 'drop-connections' });
@@ -91,8 +91,17 @@ function faultsOf<Options extends ServerOptions>(
         const message = 'a directory of this machine cannot be filled; use a named disk or memory';
         throw Object.assign(new Error(message), { code: 'ENOTSUP' });
       }
-      await inject({ type: 'fill-disk', isFull: true });
+      await inTurn(async () => {
+        supervisor.isDiskFull = true;
+        await request({ type: 'fill-disk', isFull: true });
+      });
     },
-    heal: () => inject({ type: 'latency', ms: 0 }, { type: 'fill-disk', isFull: false }),
+    heal: () =>
+      inTurn(async () => {
+        await request({ type: 'latency', ms: 0 });
+        const { isEnding } = await request({ type: 'fill-disk', isFull: false });
+        if (isEnding === true && supervisor.isDiskFull) await instance.crash();
+        supervisor.isDiskFull = false;
+      }),
   };
 }

@@ -5,6 +5,11 @@ import { codeOf } from './errors.ts';
 /** Not an import, which bundlers for pages would try to resolve. */
 const builtin: typeof process.getBuiltinModule = (name: string) => process.getBuiltinModule(name);
 
+/** Also for one of Node.js under jsdom, which has a class of its own. */
+export function isUrl(value: unknown): value is URL {
+  return Object.prototype.toString.call(value) === '[object URL]';
+}
+
 /** A URL as it is. Any other string is a path in Node.js, and relative to the page elsewhere. */
 export function locate(location: string | URL): URL {
   if (typeof location !== 'string') return parseUrl(location.href);

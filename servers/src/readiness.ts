@@ -8,8 +8,11 @@ import { sleep } from './timers.ts';
 /** The pause between two probes grows to this, in milliseconds. */
 const LONGEST_PAUSE_MS = 50;
 
+/** How long a server that usually prints when it is ready is not probed, in milliseconds. */
+const PATIENCE_MS = 2000;
+
 /** The pause between two probes of a server that usually prints when it is ready, in milliseconds. */
-const QUIET_PAUSE_MS = 500;
+const QUIET_PAUSE_MS = 250;
 
 /** A proxy may keep an empty connection open, so {@link knock} waits no longer, in milliseconds. */
 const KNOCK_MS = 5000;
@@ -22,20 +25,18 @@ export async function untilReady(
   output: Output,
 ): Promise<void> {
   const { ended } = running;
-  // cast: a callback sets it, which the compiler does not see.
-  let hasPrinted = false as boolean;
-  const printed =
-    readyOutput === undefined
-      ? undefined
-      : output.waitFor(readyOutput).then((isFound) => (hasPrinted = isFound));
-  const isAnnounced = async (): Promise<boolean> => {
-    await sleep(QUIET_PAUSE_MS, printed);
-    return hasPrinted;
-  };
-  const needsProbe = printed === undefined || !(await isAnnounced());
+  const printed = readyOutput === undefined ? undefined : output.waitFor(readyOutput);
+  // The server's own configuration may send its output elsewhere.
+  const isAnnounced = async (ms: number): Promise<boolean> => (await sleep(ms, printed)) === true;
+  if (printed !== undefined && (await isAnnounced(PATIENCE_MS))) return;
   await sockets.waitForListener(running.node.ip, port, { signal: ended });
-  if (probe === undefined || !needsProbe) return;
-  for (let pauseMs = 1; !hasPrinted; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
+  if (probe === undefined) return;
+  const longestMs = printed === undefined ? LONGEST_PAUSE_MS : QUIET_PAUSE_MS;
+  for (
+    let pauseMs = printed === undefined ? 1 : longestMs;
+    ;
+    pauseMs = Math.min(2 * pauseMs, longestMs)
+  ) {
     ended.throwIfAborted();
     try {
       if (await probe(await running.connect())) return;
@@ -44,15 +45,17 @@ export async function untilReady(
       const passing = ['ECONNREFUSED', 'ECONNRESET', 'EPIPE', 'EHOSTUNREACH'];
       if (!passing.includes(String(codeOf(error)))) throw error;
     }
-    await sleep(pauseMs, printed);
+    if (await isAnnounced(pauseMs)) return;
   }
 }
 
 /**
  * Resolves when the server has closed an empty connection, which shows that its start is complete. Until
  * then it may open more listeners, and needs this thread for that, which a synchronous client would block.
+ *
+ * @returns whether the server has closed it in an orderly way
  */
-export function knock({ host, port }: PublishedPort): Promise<void> {
+export function knock({ host, port }: PublishedPort): Promise<boolean> {
   // Not an import, which bundlers for pages would try to resolve.
   const socket = process.getBuiltinModule('node:net').connect(port, host);
   socket.setTimeout(KNOCK_MS, () => socket.destroy());
@@ -60,5 +63,5 @@ export function knock({ host, port }: PublishedPort): Promise<void> {
     .on('error', () => undefined)
     .end()
     .resume();
-  return new Promise((resolve) => socket.on('close', () => resolve()));
+  return new Promise((resolve) => socket.on('close', () => resolve(socket.readableEnded)));
 }

@@ -73,9 +73,13 @@ export interface Recipe {
   /** Resolves to whether the server is ready, for one that listens before that. */
   readonly probe?: ((connection: TCPSocketOpenInfo) => Promise<boolean>) | undefined;
   /** Output that shows that the server is ready, which saves probing one for which connections are costly. */
-  readonly readyOutput?: string;
+  readonly readyOutput?: string | undefined;
   /** Runs when the server is ready, before its port is published. */
   readonly setUp?: ((running: Running) => Promise<void>) | undefined;
+  /** Whether its worker is kept for the next start, as that of every copy is. */
+  readonly isSlowToWarm?: boolean;
+  /** Whether only TCP connections can change its data. A server that has had none then needs no restore. */
+  readonly isPassive?: boolean;
   /** Has the server write what it holds in memory, for a snapshot. */
   save?(running: Running): Promise<Saved>;
 }

@@ -35,7 +35,7 @@ export interface ServerFaults {
   crash(): Promise<void>;
   /** Makes each write fail with `ENOSPC` that would make a file larger. */
   fillDisk(): Promise<void>;
-  /** Ends `latency` and `fillDisk`. */
+  /** Ends `latency` and `fillDisk`. If the full disk has made the server exit, it starts again. */
   heal(): Promise<void>;
 }
 

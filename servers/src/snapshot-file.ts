@@ -105,12 +105,22 @@ export async function decodeSnapshot(file: Uint8Array, name: string): Promise<Sn
 
 async function* decompressed(member: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
   let left = size;
-  for await (const part of chunksOf(stepsOf(member).pipeThrough(new DecompressionStream('gzip')))) {
+  for await (const part of gunzipped(member)) {
     left -= part.length;
     if (left < 0) break;
     yield part;
   }
   if (left !== 0) throw new Error('wrong size');
+}
+
+function gunzipped(member: Uint8Array): AsyncIterable<Uint8Array> {
+  if (typeof process !== 'object' || !('getBuiltinModule' in process))
+    return chunksOf(stepsOf(member).pipeThrough(new DecompressionStream('gzip')));
+  // The web's streams come in chunks of 16 KiB there, which takes a tenth of PostgreSQL's first start.
+  return process
+    .getBuiltinModule('node:zlib')
+    .createGunzip({ chunkSize: 1 << 20 })
+    .end(member);
 }
 
 function stepsOf(bytes: FrozenDisk): ReadableStream<Uint8Array<ArrayBuffer>> {

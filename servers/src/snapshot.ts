@@ -1,7 +1,7 @@
 /** Snapshots as users hold them, and the frozen disks of a package. */
 import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
 import { JsonValue } from '../../shim/src/json.ts';
-import { locate, nameOf, readWhole, versionOf, writeWhole } from './locations.ts';
+import { isUrl, locate, nameOf, readWhole, versionOf, writeWhole } from './locations.ts';
 import type { Snapshot } from './server.ts';
 import { decodeSnapshot, encodeSnapshot, type SnapshotContents } from './snapshot-file.ts';
 import { serverStart } from './start.ts';
@@ -38,7 +38,7 @@ export async function openSnapshot(source: unknown, path: string[]): Promise<Sna
 }
 
 function isLocation(value: unknown): value is string | URL {
-  return (typeof value === 'string' && value !== '') || value instanceof URL;
+  return (typeof value === 'string' && value !== '') || isUrl(value);
 }
 
 async function contentsOf(source: unknown, path: string[]): Promise<SnapshotContents> {

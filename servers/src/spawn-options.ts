@@ -1,6 +1,6 @@
 /** Combines a package's start, its recipe and the user's options into those of a node. */
 import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
-import type { SpawnOptions } from '../../shim/src/index.ts';
+import { ServerSlot, type SpawnOptions } from '../../shim/src/index.ts';
 import { spawnKeys, type Files, type ServerOptions } from './options.ts';
 import type { Recipe } from './recipe.ts';
 import { packagedDisk, readAsset } from './snapshot.ts';
@@ -47,13 +47,34 @@ export async function storageOf(options: ServerOptions, root?: FrozenDisk): Prom
   return storage;
 }
 
+/**
+ * Begins to read the package's disks, all at once. Their users report a failure.
+ *
+ * @param isNew - Whether the server is sure to need new data.
+ */
+export function preloadDisks(isNew: boolean): void {
+  for (const [key, url] of Object.entries(serverStart.disks))
+    if (isNew || serverStart.tmp.includes(key)) void packagedDisk(url);
+}
+
+/** Resolves to a slot whose worker and program are on their way. It holds nothing until its first node. */
+export async function preparedSlot(options: ServerOptions): Promise<ServerSlot> {
+  const slot = new ServerSlot();
+  await slot.prepare({ ...sharedOptionsOf(options), program: serverStart.program });
+  return slot;
+}
+
+function sharedOptionsOf(options: ServerOptions): Omit<SpawnOptions, 'program'> {
+  return Object.fromEntries(spawnKeys.map((key) => [key, options[key]]));
+}
+
 /** The options for the server's node. */
 export async function spawnOptionsOf(
   recipe: Recipe,
   options: ServerOptions,
 ): Promise<SpawnOptions> {
   return {
-    ...Object.fromEntries(spawnKeys.map((key) => [key, options[key]])),
+    ...sharedOptionsOf(options),
     program: serverStart.program,
     // Bundlers rename the file.
     argv0: serverStart.argv0 ?? recipe.title.toLowerCase(),

@@ -3,7 +3,7 @@ import {
   DEFAULT_NETWORK,
   frozenDisks,
   network,
-  ServerSlot,
+  type ServerSlot,
   type ExitStatus,
   type Network,
   type Node,
@@ -18,7 +18,7 @@ import { knock, untilReady } from './readiness.ts';
 import type { Recipe, Running } from './recipe.ts';
 import { fileBytesOf, spawnOptionsOf } from './spawn-options.ts';
 import { Storage } from './storage.ts';
-import { after } from './timers.ts';
+import { after, sleep } from './timers.ts';
 
 const DEFAULT_TIMEOUT_MS = 120_000;
 
@@ -39,25 +39,32 @@ export class Supervisor {
   /** Resolves when the last run has ended and everything is free. */
   readonly exited: Promise<ExitStatus>;
   readonly output: Output;
-  readonly slot = new ServerSlot();
+  readonly slot: ServerSlot;
   /** The address on this machine, once the server has one. */
   published: PublishedPort | undefined;
+  /** Whether the worker is kept for the next server. Otherwise no thread is left when the server has ended. */
+  keepsWorker = false;
+  /** While this fault lasts, a program that exits waits for a restart. */
+  isDiskFull = false;
   readonly #options: ServerOptions;
   readonly #timeoutMs: number;
   readonly #sockets: Network;
   readonly #last = Promise.withResolvers<ExitStatus>();
   #run: Run | undefined;
   #running: Running | undefined;
+  /** The connections that the current run has had while it started, unless it was touched since. */
+  #ownContacts: number | undefined;
   #isRestarting = false;
   #isOver = false;
 
-  constructor(options: ServerOptions) {
+  constructor(options: ServerOptions, slot: ServerSlot) {
+    this.slot = slot;
     this.#options = options;
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
     this.#sockets = network(options.network ?? DEFAULT_NETWORK);
     this.output = new Output(options.log);
     this.exited = this.#last.promise.then(async (status) => {
-      await Promise.allSettled([this.#sockets.leave(), this.slot.close()]);
+      await Promise.allSettled([this.#sockets.leave(), this.slot.close(this.keepsWorker)]);
       return status;
     });
   }
@@ -82,6 +89,7 @@ export class Supervisor {
   async start(recipe: Recipe, options: ServerOptions, storage: Storage): Promise<void> {
     const spawnOptions = await spawnOptionsOf(recipe, options);
     if (this.#isOver) throw new Error(`${recipe.title} has ended`);
+    this.isDiskFull = false;
     const ip = this.#running?.node.ip;
     const node = this.slot.spawn(
       { ...spawnOptions, ...(ip !== undefined && { ip }) },
@@ -171,18 +179,38 @@ export class Supervisor {
   /** Sends a signal, or without one ends the server and its worker immediately. */
   kill(signal?: SignalName): void {
     const run = this.#run;
+    this.touch();
+    this.isDiskFull = false;
     run?.node.kill(signal);
     // A page may use the method as an event listener, which gets the event.
-    if (typeof signal === 'string' && signal !== 'SIGKILL') return;
+    if (
+      typeof signal === 'string' &&
+      signal !== 'SIGKILL' &&
+      (this.#isRestarting || !run?.ended.aborted)
+    )
+      return;
     this.#isOver = true;
     this.#last.resolve(run?.exited ?? { status: 137, reason: 'killed', outputs: {} });
   }
 
   /** Freezes the root disk with all that the program has written, and these files. */
   async freeze(files?: Files): Promise<FrozenDisk> {
-    const frozen = await this.slot.request({ type: 'freeze', files: fileBytesOf(files) });
+    const { frozen } = await this.slot.request({ type: 'freeze', files: fileBytesOf(files) });
     const { disk = '', network: name } = this.#options;
     return frozen ?? (await frozenDisks.ofNamed({ disk, network: name }));
+  }
+
+  /** Resolves to whether only the launcher has dealt with the current run, over TCP or otherwise. */
+  async isUntouched(patienceMs: number): Promise<boolean> {
+    if (this.#ownContacts === undefined) return false;
+    const counting = this.slot.request({ type: 'count-contacts' }).catch(() => undefined);
+    const answer = await sleep(patienceMs, counting);
+    return answer?.contacts !== undefined && answer.contacts === this.#ownContacts;
+  }
+
+  /** Notes that the current run may differ from a new one, although it has had no client. */
+  touch(): void {
+    this.#ownContacts = undefined;
   }
 
   /** Does work that needs the program's answer. It fails after `timeoutMs`, and the server goes on. */
@@ -201,7 +229,7 @@ export class Supervisor {
     node.stdin.close().catch(() => undefined);
     const exited = node.exited.then(async (status) => {
       ended.abort();
-      if (!this.#isRestarting) {
+      if (!this.#isRestarting && !this.isDiskFull) {
         this.#isOver = true;
         this.#last.resolve(exited);
       }
@@ -214,9 +242,14 @@ export class Supervisor {
   async #prepare({ node, recipe, ended }: Run): Promise<void> {
     const { name, ip } = await node.started;
     const { network: networkName = DEFAULT_NETWORK, faults } = this.#options;
+    let contacts = 0;
     const running: Running = {
       node: { network: networkName, name, ip, port: recipe.port },
-      connect: () => open(this.#sockets, ip, recipe.port),
+      connect: async () => {
+        const connection = await open(this.#sockets, ip, recipe.port);
+        contacts++;
+        return connection;
+      },
       kill: (signal) => node.kill(signal),
       versionOf: async (path) => await new Storage({}, [], await this.freeze()).versionOf(path),
       ended,
@@ -227,7 +260,8 @@ export class Supervisor {
     this.published = await this.#publish(node, recipe);
     // A server that has announced that it is ready has opened all its listeners.
     const needsKnock = recipe.udp !== true && (recipe.readyOutput === undefined || faults === true);
-    if (this.published !== undefined && needsKnock) await knock(this.published);
+    if (this.published !== undefined && needsKnock && (await knock(this.published))) contacts++;
+    this.#ownContacts = contacts;
     ended.throwIfAborted();
   }
 

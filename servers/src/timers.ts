@@ -10,13 +10,13 @@ export function after(ms: number, callback: () => void): () => void {
   return () => stop(timer);
 }
 
-/** Resolves after a time in milliseconds, or earlier with `early`. */
-export function sleep(ms: number, early?: Promise<unknown>): Promise<void> {
+/** Resolves after a time in milliseconds, or earlier to the value of `early`, which must not reject. */
+export function sleep<T>(ms: number, early?: Promise<T>): Promise<T | undefined> {
   return new Promise((resolve) => {
-    const cancel = after(ms, resolve);
-    void early?.then(() => {
+    const cancel = after(ms, () => resolve(undefined));
+    void early?.then((value) => {
       cancel();
-      resolve();
+      resolve(value);
     });
   });
 }

@@ -1,7 +1,8 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import type { LayerUrls } from '../wasi/layers.ts';
 import type { Claims } from '../wasi/outside.ts';
-import type { ServerRequest } from '../wasi/server/control.ts';
+import type { SplitProgram } from '../wasi/processes/split-program.ts';
+import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import type { WindowSize } from '../wasi/window-size.ts';
 import type { AdaptedProgram } from '../wasi/program.ts';
 import type { NodeDescription } from './description.ts';
@@ -58,6 +59,8 @@ export interface StartMessage {
 export interface ServerStart {
   /** The first contents of disks in memory, by mount point. */
   readonly frozen: Readonly<Record<string, FrozenDisk>>;
+  /** Its program, if the supervisor has compiled that. */
+  readonly split?: SplitProgram | undefined;
 }
 
 /** A request of a server's package, or that the worker give up what it has kept of the last node. */
@@ -160,7 +163,7 @@ export type FromWorker =
   | {
       readonly type: 'answer';
       readonly id: number;
-      readonly frozen?: FrozenDisk | undefined;
+      readonly answer?: ServerAnswer | undefined;
       readonly problem?: string;
     }
   /** Asks for a port to the other end of a channel. */

@@ -14,6 +14,7 @@ import { CodeCache, type CacheMessage } from './code-cache.ts';
 import { enableFeatures, runtimeProblem } from './engine.ts';
 import { runtimeName } from './runtime-name.ts';
 import { createClientState, resetClients } from './publish/reset-on-kill.ts';
+import { SplitPrograms } from './split-programs.ts';
 import { serveLocks } from './thread-locks.ts';
 import { threadOrigin, type ThreadData } from './thread-platform.ts';
 
@@ -31,6 +32,8 @@ const thread = threadOrigin(origin, (): LockHolder => {
 const host = new RealHost(thread);
 const locks = new MemoryLocks(host);
 const codeCache = new CodeCache();
+const backgroundHost = new RealHost(thread, true);
+const splitPrograms = new SplitPrograms(backgroundHost);
 let diskDirectory: string | undefined;
 
 /**
@@ -55,6 +58,8 @@ function checkVersion(): void {
 const threadLauncher: Launcher = {
   check: checkVersion,
   keyOf: directoryOfDisks,
+  // It relies on how V8 in Node.js shares compiled code between threads.
+  ...(runtimeName === 'node' && { split: (program) => splitPrograms.of(program) }),
   resolveUrl: (url) =>
     typeof url !== 'string' || /^(file:|https?:|data:|blob:|[a-z][a-z0-9+.-]+:\/\/)/i.test(url)
       ? parseUrl(url)
@@ -114,7 +119,7 @@ const threadLauncher: Launcher = {
 
 usePlatform({
   host,
-  backgroundHost: new RealHost(thread, true),
+  backgroundHost,
   disks() {
     checkVersion();
     return fileStorage(host, directoryOfDisks());

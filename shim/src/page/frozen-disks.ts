@@ -1,12 +1,12 @@
 /** What the thread that supervises servers does with frozen disks. */
 import { DEFAULT_NETWORK } from '../common/description.ts';
 import { formatRange, freeze, type FrozenDisk } from '../disk/frozen/format.ts';
+import { freezeSettled } from '../disk/frozen/settle.ts';
 import { CopyOnWriteStore } from '../disk/frozen/store.ts';
 import {
   findInode,
   listTree,
   MemoryStore,
-  openDisk,
   readFile,
   viewDisk,
   whenLoaded,
@@ -69,14 +69,7 @@ export const frozenDisks = {
     into: string,
   ): Promise<FrozenDisk> {
     const store = base === undefined ? new MemoryStore() : new CopyOnWriteStore(base);
-    const disk = await openDisk(platform.host, store);
-    try {
-      await importTar(disk, tar, into, {});
-    } finally {
-      await disk.close();
-    }
-    await store.open();
-    return await freeze(store);
+    return await freezeSettled(platform.host, store, (disk) => importTar(disk, tar, into, {}));
   },
 
   /** Freezes a named disk as it is at its last commit. A node may be using it. */

@@ -6,6 +6,7 @@ import { originPorts } from './origin-ports.ts';
 import { askForPersistence } from './persistence.ts';
 import { platform } from './platform.ts';
 import { hideCredentials, parseUrl } from '../urls.ts';
+import type { SplitProgram } from '../wasi/processes/split-program.ts';
 
 /** A node's worker, as seen by the thread that supervises it. */
 export interface NodeWorker {
@@ -40,6 +41,8 @@ export interface Launcher {
   launch(node: NodeDescription, script: URL | string | undefined, events: WorkerEvents): NodeWorker;
   /** All that `launch` depends on beside the script, as JSON, for deciding whether a worker can be reused. */
   keyOf(node: NodeDescription): unknown;
+  /** Compiles a server's program for all its workers, where they can read its file again. Never rejects. */
+  readonly split?: (program: URL) => Promise<SplitProgram | undefined>;
 }
 
 /** The launcher of this thread: a browser's, unless the entry point for Node.js has replaced it. */

@@ -3,9 +3,10 @@ import type { SlotRequest } from '../common/protocol.ts';
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import type { LockHolder } from '../host/locks.ts';
 import { isAddressLock } from '../net/directory/directory.ts';
-import type { ServerRequest } from '../wasi/server/control.ts';
+import type { SplitProgram } from '../wasi/processes/split-program.ts';
+import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import { launcher, type NodeWorker, type WorkerEvents } from './launcher.ts';
-import type { SpawnOptions } from './options.ts';
+import { describeNode, type SpawnOptions } from './options.ts';
 import { platform } from './platform.ts';
 import { spawnOn, type Node } from './spawn.ts';
 import { WorkerPool, type PooledWorker } from './worker-pool.ts';
@@ -22,10 +23,27 @@ const pool = new WorkerPool(4, 5000);
 export class ServerSlot {
   readonly #address = platform.host.locks();
   readonly #addressLocks = new Set<string>();
-  readonly #answers = new Map<number, PromiseWithResolvers<FrozenDisk | undefined>>();
+  readonly #answers = new Map<number, PromiseWithResolvers<ServerAnswer>>();
   #nextId = 0;
   #pooled: PooledWorker | undefined;
   #node: Node | undefined;
+  #split: SplitProgram | undefined;
+
+  /**
+   * Starts a worker and compiles the program, while the caller prepares the first node's disks.
+   *
+   * @param options - Those of the node, as far as they are known. `spawn` reports what is wrong with them.
+   */
+  async prepare(options: SpawnOptions & { readonly program: URL }): Promise<void> {
+    const { program, workerUrl } = options;
+    try {
+      launcher.check();
+      pool.give(pool.take(launcher, describeNode(options), workerUrl, program.href));
+    } catch {
+      return;
+    }
+    this.#split = await launcher.split?.(program);
+  }
 
   /**
    * Starts the next node, after the last one has ended. A port that it publishes again keeps its listener.
@@ -38,13 +56,13 @@ export class ServerSlot {
     this.#node = spawnOn(options, {
       locks: this.#nodeLocks(),
       launch: (node, script, events) => this.#launch(node, script, events, purpose),
-      server: { frozen },
+      server: { frozen, split: this.#split },
     });
     return this.#node;
   }
 
   /** Sends a request to the worker. `freeze` also works after the node's end, unless the worker ended too. */
-  request(request: ServerRequest): Promise<FrozenDisk | undefined> {
+  request(request: ServerRequest): Promise<ServerAnswer> {
     return this.#ask(request);
   }
 
@@ -57,19 +75,25 @@ export class ServerSlot {
     cancel();
   }
 
-  /** Frees the ports, the address and the worker, after the last node has ended. */
-  async close(): Promise<void> {
+  /**
+   * Frees the ports, the address and the worker, after the last node has ended.
+   *
+   * @param keepsWorker - Whether the worker waits a while for another slot.
+   */
+  async close(keepsWorker = true): Promise<void> {
     this.#address.releaseAll();
     // It fails if the worker is gone, and with it the ports.
     await this.#ask({ type: 'release' }).catch(() => undefined);
-    if (this.#pooled !== undefined) pool.give(this.#pooled);
+    const pooled = this.#pooled;
     this.#pooled = undefined;
+    if (pooled !== undefined && keepsWorker) pool.give(pooled);
+    else await pooled?.worker.terminate();
   }
 
-  #ask(request: SlotRequest): Promise<FrozenDisk | undefined> {
+  #ask(request: SlotRequest): Promise<ServerAnswer> {
     if (this.#pooled === undefined) return Promise.reject(new Error(WORKER_ENDED));
     const id = this.#nextId++;
-    const answer = Promise.withResolvers<FrozenDisk | undefined>();
+    const answer = Promise.withResolvers<ServerAnswer>();
     this.#answers.set(id, answer);
     this.#pooled.worker.post({ type: 'request', id, request }, []);
     return answer.promise;
@@ -98,7 +122,7 @@ export class ServerSlot {
         }
         const answer = this.#answers.get(message.id);
         this.#answers.delete(message.id);
-        if (message.problem === undefined) answer?.resolve(message.frozen);
+        if (message.problem === undefined) answer?.resolve(message.answer ?? {});
         else answer?.reject(new Error(message.problem));
       },
       failed(reason) {

@@ -1,7 +1,6 @@
 /** A node that is driven by messages: makes the parts from the start message, runs the program, reports the end. */
 import type { Source } from '../disk/archive/source.ts';
 import type { NamedDisks } from '../disk/index.ts';
-import type { FrozenDisk } from '../disk/frozen/format.ts';
 import type { Host } from '../host/host.ts';
 import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { Reach } from '../net/carrier/reach.ts';
@@ -10,7 +9,8 @@ import { Stack } from '../net/stack.ts';
 import { loadLayer, locateLayers, type LayerUrls } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
-import type { ServerRequest } from '../wasi/server/control.ts';
+import { joinProgram } from '../wasi/processes/split-program.ts';
+import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import { downloadProgram } from './download-program.ts';
 import { FaultyParts } from './faulty-parts.ts';
 import type { Mounts } from './mounts.ts';
@@ -24,6 +24,7 @@ import {
   type Publication,
   type PublishedMessage,
   type RequestMessage,
+  type ServerStart,
   type StartMessage,
   type ToWorker,
 } from '../common/protocol.ts';
@@ -86,6 +87,7 @@ export class WorkerNode {
   readonly #post: WorkerHost['post'] = (message, transfer) => {
     if (!this.#hasEnded) this.#shell.post(message, transfer);
   };
+  #isEnding = false;
   #hasEnded = false;
   readonly #node: RunningNode;
   readonly #publisher: Publisher | undefined;
@@ -186,14 +188,22 @@ export class WorkerNode {
   }
 
   /** Carries out a request of a server's package, also after the node's end. */
-  async control(request: ServerRequest): Promise<FrozenDisk | undefined> {
+  async control(request: ServerRequest): Promise<ServerAnswer> {
     // The node's own host loads nothing once it is closed.
     const host = this.#shell.createHost();
     locateLayers(host, this.#layerUrls);
-    const { controlServer } = await loadLayer(host, 'server').finally(() => host.close());
-    const [mounts, stack] = [this.#mounts, this.#stack];
-    if (mounts === undefined || stack === undefined) throw new Error('the node has not started');
-    return await controlServer({ mounts, stack, hasEnded: this.#hasEnded }, request);
+    try {
+      const { controlServer } = await loadLayer(host, 'server');
+      const [mounts, stack] = [this.#mounts, this.#stack];
+      if (mounts === undefined || stack === undefined) throw new Error('the node has not started');
+      const answer = await controlServer(
+        { host, mounts, stack, hasEnded: this.#hasEnded },
+        request,
+      );
+      return { ...answer, isEnding: this.#isEnding };
+    } finally {
+      host.close();
+    }
   }
 
   async #publish(id: number, publication: Publication): Promise<void> {
@@ -247,7 +257,7 @@ export class WorkerNode {
     const mounting = { host, frozen, disks, openFile, openDirectory, signal, progress, warn };
     return {
       program: server
-        ? this.#fetchServer(program, signal)
+        ? this.#fetchServer(program, server, signal)
         : fetchProgram(host, program, this.#shell, signal),
       mounts: faulty.then(
         async (faults) => (this.#mounts = await openMounts(node, mounting, faults)),
@@ -260,7 +270,7 @@ export class WorkerNode {
           ...(node.name !== undefined && { HOSTNAME: node.name }),
           ...node.env,
         }),
-        cwd: relayed?.cwd ?? '/',
+        cwd: relayed?.cwd ?? node.cwd ?? '/',
         ...(relayed ? relayStreams(streams, relayed, demand) : streams),
         terminals: node.terminal,
       },
@@ -278,6 +288,7 @@ export class WorkerNode {
         answerProcessQuestions(host, network, name, () => this.#outside.listProcesses(), signal);
         this.#post({ type: 'started', name, ip });
       },
+      onended: () => (this.#isEnding = true),
       close: async () => {
         await this.#publisher?.drained();
         await this.#publisher?.close();
@@ -287,10 +298,20 @@ export class WorkerNode {
   }
 
   /** A package's files do not change while it is in use. */
-  async #fetchServer(source: ProgramSource, signal: AbortSignal): Promise<Program> {
-    const known = source.kind === 'url' ? this.#serverPrograms.get(source.url) : undefined;
-    const program = known ?? (await fetchProgram(this.#host, source, this.#shell, signal));
-    if (source.kind === 'url') this.#serverPrograms.set(source.url, program);
+  async #fetchServer(
+    source: ProgramSource,
+    { split }: ServerStart,
+    signal: AbortSignal,
+  ): Promise<Program> {
+    const [host, shell] = [this.#host, this.#shell];
+    if (source.kind !== 'url') return await fetchProgram(host, source, shell, signal);
+    const { url } = source;
+    const program =
+      this.#serverPrograms.get(url) ??
+      (split && shell.readProgram
+        ? await joinProgram(host, split, shell.readProgram.bind(undefined, url))
+        : await fetchProgram(host, source, shell, signal));
+    this.#serverPrograms.set(url, program);
     return program;
   }
 

@@ -20,7 +20,7 @@ export function serveNode(workerHost: WorkerHost): (message: ToWorker) => void {
   const answer = async ({ id, request }: RequestMessage): Promise<void> => {
     try {
       if (request.type !== 'release') {
-        post({ type: 'answer', id, frozen: await server?.control(request) });
+        post({ type: 'answer', id, answer: await server?.control(request) });
         return;
       }
       server = undefined;

@@ -284,6 +284,14 @@ export class Committer {
     });
   }
 
+  /** Moves all of the journal to the tables, so that mounting has nothing to replay. The disk must be idle. */
+  async checkpoint(): Promise<void> {
+    while (this.#journal.hasUnits && this.#mayCheckpoint) {
+      await this.#parts.load(this.#journal.unreadUnits());
+      await (this.#running?.done ?? this.#begin('relaxed', true));
+    }
+  }
+
   /** Ends background work. Everything that matters has been synced before. */
   async close(): Promise<void> {
     this.#closed = true;

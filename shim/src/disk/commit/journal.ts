@@ -92,6 +92,11 @@ export class Journal {
     return this.#bytes;
   }
 
+  /** Whether it has changes that the tables lack. */
+  get hasUnits(): boolean {
+    return this.#units.size !== 0;
+  }
+
   /** Has the next cut say who has mounted the disk. */
   mount(seconds: number, owner: string): void {
     this.#mount = { seconds, owner };

@@ -380,6 +380,12 @@ export class Disk extends FileData {
     await this.sync();
   }
 
+  /** Writes everything back, and empties the journal, which makes the next mount quick. Nothing else may use the disk. */
+  async checkpoint(): Promise<void> {
+    await this.flush();
+    await this.committer.checkpoint();
+  }
+
   /**
    * Writes everything back and gives the disk up. The disk is given up even when the write-back
    * fails; the failure is thrown after that. Later calls return the first one's Promise.

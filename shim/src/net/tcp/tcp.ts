@@ -456,6 +456,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
         const connection = new Connection(this, local, remote, options, window, sendLimit);
         connection.attach(wire);
         this.#connections.set(connection, 'outside');
+        this.clients.noteOutgoing();
         socket.established(connection);
         return connection;
       },
@@ -488,6 +489,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
         wire.join(uplink.connections.trunkTo(frame.node, route));
         wire.connect(connection);
         this.#connections.set(connection, { peer: frame.node, token });
+        this.clients.noteOutgoing();
         uplink.peers.add(frame.node, connection);
         socket.established(connection);
       } else if (frame?.type === 'reset') {

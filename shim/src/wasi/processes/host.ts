@@ -38,7 +38,7 @@ export interface ProcessRun extends Pick<CommandNode, 'world' | 'extensionFor'> 
 export class ProcessHost {
   readonly #run: ProcessRun;
   readonly #images: Map<number, Image>;
-  readonly #firstFile: Uint8Array<ArrayBuffer>;
+  readonly #first: FirstProcess;
   readonly #tap: SignalTap;
   #nextImage = 1;
   #instances: Instances | undefined;
@@ -49,7 +49,7 @@ export class ProcessHost {
   /** @param first - the program that the node starts with */
   constructor(first: FirstProcess, run: ProcessRun) {
     this.#images = new Map([[0, first]]);
-    this.#firstFile = first.file;
+    this.#first = first;
     this.#run = run;
     this.#tap = new SignalTap({
       thread: () => run.threads()?.current ?? 0,
@@ -77,9 +77,12 @@ export class ProcessHost {
       'load-image': waiting(guest, 2, (address, size) =>
         this.#load(guest, instances().kernelBytes.slice(address >>> 0, (address >>> 0) + size)),
       ),
-      'first-file-size': query(guest, 0, () => this.#firstFile.length),
+      'first-file-size': query(guest, 0, () => this.#first.file.length),
       'read-first-file': action(guest, 3, (address, size, offset) =>
-        instances().kernelBytes.set(this.#firstFile.subarray(offset, offset + size), address >>> 0),
+        instances().kernelBytes.set(
+          this.#first.file.subarray(offset, offset + size),
+          address >>> 0,
+        ),
       ),
       'drop-image': action(guest, 1, (image) => this.#images.delete(image)),
       instantiate: query(guest, 1, (image) => {

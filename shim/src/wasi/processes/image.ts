@@ -1,5 +1,6 @@
 /** The core modules that processes run, and how they are found in a program's file. */
 import { componentSections, readOutline } from '../../abi/component.ts';
+import { concatenate } from '../../concatenate.ts';
 import type { Host } from '../../host/host.ts';
 import type { CompiledModule } from '../program.ts';
 
@@ -11,6 +12,8 @@ export const ENTER_EXPORT = 'backtab_enter';
 
 /** The custom section in which a kernel's component has the program that it starts. */
 const PROGRAM_SECTION = 'backtab:program';
+
+const HEADER_SIZE = 8;
 
 const section = { custom: 0, module: 1 } as const;
 
@@ -28,6 +31,20 @@ export function embeddedProgram(component: Bytes): Bytes | undefined {
     if (id === section.custom && contents.name() === PROGRAM_SECTION) return contents.rest();
   }
   return undefined;
+}
+
+/** A copy of a kernel's component without the program that it starts. */
+export function withoutProgram(component: Bytes): Bytes {
+  const kept = [component.slice(0, HEADER_SIZE)];
+  let start = HEADER_SIZE;
+  for (const { id, contents } of componentSections(component)) {
+    const isProgram = id === section.custom && contents.name() === PROGRAM_SECTION;
+    const rest = contents.rest();
+    const end = rest.byteOffset + rest.length - component.byteOffset;
+    if (!isProgram) kept.push(component.subarray(start, end));
+    start = end;
+  }
+  return concatenate(kept);
 }
 
 /**

@@ -64,7 +64,8 @@ export class Instances {
   }
 
   /** Returns the number of a new instance, or -1 if the engine has no memory for it. */
-  create({ module, bytes, imports }: Image): number {
+  create(image: Image): number {
+    const { module, imports } = image;
     let exports: WebAssembly.Exports;
     try {
       ({ exports } = new WebAssembly.Instance(
@@ -88,7 +89,14 @@ export class Instances {
     const instance = this.#free.pop() ?? this.#table.grow(1) - this.#firstEntry;
     this.#table.set(this.entryIndex(instance), exports[ENTER_EXPORT]);
     this.#memories[instance] = memory;
-    this.#programs[instance] = { bytes, exports, layout };
+    this.#programs[instance] = {
+      // An image may read them only when they are needed.
+      get bytes() {
+        return image.bytes;
+      },
+      exports,
+      layout,
+    };
     return instance;
   }
 

@@ -1,6 +1,8 @@
 /** What a server's package asks of its node's worker, beyond running the program. */
 import { freeze, type FrozenDisk } from '../../disk/frozen/format.ts';
+import { freezeSettled } from '../../disk/frozen/settle.ts';
 import type { Disk, Store } from '../../disk/index.ts';
+import type { Host } from '../../host/host.ts';
 import type { Stack } from '../../net/stack.ts';
 import type { Connection } from '../../net/tcp/connection.ts';
 import { DelayedWire } from '../../net/tcp/delayed-wire.ts';
@@ -9,12 +11,24 @@ import { DelayedWire } from '../../net/tcp/delayed-wire.ts';
 export type ServerRequest =
   /** Writes files and all dirty data. The answer has the root disk, if that is in memory. */
   | { readonly type: 'freeze'; readonly files: Readonly<Record<string, Uint8Array>> }
+  /** The answer has the number of TCP connections that the node has ever had with others. */
+  | { readonly type: 'count-contacts' }
   | { readonly type: 'drop-connections' }
   | { readonly type: 'latency'; readonly ms: number }
   | { readonly type: 'fill-disk'; readonly isFull: boolean };
 
+/** The result of a request. */
+export interface ServerAnswer {
+  readonly frozen?: FrozenDisk | undefined;
+  readonly contacts?: number;
+  /** Whether the program has exited, which the node reports only when it has released everything. */
+  readonly isEnding?: boolean;
+}
+
 /** The parts of a node that has started. */
 export interface ServerNode {
+  /** Not the node's own, which is closed at its end. */
+  readonly host: Host;
   readonly mounts: {
     /** The root comes first. */
     readonly all: readonly (
@@ -30,15 +44,17 @@ export interface ServerNode {
 
 const delayed = new WeakMap<Connection, DelayedWire>();
 
-/** Carries out a request. Only `freeze` has a result. */
+/** Carries out a request. */
 export async function controlServer(
   node: ServerNode,
   request: ServerRequest,
-): Promise<FrozenDisk | undefined> {
+): Promise<ServerAnswer> {
   const { mounts, stack } = node;
   switch (request.type) {
     case 'freeze':
-      return await freezeRoot(node, request.files);
+      return { frozen: await freezeRoot(node, request.files) };
+    case 'count-contacts':
+      return { contacts: stack.clients.contacts };
     case 'drop-connections':
       for (const connection of stack.clients.all()) connection.reset('ECONNRESET');
       break;
@@ -59,12 +75,12 @@ export async function controlServer(
       for (const disk of mounts.disks) disk.isFull = request.isFull;
       break;
   }
-  return undefined;
+  return {};
 }
 
 /** Writes the root disk back. Resolves to its frozen form, unless it is a named disk. */
 async function freezeRoot(
-  { mounts, hasEnded }: ServerNode,
+  { host, mounts, hasEnded }: ServerNode,
   files: Readonly<Record<string, Uint8Array>>,
 ): Promise<FrozenDisk | undefined> {
   const [root] = mounts.all;
@@ -74,6 +90,5 @@ async function freezeRoot(
     await root.disk.flush();
   }
   if (root.memory === undefined) return undefined;
-  if (hasEnded) await root.memory.open();
-  return await freeze(root.memory);
+  return await (hasEnded ? freezeSettled(host, root.memory) : freeze(root.memory));
 }

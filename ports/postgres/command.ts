@@ -1,0 +1,51 @@
+/** The package's command, which runs a client program on this machine's files and network. */
+import { createRequire } from 'node:module';
+import { userInfo } from 'node:os';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { serverStart } from '../../servers/src/start.ts';
+
+const CLIENTS = ['psql', 'pg_dump', 'pg_restore', 'pgbench'];
+
+/** A directory that exists only in the node. */
+const BIN = '/.backtab';
+
+/** A client connects to whichever server its user names. */
+const DESTINATIONS = ['localhost', '*', '0.0.0.0/0', '[::]/0'];
+
+const [client = '', ...args] = process.argv.slice(2);
+if (!CLIENTS.includes(client)) {
+  const isHelp = ['--help', '-h'].includes(client);
+  const usage = `Usage: npx @backtab/${serverStart.name} ${CLIENTS.join('|')} [ARGUMENT...]`;
+  console[isHelp ? 'log' : 'error'](usage);
+  process.exit(isHelp ? 0 : 2);
+}
+
+const inherited = Object.entries(process.env).filter(([name]) => /^(PG|PSQL|HOME$|TZ$)/.test(name));
+const env = {
+  // The node has neither this machine's UNIX sockets nor its user.
+  PGHOST: 'localhost',
+  PGUSER: process.env['PGUSER'] ?? process.env['USER'] ?? userInfo().username,
+  LANG: 'C.UTF-8',
+  ...Object.fromEntries(inherited),
+  // It cannot run this machine's programs.
+  PSQL_PAGER: '',
+};
+const worker = pathToFileURL(createRequire(import.meta.url).resolve('backtab/worker'));
+const tool = new URL('../../cli/launcher.mjs', worker);
+process.argv.splice(
+  1,
+  Infinity,
+  fileURLToPath(tool),
+  ...['run', '--runtime=node', '--bind=/=/', `--cwd=${process.cwd()}`],
+  // A client warns unless it finds an executable file of its name. Any script will do.
+  ...[
+    `--tmp=${BIN}`,
+    `--file=${BIN}/${client}=${import.meta.filename}`,
+    `--argv0=${BIN}/${client}`,
+  ],
+  ...DESTINATIONS.map((destination) => `--connect=${destination}`),
+  ...Object.entries(env).map(([name, value]) => `--env=${name}=${value}`),
+  fileURLToPath(serverStart.program),
+  ...args,
+);
+await import(tool.href);
