@@ -9,6 +9,7 @@ const suites: Record<string, string> = {
   net: './net/main.ts',
   servers: './servers/main.ts',
   nodejs: './nodejs/main.ts',
+  databases: './databases/main.ts',
   http: './http/main.ts',
   machines: './machines/main.ts',
   capacity: './machines/capacity.ts',

@@ -18,6 +18,7 @@ test('the package @backtab/dnsmasq', async () => {
   const resolver = new Resolver();
   resolver.setServers([`${dnsmasq.host}:${dnsmasq.port}`]);
   assert.deepEqual(await resolver.resolve4('db.test'), ['192.0.2.1']);
+  await dnsmasq.restore(await dnsmasq.snapshot());
   assert.deepEqual(await resolver.resolveTxt('db.test'), [['hi']]);
 });
 

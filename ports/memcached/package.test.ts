@@ -34,6 +34,22 @@ test('@backtab/memcached restarts from a memory file on a disk', async () => {
   assert.equal(String(await exchange(second, 'get key\r\n')), 'VALUE key 0 2\r\nhi\r\nEND\r\n');
 });
 
+test('a snapshot of memcached has its items, with their flags and times of expiry', async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Memcached>('memcached');
+  await using server = await start();
+  const many = Array.from({ length: 600 }, (_, key) => `set ${key} 0 0 1 noreply\r\nx\r\n`);
+  await exchange(server, `${many.join('')}set é% 7 0 4\r\n\r\nhi\r\nset brief 0 5000 0\r\n\r\n`);
+  const snapshot = await server.snapshot();
+  await exchange(server, 'delete é%\r\nset later 0 0 0\r\n\r\n');
+  await server.restore(snapshot);
+  const answer = String(await exchange(server, 'get é% later\r\nmg brief t\r\nstats\r\n'));
+  assert.match(
+    answer,
+    /^VALUE é% 7 4\r\n\r\nhi\r\nEND\r\nHD t(4\d{3}|500\d)\r[^]*curr_items 602\r/,
+  );
+});
+
 test('@backtab/memcached runs in a page', async (t) => {
   const answer = await answerInPage(t, 'memcached', 'version\r\n');
   assert.match(answer, /^VERSION 1/);

@@ -60,6 +60,15 @@ suite('the package @backtab/mosquitto', async () => {
     });
   }
 
+  test('a snapshot has the retained messages', async () => {
+    await using server = await start();
+    await client('pub', server, '--retain', '-m', 'before');
+    const snapshot = await server.snapshot();
+    await client('pub', server, '--retain', '-m', 'after');
+    await server.restore(snapshot);
+    assert.equal(await client('sub', server, '-C', '1', '-W', '60'), 'before\n');
+  });
+
   test('stop fails if the data cannot be saved', async () => {
     const broken = { disk: 'broken', files: { '/mosquitto.db.new/file': '' } };
     await (await start({ disk: 'broken' })).stop();

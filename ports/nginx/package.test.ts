@@ -27,6 +27,21 @@ test('the package @backtab/nginx', async () => {
   await assert.rejects(start({ server: 'nonsense;' }), /unknown directive "nonsense"/);
 });
 
+test('a copy of nginx has the site and the configuration', async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Nginx>('nginx');
+  await using nginx = await start({
+    site: { 'a.txt': 'a' },
+    server: 'location /b { return 200 b; }',
+  });
+  const snapshot = await nginx.snapshot();
+  await using copy = await start({ from: await snapshot.bytes() });
+  await nginx.restore(snapshot);
+  for (const { url } of [copy, nginx])
+    for (const path of ['a.txt', 'b'])
+      assert.equal(await (await fetch(url + path)).text(), path[0]);
+});
+
 test('@backtab/nginx runs in a page', async (t) => {
   const answer = await answerInPage(t, 'nginx', 'GET / HTTP/1.0\r\n\r\n', {
     site: { 'index.html': 'home' },
