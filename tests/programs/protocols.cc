@@ -37,6 +37,8 @@ int64_t Milliseconds(clockid_t clock = CLOCK_MONOTONIC) {
   return int64_t{time.tv_sec} * 1000 + time.tv_nsec / 1'000'000;
 }
 
+int Number(const char* text) { return static_cast<int>(strtol(text, nullptr, 10)); }
+
 void Sleep(int ms) { poll(nullptr, 0, ms); }
 
 bool Readable(int fd, int64_t ms) {
@@ -111,13 +113,13 @@ ssize_t ReadAll(int fd, void* into, size_t size, int timeout_ms = kTimeoutMs) {
 
 // Bug: takes one read for one request.
 int Doubler(const char* timeout) {
-  const int idle_ms = atoi(timeout);
+  const int idle_ms = Number(timeout);
   for (const int listener = Bound(SOCK_STREAM);;) {
     const int fd = accept(listener, nullptr, nullptr);
     for (char text[8] = {}; has_bug ? Readable(fd, idle_ms) && read(fd, text, 7) > 0
                                     : ReadAll(fd, text, 7, idle_ms) == 7;
          memset(text, 0, sizeof text)) {
-      const int answer = 2 * atoi(text);
+      const int answer = 2 * Number(text);
       write(fd, &answer, sizeof answer);
     }
     close(fd);
@@ -130,7 +132,7 @@ int AskDoubler(const char* timeout) {
   int fd = Connect("server");
   for (int number = 100'000; number < 100'000 + kRounds;) {
     dprintf(fd, "%d\n", number);
-    if (has_bug && !Readable(fd, atoi(timeout))) continue;
+    if (has_bug && !Readable(fd, Number(timeout))) continue;
     if (int answer = 0; ReadAll(fd, &answer, sizeof answer) == sizeof answer) {
       Require(answer == 2 * number++, "the answer is wrong");
     } else {
@@ -358,7 +360,7 @@ int Acceptor(const char*) {
 
 // Decides each slot twice. Bug: counts a repeated answer as a second vote.
 int Propose(const char* number) {
-  int ballot = atoi(number);
+  int ballot = Number(number);
   int64_t chosen[kRounds] = {};
   for (int round = 0; round < 2 * kRounds; Sleep(static_cast<int>(arc4random_uniform(3)))) {
     Message request = {.type = kPrepare, .slot = round % kRounds, .version = ballot += 2};

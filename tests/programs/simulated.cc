@@ -36,6 +36,8 @@ constexpr int kTimeoutMs = 500;
   exit(1);
 }
 
+int Number(const char* text) { return static_cast<int>(strtol(text, nullptr, 10)); }
+
 bool Is(const char* text, const char* other) { return strcmp(text, other) == 0; }
 
 bool Readable(int fd) {
@@ -204,9 +206,9 @@ int main(int argc, char** argv) {
   const char* command = argc > 1 ? argv[1] : "";
   const char* first = argc > 2 ? argv[2] : "";
   if (Is(command, "counter")) return Counter(first);
-  if (Is(command, "increment")) return Increment(atoi(first));
-  if (Is(command, "receive") && argc > 3) return Receive(first, atoi(argv[3]));
-  if (Is(command, "send")) return Send(atoi(first));
+  if (Is(command, "increment")) return Increment(Number(first));
+  if (Is(command, "receive") && argc > 3) return Receive(first, Number(argv[3]));
+  if (Is(command, "send")) return Send(Number(first));
   if (Is(command, "ledger")) return Ledger(first);
   if (Is(command, "lease")) return Lease(first);
   if (Is(command, "clocks")) return Clocks();

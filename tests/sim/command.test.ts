@@ -95,6 +95,8 @@ test('what cannot be simulated gets one sentence and status 125', async () => {
       /"server" cannot be deterministic: "connect"/,
     ],
     [[cluster('b', { publish: ['7007:7'] })], /"server" cannot be deterministic: "publish"/],
+    [[program, '--bind', '/data=.'], /--bind cannot be deterministic; copy/],
+    [['/bin/sh'], /not a WebAssembly binary/],
     [[cluster('c'), 'extra'], /extra is for a single program/],
     [[program, '--faults', 'kill,fire'], /"fire" is not a fault/],
     [[program, '--seeds', '9-3'], /expected a count such as/],

@@ -58,6 +58,12 @@ test('a cluster without a workload says how to end it', async () => {
   );
 });
 
+test('a node that never starts says which port it waits for', async () => {
+  const nodes = [counter('correct'), { name: 'late', program, waitFor: ['server:9'] }];
+  const { failure } = await failed(nodes);
+  assert.match(failure.message, /late has not started, because nothing listens on server:9$/);
+});
+
 test('by default, a program may sleep for a day', async () => {
   const { failure, timeMs } = await (await simulation({ nodes: alone('sleep') })).run(1);
   assert.equal(failure, undefined);

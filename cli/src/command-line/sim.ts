@@ -18,6 +18,16 @@ import { parsed, repeatable, type Ended } from './shared-options.ts';
 /** More threads than any machine has cores. */
 const MOST_JOBS = 1024;
 
+/** The options of `run` that lead out of the simulation, each with what to do instead. */
+const outsideOptions = {
+  '--connect': 'run outside servers as nodes of a cluster file',
+  '--gateway': 'run outside servers as nodes of a cluster file',
+  '--publish': 'run outside clients as workloads of a cluster file',
+  '--carrier': 'leave it out, since all nodes run in one simulated network',
+  '--bind': 'copy the files in with --dir',
+  '--disk': 'leave it out, since each run has a new disk, which --file and --dir fill',
+};
+
 function parseSeed(option: string, value: string): number {
   if (/^\d+$/.test(value) && Number.isSafeInteger(Number(value))) return Number(value);
   throw new ToolError(`${option} ${value}: expected an integer from 0 to 2^53 - 1`);
@@ -114,6 +124,12 @@ export function simCommand(ended: Ended): Command {
     command.addOption(
       repeatable(`${flag} <guest=host>`, description, (value, name) => parsePathPair(name, value)),
     );
+  }
+  for (const [flag, remedy] of Object.entries(outsideOptions)) {
+    const refuse = (): never => {
+      throw new ToolError(`${flag} cannot be deterministic; ${remedy}`);
+    };
+    command.addOption(new Option(`${flag} <value>`).hideHelp().argParser(refuse));
   }
   return command
     .addOption(

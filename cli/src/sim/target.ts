@@ -17,6 +17,9 @@ import type { MountOption, PathPair } from '../options.ts';
 import { prepareProgram } from '../program.ts';
 import { decodeText } from '../text-file.ts';
 
+/** The first bytes of ELF, Mach-O and PE files, in hexadecimal. */
+const NATIVE_PROGRAM = /^(7f454c46|cffaedfe|cafebabe|4d5a)/;
+
 /** The options that describe a single program's node. */
 export interface ProgramOptions {
   env: [name: string, value: string][];
@@ -40,8 +43,17 @@ export async function readTarget(
 ): Promise<Target> {
   const bytes = readBytes(path);
   if (bytes[0] === 0 && bytes[1] === 0x61) return { options: ofProgram(path, args, program) };
+  if (/\.(c|cc|cpp|cxx|rs|go)$/.test(path)) {
+    throw new ToolError(
+      `${path} is source code; compile it to WebAssembly, and simulate the result`,
+    );
+  }
   // It says why the file is no program.
-  if (path.endsWith('.wasm')) prepareProgram(path);
+  if (
+    path.endsWith('.wasm') ||
+    NATIVE_PROGRAM.test(Buffer.from(bytes.subarray(0, 4)).toString('hex'))
+  )
+    prepareProgram(path);
   const flags = ['env', 'file', 'dir', 'archive'] as const;
   const extra = args[0] ?? flags.flatMap((flag) => program[flag].map(() => `--${flag}`))[0];
   if (extra !== undefined) {

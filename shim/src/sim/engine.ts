@@ -34,6 +34,8 @@ export async function download(location: string | URL): Promise<Uint8Array<Array
     return new Uint8Array(await response.arrayBuffer());
   } catch (cause) {
     const name = URL.canParse(url) ? nameOfUrl(url) : url;
-    throw new SimulationError(`cannot read ${name}: ${reasonOf(cause)}`, { cause });
+    const isMissing = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
+    const reason = isMissing ? 'there is no such file' : reasonOf(cause);
+    throw new SimulationError(`cannot read ${name}: ${reason}`, { cause });
   }
 }

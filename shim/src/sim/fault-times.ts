@@ -24,7 +24,7 @@ export class Timeouts {
   }
 }
 
-/** Decides how long the faults of a run last. What matters is mostly whether they outlast a timeout. */
+/** Decides how long the faults of a run last. What matters is mostly whether they exceed a timeout. */
 export class FaultTimes {
   readonly #timeouts: readonly number[];
   /** The timeout that this seed aims at most, so that its faults overlap. */

@@ -58,6 +58,8 @@ interface Current {
 export class ProgramNode extends Machine {
   /** Whether its program has exited for good. */
   hasExited = false;
+  /** The entry of `waitFor` that keeps it from starting. */
+  awaitedPort: string | undefined;
   readonly #setup: NodeSetup;
   readonly #disks = new Map<string, SimDisk>();
   readonly #crashPoints = new Map<string, readonly [FaultPoint, FaultPoint]>();
@@ -92,8 +94,10 @@ export class ProgramNode extends Machine {
     const domain = this.#setup.description.domain ?? `${network}.internal`;
     const { clock, network: net } = this.run;
     for (const endpoint of this.#setup.waitFor) {
+      this.awaitedPort = `${endpoint.host}:${endpoint.port}`;
       await waitForListener(network, { ...endpoint, domain, clock, locks: net.directory.holder() });
     }
+    this.awaitedPort = undefined;
     // Among themselves, servers and workloads start in any order.
     clock.after((this.isWorkload ? WORKLOAD_DELAY_MS : 0) + this.random('boot').fraction(), start);
   }

@@ -350,6 +350,9 @@ export class Run implements SimRun, ScheduleOwner {
 
   /** Names what has kept the run from ending. */
   #waiting(): string {
+    const late = this.nodes.find(({ awaitedPort }) => awaitedPort !== undefined);
+    if (late)
+      return `; ${late.name} has not started, because nothing listens on ${late.awaitedPort}`;
     const names = this.#awaited.filter(({ hasExited }) => !hasExited).map(({ name }) => name);
     if (this.#isWorkloadPending)
       names.push(`${WORKLOAD_NODE}, which may only await what \`world\` provides`);
