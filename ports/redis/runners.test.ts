@@ -4,9 +4,12 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { after, before, suite, test } from 'node:test';
-import { compileFunction, createContext, runInContext } from 'node:vm';
+import { setTimeout } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { compileFunction, createContext, runInContext, runInNewContext } from 'node:vm';
 import { build } from 'esbuild';
 import { buildProgram } from '../testing.ts';
+import type * as Redis from './server.ts';
 import { root, runOk } from '../../sdk/tests/support.ts';
 import { ServerProject } from '../../servers/testing.ts';
 import { browserField, entryConditions } from '../../tools/node-bundle.ts';
@@ -22,10 +25,10 @@ interface Scenario {
   readonly expected: string;
 }
 
-test('the CommonJS builds run in a realm that has no globals of Node.js or the web', async () => {
-  using project = new ServerProject();
-  const redis = join(await project.install('redis'), 'node.cjs');
-  const runtime = join(root, 'shim/dist/node.cjs');
+const RUNTIME = join(root, 'shim/dist/node.cjs');
+
+/** Makes a realm with its own copies of modules, as Jest does for each test file. */
+function createRealm() {
   const parsingContext = createContext({ process });
   const loaded = new Map<string, unknown>();
   const load = (file: string): unknown => {
@@ -34,7 +37,7 @@ test('the CommonJS builds run in a realm that has no globals of Node.js or the w
       const require = (name: string): unknown =>
         isBuiltin(name)
           ? createRequire(file)(name)
-          : load(name === 'backtab/node' ? runtime : join(dirname(file), name));
+          : load(name === 'backtab/node' ? RUNTIME : join(dirname(file), name));
       const parameters = ['module', 'require', '__filename'];
       const run = compileFunction(readFileSync(file, 'utf8'), parameters, { parsingContext });
       Reflect.apply(run, undefined, [module, require, file]);
@@ -42,14 +45,45 @@ test('the CommonJS builds run in a realm that has no globals of Node.js or the w
     }
     return loaded.get(file);
   };
+  return { parsingContext, load };
+}
+
+test('the CommonJS builds run in a realm that has no globals of Node.js or the web', async () => {
+  using project = new ServerProject();
+  const redis = join(await project.install('redis'), 'node.cjs');
+  const { parsingContext, load } = createRealm();
   // cast: what that file exports.
   const scenario = load(SCENARIO) as Scenario;
   const ownUrl: unknown = runInContext(
     `(class { constructor(href) { this.href = href; } toString() { return this.href; } [Symbol.toStringTag] = 'URL'; })`,
     parsingContext,
   );
-  const given = { backtab: load(runtime), redis: load(redis), disks: project.directory };
+  const given = { backtab: load(RUNTIME), redis: load(redis), disks: project.directory };
   assert.equal(await scenario({ ...given, URL: ownUrl }), scenario.expected);
+});
+
+test('the realm of a test file is freed after a later file has used the same server', async () => {
+  using project = new ServerProject();
+  const redis = join(await project.install('redis'), 'node.cjs');
+  const runFile = async (): Promise<WeakRef<object>> => {
+    const { parsingContext, load } = createRealm();
+    // cast: it is the bundle of that source.
+    const server = await (load(redis) as typeof Redis).start();
+    await server.restore(await server.snapshot());
+    await server.stop();
+    return new WeakRef(parsingContext);
+  };
+  setFlagsFromString('--expose-gc');
+  // cast: the flag defines it in new realms.
+  const collectGarbage = runInNewContext('gc') as () => void;
+  const first = await runFile();
+  await runFile();
+  // Idle workers end after 5 s. Compiled programs are kept for 60 s, which must not keep the realm.
+  for (let seconds = 0; first.deref() !== undefined; seconds++) {
+    assert(seconds < 30, 'the realm is still reachable');
+    await setTimeout(1000);
+    collectGarbage();
+  }
 });
 
 test("fake timers and the condition 'browser' do not stop a server", async () => {

@@ -24,14 +24,14 @@ const env = {
 const COUNTED = ':1 :2 :2 é';
 
 /** Uses Redis through its published port, and PostgreSQL with all the files of its package. */
-const COUNT = `import { once } from 'node:events';
-  import { connect } from 'node:net';
+const COUNT = `import { connect } from 'node:net';
+  import { text } from 'node:stream/consumers';
   import * as postgres from '@backtab/postgres-18';
   import { start } from '@backtab/redis';
 
   async function increment({ host, port }) {
     const socket = connect(port, host).end('INCR n\\r\\n');
-    return String((await once(socket, 'data'))[0]).trim();
+    return (await text(socket)).trim();
   }
 
   export async function count() {
