@@ -12,14 +12,18 @@ export function isUrl(value: unknown): value is URL {
 
 /** A URL as it is. Any other string is a path in Node.js, and relative to the page elsewhere. */
 export function locate(location: string | URL): URL {
-  if (typeof location !== 'string') return parseUrl(location.href);
+  // The URL that Turbopack makes for a file of a page's bundle has only a path.
+  if (typeof location !== 'string') return parseUrl(location.href, pageUrl());
   if (/^(file|https?|data|blob):/i.test(location)) return parseUrl(location);
   if (typeof process === 'object' && 'getBuiltinModule' in process)
     return builtin('node:url').pathToFileURL(location);
-  return parseUrl(
-    location,
-    typeof document === 'undefined' ? self.location.href : document.baseURI,
-  );
+  return parseUrl(location, pageUrl());
+}
+
+/** What relative URLs are based on, in a page or a worker. */
+function pageUrl(): string | undefined {
+  if (typeof document !== 'undefined') return document.baseURI;
+  return typeof location === 'undefined' ? undefined : location.href;
 }
 
 /** The path or URL for messages, without a password or a query. */

@@ -82,13 +82,13 @@ const packaged = new Map<string, Promise<FrozenDisk>>();
 /** A frozen disk that is a file of the package. It is read once. */
 export function packagedDisk(url: URL): Promise<FrozenDisk> {
   return remember(packaged, url.href, async () => {
-    return (await decodeSnapshot(await readAsset(url), nameOf(url))).disk;
+    return (await decodeSnapshot(await readAsset(url), nameOf(locate(url)))).disk;
   });
 }
 
 /** Reads a file of the package. */
 export function readAsset(url: URL): Promise<Uint8Array> {
-  return readWhole(url, 'serve all files of the package');
+  return readWhole(locate(url), 'serve all files of the package');
 }
 
 /** Makes a value once, unless that fails. It becomes the map's last entry. */
