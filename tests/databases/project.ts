@@ -6,11 +6,14 @@ import { stageServers } from '../../servers/build.ts';
 import { installTools, ports } from '../../tools/gallery.ts';
 import type { Project } from '../package/project.ts';
 import { requireNamespaces } from '../support/requirements.ts';
+import { isLong } from '../support/settings.ts';
 
 /** Packs backtab, PostgreSQL 18 and Redis into a project's directory, and resolves to their files by name. */
 export async function packServers(project: Project): Promise<Record<string, string>> {
   const staged = join(project.directory, 'staged');
-  const servers = ['postgres-18', 'redis'].map((name) => ports.recipes.get(name));
+  // The build of the release takes 12 minutes of CPU time.
+  const postgres = isLong() ? 'postgres-18' : join(import.meta.dirname, 'postgres-18');
+  const servers = [postgres, 'redis'].map((name) => ports.recipes.get(name));
   await installTools(servers);
   await stageServers(staged, servers);
   const files: Record<string, string> = { backtab: await project.pack('.') };

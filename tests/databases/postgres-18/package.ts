@@ -1,0 +1,1 @@
+export * from '../../../ports/postgres-18/package.ts';

@@ -1,0 +1,1 @@
+export * from '../../../ports/postgres-18/server.ts';
