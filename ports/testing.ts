@@ -99,13 +99,3 @@ export function chosenPrograms(...names: string[]): string[] {
   const chosen = process.env['BACKTAB_PROGRAMS']?.match(/\S+/g) ?? names;
   return names.filter((name) => chosen.includes(name));
 }
-
-/** The tests that may fail for a program: the rows "| `TEST` | PROGRAMS | CAUSE |" of a port's README. */
-export function listedFailures(folder: string, program: string): string[] {
-  const page = readFileSync(join(folder, 'README.md'), 'utf8');
-  return Array.from(
-    page.slice(page.indexOf('## Upstream tests')).matchAll(/^\| `(.+?)` \| (.+?) \|/gm),
-  )
-    .filter(([, , programs = '']) => programs === 'all' || programs.split(', ').includes(program))
-    .map(([, name = '']) => name);
-}

@@ -11,7 +11,7 @@ import { before, suite, test } from 'node:test';
 import { spawn } from 'backtab/node';
 import { root } from '../../tools/dist/files.ts';
 import { gallery } from '../../tools/gallery.ts';
-import { buildProgram, chosenPrograms, listedFailures, sourceOf } from '../testing.ts';
+import { buildProgram, chosenPrograms, sourceOf } from '../testing.ts';
 
 /** One run of pg_regress. */
 interface Run {
@@ -36,15 +36,16 @@ function runsOf(source: string, folder: string): Run[] {
 }
 
 /** A script that makes these runs. Each gets a server with its own settings, if it has some. */
-function scriptOf(runs: readonly Run[], locale: string): string {
+function scriptOf(runs: readonly Run[]): string {
   const commands = runs.map(({ folder, args }) => {
     const [option = '', settings] = /--temp-config[ =](\S+)/.exec(args) ?? [];
     const command = `regress ${folder} ${args.replace(option, '')}`;
     return settings === undefined ? command : `stop; start ${settings}; ${command}; stop; start`;
   });
   return `
-    tar -xf /usr/data.tar -C /usr && initdb --encoding=UTF8 --locale=${locale} --no-sync >/dev/null || exit
-    cp /data/postgresql.conf /defaults.conf
+    tar -xf /usr/data.tar -C /usr && initdb --encoding=UTF8 --locale=en_US.utf8 --no-sync >/dev/null || exit
+    # As in a server that pg_regress starts itself.
+    echo max_prepared_transactions = 2 | cat /data/postgresql.conf - >/defaults.conf
     start() {
       cat /defaults.conf "$@" >/data/postgresql.conf
       postgres -F 2>>/source/server.log &
@@ -66,7 +67,7 @@ async function resultsOf(port: string, source: string, runs: Run[]): Promise<Map
   const built = join(gallery, port.replace('postgres', 'postgresql'));
   const node = spawn({
     program: join(gallery, 'bin/sh'),
-    args: ['-c', `exec 2>&1; ${scriptOf(runs, 'en_US.utf8')}`],
+    args: ['-c', `exec 2>&1; ${scriptOf(runs)}`],
     env: { PATH: '/usr/bin:/bin', PGDATA: '/data', PGHOST: 'localhost', PGDATABASE: 'postgres' },
     mounts: {
       '/bin': { directory: join(gallery, 'bin'), readOnly: true },
@@ -120,16 +121,11 @@ for (const port of chosenPrograms('postgres', 'postgres-17', 'postgres-18')) {
       pgvector: () => runsOf(source, 'pgvector'),
     };
     for (const [part, runs] of Object.entries(parts)) {
-      test(`the tests of ${part} pass, except those in the README`, async (t) => {
+      test(`the tests of ${part} pass`, async (t) => {
         const results = await resultsOf(port, source, runs());
         const failed = [...results.keys()].filter((name) => results.get(name) === false);
         t.diagnostic(`${results.size - failed.length} of ${results.size} pass`);
-        const listed = listedFailures(import.meta.dirname, port);
-        assert.deepEqual(
-          failed,
-          [...results.keys()].filter((name) => listed.includes(name)),
-          `failed: ${failed.join(' ')}; see the files regression.diffs below ${source}`,
-        );
+        assert.deepEqual(failed, [], `see the files regression.diffs below ${source}`);
         assert.doesNotMatch(
           readFileSync(join(source, 'server.log'), 'latin1'),
           /terminating any other/,

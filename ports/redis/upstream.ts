@@ -4,7 +4,15 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
-import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -12,7 +20,7 @@ import { after, suite, test } from 'node:test';
 import type * as Redis from './server.ts';
 import { ServerProject } from '../../servers/testing.ts';
 import { root } from '../../tools/dist/files.ts';
-import { chosenPrograms, listedFailures, sourceOf } from '../testing.ts';
+import { chosenPrograms, sourceOf } from '../testing.ts';
 
 const NOBODY = 65534;
 const isRoot = process.getuid?.() === 0;
@@ -25,6 +33,15 @@ const config = {
   'enable-protected-configs': true,
   'enable-module-command': true,
 };
+
+/** How the names begin of the tests that may fail for a port. They are rows of the README. */
+function listedFailures(port: string): string[] {
+  const page = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
+  const rows = page.slice(page.indexOf('## Upstream tests')).matchAll(/^\| `(.+?)` \| (.+?) \|/gm);
+  return Array.from(rows)
+    .filter(([, , ports = '']) => ports.split(', ').includes(port))
+    .map(([, name = '']) => name);
+}
 
 /** Runs one file of tests, and resolves to the report. */
 async function reportOf(unit: string, directory: string, server: Redis.Server): Promise<string> {
@@ -57,7 +74,7 @@ for (const port of chosenPrograms('redis', 'valkey-9')) {
     if (isRoot) execFileSync('chown', ['-R', `${NOBODY}:${NOBODY}`, directory]);
     const reports = join(root, 'build/upstream-tests', port);
     mkdirSync(reports, { recursive: true });
-    const listed = listedFailures(import.meta.dirname, port);
+    const listed = listedFailures(port);
 
     for (const file of globSync('unit/{,type/}*.tcl', { cwd: join(directory, 'tests') }).sort()) {
       test(file, async () => {
