@@ -19,8 +19,11 @@ async function checkProgram(program: Uint8Array): Promise<void> {
   const passed = await search(program);
   assert.equal(passed.finding, undefined);
   assert.deepEqual(passed.uncovered, ['a rare branch is taken', 'a sixth call happens']);
+  const failure = (await search(program, 'always')).finding?.shrunk.failure;
+  assert.match(failure?.stacks[0]?.frames ?? '', /main/);
+  assert.doesNotMatch(failure?.stacks[0]?.frames ?? '', /exit/i);
   assert.match(
-    (await search(program, 'always')).finding?.shrunk.failure.message ?? '',
+    failure?.message ?? '',
     /^assertion failed: a "quoted" claim\\ holds\tin ünïcode\n +at \w+ \(.*assertions\.\w+:\d+\)$/,
   );
   assert.match(

@@ -15,12 +15,12 @@ export interface Assertion {
   readonly details: unknown;
 }
 
-/** Fails the run, or notes what it has covered. */
-export function judge(node: SimNode, assertion: Assertion): void {
+/** Fails the run and returns false, or notes what it has covered. */
+export function judge(node: SimNode, assertion: Assertion): boolean {
   const { type, message, hit, mustHit, condition, location, details } = assertion;
   const isViolated = type === 'always' ? !condition : type === 'reachability' && !mustHit;
   if (mustHit) node.run.cover(message, hit && (type !== 'sometimes' || condition));
-  if (!hit || !isViolated) return;
+  if (!hit || !isViolated) return true;
   const shown = JSON.stringify(details ?? {});
   const lines = [
     `${type === 'always' ? 'assertion failed' : 'reached an unreachable place'}: ${message}`,
@@ -28,4 +28,5 @@ export function judge(node: SimNode, assertion: Assertion): void {
     ...(location === undefined ? [] : [`    at ${location}`]),
   ];
   node.run.fail(node, lines.join('\n'));
+  return false;
 }

@@ -1,4 +1,5 @@
 /** Takes the assertions of programs, from a file that no fault can reach. */
+import { Trap } from '../../abi/errors.ts';
 import { openDevices } from '../../wasi/filesystem/devices.ts';
 import type { Volume } from '../../worker/mounts.ts';
 import type { Life, Model } from '../model.ts';
@@ -28,7 +29,8 @@ function outputDirectory({ node, host }: Life): Volume {
       const { hit, type, condition, message } = assertion;
       const outcome = type === 'reachability' ? 'reached' : `${type}, is ${condition}`;
       if (hit) node.record('assertion', `${message}: ${outcome}`);
-      judge(node, assertion);
+      // The trap stops the threads here, so that the report has their stacks at this moment.
+      if (!judge(node, assertion)) throw new Trap('an assertion has failed');
     },
     problem: (text) => node.run.fail(node, text),
   });
