@@ -190,3 +190,16 @@ test('a run can be stopped at a step to read the disks', async () => {
   });
   assert.deepEqual(stored, [['/counter', Uint8Array.of(3, 0, 0, 0, 3, 0, 0, 0)]]);
 });
+
+test('the disk of a node that is down can be read', async () => {
+  const sim = await simulation({
+    nodes,
+    async workload(world) {
+      await increment(await connected(world), 1);
+      world.faults.kill('server');
+    },
+  });
+  let stored;
+  await sim.run(1, { onstop: async (read) => void (stored = await read('server', '/counter')) });
+  assert.deepEqual(stored, [['/counter', Uint8Array.of(1, 0, 0, 0, 1, 0, 0, 0)]]);
+});

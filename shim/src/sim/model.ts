@@ -98,6 +98,8 @@ export interface Life {
 export interface SimRun {
   readonly seed: number;
   readonly nodes: readonly SimNode[];
+  /** Whether it has one node, and no JavaScript workload. */
+  readonly isAlone: boolean;
   /** Whether this is the run without faults that comes before all others, and counts events. */
   readonly isPilot: boolean;
   /** Whether someone will read the details of this run. It must not change what happens. */

@@ -73,9 +73,23 @@ export class ProgramNode extends Machine {
     this.#setup = setup;
   }
 
-  /** The file systems of the running program. */
+  /** The file systems of its program. While it is down, these are only the disks that survive. */
   get mounts(): Mounts | undefined {
-    return this.#current?.state === 'crashed' ? undefined : this.#current?.mounts;
+    const mounts = this.#current?.state === 'crashed' ? undefined : this.#current?.mounts;
+    if (mounts !== undefined || !this.#disks.has('/')) return mounts;
+    const { engine } = this.run;
+    return new Mounts(
+      Array.from(this.#disks, ([path, disk]) => ({
+        path,
+        disk: disk.view(engine),
+        readOnly: true,
+      })),
+    );
+  }
+
+  /** The changes to its disks that a power loss could undo now, in words. */
+  get unsynced(): string[] {
+    return [...this.#disks.values()].flatMap((disk) => disk.unsynced());
   }
 
   /** Whether its program has begun and not ended. */

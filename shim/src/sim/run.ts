@@ -47,8 +47,13 @@ export interface RunOptions {
   readonly trace?: readonly string[] | undefined;
   /** Ends the run after this step. */
   readonly stopAt?: number | undefined;
-  /** Called at the end, while the disks are open. `read` resolves to undefined for a node that is down. */
-  readonly onstop?: ((read: ReadFiles) => Promise<void>) | undefined;
+  /**
+   * Called at the end. `read` gives a node's files, which for a node that is down are those that it will
+   * restart with. `unsynced` says in words which of its changes a power loss could undo.
+   */
+  readonly onstop?:
+    | ((read: ReadFiles, unsynced: (node: string) => string[]) => Promise<void>)
+    | undefined;
   /** Whether to leave out stacks, which take time to resolve. @internal */
   readonly isQuick?: boolean | undefined;
 }
@@ -67,6 +72,7 @@ export interface RunContext {
 export class Run implements SimRun, ScheduleOwner {
   readonly seed: number;
   readonly setup: Setup;
+  readonly isAlone: boolean;
   readonly isPilot: boolean;
   readonly isObserved: boolean;
   readonly engine: Host = realHost();
@@ -112,6 +118,7 @@ export class Run implements SimRun, ScheduleOwner {
     this.setup = setup;
     this.#context = context;
     this.#options = options;
+    this.isAlone = setup.nodes.length === 1 && setup.workload === undefined;
     this.isPilot = context.isPilot;
     this.isObserved = options.isQuick !== true;
     this.#limitMs = context.timeLimitMs;
@@ -402,9 +409,10 @@ export class Run implements SimRun, ScheduleOwner {
 
   /** Lets the caller read the disks. No step runs meanwhile. */
   async #inspect(onstop: NonNullable<RunOptions['onstop']>): Promise<void> {
-    const read: ReadFiles = async (name, path) =>
-      await this.nodes.find((node) => node.name === name)?.mounts?.read([path]);
-    await onstop(read).catch((error: unknown) => {
+    const named = (name: string): ProgramNode | undefined =>
+      this.nodes.find((node) => node.name === name);
+    const read: ReadFiles = async (name, path) => await named(name)?.mounts?.read([path]);
+    await onstop(read, (name) => named(name)?.unsynced ?? []).catch((error: unknown) => {
       this.#error = error instanceof Error ? error : new Error(String(error));
     });
   }
