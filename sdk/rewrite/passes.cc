@@ -25,7 +25,8 @@ namespace backtab {
 namespace {
 
 // The program's own code gets points. So does libc++, which has the code of std::string and is
-// correct with any schedule.
+// correct with any schedule. Its thread.cpp is left out: the first use of its thread-local storage
+// would look like a race in every program.
 AccessPoints ChooseAccessPoints(std::uint64_t point, const Symbols& symbols,
                                 const std::set<std::uint64_t>& interruptible,
                                 const std::vector<std::string>& libraries) {
@@ -34,7 +35,9 @@ AccessPoints ChooseAccessPoints(std::uint64_t point, const Symbols& symbols,
     const std::string_view file = origin.file;
     const bool is_own = std::ranges::none_of(
         libraries, [file](const std::string& library) { return file.starts_with(library); });
-    if (is_own || file.find("/libc++.a(") != std::string_view::npos) {
+    const bool is_libcxx = file.find("/libc++.a(") != std::string_view::npos &&
+                           file.find("(thread.") == std::string_view::npos;
+    if (is_own || is_libcxx) {
       if (interruptible.contains(function)) points.allowed.insert(function);
     } else if (file.find("/libc.a(") != std::string_view::npos) {
       points.library.insert(function);

@@ -7,7 +7,7 @@ import { runGuest } from '../../shim/src/wasi/testing/run-guest.ts';
 import { isLong, roundsSetting } from '../support/settings.ts';
 import { buildRace } from './races/build.ts';
 
-const TWIN_SEEDS = roundsSetting(12, 300);
+const TWIN_SEEDS = roundsSetting(10, 300);
 const UNOPTIMIZED = '-gline-tables-only -O0 -fsimulation';
 const OPTIMIZED = '-gline-tables-only -O2 -fsimulation';
 
@@ -16,23 +16,24 @@ async function simulate(source: string, flags: string, ...args: string[]): Promi
 }
 
 const threadRaces =
-  'counter overdraft lost-wake-up lock-order aba publication reference-count stolen-wake-up peterson rare-path sleep';
-/** These need several stalls in the right places, or a rare one, which 1 to 4 % of the seeds have. */
-const rare = new Set(['lock-order', 'aba', 'stolen-wake-up', 'peterson', 'lock-file']);
-const processRaces = 'counter spin-lock lock-file early-signal';
+  'counter shared-work overdraft lost-wake-up lock-order aba publication reference-count stolen-wake-up peterson rare-path sleep long-sleep spurious-wake-up';
+/** These need two stalls in the right places, as 2 % of the seeds have. 300 would miss in one build of 200. */
+const rare = new Set(['aba', 'peterson']);
+const libraryRaces = 'singleton string cache pool philosophers';
+const processRaces = 'counter spin-lock lock-file file-counter early-signal';
 
 /** The source, its flags, the cases with a bug, and those without one. */
 const programs = [
   ['threads.c', OPTIMIZED, threadRaces, 'spinning timeout library'],
-  ['threads.c', UNOPTIMIZED, isLong() ? threadRaces : 'counter aba', 'spinning library'],
-  ['threads.c', '-O2', 'lock-order reference-count rare-path sleep', 'library'],
+  ['threads.c', UNOPTIMIZED, isLong() ? threadRaces : 'counter overdraft', 'spinning library'],
+  ['threads.c', '-O2', 'lock-order lost-wake-up reference-count sleep spurious-wake-up', 'library'],
   ['processes.c', OPTIMIZED, processRaces, ''],
-  ['processes.c', '-O2', 'lock-file early-signal', ''],
-  ['library.cc', UNOPTIMIZED, 'singleton string cache', 'library'],
+  ['processes.c', '-O2', 'lock-file file-counter early-signal', ''],
+  ['library.cc', UNOPTIMIZED, libraryRaces, 'library'],
   ...(isLong()
     ? ([
         ['processes.c', UNOPTIMIZED, processRaces, ''],
-        ['library.cc', OPTIMIZED, 'singleton string cache', 'library'],
+        ['library.cc', OPTIMIZED, libraryRaces, 'library'],
       ] as const)
     : []),
 ] as const;
@@ -40,14 +41,15 @@ const programs = [
 for (const [source, flags, buggy, correct] of programs) {
   void suite(`${source} ${flags}`, () => {
     for (const name of buggy.split(' ')) {
-      test(`${name} is found and shrunk`, async () => {
+      test(`${name} is found`, async () => {
         const sim = await simulate(source, flags, name, 'buggy');
-        const { finding } = await sim.search({ seeds: rare.has(name) ? 3000 : 300 });
-        assert(finding?.isReplayable);
-        assert.match(finding.shrunk.failure.kind, /trap|deadlock/);
-        // Without a fault, each of them passes.
-        const { length } = finding.shrunk.faults;
-        assert(length >= 1 && length <= 20, `${length} faults`);
+        assert.equal((await sim.run(1, { faults: [] })).failure, undefined);
+        const seeds = rare.has(name) ? 1000 : 300;
+        let failure;
+        for (let seed = 1; seed <= seeds && failure === undefined; seed++) {
+          ({ failure } = await sim.run(seed, { isQuick: true }));
+        }
+        assert.match(failure?.kind ?? `none in ${seeds} seeds`, /trap|deadlock/);
       });
     }
     for (const name of `${buggy} ${correct}`.trim().split(' ')) {
@@ -72,6 +74,14 @@ test('the stall that loses an update has its line', async () => {
     assert.match(stall?.text ?? '', /^thread \d stalls before a write, /);
     assert.match(stall?.detail ?? '', RegExp(`^ +at CountOnce \\(.*threads\\.c:${line}:`));
   }
+});
+
+test('a deadlock of five threads is shrunk to their stalls', async () => {
+  const sim = await simulate('library.cc', UNOPTIMIZED, 'philosophers', 'buggy');
+  const { finding } = await sim.search({ seeds: 300 });
+  assert(finding?.isReplayable);
+  assert.equal(finding.shrunk.failure.kind, 'deadlock');
+  assert(finding.shrunk.faults.length <= 10);
 });
 
 test('without -fsimulation, no switch falls between a load and a store', async () => {

@@ -33,8 +33,12 @@ long Preempt(bool is_polling) {
 
 void gate::YieldFromProgram() { Preempt(true); }
 
-extern "C" void backtab_point_at_lock(uintptr_t lock) {
-  if (gate::ShouldYield(lock << kPointKindBits | kPointAtLock, lock)) Preempt(true);
+extern "C" bool backtab_point_at_lock(LockEvent event, uintptr_t lock) {
+  const uint32_t site = event == kLockAttempt ? lock << kPointKindBits | kPointAtLock
+                                              : uint32_t{event} << kPointKindBits | kPointAtPoll;
+  if (!gate::ShouldYield(site, lock)) return false;
+  Preempt(true);
+  return true;
 }
 
 // Before an atomic load, or in a loop that only polls. A thread that makes many probably waits for

@@ -26,14 +26,25 @@ enum {
   kPointKindBits = 3,
 };
 
+// What the C library reports about a lock. An attempt has a site of the kind kPointAtLock for each
+// lock. Each of the others is the number of one site of the kind kPointAtPoll.
+enum LockEvent {
+  kLockAttempt,
+  kMutexTaken,
+  kMutexReleased,
+  kConditionWait,
+  kSpuriousWakeUp,  // happens if the thread yields
+};
+
 #ifdef __cplusplus
 extern "C" {
 #endif
 
 extern bool backtab_is_simulated;
 
-// Call it only if backtab_is_simulated. It is weak, because programs without threads lack it.
-__attribute__((__weak__)) void backtab_point_at_lock(uintptr_t lock);
+// Returns whether the thread has yielded. Call it only if backtab_is_simulated. It is weak, because
+// programs without threads lack it.
+__attribute__((__weak__)) bool backtab_point_at_lock(enum LockEvent event, uintptr_t lock);
 
 #ifdef __cplusplus
 }

@@ -56,10 +56,15 @@ enum { kTurnLength = 1024 };
 extern hidden int __turn_used;
 hidden void __end_turn(void);
 
+// Returns whether the simulator has made the thread yield.
+static inline bool TellSimulator(enum LockEvent event, const volatile void *lock) {
+  return backtab_is_simulated && backtab_point_at_lock(event, (uintptr_t)lock);
+}
+
 // Counts an attempt to take a lock. A loop that polls under a lock, or tries one again and again,
 // would otherwise keep the thread that it waits for from running.
 static inline void UseTurn(const volatile void *lock, int cost) {
-  if (backtab_is_simulated) backtab_point_at_lock((uintptr_t)lock);
+  TellSimulator(kLockAttempt, lock);
   __turn_used += cost;
   if (__turn_used >= kTurnLength) __end_turn();
 }

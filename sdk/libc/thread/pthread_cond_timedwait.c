@@ -1,5 +1,21 @@
 #define WAIT_PURPOSE kWaitsForCondition
 #include "cooperation.h"
 
-// After the macros.
+static int Wait(pthread_cond_t *restrict condition, pthread_mutex_t *restrict mutex,
+                const struct timespec *restrict deadline);
+#define __pthread_cond_timedwait Wait
 #include <src/thread/pthread_cond_timedwait.c>  // NOLINT(bugprone-suspicious-include)
+#undef __pthread_cond_timedwait
+
+// POSIX and glibc have spurious wake-ups, and musl has none. The simulator adds them.
+int __pthread_cond_timedwait(pthread_cond_t *restrict condition, pthread_mutex_t *restrict mutex,
+                             const struct timespec *restrict deadline) {
+  const bool is_valid = deadline == NULL || (unsigned long)deadline->tv_nsec < 1000000000;
+  TellSimulator(kConditionWait, condition);
+  if (!is_valid || !TellSimulator(kSpuriousWakeUp, condition)) {
+    return Wait(condition, mutex, deadline);
+  }
+  __pthread_testcancel();
+  const int error = __pthread_mutex_unlock(mutex);
+  return error != 0 ? error : pthread_mutex_lock(mutex);
+}

@@ -7,5 +7,6 @@ static int Lock(pthread_mutex_t *mutex);
 
 int __pthread_mutex_lock(pthread_mutex_t *mutex) {
   UseTurnForLock(mutex, mutex->_m_lock, mutex->_m_waiters);
+  TellSimulator(kMutexTaken, mutex);
   return Lock(mutex);
 }

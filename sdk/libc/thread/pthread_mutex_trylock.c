@@ -7,5 +7,7 @@ static int Try(pthread_mutex_t *lock);
 
 int __pthread_mutex_trylock(pthread_mutex_t *lock) {
   UseTurn(lock, 1);
-  return Try(lock);
+  const int error = Try(lock);
+  if (error == 0) TellSimulator(kMutexTaken, lock);
+  return error;
 }

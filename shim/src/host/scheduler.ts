@@ -17,6 +17,8 @@ export interface Scheduler {
   watch(threads: ScheduledThreads): void;
   /** Takes the exports of each instance of a program or its kernel, before any of its code runs. */
   attach(exports: WebAssembly.Exports): void;
+  /** Called when the running thread has created another. */
+  created(thread: number): void;
   /** Called when a thread yields. Without a stall, it continues after the other runnable threads. */
   stallAtYield(thread: number): Stall | undefined;
   /** Called before each WASI call that can wait. */

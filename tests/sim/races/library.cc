@@ -1,7 +1,9 @@
 // Races in uses of the C++ library, each with its correct twin: library CASE [buggy].
+#include <array>
 #include <atomic>
 #include <cassert>
 #include <condition_variable>
+#include <deque>
 #include <future>
 #include <iostream>
 #include <map>
@@ -11,6 +13,7 @@
 #include <stdexcept>
 #include <string>
 #include <thread>
+#include <utility>
 #include <vector>
 
 namespace {
@@ -68,6 +71,49 @@ void Cache() {
   for (const auto& [key, computed] : cache) assert(computed == 1);
 }
 
+// A worker misses the end of the pool if it comes between the worker's check and its wait.
+void Pool() {
+  std::mutex mutex;
+  std::condition_variable changed;
+  std::deque<int> jobs;
+  std::atomic<bool> is_stopping = false;
+  std::vector<std::jthread> workers(3);
+  for (std::jthread& worker : workers) {
+    worker = std::jthread([&] {
+      for (;;) {
+        std::unique_lock lock(mutex);
+        changed.wait(lock, [&] { return is_stopping || !jobs.empty(); });
+        if (jobs.empty()) return;
+        jobs.pop_front();
+      }
+    });
+  }
+  for (int job = 0; job < 30; ++job) {
+    const std::lock_guard lock(mutex);
+    jobs.push_back(job);
+    changed.notify_one();
+  }
+  std::unique_lock lock(mutex, std::defer_lock);
+  if (!is_buggy) lock.lock();
+  is_stopping = true;
+  changed.notify_all();
+}
+
+// The deadlock needs all five threads.
+void Philosophers() {
+  std::array<std::mutex, 5> forks;
+  std::array<std::jthread, 5> diners;
+  for (size_t seat = 0; seat < diners.size(); ++seat) {
+    diners[seat] = std::jthread([&forks, first = seat, second = (seat + 1) % 5]() mutable {
+      if (!is_buggy && first > second) std::swap(first, second);
+      for (int meal = 0; meal < 3; ++meal) {
+        const std::lock_guard left(forks[first]);
+        const std::lock_guard right(forks[second]);
+      }
+    });
+  }
+}
+
 // It has no bug.
 void Library() {
   std::atomic<int> destroyed = 0;
@@ -116,7 +162,8 @@ void Library() {
 
 int main(int argc, char** argv) {
   const std::map<std::string, void (*)()> cases = {
-      {"singleton", Singleton}, {"string", SharedString}, {"cache", Cache}, {"library", Library}};
+      {"singleton", Singleton}, {"string", SharedString},       {"cache", Cache},
+      {"pool", Pool},           {"philosophers", Philosophers}, {"library", Library}};
   is_buggy = argc > 2;
   cases.at(argv[1])();
 }

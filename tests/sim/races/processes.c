@@ -6,6 +6,7 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -78,6 +79,27 @@ static void LockFile(void) {
   assert(shared->atomic == 1);
 }
 
+static int CountInFile(void) {
+  const int fd = open("count", O_CREAT | O_RDWR, 0600);
+  if (!is_buggy) flock(fd, LOCK_EX);
+  int count = 0;
+  assert(pread(fd, &count, sizeof count, 0) >= 0);
+  ++count;
+  assert(pwrite(fd, &count, sizeof count, 0) == sizeof count);
+  close(fd);
+  return count;
+}
+
+static void CountTwiceInFile(void) {
+  CountInFile();
+  CountInFile();
+}
+
+static void FileCounter(void) {
+  RunTwice(CountTwiceInFile);
+  assert(CountInFile() == 5);
+}
+
 static volatile sig_atomic_t was_signaled;
 
 static void NoteSignal(int) { was_signaled = 1; }
@@ -103,6 +125,7 @@ int main(int argc, char **argv) {
   } cases[] = {{"counter", Counter},
                {"spin-lock", SpinLock},
                {"lock-file", LockFile},
+               {"file-counter", FileCounter},
                {"early-signal", EarlySignal}};
   is_buggy = argc > 2;
   shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);

@@ -54,6 +54,22 @@ static void Counter(void) {
   assert(plain == 2);
 }
 
+// Without a switch, the first worker takes all the jobs.
+static void *TakeJobs(void *) {
+  while (shared++ < 20) {
+    WorkAlone(100);
+    if (!is_buggy) pthread_mutex_lock(&mutex);
+    plain++;
+    if (!is_buggy) pthread_mutex_unlock(&mutex);
+  }
+  return NULL;
+}
+
+static void SharedWork(void) {
+  RUN(TakeJobs, TakeJobs, TakeJobs);
+  assert(plain == 20);
+}
+
 static void *Withdraw(void *) {
   for (int balance; (balance = shared) >= 30;) {
     if (is_buggy) {
@@ -239,13 +255,39 @@ static void *SetSoon(void *) {
   return NULL;
 }
 
-static void SleepInsteadOfJoin(void) {
+static void SleepInsteadOfJoin(useconds_t time) {
   pthread_t thread;
   pthread_create(&thread, NULL, SetSoon, NULL);
-  usleep(50000);
+  usleep(time);
   if (!is_buggy) pthread_join(thread, NULL);
   assert(shared);
 }
+
+static void ShortSleep(void) { SleepInsteadOfJoin(50000); }
+
+static void LongSleep(void) { SleepInsteadOfJoin(2000000); }
+
+// With one waiter and one signal, only a spurious wake-up shows the bug.
+static void *AwaitOnce(void *) {
+  pthread_mutex_lock(&mutex);
+  while (!shared) {
+    pthread_cond_wait(&changed, &mutex);
+    if (is_buggy) break;
+  }
+  assert(shared);
+  pthread_mutex_unlock(&mutex);
+  return NULL;
+}
+
+static void *SetUnderLock(void *) {
+  pthread_mutex_lock(&mutex);
+  shared = 1;
+  pthread_cond_signal(&changed);
+  pthread_mutex_unlock(&mutex);
+  return NULL;
+}
+
+static void SpuriousWakeUp(void) { RUN(AwaitOnce, SetUnderLock); }
 
 // The cases from here on have no bug.
 
@@ -364,6 +406,7 @@ int main(int argc, char **argv) {
     const char *name;
     void (*run)(void);
   } cases[] = {{"counter", Counter},
+               {"shared-work", SharedWork},
                {"overdraft", Overdraft},
                {"lost-wake-up", LostWakeUp},
                {"lock-order", LockOrder},
@@ -373,7 +416,9 @@ int main(int argc, char **argv) {
                {"stolen-wake-up", StolenWakeUp},
                {"peterson", Peterson},
                {"rare-path", RarePath},
-               {"sleep", SleepInsteadOfJoin},
+               {"sleep", ShortSleep},
+               {"long-sleep", LongSleep},
+               {"spurious-wake-up", SpuriousWakeUp},
                {"spinning", Spinning},
                {"timeout", Timeout},
                {"library", Library}};

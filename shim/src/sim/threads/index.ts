@@ -5,12 +5,15 @@ import {
   compileAdapter,
   describeSite,
   kindOf,
+  librarySite,
   listenToPoints,
+  NESTED_LOCK,
   pointKind,
+  systemCallAt,
   type PointListener,
 } from './points.ts';
 import { positionIn } from './position.ts';
-import { Profile } from './profile.ts';
+import { Profile, type Visit } from './profile.ts';
 import { describeLimits, Stalls, TimeBudget } from './stalls.ts';
 import { LONGEST_STALL_MS, Strategy, type StallLimits } from './strategy.ts';
 
@@ -48,18 +51,18 @@ class Choices {
   constructor(node: SimNode) {
     this.#node = node;
     this.profile = node.run.learned(`points of ${node.name}`, () => new Profile());
-    this.strategy = new Strategy(node.random('threads'), this.profile);
+    this.strategy = new Strategy(node.random('threads'), this.profile, node.run.isAlone);
   }
 
   /**
    * Each thread and site is counted separately, so a stall stays at its place in the program when
    * shrinking removes others.
    */
-  visitsOf(thread: number, site: number): Visits | null {
+  visitsOf(thread: number, site: number, address: number): Visits | null {
     const ofThread = (this.#visits[thread] ??= new Map<number, Visits | null>());
     let visits = ofThread.get(site);
     if (visits === undefined) {
-      visits = this.strategy.isEligible(site)
+      visits = this.strategy.isEligible(site, address)
         ? { point: this.#point(thread, site), count: 0 }
         : null;
       ofThread.set(site, visits);
@@ -73,6 +76,11 @@ class Choices {
   }
 }
 
+/** What a point has asked a thread to yield for: its own stall, or only to let others run. */
+type Request = Stall | 'hand-over';
+
+const NONE: readonly number[] = [];
+
 /** The scheduler of one life of a node. */
 class LifeScheduler implements Scheduler {
   readonly #life: Life;
@@ -81,8 +89,10 @@ class LifeScheduler implements Scheduler {
   readonly #budget: TimeBudget;
   readonly #stalls: Stalls;
   readonly #calls: FaultPoint;
-  /** By thread: what its next yield is for, if a point has asked for that. */
-  readonly #requests: (Stall | 'hand-over' | undefined)[] = [];
+  /** By thread. */
+  readonly #requests: (Request | undefined)[] = [];
+  /** By thread: the addresses of its mutexes. */
+  readonly #held: (readonly number[] | undefined)[] = [];
   #threads: ScheduledThreads | undefined;
   #hasPoints = false;
   #polls = 0;
@@ -112,6 +122,11 @@ class LifeScheduler implements Scheduler {
     if (listenToPoints(exports, adapter, salt, listener)) this.#hasPoints = true;
   }
 
+  created(thread: number): void {
+    this.#held[thread] = undefined;
+    if (this.#run.isPilot) this.#choices.profile.noteBirth(thread, this.#threads?.current ?? 0);
+  }
+
   stallAtYield(thread: number): Stall | undefined {
     const request = this.#requests[thread];
     this.#requests[thread] = undefined;
@@ -123,52 +138,86 @@ class LifeScheduler implements Scheduler {
   /** A program without points can only be held back as a whole, which matters to other nodes. */
   stallAtCall(): Stall | undefined {
     const isConcurrent = this.#threads?.isConcurrent ?? false;
-    if (isConcurrent ? this.#hasPoints : this.#run.nodes.length === 1) return undefined;
+    if (isConcurrent ? this.#hasPoints : this.#run.isAlone) return undefined;
     const injection = this.#calls.next();
     if (injection === undefined) return undefined;
     const ms = injection.random.scale(1, LONGEST_STALL_MS);
-    const limits = { ms, points: Infinity, yields: Infinity, priority: 0 };
+    const limits = { ms, points: Infinity, yields: Infinity, priority: 0, canEndFirst: false };
     return this.#inject(injection, 'the program', 'in a system call', limits);
   }
 
-  #atPoint(site: number, address: number, exports: WebAssembly.Exports): 0 | 1 {
+  #atPoint(reported: number, address: number, exports: WebAssembly.Exports): 0 | 1 {
     const threads = this.#threads;
-    const { profile, strategy } = this.#choices;
-    if (this.#run.isPilot) profile.noteTime(this.#run.now());
-    if (!threads?.isConcurrent) return 0;
+    if (this.#run.isPilot) this.#choices.profile.noteTime(this.#run.now());
+    if (threads === undefined) return 0;
     const thread = threads.current;
+    const held = this.#held[thread] ?? NONE;
+    if (reported === librarySite.mutexTaken || reported === librarySite.mutexReleased) {
+      const others = held.filter((mutex) => mutex !== address);
+      this.#held[thread] = reported === librarySite.mutexTaken ? [...others, address] : others;
+      return 0;
+    }
+    if (!threads.isConcurrent) {
+      if (this.#run.isPilot)
+        this.#choices.profile.noteAlone({ site: reported, address, thread, held });
+      return 0;
+    }
+    if (reported === librarySite.spuriousWakeUp) return this.#wakesSpuriously(threads) ? 1 : 0;
     // The kernel has called the program's code, where the thread could not yield.
     if (this.#requests[thread] !== undefined) return 1;
+    const isNested = kindOf(reported) === pointKind.lock && held.some((mutex) => mutex !== address);
+    const site = isNested ? reported | NESTED_LOCK : reported;
     this.#run.mix(site ^ (thread << 24));
-    if (this.#run.isPilot) profile.note(site, address, thread);
-    const visits = this.#run.isPilot ? null : this.#choices.visitsOf(thread, site);
-    if (visits !== null) {
-      const injection = visits.point.next(strategy.stallsAt(++visits.count));
-      const hasEndedStall = this.#stalls.countPoint();
-      if (injection !== undefined) {
-        const subject = threads.nameOf(thread) ?? 'the main thread';
-        const limits = strategy.limitsOf(injection.random);
-        this.#requests[thread] = this.#inject(
-          injection,
-          subject,
-          describeSite(site, exports),
-          limits,
-        );
-        return 1;
-      }
-      if (hasEndedStall) {
-        this.#requests[thread] = 'hand-over';
-        return 1;
-      }
-    }
-    return kindOf(site) === pointKind.poll && ++this.#polls % POLLS_PER_TURN === 0 ? 1 : 0;
+    const request = this.#requestAt({ site, address, thread, held }, threads, exports);
+    this.#requests[thread] = request;
+    const endsTurn = site === pointKind.poll && ++this.#polls % POLLS_PER_TURN === 0;
+    return request !== undefined || endsTurn ? 1 : 0;
   }
 
-  #inject(injection: Injection, subject: string, place: string, wanted: StallLimits): Stall {
+  #requestAt(
+    visit: Visit,
+    threads: ScheduledThreads,
+    exports: WebAssembly.Exports,
+  ): Request | undefined {
+    const { site, address, thread } = visit;
+    const { profile, strategy } = this.#choices;
+    if (this.#run.isPilot) {
+      return profile.note(visit, () => systemCallAt(site, exports)) ? 'hand-over' : undefined;
+    }
+    const visits = this.#choices.visitsOf(thread, site, address);
+    if (visits === null) return undefined;
+    const injection = visits.point.next(strategy.stallsAt(site, ++visits.count));
+    const hasEndedStall = this.#stalls.countPoint();
+    if (injection === undefined) return hasEndedStall ? 'hand-over' : undefined;
+    const limits = strategy.limitsOf(site, injection.random);
+    return this.#inject(injection, nameOf(threads), describeSite(site, exports), limits, address);
+  }
+
+  #wakesSpuriously(threads: ScheduledThreads): boolean {
+    const event = `wait of thread ${threads.current}`;
+    const point = this.#life.node.faultPoint({ family: 'threads', kind: 'wake-up', event });
+    const injection = point.next(this.#choices.strategy.wakesSpuriously());
+    injection?.describe(`${nameOf(threads)} wakes spuriously from a condition variable`, () =>
+      positionIn(this.#life),
+    );
+    return injection !== undefined;
+  }
+
+  #inject(
+    injection: Injection,
+    subject: string,
+    place: string,
+    wanted: StallLimits,
+    address = 0,
+  ): Stall {
     const limits = { ...wanted, ms: this.#budget.take(wanted.ms) };
     injection.describe(`${subject} stalls ${place}, ${describeLimits(limits)}`, () =>
       positionIn(this.#life),
     );
-    return this.#stalls.create(subject, limits);
+    return this.#stalls.create(subject, address, limits);
   }
+}
+
+function nameOf(threads: ScheduledThreads): string {
+  return threads.nameOf(threads.current) ?? 'the main thread';
 }

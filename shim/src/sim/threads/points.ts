@@ -10,6 +10,20 @@ export const pointKind = {
 
 const KIND_BITS = 3;
 
+const pollSite = (number: number): number => (number << KIND_BITS) | pointKind.poll;
+
+/** The sites at which the C library reports on mutexes and condition variables. */
+export const librarySite = {
+  mutexTaken: pollSite(1),
+  mutexReleased: pollSite(2),
+  conditionWait: pollSite(3),
+  /** A yield here ends the wait without a signal. */
+  spuriousWakeUp: pollSite(4),
+} as const;
+
+/** The site of a lock is its address, which is even. This bit marks a thread that holds a mutex already. */
+export const NESTED_LOCK = 1 << KIND_BITS;
+
 /** One of {@link pointKind}. */
 export const kindOf = (site: number): number => site & ((1 << KIND_BITS) - 1);
 
@@ -48,16 +62,20 @@ export function listenToPoints(
   return true;
 }
 
+/** The name of the system call at a site of that kind. The site is the address of that name. */
+export function systemCallAt(site: number, { memory }: WebAssembly.Exports): string {
+  if (!(memory instanceof WebAssembly.Memory)) return '';
+  const bytes = new Uint8Array(memory.buffer, site >>> KIND_BITS);
+  return new TextDecoder().decode(bytes.subarray(0, bytes.indexOf(0))).replace(/_time64$/, '');
+}
+
 /** Says where a thread is, as in `before a write`. */
-export function describeSite(site: number, { memory }: WebAssembly.Exports): string {
+export function describeSite(site: number, exports: WebAssembly.Exports): string {
+  if (site === librarySite.conditionWait) return 'before waiting for a condition variable';
   const kind = kindOf(site);
   if (kind < pointKind.beforeSystemCall) return places[kind] ?? '';
   const when = kind === pointKind.beforeSystemCall ? 'before' : 'after';
-  if (!(memory instanceof WebAssembly.Memory)) return `${when} a system call`;
-  // The site of a system call is the address of its name.
-  const bytes = new Uint8Array(memory.buffer, site >>> KIND_BITS);
-  const call = new TextDecoder().decode(bytes.subarray(0, bytes.indexOf(0)));
-  return `${when} the system call ${call.replace(/_time64$/, '')}`;
+  return `${when} the system call ${systemCallAt(site, exports)}`;
 }
 
 const places = [

@@ -10,10 +10,14 @@ const HAS_SOURCE = /:\d+(, inlined)?\)$/;
 /** A few frames tell which call of a small function it is. */
 const SHOWN_FRAMES = 3;
 
+/** Puts the frames below the text of their fault in a report. */
+const INDENT = ' '.repeat(19);
+
 /** The innermost frames of the running thread, one in each line. */
 export function positionIn(life: Life): string {
   const frames = life.stackOf(new Error('a stall')).split('\n');
   const own = frames.filter((line) => !NOT_THE_PROGRAMS.test(line));
   const located = own.filter((line) => HAS_SOURCE.test(line));
-  return (located.length > 0 ? located : own).slice(0, SHOWN_FRAMES).join('\n');
+  const shown = (located.length > 0 ? located : own).slice(0, SHOWN_FRAMES);
+  return shown.map((line) => INDENT + line.trimStart()).join('\n');
 }

@@ -1,9 +1,9 @@
-import { kindOf, pointKind } from './points.ts';
+import { kindOf, librarySite, NESTED_LOCK, pointKind } from './points.ts';
 
 /** How many words of memory are remembered. Sites that reach only further ones count as private. */
 const MOST_WORDS = 200_000;
 
-/** How many sites are remembered for a word until it is shared. A word of a stack has many. */
+/** How many sites are remembered for a word until it has a race. A word of a stack has many. */
 const SITES_PER_WORD = 24;
 
 /** A gap between two points that is longer than this is a sleep or a wait, in milliseconds. */
@@ -12,12 +12,61 @@ const SHORTEST_SLEEP_MS = 0.05;
 /** How many sleeps are remembered. */
 const MOST_SLEEPS = 1000;
 
+/** A first argument below this is a size or a descriptor, and no object. */
+const LOWEST_OBJECT = 1024;
+
+/** The system calls with which the C library runs threads and gets memory. */
+const ROUTINE_CALL =
+  /^(futex\w*|\w+_(thread|stack)|exit|gettid|set_robust_list|rt_sigprocmask|sched_yield|brk|m(map2?|unmap|protect|advise))$/;
+
+/** The kinds of points at which a thread may take work from a queue. */
+const takingWork = new Set<number>([pointKind.atomic, pointKind.lock, pointKind.beforeSystemCall]);
+
+/**
+ * Why a switch at a site could matter:
+ *
+ * - `race`: it touches a word that threads share and write without a common mutex. Atomics are such words.
+ * - `lock`, `nested`: it takes a shared lock, the latter while the thread holds a mutex.
+ * - `call`: it is a system call on files, sockets, signals or the like.
+ * - `other`: its word has a mutex, its call is routine, or the site is unknown.
+ * - `private`: its memory is used by one thread, or written by none.
+ */
+export type SiteClass = 'race' | 'lock' | 'nested' | 'call' | 'other' | 'private';
+
+/** A thread at a point. */
+export interface Visit {
+  readonly site: number;
+  readonly address: number;
+  readonly thread: number;
+  /** The addresses of the mutexes that it holds. */
+  readonly held: readonly number[];
+}
+
+/** Stands for one thread. Its number would not, since a later thread can get the same. */
+interface Birth {
+  readonly parent?: Birth;
+  /** The number of visits until then. */
+  readonly visit: number;
+}
+
+const MAIN_THREAD: Birth = { visit: 0 };
+
+/** The state of a word of memory, as in Eraser (Savage et al., 1997). */
 interface Word {
   /** The only thread that has accessed it; undefined once there are several. */
-  thread: number | undefined;
+  owner: Birth | undefined;
+  /** The number of the last visit to it. */
+  visit: number;
   isWritten: boolean;
+  isLock: boolean;
+  /** The mutexes that were held at each access. */
+  guards: readonly number[];
   sites: number[];
 }
+
+const isConflicting = ({ owner, isWritten }: Word): boolean => owner === undefined && isWritten;
+const isRacing = (word: Word): boolean =>
+  isConflicting(word) && !word.isLock && word.guards.length === 0;
 
 /** What the run without faults has shown of one node's points. */
 export class Profile {
@@ -27,6 +76,12 @@ export class Profile {
   readonly sleepsMs: number[] = [];
   readonly #words = new Map<number, Word>();
   readonly #conflicting = new Set<number>();
+  readonly #racing = new Set<number>();
+  readonly #routineCalls = new Set<number>();
+  /** By the number of a thread. */
+  readonly #births = new Map<number, Birth>();
+  #hasAccesses = false;
+  #visitCount = 0;
   #lastMs = Infinity;
 
   /** Notes the time of a point. */
@@ -36,31 +91,87 @@ export class Profile {
     if (gapMs > SHORTEST_SLEEP_MS && this.sleepsMs.length < MOST_SLEEPS) this.sleepsMs.push(gapMs);
   }
 
-  /** Notes a visit. Locks and calls of the C library count as writes to their object. */
-  note(site: number, address: number, thread: number): void {
-    const visits = this.visits.get(site) ?? new Map<number, number>();
-    this.visits.set(site, visits.set(thread, (visits.get(thread) ?? 0) + 1));
-    if (kindOf(site) > pointKind.lock) return;
-    let word = this.#words.get(address >>> 2);
-    if (word === undefined) {
-      if (this.#words.size === MOST_WORDS) return;
-      this.#words.set(address >>> 2, (word = { thread, isWritten: false, sites: [] }));
-    }
-    if (word.thread !== thread) word.thread = undefined;
-    word.isWritten ||= kindOf(site) !== pointKind.read;
-    if (!word.sites.includes(site)) word.sites.push(site);
-    if (word.thread === undefined && word.isWritten) {
-      for (const conflicting of word.sites.splice(0)) this.#conflicting.add(conflicting);
-    } else if (word.sites.length > SITES_PER_WORD) {
-      word.sites.shift();
-    }
+  noteBirth(thread: number, parent: number): void {
+    this.#births.set(thread, { parent: this.#birthOf(parent), visit: this.#visitCount });
   }
 
   /**
-   * Whether a site was reached, and only with memory that one thread uses or that none writes. A
-   * switch there is unlikely to matter.
+   * Notes a visit, and returns whether the thread should let the others run. Otherwise the first worker
+   * of a pool would do all the work, and nothing would look shared.
+   *
+   * @param nameOfCall - returns the name of the site's system call
    */
-  isPrivate(site: number): boolean {
-    return kindOf(site) <= pointKind.lock && this.visits.has(site) && !this.#conflicting.has(site);
+  note(visit: Visit, nameOfCall: () => string): boolean {
+    const { site, address, thread, held } = visit;
+    const kind = kindOf(site);
+    if (kind >= pointKind.beforeSystemCall && !this.visits.has(site)) {
+      if (ROUTINE_CALL.test(nameOfCall())) this.#routineCalls.add(site);
+    }
+    const visits = this.visits.get(site) ?? new Map<number, number>();
+    const count = (visits.get(thread) ?? 0) + 1;
+    this.visits.set(site, visits.set(thread, count));
+    this.#hasAccesses ||= kind < pointKind.lock;
+    if (kind === pointKind.libraryCall && address >>> 0 < LOWEST_OBJECT)
+      this.#conflicting.add(site);
+    else if (kind <= pointKind.lock) this.#noteAccess(visit);
+    const isPowerOfTwo = count > 1 && (count & (count - 1)) === 0;
+    return (
+      isPowerOfTwo && held.length === 0 && takingWork.has(kind) && !this.#routineCalls.has(site)
+    );
+  }
+
+  /** Notes a visit of a thread whose others have ended. It may have slept instead of joining them. */
+  noteAlone(visit: Visit): void {
+    const isAfterSleep = this.#visitCount > 0 && this.sleepsMs.length > 0;
+    if (isAfterSleep && kindOf(visit.site) < pointKind.libraryCall) this.#noteAccess(visit);
+  }
+
+  /** @param address - decides for a site that the profile lacks */
+  classOf(site: number, address = 0): SiteClass {
+    const kind = kindOf(site);
+    if (kind >= pointKind.beforeSystemCall) return this.#routineCalls.has(site) ? 'other' : 'call';
+    if (site === librarySite.conditionWait) return 'lock';
+    // Without -fsimulation, polls are all that is seen of atomics.
+    if (kind === pointKind.poll) return this.#hasAccesses ? 'other' : 'race';
+    if (this.#racing.has(site)) return 'race';
+    const isKnown = this.visits.has(site);
+    if (isKnown && !this.#conflicting.has(site)) return 'private';
+    if (kind === pointKind.lock) return (site & NESTED_LOCK) === 0 ? 'lock' : 'nested';
+    const word = isKnown ? undefined : this.#words.get(address >>> 2);
+    return word !== undefined && isRacing(word) ? 'race' : 'other';
+  }
+
+  /** Locks and calls of the C library count as writes to their object. */
+  #noteAccess(visit: Visit): void {
+    const { site, thread, held } = visit;
+    const word = this.#wordOf(visit);
+    if (word === undefined) return;
+    word.visit = ++this.#visitCount;
+    if (word.owner !== this.#birthOf(thread)) word.owner = undefined;
+    word.isWritten ||= kindOf(site) !== pointKind.read;
+    word.isLock ||= kindOf(site) === pointKind.lock;
+    if (word.guards.length > 0) word.guards = word.guards.filter((mutex) => held.includes(mutex));
+    if (!word.sites.includes(site)) word.sites.push(site);
+    if (isConflicting(word)) for (const each of word.sites) this.#conflicting.add(each);
+    if (isRacing(word)) for (const each of word.sites.splice(0)) this.#racing.add(each);
+    if (word.sites.length > SITES_PER_WORD) word.sites.shift();
+  }
+
+  /** What a thread did to a word before it created this one is no conflict, and is forgotten. */
+  #wordOf({ address, thread, held }: Visit): Word | undefined {
+    const owner = this.#birthOf(thread);
+    const known = this.#words.get(address >>> 2);
+    if (known === undefined) {
+      if (this.#words.size === MOST_WORDS) return undefined;
+    } else if (!owner.parent || known.owner !== owner.parent || known.visit > owner.visit) {
+      return known;
+    }
+    const word = { owner, visit: 0, isWritten: false, isLock: false, guards: held, sites: [] };
+    this.#words.set(address >>> 2, word);
+    return word;
+  }
+
+  #birthOf(thread: number): Birth {
+    return this.#births.get(thread) ?? MAIN_THREAD;
   }
 }

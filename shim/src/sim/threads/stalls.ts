@@ -1,7 +1,7 @@
 /** The stalls that are in progress, and the limit of their total time. */
 import type { Stall } from '../../host/scheduler.ts';
 import type { Life, SimRun } from '../model.ts';
-import type { StallLimits } from './strategy.ts';
+import { LONGEST_STALL_MS, type StallLimits } from './strategy.ts';
 
 /** In any interval, the stalls of a run take at most this time and this share of the interval. */
 const BURST_MS = 300;
@@ -12,13 +12,18 @@ export class TimeBudget {
   readonly #run: SimRun;
   #leftMs = BURST_MS;
   #filledAt = 0;
+  #hasGrantedLongStall = false;
 
   constructor(run: SimRun) {
     this.#run = run;
   }
 
-  /** Returns as much of the wanted time as is left. */
+  /** Returns as much of the wanted time as is left. One stall in a run can outlast a long sleep. */
   take(wantedMs: number): number {
+    if (wantedMs > LONGEST_STALL_MS && !this.#hasGrantedLongStall) {
+      this.#hasGrantedLongStall = true;
+      return Math.ceil(wantedMs);
+    }
     const now = this.#run.now();
     this.#leftMs = Math.min(BURST_MS, this.#leftMs + (now - this.#filledAt) * SUSTAINED_SHARE);
     this.#filledAt = now;
@@ -28,9 +33,11 @@ export class TimeBudget {
   }
 }
 
-interface StallInProgress {
+interface StallInProgress extends Pick<StallLimits, 'canEndFirst' | 'redraw'> {
+  /** What its thread is about to access. */
+  readonly address: number;
   /** Undefined if the stall has a timer. */
-  readonly priority: number | undefined;
+  priority: number | undefined;
   pointsLeft: number;
   yieldsLeft: number;
   end(): void;
@@ -46,17 +53,22 @@ export class Stalls {
   }
 
   /** @param subject - such as `thread 2` */
-  create(subject: string, { ms, points, yields, priority }: StallLimits): Stall {
+  create(subject: string, address: number, limits: StallLimits): Stall {
+    const { ms, points, yields, priority, canEndFirst, redraw } = limits;
     const { host, node } = this.#life;
     return (resume) => {
       const end = (): void => {
         if (!this.#inProgress.delete(stall)) return;
         cancel?.();
+        for (const other of this.#inProgress) {
+          if (other.redraw && other.address === address) other.priority = other.redraw();
+        }
         node.record('resume', `${subject} continues`);
         resume();
       };
       const stall = {
         priority: ms > 0 ? undefined : priority,
+        ...{ address, canEndFirst, redraw },
         pointsLeft: points,
         yieldsLeft: yields,
         end,
@@ -81,10 +93,10 @@ export class Stalls {
     for (const stall of this.#inProgress) if (--stall.yieldsLeft <= 0) stall.end();
   }
 
-  /** The latest stall ends only if it is alone. Otherwise it would have had no effect. */
+  /** In most seeds the latest stall ends only if it is alone. Otherwise it would have had no effect. */
   #endOne(): void {
     const waiting = [...this.#inProgress].filter(({ priority }) => priority !== undefined);
-    if (waiting.length > 1) waiting.pop();
+    if (waiting.length > 1 && waiting.at(-1)?.canEndFirst === false) waiting.pop();
     waiting.sort((a, b) => (b.priority ?? 0) - (a.priority ?? 0))[0]?.end();
   }
 }

@@ -3,8 +3,8 @@
  * so the seed chooses each of them.
  */
 import type { Random } from '../random.ts';
-import { kindOf, pointKind } from './points.ts';
-import type { Profile } from './profile.ts';
+import { librarySite } from './points.ts';
+import type { Profile, SiteClass } from './profile.ts';
 
 /** The most stalls that a seed aims at. */
 const MOST_EXPECTED = 200;
@@ -12,11 +12,37 @@ const MOST_EXPECTED = 200;
 /** A run that takes another path than the profile could otherwise get any number. */
 const MOST_STALLS = 400;
 
+/** The most spurious wake-ups of one node. */
+const MOST_WAKE_UPS = 16;
+
+/** After this many waits of a thread for a condition variable, stalls before them get rarer. */
+const FRESH_WAITS = 8;
+
 /** With more sites than this, some seeds concentrate on a part of them. */
 const FEW_SITES = 24;
 
-/** The longest stall, in milliseconds. */
+/** The longest stall, in milliseconds, apart from one that outlasts a sleep of the program. */
 export const LONGEST_STALL_MS = 250;
+
+/** No stall tries to outlast a sleep that is longer than this. */
+const LONGEST_SLEEP_MS = 10_000;
+
+const EVERYWHERE: readonly SiteClass[] = ['other', 'race', 'lock', 'nested', 'call'];
+
+/** The classes of sites at which a seed can stall. Each list needs a site of its first class. */
+const focuses: readonly (readonly SiteClass[])[] = [
+  ['race'],
+  ['race'],
+  ['race'],
+  ['race', 'lock', 'nested'],
+  ['lock', 'nested', 'race'],
+  ['lock', 'nested'],
+  ['nested'],
+  ['nested'],
+  ['call'],
+  ['call', 'lock', 'nested', 'race'],
+  EVERYWHERE,
+];
 
 /** A stall ends at the first of these limits. */
 export interface StallLimits {
@@ -28,6 +54,10 @@ export interface StallLimits {
   readonly yields: number;
   /** When no thread can run, the stall with the highest one ends. */
   readonly priority: number;
+  /** Whether it can end before any other thread has run. Low priorities then last for many stalls of others. */
+  readonly canEndFirst: boolean;
+  /** Gives it a new priority when a stall of another thread at the same address ends. */
+  readonly redraw?: (() => number) | undefined;
 }
 
 /** Takes the weight of a visit, from 0 to 1, and returns whether the thread stalls there. */
@@ -51,18 +81,27 @@ function dense(random: Random, totalWeight: number): Placement {
   return (weight) => random.chance(probability * weight);
 }
 
-/**
- * Stalls whose probability changes with each of them, so that quick exchanges alternate with long
- * runs of one thread. Partial order sampling gets the same by drawing a priority for each step.
- */
-function bursty(random: Random, totalWeight: number): Placement {
-  const least = Math.min(1 / 16, 4 / totalWeight);
-  let probability = random.scale(least, 1);
-  return (weight) => {
-    if (!random.chance(probability * weight)) return false;
-    probability = random.scale(least, 1);
-    return true;
-  };
+/** A stall, and so a random priority, for each step, as in partial order sampling (Yuan et al., 2018). */
+function everywhere(random: Random, totalWeight: number): Placement {
+  const probability = Math.min(1, MOST_EXPECTED / totalWeight);
+  return (weight) => random.chance(probability * weight);
+}
+
+/** Most races with a sleep need a stall that is somewhat longer than it. */
+function rangeOfStalls(
+  random: Random,
+  sleepsMs: readonly number[],
+  isAlone: boolean,
+): [number, number] {
+  let most = random.pick([20, LONGEST_STALL_MS, LONGEST_STALL_MS]);
+  if (sleepsMs.length > 0 && random.chance(2 / 3)) {
+    const sleep = random.pick(sleepsMs);
+    if (isAlone && sleep > LONGEST_STALL_MS / 2 && Math.floor(sleep) <= LONGEST_SLEEP_MS) {
+      return [sleep, sleep * 1.25];
+    }
+    most = Math.min(sleep * random.pick([3, 3, 12]), LONGEST_STALL_MS);
+  }
+  return [most / 4, most];
 }
 
 /** The choices of one seed. */
@@ -70,69 +109,105 @@ export class Strategy {
   /** Varies the hashes of sites. */
   readonly salt: number;
   readonly #profile: Profile;
-  /** Which shares of the sites can stall: of system calls, of private sites, and of the others. */
-  readonly #shares: { readonly calls: number; readonly private: number; readonly others: number };
+  /** The share of the sites of each class that can stall. */
+  readonly #shares = new Map<SiteClass, number>();
   /** After this many visits of a thread to a site, the nth visit weighs this much divided by n. */
   readonly #freshVisits: number;
   readonly #placement: Placement;
   readonly #timedShare: number;
   readonly #briefShare: number;
-  readonly #longestMs: number;
+  readonly #canEndFirst: boolean;
+  readonly #redraws: boolean;
+  /** The least and the most time of a stall with a timer. */
+  readonly #rangeMs: readonly [number, number];
   readonly #yields: number;
+  readonly #random: Random;
+  /** The chance of a stall just before a wait, which is where a wake-up gets lost. */
+  readonly #waitChance: number;
+  readonly #wakeUpChance: number;
   #stallsLeft = MOST_STALLS;
+  #wakeUpsLeft = MOST_WAKE_UPS;
 
-  constructor(random: Random, profile: Profile) {
+  /** @param isAlone - whether no other node exists, so that the profile's sleeps are the program's own */
+  constructor(random: Random, profile: Profile, isAlone: boolean) {
     this.#profile = profile;
+    this.#random = random;
     this.salt = random.uint32() | 0;
-    const sites = [...profile.visits.keys()].filter((site) => !profile.isPrivate(site));
-    const calls = sites.filter(isSystemCall).length;
-    const share = (count: number): number =>
-      count > FEW_SITES && random.chance(1 / 2) ? random.scale(FEW_SITES / 4, count) / count : 1;
-    const focus = calls === sites.length ? 'all' : random.pick(focuses);
-    this.#shares = {
-      calls: focus === 'memory' ? 0 : share(calls),
-      private: focus !== 'calls' && random.chance(1 / 8) ? random.scale(1 / 32, 1) : 0,
-      others: focus === 'calls' ? 0 : share(sites.length - calls),
-    };
-    const place = random.pick([sparse, dense, bursty]);
+    const sites = Map.groupBy(profile.visits.keys(), (site) => profile.classOf(site));
+    const usable = focuses.filter(([first]) => first && sites.has(first));
+    const focus = usable.length > 0 ? random.pick(usable) : EVERYWHERE;
+    for (const each of focus) {
+      const count = sites.get(each)?.length ?? 0;
+      const isPartial = count > FEW_SITES && random.chance(1 / 2);
+      this.#shares.set(each, isPartial ? random.scale(FEW_SITES / 4, count) / count : 1);
+    }
+    // Another schedule can share what the profile has not.
+    if (focus === EVERYWHERE && random.chance(1 / 2)) {
+      this.#shares.set('private', random.scale(1 / 32, 1));
+    }
+    const place = random.pick([sparse, dense, everywhere, everywhere]);
     // A short run can afford stalls at all its visits.
     const isEven =
-      place !== sparse && this.#totalWeight(Infinity) < MOST_STALLS && random.chance(3 / 4);
-    this.#freshVisits = isEven ? Infinity : random.pick([1, 1, 4, 16, Infinity]);
+      place !== sparse && this.#totalWeight(Infinity) < MOST_STALLS && random.chance(1 / 2);
+    this.#freshVisits = isEven ? Infinity : random.pick([1, 1, 1, 4, 16, Infinity]);
     this.#placement = place(random, this.#totalWeight(this.#freshVisits));
-    this.#briefShare = place === sparse ? 1 / 2 : random.pick([0, 0, 1 / 4]);
+    this.#briefShare = random.pick(place === sparse ? [0, 1 / 2] : [0, 0, 1 / 4]);
+    this.#canEndFirst = place === everywhere;
+    this.#redraws = place === everywhere && random.chance(1 / 2);
     // A stall that only lets the runnable threads go first means nothing to one that sleeps.
     const { sleepsMs } = profile;
     const sleeps = sleepsMs.length > 0;
     this.#timedShare = random.pick(sleeps ? [0, 1 / 8, 1 / 2, 1, 1] : [0, 0, 0, 0, 1 / 4, 1]);
-    const longestMs =
-      sleeps && random.chance(2 / 3)
-        ? random.pick(sleepsMs) * random.pick([3, 3, 12])
-        : random.pick([20, LONGEST_STALL_MS, LONGEST_STALL_MS]);
-    this.#longestMs = Math.min(longestMs, LONGEST_STALL_MS);
+    this.#rangeMs = rangeOfStalls(random, sleepsMs, isAlone);
     this.#yields = random.pick([2, 4, 8, 16, 16, 128]);
+    this.#waitChance = random.pick([0, 1 / 4, 1, 1]);
+    // Most seeds have none, since one can make up for a wake-up that the program has lost.
+    this.#wakeUpChance = random.chance(1 / 5) ? random.pick([1, 1 / 2, 1 / 16]) : 0;
+    // Stalls in turn let the signal come before the waiter has the mutex again.
+    const waits = profile.visits.has(librarySite.conditionWait);
+    if (waits && this.#wakeUpChance > 0 && random.chance(1 / 2)) this.#stallsLeft = 0;
   }
 
   /** Whether threads can stall at a site in this seed. */
-  isEligible(site: number): boolean {
-    const { calls, private: ofPrivate, others } = this.#shares;
-    const share = isSystemCall(site) ? calls : this.#profile.isPrivate(site) ? ofPrivate : others;
+  isEligible(site: number, address?: number): boolean {
+    if (site === librarySite.conditionWait) return true;
+    const share = this.#shares.get(this.#profile.classOf(site, address)) ?? 0;
     const mixed = Math.imul(site ^ this.salt, 0x9e3779b1);
     return Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b) >>> 0 < share * 0x1_0000_0000;
   }
 
   /** Whether a thread stalls at its visit number `visit`, from 1, to an eligible site. */
-  stallsAt(visit: number): boolean {
-    return this.#placement(this.#weightOf(visit)) && this.#stallsLeft-- > 0;
+  stallsAt(site: number, visit: number): boolean {
+    const isWanted =
+      site === librarySite.conditionWait
+        ? this.#random.chance(this.#waitChance * Math.min(1, FRESH_WAITS / visit))
+        : this.#placement(this.#weightOf(visit));
+    return isWanted && this.#stallsLeft-- > 0;
+  }
+
+  /** Whether the present wait for a condition variable ends without a signal. */
+  wakesSpuriously(): boolean {
+    return this.#random.chance(this.#wakeUpChance) && this.#wakeUpsLeft-- > 0;
   }
 
   /** @param random - the stall's own, so that it is the same whichever others are left out */
-  limitsOf(random: Random): StallLimits {
-    const limits = { ms: 0, points: Infinity, yields: this.#yields, priority: random.fraction() };
-    if (random.chance(this.#timedShare)) {
-      return { ...limits, ms: random.scale(this.#longestMs / 4, this.#longestMs) };
+  limitsOf(site: number, random: Random): StallLimits {
+    const limits = {
+      ms: 0,
+      points: Infinity,
+      yields: this.#yields,
+      priority: random.fraction(),
+      canEndFirst: this.#canEndFirst,
+    };
+    // The thread that signals should get there first.
+    if (site === librarySite.conditionWait && random.chance(3 / 4)) {
+      return { ...limits, priority: -1 };
     }
-    if (!random.chance(this.#briefShare)) return limits;
+    if (random.chance(this.#timedShare)) {
+      return { ...limits, ms: random.scale(...this.#rangeMs) };
+    }
+    const redraw = this.#redraws ? (): number => random.fraction() : undefined;
+    if (!random.chance(this.#briefShare)) return { ...limits, redraw };
     return { ...limits, points: Math.floor(random.scale(2, 64)) - 1 };
   }
 
@@ -146,7 +221,7 @@ export class Strategy {
   #totalWeight(fresh: number): number {
     let total = 1;
     for (const [site, threads] of this.#profile.visits) {
-      if (!this.isEligible(site)) continue;
+      if (site === librarySite.conditionWait || !this.isEligible(site)) continue;
       for (const visits of threads.values()) {
         // Each doubling of the visits adds ln 2 of the fresh ones.
         const doublings = Math.clz32(fresh) - Math.clz32(visits);
@@ -156,11 +231,4 @@ export class Strategy {
     }
     return total;
   }
-}
-
-/** Starting and ending a thread takes many system calls, which would draw stalls away from the rest. */
-const focuses = ['memory', 'memory', 'memory', 'memory', 'calls', 'all'] as const;
-
-function isSystemCall(site: number): boolean {
-  return kindOf(site) >= pointKind.beforeSystemCall;
 }
