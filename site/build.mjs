@@ -23,6 +23,8 @@ await build({
     gallery: 'site/src/gallery/main.ts',
     cluster: 'site/src/cluster/main.ts',
     simulator: 'site/src/simulator/main.ts',
+    replay: 'site/src/replay/main.ts',
+    'replay-worker': 'site/src/replay/worker.ts',
   },
   outdir: output,
   bundle: true,
@@ -30,7 +32,10 @@ await build({
   format: 'esm',
   target: ['chrome137', 'firefox153', 'safari26'],
   sourcemap: true,
-  define: { EXAMPLES: JSON.stringify(readExamples()) },
+  define: {
+    EXAMPLES: JSON.stringify(readExamples()),
+    BACKTAB_VERSION: JSON.stringify(JSON.parse(readFileSync('package.json', 'utf8')).version),
+  },
   logLevel: 'warning',
 });
 // The node's worker must lie beside the module that starts it.
@@ -44,6 +49,7 @@ await build({
     gallery: 'site/src/gallery/gallery.css',
     cluster: 'site/src/cluster/cluster.css',
     simulator: 'site/src/simulator/simulator.css',
+    replay: 'site/src/replay/replay.css',
   },
   outdir: output,
   bundle: true,
@@ -59,6 +65,7 @@ const pages = {
   run: 'run/run',
   gallery: 'gallery/gallery',
   simulator: 'simulator/simulator',
+  replay: 'replay/replay',
 };
 /** Reads an HTML file together with the parts that it shares with other pages. */
 function expand(file) {

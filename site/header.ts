@@ -2,6 +2,7 @@
 const sections = {
   Cluster: './',
   Playground: 'playground.html',
+  Replay: 'replay.html',
   Run: 'run.html',
   Gallery: 'gallery.html',
   Simulator: 'simulator.html',

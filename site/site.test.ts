@@ -26,6 +26,7 @@ const pages = [
   ['server.html', 'section[aria-label="C++ client"] .xterm-rows', 'server:6379>'],
   ['simulator.html', '#events', 'has a majority'],
   ['playground.html', '#editor', 'Keeps notes'],
+  ['replay.html', '#open', 'drop a failure file'],
   ['run.html', '#program', 'drop a .wasm'],
   ['gallery.html', '#cards', 'Redis'],
   ['docs/', 'article', 'make demo'],

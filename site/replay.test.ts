@@ -1,0 +1,128 @@
+/** The page Replay in a real browser, with a failure that Node.js has found. */
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { openTab } from '../cli/src/host/browser.ts';
+import { simulation, type FailedRun } from '../shim/src/sim/index.ts';
+import { buildRace } from '../tests/sim/races/build.ts';
+import { counting } from '../tests/sim/subjects.ts';
+import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
+import { browserSetting } from '../tests/support/settings.ts';
+import { shows } from './demo-page.ts';
+import { serveDemo, type DemoServer } from './serve.ts';
+import { packText } from './src/packed-text.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'backtab-replay-'));
+let server: DemoServer;
+let fresh: FreshBrowser;
+let page: Page;
+let failed: FailedRun;
+let program: Uint8Array;
+let whole: string;
+let bare: string;
+
+before(async () => {
+  program = await buildRace('processes.c', '-gline-tables-only -fsimulation');
+  const sim = await simulation({ nodes: [{ name: 'one', program, args: ['lock-file', 'buggy'] }] });
+  const { finding } = await sim.search({ seeds: 300 });
+  assert(finding);
+  failed = finding.shrunk;
+  whole = await sim.failureFile(failed);
+  bare = await sim.failureFile(failed, { embed: false });
+  server = await serveDemo(join(import.meta.dirname, '..'), 0);
+  fresh = await startFreshBrowser(browserSetting());
+  page = await openTab(fresh.browser);
+  page.setDefaultTimeout(120_000);
+});
+after(async () => {
+  await fresh.close();
+  server.close();
+  rmSync(directory, { recursive: true });
+});
+
+async function open(fragment = ''): Promise<void> {
+  await page.goto('about:blank');
+  await page.goto(`${server.url}replay.html${fragment}`);
+}
+
+async function choose(name: string, contents: string | Uint8Array): Promise<void> {
+  writeFileSync(join(directory, name), contents);
+  await (await page.$('input[type="file"]'))?.uploadFile(join(directory, name));
+}
+
+const partShows = (name: string, text: string): Promise<void> =>
+  shows(page, `[data-part="${name}"]`, text);
+
+test('a file is replayed with its hash, and each step has its own disk and system calls', async () => {
+  await open();
+  await choose('failure.json', whole);
+  await partShows('verdict', `the hash is ${failed.hash} again`);
+  await partShows('event', failed.faults[0]?.text ?? 'a fault');
+  await partShows('event', 'processes.c:');
+
+  await page.focus('[role="listbox"]');
+  await page.keyboard.press('End');
+  await partShows('state', `at the end of step ${failed.steps}`);
+  await partShows('calls', '"leader"');
+  await partShows('output', 'Assertion failed');
+  await shows(page, '[name="file"]', '/leader');
+
+  await page.locator('[name="step"]').fill('1');
+  await page.keyboard.press('Enter');
+  await partShows('state', 'at the end of step 1');
+  await partShows('calls', 'None so far.');
+  assert.doesNotMatch(await page.$eval('[name="file"]', (each) => each.textContent), /leader/);
+
+  await page.click('[value="syscall"]');
+  await page.type('[type="search"]', 'O_CREAT');
+  await shows(page, '[role="listbox"]', 'O_CREAT');
+  assert.equal((await page.$$('[role="option"]')).length, 2);
+});
+
+test('the copied link replays the same run', async () => {
+  await page.evaluate(() => {
+    navigator.clipboard.writeText = (text) => Promise.resolve(void (document.title = text));
+  });
+  await page.click('[data-part="copy-link"]');
+  await partShows('shared', 'contains the programs');
+  await open(new URL(await page.title()).hash);
+  await partShows('verdict', `the hash is ${failed.hash} again`);
+});
+
+test('a link without the program asks for exactly that file', async () => {
+  await open(`#failure=${await packText(bare)}`);
+  await shows(page, '#status', 'with the SHA-256 digest');
+  await choose('race.wasm', program);
+  await partShows('verdict', `the hash is ${failed.hash} again`);
+});
+
+test("a cluster's timeline has its messages and writes, and a crashed node keeps its disk", async () => {
+  const sim = await simulation({ nodes: counting('correct'), faults: ['power'] });
+  const { finding } = await sim.search({ seeds: 300 });
+  assert(finding);
+  await choose('cluster.json', await sim.failureFile(finding.shrunk));
+  await partShows('verdict', `the hash is ${finding.shrunk.hash} again`);
+  await partShows('event', 'server, fault\npower loss');
+  await partShows('state', 'down at the end of step');
+  await partShows('unsynced', 'Nothing.');
+  await shows(page, '[role="listbox"]', 'from client');
+
+  await page.type('[type="search"]', 'server write');
+  await page.focus('[role="listbox"]');
+  await page.keyboard.press('End');
+  await partShows('state', 'running at the end of step');
+  await partShows('unsynced', 'change /counter');
+  await shows(page, '[name="file"]', '/counter (8');
+});
+
+test('another run, a cut link and another file are each named as such', async () => {
+  await choose('other.json', whole.replace(failed.hash, '0'.repeat(16)));
+  await partShows('verdict', 'This is not the recorded run');
+  await open(`#failure=${(await packText(bare)).slice(0, -20)}`);
+  await shows(page, '#status', 'This link is incomplete');
+  await choose('notes.txt', 'hello');
+  await shows(page, '#status', 'That is no failure file');
+});
