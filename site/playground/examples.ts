@@ -20,6 +20,7 @@ export function readExamples(): [Example, ...Example[]] {
       ['server server.cc', 'client client.cc server 7000'],
     ),
     example('threads', 'Threads', ['primes.cc'], ['primes primes.cc']),
+    example('race', 'A race to find', ['tickets.cc'], ['tickets tickets.cc']),
     example('web', 'Web server', ['web.cc'], ['web web.cc']),
     example(
       'counter',

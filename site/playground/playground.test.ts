@@ -1,6 +1,7 @@
 /** The playground in a real browser. The tests that need its compiler build it, and run only with LONG=1. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { promisify } from 'node:util';
@@ -114,6 +115,27 @@ suite('with the compiler', longOnly, () => {
     page.once('dialog', (dialog) => void dialog.accept());
     await click('#erase');
     await playground.printed('notes', 'The disk has 0 notes');
+  });
+
+  test('race: one button finds the bug and marks its line, and the fixed program passes', async () => {
+    await playground.chooseExample('race', 'tickets.cc');
+    await click('#find-bugs');
+    await shows(page, '#status', 'Found a bug');
+    await shows(page, '#messages', 'assertion failed: no seat is sold twice');
+    await shows(page, '#replay [role="listbox"]', 'stalls before');
+    await shows(page, '#replay', 'Replayed exactly');
+    assert.match((await marked()) ?? '', /BACKTAB_ALWAYS/);
+
+    const source = readFileSync(join(import.meta.dirname, 'examples/race/tickets.cc'), 'utf8');
+    await playground.write(source.replace('--seats_;', 'if (seats_ > 0) --seats_;'));
+    await click('#find-bugs');
+    await shows(page, '#status', 'All 300 seeds passed.');
+  });
+
+  test('a search does not take a server without a client for a bug', async () => {
+    await playground.chooseExample('web', 'web.cc');
+    await click('#find-bugs');
+    await shows(page, '#status', 'The last node never exits');
   });
 
   test('tcp: the client gets its line back from the server', async () => {

@@ -3,11 +3,12 @@ import { browserProblem } from '../../../shim/src/index.ts';
 import { part } from '../part.ts';
 import { report } from '../run/workbench.ts';
 import { Address } from './address.ts';
+import { BugSearch } from './bug-search.ts';
 import { Compiler } from './compiler/compiler.ts';
 import { claimNetwork, Deployment, type BuiltNode } from './deployment.ts';
 import { Editor } from './editor.ts';
 import { Messages } from './messages.ts';
-import { markOfTrap, marksOfCompiler } from './positions.ts';
+import { marksOfReport, markOfTrap, marksOfCompiler } from './positions.ts';
 import {
   fileNameProblem,
   parseNodes,
@@ -23,14 +24,16 @@ const get = <T extends HTMLElement>(id: string, type: new () => T): T =>
   part(document.body, `#${id}`, type);
 
 const runButton = get('run', HTMLButtonElement);
+const searchButton = get('find-bugs', HTMLButtonElement);
 const nodeLines = get('node-lines', HTMLTextAreaElement);
 const editor = new Editor(get('editor', HTMLElement), get('tabs', HTMLElement), edited);
 const messages = new Messages(get('messages', HTMLElement), editor);
 const compiler = new Compiler(showProgress);
+const bugSearch = new BugSearch(get('search', HTMLElement), showProgress);
 const address = new Address(get('example', HTMLSelectElement), EXAMPLES, { open, read, report });
 /** Absent until the first run. */
 let deployment: Deployment | undefined;
-/** Cancels the build that is in flight. */
+/** Cancels the build or the search that is in flight. */
 let building: AbortController | undefined;
 /** Aborted when another project is opened. That discards a build, but lets the compiler finish loading. */
 let opened = new AbortController();
@@ -43,6 +46,7 @@ function open({ files, nodes }: Project): void {
   opened.abort();
   opened = new AbortController();
   void deployment?.remove();
+  bugSearch.hide();
   get('welcome', HTMLElement).hidden = false;
   editor.open(files);
   nodeLines.value = nodes;
@@ -77,24 +81,33 @@ function showProgress(activity: string, fraction?: number): void {
   else bar.value = fraction;
 }
 
-/** Builds each source once. Returns fewer nodes than it is given if a source has errors. */
+/** Builds each source once. Returns nothing if a source has errors. */
 async function build(
-  project: Project,
-  nodes: NodeLine[],
+  flags: readonly string[],
   signal: AbortSignal,
   outdated: AbortSignal,
-): Promise<BuiltNode[]> {
+): Promise<BuiltNode[] | undefined> {
+  const project = read();
+  const nodes = parseNodes(project);
+  messages.clear();
+  editor.beginBuild();
+  // Now, since the browser takes a while to release the disks of a busy node.
+  deployment?.kill();
   const programs = new Map<NodeLine['source'], BuiltNode['program'] | undefined>();
   for (const source of new Set(nodes.map((node) => node.source))) {
-    const built = await compiler.build(source, project.files, signal);
+    const built = await compiler.build(source, project.files, flags, signal);
     outdated.throwIfAborted();
     messages.show(source.name, built.messages, marksOfCompiler(built.messages));
     programs.set(source, built.program);
   }
-  return nodes.flatMap((node) => {
+  const built = nodes.flatMap((node) => {
     const program = programs.get(node.source);
     return program === undefined ? [] : [{ ...node, program }];
   });
+  if (built.length === nodes.length) return built;
+  say('The build failed.', { failed: true });
+  get('messages', HTMLElement).scrollIntoView({ block: 'nearest' });
+  return undefined;
 }
 
 function showTrap(node: string, message: string): void {
@@ -104,18 +117,9 @@ function showTrap(node: string, message: string): void {
 }
 
 async function buildAndStart(signal: AbortSignal, outdated: AbortSignal): Promise<void> {
-  const project = read();
-  const nodes = parseNodes(project);
-  messages.clear();
-  editor.beginBuild();
-  // Now, since the browser takes a while to release the disks of a busy node.
-  deployment?.kill();
-  const built = await build(project, nodes, signal, outdated);
-  if (built.length < nodes.length) {
-    say('The build failed.', { failed: true });
-    get('messages', HTMLElement).scrollIntoView({ block: 'nearest' });
-    return;
-  }
+  const built = await build([], signal, outdated);
+  if (built === undefined) return;
+  bugSearch.hide();
   deployment ??= new Deployment(await claimNetwork());
   const unwanted = AbortSignal.any([signal, outdated]);
   unwanted.throwIfAborted();
@@ -123,25 +127,42 @@ async function buildAndStart(signal: AbortSignal, outdated: AbortSignal): Promis
   if (unwanted.aborted) await deployment.remove();
   unwanted.throwIfAborted();
   get('welcome', HTMLElement).hidden = true;
-  say(nodes.length === 1 ? 'Started 1 node.' : `Started ${nodes.length} nodes.`);
+  say(built.length === 1 ? 'Started 1 node.' : `Started ${built.length} nodes.`);
   // On a narrow screen, the nodes are below the editor.
   if (matchMedia('(width < 60rem)').matches) get('output', HTMLElement).scrollIntoView();
 }
 
-async function run(): Promise<void> {
-  if (building !== undefined || runButton.disabled) return;
+async function buildAndSearch(signal: AbortSignal, outdated: AbortSignal): Promise<void> {
+  const built = await build(['-fsimulation'], signal, outdated);
+  if (built === undefined) return;
+  await deployment?.remove();
+  const unwanted = AbortSignal.any([signal, outdated]);
+  unwanted.throwIfAborted();
+  get('welcome', HTMLElement).hidden = true;
+  const { summary, report: text } = await bugSearch.search(built, unwanted);
+  say(summary, { failed: text !== undefined });
+  if (text !== undefined) messages.show('the search', text, marksOfReport(text));
+}
+
+/** Does what a button stands for. Meanwhile, that button cancels it. */
+async function perform(button: HTMLButtonElement, action: typeof buildAndStart): Promise<void> {
+  if (building !== undefined || button.disabled) return;
   building = new AbortController();
   const outdated = opened.signal;
-  runButton.textContent = 'Cancel';
+  const label = button.textContent;
+  const other = button === runButton ? searchButton : runButton;
+  button.textContent = 'Cancel';
+  other.disabled = true;
   try {
-    await buildAndStart(building.signal, outdated);
+    await action(building.signal, outdated);
   } catch (error) {
     if (building.signal.aborted) say('Cancelled.');
     else if (outdated.aborted) say('');
     else say(error instanceof Error ? error.message : String(error), { failed: true });
   }
   building = undefined;
-  runButton.textContent = 'Run';
+  button.textContent = label.trim();
+  other.disabled = false;
 }
 
 async function copyLink(): Promise<void> {
@@ -180,7 +201,9 @@ function listenToFileButtons(): void {
 listenToFileButtons();
 nodeLines.oninput = edited;
 get('share', HTMLElement).onclick = () => void copyLink().catch(report);
-runButton.onclick = () => (building === undefined ? void run() : building.abort());
+runButton.onclick = () => (building ? building.abort() : void perform(runButton, buildAndStart));
+searchButton.onclick = () =>
+  building ? building.abort() : void perform(searchButton, buildAndSearch);
 addEventListener(
   'keydown',
   (event) => {
@@ -189,12 +212,12 @@ addEventListener(
     event.stopPropagation();
     event.preventDefault();
     // The keys may still be held from opening a link.
-    if (!event.repeat) void run();
+    if (!event.repeat) void perform(runButton, buildAndStart);
   },
   { capture: true },
 );
 
 await address.load();
 const problem = browserProblem();
-if (problem === undefined) runButton.disabled = false;
+if (problem === undefined) runButton.disabled = searchButton.disabled = false;
 else report(problem);

@@ -57,6 +57,17 @@ export function markOfTrap(node: string, message: string): Mark | undefined {
   return found && { ...found, severity: 'error', message: `${node} crashed here: ${reason}` };
 }
 
+/** The first position in each paragraph of the simulator's report, such as the failure's, and one for each stall. */
+export function marksOfReport(report: string): Mark[] {
+  return report.split(/\n\n|\n(?= +[\d.]+ s )/).flatMap((section) => {
+    const [heading = ''] = section.split('\n', 1);
+    const found = firstPosition(section);
+    if (found === undefined) return [];
+    const isCause = heading.startsWith(' ');
+    return { ...found, severity: isCause ? 'warning' : 'error', message: heading.trim() };
+  });
+}
+
 /** The index in `line` of the character at a column of a {@link Position}. */
 export function indexOfColumn(line: string, column: number): number {
   return new TextEncoder().encodeInto(line, new Uint8Array(Math.min(column - 1, 3 * line.length)))

@@ -63,32 +63,34 @@ export interface Built extends Outcome {
 /** Builds programs from a project's files, and only those whose sources have changed. */
 export class Builder {
   readonly #toolchain: Toolchain;
-  /** The last result for each file name, and the text that it depends on. */
+  /** The last result for each file name with its flags, and the text that it depends on. */
   readonly #results = new Map<string, { readonly inputs: string; readonly built: Built }>();
 
   constructor(toolchain: Toolchain) {
     this.#toolchain = toolchain;
   }
 
-  build(source: SourceFile, files: readonly SourceFile[]): Built {
+  /** @param flags - further options of the compiler */
+  build(source: SourceFile, files: readonly SourceFile[], flags: readonly string[] = []): Built {
     // A program may also include another program's source.
     const visible = files.filter(
       (file) => !isProgram(file.name) || files.some(({ text }) => text.includes(`${file.name}"`)),
     );
     const inputs = JSON.stringify([source, visible]);
-    const last = this.#results.get(source.name);
+    const key = [source.name, ...flags].join(' ');
+    const last = this.#results.get(key);
     if (last?.inputs === inputs) return last.built;
-    const built = this.#compile(source, [source, ...visible]);
-    this.#results.set(source.name, { inputs, built });
+    const built = this.#compile(source, [source, ...visible], flags);
+    this.#results.set(key, { inputs, built });
     return built;
   }
 
-  #compile(source: SourceFile, files: readonly SourceFile[]): Built {
+  #compile(source: SourceFile, files: readonly SourceFile[], flags: readonly string[]): Built {
     const disk = this.#toolchain.files;
     disk.remove(SOURCES.slice(0, -1));
     for (const { name, text } of files) disk.write(SOURCES + name, new TextEncoder().encode(text));
     const output = SOURCES + source.name.replace(/\.\w+$/, '.wasm');
-    const args = [SOURCES + source.name, '-o', output];
+    const args = [...flags, SOURCES + source.name, '-o', output];
     const headers = suitsPrecompiledHeaders(source, files) ? ['-include-pch', PRECOMPILED] : [];
     const outcome = source.name.endsWith('.c')
       ? this.#toolchain.run('cc', [...commonFlags, ...args])

@@ -27,6 +27,7 @@ export class Compiler {
   async build(
     source: SourceFile,
     files: readonly SourceFile[],
+    flags: readonly string[],
     signal: AbortSignal,
   ): Promise<Built> {
     const done = new AbortController();
@@ -45,7 +46,7 @@ export class Compiler {
             this.#progress(activity, data.received / data.total);
           }
         };
-        worker.postMessage({ manifest, source, files } satisfies Request);
+        worker.postMessage({ manifest, source, files, flags } satisfies Request);
       });
     } catch (error) {
       // Nothing else interrupts clang.

@@ -8,6 +8,7 @@ export interface Request {
   readonly manifest: Manifest;
   readonly source: SourceFile;
   readonly files: readonly SourceFile[];
+  readonly flags: readonly string[];
 }
 
 export type Reply =

@@ -33,10 +33,10 @@ async function load(manifest: Manifest): Promise<Builder> {
 
 let loaded: Builder | undefined;
 
-async function answer({ manifest, source, files }: Request): Promise<void> {
+async function answer({ manifest, source, files, flags }: Request): Promise<void> {
   loaded ??= await load(manifest);
   reply({ type: 'compiling' });
-  reply({ type: 'built', built: loaded.build(source, files) });
+  reply({ type: 'built', built: loaded.build(source, files, flags) });
 }
 
 addEventListener('message', ({ data }: MessageEvent<Request>) => {
