@@ -2,6 +2,7 @@
 import { cli } from './steps/cli.ts';
 import type { Steps } from './steps/common.ts';
 import { examples } from './steps/examples.ts';
+import { findABug } from './steps/find-a-bug.ts';
 import { httpHandlers } from './steps/http-handlers.ts';
 import { internals } from './steps/internals.ts';
 import { languages } from './steps/languages.ts';
@@ -15,6 +16,7 @@ import { tutorial } from './steps/tutorial.ts';
 export const steps: Steps = {
   ...cli,
   ...examples,
+  ...findABug,
   ...httpHandlers,
   ...internals,
   ...languages,

@@ -1,0 +1,22 @@
+/** The steps of the guide that finds a race, replays it and fixes it. */
+import { prints, type Step, type Steps } from './common.ts';
+
+const fails =
+  (expected: RegExp): Step =>
+  (shell, text) =>
+    shell.run(`status=0; ${text.trimEnd()} || status=$?; [ $status = 1 ]`, expected);
+
+const overdraft = /assertion failed: the account is never overdrawn\n +at main \(bank\.c:38\)/;
+
+export const findABug: Steps = {
+  'docs/guide/find-a-bug.md': {
+    './backtab cc': prints(/^alice gets 70\nbob is refused 50\nthe balance is 30$/m),
+    './backtab sim bank.wasm': fails(
+      RegExp(
+        `${overdraft.source}[^]* stalls before an atomic .*\\n +at withdraw \\(.*bank\\.c:12:`,
+      ),
+    ),
+    './backtab sim overdraft.json': fails(RegExp(`\\] writev\\(1,[^]*${overdraft.source}`)),
+    'git apply': prints(/^(?![^]*never held)[^]*^300 seeds passed/m),
+  },
+};
