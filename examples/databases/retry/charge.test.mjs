@@ -9,7 +9,7 @@ async function paidAfter(charging) {
   await using server = await start({ init: schema });
   const pool = new pg.Pool({ connectionString: server.url });
   try {
-    await server.faults.latency(300);
+    await server.faults.latency(700);
     await charging(pool, 500);
     await server.faults.heal();
     return (await pool.query('SELECT sum(cents)::int FROM charges')).rows[0].sum;
