@@ -47,11 +47,14 @@ END
 # sets_own_compiler SCRIPT : whether a configure script overwrites $CC or $CXX.
 sets_own_compiler() { grep -qsE "^(CC|CXX)=[\"']?${compiler_name}[\"']?[[:blank:]]*(#|\$)" "$1"; }
 
-# has_own_compiler MAKEFILE… : whether they name a compiler, and never use $(CC) or $(CXX).
+# has_own_compiler MAKEFILE… : whether they never use $(CC) or $(CXX). They then name a compiler, or leave
+# compiling to a script, unless they leave it to other makefiles.
 has_own_compiler() {
-  local text
-  text=$(cat -- "$@" 2>/dev/null | sed 's/#.*//' | grep -viE 'host|build_|_build|native' || true)
-  ! grep -qE '\$[({](CC|CXX)[)}]|^-?include ' <<<"$text" &&
-    grep -vE '^[[:blank:]]*(CC|CXX|LD)[[:blank:]]*[:?]?=' <<<"$text" |
+  local all text
+  all=$(cat -- "$@" 2>/dev/null | sed 's/#.*//' || true)
+  text=$(grep -viE 'host|build_|_build|native' <<<"$all" || true)
+  if [ -z "$all" ] || grep -qE '\$[({](CC|CXX)[)}]|^-?include ' <<<"$text"; then return 1; fi
+  grep -qE "[({]MAKE[)}]|[[:blank:]@](c?make|ninja)([[:blank:]]|\$)|=[[:blank:]]*$compiler_name" <<<"$all" || return 0
+  grep -vE '^[[:blank:]]*(CC|CXX|LD)[[:blank:]]*[:?]?=' <<<"$text" |
     grep -E "[=[:blank:]@]$compiler_name([[:blank:]]|\$)" >/dev/null
 }

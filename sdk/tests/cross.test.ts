@@ -279,6 +279,7 @@ test("a build that names gcc or ld gets backtab's, except for its generators", a
     'size.c': '#include <stdio.h>\nint main(void) { printf("%zu\\n", sizeof(long)); }\n',
     configure: '#!/bin/sh\nCC=cc\n$CC size.c && ./a.out\n$CC_FOR_BUILD size.c && ./a.out\n',
     'named.mk': 'all:\n\tgcc size.c && ./a.out\n',
+    'scripted.mk': 'all:\n\t./configure\n',
     'linked.mk': `LD = gcc
 all:
 \tgcc -c size.c && $(LD) size.o && ./a.out
@@ -287,6 +288,7 @@ all:
   });
   assert.equal((await backtab('configure')).stdout, '4\n8\n');
   assert.equal((await backtab('make', '-s', '-f', 'named.mk')).stdout, '4\n');
+  assert.equal((await backtab('make', '-s', '-f', 'scripted.mk')).stdout, '4\n8\n');
   assert.equal((await backtab('make', '-s', '-f', 'linked.mk')).stdout, '8\n4\n');
 });
 
