@@ -1,11 +1,13 @@
-/** Go programs, which are preview 1 commands, in both browsers. */
+/** Go programs, which are preview 1 commands, in both browsers and under `exec`. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { after, suite, test } from 'node:test';
-import { root } from '../../sdk/tests/support.ts';
+import { spawn } from 'backtab';
+import { drivers, programs, root, runOk } from '../../sdk/tests/support.ts';
 import { useCompiler } from '../support/languages.ts';
 
 useCompiler('go');
@@ -19,6 +21,22 @@ function build(name: string): string {
   });
   return program;
 }
+
+test('exec gives a Go program its streams, arguments and working directory', async () => {
+  const launcher = join(scratch, 'launcher.wasm');
+  await runOk(drivers.cc, [join(programs, 'launcher.c'), '-o', launcher]);
+  const node = spawn({
+    program: readFileSync(launcher),
+    args: ['./command', 'data'],
+    files: {
+      '/work/command': readFileSync(build('files')),
+      '/work/data/log': Buffer.from('earlier '),
+    },
+  });
+  const [stdout, stderr] = await Promise.all([text(node.stdout), text(node.stderr), node.exited]);
+  assert.equal(stderr, '');
+  assert.match(stdout, /^log: "earlier hello\\n"\n[^]*files: 600 180693\nremoved: true\nexit 3\n$/);
+});
 
 for (const browser of ['chromium', 'firefox']) {
   const run = (args: string[], input = ''): [number | null, string, string] => {
