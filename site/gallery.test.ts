@@ -49,10 +49,16 @@ test('every program has a card, which shows the build command while it is not bu
   }
 });
 
+test('PostgreSQL comes first although it is not built, and then what is built', async () => {
+  const ids = await page.$$eval('#cards > li', (cards) => cards.map((it) => it.dataset['program']));
+  assert.deepEqual(ids.slice(0, 2), ['postgres-18', 'http']);
+});
+
 test('one click starts a web server and shows its site', async () => {
   await start('http');
   await siteShows(page, 'Served from a tab');
   await shows(page, '#network', 'server');
+  assert.equal(await page.$('#steps:not([hidden])'), null);
 });
 
 test('a program that is built later starts with its client and replaces the running one', async () => {

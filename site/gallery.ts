@@ -6,6 +6,9 @@ import type { GalleryEntry } from './src/gallery/entry.ts';
 /** Where the cluster files are that the page offers, from the root of the checkout. */
 const clusterFiles = ['examples/http/cluster.json', 'ports/*/cluster.json'];
 
+/** The program that comes first, whether or not it is built. */
+const LEAD = 'postgres-18';
+
 /** What the page's addresses of programs and files begin with. */
 const PREFIX = 'programs/gallery/';
 
@@ -20,11 +23,12 @@ export class Gallery {
     this.#root = root;
   }
 
-  /** Returns an entry for every cluster file, the built ones first. */
+  /** Returns an entry for every cluster file, the built ones before the others. */
   entries(): GalleryEntry[] {
+    const rank = ({ id, isBuilt }: GalleryEntry): number => (id === LEAD ? 0 : isBuilt ? 1 : 2);
     return globSync(clusterFiles, { cwd: this.#root })
       .map((file) => this.#entry(file))
-      .sort((a, b) => Number(b.isBuilt) - Number(a.isBuilt) || a.title.localeCompare(b.title));
+      .sort((a, b) => rank(a) - rank(b) || a.title.localeCompare(b.title));
   }
 
   /** The paths of the files that {@link Gallery.entries} has listed, by their addresses. */
@@ -41,23 +45,25 @@ export class Gallery {
       .flatMap((node) => [node.path, ...[...node.file, ...node.dir].map(({ host }) => host)])
       .every((needed) => existsSync(needed));
     const build = file.startsWith('ports/') ? `make gallery PROGRAM=${id}` : 'make';
-    const nodes = isBuilt ? cluster.nodes.map((node) => this.#of(node)) : [];
+    const addresses = new Map<string, string>();
+    const nodes = isBuilt ? cluster.nodes.map((node) => this.#of(node, addresses)) : [];
     return { id, isBuilt, build, title, about, open, network, nodes };
   }
 
-  #of(node: ClusterNode): GalleryEntry['nodes'][number] {
+  /** @param addresses - those of the entry's files so far, by inode */
+  #of(node: ClusterNode, addresses: Map<string, string>): GalleryEntry['nodes'][number] {
     const files: Record<string, string> = {};
-    for (const { guest, host } of node.file) files[guest] = this.#address(host);
-    // Hard links share an address, so the page downloads the 250 applets of BusyBox once.
-    const addresses = new Map<string, string>();
+    // Hard links share an address, so the page downloads BusyBox or PostgreSQL once for all its names.
+    const add = (guest: string, path: string): void => {
+      const { dev, ino } = statSync(path, { bigint: true });
+      files[guest] = addresses.get(`${dev}:${ino}`) ?? this.#address(path);
+      addresses.set(`${dev}:${ino}`, files[guest]);
+    };
+    for (const { guest, host } of node.file) add(guest, host);
     for (const { guest, host } of node.dir) {
       for (const entry of readdirSync(host, { recursive: true, withFileTypes: true })) {
         const path = join(entry.parentPath, entry.name);
-        if (!entry.isFile()) continue;
-        const { dev, ino } = statSync(path, { bigint: true });
-        const address = addresses.get(`${dev}:${ino}`) ?? this.#address(path);
-        addresses.set(`${dev}:${ino}`, address);
-        files[join(guest, relative(host, path))] = address;
+        if (entry.isFile()) add(join(guest, relative(host, path)), path);
       }
     }
     const { name, waitFor } = node;

@@ -4,6 +4,7 @@ import { part } from '../part.ts';
 import { report, Workbench } from '../run/workbench.ts';
 import { createCard } from './card.ts';
 import type { GalleryEntry, GalleryNode } from './entry.ts';
+import { enableSteps, showSteps } from './steps.ts';
 
 /** How often the page checks whether missing programs have been built, in ms. */
 const POLL_INTERVAL_MS = 3000;
@@ -20,13 +21,17 @@ async function download(address: string): Promise<Response> {
   return response;
 }
 
-async function contentsOf(files: GalleryNode['files']): Promise<Record<string, Uint8Array>> {
-  const pathsByAddress = Map.groupBy(Object.entries(files), ([, address]) => address);
-  const contents = [...pathsByAddress].map(async ([address, entries]) => {
-    const bytes = new Uint8Array(await (await download(address)).arrayBuffer());
-    return entries.map(([path]) => [path, bytes] as const);
+/** @param downloads - those that the nodes of one program have begun, by address */
+async function contentsOf(
+  files: GalleryNode['files'],
+  downloads: Map<string, Promise<Uint8Array>>,
+): Promise<Record<string, Uint8Array>> {
+  const contents = Object.entries(files).map(async ([path, address]) => {
+    const bytes = downloads.get(address) ?? download(address).then((response) => response.bytes());
+    downloads.set(address, bytes);
+    return [path, await bytes] as const;
   });
-  return Object.fromEntries((await Promise.all(contents)).flat());
+  return Object.fromEntries(await Promise.all(contents));
 }
 
 async function run(entry: GalleryEntry, signal: AbortSignal): Promise<void> {
@@ -38,13 +43,17 @@ async function run(entry: GalleryEntry, signal: AbortSignal): Promise<void> {
   select('#running h2').textContent = entry.title;
   select('#running p').textContent = entry.about;
   select('#running').hidden = false;
+  showSteps(entry.id);
   scrollTo(0, 0);
+  const downloads = new Map<string, Promise<Uint8Array>>();
   for (const { name, program, options, files, waitFor } of entry.nodes) {
     for (const { host, port } of waitFor) await joined.waitForListener(host, port, { signal });
-    const contents = await contentsOf(files);
+    const contents = await contentsOf(files, downloads);
     signal.throwIfAborted();
     const address = new URL(program, document.baseURI);
-    workbench.start(name, { ...options, program: address, files: contents }).focus();
+    const panel = workbench.start(name, { ...options, program: address, files: contents });
+    enableSteps(name, panel);
+    panel.focus();
   }
   if (entry.open === null) return;
   const { host, port } = entry.open;
