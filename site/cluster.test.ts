@@ -5,10 +5,12 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'puppeteer-core';
 import { openTab } from '../cli/src/host/browser.ts';
+import { blockOf } from '../tests/docs/blocks.ts';
 import { testIn } from '../tests/e2e/support/alike.ts';
 import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
 import { browserSetting } from '../tests/support/settings.ts';
@@ -27,7 +29,7 @@ before(async () => {
   fresh = await startFreshBrowser(browserSetting());
   page = await openTab(fresh.browser);
   page.setDefaultTimeout(60_000);
-  await page.setViewport({ width: 1280, height: 1400 });
+  await page.setViewport({ width: 1280, height: 1700 });
   await drawSeldom(page);
   await page.goto(server.url);
 });
@@ -95,6 +97,11 @@ async function leader(): Promise<number> {
   const sentence = await shows('#caption', /^Node \d+ is the leader/);
   return Number(/\d+/.exec(sentence)?.[0]);
 }
+
+test('the page opens with what backtab is, and the example of the README', async () => {
+  const example = await shows('#welcome pre', /start\(\)/);
+  assert.equal(`${example}\n`, blockOf(join(root, 'README.md'), 'import { start }').text);
+});
 
 test('the leader is killed, another one takes over, and every write is still there', async () => {
   const first = await leader();
@@ -439,6 +446,7 @@ testOnce(
     await page.goto(`${server.url}#pre-vote=no&story=return`);
     const text = '#story [data-part="text"]';
     const lonely = /\d+/.exec(await shows(text, /^Node \d+ is a follower/))?.[0] ?? '';
+    assert.equal(await page.$('#welcome:not([hidden])'), null);
     await press('#story', `Cut node ${lonely} off`);
     await shows(text, /^It keeps starting elections/);
     await press('#story', 'Heal the network');

@@ -22,7 +22,7 @@ export function siteHeader(root: string, current?: string): string {
   );
   return `<header id="site-header">
       <a class="name" href="${root}./">backtab</a>
-      <p>Runs C++ and Rust servers in a browser tab, with durable files and TCP.</p>
+      <p>Real servers in a browser tab or a Node.js test, without Docker.</p>
       <nav aria-label="Site">${links.join(' ')}</nav>
     </header>`;
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import example from '../../examples/databases/package.json' with { type: 'json' };
 import { root } from '../../sdk/tests/support.ts';
-import { blocksOf } from '../docs/blocks.ts';
+import { blockOf, blocksOf } from '../docs/blocks.ts';
 import { Project } from '../package/project.ts';
 import { isLong } from '../support/settings.ts';
 import { packServers, runOffline, write } from './project.ts';
@@ -83,6 +83,12 @@ const steps: Record<string, Step> = {
   'npx backtab with': { prints: /^postgres:\S+\/shop redis:\S+$/m },
   'node retry.mjs': { prints: /cents: 500[^]*cents: 500/ },
 };
+
+test('the first example of README.md', async () => {
+  const directory = join(project.directory, 'readme');
+  write(directory, 'first.mjs', blockOf(join(root, 'README.md'), 'import { start }').text);
+  assert.match(await runOffline(directory, 'node first.mjs'), /^postgres:\S+$[^]*PostgreSQL 18\./m);
+});
 
 suite('docs/guide/databases-in-tests.md', () => {
   const directory = join(project.directory, 'guide');

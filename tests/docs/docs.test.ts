@@ -35,8 +35,13 @@ suite('pages', { concurrency: 2 }, () => {
   }
 });
 
+// The part `postgres` runs the README's example of a server package.
 test('the types in blocks of JavaScript are right', () =>
-  checkTypes(blocks.filter(({ language }) => language === 'js')));
+  checkTypes(
+    blocks.filter(
+      ({ language, text }) => language === 'js' && !text.includes("'@backtab/postgres-18'"),
+    ),
+  ));
 
 test('no command hides in a block without a language', () => {
   const command =
