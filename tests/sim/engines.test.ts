@@ -1,4 +1,3 @@
-/** Rust's programs are in tests/languages, because they need its compiler. */
 import { faultFamilies } from '../../shim/src/sim/index.ts';
 import { roundsSetting } from '../support/settings.ts';
 import { testEngines } from './engines.ts';
@@ -15,6 +14,10 @@ testEngines(
         { name: 'server', program: simulated, args: ['counter', 'correct'] },
         { program: simulated, args: ['increment', '20'], workload: true },
       ],
+    },
+    'a workload in JavaScript': {
+      nodes: [{ name: 'server', program: simulated, args: ['counter', 'correct'] }],
+      hasWorkload: true,
     },
     threads: {
       nodes: [

@@ -12,15 +12,28 @@ const root = resolve(import.meta.dirname, '../..');
 /** A simulation whose programs are given by their paths. */
 export type Subject = Omit<Sim.SimulationOptions, 'nodes' | 'workload'> & {
   readonly nodes: readonly (Sim.SimNodeOptions & { readonly program: string })[];
+  /** Whether a workload in JavaScript talks to the counter on the node `server`. */
+  readonly hasWorkload?: boolean;
 };
 
 /** Runs in each engine, on the built package. */
 async function summaries(base: string, subjects: Subject[], seeds: number): Promise<string[][]> {
   const { simulation, formatSummary } = (await import(`${base}shim/dist/sim.js`)) as typeof Sim;
+  const workload = async (world: Sim.World): Promise<void> => {
+    await world.waitForListener('server', 7);
+    const connection = await world.connect('server', 7);
+    await connection.write(Uint8Array.of(1, 0, 0, 0));
+    world.log(`${(await connection.read(4)).join()} ${world.random()}`);
+    world.faults.kill('server')();
+    await world.sleep(1000);
+    const { readable, writable } = await new world.TCPSocket('server', 7).opened;
+    await writable.getWriter().write(Uint8Array.of(2, 0, 0, 0));
+    world.log(`${(await readable.getReader().read()).value?.join()} ${world.now()}`);
+  };
   const all = [];
-  for (const { nodes, ...options } of subjects) {
+  for (const { nodes, hasWorkload, ...options } of subjects) {
     const located = nodes.map((node) => ({ ...node, program: base + node.program }));
-    const sim = await simulation({ ...options, nodes: located });
+    const sim = await simulation({ ...options, nodes: located, ...(hasWorkload && { workload }) });
     const lines = [];
     for (let seed = 1; seed <= seeds; seed++) lines.push(formatSummary(await sim.run(seed)));
     all.push(lines);

@@ -1,5 +1,6 @@
-import { testEngines } from '../sim/engines.ts';
 import { rustExample } from '../support/languages.ts';
+import { roundsSetting } from '../support/settings.ts';
+import { testEngines } from './engines.ts';
 
 const [files, sockets] = [rustExample('files'), rustExample('sockets')];
 
@@ -17,5 +18,5 @@ testEngines(
       ],
     },
   },
-  10,
+  roundsSetting(4, 50),
 );
