@@ -8,7 +8,7 @@ testEngines(
   {
     "Rust's files": { faults: ['threads', 'kill', 'power', 'clock'], nodes: [{ program: files }] },
     "Rust's sockets": {
-      faults: ['threads', 'network'],
+      faults: ['threads', 'clock'],
       nodes: [
         { name: 'server', program: sockets, args: ['serve', '0.0.0.0:7'] },
         {

@@ -1,4 +1,4 @@
-/** The compilers of Rust and Go, which long runs download when they first need them. */
+/** The compilers of Rust and Go, which tests download when they first need them. */
 import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 

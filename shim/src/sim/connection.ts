@@ -24,7 +24,7 @@ export interface SimConnection {
   close(): void;
 }
 
-/** Requests and replies over a socket, without the cost of streams. */
+/** Requests and replies over a socket, without the cost of streams. @internal */
 export class BufferedConnection implements SimConnection {
   readonly #socket: ConnectedSocket;
   readonly #clock: Clock;

@@ -101,7 +101,7 @@ export interface FailureFile {
   options(supplied?: readonly Uint8Array[]): Promise<SimulationOptions>;
 }
 
-/** Writes the text of a failure file. */
+/** Writes the text of a failure file. @internal */
 export async function writeFailureFile(
   setup: Setup,
   { seed, hash, faults, failure: { kind, node, message } }: FailedRun,

@@ -2,7 +2,8 @@
  * Decides at which events faults happen. The pilot run counts the events. Each seed then turns some kinds
  * of faults on ("swarm testing", Groce et al., 2012), and picks how many there are and where.
  */
-import type { FaultFamily, FaultKind, FaultPoint, Injection } from './model.ts';
+import type { FaultFamily } from './fault-families.ts';
+import type { FaultKind, FaultPoint, Injection } from './model.ts';
 import { Random } from './random.ts';
 import type { FaultPlace } from './result.ts';
 

@@ -6,9 +6,9 @@
  */
 export { simulation, SimulationFailure, type Simulation } from './simulation.ts';
 export { SimulationError } from './error.ts';
-export { faultFamilies, type FaultFamily } from './model.ts';
+export { faultFamilies, type FaultFamily } from './fault-families.ts';
 export type { SimMount, SimNodeOptions, SimulationOptions } from './options.ts';
-export type { ReadFiles, RunOptions } from './run.ts';
+export type { ReadFiles, RunOptions } from './run-options.ts';
 export type {
   FailedRun,
   Failure,

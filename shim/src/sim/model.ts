@@ -5,13 +5,8 @@
 import type { Disk } from '../disk/index.ts';
 import type { Host } from '../host/host.ts';
 import type { Mounted } from '../worker/mounts.ts';
+import type { FaultFamily } from './fault-families.ts';
 import type { Random } from './random.ts';
-
-/** The families of faults that a simulation can inject. */
-export const faultFamilies = ['threads', 'network', 'kill', 'power', 'disk', 'clock'] as const;
-
-/** The name of a family of faults. */
-export type FaultFamily = (typeof faultFamilies)[number];
 
 /** One kind of fault, and the events at which it can happen. */
 export interface FaultKind {

@@ -2,7 +2,7 @@
 import { nodeFieldsOf, readNode, type NodeDescription } from '../common/description.ts';
 import { JsonValue, list, oneOf } from '../json.ts';
 import { SimulationError } from './error.ts';
-import { faultFamilies, type FaultFamily } from './model.ts';
+import { faultFamilies, type FaultFamily } from './fault-families.ts';
 import type { World } from './workload.ts';
 
 /** The options of `spawn` that have a meaning in a simulation. */

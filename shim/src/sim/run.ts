@@ -9,13 +9,15 @@ import { FaultTimes, Timeouts } from './fault-times.ts';
 import { Hash } from './hash.ts';
 import { Loop } from './loop.ts';
 import { Machine } from './machine.ts';
-import type { FaultFamily, Injection, Model, SimNode, SimRun } from './model.ts';
+import type { FaultFamily } from './fault-families.ts';
+import type { Injection, Model, SimNode, SimRun } from './model.ts';
 import { models } from './models.ts';
 import { SimNetwork } from './network/network.ts';
 import { ProgramNode } from './node.ts';
 import { OutputLines } from './output-lines.ts';
 import { Random } from './random.ts';
 import type { Failure, Fault, FaultPlace, RunResult, SimEvent } from './result.ts';
+import type { ReadFiles, RunOptions } from './run-options.ts';
 import { FIRST_DAY_MS, WORKLOAD_NODE, type Setup } from './setup.ts';
 import { splitTrap } from './stacks.ts';
 import { startWorkload, type RunningWorkload } from './workload.ts';
@@ -30,33 +32,6 @@ const PILOT_OVERTIME = 400_000;
 
 /** The frames that engines record. Programs with processes print them, so it is the same everywhere. */
 const STACK_FRAMES = 100;
-
-/** Reads the files and directories at and below a path. A directory's path ends in `/`. */
-export type ReadFiles = (
-  node: string,
-  path: string,
-) => Promise<(readonly [path: string, contents: Uint8Array])[] | undefined>;
-
-/** How to run one seed. Only `faults` changes what happens. */
-export interface RunOptions {
-  /** The faults to inject, instead of those that the seed chooses. */
-  readonly faults?: readonly FaultPlace[] | undefined;
-  /** Called for each event. */
-  readonly onevent?: ((event: SimEvent) => void) | undefined;
-  /** Adds events of the type `syscall`, as the option `trace` of `spawn` does. */
-  readonly trace?: readonly string[] | undefined;
-  /** Ends the run after this step. */
-  readonly stopAt?: number | undefined;
-  /**
-   * Called at the end. `read` gives a node's files, which for a node that is down are those that it will
-   * restart with. `unsynced` says in words which of its changes a power loss could undo.
-   */
-  readonly onstop?:
-    | ((read: ReadFiles, unsynced: (node: string) => string[]) => Promise<void>)
-    | undefined;
-  /** Whether to leave out stacks, which take time to resolve. @internal */
-  readonly isQuick?: boolean | undefined;
-}
 
 /** What a run takes from its simulation. */
 export interface RunContext {

@@ -13,7 +13,7 @@ import { Compiler } from './compiler.ts';
 import { readDiskImage, type DiskImage } from './disk/index.ts';
 import { download, realHost, sha256 } from './engine.ts';
 import { SimulationError } from './error.ts';
-import type { FaultFamily } from './model.ts';
+import type { FaultFamily } from './fault-families.ts';
 import {
   defaultFaults,
   describeNode,

@@ -4,7 +4,8 @@ import type { EventCount } from './fault-schedule.ts';
 import type { SimulationOptions } from './options.ts';
 import { formatReport } from './report.ts';
 import type { FailedRun, RunResult } from './result.ts';
-import { Run, type RunContext, type RunOptions } from './run.ts';
+import type { RunOptions } from './run-options.ts';
+import { Run, type RunContext } from './run.ts';
 import {
   checkSeed,
   search,
