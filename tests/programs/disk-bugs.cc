@@ -51,7 +51,8 @@ std::string ReadAll(int file) {
 
 void WriteAll(int file, std::string_view bytes, size_t offset) {
   for (size_t done = 0; done < bytes.size();) {
-    const ssize_t count = pwrite(file, &bytes[done], bytes.size() - done, offset + done);
+    const ssize_t count =
+        pwrite(file, &bytes[done], bytes.size() - done, static_cast<off_t>(offset + done));
     if (count > 0) {
       done += count;
     } else {
@@ -210,7 +211,8 @@ void MissingChecksum() {
     Require(value == Value(++count), "a committed record is whole");
   }
   Require(count >= promise.Get(), "the log has what was promised");
-  Require(ftruncate(log, count * kRecordSize) == 0, "a torn end can be cut off");
+  Require(ftruncate(log, static_cast<off_t>(count * kRecordSize)) == 0,
+          "a torn end can be cut off");
   Require(posix_fallocate(log, 0, (kRounds / 2) * kRecordSize) == 0, "space can be allocated");
   for (; count < kRounds; ++count) {
     WriteDurably(log, Value(count + 1) + seal(Value(count + 1)), count * kRecordSize);
@@ -258,15 +260,15 @@ void IgnoredSyncError() {
 void IgnoredShortWrite() {
   KeepLog([](int log, const std::string& value, size_t offset) {
     const ssize_t enough = buggy ? 1 : static_cast<ssize_t>(value.size());
-    while (pwrite(log, value.data(), value.size(), offset) < enough || fsync(log) != 0)
-      usleep(1000);
+    const auto at = static_cast<off_t>(offset);
+    while (pwrite(log, value.data(), value.size(), at) < enough || fsync(log) != 0) usleep(1000);
   });
 }
 
 void MissingSyncFlag() {
   const auto append = [](int log, const std::string& value, size_t offset) {
     const auto size = static_cast<ssize_t>(value.size());
-    while (pwrite(log, value.data(), size, offset) != size) usleep(1000);
+    while (pwrite(log, value.data(), size, static_cast<off_t>(offset)) != size) usleep(1000);
   };
   KeepLog(append, buggy ? 0 : O_DSYNC);
 }
@@ -283,7 +285,7 @@ void SyncOfRootOnly() {
 }
 
 char* Map(int file, size_t size) {
-  Require(ftruncate(file, size) == 0, "ftruncate works");
+  Require(ftruncate(file, static_cast<off_t>(size)) == 0, "ftruncate works");
   void* const map = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
   Require(map != MAP_FAILED, "mmap works");
   return static_cast<char*>(map);
