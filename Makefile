@@ -11,6 +11,7 @@
 # make upstream-tests  run the test suites of PostgreSQL, Redis and Valkey; PROGRAM=postgres-18: of one port
 # make soak     programs in tabs that nobody looks at, for 15 minutes: SECONDS=900
 # make sim      run simulated Raft clusters until one goes wrong: SEEDS=100000, from SEED=1 on
+# make sim-proof  find published bugs with the simulator, and run raftd under it: SCENARIO='redis-* lmdb' SEEDS=100 SEED=1
 # make jepsen   stop, kill, part and change clusters of raftd while clients write: ROUNDS=100 SEED=1; in tabs: BROWSER=chromium|firefox
 # make machines do that to tabs and native nodes on machines of their own, joined by NATS: ROUNDS=20 SEED=1
 # make crash    kill a browser at work, again and again: ROUNDS=100 SEED=1 BROWSER=chromium|firefox
@@ -155,6 +156,12 @@ crash: setup-tests build
 	  BACKTAB_TEST_BROWSER=$(BROWSER) BACKTAB_ROUNDS=$(or $(ROUNDS),100) BACKTAB_SEED=$(SEED) \
 	    $(node) --disable-warning=ExperimentalWarning tests/crash/$$work.test.ts || exit; \
 	done
+
+.PHONY: sim-proof
+sim-proof: $(generated)
+	@set -f; BACKTAB_ROUNDS=$(SEEDS) BACKTAB_SEED=$(SEED) \
+	  $(node) --disable-warning=ExperimentalWarning --external-memory-accounted-in-global-limit \
+	  --initial-old-space-size=256 tests/sim/proof/main.ts $(SCENARIO)
 
 jepsen: native-programs $(if $(BROWSER),setup-tests build)
 	@BACKTAB_TEST_BROWSER=$(BROWSER) BACKTAB_ROUNDS=$(or $(ROUNDS),100) BACKTAB_SEED=$(or $(SEED),1) \

@@ -48,6 +48,22 @@ add_executable(raftd raftd_main.cc)
 target_compile_options(raftd PRIVATE -fno-exceptions -fno-rtti)
 target_link_libraries(raftd PRIVATE raftd-parts)
 
+# For `make sim-proof`. Its own objects come before those of the libraries.
+if(CMAKE_CROSSCOMPILING)
+  get_target_property(core_sources raft-core SOURCES)
+  list(TRANSFORM core_sources PREPEND ../raft-core/)
+  get_target_property(redis_sources raft-redis SOURCES)
+  list(TRANSFORM redis_sources PREPEND redis/)
+  add_executable(raftd-planted EXCLUDE_FROM_ALL
+    ${core_sources} ${redis_sources} raftd_main.cc testing/plant_bug.cc)
+  set_source_files_properties(${core_sources} PROPERTIES UNITY_GROUP core)
+  set_source_files_properties(${redis_sources} PROPERTIES UNITY_GROUP redis)
+  target_compile_options(raftd-planted PRIVATE -fno-exceptions -fno-rtti)
+  target_compile_definitions(raftd-planted PRIVATE RAFT_PLANTED_BUGS)
+  target_link_libraries(raftd-planted PRIVATE raftd-parts)
+  set_target_properties(raftd-planted PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+endif()
+
 if(TARGET GTest::gtest)
   add_executable(raft-wasm-test key_value_store_test.cc)
   target_compile_options(raft-wasm-test PRIVATE -fno-exceptions -fno-rtti)

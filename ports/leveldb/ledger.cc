@@ -2,7 +2,14 @@
 // its number is printed, until COUNT are there. However the last run ended, the next one goes on
 // from what it finds, once that is checked.
 //
-// usage: ledger DIRECTORY COUNT
+// A third argument turns off paranoid_checks, with which LevelDB refuses a log that a power loss
+// has torn. `unsynced` leaves writes unsynced, as LevelDB does by default. `synced` syncs the
+// directory too, because LevelDB does not sync the name of a new log.
+//
+// usage: ledger DIRECTORY COUNT [synced|unsynced]
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
@@ -38,6 +45,12 @@ void Check(const leveldb::Status& status) {
   if (!status.ok()) Fail(status.ToString());
 }
 
+void SyncDirectory(const char* path) {
+  const int directory = open(path, O_RDONLY);
+  if (fsync(directory) != 0) Fail(std::string("cannot sync ") + path);
+  close(directory);
+}
+
 // Reads the whole ledger and returns the number of its entries.
 std::uint64_t CheckedCount(leveldb::DB* db) {
   leveldb::ReadOptions options;
@@ -65,12 +78,15 @@ std::uint64_t CheckedCount(leveldb::DB* db) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  if (argc != 3) Fail("usage: ledger DIRECTORY COUNT");
+  const std::string mode = argc == 4 ? argv[3] : "";
+  if (argc != 3 && mode != "synced" && mode != "unsynced") {
+    Fail("usage: ledger DIRECTORY COUNT [synced|unsynced]");
+  }
   const std::uint64_t wanted = std::strtoull(argv[2], nullptr, 10);
 
   leveldb::Options options;
   options.create_if_missing = true;
-  options.paranoid_checks = true;
+  options.paranoid_checks = mode.empty();
   options.write_buffer_size = 64 * 1024;  // The smallest there is: many compactions.
   leveldb::DB* opened = nullptr;
   Check(leveldb::DB::Open(options, argv[1], &opened));
@@ -81,13 +97,14 @@ int main(int argc, char** argv) {
   std::fflush(stdout);
 
   leveldb::WriteOptions durable;
-  durable.sync = true;
+  durable.sync = mode != "unsynced";
   while (count < wanted) {
     ++count;
     leveldb::WriteBatch batch;
     batch.Put(EntryKey(count), EntryText(count));
     batch.Put(kCountKey, std::to_string(count));
     Check(db->Write(durable, &batch));
+    if (mode == "synced") SyncDirectory(argv[1]);
     std::printf("%llu\n", static_cast<unsigned long long>(count));
     std::fflush(stdout);
   }

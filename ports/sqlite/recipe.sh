@@ -35,5 +35,5 @@ programs() {
   "$CC" $CFLAGS -c "$port/ordered_writes.c"
   "$CC" $CFLAGS "$port/script.c" ordered_writes.o -lsqlite3 -o "$out/sqlite/script.wasm"
   compile "$port/transactions.cc" ordered_writes.o -lsqlite3 -o "$out/sqlite/transactions.wasm"
-  compile "$port/threads.cc" -lsqlite3 -o "$out/sqlite/threads.wasm"
+  for name in threads checkpoints; do compile "$port/$name.cc" -lsqlite3 -o "$out/sqlite/$name.wasm"; done
 }

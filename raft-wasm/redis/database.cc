@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "raft-core/encoding.h"
+#include "raft-core/planted_bug.h"
 #include "raft-storage/snapshot_file.h"
 #include "raft-wasm/redis/command.h"
 #include "raft-wasm/redis/database_saver.h"
@@ -106,6 +107,7 @@ void Database::ExecuteInSession(uint64_t index, std::string* reply,
   }
   const uint64_t age = session->sequence - header.sequence;
   if (header.sequence <= session->sequence) {
+    if (raft::HasBug(raft::Bug::kAppliedTwice)) return Execute(index, time_ms_, reply, watched);
     if (age >= session->replies.size()) {
       return writer.Error("OUTDATED The command was executed, but its reply has been discarded");
     }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "raft-core/check.h"
+#include "raft-core/planted_bug.h"
 
 namespace redis {
 
@@ -45,7 +46,7 @@ bool DatabaseSaver::IsAhead(const Keyspace::Entry& entry) const {
 }
 
 void DatabaseSaver::BeforeChange(const Keyspace::Entry& entry) {
-  if (!IsAhead(entry)) return;
+  if (!IsAhead(entry) || raft::HasBug(raft::Bug::kLaterState)) return;
   if (&entry == &*next_) {
     // It may be removed.
     ++next_;
