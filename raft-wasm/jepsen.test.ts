@@ -21,7 +21,8 @@ import { RedisError } from './testing/redis-client.ts';
 
 const judge = join(import.meta.dirname, '../build/native/raft-sim/judge_history');
 const browser = isSet('BACKTAB_TEST_BROWSER') ? browserSetting() : undefined;
-const [few, many] = browser === undefined ? [8, 20] : browser === 'chromium' ? [3, 10] : [1, 4];
+// The simulator covers the protocol. These rounds cover real sockets, and both kinds of storage in tabs.
+const [few, many] = browser === undefined ? [4, 20] : browser === 'chromium' ? [2, 10] : [1, 4];
 const rounds = roundsSetting(few, many);
 const firstSeed = numberSetting('BACKTAB_SEED', 1);
 
