@@ -89,7 +89,8 @@ function compilerFlags(file: string): string[] {
   const libraries = ['llhttp', 'mbedtls/include', ...prefix].map(
     (path) => `-isystem${toolchain}/${path}`,
   );
-  return [...language, '-I.', '-Isdk/kernel', '-Itests/conformance', ...libraries];
+  const own = ['.', 'sdk/kernel', 'sdk/libc/assertions/include', 'tests/conformance'];
+  return [...language, ...own.map((path) => `-I${path}`), ...libraries];
 }
 
 function succeeds(command: string, args: string[], reports = true): Promise<boolean> {

@@ -152,7 +152,7 @@ void Library() {
     } catch (const std::runtime_error& error) {
       assert(error.what() == std::to_string(index));
     }
-    std::cout << index << ' ' << 0.5 << std::endl;
+    std::cout << index << ' ' << 0.5 << '\n' << std::flush;
   });
   releaser.join();
   assert(destroyed == 1 && calls == 1 && count == 3);

@@ -28,8 +28,10 @@ static atomic_int shared;
 static void Run(Body **bodies) {
   pthread_t threads[8];
   intptr_t count = 0;
-  for (; bodies[count]; ++count)
+  for (; bodies[count]; ++count) {
+    // NOLINTNEXTLINE(performance-no-int-to-ptr)
     pthread_create(&threads[count], NULL, bodies[count], (void *)count);
+  }
   while (count > 0) pthread_join(threads[--count], NULL);
 }
 
@@ -133,7 +135,8 @@ static unsigned Tagged(unsigned old, unsigned slot) {
 static unsigned Pop(void) {
   unsigned old = head;
   while (!atomic_compare_exchange_weak(&head, &old, Tagged(old, next_slot[old & 0xffff]))) continue;
-  assert((old & 0xffff) != 0 && owners[old & 0xffff]++ == 0);
+  const int other_owners = owners[old & 0xffff]++;
+  assert((old & 0xffff) != 0 && other_owners == 0);
   return old & 0xffff;
 }
 
@@ -196,7 +199,8 @@ static void *Consume(void *) {
     pthread_cond_wait(&changed, &mutex);
     if (is_buggy) break;
   }
-  assert(--plain >= 0);
+  assert(plain > 0);
+  plain--;
   pthread_mutex_unlock(&mutex);
   return NULL;
 }

@@ -38,6 +38,6 @@ int main() {
   for (std::thread& office : offices)
     office = std::thread(Sell, std::ref(concert));
   for (std::thread& office : offices) office.join();
-  std::cout << "Seats left: " << concert.SeatsLeft() << std::endl;
+  std::cout << "Seats left: " << concert.SeatsLeft() << '\n' << std::flush;
   BACKTAB_ALWAYS(concert.SeatsLeft() == 0, "no seat is sold twice");
 }
