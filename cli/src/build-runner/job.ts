@@ -119,7 +119,7 @@ class Job {
       },
       relay: {
         process: {
-          cwd,
+          cwd: knowsDirectory ? cwd : '/',
           isMerged,
           closed: { stdin: stdin === 'c', stdout: stdout === 'c', stderr: stderr === 'c' },
         },
