@@ -42,7 +42,7 @@ for client in "${clients[@]}"; do
 done
 
 # These files replace functions. Each __wrap_NAME in them is called in place of NAME.
-replacements=(main.cc locales.cc)
+replacements=(main.cc key_files.cc locales.cc)
 [ "$package" != postgresql-15 ] || replacements+=(earlier_directories.cc)
 (cd backtab && compile -fno-exceptions -D_GNU_SOURCE -isystem ../src/include -c "${replacements[@]}")
 mapfile -t -O ${#link[@]} link < <(cd backtab && sed -n 's/.* __wrap_\(\w*\)(.*/-Wl,--wrap=\1/p' "${replacements[@]}")
