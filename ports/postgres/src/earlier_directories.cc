@@ -1,7 +1,6 @@
 // For PostgreSQL 15. In the data directories of earlier releases every locale sorts by bytes, and
 // their indexes rely on that. They stay so, and refuse new databases and collations that would
 // expect otherwise. initdb marks all other directories with a file.
-#include <locale.h>
 #include <unistd.h>
 
 #include "locales.h"
@@ -10,11 +9,13 @@ extern "C" {
 #include "postgres.h"
 // The server's other headers need that one first.
 #include "catalog/pg_collation.h"
+#include "commands/dbcommands.h"
+#include "commands/defrem.h"
 #include "miscadmin.h"
 #include "storage/fd.h"
 
 void __real_BootStrapXLOG();
-bool __real_check_locale(int category, const char* locale, char** canonical);
+decltype(createdb) __real_createdb;
 decltype(CollationCreate) __real_CollationCreate;
 }
 
@@ -28,6 +29,15 @@ void RefuseUnlessByteOrder(const char* locale) {
           errmsg("locale \"%s\" would sort by bytes in this data directory", locale),
           errdetail("The directory was made by a release of backtab that had no locales."),
           errhint("Use the provider icu, or dump the data and restore it on a new disk."));
+}
+
+// Returns null if the option is missing or DEFAULT.
+const char* OptionOf(const CreatedbStmt* statement, const char* name) {
+  for (int i = 0; i < list_length(statement->options); ++i) {
+    auto* option = static_cast<DefElem*>(list_nth(statement->options, i));
+    if (option->arg != nullptr && strcmp(option->defname, name) == 0) return defGetString(option);
+  }
+  return nullptr;
 }
 
 }  // namespace
@@ -53,11 +63,15 @@ void __wrap_BootStrapXLOG() {
   __real_BootStrapXLOG();
 }
 
-// CREATE DATABASE calls this.
-bool __wrap_check_locale(int category, const char* locale, char** canonical) {
-  if (!__real_check_locale(category, locale, canonical)) return false;
-  if (category == LC_COLLATE && canonical != nullptr) RefuseUnlessByteOrder(*canonical);
-  return true;
+// A database that names no locale is a copy of its template, and sorts as that does.
+Oid __wrap_createdb(ParseState* state, const CreatedbStmt* statement) {
+  const char* provider = OptionOf(statement, "locale_provider");
+  const char* locale = OptionOf(statement, "lc_collate");
+  if (locale == nullptr) locale = OptionOf(statement, "locale");
+  if (locale != nullptr && (provider == nullptr || pg_strcasecmp(provider, "icu") != 0)) {
+    RefuseUnlessByteOrder(locale);
+  }
+  return __real_createdb(state, statement);
 }
 
 Oid __wrap_CollationCreate(const char* name, Oid schema, Oid owner, char provider,
