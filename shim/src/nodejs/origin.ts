@@ -14,7 +14,7 @@ import { CodeCache, type CacheMessage } from './code-cache.ts';
 import { enableFeatures, runtimeProblem } from './engine.ts';
 import { runtimeName } from './runtime-name.ts';
 import { createClientState, resetClients } from './publish/reset-on-kill.ts';
-import { SplitPrograms } from './split-programs.ts';
+import { splitProgram } from './split-programs.ts';
 import { serveLocks } from './thread-locks.ts';
 import { threadOrigin, type ThreadData } from './thread-platform.ts';
 
@@ -33,7 +33,6 @@ const host = new RealHost(thread);
 const locks = new MemoryLocks(host);
 const codeCache = new CodeCache();
 const backgroundHost = new RealHost(thread, true);
-const splitPrograms = new SplitPrograms(backgroundHost);
 let diskDirectory: string | undefined;
 
 /**
@@ -59,7 +58,7 @@ const threadLauncher: Launcher = {
   check: checkVersion,
   keyOf: directoryOfDisks,
   // It relies on how V8 in Node.js shares compiled code between threads.
-  ...(runtimeName === 'node' && { split: (program) => splitPrograms.of(program) }),
+  ...(runtimeName === 'node' && { split: (program) => splitProgram(backgroundHost, program) }),
   resolveUrl: (url) =>
     typeof url !== 'string' || /^(file:|https?:|data:|blob:|[a-z][a-z0-9+.-]+:\/\/)/i.test(url)
       ? parseUrl(url)
