@@ -5,12 +5,13 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ServerProject } from '../../servers/testing.ts';
+import { numberSetting } from '../../tests/support/settings.ts';
 import { installTools, ports } from '../../tools/gallery.ts';
 import { installPeers } from '../support/build.ts';
 import { median, output, save, table } from '../support/report.ts';
 import type { Figures } from './process.ts';
 
-const ROUNDS = 3;
+const rounds = numberSetting('BACKTAB_ROUNDS', 3);
 
 const name = process.env['BACKTAB_SERVERS']?.match(/postgres\S*/)?.[0] ?? 'postgres-18';
 await installTools([ports.recipes.get(name)]);
@@ -19,7 +20,7 @@ const runs = { backtab: [] as Figures[], pglite: [] as Figures[] };
 {
   using project = new ServerProject();
   const entries = { backtab: join(await project.install(name), 'node.js'), pglite: '' };
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < rounds; round++) {
     for (const engine of ['backtab', 'pglite'] as const) {
       const args = [
         join(import.meta.dirname, 'process.ts'),
@@ -39,7 +40,10 @@ const rows = Object.keys(runs.backtab[0] ?? {}).map((what) => {
   const [ours = NaN, theirs = NaN] = [runs.backtab, runs.pglite].map((figures) =>
     median(figures.map((each) => each[what] ?? NaN)),
   );
-  return [what, ours.toFixed(0), theirs.toFixed(0), (ours / theirs).toFixed(2)];
+  const compared = Number.isNaN(theirs)
+    ? ['', '']
+    : [theirs.toFixed(0), (ours / theirs).toFixed(2)];
+  return [what, ours.toFixed(0), ...compared];
 });
 console.log(table([['Measurement', name, 'PGlite', 'Ratio'], ...rows]));
 save('databases', runs);

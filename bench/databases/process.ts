@@ -136,6 +136,21 @@ const count = entry === '' ? 3 : 9;
 // It gives one row only if that of the last round is gone.
 const insert = 'insert into t1 default values; select from t1 where id > 1';
 await measure('Fresh copy', count, copy, insert, stop);
+// PGlite copies on the test's own thread, so it gains nothing from this.
+if (entry !== '') {
+  let next = await copy();
+  await measure(
+    'Copy started ahead',
+    5,
+    () => Promise.resolve(next),
+    insert,
+    async (used) => {
+      await used.stop();
+      next = await copy();
+    },
+  );
+  await next.stop();
+}
 await measure('Reset', count, reset, insert, () => undefined);
 console.log(JSON.stringify(figures));
 process.exit();

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setDiskDirectory } from 'backtab/node';
 import type * as Postgres from './server.ts';
 import { ServerProject } from '../../servers/testing.ts';
+import { copyWithSqlite } from '../../tests/nodejs/released-disk.ts';
 import { answerInPage } from '../package-in-page.ts';
 import { buildProgram, native } from '../testing.ts';
 
@@ -41,6 +43,35 @@ test('@backtab/postgres stores its data on a disk in mounts', async () => {
     env: { PGDATA: '/my db' },
   });
   assert.equal(native('psql', '-XAtc', 'select n from t', second.url), '7\n');
+});
+
+test('a disk of release 6db0209 opens after a crash, and its data moves to version 18', async () => {
+  using project = new ServerProject();
+  const { start } = await project.load<typeof Postgres>('postgres');
+  const [disks, tree] = [join(project.directory, 'disks'), join(project.directory, 'tree')];
+  for (const each of [disks, tree]) mkdirSync(each);
+  setDiskDirectory(disks);
+  const mounts = { '/data': { directory: tree } };
+  await using writer = await start({ mounts, database: 'shop' });
+  await writer.psql([
+    '-c',
+    "create table t(w text primary key); insert into t values ('a'), ('B')",
+  ]);
+  writer.kill();
+  await writer.exited;
+  // That release had the same data directory, without this file.
+  rmSync(join(tree, 'data/backtab_locales'));
+  copyWithSqlite(disks, 'old', tree);
+
+  const sorted = ['-Atc', 'select w from t order by w'];
+  await using source = await start({ disk: 'old', database: 'shop' });
+  assert.equal(await source.psql(sorted), 'B\na\n');
+  const init = await source.pgDump(['--format=custom']);
+  await source.stop();
+  const newer = await project.load<typeof Postgres>('postgres-18');
+  await assert.rejects(newer.start({ disk: 'old' }), /is of PostgreSQL 15/);
+  await using target = await newer.start({ disk: 'new', database: 'shop', init });
+  assert.equal(await target.psql(sorted), 'a\nB\n');
 });
 
 test('@backtab/postgres runs in a page', async (t) => {

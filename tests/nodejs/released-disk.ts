@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { releasedShim } from '../support/releases.ts';
 
@@ -20,4 +20,25 @@ export function writeWithSqlite(directory: string, text: string, end: 'kill' | '
     await disk.close();`;
   const options = ['--no-warnings', '--input-type=module', '--eval', script];
   return spawnSync(process.execPath, [...options, directory, text, end]).stderr.toString();
+}
+
+/** Has the code of release 6db0209 copy the tree at `source`, with its permissions, to a disk's root. */
+export function copyWithSqlite(directory: string, name: string, source: string): void {
+  const module = (path: string): string => JSON.stringify(join(releasedShim('6db0209'), path));
+  const script = `
+    import { readdirSync, readFileSync, statSync } from 'node:fs';
+    import { findInode, makeDirectories, openDisk, writeFile } from ${module('disk/index.ts')};
+    import { sqliteStorage } from ${module('disk/store/sqlite/index.ts')};
+    const [directory, name, source] = process.argv.slice(1);
+    const disk = await openDisk(sqliteStorage(directory).store('default/' + name, 'released'));
+    for (const path of readdirSync(source, { recursive: true })) {
+      const status = statSync(source + '/' + path);
+      if (status.isDirectory()) await makeDirectories(disk, path);
+      else await writeFile(disk, path, new Uint8Array(readFileSync(source + '/' + path)));
+      const inode = await findInode(disk, path);
+      disk.setPermissions(inode, status.mode & 0o777, inode.uid, inode.gid);
+    }
+    await disk.close();`;
+  const options = ['--no-warnings', '--input-type=module', '--eval', script];
+  execFileSync(process.execPath, [...options, directory, name, source]);
 }
