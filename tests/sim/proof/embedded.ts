@@ -23,8 +23,9 @@ function followLedger(
       if (isDurable && Number(found) < committed) {
         throw new Error(`committed entries are lost: ${found} of ${committed} are left`);
       }
-      committed = Number(found ?? commit.exec(line)?.[1] ?? committed);
-      if (committed >= count) resolve();
+      // What a program finds after a kill need not be durable.
+      committed = Number(commit.exec(line)?.[1] ?? committed);
+      if (Number(found ?? committed) >= count) resolve();
     });
   });
 }

@@ -10,6 +10,9 @@ import { root, type Scenario } from './scenario.ts';
 /** How long faults go on, in milliseconds. */
 const TROUBLE_MS = 30 * ELECTION_MS;
 
+/** The time within which a healed cluster must answer, in milliseconds. */
+const RECOVERY_MS = 15_000;
+
 const founders = ['node1', 'node2', 'node3'];
 
 /** How a cluster differs from the usual one. */
@@ -63,11 +66,16 @@ async function workload(world: World, nodes: readonly string[], changes: boolean
   await Promise.race([world.sleep(TROUBLE_MS), running]);
   nemesis.isStopping = clients.isStopping = true;
   world.faults.heal();
-  // Without any delay, a planted bug that makes two nodes argue would take minutes to reach the limit.
+  // With a planted bug, nodes can reject each other's entries for ever. Slow links keep that cheap.
   for (const from of nodes)
-    for (const to of nodes) if (from !== to) world.faults.delay(from, to, 3);
-  await running;
-  for (const node of staying) await clients.readAll(node);
+    for (const to of nodes) if (from !== to) world.faults.delay(from, to, 30);
+  const recover = async (): Promise<true> => {
+    await running;
+    for (const node of staying) await clients.readAll(node);
+    return true;
+  };
+  if (!(await world.within(RECOVERY_MS, recover())))
+    throw new Error('the cluster does not recover');
   world.sometimes(leaders.size > 5, 'there are more than five leaders');
   world.sometimes(
     clients.history.operations.some(({ end }) => end === undefined),
@@ -128,7 +136,7 @@ export const raftdScenarios: Scenario[] = [
       ? []
       : {
           ...{ name: `planted-${name}`, targets: ['raftd-planted'], seeds: 2000 },
-          finds: /not linearizable|two leaders|trapped|exited with status 1|did not end/,
+          finds: /not linearizable|two leaders|trapped|exited with status 1|does not recover/,
           options: () => cluster(variants[variant], index + 1),
         },
   ),
