@@ -27,6 +27,10 @@ export interface RunningServer {
 /** A package's function `start`. A user's own may forget to return the server. */
 export type StartServer = (options: object) => Promise<RunningServer | undefined>;
 
+interface Exports {
+  readonly start?: unknown;
+}
+
 /** `KEY=TEXT`, `KEY=@FILE` or `KEY:=JSON`, where KEY may be `OPTION.MEMBER`. */
 const OPTION = /^(\w+)(?:\.([^=]+?))?(:=|=@|=)(.*)$/s;
 
@@ -100,17 +104,19 @@ export async function loadServer(name: string): Promise<StartServer> {
     try {
       const file = createRequire(parent).resolve(specifier);
       // cast: any member of a module can be asked for.
-      module = (await import(pathToFileURL(file).href)) as { start?: unknown };
+      module = (await import(pathToFileURL(file).href)) as Exports & { default?: Exports | null };
     } catch (error) {
       // What the package itself cannot import has another code.
       if (errorCode(error) === 'MODULE_NOT_FOUND') continue;
       throw new ToolError(`${specifier} cannot be loaded: ${messageOf(error)}`);
     }
-    if (typeof module.start !== 'function') {
+    // Node.js does not find every named export of CommonJS, and under Yarn PnP none of these packages.
+    const start = module.start ?? module.default?.start;
+    if (typeof start !== 'function') {
       throw new ToolError(`${specifier} is not a server package: it exports no function "start"`);
     }
     // cast: the function of that name in all server packages.
-    return module.start as StartServer;
+    return start as StartServer;
   }
   if (isPath) throw new ToolError(`${specifier}: there is no such file`);
   throw new ToolError(

@@ -55,6 +55,12 @@ test('the first server has a shared variable, and nothing inherited overrides it
   assert.equal(stdout, 'one unset unset kept\n1\n1\n');
 });
 
+test('a server may be a CommonJS module whose exports only running it reveals', async () => {
+  const module = "Object.assign(exports, require('@backtab/redis'));";
+  writeFileSync(join(cwd, 'common.cjs'), module);
+  assert.equal((await runWith('./common.cjs', `${redis} PING`)).stdout, 'PONG\n');
+});
+
 test('a server is shut down cleanly after a command that was killed', async () => {
   const saving = 'redis disk=kept config.appendonly=no';
   assert.equal((await runWith(saving, `${redis} SET k v; kill -KILL $$`)).status, 137);
