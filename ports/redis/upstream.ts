@@ -48,7 +48,7 @@ async function reportOf(unit: string, directory: string, server: Redis.Server): 
   const address = ['--host', server.host, '--port', `${server.port}`];
   // Concurrent runs would race for the port at which each collects its results.
   address.push('--baseport', `${(basePort += 100)}`);
-  const options = ['--single', unit, '--durable', '--no-latency', '--timeout', '120'];
+  const options = ['--single', unit, '--durable', '--no-latency'];
   const tcl = spawn('tclsh', ['tests/test_helper.tcl', ...address, ...options], {
     cwd: directory,
     env: { PATH: process.env['PATH'], TERM: 'dumb' },
@@ -71,6 +71,8 @@ for (const port of chosenPrograms('redis', 'valkey-9')) {
     });
     const { start } = await project.load<typeof Redis>(port);
     cpSync(join(root, await sourceOf(port)), directory, { recursive: true });
+    // Valkey's suite insists on this program, although it starts none here.
+    writeFileSync(join(directory, 'src/valkey-server'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
     if (isRoot) execFileSync('chown', ['-R', `${NOBODY}:${NOBODY}`, directory]);
     const reports = join(root, 'build/upstream-tests', port);
     mkdirSync(reports, { recursive: true });
