@@ -1,0 +1,9 @@
+title=PostGIS
+about="Geographic types for PostgreSQL: only the source, which the server's recipe compiles"
+release=sid
+package=postgis
+archive=postgis_3.6.4+dfsg.orig.tar.xz
+sha256=fb68cdc54bae26fc0618a75d0f45f0cb05f7dddadf8ef7a15290b8066c9485a6
+license='GPL-2.0-or-later AND Apache-2.0 AND BSL-1.0 AND BSD-2-Clause AND ISC'
+license_files='LICENSE.TXT COPYING deps/ryu/LICENSE-Boost deps/uthash/LICENSE deps/wagyu/LICENSE.README'
+code='{deps,liblwgeom,postgis}/**/*.{c,cpp,h,hpp}'

@@ -1,0 +1,1 @@
+export * from '../postgres-18/package.ts';
