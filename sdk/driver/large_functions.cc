@@ -12,6 +12,9 @@ namespace {
 
 // LLVM's own pass takes about a second for a loop of this many blocks.
 constexpr std::size_t kManyBlocks = 1500;
+// Doing without that pass needs a check of every function's machine code, which takes longer than
+// the pass in an amalgamation such as SQLite's.
+constexpr std::size_t kBlocksPerFunction = 4;
 constexpr std::size_t kManyJumps = 500;
 // Both its `goto`s and its blocks. SQLite has about 1,000 of the former, and PHP's dates 10,000.
 constexpr std::size_t kHugeScanner = 4000;
@@ -88,8 +91,10 @@ bool MayHaveLargeFunctions(const std::vector<std::string>& arguments) {
 }
 
 bool HasLargeFunction(std::string_view module) {
+  const std::size_t blocks =
+      std::max(kManyBlocks, kBlocksPerFunction * CountOf(module, "\ndefine "));
   bool found = false;
-  ForEachFunctionOf(kManyBlocks, module, [&](std::size_t) { found = true; });
+  ForEachFunctionOf(blocks, module, [&](std::size_t) { found = true; });
   return found;
 }
 

@@ -14,7 +14,7 @@ namespace backtab {
 // jumps or a macro with a `goto`. A wrong answer costs only time.
 bool MayHaveLargeFunctions(const std::vector<std::string>& arguments);
 
-// `module` is LLVM's textual IR.
+// Whether a function is large, also for the size of its module, which is LLVM's textual IR.
 bool HasLargeFunction(std::string_view module);
 
 // Whether a source has more `goto`s than code that people write.
