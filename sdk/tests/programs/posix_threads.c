@@ -349,7 +349,18 @@ static void *post(void *semaphore) {
   return NULL;
 }
 
+static void main_stack(void) {
+  pthread_attr_t attributes;
+  void *low;
+  size_t size;
+  pthread_getattr_np(pthread_self(), &attributes);
+  pthread_attr_getstack(&attributes, &low, &size);
+  printf("%d %d\n", low != NULL, (size_t)((char *)&size - (char *)low) < size);
+  pthread_attr_destroy(&attributes);
+}
+
 static void attributes(void) {
+  main_stack();
   pthread_attr_t attributes;
   pthread_attr_init(&attributes);
   SHOW(pthread_attr_setstacksize(&attributes, 1));

@@ -1,0 +1,15 @@
+title='Boehm GC'
+about='Conservative garbage collector for C and C++'
+release=bookworm
+package=libgc
+archive=libgc_8.2.2.orig.tar.gz
+sha256=f30107bcb062e0920a790ffffa56d9512348546859364c23a14be264b38836a0
+license=Boehm-GC
+license_files=README.QUICK
+tools=cmake=cmake
+
+# Threads take turns, so marking gets none of its own. Memory cannot be given back to the engine.
+build() {
+  CFLAGS="$CFLAGS -include $port/machine.h" CXXFLAGS="$CXXFLAGS -include $port/machine.h" \
+    cmake_install . -Denable_cplusplus=ON -Denable_{docs,parallel_mark,munmap,dynamic_loading}=OFF
+}
