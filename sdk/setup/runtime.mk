@@ -63,12 +63,14 @@ $(shell mkdir -p libc kernel $(out)/gate $(out)/shared)
 # ---- The compiler driver ----
 # As one file, since most of the time goes into the standard headers.
 driver_sources := $(filter-out %_test.cc,$(sort $(wildcard sdk/driver/*.cc sdk/rewrite/*.cc)))
-../stamps/driver: $(driver_sources) $(wildcard sdk/driver/*.h sdk/rewrite/*.h)
+# The stamp is a digest of the sources that decide what is in an object, for the cache of the ports.
+compiler_sources := $(filter-out %_test.cc,$(sort $(wildcard sdk/driver/*.cc sdk/driver/*.h sdk/rewrite/call_records.*)))
+../stamps/driver: $(driver_sources) $(wildcard sdk/driver/*.h sdk/rewrite/*.h) $(rules)
 	printf '#include "%s"\n' $(driver_sources) >driver.cc
 	"$(CXX_FOR_BUILD)" -std=c++20 -O1 -Wall -Wextra -fno-exceptions -fno-rtti driver.cc -o driver
 	mkdir -p ../bin
 	mv driver ../bin/backtab-c++
-	touch $@
+	cat $(compiler_sources) | cksum >$@
 
 # ---- The first build ----
 # compile_together SOURCES OPTIONS: compiles in few processes, in half the time. That yields no lists

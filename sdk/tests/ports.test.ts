@@ -69,7 +69,7 @@ test('ports are built after their dependencies, once, and removed whole', async 
   assert.deepEqual(headers(), ['base', 'top.h']);
 });
 
-test('a changed recipe, file, dependency or C library builds again, and a changed kernel only links', async (t) => {
+test('a changed recipe, file, dependency, driver or C library builds again, and a changed kernel only links', async (t) => {
   const base = 'build() { cp "$port/base.h" "$stage/include"; }';
   const app = `depends=base
     build() { echo 'int main(void) { return STATUS; }' | $CC -include base.h -xc -c - -o app.o; }
@@ -91,6 +91,9 @@ test('a changed recipe, file, dependency or C library builds again, and a change
     kind: 'exit',
     status: 4,
   });
+  assert.match(readFileSync(join(toolchain, 'stamps/driver'), 'utf8'), /^\d+ \d+\n$/);
+  writeFileSync(join(toolchain, 'stamps/driver'), 'another');
+  assert.equal(await build(), all);
   // The C library loses its functions.
   copyFileSync(join(toolchain, 'runtime/libwasi.a'), join(toolchain, 'runtime/libc.a'));
   assert.equal(await build(), all);

@@ -89,7 +89,7 @@ export class PortCache {
     const known = this.#keys.get(recipe);
     if (known !== undefined) return known;
     const parts = [
-      (this.#libraryKey ??= libraryKey(this.#toolchain)),
+      (this.#libraryKey ??= libraryKey(this.#root, this.#toolchain)),
       // Without the function `build`, it is `programs` that compiles.
       recipeKey(recipe, this.recipes.directory, !recipe.functions.has('build')),
     ];

@@ -32,9 +32,14 @@ function symbolsOf(library: string): string[] {
   return names.filter((name) => /^[a-z]/i.test(name));
 }
 
-/** What objects and the answers of configure depend on: the compiler, the headers, and which functions exist. */
-export function libraryKey(toolchain: string): string {
-  const stamps = ['sysroot', 'sdk'].map((name) => contentOf(join(toolchain, 'stamps', name)));
+/**
+ * What objects and the answers of configure depend on: the compiler with its driver and wrappers, the
+ * headers, and which functions exist.
+ */
+export function libraryKey(root: string, toolchain: string): string {
+  const stamps = ['sysroot', 'sdk', 'driver'].map((name) =>
+    contentOf(join(toolchain, 'stamps', name)),
+  );
   const symbols = ['libc.a', 'libmissing.a'].flatMap((name) =>
     symbolsOf(join(toolchain, 'runtime', name)),
   );
@@ -42,6 +47,7 @@ export function libraryKey(toolchain: string): string {
   return digest(
     ...stamps,
     versions,
+    ...['sdk/cross', 'sdk/cmake'].map((folder) => digestBelow(join(root, folder), /\.md$/)),
     // No port includes backtab's own headers.
     digestBelow(join(toolchain, 'runtime/include'), /^backtab\//),
     configured(toolchain, 'flags'),
