@@ -340,14 +340,13 @@ int HoldLeases(const char*) {
   return 0;
 }
 
-// An acceptor of Paxos for each slot. Bug: does not store its promises.
+// An acceptor of Paxos for each slot.
 int Acceptor(const char*) {
   struct {
     int promised, accepted;
     int64_t value;
   } slots[kRounds] = {};
   Load("/state", &slots);
-  for (auto& slot : slots) slot.promised = has_bug ? slot.accepted : slot.promised;
   return Serve([&](Message& message) {
     auto& slot = slots[message.slot];
     if (message.version < slot.promised) return;

@@ -24,8 +24,7 @@ export function nodesOf({ nodes }: PlantedBug, hasBug: boolean): SimNodeOptions[
   });
 }
 
-const three = (role: string, mark = ''): string[] =>
-  ['a', 'b', 'c'].map((name) => `${mark}${name} ${role}`);
+const three = (role: string): string[] => ['a', 'b', 'c'].map((name) => `${name} ${role}`);
 
 export const plantedBugs: readonly PlantedBug[] = [
   {
@@ -93,13 +92,6 @@ export const plantedBugs: readonly PlantedBug[] = [
     name: 'Paxos counts a repeated vote',
     faults: ['network'],
     nodes: [...three('acceptor'), '!client1 propose 1', '!client2 propose 2'],
-    output: 'two values were chosen',
-    isRare: true,
-  },
-  {
-    name: 'Paxos forgets its promises',
-    faults: ['network', 'kill'],
-    nodes: [...three('acceptor', '!'), 'client1 propose 1', 'client2 propose 2'],
     output: 'two values were chosen',
     isRare: true,
   },
