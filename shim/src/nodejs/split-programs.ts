@@ -1,49 +1,45 @@
 /** Compiles the programs of servers once for all their workers. */
-import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import type { Cancel } from '../host/clock.ts';
 import type { Host } from '../host/host.ts';
+import { perHost } from '../host/per-host.ts';
 import { embeddedProgram, withoutProgram } from '../wasi/processes/image.ts';
 import type { SplitProgram } from '../wasi/processes/split-program.ts';
 import { enableFeatures } from './engine.ts';
-import { mainRealm } from './globals.ts';
 
-/** How long a program is kept after the last start of a server, in milliseconds. */
-const KEPT_FOR_MS = 60_000;
+/**
+ * How long a program is kept after the last start of a server, in milliseconds. The timer keeps all the
+ * memory of a finished test file of Jest, so it is short.
+ */
+const KEPT_FOR_MS = 5000;
 
-type Kept = Map<
-  string,
-  { readonly program: Promise<SplitProgram | undefined>; readonly cancel: Cancel }
->;
-
-// cast: only this file uses the symbol.
-const holder = mainRealm as unknown as Record<symbol, Kept | undefined>;
-
-/** By path and version. The copies of this package share it, for the reason that code-cache.ts gives. */
-const kept: Kept = (holder[Symbol.for('backtab.programs.1')] ??= new mainRealm.Map());
+const programsOf = perHost(() => ({
+  recent: new Map<string, { program: Promise<SplitProgram | undefined>; cancel: Cancel }>(),
+  /** Those that a server still has. */
+  inUse: new Map<string, WeakRef<SplitProgram>>(),
+}));
 
 /**
  * Resolves to undefined for a program without processes, and after a failure, which its worker then reports.
  *
  * @param host - Its timers must not keep the process alive.
  */
-export async function splitProgram(host: Host, url: URL): Promise<SplitProgram | undefined> {
-  try {
-    const path = fileURLToPath(url.href);
-    const key = `${statSync(path).ctimeMs} ${path}`;
-    const known = kept.get(key);
-    known?.cancel();
-    const program = known?.program ?? split(host, path);
-    kept.set(key, { program, cancel: host.after(KEPT_FOR_MS, () => kept.delete(key)) });
-    return await program;
-  } catch {
-    return undefined;
-  }
+export async function splitProgram(host: Host, { href }: URL): Promise<SplitProgram | undefined> {
+  const { recent, inUse } = programsOf(host);
+  const known = recent.get(href);
+  known?.cancel();
+  const program =
+    known?.program ??
+    Promise.resolve(inUse.get(href)?.deref() ?? split(host, href).catch(() => undefined));
+  recent.set(href, { program, cancel: host.after(KEPT_FOR_MS, () => recent.delete(href)) });
+  const result = await program;
+  if (result !== undefined) inUse.set(href, new WeakRef(result));
+  return result;
 }
 
-async function split(host: Host, path: string): Promise<SplitProgram | undefined> {
-  const { buffer, byteOffset, length } = await readFile(path);
+async function split(host: Host, url: string): Promise<SplitProgram | undefined> {
+  const { buffer, byteOffset, length } = await readFile(fileURLToPath(url));
   const file = new Uint8Array(buffer, byteOffset, length);
   const first = embeddedProgram(file);
   if (first === undefined) return undefined;
