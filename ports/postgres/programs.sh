@@ -17,7 +17,8 @@ mkdir -p root/usr/bin added "$target"
 # The server's messages name their source files, and must not depend on where the checkout is.
 cp -r "$ports/postgres/src" backtab
 # A library that a module named would be copied into it. The program has them all, once.
-install=("DESTDIR=$PWD/root" SHLIB_LINK=)
+destination=$PWD/root
+install=("DESTDIR=$destination" SHLIB_LINK=)
 
 make -C src/interfaces/libpq all-lib SHLIB_LINK=
 for folder in src/pl/plpgsql src/backend/{snowball,utils/mb/conversion_procs} \
@@ -32,7 +33,7 @@ make -C contrib/vector -f "$PWD/backtab/pgvector.mk" install "${install[@]}"
 make -C src/test/regress install-lib "${install[@]}"
 cp src/test/regress/regress.so root/usr/lib/postgresql
 cp -r added/. root/usr
-modules=("$PWD"/root/usr/lib/postgresql/*.so)
+modules=("$destination"/usr/lib/postgresql/*.so)
 link+=("${modules[@]/#/-Wl,--dlopen=}")
 
 for client in "${clients[@]}"; do
