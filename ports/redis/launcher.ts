@@ -105,6 +105,8 @@ async function restoredFiles(
   const path = absolute(`${directory}/${setting('appenddirname') ?? 'appendonlydir'}/${name}`);
   return {
     [`${path}.1.base.rdb`]: (await storage.read(dump)) ?? '',
+    // Redis appends to a file of this name, and its next start would repeat the commands of an old one.
+    [`${path}.1.incr.aof`]: '',
     [`${path}.manifest`]: `file ${JSON.stringify(`${name}.1.base.rdb`)} seq 1 type b\n`,
   };
 }

@@ -174,6 +174,21 @@ suite('snapshots and faults', async () => {
     assert.equal(await ask(copy, 'GET count'), '2');
   });
 
+  test('the commands before a snapshot are not repeated when a restored disk starts again', async () => {
+    await using server = await start({ disk: 'replayed' });
+    await ask(server, 'INCR count');
+    await server.restore(await server.snapshot());
+    assert.equal(await ask(server, 'INCR count'), ':2');
+    await server.faults.crash();
+    assert.equal(await ask(server, 'GET count'), '2');
+  });
+
+  test('a snapshot is not written to a disk with an invalid name', async () => {
+    for (const names of [{ disk: 'Wrong' }, { disk: 'right', network: 'Wrong' }])
+      await assert.rejects(start({ from: snapshot, ...names }), TypeError);
+    assert.doesNotMatch(readdirSync(project.directory, { recursive: true }).join(), /Wrong/);
+  });
+
   test('data in a mount is refused, not left out', async () => {
     await using server = await start({ mounts: { '/data': { disk: 'mounted' } } });
     await assert.rejects(server.snapshot(), { code: 'ENOTSUP' });

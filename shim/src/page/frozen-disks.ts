@@ -1,5 +1,5 @@
 /** What the thread that supervises servers does with frozen disks. */
-import { DEFAULT_NETWORK } from '../common/description.ts';
+import { checkName, DEFAULT_NETWORK } from '../common/description.ts';
 import { formatRange, freeze, type FrozenDisk } from '../disk/frozen/format.ts';
 import { freezeSettled } from '../disk/frozen/settle.ts';
 import { CopyOnWriteStore } from '../disk/frozen/store.ts';
@@ -37,7 +37,12 @@ export interface FrozenFiles {
   export(path: string): Promise<ReadableStream<Uint8Array>>;
 }
 
-const fullName = ({ disk, network = DEFAULT_NETWORK }: Named): string => `${network}/${disk}`;
+/** @throws TypeError if a name is invalid. In Node.js the full name becomes a path. */
+function fullName({ disk, network = DEFAULT_NETWORK }: Named): string {
+  checkName('disk', disk);
+  checkName('network', network);
+  return `${network}/${disk}`;
+}
 
 /** @internal The servers' packages use it. */
 export const frozenDisks = {
