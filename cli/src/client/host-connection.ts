@@ -153,7 +153,7 @@ export class HostConnection {
         if (!(error instanceof JsonError) && !(error instanceof SyntaxError)) throw error;
         this.#welcome.reject(this.#otherVersion());
         this.#fail(this.#otherVersion().message);
-        socket.terminate();
+        this.#refuse();
       }
     });
     socket.on('error', () => undefined);
@@ -173,11 +173,16 @@ export class HostConnection {
    * @throws ToolError when the port is taken by something else or the host cannot be used
    */
   static async open(profile: Profile, headful: boolean): Promise<HostConnection> {
+    let connection: HostConnection | undefined;
     try {
-      return await HostConnection.#openOrStart(profile, headful);
+      connection = await HostConnection.#openOrStart(profile, headful);
+      await connection.#greet(headful);
+      return connection;
     } catch (error) {
-      // Nobody else knows of it, unless a host has come to own it.
-      if (profile.state.temporary) rmSync(profile.directory, { recursive: true, force: true });
+      // A host that this client has refused goes on with its profile, and removes it at its end.
+      const isInUse = connection !== undefined && connection.#leaving;
+      if (profile.state.temporary && !isInUse)
+        rmSync(profile.directory, { recursive: true, force: true });
       throw error;
     }
   }
@@ -196,7 +201,6 @@ export class HostConnection {
       switch (attempt.kind) {
         case 'host':
           attempt.connection.#hostEnd = hostEnd;
-          await attempt.connection.#greet(headful);
           return attempt.connection;
         case 'nobody':
           hostEnd = (await startHost(profile, findBrowser(browser, process.env), headful))?.ended;
@@ -217,7 +221,8 @@ export class HostConnection {
   #otherVersion(): ToolError {
     const { directory } = this.#profile;
     return new ToolError(
-      `the profile ${directory} is in use by another version of backtab; stop it first, or use another --profile`,
+      `the profile ${directory} is in use by another version of backtab; ` +
+        'stop all commands of that version first, such as "run" and "up", or use another --profile',
     );
   }
 
@@ -225,16 +230,22 @@ export class HostConnection {
     const welcome = await this.#welcome.promise;
     const { directory } = this.#profile;
     if (welcome.type !== 'welcome' || welcome.version !== hostVersion) {
-      this.#socket.terminate();
+      this.#refuse();
       throw this.#otherVersion();
     }
     if (headful && !welcome.headful) {
-      this.#socket.terminate();
+      this.#refuse();
       throw new ToolError(
         `the profile ${directory} is in use by a headless browser; ` +
           `stop it first or leave out --headful`,
       );
     }
+  }
+
+  /** Ends the connection to a host that is alive, so its browser is not this client's to clean up. */
+  #refuse(): void {
+    this.#leaving = true;
+    this.#socket.terminate();
   }
 
   #send(message: ClientMessage): void {
