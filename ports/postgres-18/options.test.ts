@@ -79,6 +79,8 @@ suite('the options of PostgreSQL', async () => {
       start({ disk: 'once', init: `${init}nonsense;` }),
       /init:2: ERROR: +syntax/,
     );
+    await using other = await start();
+    await assert.rejects(start({ disk: 'once', init, from: await other.snapshot() }), /only one/);
     for (const count of ['1', '2']) {
       await using server = await start({ disk: 'once', init, password: count });
       assert.equal(query(server, 'select count(*) from t; insert into t values (2)'), count);

@@ -45,10 +45,13 @@ export const postgres: Kind<PostgresOptions> = {
   seeds: ['init'],
   setUpKeys: ['database', 'user', 'password', 'locale', 'init'],
 
+  check({ from, init }) {
+    if (from !== undefined && init !== undefined)
+      throw new TypeError('the options from and init both supply the data; give only one of them');
+  },
+
   async recipe(options, storage, origin) {
     const { locale, init, port = Number(options.settings?.['port'] ?? 5432) } = options;
-    if (options.from !== undefined && init !== undefined)
-      throw new TypeError('the options from and init both supply the data; give only one of them');
     const login = loginOf(options);
     const directory = await dataDirectoryOf(options, storage);
     const isNew = await prepare(directory, options, storage);

@@ -63,6 +63,7 @@ export class Instance<Options extends ServerOptions> {
     const snapshot = await opening;
     const origin = snapshot && checkOptions(inheritedFrom(kind, snapshot), kind);
     const options = checkOptions(origin ? combine(origin, given) : given, kind);
+    kind.check?.(options);
     const { disk, network } = options;
     // A disk that exists has newer data than the snapshot.
     const isCopy =

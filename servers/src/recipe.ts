@@ -19,6 +19,8 @@ export interface Kind<Options extends ServerOptions> {
   readonly seeds?: readonly OwnKeys<Options>[];
   /** The options that {@link Recipe.setUp} applies. A simulated server has no such step, and refuses them. */
   readonly setUpKeys?: readonly (OwnKeys<Options> | 'from')[];
+  /** Throws if the options conflict. It is called before anything is stored. */
+  check?(options: Options): void;
   /**
    * Called for each start of the program, also for those of `restore` and after a crash.
    *
