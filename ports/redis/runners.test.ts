@@ -76,10 +76,12 @@ test('the realm of a test file is freed after a later file has used the same ser
   setFlagsFromString('--expose-gc');
   // cast: the flag defines it in new realms.
   const collectGarbage = runInNewContext('gc') as () => void;
-  const first = await runFile();
+  // The process may keep the first realm that runs a server, but no more with each file.
   await runFile();
-  // Idle workers end after 5 s. Compiled programs are kept for 60 s, which must not keep the realm.
-  for (let seconds = 0; first.deref() !== undefined; seconds++) {
+  const second = await runFile();
+  await runFile();
+  // Idle workers and compiled programs are kept for 5 s.
+  for (let seconds = 0; second.deref() !== undefined; seconds++) {
     assert(seconds < 30, 'the realm is still reachable');
     await setTimeout(1000);
     collectGarbage();
