@@ -13,6 +13,7 @@
 //       correct     removes the journal after recovery has applied it
 //       hasty       removes it before, which takes a second crash to show
 //   simulated lease VARIANT          measures a lease by the clock `correct` (monotonic) or `wall`
+//   simulated busy READINGS SECONDS  reads the clock without yielding, and then sleeps
 //   simulated exit|abort|trap|accept|poll|spin|sleep|clocks
 #include <fcntl.h>
 #include <netdb.h>
@@ -193,6 +194,11 @@ int Lease(const char* variant) {
   for (volatile unsigned count = 0;;) count = count + 1;
 }
 
+int Busy(int readings, int seconds) {
+  for (; readings > 0; readings--) Seconds(CLOCK_MONOTONIC);
+  return seconds == 0 ? 0 : static_cast<int>(sleep(static_cast<unsigned>(seconds)));
+}
+
 int Clocks() {
   unsigned bits = 0;
   getentropy(&bits, sizeof bits);
@@ -211,6 +217,7 @@ int main(int argc, char** argv) {
   if (Is(command, "send")) return Send(Number(first));
   if (Is(command, "ledger")) return Ledger(first);
   if (Is(command, "lease")) return Lease(first);
+  if (Is(command, "busy") && argc > 3) return Busy(Number(first), Number(argv[3]));
   if (Is(command, "clocks")) return Clocks();
   if (Is(command, "sleep")) return static_cast<int>(sleep(86'400));
   if (Is(command, "accept")) return accept(Bound(SOCK_STREAM), nullptr, nullptr);

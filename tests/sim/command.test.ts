@@ -88,6 +88,13 @@ test('the watchdog reports a loop that never yields, with its source line', asyn
   assert.doesNotMatch(out, /differently/);
 });
 
+test('the watchdog reports a loop that reads the clock beyond the time limit', async () => {
+  const limits = ['--time-limit', '1', '--watchdog', '0.3', '--no-save'];
+  const { status, out } = await sim(program, 'busy', '2000000000', '0', '--seed', '3', ...limits);
+  assert.equal(status, 1);
+  assert.match(out, /^Seed 3 failed .* is in a loop that never yields/);
+});
+
 test('what cannot be simulated gets one sentence and status 125', async () => {
   for (const [args, message] of [
     [

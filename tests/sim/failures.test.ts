@@ -70,6 +70,18 @@ test('by default, a program may sleep for a day', async () => {
   assert.equal(Math.floor(timeMs / 1000), 86_400);
 });
 
+test('a run that passes its limit within the last step fails', async () => {
+  const { failure } = await failed(alone('busy', '100000', '0'), 50);
+  assert.equal(failure.kind, 'time-limit');
+});
+
+test('by default, a program may read the clock millions of times', async () => {
+  const sim = await simulation({ nodes: alone('busy', '2500000', '1') });
+  const { failure, timeMs } = await sim.run(1);
+  assert.equal(failure, undefined);
+  assert(timeMs > 600_000);
+});
+
 test('clocks and random bytes come from the seed, and nothing from the engine', async (t) => {
   const ring = { program: testProgram('ring'), files: { '/file': 'text' } };
   const sim = await simulation({

@@ -42,6 +42,8 @@ export class Loop {
   readings = 0;
   /** The task of the current step. */
   current: Task | undefined;
+  /** The time limit. Beyond it a reading is no heartbeat, because a loop of readings never yields. */
+  limitMs = Infinity;
   readonly #engine: Pick<Host, 'post'>;
   readonly #heartbeat: (() => void) | undefined;
   /** A binary heap. */
@@ -58,7 +60,7 @@ export class Loop {
 
   /** Reads the clock, which advances it. */
   read(): number {
-    if (++this.readings % WORK_PER_HEARTBEAT === 0) this.#heartbeat?.();
+    if (++this.readings % WORK_PER_HEARTBEAT === 0 && this.now <= this.limitMs) this.#heartbeat?.();
     const excess = Math.max(0, this.readings - this.#readingsAtIdle - STEADY_READINGS);
     return (this.now += Math.min(READING_MS + excess * SLOWDOWN_MS, LONGEST_READING_MS));
   }

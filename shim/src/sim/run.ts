@@ -78,7 +78,8 @@ export class Run implements SimRun, ScheduleOwner {
   readonly #awaited: readonly ProgramNode[];
   #workload: RunningWorkload | undefined;
   #isWorkloadPending: boolean;
-  #limitMs: number;
+  /** The steps and readings with which the pilot reached the time limit. */
+  #workAtLimit: number | undefined;
   /** When a program last read its clock, or something was recorded. */
   #activeMs = 0;
   #readings = 0;
@@ -96,8 +97,8 @@ export class Run implements SimRun, ScheduleOwner {
     this.isAlone = setup.nodes.length === 1 && setup.workload === undefined;
     this.isPilot = context.isPilot;
     this.isObserved = options.isQuick !== true;
-    this.#limitMs = context.timeLimitMs;
     const loop = (this.loop = new Loop(this.engine, context.heartbeat));
+    loop.limitMs = context.timeLimitMs;
     this.clock = {
       now: () => loop.now,
       after: (ms, callback) => {
@@ -230,7 +231,7 @@ export class Run implements SimRun, ScheduleOwner {
 
   /** Gives the run more time. */
   extendLimit(ms: number): void {
-    this.#limitMs += ms;
+    this.loop.limitMs += ms;
   }
 
   fail(node: SimNode | undefined, message: string): void {
@@ -265,6 +266,8 @@ export class Run implements SimRun, ScheduleOwner {
   /** Ends the run if no workload is left. */
   nodeExited(): void {
     if (this.#isWorkloadPending || this.#awaited.some(({ hasExited }) => !hasExited)) return;
+    // The limit can pass within the last step.
+    if (this.loop.now > this.loop.limitMs && !this.isPilot) this.#failAtLimit('');
     for (const model of this.models) model.finish?.();
     this.isOver = true;
   }
@@ -302,14 +305,19 @@ export class Run implements SimRun, ScheduleOwner {
     if (this.#isDeadlocked(due)) {
       const message = 'deadlock: every node waits, and no timer or message is left to wake one';
       this.failWith('deadlock', undefined, message + this.#waiting());
-    } else if (time > this.#limitMs && !this.#hasOvertime()) {
-      const limit = formatDuration(this.#limitMs);
-      const message = `the run did not end within ${limit} of virtual time`;
-      this.failWith('time-limit', undefined, message + this.#waiting());
+    } else if (time > loop.limitMs && !this.#hasOvertime()) {
+      this.#failAtLimit(this.#waiting());
     } else {
       this.#hash.number(time);
     }
     return this.#failure === undefined;
+  }
+
+  #failAtLimit(detail: string): void {
+    const limit = formatDuration(this.loop.limitMs);
+    const origin = this.setup.timeLimitMs === undefined ? ' (the default time limit)' : '';
+    const message = `the run did not end within ${limit} of virtual time${origin}${detail}`;
+    this.failWith('time-limit', undefined, message);
   }
 
   /** Whether nothing has happened for long, and only the network stacks' own timers are left. */
@@ -324,10 +332,10 @@ export class Run implements SimRun, ScheduleOwner {
 
   /** The default limit comes from the pilot, so a program that mostly sleeps gets all the time it needs. */
   #hasOvertime(): boolean {
-    const { steps, readings } = this.loop;
-    return (
-      this.isPilot && this.setup.timeLimitMs === undefined && steps + readings < PILOT_OVERTIME
-    );
+    if (!this.isPilot || this.setup.timeLimitMs !== undefined) return false;
+    const work = this.loop.steps + this.loop.readings;
+    this.#workAtLimit ??= work;
+    return work - this.#workAtLimit < PILOT_OVERTIME;
   }
 
   /** Names what has kept the run from ending. */
