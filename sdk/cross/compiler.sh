@@ -8,16 +8,17 @@
 # shellcheck disable=SC2154
 
 unset CPATH C_INCLUDE_PATH CPLUS_INCLUDE_PATH LIBRARY_PATH
-output=a.out links=yes strict=no hides_calls=no reads_input=no previous=''
+output=a.out links=yes strict=no hides_calls=no reads_input=no preprocesses=no previous=''
 for word; do
-  [ "$word" != - ] || reads_input=yes
   case $previous,$word in
     -o,*) output=$word ;;
     *,-o?*) output=${word:2} ;;
-    *,-c | *,-E | *,-S | *,-M | *,-MM | *,-r) links=no ;;
+    *,-E) links=no preprocesses=yes ;;
+    *,-c | *,-S | *,-M | *,-MM | *,-r) links=no ;;
     *,-Werror | *,-pedantic-errors) strict=yes ;;
     *,-Wno-error) strict=no ;;
-    *,- | *,-w | *,-ansi | *,-std=*89 | *,-std=*90 | *,-Wno-everything | *,-Wno-implicit | \
+    *,- | *,/dev/stdin | *,/dev/fd/* | *,/proc/self/fd/*) reads_input=yes hides_calls=yes ;;
+    *,-w | *,-ansi | *,-std=*89 | *,-std=*90 | *,-Wno-everything | *,-Wno-implicit | *,-fno-diagnostics-show-option | \
       *,-Wno-implicit-function-declaration | *,-Wno-deprecated-non-prototype) hides_calls=yes ;;
   esac
   previous=$word
@@ -44,8 +45,8 @@ case $links,${BACKTAB_PROBES-} in
   yes,link) command+=('-Wl,--no-fatal-warnings' --no-component) ;;
 esac
 
-# add_options WORD… : adds them to $command, unless it has the last already. Standard input cannot be
-# read twice.
+# add_options WORD… : adds them to $command, unless it has the last already. A pipe cannot be read
+# twice.
 add_options() {
   [[ " ${command[*]} " == *" ${!#} "* || $reads_input == yes ]] || command+=("$@")
 }
@@ -133,10 +134,18 @@ remedy_warnings() {
 }
 
 [[ ! -t 2 || ${TERM-} == dumb || -n ${NO_COLOR-} ]] || command=("$compiler" -fcolor-diagnostics "${command[@]:1}")
+attempt() { messages=$("${command[@]}" 2>&1 >&19 19>&-); }
+
+# Each attempt of these prints its result, and only the last one counts.
+held=''
+if [[ $output == - || $preprocesses,$strict == yes,yes ]]; then
+  held=$(mktemp) || exit
+  trap 'rm -f "$held"' EXIT
+fi
 count=0
 while [ "$count" != ${#command[@]} ]; do
   count=${#command[@]}
-  { messages=$("${command[@]}" 2>&1 >&19 19>&-); } 19>&1
+  if [ -n "$held" ]; then attempt 19>"$held"; else attempt 19>&1; fi
   status=$?
   [[ $compiler != *gcc || $strict == yes ]] || remedy_old_c
   [ "$status" != 0 ] || continue
@@ -144,6 +153,7 @@ while [ "$count" != ${#command[@]} ]; do
   remedy_cxx_library
   [ "$strict" = no ] || remedy_warnings
 done
+[ -z "$held" ] || cat "$held"
 [ -z "$messages" ] || printf '%s\n' "$messages" >&2
 [ "$status" = 0 ] || exit "$status"
 

@@ -258,6 +258,19 @@ int main(int argc, char *argv) { printf("%d\\n", twice(argc)); return 0; }
   assert.match(check.stderr, /error: unknown warning option/);
 });
 
+test('further attempts to compile lose no input and repeat no output', async (t) => {
+  const { backtab } = project(t, {
+    'old.c': 'int main() { return twice(0); }\nint twice(x) { return 2 * x; }\n',
+    'noisy.c': '#warning noise\nonce\n',
+  });
+  const shell = async (command: string) => (await backtab('env', 'sh', '-c', command)).stdout;
+  assert.match(await shell('cat old.c | $CC -c -xc /dev/stdin -o a.o && $NM a.o'), /T twice/);
+  await shell('$CC -fno-diagnostics-show-option -c old.c');
+  await shell(`echo 'int f(void) { return g(); }' >implicit.c`);
+  assert.equal((await shell('$CC -S -o - implicit.c')).match(/^f:/gm)?.length, 1);
+  assert.equal((await shell('$CC -Werror -E -P noisy.c')).trim(), 'once');
+});
+
 test('-fcommon merges variables, and does not link if one would be too small', async (t) => {
   const { backtab, cwd, env } = project(t, {
     'large.c': `#include <stdio.h>
