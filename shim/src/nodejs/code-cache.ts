@@ -26,7 +26,7 @@ const holder = mainRealm as unknown as Record<symbol, Modules | undefined>;
  * Jest loads this package anew for each test file, and a timer keeps all of that file's memory. The copies
  * therefore share the map, so that each cancels the timers of the one before.
  */
-const modules = (holder[Symbol.for('backtab.modules.1')] ??= new mainRealm.Map());
+const modules: Modules = (holder[Symbol.for('backtab.modules.1')] ??= new mainRealm.Map());
 
 /** The origin's side. */
 export class CodeCache {

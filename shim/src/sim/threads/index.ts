@@ -79,8 +79,6 @@ class Choices {
 /** What a point has asked a thread to yield for: its own stall, or only to let others run. */
 type Request = Stall | 'hand-over';
 
-const NONE: readonly number[] = [];
-
 /** The scheduler of one life of a node. */
 class LifeScheduler implements Scheduler {
   readonly #life: Life;
@@ -151,7 +149,7 @@ class LifeScheduler implements Scheduler {
     if (this.#run.isPilot) this.#choices.profile.noteTime(this.#run.now());
     if (threads === undefined) return 0;
     const thread = threads.current;
-    const held = this.#held[thread] ?? NONE;
+    const held = this.#held[thread] ?? [];
     if (reported === librarySite.mutexTaken || reported === librarySite.mutexReleased) {
       const others = held.filter((mutex) => mutex !== address);
       this.#held[thread] = reported === librarySite.mutexTaken ? [...others, address] : others;

@@ -49,7 +49,7 @@ interface Birth {
   readonly visit: number;
 }
 
-const MAIN_THREAD: Birth = { visit: 0 };
+const mainThread: Birth = { visit: 0 };
 
 /** The state of a word of memory, as in Eraser (Savage et al., 1997). */
 interface Word {
@@ -172,6 +172,6 @@ export class Profile {
   }
 
   #birthOf(thread: number): Birth {
-    return this.#births.get(thread) ?? MAIN_THREAD;
+    return this.#births.get(thread) ?? mainThread;
   }
 }

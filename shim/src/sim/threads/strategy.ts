@@ -27,7 +27,7 @@ export const LONGEST_STALL_MS = 250;
 /** No stall tries to outlast a sleep that is longer than this. */
 const LONGEST_SLEEP_MS = 10_000;
 
-const EVERYWHERE: readonly SiteClass[] = ['other', 'race', 'lock', 'nested', 'call'];
+const allClasses: readonly SiteClass[] = ['other', 'race', 'lock', 'nested', 'call'];
 
 /** The classes of sites at which a seed can stall. Each list needs a site of its first class. */
 const focuses: readonly (readonly SiteClass[])[] = [
@@ -41,7 +41,7 @@ const focuses: readonly (readonly SiteClass[])[] = [
   ['nested'],
   ['call'],
   ['call', 'lock', 'nested', 'race'],
-  EVERYWHERE,
+  allClasses,
 ];
 
 /** A stall ends at the first of these limits. */
@@ -135,14 +135,14 @@ export class Strategy {
     this.salt = random.uint32() | 0;
     const sites = Map.groupBy(profile.visits.keys(), (site) => profile.classOf(site));
     const usable = focuses.filter(([first]) => first && sites.has(first));
-    const focus = usable.length > 0 ? random.pick(usable) : EVERYWHERE;
+    const focus = usable.length > 0 ? random.pick(usable) : allClasses;
     for (const each of focus) {
       const count = sites.get(each)?.length ?? 0;
       const isPartial = count > FEW_SITES && random.chance(1 / 2);
       this.#shares.set(each, isPartial ? random.scale(FEW_SITES / 4, count) / count : 1);
     }
     // Another schedule can share what the profile has not.
-    if (focus === EVERYWHERE && random.chance(1 / 2)) {
+    if (focus === allClasses && random.chance(1 / 2)) {
       this.#shares.set('private', random.scale(1 / 32, 1));
     }
     const place = random.pick([sparse, dense, everywhere, everywhere]);
