@@ -340,9 +340,19 @@ static void *AwaitWithTimeout(void *) {
   return NULL;
 }
 
+// Such a wait cannot end spuriously.
+static void *AwaitPastDeadline(void *) {
+  const struct timespec past = {0, 0};
+  pthread_mutex_lock(&mutex);
+  for (int i = 0; i < 5; ++i) assert(pthread_cond_timedwait(&changed, &mutex, &past) == ETIMEDOUT);
+  pthread_mutex_unlock(&mutex);
+  return NULL;
+}
+
 static void Timeout(void) {
   sem_init(&finished, 0, 0);
   RUN(AwaitWithTimeout, WorkThenPost, WorkThenPost, WorkThenPost);
+  RUN(AwaitPastDeadline, AwaitPastDeadline);
 }
 
 static pthread_once_t once = PTHREAD_ONCE_INIT;
