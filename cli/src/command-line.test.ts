@@ -18,7 +18,9 @@ suite('help', () => {
       const page = command.helpInformation();
       assert.match(page, /^Usage: backtab (?:(?!\n {2}-)[^])*\nExamples:\n[^]*\nDocumentation: /);
       if (!process.stdout.isTTY) assert.deepEqual(longerThan(80, page), []);
-      for (const { long = '' } of command.options) assert.ok(page.includes(long), long);
+      // `sim` has hidden options, only to refuse them by name.
+      for (const { long = '', hidden } of command.options)
+        assert.ok(hidden || page.includes(long), long);
     }
   });
 
