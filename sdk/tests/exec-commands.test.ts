@@ -37,7 +37,7 @@ const launcher = readFileSync(join(directory, 'launcher.wasm'));
 
 /** Resolves to the launcher's standard output and standard error. */
 async function launch(command: Uint8Array, options: object = {}): Promise<string[]> {
-  const files = { '/work/command': command };
+  const files = { '/task/command': command };
   const node = spawn({ program: launcher, args: ['./command'], files, ...options });
   const [stdout, stderr] = await Promise.all([text(node.stdout), text(node.stderr), node.exited]);
   return [stdout, stderr];

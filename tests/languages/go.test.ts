@@ -29,8 +29,8 @@ test('exec gives a Go program its streams, arguments and working directory', asy
     program: readFileSync(launcher),
     args: ['./command', 'data'],
     files: {
-      '/work/command': readFileSync(build('files')),
-      '/work/data/log': Buffer.from('earlier '),
+      '/task/command': readFileSync(build('files')),
+      '/task/data/log': Buffer.from('earlier '),
     },
   });
   const [stdout, stderr] = await Promise.all([text(node.stdout), text(node.stderr), node.exited]);

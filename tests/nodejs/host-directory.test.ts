@@ -15,7 +15,7 @@ const fresh = (): string => fs.realpathSync(fs.mkdtempSync(join(scratch, 'with s
 
 /** Starts host-files.cc. Commands and answers are bytes, written as Latin-1. */
 function start(t: TestContext, directory: string, readOnly = false) {
-  const mounts = { '/work': { directory, readOnly } };
+  const mounts = { '/task': { directory, readOnly } };
   const node = spawn({ program: wasmProgram('host-files'), mounts });
   t.after(() => node.kill());
   const input = node.stdin.getWriter();
@@ -57,10 +57,10 @@ test('the program sees a directory that the host has replaced', async (t) => {
   const directory = fresh();
   fs.mkdirSync(join(directory, 'a'));
   const { ask } = start(t, directory);
-  assert.equal(await ask('chdir /work/a'), 'ok');
+  assert.equal(await ask('chdir /task/a'), 'ok');
   fs.renameSync(join(directory, 'a'), join(directory, 'b'));
   fs.mkdirSync(join(directory, 'a/new'), { recursive: true });
-  assert.equal(await ask('list /work/a'), 'new ok');
+  assert.equal(await ask('list /task/a'), 'new ok');
   assert.equal(await ask('create mine'), 'ok');
   assert.deepEqual(fs.readdirSync(join(directory, 'b')), ['mine']);
   assert.equal(await ask('getcwd -'), 'No such file or directory');
@@ -69,18 +69,18 @@ test('the program sees a directory that the host has replaced', async (t) => {
 test('names need not be UTF-8, and a FIFO is one on the host', async (t) => {
   const directory = fresh();
   const { ask } = start(t, directory);
-  assert.equal(await ask('create /work/caf\xe9'), 'ok');
+  assert.equal(await ask('create /task/caf\xe9'), 'ok');
   assert.deepEqual(fs.readdirSync(directory, 'latin1'), ['caf\xe9']);
-  assert.equal(await ask('list /work'), 'caf\xe9 ok');
-  assert.equal(await ask('mkfifo /work/fifo'), 'ok');
+  assert.equal(await ask('list /task'), 'caf\xe9 ok');
+  assert.equal(await ask('mkfifo /task/fifo'), 'ok');
   assert.equal(fs.statSync(join(directory, 'fifo')).mode, fs.constants.S_IFIFO | 0o600);
 });
 
 test('two nodes append to one file without losing or mixing lines', async (t) => {
   const directory = fresh();
   const nodes = [start(t, directory), start(t, directory)];
-  await Promise.all(nodes.map(({ ask }) => ask('list /work')));
-  await Promise.all(nodes.map(({ ask }) => ask('append /work/log')));
+  await Promise.all(nodes.map(({ ask }) => ask('list /task')));
+  await Promise.all(nodes.map(({ ask }) => ask('append /task/log')));
   const log = fs.readFileSync(join(directory, 'log'), 'utf8');
   assert.ok(log === 'first half, second half\n'.repeat(4000), `${log.length} bytes`);
 });
@@ -89,8 +89,8 @@ test('a link out of the directory is resolved in the node, and read-only means E
   const directory = fresh();
   fs.symlinkSync(scratch, join(directory, 'out'));
   const { ask } = start(t, directory, true);
-  assert.equal(await ask('list /work/out'), 'No such file or directory');
-  assert.equal(await ask('create /work/new'), 'Read-only file system');
+  assert.equal(await ask('list /task/out'), 'No such file or directory');
+  assert.equal(await ask('create /task/new'), 'Read-only file system');
 });
 
 test("a killed node's files are closed", async (t) => {
@@ -105,7 +105,7 @@ test("a killed node's files are closed", async (t) => {
   const held = () =>
     fs.readdirSync('/proc/self/fd').filter((fd) => targetOf(fd).startsWith(directory));
   const { node, ask } = start(t, directory);
-  await ask('create /work/open');
+  await ask('create /task/open');
   assert.notDeepEqual(held(), []);
   node.kill();
   await node.exited;

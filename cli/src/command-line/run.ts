@@ -216,7 +216,7 @@ export function runCommand(ended: Ended, credentials: NatsCredentials): Command 
       ],
       [
         'Let the program work in the current directory',
-        'backtab run --runtime node --bind /work=. convert.wasm /work/in.txt',
+        'backtab run --runtime node --bind /task=. convert.wasm /task/in.txt',
       ],
     ],
     notes: [

@@ -1,4 +1,4 @@
-// Runs its arguments as a command in /work, as `echo hello | COMMAND` would, and prints how it
+// Runs its arguments as a command in /task, as `echo hello | COMMAND` would, and prints how it
 // ended. With KILL in the environment, it leaves the pipe open and sends SIGTERM.
 #include <signal.h>
 #include <stdio.h>
@@ -8,7 +8,7 @@
 
 int main(int argc, char** argv) {
   int ends[2];
-  if (argc < 2 || pipe(ends) < 0 || chdir("/work") < 0) return 1;
+  if (argc < 2 || pipe(ends) < 0 || chdir("/task") < 0) return 1;
   const pid_t child = fork();
   if (child == 0) {
     dup2(ends[0], 0);
