@@ -20,7 +20,7 @@
 # make newcomer run the demo from nothing on a fresh Debian, as root: RELEASE=trixie; TEST=1: the tests, too
 # make dist     write the npm packages of a release to build/dist; PORTS='zlib lz4' SERVERS=redis: only these
 # make minimal  install and use them in a root that has only Node.js, conda-forge's clang and Firefox, as root
-# make bench    measure; make bench SUITE=calls: one suite
+# make bench    measure what the performance page shows; SUITE=calls: one suite; SUITE=all: everything
 
 .SUFFIXES:
 .DELETE_ON_ERROR:
@@ -198,9 +198,8 @@ newcomer:
 sim: native-programs
 	@build/native/raft-sim/explore --seeds $(or $(SEEDS),10000) $(if $(SEED),--first-seed $(SEED))
 
-bench: setup-tests build
-	@$(MAKE) --no-print-directory wasm targets='--target benchmarks'
-	@$(node) bench/main.ts $(SUITE)
+bench: setup-tests typescript
+	@$(if $(LONG),BACKTAB_LONG=1) $(node) bench/main.ts $(SUITE)
 
 # Each version formats otherwise; Debian 12 and 13 both have this one.
 clang_format := clang-format-19

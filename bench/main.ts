@@ -1,38 +1,55 @@
 /**
- * Runs the measurements: `node bench/main.ts [SUITE…]`, all suites by default. Each suite prints a
- * table with ratios taken within its own run and writes its figures to build/bench/SUITE.json.
+ * Runs the measurements: `node bench/main.ts [all | SUITE…]`, by default the suites of the performance
+ * page. Each suite has a process of its own, so that one that fails does not affect the others.
  */
-const suites: Record<string, string> = {
-  calls: './calls/main.ts',
-  kernel: './kernel/main.ts',
-  copies: './copies/main.ts',
-  net: './net/main.ts',
-  servers: './servers/main.ts',
-  nodejs: './nodejs/main.ts',
-  databases: './databases/main.ts',
-  http: './http/main.ts',
-  machines: './machines/main.ts',
-  capacity: './machines/capacity.ts',
-  disk: './disk/main.ts',
-  sqlite: './sqlite/main.ts',
-  compute: './compute/main.ts',
-  threads: './threads/main.ts',
-  processes: './processes/main.ts',
-  sim: './sim/main.ts',
-  raft: './raft/main.ts',
-  cluster: './cluster/main.ts',
-  page: './page/main.ts',
-  playground: './playground/main.ts',
-};
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { isLong } from '../tests/support/settings.ts';
+import { otherSuites, pageSuites } from './suites.ts';
+import { buildTargets, make } from './support/build.ts';
+import { cellsOf } from './support/format.ts';
+import { output, table } from './support/report.ts';
+import { reportedRows, type Row } from './support/rows.ts';
 
-const wanted = process.argv.slice(2);
-const unknown = wanted.filter((name) => !(name in suites));
+const suites = { ...pageSuites, ...otherSuites };
+
+/** @returns whether the suite succeeded */
+function run(name: string): boolean {
+  console.log(`== ${name}`);
+  mkdirSync(output, { recursive: true });
+  writeFileSync(reportedRows, '');
+  const start = performance.now();
+  const script = join(import.meta.dirname, suites[name] ?? '');
+  const { status } = spawnSync(process.execPath, [script], { stdio: 'inherit' });
+  const lines = readFileSync(reportedRows, 'utf8').split('\n').filter(Boolean);
+  // cast: `report` has written the lines.
+  const rows = lines.map((line) => JSON.parse(line) as Row);
+  if (rows.length > 0) console.log(table(cellsOf(rows)));
+  const seconds = ((performance.now() - start) / 1000).toFixed(0);
+  console.log(`== ${name} ${status === 0 ? 'took' : 'failed after'} ${seconds} s\n`);
+  return status === 0;
+}
+
+let wanted = process.argv.slice(2);
+if (wanted.includes('all')) {
+  wanted = Object.keys(suites);
+  process.env['BACKTAB_LONG'] = '1';
+}
+if (wanted.length === 0) wanted = Object.keys(pageSuites);
+const unknown = wanted.filter((name) => !Object.hasOwn(suites, name));
 if (unknown.length > 0) {
-  console.error(`unknown suite ${unknown.join(', ')}; suites: ${Object.keys(suites).join(' ')}`);
+  console.error(
+    `unknown suite ${unknown.join(', ')}; suites: all ${Object.keys(suites).join(' ')}`,
+  );
   process.exit(2);
 }
-// SQLite beside its browser ports is how a disk does under a real load.
-if (wanted.includes('disk')) wanted.push('sqlite');
-for (const [name, module] of Object.entries(suites)) {
-  if (wanted.length === 0 || wanted.includes(name)) await import(module);
+if (isLong() || wanted.some((name) => name in otherSuites)) {
+  make('setup-tests', 'build');
+  buildTargets('wasm', 'benchmarks');
+}
+const failed = wanted.filter((name) => !run(name));
+if (failed.length > 0) {
+  console.error(`To repeat what failed: make bench SUITE='${failed.join(' ')}'`);
+  process.exitCode = 1;
 }

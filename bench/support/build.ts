@@ -12,6 +12,18 @@ export function served(file: string): string {
   return `/${relative(root, file)}`;
 }
 
+/** Runs the project's `make`: `make('gallery', 'PROGRAM=redis')`. */
+export function make(...args: readonly string[]): void {
+  // The variables of `make bench SUITE=…` are not meant for it.
+  const env = { ...process.env, MAKEFLAGS: '' };
+  execFileSync('make', ['--no-print-directory', ...args], { cwd: root, env, stdio: 'inherit' });
+}
+
+/** Builds targets of CMake in build/native or build/wasm. */
+export function buildTargets(directory: 'native' | 'wasm', ...targets: readonly string[]): void {
+  make(directory, `targets=--target ${targets.join(' ')}`);
+}
+
 /**
  * Compiles a C++ file of bench/ into build/bench, and returns the program's path.
  *

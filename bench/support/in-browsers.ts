@@ -4,10 +4,13 @@ import type { SpawnOptions } from '../../shim/src/index.ts';
 import { Pages } from '../../tests/e2e/support/pages.ts';
 import { run } from '../../tests/e2e/support/spawned.ts';
 import { KillableBrowser } from '../../tests/support/killable-browser.ts';
-import { browserSetting, isSet } from '../../tests/support/settings.ts';
+import { browserSetting, isLong, isSet } from '../../tests/support/settings.ts';
 
 /** The browsers to measure in: the one that `BACKTAB_TEST_BROWSER` names, or all. */
 export const browsers = isSet('BACKTAB_TEST_BROWSER') ? [browserSetting()] : browserNames;
+
+/** The browsers for what takes long. Only `LONG=1` measures that in all of them. */
+export const mainBrowsers = isLong() ? browsers : [browserSetting()];
 
 /** Measures in one browser after the other, whose pages are served the checkout. */
 export async function inBrowsers<T>(

@@ -1,0 +1,32 @@
+/** The suites, each with its script in bench/. */
+
+/**
+ * Those that report the rows of docs/reference/performance.md, in the order of their rows. Each builds
+ * what it needs. With `LONG=1` they measure more, which they only print.
+ */
+export const pageSuites: Readonly<Record<string, string>> = {
+  databases: 'databases/main.ts',
+  servers: 'servers/main.ts',
+  processes: 'processes/main.ts',
+  threads: 'threads/main.ts',
+  compute: 'compute/main.ts',
+  disk: 'disk/main.ts',
+  net: 'net/main.ts',
+  sim: 'sim/main.ts',
+  cluster: 'cluster/main.ts',
+};
+
+/** Those that run only by name, and only print their figures. */
+export const otherSuites: Readonly<Record<string, string>> = {
+  calls: 'calls/main.ts',
+  kernel: 'kernel/main.ts',
+  copies: 'copies/main.ts',
+  nodejs: 'nodejs/main.ts',
+  http: 'http/main.ts',
+  machines: 'machines/main.ts',
+  capacity: 'machines/capacity.ts',
+  sqlite: 'sqlite/main.ts',
+  raft: 'raft/main.ts',
+  page: 'page/main.ts',
+  playground: 'playground/main.ts',
+};
