@@ -179,7 +179,8 @@ Status Log::Note(const Mark& mark) {
 
 Status Log::Sync() {
   if (!directory_->failure().ok()) return directory_->failure();
-  if (written_.offset == durable_.offset) return Status::Ok();
+  // After a failed sync, another one can succeed without writing anything.
+  if (abandoned_ || written_.offset == durable_.offset) return Status::Ok();
   const Status status = file_->Sync();
   if (!status.ok()) return Checked(status);
   durable_ = written_;

@@ -82,7 +82,7 @@ class Log {
   // Notes what is known, without making it durable: a small write, to be done when nothing else is.
   // It proves that the last entries were durable, should they be damaged. Errors: as Append.
   Status Note(const Mark& mark);
-  // Makes durable what was noted. Errors: as Append.
+  // Makes durable what was noted. After a full disk, only the next Append does. Errors: as Append.
   Status Sync();
   // Reads entries of [from, to) from the files, as far as the batch takes them. REQUIRES: they are
   // in the log. Errors: as SegmentReader::Read, all final.

@@ -259,6 +259,22 @@ TEST(Log, WaitsForSpace) {
   }
 }
 
+TEST(Log, DoesNotTrustASyncAfterOneThatFoundNoSpace) {
+  SimulatedDisk disk;
+  Process process(&disk);
+  Log& log = *process.log;
+  ASSERT_TRUE(log.Append({}, Batch(Term(1), 1, 2)).ok());
+  ASSERT_TRUE(log.Note({Index(2), 1}).ok());
+  disk.FailAt(disk.operations(), Fault::kLateNoSpace);
+  ASSERT_EQ(log.Sync().code(), StatusCode::kNoSpace);
+  ASSERT_TRUE(log.Sync().ok());
+  ASSERT_TRUE(log.Append(log.last(), Batch(Term(1), 3, 1)).ok());
+  LogContent read;
+  const Status status = ReadLog(disk.AfterPowerLoss({}).get(), "d", &read);
+  ASSERT_TRUE(status.ok()) << status.message();
+  EXPECT_EQ(read.LastIndex(), Index(3));
+}
+
 // Damage to any byte of what was durable is either harmless or reported.
 TEST(Log, NeverLosesEntriesSilently) {
   SimulatedDisk disk;

@@ -183,7 +183,8 @@ std::optional<Fault> SimulatedDisk::Begin() {
 
 Status SimulatedDisk::Outcome(std::optional<Fault> fault) {
   if (!fault.has_value() || fault == Fault::kLostSync) return Status::Ok();
-  return Status(fault == Fault::kNoSpace ? StatusCode::kNoSpace : StatusCode::kIoError);
+  const bool is_full = fault == Fault::kNoSpace || fault == Fault::kLateNoSpace;
+  return Status(is_full ? StatusCode::kNoSpace : StatusCode::kIoError);
 }
 
 void SimulatedDisk::Apply(const Write& write, std::string* content) {

@@ -25,6 +25,8 @@ enum class Fault {
   kCrash,
   // The disk is full. A write leaves half of its bytes; what a sync was to make durable waits.
   kNoSpace,
+  // Like kIoError, but it reports a full disk, as NFS and thin provisioning do at a sync.
+  kLateNoSpace,
   // A write leaves half of its bytes. What a sync was to make durable never will be, although it
   // can still be read: so do Linux's file systems.
   kIoError,
