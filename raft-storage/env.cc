@@ -1,20 +1,24 @@
 #include "raft-storage/env.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace raft {
 
 Status ReadFile(Env* env, const std::string& path, std::string* content) {
-  constexpr size_t kStep = 1 << 20;
+  // Each read first fills a buffer of its size, and most files are small.
+  constexpr size_t kLongestStep = 1 << 20;
+  size_t step = 4096;
   std::unique_ptr<File> file;
   Status status = env->Open(path, OpenMode::kRead, &file);
   content->clear();
   std::string part;
   do {
-    if (status.ok()) status = file->Read(content->size(), kStep, &part);
+    step = std::min(2 * step, kLongestStep);
+    if (status.ok()) status = file->Read(content->size(), step, &part);
     if (!status.ok()) return status;
     content->append(part);
-  } while (part.size() == kStep);
+  } while (part.size() == step);
   return status;
 }
 
