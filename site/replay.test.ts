@@ -58,7 +58,9 @@ const partShows = (name: string, text: string): Promise<void> =>
 
 test('a file is replayed with its hash, and each step has its own disk and system calls', async () => {
   await open();
-  await choose('failure.json', whole);
+  // Tools such as `jq -S` move the key `format` behind the programs.
+  const sorted = Object.entries(JSON.parse(whole) as object).sort(([a], [b]) => (a < b ? -1 : 1));
+  await choose('failure.json', JSON.stringify(Object.fromEntries(sorted)));
   await partShows('verdict', `the hash is ${failed.hash} again`);
   await partShows('event', failed.faults[0]?.text ?? 'a fault');
   await partShows('event', 'processes.c:');

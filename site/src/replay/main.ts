@@ -3,8 +3,12 @@ import { part } from '../part.ts';
 import { fileInFragment } from './link.ts';
 import { ReplayView } from './view.ts';
 
-/** What stands at the start of a failure file, however it is formatted. */
-const FORMAT = '"backtab-failure"';
+/** The start of a JSON object, and the member that makes it a failure file. It can stand anywhere. */
+const OBJECT = /^\s*(\{|$)/;
+const FORMAT = /"format"\s*:\s*"backtab-failure"/;
+
+/** The bytes that tell JSON from a program or an archive, which is not worth decoding. */
+const HEAD_BYTES = 64;
 
 const view = new ReplayView(part(document.body, '#replay', HTMLElement));
 const status = part(document.body, '#status', HTMLElement);
@@ -37,9 +41,10 @@ async function take(files: readonly File[]): Promise<void> {
   if (files.length === 0) return;
   const others: Uint8Array[] = [];
   for (const file of files) {
-    if ((await file.slice(0, 200).text()).includes(FORMAT)) {
+    const json = OBJECT.test(await file.slice(0, HEAD_BYTES).text()) ? await file.text() : '';
+    if (FORMAT.test(json)) {
       if (text !== undefined) supplied = [];
-      text = await file.text();
+      text = json;
       history.replaceState(null, '', location.pathname);
     } else {
       others.push(new Uint8Array(await file.arrayBuffer()));
