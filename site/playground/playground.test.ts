@@ -136,6 +136,9 @@ suite('with the compiler', longOnly, () => {
     await playground.chooseExample('web', 'web.cc');
     await click('#find-bugs');
     await shows(page, '#status', 'The last node never exits');
+    // It could as well be a deadlock.
+    await shows(page, '#messages', 'It needs no fault.');
+    await shows(page, '#messages', 'web.cc:');
   });
 
   test('tcp: the client gets its line back from the server', async () => {

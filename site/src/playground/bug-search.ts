@@ -71,14 +71,14 @@ export class BugSearch {
         const never = result.uncovered.map((message) => ` “${message}” never held.`).join('');
         return { summary: `All ${result.runs} seeds passed.${never}` };
       }
-      if (neverEnds(found.finding)) throw new Error(NEVER_ENDS);
       this.#progress('Replaying the failure…');
       await this.#view.open({ text: found.file, supplied: [] });
       signal.throwIfAborted();
-      return {
-        summary: `Found a bug with seed ${found.finding.shrunk.seed}.`,
-        report: found.report,
-      };
+      const { finding, report } = found;
+      const summary = neverEnds(finding)
+        ? NEVER_ENDS
+        : `Found a bug with seed ${finding.shrunk.seed}.`;
+      return { summary, report };
     } finally {
       done.abort();
       simulator.close();
@@ -92,9 +92,9 @@ export class BugSearch {
 }
 
 const NEVER_ENDS =
-  'The last node never exits, even without faults, so a run has no result. Add a client as the last node, which checks the others and exits with status 0.';
+  'The last node never exits, even without faults, and the report shows where it waits. If it is a server, add a client as the last node, which checks the others and exits with status 0.';
 
-/** Whether it is a server without a client, which is no bug. */
+/** Whether it may be a server without a client. That looks the same as a deadlock. */
 function neverEnds({ shrunk: { faults, failure } }: Finding): boolean {
   return faults.length === 0 && failure.node === undefined && failure.kind !== 'assertion';
 }
