@@ -161,7 +161,8 @@ crash: setup-tests build
 sim-proof: $(generated)
 	@set -f; BACKTAB_ROUNDS=$(SEEDS) BACKTAB_SEED=$(SEED) \
 	  $(node) --disable-warning=ExperimentalWarning --external-memory-accounted-in-global-limit \
-	  --initial-old-space-size=256 tests/sim/proof/main.ts $(SCENARIO)
+	  --initial-old-space-size=256 --min-semi-space-size=32 --single-threaded-gc \
+	  --no-liftoff --no-wasm-inlining tests/sim/proof/main.ts $(SCENARIO)
 
 jepsen: native-programs $(if $(BROWSER),setup-tests build)
 	@BACKTAB_TEST_BROWSER=$(BROWSER) BACKTAB_ROUNDS=$(or $(ROUNDS),100) BACKTAB_SEED=$(or $(SEED),1) \

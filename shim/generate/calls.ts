@@ -123,9 +123,10 @@ class CallCode {
         break;
     }
     const yields = fn.blocking === 'yields' || fn.blocking === 'sometimes';
+    const turnDue = fn.readsClock ? 'turnDueAtReading' : yields ? 'turnDue' : undefined;
     const result = coreResult(fn) === 'u64' ? 'bigint' : 'number';
     return `  function ${id}(${this.#typed(names).join(', ')}): ${result} {
-${yields ? '    if (guest.turnDue()) return WAIT;\n' : ''}${this.#guarded(lines)}`;
+${turnDue ? `    if (guest.${turnDue}()) return WAIT;\n` : ''}${this.#guarded(lines)}`;
   }
 
   /** The half for what the host returned after a wait. */

@@ -29,7 +29,7 @@
  */
 import type { Fields, WitFunction, WitInterface, WitPackages, WitType } from '../src/abi/wit.ts';
 
-type Convention = Partial<Pick<WitFunction, 'blocking' | 'sink' | 'children'>>;
+type Convention = Partial<Pick<WitFunction, 'blocking' | 'readsClock' | 'sink' | 'children'>>;
 
 /**
  * Patterns for `RESOURCE.METHOD` and `INTERFACE.FUNCTION`. A function gets every row that matches it,
@@ -46,6 +46,7 @@ const conventions: readonly (readonly [RegExp, Convention])[] = [
   // They use the permit that check-write has just given.
   [/^output-stream\.write(-zeroes)?$/, { blocking: 'waits' }],
 
+  [/-clock\.now$/, { readsClock: true }],
   [/\.get-(insecure-)?random-bytes$/, { sink: true }],
   [/^exit\./, { blocking: 'always' }],
 

@@ -14,6 +14,11 @@
 //       hasty       removes it before, which takes a second crash to show
 //   simulated lease VARIANT          measures a lease by the clock `correct` (monotonic) or `wall`
 //   simulated busy READINGS SECONDS  reads the clock without yielding, and then sleeps
+//   simulated wait CLOCK             reads the clock `monotonic` or `wall` for half a second
+//   simulated log VARIANT            appends to a file every 100 ms, and exits with status 1
+//       now         at its first error
+//       later       3 s after it, without another write
+//       carries-on  after 30 more writes
 //   simulated exit|abort|trap|accept|poll|spin|sleep|clocks
 #include <fcntl.h>
 #include <netdb.h>
@@ -199,6 +204,22 @@ int Busy(int readings, int seconds) {
   return seconds == 0 ? 0 : static_cast<int>(sleep(static_cast<unsigned>(seconds)));
 }
 
+int BusyWait(const char* name) {
+  const clockid_t clock = Is(name, "wall") ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+  for (const double end = Seconds(clock) + 0.5; Seconds(clock) < end;) continue;
+  return 0;
+}
+
+int Log(const char* variant) {
+  const int fd = open("/log", O_WRONLY | O_CREAT | O_APPEND, 0644);
+  while (write(fd, "x", 1) == 1) usleep(100'000);
+  if (Is(variant, "later")) sleep(3);
+  for (int left = 30; left > 0 && Is(variant, "carries-on"); left--, usleep(100'000)) {
+    write(fd, "x", 1);
+  }
+  return 1;
+}
+
 int Clocks() {
   unsigned bits = 0;
   getentropy(&bits, sizeof bits);
@@ -218,6 +239,8 @@ int main(int argc, char** argv) {
   if (Is(command, "ledger")) return Ledger(first);
   if (Is(command, "lease")) return Lease(first);
   if (Is(command, "busy") && argc > 3) return Busy(Number(first), Number(argv[3]));
+  if (Is(command, "wait")) return BusyWait(first);
+  if (Is(command, "log")) return Log(first);
   if (Is(command, "clocks")) return Clocks();
   if (Is(command, "sleep")) return static_cast<int>(sleep(86'400));
   if (Is(command, "accept")) return accept(Bound(SOCK_STREAM), nullptr, nullptr);

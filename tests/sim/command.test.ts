@@ -88,11 +88,12 @@ test('the watchdog reports a loop that never yields, with its source line', asyn
   assert.doesNotMatch(out, /differently/);
 });
 
-test('the watchdog reports a loop that reads the clock beyond the time limit', async () => {
-  const limits = ['--time-limit', '1', '--watchdog', '0.3', '--no-save'];
+test('a loop that only reads the clock reaches the time limit', async () => {
+  const limits = ['--time-limit', '1', '--no-save'];
   const { status, out } = await sim(program, 'busy', '2000000000', '0', '--seed', '3', ...limits);
   assert.equal(status, 1);
-  assert.match(out, /^Seed 3 failed .* is in a loop that never yields/);
+  assert.match(out, /^Seed 3 failed .* did not end within 1 s/);
+  assert.match(out, /at Busy \(\S*simulated\.cc:\d+/);
 });
 
 test('what cannot be simulated gets one sentence and status 125', async () => {

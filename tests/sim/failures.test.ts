@@ -159,6 +159,7 @@ test('invalid options name what is wrong', async () => {
     [{ nodes, faults: ['fire'] }, /faults\[0\]: expected one of threads, network/],
     [{ nodes, seeds: 3 }, /seeds: unknown option/],
     [{ nodes, timeLimitMs: 0 }, /timeLimitMs: expected a positive number/],
+    [{ nodes, watchdogMs: '1' }, /watchdogMs: expected a positive number/],
     [{ nodes: [...nodes, ...nodes] }, /two nodes are named "alone"/],
     [{ nodes: [{}] }, /nodes\[0\]\.program: expected/],
     [{ nodes: [{ program, arguments: [] }] }, /nodes\[0\]\.arguments: unknown option/],

@@ -8,7 +8,7 @@ const realWorld = [
   // The real host, and what creates it.
   'host/{real-host,locks,microtask,machine-id,machine-secret}.ts',
   'worker/main.ts',
-  'sim/engine.ts',
+  'sim/{engine,watchdog}.ts',
   'nodejs/{globals,real-timers,origin,thread-platform,code-cache,worker,worker-loader,engine,native}.ts',
   // What talks to real clients and servers, beside the node.
   'service-worker/**',

@@ -30,7 +30,6 @@ import { printLines } from './print.ts';
 import { report } from './report.ts';
 
 const DEFAULT_SEEDS = [1, 100] as const;
-const DEFAULT_WATCHDOG_MS = 10_000;
 
 /** How often progress is shown on a terminal, and how often it gets a line elsewhere, in milliseconds. */
 const progressEveryMs = { terminal: 100, log: 2000 };
@@ -60,7 +59,7 @@ export async function sim(
 ): Promise<number> {
   const interrupted = catchSignals();
   const { failure, ...target } = await readTarget(path, args, options);
-  const { seed, seeds, faults, timeLimit } = options;
+  const { seed, seeds, faults, timeLimit, watchdog } = options;
   if (failure !== undefined && (seed ?? seeds ?? faults ?? timeLimit) !== undefined) {
     throw new ToolError(
       `${path} has its own seed, faults and time limit; remove --seed, --seeds, --faults and --time-limit`,
@@ -73,6 +72,7 @@ export async function sim(
     ...target.options,
     ...(faults && { faults }),
     ...(timeLimit && { timeLimitMs: timeLimit }),
+    ...(watchdog && { watchdogMs: watchdog }),
   };
   const command = new SimCommand(path, args, options, simulation);
   try {
@@ -107,7 +107,7 @@ class SimCommand {
     this.#args = args;
     this.#options = options;
     this.#simulation = simulation;
-    this.#pool = new Pool(simulation, options.watchdog ?? DEFAULT_WATCHDOG_MS);
+    this.#pool = new Pool(simulation);
   }
 
   async search(): Promise<number> {

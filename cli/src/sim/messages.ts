@@ -1,21 +1,5 @@
 /** What `backtab sim` and its worker threads tell each other. */
-import type {
-  FailedRun,
-  RunRequest,
-  RunResult,
-  SimEvent,
-  SimulationOptions,
-} from '../../../shim/src/sim/index.ts';
-
-/** What a worker is started with. */
-export interface WorkerStart {
-  readonly options: SimulationOptions;
-  /** One number in shared memory, which the worker increments while its run advances. */
-  readonly heartbeat: Int32Array;
-}
-
-/** The global function of a worker that the watchdog calls on top of a stack that never yields. */
-export const INTERRUPT = 'backtabInterrupt';
+import type { FailedRun, RunRequest, RunResult, SimEvent } from '../../../shim/src/sim/index.ts';
 
 /** A request to a worker, which handles one at a time. */
 export type ToWorker =

@@ -9,16 +9,7 @@ import type {
   SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
 import { ToolError } from '../errors.ts';
-import type { FromWorker, ToWorker, WorkerStart } from './messages.ts';
-import { watch } from './watchdog.ts';
-
-/** The watchdog's patience once it has found a loop, in milliseconds. Replays need only confirm it. */
-const REPLAY_WATCHDOG_MS = 1500;
-
-interface Thread {
-  readonly worker: Worker;
-  readonly heartbeat: Int32Array;
-}
+import type { FromWorker, ToWorker } from './messages.ts';
 
 /** How a run is shown while it happens. */
 export interface Observer {
@@ -40,15 +31,11 @@ function collectLessOften(): void {
 /** Worker threads that run seeds. It starts one for each request that finds none idle. */
 export class Pool {
   readonly #options: SimulationOptions;
-  readonly #watchdogMs: number;
-  readonly #idle: Thread[] = [];
+  readonly #idle: Worker[] = [];
   readonly #workers = new Set<Worker>();
-  /** The seeds that the watchdog has ended. */
-  readonly #stuck = new Set<number>();
 
-  constructor(options: SimulationOptions, watchdogMs: number) {
+  constructor(options: SimulationOptions) {
     this.#options = options;
-    this.#watchdogMs = watchdogMs;
     enableFeatures();
     collectLessOften();
   }
@@ -79,42 +66,25 @@ export class Pool {
   }
 
   async #ask(message: ToWorker, observer?: Observer): Promise<FromWorker> {
-    const thread = this.#idle.pop() ?? this.#start();
-    const { worker, heartbeat } = thread;
+    const worker = this.#idle.pop() ?? this.#start();
     const { promise, resolve, reject } = Promise.withResolvers<FromWorker>();
     const receive = (answer: FromWorker): void => {
       if (answer.type === 'event') observer?.onevent(answer.event);
       else resolve(answer);
     };
-    const seed = message.type === 'run' ? message.request.seed : -1;
-    const limitMs = Math.min(
-      this.#watchdogMs,
-      this.#stuck.has(seed) ? REPLAY_WATCHDOG_MS : Infinity,
-    );
-    Atomics.store(heartbeat, 0, 0);
-    const unwatch = watch(worker, heartbeat, limitMs, reject);
     worker.on('message', receive).on('error', reject).postMessage(message);
-    const answer = await promise.finally(() => {
-      unwatch();
-      worker.off('message', receive).off('error', reject);
-    });
+    const answer = await promise.finally(() => worker.off('message', receive).off('error', reject));
     if (answer.type === 'error') {
       throw answer.isExpected ? new ToolError(answer.message) : new Error(answer.message);
     }
-    if (answer.type === 'result' && answer.result.failure?.kind === 'watchdog') {
-      this.#stuck.add(seed);
-      await worker.terminate();
-    } else {
-      this.#idle.push(thread);
-    }
+    this.#idle.push(worker);
     return answer;
   }
 
-  #start(): Thread {
-    const heartbeat = new Int32Array(new SharedArrayBuffer(4));
-    const workerData: WorkerStart = { options: this.#options, heartbeat };
+  #start(): Worker {
+    const workerData = this.#options;
     const worker = new Worker(new URL('./sim-worker.mjs', import.meta.url), { workerData });
     this.#workers.add(worker);
-    return { worker, heartbeat };
+    return worker;
   }
 }

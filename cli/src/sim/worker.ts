@@ -1,14 +1,18 @@
 /** A worker thread of `backtab sim`. It runs one seed at a time. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { simulation, SimulationError, type SimEvent } from '../../../shim/src/sim/index.ts';
-import { INTERRUPT, type FromWorker, type ToWorker, type WorkerStart } from './messages.ts';
+import {
+  simulation,
+  SimulationError,
+  type SimEvent,
+  type SimulationOptions,
+} from '../../../shim/src/sim/index.ts';
+import type { FromWorker, ToWorker } from './messages.ts';
 
 const shownEvents = ['stdout', 'stderr', 'fault', 'syscall'];
 
-// cast: pool.ts starts this worker.
-const { options, heartbeat } = workerData as WorkerStart;
 const post = (message: FromWorker): void => parentPort?.postMessage(message);
-const ready = simulation(options, { onheartbeat: () => void Atomics.add(heartbeat, 0, 1) });
+// cast: pool.ts starts this worker.
+const ready = simulation(workerData as SimulationOptions);
 // The first request reports it.
 ready.catch(() => undefined);
 
@@ -21,13 +25,6 @@ async function answer(message: ToWorker): Promise<FromWorker> {
   if (message.type === 'prepare') return { type: 'prepared' };
   if (message.type === 'save') return { type: 'saved', text: await sim.failureFile(message.run) };
   const { request, isShown, trace } = message;
-  Object.assign(globalThis, {
-    [INTERRUPT](error: Error) {
-      const result = sim.interrupt(error);
-      // The pilot may be the run that hangs.
-      if (result) post({ type: 'result', result: { ...result, seed: request.seed } });
-    },
-  });
   const result = await sim.run(request.seed, { ...request, trace, ...(isShown && { onevent }) });
   return { type: 'result', result };
 }

@@ -72,6 +72,9 @@ export class Guest {
   /** Why the program traps: what the host or a lower threw. */
   trapCause: unknown;
 
+  /** Whether the program has ever created a thread. */
+  hasThreads = false;
+
   /** Set to 1 by lowers whose results leave no room for a status; see trampolines. */
   readonly trapFlag = new WebAssembly.Global({ value: 'i32', mutable: true }, 0);
 
@@ -101,6 +104,16 @@ export class Guest {
     const isStalled = this.scheduler && (this.#stall = this.scheduler.stallAtCall());
     if (!isStalled && !this.timeSlice.isOverAtCall()) return false;
     // A call is left behind where the engine did not let the stack wait.
+    this.#next = undefined;
+    return true;
+  }
+
+  /**
+   * The same for a reading of a clock, which yields only to the other nodes of a simulation. A program
+   * with threads does not expect a switch there, and its kernel yields by itself.
+   */
+  turnDueAtReading(): boolean {
+    if (this.hasThreads || this.suspensions.host.isHoldingUp?.() !== true) return false;
     this.#next = undefined;
     return true;
   }

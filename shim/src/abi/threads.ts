@@ -214,6 +214,7 @@ export class Threads {
     this.#functions[thread] = fn;
     this.#arguments[thread] = argument;
     this.#resumptions[thread] = () => this.#start(thread);
+    this.#guest.hasThreads = true;
     this.#guest.scheduler?.created(thread);
     return thread;
   }

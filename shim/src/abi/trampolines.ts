@@ -23,7 +23,8 @@ export type CoreParam = 'i32' | 'i64' | 'count';
  *
  * - `none`: the lower returns a status.
  * - `i32`: the lower returns the value, which is never negative, or a status other than done.
- * - `s32`, `count`: the lower returns a number of either sign, or from 0 to 2^64; NaN traps.
+ * - `s32`: the lower returns a number of either sign; NaN traps.
+ * - `count`: the lower returns a number from 0 to 2^64, or `WAIT` before it begins; NaN traps.
  * - `u64`: the lower returns a bigint; it sets the trap flag to trap.
  */
 export type CoreResult = 'none' | 'i32' | 's32' | 'count' | 'u64';
@@ -159,17 +160,19 @@ function trampolineBody(lower: Lower, { begin, end, wait }: Callees): Definition
   const callBegin = [...args, op.call, ...begin, ...trapIfSet(global.over)];
 
   if (lower.result === 'u64') return { code: [...callBegin, ...trapIfSet(global.trapped)] };
-  if (lower.result === 's32' || lower.result === 'count') {
+  if (lower.result === 's32') {
     const isNaN = [op.localTee, ...result, op.localGet, ...result, op.f64Ne];
-    const convert = lower.result === 's32' ? I32_TRUNC_SAT_F64_S : I64_TRUNC_SAT_F64_U;
+    const convert = [op.localGet, ...result, op.miscPrefix, I32_TRUNC_SAT_F64_S];
+    return { locals: [valueType.f64], code: [...callBegin, ...isNaN, ...trapIf, ...convert] };
+  }
+  if (lower.result === 'count') {
+    const f64 = (value: number): number[] => [...i32Const(value), op.f64ConvertI32S];
     const code = [
-      ...callBegin,
-      ...isNaN,
-      ...trapIf,
-      op.localGet,
-      ...result,
-      op.miscPrefix,
-      convert,
+      ...[op.block, EMPTY_BLOCK, op.loop, EMPTY_BLOCK],
+      ...[...callBegin, op.localTee, ...result, ...f64(0), op.f64Ge, op.brIf, 1],
+      ...[op.localGet, ...result, ...f64(WAIT), op.f64Ne, ...trapIf],
+      ...[op.call, ...wait, op.drop, ...trapIfSet(global.over), op.br, 0],
+      ...[op.end, op.end, op.localGet, ...result, op.miscPrefix, I64_TRUNC_SAT_F64_U],
     ];
     return { locals: [valueType.f64], code };
   }

@@ -61,6 +61,8 @@ export interface WitFunction {
   readonly isAsync: boolean;
   /** How it behaves towards the event loop. */
   readonly blocking: Blocking;
+  /** Whether it reads a clock, which a program may do in a loop instead of sleeping. */
+  readonly readsClock?: boolean;
   /** Whether the bytes of its result go through a `ByteSink` (its only list<u8>). */
   readonly sink: boolean;
   /**

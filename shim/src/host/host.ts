@@ -45,6 +45,8 @@ export interface Host extends Clock, Origin {
 
   /** Set by the simulator, before the node's program is instantiated. */
   scheduler?: Scheduler;
+  /** Whether this node has run for so long that another one's task is late. Only in the simulator. */
+  isHoldingUp?(): boolean;
 
   /** Fills a buffer of any size with cryptographic random bytes, and returns it. */
   fillRandom(bytes: Uint8Array): Uint8Array;

@@ -11,6 +11,10 @@ const STEADY_READINGS = 200_000;
 const SLOWDOWN_MS = READING_MS / 4000;
 const LONGEST_READING_MS = 1;
 
+/** A step that has taken this many milliseconds and readings yields to a task that is due. */
+const QUANTUM_MS = 0.25;
+const QUANTUM_READINGS = 16;
+
 /** The real tasks that are kept queued. An engine runs several in one turn of its own loop. */
 const PIPELINE = 32;
 
@@ -42,7 +46,7 @@ export class Loop {
   readings = 0;
   /** The task of the current step. */
   current: Task | undefined;
-  /** The time limit. Beyond it a reading is no heartbeat, because a loop of readings never yields. */
+  /** The time limit. Beyond it a reading is no heartbeat, because a loop of readings may never yield. */
   limitMs = Infinity;
   readonly #engine: Pick<Host, 'post'>;
   readonly #heartbeat: (() => void) | undefined;
@@ -51,6 +55,8 @@ export class Loop {
   readonly #external: Promise<unknown>[] = [];
   #created = 0;
   #readingsAtIdle = 0;
+  #readingsAtStep = 0;
+  #stepBeganMs = 0;
 
   /** @param heartbeat - called now and then while virtual time advances */
   constructor(engine: Pick<Host, 'post'>, heartbeat?: () => void) {
@@ -63,6 +69,13 @@ export class Loop {
     if (++this.readings % WORK_PER_HEARTBEAT === 0 && this.now <= this.limitMs) this.#heartbeat?.();
     const excess = Math.max(0, this.readings - this.#readingsAtIdle - STEADY_READINGS);
     return (this.now += Math.min(READING_MS + excess * SLOWDOWN_MS, LONGEST_READING_MS));
+  }
+
+  /** Whether the current step should end, because it has taken long and another task is due. */
+  isHeldUp(): boolean {
+    if (this.now - this.#stepBeganMs < QUANTUM_MS) return false;
+    if (this.readings - this.#readingsAtStep < QUANTUM_READINGS) return false;
+    return this.now > this.limitMs || (this.#first()?.due ?? Infinity) <= this.now;
   }
 
   /** Schedules a task. Set its `run` to undefined to cancel it. */
@@ -135,6 +148,8 @@ export class Loop {
       this.#readingsAtIdle = this.readings;
     }
     this.steps++;
+    this.#readingsAtStep = this.readings;
+    this.#stepBeganMs = this.now;
     this.#heartbeat?.();
     this.current = task;
     task.run?.();

@@ -5,6 +5,7 @@
 import type { Disk } from '../disk/index.ts';
 import type { Host } from '../host/host.ts';
 import type { Mounted } from '../worker/mounts.ts';
+import type { DiskErrors } from './disk/errors.ts';
 import type { FaultFamily } from './fault-families.ts';
 import type { Random } from './random.ts';
 
@@ -85,8 +86,8 @@ export interface Life {
    * @returns whether the life is over; {@link SimDisk.crash} has then been called
    */
   crashPoint(event: string): boolean;
-  /** Says that the program was given an I/O error. A server that exits because of it is restarted. */
-  tolerateExit(): void;
+  /** The I/O errors that the program was given. A server that exits because of one is restarted. */
+  readonly diskErrors: DiskErrors;
 }
 
 /** One run of one seed. */

@@ -7,6 +7,7 @@ import { alwaysReady } from '../wasi/io.ts';
 import { Outside } from '../wasi/outside.ts';
 import { Mounts, type Mounted } from '../worker/mounts.ts';
 import { startNode, type NodeParts, type RunningNode } from '../worker/run-node.ts';
+import { DiskErrors } from './disk/errors.ts';
 import { createSimDisk, openTemporaryDisk } from './disk/index.ts';
 import { formatDuration } from './duration.ts';
 import { SimulationError } from './error.ts';
@@ -22,9 +23,6 @@ const leastDowntimeMs = { kill: 1, power: 50 } as const;
 
 /** Workloads start this much later than the others, as a test starts after its servers, in milliseconds. */
 const WORKLOAD_DELAY_MS = 10;
-
-/** A server that aborts this soon after an I/O error has reacted to it, in milliseconds. */
-const ABORT_AFTER_ERROR_MS = 1000;
 
 /** What a program may write at once. Its output never blocks. */
 const OUTPUT_ROOM = 1 << 20;
@@ -48,8 +46,6 @@ interface Current {
   mounts?: Mounts;
   /** A program can crash only while it runs. */
   state: 'starting' | 'running' | 'exited' | 'crashed';
-  /** When it was last given an I/O error. */
-  errorMs?: number;
   /** The stacks that its end has unwound. */
   readonly stacks: { readonly error: unknown; readonly thread: string | undefined }[];
 }
@@ -175,6 +171,11 @@ export class ProgramNode extends Machine {
     await current.running?.ended;
   }
 
+  /** Adds a stack that the end of the current life is not going to unwind. */
+  noteStack(error: Error, thread: string): void {
+    this.#current?.stacks.push({ error, thread });
+  }
+
   /** Where the threads of the last life were at its end. */
   stacks(): ThreadStack[] {
     return (this.#current?.stacks ?? []).flatMap(({ error, thread }) => {
@@ -228,7 +229,7 @@ export class ProgramNode extends Machine {
       mounts: [],
       stackOf: (error) => this.stackOf(error),
       crashPoint: (event) => this.#current !== current || this.crashPoint(event),
-      tolerateExit: () => (current.errorMs = this.run.now()),
+      diskErrors: new DiskErrors(() => this.run.now()),
     };
     const current: Current = { life, end, stacks, state: 'starting' };
     this.#current = current;
@@ -311,9 +312,9 @@ export class ProgramNode extends Machine {
       return;
     }
     const message = 'message' in outcome ? outcome.message : '';
-    const sinceError = this.run.now() - (current.errorMs ?? -Infinity);
-    const isAbort = signal === SIGABRT && sinceError < ABORT_AFTER_ERROR_MS;
-    if (!this.run.endsWith(this) && sinceError < Infinity && (status !== undefined || isAbort)) {
+    const { explainExit, explainAbort } = current.life.diskErrors;
+    const isExplained = status === undefined ? signal === SIGABRT && explainAbort : explainExit;
+    if (isExplained && !this.run.endsWith(this)) {
       // As a supervisor does with a server that gives up on a failing disk.
       const ms = this.run.faultTimes.pick(this.random('supervisor'), leastDowntimeMs.kill);
       this.run.healAfter(ms, this.#hold());

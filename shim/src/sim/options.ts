@@ -66,6 +66,11 @@ export interface SimulationOptions {
    * default is 10 minutes, or ten times as long as a run without faults if that is more.
    */
   readonly timeLimitMs?: number;
+  /**
+   * The CPU time for which a program may compute without yielding, in milliseconds. Then the run fails.
+   * The default is 10 seconds, and `Infinity` turns the watchdog off. Only Node.js has one.
+   */
+  readonly watchdogMs?: number;
   /** The name of the network, which is part of host names such as `db.default.internal`. */
   readonly network?: string;
 }

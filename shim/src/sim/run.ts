@@ -141,19 +141,12 @@ export class Run implements SimRun, ScheduleOwner {
     }
   }
 
-  /** The result of a run whose current step never ends. @param error - created on top of its stack */
-  interrupt(error: Error): RunResult {
+  /** Fails a run whose current step would never end. @param error - created on top of its stack */
+  interrupt(error: Error): void {
     const node = this.nodes.find(({ name }) => name === this.loop.current?.owner);
-    const frames = node?.stackOf(error) ?? '';
-    const failure: Failure = {
-      kind: 'watchdog',
-      message:
-        'is in a loop that never yields: it makes no system call and has no preemption point',
-      ...(node && { node: node.name }),
-      stacks: node && frames !== '' ? [{ node: node.name, frames }] : [],
-      output: node ? { [node.name]: node.output } : {},
-    };
-    return { ...this.#result(), failure };
+    node?.noteStack(error, 'the running thread');
+    const why = 'it makes no system call and has no preemption point';
+    this.failWith('watchdog', node, `is in a loop that never yields: ${why}`);
   }
 
   has(family: FaultFamily): boolean {

@@ -31,6 +31,8 @@ export const FIRST_DAY_MS = 1_767_225_600_000;
 /** The name of the JavaScript workload's node. */
 export const WORKLOAD_NODE = 'workload';
 
+const DEFAULT_WATCHDOG_MS = 10_000;
+
 /** A file system of a node: a disk, of which `Contents` says more, or an archive. */
 type Mount<Contents> = { readonly path: string; readonly readOnly: boolean } & (
   | (Contents & { readonly isPersistent: boolean })
@@ -62,6 +64,7 @@ export interface Setup {
   readonly network: string;
   readonly families: readonly FaultFamily[];
   readonly timeLimitMs: number | undefined;
+  readonly watchdogMs: number;
   readonly nodes: readonly NodeSetup[];
   readonly workload: SimulationOptions['workload'];
   readonly compiler: Compiler;
@@ -70,7 +73,8 @@ export interface Setup {
 /** Validates the options, and reads and compiles what they name. */
 export async function createSetup(options: SimulationOptions): Promise<Setup> {
   const { nodes, workload, timeLimitMs, network = DEFAULT_NETWORK } = options;
-  const known = ['nodes', 'faults', 'workload', 'timeLimitMs', 'network'];
+  const { watchdogMs = DEFAULT_WATCHDOG_MS } = options;
+  const known = ['nodes', 'faults', 'workload', 'timeLimitMs', 'watchdogMs', 'network'];
   for (const [key, value] of new JsonValue(options).entries()) {
     if (!known.includes(key)) throw value.error(`unknown option (known: ${known.join(', ')})`);
   }
@@ -78,6 +82,9 @@ export async function createSetup(options: SimulationOptions): Promise<Setup> {
   const families = readFamilies(new JsonValue(options.faults ?? defaultFaults, ['faults']));
   if (timeLimitMs !== undefined && !(timeLimitMs > 0 && Number.isFinite(timeLimitMs))) {
     throw new JsonValue(timeLimitMs, ['timeLimitMs']).wrong('a positive number');
+  }
+  if (typeof watchdogMs !== 'number' || !(watchdogMs > 0)) {
+    throw new JsonValue(watchdogMs, ['watchdogMs']).wrong('a positive number');
   }
   if (workload !== undefined && typeof workload !== 'function') {
     throw new JsonValue(workload, ['workload']).wrong('a function');
@@ -115,7 +122,8 @@ export async function createSetup(options: SimulationOptions): Promise<Setup> {
       setups.push(await loading);
     }
   }
-  return { network, families, timeLimitMs, workload, nodes: setups, compiler: new Compiler() };
+  const compiler = new Compiler();
+  return { network, families, timeLimitMs, watchdogMs, workload, nodes: setups, compiler };
 }
 
 /** The nodes' numbers: those of their `ip`, and otherwise the first free ones. */

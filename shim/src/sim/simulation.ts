@@ -14,12 +14,16 @@ import {
   type SearchResult,
 } from './search.ts';
 import { createSetup, type Setup } from './setup.ts';
+import { Watchdog, type Watched } from './watchdog.ts';
 
 /** The least default of the time limit, in milliseconds. */
 const USUAL_LIMIT_MS = 600_000;
 
 /** The default time limit as a multiple of the pilot's time. */
 const LIMIT_PER_PILOT = 10;
+
+/** The watchdog's patience once it has found a loop, in milliseconds. Replays need only confirm it. */
+const REPLAY_WATCHDOG_MS = 1500;
 
 /** Programs that are ready to run under any seed. Runs are made in the caller's thread, one at a time. */
 export interface Simulation {
@@ -43,8 +47,6 @@ export interface Simulation {
    * @param options - With `embed: false`, programs and files are only named, by their SHA-256 digests.
    */
   failureFile(run: FailedRun, options?: { readonly embed?: boolean }): Promise<string>;
-  /** Returns the result of the current run, from within a step that never ends. @internal */
-  interrupt(error: Error): RunResult | undefined;
 }
 
 /** What `check` throws. Its message is the report. */
@@ -72,7 +74,8 @@ class Simulator implements Simulation {
   readonly #heartbeat: (() => void) | undefined;
   readonly #learned = new Map<string, unknown>();
   #pilot: Pilot | undefined;
-  #current: Run | undefined;
+  /** The seeds that the watchdog has ended, and `pilot` for that run. */
+  readonly #stuck = new Set<number | 'pilot'>();
   /** Settles when the last run that was asked for has ended. */
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -86,9 +89,9 @@ class Simulator implements Simulation {
       checkSeed(seed);
       const { census, timeLimitMs } = (this.#pilot ??= await this.#runPilot());
       const faults = options.faults ? { places: options.faults } : { census };
-      return await this.#create(seed, { faults, timeLimitMs, isPilot: false }, options).execute();
+      return (await this.#execute(seed, { faults, timeLimitMs, isPilot: false }, options)).result;
     });
-    this.#queue = result.catch(() => undefined).then(() => (this.#current = undefined));
+    this.#queue = result.catch(() => undefined);
     return result;
   }
 
@@ -113,29 +116,44 @@ class Simulator implements Simulation {
     return writeFailureFile(this.#setup, run, embed);
   }
 
-  interrupt(error: Error): RunResult | undefined {
-    return this.#current?.interrupt(error);
-  }
-
   async #runPilot(): Promise<Pilot> {
     const given = this.#setup.timeLimitMs;
     const context = { faults: { places: [] }, timeLimitMs: given ?? USUAL_LIMIT_MS, isPilot: true };
     this.#learned.clear();
-    const run = this.#create(0, context, { isQuick: true });
-    const { timeMs, failure } = await run.execute();
+    const { run, result } = await this.#execute(0, context, { isQuick: true });
+    const { timeMs, failure } = result;
     const hasEnded = failure?.kind !== 'time-limit' && failure?.kind !== 'deadlock';
     const needed = hasEnded ? Math.ceil(timeMs * LIMIT_PER_PILOT) : 0;
     const timeLimitMs = given ?? Math.max(USUAL_LIMIT_MS, needed);
     return { census: run.schedule.census(), timeLimitMs };
   }
 
-  #create(
+  async #execute(
     seed: number,
     context: Pick<RunContext, 'faults' | 'timeLimitMs' | 'isPilot'>,
     options: RunOptions,
-  ): Run {
-    const shared = { setup: this.#setup, learned: this.#learned, heartbeat: this.#heartbeat };
-    return (this.#current = new Run(seed, { ...context, ...shared }, options));
+  ): Promise<{ run: Run; result: RunResult }> {
+    const { watchdogMs } = this.#setup;
+    const watchdog = watchdogMs === Infinity ? undefined : Watchdog.get();
+    const isKnown = this.#stuck.has(seed) || this.#stuck.has('pilot');
+    const watched: Watched = {
+      limitMs: isKnown ? Math.min(watchdogMs, REPLAY_WATCHDOG_MS) : watchdogMs,
+      onstuck: (error) => {
+        this.#stuck.add(context.isPilot ? 'pilot' : seed);
+        run.interrupt(error);
+      },
+    };
+    const heartbeat = (): void => {
+      watchdog?.beat(watched);
+      this.#heartbeat?.();
+    };
+    const shared = { setup: this.#setup, learned: this.#learned, heartbeat };
+    const run = new Run(seed, { ...context, ...shared }, options);
+    try {
+      return { run, result: await run.execute() };
+    } finally {
+      watchdog?.release(watched);
+    }
   }
 }
 
@@ -143,7 +161,7 @@ class Simulator implements Simulation {
  * Reads and compiles the programs of a simulation.
  *
  * @param hooks - `onheartbeat` is called very often while a run advances. A program that never yields
- *   stops it, which a watchdog in another thread can notice.
+ *   stops it, which a page can notice from outside the worker that simulates.
  * @throws SimulationError for a program that cannot run, and for an option that cannot be deterministic.
  * @throws TypeError for an invalid option.
  */

@@ -58,6 +58,10 @@ export class VirtualHost implements Host {
     return this.#loop.read() - this.#parts.bootMs;
   }
 
+  isHoldingUp(): boolean {
+    return this.#loop.isHeldUp();
+  }
+
   resolution(): number {
     return 0.001;
   }

@@ -1,6 +1,7 @@
 /**
  * `node tests/sim/proof/main.ts [PATTERN…]` is `make sim-proof`. `BACKTAB_ROUNDS` sets the number of
- * seeds, and `BACKTAB_SEED` the first one. With one seed, a failure is shrunk and reported in full.
+ * seeds, `BACKTAB_SEED` the first one, and `BACKTAB_JOBS` the number of threads. With one seed, a failure
+ * is shrunk and reported in full.
  */
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,6 +20,7 @@ import { reportOf, root, type Scenario } from './scenario.ts';
 import { scenarios } from './scenarios.ts';
 
 const FIRST_SEED = numberSetting('BACKTAB_SEED', 1);
+const JOBS = numberSetting('BACKTAB_JOBS', availableParallelism());
 
 /** What the seeds of a scenario have shown. */
 interface Tally {
@@ -57,7 +59,7 @@ async function search({ name, finds }: Scenario, seeds: number): Promise<Tally> 
     }
     await worker.terminate();
   };
-  await Promise.all(Array.from({ length: Math.min(seeds, availableParallelism()) }, work));
+  await Promise.all(Array.from({ length: Math.min(seeds, JOBS) }, work));
   if (process.stderr.isTTY) process.stderr.clearLine(0);
   return tally;
 }

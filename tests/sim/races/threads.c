@@ -415,6 +415,21 @@ static void Library(void) {
   assert(plain == 24 && left_half == 24 && sum == 12 && last.low == 24 && shared == 3);
 }
 
+static void *WatchClock(void *) {
+  struct timespec start, now;
+  clock_gettime(CLOCK_MONOTONIC, &start);
+  do {
+    clock_gettime(CLOCK_MONOTONIC, &now);
+  } while ((now.tv_sec - start.tv_sec) * 1000 + (now.tv_nsec - start.tv_nsec) / 1000000 < 250);
+  return NULL;
+}
+
+// First beside another thread, and then alone.
+static void BusyWait(void) {
+  RUN(WatchClock);
+  WatchClock(NULL);
+}
+
 int main(int argc, char **argv) {
   static const struct {
     const char *name;
@@ -435,6 +450,7 @@ int main(int argc, char **argv) {
                {"spurious-wake-up", SpuriousWakeUp},
                {"spinning", Spinning},
                {"timeout", Timeout},
+               {"busy-wait", BusyWait},
                {"library", Library}};
   is_buggy = argc > 2;
   for (size_t i = 0; i < sizeof cases / sizeof *cases; ++i) {

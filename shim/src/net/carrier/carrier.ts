@@ -8,6 +8,11 @@ export interface Carrier {
   /** The receive buffer that connections need here to be fast, in bytes, if it is not the usual one. */
   readonly receiveBufferSize?: number;
   /**
+   * Whether only frames tell if a connection to this host number is refused, as on a real network.
+   * Otherwise the directory is asked too.
+   */
+  answersFor?(host: number): boolean;
+  /**
    * Opens the channel `name`.
    *
    * @param receive - called with each message, never before `open` has returned; a message that

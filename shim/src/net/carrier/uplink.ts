@@ -76,6 +76,11 @@ export class Uplink {
     return sameAddress(address, this.address(address.family));
   }
 
+  /** Whether the carrier answers a handshake to this address when no node does. */
+  isAnsweredFor(address: IpAddress): boolean {
+    return this.#carrier.answersFor?.(hostNumber(address) ?? 0) === true;
+  }
+
   /**
    * Sends a frame to the node at an address, if there is one. The channel stays open for a moment:
    * opening one takes longer than the frame's way.

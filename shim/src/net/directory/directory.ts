@@ -17,6 +17,9 @@ import type { Gone, LockHolder } from '../../host/locks.ts';
 /** What the names of networks and nodes look like. */
 const NAME = /^[a-z0-9-]{1,63}$/;
 
+/** What the names of all locks and channels begin with. */
+const PREFIX = 'backtab/1/';
+
 /** How long a told address or name may still be held by a node that is just ending. */
 const TAKEOVER_MS = 1000;
 
@@ -132,6 +135,8 @@ export class Directory {
   readonly node: DirectoryNode;
   readonly #locks: LockHolder;
   #latest: Snapshot | undefined;
+  /** The locks from which {@link Directory.latest} was made. */
+  #latestLocks: readonly string[] = [];
 
   private constructor(network: string, node: DirectoryNode, locks: LockHolder) {
     this.network = network;
@@ -182,7 +187,10 @@ export class Directory {
 
   /** What the network's nodes hold now. */
   async snapshot(): Promise<Snapshot> {
-    this.#latest = await readDirectory(this.#locks, this.network);
+    const [locks, before] = [await this.#locks.query(PREFIX), this.#latestLocks];
+    const isSame = locks.length === before.length && locks.every((lock, at) => lock === before[at]);
+    if (this.#latest === undefined || !isSame) this.#latest = parseLocks(locks, this.network);
+    this.#latestLocks = locks;
     return this.#latest;
   }
 
@@ -281,11 +289,15 @@ export async function readDirectory(
   locks: Pick<LockHolder, 'query'>,
   network: string,
 ): Promise<Snapshot> {
+  return parseLocks(await locks.query(PREFIX), network);
+}
+
+function parseLocks(locks: readonly string[], network: string): Snapshot {
   const nodes: DirectoryNode[] = [];
   const leases = new Set<number>();
   const listeners = new Set<string>();
   const closed = new Map<string, readonly string[]>();
-  for (const lock of await locks.query('backtab/1/')) {
+  for (const lock of locks) {
     const [, , kind, owner, ...parts] = lock.split('/').map(decode);
     if (owner !== network) continue;
     if (kind === 'ip') {
@@ -314,6 +326,7 @@ function parseLease(text: string | undefined): number | undefined {
 }
 
 function decode(part: string): string {
+  if (!part.includes('%')) return part;
   try {
     return decodeURIComponent(part);
   } catch {

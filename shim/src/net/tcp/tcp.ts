@@ -598,6 +598,7 @@ async function whyUnreachable(
   remote: SocketAddress,
   sent: string | undefined,
 ): Promise<NetError | undefined> {
+  if (uplink.isAnsweredFor(remote.address)) return undefined;
   const { leases, listeners, closed } = await uplink.directory.snapshot();
   if (listeners.has(formatSocketAddress(remote))) return undefined;
   const host = hostNumber(remote.address);

@@ -18,6 +18,7 @@ import { STORES_MARK } from '../../wasi/extensions.ts';
 import { createFilesystem } from '../../wasi/filesystem.ts';
 import type { Life, SimDisk, SimNode } from '../model.ts';
 import { Random } from '../random.ts';
+import { DiskErrors } from './errors.ts';
 import { createSimDisk, readDiskImage, type DiskImage } from './index.ts';
 
 const { read: R, write: W, dataIntegritySync } = DescriptorFlags;
@@ -58,7 +59,8 @@ class Machine {
   async boot(): Promise<this> {
     const host = hostWith({ after: (_, callback) => (queueMicrotask(callback), () => undefined) });
     const { signal } = new AbortController();
-    const life = { node: this.#node, host, signal, crashPoint: () => false, tolerateExit() {} };
+    const diskErrors = new DiskErrors(() => 0);
+    const life = { node: this.#node, host, signal, crashPoint: () => false, diskErrors };
     this.disk = await this.simDisk.open(life as unknown as Life);
     const mounts = [{ path: '/', disk: this.disk }];
     const preopens = createFilesystem({ host, mounts })['wasi:filesystem/preopens'];

@@ -58,8 +58,13 @@ export class DiskFaults {
       short.describe(`a write to ${path} takes only ${count} of ${length} bytes`);
       room = Math.min(room, count);
     }
-    if (failing === undefined && room === length) return;
-    life.tolerateExit();
+    if (failing === undefined && room === length) {
+      life.diskErrors.succeeded('write', path, request);
+      return;
+    }
+    const isShort = failing === undefined && room > 0;
+    const rest = { offset: offset + room, length: length - room };
+    life.diskErrors.failed('write', path, isShort ? rest : undefined);
     if (failing !== undefined) throw inject(failing, `a write to ${path}`);
     if (room === 0) throw new DiskError('ENOSPC', 'the simulated disk is full');
     this.#granted = { ...request, length: room };

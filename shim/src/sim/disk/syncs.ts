@@ -37,6 +37,7 @@ export class OpenFile implements Syncable {
     const node = this.#node;
     const path = fileSystem.pathOf(node);
     const failure = faults.syncFailure(path);
+    if (failure === undefined) life.diskErrors.succeeded('sync', path);
     const isDirectory = node.inode.type === 'directory';
     const { mark } = isDirectory ? fileSystem.names : node.data;
     const reported = this.#reportedErrors;
@@ -46,7 +47,7 @@ export class OpenFile implements Syncable {
       else fileSystem.writeBack(node, mark);
       if (failure === undefined && node.data.errors === reported) return;
       this.#reportedErrors = node.data.errors;
-      life.tolerateExit();
+      life.diskErrors.failed('sync', path);
       throw failure?.error ?? new DiskError('EIO', `a write-back of ${path} has failed`);
     });
   }

@@ -12,7 +12,7 @@ const noWaiting: Clock = { now: () => 0, after: () => () => undefined };
 /**
  * The directory of a simulated network. It tells a node no more than DNS and the network would:
  *
- * - Every machine keeps its name and address while its program is down. A connection to it is refused.
+ * - Every machine keeps its name and address while its program is down.
  * - No node is told that another has died. It learns that from frames, which a partition holds back.
  */
 export class SimDirectory {

@@ -97,6 +97,7 @@ export class SimNetwork implements Topology {
       machine.run.healAfter(delayMs, () => this.#carry(end, encodeReset(end.side, false)));
     }
     return {
+      answersFor: (host) => this.machines.some(({ number }) => number === host),
       open: (name, receive): Channel => {
         // Without trunks, each connection has its own delays and can overtake another.
         if (isTrunk(name)) return { post: () => undefined, close: () => undefined };
@@ -168,9 +169,10 @@ export class SimNetwork implements Topology {
     const link = this.link(sender, receiver);
     const ports = `${packet.source.port} > ${packet.destination.port}`;
     let [text, delays] = [`UDP ${ports}: port unreachable`, [0]];
+    let server: End | undefined;
     if (packet.type === 'syn') {
       text = `TCP ${ports}: connect`;
-      this.#connect(from, to, connectionChannel(this.#name, packet.token), packet);
+      server = this.#connect(from, to, connectionChannel(this.#name, packet.token), packet).peer;
     }
     const payload = packet.type === 'datagram' ? packet.payload : undefined;
     if (payload !== undefined) text = `UDP ${ports}: ${payload.length} bytes`;
@@ -181,24 +183,31 @@ export class SimNetwork implements Topology {
       link.sendPacket(delayMs, () => {
         if (to.channels.has(channel) && receiver.crashPoint?.('receive') === true) return;
         const receive = to.channels.get(channel);
-        if (receive !== undefined) receiver.record('receive', text, undefined, sender.name);
-        receive?.(frame.slice(0));
+        if (receive !== undefined) {
+          receiver.record('receive', text, undefined, sender.name);
+          receive(delays.length > 1 ? frame.slice(0) : frame);
+        } else if (server !== undefined && to.hasPower) {
+          this.#carry(server, encodeReset('server', true));
+        }
       });
     }
     if (payload !== undefined) sender.crashPoint?.('send');
   }
 
+  /** Returns the client's end. */
   #connect(
     from: Port,
     to: Port,
     channel: string,
     { source, destination }: Record<'source' | 'destination', { readonly port: number }>,
-  ): void {
-    if (this.#connections.has(channel)) return;
+  ): End {
+    const known = this.#connections.get(channel);
+    if (known !== undefined) return known;
     const client = new End(from, 'client', channel, `TCP ${source.port} > ${destination.port}`);
     const server = new End(to, 'server', channel, `TCP ${destination.port} > ${source.port}`);
     [client.peer, server.peer] = [server, client];
     this.#connections.set(channel, client);
+    return client;
   }
 
   #postSegment(end: End, frame: ArrayBuffer): void {
@@ -221,9 +230,10 @@ export class SimNetwork implements Topology {
     const { pieces, isReset } = end.port.faults.segment(link, payload.length);
     let start = 0;
     for (const { end: stop, delayMs } of pieces) {
-      const piece = dataFrame(end.side, offset + start, stop - start);
-      piece.payload.set(payload.subarray(start, stop));
-      this.#carry(end, piece.frame, delayMs);
+      const piece =
+        stop - start < payload.length && dataFrame(end.side, offset + start, stop - start);
+      if (piece) piece.payload.set(payload.subarray(start, stop));
+      this.#carry(end, piece ? piece.frame : frame, delayMs);
       start = stop;
     }
     if (isReset) this.#break(end);
