@@ -75,6 +75,18 @@ test('input goes out only as far as it was granted', async () => {
   assert.equal(ended, true);
 });
 
+test('a Buffer is copied before it is handed over', async () => {
+  const sent: Uint8Array[] = [];
+  const input = new InputWriter(
+    (chunk) => sent.push(structuredClone(chunk, { transfer: [chunk.buffer] })),
+    () => undefined,
+  );
+  input.grant(10);
+  const buffer = Buffer.from([1, 2]);
+  await input.writable.getWriter().write(buffer);
+  assert.deepEqual([sent, [...buffer]], [[bytes(1, 2)], [1, 2]]);
+});
+
 test('a write to a program that reads no more fails', async () => {
   const input = new InputWriter(
     () => undefined,

@@ -91,7 +91,8 @@ export class InputWriter {
           if (this.#closed) throw new Error('the program has ended or closed its standard input');
           const size = Math.min(this.#credit, chunk.byteLength - offset);
           this.#credit -= size;
-          send(chunk.slice(offset, offset + size));
+          // A Buffer's `slice` does not copy.
+          send(new Uint8Array(chunk.subarray(offset, offset + size)));
           offset += size;
         }
       },
