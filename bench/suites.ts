@@ -2,7 +2,7 @@
 
 /**
  * Those that report the rows of docs/reference/performance.md, in the order of their rows. Each builds
- * what it needs. With `LONG=1` they measure more, which they only print.
+ * what it needs. With `LONG=1` they measure more, and their results are not kept for the page.
  */
 export const pageSuites: Readonly<Record<string, string>> = {
   databases: 'databases/main.ts',

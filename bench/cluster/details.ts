@@ -1,9 +1,8 @@
 /**
- * The suite `cluster`: writes to three nodes of raftd, by clients that each wait for an answer before
- * they write again. On this machine beside etcd, which replicates too, and beside one redis-server,
- * which does not; all make each write durable, on the same disk. In tabs beside the least that a
- * browser can take for one. And how long there is no leader after one was killed. Prints tables and
- * writes build/bench/cluster.json.
+ * The long form of the suite `cluster`: writes to three nodes of raftd, with more kinds of load.
+ * On this machine beside etcd, which replicates too, and beside one redis-server, which does not; all
+ * make each write durable, on the same disk. In tabs beside the least that a browser can take for one.
+ * And how long there is no leader after one was killed. Prints tables and writes build/bench/cluster.json.
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -11,16 +10,8 @@ import type { BrowserName } from '../../cli/src/browsers.ts';
 import { browsers, inIsolatedBrowser } from '../support/in-browsers.ts';
 import { median, output, save, table } from '../support/report.ts';
 import { measureFailover } from './failover.ts';
-import {
-  argumentsFor,
-  type Load,
-  loads,
-  milliseconds,
-  rounds,
-  summarize,
-  type Writes,
-} from './load.ts';
-import { startEtcd, startRaftd, startRedis, type Store } from './stores.ts';
+import { type Load, loads, milliseconds, rounds, summarize, type Writes } from './load.ts';
+import { runLoad, startEtcd, startRaftd, startRedis, type Store } from './stores.ts';
 import { measureInTabs, storages, type TabFigures } from './tabs.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -34,11 +25,6 @@ type NativeRow = Load & {
   readonly floor?: Writes;
 };
 
-function run({ protocol, port }: Store, load: Load): string {
-  const args = argumentsFor(protocol, '127.0.0.1', port, load);
-  return execFileSync(join(programs, 'bench-cluster-load'), args, { encoding: 'utf8' });
-}
-
 /** On the disk that the stores are on. */
 function runFloor({ bytes }: Load): string {
   const args = [bytes, milliseconds].map(String);
@@ -48,16 +34,9 @@ function runFloor({ bytes }: Load): string {
   });
 }
 
-/** The program of Debian's package, which is not installed, as that would start it as a service. */
-function findEtcd(): string {
-  execFileSync(join(root, 'sdk/setup.sh'), ['etcd-server'], { stdio: 'inherit' });
-  const toolchain = process.env.BACKTAB_TOOLCHAIN ?? join(root, '.toolchain');
-  return join(toolchain, 'etcd-server/usr/bin/etcd');
-}
-
 /** Each load in turn on all of them, so that whatever slows the machine down slows each. */
 async function measureNatively(raftd: Store): Promise<NativeRow[]> {
-  const etcd = await startEtcd(findEtcd());
+  const etcd = await startEtcd();
   const redis = await startRedis();
   try {
     return loads.map((load) => {
@@ -68,9 +47,9 @@ async function measureNatively(raftd: Store): Promise<NativeRow[]> {
         floor: [] as string[],
       };
       for (let round = 0; round < rounds; round++) {
-        printed.raftd.push(run(raftd, load));
-        printed.etcd.push(run(etcd, load));
-        printed.redis.push(run(redis, load));
+        printed.raftd.push(runLoad(raftd, load));
+        printed.etcd.push(runLoad(etcd, load));
+        printed.redis.push(runLoad(redis, load));
         if (load.clients === 1) printed.floor.push(runFloor(load));
       }
       return {

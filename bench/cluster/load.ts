@@ -1,6 +1,9 @@
 /** What the load generator is told and what it prints: see load.cc. */
+import { isLong } from '../../tests/support/settings.ts';
 import { median } from '../support/report.ts';
-import type { Protocol } from './stores.ts';
+
+/** What a store speaks, as the load generator calls it. */
+export type Protocol = 'redis' | 'etcd';
 
 /** So many clients, with values of so many bytes. */
 export interface Load {
@@ -24,7 +27,7 @@ export const loads: readonly Load[] = [100, 1024].flatMap((bytes) =>
 /** How often each load is measured. */
 export const rounds = 3;
 
-export const milliseconds = 2000;
+export const milliseconds = isLong() ? 2000 : 1000;
 
 /** The arguments of the load generator. */
 export function argumentsFor(

@@ -1,15 +1,14 @@
 /** The stores that are measured on this machine, each with its files in a directory of its own. */
-import { spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from '../../raft-wasm/testing/cluster.ts';
 import { freePorts } from '../../shim/src/net/testing/ports.ts';
 import { until } from '../../raft-wasm/testing/raftd-node.ts';
+import { root } from '../../tests/e2e/support/tool.ts';
 import { output } from '../support/report.ts';
-
-/** What a store speaks, as the load generator calls it. */
-export type Protocol = 'redis' | 'etcd';
+import { argumentsFor, type Load, type Protocol } from './load.ts';
 
 /** A store that runs until `stop`. */
 export interface Store {
@@ -69,8 +68,16 @@ async function findEtcdLeader(ports: readonly number[]): Promise<number | undefi
   return undefined;
 }
 
+/** The program of Debian's package, which is not installed, as that would start it as a service. */
+function findEtcd(): string {
+  execFileSync(join(root, 'sdk/setup.sh'), ['etcd-server'], { stdio: 'inherit' });
+  const toolchain = process.env.BACKTAB_TOOLCHAIN ?? join(root, '.toolchain');
+  return join(toolchain, 'etcd-server/usr/bin/etcd');
+}
+
 /** Three members of etcd with its defaults. */
-export async function startEtcd(program: string): Promise<Store> {
+export async function startEtcd(): Promise<Store> {
+  const program = findEtcd();
   const directory = newDirectory();
   const ports = await freePorts(2 * ids.length);
   const members = ids.map((id, i) => ({
@@ -125,4 +132,12 @@ export async function startRedis(): Promise<Store> {
     Promise.resolve(said.includes('Ready to accept connections')),
   );
   return { protocol: 'redis', port, stop: () => end([child], directory) };
+}
+
+/** Runs the load generator on this machine, and returns what it printed. */
+export function runLoad({ protocol, port }: Store, load: Load): string {
+  const args = argumentsFor(protocol, host, port, load);
+  return execFileSync(join(root, 'build/native/bench/cluster/bench-cluster-load'), args, {
+    encoding: 'utf8',
+  });
 }

@@ -90,11 +90,19 @@ function findLeader(nodes: readonly TabProgram[]): string | undefined {
   return latest === 0 ? undefined : names[terms.indexOf(latest)];
 }
 
-/** All loads, on three nodes that are new and gone afterwards. */
-async function measureLoads(browser: KillableBrowser, storage: Storage): Promise<Writes[]> {
+/** Measures each load on three nodes that are new and gone afterwards. */
+export async function measureLoads(
+  browser: KillableBrowser,
+  storage: Storage,
+  chosen = loads,
+): Promise<Writes[]> {
+  if (storage === 'opfs') {
+    for (const name of names)
+      await inTab(browser, (page) => settleLog(page, `${network}/opfs-${name}`));
+  }
   const nodes = await startNodes(browser, storage);
   const measured: Writes[] = [];
-  for (const load of loads) {
+  for (const load of chosen) {
     const printed: string[] = [];
     for (let round = 0; round < rounds; round++) {
       const leader = await until('a tab leads', () => Promise.resolve(findLeader(nodes)));
@@ -120,9 +128,6 @@ export async function measureInTabs(browser: KillableBrowser): Promise<TabFigure
   const perNode = commits / names.length / (commitMilliseconds / 1000);
   const most = (perNode * largeRecord) / 1024;
   const roundTrip = await measureRoundTrip(browser);
-  const page = await browser.open();
-  for (const each of names) await settleLog(page, `${network}/opfs-${each}`);
-  await page.close();
   const indexeddb = await measureLoads(browser, 'indexeddb');
   const opfs = await measureLoads(browser, 'opfs');
   const rows = loads.flatMap((load, i) => {

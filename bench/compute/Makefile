@@ -1,9 +1,8 @@
-# Lua, SQLite and zlib, each with a workload, for any compiler and flags. main.ts sets $(out), $(compiler) and
+# Lua, SQLite and zlib, each with a workload, for any compiler and flags. programs.ts sets $(out), $(compiler) and
 # $(flags), and $(lua), $(sqlite) and $(zlib) to the sources of these ports.
 
 .DELETE_ON_ERROR:
 .SECONDARY:
-.PHONY: all
 
 here := bench/compute
 
@@ -12,12 +11,10 @@ lua_names := lapi lauxlib lbaselib lcode lcorolib lctype ldblib ldebug ldo ldump
   ltablib ltm lua lundump lutf8lib lvm lzio
 zlib_names := adler32 compress crc32 deflate inffast inflate inftrees trees uncompr zutil
 
-all: $(out)/lua $(out)/sqlite $(out)/zlib
-
 $(out)/lua: $(lua_names:%=$(out)/lua-%.o)
 $(out)/sqlite: $(out)/sqlite-library.o $(out)/sqlite-script.o $(out)/sqlite-ordered.o
 $(out)/zlib: $(zlib_names:%=$(out)/zlib-%.o) $(out)/zlib-main.o
-$(out)/lua $(out)/sqlite $(out)/zlib: .toolchain/stamps/runtime
+$(out)/lua $(out)/sqlite $(out)/zlib: .toolchain/stamps/runtime .toolchain/stamps/driver
 	$(compiler) $(flags) $(filter %.o,$^) -lm -o $@
 
 compile = mkdir -p $(out) && $(compiler) $(flags) -c $< -o $@

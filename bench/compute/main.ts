@@ -1,115 +1,109 @@
 /**
- * The suite `compute`: Lua, SQLite and zlib doing work that needs only the CPU, on Linux and in a tab,
- * built in several ways. Prints a table and writes build/bench/compute.json.
+ * The suite `compute`: Lua, SQLite and zlib doing work that needs only the CPU, on Linux, in Node.js and
+ * in tabs. Each run starts with no compiled code. `LONG=1` also compares ways to build them.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Page } from 'puppeteer-core';
+import { browserTitle } from '../../cli/src/browsers.ts';
+import { programs } from '../../ports/sqlite/testing.ts';
 import type * as backtab from '../../shim/src/index.ts';
-import { nativeProgram, programs } from '../../ports/sqlite/testing.ts';
-import { buildProgram, sourceOf } from '../../ports/testing.ts';
+import { Pages } from '../../tests/e2e/support/pages.ts';
+import { PACKAGE } from '../../tests/e2e/support/spawned.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
-import { makeScripts } from '../sqlite/scripts.ts';
-import { inBrowsers, inTab } from '../support/in-browsers.ts';
-import { save, table } from '../support/report.ts';
-import { optimize } from './wasm-opt.ts';
-
-const ROUNDS = 3;
-
-/** From the root, because make takes no spaces in paths. */
-const OUT = 'build/bench/compute';
-
-/** The options of each build for tabs, by its directory. */
-const flags = { default: '-O2', simd: '-O2 -msimd128', lto: '-O2 -flto' };
-const builds = [...Object.keys(flags), 'wasm-opt'];
+import { isLong } from '../../tests/support/settings.ts';
+import { served } from '../support/build.ts';
+import { Figures, ROUNDS } from '../support/figures.ts';
+import { browsers, inTab } from '../support/in-browsers.ts';
+import { report } from '../support/rows.ts';
+import { programOf, writeSql, type Build, type Program } from './programs.ts';
 
 /** Commands that print a result and their milliseconds. Arguments with a slash are input files. */
-const workloads = {
-  Lua: ['lua', 'bench/compute/work.lua'],
-  'Lua, second call': ['lua', 'bench/compute/work.lua', 'again'],
-  SQLite: ['sqlite', ':memory:', `${OUT}/settings.sql`, `${OUT}/speedtest1.sql`],
-  zlib: ['zlib', `${programs}/sqlite3.c`],
-} as const;
+const workloads: Record<string, readonly [Program, ...string[]]> = {
+  'Lua 5.4: one script, in one call of the interpreter': ['lua', 'bench/compute/work.lua'],
+  ...(isLong() && { 'Lua 5.4: its second call': ['lua', 'bench/compute/work.lua', 'again'] }),
+  'SQLite: `speedtest1` in memory': ['sqlite', ':memory:', ...writeSql(15)],
+  'zlib: 4 MiB of text': ['zlib', `${programs}/sqlite3.c`],
+};
 
-const sources = [
-  `lua=${await sourceOf('lua')}`,
-  `zlib=${await sourceOf('zlib')}`,
-  `sqlite=${programs}`,
-];
+const builds: readonly Build[] = isLong() ? ['default', 'simd', 'lto', 'wasm-opt'] : ['default'];
 
-function build(): void {
-  const run = (command: string, ...args: string[]): void => {
-    execFileSync(command, args, { cwd: root, stdio: 'inherit' });
-  };
-  const make = (directory: string, compiler: string, options: string): void => {
-    const variables = [`out=${OUT}/${directory}`, `compiler=${compiler}`, `flags=${options}`];
-    run('make', '--silent', '-f', 'bench/compute/Makefile', ...variables, ...sources);
-  };
-  buildProgram('sqlite');
-  make('linux', 'cc', '-O2');
-  for (const [name, options] of Object.entries(flags)) make(name, './backtab cc', options);
-  mkdirSync(join(root, OUT, 'wasm-opt'), { recursive: true });
-  for (const [program] of Object.values(workloads)) {
-    const [from, to] = [join(root, OUT, 'default', program), join(root, OUT, 'wasm-opt', program)];
-    const made = statSync(to, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    if (made < statSync(from).mtimeMs) optimize(from, to);
-  }
-  const [speedtest1] = makeScripts(nativeProgram('speedtest1'), 15);
-  writeFileSync(join(root, OUT, 'speedtest1.sql'), speedtest1?.sql ?? '');
-  writeFileSync(join(root, OUT, 'settings.sql'), 'PRAGMA temp_store = memory; SELECT 1;');
+/** Runs a program, and resolves to what it printed. */
+type Runner = (program: string, args: readonly string[]) => string | Promise<string>;
+
+const inputsOf = (args: readonly string[]): string[] => args.filter((each) => each.includes('/'));
+
+const onLinux: Runner = (program, args) =>
+  execFileSync(program, args, { cwd: root, encoding: 'utf8' });
+
+const inNodejs: Runner = (program, args) => {
+  const files = inputsOf(args).map((path) => `--file=/${path}=${path}`);
+  return onLinux(join(root, 'backtab'), ['run', '--runtime=node', ...files, program, ...args]);
+};
+
+function inTabs(pages: Pages): Runner {
+  return (program, args) =>
+    inTab(pages, (page) =>
+      page.evaluate(
+        async (url, options, inputs) => {
+          // cast: the package that the page serves is the one whose types are imported above.
+          const { spawn } = (await import(url)) as typeof backtab;
+          const files: Record<string, Uint8Array> = {};
+          for (const path of inputs) files[`/${path}`] = await (await fetch(path)).bytes();
+          const node = spawn({ ...options, files });
+          const stderr = new Response(node.stderr).text();
+          return (await new Response(node.stdout).text()) + (await stderr);
+        },
+        PACKAGE,
+        { program: served(program), args },
+        inputsOf(args),
+      ),
+    );
 }
 
-function runInPage(page: Page, program: string, args: readonly string[]): Promise<string> {
-  return page.evaluate(
-    async (url, program, args) => {
-      // cast: the package that the page serves is the one whose types are imported above.
-      const { spawn } = (await import(url)) as typeof backtab;
-      const files: Record<string, Uint8Array> = {};
-      for (const path of args.filter((argument) => argument.includes('/'))) {
-        files[`/${path}`] = await (await fetch(path)).bytes();
-      }
-      const node = spawn({ program, args, files });
-      const stderr = new Response(node.stderr).text();
-      return (await new Response(node.stdout).text()) + (await stderr);
-    },
-    '/shim/dist/index.js',
-    program,
-    args,
-  );
-}
+const times = new Figures();
+const results = new Map<string, string>();
 
-/** The shortest time of each build in milliseconds, by workload. Other load only adds to a time. */
-async function measure(page: Page): Promise<Record<string, Record<string, number>>> {
-  const figures: Record<string, Record<string, number>> = {};
-  for (const [workload, [program, ...args]] of Object.entries(workloads)) {
-    const times: Record<string, number> = (figures[workload] = {});
-    let expected: string | undefined;
+/** Runs each workload on Linux and then with each build, several times. */
+async function measure(where: string, run: Runner): Promise<void> {
+  for (const [what, [program, ...args]] of Object.entries(workloads)) {
+    const sides = [
+      { column: 'Linux', path: programOf(program, 'linux'), run: onLinux },
+      ...builds.map((build) => ({
+        column: build === 'default' ? where : `${where}, ${build}`,
+        path: programOf(program, build),
+        run,
+      })),
+    ];
     for (let round = 0; round < ROUNDS; round++) {
-      for (const name of ['linux', ...builds]) {
-        const path = `${OUT}/${name}/${program}`;
-        const printed =
-          name === 'linux'
-            ? execFileSync(join(root, path), args, { cwd: root, encoding: 'utf8' })
-            : await runInPage(page, path, args);
-        const [result, milliseconds] = printed.trim().split(' ');
-        expected ??= result;
-        if (result !== expected) throw new Error(`${path} printed ${printed}, not ${expected}`);
-        times[name] = Math.min(times[name] ?? Infinity, Number(milliseconds));
+      // One run on Linux beside each engine gives the baseline its rounds.
+      for (const side of round === 0 ? sides : sides.slice(1)) {
+        const printed = await side.run(side.path, args);
+        const [result = '', milliseconds] = printed.trim().split(' ');
+        const expected = results.get(what) ?? result;
+        if (result !== expected)
+          throw new Error(`${side.path} printed ${printed}, not ${expected}`);
+        results.set(what, result);
+        times.add(what, side.column, Number(milliseconds));
       }
     }
   }
-  return figures;
 }
 
-build();
-const figures = await inBrowsers((pages) => inTab(pages, measure));
-save('compute', figures);
-for (const [browser, byProgram] of Object.entries(figures)) {
-  const rows = Object.entries(byProgram).map(([program, { linux = NaN, ...times }]) => [
-    program,
-    `${linux.toFixed(0)} ms`,
-    ...builds.map((name) => `${((times[name] ?? NaN) / linux).toFixed(2)}×`),
-  ]);
-  console.log(`${table([[browser, 'Linux', ...builds], ...rows])}\n`);
+await measure('Node.js', inNodejs);
+for (const browser of browsers) {
+  const pages = await Pages.start(browser);
+  await measure(browserTitle(browser), inTabs(pages)).finally(() => pages.stop());
+}
+for (const what of times.rows) {
+  const baseline = { name: 'Linux', value: times.median(what, 'Linux') };
+  for (const where of times.columns.filter((column) => column !== 'Linux')) {
+    report({
+      table: 'compute',
+      what,
+      where,
+      unit: 'ms',
+      value: times.median(what, where),
+      baseline,
+    });
+  }
 }

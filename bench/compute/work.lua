@@ -46,8 +46,7 @@ local function timed()
   return string.format('%d %.3f', sum, (os.clock() - start) * 1000)
 end
 
--- A browser optimizes the interpreter's loop while it runs, but only a new call of that C function
--- gets the optimized code. pcall makes one.
+-- The second time, the engine has optimized the code, and pcall calls the interpreter anew.
 if arg[1] == 'again' then
   timed()
   print(select(2, assert(pcall(timed))))

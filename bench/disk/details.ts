@@ -1,5 +1,5 @@
 /**
- * The suite `disk`: one C++ program on a disk in a tab, beside what it could cost at best: the same
+ * The long form of the suite `disk`: a program in a tab, beside what it could cost at best: the same
  * program on Linux for calls that stay in memory, IndexedDB alone for what has to last. Prints a
  * table for each browser and writes build/bench/disk.json.
  *
@@ -8,15 +8,13 @@
 import { execFileSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import type { BrowserName } from '../../cli/src/browsers.ts';
-import type * as backtab from '../../shim/src/index.ts';
 import type { KillableBrowser } from '../../tests/support/killable-browser.ts';
-import { settleLog } from '../../tests/support/settled-log.ts';
-import { bundleWorker, compileBoth, inScratch, runInMemory, served } from '../support/build.ts';
+import { inScratch, runInMemory } from '../support/build.ts';
 import { Figures } from '../support/figures.ts';
-import { askWorker, browsers, inIsolatedBrowser, inTab, runInTab } from '../support/in-browsers.ts';
+import { browsers, inIsolatedBrowser } from '../support/in-browsers.ts';
 import { median, percentile, save, table } from '../support/report.ts';
-import type { BareRequest } from './bare.ts';
 import { buildPeers, measurePeers, type PeerRow } from './peers/main.ts';
+import { askBare, native, numbers, runFiles, runLogged, timeStarts, wasm } from './program.ts';
 
 /** One row: what the disk takes and what its yardstick takes, in the same unit. */
 interface Row {
@@ -27,40 +25,12 @@ interface Row {
   readonly yardstick?: number;
 }
 
-const { native, wasm } = compileBoth('disk/files');
-const program = served(wasm);
-const bareWorker = await bundleWorker('disk/bare');
-
 const rounds = 3;
 /** How long commits are timed in each round. */
 const commitMilliseconds = 1500;
 const mebibytes = 64;
 /** Candidates for the best record size, which differs between browsers. */
 const recordSizes = [16 << 10, 256 << 10, 1 << 20];
-const starts = 7;
-
-/** Runs the program in a tab of its own. */
-function runFiles(browser: KillableBrowser, disk: string, ...args: string[]): Promise<string> {
-  return runInTab(browser, { program, args, disk });
-}
-
-/** The same with a log for what has to last, as if that had been there for long. */
-async function runLogged(
-  browser: KillableBrowser,
-  disk: string,
-  ...args: string[]
-): Promise<string> {
-  await inTab(browser, (page) => settleLog(page, disk));
-  return runInTab(browser, { program, args, disk, storage: 'opfs' });
-}
-
-function askBare(browser: KillableBrowser, request: BareRequest): Promise<number[]> {
-  return inTab(browser, (page) => askWorker<number[]>(page, bareWorker, request));
-}
-
-function numbers(lines: string): number[] {
-  return lines.trim().split('\n').map(Number);
-}
 
 async function measureCalls(browser: KillableBrowser): Promise<Row[]> {
   const times = new Figures();
@@ -154,34 +124,6 @@ async function measureTenfoldBulk(browser: KillableBrowser): Promise<Row[]> {
     { what: `write ${size} MiB + fsync`, unit: 'ms', disk: written },
     { what: `read ${size} MiB, cold`, unit: 'ms', disk: read },
   ];
-}
-
-/** Milliseconds from `spawn()` to the program's main() on each disk, taking turns. */
-async function timeStarts(browser: KillableBrowser, disks: readonly string[]): Promise<number[]> {
-  const page = await browser.open();
-  const times = await page.evaluate(
-    async (url, options, names, count) => {
-      // cast: the package that the page serves is the one whose types are imported above.
-      const { spawn } = (await import(url)) as typeof backtab;
-      const measured = names.map((disk) => ({ disk, times: [] as number[] }));
-      for (let i = 0; i < count; i++) {
-        for (const each of measured) {
-          const before = performance.now();
-          const node = spawn({ ...options, disk: each.disk });
-          await node.started;
-          each.times.push(performance.now() - before);
-          await node.exited;
-        }
-      }
-      return measured;
-    },
-    '/shim/dist/index.js',
-    { program, args: ['start'] },
-    disks,
-    starts,
-  );
-  await page.close();
-  return times.map((each) => median(each.times));
 }
 
 /** The start on an empty disk, and on one whose journal is full. */

@@ -1,28 +1,30 @@
 /**
- * The suite `net`: TCP between two C++ programs, in two tabs and in one page, beside the browser's own
+ * The long form of the suite `net`: TCP in two tabs and in one page, beside the browser's own
  * channels and the same programs on Linux. Prints a table for each browser and writes
  * build/bench/net.json.
  */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import type { Page } from 'puppeteer-core';
-import type * as backtab from '../../shim/src/index.ts';
 import type { Pages } from '../../tests/e2e/support/pages.ts';
 import { program, start } from '../../tests/e2e/support/spawned.ts';
-import { bundleWorker, compileBoth, served } from '../support/build.ts';
-import { inBrowsers, runInPage, startWorker } from '../support/in-browsers.ts';
+import { inBrowsers } from '../support/in-browsers.ts';
 import { memoryOf } from '../support/memory.ts';
 import { median, save, table } from '../support/report.ts';
 import type { BareFigures } from './bare.ts';
-
-const traffic = compileBoth('net/traffic');
-const bareWorker = await bundleWorker('net/bare');
-const rounds = 3;
-const port = '7071';
-const milliseconds = '500';
+import {
+  bareWorker,
+  measureBare,
+  measureBroadcastChannel,
+  measureNatively,
+  measureTcp,
+  milliseconds,
+  port,
+  startTraffic,
+  type Figures,
+  type Measurements,
+} from './traffic.ts';
 
 /** What the client measures, in this order; `HOST` is the server. */
-const measurements: readonly (readonly string[])[] = [
+const measurements: Measurements = [
   ['round-trips', 'HOST', port, milliseconds],
   ['bulk', 'HOST', port, milliseconds, '65536'],
   ['bulk', 'HOST', port, milliseconds, '100'],
@@ -30,64 +32,6 @@ const measurements: readonly (readonly string[])[] = [
   ['connects', 'HOST', port, milliseconds],
   ['refused', 'HOST', '7072', milliseconds],
 ];
-
-/** Figures by what was measured. */
-type Figures = Map<string, { values: number[]; unit: string }>;
-
-/** Adds the lines that a client has printed. */
-function add(figures: Figures, lines: string): void {
-  for (const line of lines.trim().split('\n')) {
-    const [what = '', value, unit = ''] = line.split('\t');
-    const figure = figures.get(what) ?? { values: [], unit };
-    figures.set(what, figure);
-    figure.values.push(Number(value));
-  }
-}
-
-async function measureNatively(): Promise<Figures> {
-  const figures: Figures = new Map();
-  const server = spawn(traffic.native, ['serve', port], { stdio: ['ignore', 'pipe', 'inherit'] });
-  try {
-    await once(server.stdout, 'data');
-    for (let round = 0; round < rounds; round++) {
-      for (const args of measurements) {
-        const given = args.map((arg) => (arg === 'HOST' ? '127.0.0.1' : arg));
-        add(figures, execFileSync(traffic.native, given, { encoding: 'utf8' }));
-      }
-    }
-  } finally {
-    server.kill('SIGKILL');
-  }
-  return figures;
-}
-
-const inNetwork = { program: served(traffic.wasm), network: 'bench' };
-
-/** Starts the program in a page, and resolves once it has printed a line. */
-async function startTraffic(
-  page: Page,
-  options: Omit<backtab.SpawnOptions, 'program'>,
-): Promise<void> {
-  const printed = await start(page, { ...inNetwork, ...options });
-  if (printed.startsWith('ended: ')) throw new Error(printed);
-}
-
-async function measureTcp(
-  server: Page,
-  client: Page,
-  carrier: backtab.CarrierName,
-): Promise<Figures> {
-  const name = `server-${carrier}`;
-  await startTraffic(server, { args: ['serve', port], name, carrier });
-  const figures: Figures = new Map();
-  for (let round = 0; round < rounds; round++) {
-    for (const args of measurements) {
-      const given = args.map((arg) => (arg === 'HOST' ? name : arg));
-      add(figures, await runInPage(client, { ...inNetwork, args: given, carrier }));
-    }
-  }
-  return figures;
-}
 
 /** The same between two workers of one page, over a MessagePort. */
 function askBarePorts(page: Page): Promise<unknown> {
@@ -102,18 +46,6 @@ function askBarePorts(page: Page): Promise<unknown> {
     await ask('answer', port1);
     return ask('measure', port2);
   }, bareWorker);
-}
-
-async function measureBare(ask: (round: number) => Promise<unknown>): Promise<BareFigures> {
-  const all: BareFigures[] = [];
-  // cast: the measuring worker answers with nothing else.
-  for (let round = 0; round < rounds; round++) all.push((await ask(round)) as BareFigures);
-  return {
-    roundTrip: median(all.map(({ roundTrip }) => roundTrip)),
-    bulk: median(all.map(({ bulk }) => bulk)),
-    small: median(all.map(({ small }) => small)),
-    newChannel: median(all.map(({ newChannel }) => newChannel)),
-  };
 }
 
 /** Milliseconds from the end of a node to that of its peer, which ends when it sees the reset. */
@@ -183,14 +115,10 @@ interface BrowserFigures {
 
 async function measure(pages: Pages, native: Figures): Promise<BrowserFigures> {
   const [one, other] = [await pages.open(), await pages.open()];
-  const broadcastChannel = await measureBare(async (round) => {
-    const channel = `bare-${round}`;
-    await startWorker(one, bareWorker, { role: 'answer', channel });
-    return startWorker(other, bareWorker, { role: 'measure', channel });
-  });
+  const broadcastChannel = await measureBroadcastChannel(one, other);
   const messagePort = await measureBare(() => askBarePorts(one));
-  const tabs = await measureTcp(one, other, 'broadcastchannel');
-  const page = await measureTcp(one, one, 'auto');
+  const tabs = await measureTcp(one, other, 'broadcastchannel', measurements);
+  const page = await measureTcp(one, one, 'auto', measurements);
   const rows = Array.from(tabs, ([what, { values, unit }]) => ({
     what,
     unit,
@@ -218,7 +146,7 @@ function beside(value: number, bare: number | undefined): string[] {
   return bare === undefined ? ['', ''] : [number(bare), `${(value / bare).toFixed(2)}×`];
 }
 
-const native = await measureNatively();
+const native = await measureNatively(measurements);
 const results = await inBrowsers(async (pages) => {
   const figures = await measure(pages, native);
   const heads = ['Linux', 'two tabs', 'BroadcastChannel', 'ratio', 'one page', 'port', 'ratio'];

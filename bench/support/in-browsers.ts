@@ -15,9 +15,10 @@ export const mainBrowsers = isLong() ? browsers : [browserSetting()];
 /** Measures in one browser after the other, whose pages are served the checkout. */
 export async function inBrowsers<T>(
   measure: (pages: Pages) => Promise<T>,
+  names: readonly BrowserName[] = browsers,
 ): Promise<Partial<Record<BrowserName, T>>> {
   const results: Partial<Record<BrowserName, T>> = {};
-  for (const name of browsers) {
+  for (const name of names) {
     const pages = await Pages.start(name);
     results[name] = await measure(pages).finally(() => pages.stop());
   }

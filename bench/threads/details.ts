@@ -1,5 +1,5 @@
 /**
- * The suite `threads`: what threads cost in a tab, beside the same program on Linux, and what programs
+ * The long form of the suite `threads`: what threads cost in a tab and on Linux, and what programs
  * without threads pay for them. Prints two tables and writes build/bench/threads.json.
  */
 import { execFileSync, spawn } from 'node:child_process';
