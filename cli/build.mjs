@@ -82,6 +82,22 @@ const wasiForJco = {
   },
 };
 
+/**
+ * The tool never has puppeteer download a browser. The agent for the proxies of such downloads comes with a
+ * JavaScript engine, and would be a tenth of the package.
+ *
+ * @type {import('esbuild').Plugin}
+ */
+const withoutProxyAgent = {
+  name: 'without-proxy-agent',
+  setup({ onLoad }) {
+    onLoad({ filter: /node_modules[\\/]proxy-agent[\\/]/ }, () => ({
+      contents:
+        "export class ProxyAgent { constructor() { throw new Error('backtab downloads no browser'); } }",
+    }));
+  },
+};
+
 if (!upToDate()) {
   const { version } = JSON.parse(readFileSync('shim/package.json', 'utf8'));
   const results = await Promise.all([
@@ -107,7 +123,7 @@ if (!upToDate()) {
             .map((name) => [`link/${basename(name, '.mjs')}`, join(linkSteps, name)]),
         ),
       },
-      plugins: [wasiForJco],
+      plugins: [wasiForJco, withoutProxyAgent],
       // Its CommonJS form, which Node takes, loads its parts in a way that bundlers do not see.
       alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
       outdir: output,

@@ -11,6 +11,7 @@ import { chooseProfile } from './commands/choose-profile.ts';
 import { ToolError } from './errors.ts';
 import { defaultProfile } from './paths.ts';
 import { isRelaunched, relaunch } from './relaunch.ts';
+import { workerDirectory } from './worker-files.ts';
 
 /** `auto` is `node` where that works, and `browser` elsewhere. */
 export const runtimeNames = ['browser', 'node', 'auto'] as const;
@@ -73,7 +74,7 @@ export async function openSession(
   if (options.runtime === 'node') {
     return new LocalSession(
       diskDirectory(options),
-      new URL('./page/node-worker.cjs', import.meta.url),
+      new URL('node-worker.cjs', workerDirectory(import.meta.url)),
     );
   }
   const profile = await chooseProfile(options.profile, options.browser, isShared);

@@ -8,6 +8,7 @@ import { signalNames } from '../../../shim/src/nodejs/description.ts';
 import { spawn, type Node } from '../../../shim/src/nodejs/index.ts';
 import { messageOf, ToolError, toolStatus } from '../errors.ts';
 import { encodeFrame, numberIn, readFrames, type Frame } from './frames.ts';
+import { workerDirectory } from '../worker-files.ts';
 
 /** Resolves when the client has hung up, which kills a program that still runs. Never rejects. */
 export async function serveClient(socket: Socket): Promise<void> {
@@ -126,7 +127,7 @@ class Job {
         wantsInput: (bytes) => void this.#send('0', bytes),
         diedOf: (signal) => (this.#fatalSignal = signal),
       },
-      workerUrl: new URL('./page/node-worker.cjs', import.meta.url),
+      workerUrl: new URL('node-worker.cjs', workerDirectory(import.meta.url)),
     });
   }
 

@@ -4,6 +4,7 @@
  */
 import { truncateSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { workerDirectory } from '../worker-files.ts';
 import { Host } from './host.ts';
 import { listeningLine, portTakenStatus } from './messages.ts';
 import { PortTaken, serveOrigin } from './origin.ts';
@@ -20,7 +21,11 @@ process.on('SIGHUP', () => undefined);
 // The port comes first: whoever has it may trust and change what the profile records.
 const port = readProfile(directory).state.port;
 try {
-  const server = await serveOrigin(port, fileURLToPath(new URL('./page', import.meta.url)));
+  const server = await serveOrigin(
+    port,
+    fileURLToPath(new URL('./page', import.meta.url)),
+    fileURLToPath(workerDirectory(import.meta.url)),
+  );
   // Other processes may have found the port taken and said so here; it is this one's log now.
   // By its path, since Windows refuses to truncate through a descriptor that appends.
   const profile = readProfile(directory);

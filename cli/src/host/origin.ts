@@ -1,5 +1,5 @@
 import type { Server } from 'node:http';
-import sirv from 'sirv';
+import sirv, { type Options } from 'sirv';
 import { errorCode, messageOf } from '../errors.ts';
 import { createFileServer } from '../file-server.ts';
 import { listen } from '../listen.ts';
@@ -12,17 +12,23 @@ export class PortTaken extends Error {
 /**
  * Serves a directory of static files on http://127.0.0.1:PORT.
  *
+ * @param fallback - the directory of the files that the first one lacks
  * @returns the server, already listening
  * @throws PortTaken when something else listens there
  */
-export async function serveOrigin(port: number, directory: string): Promise<Server> {
-  const files = sirv(directory, {
+export async function serveOrigin(
+  port: number,
+  directory: string,
+  fallback = directory,
+): Promise<Server> {
+  const options: Options = {
     etag: true,
     setHeaders: (response) => {
       // Revalidated at every load: a rebuilt tool must not meet its old page.
       response.setHeader('Cache-Control', 'no-cache');
     },
-  });
+  };
+  const [files, others] = [sirv(directory, options), sirv(fallback, options)];
   const server = createFileServer((request, response) => {
     // A page of another site whose name was pointed at this address must not get in.
     if (request.headers.host !== `127.0.0.1:${port}`) {
@@ -30,7 +36,7 @@ export async function serveOrigin(port: number, directory: string): Promise<Serv
       return;
     }
     files(request, response, () => {
-      response.writeHead(404).end();
+      others(request, response, () => void response.writeHead(404).end());
     });
   });
   try {
