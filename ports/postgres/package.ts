@@ -9,6 +9,21 @@ import { frozenDisks } from '../../shim/src/nodejs/index.ts';
 
 const PROGRAM = '/usr/bin/postgres';
 
+/**
+ * Runs after `initdb`, whose write-ahead log would be a third of the directory's download. The checkpoint at
+ * the end removes it, since the log has moved on to a new file.
+ */
+const DROP_LOG = `echo 'SELECT pg_switch_wal()' |
+  ${PROGRAM} --single -D /data -c wal_recycle=off -c exit_on_error=on postgres`;
+
+/** Each start clears the memory that these settings size. Version 15 keeps the defaults of its releases. */
+function leanSettings(major: number): string[] {
+  return [
+    ...(major > 15 ? ['wal_buffers = 1MB'] : []),
+    ...(major >= 18 ? ['io_max_concurrency = 8'] : []),
+  ];
+}
+
 /** @param start - The start of the cluster files, whose script runs `initdb`. */
 export async function postgresStart(start: Start, major: number): Promise<PackageStart> {
   const source = (path: string): string => {
@@ -31,7 +46,12 @@ export async function postgresStart(start: Start, major: number): Promise<Packag
   const hosts = (files: Start['file']): string[] => files.map(({ host }) => host);
   // `@backtab/postgres` keeps the locale C of its first release. The later ones have that of the Docker image.
   const env = { LOCALE: major === 15 ? 'C' : 'en_US.utf8' };
-  const initdb = { ...start, env, args: [...start.args, '--create'] };
+  const script = [
+    `/bin/sh ${start.args.join(' ')} --create`,
+    ...leanSettings(major).map((line) => `echo '${line}' >>/data/postgresql.conf`),
+    DROP_LOG,
+  ];
+  const initdb = { ...start, env, args: ['-ec', script.join('\n')] };
   const tar = source('/usr/data.tar');
   const usr = () => unpack(readFileSync(tar));
   return {
