@@ -39,6 +39,9 @@ const MAX_RATIO = 1032;
 /** Bytes that are given to a compressor or decompressor at a time. */
 const STEP = 256 << 10;
 
+/** Bytes that zlib returns at a time. */
+const CHUNK_SIZE = 1 << 20;
+
 const readDescription = object({
   server: string,
   options: dictionary(({ raw }) => raw),
@@ -117,10 +120,22 @@ function gunzipped(member: Uint8Array): AsyncIterable<Uint8Array> {
   if (typeof process !== 'object' || !('getBuiltinModule' in process))
     return chunksOf(stepsOf(member).pipeThrough(new DecompressionStream('gzip')));
   // The web's streams come in chunks of 16 KiB there, which takes a tenth of PostgreSQL's first start.
-  return process
-    .getBuiltinModule('node:zlib')
-    .createGunzip({ chunkSize: 1 << 20 })
-    .end(member);
+  const gunzip = process.getBuiltinModule('node:zlib').createGunzip({ chunkSize: CHUNK_SIZE });
+  return typeof SharedArrayBuffer === 'function'
+    ? freedAfterUse(gunzip.end(member))
+    : gunzip.end(member);
+}
+
+/** Chunks that waited for the garbage collector would leave holes in the heap, which stay resident. */
+async function* freedAfterUse(
+  chunks: AsyncIterable<Uint8Array<ArrayBuffer>>,
+): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) {
+    yield chunk;
+    // zlib goes on writing to a buffer until that is full.
+    if (chunk.length === CHUNK_SIZE && chunk.buffer.byteLength === CHUNK_SIZE)
+      chunk.buffer.transfer(0);
+  }
 }
 
 function stepsOf(bytes: FrozenDisk): ReadableStream<Uint8Array<ArrayBuffer>> {

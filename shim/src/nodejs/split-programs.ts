@@ -1,5 +1,5 @@
 /** Compiles the programs of servers once for all their workers. */
-import { readFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import type { Cancel } from '../host/clock.ts';
 import type { Host } from '../host/host.ts';
@@ -39,13 +39,32 @@ export async function splitProgram(host: Host, { href }: URL): Promise<SplitProg
 }
 
 async function split(host: Host, url: string): Promise<SplitProgram | undefined> {
-  const { buffer, byteOffset, length } = await readFile(fileURLToPath(url));
-  const file = new Uint8Array(buffer, byteOffset, length);
+  const file = await readResizable(fileURLToPath(url));
   const first = embeddedProgram(file);
   if (first === undefined) return undefined;
   enableFeatures();
   const [kernel, compiling] = [withoutProgram(file), host.compile(first)];
   // The compiler has its own copy, and this frees ours before the next garbage collection.
-  if (length === buffer.byteLength) buffer.transfer(0);
+  file.buffer.resize(0);
   return { kernel, module: await compiling };
+}
+
+/**
+ * Reads a file into a buffer that does not come from malloc. Once glibc has freed a block of this size, it
+ * keeps twice as much free memory in the arena of each thread.
+ */
+async function readResizable(path: string): Promise<Uint8Array<ArrayBuffer>> {
+  const file = await open(path);
+  try {
+    const { size } = await file.stat();
+    const bytes = new Uint8Array(new ArrayBuffer(size, { maxByteLength: size }), 0, size);
+    for (let at = 0; at < size;) {
+      const { bytesRead } = await file.read(bytes, at, size - at);
+      if (bytesRead === 0) throw new Error(`${path} has changed while it was read`);
+      at += bytesRead;
+    }
+    return bytes;
+  } finally {
+    await file.close();
+  }
 }
