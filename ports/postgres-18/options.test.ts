@@ -42,6 +42,14 @@ suite('the options of PostgreSQL', async () => {
     });
   });
 
+  test('a snapshot needs no restart with a password that SASLprep changes or prohibits', async () => {
+    for (const password of ['soft\xadhyphen\u1680\ufb01', '\ufb01\u{1f511}']) {
+      await using server = await start({ password });
+      await server.snapshot();
+      assert.doesNotMatch(server.logs(), /shutdown request/);
+    }
+  });
+
   test('locale applies to all databases, and one that would sort by bytes is refused', async () => {
     const sorted = "select string_agg(w, '' order by w) from unnest('{z,ä,B,a}'::text[]) w";
     await using swedish = await start({ locale: 'sv_SE.UTF-8', database: 'app' });

@@ -11,7 +11,7 @@ import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
 import { targetOf } from './clients.ts';
 import { DATA, dataDirectoryOf, USUAL_DIRECTORY } from './directories.ts';
 import { load, readInit } from './init.ts';
-import { inSession, type Login } from './protocol.ts';
+import { inSession, inUserSession, type Login } from './protocol.ts';
 import type { PostgresOptions } from './server.ts';
 import { ADMIN, HBA_FILE, hbaFileOf, setUp } from './setup.ts';
 
@@ -171,7 +171,7 @@ const FIND_UNLOGGED = `SELECT 1 FROM pg_ls_dir('base') AS base, pg_ls_dir('base/
 /** Keeps the server and its connections running if it can. */
 async function save(running: Running, login: Login): Promise<Saved> {
   let saved: Saved = 'restart';
-  await inSession(await running.connect(), login, async (query) => {
+  await inUserSession(running.connect, login, async (query) => {
     if ((await query(FIND_UNLOGGED)).length > 0) return;
     await query('CHECKPOINT');
     saved = 'recover';

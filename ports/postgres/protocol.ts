@@ -35,15 +35,46 @@ export const identifier = (name: string): string => `"${name.replaceAll('"', '""
 /** Quotes a text for SQL, whatever `standard_conforming_strings` is. */
 export const literal = (text: string): string => `E'${text.replaceAll(/['\\]/g, '$&$&')}'`;
 
-/** Logs in, and lets `use` run queries. Resolves to the server's refusal, if there is one. */
+/** The mapping and the normalization of SASLprep (RFC 4013). */
+function saslPrep(password: string): string {
+  return password
+    .replaceAll(/[\xa0\u1680\u2000-\u200b\u202f\u205f\u3000]/g, ' ')
+    .replaceAll(
+      /[\xad\u1806\u2060\ufeff]|\u034f|[\u180b-\u180d]|\u200c|\u200d|[\ufe00-\ufe0f]/g,
+      '',
+    )
+    .normalize('NFKC');
+}
+
+/**
+ * As {@link inSession}, for a login that may have a password. The server hashes one that SASLprep prohibits
+ * as it is. That depends on the tables of Unicode 3.2, which JavaScript lacks, so both forms are tried.
+ */
+export async function inUserSession(
+  connect: () => Promise<TCPSocketOpenInfo>,
+  login: Login,
+  use: (query: Query) => Promise<void>,
+): Promise<PostgresError | undefined> {
+  const { password = '' } = login;
+  const refusal = await inSession(await connect(), login, use);
+  if (refusal?.sqlState !== INVALID_PASSWORD || saslPrep(password) === password) return refusal;
+  return await inSession(await connect(), login, use, String);
+}
+
+/**
+ * Logs in, and lets `use` run queries. Resolves to the server's refusal, if there is one.
+ *
+ * @param prepare - Gives the form of the password that SCRAM hashes.
+ */
 export function inSession(
   connection: TCPSocketOpenInfo,
   login: Login,
   use?: (query: Query) => Promise<void>,
+  prepare = saslPrep,
 ): Promise<PostgresError | undefined> {
   return converse(connection, async (postgres) => {
     try {
-      await logIn(postgres, login);
+      await logIn(postgres, login, prepare);
     } catch (error) {
       if (error instanceof PostgresError) return error;
       throw error;
@@ -57,7 +88,11 @@ export function inSession(
   });
 }
 
-async function logIn(postgres: Conversation, { user, password, database }: Login): Promise<void> {
+async function logIn(
+  postgres: Conversation,
+  { user, password, database }: Login,
+  prepare: typeof saslPrep,
+): Promise<void> {
   // Protocol 3.0. The user's settings are meant for their own statements.
   const parameters = {
     user,
@@ -83,7 +118,9 @@ async function logIn(postgres: Conversation, { user, password, database }: Login
       const size = String.fromCharCode(0, 0, 0, first.length + 3);
       await postgres.send(messageOf('p', `SCRAM-SHA-256\0${size}n,,${first}`));
     } else if (request === SASL_CONTINUE) {
-      await postgres.send(messageOf('p', await proofOf(password, first, textOf(body.subarray(4)))));
+      await postgres.send(
+        messageOf('p', await proofOf(prepare(password), first, textOf(body.subarray(4)))),
+      );
     } else {
       throw new PostgresError(INVALID_PASSWORD, 'it asks for an unsupported authentication');
     }
@@ -103,9 +140,7 @@ async function proofOf(password: string, first: string, challenge: string): Prom
   };
   const salted = await subtle.deriveBits(
     { name: 'PBKDF2', hash: 'SHA-256', salt: fromBase64(salt), iterations: Number(rounds) },
-    await subtle.importKey('raw', utf8(password.normalize('NFKC')), 'PBKDF2', false, [
-      'deriveBits',
-    ]),
+    await subtle.importKey('raw', utf8(password), 'PBKDF2', false, ['deriveBits']),
     256,
   );
   const last = `c=biws,r=${nonce}`;

@@ -4,6 +4,7 @@ import { sleep } from '../../servers/src/timers.ts';
 import {
   identifier,
   inSession,
+  inUserSession,
   literal,
   PostgresError,
   type Login,
@@ -52,11 +53,7 @@ export async function setUp(running: Running, wanted: Wanted): Promise<void> {
   };
   let refusal = await inSession(await running.connect(), ADMIN, use);
   if (refusal !== undefined && (user !== ADMIN.user || password !== undefined)) {
-    refusal = await inSession(
-      await running.connect(),
-      { ...wanted, database: ADMIN.database },
-      use,
-    );
+    refusal = await inUserSession(running.connect, { ...wanted, database: ADMIN.database }, use);
     if (refusal !== undefined) {
       throw new Error(
         `PostgreSQL cannot set up the user "${user}" (${refusal.message}); its pg_hba.conf must admit that user or "postgres" to the database "postgres"`,
