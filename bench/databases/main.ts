@@ -1,17 +1,18 @@
 /**
- * The suite `databases`: what a test pays for PostgreSQL, beside PGlite. Prints a table and writes
- * build/bench/databases.json. BACKTAB_SERVERS=postgres-17 chooses another package.
+ * The suite `databases`: what a test pays for PostgreSQL, beside PGlite.
+ * BACKTAB_SERVERS=postgres-17 chooses another package.
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ServerProject } from '../../servers/testing.ts';
-import { numberSetting } from '../../tests/support/settings.ts';
+import { isLong, numberSetting } from '../../tests/support/settings.ts';
 import { installTools, ports } from '../../tools/gallery.ts';
 import { installPeers } from '../support/build.ts';
 import { median, output, save, table } from '../support/report.ts';
+import { report } from '../support/rows.ts';
 import type { Figures } from './process.ts';
 
-const rounds = numberSetting('BACKTAB_ROUNDS', 3);
+const rounds = numberSetting('BACKTAB_ROUNDS', isLong() ? 3 : 2);
 
 const name = process.env['BACKTAB_SERVERS']?.match(/postgres\S*/)?.[0] ?? 'postgres-18';
 await installTools([ports.recipes.get(name)]);
@@ -36,14 +37,35 @@ const runs = { backtab: [] as Figures[], pglite: [] as Figures[] };
   }
 }
 
-const rows = Object.keys(runs.backtab[0] ?? {}).map((what) => {
-  const [ours = NaN, theirs = NaN] = [runs.backtab, runs.pglite].map((figures) =>
-    median(figures.map((each) => each[what] ?? NaN)),
-  );
-  const compared = Number.isNaN(theirs)
-    ? ['', '']
-    : [theirs.toFixed(0), (ours / theirs).toFixed(2)];
-  return [what, ours.toFixed(0), ...compared];
-});
-console.log(table([['Measurement', name, 'PGlite', 'Ratio'], ...rows]));
+const medianOf = (engine: keyof typeof runs, what: string): number =>
+  median(runs[engine].map((each) => each[what] ?? NaN));
+
+/** The rows of the page: their text, our figure, and that of PGlite if it has another name. */
+const rows: readonly (readonly [what: string, ours: string, theirs?: string])[] = [
+  ['Import and first start', 'First start, ms'],
+  ['A start after a stop', 'Start after a stop, ms'],
+  ['A fresh copy, one right after another', 'Fresh copy, ms'],
+  ['A fresh copy, after a test of 200 ms', 'Copy after a test, ms', 'Fresh copy, ms'],
+  ['A reset', 'Reset, ms'],
+  ['The CPU time of a reset', 'Reset, ms of CPU time'],
+  ['Memory of the first instance', 'Memory of the first instance, MiB'],
+  ['Memory of the second instance', 'Memory of the second, MiB'],
+];
+for (const [what, ours, theirs = ours] of rows) {
+  report({
+    ...{ table: 'databases-in-tests', what, where: 'Node.js' },
+    unit: ours.endsWith('MiB') ? 'MiB' : ours.endsWith('CPU time') ? 'CPU ms' : 'ms',
+    value: medianOf('backtab', ours),
+    baseline: { name: 'PGlite', value: medianOf('pglite', theirs) },
+  });
+}
+if (isLong()) {
+  const all = Object.keys(runs.backtab[0] ?? {}).map((what) => [
+    what,
+    ...[medianOf('backtab', what), medianOf('pglite', what)].map((value) =>
+      Number.isNaN(value) ? '' : value.toFixed(0),
+    ),
+  ]);
+  console.log(table([['Measurement', name, 'PGlite'], ...all]));
+}
 save('databases', runs);

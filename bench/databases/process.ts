@@ -85,7 +85,10 @@ async function create(): Promise<Database> {
 
 const figures: Figures = {};
 
-/** Records the median times until a database has answered a query with one row. */
+/**
+ * Records the median time until a database has answered a query with one row. The CPU time includes `use`,
+ * during which the next copy may be starting.
+ */
 async function measure(
   what: string,
   count: number,
@@ -98,10 +101,10 @@ async function measure(
     const [before, usage] = [performance.now(), process.cpuUsage()];
     const database = await make();
     assert.equal(await database.run(sql), 1);
-    const { user, system } = process.cpuUsage(usage);
     wall.push(performance.now() - before);
-    cpu.push((user + system) / 1000);
     await use(database);
+    const { user, system } = process.cpuUsage(usage);
+    cpu.push((user + system) / 1000);
   }
   figures[`${what}, ms`] = median(wall);
   figures[`${what}, ms of CPU time`] = median(cpu);
@@ -132,25 +135,13 @@ const createTable = (_: unknown, index: number): string =>
   `create table t${index}(id serial primary key, a text); insert into t${index} default values;`;
 await first.run(Array.from({ length: 20 }, createTable).join(''));
 const { copy, reset } = await first.freeze();
-const count = entry === '' ? 3 : 9;
+const count = entry === '' ? 3 : 11;
 // It gives one row only if that of the last round is gone.
 const insert = 'insert into t1 default values; select from t1 where id > 1';
-await measure('Fresh copy', count, copy, insert, stop);
-// PGlite copies on the test's own thread, so it gains nothing from this.
-if (entry !== '') {
-  let next = await copy();
-  await measure(
-    'Copy started ahead',
-    5,
-    () => Promise.resolve(next),
-    insert,
-    async (used) => {
-      await used.stop();
-      next = await copy();
-    },
-  );
-  await next.stop();
-}
 await measure('Reset', count, reset, insert, () => undefined);
+await measure('Fresh copy', count, copy, insert, stop);
+// PGlite copies on the test's own thread when it is asked to, so a pause makes no difference to it.
+if (entry !== '')
+  await measure('Copy after a test', 5, copy, insert, (used) => delay(200).then(() => used.stop()));
 console.log(JSON.stringify(figures));
 process.exit();

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, suite, test } from 'node:test';
-import { setDiskDirectory } from 'backtab/node';
+import { network, setDiskDirectory } from 'backtab/node';
 import type * as Postgres from './server.ts';
 import { ServerProject } from '../../servers/testing.ts';
 import { isLong } from '../../tests/support/settings.ts';
 import { pageOf } from '../package-in-page.ts';
 import { inSession, type Query } from '../postgres/protocol.ts';
-import { buildProgram, native } from '../testing.ts';
+import { buildProgram, native, until } from '../testing.ts';
 
 const query = ({ url }: Postgres.Server, sql: string): string =>
   native('psql', '-XAtqc', sql, url).trim();
@@ -47,6 +47,24 @@ suite('snapshots of PostgreSQL', async () => {
     } finally {
       await Promise.all(copies.map((copy) => copy.stop()));
     }
+  });
+
+  test('a caller that keeps replacing its copy gets one that was started ahead', async () => {
+    const nodes = async (): Promise<string[]> =>
+      (await network().inspect()).map(({ name }) => name);
+    const options = { from: snapshot, settings: { work_mem: '5MB' } };
+    for (let round = 0; round < 4; round++) {
+      const seen = await nodes();
+      await using copy = await start(options);
+      assert.equal(query(copy, `${INSERT}; show work_mem`), '2\n5MB');
+      assert.equal(seen.includes(copy.node.name), round === 3);
+      if (round === 2) await until(async () => (await nodes()).length === 2);
+    }
+    {
+      await using other = await start({ from: snapshot, settings: { work_mem: '6MB' } });
+      assert.equal(query(other, 'show work_mem'), '6MB');
+    }
+    await until(async () => (await nodes()).length === 0);
   });
 
   test('restores undo everything, and leak nothing', async () => {

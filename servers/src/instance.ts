@@ -1,11 +1,9 @@
 import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
 import { frozenDisks, type ServerSlot } from '../../shim/src/index.ts';
-import { JsonValue } from '../../shim/src/json.ts';
 import { combine, heritageOf, inheritedFrom, repeatedFiles } from './inheritance.ts';
 import type { ServerOptions } from './options.ts';
 import { checkOptions } from './read-options.ts';
 import type { Kind, Recipe } from './recipe.ts';
-import { openSnapshot } from './snapshot.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
 import { preloadDisks, preparedSlot, storageOf } from './spawn-options.ts';
 import { serverStart } from './start.ts';
@@ -20,6 +18,9 @@ interface Plan {
   readonly recipe: Recipe;
   readonly storage: Storage;
 }
+
+/** An {@link Instance} of any kind of server. */
+export type AnyInstance = Pick<Instance<ServerOptions>, keyof Instance<ServerOptions>>;
 
 /** A server with its options: it starts, takes snapshots and goes back to them. Calls must not overlap. */
 export class Instance<Options extends ServerOptions> {
@@ -40,21 +41,15 @@ export class Instance<Options extends ServerOptions> {
     this.#plan = plan;
   }
 
-  /** Starts a server, and resolves when it is ready. */
+  /**
+   * Starts a server, and resolves when it is ready.
+   *
+   * @param opening - What the option `from` names.
+   */
   static async start<Options extends ServerOptions>(
     kind: Kind<Options>,
     given: object,
-  ): Promise<Instance<Options>> {
-    const from = new JsonValue(given, ['options']).entries().find(([key]) => key === 'from')?.[1];
-    const opening =
-      from?.raw === undefined ? undefined : openSnapshot(from.raw, ['options', 'from']);
-    return await Instance.#startFrom(kind, given, opening);
-  }
-
-  static async #startFrom<Options extends ServerOptions>(
-    kind: Kind<Options>,
-    given: object,
-    opening: Promise<SnapshotContents> | SnapshotContents | undefined,
+    opening?: Promise<SnapshotContents> | SnapshotContents,
   ): Promise<Instance<Options>> {
     const slot = preparedSlot(given);
     // A later error of the same cause is reported.
@@ -169,7 +164,7 @@ export class Instance<Options extends ServerOptions> {
     const { env, workerUrl, timeoutMs } = this.#options;
     const network = `snapshot-${crypto.randomUUID()}`;
     const given = { env, workerUrl, timeoutMs, network, publish: false };
-    const copy = await Instance.#startFrom(this.#kind, given, contents);
+    const copy = await Instance.start(this.#kind, given, contents);
     return { ...contents, disk: await copy.finish() };
   }
 }

@@ -1,12 +1,13 @@
 /** What all servers' packages share: the object that `start` resolves to. */
 import { JsonValue } from '../../shim/src/json.ts';
 import type { ServerAnswer, ServerRequest } from '../../shim/src/wasi/server/control.ts';
-import { Instance } from './instance.ts';
+import type { AnyInstance } from './instance.ts';
 import type { ServerOptions } from './options.ts';
 import { between } from './read-options.ts';
 import type { Kind } from './recipe.ts';
 import type { Server, ServerFaults } from './server.ts';
 import { openSnapshot, snapshotOf } from './snapshot.ts';
+import { startOrTakeSpare } from './spare.ts';
 import { sleep } from './timers.ts';
 
 /** Connections time out if their data is not acknowledged for a minute. */
@@ -26,7 +27,7 @@ export async function launch<Options extends ServerOptions>(
   kind: Kind<Options>,
   options: Options | ServerOptions,
 ): Promise<Server> {
-  const instance = await Instance.start(kind, options);
+  const instance = await startOrTakeSpare(kind, options);
   const { supervisor, recipe } = instance;
   const { node } = supervisor.running;
   const { host, port } = supervisor.published ?? { host: node.name, port: node.port };
@@ -66,10 +67,7 @@ export async function launch<Options extends ServerOptions>(
   } as Server;
 }
 
-function faultsOf<Options extends ServerOptions>(
-  instance: Instance<Options>,
-  inTurn: InTurn,
-): ServerFaults {
+function faultsOf(instance: AnyInstance, inTurn: InTurn): ServerFaults {
   const { supervisor } = instance;
   const request = async (fault: ServerRequest): Promise<ServerAnswer> => {
     supervisor.touch();

@@ -78,7 +78,7 @@ export interface Recipe {
   readonly readyOutput?: string | undefined;
   /** Runs when the server is ready, before its port is published. */
   readonly setUp?: ((running: Running) => Promise<void>) | undefined;
-  /** Whether its worker is kept for the next start, as that of every copy is. */
+  /** Whether its worker is kept for the next start, as that of every copy is, and its copies get spares. */
   readonly isSlowToWarm?: boolean;
   /** Whether only TCP connections can change its data. A server that has had none then needs no restore. */
   readonly isPassive?: boolean;

@@ -1,6 +1,7 @@
 import type { NodeDescription } from '../common/description.ts';
 import type { SlotRequest } from '../common/protocol.ts';
 import type { FrozenDisk } from '../disk/frozen/format.ts';
+import type { Cancel } from '../host/clock.ts';
 import type { LockHolder } from '../host/locks.ts';
 import { isAddressLock } from '../net/directory/directory.ts';
 import type { SplitProgram } from '../wasi/processes/split-program.ts';
@@ -12,7 +13,8 @@ import { spawnOn, type Node } from './spawn.ts';
 import { WorkerPool, type PooledWorker } from './worker-pool.ts';
 
 /** Tests start the next server within moments, and an idle worker holds tens of MiB. */
-const pool = new WorkerPool(4, 5000);
+const IDLE_MS = 5000;
+const pool = new WorkerPool(4, IDLE_MS);
 
 /**
  * The place of one server, whose nodes follow each other. Between them it keeps the warm worker, the
@@ -59,6 +61,20 @@ export class ServerSlot {
       server: { frozen, split: this.#split },
     });
     return this.#node;
+  }
+
+  /**
+   * Lets the running node wait for a user, without keeping a process of Node.js alive.
+   *
+   * @returns a function that ends the waiting. `expire` is called if that has not happened in time.
+   */
+  park(expire: () => void): Cancel {
+    this.#pooled?.worker.setIdle?.(true);
+    const cancel = platform.backgroundHost.after(IDLE_MS, expire);
+    return () => {
+      cancel();
+      this.#pooled?.worker.setIdle?.(false);
+    };
   }
 
   /** Sends a request to the worker. `freeze` also works after the node's end, unless the worker ended too. */
