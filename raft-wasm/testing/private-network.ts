@@ -14,7 +14,10 @@ import { Disconnected, RedisClient } from './redis-client.ts';
 
 const run = promisify(execFile);
 
-/** Makes the bridge and, for each node, a namespace that is held by a file. */
+/**
+ * Makes the bridge and, for each node, a namespace that is held by a file. Nodes get no IPv6 address: it
+ * would appear seconds later, and Chromium aborts its requests whenever an address changes.
+ */
 const setUp = `
 set -e
 directory=$1 count=$2
@@ -27,6 +30,7 @@ for i in $(seq $count); do
   ip link add port$i type veth peer name eth0 address 02:00:00:00:00:0$i netns $directory/$i
   ip link set port$i master hub up
   nsenter --net=$directory/$i sh -c "ip link set lo up
+    ip link set eth0 addrgenmode none
     ip address add 10.0.0.$i/24 dev eth0 && ip link set eth0 up"
 done
 shift 2

@@ -225,6 +225,9 @@ export class MixedCluster implements FaultyCluster<MixedNode> {
       await until(`node ${node.id} knows the others`, async () => {
         if (cluster.failures.length > 0) throw new Error(cluster.failures.join('\n'));
         return (await node.info())?.voters[4];
+      }).catch((cause: unknown) => {
+        const state = node.running ? 'runs' : 'has ended';
+        throw new Error(`node ${node.id} ${state}, and said:\n${node.log.slice(-500)}`, { cause });
       });
     }
     return cluster;

@@ -115,6 +115,29 @@ export async function openTab(browser: Browser): Promise<Page> {
   return page;
 }
 
+/** How often a page is loaded before its failure counts. */
+const loadAttempts = 5;
+
+/**
+ * Loads a page that has no title until its script runs. Chromium aborts its requests, even those to
+ * loopback, whenever an address of the machine changes, as happens when a container starts.
+ *
+ * @throws Error when the page or its script cannot be loaded
+ */
+export async function loadPage(page: Page, url: string): Promise<void> {
+  for (let attempt = 1; attempt <= loadAttempts; attempt++) {
+    try {
+      await page.goto(url, { waitUntil: 'domcontentloaded' });
+      if ((await page.title()) !== '') return;
+    } catch (error) {
+      if (!messageOf(error).includes('net::ERR_')) throw error;
+    }
+    // From the same address, only the fragment would be visited.
+    await page.goto('about:blank');
+  }
+  throw new Error(`the browser could not load its page from ${new URL(url).origin}; try again`);
+}
+
 /** Why the browser did not start, on one line: puppeteer's message holds what it wrote to stderr. */
 export function startProblem(error: unknown): string {
   const [said = ''] = messageOf(error).split('TROUBLESHOOTING');

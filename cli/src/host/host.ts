@@ -8,7 +8,7 @@ import { WebSocketServer, type WebSocket } from 'ws';
 import { deferred } from '../deferred.ts';
 import { messageOf } from '../errors.ts';
 import { refuseUpgrade } from '../refuse-upgrade.ts';
-import { launchBrowser, openTab, startProblem } from './browser.ts';
+import { launchBrowser, loadPage, openTab, startProblem } from './browser.ts';
 import {
   controlPath,
   endingStatus,
@@ -183,9 +183,7 @@ export class Host {
       }, browserEndKnownWithin);
     });
     page.on('error', (error) => ended(`its tab crashed: ${error.message}`));
-    await page.goto(new URL(target, profileOrigin(this.#profile)).href, {
-      waitUntil: 'domcontentloaded',
-    });
+    await loadPage(page, new URL(target, profileOrigin(this.#profile)).href);
     return page;
   }
 
