@@ -1,5 +1,5 @@
 /** Debian's PostgreSQL, from the package that `sdk/setup.sh postgres` has unpacked. */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,6 +12,10 @@ export const nobody = 65534;
 
 /** A server of its own, with the user `tester`. */
 export interface Postgres {
+  /** The process ID of the postmaster. */
+  readonly pid: number;
+  /** Shuts the server down, and starts it again with the same data. */
+  restart: () => Promise<void>;
   stop: () => Promise<void>;
 }
 
@@ -23,7 +27,11 @@ export function serverProgram(name: string): string {
 }
 
 /** Starts a server on a port of 127.0.0.1, where clients have to know the password. */
-export async function startPostgres(port: number, password: string): Promise<Postgres> {
+export async function startPostgres(
+  port: number,
+  password: string,
+  initdbOptions: readonly string[] = [],
+): Promise<Postgres> {
   const directory = mkdtempSync(join(tmpdir(), 'postgres-'));
   const secret = join(directory, 'password');
   writeFileSync(secret, password);
@@ -33,12 +41,39 @@ export async function startPostgres(port: number, password: string): Promise<Pos
   const data = join(directory, 'data');
   const made = spawnSync(
     serverProgram('initdb'),
-    ['--no-sync', '--auth=scram-sha-256', `--pwfile=${secret}`, '--username=tester', data],
+    [
+      '--no-sync',
+      '--auth=scram-sha-256',
+      `--pwfile=${secret}`,
+      '--username=tester',
+      ...initdbOptions,
+      data,
+    ],
     { ...user, encoding: 'utf8' },
   );
   if (made.status !== 0) throw new Error(`initdb failed: ${made.error?.message ?? made.stderr}`);
   const settings = ['-h', '127.0.0.1', '-p', String(port), '-k', ''];
-  const server = spawn(serverProgram('postgres'), ['-D', data, ...settings], {
+  const run = (): Promise<Postmaster> => runPostmaster(['-D', data, ...settings], user);
+  let server = await run();
+  return {
+    get pid() {
+      return server.pid;
+    },
+    async restart() {
+      await server.stop();
+      server = await run();
+    },
+    async stop() {
+      await server.stop();
+      rmSync(directory, { recursive: true });
+    },
+  };
+}
+
+type Postmaster = Omit<Postgres, 'restart'>;
+
+async function runPostmaster(args: readonly string[], user: SpawnOptions): Promise<Postmaster> {
+  const server = spawn(serverProgram('postgres'), args, {
     ...user,
     stdio: ['ignore', 'ignore', 'pipe'],
   });
@@ -49,11 +84,11 @@ export async function startPostgres(port: number, password: string): Promise<Pos
     if (!line.includes('ready to accept connections')) continue;
     server.stderr.resume();
     return {
+      pid: server.pid ?? NaN,
       stop: async () => {
         // Ends its connections, too.
         server.kill('SIGINT');
         await ended;
-        rmSync(directory, { recursive: true });
       },
     };
   }

@@ -1,0 +1,133 @@
+/**
+ * Loads a table into one PostgreSQL in a new process, and prints JSON:
+ * `postgres-process.ts PEERS/ ROWS linux [INITDB_OPTION]` or `… ROWS disk|memory PACKAGE`.
+ */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
+import { choosePort } from '../../cli/src/host/profile.ts';
+import { startPostgres } from '../../ports/postgres/native.ts';
+import type * as Postgres from '../../ports/postgres/server.ts';
+import { processTree } from '../../site/process-tree.ts';
+import { memoryOf } from '../support/memory.ts';
+
+/** CPU time of client and server in seconds, and the server's memory in MiB. */
+export interface Figures {
+  readonly hasChecksums: boolean;
+  readonly loadSeconds: number;
+  readonly loadedMiB: number;
+  /** Not for a server in memory. */
+  readonly scanSeconds?: number;
+  /** After the table was dropped and loaded again. Only for a server in memory. */
+  readonly reloadedMiB?: number;
+}
+
+interface Server {
+  url(): string;
+  restart(): Promise<void>;
+  stop(): Promise<void>;
+  /** CPU time outside this process. */
+  seconds(): number;
+  mebibytes(): number;
+}
+
+/** What is used of `pg`, which is installed only for the benchmarks. */
+interface Client {
+  connect(): Promise<unknown>;
+  query(sql: string): Promise<{ readonly rows: readonly Record<string, unknown>[] }>;
+  end(): Promise<void>;
+}
+
+const ROWS_PER_INSERT = 35_000;
+const TICKS_PER_SECOND = 100;
+
+const [peers = '', count, place, ...rest] = process.argv.slice(2);
+const rows = Number(count);
+// cast: the driver's class.
+const pg = createRequire(peers)('pg') as { Client: new (url: string) => Client };
+
+/** The CPU time of a process and of its children that have ended. */
+function secondsOf(pid: number): number {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_PER_SECOND;
+}
+
+async function onLinux(): Promise<Server> {
+  const port = await choosePort();
+  const server = await startPostgres(port, 'secret', rest);
+  return {
+    ...server,
+    // The packages have no JIT compiler.
+    url: () => `postgres://tester:secret@127.0.0.1:${port}/postgres?options=-cjit=off`,
+    seconds: () => processTree(server.pid).reduce((sum, pid) => sum + secondsOf(pid), 0),
+    mebibytes: () => memoryOf(server.pid) / 1024,
+  };
+}
+
+async function inThisProcess(): Promise<Server> {
+  const before = process.memoryUsage.rss();
+  // cast: the package's entry.
+  const { start } = (await import(pathToFileURL(rest[0] ?? '').href)) as typeof Postgres;
+  const options = place === 'disk' ? { disk: `rows-${rows}` } : {};
+  let server = await start(options);
+  return {
+    url: () => server.url,
+    async restart() {
+      await server.stop();
+      server = await start(options);
+    },
+    stop: () => server.stop(),
+    seconds: () => 0,
+    mebibytes: () => (process.memoryUsage.rss() - before) / 2 ** 20,
+  };
+}
+
+const server = await (place === 'linux' ? onLinux() : inThisProcess());
+
+/** Runs statements on a new connection. Returns their CPU time, and the last one's first row. */
+async function run(...statements: readonly string[]): Promise<{ seconds: number; row: unknown }> {
+  const now = (): number => {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1e6 + server.seconds();
+  };
+  const client = new pg.Client(server.url());
+  await client.connect();
+  const start = now();
+  let row: unknown;
+  for (const sql of statements) [row] = (await client.query(sql)).rows;
+  const seconds = now() - start;
+  await client.end();
+  return { seconds, row };
+}
+
+const load = ['create table big(id int primary key, body text)'];
+for (let done = 0; done < rows; done += ROWS_PER_INSERT) {
+  const ids = `generate_series(${done + 1}, ${Math.min(rows, done + ROWS_PER_INSERT)})`;
+  load.push(`insert into big select id, repeat(md5(id::text), 20) from ${ids} id`);
+}
+load.push('checkpoint');
+
+async function scan(): Promise<number> {
+  const { seconds, row } = await run('select count(*), sum(length(body)) from big');
+  assert.deepEqual(row, { count: String(rows), sum: String(640 * rows) });
+  return seconds;
+}
+
+try {
+  const hasChecksums = JSON.stringify((await run('show data_checksums')).row).includes('"on"');
+  const { seconds: loadSeconds } = await run(...load);
+  const loaded = { hasChecksums, loadSeconds, loadedMiB: server.mebibytes() };
+  let figures: Figures;
+  if (place === 'memory') {
+    await run('drop table big', 'checkpoint', ...load);
+    figures = { ...loaded, reloadedMiB: server.mebibytes() };
+  } else {
+    await server.restart();
+    figures = { ...loaded, scanSeconds: await scan() };
+  }
+  console.log(JSON.stringify(figures));
+} finally {
+  await server.stop();
+}
