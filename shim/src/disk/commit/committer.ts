@@ -2,7 +2,7 @@ import type { Cancel, Clock } from '../../host/clock.ts';
 import { DiskError } from '../error.ts';
 import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
 import type { Changes, Cut, Unit } from './cut.ts';
-import type { Journal } from './journal.ts';
+import { CHECKPOINT_STEP_BYTES, type Journal } from './journal.ts';
 import type { InodeTable, ReaderParts } from '../tree/inode-table.ts';
 import type { Page } from '../tree/page.ts';
 import { CommitError, type Durability, type Store } from '../store/store.ts';
@@ -443,14 +443,18 @@ export class Committer {
     });
   }
 
+  /** Steps wait while much is written: their cuts would split that into small commits, which journal more. */
   #scheduleCheckpoint(): void {
     const limit = this.#checkpointing ? 0.5 : 1;
     this.#checkpointing = this.#journal.exceeds(limit);
     if (!this.#checkpointing || !this.#mayCheckpoint || this.#loadForCheckpoint()) return;
     this.#cancelCheckpoint ??= this.#clock.after(0, () => {
       this.#cancelCheckpoint = undefined;
-      // A commit under way schedules the checkpoint again when it ends.
-      if (this.#running === undefined && this.#mayCheckpoint) ignore(this.#begin('relaxed', true));
+      // The commit that is in flight, or that takes this data, schedules the checkpoint again.
+      const isWriting =
+        this.#cancelWriteBack !== undefined && this.dirtyBytes > CHECKPOINT_STEP_BYTES;
+      if (this.#running !== undefined || isWriting || !this.#mayCheckpoint) return;
+      ignore(this.#begin('relaxed', true));
     });
   }
 

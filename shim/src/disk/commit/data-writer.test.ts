@@ -118,3 +118,18 @@ test('a short-lived file, such as a rollback journal, costs one record for each 
   }
   await disk.close();
 });
+
+test('a scan that changes a few bytes of every page writes extents, and journals none', async () => {
+  const bytes = pattern(2 << 20, 1);
+  const medium = await diskWith(bytes);
+  const { disk, file, sync } = await open(medium);
+  await disk.prefetch(file, 0, bytes.length);
+  const before = disk.journalBytes;
+  for (let at = 0; at < bytes.length; at += 8192) {
+    await disk.write(file, at, bytes.fill(0, at, at + 100).subarray(at, at + 8192));
+  }
+  await sync();
+  assert.ok(disk.journalBytes - before < 200, `${disk.journalBytes - before} bytes`);
+  await disk.close();
+  await assertHolds(medium, bytes);
+});

@@ -9,6 +9,9 @@ import { changedRanges, type PageImages } from './page-images.ts';
 const SMALL_COMMIT_PAGES = 8;
 const YOUNG_FILE_BLOCKS = 2;
 
+/** In a commit of more pages, comparing the few that have images costs more than it saves. */
+const BULK_COMMIT_PAGES = 64;
+
 /** Puts the file data of a cut where it belongs: in a group, the journal, a block or an extent. */
 export class DataWriter {
   readonly #codec: Codec;
@@ -33,7 +36,9 @@ export class DataWriter {
     for (const { inode } of pages)
       if (inode.packed && inode.size > PACK_LIMIT) this.#unpack(inode, pages);
     const isSmallCommit = pages.size <= SMALL_COMMIT_PAGES;
+    const isBulk = pages.size > BULK_COMMIT_PAGES;
     for (const page of pages) {
+      if (isBulk) this.#images.release(page);
       if (fitsIntoGroup(page)) {
         page.inode.packed = true;
         cut.packed.add(page.inode);

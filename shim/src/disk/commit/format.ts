@@ -209,12 +209,15 @@ export function decodePacked(reader: ByteReader): Uint8Array {
 export class Codec {
   readonly blockSize: number;
   readonly extentBlocks: number;
+  /** Bytes of a whole block with its checksum. */
+  readonly stride: number;
   readonly #seed: number;
   readonly #writer = new ByteWriter();
 
   constructor(format: Format) {
     this.blockSize = format.blockSize;
     this.extentBlocks = format.extentBlocks;
+    this.stride = format.blockSize + CHECKSUM;
     this.#seed = format.diskId;
   }
 
@@ -304,7 +307,7 @@ export class Codec {
 
   /** The values of an extent's blocks, as views of it. */
   splitExtent(value: Uint8Array): Uint8Array[] {
-    const stride = this.blockSize + CHECKSUM;
+    const { stride } = this;
     const length = Math.min(Math.ceil(value.length / stride), this.extentBlocks);
     return Array.from({ length }, (_, i) => value.subarray(i * stride, (i + 1) * stride));
   }

@@ -19,7 +19,7 @@ const JOURNAL_BYTES_PER_UNIT = 4096;
 const RECORD_COST = 256;
 
 /** What one checkpoint step moves at most: little, since an fsync that comes meanwhile waits for it. */
-const CHECKPOINT_STEP_BYTES = 128 << 10;
+export const CHECKPOINT_STEP_BYTES = 128 << 10;
 
 /** What a unit counts in a checkpoint step at least. */
 const MIN_UNIT_BYTES = 2048;

@@ -43,7 +43,7 @@ export function openReadOnlyDisk(host: Host, { name, root, cacheSize, read }: Re
       // The page asked for comes last, so that even a cache smaller than this read keeps it.
       for (let index = end - 1; index >= first; index--) {
         const at = (index - first) * blockSize;
-        if (!file.pages.has(index)) cache.add(file, index, bytes.slice(at, at + blockSize));
+        if (!file.pages.has(index)) cache.addCopy(file, index, bytes.subarray(at, at + blockSize));
       }
     },
     async readFiles(files) {
@@ -65,7 +65,7 @@ export function treeWithoutStore(
   const parts = {
     store: new MemoryStore(undefined, name),
     codec: new Codec(format),
-    cache: new PageCache(cacheSize),
+    cache: new PageCache({ blockSize: format.blockSize, limit: cacheSize }),
     damage: new Damage(name),
   };
   const inodes = new InodeTable(parts, nextIno, 0);

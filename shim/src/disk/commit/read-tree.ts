@@ -41,7 +41,12 @@ export async function readTree(
 ): Promise<Tree> {
   const codec = new Codec(format);
   const damage = new Damage(store.name);
-  const parts = { store, codec, damage, cache: new PageCache(options.cacheSize) };
+  const cache = new PageCache({
+    blockSize: format.blockSize,
+    limit: options.cacheSize,
+    isAdaptive: store.borrow !== undefined,
+  });
+  const parts = { store, codec, damage, cache };
   const isCurrent = format.version === FORMAT_VERSION;
   // The journal comes first: if an earlier owner that still runs commits between the reads, it takes
   // the number that this mount needs. The other way round, a checkpoint could be missed.

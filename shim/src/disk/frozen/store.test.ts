@@ -39,6 +39,9 @@ for (const seed of seeds(10)) {
         const [seen, expected] = [contentsOf(copy), contentsOf(model)];
         await Promise.all([copy.commit(operations), model.commit(operations)]);
         assert.deepEqual(await seen, await expected);
+        const part = ['blocks', [random.below(4), random.below(6)], 2, 20_000] as const;
+        const borrowed = copy.borrow(...part);
+        if (borrowed !== undefined) assert.deepEqual(borrowed, model.borrow?.(...part));
       }
       assert.deepEqual(await contentsOf(sibling), before);
       frozen = await freeze(copy);

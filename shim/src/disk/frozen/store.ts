@@ -1,5 +1,5 @@
 import type { DiskError } from '../error.ts';
-import { copyOperations, MemoryMedium } from '../store/memory.ts';
+import { copyForMedium, MemoryMedium } from '../store/memory.ts';
 import { compareKeys } from '../store/record-table.ts';
 import {
   CommitError,
@@ -51,15 +51,24 @@ export class CopyOnWriteStore implements Store {
     return this.#reading((base) =>
       this.#visible(base, table, range)
         .map((record) => base.key(record))
-        .concat(this.#changes.read(table, range).map(({ key }) => key))
+        .concat(this.#changes.keys(table, range))
         .sort(compareKeys),
     );
+  }
+
+  /** Frozen records may be in a Blob, so only changed ones can be borrowed. */
+  borrow(table: Table, key: Key, from: number, to: number): Uint8Array | null | undefined {
+    const base = this.#base;
+    if (base === undefined) return undefined;
+    const changed = this.#changes.borrow(table, key, from, to);
+    if (changed !== null) return changed;
+    return this.#visible(base, table, { from: key, to: key }).length === 0 ? null : undefined;
   }
 
   commit(operations: readonly StoreOperation[]): Promise<void> {
     const base = this.#base;
     if (base === undefined) return Promise.reject(new CommitError('failed', 'the store is closed'));
-    const copy = copyOperations(operations);
+    const copy = copyForMedium(operations);
     const earlier =
       this.#reads.size === 0
         ? this.#lastCommit

@@ -2,6 +2,7 @@ import {
   CommitError,
   checkAdds,
   tables,
+  type Borrow,
   type Key,
   type KeyRange,
   type Store,
@@ -10,14 +11,26 @@ import {
   type Table,
 } from './store.ts';
 import { DiskError } from '../error.ts';
+import { free } from '../free.ts';
 import { RecordTable } from './record-table.ts';
+
+/** Smaller values are left to the garbage collector. */
+const LEAST_FREED_BYTES = 4096;
+
+interface KeptRecord extends StoreRecord {
+  /** The value, if nothing else refers to it. */
+  readonly own?: Uint8Array<ArrayBuffer>;
+}
+
+/** An operation whose value, if it has one, belongs to the medium that applies it. */
+type CopiedOperation = StoreOperation & Pick<KeptRecord, 'own'>;
 
 /**
  * What a memory store keeps: it outlives the store, as a device outlives a mount. Transactions are
  * applied whole and at once.
  */
 export class MemoryMedium {
-  readonly #tables = new Map(tables.map((name) => [name, new RecordTable<StoreRecord>()]));
+  readonly #tables = new Map(tables.map((name) => [name, new RecordTable<KeptRecord>()]));
   /** A store has it open. */
   owned = false;
 
@@ -28,12 +41,25 @@ export class MemoryMedium {
       .map(({ key, value }) => ({ key, value: value.slice() }));
   }
 
+  /** The keys of the range, in order. */
+  keys(table: Table, range: KeyRange): Key[] {
+    return this.#table(table)
+      .ordered(range)
+      .map(({ key }) => key);
+  }
+
+  /** See {@link Store.borrow}. */
+  borrow(table: Table, key: Key, from: number, to: number): Uint8Array | null {
+    return this.#table(table).get(key)?.value.subarray(from, to) ?? null;
+  }
+
   /**
-   * Applies all operations, or none of them. Keeps the operations' buffers.
+   * Applies all operations, or none of them. Keeps the operations' buffers, and frees those of
+   * {@link copyForMedium} when they are replaced or deleted.
    *
    * @throws CommitError when the key of an `add` is taken.
    */
-  apply(operations: readonly StoreOperation[]): void {
+  apply(operations: readonly CopiedOperation[]): void {
     checkAdds(operations);
     const last = operations.at(-1);
     if (last?.kind === 'add' && this.#table(last.table).get(last.key) !== undefined) {
@@ -41,12 +67,14 @@ export class MemoryMedium {
     }
     for (const operation of operations) {
       const table = this.#table(operation.table);
-      if (operation.kind === 'delete') table.delete(operation.range);
-      else table.set(operation);
+      const gone =
+        operation.kind === 'delete' ? table.delete(operation.range) : [table.get(operation.key)];
+      if (operation.kind !== 'delete') table.set(operation);
+      for (const record of gone) if (record?.own !== undefined) free(record.own);
     }
   }
 
-  #table(name: Table): RecordTable<StoreRecord> {
+  #table(name: Table): RecordTable<KeptRecord> {
     const table = this.#tables.get(name);
     if (table === undefined) throw new Error(`no table "${name}"`);
     return table;
@@ -58,6 +86,15 @@ export function copyOperations(operations: readonly StoreOperation[]): StoreOper
   return operations.map((operation) =>
     operation.kind === 'delete' ? operation : { ...operation, value: operation.value.slice() },
   );
+}
+
+/** A copy of the operations, to be applied once by one {@link MemoryMedium} and then forgotten. */
+export function copyForMedium(operations: readonly StoreOperation[]): CopiedOperation[] {
+  return operations.map((operation) => {
+    if (operation.kind === 'delete') return operation;
+    const value = new Uint8Array(operation.value);
+    return { ...operation, value, ...(value.length >= LEAST_FREED_BYTES && { own: value }) };
+  });
 }
 
 /**
@@ -93,14 +130,18 @@ export class MemoryStore implements Store {
     return Promise.resolve(this.#medium.read(table, range));
   }
 
-  async keys(table: Table, range: KeyRange): Promise<Key[]> {
-    return (await this.read(table, range)).map(({ key }) => key);
+  keys(table: Table, range: KeyRange): Promise<Key[]> {
+    if (!this.#open) return Promise.reject(new Error('the store is closed'));
+    return Promise.resolve(this.#medium.keys(table, range));
   }
+
+  readonly borrow: Borrow | undefined = (table, key, from, to) =>
+    this.#open ? this.#medium.borrow(table, key, from, to) : undefined;
 
   commit(operations: readonly StoreOperation[]): Promise<void> {
     if (!this.#open) return Promise.reject(new CommitError('failed', 'the store is closed'));
     try {
-      this.#medium.apply(copyOperations(operations));
+      this.#medium.apply(copyForMedium(operations));
       return Promise.resolve();
     } catch (error) {
       return Promise.reject(error instanceof Error ? error : new Error(String(error)));

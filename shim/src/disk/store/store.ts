@@ -51,6 +51,14 @@ export interface StoreRecord {
   readonly value: Uint8Array;
 }
 
+/** See {@link Store.borrow}. */
+export type Borrow = (
+  table: Table,
+  key: Key,
+  from: number,
+  to: number,
+) => Uint8Array | null | undefined;
+
 /** Why a commit failed. The whole transaction is absent from the store then. */
 export class CommitError extends Error {
   override readonly name = 'CommitError';
@@ -99,6 +107,15 @@ export interface Store {
 
   /** The keys of all records of a range, in order, as {@link read} would find them. */
   keys(table: Table, range: KeyRange): Promise<Key[]>;
+
+  /**
+   * Reads bytes `[from, to)` of a value without waiting or allocating, in a store whose data is in memory
+   * or in the operating system's cache. The result is read-only and valid until the next call of any store.
+   *
+   * @returns fewer bytes if the value ends earlier, null if there is no such record, and undefined if only
+   * {@link read} can tell, which then also reports any failure
+   */
+  readonly borrow?: Borrow | undefined;
 
   /**
    * Applies all operations, in order, or none of them. The operations' values are copied before

@@ -328,6 +328,8 @@ test('a block that appending has filled needs no checkpoint, a change at its end
 test('small files need no blocks', async () => {
   const reads: string[] = [];
   class CountingStore extends MemoryStore {
+    override readonly borrow = undefined;
+
     override read(...args: Parameters<MemoryStore['read']>): ReturnType<MemoryStore['read']> {
       reads.push(args[0]);
       return super.read(...args);

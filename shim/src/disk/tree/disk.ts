@@ -28,7 +28,7 @@ export interface DiskOptions {
   readonly signal?: AbortSignal | undefined;
   /** What an fsync promises; `strict` unless told. */
   readonly durability?: Durability | undefined;
-  /** Bytes of file data to keep in memory; 256 MiB unless told. */
+  /** The most bytes of file data to keep in memory; 256 MiB by default. */
   readonly cacheSize?: number | undefined;
   /**
    * Milliseconds after which changes are written back without an fsync; 80 unless told, `Infinity`

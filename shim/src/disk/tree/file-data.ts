@@ -126,7 +126,7 @@ export abstract class FileData {
       const count = Math.min(blockSize - within, length - done);
       if (!this.isCached(file, offset + done, count)) {
         const wanted = Math.floor((offset + length - 1) / blockSize) - index + 1;
-        await this.#readAhead.load(file, index, wanted);
+        await this.#fetch(file, index, wanted);
         continue;
       }
       this.read(file, offset + done, bytes.subarray(done, done + count));
@@ -144,7 +144,7 @@ export abstract class FileData {
     const end = Math.ceil((offset + length) / blockSize);
     for (let index = Math.floor(offset / blockSize); index < end; index++) {
       if (this.isCached(file, index * blockSize, 1)) continue;
-      await this.#readAhead.load(file, index, end - index);
+      await this.#fetch(file, index, end - index);
     }
   }
 
@@ -299,6 +299,12 @@ export abstract class FileData {
   }
 
   // ---- inside --------------------------------------------------------------------------------
+
+  /** Loads blocks that the program wants to read. */
+  #fetch(file: FileInode, first: number, count: number): Promise<void> {
+    this.#cache.missed(file, first);
+    return this.#readAhead.load(file, first, count);
+  }
 
   #copy(file: FileInode, offset: number, into: Uint8Array): void {
     const { blockSize } = this;
@@ -465,7 +471,10 @@ export abstract class FileData {
     let page = this.#find(file, index);
     if (page === undefined) {
       // Most files end within their first block.
-      page = this.#cache.add(file, index, new Uint8Array(index === 0 ? to : this.blockSize));
+      page =
+        index === 0 && to < this.blockSize
+          ? this.#cache.add(file, index, new Uint8Array(to))
+          : this.#cache.addBlock(file, index, from, to);
       file.lastPage = page;
       this.committer.pageChanged(page, from, to);
     } else {

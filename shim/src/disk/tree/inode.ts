@@ -116,6 +116,8 @@ export class FileInode extends InodeBase {
   deleteFrom = Infinity;
   /** The range that was read from the store last. */
   lastRead: BlockRead | undefined;
+  /** For an adaptive page cache: when each range of blocks last lost a page. */
+  evictions: number[] | undefined;
   /** How often it was made shorter, which makes void what is being read. */
   truncations = 0;
   /** Of a file with holes: the blocks that take space. Undefined until somebody asks. */

@@ -26,6 +26,7 @@ const quiet: DiskOptions = { writeBackMs: Infinity };
 
 class CountingStore extends MemoryStore {
   readonly reads: Table[] = [];
+  override readonly borrow = undefined;
   bytes = 0;
 
   override async read(...args: Parameters<MemoryStore['read']>): ReturnType<MemoryStore['read']> {

@@ -16,7 +16,10 @@ for (const seed of seeds(30)) {
     const cacheSize = random.pick([1 << 14, 1 << 18, 1 << 26]);
     const journalLimit = random.pick([0, 20_000, 1 << 20]);
     const extentBlocks = random.pick([2, 4, 32]);
-    const store = new FaultyStore(testHost, new MemoryStore(medium), seed);
+    const memory = new MemoryStore(medium);
+    const store = new FaultyStore(testHost, memory, seed);
+    // Half of the seeds read blocks without waiting.
+    if (seed % 2 === 0) Object.assign(store, { borrow: memory.borrow });
     const open = (): Promise<Disk> =>
       openDisk(testHost, store, { cacheSize, journalLimit, extentBlocks, writeBackMs: Infinity });
     let disk = await open();

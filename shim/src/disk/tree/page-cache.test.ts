@@ -90,3 +90,62 @@ for (const seed of seeds(1)) {
     await again.close();
   });
 }
+
+test('over a store that does not wait, the cache grows for data that is read again', async () => {
+  const disk = await openDisk(testHost, new MemoryStore(), { cacheSize: 48 << 20 });
+  const piece = new Uint8Array(1 << 20).fill(1);
+  const cachedMiB = (file: FileInode): number => (file.pages.size * disk.blockSize) / 2 ** 20;
+  const write = async (name: string, pieces: number): Promise<FileInode> => {
+    const file = disk.createFile(disk.root, name);
+    while (file.size < pieces * piece.length) await disk.append(file, piece);
+    await disk.flush();
+    return file;
+  };
+  const scan = async (file: FileInode): Promise<void> => {
+    for (let at = 0; at < file.size; at += piece.length)
+      await disk.prefetch(file, at, piece.length);
+  };
+  const stream = await write('stream', 80);
+  await scan(stream);
+  assert.ok(cachedMiB(stream) < 32, `${cachedMiB(stream)} MiB of a file that cannot fit`);
+  disk.unlink(disk.root, 'stream');
+  const used = await write('used', 40);
+  assert.ok(cachedMiB(used) < 32, `${cachedMiB(used)} MiB of a file that was only written`);
+  for (let pass = 0; pass < 3; pass++) await scan(used);
+  assert.equal(cachedMiB(used), 40);
+  await disk.close();
+});
+
+test('the buffers of evicted pages are used again, without their old bytes', async () => {
+  const disk = await openDisk(testHost, new MemoryStore(), { cacheSize });
+  const file = disk.createFile(disk.root, 'f');
+  const buffers = new Set<unknown>();
+  const block = new Uint8Array(disk.blockSize).fill(1);
+  for (let index = 0; index < 2000; index++) {
+    await disk.append(file, block);
+    buffers.add(file.pages.get(index)?.bytes);
+  }
+  assert.ok(buffers.size < 1000, `${buffers.size} buffers`);
+  await disk.truncate(file, 0);
+  await disk.write(file, block.length + 100, block.subarray(0, 1));
+  await disk.truncate(file, 2 * block.length);
+  assert.deepEqual(await disk.load(file, block.length, block.length), block.fill(0).with(100, 1));
+  await disk.close();
+});
+
+test('a disk in memory frees a removed file without a garbage collection', async () => {
+  const medium = new MemoryMedium();
+  const disk = await openDisk(testHost, new MemoryStore(medium));
+  const file = disk.createFile(disk.root, 'f');
+  await disk.write(file, 0, new Uint8Array(2 << 20));
+  await disk.flush();
+  const stored = medium
+    .keys('blocks', { from: [file.ino, 0], to: [file.ino, Infinity] })
+    .map((key) => medium.borrow('blocks', key, 0, 1));
+  const lengths = (): unknown[] => stored.map((value) => value?.length);
+  assert.deepEqual(lengths(), [1, 1, 1, 1]);
+  disk.unlink(disk.root, 'f');
+  await disk.flush();
+  assert.deepEqual(lengths(), [0, 0, 0, 0]);
+  await disk.close();
+});

@@ -19,6 +19,8 @@ export class Page {
   bytes: Uint8Array = noBytes;
   /** {@link bytes} is a view of the buffer of a whole extent. */
   isShared = false;
+  /** {@link bytes}, if the cache has allocated them as a whole block and may use them again. */
+  reusable: Uint8Array<ArrayBuffer> | undefined;
   /** The bytes changed since the last cut are within `[dirtyFrom, dirtyTo)`; none if `dirtyTo` is 0. */
   dirtyFrom = 0;
   dirtyTo = 0;

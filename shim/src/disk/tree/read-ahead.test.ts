@@ -17,6 +17,7 @@ import { Random } from '../testing/random.ts';
 class SlowStore extends MemoryStore {
   /** Ends the reads under way, in order. */
   readonly pending: (() => void)[] = [];
+  override readonly borrow = undefined;
   slow = false;
   reads = 0;
 
@@ -96,20 +97,63 @@ test('a damaged block that is read ahead fails no other', async () => {
   await disk.close();
 });
 
-test('a page that is evicted while the rest of its extent is read keeps its data', async () => {
-  const medium = new MemoryMedium();
-  const blocks = 64;
-  const first = await openDisk(testHost, new MemoryStore(medium), { extentBlocks: 8 });
-  await writeFile(first, 'file', new Uint8Array(blocks * first.blockSize).fill(7));
-  await first.close();
-  const disk = await openDisk(testHost, new MemoryStore(medium), {
-    cacheSize: 20 * first.blockSize,
+for (const StoreClass of [SlowStore, MemoryStore]) {
+  test(`a page that is evicted while its extent is read from a ${StoreClass.name} keeps its data`, async () => {
+    const medium = new MemoryMedium();
+    const blocks = 64;
+    const first = await openDisk(testHost, new MemoryStore(medium), { extentBlocks: 8 });
+    await writeFile(first, 'file', new Uint8Array(blocks * first.blockSize).fill(7));
+    await first.close();
+    const disk = await openDisk(testHost, new StoreClass(medium), {
+      cacheSize: 20 * first.blockSize,
+    });
+    const file = await findInode(disk, 'file');
+    assert.ok(file.type === 'file');
+    const random = new Random(1);
+    for (let step = 0; step < 500; step++) {
+      assert.equal(await firstByteOf(disk, file, random.below(blocks)), 7, `step ${step}`);
+    }
+    await disk.close();
   });
+}
+
+/** A disk with nothing in memory and a file of four extents. */
+async function lendingDisk(medium: MemoryMedium) {
+  const first = await openDisk(testHost, new MemoryStore(medium));
+  const bytes = new Random(1).bytes(128 * first.blockSize);
+  await writeFile(first, 'file', bytes);
+  await first.close();
+  const disk = await openDisk(testHost, new MemoryStore(medium));
   const file = await findInode(disk, 'file');
   assert.ok(file.type === 'file');
-  const random = new Random(1);
-  for (let step = 0; step < 500; step++) {
-    assert.equal(await firstByteOf(disk, file, random.below(blocks)), 7, `step ${step}`);
+  return { disk, file, bytes };
+}
+
+test('a store that does not wait reads one block of an extent, or ahead of a sequence', async (t) => {
+  const medium = new MemoryMedium();
+  const { disk, file, bytes } = await lendingDisk(medium);
+  const [read, borrow] = [t.mock.method(medium, 'read'), t.mock.method(medium, 'borrow')];
+  const lengths = (): number[] => borrow.mock.calls.flatMap(({ result }) => result?.length ?? []);
+  assert.equal(await firstByteOf(disk, file, 70), bytes[70 * disk.blockSize]);
+  assert.deepEqual(lengths(), [disk.blockSize + 4]);
+  for (let index = 0; index < 128; index++) {
+    assert.equal(await firstByteOf(disk, file, index), bytes[index * disk.blockSize]);
+  }
+  assert.ok(lengths().length <= 20, `${lengths().length} reads`);
+  assert.equal(read.mock.callCount(), 0);
+  await disk.close();
+});
+
+test('a damaged block of a borrowed extent fails no other', async () => {
+  const medium = new MemoryMedium();
+  const { disk, file, bytes } = await lendingDisk(medium);
+  const [extent = assert.fail()] = medium.read('blocks', undefined);
+  extent.value.fill(0, 9.5 * disk.blockSize, 9.6 * disk.blockSize);
+  medium.apply([{ kind: 'put', table: 'blocks', ...extent }]);
+  for (let index = 0; index < 40; index++) {
+    const reading = firstByteOf(disk, file, index);
+    if (index === 9) await assert.rejects(reading, { code: 'EIO' });
+    else assert.equal(await reading, bytes[index * disk.blockSize]);
   }
   await disk.close();
 });

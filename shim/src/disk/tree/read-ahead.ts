@@ -5,6 +5,9 @@ import type { BlockSource } from './stored-blocks.ts';
 /** Bytes that one read within a file fetches at most. */
 const MAX_BYTES = 4 << 20;
 
+/** The same where reading does not wait. So little stays in the processor's cache until it is used. */
+const MAX_IMMEDIATE_BYTES = 256 << 10;
+
 /** A file of up to this many blocks is read whole, and maybe with the files after it. */
 const SMALL_FILE_BLOCKS = 16;
 
@@ -37,6 +40,7 @@ export class ReadAhead {
   async load(file: FileInode, first: number, wanted: number): Promise<void> {
     if (!file.isStored(first) || file.pages.has(first)) return;
     if (first === 0 && file.packed) return this.#inodes.loadPacked(file);
+    if (this.#readNow(file, first, wanted)) return;
     const last = file.lastRead;
     if (first === 0 && isUnreadAndSmall(file)) return this.#readFiles(file);
     const most = Math.ceil(this.#limit(MAX_BYTES) / this.#parts.codec.blockSize);
@@ -55,6 +59,21 @@ export class ReadAhead {
       this.#start(file, read.end, ahead).done.catch(() => undefined);
     }
     await (isOnItsWay ? read.done.catch(() => undefined) : read.done);
+  }
+
+  /** Returns whether the source had the first page immediately. Then nothing is read in the background. */
+  #readNow(file: FileInode, first: number, wanted: number): boolean {
+    const { store, codec } = this.#parts;
+    if (store.borrow === undefined || this.#source.readNow === undefined) return false;
+    const last = file.lastRead;
+    const isSequential = last !== undefined && first >= last.first && first <= last.end;
+    const count = Math.max(wanted, isSequential ? 2 * (last.end - last.first) : 0);
+    const most = Math.ceil(this.#limit(MAX_IMMEDIATE_BYTES) / codec.blockSize);
+    const end = Math.min(first + Math.min(count, most), file.storedBlocks);
+    this.#source.readNow(file, first, end);
+    if (!file.pages.has(first)) return false;
+    file.lastRead = { first, end, done: Promise.resolve() };
+    return true;
   }
 
   #start(file: FileInode, first: number, count: number): BlockRead {

@@ -17,6 +17,11 @@ export interface BlockSource {
    * @throws DiskError EIO if the block `first` cannot be read. Others are left out.
    */
   read(file: FileInode, first: number, end: number): Promise<void>;
+  /**
+   * Reads blocks from `first` to before `end` without waiting, as far as the source can. It reports no
+   * errors: {@link read} does.
+   */
+  readNow?(file: FileInode, first: number, end: number): void;
   /** Reads whole files without extents. No other file with blocks has a number between theirs. */
   readFiles(files: readonly FileInode[]): Promise<void>;
   /**
@@ -65,7 +70,7 @@ export class StoredBlocks implements BlockSource {
     const values = new Map(blocks.map(({ key, value }) => [partOf(key), value]));
     const shared = new Set<number>();
     for (const { key, value } of extents) {
-      cache.reserve(extentBlocks, codec.blockSize);
+      cache.reserve(extentBlocks);
       const start = (partOf(key) - EXTENT_KEYS) * extentBlocks;
       const parts = codec.splitExtent(value);
       const isUnused = (i: number): boolean => values.has(start + i) || file.pages.has(start + i);
@@ -78,15 +83,50 @@ export class StoredBlocks implements BlockSource {
         if (shares) shared.add(start + i);
       }
     }
+    const add = (index: number): DiskError | undefined =>
+      this.#add(file, index, values.get(index), shared.has(index) ? 'shared' : 'own');
     // The page asked for comes last, so that even a cache smaller than this read keeps it.
     for (let index = end - 1; index >= first; index--) {
-      if (index !== wanted) this.#add(file, index, values.get(index), shared.has(index));
+      if (index !== wanted) add(index);
     }
-    const error = this.#add(file, wanted, values.get(wanted), shared.has(wanted));
+    const error = add(wanted);
     if (error === undefined) return;
     // No checkpoint can move the journal's newer bytes of this block.
     if (file.unread?.has(wanted) === true) this.#parts.damage.report(error.message);
     throw error;
+  }
+
+  readNow(file: FileInode, first: number, end: number): void {
+    const { store, codec } = this.#parts;
+    const { extentBlocks, stride } = codec;
+    // Adding pages evicts others, which the store has as they were.
+    for (let index = first; index < end;) {
+      const own = file.pages.has(index) ? null : this.#borrowBlock(file, index);
+      if (own === undefined) return;
+      if (own !== null || file.pages.has(index) || index >= file.extentEnd) {
+        if (this.#add(file, index++, own ?? undefined, 'borrowed') !== undefined) return;
+        continue;
+      }
+      // The blocks that follow in the extent are read with it, up to one that is replaced.
+      const start = index - (index % extentBlocks);
+      const most = Math.min(end, start + extentBlocks, file.extentEnd);
+      let runEnd = index + 1;
+      while (runEnd < most && !file.pages.has(runEnd) && this.#borrowBlock(file, runEnd) === null) {
+        runEnd++;
+      }
+      const key = [file.ino, EXTENT_KEYS + start / extentBlocks] as const;
+      const run = store.borrow?.(
+        'blocks',
+        key,
+        (index - start) * stride,
+        (runEnd - start) * stride,
+      );
+      if (run === undefined) return;
+      const values = run === null ? [] : codec.splitExtent(run);
+      for (let i = 0; index < runEnd; i++) {
+        if (this.#add(file, index++, values[i], 'borrowed') !== undefined) return;
+      }
+    }
   }
 
   async readFiles(files: readonly FileInode[]): Promise<void> {
@@ -101,7 +141,7 @@ export class StoredBlocks implements BlockSource {
       if (file.truncations !== truncations || file.extentEnd !== 0) continue;
       const values = new Map(records.get(file.ino)?.map(({ key, value }) => [partOf(key), value]));
       for (let index = storedBlocks - 1; index >= 0; index--) {
-        this.#add(file, index, values.get(index), false);
+        this.#add(file, index, values.get(index), 'own');
       }
     }
   }
@@ -121,20 +161,31 @@ export class StoredBlocks implements BlockSource {
     return indexes.filter((index) => index < storedBlocks);
   }
 
-  /** Makes the page of a block's value, unless it is in memory, which is newer. Returns its damage. */
+  /** A block's own record. One that is too long is not cut to a valid length. */
+  #borrowBlock({ ino }: FileInode, index: number): Uint8Array | null | undefined {
+    const { store, codec } = this.#parts;
+    return store.borrow?.('blocks', [ino, index], 0, codec.stride + 1);
+  }
+
+  /**
+   * Makes the page of a block's value, unless it is in memory, which is newer. Returns its damage.
+   *
+   * @param buffer - whose the value's buffer is: the page's, all pages' of an extent, or the store's
+   */
   #add(
     file: FileInode,
     index: number,
     value: Uint8Array | undefined,
-    isShared: boolean,
+    buffer: 'own' | 'shared' | 'borrowed',
   ): DiskError | undefined {
     if (file.pages.has(index) || (index === 0 && file.packed)) return undefined;
     const { codec, cache } = this.#parts;
     const data = value && decoded(() => codec.decodeBlock(file.ino, index, value));
     if (data instanceof DiskError) return data;
     const patches = file.unread?.get(index)?.patches;
-    if (patches === undefined) cache.add(file, index, data ?? noBytes).isShared = isShared;
-    else cache.add(file, index, applyPatches(data ?? noBytes, patches));
+    if (patches !== undefined) cache.add(file, index, applyPatches(data ?? noBytes, patches));
+    else if (buffer === 'borrowed') cache.addCopy(file, index, data ?? noBytes);
+    else cache.add(file, index, data ?? noBytes).isShared = buffer === 'shared';
     return undefined;
   }
 }

@@ -12,15 +12,31 @@ import {
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
 
+const ZEROS_SIZE = 64 << 10;
+const zeros = new Uint8Array(ZEROS_SIZE);
+
 /** Reads `length` bytes, or fewer at the end of the file. */
 export function readAt(fd: number, offset: number, length: number): Uint8Array {
-  const bytes = new Uint8Array(length);
-  for (let done = 0; done < length;) {
-    const count = readSync(fd, bytes, done, length - done, offset + done);
-    if (count === 0) return bytes.slice(0, done);
+  const bytes = readInto(fd, offset, new Uint8Array(length));
+  return bytes.length === length ? bytes : bytes.slice();
+}
+
+/** Fills a buffer, and returns the part of it that the file had bytes for. */
+export function readInto(fd: number, offset: number, bytes: Uint8Array): Uint8Array {
+  for (let done = 0; done < bytes.length;) {
+    const count = readSync(fd, bytes, done, bytes.length - done, offset + done);
+    if (count === 0) return bytes.subarray(0, done);
     done += count;
   }
   return bytes;
+}
+
+/** Writes `length` zeros. */
+export function writeZeros(fd: number, offset: number, length: number): void {
+  const pieces = Array.from({ length: Math.ceil(length / ZEROS_SIZE) }, (_, i) =>
+    zeros.subarray(0, length - i * ZEROS_SIZE),
+  );
+  writeAt(fd, offset, pieces);
 }
 
 /** Writes all pieces, one behind the other. */

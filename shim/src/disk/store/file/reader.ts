@@ -8,12 +8,11 @@ import {
   frameSize,
   HEADER_SIZE,
   newestSlot,
-  type Entry,
   type Frame,
   type Position,
   type Slot,
 } from './format.ts';
-import { readAt } from './io.ts';
+import { readAt, readInto } from './io.ts';
 import { RecordIndex } from './record-index.ts';
 import type { Records, TableRecord } from './records.ts';
 
@@ -23,9 +22,15 @@ const WINDOW_SIZE = 32 << 10;
 /** The most bytes that are held in memory to verify a frame's values. */
 const VERIFY_SIZE = 1 << 20;
 
+/** The longest value that is read into a buffer that is kept. All extents fit. */
+const MAX_BORROWED_SIZE = 2 << 20;
+
+/** Each commit and read checks the slots, and needs a buffer only until they are decoded. */
+const header = new Uint8Array(HEADER_SIZE);
+
 /** The slot that counts in an open file, or undefined if it has none. */
 export function readSlot(fd: number): Slot | undefined {
-  return newestSlot(readAt(fd, 0, HEADER_SIZE));
+  return newestSlot(readInto(fd, 0, header));
 }
 
 /**
@@ -42,6 +47,7 @@ export class FileReader implements Records {
   protected lastFrameOffset = 0;
   /** Changes in the frames from the newest index frame on. Opening the file replays them. */
   protected replayed = 0;
+  #buffer = new Uint8Array(0);
 
   /** Takes over the descriptor, unless it throws. */
   constructor(fd: number) {
@@ -55,7 +61,10 @@ export class FileReader implements Records {
 
   read(table: Table, range: KeyRange | undefined): StoreRecord[] {
     return this.#unlessRelocated(() =>
-      this.index.range(table, range).map((entry) => ({ key: entry.key, value: this.value(entry) })),
+      this.index.range(table, range).map(({ key, offset, length }) => ({
+        key,
+        value: this.#fill(new Uint8Array(length), offset),
+      })),
     );
   }
 
@@ -63,21 +72,30 @@ export class FileReader implements Records {
     return this.index.range(table, range).map(({ key }) => key);
   }
 
-  *unchanged(): Iterator<TableRecord, undefined> {
-    for (const entry of this.index.all()) {
-      const { table, key } = entry;
-      if (this.index.get(table, key) === entry) yield { table, key, value: this.value(entry) };
-    }
+  borrow(table: Table, key: Key, from: number, to: number): Uint8Array | null {
+    const entry = this.index.get(table, key);
+    if (entry === undefined) return null;
+    const length = Math.max(0, Math.min(to, entry.length) - from);
+    return this.#unlessRelocated(() => this.borrowAt(entry.offset + from, length));
   }
 
-  value({ offset, length }: Entry): Uint8Array {
-    const value = readAt(this.fd, offset, length);
-    if (value.length !== length) throw corrupt();
-    return value;
+  *unchanged(): Iterator<TableRecord, undefined> {
+    for (const entry of this.index.all()) {
+      const { table, key, offset, length } = entry;
+      if (this.index.get(table, key) !== entry) continue;
+      yield { table, key, value: this.borrowAt(offset, length) };
+    }
   }
 
   close(): void {
     closeSync(this.fd);
+  }
+
+  /** Bytes of the file, in a buffer that the next call uses again. */
+  protected borrowAt(offset: number, length: number): Uint8Array {
+    if (length > MAX_BORROWED_SIZE) return this.#fill(new Uint8Array(length), offset);
+    if (length > this.#buffer.length) this.#buffer = new Uint8Array(2 * length);
+    return this.#fill(this.#buffer.subarray(0, length), offset);
   }
 
   /** Applies the frames behind the tail, up to the first one that is not intact. */
@@ -109,6 +127,11 @@ export class FileReader implements Records {
     this.replayed += changes.length + 1;
     this.lastFrameOffset = this.tail.offset;
     this.tail = end;
+  }
+
+  #fill(bytes: Uint8Array, offset: number): Uint8Array {
+    if (readInto(this.fd, offset, bytes) !== bytes) throw corrupt();
+    return bytes;
   }
 
   #unlessRelocated<T>(read: () => T): T {

@@ -9,7 +9,12 @@ export interface TableRecord extends StoreRecord {
 export interface Records {
   read(table: Table, range: KeyRange | undefined): StoreRecord[];
   keys(table: Table, range: KeyRange): Key[];
-  /** Each record that exists at the first step, unless it is changed before it is reached. */
+  /** As a store's `borrow`, but it throws if it fails. */
+  borrow?(table: Table, key: Key, from: number, to: number): Uint8Array | null;
+  /**
+   * Each record that exists at the first step, unless it is changed before it is reached. A value is valid
+   * until the next step or read.
+   */
   unchanged(): Iterator<TableRecord, undefined>;
   close(): void;
 }

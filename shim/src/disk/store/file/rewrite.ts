@@ -15,8 +15,8 @@ import { replaceFile, writeAt } from './io.ts';
 import { RecordIndex } from './record-index.ts';
 import type { TableRecord } from './records.ts';
 
-/** Bytes that are collected for one write. */
-const BATCH_BYTES = 1 << 20;
+/** Small values are collected for one write of up to this many bytes. */
+const BATCH_BYTES = 256 << 10;
 
 /** Bytes after which the new file is synced, so that the last sync is short. */
 const SYNC_BYTES = 16 << 20;
@@ -36,7 +36,7 @@ export class Rewrite {
   readonly #source: Iterator<TableRecord, undefined>;
   readonly #index = new RecordIndex();
   #fd: number | undefined;
-  #batch: Uint8Array[] = [];
+  readonly #batch = new Uint8Array(BATCH_BYTES);
   /** The ends of what is synced, what is written, and the batch. */
   #synced = HEADER_SIZE;
   #written = HEADER_SIZE;
@@ -75,8 +75,6 @@ export class Rewrite {
       if (operation.kind === 'delete') this.#index.apply(operation);
       else this.#put(operation);
     }
-    // The caller may change its buffers.
-    this.#flush();
     return this.#end - start;
   }
 
@@ -114,15 +112,19 @@ export class Rewrite {
 
   #put({ table, key, value }: TableRecord): void {
     this.#index.apply({ table, key, offset: this.#end, length: value.length });
-    this.#batch.push(value);
-    this.#end += value.length;
-    if (this.#end - this.#written >= BATCH_BYTES) this.#flush();
+    const at = this.#end - this.#written;
+    if (at + value.length > BATCH_BYTES) {
+      this.#flush(value);
+    } else {
+      this.#batch.set(value, at);
+      this.#end += value.length;
+    }
   }
 
-  #flush(): void {
-    writeAt(this.#file, this.#written, this.#batch);
-    this.#batch = [];
-    this.#written = this.#end;
+  /** Writes the batch, and a value behind it. */
+  #flush(value: Uint8Array = new Uint8Array(0)): void {
+    writeAt(this.#file, this.#written, [this.#batch.subarray(0, this.#end - this.#written), value]);
+    this.#written = this.#end += value.length;
     if (this.#written - this.#synced < SYNC_BYTES) return;
     fdatasyncSync(this.#file);
     this.#synced = this.#written;

@@ -89,6 +89,8 @@ for (const seed of seeds(3)) {
       const wanted = range();
       await agree((store) => store.read(table, wanted));
       await agree((store) => store.keys(table, wanted));
+      const part = [table, key(), random.pick([0, 1, 4000]), random.pick([4500, 9000])] as const;
+      assert.deepEqual(file.borrow(...part), memory.borrow?.(...part));
       if (step % 100 !== 99) continue;
       await file.close();
       await file.open();

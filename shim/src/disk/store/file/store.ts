@@ -89,6 +89,15 @@ abstract class FileTables {
     return this.#reading((records) => records.keys(table, range));
   }
 
+  borrow(table: Table, key: Key, from: number, to: number): Uint8Array | null | undefined {
+    try {
+      return this.records?.borrow?.(table, key, from, to);
+    } catch {
+      // The caller repeats it with `read`, which reports the failure.
+      return undefined;
+    }
+  }
+
   /** Undefined while the store is closed. */
   protected abstract get records(): Records | undefined;
 

@@ -16,7 +16,7 @@ import {
   type Position,
   type Slot,
 } from './format.ts';
-import { isNoSpace, readAt, writeAt } from './io.ts';
+import { isNoSpace, readAt, writeAt, writeZeros } from './io.ts';
 import { FileReader, readSlot } from './reader.ts';
 import { planRelocation } from './relocate.ts';
 
@@ -150,7 +150,7 @@ export class FileWriter extends FileReader {
     this.#switchToIndex(reserve);
     for (const [round, moves] of rounds.entries()) {
       for (const { from, to } of moves) {
-        writeAt(this.fd, to.offset, [this.value(from)]);
+        writeAt(this.fd, to.offset, [this.borrowAt(from.offset, from.length)]);
         this.index.apply(to);
       }
       this.#switchToIndex(reserve + (round % 2 === 0 ? frameBytes : 0));
@@ -181,7 +181,7 @@ export class FileWriter extends FileReader {
 
   #tryReserve(removalShare: number): boolean {
     const [size, needed] = [this.#size, this.tail.offset + this.#reserve(removalShare)];
-    if (needed <= size || fits(() => this.#grow(size, needed))) return true;
+    if (needed <= size || fits(() => this.#grow(size, needed, GROWTH_BYTES))) return true;
     this.#resize(size);
     return false;
   }
@@ -191,7 +191,9 @@ export class FileWriter extends FileReader {
     const end = pieces.reduce((sum, { length }) => sum + length, offset);
     const [size, wasSynced] = [this.#size, this.#isSynced];
     try {
-      if (end + reserve > size) this.#grow(Math.max(end, size), end + reserve);
+      // Zeros ahead of large frames would only be written twice.
+      const extra = end - offset < GROWTH_BYTES ? GROWTH_BYTES : 0;
+      if (end + reserve > size) this.#grow(Math.max(end, size), end + reserve, extra);
       writeAt(this.fd, offset, pieces);
       this.#isSynced = false;
     } catch (error) {
@@ -214,12 +216,12 @@ export class FileWriter extends FileReader {
     }
   }
 
-  /** Allocates the bytes from `from` to `to`, and some more if there is space. */
-  #grow(from: number, to: number): void {
-    writeAt(this.fd, from, [new Uint8Array(to - from)]);
+  /** Allocates the bytes from `from` to `to`, and `extra` more if there is space. */
+  #grow(from: number, to: number, extra: number): void {
+    writeZeros(this.fd, from, to - from);
     this.#isSpaceLow = this.#freeBytes() < LOW_SPACE_BYTES;
-    if (fits(() => writeAt(this.fd, to, [new Uint8Array(GROWTH_BYTES)]))) {
-      this.#size = to + GROWTH_BYTES;
+    if (fits(() => writeZeros(this.fd, to, extra))) {
+      this.#size = to + extra;
     } else {
       this.#resize(to);
     }
