@@ -14,18 +14,16 @@ namespace {
 
 class HintWriter : ModuleReader {
  public:
-  HintWriter(std::string_view module, std::uint64_t preempt)
-      : ModuleReader(module), preempt_(preempt) {}
+  HintWriter(std::string_view module, const RarePaths& rare) : ModuleReader(module), rare_(rare) {}
 
   std::optional<std::string> Run() {
     if (!ReadModule()) return std::nullopt;
-    bool has_added = false;
     for (const GuardedCall& call : guarded_) {
       if (!rare_functions_.contains(call.callee)) continue;
       hints_[call.function][call.offset] = kNotTaken;
-      has_added = true;
+      has_added_ = true;
     }
-    if (!has_added) return std::nullopt;
+    if (!has_added_) return std::nullopt;
     std::string module(module_.substr(0, replaced_begin_));
     AppendBytes(module, {kCustom});
     AppendText(module, Contents());
@@ -73,10 +71,21 @@ class HintWriter : ModuleReader {
 
   void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
     const std::size_t guard = std::exchange(last_if_, opcode == kIf ? place : 0);
+    if (opcode == kI32Constant && guard != 0) return ReadGuardedConstant(guard);
     if (opcode != kCall) return Operands(opcode);
     const std::uint64_t callee = Number();
-    if (callee == preempt_) rare_functions_.insert(function_);
+    if (callee == rare_.preempt) rare_functions_.insert(function_);
     if (guard != 0) guarded_.push_back({function_, guard - body_, callee});
+  }
+
+  void ReadGuardedConstant(std::size_t guard) {
+    Number();
+    const std::size_t next = position_;
+    if (Byte() == kGlobalSet && Number() == rare_.reentering) {
+      hints_[function_][guard - body_] = kNotTaken;
+      has_added_ = true;
+    }
+    position_ = next;
   }
 
   std::string Contents() const {
@@ -94,7 +103,8 @@ class HintWriter : ModuleReader {
     return contents;
   }
 
-  const std::uint64_t preempt_;
+  const RarePaths rare_;
+  bool has_added_ = false;
   // The earlier hints, or else the empty range in front of the code.
   std::size_t replaced_begin_ = 0;
   std::size_t replaced_end_ = 0;
@@ -107,8 +117,8 @@ class HintWriter : ModuleReader {
 
 }  // namespace
 
-std::optional<std::string> WithPreemptionHints(std::string_view module, std::uint64_t preempt) {
-  return HintWriter(module, preempt).Run();
+std::optional<std::string> WithBranchHints(std::string_view module, const RarePaths& rare) {
+  return HintWriter(module, rare).Run();
 }
 
 }  // namespace backtab

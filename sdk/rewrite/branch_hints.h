@@ -1,5 +1,6 @@
-// Tells the engine that preemption points are rarely taken. Without the hint, V8 keeps fewer values
-// in registers in each loop that has one, which costs an interpreter about a tenth of its speed.
+// Tells the engine that preemption points and re-entries are rare. Without the hint, V8 keeps fewer
+// values in registers in each loop that has one, which costs an interpreter about a tenth of its
+// speed.
 
 #ifndef BACKTAB_SDK_REWRITE_BRANCH_HINTS_H_
 #define BACKTAB_SDK_REWRITE_BRANCH_HINTS_H_
@@ -11,10 +12,16 @@
 
 namespace backtab {
 
-// Adds a hint to each `if` that begins with a call of a function that calls `preempt` (loops.h),
-// and keeps other hints. Hints refer to offsets, so no later pass may move code. Returns nothing
-// for a module that has no such `if` or is not understood.
-std::optional<std::string> WithPreemptionHints(std::string_view module, std::uint64_t preempt);
+struct RarePaths {
+  // An `if` is rare if it begins with a call of a function that calls this one (loops.h),
+  std::optional<std::uint64_t> preempt;
+  // or by setting this global to a constant (reentry.h).
+  std::optional<std::uint64_t> reentering = std::nullopt;
+};
+
+// Adds a hint to each rare `if`, and keeps other hints. Hints refer to offsets, so no later pass
+// may move code. Returns nothing for a module that has no such `if` or is not understood.
+std::optional<std::string> WithBranchHints(std::string_view module, const RarePaths& rare);
 
 }  // namespace backtab
 

@@ -26,11 +26,20 @@ std::string WithHints(const Bytes& hints) {
 }
 
 TEST(BranchHints, MarkOnlyPreemptionPoints) {
-  EXPECT_EQ(WithPreemptionHints(WithHints({}), 0), WithHints({1, 1, 1, 3, 1, 0}));
+  EXPECT_EQ(WithBranchHints(WithHints({}), {0}), WithHints({1, 1, 1, 3, 1, 0}));
+}
+
+TEST(BranchHints, MarkTheBranchesThatSetTheFlagOfReentry) {
+  std::string module = EmptyModule();
+  AppendSection(module, 1, {1, 0x60, 0, 0});
+  AppendSection(module, 3, {1, 0});
+  AppendSection(module, 10, Bodies({{0, 0x41, 0, 0x04, 0x40, 0x41, 1, 0x24, 5, 0x0b, 0x0b}}));
+  EXPECT_TRUE(WithBranchHints(module, {std::nullopt, 5}));
+  EXPECT_FALSE(WithBranchHints(module, {std::nullopt, 4}));
 }
 
 TEST(BranchHints, AreMergedInOrder) {
-  EXPECT_EQ(WithPreemptionHints(WithHints({1, 1, 1, 10, 1, 1}), 0),
+  EXPECT_EQ(WithBranchHints(WithHints({1, 1, 1, 10, 1, 1}), {0}),
             WithHints({1, 1, 2, 3, 1, 0, 10, 1, 1}));
 }
 

@@ -111,6 +111,10 @@ class FunctionCodeReader : ModuleReader {
     const std::uint32_t tested = flattens && opcode == kIf ? LocalForOperand(stack_.size() - 1) : 0;
     Pop(condition);
     open_.push_back({.label = label, .origin = place_, .height = stack_.size()});
+    if (place_ == context_.resumed_loop) {
+      code_.resumed_loop = label;
+      MarkOpenBlocks();
+    }
     if (flattens) return Flatten(open_.back(), tested);
     Add(opcode, label);
   }
@@ -379,7 +383,7 @@ FunctionCode ReadFunctionCode(const CodeContext& context, std::uint64_t function
                               std::size_t end) {
   const Signature& signature = context.types.at(context.function_types.at(function));
   const std::vector<std::uint64_t> none;
-  if (context.calls.functions.at(function) == UnwindRole::kUnwinds) {
+  if (context.resumed_loop || context.calls.functions.at(function) == UnwindRole::kUnwinds) {
     FunctionCodeReader first(context, true, none);
     FunctionCode code = first.Run(signature, begin, end);
     if (first.is_supported() && first.not_flattened().empty()) return code;

@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -52,6 +53,8 @@ struct FunctionCode {
   std::vector<Instruction> instructions;
   std::vector<Label> labels;  // the first is that of the function
   std::string bytes;
+  // The label of CodeContext::resumed_loop, unless that is unreachable.
+  std::optional<std::uint32_t> resumed_loop;
 };
 
 // What reading a function needs to know of its module.
@@ -66,6 +69,8 @@ struct CodeContext {
   bool keeps_frames;
   // Whether the operands that wait below a call are in their locals during the call already.
   bool spills_before_calls = false;
+  // The offset of a `loop` that counts as a resume point, for itself and the blocks around it.
+  std::optional<std::size_t> resumed_loop = std::nullopt;
 };
 
 // Reads the body from `begin` to `end`, which ModuleReader has understood. A function with

@@ -70,7 +70,9 @@ class LoopPreempter : LoopFinder {
       return;
     }
     if (loop.polling_branch && points_.poll && !polls) PollAt(*loop.polling_branch);
-    if (is_hot && !polls) {
+    if (loop.is_interpreter && !polls) {
+      CountThroughoutCall(loop);
+    } else if (is_hot && !polls) {
       CountInLocal(loop);
     } else {
       // With the header, because an inner loop's edit can begin right behind it.
@@ -92,9 +94,9 @@ class LoopPreempter : LoopFinder {
   // A local can stay in a register. It starts again with each run of the loop, and many short runs
   // are counted by the loop that makes them.
   void CountInLocal(const Loop& loop) {
-    // Innermost loops share the first one. An interpreter's is live during its inner loops.
-    new_locals_ = std::max<std::uint64_t>(new_locals_, 1) + (loop.has_inner_loop ? 1 : 0);
-    const std::uint64_t local = first_new_local_ + (loop.has_inner_loop ? new_locals_ - 1 : 0);
+    // Innermost loops share the first one.
+    new_locals_ = std::max<std::uint64_t>(new_locals_, 1);
+    const std::uint64_t local = first_new_local_;
     std::string reset;
     AppendConstant(reset, kIterationsPerCheck);
     AppendInstruction(reset, kLocalSet, local);
@@ -106,6 +108,17 @@ class LoopPreempter : LoopFinder {
     AppendBytes(code, {kI32IsZero, kIf, kNoResult});
     AppendInstruction(code, kCall, expired_);
     Splice(loop.begin, loop.body, code + reset + static_cast<char>(kEnd));
+  }
+
+  // An interpreter may leave its loop for an outer one all the time, so its counter is never reset.
+  // reentry.h depends on that.
+  void CountThroughoutCall(const Loop& loop) {
+    new_locals_ = std::max<std::uint64_t>(new_locals_, 1) + 1;
+    std::string code(module_.substr(loop.begin, loop.body - loop.begin));
+    code += CountingCondition(first_new_local_ + new_locals_ - 1);
+    AppendBytes(code, {kIf, kNoResult});
+    AppendInstruction(code, kCall, expired_);
+    Splice(loop.begin, loop.body, code + static_cast<char>(kEnd));
   }
 
   std::string Count(std::int32_t weight) const {
@@ -216,6 +229,17 @@ std::optional<std::string> WithPreemptedLoops(std::string_view module,
   LoopPreempter preempter(module, points, all_loops, may_move_code);
   std::optional<std::string> preempted = preempter.Run();
   return preempter.lacks_room() ? LoopPreempter(module, points, all_loops, true).Run() : preempted;
+}
+
+std::string CountingCondition(std::uint64_t local) {
+  // The sum wraps around to zero.
+  constexpr auto kStep = static_cast<std::int32_t>((std::int64_t{1} << 32) / kIterationsPerCheck);
+  std::string code;
+  AppendInstruction(code, kLocalGet, local);
+  AppendConstant(code, kStep);
+  AppendBytes(code, {kI32Add});
+  AppendInstruction(code, kLocalTee, local);
+  return code + static_cast<char>(kI32IsZero);
 }
 
 }  // namespace backtab

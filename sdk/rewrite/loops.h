@@ -6,6 +6,7 @@
 #ifndef BACKTAB_SDK_REWRITE_LOOPS_H_
 #define BACKTAB_SDK_REWRITE_LOOPS_H_
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -23,6 +24,10 @@ namespace backtab {
 std::optional<std::string> WithPreemptedLoops(std::string_view module,
                                               const PreemptionPoints& points, bool all_loops,
                                               bool may_move_code = false);
+
+// Returns code that counts in an i32 local, and pushes whether that has run out. The local needs no
+// first value, and none after it has run out.
+std::string CountingCondition(std::uint64_t local);
 
 }  // namespace backtab
 

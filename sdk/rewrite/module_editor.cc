@@ -214,6 +214,13 @@ std::uint64_t ModuleEditor::AddGlobal(std::int32_t value) {
   return globals_.size() + additions_[kGlobals].count - 1;
 }
 
+std::uint64_t ModuleEditor::AddGlobalOfType(char type) {
+  std::string global = {type, 1};
+  AppendZero(global, type);
+  AddElement(kGlobals, global + char{kEnd});
+  return globals_.size() + additions_[kGlobals].count - 1;
+}
+
 void ModuleEditor::AppendBlockType(std::string& code, const Signature& signature) {
   if (!signature.parameters.empty() || signature.results.size() > 1) {
     AppendSignedNumber(code, static_cast<std::int64_t>(AddType(signature)));

@@ -87,6 +87,8 @@ class ModuleEditor : protected ModuleReader {
   std::uint64_t AddCopy(std::uint64_t original, std::string_view body,
                         std::vector<CodeOrigin> origins);
   std::uint64_t AddGlobal(std::int32_t value);
+  // Adds a mutable global of a number type, which starts at zero.
+  std::uint64_t AddGlobalOfType(char type);
   // Returns the index of an equal type if there is one.
   std::uint64_t AddType(const Signature& signature);
   // Does nothing if the name is exported already.

@@ -90,6 +90,15 @@ inline std::size_t SizeOf(char type) {
   return type == kI32 || type == kF32 ? 4 : 8;
 }
 
+// Appends code that pushes the zero or null of a type.
+inline void AppendZero(std::string& code, char type) {
+  constexpr std::uint8_t kSplat = 15;
+  if (type == kV128) return AppendBytes(code, {kI32Constant, 0, kVectorPrefix, kSplat});
+  if (type < kV128) return AppendBytes(code, {kNullReference, static_cast<std::uint8_t>(type)});
+  code += static_cast<char>(kI32Constant + (kI32 - type));
+  code.append(type >= kI64 ? 1 : SizeOf(type), 0);
+}
+
 }  // namespace backtab
 
 #endif  // BACKTAB_SDK_REWRITE_MODULE_WRITER_H_

@@ -16,6 +16,7 @@
 #include "mismatched_calls.h"
 #include "preemption.h"
 #include "recursion.h"
+#include "reentry.h"
 #include "short_names.h"
 #include "symbols.h"
 #include "threads.h"
@@ -44,6 +45,18 @@ AccessPoints ChooseAccessPoints(std::uint64_t point, const Symbols& symbols,
     }
   }
   return points;
+}
+
+// The functions that do not come from the C and C++ libraries.
+std::set<std::uint64_t> OwnFunctions(const Symbols& symbols,
+                                     const std::vector<std::string>& libraries) {
+  std::set<std::uint64_t> functions;
+  for (const auto& [function, origin] : symbols.functions()) {
+    const std::string_view file = origin.file;
+    const auto has_file = [file](const std::string& library) { return file.starts_with(library); };
+    if (std::ranges::none_of(libraries, has_file)) functions.insert(function);
+  }
+  return functions;
 }
 
 }  // namespace
@@ -126,17 +139,14 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   }
   apply(WithoutAtomics(module, at_atomics));
 
+  const std::set<std::uint64_t> own = OwnFunctions(symbols, options.libraries);
+  // One process must be able to kill another, and the rewrite for fork moves code anyway.
+  const bool may_move_code = IsLinkedWithStubs(link_map) || has_access_points;
   if (options.switches.loops != PreemptedLoops::kNone) {
     // Loops in the C and C++ libraries end by themselves.
-    std::erase_if(interruptible, [&](std::uint64_t function) {
-      return std::ranges::any_of(options.libraries, [&](const std::string& library) {
-        return symbols.functions().at(function).file.starts_with(library);
-      });
-    });
-    // One process must be able to kill another, and the rewrite for fork moves code anyway.
+    std::erase_if(interruptible, [&](std::uint64_t function) { return !own.contains(function); });
     apply(WithPreemptedLoops(module, {preempt_now, std::move(interruptible), poll},
-                             options.switches.loops == PreemptedLoops::kAll,
-                             IsLinkedWithStubs(link_map) || has_access_points));
+                             options.switches.loops == PreemptedLoops::kAll, may_move_code));
   }
   RecursionOptions recursion = {.cast_dispatcher = {},
                                 .has_large_frames = options.switches.recursion_frames};
@@ -156,6 +166,15 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
         "recursion, preemption points or calls of cast function pointers; remove the -m or -Wl, "
         "option that causes them";
   }
+  // The passes above look for prologues, which this one hides. --plain-exit is for old hosts, which
+  // also lack tail calls.
+  RarePaths rare = {preempt_now};
+  if (link_map.find("/plain_exit.o") == std::string_view::npos) {
+    if (std::optional<Reentry> reentry = WithReentry(module, {own, preempt_now, may_move_code})) {
+      module = std::move(reentry->module);
+      rare.reentering = reentry->flag;
+    }
+  }
   // This comes last, because the functions that the other passes add are on the stack, too.
   if (symbols.FindFunction("__with_continuation") && !apply(WithContinuations(module, symbols))) {
     problem =
@@ -164,7 +183,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
     return std::nullopt;
   }
   apply(WithShortNames(module));
-  if (preempt_now) apply(WithPreemptionHints(module, *preempt_now));
+  if (rare.preempt || rare.reentering) apply(WithBranchHints(module, rare));
   return module;
 }
 

@@ -87,7 +87,7 @@ class ResumableWriter : CodeWriter {
     }
     if (scope.label != 0) BeginOriginal(scope.label);
     for (const std::uint32_t local : scope.cleared) {
-      UnwindHelpers::AppendZero(out_, code_.locals[local]);
+      AppendZero(out_, code_.locals[local]);
       AppendInstruction(out_, kLocalSet, local);
     }
     if (rewinds_) WriteRewinding(scope);

@@ -16,14 +16,6 @@ constexpr std::int32_t kErrorNoMemory = 12;
 
 std::size_t UnwindHelpers::MostValues(char type) { return type == kExceptionReference ? 1 : 16; }
 
-void UnwindHelpers::AppendZero(std::string& code, char type) {
-  constexpr std::uint8_t kSplat = 15;
-  if (type == kV128) return AppendBytes(code, {kI32Constant, 0, kVectorPrefix, kSplat});
-  if (type < kV128) return AppendBytes(code, {kNullReference, static_cast<std::uint8_t>(type)});
-  code += static_cast<char>(kI32Constant + (kI32 - type));
-  code.append(type >= kI64 ? 1 : SizeOf(type), 0);
-}
-
 void UnwindHelpers::AddGlobals() {
   cursor_ = AddGlobal(0);
   limit_ = AddGlobal(0);

@@ -44,8 +44,6 @@ class UnwindHelpers : public ModuleEditor {
   // Makes Resume start this version of a function instead.
   void ResumeInCopy(std::uint64_t function, std::string body, std::vector<CodeOrigin> origins);
 
-  static void AppendZero(std::string& code, char type);
-
  protected:
   explicit UnwindHelpers(std::string_view module) : ModuleEditor(module) {}
 
