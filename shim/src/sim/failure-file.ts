@@ -47,6 +47,8 @@ const readNode = object({
   program: digest,
   workload: boolean,
   waitFor: list(string),
+  after: optional(list(string)),
+  readyOutput: optional(string),
   unpack: optional(dictionary(digest), {}),
   files: dictionary(digest),
   mounts: list(
@@ -132,6 +134,8 @@ export async function writeFailureFile(
       ...Object.fromEntries(Object.entries(description).filter(([key]) => key in sharedFields)),
       ...{ workload: each.isWorkload, unpack, files, mounts },
       waitFor: each.waitFor.map(({ host, port }) => `${host}:${port}`),
+      ...(each.after.length > 0 && { after: each.after }),
+      readyOutput: each.readyOutput,
     });
   }
   const document = {

@@ -54,8 +54,10 @@ interface Current {
 export class ProgramNode extends Machine {
   /** Whether its program has exited for good. */
   hasExited = false;
-  /** The entry of `waitFor` that keeps it from starting. */
-  awaitedPort: string | undefined;
+  /** What keeps it from starting, in words. */
+  obstacle: string | undefined;
+  readonly #exit = Promise.withResolvers<undefined>();
+  readonly #announcement = Promise.withResolvers<undefined>();
   readonly #setup: NodeSetup;
   readonly #disks = new Map<string, SimDisk>();
   readonly #crashPoints = new Map<string, readonly [FaultPoint, FaultPoint]>();
@@ -93,7 +95,7 @@ export class ProgramNode extends Machine {
     return this.#current?.state === 'running';
   }
 
-  /** Starts the program for the first time, once the ports that it waits for listen. */
+  /** Starts the program for the first time, once the nodes that it waits for are ready. */
   async boot(): Promise<void> {
     for (const mount of this.#setup.mounts) {
       if (!('image' in mount) || !mount.isPersistent) continue;
@@ -103,11 +105,25 @@ export class ProgramNode extends Machine {
     const { network } = this.run.setup;
     const domain = this.#setup.description.domain ?? `${network}.internal`;
     const { clock, network: net } = this.run;
-    for (const endpoint of this.#setup.waitFor) {
-      this.awaitedPort = `${endpoint.host}:${endpoint.port}`;
-      await waitForListener(network, { ...endpoint, domain, clock, locks: net.directory.holder() });
+    const { waitFor, after, readyOutput } = this.#setup;
+    if (readyOutput !== undefined) {
+      this.run.lines.listen((line, node) => {
+        if (node === this.name && line.includes(readyOutput)) this.#announcement.resolve(undefined);
+      });
     }
-    this.awaitedPort = undefined;
+    for (const node of this.run.nodes.filter(({ name }) => after.includes(name))) {
+      this.obstacle = `${node.name} has not exited`;
+      await node.#exit.promise;
+    }
+    for (const endpoint of waitFor) {
+      this.obstacle = `nothing listens on ${endpoint.host}:${endpoint.port}`;
+      await waitForListener(network, { ...endpoint, domain, clock, locks: net.directory.holder() });
+      const server = this.run.nodes.find(({ name }) => name === endpoint.host);
+      if (server === undefined || server.#setup.readyOutput === undefined) continue;
+      this.obstacle = `${server.name} is not ready`;
+      await server.#announcement.promise;
+    }
+    this.obstacle = undefined;
     // Among themselves, servers and workloads start in any order.
     clock.after((this.isWorkload ? WORKLOAD_DELAY_MS : 0) + this.random('boot').fraction(), start);
   }
@@ -308,6 +324,7 @@ export class ProgramNode extends Machine {
     this.record('exit', status === undefined ? 'trap' : `status ${status}`);
     if (status === 0) {
       this.hasExited = true;
+      this.#exit.resolve(undefined);
       this.run.nodeExited();
       return;
     }

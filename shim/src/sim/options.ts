@@ -48,6 +48,10 @@ export interface SimNodeOptions extends Partial<SpawnFields> {
   readonly workload?: boolean;
   /** Ports that must listen before its first start, each as `HOST:PORT`. */
   readonly waitFor?: readonly string[];
+  /** The names of nodes that must have exited before its first start. */
+  readonly after?: readonly string[];
+  /** A text that it prints when it is ready. Nodes that wait for one of its ports also wait for that. */
+  readonly readyOutput?: string;
 }
 
 /** What to simulate. */
@@ -91,7 +95,7 @@ const outsideOptions = {
   publish: 'lets outside clients reach it; run those as workloads',
 };
 
-const ownOptions = ['program', 'unpack', 'files', 'workload', 'waitFor'];
+const ownOptions = ['program', 'unpack', 'files', 'workload', 'waitFor', 'after', 'readyOutput'];
 
 /**
  * Validates the options that a simulated node shares with any other.

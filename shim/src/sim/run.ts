@@ -333,9 +333,8 @@ export class Run implements SimRun, ScheduleOwner {
 
   /** Names what has kept the run from ending. */
   #waiting(): string {
-    const late = this.nodes.find(({ awaitedPort }) => awaitedPort !== undefined);
-    if (late)
-      return `; ${late.name} has not started, because nothing listens on ${late.awaitedPort}`;
+    const late = this.nodes.find(({ obstacle }) => obstacle !== undefined);
+    if (late) return `; ${late.name} has not started, because ${late.obstacle}`;
     const names = this.#awaited.filter(({ hasExited }) => !hasExited).map(({ name }) => name);
     if (this.#isWorkloadPending)
       names.push(`${WORKLOAD_NODE}, which may only await what \`world\` provides`);

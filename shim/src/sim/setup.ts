@@ -5,7 +5,7 @@ import { piecesOf, type Source } from '../disk/archive/source.ts';
 import type { ReadOnlyTree } from '../disk/commit/read-only.ts';
 import { DiskError, MemoryStore, openDisk, openReadOnlyDisk } from '../disk/index.ts';
 import { importTar } from '../disk/tar/import-tar.ts';
-import { JsonValue } from '../json.ts';
+import { JsonValue, list, oneOf } from '../json.ts';
 import { parseHost } from '../net/address.ts';
 import { loadProgram, ProgramError, type Program } from '../wasi/program.ts';
 import { Mounts } from '../worker/mounts.ts';
@@ -50,6 +50,8 @@ export interface NodeSetup {
   readonly description: NodeDescription & { readonly argv0: string };
   readonly isWorkload: boolean;
   readonly waitFor: readonly { readonly host: string; readonly port: number }[];
+  readonly after: readonly string[];
+  readonly readyOutput: string | undefined;
   readonly binary: Bytes;
   readonly program: Program;
   readonly symbols: Symbols;
@@ -98,7 +100,8 @@ export async function createSetup(options: SimulationOptions): Promise<Setup> {
   const allNames = workload === undefined ? names : [...names, WORKLOAD_NODE];
   const twice = allNames.find((name, index) => allNames.indexOf(name) < index);
   if (twice !== undefined) throw new SimulationError(`two nodes are named "${twice}"; rename one`);
-  for (const [index, { waitFor = [] }] of nodes.entries()) {
+  for (const [index, { waitFor = [], after = [] }] of nodes.entries()) {
+    list(oneOf(...names))(new JsonValue(after, ['nodes', index, 'after']));
     for (const { host } of waitFor.map(parseEndpoint)) {
       if (!isName(host) || allNames.includes(host)) continue;
       throw new SimulationError(
@@ -183,6 +186,8 @@ class Loader {
       description: { ...description, argv0 },
       isWorkload: node.workload === true,
       waitFor: (node.waitFor ?? []).map(parseEndpoint),
+      after: node.after ?? [],
+      readyOutput: node.readyOutput,
       symbols: new Symbols(program),
     };
   }
