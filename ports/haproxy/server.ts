@@ -1,6 +1,7 @@
 import { string } from '../../shim/src/json.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
+import { validateOptions } from '../../servers/src/read-options.ts';
 import type { Kind, Recipe } from '../../servers/src/recipe.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
@@ -23,6 +24,11 @@ export function start(
   options: HaproxyOptions | (ServerOptions & { readonly from: SnapshotSource }),
 ): Promise<Server> {
   return launch<HaproxyOptions>(kind, options);
+}
+
+/** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
+export function validate(options: object): void {
+  validateOptions(kind, options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */

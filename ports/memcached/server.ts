@@ -2,7 +2,7 @@ import { optional } from '../../shim/src/json.ts';
 import { converse } from '../../servers/src/conversation.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
-import { between } from '../../servers/src/read-options.ts';
+import { between, validateOptions } from '../../servers/src/read-options.ts';
 import type { Kind, Recipe } from '../../servers/src/recipe.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
@@ -31,6 +31,11 @@ const kind: Kind<MemcachedOptions> = {
 /** Starts memcached, and resolves when it listens. */
 export function start(options: MemcachedOptions = {}): Promise<Server> {
   return launch(kind, options);
+}
+
+/** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
+export function validate(options: object): void {
+  validateOptions(kind, options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */

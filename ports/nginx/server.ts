@@ -1,7 +1,7 @@
 import { optional, string } from '../../shim/src/json.ts';
 import { launch } from '../../servers/src/launch.ts';
 import type { Files, ServerOptions } from '../../servers/src/options.ts';
-import { files } from '../../servers/src/read-options.ts';
+import { files, validateOptions } from '../../servers/src/read-options.ts';
 import type { Kind, Recipe } from '../../servers/src/recipe.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
@@ -32,6 +32,11 @@ const kind: Kind<NginxOptions> = {
 /** Starts nginx, and resolves when it listens. */
 export function start(options: NginxOptions = {}): Promise<Server> {
   return launch(kind, options);
+}
+
+/** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
+export function validate(options: object): void {
+  validateOptions(kind, options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */

@@ -1,6 +1,6 @@
 import { launch } from '../../servers/src/launch.ts';
 import type { Files, ServerOptions } from '../../servers/src/options.ts';
-import { files } from '../../servers/src/read-options.ts';
+import { files, validateOptions } from '../../servers/src/read-options.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import { textOf } from '../../servers/src/text.ts';
@@ -81,6 +81,11 @@ export async function start(options: PostgresOptions = {}): Promise<PostgresServ
       await run('pg_restore', ['--dbname=', '/dump'], args, { files: { '/dump': dump } });
     },
   };
+}
+
+/** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
+export function validate(options: object): void {
+  validateOptions(postgres, options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */

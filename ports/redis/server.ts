@@ -1,5 +1,6 @@
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
+import { validateOptions } from '../../servers/src/read-options.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import { redisKind } from './launcher.ts';
@@ -20,6 +21,11 @@ export interface RedisOptions extends ServerOptions {
 /** Starts Redis, and resolves when it has loaded its data and answers commands. */
 export function start(options: RedisOptions = {}): Promise<Server> {
   return launch(redisKind('Redis'), options);
+}
+
+/** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
+export function validate(options: object): void {
+  validateOptions(redisKind('Redis'), options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */

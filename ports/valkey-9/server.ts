@@ -1,5 +1,6 @@
 import { launch } from '../../servers/src/launch.ts';
 import type { ServerOptions } from '../../servers/src/options.ts';
+import { validateOptions } from '../../servers/src/read-options.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import { redisKind } from '../redis/launcher.ts';
@@ -11,6 +12,11 @@ export type { ValkeyOptions, ValkeyValue };
 /** Starts Valkey, and resolves when it has loaded its data and answers commands. */
 export function start(options: ValkeyOptions = {}): Promise<Server> {
   return launch(redisKind('Valkey'), options);
+}
+
+/** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
+export function validate(options: object): void {
+  validateOptions(redisKind('Valkey'), options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */

@@ -53,6 +53,24 @@ const commonFields = {
 };
 
 /**
+ * Checks options without starting a server or reading a snapshot.
+ *
+ * @throws TypeError that names an invalid or unknown option.
+ */
+export function validateOptions<Options extends ServerOptions>(
+  kind: Kind<Options>,
+  options: object,
+): void {
+  const own = Object.entries<Reader<unknown>>(kind.options).map(
+    // A snapshot supplies the options that are required.
+    ([key, read]) => [key, 'from' in options ? optional(read) : read] as const,
+  );
+  object({ ...Object.fromEntries(own), ...commonFields })(new JsonValue(options, ['options']));
+  // cast: as in `checkOptions`.
+  kind.check?.(options as Options);
+}
+
+/**
  * Returns the same options, with their type.
  *
  * @throws TypeError that names an invalid or unknown option.

@@ -39,6 +39,12 @@ export interface SimNode extends Pick<ServerOptions, 'ip' | 'domain' | 'policy'>
   readonly mounts: readonly { readonly path: string }[];
   readonly unpack: Readonly<Record<string, Uint8Array>>;
   readonly files: Readonly<Record<string, Uint8Array>>;
+  /** How other nodes reach it, and what it prints when it is ready. This member is not enumerable. */
+  readonly server: {
+    readonly url: string;
+    readonly port: number;
+    readonly readyOutput?: string | undefined;
+  };
 }
 
 /**
@@ -77,9 +83,13 @@ export async function simNodeOf<Options extends ServerOptions>(
   for (const [path, disk] of Object.entries(storage.frozen).sort(([a], [b]) => (a < b ? -1 : 1)))
     unpack[path] = await readAll(await frozenDisks.view(disk).export('/'));
   const { name = serverStart.name, ip, domain, policy } = options;
-  return {
+  const { port, readyOutput } = recipe;
+  const node = {
+    server: { url: recipe.url(`${name}:${port}`), port, readyOutput },
     ...{ name, program: serverStart.program, argv0, args, env, unpack, files },
     ...{ ...(ip && { ip }), ...(domain && { domain }), ...(policy && { policy }) },
     mounts: serverStart.tmp.map((path) => ({ path })),
   };
+  // `simulation` refuses options that it does not know.
+  return Object.defineProperty(node, 'server', { enumerable: false });
 }
