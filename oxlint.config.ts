@@ -3,7 +3,7 @@ import manifest from './package.json' with { type: 'json' };
 import { hostRules } from './tools/lint/host-rules.ts';
 
 /** The places where the shim's code runs, and what they have in common. */
-const places = ['page', 'worker', 'service-worker', 'nodejs', 'sim', 'common'];
+const places = ['page', 'worker', 'service-worker', 'nodejs', 'sim', 'stack', 'common'];
 
 /** The layers of the shim, places → wasi → abi, disk, net → host, and what each must not import. */
 const layers = {

@@ -9,6 +9,8 @@
  *     ports.mjs         the command `port`
  *     build-runner*.mjs what runs the programs of a build under the wrappers
  *     NAME.mjs          the package's entries for other tools, which share their chunks with this one
+ *     runtime.mjs       the tool's runtime, for the server packages that `up` starts
+ *     site/             the page of the command `bundle`, which imports the library
  *     link/             sdk/link with the packages that it uses, for where these are not installed
  *     page/             what that process serves: the page of a tab and the worker of a node
  *
@@ -28,6 +30,7 @@ import { basename, dirname, join } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { externalLibrary } from '../tools/external-library.mjs';
 import { writeNotices } from '../tools/notices.mjs';
 import { buildWorker } from '../tools/worker.mjs';
 
@@ -114,6 +117,7 @@ if (!upToDate()) {
         toolchain: 'cli/src/toolchain/index.ts',
         'build-runner': 'cli/src/build-runner/main.ts',
         'build-runner-listener': 'cli/src/build-runner/listener.ts',
+        runtime: 'shim/src/nodejs/index.ts',
         description: 'shim/src/nodejs/description.ts',
         gateway: 'shim/src/nodejs/gateway.ts',
         native: 'shim/src/nodejs/native.ts',
@@ -148,6 +152,14 @@ if (!upToDate()) {
       },
       outdir: join(output, 'page'),
       sourcemap: true,
+    }),
+    build({
+      ...common,
+      target: ['chrome137', 'firefox153', 'safari26'],
+      entryPoints: { site: 'cli/src/bundle/page/main.ts', index: 'cli/src/bundle/page/index.html' },
+      loader: { '.html': 'copy' },
+      plugins: [externalLibrary({ 'index.ts': 'backtab', 'stack/index.ts': 'backtab/stack' })],
+      outdir: join(output, 'site'),
     }),
   ]);
   results.push(...(await buildWorker(join(output, 'page'), { sourcemap: true, forNode: true })));

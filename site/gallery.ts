@@ -41,17 +41,23 @@ export class Gallery {
     const id = basename(dirname(path));
     const cluster = parseCluster(readFileSync(path, 'utf8'), path);
     const { title = id, about = '', open = null, network } = cluster;
-    const isBuilt = cluster.nodes
+    const programs = cluster.nodes.filter((node) => node.path !== undefined);
+    if (programs.length < cluster.nodes.length)
+      throw new Error(`${file} has a server package, and the gallery's cards run only programs`);
+    const isBuilt = programs
       .flatMap((node) => [node.path, ...[...node.file, ...node.dir].map(({ host }) => host)])
       .every((needed) => existsSync(needed));
     const build = file.startsWith('ports/') ? `make gallery PROGRAM=${id}` : 'make';
     const addresses = new Map<string, string>();
-    const nodes = isBuilt ? cluster.nodes.map((node) => this.#of(node, addresses)) : [];
+    const nodes = isBuilt ? programs.map((node) => this.#of(node, addresses)) : [];
     return { id, isBuilt, build, title, about, open, network, nodes };
   }
 
   /** @param addresses - those of the entry's files so far, by inode */
-  #of(node: ClusterNode, addresses: Map<string, string>): GalleryEntry['nodes'][number] {
+  #of(
+    node: ClusterNode & { path: string },
+    addresses: Map<string, string>,
+  ): GalleryEntry['nodes'][number] {
     const files: Record<string, string> = {};
     // Hard links share an address, so the page downloads BusyBox or PostgreSQL once for all its names.
     const add = (guest: string, path: string): void => {
@@ -66,10 +72,10 @@ export class Gallery {
         if (entry.isFile()) add(join(guest, relative(host, path)), path);
       }
     }
-    const { name, waitFor } = node;
+    const { name, waitFor, needs, after } = node;
     // The page has no place for a trace.
     const options = { ...node.description, trace: undefined };
-    return { name, program: this.#address(node.path), files, options, waitFor };
+    return { name, program: this.#address(node.path), files, options, waitFor, needs, after };
   }
 
   #address(path: string): string {

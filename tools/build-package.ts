@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { build, type BuildOptions, type Plugin } from 'esbuild';
 import manifest from '../shim/package.json' with { type: 'json' };
+import { externalLibrary } from './external-library.mjs';
 import { nodeModule, nodeScript, writeRequireEntry } from './node-bundle.ts';
 import { writeNotices } from './notices.mjs';
 import { buildServiceWorker } from './service-worker.mjs';
@@ -46,6 +47,14 @@ const runtime = await build({
   plugins: [separateFetch('./fetch.js')],
   external: ['node:*'],
 });
+// It imports the runtime by name, as server packages do, so one file serves pages and Node.js.
+const stack = await build({
+  ...browser,
+  metafile: true,
+  entryPoints: { stack: 'shim/src/stack/index.ts' },
+  outdir: 'shim/dist',
+  plugins: [externalLibrary({ 'index.ts': 'backtab' })],
+});
 const forNode = { ...browser, metafile: true, outdir: 'shim/dist' };
 const nodeRuntime = await Promise.all([
   ...[nodeModule, nodeScript].map((format) =>
@@ -69,7 +78,7 @@ writeFileSync(
   '// Nothing loads this file: WASI preview 1 is part of worker.js.\n',
 );
 const serviceWorker = await buildServiceWorker('shim/dist');
-writeNotices([runtime, ...nodeRuntime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
+writeNotices([runtime, stack, ...nodeRuntime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
 
 for (const command of [['cli/build.mjs'], ['node_modules/typescript/bin/tsc', '-p', 'shim']]) {
   const { status } = spawnSync(process.execPath, command, { stdio: 'inherit' });

@@ -49,6 +49,9 @@ suite('cluster files', () => {
           tab: true,
           workload: false,
           waitFor: [],
+          needs: [],
+          after: [],
+          restart: 'no',
           publish: [],
           file: [],
           dir: [],
@@ -86,6 +89,8 @@ suite('cluster files', () => {
           cache: 64,
           tab: false,
           workload: true,
+          after: ['a'],
+          restart: 'always',
           waitFor: ['a:80', '10.0.0.1:81', '[fd00:b7ab::1]:82'],
           publish: ['8080:80', '0.0.0.0:8081:80'],
           file: ['/etc/b.conf=b.conf'],
@@ -112,6 +117,9 @@ suite('cluster files', () => {
       },
       tab: false,
       workload: true,
+      needs: [],
+      after: ['a'],
+      restart: 'always',
       waitFor: [
         { host: 'a', port: 80 },
         { host: '10.0.0.1', port: 81 },
@@ -170,7 +178,10 @@ suite('cluster files', () => {
     );
     refuses({ nodes: [node, null] }, 'nodes[1]: expected an object, found null');
     refuses({ nodes: [{ program: 'a' }] }, 'nodes[0].name: expected a string, found nothing');
-    refuses({ nodes: [{ name: 'a' }] }, 'nodes[0].program: expected a string, found nothing');
+    refuses(
+      { nodes: [{ name: 'a' }] },
+      'nodes[0]: expected one of the keys "program", "server" and "start"',
+    );
     refuses(
       { nodes: [{ ...node, mount: ['/lib=shared:rw'] }] },
       'nodes[0].mount[0]: expected GUEST=DISK or GUEST=DISK:ro, found the string "/lib=shared:rw"',
@@ -197,7 +208,7 @@ suite('cluster files', () => {
       { nodes: [{ ...node, disk: 'd', mount: ['/a=d'] }] },
       'nodes[0]: disk "d" is mounted twice',
     );
-    for (const endpoint of ['a', ':80', 'a:0', 'a:b', 'A:80']) {
+    for (const endpoint of [':80', 'a:0', 'a:b', 'A:80']) {
       refuses(
         { nodes: [{ ...node, waitFor: [endpoint] }] },
         `nodes[0].waitFor[0]: expected HOST:PORT, found the string "${endpoint}"`,
@@ -215,6 +226,12 @@ suite('cluster files', () => {
       ['', 'x.json:1:1: not JSON: value expected'],
       ['{', 'x.json:1:2: not JSON: close brace expected'],
       ['{\r\n  "nodes": [\r\n    x\r\n', 'x.json:3:5: not JSON: invalid symbol'],
+      [
+        "{'nodes': []}",
+        'x.json:1:2: not JSON: invalid symbol; put strings in straight double quotes',
+      ],
+      ['{nodes: []}', 'x.json:1:2: not JSON: invalid symbol; put keys in double quotes'],
+      ['['.repeat(100_000), 'x.json:1:1: its values are nested too deeply'],
       ['{"nodes": []} 1', 'x.json:1:15: not JSON: end of file expected'],
     ] as const) {
       assert.throws(() => parseCluster(text, 'x.json'), { name: 'ToolError', message });
@@ -273,6 +290,67 @@ suite('cluster files', () => {
       name: 'ToolError',
       message: 'x.json:3: there is a character that is not UTF-8; save the file as UTF-8',
     });
+  });
+});
+
+suite('server packages in cluster files', () => {
+  const db = { name: 'db', server: 'postgres-18' };
+
+  test('a node waits for the servers that it names, also in variables', () => {
+    const { nodes } = parse({
+      nodes: [
+        { ...db, ip: '10.0.0.7', seed: 'db.snapshot', options: { init: [{ $file: 'a.sql' }] } },
+        { name: 'b', server: '@acme/b', options: { up: ['${db.host}'], site: { $dir: '.' } } },
+        { ...node, name: 'c', waitFor: ['db', 'b:80'] },
+        {
+          ...node,
+          name: 'd',
+          args: ['${b.port}', '$${c.url}', '${HOME}'],
+          env: { U: '${db.url}' },
+        },
+        { ...node, name: 'e', waitFor: ['10.0.0.7:5432'], restart: 'on-failure' },
+      ],
+    });
+    assert.deepEqual(
+      nodes.map(({ needs }) => needs),
+      [[], ['db'], ['db', 'b'], ['b', 'db'], ['db']],
+    );
+    assert.deepEqual(
+      nodes.map(({ restart }) => restart),
+      ['on-failure', 'on-failure', 'no', 'no', 'on-failure'],
+    );
+    assert.equal(nodes[0]?.seed, '/clusters/db.snapshot');
+    assert.deepEqual(nodes[0].server?.options, { init: [{ $file: '/clusters/a.sql' }] });
+  });
+
+  test('mistakes are named with their remedy', () => {
+    for (const [second, message] of [
+      [{ ...node, waitfor: [] }, /unknown key "waitfor" .*; did you mean "waitFor"\?$/],
+      [{ name: 'a', sevrer: 'redis' }, /; did you mean "server"\?$/],
+      [{ ...node, waitFor: ['bd'] }, /waitFor\[0\]: no node is named "bd"; did you mean "db"\?$/],
+      [{ ...node, waitFor: ['a'] }, /"a" is not a server package; write "a:PORT" .* "after"/],
+      [{ ...node, after: ['a'] }, /a would never start: it waits for a$/],
+      [{ ...node, after: ['a'], restart: 'always' }, /"a" always restarts/],
+      [{ ...node, env: { U: '${user.name}' } }, /env\.U: .* write \$\$\{user\.name\} for the text/],
+      [{ ...node, args: ['${db.uri}'] }, /args\[0\]: .* only the variables url, host, port$/],
+      [{ ...node, options: {} }, /options: only a "server" has options/],
+      [{ ...node, server: 'redis' }, /program: a node with a "server" cannot have this key$/],
+      [{ name: 'a', server: '../redis' }, /server: expected a server package, /],
+      [{ ...db, name: 'a', options: { from: 'x' } }, /options\.from: .* the node's key "seed"$/],
+      [{ ...db, name: 'a', options: { a: { $files: 'x' } } }, /expected \{"\$file": PATH\} or /],
+      [{ ...db, name: 'a', publish: ['1:1', '2:2'] }, /publish: a server can publish only its/],
+    ] as const) {
+      refuses({ nodes: [db, second] }, message);
+    }
+    refuses(
+      {
+        nodes: [
+          { ...db, waitFor: ['a:80'] },
+          { ...node, args: ['${db.url}'] },
+        ],
+      },
+      'nodes[0]: db would never start: it waits for a, which waits for db',
+    );
   });
 });
 

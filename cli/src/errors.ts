@@ -22,6 +22,12 @@ export class ToolError extends Error {
   override readonly name = 'ToolError';
 }
 
+/** Makes a mistake in a cluster file one of the tool's errors, and leaves any other as it is. */
+export function asToolError(error: unknown): Error {
+  if (!(error instanceof Error)) return new Error(String(error));
+  return error.name === 'ClusterError' ? new ToolError(error.message) : error;
+}
+
 /** The message of anything thrown. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);

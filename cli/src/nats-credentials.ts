@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import type { NatsOptions } from '../../shim/src/index.ts';
+import type { Authenticate } from '../../shim/src/stack/index.ts';
 import { errorCode, fileProblem, ToolError } from './errors.ts';
 import { decodeText } from './text-file.ts';
 
@@ -39,6 +40,21 @@ export function chooseSecretFile(paths: NamedPaths): SecretFile | undefined {
   });
   checkSingle(files.map(({ source }) => source));
   return files[0];
+}
+
+/** Returns what completes the carriers of a cluster file. A node's own file takes precedence over `shared`. */
+export function authenticator(
+  credentials: NatsCredentials,
+  shared: SecretFile | undefined,
+): Authenticate {
+  return (server, { passwordFile, tokenFile, credentialsFile }) => {
+    const own = chooseSecretFile({
+      password: ['passwordFile', passwordFile],
+      token: ['tokenFile', tokenFile],
+      credentials: ['credentialsFile', credentialsFile],
+    });
+    return credentials.complete(server, own ?? shared);
+  };
 }
 
 function checkSingle(sources: readonly string[]): void {

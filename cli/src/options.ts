@@ -1,7 +1,5 @@
 /** The values of the command line's options, checked: each error names the option and its value. */
 import { isIPv4, isIPv6 } from 'node:net';
-import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { tracePackages } from '../../shim/src/index.ts';
 import {
   faultFields,
@@ -9,32 +7,30 @@ import {
   isName,
   JsonError,
   JsonValue,
-  name,
   nodeFields,
   type FaultList,
   type NodeDescription,
   type Reader,
 } from '../../shim/src/nodejs/description.ts';
+import {
+  archiveMount,
+  bindMount,
+  diskMount,
+  machineSource,
+  parsePort,
+  pathPair,
+  readPublication,
+  temporaryMount,
+  type PathPair,
+  type Publication,
+} from '../../shim/src/stack/index.ts';
 import { ToolError } from './errors.ts';
 import { thisPlatform } from './platform.ts';
 
-/** A path in the program's file tree and one on this machine. */
-export interface PathPair {
-  guest: string;
-  host: string;
-}
+export type { PathPair, Publication };
 
 /** A disk in the program's file tree: a named one, or a temporary one in memory without a name. */
 export type MountOption = NodeDescription['mounts'][number];
-
-/** A port of this machine that is bridged to a port the node listens on. */
-export interface Publication {
-  address: string;
-  hostPort: number;
-  port: number;
-  /** Left out for TCP. */
-  udp?: true;
-}
 
 /**
  * Reads an option's value, or what it stands for, as whatever else is read in that way.
@@ -83,11 +79,7 @@ export function parseVariable(value: string): [name: string, value: string] {
  * @throws ToolError when either part is missing or the guest's path is not absolute
  */
 export function parsePathPair(option: string, value: string): PathPair {
-  const equals = value.indexOf('=');
-  const guest = value.slice(0, Math.max(equals, 0));
-  const host = value.slice(equals + 1);
-  if (equals < 1 || host === '') throw new ToolError(`${option} ${value}: expected GUEST=HOST`);
-  return { guest: tidyGuestPath(option, value, guest), host };
+  return parseAs(pathPair, option, value);
 }
 
 /**
@@ -96,51 +88,27 @@ export function parsePathPair(option: string, value: string): PathPair {
  * @throws ToolError when a part is missing or of the wrong form
  */
 export function parseMount(value: string): MountOption {
-  const equals = value.indexOf('=');
-  const guest = value.slice(0, Math.max(equals, 0));
-  const [disk = '', mode, ...rest] = value.slice(equals + 1).split(':');
-  if (equals < 1 || rest.length > 0 || (mode !== undefined && mode !== 'ro')) {
-    throw new ToolError(`--mount ${value}: expected GUEST=DISK or GUEST=DISK:ro`);
-  }
-  parseAs(name, '--mount', value, disk);
-  return { path: mountPoint('--mount', value, guest), disk, readOnly: mode === 'ro' };
+  return parseAs(diskMount, '--mount', value);
 }
+
+const urlOf = (path: string): string => machineSource.urlOf(path);
 
 /**
  * Reads `GUEST=URL` or `GUEST=FILE`.
  *
- * @param directory that a relative path starts from
  * @throws ToolError when a part is missing or of the wrong form
  */
-export function parseArchive(value: string, directory = '.'): MountOption {
-  const [, guest, place] = /^([^=]+)=(.+)$/s.exec(value) ?? [];
-  // A single letter is a drive of Windows.
-  const isUrl = /^[a-z][a-z0-9+.-]+:\/\//i.test(place ?? '');
-  const isValid = !isUrl || (/^(https?|file):/i.test(place ?? '') && URL.canParse(place ?? ''));
-  const shown = hideCredentials(value);
-  if (guest === undefined || place === undefined || !isValid || guest.includes('://')) {
-    throw new ToolError(`--archive ${shown}: expected GUEST=FILE or GUEST=URL`);
-  }
-  const { href } = isUrl ? new URL(place) : pathToFileURL(resolve(directory, place));
-  return { path: mountPoint('--archive', shown, guest), archive: href, readOnly: true };
+export function parseArchive(value: string): MountOption {
+  return parseAs(archiveMount(urlOf), '--archive', hideCredentials(value), value);
 }
 
 /**
  * Reads `GUEST=HOST` or `GUEST=HOST:ro`.
  *
- * @param directory that a relative path starts from
  * @throws ToolError when a part is missing or of the wrong form
  */
-export function parseBind(value: string, directory = '.'): MountOption {
-  const [, guest, host = '', mode] = /^([^=]+)=(.*?)(:ro)?$/s.exec(value) ?? [];
-  if (guest === undefined || host === '') {
-    throw new ToolError(`--bind ${value}: expected GUEST=HOST or GUEST=HOST:ro`);
-  }
-  return {
-    path: tidyGuestPath('--bind', value, guest),
-    directory: pathToFileURL(resolve(directory, host)).href,
-    readOnly: mode !== undefined,
-  };
+export function parseBind(value: string): MountOption {
+  return parseAs(bindMount(urlOf), '--bind', value);
 }
 
 /**
@@ -149,27 +117,7 @@ export function parseBind(value: string, directory = '.'): MountOption {
  * @throws ToolError when it is of the wrong form
  */
 export function parseTemporary(value: string): MountOption {
-  return { path: mountPoint('--tmp', value, value), readOnly: false };
-}
-
-function mountPoint(option: string, value: string, guest: string): string {
-  const path = tidyGuestPath(option, value, guest);
-  if (path === '/')
-    throw new ToolError(`${option} ${value}: cannot mount at /; use --disk for the root disk`);
-  return path;
-}
-
-/** A guest's path without `.`, `..`, double or final slashes. */
-function tidyGuestPath(option: string, value: string, guest: string): string {
-  if (!guest.startsWith('/')) {
-    throw new ToolError(`${option} ${value}: the guest path ${guest} must begin with /`);
-  }
-  const parts: string[] = [];
-  for (const part of guest.split('/')) {
-    if (part === '..') parts.pop();
-    else if (part !== '' && part !== '.') parts.push(part);
-  }
-  return `/${parts.join('/')}`;
+  return parseAs(temporaryMount, '--tmp', value);
 }
 
 /**
@@ -258,30 +206,6 @@ export function parseTrace(value: string): string[] {
   );
 }
 
-/** A port number from 1 to 65535, or undefined. */
-export function parsePort(value: string): number | undefined {
-  if (!/^[0-9]{1,5}$/.test(value)) return undefined;
-  const port = Number(value);
-  return port >= 1 && port <= 65535 ? port : undefined;
-}
-
-/** Reads `[ADDRESS:]HOSTPORT:PORT[/tcp|/udp]`; undefined when it is none. */
-export function readPublication(value: string): Publication | undefined {
-  const ports = readPorts(value.replace(/\/(tcp|udp)$/, ''));
-  return ports && value.endsWith('/udp') ? { ...ports, udp: true } : ports;
-}
-
-/** Reads `[ADDRESS:]HOSTPORT:PORT`; undefined when it is none. An IPv6 address stands in brackets. */
-function readPorts(value: string): Publication | undefined {
-  const match = /^(?:(\[[^\]]*\]|[^:[\]]*):)?([^:]*):([^:]*)$/.exec(value);
-  const address = (match?.[1] ?? '127.0.0.1').replace(/^\[|\]$/g, '');
-  const hostPort = parsePort(match?.[2] ?? '');
-  const port = parsePort(match?.[3] ?? '');
-  if (hostPort === undefined || port === undefined) return undefined;
-  if (!isIPv4(address) && !isIPv6(address)) return undefined;
-  return { address, hostPort, port };
-}
-
 /** @throws ToolError when the value is not of the form `[ADDRESS:]HOSTPORT:PORT[/tcp|/udp]` */
 export function parsePublication(value: string): Publication {
   const publication = readPublication(value);
@@ -313,7 +237,7 @@ export interface Forward extends Publication {
 /** @throws ToolError when the value is not of the form `[ADDRESS:]HOSTPORT:NODE:PORT` */
 export function parseForward(value: string): Forward {
   const [, before = '', host = '', port = ''] = /^(.*):([^:]+):([^:]+)$/.exec(value) ?? [];
-  const publication = readPorts(`${before}:${port}`);
+  const publication = parsePort(port) && readPublication(`${before}:${port}`);
   if (publication && /^[a-z0-9.-]+$/i.test(host)) return { ...publication, host };
   throw new ToolError(
     `--forward ${value}: expected [ADDRESS:]HOSTPORT:NODE:PORT, e.g. 8080:web:80`,

@@ -46,6 +46,10 @@ const toolMessages = {
     node: integer,
     programSize: integer,
     files: list(sizedFile),
+    /** The URL of a server package's module. In place of a program, the node has its packed options. */
+    server: optional(string),
+    /** The sizes of the arrays in a server's options, or of a program's seed. They follow the files. */
+    attachments: optional(list(integer)),
     ...nodeFields,
     /** Offers the node a console of this size; the page may answer with `raw-mode`. */
     console: optional(windowSize),
@@ -114,7 +118,13 @@ const toolMessages = {
 const pageMessages = {
   /** The first message; `problem` says why this browser cannot run nodes. */
   ready: { problem: optional(string) },
-  started: { node: integer, name: string, ip: string },
+  /** A server has started when it is ready, and has an `address`. */
+  started: {
+    node: integer,
+    name: string,
+    ip: string,
+    address: optional(object({ url: string, host: string, port: integer })),
+  },
   /** What takes noticeable time before the program starts. */
   progress: { node: integer, message: string },
   /** The node's console needs the terminal in raw mode. */

@@ -1,10 +1,12 @@
 /** The server packages that a user names on the command line, and their options. */
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { basename, extname, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { errorCode, fileError, messageOf, ToolError } from './errors.ts';
+import { basename, extname } from 'node:path';
+import { importServer } from '../../shim/src/stack/index.ts';
+import { fileError, messageOf, ToolError } from './errors.ts';
+
+/** A package's module for pages, which is beside that for Node.js. */
+export const PAGE_ENTRY = 'index.js';
 
 /** A server that is to be started. */
 export interface ServerRequest {
@@ -26,10 +28,6 @@ export interface RunningServer {
 
 /** A package's function `start`. A user's own may forget to return the server. */
 export type StartServer = (options: object) => Promise<RunningServer | undefined>;
-
-interface Exports {
-  readonly start?: unknown;
-}
 
 /** `KEY=TEXT`, `KEY=@FILE` or `KEY:=JSON`, where KEY may be `OPTION.MEMBER`. */
 const OPTION = /^(\w+)(?:\.([^=]+?))?(:=|=@|=)(.*)$/s;
@@ -97,31 +95,28 @@ function valueOf(key: string, operator: string, text: string): unknown {
  * @throws ToolError
  */
 export async function loadServer(name: string): Promise<StartServer> {
-  const specifier = name.includes('/') ? name : `@backtab/${name}`;
-  const isPath = /^[./]/.test(specifier);
-  for (const parent of [resolve('package.json'), ...(isPath ? [] : [import.meta.url])]) {
-    let module;
-    try {
-      const file = createRequire(parent).resolve(specifier);
-      // cast: any member of a module can be asked for.
-      module = (await import(pathToFileURL(file).href)) as Exports & { default?: Exports | null };
-    } catch (error) {
-      // What the package itself cannot import has another code.
-      if (errorCode(error) === 'MODULE_NOT_FOUND') continue;
-      throw new ToolError(`${specifier} cannot be loaded: ${messageOf(error)}`);
-    }
-    // Node.js does not find every named export of CommonJS, and under Yarn PnP none of these packages.
-    const start = module.start ?? module.default?.start;
-    if (typeof start !== 'function') {
-      throw new ToolError(`${specifier} is not a server package: it exports no function "start"`);
-    }
-    // cast: the function of that name in all server packages.
-    return start as StartServer;
+  try {
+    const { module } = await importServer(name);
+    // cast: the package checks the options.
+    return (options) => module.start(options as never) as unknown as ReturnType<StartServer>;
+  } catch (error) {
+    throw new ToolError(messageOf(error));
   }
-  if (isPath) throw new ToolError(`${specifier}: there is no such file`);
-  throw new ToolError(
-    `the package ${specifier} is not installed in ${process.cwd()}; check the name, or add the package to your project`,
-  );
+}
+
+/**
+ * Makes the server packages that are imported from now on use the tool's runtime. Nodes share a network only
+ * if they share a copy of it.
+ */
+export function shareRuntime(): void {
+  const runtime = new URL('./runtime.mjs', import.meta.url).href;
+  // Node.js 20 has no export of this name.
+  process.getBuiltinModule('node:module').registerHooks({
+    resolve: (specifier, context, next) =>
+      /^backtab(\/node)?$/.test(specifier)
+        ? { url: runtime, format: 'module', shortCircuit: true }
+        : next(specifier, context),
+  });
 }
 
 /** The variable that holds a server's URL whatever other servers run, such as `POSTGRES_18_URL`. */

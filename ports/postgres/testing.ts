@@ -13,7 +13,7 @@ export function nodeFlags(file: string, name: string): string[] {
   const node = parseCluster(readFileSync(path, 'utf8'), path).nodes.find(
     (each) => each.name === name,
   );
-  if (node === undefined) throw new Error(`${file} has no node ${name}`);
+  if (node?.path === undefined) throw new Error(`${file} has no node ${name}`);
   const { disk, env, mounts } = node.description;
   return [
     '--network=postgresql',

@@ -94,7 +94,11 @@ export class Site {
         const map = document.createElement('script');
         map.type = 'importmap';
         map.text = JSON.stringify({
-          imports: { backtab: '/watched.js', 'backtab/sim': '/package/sim.js' },
+          imports: {
+            backtab: '/watched.js',
+            'backtab/sim': '/package/sim.js',
+            'backtab/stack': '/package/stack.js',
+          },
         });
         document.head.append(map);
         const url = URL.createObjectURL(new Blob([module], { type: 'text/javascript' }));

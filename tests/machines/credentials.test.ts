@@ -7,7 +7,11 @@ import { NatsServer } from '../../shim/src/net/testing/nats-server.ts';
 import { parseCluster } from '../../cli/src/cluster.ts';
 import { commandOf } from '../../cli/src/host/processes.ts';
 import { hostLog, readProfile } from '../../cli/src/host/profile.ts';
-import { chooseSecretFile, NatsCredentials } from '../../cli/src/nats-credentials.ts';
+import {
+  authenticator,
+  chooseSecretFile,
+  NatsCredentials,
+} from '../../cli/src/nats-credentials.ts';
 import { newProfile, scratch, start, wasm } from '../../cli/src/testing/built-tool.ts';
 
 /** Every secret here contains this, and no output may. */
@@ -144,8 +148,10 @@ suite('NATS credentials', { concurrency: false }, () => {
         credentials: ['--credentials', undefined],
       });
       const nodes = written.map((carrier, i) => ({ name: `n${i}`, program: 'a.wasm', carrier }));
-      return parseCluster(JSON.stringify({ nodes }), join(scratch, 'c.json'), (server, own) =>
-        credentials.complete(server, own ?? shared),
+      return parseCluster(
+        JSON.stringify({ nodes }),
+        join(scratch, 'c.json'),
+        authenticator(credentials, shared),
       ).nodes.map(({ description }) => description.carrier);
     };
     const env = () => ({ BACKTAB_NATS_USER: 'u', BACKTAB_NATS_PASSWORD: 'env' });

@@ -102,7 +102,6 @@ test('what cannot be simulated gets one sentence and status 125', async () => {
       [cluster('a', { connect: ['db.example:5432'] })],
       /"server" cannot be deterministic: "connect"/,
     ],
-    [[cluster('b', { publish: ['7007:7'] })], /"server" cannot be deterministic: "publish"/],
     [[program, '--bind', '/data=.'], /--bind cannot be deterministic; copy/],
     [['/bin/sh'], /not a WebAssembly binary/],
     [[cluster('c'), 'extra'], /extra is for a single program/],

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { pathToFileURL } from 'node:url';
 import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 import { setDiskDirectory } from '../../../shim/src/nodejs/index.ts';
 import { Multiplexer } from '../multiplexer.ts';
@@ -33,6 +34,10 @@ export class LocalSession implements Pick<Session, keyof Session> {
 
   complete(description: NodeDescription): Promise<NodeDescription> {
     return this.#gateways.complete(description);
+  }
+
+  moduleUrl(file: string): Promise<string> {
+    return Promise.resolve(pathToFileURL(file).href);
   }
 
   /** All nodes share the one stand-in for a page. */

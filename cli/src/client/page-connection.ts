@@ -43,6 +43,10 @@ export interface NodeParts {
   program: Uint8Array;
   /** Absolute guest paths and their contents; a path that ends in `/` makes a directory. */
   files?: ReadonlyMap<string, Uint8Array>;
+  /** The URL of a server package's module. `program` then has the packed options. */
+  server?: string;
+  /** The arrays in a server's options, or the seed of a program. */
+  attachments?: readonly Uint8Array[];
   /** The node's published ports. */
   publish?: readonly Publication[];
   /** Told what takes noticeable time before the program starts. */
@@ -63,13 +67,16 @@ export interface NodeExit {
   outputs: Map<string, Uint8Array>;
 }
 
+/** Where a node is in its network. */
+export type Started = Omit<Extract<PageMessage, { type: 'started' }>, 'type' | 'node'>;
+
 /** A node that runs in a page, seen from the tool. */
 export interface RemoteNode {
   readonly stdin: WritableStream<Uint8Array>;
   readonly stdout: ReadableStream<Uint8Array>;
   readonly stderr: ReadableStream<Uint8Array>;
   /** Resolves when the program enters main(); never when it does not get there. */
-  readonly started: Promise<{ name: string; ip: string }>;
+  readonly started: Promise<Started>;
   /** Resolves when the program has ended, and the node waits for the clients of its published ports. */
   readonly exiting: Promise<undefined>;
   /** Resolves, never rejects, when the node has ended; also when its page was lost. */
@@ -108,7 +115,7 @@ export class RemoteError extends ToolError {
 }
 
 interface NodeRecord {
-  started: (node: { name: string; ip: string }) => void;
+  started: (node: Started) => void;
   progress: (message: string) => void;
   trace: (line: string) => void;
   enterRawMode: () => void;
@@ -198,7 +205,7 @@ export class PageConnection {
         else this.#ready.reject(new ToolError(message.problem));
         break;
       case 'started':
-        this.#nodes.get(message.node)?.started({ name: message.name, ip: message.ip });
+        this.#nodes.get(message.node)?.started(message);
         break;
       case 'progress':
         this.#nodes.get(message.node)?.progress(message.message);
@@ -280,7 +287,7 @@ export class PageConnection {
     const stderr = multiplexer.openNext('receive');
     const results = multiplexer.openNext('receive');
 
-    const started = deferred<{ name: string; ip: string }>();
+    const started = deferred<Started>();
     const exited = deferred<NodeExit>();
     const lost = (message: string) => {
       this.#nodes.delete(node);
@@ -316,7 +323,7 @@ export class PageConnection {
     if (this.#lost !== undefined) lost(this.#lost);
 
     const files = [...(options.files ?? [])];
-    const { program, publish = [] } = options;
+    const { program, publish = [], server, attachments = [] } = options;
     const consoleSize = options.console?.size;
     const hasTunnel = publish.some(({ udp }) => udp !== true);
     const tunnel = hasTunnel ? this.#expectSocket?.() : undefined;
@@ -332,6 +339,8 @@ export class PageConnection {
       tunnel: tunnel?.address,
       ...(this.#expectSocket === undefined && { publish }),
       programSize: program.length,
+      server,
+      attachments: attachments.map(({ length }) => length),
       files: files.map(([path, bytes]) => ({ path, size: bytes.length })),
       contents: contents.id,
       stdin: stdin.id,
@@ -340,7 +349,7 @@ export class PageConnection {
       results: results.id,
     });
     // A failure here is the connection's end, which `exited` reports.
-    const bytes = [program, ...files.map(([, file]) => file)];
+    const bytes = [program, ...files.map(([, file]) => file), ...attachments];
     writeAll(contents.channel.writable, bytes).catch(() => undefined);
 
     return {

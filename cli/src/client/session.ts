@@ -6,6 +6,7 @@ import type { Profile } from '../host/profile.ts';
 import { ArchiveServer } from './archive-server.ts';
 import { Gateways } from './gateways.ts';
 import { HostConnection } from './host-connection.ts';
+import { PackageServer } from './package-server.ts';
 import type { PageConnection } from './page-connection.ts';
 import { PageServer } from './page-server.ts';
 import type { Progress } from './progress.ts';
@@ -19,12 +20,14 @@ export class Session {
   readonly #pages: PageServer;
   readonly #gateways: Gateways;
   readonly #archives: ArchiveServer;
+  readonly #packages: PackageServer;
 
   private constructor(host: HostConnection, pages: PageServer) {
     this.#host = host;
     this.#pages = pages;
     this.#gateways = new Gateways([host.origin]);
     this.#archives = new ArchiveServer(host.origin);
+    this.#packages = new PackageServer(host.origin);
   }
 
   /** Connects to the profile's browser, starting it when it does not run. */
@@ -37,6 +40,11 @@ export class Session {
   /** Starts the servers that a node needs on this machine, and adds them to its description. */
   async complete(description: NodeDescription): Promise<NodeDescription> {
     return this.#archives.complete(await this.#gateways.complete(description));
+  }
+
+  /** Resolves to the URL from which pages import a server package, given the path of its module. */
+  moduleUrl(file: string): Promise<string> {
+    return this.#packages.moduleUrl(file);
   }
 
   /**
@@ -73,5 +81,6 @@ export class Session {
     this.#pages.close();
     this.#gateways.close();
     this.#archives.close();
+    this.#packages.close();
   }
 }

@@ -265,15 +265,14 @@ export function upCommand(ended: Ended, credentials: NatsCredentials): Command {
     ],
     notes: [
       [
-        'A cluster file is JSON. Each node needs a "name" and a "program"; docs/reference/node-options.md lists the other keys.',
+        'A cluster file is JSON. Each node needs a "name", and a "program" or a "server" package; docs/reference/stacks.md has the other keys.',
         '',
         '  {"network": "demo", "nodes": [',
-        '    {"name": "db", "program": "db.wasm",',
+        '    {"name": "db", "server": "redis",',
         '     "disk": "data",',
         '     "publish": ["6379:6379"]},',
         '    {"name": "app", "program": "app.wasm",',
-        '     "args": ["db", "6379"],',
-        '     "waitFor": ["db:6379"]}]}',
+        '     "env": {"REDIS_URL": "${db.url}"}}]}',
       ].join('\n'),
       credentialsNote,
       'The exit status is that of the first node that failed, or 0.',

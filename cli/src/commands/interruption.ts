@@ -1,4 +1,4 @@
-import type { NodeExit } from '../client/page-connection.ts';
+import type { NodeExit } from '../../../shim/src/stack/index.ts';
 import { deferred } from '../deferred.ts';
 import { onEndingSignal } from '../relaunch.ts';
 

@@ -1,22 +1,33 @@
-import {
-  hideCredentials,
-  namedDisksOf,
-  type NodeDescription,
-} from '../../../shim/src/nodejs/description.ts';
-import { LinePrefixer } from '../client/line-prefixer.ts';
+import { hideCredentials, namedDisksOf } from '../../../shim/src/nodejs/description.ts';
 import type { ListeningPort } from '../../../shim/src/nodejs/gateway.ts';
-import type { NodeExit, PageConnection, RemoteNode } from '../client/page-connection.ts';
+import {
+  expandDescription,
+  noticeOf,
+  pack,
+  serverStartOf,
+  Supervisor,
+  type Cluster,
+  type Driver,
+  type Endpoint,
+  type JsonFile,
+  type Launch,
+  type Loaded,
+  type NodeExit,
+  type NodePlan,
+  type NodeState,
+  type Run,
+} from '../../../shim/src/stack/index.ts';
+import { LinePrefixer } from '../client/line-prefixer.ts';
+import type { NodeParts, PageConnection, RemoteNode } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';
 import { publishAll, servePorts } from '../client/publish.ts';
 import { copyOutput } from '../client/stdio.ts';
-import { parseCluster, type Cluster, type ClusterNode, type Endpoint } from '../cluster.ts';
-import { deferred } from '../deferred.ts';
-import { ToolError, toolStatus } from '../errors.ts';
-import { checkMounts, readGuestFiles } from '../guest-files.ts';
-import type { NatsCredentials, SecretFile } from '../nats-credentials.ts';
-import { prepareProgram } from '../program.ts';
+import { loadCluster } from '../cluster.ts';
+import { messageOf, ToolError } from '../errors.ts';
+import { checkMounts } from '../guest-files.ts';
+import { authenticator, type NatsCredentials, type SecretFile } from '../nats-credentials.ts';
 import { openSession, type AnySession, type RuntimeOptions } from '../runtime.ts';
-import { readTextFile } from '../text-file.ts';
+import { shareRuntime } from '../server-packages.ts';
 import { killNode } from './farewell.ts';
 import { catchSignals, signalStatus, wasKilledBy, type ForwardedSignal } from './interruption.ts';
 
@@ -40,34 +51,36 @@ export async function up(
   let run: ClusterRun | undefined;
   const interrupted = catchSignals((signal) => run?.signal(signal) ?? false);
   const progress = new Progress(process.stderr);
-  const cluster = parseCluster(readTextFile(file), file, (server, ownFile) =>
-    credentials.complete(server, ownFile ?? secretFile),
-  );
-  if (
-    secretFile &&
-    cluster.nodes.every(({ description }) => typeof description.carrier !== 'object')
-  ) {
-    throw new ToolError(
-      `${secretFile.source} needs a NATS server, but no node of ${file} has one as its "carrier"`,
-    );
-  }
+  const check = ({ nodes }: Cluster, document: JsonFile): void => {
+    if (secretFile && nodes.every(({ description }) => typeof description.carrier !== 'object')) {
+      throw new ToolError(
+        `${secretFile.source} needs a NATS server, but no node of ${file} has one as its "carrier"`,
+      );
+    }
+    for (const [index, { description }] of nodes.entries()) {
+      try {
+        checkMounts(description, options);
+      } catch (error) {
+        throw document.error(['nodes', index], messageOf(error));
+      }
+    }
+    if (options.runtime === 'node' && nodes.some(({ server }) => server)) shareRuntime();
+  };
+  const authenticate = authenticator(credentials, secretFile);
+  const loaded = await loadCluster(file, { check, authenticate });
+  const { nodes } = loaded.plan;
 
-  const programs = new Map<string, Uint8Array>();
-  for (const { path, description } of cluster.nodes) {
-    checkMounts(description, options);
-    if (!programs.has(path)) programs.set(path, prepareProgram(path));
-  }
-  const published = new Map<ClusterNode, ListeningPort[]>();
-  for (const node of cluster.nodes) {
+  const published = new Map<NodePlan, ListeningPort[]>();
+  for (const node of nodes) {
     published.set(node, await publishAll(node.publish, options.runtime === 'node'));
   }
 
-  const isShared = cluster.nodes.some(
+  const isShared = nodes.some(
     ({ description }) => namedDisksOf(description).length > 0 || description.faults === true,
   );
   const opening = openSession(options, isShared, progress);
   const running = async () => {
-    run = new ClusterRun(cluster, await opening, programs, published, options.trace);
+    run = new ClusterRun(loaded, await opening, published, options.trace);
     return run.finished(progress);
   };
   try {
@@ -81,153 +94,138 @@ export async function up(
   }
 }
 
-/** The nodes of one cluster while they run. */
-class ClusterRun {
-  readonly #cluster: Cluster;
+/** Runs the nodes of one cluster in the pages of a session. */
+class ClusterRun implements Driver<NodePlan> {
+  readonly #loaded: Loaded;
   readonly #session: AnySession;
-  readonly #programs: ReadonlyMap<string, Uint8Array>;
-  readonly #published: ReadonlyMap<ClusterNode, ListeningPort[]>;
-  /** Each node's end, by its name; resolves to its exit status. */
-  readonly #ends = new Map<string, Promise<number>>();
+  readonly #published: ReadonlyMap<NodePlan, ListeningPort[]>;
   readonly #trace: readonly string[] | undefined;
-  #firstPage: Promise<PageConnection> | undefined;
-  #status = 0;
-  readonly #nodes: {
-    readonly name: string;
-    readonly remote: RemoteNode;
-    readonly description: NodeDescription;
-  }[] = [];
+  /** The open pages, by the node that each was opened for. Nodes without a tab share the first one. */
+  readonly #pages = new Map<string, Promise<PageConnection>>();
+  readonly #firstTitle: string;
+  /** The runs that have not ended. */
+  readonly #running = new Map<NodePlan, RemoteNode>();
+  #supervisor: Supervisor<NodePlan> | undefined;
   // What ends nodes that the tool itself stops is not news.
   #stopped = false;
   #signal: ForwardedSignal | undefined;
-  /** Once the nodes have been sent a signal: the status to end with, when they all have. */
-  readonly #shutDown = deferred<number>();
+  /** Once the nodes have been sent a signal: the statuses of those that were running. */
+  #lastStatuses: Promise<number>[] = [];
 
   constructor(
-    cluster: Cluster,
+    loaded: Loaded,
     session: AnySession,
-    programs: ReadonlyMap<string, Uint8Array>,
-    published: ReadonlyMap<ClusterNode, ListeningPort[]>,
+    published: ReadonlyMap<NodePlan, ListeningPort[]>,
     trace: readonly string[] | undefined,
   ) {
-    this.#cluster = cluster;
+    this.#loaded = loaded;
     this.#session = session;
-    this.#programs = programs;
     this.#published = published;
     this.#trace = trace;
+    this.#firstTitle = loaded.plan.nodes.find(({ tab }) => tab)?.name ?? loaded.plan.network;
   }
 
   /** Runs all nodes to their ends. @returns the first status that was not 0, else 0 */
   async finished(progress: Progress): Promise<number> {
-    const { nodes, network, faults } = this.#cluster;
-    const first = nodes.find(({ tab }) => tab);
+    const { nodes, network, faults } = this.#loaded.plan;
     // It also answers what nodes wait for, so it is opened in any case.
-    this.#firstPage = this.#session.openPage(first?.name ?? network);
-    const page = await this.#firstPage;
+    const page = await this.#page(this.#firstTitle);
     if (faults !== undefined) await page.makeFaults(network, faults);
     progress.clear();
-    for (const node of nodes) {
-      const ended = this.#run(node, node.tab && node !== first);
-      this.#ends.set(node.name, ended);
-    }
-    await Promise.race([Promise.all(this.#ends.values()), this.#shutDown.promise]);
-    return this.#signal === undefined ? this.#status : this.#shutDown.promise;
+    this.#supervisor = new Supervisor(nodes, this);
+    const status = await this.#supervisor.ended();
+    return (await Promise.all(this.#lastStatuses)).find((each) => each !== 0) ?? status;
   }
 
   /** Sends a signal to the running nodes, and starts no more. @returns whether any is running */
   signal(signal: ForwardedSignal): boolean {
-    const running = this.#nodes.filter(({ remote }) => remote.signal(signal));
-    if (running.length === 0 || this.#stopped) return false;
-    if (this.#signal !== undefined) return true;
-    this.#signal = signal;
-    const ends = running.map(async ({ name, remote }) => {
-      if (wasKilledBy(signal, await remote.exited)) return signalStatus[signal];
-      return (await this.#ends.get(name)) ?? 0;
-    });
-    void Promise.all(ends).then((statuses) => {
-      this.#shutDown.resolve(statuses.find((status) => status !== 0) ?? this.#status);
-    });
+    if (this.#running.size === 0 || this.#stopped) return false;
+    if (this.#signal === undefined) {
+      this.#signal = signal;
+      this.#lastStatuses = [...this.#running.values()].map(async ({ exited }) => {
+        const exit = await exited;
+        return wasKilledBy(signal, exit) ? signalStatus[signal] : exit.status;
+      });
+    }
+    this.#supervisor?.shutDown(signal);
     return true;
   }
 
   /** Kills what still runs, silently. */
   async stop(): Promise<void> {
     this.#stopped = true;
+    this.#supervisor?.shutDown();
     await Promise.all(
-      this.#nodes.map(({ remote, description }) => killNode(remote, description.carrier)),
+      Array.from(this.#running, ([node, remote]) => killNode(remote, node.description.carrier)),
     );
   }
 
-  async #run(node: ClusterNode, ownPage: boolean): Promise<number> {
+  async launch(node: NodePlan, { ip, expand, signal }: Launch): Promise<Run> {
+    const page = await this.#page(node.tab ? node.name : this.#firstTitle);
+    const given = { ...expandDescription(node, expand), ...(ip && { ip }) };
+    const description = await this.#session.complete(given);
     const prefix = `${node.name} | `;
-    let exit: NodeExit;
-    try {
-      // The other nodes must be on record before this one looks for what it waits for.
-      await Promise.resolve();
-      for (const endpoint of node.waitFor) await this.#listening(endpoint);
-      const page = ownPage ? await this.#session.openPage(node.name) : await this.#firstPage;
-      if (!page) throw new ToolError('there is no page');
-      const remote = await this.#start(page, node);
-      [exit] = await Promise.all([
-        remote.exited,
-        copyOutput(remote.stdout.pipeThrough(new LinePrefixer(prefix)), process.stdout),
-        copyOutput(remote.stderr.pipeThrough(new LinePrefixer(prefix)), process.stderr),
-      ]);
-      const published = this.#published.get(node) ?? [];
-      if (exit.reason === 'exit') await Promise.all(published.map((port) => port.delivered()));
-    } catch (error) {
-      if (!(error instanceof ToolError)) throw error;
-      // A node that was still waiting for its turn.
-      if (this.#signal !== undefined) return signalStatus[this.#signal];
-      const status = toolStatus.failure;
-      exit = { status, reason: 'error', message: error.message, outputs: new Map() };
+    const attachments: Uint8Array[] = [];
+    let parts: NodeParts;
+    if (node.server === undefined) {
+      if (node.seed) attachments.push(node.seed);
+      parts = {
+        program: node.program,
+        files: new Map(Object.entries(node.files)),
+        publish: node.publish,
+        trace: (line) => process.stderr.write(`${prefix}${line}\n`),
+      };
+    } else {
+      const start = serverStartOf(node, description, expand);
+      const { file = '' } = this.#loaded.packages.get(node.server.package) ?? {};
+      parts = {
+        program: Buffer.from(pack(start, (bytes) => attachments.push(bytes) - 1)),
+        server: await this.#session.moduleUrl(file),
+      };
     }
-    const { status, message } = exit;
-    if (this.#signal !== undefined && wasKilledBy(this.#signal, exit)) return status;
-    if (message !== undefined && !this.#stopped) {
-      const text = exit.reason === 'trap' ? `the program trapped: ${message}` : message;
-      for (const line of text.trimEnd().split('\n'))
-        process.stderr.write(`${prefix}backtab: ${hideCredentials(line)}\n`);
-    }
-    if (this.#status === 0) this.#status = status;
-    return status;
-  }
-
-  /** Resolves once a port is listened on. @throws ToolError when its node ends before that */
-  async #listening({ host, port }: Endpoint): Promise<void> {
-    const page = await this.#firstPage;
-    if (!page) throw new ToolError('there is no page');
-    const target = this.#cluster.nodes.find(
-      ({ name, description }) => name === host || description.ip === host,
-    );
-    const end = target && this.#ends.get(target.name);
-    const gone = end?.then((status) => {
-      throw new ToolError(
-        `${host} ended with status ${status} before it listened on port ${port}, so this node was not started`,
-      );
-    });
-    // The end may come at any time after the port was seen; that is no error.
-    gone?.catch(() => undefined);
-    const listening = page.watchListener(this.#cluster.network, host, port);
-    await Promise.race(gone ? [listening, gone] : [listening]);
-  }
-
-  async #start(page: PageConnection, node: ClusterNode): Promise<RemoteNode> {
-    const program = this.#programs.get(node.path);
-    if (!program) throw new ToolError(`${node.path} was not prepared`);
-    const description = await this.#session.complete(node.description);
-    if (this.#signal !== undefined) throw new ToolError('the cluster is shutting down');
+    signal.throwIfAborted();
     const trace = this.#trace ?? description.trace;
-    const remote = page.start(trace ? { ...description, trace } : description, {
-      program,
-      files: readGuestFiles(node.file, node.dir, ''),
-      publish: node.publish,
-      trace: (line) => process.stderr.write(`${node.name} | ${line}\n`),
-    });
-    this.#nodes.push({ name: node.name, remote, description });
+    const remote = page.start(
+      { ...description, ...(trace && { trace }) },
+      { ...parts, attachments },
+    );
+    this.#running.set(node, remote);
     // Nodes of a cluster share this terminal and have no input of their own.
     remote.stdin.close().catch(() => undefined);
-    servePorts(remote, node.publish, this.#published.get(node) ?? []);
-    return remote;
+    const published = this.#published.get(node) ?? [];
+    servePorts(remote, node.publish, published);
+    const exited = Promise.all([
+      remote.exited.finally(() => this.#running.delete(node)),
+      copyOutput(remote.stdout.pipeThrough(new LinePrefixer(prefix)), process.stdout),
+      copyOutput(remote.stderr.pipeThrough(new LinePrefixer(prefix)), process.stderr),
+    ]).then(async ([exit]) => {
+      if (exit.reason === 'exit') await Promise.all(published.map((port) => port.delivered()));
+      return exit;
+    });
+    return {
+      ...{ started: remote.started, exited },
+      kill: (name) => (name === undefined ? remote.kill() : void remote.signal(name)),
+    };
+  }
+
+  async waitForListener({ host, port }: Endpoint): Promise<void> {
+    const page = await this.#page(this.#firstTitle);
+    await page.watchListener(this.#loaded.plan.network, host, port);
+  }
+
+  onchange({ name }: NodePlan, state: NodeState, exit: NodeExit | undefined): void {
+    if (this.#stopped || (this.#signal && exit && wasKilledBy(this.#signal, exit))) return;
+    for (const line of noticeOf(state, exit)?.split('\n') ?? [])
+      process.stderr.write(`${name} | backtab: ${hideCredentials(line)}\n`);
+  }
+
+  /** A node that restarts after its tab has closed gets a new one. */
+  #page(title: string): Promise<PageConnection> {
+    let page = this.#pages.get(title);
+    if (page === undefined) {
+      this.#pages.set(title, (page = this.#session.openPage(title)));
+      page.then(({ ended }) => ended).catch(() => this.#pages.delete(title));
+    }
+    return page;
   }
 }

@@ -7,7 +7,18 @@ import {
   type Network,
   type Node,
   type SignalName,
+  type SpawnOptions,
 } from '../../../shim/src/index.ts';
+import {
+  asPackage,
+  injectFaults,
+  load,
+  spawnSeeded,
+  spawnServer,
+  unpack,
+  type ServerAddress,
+  type ServerStart,
+} from '../../../shim/src/stack/index.ts';
 import { errorCode, messageOf } from '../errors.ts';
 import { ChannelReset, readSized, writeAll, type Multiplexer } from '../multiplexer.ts';
 import type {
@@ -30,11 +41,17 @@ export interface RunnerOptions {
   readonly workerUrl?: URL;
 }
 
+/** A program, or a server package. */
+type AnyNode = Pick<Node, 'stdout' | 'exited' | 'kill'> &
+  Partial<Pick<Node, 'stdin' | 'stderr' | 'resize' | 'publish'>> & {
+    readonly started: Promise<{ name: string; ip: string; address?: ServerAddress }>;
+  };
+
 /** Runs the nodes of one page, and works on disks, as its tool says. */
 export class NodeRunner {
   readonly #multiplexer: Multiplexer;
   readonly #options: RunnerOptions;
-  readonly #nodes = new Map<number, { node: Node; network: string }>();
+  readonly #nodes = new Map<number, { node: AnyNode; network: string }>();
   /** By name; the page joins one when the first connection to a published port comes. */
   readonly #networks = new Map<string, Network>();
   /** Nodes that were killed before their program had arrived. */
@@ -54,7 +71,7 @@ export class NodeRunner {
         this.#kill(message.node, message.signal);
         break;
       case 'resize':
-        this.#nodes.get(message.node)?.node.resize(message.size.columns, message.size.rows);
+        this.#nodes.get(message.node)?.node.resize?.(message.size.columns, message.size.rows);
         break;
       default:
         this.#serve(message).then(
@@ -110,13 +127,7 @@ export class NodeRunner {
   ): Promise<string | undefined> {
     const { network } = message;
     const faults = new Faults(network);
-    await Promise.all([
-      ...message.cut.map((nodes) => faults.cut(...nodes)),
-      ...message.cutOneWay.map((nodes) => faults.cutOneWay(...nodes)),
-      ...message.delay.map((link) => faults.delay(...link)),
-      ...message.freeze.map((node) => faults.freeze(...node)),
-      ...Object.entries(message.disk).map(([disk, wrong]) => faults.disk(disk, wrong)),
-    ]);
+    await injectFaults(faults, message);
     if (faults.nodes > 0) return undefined;
     return (
       `no node of the network "${network}" has fault injection enabled yet: ` +
@@ -168,6 +179,52 @@ export class NodeRunner {
     this.#multiplexer.control(message);
   }
 
+  async #spawn(
+    message: StartMessage,
+    program: Uint8Array,
+    files: readonly Uint8Array[],
+    seed: Uint8Array | undefined,
+  ): Promise<Node> {
+    const { trace, console: size, ...description } = message;
+    const options: SpawnOptions = {
+      ...description,
+      ...(this.#options.workerUrl && { workerUrl: this.#options.workerUrl }),
+      program,
+      files: Object.fromEntries(
+        message.files.map(({ path }, index) => [path, files[index] ?? new Uint8Array()]),
+      ),
+      progress: (text) => this.#send({ type: 'progress', node: message.node, message: text }),
+      ...(size && {
+        console: {
+          ...size,
+          enterRawMode: () => this.#send({ type: 'raw-mode', node: message.node }),
+        },
+      }),
+      ...(trace && {
+        trace: {
+          packages: trace,
+          write: (line) => this.#send({ type: 'trace', node: message.node, line }),
+        },
+      }),
+    };
+    return seed ? await spawnSeeded(options, seed) : spawn(options);
+  }
+
+  async #spawnServer(
+    url: string,
+    packed: Uint8Array,
+    attachments: readonly Uint8Array[],
+  ): Promise<AnyNode> {
+    // cast: the tool has packed this type.
+    const start = unpack(
+      new TextDecoder().decode(packed),
+      (index) => attachments[index],
+    ) as ServerStart;
+    const { workerUrl } = this.#options;
+    const more = { publish: false, ...(workerUrl && { workerUrl }) };
+    return spawnServer(asPackage(await load(url), url), start, more);
+  }
+
   async #start(message: StartMessage): Promise<void> {
     const multiplexer = this.#multiplexer;
     // In the order in which the tool opened them, before anything is awaited.
@@ -196,37 +253,25 @@ export class NodeRunner {
       ).catch(() => undefined);
     };
 
-    let node: Node;
+    let node: AnyNode;
     try {
       const sizes = [message.programSize, ...message.files.map(({ size }) => size)];
-      const [program = new Uint8Array(), ...files] = await readSized(contents.readable, sizes);
+      const [program = new Uint8Array(), ...files] = await readSized(contents.readable, [
+        ...sizes,
+        ...(message.attachments ?? []),
+      ]);
+      const attachments = files.splice(message.files.length);
       if (this.#killed.has(message.node)) {
         await Promise.all([stdout.writable.close(), stderr.writable.close()]);
         exit({ status: 137, reason: 'killed' });
         return;
       }
-      const { trace, console: size, ...description } = message;
-      node = spawn({
-        ...description,
-        ...(this.#options.workerUrl && { workerUrl: this.#options.workerUrl }),
-        program,
-        files: Object.fromEntries(
-          message.files.map(({ path }, index) => [path, files[index] ?? new Uint8Array()]),
-        ),
-        progress: (text) => this.#send({ type: 'progress', node: message.node, message: text }),
-        ...(size && {
-          console: {
-            ...size,
-            enterRawMode: () => this.#send({ type: 'raw-mode', node: message.node }),
-          },
-        }),
-        ...(trace && {
-          trace: {
-            packages: trace,
-            write: (line) => this.#send({ type: 'trace', node: message.node, line }),
-          },
-        }),
-      });
+      const spawning =
+        message.server === undefined
+          ? this.#spawn(message, program, files, attachments[0])
+          : this.#spawnServer(message.server, program, attachments);
+      node = await spawning;
+      if (this.#killed.has(message.node)) node.kill();
     } catch (error) {
       await Promise.all([stdout.writable.close(), stderr.writable.close()]);
       exit({ status: 125, reason: 'error', message: messageOf(error) });
@@ -235,18 +280,20 @@ export class NodeRunner {
 
     this.#nodes.set(message.node, { node, network: message.network ?? DEFAULT_NETWORK });
     // Each of the three ends with its node, its reader or the connection; `exited` tells the rest.
-    stdin.readable.pipeTo(node.stdin).catch(() => undefined);
+    stdin.readable.pipeTo(node.stdin ?? new WritableStream()).catch(() => undefined);
     (view?.recorded(node.stdout) ?? node.stdout).pipeTo(stdout.writable).catch(() => undefined);
-    (view?.recorded(node.stderr) ?? node.stderr).pipeTo(stderr.writable).catch(() => undefined);
+    const errors = node.stderr ?? new Blob().stream();
+    (view?.recorded(errors) ?? errors).pipeTo(stderr.writable).catch(() => undefined);
     node.started.then(
-      ({ name, ip }) => {
+      ({ name, ip, address }) => {
         if (view) Object.assign(view, { name, state: ip });
-        this.#send({ type: 'started', node: message.node, name, ip });
+        this.#send({ type: 'started', node: message.node, name, ip, address });
       },
       () => undefined,
     );
-    const publishing = (message.publish ?? []).map(({ port, address: host, hostPort, udp }) =>
-      node.publish(port, { host, hostPort, udp }),
+    const publishing = (message.publish ?? []).flatMap(
+      ({ port, address: host, hostPort, udp }) =>
+        node.publish?.(port, { host, hostPort, udp }) ?? [],
     );
     const failure = await Promise.all(publishing).then(
       () => undefined,

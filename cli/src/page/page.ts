@@ -6,6 +6,9 @@ import { readToolMessage } from '../protocol.ts';
 import { NodeRunner } from './node-runner.ts';
 import { NodeView } from './node-view.ts';
 
+// The import map makes this module the `backtab` of server packages.
+export * from '../../../shim/src/index.ts';
+
 function required(value: string | null, what: string): string {
   if (value === null) throw new Error(`the page's address has no ${what}`);
   return value;

@@ -6,16 +6,15 @@ import {
   readFailureFile,
   SimulationError,
   type FailureFile,
-  type SimNodeOptions,
   type SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
 import { isName } from '../../../shim/src/nodejs/description.ts';
-import { parseCluster, type ClusterNode } from '../cluster.ts';
 import { fileError, ToolError } from '../errors.ts';
 import { readGuestFiles } from '../guest-files.ts';
 import type { MountOption, PathPair } from '../options.ts';
 import { prepareProgram } from '../program.ts';
 import { decodeText } from '../text-file.ts';
+import { simulationOf } from './cluster.ts';
 
 /** The first bytes of ELF, Mach-O and PE files, in hexadecimal. */
 const NATIVE_PROGRAM = /^(7f454c46|cffaedfe|cafebabe|4d5a)/;
@@ -60,7 +59,7 @@ export async function readTarget(
     throw new ToolError(`${extra} is for a single program, and ${path} describes its own nodes`);
   }
   const text = decodeText(bytes, path);
-  if (!isFailureFile(text)) return { options: ofCluster(text, path) };
+  if (!isFailureFile(text)) return { options: await simulationOf(path, bytes) };
   try {
     const failure = readFailureFile(text);
     if (failure.hasWorkload) {
@@ -97,25 +96,4 @@ function ofProgram(
     files: Object.fromEntries(readGuestFiles(file, dir)),
   };
   return { nodes: [node] };
-}
-
-function ofCluster(text: string, path: string): SimulationOptions {
-  const { network, faults, nodes } = parseCluster(text, path);
-  if (faults !== undefined) {
-    throw new ToolError(
-      `${path}: "faults" is for "backtab up"; remove it, and choose the simulation's with --faults`,
-    );
-  }
-  const programs = new Map(nodes.map((node) => [node.path, prepareProgram(node.path)]));
-  const ofNode = ({ description, ...node }: ClusterNode): SimNodeOptions => ({
-    ...description,
-    // The simulator refuses it by name.
-    ...(node.publish.length > 0 && { publish: node.publish }),
-    name: node.name,
-    program: programs.get(node.path) ?? new Uint8Array(),
-    files: Object.fromEntries(readGuestFiles(node.file, node.dir, '')),
-    workload: node.workload,
-    waitFor: node.waitFor.map(({ host, port }) => `${host}:${port}`),
-  });
-  return { network, nodes: nodes.map(ofNode) };
 }

@@ -1,13 +1,11 @@
 import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
+import type { Ordered } from '../../../shim/src/stack/index.ts';
 
 /** A node of the gallery: its program and files are addresses, relative to the page. */
-export interface GalleryNode {
-  readonly name: string;
+export interface GalleryNode extends Omit<Ordered, 'description' | 'restart'> {
   readonly program: string;
   readonly files: Readonly<Record<string, string>>;
   readonly options: Omit<Partial<NodeDescription>, 'trace'>;
-  /** What has to listen before it starts. */
-  readonly waitFor: readonly { readonly host: string; readonly port: number }[];
 }
 
 /** What one click starts, as `gallery.json` has it. */

@@ -1,5 +1,6 @@
 /** The gallery: a card for each program, which starts it together with its client or web site. */
 import { browserProblem, network } from '../../../shim/src/index.ts';
+import { Supervisor, type NodeExit } from '../../../shim/src/stack/index.ts';
 import { part } from '../part.ts';
 import { report, Workbench } from '../run/workbench.ts';
 import { createCard } from './card.ts';
@@ -34,6 +35,46 @@ async function contentsOf(
   return Object.fromEntries(await Promise.all(contents));
 }
 
+/** Starts each node in a terminal when its turn comes. The terminals have their own buttons for restarts. */
+function startNodes(entry: GalleryEntry, signal: AbortSignal): void {
+  if (signal.aborted) return;
+  const downloads = new Map<string, Promise<Uint8Array>>();
+  const shown = new Set<string>();
+  /** The terminals appear in the order of the starts, however long each download takes. */
+  let last: Promise<unknown> = Promise.resolve();
+  const nodes = entry.nodes.map((node) => ({
+    ...node,
+    description: node.options,
+    restart: 'no' as const,
+  }));
+  const supervisor = new Supervisor(nodes, {
+    async launch({ name, program, options, files }) {
+      const loading = last.then(() => contentsOf(files, downloads));
+      last = loading;
+      const contents = await loading;
+      signal.throwIfAborted();
+      const { promise: exited, resolve } = Promise.withResolvers<NodeExit>();
+      const address = new URL(program, document.baseURI);
+      const panel = workbench.start(
+        name,
+        { ...options, program: address, files: contents },
+        resolve,
+      );
+      shown.add(name);
+      enableSteps(name, panel);
+      panel.focus();
+      // Only servers and restarts need the start, and the workbench kills its own terminals.
+      return { exited, started: new Promise(() => undefined), kill: () => undefined };
+    },
+    waitForListener: ({ host, port }, wait) =>
+      network(entry.network).waitForListener(host, port, { signal: wait }),
+    onchange({ name }, _, exit) {
+      if (exit && !shown.has(name)) report(`${name}: ${exit.message}`);
+    },
+  });
+  signal.addEventListener('abort', () => supervisor.shutDown());
+}
+
 async function run(entry: GalleryEntry, signal: AbortSignal): Promise<void> {
   const joined = network(entry.network);
   const disks = entry.nodes.flatMap(({ options }) => options.disk ?? []);
@@ -45,16 +86,7 @@ async function run(entry: GalleryEntry, signal: AbortSignal): Promise<void> {
   select('#running').hidden = false;
   showSteps(entry.id);
   scrollTo(0, 0);
-  const downloads = new Map<string, Promise<Uint8Array>>();
-  for (const { name, program, options, files, waitFor } of entry.nodes) {
-    for (const { host, port } of waitFor) await joined.waitForListener(host, port, { signal });
-    const contents = await contentsOf(files, downloads);
-    signal.throwIfAborted();
-    const address = new URL(program, document.baseURI);
-    const panel = workbench.start(name, { ...options, program: address, files: contents });
-    enableSteps(name, panel);
-    panel.focus();
-  }
+  startNodes(entry, signal);
   if (entry.open === null) return;
   const { host, port } = entry.open;
   await joined.waitForListener(host, port, { signal });

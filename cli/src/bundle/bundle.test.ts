@@ -1,0 +1,73 @@
+/** What `backtab bundle` writes and refuses. examples/stack runs a bundle in browsers. */
+import assert from 'node:assert/strict';
+import {
+  appendFileSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
+import { scratch, start, wasm } from '../testing/built-tool.ts';
+
+const project = join(scratch, 'my project');
+mkdirSync(project);
+const [file, site] = [join(project, 'cluster.json'), join(project, 'site')];
+const node = { name: 'a', program: wasm('ends') };
+
+function bundle(cluster: object, directory = site) {
+  writeFileSync(file, JSON.stringify(cluster, undefined, 1));
+  return start(['bundle', file, directory]).result;
+}
+
+const listing = () => globSync('**/*.*', { cwd: site }).sort();
+
+test("a bundle replaces the last one, and keeps the user's files and paths out", async () => {
+  const title = '</title><script>alert("$&")</script> %about%';
+  const cluster = { title, nodes: [{ ...node, dir: ['/app=.'] }] };
+  writeFileSync(join(project, 'note'), 'first version');
+  assert.equal((await bundle(cluster)).err, '');
+  const first = listing();
+  const page = readFileSync(join(site, 'index.html'), 'utf8');
+  assert.ok(page.includes('&#60;/title&#62;&#60;script&#62;alert(&#34;$&#38;&#34;)'));
+
+  writeFileSync(join(site, 'CNAME'), 'app.example');
+  appendFileSync(join(site, 'backtab-files.txt'), 'files/../../note\nCNAME\n');
+  writeFileSync(join(project, 'note'), 'second version');
+  assert.equal((await bundle(cluster)).status, 0);
+  assert.ok(existsSync(join(site, 'CNAME')) && existsSync(join(project, 'note')));
+  assert.equal(listing().length, first.length);
+  const contents = globSync('files/*.bin', { cwd: site })
+    .map((name) => gunzipSync(readFileSync(join(site, name))).toString('latin1'))
+    .join();
+  assert.ok(contents.includes('second version'));
+  for (const absent of ['first version', '/app/site', project])
+    assert.ok(!contents.includes(absent), absent);
+});
+
+test('what a page cannot run, or must not have, is refused with its line', async () => {
+  const out = join(scratch, 'refused');
+  for (const [cluster, message] of [
+    [{ nodes: [{ ...node, bind: ['/a=.'] }] }, /json:6:4: nodes\[0\]\.bind: a page cannot mount /],
+    [{ open: 'b:80', nodes: [node] }, /json:2:2: open: no node has the name /],
+    [
+      { nodes: [{ ...node, carrier: 'wss://me:hunter2@nats.example' }] },
+      /json:6:4: nodes\[0\]\.carrier: every visitor could read this secret; remove it\n$/,
+    ],
+  ] as const) {
+    const { status, err } = await bundle(cluster, out);
+    assert.equal(status, 125);
+    assert.match(err, message);
+    assert.ok(!existsSync(out));
+  }
+  mkdirSync(out);
+  writeFileSync(join(out, 'index.html'), 'mine');
+  assert.match(
+    (await bundle({ nodes: [node] }, out)).err,
+    /index\.html exists, and is not part of/,
+  );
+  assert.deepEqual(globSync('*', { cwd: out }), ['index.html']);
+});

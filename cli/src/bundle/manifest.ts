@@ -1,0 +1,32 @@
+/** What `backtab bundle` tells the page that it writes. */
+
+/** The name under which the modules of server packages import the page's script. */
+export const SITE_MODULE = 'backtab/site';
+
+/** A file that the page downloads before it starts. It is gzipped, and named by its digest. */
+export interface Download {
+  readonly url: string;
+  /** The size of the file in bytes. */
+  readonly size: number;
+  /** The SHA-256 digest of the file, in hexadecimal. */
+  readonly sha256: string;
+}
+
+/** A range of the decompressed contents of a download. */
+export type Piece = readonly [download: number, start: number, end: number];
+
+/** The contents of the element `#manifest`. */
+export interface Manifest {
+  readonly downloads: readonly Download[];
+  /** The number of the download that has the {@link Contents}. */
+  readonly contents: number;
+}
+
+/** The part of the description that grows with the number of files. */
+export interface Contents {
+  /** The packed plan, whose bytes are numbers of pieces. */
+  readonly plan: string;
+  readonly pieces: readonly Piece[];
+  /** The URL of each server package's module. */
+  readonly packages: Readonly<Record<string, string>>;
+}

@@ -1,0 +1,77 @@
+/** Adds the runtime and the server packages to a bundle. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, extname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { ToolError } from '../errors.ts';
+import { PAGE_ENTRY } from '../server-packages.ts';
+import { SITE_MODULE } from './manifest.ts';
+import { digestOf, type SiteFiles } from './site-files.ts';
+
+/** The tool's own build has the page, and the library beside it has the runtime. */
+const page = new URL('./site/', import.meta.url);
+const library = new URL('../../shim/dist/', import.meta.url);
+
+/** How a package refers to each of its files. */
+const ASSET = /new URL\("\.\/([^"/]+)", import\.meta\.url\)/g;
+
+/** What a server reads whole when it starts. Other files, such as images, are read on demand. */
+const NEEDED_AT_START = /\.(wasm|snapshot)$/;
+
+function read(directory: URL, name: string): string {
+  const file = new URL(name, directory);
+  if (!existsSync(file)) throw new ToolError(`${fileURLToPath(file)} is missing; run make`);
+  return readFileSync(file, 'utf8').replace(/\n\/\/# sourceMappingURL=.*\n$/, '\n');
+}
+
+/** The HTML of the page, with its placeholders. */
+export function pageTemplate(): string {
+  return read(page, 'index.html');
+}
+
+/** Adds the runtime and the page's script. Returns the imports of the page's import map. */
+export function addRuntime(site: SiteFiles): Record<string, string> {
+  // Its place decides the URLs of the nodes, which stay the same from one version to the next.
+  site.all.set('service-worker.js', read(library, 'service-worker.js'));
+  site.all.set('licenses/backtab.txt', read(library, 'LICENSES.txt'));
+  const scripts = readdirSync(library)
+    .filter((name) => /^(index|stack|worker|fetch|nats|wasi-.*)\.js$/.test(name))
+    .sort()
+    .map((name): [string, string] => [name, read(library, name)]);
+  scripts.push(['site.js', read(page, 'site.js')]);
+  // They find each other by name, so their directory has the digest.
+  const directory = `runtime/${digestOf(...scripts.flat()).slice(0, 20)}`;
+  for (const [name, text] of scripts) site.all.set(`${directory}/${name}`, text);
+  return {
+    backtab: `./${directory}/index.js`,
+    'backtab/stack': `./${directory}/stack.js`,
+    [SITE_MODULE]: `./${directory}/site.js`,
+  };
+}
+
+/**
+ * Adds a server package with its licenses, and returns the path of its module.
+ *
+ * @param file - The path of its module for Node.js.
+ * @throws Error if it has no module that a page can load.
+ */
+export function addPackage(site: SiteFiles, name: string, file: string): string {
+  const directory = dirname(file);
+  const entry = join(directory, PAGE_ENTRY);
+  const code = existsSync(entry) ? readFileSync(entry, 'utf8') : undefined;
+  if (code === undefined || /^(import|export|\}).* from ["'](?!backtab["'])/m.test(code))
+    throw new Error(`a bundle needs ${entry} as one module that imports only "backtab"`);
+  const linked = code.replaceAll(ASSET, (_, asset: string) => {
+    const content = readFileSync(join(directory, asset));
+    if (NEEDED_AT_START.test(asset)) return `downloadedUrl(${site.addDownload(content)})`;
+    return `new URL("./${basename(site.addPlain(content, extname(asset)))}", import.meta.url)`;
+  });
+  // A site distributes the programs, so it needs their notices, and the sources of those under the GPL.
+  const folder = `licenses/${name.replace('@', '').replace('/', '-')}`;
+  for (const each of readdirSync(directory, { recursive: true, withFileTypes: true })) {
+    const path = join(each.parentPath, each.name);
+    const inside = relative(directory, path).replaceAll('\\', '/');
+    if (each.isFile() && /^(LICENSE|THIRD-PARTY-NOTICES|source\/)/.test(inside))
+      site.all.set(`${folder}/${inside}`, readFileSync(path));
+  }
+  return site.addPlain(`import { downloadedUrl } from "${SITE_MODULE}";\n${linked}`, '.js');
+}

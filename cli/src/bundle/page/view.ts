@@ -1,0 +1,108 @@
+/** The elements of a bundle's page. */
+import type { NodeExit, NodeState } from '../../../../shim/src/stack/index.ts';
+
+/** How many characters of each node's output the page shows. */
+const SHOWN = 32_768;
+
+/** How long output is collected before it is shown, in milliseconds. */
+const BATCH_MS = 100;
+
+/** The sequences that color a terminal's text. */
+// oxlint-disable-next-line no-control-regex -- they begin with ESC
+const COLORS = /\x1b\[[\d;]*[A-Za-z]/g;
+
+/** Finds an element that the page is sure to have. */
+export function find<T extends Element>(
+  selector: string,
+  type: new () => T,
+  parent: ParentNode = document,
+): T {
+  const element = parent.querySelector(selector);
+  if (element instanceof type) return element;
+  throw new Error(`the page has no element ${selector}`);
+}
+
+/** Shows a text in the element `#problem` or `#notice`, or without one hides that. */
+export function say(id: 'problem' | 'notice', text?: string): void {
+  Object.assign(find(`#${id}`, HTMLElement), { hidden: text === undefined, textContent: text });
+}
+
+/** Shows the progress bar in place of the site. @param fraction - From 0 to 1, if it is known. */
+export function showProgress(text: string, fraction?: number): void {
+  showStage('#loading');
+  find('#loading span', HTMLElement).textContent = text;
+  const bar = find('progress', HTMLProgressElement);
+  if (fraction === undefined) bar.removeAttribute('value');
+  else bar.value = fraction;
+}
+
+/** Shows the site at a URL, or without one only the logs. */
+export function showSite(url: string | undefined): void {
+  showStage(url === undefined ? undefined : 'iframe');
+  if (url === undefined) return;
+  const frame = find('iframe', HTMLIFrameElement);
+  frame.src = url;
+  find('#home', HTMLElement).onclick = () => (frame.src = url);
+}
+
+function showStage(shown: '#loading' | 'iframe' | undefined): void {
+  const frame = find('iframe', HTMLIFrameElement);
+  if (!frame.hidden && shown !== 'iframe') frame.src = 'about:blank';
+  for (const each of ['#loading', 'iframe']) find(each, HTMLElement).hidden = each !== shown;
+  find('#stage', HTMLElement).hidden = shown === undefined;
+  find('#home', HTMLElement).hidden = shown !== 'iframe';
+  find('#toggle', HTMLElement).hidden =
+    shown !== 'iframe' || find('#nodes', HTMLElement).childElementCount === 0;
+}
+
+/** Shows or hides the logs of all nodes. */
+export function showLogs(isShown: boolean): void {
+  find('#nodes', HTMLElement).hidden = !isShown;
+  const toggle = find('#toggle', HTMLElement);
+  toggle.textContent = isShown ? 'Hide logs' : 'Show logs';
+  toggle.onclick = () => showLogs(!isShown);
+}
+
+/** The state and the output of one node, with a button that kills or starts it. */
+export class NodeView {
+  readonly element: HTMLElement;
+  readonly #name: string;
+  readonly #button: HTMLButtonElement;
+  #text = '';
+  #isPending = false;
+
+  constructor(name: string, onclick: () => void) {
+    const { content } = find('template', HTMLTemplateElement);
+    this.element = find('section', HTMLElement, document.importNode(content, true));
+    this.element.dataset['node'] = this.#name = name;
+    find('h2', HTMLElement, this.element).textContent = name;
+    this.#button = find('button', HTMLButtonElement, this.element);
+    this.#button.onclick = onclick;
+    this.show('waiting', undefined);
+  }
+
+  show(state: NodeState, exit: NodeExit | undefined): void {
+    const hasEnded = state === 'exited' && exit !== undefined;
+    const ending = exit?.reason === 'killed' ? 'killed' : `exited with status ${exit?.status}`;
+    find('span', HTMLElement, this.element).textContent = hasEnded ? ending : state;
+    Object.assign(this.element.dataset, { state, failed: String(hasEnded && exit.status !== 0) });
+    const action = state === 'exited' ? 'Start' : 'Kill';
+    Object.assign(this.#button, {
+      ...{ textContent: action, ariaLabel: `${action} ${this.#name}` },
+      disabled: state !== 'exited' && state !== 'running',
+    });
+  }
+
+  print(text: string): void {
+    this.#text = (this.#text + text).slice(-SHOWN);
+    if (this.#isPending) return;
+    this.#isPending = true;
+    setTimeout(() => {
+      this.#isPending = false;
+      const log = find('pre', HTMLElement, this.element);
+      const isAtEnd = log.scrollTop + log.clientHeight >= log.scrollHeight - 20;
+      log.textContent = this.#text.replaceAll(COLORS, '');
+      if (isAtEnd) log.scrollTop = log.scrollHeight;
+    }, BATCH_MS);
+  }
+}

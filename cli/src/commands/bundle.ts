@@ -1,0 +1,118 @@
+/** `backtab bundle`: writes a cluster file as a static site. */
+import { readFileSync } from 'node:fs';
+import { basename, dirname, resolve, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import {
+  machineSource,
+  nodeAt,
+  pack,
+  serverError,
+  type Cluster,
+  type JsonFile,
+  type Loaded,
+  type NodePlan,
+} from '../../../shim/src/stack/index.ts';
+import { SITE_MODULE, type Contents, type Manifest } from '../bundle/manifest.ts';
+import { writeSite } from '../bundle/output.ts';
+import { addPackage, addRuntime, pageTemplate } from '../bundle/packages.ts';
+import { SiteFiles } from '../bundle/site-files.ts';
+import { loadCluster } from '../cluster.ts';
+import { asToolError, messageOf } from '../errors.ts';
+import { checkMounts } from '../guest-files.ts';
+import { printLines } from './print.ts';
+
+/** Runs the command. Resolves to the tool's exit status. */
+export async function bundle(file: string, directory: string): Promise<number> {
+  // The site may be inside a directory that the cluster file copies, and must not contain its last version.
+  const inside = resolve(directory) + sep;
+  const list = async (from: string): Promise<Map<string, string>> =>
+    new Map(
+      [...(await machineSource.list(from))].filter(([, path]) => !(path + sep).startsWith(inside)),
+    );
+  const loaded = await loadCluster(file, { source: { ...machineSource, list }, check });
+  const { title = basename(dirname(resolve(file))), about = '', nodes } = loaded.plan;
+
+  const site = new SiteFiles();
+  const imports = addRuntime(site);
+  const packages = addPackages(site, loaded);
+  const plan = pack({ ...loaded.plan, nodes: nodes.map((node) => forPage(site, node)) }, (bytes) =>
+    site.addPiece(bytes),
+  );
+  const contents: Contents = { plan, pieces: site.packPieces(), packages };
+  const manifest: Manifest = {
+    contents: site.addDownload(JSON.stringify(contents)),
+    downloads: site.downloads,
+  };
+  const values: Record<string, string> = {
+    title: asText(title),
+    about: asText(about),
+    script: imports[SITE_MODULE] ?? '',
+    imports: asScript({ imports }),
+    manifest: asScript(manifest),
+  };
+  const page = pageTemplate().replaceAll(
+    /%(\w+)%|"@(\w+)@"/g,
+    (whole, text?: string, json?: string) => values[text ?? json ?? ''] ?? whole,
+  );
+  // It is written last, so a server that is running has all that it refers to.
+  writeSite(directory, site.all.set('index.html', page));
+  const megabytes = (site.downloads.reduce((sum, { size }) => sum + size, 0) / 1e6).toFixed(1);
+  await printLines([
+    `Wrote ${directory}, with ${megabytes} MB of programs and data. Serve it over HTTPS, or from localhost.`,
+  ]);
+  return 0;
+}
+
+/** Refuses what works only on this machine, and what must not be public. */
+function check({ nodes, open }: Cluster, file: JsonFile): void {
+  if (open !== undefined && nodeAt(nodes, open.host) === undefined)
+    throw file.error(['open'], `no node has the name or the "ip" ${open.host}`);
+  for (const [index, { description }] of nodes.entries()) {
+    const { mounts, carrier } = description;
+    if (mounts.some(({ directory }) => directory !== undefined)) {
+      const problem = 'a page cannot mount a directory of this machine; copy it in with "dir"';
+      throw file.error(['nodes', index, 'bind'], problem);
+    }
+    if (typeof carrier === 'object' && (carrier.password ?? carrier.token ?? carrier.credentials))
+      throw file.error(
+        ['nodes', index, 'carrier'],
+        'every visitor could read this secret; remove it',
+      );
+    try {
+      checkMounts(description, {});
+    } catch (error) {
+      throw file.error(['nodes', index, 'archive'], messageOf(error));
+    }
+  }
+}
+
+function addPackages(site: SiteFiles, { file, plan, packages }: Loaded): Record<string, string> {
+  // They were found concurrently, and the same input must give the same site.
+  const sorted = [...packages].sort(([a], [b]) => (a < b ? -1 : 1));
+  const modules = sorted.map(([name, found]) => {
+    try {
+      return [name, addPackage(site, name, found.file ?? '')] as const;
+    } catch (error) {
+      const index = plan.nodes.findIndex(({ server }) => server?.package === name);
+      throw asToolError(serverError(file, index, error));
+    }
+  });
+  return Object.fromEntries(modules);
+}
+
+/** Archives stay files of their own, so that a node reads only the parts that it needs. */
+function forPage(site: SiteFiles, node: NodePlan): NodePlan {
+  const mounts = node.description.mounts.map((mount) => {
+    if (mount.archive?.startsWith('file:') !== true) return mount;
+    return { ...mount, archive: site.addPlain(readFileSync(fileURLToPath(mount.archive)), '.bin') };
+  });
+  return { ...node, description: { ...node.description, mounts } };
+}
+
+function asText(text: string): string {
+  return text.replaceAll(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
+}
+
+function asScript(value: unknown): string {
+  return JSON.stringify(value).replaceAll('<', String.raw`\u003c`);
+}

@@ -1,0 +1,72 @@
+/**
+ * Starts a stack: the programs and server packages of a cluster file, in a page or in Node.js.
+ *
+ * @packageDocumentation
+ */
+export { up, type UpOptions } from './up.ts';
+export type { Stack } from './stack.ts';
+export type { RunOptions } from './local-driver.ts';
+export type { NodeExit, NodeState } from './supervisor.ts';
+export type { RunningServer, ServerPackage } from './packages.ts';
+export { ClusterError } from './error.ts';
+
+// What follows is for the command-line tool, the gallery and the page of a bundle.
+
+/** @internal */
+export {
+  parseCluster,
+  parseStart,
+  type Authenticate,
+  type Cluster,
+  type ClusterNode,
+  type Start,
+} from './cluster.ts';
+/** @internal */
+export { JsonFile } from './document.ts';
+/** @internal */
+export { injectFaults } from './faults.ts';
+/** @internal */
+export {
+  archiveMount,
+  bindMount,
+  diskMount,
+  parsePort,
+  pathPair,
+  readPublication,
+  temporaryMount,
+  type Endpoint,
+  type PathPair,
+  type Publication,
+} from './forms.ts';
+/** @internal */
+export { nodeAt, startOrder, type Ordered } from './order.ts';
+/** @internal */
+export { asPackage, importServer, load, specifierOf, type FoundPackage } from './packages.ts';
+/** @internal */
+export { pack, unpack } from './packing.ts';
+/** @internal */
+export {
+  expandDescription,
+  loadPlan,
+  serverError,
+  type Loaded,
+  type LoadOptions,
+  type NodePlan,
+  type Plan,
+} from './plan.ts';
+/** @internal */
+export { spawnSeeded } from './seed.ts';
+/** @internal */
+export { serverStartOf, spawnServer, type ServerNode, type ServerStart } from './server-node.ts';
+/** @internal */
+export { machineSource } from './sources.ts';
+/** @internal */
+export { RunningStack } from './stack.ts';
+/** @internal */
+export { noticeOf, Supervisor, type Driver, type Launch, type Run } from './supervisor.ts';
+/** @internal */
+export { decodeText } from './text.ts';
+/** @internal */
+export { inNetwork } from './up.ts';
+/** @internal */
+export { expander, type ServerAddress } from './variables.ts';

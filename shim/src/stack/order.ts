@@ -1,0 +1,54 @@
+/** What decides when the nodes of a cluster start. */
+import { JsonValue } from '../json.ts';
+import type { Endpoint } from './forms.ts';
+
+/** A node's place in the start order. @internal */
+export interface Ordered {
+  readonly name: string;
+  readonly description: { readonly ip?: string };
+  /** The ports that must have listeners before it starts. */
+  readonly waitFor: readonly Endpoint[];
+  /** The servers that must be ready. */
+  readonly needs: readonly string[];
+  /** The nodes that must have exited with status 0. */
+  readonly after: readonly string[];
+  readonly restart: 'no' | 'on-failure' | 'always';
+}
+
+/** Finds a node by its name or its fixed address. A host may also be a node of another cluster. @internal */
+export function nodeAt<Node extends Ordered>(
+  nodes: readonly Node[],
+  host: string,
+): Node | undefined {
+  return nodes.find(({ name, description }) => name === host || description.ip === host);
+}
+
+/** The nodes that one waits for. */
+export function dependenciesOf<Node extends Ordered>(node: Node, nodes: readonly Node[]): Node[] {
+  const hosts = [...node.waitFor.map(({ host }) => host), ...node.needs, ...node.after];
+  return hosts.flatMap((host) => nodeAt(nodes, host) ?? []);
+}
+
+/**
+ * Sorts nodes so that each comes after those that it waits for.
+ *
+ * @throws JsonError if nodes wait for each other.
+ * @internal
+ */
+export function startOrder<Node extends Ordered>(nodes: readonly Node[]): Node[] {
+  const sorted = new Set<Node>();
+  const visit = (node: Node, chain: readonly Node[]): void => {
+    if (sorted.has(node)) return;
+    if (chain.includes(node)) {
+      const names = [...chain.slice(chain.indexOf(node) + 1), node].map(({ name }) => name);
+      const place = new JsonValue(undefined, ['nodes', nodes.indexOf(node)]);
+      throw place.error(
+        `${node.name} would never start: it waits for ${names.join(', which waits for ')}`,
+      );
+    }
+    for (const each of dependenciesOf(node, nodes)) visit(each, [...chain, node]);
+    sorted.add(node);
+  };
+  for (const node of nodes) visit(node, []);
+  return [...sorted];
+}

@@ -1,0 +1,223 @@
+/** Reads all that a cluster file names, so that every mistake is found before a node starts. */
+import { JsonValue, type JsonPath } from '../json.ts';
+import { needsAdapting } from '../wasi/adapt.ts';
+import {
+  parseCluster,
+  parseStart,
+  startFilesOf,
+  type Authenticate,
+  type Cluster,
+  type ClusterNode,
+  type NodeSettings,
+  type ServerChoice,
+  type Start,
+} from './cluster.ts';
+import { JsonFile } from './document.ts';
+import { ClusterError, messageOf } from './error.ts';
+import type { FoundPackage } from './packages.ts';
+import { finishOptions, mapOptions, type ServerOptions } from './server-options.ts';
+import type { Source } from './sources.ts';
+import { decodeText } from './text.ts';
+import { expander, type Expand } from './variables.ts';
+
+type Bytes = Uint8Array<ArrayBuffer>;
+
+/** A node with the contents of all its files. @internal */
+export type NodePlan = NodeSettings & {
+  /** By guest path. That of a directory ends in a slash. */
+  readonly files: Readonly<Record<string, Bytes>>;
+  readonly seed?: Bytes;
+} & (
+    | { readonly program: Bytes; readonly server?: undefined }
+    | { readonly program?: undefined; readonly server: ServerChoice }
+  );
+
+/** All that running a cluster takes, beside its packages. It consists of JSON and bytes. @internal */
+export type Plan = Cluster<NodePlan>;
+
+/** A cluster file that is ready to run. @internal */
+export interface Loaded {
+  readonly file: JsonFile;
+  readonly plan: Plan;
+  /** By the name that the file has for each. */
+  readonly packages: ReadonlyMap<string, FoundPackage>;
+}
+
+/** Where the parts of a cluster come from. @internal */
+export interface LoadOptions {
+  readonly source: Source;
+  readonly importServer: (name: string) => Promise<FoundPackage>;
+  readonly authenticate?: Authenticate | undefined;
+  /** The file's contents, if the caller has read them already. A pipe can be read only once. */
+  readonly bytes?: Uint8Array | undefined;
+  /** Gets the parsed file before anything else is read, and throws if the caller cannot run it. */
+  readonly check?: ((cluster: Cluster, file: JsonFile) => void) | undefined;
+}
+
+/**
+ * Reads a cluster file, its programs, files and packages.
+ *
+ * @throws ClusterError with the line of what is wrong.
+ * @internal
+ */
+export async function loadPlan(location: string, options: LoadOptions): Promise<Loaded> {
+  const { source, authenticate } = options;
+  const open = (at: string, bytes: Uint8Array): JsonFile =>
+    new JsonFile(decodeText(bytes, source.nameOf(at)), at, source.nameOf(at));
+  const bytes =
+    options.bytes ??
+    (await source.read(location).catch((cause: unknown) => {
+      throw new ClusterError(`${source.nameOf(location)}: ${messageOf(cause)}`, { cause });
+    }));
+  const file = open(location, bytes);
+  const loader = new Loader(file, options);
+  const starts = new Map<string, Start>();
+  for (const [index, at] of startFilesOf(file, source).entries()) {
+    if (at === undefined) continue;
+    starts.set(at, parseStart(open(at, await loader.read(at, ['nodes', index, 'start'])), source));
+  }
+  // cast: these are the files that the parser asks for.
+  const readStart = (at: string): Start => starts.get(at) as Start;
+  const cluster = parseCluster(file, { source, authenticate, readStart });
+  options.check?.(cluster, file);
+  const nodes = await inOrder(cluster.nodes.map((node, index) => loader.node(node, index)));
+  return { file, plan: { ...cluster, nodes }, packages: loader.packages };
+}
+
+/** Like `Promise.all`, but the error is that of the first promise in the list, however long each takes. */
+async function inOrder<T>(promises: readonly Promise<T>[]): Promise<T[]> {
+  return (await Promise.allSettled(promises)).map((result) => {
+    if (result.status === 'rejected') throw result.reason;
+    return result.value;
+  });
+}
+
+/** Returns a node's description with the values of its variables. @internal */
+export function expandDescription(
+  { description }: NodeSettings,
+  expand: Expand,
+): NodeSettings['description'] {
+  const env = Object.entries(description.env).map(([key, text]) => [key, expand(text)] as const);
+  return { ...description, args: description.args.map(expand), env: Object.fromEntries(env) };
+}
+
+/** Places an error of a package at the option that it is about, or else at the node's `server`. @internal */
+export function serverError(file: JsonFile, index: number, error: unknown): ClusterError {
+  // The package has its own copy of the class JsonError.
+  const path: unknown = error instanceof TypeError && 'path' in error ? error.path : undefined;
+  if (!Array.isArray(path) || path[0] !== 'options')
+    return file.error(['nodes', index, 'server'], messageOf(error));
+  if (path[1] === 'from')
+    return file.error(['nodes', index, 'seed'], messageOf(error).replace(/^options\.from: /, ''));
+  // cast: the path of a JsonError.
+  const at = ['nodes', index, ...(path as JsonPath)];
+  return file.errorAt(at, `nodes[${index}].${messageOf(error)}`);
+}
+
+class Loader {
+  readonly packages = new Map<string, FoundPackage>();
+  readonly #file: JsonFile;
+  readonly #options: LoadOptions;
+  /** Nodes often share a program. */
+  readonly #contents = new Map<string, Promise<Bytes>>();
+
+  constructor(file: JsonFile, options: LoadOptions) {
+    this.#file = file;
+    this.#options = options;
+  }
+
+  async node(node: ClusterNode, index: number): Promise<NodePlan> {
+    const { path, server, file, dir, seed, ...settings } = node;
+    const at = (...keys: JsonPath): JsonPath => ['nodes', index, ...keys];
+    const kind =
+      server === undefined
+        ? { program: await this.#program(path, at('program')) }
+        : { server: await this.#server(server, index, seed !== undefined) };
+    // Directories come first, so that a single file wins over a tree.
+    const files: Record<string, Bytes> = {};
+    for (const [entry, { guest, host }] of dir.entries()) {
+      const prefix = guest.replace(/\/?$/, '/');
+      files[prefix] = new Uint8Array();
+      for (const [name, bytes] of await this.#tree(host, at('dir', entry)))
+        files[prefix + name] = bytes;
+    }
+    // The files of a start file precede the node's own.
+    const inherited = file.length - this.#file.lengthOf(at('file'));
+    const copies = file.map(async ({ guest, host }, entry) => {
+      const place = entry < inherited ? at('start') : at('file', entry - inherited);
+      return [guest, await this.read(host, place)] as const;
+    });
+    Object.assign(files, Object.fromEntries(await inOrder(copies)));
+    const seedBytes = seed === undefined ? undefined : await this.read(seed, at('seed'));
+    return { ...settings, ...kind, files, ...(seedBytes && { seed: seedBytes }) };
+  }
+
+  /** @param place - The value that names the file. */
+  read(location: string, place: JsonPath): Promise<Bytes> {
+    const reading = this.#contents.get(location) ?? this.#options.source.read(location);
+    this.#contents.set(location, reading);
+    return reading.catch((error: unknown) => this.#fail(location, place, error));
+  }
+
+  async #tree(directory: string, place: JsonPath): Promise<(readonly [string, Bytes])[]> {
+    const listing = await this.#options.source
+      .list(directory)
+      .catch((error: unknown) => this.#fail(directory, place, error));
+    return await inOrder(
+      Array.from(listing, async ([name, location]) => {
+        const bytes = name.endsWith('/') ? new Uint8Array() : await this.read(location, place);
+        return [name, bytes] as const;
+      }),
+    );
+  }
+
+  async #program(location: string, place: JsonPath): Promise<Bytes> {
+    const binary = await this.read(location, place);
+    try {
+      needsAdapting(binary);
+    } catch (error) {
+      this.#fail(location, place, error);
+    }
+    return binary;
+  }
+
+  async #server(server: ServerChoice, index: number, hasSeed: boolean): Promise<ServerChoice> {
+    const options = await this.#contentsOf(
+      new JsonValue(server.options, ['nodes', index, 'options']),
+    );
+    try {
+      const found = await this.#options.importServer(server.package);
+      this.packages.set(server.package, found);
+      // A package checks only the form of a value, so the variables can stay.
+      const given = finishOptions(options, expander(new Map()));
+      // cast: the package checks them.
+      found.module.validate?.({ ...given, ...(hasSeed && { from: new Uint8Array() }) } as never);
+    } catch (error) {
+      throw serverError(this.#file, index, error);
+    }
+    return { ...server, options };
+  }
+
+  /** Replaces the location in each reference by its contents. */
+  async #contentsOf(options: JsonValue): Promise<ServerOptions> {
+    const reads: Promise<void>[] = [];
+    const copy = mapOptions(options, {
+      text: (_, text) => text,
+      reference: (key, { raw, path }) => {
+        const reference: Record<string, unknown> = {};
+        const contents =
+          key === '$file'
+            ? this.read(String(raw), path)
+            : this.#tree(String(raw), path).then(Object.fromEntries<Bytes>);
+        reads.push(contents.then((value) => void (reference[key] = value)));
+        return reference;
+      },
+    });
+    await inOrder(reads);
+    return copy;
+  }
+
+  #fail(location: string, place: JsonPath, error: unknown): never {
+    throw this.#file.error(place, `${this.#options.source.nameOf(location)}: ${messageOf(error)}`);
+  }
+}

@@ -1,0 +1,154 @@
+/** Where the files come from that a cluster file names: this machine, or a web server. */
+import { fetchUrl, nameOfUrl, parseUrl, reasonOf } from '../urls.ts';
+import { codeOf, messageOf } from './error.ts';
+
+type Bytes = Uint8Array<ArrayBuffer>;
+
+/** A place with files. A location is a path on this machine, or an absolute URL. @internal */
+export interface Source {
+  /** Resolves a path that a file names. */
+  beside(file: string, path: string): string;
+  urlOf(location: string): string;
+  /** What messages call a location. */
+  nameOf(location: string): string;
+  /** @throws Error whose message is only the cause. */
+  read(location: string): Promise<Bytes>;
+  /**
+   * Lists all below a directory: the location of each relative path, in a fixed order. The paths of
+   * directories end in a slash.
+   */
+  list(directory: string): Promise<Map<string, string>>;
+}
+
+/** Not an import, which bundlers for pages would try to resolve. */
+export const builtin: typeof process.getBuiltinModule = (name: string) =>
+  process.getBuiltinModule(name);
+
+/** Whether this is Node.js, or a runtime like it. */
+export function hasFileSystem(): boolean {
+  return typeof process === 'object' && 'getBuiltinModule' in process;
+}
+
+const fileProblems: Readonly<Record<string, string>> = {
+  ENOENT: 'there is no such file',
+  EACCES: 'permission denied',
+  EISDIR: 'it is a directory',
+  ENOTDIR: 'it is not a directory',
+};
+
+/** The calls are synchronous, because a tree of thousands of files would run out of descriptors. */
+function onMachine<T>(work: () => T): Promise<T> {
+  try {
+    return Promise.resolve(work());
+  } catch (cause) {
+    const problem = fileProblems[codeOf(cause) ?? ''] ?? messageOf(cause);
+    return Promise.reject(new Error(problem, { cause }));
+  }
+}
+
+/** The files of this machine. @internal */
+export const machineSource: Source = {
+  /** Behind a link to the file's folder, `..` may mean the parent of either. */
+  beside(file, path) {
+    const [paths, { existsSync, realpathSync }] = [builtin('node:path'), builtin('node:fs')];
+    const folder = paths.dirname(file);
+    const named = paths.resolve(folder, path);
+    if (existsSync(named) || !existsSync(folder)) return named;
+    const real = paths.resolve(realpathSync(folder), path);
+    return existsSync(real) ? real : named;
+  },
+  urlOf: (path) => builtin('node:url').pathToFileURL(path).href,
+  nameOf: (path) => path,
+  read: (path) =>
+    onMachine(() => {
+      // A plain array of its own: a small Buffer is part of a pool, and any Buffer has a slow toJSON.
+      return new Uint8Array(builtin('node:fs').readFileSync(path));
+    }),
+  list: (directory) => onMachine(() => new Map(treeOf(directory, ''))),
+};
+
+function* treeOf(directory: string, prefix: string): Generator<[string, string]> {
+  const fs = builtin('node:fs');
+  for (const name of fs.readdirSync(directory).sort()) {
+    const path = builtin('node:path').join(directory, name);
+    const status = fs.statSync(path, { throwIfNoEntry: false });
+    if (status === undefined) {
+      const why = name.includes('\ufffd') ? 'has a name that is not UTF-8' : 'is a broken link';
+      throw new Error(`${prefix}${name} ${why}`);
+    }
+    yield [prefix + name + (status.isDirectory() ? '/' : ''), path];
+    if (status.isDirectory()) yield* treeOf(path, `${prefix}${name}/`);
+  }
+}
+
+const webSource: Source = {
+  beside(file, path) {
+    // Some servers decode no more than `encodeURI` encodes. A colon must not begin a scheme.
+    const encoded = encodeURI(path).replaceAll(/[#?]/g, encodeURIComponent);
+    return new URL(path.startsWith('/') ? encoded.replace(/^\/+/, '/') : `./${encoded}`, file).href;
+  },
+  urlOf: (url) => url,
+  nameOf: nameOfUrl,
+  async read(url) {
+    const response = await fetchUrl(url);
+    if (!response.ok) throw new Error(`HTTP ${response.status}`);
+    const body = await response.arrayBuffer().catch((error: unknown) => {
+      throw new Error(reasonOf(error));
+    });
+    return new Uint8Array(body);
+  },
+  list: () =>
+    Promise.reject(
+      new Error(
+        'a web server does not list directories; name their files in the option "files", or use "backtab bundle"',
+      ),
+    ),
+};
+
+/** Resolves a path or URL that a caller gave. In a page, a string is a URL. */
+export function locate(given: string | URL): { source: Source; location: string } {
+  const text = String(given);
+  if (hasFileSystem() && !/^(https?|data|blob):/i.test(text)) {
+    const location = /^file:/i.test(text) ? builtin('node:url').fileURLToPath(text) : text;
+    return { source: machineSource, location };
+  }
+  const page = typeof document === 'undefined' ? globalThis.location?.href : document.baseURI;
+  return { source: webSource, location: parseUrl(text, page).href };
+}
+
+/** Returns a source in which some files, given by their paths from `file`, come from elsewhere. */
+export function withFiles(
+  source: Source,
+  file: string,
+  files: Readonly<Record<string, string | URL | Uint8Array>>,
+): Source {
+  const given = new Map(Object.entries(files).map(([key, to]) => [source.beside(file, key), to]));
+  return {
+    ...source,
+    urlOf(location) {
+      const replacement = given.get(location);
+      if (replacement === undefined) return source.urlOf(location);
+      if (ArrayBuffer.isView(replacement))
+        return URL.createObjectURL(new Blob([new Uint8Array(replacement)]));
+      const other = locate(replacement);
+      return other.source.urlOf(other.location);
+    },
+    async read(location) {
+      const replacement = given.get(location);
+      if (replacement === undefined) return await source.read(location);
+      if (ArrayBuffer.isView(replacement)) return new Uint8Array(replacement);
+      const other = locate(replacement);
+      return await other.source.read(other.location);
+    },
+    async list(directory) {
+      const prefix = source.urlOf(directory).replace(/\/?$/, '/');
+      const added = [...given.keys()].sort().flatMap((location) => {
+        const url = source.urlOf(location);
+        if (!url.startsWith(prefix)) return [];
+        return [[decodeURIComponent(url.slice(prefix.length)), location] as const];
+      });
+      const listed = source === webSource && added.length > 0 ? [] : await source.list(directory);
+      return new Map([...listed, ...added]);
+    },
+  };
+}

@@ -1,0 +1,31 @@
+/** Returns `; did you mean "…"?` if one of the known words is close to a misspelt one, and otherwise `''`. */
+export function suggestion(word: string, known: readonly string[]): string {
+  const plain = (text: string): string => text.toLowerCase().replaceAll(/[-_\s]/g, '');
+  // Nothing that long is a key, and the comparison takes quadratic time.
+  const given = plain(word.slice(0, 100));
+  const most = given.length > 5 ? 2 : 1;
+  const [best] = known
+    .map((each) => ({ each, edits: distance(given, plain(each)) }))
+    .filter(({ edits }) => edits <= most && edits < given.length)
+    .sort((a, b) => a.edits - b.edits);
+  return best === undefined ? '' : `; did you mean "${best.each}"?`;
+}
+
+/** The edit distance, in which swapping two neighbors is one edit. */
+function distance(a: string, b: string): number {
+  const rows: number[][] = [];
+  const at = (i: number, j: number): number => rows[i]?.[j] ?? Infinity;
+  for (let i = 0; i <= a.length; i++) {
+    const row = (rows[i] = [i]);
+    for (let j = 1; j <= b.length; j++) {
+      const isSwap = a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+      row[j] = Math.min(
+        at(i - 1, j) + 1,
+        at(i, j - 1) + 1,
+        at(i - 1, j - 1) + (a[i - 1] === b[j - 1] ? 0 : 1),
+        isSwap ? at(i - 2, j - 2) + 1 : Infinity,
+      );
+    }
+  }
+  return at(a.length, b.length);
+}

@@ -1,0 +1,292 @@
+/** Starts the nodes of a cluster in order, restarts them and shuts them down, wherever they run. */
+import type { ExitStatus, SignalName } from '../index.ts';
+import type { Endpoint } from './forms.ts';
+import { dependenciesOf, nodeAt, type Ordered } from './order.ts';
+import { failureOf } from './server-node.ts';
+import { expander, type Expand, type ServerAddress } from './variables.ts';
+
+/**
+ * What a node of a stack is doing. It is `waiting` for other nodes, `starting` until its program has begun
+ * or its server is ready, and `restarting` during the pause before its next start.
+ */
+export type NodeState = 'waiting' | 'starting' | 'running' | 'restarting' | 'exited';
+
+/** How a node ended. */
+export interface NodeExit {
+  /** The exit status, as in the result of `spawn`. */
+  readonly status: number;
+  /** Whether the program exited, trapped or was killed, or whether it could not be run. */
+  readonly reason: ExitStatus['reason'];
+  /** The cause. It is absent after a normal exit. */
+  readonly message?: string | undefined;
+}
+
+/** One run of a node. @internal */
+export interface Run {
+  /** Resolves when a program has begun, or a server is ready. Otherwise it rejects or stays pending. */
+  readonly started: Promise<{ readonly ip: string; readonly address?: ServerAddress | undefined }>;
+  /** Resolves after all its output, and never rejects. */
+  readonly exited: Promise<NodeExit>;
+  kill(signal?: SignalName): void;
+}
+
+/** What a driver needs for one run. @internal */
+export interface Launch {
+  /** The address of the last run. Proxies such as nginx resolve a name only once. */
+  readonly ip: string | undefined;
+  readonly expand: Expand;
+  /** Aborted when the cluster shuts down. */
+  readonly signal: AbortSignal;
+}
+
+/** The place where nodes run. @internal */
+export interface Driver<Node> {
+  /** Starts a node. If it rejects, the node is not restarted. */
+  launch(node: Node, launch: Launch): Promise<Run>;
+  waitForListener(endpoint: Endpoint, signal: AbortSignal): Promise<void>;
+  /** @param exit - How a run has ended, if that has caused the change. */
+  onchange(node: Node, state: NodeState, exit: NodeExit | undefined): void;
+}
+
+/** The pauses before the restarts of a node that keeps failing, in milliseconds. Then it stays down. */
+const restartDelaysMs = [500, 1000, 2000, 4000, 8000];
+
+/** A run of this length makes the next failure a first one, in milliseconds. */
+const HEALTHY_MS = 10_000;
+
+/** Node.js 20, which runs the tool, has no `Promise.withResolvers`. */
+class Deferred<T> {
+  resolve: (value: T) => void = () => undefined;
+  readonly promise = new Promise<T>((resolve) => (this.resolve = resolve));
+}
+
+/** A node, through all its runs. */
+class Member<Node> {
+  readonly node: Node;
+  readonly started = new Deferred<undefined>();
+  /** Resolves when no further run follows, to the last one's end, or to nothing if a shutdown came first. */
+  ended = new Deferred<NodeExit | undefined>();
+  state: NodeState = 'waiting';
+  run: Run | undefined;
+  ip: string | undefined;
+  hasStarted = false;
+  /** The restarts since its last healthy run. */
+  restarts = 0;
+
+  constructor(node: Node) {
+    this.node = node;
+  }
+}
+
+/** The nodes of one cluster while they run. @internal */
+export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
+  readonly #nodes: readonly Node[];
+  readonly #driver: Driver<Node>;
+  readonly #members: ReadonlyMap<string, Member<Node>>;
+  readonly #addresses = new Map<string, ServerAddress | undefined>();
+  /** Nodes that wait for the same port share one promise, so they start in the order of the file. */
+  readonly #listeners = new Map<string, Promise<void>>();
+  readonly #shutdown = new AbortController();
+  readonly #cancelled = new Deferred<undefined>();
+  readonly #firstFailure = new Deferred<{ node: Node; exit: NodeExit }>();
+  #status = 0;
+
+  /** Starts the nodes. The driver is first called in a later microtask. */
+  constructor(nodes: readonly Node[], driver: Driver<Node>) {
+    this.#nodes = nodes;
+    this.#driver = driver;
+    this.#members = new Map(nodes.map((node) => [node.name, new Member(node)]));
+    for (const { name, server } of nodes) if (server) this.#addresses.set(name, undefined);
+    for (const member of this.#members.values()) {
+      void Promise.resolve().then(() => this.#supervise(member, () => this.#turnOf(member.node)));
+    }
+  }
+
+  /** Resolves when the first node has failed and is not restarted. */
+  get firstFailure(): Promise<{ node: Node; exit: NodeExit }> {
+    return this.#firstFailure.promise;
+  }
+
+  /** Resolves when all nodes have ended, to the status of the first one that failed, or 0. */
+  async ended(): Promise<number> {
+    const members = [...this.#members.values()];
+    while (members.some(({ state }) => state !== 'exited'))
+      await Promise.all(members.map(({ ended }) => ended.promise));
+    return this.#status;
+  }
+
+  /** Resolves when a node has started for the first time, or has ended without that. */
+  async started(name: string): Promise<void> {
+    const { started, ended } = this.#member(name);
+    await Promise.race([started.promise, ended.promise]);
+  }
+
+  /** Resolves when a port has a listener. @throws Error if its node ends before that. */
+  listening(endpoint: Endpoint): Promise<void> {
+    const { host, port } = endpoint;
+    const key = `${host}:${port}`;
+    const known = this.#listeners.get(key);
+    if (known !== undefined) return known;
+    const target = nodeAt(this.#nodes, host);
+    const wait = new AbortController();
+    const waiting = Promise.race([
+      this.#driver.waitForListener(endpoint, wait.signal),
+      this.#cancelled.promise,
+      ...(target ? [this.#tooEarly(target.name, `it listened on port ${port}`, host)] : []),
+    ]).finally(() => wait.abort());
+    this.#listeners.set(key, waiting);
+    return waiting;
+  }
+
+  stateOf(name: string): NodeState {
+    return this.#member(name).state;
+  }
+
+  /** Kills a node's current run. Its `restart` decides what follows, however often it is killed. */
+  kill(name: string): void {
+    const member = this.#member(name);
+    member.restarts = 0;
+    member.run?.kill();
+  }
+
+  /** Starts a node again that has exited. It does not wait for other nodes. */
+  start(name: string): void {
+    const member = this.#member(name);
+    if (member.state !== 'exited' || this.#shutdown.signal.aborted) return;
+    Object.assign(member, { ended: new Deferred(), restarts: 0, state: 'starting' });
+    void this.#supervise(member, () => Promise.resolve());
+  }
+
+  /**
+   * Starts no more nodes, and sends a signal to all that run. A server gets it when the nodes that wait for it
+   * have ended, so that they can finish their work. Without a signal, all are killed immediately.
+   */
+  shutDown(signal?: SignalName): void {
+    this.#shutdown.abort(signal ?? 'SIGKILL');
+    this.#cancelled.resolve(undefined);
+    for (const member of this.#members.values()) {
+      if (signal === undefined || !member.node.server) {
+        member.run?.kill(signal);
+        continue;
+      }
+      const users = [...this.#members.values()].filter(({ node }) =>
+        dependenciesOf(node, this.#nodes).includes(member.node),
+      );
+      void Promise.all(users.map(({ ended }) => ended.promise)).then(() =>
+        member.run?.kill(signal),
+      );
+    }
+  }
+
+  #member(name: string): Member<Node> {
+    const member = this.#members.get(name);
+    if (member !== undefined) return member;
+    const names = [...this.#members.keys()].join(', ');
+    throw new TypeError(`the stack has no node "${name}" (known: ${names})`);
+  }
+
+  /** Rejects when a node ends, unless the cluster is shutting down. */
+  async #tooEarly(name: string, event: string, called = name): Promise<void> {
+    const exit = await this.#member(name).ended.promise;
+    if (exit && !this.#shutdown.signal.aborted)
+      throw new Error(`${called} ended with status ${exit.status} before ${event}`);
+  }
+
+  /** Resolves when a node may start, or the cluster shuts down. */
+  async #turnOf({ needs, waitFor, after }: Node): Promise<void> {
+    const waits = [
+      ...needs.map((name) =>
+        Promise.race([this.#member(name).started.promise, this.#tooEarly(name, 'it was ready')]),
+      ),
+      ...waitFor.map((endpoint) => this.listening(endpoint)),
+      ...after.map(async (name) => {
+        const exit = await this.#member(name).ended.promise;
+        if (exit && exit.status !== 0) throw new Error(`${name} ended with status ${exit.status}`);
+      }),
+    ];
+    try {
+      await Promise.race([this.#cancelled.promise, Promise.all(waits)]);
+    } catch (cause) {
+      const { message } = failureOf(cause);
+      throw new Error(`${message}, so this node was not started`, { cause });
+    }
+  }
+
+  async #supervise(member: Member<Node>, turn: () => Promise<void>): Promise<void> {
+    const { signal } = this.#shutdown;
+    let exit: NodeExit | undefined;
+    try {
+      await turn();
+      while (!signal.aborted) {
+        const began = performance.now();
+        exit = await this.#run(member);
+        if (performance.now() - began > HEALTHY_MS) member.restarts = 0;
+        const delayMs = this.#restarts(member, exit)
+          ? restartDelaysMs[member.restarts++]
+          : undefined;
+        if (delayMs === undefined) break;
+        this.#change(member, 'restarting', exit);
+        exit = undefined;
+        await this.#pause(delayMs);
+      }
+    } catch (error) {
+      exit = signal.aborted ? undefined : failureOf(error);
+    }
+    if (exit && exit.status !== 0) {
+      this.#status ||= exit.status;
+      this.#firstFailure.resolve({ node: member.node, exit });
+    }
+    member.ended.resolve(exit);
+    this.#change(member, 'exited', exit);
+  }
+
+  async #run(member: Member<Node>): Promise<NodeExit> {
+    const { node, ip } = member;
+    const { signal } = this.#shutdown;
+    this.#change(member, 'starting');
+    const run = await this.#driver.launch(node, { ip, signal, expand: expander(this.#addresses) });
+    member.run = run;
+    // cast: the reason that `shutDown` gives.
+    if (signal.aborted) run.kill(signal.reason as SignalName);
+    // If this run does not start, another node may have taken the address, and the next run takes any.
+    member.ip = undefined;
+    run.started.then(
+      (started) => {
+        Object.assign(member, { ip: started.ip, hasStarted: true });
+        if (started.address) this.#addresses.set(node.name, started.address);
+        member.started.resolve(undefined);
+        if (member.run === run) this.#change(member, 'running');
+      },
+      () => undefined,
+    );
+    const exit = await run.exited;
+    member.run = undefined;
+    return exit;
+  }
+
+  /** A node that has never started has a mistake in its options, which a restart does not fix. */
+  #restarts({ node: { restart }, hasStarted }: Member<Node>, { status }: NodeExit): boolean {
+    if (this.#shutdown.signal.aborted || !hasStarted) return false;
+    return restart === 'always' || (restart === 'on-failure' && status !== 0);
+  }
+
+  async #pause(ms: number): Promise<void> {
+    const over = new Deferred<undefined>();
+    const timer = setTimeout(() => over.resolve(undefined), ms);
+    await Promise.race([over.promise, this.#cancelled.promise]);
+    clearTimeout(timer);
+  }
+
+  #change(member: Member<Node>, state: NodeState, exit?: NodeExit): void {
+    member.state = state;
+    this.#driver.onchange(member.node, state, exit);
+  }
+}
+
+/** What to tell the user about a node's change, if anything. @internal */
+export function noticeOf(state: NodeState, exit: NodeExit | undefined): string | undefined {
+  if (exit === undefined) return undefined;
+  const cause = exit.reason === 'trap' ? `the program trapped: ${exit.message}` : exit.message;
+  if (state !== 'restarting') return cause?.trimEnd();
+  return `${cause?.trimEnd() ?? `exited with status ${exit.status}`}; restarting`;
+}

@@ -1,0 +1,176 @@
+/** `backtab/stack` in Node.js, with programs. examples/stack tests it with server packages, and in pages. */
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { listDisks, network, openDisk } from 'backtab';
+import { setDiskDirectory } from 'backtab/node';
+import { up, type Stack, type UpOptions } from 'backtab/stack';
+import { until } from '../../ports/testing.ts';
+import { root, wasmProgram } from '../e2e/support/tool.ts';
+import { PageServer } from '../support/page-server.ts';
+import { scratchDirectory } from './support.ts';
+
+const scratch = scratchDirectory();
+setDiskDirectory(join(scratch, 'disks'));
+
+const example = (name: string) => join(root, 'build/wasm/examples', `${name}.wasm`);
+const store = { name: 'kv', program: example('kv/kv-server') };
+const client = (name: string, ...command: string[]) => ({
+  ...{ name, program: example('kv/kv-client'), args: ['kv', '6379', ...command] },
+  waitFor: ['kv:6379'],
+});
+const ends = (name: string, ...args: string[]) => ({ name, program: wasmProgram('ends'), args });
+const web = { name: 'web', program: example('http/file-server'), args: ['80', '/www'] };
+
+function write(name: string, content: string | Uint8Array): string {
+  const path = join(scratch, name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, content);
+  return path;
+}
+
+/** Writes a cluster file with a node on each line from the second on, in a network of its own. */
+function cluster(name: string, nodes: object[], top: object = {}): string {
+  const head = JSON.stringify({ network: name, ...top }).slice(0, -1);
+  const lines = nodes.map((node) => JSON.stringify(node)).join(',\n');
+  return write(`${name}.json`, `${head},"nodes":[\n${lines}]}`);
+}
+
+const page = async (stack: Stack, path: string) =>
+  (await network(stack.network).fetch(`http://web/${path}`)).text();
+
+test('nodes start in the order of waitFor and after, whatever their order in the file', async () => {
+  await using stack = await up(
+    cluster('order', [
+      { ...client('read', 'GET', 'key'), after: ['write'] },
+      client('write', 'SET', 'key', '${kv.url}'),
+      store,
+    ]),
+  );
+  assert.equal(stack.state('write'), 'exited');
+  await until(() => stack.state('read') === 'exited');
+  // Without server packages, a file has no variables.
+  assert.equal(stack.logs('read'), '${kv.url}\n');
+  assert.throws(() => stack.server('kv'), /"kv" is not a server package/);
+  assert.throws(() => stack.kill('db'), /no node "db" \(known: read, write, kv\)/);
+});
+
+test('a node that fails stops the start, and leaves nothing running', async () => {
+  const nodes = [
+    store,
+    ends('migrate', 'exit', '3'),
+    { ...ends('app', 'sleep'), after: ['migrate'] },
+  ];
+  const changes: string[] = [];
+  await assert.rejects(
+    up(cluster('failing', nodes), { onchange: (node, state) => changes.push(`${node} ${state}`) }),
+    { message: 'migrate: it exited with status 3. Its last output was:\natexit\ndestructor' },
+  );
+  assert.ok(!changes.includes('app starting'));
+  assert.deepEqual(await network('failing').inspect(), []);
+});
+
+test('a killed node restarts at its address if its key restart says so', async () => {
+  // The second node has the second address, although the first is free when it restarts.
+  const nodes = [store, { ...web, restart: 'on-failure', waitFor: ['kv:6379'] }];
+  const changes: string[] = [];
+  const onchange: UpOptions['onchange'] = (node, state, exit) =>
+    changes.push([node, state, exit?.status].join(' ').trim());
+  await using stack = await up(cluster('restarts', nodes, { open: 'web:80' }), { onchange });
+  const addressOf = async (node: string) =>
+    (await network('restarts').inspect()).find(({ name }) => name === node)?.addresses;
+  const before = await addressOf('web');
+  stack.kill('kv');
+  stack.kill('web');
+  await until(() => changes.filter((change) => change === 'web running').length === 2);
+  await until(() => changes.includes('kv exited 137'));
+  assert.ok(changes.includes('web restarting 137'));
+  assert.deepEqual(await addressOf('web'), before ?? assert.fail());
+  stack.start('kv');
+  await network('restarts').waitForListener('kv', 6379);
+  await stack.stop();
+  assert.deepEqual(await network('restarts').inspect(), []);
+  assert.equal(await stack.exited, 137);
+});
+
+test("a seed fills a program's disk only while that is new", async () => {
+  const source = openDisk('source', { network: 'archives' });
+  await source.write('/www/note', 'seeded');
+  write('seed.tar', await buffer(source.export()));
+  for (const disk of [undefined, 'site']) {
+    const file = cluster('seeds', [{ ...web, seed: 'seed.tar', disk }], { open: 'web:80' });
+    for (const expected of ['seeded', disk ? 'changed' : 'seeded']) {
+      await using stack = await up(file);
+      assert.equal(await page(stack, 'note'), expected);
+      if (disk === undefined) break;
+      await stack.stop();
+      const stored = openDisk(disk, { network: 'seeds' });
+      await stored.write('/www/note', 'changed');
+      await stored.close();
+    }
+  }
+  write('bad.tar', 'no archive '.repeat(100));
+  const bad = cluster('bad-seed', [{ ...web, seed: 'bad.tar', disk: 'site' }]);
+  await assert.rejects(up(bad), /^Error: web: the seed of a program must be a tar archive/);
+  assert.ok((await listDisks()).every((disk) => disk.network !== 'bad-seed'));
+});
+
+test('a file runs from a web server, with its start file, and in another network', async (t) => {
+  write('served/@a 1%/server.wasm', readFileSync(web.program));
+  write('served/@a 1%/start.json', '{"program": "server.wasm", "args": ["80", "/www"]}');
+  const nodes = [{ name: 'web', start: '@a 1%/start.json', dir: ['/www=public'] }];
+  write('served/cluster.json', JSON.stringify({ open: 'web:80', nodes }));
+  const server = await PageServer.start({ directory: scratch });
+  t.after(() => server.stop());
+  const url = `${server.origin}/served/cluster.json`;
+  await assert.rejects(up(url), /:1:\d+: nodes\[0\]\.dir\[0\]: .* does not list directories/);
+  const files = {
+    'public/deep/a b.txt': new TextEncoder().encode('bytes'),
+    './public/b.txt': pathToFileURL(write('elsewhere.txt', 'file')),
+  };
+  await using stack = await up(url, { files, network: 'copy' });
+  assert.equal(stack.network, 'copy');
+  assert.deepEqual(
+    [await page(stack, 'deep/a%20b.txt'), await page(stack, 'b.txt')],
+    ['bytes', 'file'],
+  );
+});
+
+test('a signal ends a start that would wait for ever', async () => {
+  const controller = new AbortController();
+  const file = cluster('aborted', [
+    ends('early', 'sleep'),
+    { ...ends('late'), waitFor: ['early:80'] },
+  ]);
+  const log = () => controller.abort(new Error('enough'));
+  await assert.rejects(up(file, { signal: controller.signal, log }), /enough/);
+  assert.deepEqual(await network('aborted').inspect(), []);
+});
+
+test('what a file names is checked before anything starts, and reported with its line', async () => {
+  write('text.wasm', 'not a program');
+  const server = { name: 'db', server: 'mine' };
+  for (const [node, message] of [
+    [{ name: 'b', program: 'none.wasm' }, /program: \S+none\.wasm: there is no such file$/],
+    [{ name: 'b', program: 'text.wasm' }, /program: \S+text\.wasm: .*not a WebAssembly binary/],
+    [{ ...web, file: ['/a=text.wasm', '/b=none'] }, /file\[1\]: \S+none: there is no such file$/],
+    [{ ...web, dir: ['/a=text.wasm'] }, /dir\[0\]: \S+: it is not a directory$/],
+    [{ ...web, seed: '.' }, /seed: \S+: it is a directory$/],
+    [{ name: 'b', start: 'none.json' }, /start: \S+none\.json: there is no such file$/],
+    [server, /server: the package @backtab\/mine is not installed in /],
+    [{ ...server, options: { init: [{ $file: 'none' }] } }, /options\.init\[0\]\.\$file: /],
+  ] as const) {
+    const onchange = () => assert.fail('a node has started');
+    await assert.rejects(up(cluster('mistake', [store, node]), { onchange }), (error: Error) => {
+      assert.equal(error.name, 'ClusterError');
+      assert.match(error.message, /mistake\.json:3:\d+: nodes\[1\]\./);
+      assert.match(error.message, message);
+      return true;
+    });
+  }
+  await assert.rejects(up(join(scratch, 'none.json')), /none\.json: there is no such file$/);
+  await assert.rejects(up('cluster.json', { netwrk: 'a' } as UpOptions), /unknown key "netwrk"/);
+});
