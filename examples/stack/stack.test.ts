@@ -1,0 +1,269 @@
+/** Runs cluster.json in each place. Only a long run has nginx, which no other short test builds. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join, resolve } from 'node:path';
+import { after, before, suite, test } from 'node:test';
+import { network } from 'backtab';
+import { setDiskDirectory } from 'backtab/node';
+import { up, type Stack } from 'backtab/stack';
+import type { Page } from 'puppeteer-core';
+import { browserNames } from '../../cli/src/browsers.ts';
+import { until } from '../../ports/testing.ts';
+import { ServerProject } from '../../servers/testing.ts';
+import { Tool } from '../../tests/e2e/support/tool.ts';
+import { KillableBrowser } from '../../tests/support/killable-browser.ts';
+import { PageServer } from '../../tests/support/page-server.ts';
+import { isLong } from '../../tests/support/settings.ts';
+import { choosePort } from '../../cli/src/host/profile.ts';
+
+interface WrittenNode {
+  name: string;
+  program?: string;
+  [key: string]: unknown;
+}
+
+const project = new ServerProject();
+const tool = new Tool('chromium');
+after(async () => {
+  await tool.dispose();
+  project[Symbol.dispose]();
+});
+const at = (path: string) => join(project.directory, path);
+setDiskDirectory(at('disks'));
+await project.install('redis');
+if (isLong()) await project.install('nginx');
+cpSync(join(import.meta.dirname, 'public'), at('public'), { recursive: true });
+
+const example = JSON.parse(readFileSync(join(import.meta.dirname, 'cluster.json'), 'utf8')) as {
+  nodes: WrittenNode[];
+};
+for (const node of example.nodes) {
+  if (node.program === undefined) continue;
+  cpSync(resolve(import.meta.dirname, node.program), at(`${node.name}.wasm`));
+  node.program = `${node.name}.wasm`;
+}
+const [front, frontPort] = isLong() ? ['web', 80] : ['app', 8080];
+
+/** Writes the example with more keys for some of its nodes. */
+function write(name: string, more: Record<string, object> = {}): string {
+  const direct = { args: ['app', '8080'], waitFor: ['app:8080'] };
+  const nodes = example.nodes
+    .filter((node) => isLong() || node.name !== 'web')
+    .map((node) => ({
+      ...{ ...node, publish: [] },
+      ...(!isLong() && node.name === 'check' && direct),
+      ...more[node.name],
+    }));
+  const cluster = { ...example, open: `${front}:${frontPort}`, nodes };
+  writeFileSync(at(name), JSON.stringify(cluster, undefined, 2));
+  return at(name);
+}
+
+async function ask(port: number, command: string): Promise<string> {
+  const socket = connect(port, '127.0.0.1');
+  socket.write(`${command}\r\n`);
+  const [answer] = (await once(socket, 'data')) as [Buffer];
+  socket.destroy();
+  return answer.toString();
+}
+
+const visit = async (stack: Stack, init?: RequestInit) =>
+  (await network(stack.network).fetch(`http://${front}:${frontPort}/`, init)).text();
+
+const seeded = { db: { seed: 'db.snapshot' } };
+{
+  writeFileSync(at('seed.json'), JSON.stringify({ nodes: [{ name: 'db', server: 'redis' }] }));
+  await using stack = await up(at('seed.json'));
+  const redis = stack.server('db');
+  assert.equal(await ask(redis.port, 'LPUSH entries "From the seed"'), ':1\r\n');
+  await (await redis.snapshot()).save(at('db.snapshot'));
+}
+
+test('in Node.js, a killed server restarts with its data and URL', async () => {
+  await using stack = await up(write('plain.json', seeded));
+  assert.match(await visit(stack, { method: 'POST', body: 'entry=New' }), /New<li>From the seed/);
+  const before = stack.server('db');
+  stack.kill('db');
+  await until(() => stack.server('db') !== before);
+  assert.equal(stack.server('db').url, before.url);
+  assert.match(await visit(stack), /<ul><li>New<li>From the seed</);
+  await stack.stop();
+  assert.match(stack.logs('app'), /with Redis at db:6379/);
+  assert.match(stack.logs('db'), /Received SIGTERM/);
+});
+
+test("a package's complaint about an option has the option's line", async () => {
+  const file = write('typo.json', { db: { options: { config: {}, pasword: 'x' } } });
+  const line = readFileSync(file, 'utf8')
+    .split('\n')
+    .findIndex((text) => text.includes('pasword'));
+  const message = `typo.json:${line + 1}:9: nodes\\[0\\]\\.options: unknown key .*"password"\\?`;
+  await assert.rejects(up(file), new RegExp(message));
+  const { status, stderr } = await tool.command(['bundle', file, at('none')]).finished;
+  assert.equal(status, 125);
+  assert.match(stderr, new RegExp(message));
+});
+
+for (const runtime of ['node', 'browser']) {
+  test(`backtab up --runtime ${runtime} publishes ports, and shuts the server down last`, async () => {
+    const [site, redis] = [await choosePort(), await choosePort()];
+    const file = write('published.json', {
+      db: { ...seeded.db, publish: [`${redis}:6379`] },
+      [front]: { publish: [`${site}:${frontPort}`] },
+    });
+    const running = tool.command(['up', '--runtime', runtime, '--profile', at(runtime), file]);
+    await running.printed(/^check \| the site works$/m);
+    assert.match(await (await fetch(`http://127.0.0.1:${site}/`)).text(), /From the seed/);
+    assert.equal(await ask(redis, 'LLEN entries'), ':1\r\n');
+    running.child.kill('SIGTERM');
+    const { status, stdout, stderr } = await running.finished;
+    assert.deepEqual([status, stderr], [143, '']);
+    assert.match(stdout, /^db \| .*Redis is now ready to exit/m);
+  });
+}
+
+test('backtab sim runs it under faults, with its seed and its order', async () => {
+  cpSync(
+    resolve(import.meta.dirname, '../../build/wasm/examples/kv/kv-client.wasm'),
+    at('kv.wasm'),
+  );
+  const file = write('sim.json', { ...seeded, [front]: { publish: [`8080:${frontPort}`] } });
+  const search = await tool.command([
+    ...['sim', file, '--faults', isLong() ? 'kill,power' : 'kill', '--no-save', '--jobs', '1'],
+    ...['--seeds', isLong() ? '50' : '3'],
+  ]).finished;
+  assert.equal(search.status, 0, search.stdout + search.stderr);
+
+  const client = (...command: string[]) => ({
+    program: 'kv.wasm',
+    args: ['${db.host}', '${db.port}', ...command],
+  });
+  const nodes = [
+    { name: 'read', ...client('LRANGE', 'entries', '0', '9'), after: ['add'], workload: true },
+    { name: 'add', ...client('LPUSH', 'entries', '${db.url} $${db.url}'), workload: true },
+    { name: 'db', server: 'redis', ...seeded.db, options: { port: 7000 } },
+  ];
+  writeFileSync(file, JSON.stringify({ nodes }));
+  const { stdout } = await tool.command(['sim', file, '--seed', '1', '--no-save']).finished;
+  assert.match(stdout, /read +\| redis:\/\/db:7000 \$\{db\.url\}\n.*read +\| From the seed\n/);
+});
+
+const siteText = (page: Page, pattern: RegExp) =>
+  page.waitForFunction(
+    (source) => new RegExp(source).test(frames[0]?.document.querySelector('body')?.innerText ?? ''),
+    { polling: 50 },
+    pattern.source,
+  );
+
+const appears = (page: Page, selector: string) =>
+  page.waitForFunction((wanted) => document.querySelector(wanted), { polling: 50 }, selector);
+
+const press = (page: Page, selector: string) =>
+  page.$eval(selector, (button) => (button as HTMLElement).click());
+
+async function sign(page: Page, entry: string): Promise<void> {
+  await page.evaluate((value) => {
+    const input = frames[0]?.document.querySelector('input');
+    if (input) input.value = value;
+    input?.form?.submit();
+  }, entry);
+  await siteText(page, new RegExp(entry));
+}
+
+suite('in browsers', () => {
+  const path = '/any/path 1/';
+
+  before(async () => {
+    const { status, stderr } = await tool.command(['bundle', write('site.json', seeded), at(path)])
+      .finished;
+    assert.equal(status, 0, stderr);
+    cpSync(at(path), at('other'), { recursive: true });
+  });
+
+  for (const name of browserNames) {
+    test(`the bundle keeps its data, shares it with a second tab, and resets it in ${name}`, async (t) => {
+      const server = await PageServer.start({ directory: project.directory });
+      t.after(() => server.stop());
+      const { origin } = server;
+      const browser = await KillableBrowser.start(name);
+      t.after(() => browser.stop());
+      const open = async (where = path): Promise<Page> => {
+        const page = await browser.open();
+        await page.goto(origin + encodeURI(where));
+        return page;
+      };
+      let page = await open();
+      await siteText(page, /From the seed/);
+      await sign(page, 'Before the kill');
+      await press(page, '[data-node="db"] button');
+      await page.waitForFunction(
+        () =>
+          /restarting[^]*Ready to accept/.test(document.querySelector('pre')?.textContent ?? ''),
+        { polling: 50 },
+      );
+      await appears(page, '[data-node="db"][data-state="running"]');
+      await sign(page, 'After the kill');
+
+      await page.waitForFunction(
+        async () => {
+          const files = document.querySelector('#manifest')?.textContent.match(/\.bin/g);
+          const cache = await caches.open(`backtab/bundle${location.pathname}`);
+          return (await cache.keys()).length === files?.length;
+        },
+        { polling: 50 },
+      );
+      const second = await open();
+      await siteText(second, /After the kill\nBefore the kill\nFrom the seed/);
+      assert.match(await second.$eval('#notice', (it) => it.textContent), /another tab/);
+      await page.close();
+      await appears(second, '[data-node="check"][data-state="exited"][data-failed="false"]');
+      const downloads = await second.evaluate(
+        () =>
+          performance.getEntriesByType('resource').filter((each) => each.name.endsWith('.bin'))
+            .length,
+      );
+      assert.equal(downloads, 0, 'a later visit takes programs and data from the cache');
+
+      page = second;
+      if (isLong() || name === 'chromium') {
+        await browser.kill();
+        page = await open();
+        await siteText(page, /After the kill/);
+        // A copy at another path of the origin has data of its own.
+        const other = await open('/other/');
+        await siteText(other, /Sign\s+From the seed/);
+        await other.close();
+      }
+      await page.evaluate(() => (globalThis.confirm = () => true));
+      await press(page, '#reset');
+      await siteText(page, /Sign\s+From the seed/);
+      assert.equal(await page.$('#problem:not([hidden])'), null);
+
+      // A page of the user's own starts the same file with one call.
+      const own = await browser.open();
+      const imports = Object.fromEntries([
+        ['backtab', '/node_modules/backtab/shim/dist/index.js'],
+        ['backtab/stack', '/node_modules/backtab/shim/dist/stack.js'],
+        ...['redis', 'nginx'].map((it) => [
+          `@backtab/${it}`,
+          `/node_modules/@backtab/${it}/index.js`,
+        ]),
+      ]) as object;
+      writeFileSync(
+        at('own.html'),
+        `<script type="importmap">${JSON.stringify({ imports })}</script><script type="module">
+          import { network } from 'backtab';
+          import { up } from 'backtab/stack';
+          const files = { 'public/style.css': 'public/style.css' };
+          globalThis.answer = up('site.json', { files }).then(async (stack) =>
+            (await network(stack.network).fetch('http://${front}:${frontPort}/')).text());
+        </script>`,
+      );
+      await page.close();
+      await own.goto(`${origin}/own.html`);
+      assert.match(String(await own.evaluate('answer')), /From the seed/);
+    });
+  }
+});
