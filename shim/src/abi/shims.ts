@@ -30,8 +30,9 @@ export class Shims {
 
   /** What a definition is in the end, whether or not it exists already when it is imported. */
   follow(definition: CoreDefinition): CoreDefinition {
+    if (definition.kind !== 'export') return definition;
     const passed = new Set<CoreDefinition>();
-    let current = definition;
+    let current: CoreDefinition = definition;
     // A slot may lead back to itself.
     while (current.kind === 'export' && !passed.has(current)) {
       passed.add(current);

@@ -245,9 +245,7 @@ function putEntry(view: DataView, at: number, token: Uint8Array, length: number)
 
 /** The bytes of a node id or token. */
 export function bytesOfId(id: string): Uint8Array {
-  const view = new DataView(new ArrayBuffer(16));
-  putId(view, 0, id);
-  return new Uint8Array(view.buffer);
+  return new Uint8Array(16).map((_, index) => byteOfId(id, index));
 }
 
 /** Takes a frame of a bundle: where its token is in `view`, where it is itself, and its length. */
@@ -452,7 +450,12 @@ function getAddress(view: DataView, family: Family, at: number): IpAddress | und
     return ipv6(...Array.from({ length: 8 }, (_, index) => view.getUint16(at + 2 * index)));
   }
   for (let index = 4; index < 16; index++) if (view.getUint8(at + index) !== 0) return undefined;
-  return ipv4(...Array.from({ length: 4 }, (_, index) => view.getUint8(at + index)));
+  return ipv4(
+    view.getUint8(at),
+    view.getUint8(at + 1),
+    view.getUint8(at + 2),
+    view.getUint8(at + 3),
+  );
 }
 
 function putCount(view: DataView, at: number, count: number): void {
@@ -467,9 +470,13 @@ function getCount(view: DataView, at: number): number | undefined {
 }
 
 function putId(view: DataView, at: number, id: string): void {
-  for (let index = 0; index < 16; index++) {
-    view.setUint8(at + index, parseInt(id.slice(2 * index, 2 * index + 2), 16));
-  }
+  for (let index = 0; index < 16; index++) view.setUint8(at + index, byteOfId(id, index));
+}
+
+/** Each connection converts its ids several times, for which `parseInt` is slow. */
+function byteOfId(id: string, index: number): number {
+  const digit = (code: number): number => (code & 0xf) + 9 * (code >> 6);
+  return (digit(id.charCodeAt(2 * index)) << 4) | digit(id.charCodeAt(2 * index + 1));
 }
 
 function getId(view: DataView, at: number): string {

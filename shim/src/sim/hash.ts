@@ -31,10 +31,13 @@ export class Hash {
 
   /** Adds bytes and their count. */
   bytes(value: Uint8Array): this {
-    const view = new DataView(value.buffer, value.byteOffset, value.length);
+    // Most are so short that creating a `DataView` would take longer than all else.
+    const at = (index: number): number => value[index] ?? 0;
     let index = 0;
-    for (; index + 4 <= value.length; index += 4) this.word(view.getInt32(index, true));
-    for (; index < value.length; index++) this.word(view.getUint8(index));
+    for (; index + 4 <= value.length; index += 4) {
+      this.word(at(index) | (at(index + 1) << 8) | (at(index + 2) << 16) | (at(index + 3) << 24));
+    }
+    for (; index < value.length; index++) this.word(at(index));
     return this.word(value.length);
   }
 

@@ -104,7 +104,8 @@ export class ProgramNode extends Machine {
     const start = this.#hold();
     const { network } = this.run.setup;
     const domain = this.#setup.description.domain ?? `${network}.internal`;
-    const { clock, network: net } = this.run;
+    const { clock } = this.run;
+    const locks = this.run.network.directory.withListeners;
     const { waitFor, after, readyOutput } = this.#setup;
     if (readyOutput !== undefined) {
       this.run.lines.listen((line, node) => {
@@ -117,7 +118,7 @@ export class ProgramNode extends Machine {
     }
     for (const endpoint of waitFor) {
       this.obstacle = `nothing listens on ${endpoint.host}:${endpoint.port}`;
-      await waitForListener(network, { ...endpoint, domain, clock, locks: net.directory.holder() });
+      await waitForListener(network, { ...endpoint, domain, clock, locks });
       const server = this.run.nodes.find(({ name }) => name === endpoint.host);
       if (server === undefined || server.#setup.readyOutput === undefined) continue;
       this.obstacle = `${server.name} is not ready`;

@@ -129,7 +129,7 @@ function createWorld(machine: Machine, host: Host, stack: Stack): World {
     waitForListener: (name, port) =>
       waitForListener(network, {
         ...{ host: name, port, clock: host },
-        ...{ domain: `${network}.internal`, locks: host.locks() },
+        ...{ domain: `${network}.internal`, locks: run.network.directory.withListeners },
       }),
     onOutput: (listener) =>
       run.lines.listen((line, node) => {

@@ -1,6 +1,6 @@
 /** The family `disk`: which writes and syncs of a node fail, and how long syncs take. */
 import { DiskError, NoRoomForAll } from '../../disk/index.ts';
-import type { Injection, Life, SimNode } from '../model.ts';
+import type { FaultPoint, Injection, Life, SimNode } from '../model.ts';
 import type { Random } from '../random.ts';
 import { pageEnd } from './contents.ts';
 
@@ -23,6 +23,8 @@ export class DiskFaults {
   readonly #node: SimNode;
   readonly #isExempt: boolean;
   readonly #syncMs: number;
+  /** By kind. */
+  readonly #points = new Map<string, FaultPoint>();
   /** While the disk is full, the number of writes that it is still going to refuse. */
   #full = { refusals: 0 };
   /** The shorter write that follows {@link NoRoomForAll}. */
@@ -105,7 +107,10 @@ export class DiskFaults {
 
   #next(kind: string, event: string, most = 4): Injection | undefined {
     if (this.#isExempt) return undefined;
-    return this.#node.faultPoint({ family: 'disk', kind, event, most }).next();
+    const point =
+      this.#points.get(kind) ?? this.#node.faultPoint({ family: 'disk', kind, event, most });
+    this.#points.set(kind, point);
+    return point.next();
   }
 }
 

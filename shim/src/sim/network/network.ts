@@ -9,6 +9,7 @@ import {
   decodeConnectionFrame,
   decodeControlFrame,
   encodeReset,
+  type ConnectionFrame,
   type Side,
 } from '../../net/frame.ts';
 import type { Machine } from '../machine.ts';
@@ -220,7 +221,7 @@ export class SimNetwork implements Topology {
         const what = segment.type === 'fin' ? 'end of stream' : 'reset';
         sender.record('message', `${end.label}: ${what}`, undefined, receiver.name);
       }
-      this.#carry(end, frame);
+      this.#carry(end, frame, segment);
       return;
     }
     const { offset, payload } = segment;
@@ -233,7 +234,7 @@ export class SimNetwork implements Topology {
       const piece =
         stop - start < payload.length && dataFrame(end.side, offset + start, stop - start);
       if (piece) piece.payload.set(payload.subarray(start, stop));
-      this.#carry(end, piece ? piece.frame : frame, delayMs);
+      this.#carry(end, piece ? piece.frame : frame, piece ? undefined : segment, delayMs);
       start = stop;
     }
     if (isReset) this.#break(end);
@@ -249,15 +250,19 @@ export class SimNetwork implements Topology {
   }
 
   /** Sends a frame to the other end. */
-  #carry(end: End, frame: ArrayBuffer, delayMs = 0): void {
+  #carry(
+    end: End,
+    frame: ArrayBuffer,
+    segment = decodeConnectionFrame(frame, end.side),
+    delayMs = 0,
+  ): void {
     const link = this.link(end.port.machine, end.peer.port.machine);
-    link.sendReliably(end, delayMs, () => this.#arrive(end, frame));
+    link.sendReliably(end, delayMs, () => this.#arrive(end, frame, segment));
   }
 
-  #arrive(from: End, frame: ArrayBuffer): void {
+  #arrive(from: End, frame: ArrayBuffer, segment: ConnectionFrame | undefined): void {
     const { peer: end } = from;
     const { machine } = end.port;
-    const segment = decodeConnectionFrame(frame, from.side);
     const isData = segment?.type === 'data';
     if (isData && end.port.channels.has(end.channel)) machine.crashPoint?.('receive');
     const receive = end.port.channels.get(end.channel);
