@@ -62,7 +62,9 @@ export class Watchdog {
     Object.defineProperty(main, name, { value: () => this.#interrupt() });
     const { Worker, threadId } = process.getBuiltinModule('node:worker_threads');
     const workerData = { shared: this.#numbers, threadId, expression: `globalThis['${name}']()` };
-    new Worker(THREAD, { eval: true, workerData, execArgv: [], env: {} }).unref();
+    new Worker(THREAD, { eval: true, workerData, execArgv: [], env: {} })
+      .on('error', (error) => process.emitWarning(`backtab/sim has no watchdog: ${String(error)}`))
+      .unref();
   }
 
   /** Undefined in a page, and in a Node.js that has no inspector or restricts permissions. */
