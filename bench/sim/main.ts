@@ -1,6 +1,6 @@
 /**
- * The suite `sim`: how fast the simulator runs in one thread of Node.js. Prints two tables and writes
- * build/bench/sim.json. Times are the CPU time of the whole process, with the engine's own threads.
+ * The suite `sim`: how fast the simulator runs in one thread of Node.js. Times are the CPU time of the
+ * whole process, with the engine's own threads.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -8,7 +8,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Sim from '../../shim/src/sim/index.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
-import { output, save, table } from '../support/report.ts';
+import { buildTargets } from '../support/build.ts';
+import { output } from '../support/report.ts';
+import { report, type Row, type Unit } from '../support/rows.ts';
 
 const built = '../../shim/dist/sim.js';
 const { simulation } = (await import(built)) as typeof Sim;
@@ -63,6 +65,7 @@ async function timesRealTime(options: Sim.SimulationOptions): Promise<number> {
   return (1000 * timeMs) / (user + system);
 }
 
+buildTargets('wasm', 'simulated', 'raftd');
 const cluster = join(output, 'sim-cluster.json');
 const nodes = [
   { name: 'server', program, args: ['counter', 'correct'] },
@@ -71,21 +74,25 @@ const nodes = [
 mkdirSync(output, { recursive: true });
 writeFileSync(cluster, JSON.stringify({ nodes }));
 
-const searches = {
-  'a program that prints a line': seedsPerSecond(1500, program, 'clocks'),
-  'a ledger, kill': seedsPerSecond(500, program, 'ledger', 'correct', '--faults', 'kill'),
-  'a client and a server, network': seedsPerSecond(500, cluster, '--faults', 'network'),
-};
-const clusters = {
-  'three raftd, idle': await timesRealTime(raftd(0)),
-  'three raftd, 10 writes/s': await timesRealTime(raftd(10)),
-};
+const row = (what: string, unit: Unit, value: number): Row => ({
+  ...{ table: 'simulator', where: 'Node.js' },
+  ...{ what, unit, value },
+});
+const search = (what: string, ...args: Parameters<typeof seedsPerSecond>): Row =>
+  row(what, 'seeds/s', seedsPerSecond(...args));
 
-for (const [unit, figures] of [
-  ['seeds/s', searches],
-  ['times real time', clusters],
-] as const) {
-  const rows = Object.entries(figures).map(([name, figure]) => [name, figure.toFixed(0)]);
-  console.log(table([['', unit], ...rows]));
-}
-save('sim', { seedsPerSecond: searches, timesRealTime: clusters });
+report(
+  search('A program that prints a line', 800, program, 'clocks'),
+  search(
+    'A ledger in three files, with `kill`',
+    400,
+    program,
+    'ledger',
+    'correct',
+    '--faults',
+    'kill',
+  ),
+  search('A TCP client and server, with `network`', 400, cluster, '--faults', 'network'),
+  row('Three raftd nodes, idle', 'virtual s/s', await timesRealTime(raftd(0))),
+  row('Three raftd nodes, 10 writes a second', 'virtual s/s', await timesRealTime(raftd(10))),
+);
