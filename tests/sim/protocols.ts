@@ -2,22 +2,25 @@
 import type { FaultFamily, SimNodeOptions } from '../../shim/src/sim/index.ts';
 import { testProgram } from '../../shim/src/wasi/testing/run-guest.ts';
 
-const program = testProgram('protocols');
-
 export interface PlantedBug {
   readonly name: string;
   /** The families that it needs. */
   readonly faults: readonly FaultFamily[];
+  /** The families under which its twin is correct, if not all. */
+  readonly tolerated?: readonly FaultFamily[];
+  /** The default is `protocols`. */
+  readonly program?: string;
   /** Each is `NAME ROLE [ARGUMENT]`, with `!` in front if it has the bug. Workloads are named `client…`. */
   readonly nodes: readonly string[];
-  /** What the node that notices it prints. */
+  /** What the node that notices it prints, or else the kind of the failure. */
   readonly output: string;
   /** Whether 5 % of the seeds or fewer find it, so that the search takes long. */
   readonly isRare?: boolean;
 }
 
-export function nodesOf({ nodes }: PlantedBug, hasBug: boolean): SimNodeOptions[] {
-  return nodes.map((text) => {
+export function nodesOf(bug: PlantedBug, hasBug: boolean): SimNodeOptions[] {
+  const program = testProgram(bug.program ?? 'protocols');
+  return bug.nodes.map((text) => {
     const [name = '', ...args] = text.replace('!', '').split(' ');
     const env = hasBug && text.startsWith('!') ? { BUG: '1' } : {};
     return { name, program, args, env, workload: name.startsWith('client') };
@@ -26,7 +29,7 @@ export function nodesOf({ nodes }: PlantedBug, hasBug: boolean): SimNodeOptions[
 
 const three = (role: string): string[] => ['a', 'b', 'c'].map((name) => `${name} ${role}`);
 
-export const plantedBugs: readonly PlantedBug[] = [
+export const protocolBugs: readonly PlantedBug[] = [
   {
     name: 'one read is taken for one request',
     faults: ['network'],

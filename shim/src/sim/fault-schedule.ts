@@ -13,6 +13,8 @@ const USUAL_MOST = 4;
 /** A follow-up is at most this many events behind the fault that causes it. */
 const FOLLOW_UP_EVENTS = 24;
 
+const crashFamilies: readonly FaultFamily[] = ['kill', 'power'];
+
 /** The most follow-ups in one run. */
 const MOST_FOLLOW_UPS = 8;
 
@@ -155,7 +157,9 @@ export class FaultSchedule {
   #followUp(node: string): void {
     if (this.#kinds.length === 0 || this.#followUps++ >= MOST_FOLLOW_UPS) return;
     const random = this.#random;
-    const counts = random.pick(this.#kinds);
+    // Much damage shows only after a restart.
+    const crashes = this.#kinds.filter(([first]) => first && crashFamilies.includes(first.family));
+    const counts = random.pick(crashes.length > 0 && random.chance(0.5) ? crashes : this.#kinds);
     const here = counts.filter((each) => each.node === node);
     const at = random.pick(here.length > 0 && random.chance(0.7) ? here : counts);
     const point = this.#pointAt(at.node, at);

@@ -9,6 +9,7 @@ import {
   listenToPoints,
   NESTED_LOCK,
   pointKind,
+  RETAKEN_LOCK,
   systemCallAt,
   type PointListener,
 } from './points.ts';
@@ -20,18 +21,28 @@ import { LONGEST_STALL_MS, Strategy, type StallLimits } from './strategy.ts';
 /** A program yields after 1,000 polls. Each costs a call of the simulator, so here it does sooner. */
 const POLLS_PER_TURN = 100;
 
+/** The share of seeds that also pause whole programs, if any program has threads to stall. */
+const PAUSING_SHARE = 1 / 3;
+
 /** Stalls threads and processes. */
 export function threadsModel(run: SimRun): Model {
   if (!run.has('threads')) return {};
   const budget = new TimeBudget(run);
   const choices = new Map<SimNode, Choices>();
+  // Pauses of whole programs use up the budget, and keep clients from meeting in a server's threads.
+  const hasThreads = run.nodes.some((node) => profileOf(node).visits.size > 0);
+  const pauses = !hasThreads || run.random('pauses').chance(PAUSING_SHARE);
   return {
     start(life) {
       const ofNode = choices.get(life.node) ?? new Choices(life.node);
       choices.set(life.node, ofNode);
-      life.host.scheduler = new LifeScheduler(life, ofNode, budget);
+      life.host.scheduler = new LifeScheduler(life, ofNode, budget, pauses);
     },
   };
+}
+
+function profileOf(node: SimNode): Profile {
+  return node.run.learned(`points of ${node.name}`, () => new Profile());
 }
 
 /** The visits of one thread to one site. */
@@ -50,7 +61,7 @@ class Choices {
 
   constructor(node: SimNode) {
     this.#node = node;
-    this.profile = node.run.learned(`points of ${node.name}`, () => new Profile());
+    this.profile = profileOf(node);
     this.strategy = new Strategy(node.random('threads'), this.profile, node.run.isAlone);
   }
 
@@ -87,15 +98,19 @@ class LifeScheduler implements Scheduler {
   readonly #budget: TimeBudget;
   readonly #stalls: Stalls;
   readonly #calls: FaultPoint;
+  readonly #pauses: boolean;
   /** By thread. */
   readonly #requests: (Request | undefined)[] = [];
   /** By thread: the addresses of its mutexes. */
   readonly #held: (readonly number[] | undefined)[] = [];
+  /** By thread: the mutex that it has released last, until its next lock or system call. */
+  readonly #released: (number | undefined)[] = [];
   #threads: ScheduledThreads | undefined;
   #hasPoints = false;
   #polls = 0;
 
-  constructor(life: Life, choices: Choices, budget: TimeBudget) {
+  constructor(life: Life, choices: Choices, budget: TimeBudget, pauses: boolean) {
+    this.#pauses = pauses;
     this.#life = life;
     this.#run = life.node.run;
     this.#choices = choices;
@@ -121,7 +136,7 @@ class LifeScheduler implements Scheduler {
   }
 
   created(thread: number): void {
-    this.#held[thread] = undefined;
+    this.#held[thread] = this.#released[thread] = undefined;
     if (this.#run.isPilot) this.#choices.profile.noteBirth(thread, this.#threads?.current ?? 0);
   }
 
@@ -137,7 +152,7 @@ class LifeScheduler implements Scheduler {
   stallAtCall(): Stall | undefined {
     const isConcurrent = this.#threads?.isConcurrent ?? false;
     if (isConcurrent ? this.#hasPoints : this.#run.isAlone) return undefined;
-    const injection = this.#calls.next();
+    const injection = this.#calls.next(this.#pauses ? undefined : false);
     if (injection === undefined) return undefined;
     const ms = injection.random.scale(1, LONGEST_STALL_MS);
     const limits = { ms, points: Infinity, yields: Infinity, priority: 0, canEndFirst: false };
@@ -153,6 +168,7 @@ class LifeScheduler implements Scheduler {
     if (reported === librarySite.mutexTaken || reported === librarySite.mutexReleased) {
       const others = held.filter((mutex) => mutex !== address);
       this.#held[thread] = reported === librarySite.mutexTaken ? [...others, address] : others;
+      this.#released[thread] = reported === librarySite.mutexTaken ? undefined : address;
       return 0;
     }
     if (!threads.isConcurrent) {
@@ -163,13 +179,23 @@ class LifeScheduler implements Scheduler {
     if (reported === librarySite.spuriousWakeUp) return this.#wakesSpuriously(threads) ? 1 : 0;
     // The kernel has called the program's code, where the thread could not yield.
     if (this.#requests[thread] !== undefined) return 1;
-    const isNested = kindOf(reported) === pointKind.lock && held.some((mutex) => mutex !== address);
-    const site = isNested ? reported | NESTED_LOCK : reported;
+    const site = reported | this.#marksOf({ site: reported, address, thread, held });
     this.#run.mix(site ^ (thread << 24));
     const request = this.#requestAt({ site, address, thread, held }, threads, exports);
     this.#requests[thread] = request;
+    const isCall =
+      kindOf(site) === pointKind.afterSystemCall && this.#released[thread] !== undefined;
+    if (isCall && this.#choices.profile.classOf(site) === 'call')
+      this.#released[thread] = undefined;
     const endsTurn = site === pointKind.poll && ++this.#polls % POLLS_PER_TURN === 0;
     return request !== undefined || endsTurn ? 1 : 0;
+  }
+
+  /** All places that take a lock report the same site, so its context tells them apart. */
+  #marksOf({ site, address, thread, held }: Visit): number {
+    if (kindOf(site) !== pointKind.lock) return 0;
+    if (held.some((mutex) => mutex !== address)) return NESTED_LOCK;
+    return this.#released[thread] === address ? RETAKEN_LOCK : 0;
   }
 
   #requestAt(

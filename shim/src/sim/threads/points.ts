@@ -21,8 +21,11 @@ export const librarySite = {
   spuriousWakeUp: pollSite(4),
 } as const;
 
-/** The site of a lock is its address, which is even. This bit marks a thread that holds a mutex already. */
+/** The site of a lock is its address, a multiple of 4. This bit marks a thread that holds a mutex already. */
 export const NESTED_LOCK = 1 << KIND_BITS;
+
+/** This bit marks a thread that has just released the same mutex, as between a check and an action. */
+export const RETAKEN_LOCK = 2 << KIND_BITS;
 
 /** One of {@link pointKind}. */
 export const kindOf = (site: number): number => site & ((1 << KIND_BITS) - 1);

@@ -1,4 +1,4 @@
-import { kindOf, librarySite, NESTED_LOCK, pointKind } from './points.ts';
+import { kindOf, librarySite, NESTED_LOCK, pointKind, RETAKEN_LOCK } from './points.ts';
 
 /** How many words of memory are remembered. Sites that reach only further ones count as private. */
 const MOST_WORDS = 200_000;
@@ -27,11 +27,12 @@ const takingWork = new Set<number>([pointKind.atomic, pointKind.lock, pointKind.
  *
  * - `race`: it touches a word that threads share and write without a common mutex. Atomics are such words.
  * - `lock`, `nested`: it takes a shared lock, the latter while the thread holds a mutex.
+ * - `retaken`: it takes a shared mutex again, with no other lock or `call` since it has released it.
  * - `call`: it is a system call on files, sockets, signals or the like.
  * - `other`: its word has a mutex, its call is routine, or the site is unknown.
  * - `private`: its memory is used by one thread, or written by none.
  */
-export type SiteClass = 'race' | 'lock' | 'nested' | 'call' | 'other' | 'private';
+export type SiteClass = 'race' | 'lock' | 'nested' | 'retaken' | 'call' | 'other' | 'private';
 
 /** A thread at a point. */
 export interface Visit {
@@ -136,7 +137,8 @@ export class Profile {
     if (this.#racing.has(site)) return 'race';
     const isKnown = this.visits.has(site);
     if (isKnown && !this.#conflicting.has(site)) return 'private';
-    if (kind === pointKind.lock) return (site & NESTED_LOCK) === 0 ? 'lock' : 'nested';
+    if (kind === pointKind.lock && (site & NESTED_LOCK) !== 0) return 'nested';
+    if (kind === pointKind.lock) return (site & RETAKEN_LOCK) === 0 ? 'lock' : 'retaken';
     const word = isKnown ? undefined : this.#words.get(address >>> 2);
     return word !== undefined && isRacing(word) ? 'race' : 'other';
   }

@@ -27,20 +27,21 @@ export const LONGEST_STALL_MS = 250;
 /** No stall tries to outlast a sleep that is longer than this. */
 const LONGEST_SLEEP_MS = 10_000;
 
-const allClasses: readonly SiteClass[] = ['other', 'race', 'lock', 'nested', 'call'];
+const allClasses: readonly SiteClass[] = ['other', 'race', 'lock', 'nested', 'retaken', 'call'];
 
 /** The classes of sites at which a seed can stall. Each list needs a site of its first class. */
 const focuses: readonly (readonly SiteClass[])[] = [
   ['race'],
   ['race'],
   ['race'],
-  ['race', 'lock', 'nested'],
-  ['lock', 'nested', 'race'],
-  ['lock', 'nested'],
+  ['race', 'lock', 'nested', 'retaken'],
+  ['lock', 'nested', 'retaken', 'race'],
+  ['lock', 'nested', 'retaken'],
+  ['retaken'],
   ['nested'],
   ['nested'],
   ['call'],
-  ['call', 'lock', 'nested', 'race'],
+  ['call', 'lock', 'nested', 'retaken', 'race'],
   allClasses,
 ];
 
