@@ -14,10 +14,14 @@ export interface FreshBrowser {
 }
 
 /** Starts a browser the way the command-line tool does. */
-export async function startFreshBrowser(name: BrowserName): Promise<FreshBrowser> {
+export async function startFreshBrowser(
+  name: BrowserName,
+  reportsNetwork = true,
+): Promise<FreshBrowser> {
   const directory = mkdtempSync(join(tmpdir(), 'backtab-browser-'));
   const executable = findBrowser(name, process.env);
-  const browser = await launchBrowser({ browser: name, executable, directory, headful: false });
+  const options = { browser: name, executable, directory, headful: false, reportsNetwork };
+  const browser = await launchBrowser(options);
   return {
     browser,
     close: async () => {

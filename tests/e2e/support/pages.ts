@@ -19,9 +19,10 @@ export class Pages {
     this.#server = server;
   }
 
-  static async start(name: BrowserName): Promise<Pages> {
+  /** @param reportsNetwork - whether Puppeteer hears of each request, which slows requests down */
+  static async start(name: BrowserName, reportsNetwork = true): Promise<Pages> {
     const server = await PageServer.start();
-    return new Pages(name, await startFreshBrowser(name), server);
+    return new Pages(name, await startFreshBrowser(name, reportsNetwork), server);
   }
 
   get origin(): string {
