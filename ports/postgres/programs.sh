@@ -48,6 +48,8 @@ replacements=(main.cc key_files.cc locales.cc)
 (cd backtab && compile -fno-exceptions -D_GNU_SOURCE -isystem ../src/include -c "${replacements[@]}")
 mapfile -t -O ${#link[@]} link < <(cd backtab && sed -n 's/.* __wrap_\(\w*\)(.*/-Wl,--wrap=\1/p' "${replacements[@]}")
 link+=("$PWD"/backtab/*.o -luuid)
+# Only the postmaster and the clients fork. Version 15 also does so in signal handlers, during pg_usleep.
+link+=(-ffork-in={postmaster/,libpgport,"$PWD/backtab/"})
 rm -f src/backend/postgres
 make -C src/backend install "${install[@]}" --eval="postgres: private override LDFLAGS += ${link[*]}"
 make -C src/timezone install "${install[@]}"

@@ -13,7 +13,9 @@
 #ifndef BACKTAB_SDK_REWRITE_CONTINUATIONS_H_
 #define BACKTAB_SDK_REWRITE_CONTINUATIONS_H_
 
+#include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -22,8 +24,9 @@
 namespace backtab {
 
 // Returns nothing for a module that lacks the run-time half or is not understood. Code moves
-// even if it has debug information; see code_origins.h.
-std::optional<std::string> WithContinuations(std::string_view module, const Symbols& symbols);
+// even if it has debug information; see code_origins.h. The `excluded` functions stay as they are.
+std::optional<std::string> WithContinuations(std::string_view module, const Symbols& symbols,
+                                             std::set<std::uint64_t> excluded);
 
 }  // namespace backtab
 

@@ -11,6 +11,7 @@
 #include "continuations.h"
 #include "dynamic_calls.h"
 #include "exceptions.h"
+#include "fork_scope.h"
 #include "function_casts.h"
 #include "loops.h"
 #include "mismatched_calls.h"
@@ -66,6 +67,8 @@ bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
     switches.function_casts = true;
   } else if (argument == "-fno-function-casts") {
     switches.function_casts = false;
+  } else if (constexpr std::string_view kForkIn = "-ffork-in="; argument.starts_with(kForkIn)) {
+    switches.fork_files.emplace_back(argument.substr(kForkIn.size()));
   } else if (argument == "-frecursion-frames") {
     switches.recursion_frames = true;
   } else if (argument == "-fsimulation" || argument == "-fno-simulation") {
@@ -101,6 +104,13 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   if (options.switches.mismatched_calls) apply(WithMismatchedCalls(module, symbols));
   apply(CallRecords(module).ModuleWithoutRecords());
   apply(WithDynamicCalls(module, symbols));
+  std::set<std::uint64_t> without_fork;
+  if (!options.switches.fork_files.empty()) {
+    without_fork =
+        FunctionsOutsideForkScope(symbols, options.switches.fork_files, options.libraries);
+    problem = FindForkOutsideScope(module, symbols, without_fork);
+    if (!problem.empty()) return std::nullopt;
+  }
   const bool has_threads = HasThreads(link_map);
   // A thread ends by unwinding its stack.
   if (!has_threads) apply(WithoutExceptions(module, link_map, options.libraries));
@@ -176,7 +186,8 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
     }
   }
   // This comes last, because the functions that the other passes add are on the stack, too.
-  if (symbols.FindFunction("__with_continuation") && !apply(WithContinuations(module, symbols))) {
+  if (symbols.FindFunction("__with_continuation") &&
+      !apply(WithContinuations(module, symbols, std::move(without_fork)))) {
     problem =
         "cannot add fork to a module with unknown instructions or imports other than functions; "
         "remove the -m or -Wl, option that causes them, or link with -fno-processes";

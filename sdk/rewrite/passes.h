@@ -22,6 +22,8 @@ struct PassSwitches {
   bool function_casts = true;
   // Unless it is given, the driver looks for such a collector (collectors.h).
   std::optional<bool> conservative_gc;
+  // The values of -ffork-in; see fork_scope.h.
+  std::vector<std::string> fork_files;
   bool recursion_frames = false;
   bool simulation = false;
   PreemptedLoops loops = PreemptedLoops::kDefault;

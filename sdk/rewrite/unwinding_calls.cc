@@ -39,6 +39,7 @@ class UnwindingCallFinder : ModuleEditor {
   std::uint64_t NodeOfType(std::uint64_t type) const { return function_types().size() + type; }
 
   UnwindRole RoleOf(std::uint64_t node, const UnwindBounds& bounds) const {
+    if (bounds.excluded.contains(node)) return UnwindRole::kNone;
     if (std::ranges::count(bounds.bases, node) > 0) return UnwindRole::kBase;
     if (std::ranges::count(bounds.barriers, node) > 0) return UnwindRole::kBarrier;
     const auto& callers = callers_[node];

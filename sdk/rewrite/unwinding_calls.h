@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <vector>
 
@@ -26,6 +27,7 @@ struct UnwindBounds {
   std::uint64_t source;                 // the function that starts unwinding
   std::vector<std::uint64_t> barriers;  // these get that role if they can reach the source
   std::vector<std::uint64_t> bases;
+  std::set<std::uint64_t> excluded = {};  // known never to be on the stack during unwinding
 };
 
 // An indirect call unwinds if a function of its type in a table does. A function that only the host

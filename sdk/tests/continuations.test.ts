@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { testSeeds } from '../../tests/support/random.ts';
-import { drivers, programs, runOk, runProgram, temporaryDirectory } from './support.ts';
+import { drivers, programs, run, runOk, runProgram, temporaryDirectory } from './support.ts';
 
 const source = join(programs, 'continuations.cc');
 
@@ -41,3 +41,26 @@ for (const flags of [['-O0'], ['-O3', '-flto'], ['-O2', '-g', '-fprocesses']]) {
     });
   });
 }
+
+test('-ffork-in leaves the other files as they are, and refuses to leave out a caller of fork', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const objects = ['main.o', 'forking.o', 'work.o'];
+  for (const object of objects) {
+    const part = `-D${object.replace('.o', '').toUpperCase()}`;
+    await runOk(drivers.cc, ['-O1', part, '-c', join(programs, 'fork_scope.c'), '-o', object], {
+      cwd,
+    });
+  }
+  const sizes = [];
+  for (const flags of [['-ffork-in=forking.o'], ['-ffork-in=forking.o', '-ffork-in=work.o']]) {
+    await runOk(drivers.cc, [...objects, ...flags, '-o', 'program.wasm'], { cwd });
+    assert.equal((await runProgram(join(cwd, 'program.wasm'))).stdout, '.......9 14\n');
+    sizes.push(readFileSync(join(cwd, 'program.wasm')).length);
+  }
+  const [without = NaN, withWork = NaN] = sizes;
+  assert.ok(without < withWork, String(sizes));
+
+  const { status, stderr } = await run(drivers.cc, [...objects, '-ffork-in=work.o'], { cwd });
+  assert.equal(status, 1);
+  assert.match(stderr, /RunInChild can call fork, but -ffork-in does not name its file forking\.o/);
+});
