@@ -246,6 +246,7 @@ int Queue(const char*) {
     const auto awaited = reinterpret_cast<intptr_t>(argument);
     for (int round = 0; round < 5; round++) {
       pthread_mutex_lock(&mutex);
+      // NOLINTNEXTLINE(bugprone-infinite-loop): other threads change it.
       while (items != awaited) pthread_cond_wait(&changed, &mutex);
       items = 1 - awaited;
       (has_bug ? pthread_cond_signal : pthread_cond_broadcast)(&changed);
