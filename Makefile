@@ -21,6 +21,7 @@
 # make dist     write the npm packages of a release to build/dist; PORTS='zlib lz4' SERVERS=redis: only these
 # make minimal  install and use them in a root that has only Node.js, conda-forge's clang and Firefox, as root
 # make bench    measure what the performance page shows; SUITE=calls: one suite; SUITE=all: everything
+# make bench-page  write the results of `make bench` into the performance page and the README
 
 .SUFFIXES:
 .DELETE_ON_ERROR:
@@ -201,6 +202,10 @@ sim: native-programs
 
 bench: setup-tests typescript
 	@$(if $(LONG),BACKTAB_LONG=1) $(node) bench/main.ts $(SUITE)
+
+.PHONY: bench-page
+bench-page:
+	@$(node) bench/publish/main.ts
 
 # Each version formats otherwise; Debian 12 and 13 both have this one.
 clang_format := clang-format-19

@@ -60,9 +60,13 @@ const slowNats = 'cluster|isolation|restart';
 const shim = node('shim', `shim/{src,generate}/**/!(${slowNats})`, {
   needs: ['typescript', 'page-programs'],
 });
-const tools = node('tools', 'tests/support/**/* tools/**/* tests/package/{package,worker-size}', {
-  needs,
-});
+const tools = node(
+  'tools',
+  'tests/support/**/* tools/**/* bench/publish/* tests/package/{package,worker-size}',
+  {
+    needs,
+  },
+);
 /** The unit tests of `sanitized`, built by g++. */
 const native: Part = {
   name: 'native',

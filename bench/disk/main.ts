@@ -25,9 +25,11 @@ const APPEND = { size: 100, milliseconds: 700 };
 
 async function measureCalls(browser: KillableBrowser, where: string): Promise<void> {
   const times = new Figures();
+  // Each run needs an empty disk.
+  let runs = 0;
   for (const [name, what] of Object.entries(calls)) {
     for (let round = 0; round < ROUNDS; round++) {
-      times.addLines(where, await runFiles(browser, `${name}-${round}`, 'calls', name));
+      times.addLines(where, await runFiles(browser, `calls-${++runs}`, 'calls', name));
       times.addLines('Linux', runInMemory(native, ['calls', name]));
     }
     const baseline = { name: 'Linux, tmpfs', value: times.median(name, 'Linux') };
