@@ -110,8 +110,16 @@ void ProgramThread::EnterFromProgram(UserAddress stack_pointer) {
   if (stack_pointer < probed_at_) Recurse(kProbedFrames);
   if (stack_pointer - probed_at_ > kProbeRange) probed_at_ = stack_pointer;
   place_ = Place::kKernel;
-  stack_pointer_ = stack_pointer;
-  if (!stack_ || !stack_->Contains(stack_pointer) || stack_->is_all_live) return;
+  const UserAddress previous = std::exchange(stack_pointer_, stack_pointer);
+  if (!stack_ || stack_->is_all_live) return;
+  const auto is_own = [this](UserAddress pointer) {
+    return stack_->Contains(pointer) && !thread_.signals.handler_stack.Contains(pointer);
+  };
+  // On its way to a handler's stack, the gate has added frames below those of the previous call.
+  if (!is_own(stack_pointer) && is_own(previous)) {
+    stack_->pointer -= std::min(kPageSize, stack_->pointer - stack_->low);
+  }
+  if (!stack_->Contains(stack_pointer)) return;
   // The stack of a child or of a signal handler may lie in a frame, and the frames below it live
   // on.
   const bool is_inner = borrows_stack_ || thread_.signals.handler_stack.Contains(stack_pointer);
