@@ -14,10 +14,13 @@ namespace {
 // rare.
 constexpr Nanoseconds kLongestInterval = 4 * kTimeSlice;
 
+// kNever until the first check of a slice that was restarted.
 constinit Nanoseconds slice_end = 0;
 constinit Nanoseconds last_check = 0;
 
 }  // namespace
+
+void RestartTimeSlice() { slice_end = kNever; }
 
 DIRECT_CALL(is_turn_over, (int is_polling)) {
   if (InKernel()) return kTurnGoesOn;
@@ -25,6 +28,7 @@ DIRECT_CALL(is_turn_over, (int is_polling)) {
   const Nanoseconds now = host::Now();
   const Nanoseconds busy = now - IdleTime();
   const Nanoseconds interval = busy - std::exchange(last_check, busy);
+  if (slice_end == kNever) slice_end = now + kTimeSlice;
   if (now < slice_end && now < EarliestDeadline() && !current_task->interrupted) return kTurnGoesOn;
   slice_end = now + kTimeSlice;
   return interval > kLongestInterval ? kCheckOverdue : kTurnOver;

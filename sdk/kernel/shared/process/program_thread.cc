@@ -10,6 +10,7 @@
 #include "shared/process/init.h"
 #include "system_call.h"
 #include "thread/interface.h"
+#include "thread/preemption.h"
 #include "wait/threading.h"
 
 namespace kernel {
@@ -20,6 +21,8 @@ constexpr size_t kKernelStackSize = 60 << 10;
 
 constinit thread_local ProgramThread* current = nullptr;
 constinit size_t thread_total = 0;
+// The one whose program has run last.
+constinit int last_process = 0;
 
 // More of the engine's stack than any system call needs.
 constexpr int kProbedFrames = 512;
@@ -136,6 +139,8 @@ bool ProgramThread::PrepareToRun() {
   if (task_.stopped) WaitWhileStopped();
   if (task_.killed) return false;
   if (Self().memory->Activate()) {
+    // Otherwise the rest of another process's slice could be shorter than the switch was.
+    if (std::exchange(last_process, ProcessId()) != ProcessId()) RestartTimeSlice();
     place_ = Place::kProgram;
     return true;
   }
