@@ -29,8 +29,8 @@ constexpr const char* kPreemptionPoints[] = {"__kernel_preempt", "__kernel_preem
 class ContinuationRewriter : UnwindHelpers {
  public:
   ContinuationRewriter(std::string_view module, const Symbols& symbols, std::uint64_t unwind_stack,
-                       const UnwindingCalls& calls)
-      : UnwindHelpers(module),
+                       const UnwindingCalls& calls, std::optional<std::uint32_t> card_table)
+      : UnwindHelpers(module, card_table),
         unwind_stack_(unwind_stack),
         take_frames_(symbols.FindFunction("__take_frames")),
         rewind_stack_(symbols.FindFunction("__rewind_stack")),
@@ -106,7 +106,8 @@ class ContinuationRewriter : UnwindHelpers {
 }  // namespace
 
 std::optional<std::string> WithContinuations(std::string_view module, const Symbols& symbols,
-                                             std::set<std::uint64_t> excluded) {
+                                             std::set<std::uint64_t> excluded,
+                                             std::optional<std::uint32_t> card_table) {
   const std::optional<std::uint64_t> unwind_stack = symbols.FindFunction("__unwind_stack");
   if (!unwind_stack) return std::nullopt;
   UnwindBounds bounds = {*unwind_stack, {}, {}, std::move(excluded)};
@@ -120,7 +121,7 @@ std::optional<std::string> WithContinuations(std::string_view module, const Symb
   for (const char* name : {"__run_forkable", "__call_from_base"}) add(bounds.bases, name);
   const std::optional<UnwindingCalls> calls = FindUnwindingCalls(module, bounds);
   if (!calls) return std::nullopt;
-  return ContinuationRewriter(module, symbols, *unwind_stack, *calls).Run();
+  return ContinuationRewriter(module, symbols, *unwind_stack, *calls, card_table).Run();
 }
 
 }  // namespace backtab

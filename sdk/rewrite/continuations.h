@@ -25,8 +25,10 @@ namespace backtab {
 
 // Returns nothing for a module that lacks the run-time half or is not understood. Code moves
 // even if it has debug information; see code_origins.h. The `excluded` functions stay as they are.
+// `card_table` is that of write_barriers.h.
 std::optional<std::string> WithContinuations(std::string_view module, const Symbols& symbols,
-                                             std::set<std::uint64_t> excluded);
+                                             std::set<std::uint64_t> excluded,
+                                             std::optional<std::uint32_t> card_table);
 
 }  // namespace backtab
 

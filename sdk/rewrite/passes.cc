@@ -18,17 +18,19 @@
 #include "preemption.h"
 #include "recursion.h"
 #include "reentry.h"
+#include "shared_memory_use.h"
 #include "short_names.h"
 #include "symbols.h"
 #include "threads.h"
 #include "visible_pointers.h"
+#include "write_barriers.h"
 
 namespace backtab {
 namespace {
 
 // The program's own code gets points. So does libc++, which has the code of std::string and is
-// correct with any schedule. Its thread.cpp is left out: the first use of its thread-local storage
-// would look like a race in every program.
+// correct with any schedule. Its thread.cpp is left out: the first use of its thread-local
+// storage would look like a race in every program.
 AccessPoints ChooseAccessPoints(std::uint64_t point, const Symbols& symbols,
                                 const std::set<std::uint64_t>& interruptible,
                                 const std::vector<std::string>& libraries) {
@@ -60,6 +62,14 @@ std::set<std::uint64_t> OwnFunctions(const Symbols& symbols,
   return functions;
 }
 
+bool WantsWriteBarriers(std::string_view module, const Symbols& symbols,
+                        const PassSwitches& switches) {
+  if (!IsLinkedWithStubs(symbols.link_map()) || !symbols.FindFunction("__kernel_clone")) {
+    return false;
+  }
+  return switches.write_barriers ? *switches.write_barriers : MayShareMemory(module, symbols);
+}
+
 }  // namespace
 
 bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
@@ -79,6 +89,8 @@ bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
     switches.unprototyped_calls = true;
   } else if (argument == "-fconservative-gc" || argument == "-fno-conservative-gc") {
     switches.conservative_gc = argument == "-fconservative-gc";
+  } else if (argument == "-fwrite-barriers" || argument == "-fno-write-barriers") {
+    switches.write_barriers = argument == "-fwrite-barriers";
   } else if (argument == "-fpreempt-loops") {
     switches.loops = PreemptedLoops::kDefault;
   } else if (argument == "-fpreempt-loops=all") {
@@ -100,6 +112,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   const Symbols symbols(module, link_map);
   problem = CallRecords(module).FindProblem(symbols, options.libraries);
   if (!problem.empty()) return std::nullopt;
+  const bool wants_write_barriers = WantsWriteBarriers(module, symbols, options.switches);
   // First, since the other passes have to see the calls that these add.
   if (options.switches.mismatched_calls) apply(WithMismatchedCalls(module, symbols));
   apply(CallRecords(module).ModuleWithoutRecords());
@@ -165,7 +178,8 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   if (options.switches.conservative_gc.value_or(false) &&
       !apply(WithVisiblePointers(module, symbols, options.libraries, checked))) {
     problem =
-        "cannot show pointers to a collector in a module with unknown instructions; remove the -m "
+        "cannot show pointers to a collector in a module with unknown instructions; remove the "
+        "-m "
         "option that causes them, or link with -fno-conservative-gc";
     return std::nullopt;
   }
@@ -176,8 +190,10 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
         "recursion, preemption points or calls of cast function pointers; remove the -m or -Wl, "
         "option that causes them";
   }
-  // The passes above look for prologues, which this one hides. --plain-exit is for old hosts, which
-  // also lack tail calls.
+  std::optional<std::uint32_t> card_table;
+  if (wants_write_barriers) apply(WithWriteBarriers(module, symbols, card_table));
+  // The passes above look for prologues, which this one hides. --plain-exit is for old hosts,
+  // which also lack tail calls.
   RarePaths rare = {preempt_now};
   if (link_map.find("/plain_exit.o") == std::string_view::npos) {
     if (std::optional<Reentry> reentry = WithReentry(module, {own, preempt_now, may_move_code})) {
@@ -187,7 +203,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   }
   // This comes last, because the functions that the other passes add are on the stack, too.
   if (symbols.FindFunction("__with_continuation") &&
-      !apply(WithContinuations(module, symbols, std::move(without_fork)))) {
+      !apply(WithContinuations(module, symbols, std::move(without_fork), card_table))) {
     problem =
         "cannot add fork to a module with unknown instructions or imports other than functions; "
         "remove the -m or -Wl, option that causes them, or link with -fno-processes";

@@ -25,6 +25,8 @@ struct PassSwitches {
   // The values of -ffork-in; see fork_scope.h.
   std::vector<std::string> fork_files;
   bool recursion_frames = false;
+  // Only for programs with fork. Unless it is given, those get them that may share memory.
+  std::optional<bool> write_barriers;
   bool simulation = false;
   PreemptedLoops loops = PreemptedLoops::kDefault;
 };

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "module_writer.h"
+#include "write_barriers.h"
 
 namespace backtab {
 namespace {
@@ -99,6 +100,10 @@ std::string UnwindHelpers::BodyOfSave(char type, std::size_t count) const {
     AppendInstruction(code, kGlobalGet, cursor_);
     AppendInstruction(code, kLocalGet, i);
     AppendAccess(code, kFirstStoreOpcode, type, i * SizeOf(type));
+  }
+  if (card_table_) {
+    AppendInstruction(code, kGlobalGet, cursor_);
+    AppendMark(code, *card_table_);
   }
   return code;
 }

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,7 +46,8 @@ class UnwindHelpers : public ModuleEditor {
   void ResumeInCopy(std::uint64_t function, std::string body, std::vector<CodeOrigin> origins);
 
  protected:
-  explicit UnwindHelpers(std::string_view module) : ModuleEditor(module) {}
+  UnwindHelpers(std::string_view module, std::optional<std::uint32_t> card_table)
+      : ModuleEditor(module), card_table_(card_table) {}
 
   // After Open.
   void AddGlobals();
@@ -83,6 +85,7 @@ class UnwindHelpers : public ModuleEditor {
   std::string BodyOfResume(const std::string& results);
   void AppendTurnAround(std::string& code, std::int32_t error) const;
 
+  const std::optional<std::uint32_t> card_table_;
   std::uint64_t cursor_ = 0;
   std::uint64_t limit_ = 0;          // a global: below this address, the next frame might not fit
   std::uint64_t result_ = 0;         // a global: what __unwind_stack returns when it is rewound

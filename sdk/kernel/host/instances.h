@@ -28,6 +28,10 @@ struct Location {
   uintptr_t address;
 };
 
+inline Location KernelLocation(const void* bytes) {
+  return {kKernelInstance, reinterpret_cast<uintptr_t>(bytes)};
+}
+
 // Compiles the contents of a file. Returns -1 if it is not a program that can run as a process.
 ImageId LoadImage(ConstBytes file);
 // The file that the node was started with. Reading stops at its end, and returns the count.

@@ -85,6 +85,28 @@ static void *AllocateAligned(size_t alignment, size_t size) {
   return dlmemalign(alignment, size);
 }
 
+// Takes a free chunk out of use if `budget` allows that, and returns whether it did.
+static int Abandon(size_t chunk_size, size_t *budget) {
+  // Each one changes a header, which a switch then has to copy.
+  const size_t least_charge = 16 << 10;
+  const size_t charge = chunk_size > least_charge ? chunk_size : least_charge;
+  if (chunk_size < MIN_LARGE_SIZE || charge > *budget) return 0;
+  *budget -= charge;
+  return dlmalloc(chunk_size - CHUNK_OVERHEAD) != NULL;
+}
+
+// For a child that shares its addresses with other processes (docs/internals/processes.md). It then
+// allocates from new pages, which a switch never copies.
+hidden void __malloc_abandon_free_chunks(void) {
+  size_t budget = 4 << 20;
+  for (bindex_t bin = NTREEBINS; bin-- > 0;) {
+    while (*treebin_at(gm, bin) && Abandon(chunksize(*treebin_at(gm, bin)), &budget)) continue;
+  }
+  Abandon(gm->dvsize, &budget);
+  // The top chunk never becomes empty.
+  if (gm->topsize > MIN_LARGE_SIZE) Abandon(gm->topsize - MIN_LARGE_SIZE, &budget);
+}
+
 // dlmalloc counts separately mapped blocks as in use, too, and glibc does not.
 static struct mallinfo Usage(void) {
   struct mallinfo usage = dlmallinfo();

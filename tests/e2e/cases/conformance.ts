@@ -21,7 +21,7 @@ const programs = [
 
 const withProcesses = [
   ...['process-fork', 'process-exec', 'process-files', 'process-proc', 'process-random'],
-  ...['memory-sharing', 'system-v', 'terminals'],
+  ...['process-switches', 'memory-sharing', 'system-v', 'terminals'],
 ];
 
 /** Programs with threads or processes do in a real browser what they do on Linux. */

@@ -15,6 +15,10 @@ extern "C" {
 DECLARE_CALL(clone_process);
 DECLARE_CALL(heap_map);
 DECLARE_CALL(heap_unmap);
+DECLARE_CALL(prefers_new_pages);
+
+// In libc/malloc/allocator.c.
+extern "C" [[gnu::weak]] void __malloc_abandon_free_chunks();
 
 namespace kernel::gate {
 namespace {
@@ -71,6 +75,10 @@ extern "C" long __kernel_clone(long flags, long stack, long, long, long, long) {
   if (const Continuation* const copy = copy_in_use) {
     copy_in_use = nullptr;
     __kernel_heap_unmap(reinterpret_cast<long>(copy), SizeOfCopy(*copy), 0, 0, 0, 0);
+  }
+  if (result == 0 && !shares_memory && __malloc_abandon_free_chunks != nullptr &&
+      __kernel_prefers_new_pages(0, 0, 0, 0, 0, 0) == 1) {
+    __malloc_abandon_free_chunks();
   }
   return result;
 }

@@ -15,6 +15,12 @@ constexpr Range kAllAddresses = {0, host::kMostMemory};
 // Up to this size, swapping at each switch takes about as long as the switch itself.
 constexpr size_t kLargestSmallProcess = size_t{512} << 10;
 
+// With write barriers, a process from this size on gets an instance even if that needs a replica of
+// more shared memory than it has private memory, within these limits.
+constexpr size_t kSmallestLargeProcess = size_t{16} << 20;
+constexpr size_t kMostSharedPerPrivate = 8;
+constexpr size_t kMostReplicated = size_t{1} << 30;
+
 // The value of a page in `reserved_`.
 constexpr uint32_t kReserved = 1;
 
@@ -61,15 +67,27 @@ Ref<AddressSpace> AddressSpace::Fork() {
 }
 
 // In the parent's instance each switch copies the private bytes out and in; in another one it moves
-// the shared bytes.
+// the shared bytes. With write barriers those are the private bytes that have changed since the
+// fork, which only become more, or the shared bytes that have changed since the last switch.
+bool AddressSpace::ShouldSeparateChild(size_t private_bytes) {
+  const size_t shared_bytes = SharedBytes();
+  return shared_bytes < private_bytes / 2 ||
+         (image_->has_write_barriers() && private_bytes >= kSmallestLargeProcess &&
+          shared_bytes / kMostSharedPerPrivate <= private_bytes &&
+          shared_bytes <= kMostReplicated / (image_->CountBusyInstances() + 1));
+}
+
 Instance& AddressSpace::InstanceForChild() {
   const size_t private_bytes = private_segment().CountLive();
   Instance* instance = nullptr;
-  if (SharedBytes() < private_bytes / 2) {
+  if (ShouldSeparateChild(private_bytes)) {
     instance = image_->IdleInstance();
     if (private_bytes > kLargestSmallProcess) {
       if (instance == nullptr) instance = image_->NewInstance();
-      if (instance == nullptr) instance = image_->LeastUsedInstance();
+      // With write barriers, the parent's instance has nearly all of the child's bytes in place.
+      if (instance == nullptr && !image_->has_write_barriers()) {
+        instance = image_->LeastUsedInstance();
+      }
     }
   }
   if (instance == nullptr) return *residence_.instance;
@@ -84,7 +102,7 @@ bool AddressSpace::InheritFrom(AddressSpace& parent) {
   const bool alone = instance.spaces == 1;
   if (alone) {
     instance.Vacate(kAllAddresses);
-  } else if (!parent.HasSwapForCopies(2)) {
+  } else if (!parent.HasSwapForCopies(image_->has_write_barriers() ? 1 : 2)) {
     return false;
   }
   idle_main_stack_.pointer = parent.private_segment().DeadPartOf(parent.idle_main_stack_).end;
@@ -199,21 +217,22 @@ bool AddressSpace::Contains(UserAddress address, size_t size) {
 long AddressSpace::Read(void* to, UserAddress from, size_t size) {
   if (size == 0) return 0;
   if (!Contains(from, size) || !Activate()) return -EFAULT;
-  host::Copy({host::kKernelInstance, reinterpret_cast<uintptr_t>(to)}, {instance(), from}, size);
+  host::Copy(host::KernelLocation(to), {instance(), from}, size);
   return 0;
 }
 
 long AddressSpace::Write(UserAddress to, const void* from, size_t size) {
   if (size == 0) return 0;
   if (!Contains(to, size) || !Activate()) return -EFAULT;
-  host::Copy({instance(), to}, {host::kKernelInstance, reinterpret_cast<uintptr_t>(from)}, size);
+  host::Copy({instance(), to}, host::KernelLocation(from), size);
+  residence_.instance->NoteWrite({to, to + size});
   return 0;
 }
 
 long AddressSpace::Zero(UserAddress to, size_t size) {
   if (size == 0) return 0;
   if (!Contains(to, size) || !Activate()) return -EFAULT;
-  host::Zero({instance(), to}, size);
+  residence_.instance->Zero({to, to + size});
   return 0;
 }
 
@@ -262,7 +281,7 @@ void AddressSpace::Unreserve(Range range) {
   private_segment().Discard(range);
   reserved_.ForEach(range, [&](RangeMap::Run run) {
     if (run.value == 0) return;
-    residence_.instance->claims.Update(run, [](uint32_t count) { return count - 1; });
+    residence_.instance->Unclaim(run);
     reserved_bytes_ -= std::min(reserved_bytes_, run.size());
   });
   reserved_.Assign(range, 0);

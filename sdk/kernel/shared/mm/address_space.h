@@ -85,6 +85,7 @@ class AddressSpace final : public RefCounted {
   void Claim(Range range);
   size_t SharedBytes();
   bool HasSwapForCopies(size_t count);
+  bool ShouldSeparateChild(size_t private_bytes);
   Instance& InstanceForChild();
   bool InheritFrom(AddressSpace& parent);
   void OmitDeadStacks(Segment& original);

@@ -24,6 +24,8 @@ constexpr size_t kSmall = 100'000;
 
 class AddressSpaceTest : public testing::Test {
  protected:
+  explicit AddressSpaceTest(host::ImageId image = 1) : image_(MakeRef<Image>(image)) {}
+
   void TearDown() override {
     parent_ = nullptr;
     image_ = nullptr;
@@ -52,7 +54,7 @@ class AddressSpaceTest : public testing::Test {
     return KeyOfFutex(address);
   }
 
-  Ref<Image> image_ = MakeRef<Image>(1);
+  Ref<Image> image_;
   std::unique_ptr<Process> parent_ = Process::Execute(*image_);
 };
 
@@ -278,6 +280,85 @@ TEST_F(AddressSpaceTest, ReadersOfALargeFileInOtherInstancesCostNothingAtASwitch
   EXPECT_EQ(reader->Load(address + 5000), 9);
   EXPECT_EQ(CostOfSwitches(*parent_, *reader), 0);
   reader->Call(__kernel_close, file);
+}
+
+class WriteBarriersTest : public AddressSpaceTest {
+ protected:
+  WriteBarriersTest() : AddressSpaceTest(fake::kImageWithBarriers) {}
+
+  // The card tables of both processes' memory, twice.
+  static constexpr size_t ScansOf(size_t size) { return 4 * size / kCardSize; }
+  // The live stacks, and the cards at the edges of pieces.
+  static constexpr size_t kFixedCost = 20'000;
+};
+
+TEST_F(WriteBarriersTest, SwapsOnlyTheCardsThatDiffer) {
+  parent_->Map(8 * kMebibyte, MAP_SHARED);
+  const UserAddress heap = parent_->Map(4 * kMebibyte, MAP_PRIVATE);
+  Touch(*parent_, heap, 4 * kMebibyte);
+  const auto child = parent_->Fork();
+  ASSERT_EQ(child->space().instance(), parent_->space().instance());
+  for (uint32_t i = 0; i < 10; ++i) child->Store(heap + i * 100 * kPageSize, 2);
+  const uint32_t value = 3;
+  ASSERT_EQ(parent_->space().Write(heap + kPageSize, &value, sizeof value), 0);
+  EXPECT_LT(CostOfSwitches(*parent_, *child), ScansOf(4 * kMebibyte) + 22 * kCardSize + kFixedCost);
+  EXPECT_EQ(parent_->Load(heap), 1);
+  EXPECT_EQ(child->Load(heap), 2);
+  EXPECT_EQ(parent_->Load(heap + kPageSize), 3);
+  EXPECT_EQ(child->Load(heap + kPageSize), 1);
+}
+
+TEST_F(WriteBarriersTest, StopsSwappingCardsThatBothHaveChangedInTheSameWay) {
+  parent_->Map(8 * kMebibyte, MAP_SHARED);
+  const UserAddress heap = parent_->Map(kMebibyte, MAP_PRIVATE);
+  const auto child = parent_->Fork();
+  Touch(*parent_, heap, kMebibyte);
+  Touch(*child, heap, kMebibyte);
+  child->Store(heap, 2);
+  for (int i = 0; i < 20; ++i) CostOfSwitches(*parent_, *child);
+  EXPECT_LT(CostOfSwitches(*parent_, *child), ScansOf(kMebibyte) + kFixedCost);
+  parent_->Store(heap + kPageSize, 3);
+  EXPECT_EQ(child->Load(heap), 2);
+  EXPECT_EQ(child->Load(heap + kPageSize), 1);
+  EXPECT_EQ(parent_->Load(heap), 1);
+}
+
+TEST_F(WriteBarriersTest, MovesOnlyTheChangedCardsOfSharedMemory) {
+  const UserAddress shared = parent_->Map(20 * kMebibyte, MAP_SHARED);
+  Touch(*parent_, shared, kMebibyte);
+  parent_->Map(16 * kMebibyte, MAP_PRIVATE);
+  const auto child = parent_->Fork();
+  ASSERT_NE(child->space().instance(), parent_->space().instance());
+  CostOfSwitches(*parent_, *child);
+  const size_t before = state.copied_bytes;
+  child->Store(shared + 10 * kMebibyte, 2);
+  EXPECT_EQ(parent_->Load(shared + 10 * kMebibyte), 2);
+  EXPECT_LT(state.copied_bytes - before, ScansOf(20 * kMebibyte) + kFixedCost);
+  EXPECT_EQ(child->Load(shared), 1);
+}
+
+TEST_F(WriteBarriersTest, KeepsOneCopyOfWhatManyChildrenHaveInherited) {
+  parent_->Map(8 * kMebibyte, MAP_SHARED);
+  const UserAddress heap = parent_->Map(2 * kMebibyte, MAP_PRIVATE);
+  for (size_t at = 0; at < 2 * kMebibyte; at += kCardSize) parent_->Store(heap + at, 1);
+  std::vector<std::unique_ptr<Process>> children;
+  for (uint32_t i = 0; i < 100; ++i) children.emplace_back(parent_->Fork())->Store(heap, i);
+  for (uint32_t i = 0; i < 100; ++i) EXPECT_EQ(children[i]->Load(heap), i);
+  EXPECT_LT(SwapInUse(), 3 * kMebibyte);
+  children.clear();
+  parent_->Call(__kernel_munmap, heap, 2 * kMebibyte);
+  EXPECT_LT(SwapInUse(), kMebibyte / 4);
+}
+
+TEST_F(WriteBarriersTest, LosesNoMarksWhenSwapSpaceRunsOut) {
+  state.most_instances = 1;
+  const UserAddress heap = parent_->Map(4 * kMebibyte, MAP_PRIVATE);
+  const auto child = parent_->Fork();
+  for (size_t at = 0; at < 4 * kMebibyte; at += kCardSize) child->Store(heap + at, 1);
+  const Ref<SwapBlock> taken[] = {SwapBlock::Create(1023 * kMebibyte, 0),
+                                  SwapBlock::Create(1023 * kMebibyte, 0)};
+  for (size_t at = 0; at < 4 * kMebibyte; at += kCardSize) ASSERT_EQ(parent_->Load(heap + at), 0);
+  EXPECT_TRUE(child->space().private_segment().lost());
 }
 
 }  // namespace

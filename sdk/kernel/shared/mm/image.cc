@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "gate/card_table.h"
 #include "host/clock.h"
 #include "mm/sparse.h"
 #include "wait/timer.h"
@@ -58,7 +59,15 @@ void DropLargeIdleInstances(Timer& /*timer*/) {
 constinit Timer drop_timer(DropLargeIdleInstances);
 
 void CopyToKernel(void* to, const Instance& instance, uintptr_t from, size_t size) {
-  host::Copy({host::kKernelInstance, reinterpret_cast<uintptr_t>(to)}, {instance.id(), from}, size);
+  host::Copy(host::KernelLocation(to), {instance.id(), from}, size);
+}
+
+// Returns 0 for a program without write barriers.
+uintptr_t FindCardTable(const Instance& instance, uintptr_t heap_begin) {
+  uint64_t signature = 0;
+  if (heap_begin <= kCardTableSize) return 0;
+  CopyToKernel(&signature, instance, heap_begin - sizeof signature, sizeof signature);
+  return signature == kCardTableSignature ? heap_begin - kCardTableSize : 0;
 }
 
 }  // namespace
@@ -68,6 +77,12 @@ Image::~Image() {
     if (&instance.image() == this) delete &instance;
   }
   host::DropImage(id_);
+}
+
+size_t Image::CountBusyInstances() const {
+  size_t count = 0;
+  for (const Instance& each : instances) count += &each.image() == this && each.spaces > 0 ? 1 : 0;
+  return count;
 }
 
 Instance* Image::IdleInstance() const {
@@ -97,6 +112,13 @@ Instance* Image::NewInstance() {
     return nullptr;
   }
   instance->leftovers = initialized_;
+  if (has_write_barriers()) {
+    instance->AddMirror(card_table_);
+    instance->NoteWrite({layout_.constants_begin, layout_.constants_end});
+    initialized_.ForEach({0, card_table_}, [&](RangeMap::Run run) {
+      if (run.value != 0) instance->NoteWrite(run);
+    });
+  }
   instances.PushBack(*instance);
   return instance;
 }
@@ -121,6 +143,8 @@ bool Image::TakeSnapshot(Instance& instance) {
   initial->Commit({0, WholePages(layout_.heap_begin)}, Contents::kZeros);
   initial->Discard(constants);
   initial->Discard(stack);
+  card_table_ = FindCardTable(instance, layout_.heap_begin);
+  if (has_write_barriers()) initial->Discard({card_table_, layout_.heap_begin});
   // Most of a large program's static data is zero, which needs no copy.
   constexpr size_t kStep = 16 * kPageSize;
   const Buffer buffer(kStep);

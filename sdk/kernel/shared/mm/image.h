@@ -29,6 +29,9 @@ class Image : public RefCounted {
   // The static data that can change, and the main stack, as a new process has them.
   Segment& initial_memory() const { return *initial_; }
 
+  bool has_write_barriers() const { return card_table_ != 0; }
+  size_t CountBusyInstances() const;
+
   // These return null if there is no such instance.
   Instance* IdleInstance() const;
   Instance* LeastUsedInstance() const;
@@ -43,6 +46,7 @@ class Image : public RefCounted {
 
   const host::ImageId id_;
   ImageLayout layout_{};
+  uintptr_t card_table_ = 0;
   Ref<Segment> initial_;
   // Where a new instance has bytes other than zero.
   RangeMap initialized_;

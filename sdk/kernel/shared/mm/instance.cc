@@ -21,8 +21,7 @@ constexpr size_t kShortestZeroRun = 4 * kPageSize;
 ConstBytes Peek(host::InstanceId instance, Range range) {
   alignas(kCacheLine) static constinit uint8_t buffer[kShortestZeroRun] = {};
   const size_t size = std::min(range.size(), sizeof buffer);
-  host::Copy({host::kKernelInstance, reinterpret_cast<uintptr_t>(buffer)}, {instance, range.begin},
-             size);
+  host::Copy(host::KernelLocation(buffer), {instance, range.begin}, size);
   return {buffer, size};
 }
 
@@ -72,6 +71,11 @@ bool Instance::GrowTo(uintptr_t end) {
   return true;
 }
 
+void Instance::Zero(Range range) {
+  host::Zero({id_, range.begin}, range.size());
+  NoteWrite(range);
+}
+
 size_t Instance::IndexAfter(uintptr_t address) const {
   const auto is_before = [&](const Piece* piece) { return piece->addresses().end <= address; };
   return std::partition_point(pieces_.begin(), pieces_.end(), is_before) - pieces_.begin();
@@ -103,11 +107,13 @@ Instance::Run Instance::FirstRunIn(Range range) const {
   return {range, false};
 }
 
-size_t Instance::CountData(Range range) const {
+size_t Instance::CountData(Range range) {
   size_t bytes = 0;
   for (size_t i = IndexAfter(range.begin); i < pieces_.size(); ++i) {
     if (pieces_[i]->address >= range.end) break;
-    for (Range rest = Intersect(pieces_[i]->addresses(), range); !rest.empty();) {
+    Range rest = Intersect(pieces_[i]->addresses(), range);
+    if (mirror_) bytes += mirror_->CountMarked(std::exchange(rest, {}));
+    while (!rest.empty()) {
       const Run run = FirstRunIn(rest);
       bytes += run.zeros ? 0 : run.size();
       rest.begin = run.end;
@@ -117,6 +123,7 @@ size_t Instance::CountData(Range range) const {
 }
 
 void Instance::AddPiece(Piece& piece) {
+  if (mirror_) mirror_->NoteUse(piece.addresses());
   pieces_.insert(pieces_.begin() + static_cast<ptrdiff_t>(IndexAfter(piece.address)), &piece);
 }
 
@@ -130,6 +137,19 @@ void Instance::Vacate(Range range) {
     const size_t begin = piece->begin + (common.begin - piece->address);
     piece->segment->SwapOut({begin, begin + common.size()});
   }
+}
+
+void Instance::Unclaim(Range range) {
+  claims.Update(range, [](uint32_t count) { return count - 1; });
+  if (!mirror_) return;
+  claims.ForEach(range, [&](RangeMap::Run run) {
+    // Shared memory stays in the instance until a process needs it elsewhere.
+    while (run.value == 0 && !run.empty()) {
+      const Piece* const piece = FirstPieceIn(run);
+      mirror_->Forget({run.begin, piece != nullptr ? piece->address : run.end});
+      run.begin = piece != nullptr ? piece->addresses().end : run.end;
+    }
+  });
 }
 
 }  // namespace kernel

@@ -6,10 +6,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "base/containers.h"
 #include "base/list.h"
 #include "host/instances.h"
+#include "shared/mm/mirror.h"
 #include "shared/mm/range_map.h"
 
 namespace kernel {
@@ -35,6 +37,17 @@ class Instance : public Allocated, public ListNode<> {
 
   bool GrowTo(uintptr_t end);
 
+  // Null unless the program has write barriers.
+  Mirror* mirror() { return mirror_ ? &*mirror_ : nullptr; }
+  void AddMirror(uintptr_t card_table) { mirror_.emplace(id_, card_table); }
+
+  // Must accompany every write of the kernel to the instance.
+  void NoteWrite(Range range) {
+    if (mirror_) mirror_->Mark(range);
+  }
+
+  void Zero(Range range);
+
   // The first piece that lies in the range, at least in part; or null.
   Piece* FirstPieceIn(Range range) const;
 
@@ -46,7 +59,7 @@ class Instance : public Allocated, public ListNode<> {
   Run FirstRunIn(Range range) const;
 
   // The bytes of pieces in the range that would take swap space.
-  size_t CountData(Range range) const;
+  size_t CountData(Range range);
 
   // Pieces do not overlap. They may shrink and grow at their ends while they are in the instance.
   void AddPiece(Piece& piece);
@@ -54,6 +67,9 @@ class Instance : public Allocated, public ListNode<> {
 
   // Swaps out what lies in the range.
   void Vacate(Range range);
+
+  // Takes back one address space's claim to the pages.
+  void Unclaim(Range range);
 
   // How many address spaces live in it.
   size_t spaces = 0;
@@ -75,6 +91,7 @@ class Instance : public Allocated, public ListNode<> {
   Image& image_;
   const host::InstanceId id_;
   size_t size_ = 0;
+  std::optional<Mirror> mirror_;
   // In the order of their addresses.
   Vector<Piece*> pieces_;
 };

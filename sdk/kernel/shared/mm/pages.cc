@@ -36,6 +36,7 @@ void CopyPages(uintptr_t to, uintptr_t from, size_t size) {
   AddressSpace& space = CurrentAddressSpace();
   space.Activate();
   host::Copy({space.instance(), to}, {space.instance(), from}, size);
+  space.residence().instance->NoteWrite(RangeAt(to, size));
 }
 
 unsigned ForkAdviceAt(uintptr_t address) {

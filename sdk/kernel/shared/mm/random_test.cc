@@ -43,7 +43,9 @@ class RandomRun {
  public:
   explicit RandomRun(unsigned seed) : random_(seed) {
     fake::state.most_instances = 2 + Below(4);
-    for (int id = 1; id <= 2; ++id) Execute(*images_.emplace_back(MakeRef<Image>(id)));
+    for (const int id : {1, seed % 3 == 0 ? 2 : fake::kImageWithBarriers}) {
+      Execute(*images_.emplace_back(MakeRef<Image>(id)));
+    }
     file_ = Process::NewFile(kFilePages * kPageSize);
     for (auto& value : file_pages_) value = std::make_shared<uint32_t>(0);
   }
@@ -77,6 +79,11 @@ class RandomRun {
 
  private:
   size_t Below(size_t limit) { return random_() % limit; }
+
+  // Where other processes are likely to have something.
+  UserAddress NearHeap(const Model& model) {
+    return model.process->space().static_size() + Below(60) * kPageSize;
+  }
 
   void Change(Model& model, size_t choice) {
     if (choice <= 7 || model.pages.empty()) return Map(model);
@@ -136,8 +143,7 @@ class RandomRun {
     // Two mappings of one range in one process have rules of their own.
     if (kind == Page::kSharedFile && HasFilePages(model, first, count)) return;
     const bool writable = kind != Page::kSharedFile || Below(3) != 0;
-    // Where other processes are likely to have something.
-    const UserAddress fixed = Below(4) == 0 ? WholePages(fake::kHeap) + Below(60) * kPageSize : 0;
+    const UserAddress fixed = Below(4) == 0 ? NearHeap(model) : 0;
     if (fixed != 0 && HasGrownPages(model, fixed, count)) return;
     const int flags = kind == Page::kShared || kind == Page::kSharedFile ? MAP_SHARED : MAP_PRIVATE;
     const UserAddress address = model.process->Map(
@@ -178,7 +184,7 @@ class RandomRun {
                            next->second.advice == page.advice;
     const size_t count = continues ? 2 : 1;
     const size_t new_count = page.kind == Page::kPrivate ? count + 1 + Below(3) : count;
-    const UserAddress target = WholePages(fake::kHeap) + Below(60) * kPageSize;
+    const UserAddress target = NearHeap(model);
     const bool fixed = new_count == count;
     if (fixed && (HasGrownPages(model, target, count) ||
                   (target < address + count * kPageSize && address < target + count * kPageSize))) {
@@ -279,7 +285,7 @@ class RandomRun {
 // SEEDS in the environment asks for more runs.
 TEST(AddressSpaces, AgreeWithAModel) {
   const char* const wanted = std::getenv("SEEDS");
-  const unsigned long seeds = wanted != nullptr ? std::strtoul(wanted, nullptr, 10) : 6;
+  const unsigned long seeds = wanted != nullptr ? std::strtoul(wanted, nullptr, 10) : 9;
   for (unsigned seed = 1; seed <= seeds; ++seed) {
     RandomRun run(seed);
     for (int step = 0; step < 400; ++step) {

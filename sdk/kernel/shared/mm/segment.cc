@@ -18,19 +18,46 @@ uint32_t NextSerial() {
   return last_serial;
 }
 
-host::Location InKernelMemory(const uint8_t* bytes) {
-  return {host::kKernelInstance, reinterpret_cast<uintptr_t>(bytes)};
-}
-
 bool HasBytes(const Piece& piece) {
   return piece.state == State::kSwapped || piece.state == State::kInInstance;
 }
 
-// For a piece that has bytes.
+Range AddressesOf(const Piece& piece, Range part) {
+  const uintptr_t address = piece.address + (part.begin - piece.begin);
+  return {address, address + part.size()};
+}
+
+// For a piece in an instance or a block.
 host::Location LocationOf(const Piece& piece, size_t offset) {
   const uintptr_t address = piece.address + (offset - piece.begin);
   return piece.instance != nullptr ? host::Location{piece.instance->id(), address}
-                                   : InKernelMemory(piece.block->data() + address);
+                                   : host::KernelLocation(piece.block->data() + address);
+}
+
+// For a piece that has bytes.
+void CopyPart(host::Location to, const Piece& piece, Range part) {
+  if (piece.snapshot) return CopyFromSnapshot(to, *piece.snapshot, AddressesOf(piece, part));
+  host::Copy(to, LocationOf(piece, part.begin), part.size());
+}
+
+// Null if the part had better be copied, or must be.
+Ref<CardTree> TakeSnapshot(const Piece& piece, Range part) {
+  constexpr size_t kSmallestSnapshot = size_t{16} << 10;
+  Mirror* const mirror = piece.instance != nullptr ? piece.instance->mirror() : nullptr;
+  if (mirror == nullptr || part.size() < kSmallestSnapshot) return piece.snapshot;
+  return mirror->Save(AddressesOf(piece, part));
+}
+
+// For a piece that has bytes, and is about to leave their place.
+void CopyToInstance(const Piece& piece, Instance& instance, Range target) {
+  if (instance.mirror() != nullptr && piece.address == target.begin) {
+    if (const Ref<CardTree> snapshot = TakeSnapshot(piece, piece)) {
+      if (piece.instance != nullptr) piece.instance->mirror()->NoteVacancy(target);
+      return instance.mirror()->Restore(target, *snapshot);
+    }
+  }
+  CopyPart({instance.id(), target.begin}, piece, piece);
+  instance.NoteWrite(target);
 }
 
 bool LiesAt(const Piece& piece, const Extent& extent) {
@@ -46,8 +73,7 @@ bool BeginsWithZeros(const Piece& piece, Range& part) {
   constexpr size_t kLittleSwap = size_t{32} << 20;
   if (piece.instance == nullptr) return false;
   if (part.size() <= kLargestSmallPart && SwapInUse() < kLittleSwap) return false;
-  const uintptr_t address = LocationOf(piece, part.begin).address;
-  const Instance::Run run = piece.instance->FirstRunIn({address, address + part.size()});
+  const Instance::Run run = piece.instance->FirstRunIn(AddressesOf(piece, part));
   part.end = part.begin + run.size();
   return run.zeros;
 }
@@ -138,6 +164,7 @@ Piece& Segment::SplitAt(Piece& piece, size_t offset) {
   upper.address = piece.address + piece.size();
   upper.instance = piece.instance;
   upper.block = piece.block;
+  upper.snapshot = piece.snapshot;
   if (upper.instance != nullptr) upper.instance->AddPiece(upper);
   return upper;
 }
@@ -197,6 +224,7 @@ void Segment::Leave(Piece& piece, State state) {
   piece.state = state;
   piece.instance = nullptr;
   piece.block = nullptr;
+  piece.snapshot = nullptr;
   piece.address = 0;
 }
 
@@ -221,11 +249,11 @@ void Segment::MoveTo(Piece& piece, Instance& instance, uintptr_t address) {
     instance.Vacate(target);
   }
   if (HasBytes(piece)) {
-    host::Copy({instance.id(), address}, LocationOf(piece, piece.begin), piece.size());
+    CopyToInstance(piece, instance, target);
   } else if (piece.state != State::kDead) {
     instance.leftovers.ForEach(target, [&](RangeMap::Run run) {
       if (run.value == 0 || (run.value == serial_ && piece.state == State::kAny)) return;
-      host::Zero({instance.id(), run.begin}, run.size());
+      instance.Zero(run);
     });
   }
   Leave(piece, State::kInInstance);
@@ -237,9 +265,22 @@ void Segment::MoveTo(Piece& piece, Instance& instance, uintptr_t address) {
 }
 
 void Segment::Place(Extent& extent, Range range) {
-  ForEachPart(Intersect(range, extent.offsets()), [&](Piece& piece, Range part) {
+  Instance& instance = *extent.residence.instance;
+  range = Intersect(range, extent.offsets());
+  Range vacant;
+  ForEachPart(range, [&](Piece& piece, Range part) {
     if (LiesAt(piece, extent)) return;
-    MoveTo(Isolate(piece, part), *extent.residence.instance, extent.AddressOf(part.begin));
+    // Making room piece by piece would cut what lies there in the same places. Processes that take
+    // turns would then collect each other's cuts, such as every stack pointer that one has had.
+    if (piece.instance == nullptr && part.end > vacant.end) {
+      vacant = part;
+      for (const Piece* next; (next = FirstIn({vacant.end, range.end})) != nullptr;) {
+        if (next->begin != vacant.end || next->instance != nullptr) break;
+        vacant.end = std::min(next->end, range.end);
+      }
+      instance.Vacate({extent.AddressOf(vacant.begin), extent.AddressOf(vacant.end)});
+    }
+    MoveTo(Isolate(piece, part), instance, extent.AddressOf(part.begin));
   });
 }
 
@@ -247,19 +288,25 @@ void Segment::SwapOut(Range range) {
   while (Piece* const first = FirstIn(range)) {
     Range part = Intersect(*first, range);
     const bool dead = BeginsDead(part);
-    const bool zeros = !dead && BeginsWithZeros(*first, part);
+    Ref<CardTree> snapshot = dead ? nullptr : TakeSnapshot(*first, part);
+    const bool zeros = !dead && !snapshot && BeginsWithZeros(*first, part);
     range.begin = part.end;
     if (first->instance == nullptr) continue;
     Piece& piece = Isolate(*first, part);
     Instance& instance = *piece.instance;
     const Range addresses = piece.addresses();
-    Ref<SwapBlock> block = dead || zeros ? nullptr : SwapBlock::Create(part.size(), part.begin);
-    if (block)
-      host::Copy(InKernelMemory(block->data()), LocationOf(piece, part.begin), part.size());
-    lost_ = lost_ || (!dead && !zeros && !block);
-    Leave(piece, block ? State::kSwapped : zeros ? State::kZeros : State::kDead);
+    const bool needs_block = !dead && !zeros && !snapshot;
+    Ref<SwapBlock> block = needs_block ? SwapBlock::Create(part.size(), part.begin) : nullptr;
+    if (block) CopyPart(host::KernelLocation(block->data()), piece, part);
+    lost_ = lost_ || (needs_block && !block);
+    Leave(piece, block || snapshot ? State::kSwapped : zeros ? State::kZeros : State::kDead);
     if (zeros) instance.leftovers.Assign(addresses, 0);
+    if (snapshot) {
+      piece.address = addresses.begin;
+      instance.mirror()->NoteVacancy(addresses);
+    }
     piece.block = std::move(block);
+    piece.snapshot = std::move(snapshot);
     Displace(piece);
   }
 }
@@ -297,9 +344,7 @@ size_t Segment::CountData() {
   size_t bytes = 0;
   ForEachLivePart([&](const Piece& piece, Range part) {
     if (piece.block) bytes += part.size();
-    if (piece.instance == nullptr) return;
-    const uintptr_t address = LocationOf(piece, part.begin).address;
-    bytes += piece.instance->CountData({address, address + part.size()});
+    if (piece.instance != nullptr) bytes += piece.instance->CountData(AddressesOf(piece, part));
   });
   return bytes;
 }
@@ -321,23 +366,26 @@ bool Segment::CopyFrom(Segment& source, Range range, Instance* direct) {
   while (const Piece* const original = source.FirstIn(range)) {
     Range part = Intersect(*original, range);
     const bool dead = source.BeginsDead(part);
-    const bool zeros = !dead && BeginsWithZeros(*original, part);
+    Ref<CardTree> snapshot = dead || direct != nullptr ? nullptr : TakeSnapshot(*original, part);
+    const bool zeros = !dead && !snapshot && BeginsWithZeros(*original, part);
     range.begin = part.end;
     if (zeros) {
       Add(part, State::kZeros);
     } else if (dead || !HasBytes(*original)) {
       Add(part, dead ? State::kDead : original->state);
     } else if (direct != nullptr) {
-      host::Copy({direct->id(), part.begin}, LocationOf(*original, part.begin), part.size());
+      CopyPart({direct->id(), part.begin}, *original, part);
+      direct->NoteWrite(part);
       Adopt(part, *direct, part.begin);
-    } else if (original->block) {
+    } else if (original->block || snapshot) {
       Piece& piece = Add(part, State::kSwapped);
       piece.block = original->block;
-      piece.address = original->address + (part.begin - original->begin);
+      piece.snapshot = std::move(snapshot);
+      piece.address = AddressesOf(*original, part).begin;
     } else {
       Ref<SwapBlock> block = SwapBlock::Create(part.size(), part.begin);
       if (!block) return false;
-      host::Copy(InKernelMemory(block->data()), LocationOf(*original, part.begin), part.size());
+      CopyPart(host::KernelLocation(block->data()), *original, part);
       Add(part, State::kSwapped).block = std::move(block);
     }
   }
@@ -360,7 +408,7 @@ void Segment::Read(size_t offset, Bytes to) const {
     if (!HasBytes(piece)) return;
     const size_t at = part.begin - offset;
     std::memset(&to[done], 0, at - done);
-    host::Copy(InKernelMemory(&to[at]), LocationOf(piece, part.begin), part.size());
+    CopyPart(host::KernelLocation(&to[at]), piece, part);
     done = at + part.size();
   });
   if (done < to.size()) std::memset(&to[done], 0, to.size() - done);
@@ -382,17 +430,18 @@ bool Segment::MakeWritable(Piece& piece) {
 
 void Segment::Write(size_t offset, ConstBytes from) {
   ForEachPart({offset, offset + from.size()}, [&](Piece& whole, Range part) {
-    Piece& piece = HasBytes(whole) ? whole : Isolate(whole, part);
+    Piece& piece = HasBytes(whole) && !whole.snapshot ? whole : Isolate(whole, part);
     if (!MakeWritable(piece)) return;
-    host::Copy(LocationOf(piece, part.begin), InKernelMemory(&from[part.begin - offset]),
+    host::Copy(LocationOf(piece, part.begin), host::KernelLocation(&from[part.begin - offset]),
                part.size());
+    if (piece.instance != nullptr) piece.instance->NoteWrite(AddressesOf(piece, part));
   });
 }
 
 void Segment::Zero(Range range) {
   ForEachPart(range, [&](Piece& piece, Range part) {
     if (piece.instance != nullptr) {
-      host::Zero(LocationOf(piece, part.begin), part.size());
+      piece.instance->Zero(AddressesOf(piece, part));
     } else {
       Leave(Isolate(piece, part), State::kZeros);
     }

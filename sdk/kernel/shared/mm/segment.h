@@ -14,6 +14,7 @@
 #include "base/list.h"
 #include "base/ref.h"
 #include "mm/pages.h"
+#include "shared/mm/card_tree.h"
 #include "shared/mm/instance.h"
 #include "shared/mm/range_map.h"
 #include "shared/mm/stack.h"
@@ -30,7 +31,7 @@ struct Piece : Range, Allocated {
     kZeros,      // nowhere yet
     kAny,        // nowhere; zeros or earlier bytes of the same segment will do
     kDead,       // nowhere; any bytes will do
-    kSwapped,    // in `block`, at `address`
+    kSwapped,    // in `block` or `snapshot`, at `address`
     kInInstance  // in `instance`, at `address`
   };
 
@@ -42,6 +43,7 @@ struct Piece : Range, Allocated {
   Instance* instance = nullptr;
   // Copies of the segment and other parts of a split piece may have the same.
   Ref<SwapBlock> block;
+  Ref<CardTree> snapshot;
 };
 
 // What the extents of one address space have in common.

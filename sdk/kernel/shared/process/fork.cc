@@ -108,4 +108,10 @@ DIRECT_CALL(clone_process, (int flags, UserAddress address)) {
   return RunCall(*current_task, Handle<Clone>, "clone", arguments);
 }
 
+// Whether each change to the memory that the caller has inherited makes its switches slower.
+DIRECT_CALL(prefers_new_pages, ()) {
+  AddressSpace& memory = *Self().memory;
+  return memory.image().has_write_barriers() && memory.residence().instance->spaces > 1 ? 1 : 0;
+}
+
 }  // namespace kernel

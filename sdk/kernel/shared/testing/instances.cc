@@ -6,7 +6,7 @@
 #include <map>
 
 #include "base/check.h"
-#include "host/memory.h"
+#include "gate/card_table.h"
 
 namespace kernel {
 namespace fake {
@@ -32,16 +32,16 @@ uint8_t* PointerTo(host::Location location, size_t size) {
   return record.memory + location.address;
 }
 
-}  // namespace
-
-ImageLayout Layout() {
+ImageLayout Layout(host::ImageId image) {
   ImageLayout layout{};
   layout.stack_pointer = kStackTop;
   layout.constants_begin = kConstants;
   layout.constants_end = kData;
-  layout.heap_begin = kHeap;
+  layout.heap_begin = image == kImageWithBarriers ? kCardTable + kCardTableSize : kHeap;
   return layout;
 }
+
+}  // namespace
 
 uint8_t* Memory(host::InstanceId instance) { return records.at(instance).memory; }
 
@@ -66,12 +66,16 @@ InstanceId Instantiate(ImageId image) {
   KERNEL_CHECK(pages != MAP_FAILED);
   auto* const memory = static_cast<uint8_t*>(pages);
   std::memset(memory + fake::kConstants, fake::InitialByte(image), fake::kZeros - fake::kConstants);
-  const ImageLayout layout = fake::Layout();
+  const ImageLayout layout = fake::Layout(image);
   std::memcpy(memory + LayoutAddress(0), &layout, sizeof layout);
+  if (image == fake::kImageWithBarriers) {
+    std::memcpy(memory + layout.heap_begin - sizeof kCardTableSignature, &kCardTableSignature,
+                sizeof kCardTableSignature);
+  }
   ++state.instances;
   ++state.instantiations;
   static InstanceId last = kKernelInstance;
-  records[++last] = {image, memory, (fake::kHeap / kMemoryUnit + 1) * kMemoryUnit};
+  records[++last] = {image, memory, (layout.heap_begin / kMemoryUnit + 1) * kMemoryUnit};
   return last;
 }
 

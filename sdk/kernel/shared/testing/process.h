@@ -16,6 +16,7 @@
 #include "fd/table.h"
 #include "fs/entry.h"
 #include "fs/regular_file.h"
+#include "gate/card_table.h"
 #include "shared/testing/instances.h"
 #include "testing/calls.h"
 
@@ -98,7 +99,12 @@ class Process {
     return value;
   }
   void Store(UserAddress address, uint32_t value) {
-    std::memcpy(Memory(Run().space_->instance()) + address, &value, sizeof value);
+    uint8_t* const memory = Memory(Run().space_->instance());
+    std::memcpy(memory + address, &value, sizeof value);
+    if (space_->image().id() != kImageWithBarriers) return;
+    // A barrier may also mark the card before.
+    const bool fits = address % kCardSize + sizeof value <= kCardSize;
+    memory[kCardTable + address / kCardSize - (fits ? value % 2 : 0)] = 1;
   }
 
  private:

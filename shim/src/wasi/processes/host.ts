@@ -193,7 +193,7 @@ function params(count: number): 'i32'[] {
 
 /** A function without a result that never lets another thread run. */
 function action(guest: Guest, count: number, act: (...args: Numbers) => unknown): Lower {
-  const begin = (...[a, b, c, d, e]: Numbers): number => {
+  const begin = (a: number, b: number, c: number, d: number, e: number): number => {
     try {
       act(a, b, c, d, e);
       return DONE;
