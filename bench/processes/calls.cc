@@ -5,32 +5,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <chrono>
-#include <cstdio>
-#include <cstdlib>
 #include <string_view>
 
+#include "rounds.h"
+
 namespace {
-
-void Require(bool holds, const char* what) {
-  if (holds) return;
-  std::perror(what);
-  std::exit(1);
-}
-
-// Doubles the number of rounds until they take long enough for a browser's clock.
-template <typename Round>
-void Measure(Round round) {
-  using Clock = std::chrono::steady_clock;
-  for (int count = 16;; count *= 2) {
-    const Clock::time_point start = Clock::now();
-    for (int i = 0; i < count; ++i) round();
-    const std::chrono::duration<double, std::micro> elapsed = Clock::now() - start;
-    if (elapsed < std::chrono::milliseconds(200)) continue;
-    std::printf("%.2f\n", elapsed.count() / count);
-    return;
-  }
-}
 
 void Reap(pid_t child) {
   int status = 0;

@@ -1,28 +1,46 @@
 /**
- * The suite `processes`: creating processes, and PostgreSQL, in a tab and on Linux. Prints two tables
- * and writes build/bench/processes.json.
+ * The suite `processes`: creating processes and switching between them, and PostgreSQL with several
+ * connections. `LONG=1` adds more workers and connections, and PostgreSQL in tabs beside PGlite.
  */
+import { isLong } from '../../tests/support/settings.ts';
 import { Figures } from '../support/figures.ts';
-import { browsers } from '../support/in-browsers.ts';
-import { save, table } from '../support/report.ts';
+import { mainBrowsers } from '../support/in-browsers.ts';
+import { table } from '../support/report.ts';
+import { report } from '../support/rows.ts';
 import { measureCalls } from './calls.ts';
+import { measureConnections, sides } from './connections.ts';
 import { measurePostgres } from './postgres.ts';
 
-function print(unit: string, figures: Figures, digits: number): unknown {
-  const rows = figures.rows.map((what) => ({
-    what,
-    values: figures.columns.map((column) => figures.median(what, column)),
-  }));
-  const cell = (value: number): string => (Number.isNaN(value) ? '-' : value.toFixed(digits));
-  const lines = rows.map(({ what, values }) => [what, ...values.map(cell)]);
-  console.log(`${table([[unit, ...figures.columns], ...lines])}\n`);
-  return { unit, columns: figures.columns, rows };
+const calls = await measureCalls(mainBrowsers);
+for (const what of calls.rows) {
+  const baseline = { name: 'Linux', value: calls.median(what, 'Linux') };
+  for (const browser of mainBrowsers) {
+    const where = browser === 'chromium' ? 'Chromium' : 'Firefox';
+    const value = calls.median(what, browser);
+    report({ table: 'processes', what, where, unit: 'µs', value, baseline });
+  }
 }
 
-const calls = new Figures();
-for (const browser of browsers) await measureCalls(browser, calls);
-const ofCalls = print('µs', calls, 1);
+const rates = await measureConnections();
+for (const what of rates.rows) {
+  report({
+    table: 'servers',
+    what,
+    where: sides.node,
+    client: 'Linux, through a published port',
+    unit: 'transactions/s',
+    value: rates.median(what, sides.node),
+    baseline: { name: sides.native, value: rates.median(what, sides.native) },
+  });
+}
 
-const postgres = new Figures();
-await measurePostgres(postgres);
-save('processes', { calls: ofCalls, postgres: print('transactions/s', postgres, 0) });
+if (isLong()) {
+  const inTabs = new Figures();
+  await measurePostgres(inTabs);
+  const cell = (value: number): string => (Number.isNaN(value) ? '-' : value.toFixed(0));
+  const lines = inTabs.rows.map((what) => [
+    what,
+    ...inTabs.columns.map((column) => cell(inTabs.median(what, column))),
+  ]);
+  console.log(`${table([['transactions/s', ...inTabs.columns], ...lines])}\n`);
+}
