@@ -158,7 +158,7 @@ Status Member::Change(RequestId request, const raft::MembershipChange& change) {
                                         return !member;
                                       });
                  },
-                 [this, change] { static_cast<void>(replica_->ProposeMembershipChange(change)); }});
+                 [this, change] { Propose(change); }});
   return Status::Ok();
 }
 
@@ -523,6 +523,19 @@ void Member::TakeJoin(NodeId sender, std::string_view record) {
     if (!keeps_up) return;
     change.steps = {{raft::MembershipChangeType::kAddVoter, node}};
   }
+  Propose(change);
+}
+
+void Member::Propose(raft::MembershipChange change) {
+  // A node that joins has no --peers. If it came to lead, it could never reach a first member that
+  // has not announced its address. Only the leader is sure that it replaces no newer one.
+  std::string context(change.context.view());
+  for (const auto& [id, peer] : options_.peers) {
+    const bool is_unknown = membership().Members().Contains(id) && addresses_.Find(id) == nullptr;
+    if (!IsLeader() || !is_unknown) continue;
+    context += Cat(context.empty() ? "" : "\n", MemberAddress{id, peer, {}, {}}.ToLine());
+  }
+  change.context = raft::Bytes(context);
   static_cast<void>(replica_->ProposeMembershipChange(change));
 }
 

@@ -191,6 +191,8 @@ class Member : private raft::Application, private TransportClient, private SyncW
   void AskForWishes();
   void Expire();
   // Connects to whoever is a member.
+  // Proposes a change, with the addresses of the first members that the cluster lacks.
+  void Propose(raft::MembershipChange change);
   void UpdatePeers();
 
   const Options options_;

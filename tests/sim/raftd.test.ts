@@ -2,7 +2,8 @@
 import { test } from 'node:test';
 import { formatReport, simulation } from '../../shim/src/sim/index.ts';
 import { isLong } from '../support/settings.ts';
-import { raftdScenarios } from './proof/raftd.ts';
+import { RaftdClient } from './proof/raftd-clients.ts';
+import { cluster, raftdScenarios } from './proof/raftd.ts';
 
 for (const scenario of raftdScenarios.filter(({ finds }) => finds === undefined)) {
   // The nemesis has nine strategies.
@@ -12,3 +13,21 @@ for (const scenario of raftdScenarios.filter(({ finds }) => finds === undefined)
     if (finding !== undefined) throw new Error(formatReport(finding));
   });
 }
+
+test('a node that has joined and leads reaches a first member that was never heard of', async () => {
+  const sim = await simulation({
+    ...cluster({ changes: true }),
+    faults: [],
+    async workload(world) {
+      const reconnect = world.faults.partition(['node3'], ['node1', 'node2', 'node4', 'node5']);
+      const admin = new RaftdClient(world, ['node1']);
+      // It is refused until the node votes.
+      while (!(await admin.connect()) || (await admin.ask('RAFT.TRANSFER', 4)) !== 'OK') {
+        await world.sleep(500);
+      }
+      reconnect();
+      await new RaftdClient(world, ['node3']).insist('GET', 'key');
+    },
+  });
+  await sim.check({ seeds: 1 });
+});

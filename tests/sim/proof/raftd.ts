@@ -84,7 +84,8 @@ async function workload(world: World, nodes: readonly string[], changes: boolean
   clients.history.check();
 }
 
-function cluster(variant: Variant, bug?: number): SimulationOptions {
+/** @param bug - the number of a planted one */
+export function cluster(variant: Variant, bug?: number): SimulationOptions {
   const { args = [], changes = false } = variant;
   const names = changes ? [...founders, 'node4', 'node5'] : founders;
   const peers = founders.map((name, index) => `${index + 1}=${name}:7000`).join();
