@@ -29,13 +29,13 @@ async function tiersOf(program: string): Promise<string> {
 
 for (const flags of [
   ['-O0', '-DSMALL'],
-  ['-O2', '-DSYSTEM', '-DSMALL'],
+  ['-O2', '-DSYSTEM', '-DSMALL', '-DHANDLER_AROUND'],
   ['-O2', '-DSYSTEM', '-g'],
   ['-O2', '-DSYSTEM', '-fconservative-gc'],
 ]) {
   test(`an interpreter computes what it does on Linux: ${flags.join(' ')}`, { timeout }, async (t) => {
     const macros = flags.filter((flag) => flag.startsWith('-D'));
-    const expected = await runOk(await compile(t, 'c++', ['-O1', '-pthread', ...macros]), []);
+    const expected = await runOk(await compile(t, 'c++', ['-O0', '-pthread', ...macros]), []);
     const program = await compile(t, drivers.cxx, flags);
     assert.equal((await runOk(process.execPath, command(program))).stdout, expected.stdout);
     assert.match(await tiersOf(program), /^~+\*+$/, 'one call starts unoptimized, and ends optimized');

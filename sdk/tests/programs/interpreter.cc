@@ -2,7 +2,8 @@
 // type in locals, in its frame, and in outer loops. Prints checksums.
 //
 // With -DSYSTEM, it also runs in several threads, forks, and waits for a signal, each in the middle
-// of such a call. With the argument `silent` or `trap`, it makes only one call.
+// of such a call. With -DHANDLER_AROUND, it calls setjmp.
+// With the argument `silent` or `trap`, it makes only one call.
 #include <pthread.h>
 #include <sys/time.h>
 #include <sys/wait.h>
@@ -20,7 +21,7 @@ constexpr uint32_t kCodeSize = 1024;
 uint8_t code[kCodeSize];
 
 // What the interpreter does once, when it has run half of its steps.
-enum class Event : uint8_t { kNone, kRecurse, kThrow, kJump, kFork, kTrap };
+enum class Event : uint8_t { kNone, kRecurse, kThrow, kJump, kJumpBack, kFork, kTrap };
 
 std::jmp_buf jump_target;
 volatile std::sig_atomic_t has_signal = 0;
@@ -31,7 +32,7 @@ uint64_t Interpret(uint32_t steps, uint64_t seed, Event event, bool waits = fals
 [[gnu::noinline]] uint64_t Cause(Event event, uint64_t value) {
   if (event == Event::kRecurse) return Interpret(kSteps / 10, value, Event::kNone);
   if (event == Event::kThrow) throw uint64_t{value};
-  if (event == Event::kJump) std::longjmp(jump_target, 1);
+  if (event == Event::kJump || event == Event::kJumpBack) std::longjmp(jump_target, 1);
   if (event == Event::kTrap) __builtin_trap();
 #ifdef SYSTEM
   if (event == Event::kFork) child = fork();
@@ -53,7 +54,17 @@ uint64_t Interpret(uint32_t steps, uint64_t seed, Event event, bool waits = fals
   float single = 0;
   double real = 0;
   const uint32_t middle = steps / 2;
+#ifdef HANDLER_AROUND
+  // As in PostgreSQL's main loop, the handler for longjmp encloses the loops.
+  volatile uint32_t progress = 0;
+  if (event == Event::kJumpBack) {
+    if (setjmp(jump_target) != 0) return progress;
+  }
+#endif
   for (uint32_t frames = 0;; ++frames) {
+#ifdef HANDLER_AROUND
+    progress = Cause(Event::kNone, frames) + narrow;
+#endif
     uint32_t next = frames * 31 + narrow;
     try {
       for (bool returns = false; !returns;) {
@@ -140,6 +151,9 @@ int main(int argc, char** argv) {
   Print("exception", Interpret(kSteps, 3, Event::kThrow));
   if (setjmp(jump_target) == 0) Interpret(kSteps, 1, Event::kJump);
   Print("after longjmp", Interpret(kSteps, 1, Event::kNone));
+#ifdef HANDLER_AROUND
+  Print("longjmp back", Interpret(kSteps, 6, Event::kJumpBack));
+#endif
 #ifdef SYSTEM
   UseSystem();
 #endif
