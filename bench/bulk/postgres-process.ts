@@ -54,6 +54,19 @@ function secondsOf(pid: number): number {
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_PER_SECOND;
 }
 
+/** Reads a figure of several processes, again if one of them ends meanwhile. */
+function steadily(read: () => number): number {
+  for (let attempts = 100; attempts > 0; attempts--) {
+    try {
+      const figure = read();
+      if (!Number.isNaN(figure)) return figure;
+    } catch {
+      // The last attempt reports a lasting failure.
+    }
+  }
+  return read();
+}
+
 async function onLinux(): Promise<Server> {
   const port = await choosePort();
   const server = await startPostgres(port, 'secret', rest);
@@ -61,8 +74,9 @@ async function onLinux(): Promise<Server> {
     ...server,
     // The packages have no JIT compiler.
     url: () => `postgres://tester:secret@127.0.0.1:${port}/postgres?options=-cjit=off`,
-    seconds: () => processTree(server.pid).reduce((sum, pid) => sum + secondsOf(pid), 0),
-    mebibytes: () => memoryOf(server.pid) / 1024,
+    seconds: () =>
+      steadily(() => processTree(server.pid).reduce((sum, pid) => sum + secondsOf(pid), 0)),
+    mebibytes: () => steadily(() => memoryOf(server.pid)) / 1024,
   };
 }
 
@@ -86,8 +100,10 @@ async function inThisProcess(): Promise<Server> {
 
 const server = await (place === 'linux' ? onLinux() : inThisProcess());
 
-/** Runs statements on a new connection. Returns their CPU time, and the last one's first row. */
-async function run(...statements: readonly string[]): Promise<{ seconds: number; row: unknown }> {
+/** Runs statements on a new connection. Returns their cost, and the last one's first row. */
+async function run(
+  ...statements: readonly string[]
+): Promise<{ seconds: number; mebibytes: number; row: unknown }> {
   const now = (): number => {
     const { user, system } = process.cpuUsage();
     return (user + system) / 1e6 + server.seconds();
@@ -98,8 +114,9 @@ async function run(...statements: readonly string[]): Promise<{ seconds: number;
   let row: unknown;
   for (const sql of statements) [row] = (await client.query(sql)).rows;
   const seconds = now() - start;
+  const mebibytes = server.mebibytes();
   await client.end();
-  return { seconds, row };
+  return { seconds, mebibytes, row };
 }
 
 const load = ['create table big(id int primary key, body text)'];
@@ -117,12 +134,12 @@ async function scan(): Promise<number> {
 
 try {
   const hasChecksums = JSON.stringify((await run('show data_checksums')).row).includes('"on"');
-  const { seconds: loadSeconds } = await run(...load);
-  const loaded = { hasChecksums, loadSeconds, loadedMiB: server.mebibytes() };
+  const { seconds: loadSeconds, mebibytes: loadedMiB } = await run(...load);
+  const loaded = { hasChecksums, loadSeconds, loadedMiB };
   let figures: Figures;
   if (place === 'memory') {
-    await run('drop table big', 'checkpoint', ...load);
-    figures = { ...loaded, reloadedMiB: server.mebibytes() };
+    const { mebibytes } = await run('drop table big', 'checkpoint', ...load);
+    figures = { ...loaded, reloadedMiB: mebibytes };
   } else {
     await server.restart();
     figures = { ...loaded, scanSeconds: await scan() };
