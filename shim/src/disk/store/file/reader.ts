@@ -25,12 +25,9 @@ const VERIFY_SIZE = 1 << 20;
 /** The longest value that is read into a buffer that is kept. All extents fit. */
 const MAX_BORROWED_SIZE = 2 << 20;
 
-/** Each commit and read checks the slots, and needs a buffer only until they are decoded. */
-const header = new Uint8Array(HEADER_SIZE);
-
 /** The slot that counts in an open file, or undefined if it has none. */
 export function readSlot(fd: number): Slot | undefined {
-  return newestSlot(readInto(fd, 0, header));
+  return newestSlot(readAt(fd, 0, HEADER_SIZE));
 }
 
 /**
@@ -48,6 +45,8 @@ export class FileReader implements Records {
   /** Changes in the frames from the newest index frame on. Opening the file replays them. */
   protected replayed = 0;
   #buffer = new Uint8Array(0);
+  readonly #header = new Uint8Array(HEADER_SIZE);
+  #decoded: { readonly header: Uint8Array; readonly slot: Slot | undefined } | undefined;
 
   /** Takes over the descriptor, unless it throws. */
   constructor(fd: number) {
@@ -89,6 +88,15 @@ export class FileReader implements Records {
 
   close(): void {
     closeSync(this.fd);
+  }
+
+  /** As {@link readSlot}. Each commit and read checks the slots, which seldom change. */
+  protected presentSlot(): Slot | undefined {
+    const header = readInto(this.fd, 0, this.#header);
+    if (this.#decoded === undefined || Buffer.compare(header, this.#decoded.header) !== 0) {
+      this.#decoded = { header: header.slice(), slot: newestSlot(header) };
+    }
+    return this.#decoded.slot;
   }
 
   /** Bytes of the file, in a buffer that the next call uses again. */
@@ -136,7 +144,7 @@ export class FileReader implements Records {
 
   #unlessRelocated<T>(read: () => T): T {
     const check = (): void => {
-      if (readSlot(this.fd)?.epoch === this.slot.epoch) return;
+      if (this.presentSlot()?.epoch === this.slot.epoch) return;
       throw new Error('it was compacted or overwritten while it was read; try again');
     };
     try {

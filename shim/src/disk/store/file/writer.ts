@@ -17,7 +17,7 @@ import {
   type Slot,
 } from './format.ts';
 import { isNoSpace, readAt, writeAt, writeZeros } from './io.ts';
-import { FileReader, readSlot } from './reader.ts';
+import { FileReader } from './reader.ts';
 import { planRelocation } from './relocate.ts';
 
 /** The file grows by this many zeros at once, so that most syncs need not store a new size. */
@@ -92,7 +92,7 @@ export class FileWriter extends FileReader {
 
   /** @throws CommitError `conflict` if another owner has opened the file, or it was overwritten. */
   checkOwned(): void {
-    const slot = readSlot(this.fd);
+    const slot = this.presentSlot();
     const { generation, index } = this.slot;
     // A backup that was made while this owner ran has the same slot, but lacks the last frame.
     const last = readAt(this.fd, this.lastFrameOffset, FRAME_PREFIX_SIZE);
