@@ -175,7 +175,9 @@ export class Storage {
     if (directory !== undefined) {
       await copyToDirectory(files, from, directory, inside);
     } else if (name !== undefined) {
-      const disk = openDisk(name, { network: this.#options.network ?? DEFAULT_NETWORK });
+      const network = this.#options.network ?? DEFAULT_NETWORK;
+      if (inside === from && (await createDisk(source, from, { disk: name, network }))) return;
+      const disk = openDisk(name, { network });
       await disk.import(await files.export(from), inside).finally(() => disk.close());
     } else {
       const base = this.#frozen.get(mountPoint);
@@ -252,6 +254,32 @@ function filesOf(disk: FrozenDisk): FrozenFiles {
   const files = views.get(disk) ?? frozenDisks.view(disk);
   views.set(disk, files);
   return files;
+}
+
+/**
+ * Makes a new named disk of the records of a frozen one, if that holds only `directory`. An import would
+ * leave several times its size in this thread's heap.
+ *
+ * @returns false if the directory has yet to be imported
+ */
+async function createDisk(
+  source: FrozenDisk,
+  directory: string,
+  named: Parameters<typeof frozenDisks.toNamed>[1],
+): Promise<boolean> {
+  // In a page, an import has smaller transactions, and extents of the size that suits the browser.
+  if (!ArrayBuffer.isView(source)) return false;
+  const files = filesOf(source);
+  for (const { path, type } of await files.list('/')) {
+    if (absolute(path) === directory) continue;
+    // Empty directories are the mount points of the server that made the disk.
+    if (type !== 'directory' || (await files.list(path)).length > 0) return false;
+  }
+  return await frozenDisks.toNamed(source, named, 'keep').catch((error: unknown) => {
+    // A failed commit has no errno. The import finds its cause again, and says what to do.
+    if (codeOf(error) === undefined) return false;
+    throw error;
+  });
 }
 
 function isPersistent({ disk, directory, readOnly, isSimulated }: Mount): boolean {

@@ -2,6 +2,6 @@
  * Frees a buffer that nothing uses any more. The garbage collector would find it only after dozens of
  * megabytes of them, and then by marking the whole heap, which costs more than the I/O that made them.
  */
-export function free(bytes: Uint8Array<ArrayBuffer>): void {
-  bytes.buffer.transfer(0);
+export function free({ buffer }: Uint8Array): void {
+  if (buffer instanceof ArrayBuffer) buffer.transfer(0);
 }

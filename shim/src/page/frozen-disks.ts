@@ -1,5 +1,6 @@
 /** What the thread that supervises servers does with frozen disks. */
 import { checkName, DEFAULT_NETWORK } from '../common/description.ts';
+import { free } from '../disk/free.ts';
 import { formatRange, freeze, type FrozenDisk } from '../disk/frozen/format.ts';
 import { freezeSettled } from '../disk/frozen/settle.ts';
 import { CopyOnWriteStore } from '../disk/frozen/store.ts';
@@ -113,6 +114,8 @@ export const frozenDisks = {
           operations.push({ kind: 'put', table, ...record });
       }
       await target.commit(operations, 'strict');
+      // This thread may be idle from now on, and collect no garbage.
+      for (const each of operations) if (each.kind === 'put') free(each.value);
       return true;
     } finally {
       await target.close();
