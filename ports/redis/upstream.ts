@@ -34,6 +34,9 @@ const config = {
   'enable-module-command': true,
 };
 
+/** Here it would move the server away from its published port, and so fail the tests after it. */
+const MOVES_PORT = 'CONFIG SET rollback on apply error';
+
 /** How the names begin of the tests that may fail for a port. They are rows of the README. */
 function listedFailures(port: string): string[] {
   const page = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
@@ -48,7 +51,7 @@ async function reportOf(unit: string, directory: string, server: Redis.Server): 
   const address = ['--host', server.host, '--port', `${server.port}`];
   // Concurrent runs would race for the port at which each collects its results.
   address.push('--baseport', `${(basePort += 100)}`);
-  const options = ['--single', unit, '--durable', '--no-latency'];
+  const options = ['--single', unit, '--durable', '--no-latency', '--skiptest', MOVES_PORT];
   const tcl = spawn('tclsh', ['tests/test_helper.tcl', ...address, ...options], {
     cwd: directory,
     env: { PATH: process.env['PATH'], TERM: 'dumb' },
