@@ -27,7 +27,8 @@ build() {
 programs() {
   local path
   # The C library has everything. BusyBox would link once for each other library to find that out.
-  kbuild LDLIBS= busybox_unstripped busybox.links
+  # Only syslogd shares memory, and only a little, so write barriers would slow the others for nothing.
+  kbuild LDLIBS= CFLAGS_busybox=-fno-write-barriers busybox_unstripped busybox.links
   # Each applet is a script that names BusyBox as its interpreter. Unlike a symbolic link, that is an
   # ordinary file, which --dir and the option `files` can copy.
   mkdir "$out/bin"

@@ -14,7 +14,8 @@ build() {
 }
 
 programs() {
-  make memcached
+  # It forks only to become a daemon, so no two of its processes share memory.
+  make memcached --eval='memcached: private override LDFLAGS += -fno-write-barriers'
   finish memcached
   compile "$port/client.cc" -o "$out/memcached-client.wasm"
 }
