@@ -1,5 +1,5 @@
 import { TrapDetails } from '../abi/trap-details.ts';
-import { formatFrame, wasmFrames } from '../abi/wasm-stack.ts';
+import { formatFrame, wasmFrames, type WasmFrame } from '../abi/wasm-stack.ts';
 import type { Program } from '../wasi/program.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
@@ -16,6 +16,8 @@ const START_FRAME =
 export class Symbols {
   readonly #modules: Bytes[] = [];
   #details: TrapDetails | undefined;
+  /** Each stall of an observed run asks for its frames, and a look-up scans the whole module. */
+  readonly #sourceLines = new Map<string, string>();
 
   constructor(program: Program) {
     if (program.kind === 'adapted') return;
@@ -31,20 +33,26 @@ export class Symbols {
     if (this.#modules.some(({ length }) => length === bytes.length)) return;
     this.#modules.push(bytes);
     this.#details = undefined;
+    this.#sourceLines.clear();
   }
 
   /** One line for each function of a program, the innermost first. */
   stackOf(error: unknown): string {
     const frames = error instanceof Error ? wasmFrames(error.stack ?? '') : [];
-    const details = (this.#details ??= new TrapDetails(
-      this.#modules.map((bytes) => ({ bytes, exports: {} })),
-    ));
-    const text = frames.map((frame) => details.sourceLines(frame) ?? formatFrame(frame)).join('\n');
+    const text = frames.map((frame) => this.#linesOf(frame)).join('\n');
     const lines = text === '' ? [] : ownLines(text.split('\n'));
     // Without names, the kernel's frames cannot be told from the program's.
     if (lines.every((line) => NAMELESS_FRAME.test(line))) return shortened(lines);
     const start = lines.findIndex((line) => !NAMELESS_FRAME.test(line) && !KERNEL_FRAME.test(line));
     return start === -1 ? '' : shortened(lines.slice(start));
+  }
+
+  #linesOf(frame: WasmFrame): string {
+    const plain = formatFrame(frame);
+    this.#details ??= new TrapDetails(this.#modules.map((bytes) => ({ bytes, exports: {} })));
+    const lines = this.#sourceLines.get(plain) ?? this.#details.sourceLines(frame) ?? plain;
+    this.#sourceLines.set(plain, lines);
+    return lines;
   }
 }
 
