@@ -22,6 +22,7 @@ const readBuffer = new Uint8Array(256 * 1024);
 export function joinSocket(accepted: Socket, stack: Stack, port: number): Socket {
   const socket = withReadCallback(accepted, (bytes) => wire.receive(bytes));
   const wire = new SocketWire(stack.host, socket);
+  deliveryOf(stack.host).noteAccepted();
   const withdraw = stack.call(port, {
     wire,
     sendLimit: SEND_WINDOW,
@@ -54,28 +55,56 @@ function withReadCallback(accepted: Socket, receive: (bytes: Uint8Array) => void
   return new Socket(options).pause();
 }
 
+/** For how many turns of the event loop new connections can postpone a delivery. */
+const MAX_ACCEPTING_TURNS = 64;
+
 /**
  * Delivers once the event loop has read all sockets. The program then finds many requests with one
  * `epoll_wait`, as on Linux, and is not resumed for each.
+ *
+ * Node.js accepts only one connection in a turn. If each turn also served all clients, the time to accept
+ * them would grow with the square of their number, so a delivery waits while connections keep coming.
  */
-const deliveryOf = perHost((host) => {
-  const due = new Set<SocketWire>();
-  const deliverAll = (): void => {
-    const wires = [...due];
-    due.clear();
+class Delivery {
+  readonly #host: Host;
+  readonly #due = new Set<SocketWire>();
+  #hasAccepted = false;
+  #postponed = 0;
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  add(wire: SocketWire): void {
+    if (this.#due.size === 0) this.#host.post(this.#deliverAll);
+    this.#due.add(wire);
+  }
+
+  noteAccepted(): void {
+    this.#hasAccepted = true;
+  }
+
+  readonly #deliverAll = (): void => {
+    const waits = this.#hasAccepted && this.#postponed++ < MAX_ACCEPTING_TURNS;
+    this.#hasAccepted = false;
+    if (waits) {
+      this.#host.post(this.#deliverAll);
+      return;
+    }
+    this.#postponed = 0;
+    const wires = [...this.#due];
+    this.#due.clear();
     for (const wire of wires) wire.deliver();
   };
-  return (wire: SocketWire): void => {
-    if (due.size === 0) host.post(deliverAll);
-    due.add(wire);
-  };
-});
+}
+
+const deliveryOf = perHost((host) => new Delivery(host));
 
 /** A socket as the far end of a node's connection. Half-close, resets and backpressure pass through. */
 export class SocketWire implements Wire {
   readonly immediate = false;
   readonly #socket: Socket;
-  readonly #deliverSoon: (wire: SocketWire) => void;
+  readonly #delivery: Delivery;
   #connection: Connection | undefined;
   #received = 0;
   #receiveLimit = 0;
@@ -89,11 +118,11 @@ export class SocketWire implements Wire {
   #sentAtReport = 0;
 
   constructor(host: Host, socket: Socket) {
-    this.#deliverSoon = deliveryOf(host);
+    this.#delivery = deliveryOf(host);
     this.#socket = socket;
     const endBy = (end: 'fin' | 'reset') => (): void => {
       this.#end = end;
-      this.#deliverSoon(this);
+      this.#delivery.add(this);
     };
     socket.on('error', endBy('reset')).on('end', endBy('fin'));
     socket.on('close', () => {
@@ -112,7 +141,7 @@ export class SocketWire implements Wire {
     this.#undelivered.push(new Uint8Array(bytes));
     this.#read += bytes.length;
     if (this.#read > this.#receiveLimit) this.#socket.pause();
-    this.#deliverSoon(this);
+    this.#delivery.add(this);
   }
 
   /** Gives the connection as much of what was read as it takes. */
@@ -152,7 +181,7 @@ export class SocketWire implements Wire {
 
   ack(_received: number, limit: number): void {
     this.#receiveLimit = limit;
-    if (this.#undelivered.length > 0) this.#deliverSoon(this);
+    if (this.#undelivered.length > 0) this.#delivery.add(this);
   }
 
   fin(): void {
