@@ -73,6 +73,13 @@ suite('The connections of the gateway', { timeout }, () => {
     await assertSixAtMost(ask, waiting);
   });
 
+  gatewayTest('a response that has arrived whole holds no connection', async ({ ask, http }) => {
+    await http('web', ({ url }, response) => response.end(url));
+    const paths = Array.from({ length: 20 }, (_, index) => `/${index}`);
+    const responses = await Promise.all(paths.map((path) => ask(path)));
+    assert.deepEqual(await Promise.all(responses.map((response) => response.text())), paths);
+  });
+
   gatewayTest('nobody reads the body of a redirect', async ({ ask, http }) => {
     await http('web', (_request, response) => {
       response.writeHead(302, { location: '/' }).end('moved');

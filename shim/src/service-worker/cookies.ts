@@ -40,6 +40,8 @@ function addressOf(name: string): string {
 export class Cookies {
   readonly #stores: CookieStores;
   readonly #jars = new Map<string, Promise<CookieJar>>();
+  /** The jars that have ever held a cookie. */
+  readonly #used = new WeakSet<CookieJar>();
   /** The creation time of the newest cookie. */
   #created = 0;
 
@@ -49,7 +51,9 @@ export class Cookies {
 
   /** The value of the header `Cookie` for a request; empty without cookies. */
   async get(site: Site, path: string): Promise<string> {
-    return (await this.#jar(site)).getCookieString(urlOf(site, path));
+    const jar = await this.#jar(site);
+    // Most servers set none, and the search takes long even in an empty jar.
+    return this.#used.has(jar) ? jar.getCookieString(urlOf(site, path)) : '';
   }
 
   /**
@@ -68,6 +72,7 @@ export class Cookies {
       // Cookies are sent in the order of their creation times, which therefore must differ.
       this.#created = Math.max(Date.now(), this.#created + 1);
       const options = { ignoreError: true, now: new Date(this.#created) };
+      this.#used.add(jar);
       await jar.setCookie(cookie, urlOf(site, path), options);
     }
     await this.#save(nameOf(site), jar);
@@ -115,6 +120,7 @@ export class Cookies {
     const jar = new CookieJar(undefined, { rejectPublicSuffixes: false });
     for (const cookie of [...persistent, ...(await read(this.#stores.session))]) {
       fixExpiry(cookie, cookie.lastAccessed instanceof Date ? cookie.lastAccessed : new Date());
+      this.#used.add(jar);
       await jar.store.putCookie(cookie);
     }
     if (isOutdated) await this.#save(name, jar);

@@ -153,9 +153,12 @@ suite('The gateway to nodes that serve HTTP', { timeout }, () => {
         response.setHeader('content-security-policy', "img-src 'none'");
         response.end();
       });
-      const policy = (await ask('/', {}, { ...web, host })).headers.get('content-security-policy');
+      const { headers } = await ask('/', { mode: 'navigate' }, { ...web, host });
+      const policy = headers.get('content-security-policy');
       assert.match(policy ?? '', /^img-src 'none', sandbox allow-same-origin /);
       assert.equal(policy?.includes('allow-scripts'), host === 'trusted');
+      const fetched = await ask('/', {}, { ...web, host });
+      assert.match(fetched.headers.get('content-security-policy') ?? '', / sandbox (?!.*-scripts)/);
     }
   });
 

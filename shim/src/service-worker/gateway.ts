@@ -49,6 +49,9 @@ const SANDBOX =
 /** Statuses whose responses have no body for browsers, or none that they read. */
 const bodiless = [204, 205, 301, 302, 303, 304, 307, 308];
 
+/** The destinations of `fetch` and of the usual resources of a page. */
+const passiveDestinations = ['', 'audio', 'font', 'image', 'json', 'script', 'style', 'video'];
+
 /** What the service worker knows about a request, beyond the `Request` itself. */
 export interface RequestContext {
   /** Called when the response has been read or cancelled; not when there is none. */
@@ -110,9 +113,11 @@ export class Gateway {
         release?.();
         over();
       });
+      // A response that has arrived whole needs its connection no longer.
+      if (response.body.end !== undefined) release?.();
       checkStatus(response);
       if (usesCookies) await cookies.set(site, path, valuesOf(response.headers, 'set-cookie'));
-      const scripts = await mayRunScripts(site);
+      const scripts = !isPassive(request) && (await mayRunScripts(site));
       signal.throwIfAborted();
       return this.#responseOf(site, path, request, response, stream, scripts);
     } catch (error) {
@@ -129,7 +134,7 @@ export class Gateway {
     let server = this.#servers.get(key);
     if (server === undefined) {
       const client = new HttpClient(this.#options.host, this.#options.join(site.network));
-      server = { client, limit: new ConnectionLimit() };
+      server = { client, limit: new ConnectionLimit(this.#options.host) };
       this.#servers.set(key, server);
     }
     return server;
@@ -215,6 +220,11 @@ export class Gateway {
       importMap: `<script nonce="${nonce}" type="importmap">${JSON.stringify({ imports })}</script>`,
     };
   }
+}
+
+/** Whether the response becomes no page or worker. Only those are affected by its sandbox. */
+function isPassive({ mode, destination }: Request): boolean {
+  return mode !== 'navigate' && passiveDestinations.includes(destination);
 }
 
 /** Whether a response is a whole page that is to be shown. */

@@ -9,6 +9,7 @@ import { reachByCarrier } from '../net/carrier/reach.ts';
 import { readDirectory } from '../net/directory/directory.ts';
 import type { Connect } from '../net/http/client.ts';
 import { joiningSockets } from '../page/sockets.ts';
+import { Clients } from './clients.ts';
 import { cachedCookies, Cookies } from './cookies.ts';
 import { errorResponse, explain } from './error-page.ts';
 import { Gateway, GatewayError } from './gateway.ts';
@@ -87,15 +88,7 @@ const gateway = new Gateway({
   },
 });
 
-/** What gives up requests that have no response yet, and the id of the page that each is for. */
-const unanswered = new Map<AbortController, string>();
-
-/** Gives up what pages wanted that have gone: browsers do not abort the signals of such requests. */
-async function giveUpOrphans(): Promise<void> {
-  for (const [controller, id] of unanswered) {
-    if ((await worker.clients.get(id)) === undefined) controller.abort();
-  }
-}
+const clients = new Clients((id) => worker.clients.get(id));
 
 async function respond(event: FetchEvent, site: Site, path: string): Promise<Response> {
   const { request, clientId } = event;
@@ -105,12 +98,13 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
   event.waitUntil(over.then(() => clearTimeout(limit)));
   if (request.mode === 'navigate') event.waitUntil(session.recordPages(event.resultingClientId));
   const controller = new AbortController();
+  let unwatch: (() => void) | undefined;
   try {
-    await giveUpOrphans();
     // What a page sends with `keepalive` is to outlast it.
     const isForPage = request.mode !== 'navigate' && !request.keepalive;
-    const client = await worker.clients.get(clientId);
-    if (isForPage && client !== undefined) unanswered.set(controller, clientId);
+    clients.abortOrphans(isForPage ? clientId : '');
+    const client = await clients.find(clientId);
+    if (isForPage && client !== undefined) unwatch = clients.watch(clientId, controller);
     const context = {
       over: () => resolve(undefined),
       signal: controller.signal,
@@ -124,7 +118,7 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
     const directory = await readDirectory(host.locks(), site.network);
     return errorResponse(502, request, explain(error, directory));
   } finally {
-    unanswered.delete(controller);
+    unwatch?.();
   }
 }
 
@@ -159,7 +153,7 @@ function answer(event: FetchEvent): Promise<Response> {
  */
 async function answerClient(event: FetchEvent): Promise<Response> {
   const { request, clientId } = event;
-  const client = await worker.clients.get(clientId);
+  const client = await clients.find(clientId);
   const found = siteAt(scope, client?.url ?? '') ?? siteAt(scope, request.referrer);
   if (found === undefined) return fetch(request);
   const { pathname, search } = new URL(request.url);
