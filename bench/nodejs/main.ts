@@ -100,7 +100,7 @@ async function measureThroughput({ start }: Package, native: NativeServer): Prom
       published: nativeClients(native.protocol, server.port),
     };
     await firstAnswer(() => open({ host: '127.0.0.1', port }).then((socket) => socket.destroy()));
-    return await compare(native.name, [1, 50], paths);
+    return await compare(native.name, [1, 50, 500], paths);
   } finally {
     await stopNative();
   }

@@ -7,21 +7,31 @@ import { milliseconds, type Path } from './results.ts';
 
 const generator = 'bench/cluster/bench-cluster-load';
 
-/** A new tab's code runs unoptimized at first, and its start takes CPU time from the server. */
-const TAB_WARM_UP_MS = 1500;
+/** How long the generator counts requests, and how long it runs before that. */
+export interface Timing {
+  readonly milliseconds: number;
+  readonly warmUpMs: number;
+}
 
-const argumentsFor = (protocol: string, host: string, port: number, clients: number): string[] => [
-  ...[protocol, host],
-  ...[port, clients, 100, milliseconds].map(String),
-];
+const argumentsFor = (
+  protocol: string,
+  [host, port]: readonly [string, number],
+  clients: number,
+  timing: Timing,
+): string[] =>
+  [protocol, host, port, clients, 100, timing.milliseconds, timing.warmUpMs].map(String);
 
 const run = (command: string, args: string[]): Promise<string> =>
   outputOf(new Running(command, args, '').finished);
 
 /** The load generator on this machine. */
-export function nativeClients(protocol: string, port: number): Path {
+export function nativeClients(
+  protocol: string,
+  port: number,
+  timing: Timing = { milliseconds, warmUpMs: 300 },
+): Path {
   return async (clients) => {
-    const args = argumentsFor(protocol, '127.0.0.1', port, clients);
+    const args = argumentsFor(protocol, ['127.0.0.1', port], clients, timing);
     return summarize([await run(join(root, 'build/native', generator), args)]);
   };
 }
@@ -30,13 +40,15 @@ export function nativeClients(protocol: string, port: number): Path {
 export function tabClients(
   tool: Tool,
   protocol: string,
-  [host, port]: readonly [string, number],
+  server: readonly [string, number],
   flags: readonly string[] = [],
+  // A new tab's code runs unoptimized at first, and its start takes CPU time from the server.
+  timing: Timing = { milliseconds, warmUpMs: 1500 },
 ): Path {
   return async (clients) => {
     const program = join(root, 'build/wasm', `${generator}.wasm`);
-    const args = argumentsFor(protocol, host, port, clients);
-    return summarize([await outputOf(tool.run([...flags, program, ...args, `${TAB_WARM_UP_MS}`]))]);
+    const args = argumentsFor(protocol, server, clients, timing);
+    return summarize([await outputOf(tool.run([...flags, program, ...args]))]);
   };
 }
 

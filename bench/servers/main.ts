@@ -1,31 +1,54 @@
 /**
- * The suite `servers`: real servers under load, on Linux and in a tab, by each way to them. Prints a table
- * for each browser and writes build/bench/servers.json. BACKTAB_SERVERS='redis nginx' chooses servers,
- * and BACKTAB_TEST_BROWSER a browser.
+ * The suite `servers`: real servers under the load of their users' own clients. `LONG=1` adds every way to
+ * each server, up to ten times the clients, and Firefox. BACKTAB_SERVERS='redis nginx' chooses servers, and
+ * BACKTAB_TEST_BROWSER a browser.
  */
 import { execFileSync } from 'node:child_process';
 import { root } from '../../tests/e2e/support/tool.ts';
-import { browsers } from '../support/in-browsers.ts';
-import { save } from '../support/report.ts';
+import { isLong } from '../../tests/support/settings.ts';
+import { buildTargets, make } from '../support/build.ts';
+import { mainBrowsers } from '../support/in-browsers.ts';
+import { report } from '../support/rows.ts';
+import { measureNodeUrl } from './node-url.ts';
 import { measureServer } from './paths.ts';
 import { measurePostgres } from './postgres.ts';
-import { print, type Row } from './results.ts';
+import { measureRedis } from './redis.ts';
+import { print } from './results.ts';
 import { servers } from './servers.ts';
+import { measureStatements } from './statements.ts';
 
-const all = [...servers.map(({ name }) => name), 'postgres'];
+const all = ['postgres', 'redis', 'nginx', ...(isLong() ? ['memcached'] : [])];
 const chosen = process.env['BACKTAB_SERVERS']?.split(' ') ?? all;
 
-execFileSync('make', ['gallery', `PROGRAM=${chosen.join(' ')}`], { cwd: root, stdio: 'inherit' });
-execFileSync('sdk/setup.sh', ['servers', 'postgres'], { cwd: root, stdio: 'inherit' });
+const setUp = (what: string): unknown =>
+  execFileSync('sdk/setup.sh', [what], { cwd: root, stdio: 'inherit' });
 
-const results: Record<string, Row[]> = {};
-for (const browser of browsers) {
-  const rows: Row[] = [];
-  for (const server of servers.filter(({ name }) => chosen.includes(name))) {
-    rows.push(...(await measureServer(browser, server)));
-  }
-  if (chosen.includes('postgres')) rows.push(...(await measurePostgres(browser)));
-  print(browser, rows);
-  results[browser] = rows;
+if (chosen.includes('postgres')) {
+  make('gallery', 'PROGRAM=postgres-18');
+  setUp('postgres');
+  report(...(await measureStatements()));
 }
-save('servers', results);
+if (chosen.includes('redis')) {
+  make('gallery', 'PROGRAM=redis');
+  for (const directory of ['native', 'wasm'] as const) {
+    buildTargets(directory, 'bench-cluster-load');
+  }
+  report(...(await measureRedis()));
+}
+if (chosen.includes('nginx')) {
+  make('gallery', 'PROGRAM=nginx');
+  for (const browser of mainBrowsers) {
+    report(await measureNodeUrl(browser, isLong() ? [1, 500] : []));
+  }
+}
+
+if (isLong()) {
+  make('gallery', `PROGRAM=${chosen.join(' ')}`);
+  setUp('servers');
+  for (const browser of mainBrowsers) {
+    for (const server of servers.filter(({ name }) => chosen.includes(name))) {
+      print(browser, await measureServer(browser, server));
+    }
+    if (chosen.includes('postgres')) print(browser, await measurePostgres(browser));
+  }
+}

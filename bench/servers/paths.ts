@@ -7,9 +7,9 @@ import { firstAnswer } from '../../ports/testing.ts';
 import { NatsServer } from '../../shim/src/net/testing/nats-server.ts';
 import { root, Tool } from '../../tests/e2e/support/tool.ts';
 import { nativeClients, tabClients, wrk } from './clients.ts';
-import { fetchByNodeUrl, webSocketEcho } from './in-page.ts';
 import { compare, LINUX, type Path, type Row } from './results.ts';
 import { directoryFor, startNatively, type Server } from './servers.ts';
+import { webSocketEcho } from './web-socket.ts';
 
 /** Of a server in a tab. */
 const PORT = 7000;
@@ -53,9 +53,8 @@ export async function measureServer(browser: BrowserName, server: Server): Promi
     if (name === 'nginx') {
       paths[LINUX] = wrk(here);
       paths['published'] = wrk(published);
-      paths['node URL'] = await fetchByNodeUrl(browser, server, PORT, ends);
     }
-    return await compare(name, [1, 50], paths);
+    return await compare(name, [1, 50, 500], paths);
   } finally {
     for (const end of ends) await end();
   }

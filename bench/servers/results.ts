@@ -19,7 +19,7 @@ export function figuresOf(times: readonly number[], seconds: number): Writes {
 export interface Row extends Writes {
   readonly load: string;
   readonly path: string;
-  /** Of the rate to that of Linux in the same rounds. */
+  /** Of the rate to that of the first path in the same rounds. */
   readonly ratio: number;
 }
 
@@ -30,6 +30,7 @@ export async function compare(
   paths: Readonly<Record<string, Path>>,
 ): Promise<Row[]> {
   const rows: Row[] = [];
+  const [baseline = ''] = Object.keys(paths);
   for (const measure of Object.values(paths)) await measure(Math.max(...counts));
   for (const clients of counts) {
     const runs = new Map<string, Writes[]>(Object.keys(paths).map((path) => [path, []]));
@@ -49,7 +50,7 @@ export async function compare(
         perSecond: middle(path, 'perSecond'),
         median: middle(path, 'median'),
         p99: middle(path, 'p99'),
-        ratio: middle(path, 'perSecond') / middle(LINUX, 'perSecond'),
+        ratio: middle(path, 'perSecond') / middle(baseline, 'perSecond'),
       });
     }
   }
@@ -61,5 +62,5 @@ export function print(browser: string, rows: readonly Row[]): void {
     ...[load, path, perSecond.toFixed(0), ratio.toFixed(2)],
     ...[p50.toFixed(0), p99.toFixed(0)],
   ]);
-  console.log(`${table([[browser, '', 'per s', 'of Linux', 'p50, µs', 'p99, µs'], ...lines])}\n`);
+  console.log(`${table([[browser, '', 'per s', 'ratio', 'p50, µs', 'p99, µs'], ...lines])}\n`);
 }

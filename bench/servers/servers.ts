@@ -22,40 +22,45 @@ export interface Server {
   args(host: string, port: number, directory: string): string[];
 }
 
-export const servers: readonly Server[] = [
-  {
-    name: 'redis',
-    protocol: 'redis',
-    program: 'redis-server.wasm',
-    // The package of the tools has the server under another name.
-    native: ['redis-check-rdb', 'redis-server'],
-    args: (host, port) => [
-      ...['--bind', host, '--port', `${port}`],
-      ...['--protected-mode', 'no', '--save', ''],
-    ],
-  },
-  {
-    name: 'memcached',
-    protocol: 'memcached',
-    program: 'memcached.wasm',
-    native: [join(toolchain, 'memcached/usr/bin/memcached'), 'memcached'],
-    args: (host, port) => [`--listen=${host}`, `--port=${port}`, '--threads=1', '--user=nobody'],
-  },
-  {
-    name: 'nginx',
-    protocol: 'http',
-    program: 'nginx.wasm',
-    native: [join(toolchain, 'nginx/usr/sbin/nginx'), 'nginx'],
-    files: (listens) => ({
-      'nginx.conf': readFileSync(join(import.meta.dirname, 'nginx.conf'), 'utf8').replace(
-        'listen PORT',
-        `listen ${listens}`,
-      ),
-      'index.html': 'x'.repeat(1024),
-    }),
-    args: (_host, _port, directory) => ['-e', 'stderr', '-p', directory, '-c', 'nginx.conf'],
-  },
-];
+/** The size of the page that nginx serves. */
+export const PAGE_BYTES = 1024;
+
+export const redis: Server = {
+  name: 'redis',
+  protocol: 'redis',
+  program: 'redis-server.wasm',
+  // The package of the tools has the server under another name.
+  native: ['redis-check-rdb', 'redis-server'],
+  args: (host, port) => [
+    ...['--bind', host, '--port', `${port}`],
+    ...['--protected-mode', 'no', '--save', ''],
+  ],
+};
+
+const memcached: Server = {
+  name: 'memcached',
+  protocol: 'memcached',
+  program: 'memcached.wasm',
+  native: [join(toolchain, 'memcached/usr/bin/memcached'), 'memcached'],
+  args: (host, port) => [`--listen=${host}`, `--port=${port}`, '--threads=1', '--user=nobody'],
+};
+
+export const nginx: Server = {
+  name: 'nginx',
+  protocol: 'http',
+  program: 'nginx.wasm',
+  native: [join(toolchain, 'nginx/usr/sbin/nginx'), 'nginx'],
+  files: (listens) => ({
+    'nginx.conf': readFileSync(join(import.meta.dirname, 'nginx.conf'), 'utf8').replace(
+      'listen PORT',
+      `listen ${listens}`,
+    ),
+    'index.html': 'x'.repeat(PAGE_BYTES),
+  }),
+  args: (_host, _port, directory) => ['-e', 'stderr', '-p', directory, '-c', 'nginx.conf'],
+};
+
+export const servers: readonly Server[] = [redis, memcached, nginx];
 
 /** A new directory with the server's files. */
 export function directoryFor(server: Server, listens: string): string {
