@@ -190,6 +190,8 @@ class ClusterRun implements Driver<NodePlan> {
       { ...parts, attachments },
     );
     this.#running.set(node, remote);
+    // They can be hundreds of megabytes, and only a restart needs them again.
+    if (node.restart === 'no') Object.assign(node, { files: {} });
     // Nodes of a cluster share this terminal and have no input of their own.
     remote.stdin.close().catch(() => undefined);
     const published = this.#published.get(node) ?? [];

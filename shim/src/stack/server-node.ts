@@ -49,7 +49,7 @@ export function serverStartOf(
   const shared = Object.entries(fields).filter(([key]) => key !== 'outputs' && key !== 'terminal');
   const options = {
     ...finishOptions(node.server?.options ?? {}, expand),
-    ...Object.fromEntries([...shared, ...lists]),
+    ...Object.fromEntries<unknown>([...shared, ...lists]),
     ...(node.seed && { from: node.seed }),
   };
   return { options, publication: node.publish[0] };

@@ -61,8 +61,10 @@ export const machineSource: Source = {
   nameOf: (path) => path,
   read: (path) =>
     onMachine(() => {
-      // A plain array of its own: a small Buffer is part of a pool, and any Buffer has a slow toJSON.
-      return new Uint8Array(builtin('node:fs').readFileSync(path));
+      const bytes = builtin('node:fs').readFileSync(path);
+      // A small Buffer is part of a pool, which a worker would get whole. Any Buffer has a slow toJSON.
+      const isWhole = bytes.length === bytes.buffer.byteLength;
+      return isWhole ? new Uint8Array(bytes.buffer) : new Uint8Array(bytes);
     }),
   list: (directory) => onMachine(() => new Map(treeOf(directory, ''))),
 };
@@ -105,6 +107,12 @@ const webSource: Source = {
     ),
 };
 
+/** What relative URLs are based on, in a page or a worker. */
+function pageUrl(): string | undefined {
+  if (typeof document !== 'undefined') return document.baseURI;
+  return typeof location === 'undefined' ? undefined : location.href;
+}
+
 /** Resolves a path or URL that a caller gave. In a page, a string is a URL. */
 export function locate(given: string | URL): { source: Source; location: string } {
   const text = String(given);
@@ -112,8 +120,7 @@ export function locate(given: string | URL): { source: Source; location: string 
     const location = /^file:/i.test(text) ? builtin('node:url').fileURLToPath(text) : text;
     return { source: machineSource, location };
   }
-  const page = typeof document === 'undefined' ? globalThis.location?.href : document.baseURI;
-  return { source: webSource, location: parseUrl(text, page).href };
+  return { source: webSource, location: parseUrl(text, pageUrl()).href };
 }
 
 /** Returns a source in which some files, given by their paths from `file`, come from elsewhere. */

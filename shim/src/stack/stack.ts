@@ -63,8 +63,8 @@ export class RunningStack implements Stack {
     packages: ReadonlyMap<string, FoundPackage>,
     options: RunOptions,
   ): Promise<RunningStack> {
-    const faults = plan.faults && new Faults(plan.network);
-    if (faults && plan.faults) await injectFaults(faults, plan.faults);
+    let faults;
+    if (plan.faults) await injectFaults((faults = new Faults(plan.network)), plan.faults);
     return new RunningStack(plan, network(plan.network), faults, packages, options);
   }
 

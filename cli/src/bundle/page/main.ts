@@ -138,6 +138,10 @@ async function run(bundle: Bundle, site: Promise<string | undefined>): Promise<v
     const share = ((1 - DOWNLOAD_SHARE) * waiting.size) / plan.nodes.length;
     showProgress(`Starting ${[...waiting].join(', ')}`, 1 - share);
   };
+  const finish = (url: string | undefined): void => {
+    if (isStarting) showSite(url);
+    isStarting = false;
+  };
   const toggle = (name: string): void =>
     stack.state(name) === 'exited' ? stack.start(name) : stack.kill(name);
   const views = new Map([...waiting].map((name) => [name, new NodeView(name, () => toggle(name))]));
@@ -173,9 +177,7 @@ async function run(bundle: Bundle, site: Promise<string | undefined>): Promise<v
     () => true,
     () => ready.then(() => false),
   );
-  const url = isServed ? await site : undefined;
-  if (isStarting) showSite(url);
-  isStarting = false;
+  finish(isServed ? await site : undefined);
 }
 
 async function reset(stack: RunningStack): Promise<void> {
