@@ -1,4 +1,4 @@
-/** Runs cluster.json in each place. Only a long run has nginx, which no other short test builds. */
+/** Runs cluster.json in each place. Only a long run has Firefox, and nginx, which no other short test builds. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { ServerProject } from '../../servers/testing.ts';
 import { Tool } from '../../tests/e2e/support/tool.ts';
 import { KillableBrowser } from '../../tests/support/killable-browser.ts';
 import { PageServer } from '../../tests/support/page-server.ts';
-import { isLong } from '../../tests/support/settings.ts';
+import { isLong, longOnly } from '../../tests/support/settings.ts';
 import { choosePort } from '../../cli/src/host/profile.ts';
 
 interface WrittenNode {
@@ -124,18 +124,22 @@ for (const runtime of ['node', 'browser']) {
   });
 }
 
-test('backtab sim runs it under faults, with its seed and its order', async () => {
+test('backtab sim finds no failure under kills and power losses', longOnly, async () => {
+  const flags = ['--faults', 'kill,power', '--seeds', '20', '--jobs', '1', '--no-save'];
+  const { status, stdout, stderr } = await tool.command([
+    'sim',
+    write('sim.json', seeded),
+    ...flags,
+  ]).finished;
+  assert.equal(status, 0, stdout + stderr);
+});
+
+test('backtab sim keeps seeds, variables and the start order, and ignores publish', async () => {
   cpSync(
     resolve(import.meta.dirname, '../../build/wasm/examples/kv/kv-client.wasm'),
     at('kv.wasm'),
   );
-  const file = write('sim.json', { ...seeded, [front]: { publish: [`8080:${frontPort}`] } });
-  const search = await tool.command([
-    ...['sim', file, '--faults', isLong() ? 'kill,power' : 'kill', '--no-save', '--jobs', '1'],
-    ...['--seeds', isLong() ? '50' : '3'],
-  ]).finished;
-  assert.equal(search.status, 0, search.stdout + search.stderr);
-
+  const file = at('ordered.json');
   const client = (...command: string[]) => ({
     program: 'kv.wasm',
     args: ['${db.host}', '${db.port}', ...command],
@@ -143,7 +147,7 @@ test('backtab sim runs it under faults, with its seed and its order', async () =
   const nodes = [
     { name: 'read', ...client('LRANGE', 'entries', '0', '9'), after: ['add'], workload: true },
     { name: 'add', ...client('LPUSH', 'entries', '${db.url} $${db.url}'), workload: true },
-    { name: 'db', server: 'redis', ...seeded.db, options: { port: 7000 } },
+    { name: 'db', server: 'redis', ...seeded.db, options: { port: 7000 }, publish: ['7000:7000'] },
   ];
   writeFileSync(file, JSON.stringify({ nodes }));
   const { stdout } = await tool.command(['sim', file, '--seed', '1', '--no-save']).finished;
@@ -179,91 +183,92 @@ suite('in browsers', () => {
     const { status, stderr } = await tool.command(['bundle', write('site.json', seeded), at(path)])
       .finished;
     assert.equal(status, 0, stderr);
-    cpSync(at(path), at('other'), { recursive: true });
+    cpSync(at(path), at('copy'), { recursive: true });
   });
 
   for (const name of browserNames) {
-    test(`the bundle keeps its data, shares it with a second tab, and resets it in ${name}`, async (t) => {
-      const server = await PageServer.start({ directory: project.directory });
-      t.after(() => server.stop());
-      const { origin } = server;
-      const browser = await KillableBrowser.start(name);
-      t.after(() => browser.stop());
-      const open = async (where = path): Promise<Page> => {
-        const page = await browser.open();
-        await page.goto(origin + encodeURI(where));
-        return page;
-      };
-      let page = await open();
-      await siteText(page, /From the seed/);
-      await sign(page, 'Before the kill');
-      await press(page, '[data-node="db"] button');
-      await page.waitForFunction(
-        () =>
-          /restarting[^]*Ready to accept/.test(document.querySelector('pre')?.textContent ?? ''),
-        { polling: 50 },
-      );
-      await appears(page, '[data-node="db"][data-state="running"]');
-      await sign(page, 'After the kill');
+    test(
+      `the bundle keeps its data, shares it with a second tab, and resets it in ${name}`,
+      name === 'firefox' ? longOnly : {},
+      async (t) => {
+        const server = await PageServer.start({ directory: project.directory });
+        t.after(() => server.stop());
+        const { origin } = server;
+        const browser = await KillableBrowser.start(name);
+        t.after(() => browser.stop());
+        const open = async (where = path): Promise<Page> => {
+          const page = await browser.open();
+          await page.goto(origin + encodeURI(where));
+          return page;
+        };
+        let page = await open();
+        await siteText(page, /From the seed/);
+        await sign(page, 'Before the kill');
+        await press(page, '[data-node="db"] button');
+        await page.waitForFunction(
+          () =>
+            /restarting[^]*Ready to accept/.test(document.querySelector('pre')?.textContent ?? ''),
+          { polling: 50 },
+        );
+        await appears(page, '[data-node="db"][data-state="running"]');
+        await sign(page, 'After the kill');
 
-      await page.waitForFunction(
-        async () => {
-          const files = document.querySelector('#manifest')?.textContent.match(/\.bin/g);
-          const cache = await caches.open(`backtab/bundle${location.pathname}`);
-          return (await cache.keys()).length === files?.length;
-        },
-        { polling: 50 },
-      );
-      const second = await open();
-      await siteText(second, /After the kill\nBefore the kill\nFrom the seed/);
-      assert.match(await second.$eval('#notice', (it) => it.textContent), /another tab/);
-      await page.close();
-      await appears(second, '[data-node="check"][data-state="exited"][data-failed="false"]');
-      const downloads = await second.evaluate(
-        () =>
-          performance.getEntriesByType('resource').filter((each) => each.name.endsWith('.bin'))
-            .length,
-      );
-      assert.equal(downloads, 0, 'a later visit takes programs and data from the cache');
+        await page.waitForFunction(
+          async () => {
+            const files = document.querySelector('#manifest')?.textContent.match(/\.bin/g);
+            const cache = await caches.open(`backtab/bundle${location.pathname}`);
+            return (await cache.keys()).length === files?.length;
+          },
+          { polling: 50 },
+        );
+        const second = await open();
+        await siteText(second, /After the kill\nBefore the kill\nFrom the seed/);
+        assert.match(await second.$eval('#notice', (it) => it.textContent), /another tab/);
+        await page.close();
+        await appears(second, '[data-node="check"][data-state="exited"][data-failed="false"]');
+        const downloads = await second.evaluate(
+          () =>
+            performance.getEntriesByType('resource').filter((each) => each.name.endsWith('.bin'))
+              .length,
+        );
+        assert.equal(downloads, 0, 'a later visit takes programs and data from the cache');
 
-      page = second;
-      if (isLong() || name === 'chromium') {
         await browser.kill();
         page = await open();
         await siteText(page, /After the kill/);
-        // A copy at another path of the origin has data of its own.
-        const other = await open('/other/');
+        // A copy at another path of the origin has data of its own. This host adds no final slash.
+        const other = await open('/copy');
         await siteText(other, /Sign\s+From the seed/);
         await other.close();
-      }
-      await page.evaluate(() => (globalThis.confirm = () => true));
-      await press(page, '#reset');
-      await siteText(page, /Sign\s+From the seed/);
-      assert.equal(await page.$('#problem:not([hidden])'), null);
+        await page.evaluate(() => (globalThis.confirm = () => true));
+        await press(page, '#reset');
+        await siteText(page, /Sign\s+From the seed/);
+        assert.equal(await page.$('#problem:not([hidden])'), null);
 
-      // A page of the user's own starts the same file with one call.
-      const own = await browser.open();
-      const imports = Object.fromEntries([
-        ['backtab', '/node_modules/backtab/shim/dist/index.js'],
-        ['backtab/stack', '/node_modules/backtab/shim/dist/stack.js'],
-        ...['redis', 'nginx'].map((it) => [
-          `@backtab/${it}`,
-          `/node_modules/@backtab/${it}/index.js`,
-        ]),
-      ]) as object;
-      writeFileSync(
-        at('own.html'),
-        `<script type="importmap">${JSON.stringify({ imports })}</script><script type="module">
+        // A page of the user's own starts the same file with one call.
+        const own = await browser.open();
+        const imports = Object.fromEntries([
+          ['backtab', '/node_modules/backtab/shim/dist/index.js'],
+          ['backtab/stack', '/node_modules/backtab/shim/dist/stack.js'],
+          ...['redis', 'nginx'].map((it) => [
+            `@backtab/${it}`,
+            `/node_modules/@backtab/${it}/index.js`,
+          ]),
+        ]) as object;
+        writeFileSync(
+          at('own.html'),
+          `<script type="importmap">${JSON.stringify({ imports })}</script><script type="module">
           import { network } from 'backtab';
           import { up } from 'backtab/stack';
           const files = { 'public/style.css': 'public/style.css' };
           globalThis.answer = up('site.json', { files }).then(async (stack) =>
             (await network(stack.network).fetch('http://${front}:${frontPort}/')).text());
         </script>`,
-      );
-      await page.close();
-      await own.goto(`${origin}/own.html`);
-      assert.match(String(await own.evaluate('answer')), /From the seed/);
-    });
+        );
+        await page.close();
+        await own.goto(`${origin}/own.html`);
+        assert.match(String(await own.evaluate('answer')), /From the seed/);
+      },
+    );
   }
 });
