@@ -48,6 +48,20 @@ test("a bundle replaces the last one, and keeps the user's files and paths out",
     assert.ok(!contents.includes(absent), absent);
 });
 
+test('a site may be written around a directory that it copies, but not into it', async () => {
+  const around = join(scratch, 'around');
+  const copied = join(around, 'public');
+  mkdirSync(copied, { recursive: true });
+  writeFileSync(join(copied, 'note'), 'a copied note');
+  const cluster = { nodes: [{ ...node, dir: [`/app=${copied}`] }] };
+  assert.equal((await bundle(cluster, around)).err, '');
+  const downloads = globSync('files/*.bin', { cwd: around });
+  assert.ok(
+    downloads.some((name) => gunzipSync(readFileSync(join(around, name))).includes('copied note')),
+  );
+  assert.match((await bundle(cluster, copied)).err, /dir\[0\]: .* would contain itself; /);
+});
+
 test('what a page cannot run, or must not have, is refused with its line', async () => {
   const out = join(scratch, 'refused');
   for (const [cluster, message] of [

@@ -1,6 +1,6 @@
 /** `backtab bundle`: writes a cluster file as a static site. */
 import { readFileSync } from 'node:fs';
-import { basename, dirname, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   machineSource,
@@ -23,12 +23,7 @@ import { printLines } from './print.ts';
 
 /** Runs the command. Resolves to the tool's exit status. */
 export async function bundle(file: string, directory: string): Promise<number> {
-  // The site may be inside a directory that the cluster file copies, and must not contain its last version.
-  const inside = resolve(directory) + sep;
-  const list = async (from: string): Promise<Map<string, string>> =>
-    new Map(
-      [...(await machineSource.list(from))].filter(([, path]) => !(path + sep).startsWith(inside)),
-    );
+  const list = (from: string) => listWithout(directory, from);
   const loaded = await loadCluster(file, { source: { ...machineSource, list }, check });
   const { title = basename(dirname(resolve(file))), about = '', nodes } = loaded.plan;
 
@@ -61,6 +56,16 @@ export async function bundle(file: string, directory: string): Promise<number> {
     `Wrote ${directory}, with ${megabytes} MB of programs and data. Serve it over HTTPS, or from localhost.`,
   ]);
   return 0;
+}
+
+/** Lists a directory that the cluster file copies. If the site is inside it, its last version is left out. */
+async function listWithout(site: string, from: string): Promise<Map<string, string>> {
+  const [inside, copied] = [join(resolve(site), sep), join(resolve(from), sep)];
+  if (inside === copied)
+    throw new Error('the site would contain itself; write it to another directory');
+  const listing = await machineSource.list(from);
+  if (!inside.startsWith(copied)) return listing;
+  return new Map([...listing].filter(([, path]) => !(path + sep).startsWith(inside)));
 }
 
 /** Refuses what works only on this machine, and what must not be public. */
