@@ -23,27 +23,25 @@ const chosen = process.env['BACKTAB_SERVERS']?.split(' ') ?? all;
 const setUp = (what: string): unknown =>
   execFileSync('sdk/setup.sh', [what], { cwd: root, stdio: 'inherit' });
 
+make('gallery', `PROGRAM=${chosen.join(' ').replace('postgres', 'postgres-18')}`);
 if (chosen.includes('postgres')) {
-  make('gallery', 'PROGRAM=postgres-18');
   setUp('postgres');
   report(...(await measureStatements()));
 }
 if (chosen.includes('redis')) {
-  make('gallery', 'PROGRAM=redis');
   for (const directory of ['native', 'wasm'] as const) {
     buildTargets(directory, 'bench-cluster-load');
   }
   report(...(await measureRedis()));
 }
 if (chosen.includes('nginx')) {
-  make('gallery', 'PROGRAM=nginx');
   for (const browser of mainBrowsers) {
     report(await measureNodeUrl(browser, isLong() ? [1, 500] : []));
   }
 }
 
 if (isLong()) {
-  make('gallery', `PROGRAM=${chosen.join(' ')}`);
+  if (chosen.includes('postgres')) make('gallery', 'PROGRAM=postgres');
   setUp('servers');
   for (const browser of mainBrowsers) {
     for (const server of servers.filter(({ name }) => chosen.includes(name))) {
