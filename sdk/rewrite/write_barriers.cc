@@ -74,6 +74,31 @@ class KnownMarks {
   std::vector<Mark> marks_;
 };
 
+// Finds the end of the static data and the main stack, which is the highest address that the
+// function backtab_layout has. The initial memory may be much larger.
+class HeapFinder : ModuleEditor {
+ public:
+  HeapFinder(std::string_view module, std::uint64_t layout_function)
+      : ModuleEditor(module), layout_function_(layout_function) {}
+
+  // Returns 0 if it cannot tell.
+  std::uint32_t Run() { return Open() && ReadFunctions() ? highest_ : 0; }
+
+ private:
+  void ReadFunction(std::size_t place, std::size_t end) override {
+    if (function_ != layout_function_) return Skip(end - position_);
+    ModuleEditor::ReadFunction(place, end);
+  }
+
+  void ReadInstruction(std::size_t /*place*/, std::uint8_t opcode) override {
+    if (opcode != kI32Constant) return Operands(opcode);
+    highest_ = std::max(highest_, static_cast<std::uint32_t>(SignedNumber()));
+  }
+
+  const std::uint64_t layout_function_;
+  std::uint32_t highest_ = 0;
+};
+
 class BarrierWriter : OperandTracker {
  public:
   BarrierWriter(std::string_view module, std::uint64_t layout_function)
@@ -114,12 +139,13 @@ class BarrierWriter : OperandTracker {
     const bool has_maximum = (Byte() & 1) != 0;
     const std::size_t place = position_;
     const std::uint64_t initial = Number();
-    if (initial + kUnits >= kMostUnits) return false;
+    const std::uint64_t first = (HeapFinder(module_, layout_function_).Run() + kUnit - 1) / kUnit;
+    if (first == 0 || first > initial || initial + kUnits >= kMostUnits) return false;
     std::string limits;
     AppendNumber(limits, initial + kUnits);
     if (has_maximum) AppendNumber(limits, std::min(Number() + kUnits, kMostUnits));
     Replace(place, std::move(limits));
-    table_ = static_cast<std::uint32_t>(initial * kUnit);
+    table_ = static_cast<std::uint32_t>(first * kUnit);
     return true;
   }
 

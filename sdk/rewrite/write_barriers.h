@@ -17,7 +17,7 @@
 
 namespace backtab {
 
-// Adds the table behind the initial memory, and sets `card_table` to its address. Returns nothing
+// Adds the table in front of the heap, and sets `card_table` to its address. Returns nothing
 // for a module that is not understood, has atomic stores or has no room. Later passes must mark for
 // the stores that they add.
 std::optional<std::string> WithWriteBarriers(std::string_view module, const Symbols& symbols,

@@ -57,3 +57,10 @@ for (const level of ['-O0', '-O2']) {
     });
   });
 }
+
+test('write barriers leave a large initial memory to the heap', async (t) => {
+  const size = 256 << 20;
+  const program = await buildWith(t, SHARED, `-Wl,--initial-memory=${size},--max-memory=${size}`);
+  assert.ok(readFileSync(program).includes('backtab:mark'));
+  assert.equal((await runProgram(program, { args: ['stores'] })).stdout, 'done\n');
+});
