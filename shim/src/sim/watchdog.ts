@@ -67,11 +67,14 @@ export class Watchdog {
       .unref();
   }
 
-  /** Undefined in a page, and in a Node.js that has no inspector or restricts permissions. */
+  /** Undefined outside Node.js, and in a Node.js that has no inspector or restricts permissions. */
   static get(): Watchdog | undefined {
     if (typeof process !== 'object' || 'permission' in process) return undefined;
     // cast: a page's polyfill has no `features`.
-    if ((process as Partial<NodeJS.Process>).features?.inspector !== true) return undefined;
+    const { features, versions = {} } = process as Partial<NodeJS.Process>;
+    if (features?.inspector !== true) return undefined;
+    // Other runtimes report an inspector, but not one that a second thread can use in this way.
+    if ('deno' in versions || 'bun' in versions) return undefined;
     return (Watchdog.#shared ??= new Watchdog());
   }
 
