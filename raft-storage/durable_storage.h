@@ -69,7 +69,7 @@ class DurableStorage : public Storage {
   // Writes without a sync what spares work and doubt after a restart: the commit index, and that
   // the log up to here was durable. Costs nothing if there is no news.
   Status Note();
-  // The same, durable when it is ok.
+  // The same, durable when it is ok. After a full disk, only the next append makes it durable.
   Status NoteDurably();
 
   // ---- snapshots ----
