@@ -39,6 +39,9 @@ export interface ListeningPort {
 /** How long answers that a node sent just before its end may take to arrive, in milliseconds. */
 const LAST_ANSWERS_MS = 100;
 
+/** Linux's default limit. A client that finds the queue full tries again only after a second. */
+const BACKLOG = 4096;
+
 /**
  * Listens on a port of this machine.
  *
@@ -82,7 +85,7 @@ async function openTcpPort(host: string, port: number): Promise<ListeningPort> {
   };
   const options = { allowHalfOpen: true, noDelay: true, pauseOnConnect: true };
   const server = createServer(options, (socket) => void take(socket));
-  await listening(server.listen(port, host));
+  await listening(server.listen(port, host, BACKLOG));
   return {
     // cast: the server listens on an IP address, not on a pipe.
     address: server.address() as AddressInfo,
