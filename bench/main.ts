@@ -10,7 +10,12 @@ import { otherSuites, pageSuites } from './suites.ts';
 import { buildTargets, make } from './support/build.ts';
 import { cellsOf } from './support/format.ts';
 import { output, table } from './support/report.ts';
-import { isMachineBusy, latestResults, presentConditions, writeResults } from './support/results.ts';
+import {
+  isMachineBusy,
+  latestResults,
+  presentConditions,
+  writeResults,
+} from './support/results.ts';
 import { reportedRows, type Row } from './support/rows.ts';
 
 const suites = { ...pageSuites, ...otherSuites };

@@ -58,7 +58,9 @@ function browserVersions(): string[] {
 
 /** Describes this machine. */
 export function presentConditions(): Omit<Conditions, 'isBusy'> {
-  const system = /^NAME="(\w+).*^VERSION_ID="(.*?)"/ms.exec(readFileSync('/etc/os-release', 'utf8'));
+  const system = /^NAME="(\w+).*^VERSION_ID="(.*?)"/ms.exec(
+    readFileSync('/etc/os-release', 'utf8'),
+  );
   const model = cpus()[0]?.model.replaceAll(/\((R|TM)\)/g, '') ?? 'an unknown processor';
   const memory = Math.round(totalmem() / 2 ** 30);
   return {

@@ -10,7 +10,16 @@ const timeout = 300_000;
 
 async function compile(t: TestContext, compiler: string, flags: readonly string[]) {
   const output = join(temporaryDirectory(t), 'interpreter');
-  await runOk(compiler, ['-std=c++20', '-Wall', '-Wextra', '-Werror', ...flags, source, '-o', output]);
+  await runOk(compiler, [
+    '-std=c++20',
+    '-Wall',
+    '-Wextra',
+    '-Werror',
+    ...flags,
+    source,
+    '-o',
+    output,
+  ]);
   return output;
 }
 
@@ -23,7 +32,9 @@ async function tiersOf(program: string): Promise<string> {
   const trace = `${program}.trace`;
   const traced = [process.execPath, ...flags, ...command(program, 'silent')];
   await runOk('sh', ['-c', '"$@" >"$0"', trace, ...traced]);
-  const entries = readFileSync(trace, 'utf8').matchAll(/([~*])wasm-function\[\d+\] "[^"]*Interpret/g);
+  const entries = readFileSync(trace, 'utf8').matchAll(
+    /([~*])wasm-function\[\d+\] "[^"]*Interpret/g,
+  );
   return Array.from(entries, ([, tier]) => tier).join('');
 }
 
@@ -33,22 +44,33 @@ for (const flags of [
   ['-O2', '-DSYSTEM', '-g'],
   ['-O2', '-DSYSTEM', '-fconservative-gc'],
 ]) {
-  test(`an interpreter computes what it does on Linux: ${flags.join(' ')}`, { timeout }, async (t) => {
-    const macros = flags.filter((flag) => flag.startsWith('-D'));
-    const expected = await runOk(await compile(t, 'c++', ['-O0', '-pthread', ...macros]), []);
-    const program = await compile(t, drivers.cxx, flags);
-    assert.equal((await runOk(process.execPath, command(program))).stdout, expected.stdout);
-    assert.match(await tiersOf(program), /^~+\*+$/, 'one call starts unoptimized, and ends optimized');
+  test(
+    `an interpreter computes what it does on Linux: ${flags.join(' ')}`,
+    { timeout },
+    async (t) => {
+      const macros = flags.filter((flag) => flag.startsWith('-D'));
+      const expected = await runOk(await compile(t, 'c++', ['-O0', '-pthread', ...macros]), []);
+      const program = await compile(t, drivers.cxx, flags);
+      assert.equal((await runOk(process.execPath, command(program))).stdout, expected.stdout);
+      assert.match(
+        await tiersOf(program),
+        /^~+\*+$/,
+        'one call starts unoptimized, and ends optimized',
+      );
 
-    if (!flags.includes('-g')) return;
-    const lines = readFileSync(source, 'utf8').split('\n');
-    const line = lines.findIndex((text) => text.includes('// the call')) + 1;
-    // V8's optimized code can lack the position of a call within `try`.
-    const { stderr } = await run(process.execPath, ['--liftoff-only', ...command(program, 'trap')]);
-    const frames = stderr.split('\n').filter((frame) => frame.includes('Interpret'));
-    assert.equal(frames.length, 1, stderr);
-    assert.match(frames.join(), new RegExp(`interpreter\\.cc:${line}\\b`));
-  });
+      if (!flags.includes('-g')) return;
+      const lines = readFileSync(source, 'utf8').split('\n');
+      const line = lines.findIndex((text) => text.includes('// the call')) + 1;
+      // V8's optimized code can lack the position of a call within `try`.
+      const { stderr } = await run(process.execPath, [
+        '--liftoff-only',
+        ...command(program, 'trap'),
+      ]);
+      const frames = stderr.split('\n').filter((frame) => frame.includes('Interpret'));
+      assert.equal(frames.length, 1, stderr);
+      assert.match(frames.join(), new RegExp(`interpreter\\.cc:${line}\\b`));
+    },
+  );
 }
 
 for (const [flag, why] of [
