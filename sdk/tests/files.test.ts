@@ -87,7 +87,8 @@ test(
     await writeFile(first, '/stored', Buffer.alloc(1 << 20, 'stored\0'));
     await first.close();
 
-    const store = new MemoryStore(medium);
+    // Without `borrow`, every miss waits for `read`.
+    const store = Object.assign(new MemoryStore(medium), { borrow: undefined });
     const disk = await openDisk(testHost, store, { writeBackMs: Infinity });
     const waitForProgram = async (sign: string, answer: string): Promise<void> => {
       if (!disk.root.entries.has(sign)) disk.createFile(disk.root, sign);

@@ -537,6 +537,11 @@ test('mounts are preopens; renames between disks are refused', async () => {
   assert.notDeepEqual(await first.metadataHash(), await second.metadataHash());
 });
 
+/** Every read waits, as in IndexedDB. */
+class WaitingStore extends MemoryStore {
+  override readonly borrow = undefined;
+}
+
 test('data that is not in the cache is read from the store', async () => {
   const medium = new MemoryMedium();
   const bytes = new Uint8Array(300_000).map((_, i) => i * 7);
@@ -544,7 +549,7 @@ test('data that is not in the cache is read from the store', async () => {
   const written = await make(rootOf(first), 'f');
   await written.write(bytes, 0);
   await first.close();
-  const again = await openDisk(testHost, new MemoryStore(medium));
+  const again = await openDisk(testHost, new WaitingStore(medium));
   const file = await open(rootOf(again), 'f');
   const sink = new Sink();
   const reading = file.read(300_000, 0, sink);
@@ -562,7 +567,7 @@ test('calls that wait at the same time follow each other on a stream and at the 
   for (const name of ['read', 'written']) await make(rootOf(first), name, stored);
   await first.close();
   // Nothing of them is in the cache now.
-  const again = await openDisk(testHost, new MemoryStore(medium));
+  const again = await openDisk(testHost, new WaitingStore(medium));
   const root = rootOf(again);
 
   const input = (await open(root, 'read')).readViaStream(0);
@@ -607,7 +612,7 @@ test('calls that wait end well when their file is closed and unlinked meanwhile'
   const text = '0123456789'.repeat(30_000);
   for (const name of ['read', 'written', 'cut']) await make(rootOf(first), name, text);
   await first.close();
-  const again = await openDisk(testHost, new MemoryStore(medium));
+  const again = await openDisk(testHost, new WaitingStore(medium));
   const root = rootOf(again);
   const [read, written, cut] = await Promise.all(
     ['read', 'written', 'cut'].map((name) => open(root, name)),
