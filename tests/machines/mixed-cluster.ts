@@ -70,7 +70,9 @@ abstract class MixedNode extends RaftdNode {
   }
 
   get log(): string {
-    return this.#earlierLog + [...this.#commands.values()].map(({ log }) => log).join('');
+    // Reports show only the end, where one program's repetitions would hide the other's lines.
+    const ends = [...this.#commands].map(([name, { log }]) => `(${name})\n${log.slice(-1500)}`);
+    return this.#earlierLog + ends.join('');
   }
 
   connect(): Promise<RedisClient> {
