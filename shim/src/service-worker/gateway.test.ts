@@ -17,6 +17,7 @@ suite('The gateway to nodes that serve HTTP', { timeout }, () => {
     assert.ok(seen.rawHeaders.includes('Host'));
     assert.partialDeepStrictEqual(seen.headers, {
       host: 'web:8080',
+      'backtab-node-url': `${scope}${web.network}/web:8080/`,
       accept: 'text/x',
       range: 'bytes=1-2',
     });

@@ -157,6 +157,8 @@ export class Gateway {
       headers.set('origin', from === undefined ? 'null' : originOf(from.site));
     }
     headers.set('host', authority(site.host, site.port));
+    // Not X-Forwarded-Prefix and its relatives, which would change what servers that obey them answer.
+    headers.set('backtab-node-url', urlOf(scope, site));
     headers.set('accept-encoding', 'identity');
     if (!headers.has('user-agent')) headers.set('user-agent', navigator.userAgent);
     if (!headers.has('accept-language')) {

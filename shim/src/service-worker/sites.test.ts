@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isForeignForm, siteAt, urlOf } from './sites.ts';
+import { isForeignForm, linkOf, locationOf, siteAt, urlOf } from './sites.ts';
 
 const scope = 'https://example.org/app/node/';
 
@@ -25,6 +25,18 @@ test('the URL of a site leads back to it', () => {
   for (const host of ['web', 'web.demo.internal', '10.0.0.7', 'fd00:b7ab::1']) {
     const site = { network: 'demo', host, port: 80 };
     assert.deepEqual(siteAt(scope, urlOf(scope, site)), { site, path: '/' });
+  }
+});
+
+test('a link or a redirect that is a node URL already stays as it is', () => {
+  const site = { network: 'demo', host: 'web', port: 80 };
+  for (const local of ['http://localhost:8000/node/', 'http://127.0.0.1/app/node/', scope]) {
+    const url = `${urlOf(local, site)}a?b`;
+    for (const link of [url, new URL(url).pathname]) {
+      assert.equal(linkOf(local, site, link), link);
+      assert.equal(locationOf(local, site, '/', link), link);
+    }
+    assert.equal(linkOf(local, site, '/node/1'), `${urlOf(local, site)}node/1`);
   }
 });
 

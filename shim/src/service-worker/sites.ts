@@ -80,7 +80,7 @@ export function isForeignForm(
  */
 export function locationOf(scope: string, site: Site, path: string, location: string): string {
   const base = `${originOf(site)}${path}`;
-  if (!URL.canParse(location, base)) return location;
+  if (isNodeUrl(scope, site, location) || !URL.canParse(location, base)) return location;
   const { protocol, hostname, port, pathname, search, hash } = new URL(location, base);
   const host = hostname.replace(/^\[|\]$/g, '');
   if (protocol !== 'http:' || !isInside(site, host)) return location;
@@ -99,11 +99,17 @@ export function locationOf(scope: string, site: Site, path: string, location: st
 export function linkOf(scope: string, site: Site, link: string): string {
   // A path that begins with two slashes names another server.
   const parts = /^\s*(http:\/\/[^/?#\s]+|(?=\/(?![/\\])))([^]*)$/i.exec(link);
-  if (parts === null) return link;
+  if (parts === null || isNodeUrl(scope, site, link)) return link;
   const [, origin = '', path = ''] = parts;
   const address = `${origin}/`;
   const located = locationOf(scope, site, '/', address);
   return located === address ? link : located + path.replace(/^\//, '');
+}
+
+/** Whether a server has written its address as the browser has it, or the path of that. */
+function isNodeUrl(scope: string, site: Site, link: string): boolean {
+  const scopePath = scope.slice(scope.indexOf('/', 'https://'.length));
+  return link.startsWith(scope) || link.startsWith(urlOf(scopePath, site));
 }
 
 /** Whether a host is one of the site's network. */
