@@ -1,0 +1,18 @@
+about='JPEG images'
+release=trixie
+package=libjpeg-turbo
+archive=libjpeg-turbo_2.1.5.orig.tar.gz
+sha256=254f3642b04e309fee775123133c6464181addc150499561020312ec61c1bf7c
+license='IJG AND BSD-3-Clause'
+license_files='LICENSE.md README.ijg'
+tools=cmake=cmake
+
+build() {
+  # Its target "install" would also link the tools.
+  cmake -B backtab-build -DCMAKE_BUILD_TYPE=None -DENABLE_SHARED=OFF -DWITH_{SIMD,TURBOJPEG}=OFF \
+    -DCMAKE_INSTALL_LIBDIR=lib -DCMAKE_POLICY_VERSION_MINIMUM=3.5
+  make -C backtab-build jpeg-static
+  cp backtab-build/libjpeg.a "$stage/lib"
+  cp backtab-build/pkgscripts/libjpeg.pc "$stage/lib/pkgconfig"
+  cp backtab-build/jconfig.h j{error,morecfg,peglib}.h "$stage/include"
+}
