@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { basename, join, posix, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { gzipSync } from 'node:zlib';
 import { build, type BuildOptions } from 'esbuild';
 import { readStart, type Start } from '../cli/src/cluster.ts';
 import { ToolError } from '../cli/src/errors.ts';
@@ -42,6 +43,10 @@ export interface PackageStart extends Start {
   readonly texts?: Readonly<Record<string, string>>;
   /** The paths of snapshot files, with the keys of `disks` in src/start.ts. */
   readonly disks?: Readonly<Record<string, string>>;
+  /** The paths of images, by mount point. */
+  readonly images?: Readonly<Record<string, string>>;
+  /** Whether pages download the program with gzip, whatever their web server does. The package then has it twice. */
+  readonly compresses?: boolean;
   /** The programs of the gallery that are in those files, for the licenses. */
   readonly used?: readonly string[];
   /** The source of the package's command. */
@@ -59,9 +64,13 @@ async function startOf({ folder }: Recipe): Promise<PackageStart> {
   return await packageStart(start);
 }
 
-/** Copies the files that a server starts with into its package, and returns the text of src/start.ts. */
-function stageStart(name: string, start: PackageStart, directory: string): string {
-  const { program, argv0, args, env, file, tmp, texts = {}, disks = {} } = start;
+/** Copies the files that a server starts with into its package, and returns the texts of src/start.ts. */
+function stageStart(
+  name: string,
+  start: PackageStart,
+  directory: string,
+): { page: string; node: string } {
+  const { program, argv0, args, env, file, tmp, texts = {}, disks = {}, images = {} } = start;
   const copy = (content: Buffer, fileName: string): string => {
     const target = join(directory, fileName);
     if (existsSync(target) && !readFileSync(target).equals(content)) {
@@ -91,7 +100,16 @@ function stageStart(name: string, start: PackageStart, directory: string): strin
     ...Object.entries(texts).map(([path, text]) => [path, JSON.stringify(text)] as const),
   ]);
   const plain = JSON.stringify({ name, argv0, args, env, tmp }).slice(1, -1);
-  return `export const serverStart = { program: ${stage(program)}, files: ${files}, disks: ${copies}, ${plain} };`;
+  const mounted = members(
+    Object.entries(images).map(([key, path]) => [key, copy(readFileSync(path), basename(path))]),
+  );
+  const source = (url: string): string =>
+    `export const serverStart = { program: ${url}, files: ${files}, disks: ${copies}, images: ${mounted}, ${plain} };`;
+  const node = source(stage(program));
+  if (start.compresses !== true) return { page: node, node };
+  // With the ending .gz, some web servers would decompress the file on its way.
+  const compressed = `${basename(program, '.wasm')}.wasm.bin`;
+  return { page: source(copy(gzipSync(readFileSync(program)), compressed)), node };
 }
 
 /**
@@ -114,7 +132,7 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
   const upstreams = [...new Set(parts)].filter(({ source }) => source !== undefined);
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
-  const contents = stageStart(name, start, directory);
+  const staged = stageStart(name, start, directory);
   const bundle = (
     entry: string,
     runtime: string,
@@ -134,6 +152,7 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
             plugin.onResolve({ filter: /index\.ts$/ }, ({ path }) =>
               path === RUNTIME ? { path: runtime, external: true } : undefined,
             );
+            const contents = runtime === 'backtab' ? staged.page : staged.node;
             plugin.onLoad({ filter: /servers.src.start\.ts$/ }, () => ({ contents }));
           },
         },

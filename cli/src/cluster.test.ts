@@ -323,6 +323,20 @@ suite('server packages in cluster files', () => {
     assert.deepEqual(nodes[0].server?.options, { init: [{ $file: '/clusters/a.sql' }] });
   });
 
+  test('a package that is meant to exit is not restarted', () => {
+    const { nodes } = parse({
+      nodes: [
+        { name: 'job', server: 'python-3.13' },
+        { name: 'worker', server: 'python-3.13', after: ['job'] },
+        { name: 'check', server: 'python-3.13', workload: true },
+      ],
+    });
+    assert.deepEqual(
+      nodes.map(({ restart }) => restart),
+      ['no', 'on-failure', 'no'],
+    );
+  });
+
   test('mistakes are named with their remedy', () => {
     for (const [second, message] of [
       [{ ...node, waitfor: [] }, /unknown key "waitfor" .*; did you mean "waitFor"\?$/],

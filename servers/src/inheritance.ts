@@ -7,8 +7,9 @@ import type { Storage } from './storage.ts';
 
 type Members = Readonly<Record<string, unknown>>;
 
-function keysOf<Options extends ServerOptions>({ options, seeds = [] }: Kind<Options>): string[] {
-  const own = Object.keys(options).filter((key) => !seeds.some((seed) => seed === key));
+function keysOf<Options extends ServerOptions>(kind: Kind<Options>): string[] {
+  const omitted: readonly PropertyKey[] = [...(kind.seeds ?? []), ...(kind.local ?? [])];
+  const own = Object.keys(kind.options).filter((key) => !omitted.includes(key));
   return [...own, 'port', 'args'];
 }
 

@@ -1,23 +1,17 @@
 import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
 import { frozenDisks, type ServerSlot } from '../../shim/src/index.ts';
-import { combine, heritageOf, inheritedFrom, repeatedFiles } from './inheritance.ts';
+import { heritageOf, inheritedFrom, repeatedFiles } from './inheritance.ts';
 import type { ServerOptions } from './options.ts';
+import { checkData, firstStart, planOf, type Plan } from './plan.ts';
 import { checkOptions } from './read-options.ts';
 import type { Kind, Recipe } from './recipe.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
-import { preloadDisks, preparedSlot, storageOf } from './spawn-options.ts';
+import { storageOf } from './spawn-options.ts';
 import { serverStart } from './start.ts';
-import type { Storage } from './storage.ts';
 import { Supervisor } from './supervisor.ts';
 
 /** How long `restore` waits for a busy program before it takes a new worker, in milliseconds. */
 const RESTORE_PATIENCE_MS = 2000;
-
-/** What one start of the program is made of. */
-interface Plan {
-  readonly recipe: Recipe;
-  readonly storage: Storage;
-}
 
 /** An {@link Instance} of any kind of server. */
 export type AnyInstance = Pick<Instance<ServerOptions>, keyof Instance<ServerOptions>>;
@@ -51,25 +45,11 @@ export class Instance<Options extends ServerOptions> {
     given: object,
     opening?: Promise<SnapshotContents> | SnapshotContents,
   ): Promise<Instance<Options>> {
-    const slot = preparedSlot(given);
-    // A later error of the same cause is reported.
-    slot.catch(() => undefined);
-    preloadDisks(opening === undefined && !('disk' in given || 'mounts' in given));
-    const snapshot = await opening;
-    const origin = snapshot && checkOptions(inheritedFrom(kind, snapshot), kind);
-    const options = checkOptions(origin ? combine(origin, given) : given, kind);
-    kind.check?.(options);
-    const { disk, network } = options;
-    // A disk that exists has newer data than the snapshot.
-    const isCopy =
-      snapshot !== undefined &&
-      (disk === undefined || (await frozenDisks.toNamed(snapshot.disk, { disk, network }, 'keep')));
-    const plan = await planOf(kind, options, isCopy ? snapshot.disk : undefined, origin);
-    if (isCopy) checkData(plan);
-    const instance = new Instance(kind, options, plan, await slot);
+    const { options, plan, slot, snapshot } = await firstStart(kind, given, opening);
+    const instance = new Instance(kind, options, plan, slot);
     instance.supervisor.keepsWorker = snapshot !== undefined || plan.recipe.isSlowToWarm === true;
     await instance.supervisor.start(plan.recipe, options, plan.storage);
-    if (disk === undefined && !('files' in given)) instance.#origin = snapshot?.disk;
+    if (options.disk === undefined && !('files' in given)) instance.#origin = snapshot?.disk;
     return instance;
   }
 
@@ -82,10 +62,20 @@ export class Instance<Options extends ServerOptions> {
     return this.#plan.storage.hasHostDirectory;
   }
 
+  /** Whether it is a job that leaves its files on a named disk. */
+  get hasRemains(): boolean {
+    return this.recipe.port === undefined && this.#options.disk !== undefined;
+  }
+
+  /** A snapshot of those files, after its end. */
+  async remains(): Promise<SnapshotContents> {
+    const { disk = '', network } = this.#options;
+    return { ...this.#heritage(), disk: await frozenDisks.ofNamed({ disk, network }) };
+  }
+
   async snapshot(): Promise<SnapshotContents> {
     const { supervisor, recipe } = this;
-    checkData(this.#plan);
-    const heritage = { server: serverStart.name, ...heritageOf(this.#kind, this.#options, recipe) };
+    const heritage = this.#heritage();
     const saving = recipe.save?.(supervisor.running) ?? Promise.resolve({ files: {} });
     const saved = await supervisor.inTime('the snapshot', saving);
     if (saved === 'restart') {
@@ -143,6 +133,11 @@ export class Instance<Options extends ServerOptions> {
     return disk;
   }
 
+  #heritage(): Omit<SnapshotContents, 'disk'> {
+    checkData(this.#plan);
+    return { server: serverStart.name, ...heritageOf(this.#kind, this.#options, this.recipe) };
+  }
+
   /** @param root - What the last run has left on the root disk, unless that is stored. */
   async #startAgain(root: FrozenDisk | undefined): Promise<void> {
     const options = { ...this.#options, env: { ...this.#options.env, ...this.recipe.env } };
@@ -167,23 +162,4 @@ export class Instance<Options extends ServerOptions> {
     const copy = await Instance.start(this.#kind, given, contents);
     return { ...contents, disk: await copy.finish() };
   }
-}
-
-/** @param snapshot - The root disk's contents, if they come from a snapshot. */
-async function planOf<Options extends ServerOptions>(
-  kind: Kind<Options>,
-  options: Options,
-  snapshot: FrozenDisk | undefined,
-  origin: Options | undefined,
-): Promise<Plan> {
-  const storage = await storageOf(options, snapshot);
-  storage.isRestored = snapshot !== undefined;
-  return { storage, recipe: await kind.recipe(options, storage, snapshot && origin) };
-}
-
-function checkData({ recipe, storage }: Plan): void {
-  const { title, dataDirectory = '/' } = recipe;
-  if (storage.isOnRootDisk(dataDirectory)) return;
-  const message = `${title} has its data in the mount at ${dataDirectory}, and only the root disk can be copied; keep the data in memory, or use the option disk`;
-  throw Object.assign(new Error(message), { code: 'ENOTSUP' });
 }

@@ -31,7 +31,7 @@ export async function launch<Options extends ServerOptions>(
   const { supervisor, recipe } = instance;
   const { node } = supervisor.running;
   const { host, port } = supervisor.published ?? { host: node.name, port: node.port };
-  const url = recipe.url(`${host.includes(':') ? `[${host}]` : host}:${port}`);
+  const url = port === 0 ? '' : recipe.url(`${host.includes(':') ? `[${host}]` : host}:${port}`);
   let turn: Promise<unknown> = Promise.resolve();
   const inTurn: InTurn = (work) => {
     const result = turn.then(() => {
@@ -56,7 +56,12 @@ export async function launch<Options extends ServerOptions>(
       return await supervisor.running.connect();
     },
     logs: () => supervisor.output.text,
-    snapshot: () => inTurn(async () => snapshotOf(await instance.snapshot())),
+    async snapshot() {
+      if (!supervisor.isOver || !instance.hasRemains)
+        return snapshotOf(await inTurn(() => instance.snapshot()));
+      await supervisor.exited;
+      return snapshotOf(await instance.remains());
+    },
     restore: (source) =>
       inTurn(async () => instance.restore(await openSnapshot(source, ['snapshot']))),
     faults: faultsOf(instance, inTurn),

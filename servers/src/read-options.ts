@@ -31,11 +31,14 @@ export const scalar: Reader<unknown> = (value) => {
   throw value.wrong('a string, a number or a boolean');
 };
 
-/** Reads the contents of files by path. */
-export const files = dictionary((value) => {
+/** Reads the contents of a file. */
+export const textOrBytes: Reader<unknown> = (value) => {
   if (typeof value.raw === 'string' || ArrayBuffer.isView(value.raw)) return value.raw;
   throw value.wrong('a string or a Uint8Array');
-});
+};
+
+/** Reads the contents of files by path. */
+export const files = dictionary(textOrBytes);
 
 const commonFields = {
   ...Object.fromEntries(spawnKeys.map((key) => [key, anything])),

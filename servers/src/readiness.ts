@@ -19,7 +19,7 @@ const KNOCK_MS = 5000;
 
 /** Resolves when the server is ready in its network. Rejects if it ends first. */
 export async function untilReady(
-  { port, probe, readyOutput }: Recipe,
+  { probe, readyOutput }: Recipe,
   running: Running,
   sockets: Network,
   output: Output,
@@ -29,7 +29,7 @@ export async function untilReady(
   // The server's own configuration may send its output elsewhere.
   const isAnnounced = async (ms: number): Promise<boolean> => (await sleep(ms, printed)) === true;
   if (printed !== undefined && (await isAnnounced(PATIENCE_MS))) return;
-  await sockets.waitForListener(running.node.ip, port, { signal: ended });
+  await sockets.waitForListener(running.node.ip, running.node.port, { signal: ended });
   if (probe === undefined) return;
   const longestMs = printed === undefined ? LONGEST_PAUSE_MS : QUIET_PAUSE_MS;
   for (

@@ -17,6 +17,8 @@ export interface Kind<Options extends ServerOptions> {
    * the other own options, which must be JSON values.
    */
   readonly seeds?: readonly OwnKeys<Options>[];
+  /** Those that name files of the user's. Each start sees them, and snapshots leave them out. */
+  readonly local?: readonly OwnKeys<Options>[];
   /** The options that {@link Recipe.setUp} applies. A simulated server has no such step, and refuses them. */
   readonly setUpKeys?: readonly (OwnKeys<Options> | 'from')[];
   /** Throws if the options conflict. It is called before anything is stored. */
@@ -58,8 +60,14 @@ export interface Recipe {
   /** They override the user's variables. Unlike those, copies inherit them. */
   readonly env?: Readonly<Record<string, string>>;
   readonly files?: Files;
-  /** The port in the network. */
-  readonly port: number;
+  /** Replaces the package's program. */
+  readonly program?: URL | Uint8Array | undefined;
+  /** The working directory. The default is `/`. */
+  readonly cwd?: string;
+  /** More images, by mount point. */
+  readonly images?: Readonly<Record<string, URL>>;
+  /** The port in the network. Without one, the program is ready when it has begun, and may exit at any time. */
+  readonly port?: number | undefined;
   /** Publishes the port for UDP. Readiness still needs a TCP listener on it. */
   readonly udp?: boolean;
   /** The signal for a clean shutdown. */

@@ -46,9 +46,9 @@ export interface Server extends AsyncDisposable {
    * `publish: false`, it is the server's name in its network.
    */
   readonly host: string;
-  /** The port for clients, on `host`. */
+  /** The port for clients, on `host`. It is 0 for a program that was started without one. */
   readonly port: number;
-  /** The URL for clients, such as `redis://127.0.0.1:40123`. It includes a password if there is one. */
+  /** The URL for clients, such as `redis://127.0.0.1:40123`. It includes a password if there is one, and is empty without a port. */
   readonly url: string;
   /**
    * The environment variables from which the usual clients take the server's address: `DATABASE_URL` and
@@ -69,7 +69,8 @@ export interface Server extends AsyncDisposable {
   /** Returns the last 65,536 characters that the server has printed. */
   logs(): string;
   /**
-   * Captures the server's data, for `from` and `restore`. The server goes on.
+   * Captures the server's data, for `from` and `restore`. The server goes on. A program without a port
+   * that has a named `disk` may also have ended.
    *
    * @throws Error with the code `ENOTSUP` if the data is in one of `mounts`.
    */

@@ -6,7 +6,7 @@ import type { ServerOptions } from './options.ts';
 import { checkOptions } from './read-options.ts';
 import type { Kind } from './recipe.ts';
 import { openSnapshot } from './snapshot.ts';
-import { spawnOptionsOf, storageOf } from './spawn-options.ts';
+import { packageMounts, spawnOptionsOf, storageOf } from './spawn-options.ts';
 import { serverStart } from './start.ts';
 import { readAll } from './streams.ts';
 
@@ -32,11 +32,12 @@ export type SimOptions<Options> = Omit<
 /** An element of the option `nodes` of `simulation`. */
 export interface SimNode extends Pick<ServerOptions, 'ip' | 'domain' | 'policy'> {
   readonly name: string;
-  readonly program: URL;
+  readonly program: URL | Uint8Array;
   readonly argv0: string;
+  readonly cwd?: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  readonly mounts: readonly { readonly path: string }[];
+  readonly mounts: readonly { readonly path: string; readonly archive?: string }[];
   readonly unpack: Readonly<Record<string, Uint8Array>>;
   readonly files: Readonly<Record<string, Uint8Array>>;
   /** How other nodes reach it, and what it prints when it is ready. This member is not enumerable. */
@@ -83,12 +84,15 @@ export async function simNodeOf<Options extends ServerOptions>(
   for (const [path, disk] of Object.entries(storage.frozen).sort(([a], [b]) => (a < b ? -1 : 1)))
     unpack[path] = await readAll(await frozenDisks.view(disk).export('/'));
   const { name = serverStart.name, ip, domain, policy } = options;
-  const { port, readyOutput } = recipe;
+  const { port = 0, readyOutput, program = serverStart.program, cwd } = recipe;
   const node = {
-    server: { url: recipe.url(`${name}:${port}`), port, readyOutput },
-    ...{ name, program: serverStart.program, argv0, args, env, unpack, files },
+    server: { url: port === 0 ? '' : recipe.url(`${name}:${port}`), port, readyOutput },
+    ...{ name, program, argv0, args, env, unpack, files, ...(cwd !== undefined && { cwd }) },
     ...{ ...(ip && { ip }), ...(domain && { domain }), ...(policy && { policy }) },
-    mounts: serverStart.tmp.map((path) => ({ path })),
+    mounts: packageMounts(recipe.images).map(({ path, archive }) => ({
+      path,
+      ...(archive && { archive }),
+    })),
   };
   // `simulation` refuses options that it does not know.
   return Object.defineProperty(node, 'server', { enumerable: false });

@@ -1,6 +1,7 @@
 /** Combines a package's start, its recipe and the user's options into those of a node. */
 import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
 import { ServerSlot, type SpawnOptions } from '../../shim/src/index.ts';
+import { locate } from './locations.ts';
 import { spawnKeys, type Files, type ServerOptions } from './options.ts';
 import type { Recipe } from './recipe.ts';
 import { packagedDisk, readAsset } from './snapshot.ts';
@@ -22,13 +23,35 @@ export async function packageFiles(): Promise<Record<string, Uint8Array>> {
   return Object.fromEntries(await Promise.all(files));
 }
 
+/** A directory in memory, or an image. */
+export interface PackageMount {
+  readonly path: string;
+  readonly readOnly: boolean;
+  readonly archive?: string;
+}
+
+/** The mounts that the package and its recipe add. */
+export function packageMounts(images: Recipe['images']): PackageMount[] {
+  return [
+    ...serverStart.tmp.map((path) => ({ path, readOnly: false })),
+    ...Object.entries({ ...serverStart.images, ...images }).map(([path, url]) => ({
+      ...{ path, readOnly: true },
+      archive: locate(url).href,
+    })),
+  ];
+}
+
 /** The mounts of the package, followed by those that are given. */
 export function withPackageMounts(
   mounts: SpawnOptions['mounts'] = {},
+  images?: Recipe['images'],
 ): NonNullable<SpawnOptions['mounts']> {
-  const { tmp } = serverStart;
-  if (isList(mounts)) return [...tmp.map((path) => ({ path, readOnly: false })), ...mounts];
-  return { ...Object.fromEntries(tmp.map((path) => [path, 'memory' as const])), ...mounts };
+  const own = packageMounts(images);
+  if (isList(mounts)) return [...own, ...mounts];
+  const byPath = own.map(
+    ({ path, archive }) => [path, archive === undefined ? 'memory' : { archive }] as const,
+  );
+  return { ...Object.fromEntries(byPath), ...mounts };
 }
 
 /**
@@ -75,12 +98,13 @@ export async function spawnOptionsOf(
 ): Promise<SpawnOptions> {
   return {
     ...sharedOptionsOf(options),
-    program: serverStart.program,
+    program: recipe.program ?? serverStart.program,
+    ...(recipe.cwd !== undefined && { cwd: recipe.cwd }),
     // Bundlers rename the file.
     argv0: serverStart.argv0 ?? recipe.title.toLowerCase(),
     args: [...serverStart.args, ...(recipe.args ?? []), ...(options.args ?? [])],
     env: { ...serverStart.env, ...options.env, ...recipe.env },
     files: { ...(await packageFiles()), ...fileBytesOf({ ...recipe.files, ...options.files }) },
-    mounts: withPackageMounts(options.mounts),
+    mounts: withPackageMounts(options.mounts, recipe.images),
   };
 }

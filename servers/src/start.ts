@@ -15,6 +15,8 @@ export interface Start {
   readonly tmp: readonly string[];
   /** Frozen disks, by the directory of `tmp` that starts with their contents, or by what the recipe calls them. */
   readonly disks: Readonly<Record<string, URL>>;
+  /** Images that are read on demand, by mount point. */
+  readonly images: Readonly<Record<string, URL>>;
 }
 
 /** The start of this package's server. */

@@ -104,7 +104,10 @@ export class Supervisor {
       this.kill();
       const status = await this.exited;
       if (hasTimedOut) {
-        const what = `was not ready on port ${recipe.port} within ${this.#timeoutMs} ms; check the options port and timeoutMs`;
+        const what =
+          recipe.port === undefined
+            ? `did not start within ${this.#timeoutMs} ms; check the option timeoutMs`
+            : `was not ready on port ${recipe.port} within ${this.#timeoutMs} ms; check the options port and timeoutMs`;
         throw this.#failure(run, what, 'ETIMEDOUT');
       }
       if (status.reason === 'killed') throw error;
@@ -242,11 +245,14 @@ export class Supervisor {
   async #prepare({ node, recipe, ended }: Run): Promise<void> {
     const { name, ip } = await node.started;
     const { network: networkName = DEFAULT_NETWORK, faults } = this.#options;
+    const { port = 0 } = recipe;
     let contacts = 0;
     const running: Running = {
-      node: { network: networkName, name, ip, port: recipe.port },
+      node: { network: networkName, name, ip, port },
       connect: async () => {
-        const connection = await open(this.#sockets, ip, recipe.port);
+        if (port === 0)
+          throw new Error(`${recipe.title} has no port; start it with the option port`);
+        const connection = await open(this.#sockets, ip, port);
         contacts++;
         return connection;
       },
@@ -255,9 +261,10 @@ export class Supervisor {
       ended,
     };
     this.#running = running;
+    if (port === 0) return;
     await untilReady(recipe, running, this.#sockets, this.output);
     await recipe.setUp?.(running);
-    this.published = await this.#publish(node, recipe);
+    this.published = await this.#publish(node, port, recipe.udp);
     // A server that has announced that it is ready has opened all its listeners.
     const needsKnock = recipe.udp !== true && (recipe.readyOutput === undefined || faults === true);
     if (this.published !== undefined && needsKnock && (await knock(this.published))) contacts++;
@@ -266,7 +273,7 @@ export class Supervisor {
   }
 
   /** Resolves to undefined if the server is to have no port on this machine, or is in a page. */
-  async #publish(node: Node, { port, udp }: Recipe): Promise<PublishedPort | undefined> {
+  async #publish(node: Node, port: number, udp?: boolean): Promise<PublishedPort | undefined> {
     const { publish: where = {} } = this.#options;
     if (where === false) return undefined;
     const same = this.published && { host: this.published.host, hostPort: this.published.port };

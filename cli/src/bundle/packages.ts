@@ -60,7 +60,9 @@ export function addPackage(site: SiteFiles, name: string, file: string): string 
   const code = existsSync(entry) ? readFileSync(entry, 'utf8') : undefined;
   if (code === undefined || /^(import|export|\}).* from ["'](?!backtab["'])/m.test(code))
     throw new Error(`a bundle needs ${entry} as one module that imports only "backtab"`);
-  const linked = code.replaceAll(ASSET, (_, asset: string) => {
+  const linked = code.replaceAll(ASSET, (_, named: string) => {
+    // A bundle compresses the program itself, and caches it ready for use.
+    const asset = named.replace(/\.wasm\.bin$/, '.wasm');
     const content = readFileSync(join(directory, asset));
     if (NEEDED_AT_START.test(asset)) return `downloadedUrl(${site.addDownload(content)})`;
     return `new URL("./${basename(site.addPlain(content, extname(asset)))}", import.meta.url)`;

@@ -44,7 +44,7 @@ export interface RunnerOptions {
 /** A program, or a server package. */
 type AnyNode = Pick<Node, 'stdout' | 'exited' | 'kill'> &
   Partial<Pick<Node, 'stdin' | 'stderr' | 'resize' | 'publish'>> & {
-    readonly started: Promise<{ name: string; ip: string; address?: ServerAddress }>;
+    readonly started: Promise<{ name: string; ip: string; address?: ServerAddress | undefined }>;
   };
 
 /** Runs the nodes of one page, and works on disks, as its tool says. */

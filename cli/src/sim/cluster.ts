@@ -28,7 +28,7 @@ type Options = Readonly<Record<string, unknown>>;
 interface Simulated {
   simNode(options: Options): Promise<
     SimNodeOptions & {
-      readonly program: URL;
+      readonly program: URL | Uint8Array;
       readonly server?: {
         readonly url: string;
         readonly port: number;
@@ -76,10 +76,11 @@ export async function simulationOf(path: string, bytes: Uint8Array): Promise<Sim
       const { module } = packages.get(node.server.package) ?? {};
       const described = await describe(module, node.server.package, options);
       const { url, port, readyOutput } = described.server ?? unsupported();
-      addresses.set(name, { url, host: name, port });
+      const { program } = described;
+      if (port !== 0) addresses.set(name, { url, host: name, port });
       nodes.set(node, {
         ...{ ...common, ...described, ...(readyOutput && { readyOutput }) },
-        program: readFileSync(described.program),
+        program: ArrayBuffer.isView(program) ? program : readFileSync(program),
         mounts: [...(described.mounts ?? []), ...description.mounts],
       });
     } catch (error) {

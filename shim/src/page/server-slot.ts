@@ -29,7 +29,7 @@ export class ServerSlot {
   #nextId = 0;
   #pooled: PooledWorker | undefined;
   #node: Node | undefined;
-  #split: SplitProgram | undefined;
+  #prepared: { readonly program: URL; readonly split: SplitProgram | undefined } | undefined;
 
   /**
    * Starts a worker and compiles the program, while the caller prepares the first node's disks.
@@ -44,7 +44,7 @@ export class ServerSlot {
     } catch {
       return;
     }
-    this.#split = await launcher.split?.(program);
+    this.#prepared = { program, split: await launcher.split?.(program) };
   }
 
   /**
@@ -55,10 +55,11 @@ export class ServerSlot {
   spawn(options: SpawnOptions, frozen: Readonly<Record<string, FrozenDisk>> = {}): Node {
     const { program } = options;
     const purpose = program instanceof URL ? program.href : '';
+    const split = purpose === this.#prepared?.program.href ? this.#prepared.split : undefined;
     this.#node = spawnOn(options, {
       locks: this.#nodeLocks(),
       launch: (node, script, events) => this.#launch(node, script, events, purpose),
-      server: { frozen, split: this.#split },
+      server: { frozen, split },
     });
     return this.#node;
   }

@@ -274,7 +274,7 @@ class NodeReader {
       description: this.#description(node, start, place),
       needs: [...needs],
       after: node.after.map((value) => this.#job(value)),
-      restart: node.restart ?? (server === undefined ? 'no' : 'on-failure'),
+      restart: node.restart ?? (server === undefined || this.#isJob(node) ? 'no' : 'on-failure'),
       file: [...(start?.file ?? []), ...node.file.map(below)],
       dir: node.dir.map(below),
       ...(node.seed !== undefined && { seed: this.#beside(node.seed) }),
@@ -347,6 +347,13 @@ class NodeReader {
     }
     needs.add(text);
     return [];
+  }
+
+  /** Whether the file says that a node is meant to exit. */
+  #isJob({ name, workload }: WrittenNode): boolean {
+    return (
+      workload || this.#cluster.nodes.some(({ after }) => after.some(({ raw }) => raw === name))
+    );
   }
 
   /** Reads an entry of `after`. */

@@ -1,5 +1,5 @@
 /** Finds server packages, and says what a stack uses of them. */
-import type { ExitStatus, TCPSocketOpenInfo } from '../index.ts';
+import type { ExitStatus, SignalName, TCPSocketOpenInfo } from '../index.ts';
 import { codeOf, messageOf } from './error.ts';
 import { builtin, hasFileSystem } from './sources.ts';
 
@@ -7,7 +7,7 @@ import { builtin, hasFileSystem } from './sources.ts';
 export interface RunningServer {
   /** The host for clients: an address of this machine in Node.js, and the node's name in a page. */
   readonly host: string;
-  /** The port for clients, on `host`. */
+  /** The port for clients, on `host`. It is 0 for a job or a worker. */
   readonly port: number;
   /** The URL for clients. */
   readonly url: string;
@@ -22,8 +22,8 @@ export interface RunningServer {
     bytes(): Promise<Uint8Array<ArrayBuffer>>;
     save(location: string | URL): Promise<void>;
   }>;
-  /** Makes the server crash. */
-  kill(): void;
+  /** Sends a signal. Without one, the server crashes. */
+  kill(signal?: SignalName): void;
   /** Shuts the server down. */
   stop(): Promise<void>;
 }

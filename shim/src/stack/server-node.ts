@@ -22,11 +22,15 @@ export interface ServerNode {
   readonly started: Promise<{
     readonly name: string;
     readonly ip: string;
-    readonly address: ServerAddress;
+    /** A job or a worker has none. */
+    readonly address: ServerAddress | undefined;
     readonly server: RunningServer;
   }>;
   readonly exited: Promise<ExitStatus>;
-  /** Any signal but SIGKILL shuts it down cleanly. A server that is starting ends when it is ready. */
+  /**
+   * Any signal but SIGKILL shuts it down cleanly. A server that is starting ends when it is ready. One without a
+   * port just gets the signal, as a program does.
+   */
   kill(signal?: SignalName): void;
 }
 
@@ -79,9 +83,9 @@ export function spawnServer(
     } as never);
     if (publication === undefined || publication.port === server.node.port) return server;
     await server.stop();
-    throw new Error(
-      `"publish" names port ${publication.port}, but the server's port is ${server.node.port}`,
-    );
+    const { port } = server.node;
+    const actual = port === 0 ? 'the node has no option "port"' : `the server's port is ${port}`;
+    throw new Error(`"publish" names port ${publication.port}, but ${actual}`);
   })();
   let stopping: Promise<void> | undefined;
   let isKilled = false;
@@ -108,9 +112,10 @@ export function spawnServer(
     ...{ stdout, started, exited },
     kill(signal) {
       const end = (server: RunningServer): Promise<void> | undefined => {
-        if (signal !== undefined && signal !== 'SIGKILL') return (stopping ??= server.stop());
+        const isClean = signal !== undefined && signal !== 'SIGKILL';
+        if (isClean && server.node.port !== 0) return (stopping ??= server.stop());
         isKilled = true;
-        server.kill();
+        server.kill(signal);
         return undefined;
       };
       starting.then(end).catch(() => undefined);
@@ -119,7 +124,8 @@ export function spawnServer(
 }
 
 /** The server's own URL leads to its published port, which other nodes cannot reach. */
-function addressOf({ url, host, port, node }: RunningServer): ServerAddress {
+function addressOf({ url, host, port, node }: RunningServer): ServerAddress | undefined {
+  if (node.port === 0) return undefined;
   const outside = `${host.includes(':') ? `[${host}]` : host}:${port}`;
   return {
     url: url.replace(outside, `${node.name}:${node.port}`),

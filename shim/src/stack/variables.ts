@@ -47,7 +47,8 @@ export function expander(addresses: ReadonlyMap<string, ServerAddress | undefine
       const member = members.find((each) => each === key);
       if (escape !== '' || member === undefined) return whole.slice(escape.length);
       const address = addresses.get(node);
-      if (address === undefined) throw new Error(`${whole}: ${node} has not started`);
+      if (address === undefined)
+        throw new Error(`${whole}: ${node} has no port; set its option "port"`);
       return String(address[member]);
     });
 }

@@ -352,7 +352,7 @@ async function fetchProgram(
       if (shell.readProgram && source.url.startsWith('file:')) {
         return loadProgram(host, shell.readProgram(source.url));
       }
-      return loadProgram(host, await host.external(downloadProgram(source.url, signal)));
+      return loadProgram(host, await host.external(downloadProgram(host, source.url, signal)));
     }
   }
 }

@@ -1,0 +1,73 @@
+/** Turns the user's options into what one start of the program is made of. */
+import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
+import { frozenDisks, type ServerSlot } from '../../shim/src/index.ts';
+import { combine, inheritedFrom } from './inheritance.ts';
+import type { ServerOptions } from './options.ts';
+import { checkOptions } from './read-options.ts';
+import type { Kind, Recipe } from './recipe.ts';
+import type { SnapshotContents } from './snapshot-file.ts';
+import { preloadDisks, preparedSlot, storageOf } from './spawn-options.ts';
+import type { Storage } from './storage.ts';
+
+/** What one start of the program is made of. */
+export interface Plan {
+  readonly recipe: Recipe;
+  readonly storage: Storage;
+}
+
+/** All that the first start needs. */
+export interface FirstStart<Options> {
+  /** The given ones, with those that the snapshot supplies. */
+  readonly options: Options;
+  readonly plan: Plan;
+  readonly slot: ServerSlot;
+  readonly snapshot: SnapshotContents | undefined;
+}
+
+/**
+ * Checks the options and prepares the disks, while the worker starts.
+ *
+ * @param opening - What the option `from` names.
+ */
+export async function firstStart<Options extends ServerOptions>(
+  kind: Kind<Options>,
+  given: object,
+  opening?: Promise<SnapshotContents> | SnapshotContents,
+): Promise<FirstStart<Options>> {
+  const slot = preparedSlot(given);
+  // A later error of the same cause is reported.
+  slot.catch(() => undefined);
+  preloadDisks(opening === undefined && !('disk' in given || 'mounts' in given));
+  const snapshot = await opening;
+  const origin = snapshot && checkOptions(inheritedFrom(kind, snapshot), kind);
+  const options = checkOptions(origin ? combine(origin, given) : given, kind);
+  kind.check?.(options);
+  const { disk, network } = options;
+  // A disk that exists has newer data than the snapshot.
+  const isCopy =
+    snapshot !== undefined &&
+    (disk === undefined || (await frozenDisks.toNamed(snapshot.disk, { disk, network }, 'keep')));
+  const plan = await planOf(kind, options, isCopy ? snapshot.disk : undefined, origin);
+  if (isCopy) checkData(plan);
+  return { options, plan, slot: await slot, snapshot };
+}
+
+/** @param snapshot - The root disk's contents, if they come from a snapshot. */
+export async function planOf<Options extends ServerOptions>(
+  kind: Kind<Options>,
+  options: Options,
+  snapshot: FrozenDisk | undefined,
+  origin: Options | undefined,
+): Promise<Plan> {
+  const storage = await storageOf(options, snapshot);
+  storage.isRestored = snapshot !== undefined;
+  return { storage, recipe: await kind.recipe(options, storage, snapshot && origin) };
+}
+
+/** @throws Error unless the data is on the root disk, which is all that a snapshot has. */
+export function checkData({ recipe, storage }: Plan): void {
+  const { title, dataDirectory = '/' } = recipe;
+  if (storage.isOnRootDisk(dataDirectory)) return;
+  const message = `${title} has its data in the mount at ${dataDirectory}, and only the root disk can be copied; keep the data in memory, or use the option disk`;
+  throw Object.assign(new Error(message), { code: 'ENOTSUP' });
+}
