@@ -1,0 +1,25 @@
+title=PostgreSQL
+about="PostgreSQL's client library, with TLS"
+release=sid
+package=postgresql-18
+archive=postgresql-18_18.6.orig.tar.bz2
+sha256=555610c24d53e4316da5b7d3fc25c279d96856d5e0e23ee308c328c5fa881d9f
+license=PostgreSQL
+license_files=COPYRIGHT
+code='src/{interfaces/libpq,common,port}/*.c'
+depends=openssl-small
+tools='bzip2=bzip2 bison=bison flex=flex perl=perl'
+
+build() {
+  configure --prefix=/usr --disable-rpath --without-{icu,readline,zlib} --with-ssl=openssl
+  make -C src/backend generated-headers
+  make -C src/common libpgcommon_shlib.a
+  make -C src/port libpgport_shlib.a
+  make -C src/interfaces/libpq libpq.a
+  # Builds link with -lpq alone, as they can with a shared library.
+  "$AR" qLs "$stage/lib/libpq.a" src/{interfaces/libpq/libpq,common/libpgcommon_shlib,port/libpgport_shlib}.a
+  cp src/interfaces/libpq/libpq-{events,fe}.h src/include/{pg_config,pg_config_manual,postgres_ext}.h "$stage/include"
+  install -D -m 644 -t "$stage/include/libpq" src/include/libpq/libpq-fs.h
+  printf '%s\n' 'Name: libpq' "Description: $about" "Version: $(sed -n 's/^VERSION = //p' src/Makefile.global)" \
+    'Requires.private: libssl libcrypto' 'Libs: -lpq' >"$stage/lib/pkgconfig/libpq.pc"
+}
