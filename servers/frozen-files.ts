@@ -40,10 +40,12 @@ export async function frozenFile(
  * Runs a program to its end, and resolves to its root disk.
  *
  * @param mounted - What its disks in memory start with, by mount point.
+ * @param input - Its standard input.
  */
 export async function diskAfter(
   { program, args, env, file, tmp }: Start,
   mounted: Readonly<Record<string, FrozenDisk>>,
+  input = new Uint8Array(0),
 ): Promise<FrozenDisk> {
   const slot = new ServerSlot();
   const node = slot.spawn(
@@ -55,6 +57,9 @@ export async function diskAfter(
     },
     mounted,
   );
+  const writer = node.stdin.getWriter();
+  // A program that fails need not read all of it.
+  void Promise.allSettled([writer.write(input), writer.close()]);
   try {
     const [{ status, message }, ...output] = await Promise.all([
       node.exited,

@@ -2,6 +2,7 @@
 import { Instance } from '../../servers/src/instance.ts';
 import { scalar } from '../../servers/src/read-options.ts';
 import type { Kind, Running, Saved } from '../../servers/src/recipe.ts';
+import { readInit } from '../../servers/src/scripts.ts';
 import { packagedDisk } from '../../servers/src/snapshot.ts';
 import { serverStart } from '../../servers/src/start.ts';
 import type { Storage } from '../../servers/src/storage.ts';
@@ -10,7 +11,7 @@ import { dictionary, optional, stringOf } from '../../shim/src/json.ts';
 import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
 import { targetOf } from './clients.ts';
 import { DATA, dataDirectoryOf, USUAL_DIRECTORY } from './directories.ts';
-import { load, readInit } from './init.ts';
+import { load } from './init.ts';
 import { inSession, inUserSession, type Login } from './protocol.ts';
 import type { PostgresOptions } from './server.ts';
 import { ADMIN, HBA_FILE, hbaFileOf, setUp } from './setup.ts';
