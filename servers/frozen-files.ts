@@ -1,12 +1,21 @@
-/** Makes the frozen disks that a package ships. */
+/** Makes the frozen disks and images that a package ships. */
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { packTar } from 'modern-tar';
 import type { Start } from '../cli/src/cluster.ts';
 import { FORMAT_VERSION } from '../shim/src/disk/commit/format.ts';
 import type { FrozenDisk } from '../shim/src/disk/frozen/format.ts';
-import { ServerSlot } from '../shim/src/nodejs/index.ts';
+import { makeImage, ServerSlot } from '../shim/src/nodejs/index.ts';
+import { ports } from '../tools/gallery.ts';
 import { encodeSnapshot } from './src/snapshot-file.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -18,16 +27,47 @@ const cache = join(root, 'build/frozen');
  * @param paths - The files that it is made of.
  * @param settings - All else that it depends on, as a JSON value.
  */
-export async function frozenFile(
+export function frozenFile(
   paths: readonly string[],
   settings: unknown,
   make: () => Promise<FrozenDisk>,
+): Promise<string> {
+  return cachedFile(paths, settings, async () =>
+    encodeSnapshot({ server: '', options: {}, files: {}, disk: await make() }),
+  );
+}
+
+/** Returns the path of an image for `/bin`, with dash and BusyBox. */
+export async function shellImage(): Promise<string> {
+  const paths = [];
+  for (const name of ['busybox', 'dash']) {
+    const directory = join(await ports.programs(ports.recipes.get(name)), 'bin');
+    paths.push(
+      ...readdirSync(directory)
+        .sort()
+        .map((file) => join(directory, file)),
+    );
+  }
+  const entries = paths.map((path) => {
+    const body = readFileSync(path);
+    const header = { name: basename(path), size: body.length, mode: 0o755, mtime: new Date(0) };
+    return { header, body };
+  });
+  return await cachedFile(paths, 'shell', async () =>
+    (await makeImage(new Uint8Array(await packTar(entries)))).bytes(),
+  );
+}
+
+async function cachedFile(
+  paths: readonly string[],
+  settings: unknown,
+  make: () => Promise<Uint8Array>,
 ): Promise<string> {
   const hash = createHash('sha256').update(JSON.stringify([FORMAT_VERSION, settings]));
   for (const path of [import.meta.filename, ...paths]) hash.update(readFileSync(path));
   const file = join(cache, hash.digest('hex'));
   if (existsSync(file)) return file;
-  const bytes = await encodeSnapshot({ server: '', options: {}, files: {}, disk: await make() });
+  const bytes = await make();
   // Tests stage the same package concurrently.
   const temporary = join(cache, randomUUID());
   mkdirSync(cache, { recursive: true });

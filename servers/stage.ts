@@ -101,7 +101,10 @@ function stageStart(
   ]);
   const plain = JSON.stringify({ name, argv0, args, env, tmp }).slice(1, -1);
   const mounted = members(
-    Object.entries(images).map(([key, path]) => [key, copy(readFileSync(path), basename(path))]),
+    Object.entries(images).map(([key, path]) => [
+      key,
+      copy(readFileSync(path), `${basename(key)}.img`),
+    ]),
   );
   const source = (url: string): string =>
     `export const serverStart = { program: ${url}, files: ${files}, disks: ${copies}, images: ${mounted}, ${plain} };`;

@@ -53,11 +53,22 @@ export function inheritedFrom<Options extends ServerOptions>(
 }
 
 /** Given options replace inherited ones. Dictionaries, such as `settings`, are combined. */
-export function combine(origin: object, given: object): Members {
-  const inherited: Members = { ...origin };
+export function combine<Options extends ServerOptions>(
+  { command = [] }: Kind<Options>,
+  origin: object,
+  given: object,
+): Members {
+  const entries: [string, unknown][] = Object.entries(given);
+  const runsOther = entries.some(
+    ([key, value]) => value !== undefined && command.some((each) => each === key),
+  );
+  const dropped: readonly PropertyKey[] = runsOther ? [...command, 'args', 'port'] : [];
+  const inherited = pick(
+    origin,
+    Object.keys(origin).filter((key) => !dropped.includes(key)),
+  );
   const isDictionary = (value: unknown): value is object =>
     Object.prototype.toString.call(value) === '[object Object]';
-  const entries: [string, unknown][] = Object.entries(given);
   const overrides = entries
     .filter(([, value]) => value !== undefined)
     .map(([key, value]): [string, unknown] => {

@@ -40,7 +40,7 @@ export async function firstStart<Options extends ServerOptions>(
   preloadDisks(opening === undefined && !('disk' in given || 'mounts' in given));
   const snapshot = await opening;
   const origin = snapshot && checkOptions(inheritedFrom(kind, snapshot), kind);
-  const options = checkOptions(origin ? combine(origin, given) : given, kind);
+  const options = checkOptions(origin ? combine(kind, origin, given) : given, kind);
   kind.check?.(options);
   const { disk, network } = options;
   // A disk that exists has newer data than the snapshot.

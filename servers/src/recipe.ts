@@ -19,6 +19,8 @@ export interface Kind<Options extends ServerOptions> {
   readonly seeds?: readonly OwnKeys<Options>[];
   /** Those that name files of the user's. Each start sees them, and snapshots leave them out. */
   readonly local?: readonly OwnKeys<Options>[];
+  /** Those that say what to run. A copy that is given one inherits none of them, nor `args` and `port`. */
+  readonly command?: readonly OwnKeys<Options>[];
   /** The options that {@link Recipe.setUp} applies. A simulated server has no such step, and refuses them. */
   readonly setUpKeys?: readonly (OwnKeys<Options> | 'from')[];
   /** Throws if the options conflict. It is called before anything is stored. */

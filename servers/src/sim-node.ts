@@ -73,7 +73,7 @@ export async function simNodeOf<Options extends ServerOptions>(
   const from = members.find(([key]) => key === 'from')?.[1].raw;
   const snapshot = from === undefined ? undefined : await openSnapshot(from, ['options', 'from']);
   const origin = snapshot && checkOptions(inheritedFrom(kind, snapshot), kind);
-  const options = checkOptions(origin ? combine(origin, given) : given, kind);
+  const options = checkOptions(origin ? combine(kind, origin, given) : given, kind);
   const storage = await storageOf(options, snapshot?.disk);
   storage.isRestored = snapshot !== undefined;
   storage.simulate();

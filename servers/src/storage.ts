@@ -23,6 +23,12 @@ interface Mount {
   isSimulated?: boolean;
 }
 
+/** A file or an empty directory to remove, or with `recursive` any directory. */
+export interface Removal {
+  readonly path: string;
+  readonly recursive?: boolean;
+}
+
 /** Makes a path absolute, without `.`, `..` or a final `/`. A server starts in the root directory. */
 export function absolute(path: string): string {
   const names: string[] = [];
@@ -189,6 +195,23 @@ export class Storage {
     }
   }
 
+  /** Removes entries from the root disk. It passes over those that are missing, or are not empty. */
+  async remove(removals: readonly Removal[]): Promise<void> {
+    const removeAll = async (files: Removable): Promise<void> => {
+      for (const { path, recursive = false } of removals) {
+        await files.remove(path, { recursive }).catch((error: unknown) => {
+          if (!['ENOENT', 'ENOTDIR', 'ENOTEMPTY'].includes(String(codeOf(error)))) throw error;
+        });
+      }
+    };
+    const { disk: name, network = DEFAULT_NETWORK } = this.#options;
+    const frozen = this.#frozen.get('/');
+    if (frozen !== undefined) this.#frozen.set('/', await frozenDisks.pruned(frozen, removeAll));
+    if (name === undefined) return;
+    const disk = openDisk(name, { network });
+    await removeAll(disk).finally(() => disk.close());
+  }
+
   /** What the disks in memory start with, by mount point. */
   get frozen(): Record<string, FrozenDisk> {
     return Object.fromEntries(this.#frozen);
@@ -244,6 +267,8 @@ export class Storage {
     return holders.sort((a, b) => b.path.length - a.path.length)[0] ?? this.#root;
   }
 }
+
+type Removable = Pick<ReturnType<typeof openDisk>, 'remove'>;
 
 type FrozenFiles = ReturnType<typeof frozenDisks.view>;
 

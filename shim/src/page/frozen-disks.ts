@@ -9,6 +9,7 @@ import {
   listTree,
   MemoryStore,
   readFile,
+  removeTree,
   viewDisk,
   whenLoaded,
   type Disk,
@@ -17,7 +18,7 @@ import { tables, type StoreOperation } from '../disk/store/store.ts';
 import { exportTar } from '../disk/tar/export-tar.ts';
 import { importTar } from '../disk/tar/import-tar.ts';
 import { ownStore } from './disk-changes.ts';
-import { entryOf, type DiskEntry } from './named-disk.ts';
+import { entryOf, type DiskEntry, type NamedDisk } from './named-disk.ts';
 import { platform } from './platform.ts';
 
 /** A named disk. */
@@ -76,6 +77,16 @@ export const frozenDisks = {
   ): Promise<FrozenDisk> {
     const store = base === undefined ? new MemoryStore() : new CopyOnWriteStore(base);
     return await freezeSettled(platform.host, store, (disk) => importTar(disk, tar, into, {}));
+  },
+
+  /** Returns a copy of a frozen disk, without the entries that `prune` removes. */
+  pruned(
+    base: FrozenDisk,
+    prune: (files: Pick<NamedDisk, 'remove'>) => Promise<void>,
+  ): Promise<FrozenDisk> {
+    return freezeSettled(platform.host, new CopyOnWriteStore(base), (disk) =>
+      prune({ remove: (path, options) => removeTree(disk, path, options?.recursive === true) }),
+    );
   },
 
   /** Freezes a named disk as it is at its last commit. A node may be using it. */
