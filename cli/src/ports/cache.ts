@@ -12,7 +12,7 @@ import { dirname, join } from 'node:path';
 import { ToolError } from '../errors.ts';
 import { isExecutable } from '../executables.ts';
 import { thisPlatform } from '../platform.ts';
-import { download, unpack, type DebianFile } from '../toolchain/debian.ts';
+import { download, unpack, type DebianFile, type DebianRequest } from '../toolchain/debian.ts';
 import { withLock } from '../toolchain/lock.ts';
 import { prefixPlaceholder } from '../toolchain/sdk-package.ts';
 import { copyFiles } from './files.ts';
@@ -74,7 +74,7 @@ export class PortCache {
 
   /** Downloads the archive with a port's source. Resolves to undefined if it has none. */
   async source({ source }: Recipe): Promise<DebianFile | undefined> {
-    return source && (await download(source, join(this.#toolchain, 'debian')));
+    return source && (await this.#download(source));
   }
 
   /** Puts the unchanged source of a port into a directory. */
@@ -95,6 +95,7 @@ export class PortCache {
     ];
     for (const each of [recipe, ...recipe.sources])
       parts.push((await this.source(each))?.sha256 ?? '');
+    for (const each of recipe.binaries) parts.push((await this.#download(each)).sha256);
     for (const each of recipe.depends) parts.push(this.#prebuilt(each) ?? (await this.key(each)));
     this.#keys.set(recipe, digest(...parts));
     return digest(...parts);
@@ -123,6 +124,10 @@ export class PortCache {
   }
 
   #isOurs = (recipe: Recipe): boolean => dirname(recipe.folder) === this.recipes.directory;
+
+  #download(request: DebianRequest): Promise<DebianFile> {
+    return download(request, join(this.#toolchain, 'debian'));
+  }
 
   #prebuilt(recipe: Recipe): string | undefined {
     return this.#isOurs(recipe) ? this.#options.prebuilt?.(recipe.name) : undefined;
@@ -187,6 +192,8 @@ export class PortCache {
       copyFiles(library, join(work, 'prefix'), [prefixPlaceholder, prefix]);
     await this.unpack(recipe, join(work, 'source'));
     for (const each of recipe.sources) await this.unpack(each, join(work, 'sources', each.name));
+    for (const each of recipe.binaries)
+      await unpack((await this.#download(each)).path, join(work, 'sources', each.name));
     if (recipe.functions.has('native')) await this.unpack(recipe, join(work, 'native'));
     await this.steps.run('native', recipe, work, flags);
     await this.steps.run('build', recipe, work, flags);

@@ -23,6 +23,8 @@ export interface Recipe {
   readonly depends: readonly Recipe[];
   /** The ports whose sources it compiles with its own. */
   readonly sources: readonly Recipe[];
+  /** The binary packages of Debian whose files it uses. */
+  readonly binaries: readonly DebianRequest[];
   /** The names of the ports whose programs go with its own. */
   readonly companions: readonly string[];
   /** Each as the program and its Debian package. */
@@ -135,6 +137,12 @@ export class Recipes {
       isBinary: text('form') === 'binary',
       pin: file === '' ? undefined : { file, sha256 },
     };
+    const binaries = words('binaries').map((word) => {
+      const [, name, file = '', sha256 = ''] = /^([^=]+)=(.+\.deb)=([\da-f]{64})$/.exec(word) ?? [];
+      if (name === undefined)
+        throw wrong(`write each of binaries as PACKAGE=ARCHIVE=SHA256, and not as "${word}"`);
+      return { name, release: source.release, isBinary: true, pin: { file, sha256 } };
+    });
     return {
       name,
       folder,
@@ -146,6 +154,7 @@ export class Recipes {
       code: text('code'),
       depends: words('depends').map((each) => this.get(each, folder)),
       sources: words('sources').map((each) => this.get(each, folder)),
+      binaries,
       companions: words('companions'),
       tools: words('tools').map((each) => each.split('=')),
       isPrebuilt: text('prebuilt') === 'yes',
