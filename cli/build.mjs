@@ -162,7 +162,18 @@ if (!upToDate()) {
       outdir: join(output, 'site'),
     }),
   ]);
-  results.push(...(await buildWorker(join(output, 'page'), { sourcemap: true, forNode: true })));
+  const editor = await build({
+    ...common,
+    target: ['chrome137', 'firefox153', 'safari26'],
+    entryPoints: ['cli/src/bundle/page/editor.ts'],
+    minify: true,
+    outdir: join(output, 'site'),
+  });
+  writeNotices([editor], join(output, 'site/LICENSES.txt'));
+  results.push(
+    editor,
+    ...(await buildWorker(join(output, 'page'), { sourcemap: true, forNode: true })),
+  );
   mkdirSync(join(output, 'page'), { recursive: true });
   copyFileSync(html, join(output, 'page/index.html'));
   // Chunks, which are named by their contents, and removed link steps would pile up.

@@ -1,7 +1,7 @@
 /** Runs cluster.json in each place. Only a long run has Firefox, and nginx, which no other short test builds. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join, resolve } from 'node:path';
 import { after, before, suite, test } from 'node:test';
@@ -16,6 +16,7 @@ import { Tool } from '../../tests/e2e/support/tool.ts';
 import { KillableBrowser } from '../../tests/support/killable-browser.ts';
 import { PageServer } from '../../tests/support/page-server.ts';
 import { isLong, longOnly } from '../../tests/support/settings.ts';
+import { Visitor } from '../../tests/support/visitor.ts';
 import { choosePort } from '../../cli/src/host/profile.ts';
 
 interface WrittenNode {
@@ -272,3 +273,77 @@ suite('in browsers', () => {
     );
   }
 });
+
+for (const name of browserNames) {
+  const options = name === 'firefox' ? longOnly : {};
+  test(
+    `a bundle has the data of its setup jobs, and keeps edits until a reset in ${name}`,
+    options,
+    async () => {
+      const built = (path: string) =>
+        resolve(import.meta.dirname, `../../build/wasm/examples/${path}.wasm`);
+      const client = (node: string, server: string, ...command: string[]) => ({
+        ...{ name: node, program: built('kv/kv-client'), waitFor: [server] },
+        args: [server, '6379', ...command],
+      });
+      const site = at(`edited-${name}`);
+      const bundle = async (version: string): Promise<void> => {
+        const nodes = [
+          { name: 'db', server: 'redis', disk: 'db' },
+          { name: 'cache', server: 'redis' },
+          { ...client('migrate', 'db', 'APPEND', 'log', version), setup: true },
+          { ...client('warm', 'cache', 'APPEND', 'log', 'warm'), setup: true },
+          // It waits for the server only through the job.
+          { ...client('read', 'db', 'GET', 'log'), waitFor: [], after: ['migrate'] },
+          { ...client('peek', 'cache', 'GET', 'log'), after: ['warm'] },
+          {
+            name: 'web',
+            program: built('http/file-server'),
+            args: ['80', '/www'],
+            dir: ['/www=www'],
+          },
+        ];
+        writeFileSync(
+          at('edited.json'),
+          JSON.stringify({ open: 'web:80', edit: ['www/a.txt'], nodes }),
+        );
+        const { status, stderr } = await tool.command(['bundle', at('edited.json'), site]).finished;
+        assert.equal(status, 0, stderr);
+      };
+      mkdirSync(at('www'), { recursive: true });
+      writeFileSync(at('www/index.html'), 'The first page');
+      for (const file of ['a.txt', 'twin.txt'])
+        writeFileSync(at(`www/${file}`), '\ufeffold\r\ntext\r\n');
+      await bundle('1');
+
+      await using visitor = await Visitor.start(name, site);
+      let tab = await visitor.visit(/The first page/);
+      await tab.printed('read', /^1\n/);
+      await tab.printed('peek', /^warm\n/);
+      assert.equal(await tab.page.$('[data-node="migrate"]'), null);
+      await tab.go('/a.txt');
+      await tab.shows(/old/);
+      await tab.edit('www/a.txt', (text) => text.replace('old', 'new\nline'));
+      await tab.shows(/new/);
+      const bytes = await tab.evaluate(async (page) => [
+        ...(await (await page.fetch('a.txt')).bytes()),
+      ]);
+      assert.equal(Buffer.from(bytes).toString(), '\ufeffnew\r\nline\r\ntext\r\n');
+      await tab.go('/twin.txt');
+      await tab.shows(/old/);
+
+      await visitor.killBrowser();
+      await bundle('2');
+      tab = await visitor.visit(/The first page/);
+      await tab.printed('read', /^12\n/);
+      await tab.go('/a.txt');
+      await tab.shows(/new/);
+      await tab.reset();
+      await tab.shows(/The first page/);
+      await tab.printed('read', /^2\n/);
+      await tab.go('/a.txt');
+      await tab.shows(/old/);
+      assert.equal(await tab.page.$('#problem:not([hidden])'), null);
+    },
+  );
+}

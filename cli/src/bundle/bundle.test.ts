@@ -6,6 +6,7 @@ import {
   globSync,
   mkdirSync,
   readFileSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -62,10 +63,45 @@ test('a site may be written around a directory that it copies, but not into it',
   assert.match((await bundle(cluster, copied)).err, /dir\[0\]: .* would contain itself; /);
 });
 
+test('exclude leaves out names and paths, and private files that remain get a warning', async () => {
+  const [copied, out] = [join(project, 'copied (1)'), join(scratch, 'excluding')];
+  const paths = ['.env', '.venv/a', 'a.pyc', 'drafts/a', 'sub/b.pyc', 'sub/drafts/a', 'subpyc'];
+  for (const path of paths) {
+    mkdirSync(join(copied, path, '..'), { recursive: true });
+    writeFileSync(join(copied, path), `<${path}>`);
+  }
+  symlinkSync('nowhere', join(copied, '.venv/python'));
+  const exclude = ['.venv/', '*.pyc', 'copied (1)/drafts'];
+  const { err } = await bundle({ exclude, nodes: [{ ...node, dir: ['/app=copied (1)'] }] }, out);
+  assert.match(
+    err,
+    /^backtab: every visitor can read .*\.env; .* add ".env" to the key "exclude"\n$/,
+  );
+  const downloads = globSync('files/*.bin', { cwd: out }).map((name) =>
+    gunzipSync(readFileSync(join(out, name))),
+  );
+  assert.deepEqual(
+    paths.filter((path) => downloads.some((bytes) => bytes.includes(`<${path}>`))),
+    ['.env', 'sub/drafts/a', 'subpyc'],
+  );
+});
+
 test('what a page cannot run, or must not have, is refused with its line', async () => {
   const out = join(scratch, 'refused');
+  writeFileSync(join(project, 'note'), '');
+  writeFileSync(join(project, 'latin'), 'café', 'latin1');
   for (const [cluster, message] of [
     [{ nodes: [{ ...node, bind: ['/a=.'] }] }, /json:6:4: nodes\[0\]\.bind: a page cannot mount /],
+    [{ edit: ['note'], nodes: [node] }, /json:3:3: edit\[0\]: .*note: no node gets this file; /],
+    [{ edit: ['none'], nodes: [node] }, /json:3:3: edit\[0\]: .*none: there is no such file/],
+    [
+      { edit: ['latin'], nodes: [{ ...node, file: ['/a=latin'] }] },
+      /json:3:3: edit\[0\]: .*latin: only text can be edited; save the file as UTF-8/,
+    ],
+    [
+      { nodes: [{ ...node, setup: true, args: ['exit', '3'] }] },
+      /^backtab: a: it exited with status 3\. Its last output was:\natexit/m,
+    ],
     [{ open: 'b:80', nodes: [node] }, /json:2:2: open: no node has the name /],
     [
       { nodes: [{ ...node, carrier: 'wss://me:hunter2@nats.example' }] },

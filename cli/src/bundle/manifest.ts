@@ -3,6 +3,9 @@
 /** The name under which the modules of server packages import the page's script. */
 export const SITE_MODULE = 'backtab/site';
 
+/** The disk on which the page keeps a visitor's edits, so that a reset deletes them with the others. */
+export const PAGE_DISK = 'backtab-page';
+
 /** A file that the page downloads before it starts. It is gzipped, and named by its digest. */
 export interface Download {
   readonly url: string;
@@ -29,4 +32,19 @@ export interface Contents {
   readonly pieces: readonly Piece[];
   /** The URL of each server package's module. */
   readonly packages: Readonly<Record<string, string>>;
+  readonly editable: readonly Editable[];
+  /** The named disks that the setup jobs have left, each with the number of its download, a frozen disk. */
+  readonly disks: Readonly<Record<string, number>>;
+  /** A digest of the setup jobs and their files. */
+  readonly setup: string;
+}
+
+/** A file that visitors can edit. */
+export interface Editable {
+  /** As the cluster file has it. */
+  readonly path: string;
+  /** The number of a piece that stands for no other file. */
+  readonly piece: number;
+  /** The nodes that get the file. */
+  readonly nodes: readonly string[];
 }

@@ -28,8 +28,8 @@ export function pageTemplate(): string {
   return read(page, 'index.html');
 }
 
-/** Adds the runtime and the page's script. Returns the imports of the page's import map. */
-export function addRuntime(site: SiteFiles): Record<string, string> {
+/** Adds the runtime and the page's scripts. Returns the imports of the page's import map. */
+export function addRuntime(site: SiteFiles, hasEditor: boolean): Record<string, string> {
   // Its place decides the URLs of the nodes, which stay the same from one version to the next.
   site.all.set('service-worker.js', read(library, 'service-worker.js'));
   site.all.set('licenses/backtab.txt', read(library, 'LICENSES.txt'));
@@ -38,6 +38,10 @@ export function addRuntime(site: SiteFiles): Record<string, string> {
     .sort()
     .map((name): [string, string] => [name, read(library, name)]);
   scripts.push(['site.js', read(page, 'site.js')]);
+  if (hasEditor) {
+    scripts.push(['editor.js', read(page, 'editor.js')]);
+    site.all.set('licenses/editor.txt', read(page, 'LICENSES.txt'));
+  }
   // They find each other by name, so their directory has the digest.
   const directory = `runtime/${digestOf(...scripts.flat()).slice(0, 20)}`;
   for (const [name, text] of scripts) site.all.set(`${directory}/${name}`, text);

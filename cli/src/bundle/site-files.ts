@@ -36,9 +36,13 @@ export class SiteFiles {
     return this.downloads.push({ url, size: compressed.length, sha256: digestOf(compressed) }) - 1;
   }
 
-  /** Adds bytes of the plan, and returns their number in the result of {@link packPieces}. */
-  addPiece(bytes: Uint8Array): number {
-    const digest = digestOf(bytes);
+  /**
+   * Adds bytes of the plan, and returns their number in the result of {@link packPieces}.
+   *
+   * @param name - Keeps them apart from equal bytes that have another name or none.
+   */
+  addPiece(bytes: Uint8Array, name = ''): number {
+    const digest = digestOf(bytes) + name;
     const number = this.#pieceNumbers.get(digest) ?? this.#pieces.push(bytes) - 1;
     this.#pieceNumbers.set(digest, number);
     return number;

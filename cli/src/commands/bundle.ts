@@ -11,29 +11,61 @@ import {
   type JsonFile,
   type Loaded,
   type NodePlan,
+  type Source,
 } from '../../../shim/src/stack/index.ts';
-import { SITE_MODULE, type Contents, type Manifest } from '../bundle/manifest.ts';
+import { runtimeProblem } from '../../../shim/src/nodejs/index.ts';
+import { SITE_MODULE, type Contents, type Editable, type Manifest } from '../bundle/manifest.ts';
 import { writeSite } from '../bundle/output.ts';
 import { addPackage, addRuntime, pageTemplate } from '../bundle/packages.ts';
-import { SiteFiles } from '../bundle/site-files.ts';
+import { runSetup } from '../bundle/setup.ts';
+import { digestOf, SiteFiles } from '../bundle/site-files.ts';
 import { loadCluster } from '../cluster.ts';
 import { asToolError, messageOf } from '../errors.ts';
 import { checkMounts } from '../guest-files.ts';
+import { shareRuntime } from '../server-packages.ts';
 import { printLines } from './print.ts';
+import { report } from './report.ts';
+
+/** What projects have that is rarely meant to be published. */
+const PRIVATE = /(^|\/)(\.env|(\.git|\.venv|node_modules)\/)$/;
+
+/** Several nodes may get the same directory. */
+const warned = new Set<string>();
 
 /** Runs the command. Resolves to the tool's exit status. */
 export async function bundle(file: string, directory: string): Promise<number> {
-  const list = (from: string) => listWithout(directory, from);
-  const loaded = await loadCluster(file, { source: { ...machineSource, list }, check });
-  const { title = basename(dirname(resolve(file))), about = '', nodes } = loaded.plan;
+  const list: Source['list'] = (from, isExcluded) => listWithout(directory, from, isExcluded);
+  const loaded = await loadCluster(file, {
+    source: { ...machineSource, list },
+    check(cluster, document) {
+      check(cluster, document);
+      // The packages have to run the setup jobs in the tool's network.
+      if (cluster.nodes.some(({ setup }) => setup) && runtimeProblem() === undefined)
+        shareRuntime();
+    },
+  });
+  const { title = basename(dirname(resolve(file))), about = '' } = loaded.plan;
 
   const site = new SiteFiles();
-  const imports = addRuntime(site);
+  const imports = addRuntime(site, loaded.editable.size > 0);
   const packages = addPackages(site, loaded);
-  const plan = pack({ ...loaded.plan, nodes: nodes.map((node) => forPage(site, node)) }, (bytes) =>
-    site.addPiece(bytes),
+  const prepared = await runSetup(loaded);
+  const nodes = prepared.nodes.map((node) => forPage(site, node));
+  const paths = new Map<Uint8Array, string>(
+    Array.from(loaded.editable, ([path, bytes]) => [bytes, path]),
   );
-  const contents: Contents = { plan, pieces: site.packPieces(), packages };
+  const disks = Array.from(
+    prepared.disks,
+    ([name, disk]) => [name, site.addDownload(disk)] as const,
+  );
+  const contents: Contents = {
+    plan: pack({ ...loaded.plan, nodes }, (bytes) => site.addPiece(bytes, paths.get(bytes))),
+    editable: Array.from(paths, ([bytes, path]) => editableOf(site, nodes, path, bytes)),
+    pieces: site.packPieces(),
+    packages,
+    disks: Object.fromEntries(disks),
+    setup: digestOfSetup(nodes),
+  };
   const manifest: Manifest = {
     contents: site.addDownload(JSON.stringify(contents)),
     downloads: site.downloads,
@@ -59,13 +91,54 @@ export async function bundle(file: string, directory: string): Promise<number> {
 }
 
 /** Lists a directory that the cluster file copies. If the site is inside it, its last version is left out. */
-async function listWithout(site: string, from: string): Promise<Map<string, string>> {
+async function listWithout(
+  site: string,
+  from: string,
+  isExcluded: (path: string) => boolean,
+): Promise<Map<string, string>> {
   const [inside, copied] = [join(resolve(site), sep), join(resolve(from), sep)];
   if (inside === copied)
     throw new Error('the site would contain itself; write it to another directory');
-  const listing = await machineSource.list(from);
-  if (!inside.startsWith(copied)) return listing;
-  return new Map([...listing].filter(([, path]) => !(path + sep).startsWith(inside)));
+  const listing = await machineSource.list(
+    from,
+    (path) => path + sep === inside || isExcluded(path),
+  );
+  for (const [name, path] of listing) {
+    if (!PRIVATE.test(name) || warned.has(path) || name.slice(0, -1).includes('node_modules/'))
+      continue;
+    warned.add(path);
+    report(
+      `every visitor can read ${path}; to leave it out, add "${basename(path)}" to the key "exclude"`,
+    );
+  }
+  return listing;
+}
+
+function editableOf(
+  site: SiteFiles,
+  nodes: readonly NodePlan[],
+  path: string,
+  bytes: Uint8Array,
+): Editable {
+  const getsIt = (node: NodePlan): boolean => {
+    const found: Uint8Array[] = [];
+    pack(node, (each) => found.push(each));
+    return found.includes(bytes);
+  };
+  return {
+    path,
+    piece: site.addPiece(bytes, path),
+    nodes: nodes.filter(getsIt).map(({ name }) => name),
+  };
+}
+
+function digestOfSetup(nodes: readonly NodePlan[]): string {
+  const files: Uint8Array[] = [];
+  const jobs = pack(
+    nodes.filter(({ setup }) => setup),
+    (bytes) => (files.push(bytes), bytes.length),
+  );
+  return files.reduce((digest, bytes) => digestOf(digest, bytes), digestOf(jobs));
 }
 
 /** Refuses what works only on this machine, and what must not be public. */

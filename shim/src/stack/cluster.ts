@@ -50,6 +50,8 @@ export interface NodeSettings extends Ordered {
   readonly tab: boolean;
   /** Whether its exit ends a simulation. */
   readonly workload: boolean;
+  /** Whether it is a job that `backtab bundle` runs ahead of time. */
+  readonly setup: boolean;
   readonly publish: readonly Publication[];
 }
 
@@ -78,9 +80,13 @@ export interface Cluster<Node = ClusterNode> {
   readonly title?: string;
   readonly about?: string;
   /** The web site that a page shows. */
-  readonly open?: Endpoint;
+  readonly open?: Endpoint | undefined;
   /** The faults that apply from the start. */
   readonly faults: FaultList | undefined;
+  /** The files that the visitors of a bundle can edit, by their paths from the cluster file. */
+  readonly edit: readonly string[];
+  /** Patterns of what `dir` and `$dir` leave out. */
+  readonly exclude: readonly string[];
   readonly nodes: readonly Node[];
 }
 
@@ -153,6 +159,7 @@ const writtenNode = object({
   cache: optional(mebibytes),
   tab: optional(boolean, true),
   workload: optional(boolean, false),
+  setup: optional(boolean, false),
   waitFor: optional(list(later), []),
   after: optional(list(later), []),
   restart: optional(oneOf('no', 'on-failure', 'always')),
@@ -169,6 +176,8 @@ const writtenCluster = object({
   open: optional(endpoint),
   network: optional(name, DEFAULT_NETWORK),
   faults: optional(object(faultFields)),
+  edit: optional(list(string), []),
+  exclude: optional(list(string), []),
   nodes: (value) => {
     const nodes = list(writtenNode)(value);
     if (nodes.length === 0) throw value.wrong('at least one node');
@@ -246,7 +255,7 @@ class NodeReader {
 
   read(node: WrittenNode, place: JsonValue): ClusterNode {
     checkKind(node, place);
-    const { name, server, tab, workload, publish } = node;
+    const { name, server, tab, workload, setup, publish } = node;
     const start =
       node.start === undefined ? undefined : this.#surroundings.readStart(this.#beside(node.start));
     const needs = new Set<string>();
@@ -267,7 +276,7 @@ class NodeReader {
     const program = node.program === undefined ? start?.program : this.#beside(node.program);
     const below = ({ guest, host }: PathPair): PathPair => ({ guest, host: this.#beside(host) });
     return {
-      ...{ name, tab, workload, publish, waitFor },
+      ...{ name, tab, workload, setup, publish, waitFor },
       ...(server === undefined
         ? { path: program ?? string(place.below('program', undefined)) }
         : { server: { package: server, options } }),
@@ -350,9 +359,11 @@ class NodeReader {
   }
 
   /** Whether the file says that a node is meant to exit. */
-  #isJob({ name, workload }: WrittenNode): boolean {
+  #isJob({ name, workload, setup }: WrittenNode): boolean {
     return (
-      workload || this.#cluster.nodes.some(({ after }) => after.some(({ raw }) => raw === name))
+      workload ||
+      setup ||
+      this.#cluster.nodes.some(({ after }) => after.some(({ raw }) => raw === name))
     );
   }
 
@@ -375,6 +386,8 @@ class NodeReader {
 /** Refuses the keys of a server on a program, and those of a program on a server. */
 function checkKind(node: WrittenNode, place: JsonValue): void {
   const at = (key: string): JsonValue => place.below(key, undefined);
+  if (node.setup && node.restart === 'always')
+    throw at('restart').error('a "setup" job has to finish, so it cannot always restart');
   if (node.server === undefined) {
     if ((node.program ?? node.start) === undefined)
       throw place.error('expected one of the keys "program", "server" and "start"');

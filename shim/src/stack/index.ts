@@ -39,7 +39,7 @@ export {
   type Publication,
 } from './forms.ts';
 /** @internal */
-export { nodeAt, startOrder, type Ordered } from './order.ts';
+export { dependenciesOf, nodeAt, startOrder, type Ordered } from './order.ts';
 /** @internal */
 export { asPackage, importServer, load, specifierOf, type FoundPackage } from './packages.ts';
 /** @internal */
@@ -59,7 +59,7 @@ export { spawnSeeded } from './seed.ts';
 /** @internal */
 export { serverStartOf, spawnServer, type ServerNode, type ServerStart } from './server-node.ts';
 /** @internal */
-export { machineSource } from './sources.ts';
+export { machineSource, type Source } from './sources.ts';
 /** @internal */
 export { RunningStack } from './stack.ts';
 /** @internal */

@@ -33,6 +33,8 @@ const KEPT = 65_536;
 export class LocalDriver implements Driver<NodePlan> {
   /** The latest server of each node that has one. */
   readonly servers = new Map<string, RunningServer>();
+  /** The nodes whose files have changed since the stack started, by name. */
+  readonly replaced = new Map<string, NodePlan>();
   readonly #logs = new Map<string, string>();
   readonly #network: Network;
   readonly #packages: ReadonlyMap<string, FoundPackage>;
@@ -49,7 +51,8 @@ export class LocalDriver implements Driver<NodePlan> {
     return (this.#logs.get(name) ?? '').slice(-KEPT);
   }
 
-  async launch(node: NodePlan, launch: Launch): Promise<Run> {
+  async launch(original: NodePlan, launch: Launch): Promise<Run> {
+    const node = this.replaced.get(original.name) ?? original;
     const { ip, expand } = launch;
     const description = { ...expandDescription(node, expand), ...(ip && { ip }) };
     if (node.server === undefined) return await this.#program(node, node.program, description);

@@ -23,7 +23,7 @@ export function nodeAt<Node extends Ordered>(
   return nodes.find(({ name, description }) => name === host || description.ip === host);
 }
 
-/** The nodes that one waits for. */
+/** The nodes that one waits for. @internal */
 export function dependenciesOf<Node extends Ordered>(node: Node, nodes: readonly Node[]): Node[] {
   const hosts = [...node.waitFor.map(({ host }) => host), ...node.needs, ...node.after];
   return hosts.flatMap((host) => nodeAt(nodes, host) ?? []);

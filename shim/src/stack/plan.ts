@@ -14,10 +14,11 @@ import {
 } from './cluster.ts';
 import { JsonFile } from './document.ts';
 import { ClusterError, messageOf } from './error.ts';
+import { exclusionsOf } from './exclusions.ts';
 import type { FoundPackage } from './packages.ts';
 import { finishOptions, mapOptions, type ServerOptions } from './server-options.ts';
 import type { Source } from './sources.ts';
-import { decodeText } from './text.ts';
+import { decodeText, isUtf8Text } from './text.ts';
 import { expander, type Expand } from './variables.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
@@ -41,6 +42,8 @@ export interface Loaded {
   readonly plan: Plan;
   /** By the name that the file has for each. */
   readonly packages: ReadonlyMap<string, FoundPackage>;
+  /** The files of the key `edit`. Each is the very array that the plan has for that file, and for no other. */
+  readonly editable: ReadonlyMap<string, Bytes>;
 }
 
 /** Where the parts of a cluster come from. @internal */
@@ -80,8 +83,13 @@ export async function loadPlan(location: string, options: LoadOptions): Promise<
   const readStart = (at: string): Start => starts.get(at) as Start;
   const cluster = parseCluster(file, { source, authenticate, readStart });
   options.check?.(cluster, file);
+  loader.isExcluded = exclusionsOf(cluster.exclude, (path) => source.beside(location, path));
   const nodes = await inOrder(cluster.nodes.map((node, index) => loader.node(node, index)));
-  return { file, plan: { ...cluster, nodes }, packages: loader.packages };
+  const editable = await inOrder(
+    cluster.edit.map(async (path, index) => [path, await loader.editable(path, index)] as const),
+  );
+  const { packages } = loader;
+  return { file, plan: { ...cluster, nodes }, packages, editable: new Map(editable) };
 }
 
 /** Like `Promise.all`, but the error is that of the first promise in the list, however long each takes. */
@@ -116,6 +124,7 @@ export function serverError(file: JsonFile, index: number, error: unknown): Clus
 
 class Loader {
   readonly packages = new Map<string, FoundPackage>();
+  isExcluded: (location: string) => boolean = () => false;
   readonly #file: JsonFile;
   readonly #options: LoadOptions;
   /** Nodes often share a program. */
@@ -159,9 +168,28 @@ class Loader {
     return reading.catch((error: unknown) => this.#fail(location, place, error));
   }
 
+  /** Resolves to a file of the key `edit`, after the nodes have been read. */
+  async editable(path: string, index: number): Promise<Bytes> {
+    const [location, place] = [
+      this.#options.source.beside(this.#file.location, path),
+      ['edit', index],
+    ];
+    const isUsed = this.#contents.has(location);
+    const bytes = await this.read(location, place);
+    if (!isUsed)
+      this.#fail(
+        location,
+        place,
+        'no node gets this file; give it to one with "file", "dir", "$file" or "$dir"',
+      );
+    if (!isUtf8Text(bytes))
+      this.#fail(location, place, 'only text can be edited; save the file as UTF-8');
+    return bytes;
+  }
+
   async #tree(directory: string, place: JsonPath): Promise<(readonly [string, Bytes])[]> {
     const listing = await this.#options.source
-      .list(directory)
+      .list(directory, this.isExcluded)
       .catch((error: unknown) => this.#fail(directory, place, error));
     return await inOrder(
       Array.from(listing, async ([name, location]) => {

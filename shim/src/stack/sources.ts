@@ -16,8 +16,10 @@ export interface Source {
   /**
    * Lists all below a directory: the location of each relative path, in a fixed order. The paths of
    * directories end in a slash.
+   *
+   * @param isExcluded - Gets the location of each file and directory before that is looked at.
    */
-  list(directory: string): Promise<Map<string, string>>;
+  list(directory: string, isExcluded: (location: string) => boolean): Promise<Map<string, string>>;
 }
 
 /** Not an import, which bundlers for pages would try to resolve. */
@@ -66,20 +68,25 @@ export const machineSource: Source = {
       const isWhole = bytes.length === bytes.buffer.byteLength;
       return isWhole ? new Uint8Array(bytes.buffer) : new Uint8Array(bytes);
     }),
-  list: (directory) => onMachine(() => new Map(treeOf(directory, ''))),
+  list: (directory, isExcluded) => onMachine(() => new Map(treeOf(directory, '', isExcluded))),
 };
 
-function* treeOf(directory: string, prefix: string): Generator<[string, string]> {
+function* treeOf(
+  directory: string,
+  prefix: string,
+  isExcluded: (path: string) => boolean,
+): Generator<[string, string]> {
   const fs = builtin('node:fs');
   for (const name of fs.readdirSync(directory).sort()) {
     const path = builtin('node:path').join(directory, name);
+    if (isExcluded(path)) continue;
     const status = fs.statSync(path, { throwIfNoEntry: false });
     if (status === undefined) {
       const why = name.includes('\ufffd') ? 'has a name that is not UTF-8' : 'is a broken link';
       throw new Error(`${prefix}${name} ${why}`);
     }
     yield [prefix + name + (status.isDirectory() ? '/' : ''), path];
-    if (status.isDirectory()) yield* treeOf(path, `${prefix}${name}/`);
+    if (status.isDirectory()) yield* treeOf(path, `${prefix}${name}/`, isExcluded);
   }
 }
 
@@ -147,14 +154,15 @@ export function withFiles(
       const other = locate(replacement);
       return await other.source.read(other.location);
     },
-    async list(directory) {
+    async list(directory, isExcluded) {
       const prefix = source.urlOf(directory).replace(/\/?$/, '/');
       const added = [...given.keys()].sort().flatMap((location) => {
         const url = source.urlOf(location);
         if (!url.startsWith(prefix)) return [];
         return [[decodeURIComponent(url.slice(prefix.length)), location] as const];
       });
-      const listed = source === webSource && added.length > 0 ? [] : await source.list(directory);
+      const listed =
+        source === webSource && added.length > 0 ? [] : await source.list(directory, isExcluded);
       return new Map([...listed, ...added]);
     },
   };

@@ -147,6 +147,12 @@ export class RunningStack implements Stack {
     this.#supervisor.start(node);
   }
 
+  /** Restarts a node with other files, as {@link Supervisor.restart} does. */
+  replace(node: NodePlan): void {
+    this.#driver.replaced.set(node.name, node);
+    this.#supervisor.restart(node.name);
+  }
+
   stop(): Promise<void> {
     return (this.#stopped ??= this.#stop());
   }

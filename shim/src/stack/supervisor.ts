@@ -54,6 +54,9 @@ const restartDelaysMs = [500, 1000, 2000, 4000, 8000];
 /** A run of this length makes the next failure a first one, in milliseconds. */
 const HEALTHY_MS = 10_000;
 
+/** How long a node may take to shut down for a restart, in milliseconds. */
+const RESTART_GRACE_MS = 3000;
+
 /** Node.js 20, which runs the tool, has no `Promise.withResolvers`. */
 class Deferred<T> {
   resolve: (value: T) => void = () => undefined;
@@ -70,8 +73,12 @@ class Member<Node> {
   run: Run | undefined;
   ip: string | undefined;
   hasStarted = false;
+  hasFailed = false;
   /** The restarts since its last healthy run. */
   restarts = 0;
+  /** Whether the current run or pause is followed by a start, whatever the key `restart` says. */
+  isRestarting = false;
+  pauseEnd = new Deferred<undefined>();
 
   constructor(node: Node) {
     this.node = node;
@@ -157,6 +164,17 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
     void this.#supervise(member, () => Promise.resolve());
   }
 
+  /** Shuts a node down and starts it again. A node that is waiting, or has finished its work, is left alone. */
+  restart(name: string): void {
+    const member = this.#member(name);
+    if (member.state === 'exited' && member.hasFailed) this.start(name);
+    else if (member.state !== 'exited' && member.state !== 'waiting') {
+      Object.assign(member, { isRestarting: true, restarts: 0 });
+      member.pauseEnd.resolve(undefined);
+      if (member.run) endForRestart(member.run);
+    }
+  }
+
   /**
    * Starts no more nodes, and sends a signal to all that run. A server gets it when the nodes that wait for it
    * have ended, so that they can finish their work. Without a signal, all are killed immediately.
@@ -220,6 +238,10 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
       while (!signal.aborted) {
         const began = performance.now();
         exit = await this.#run(member);
+        if (member.isRestarting) {
+          exit = undefined;
+          continue;
+        }
         if (performance.now() - began > HEALTHY_MS) member.restarts = 0;
         const delayMs = this.#restarts(member, exit)
           ? restartDelaysMs[member.restarts++]
@@ -227,7 +249,7 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
         if (delayMs === undefined) break;
         this.#change(member, 'restarting', exit);
         exit = undefined;
-        await this.#pause(delayMs);
+        await this.#pause(member, delayMs);
       }
     } catch (error) {
       exit = signal.aborted ? undefined : failureOf(error);
@@ -236,6 +258,7 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
       this.#status ||= exit.status;
       this.#firstFailure.resolve({ node: member.node, exit });
     }
+    member.hasFailed = exit?.status !== 0;
     member.ended.resolve(exit);
     this.#change(member, 'exited', exit);
   }
@@ -243,11 +266,13 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
   async #run(member: Member<Node>): Promise<NodeExit> {
     const { node, ip } = member;
     const { signal } = this.#shutdown;
+    Object.assign(member, { isRestarting: false });
     this.#change(member, 'starting');
     const run = await this.#driver.launch(node, { ip, signal, expand: expander(this.#addresses) });
     member.run = run;
     // cast: the reason that `shutDown` gives.
     if (signal.aborted) run.kill(signal.reason as SignalName);
+    else if (member.isRestarting) endForRestart(run);
     // If this run does not start, another node may have taken the address, and the next run takes any.
     member.ip = undefined;
     run.started.then(
@@ -255,7 +280,7 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
         Object.assign(member, { ip: started.ip, hasStarted: true });
         if (started.address) this.#addresses.set(node.name, started.address);
         member.started.resolve(undefined);
-        if (member.run === run) this.#change(member, 'running');
+        if (member.run === run && !member.isRestarting) this.#change(member, 'running');
       },
       () => undefined,
     );
@@ -270,8 +295,8 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
     return restart === 'always' || (restart === 'on-failure' && status !== 0);
   }
 
-  async #pause(ms: number): Promise<void> {
-    const over = new Deferred<undefined>();
+  async #pause(member: Member<Node>, ms: number): Promise<void> {
+    const over = (member.pauseEnd = new Deferred<undefined>());
     const timer = setTimeout(() => over.resolve(undefined), ms);
     await Promise.race([over.promise, this.#cancelled.promise]);
     clearTimeout(timer);
@@ -281,6 +306,12 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
     member.state = state;
     this.#driver.onchange(member.node, state, exit);
   }
+}
+
+function endForRestart(run: Run): void {
+  run.kill('SIGTERM');
+  const timer = setTimeout(() => run.kill(), RESTART_GRACE_MS);
+  void run.exited.then(() => clearTimeout(timer));
 }
 
 /** What to tell the user about a node's change, if anything. @internal */

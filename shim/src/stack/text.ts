@@ -33,6 +33,11 @@ export function textOrBytes(bytes: Uint8Array): string | Uint8Array {
   }
 }
 
+/** Whether a file is text in UTF-8. */
+export function isUtf8Text(bytes: Uint8Array): boolean {
+  return encodingOf(bytes) === 'utf-8' && typeof textOrBytes(bytes) === 'string';
+}
+
 /** By the byte order mark. Without one, only UTF-16 has a zero beside the first, plain character. */
 function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';

@@ -27,34 +27,6 @@ export function say(id: 'problem' | 'notice', text?: string): void {
   Object.assign(find(`#${id}`, HTMLElement), { hidden: text === undefined, textContent: text });
 }
 
-/** Shows the progress bar in place of the site. @param fraction - From 0 to 1, if it is known. */
-export function showProgress(text: string, fraction?: number): void {
-  showStage('#loading');
-  find('#loading span', HTMLElement).textContent = text;
-  const bar = find('progress', HTMLProgressElement);
-  if (fraction === undefined) bar.removeAttribute('value');
-  else bar.value = fraction;
-}
-
-/** Shows the site at a URL, or without one only the logs. */
-export function showSite(url: string | undefined): void {
-  showStage(url === undefined ? undefined : 'iframe');
-  if (url === undefined) return;
-  const frame = find('iframe', HTMLIFrameElement);
-  frame.src = url;
-  find('#home', HTMLElement).onclick = () => (frame.src = url);
-}
-
-function showStage(shown: '#loading' | 'iframe' | undefined): void {
-  const frame = find('iframe', HTMLIFrameElement);
-  if (!frame.hidden && shown !== 'iframe') frame.src = 'about:blank';
-  for (const each of ['#loading', 'iframe']) find(each, HTMLElement).hidden = each !== shown;
-  find('#stage', HTMLElement).hidden = shown === undefined;
-  find('#home', HTMLElement).hidden = shown !== 'iframe';
-  find('#toggle', HTMLElement).hidden =
-    shown !== 'iframe' || find('#nodes', HTMLElement).childElementCount === 0;
-}
-
 /** Shows or hides the logs of all nodes. */
 export function showLogs(isShown: boolean): void {
   find('#nodes', HTMLElement).hidden = !isShown;

@@ -1,0 +1,124 @@
+/** Downloads the stack that `backtab bundle` has written beside the page. */
+import {
+  asPackage,
+  inNetwork,
+  load,
+  startOrder,
+  unpack,
+  type FoundPackage,
+  type NodePlan,
+  type Plan,
+} from '../../../../shim/src/stack/index.ts';
+import type { Contents, Editable, Manifest } from '../manifest.ts';
+import { downloadAll } from './downloads.ts';
+import { find } from './view.ts';
+
+/** The URL of the site's directory. */
+export const home = new URL('.', document.baseURI);
+
+let downloaded: readonly Blob[] = [];
+
+/** Returns the URL of a download in memory. `backtab bundle` makes the packages call this for their files. */
+export function downloadedUrl(number: number): URL {
+  return new URL(URL.createObjectURL(downloaded[number] ?? new Blob()));
+}
+
+/** A file that visitors can edit. */
+export interface EditableFile extends Editable {
+  /** Its text in the bundle, with the byte order mark if it has one. */
+  readonly original: string;
+}
+
+/** A stack that is ready to start. */
+export interface Bundle {
+  /** Returns the plan with other texts for some of the editable files, by path. */
+  readonly planWith: (edits: Readonly<Record<string, string>>) => Plan;
+  readonly packages: ReadonlyMap<string, FoundPackage>;
+  readonly editable: readonly EditableFile[];
+  /** The frozen disks that the setup jobs have left, by name. */
+  readonly disks: ReadonlyMap<string, Blob>;
+  /** A digest of those jobs. */
+  readonly setup: string;
+}
+
+/** @param onprogress - As for {@link downloadAll}. */
+export async function loadBundle(
+  onprogress: (done: number, total: number) => void,
+): Promise<Bundle> {
+  // cast: `backtab bundle` has written these types.
+  const manifest = JSON.parse(find('#manifest', HTMLScriptElement).text) as Manifest;
+  downloaded = await downloadAll(manifest.downloads, `backtab/bundle${home.pathname}`, onprogress);
+  // cast: as above.
+  const contents = JSON.parse((await downloaded[manifest.contents]?.text()) ?? '') as Contents;
+  const importing = Object.entries(contents.packages).map(
+    async ([name, url]) =>
+      [name, { module: asPackage(await load(new URL(url, home).href), name) }] as const,
+  );
+  const [pieces, packages, suffix] = await Promise.all([
+    piecesOf(contents),
+    Promise.all(importing),
+    networkSuffix(),
+  ]);
+  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+  return {
+    planWith(edits) {
+      const edited = [...pieces];
+      for (const { path, piece } of contents.editable)
+        if (Object.hasOwn(edits, path)) edited[piece] = new TextEncoder().encode(edits[path]);
+      // cast: as above.
+      const plan = unpack(contents.plan, (number) => edited[number]) as Plan;
+      // A network across machines keeps its name.
+      if (plan.nodes.some(({ description }) => typeof description.carrier === 'object'))
+        return plan;
+      return inNetwork(plan, `${plan.network.slice(0, 54)}-${suffix}`);
+    },
+    packages: new Map(packages),
+    editable: contents.editable.map((file) => ({
+      ...file,
+      original: decoder.decode(pieces[file.piece]),
+    })),
+    disks: new Map(
+      Object.entries(contents.disks).map(([name, number]) => [
+        name,
+        downloaded[number] ?? new Blob(),
+      ]),
+    ),
+    setup: contents.setup,
+  };
+}
+
+async function piecesOf({ pieces }: Contents): Promise<Uint8Array[]> {
+  const buffers = new Map<number, ArrayBuffer | undefined>();
+  for (const [number] of pieces)
+    if (!buffers.has(number)) buffers.set(number, await downloaded[number]?.arrayBuffer());
+  return pieces.map(
+    ([number, start, end]) =>
+      new Uint8Array(buffers.get(number)?.slice(start, end) ?? new ArrayBuffer(0)),
+  );
+}
+
+/** Disks belong to an origin, and one origin can have many bundles. */
+async function networkSuffix(): Promise<string> {
+  const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(home.pathname));
+  return new DataView(digest).getUint32(0).toString(16).padStart(8, '0');
+}
+
+/** Removes the setup jobs. A node that waited for one then waits for what the job waited for. */
+export function withoutSetup(plan: Plan): Plan {
+  const changed = new Map<string, NodePlan>();
+  for (const node of startOrder(plan.nodes)) {
+    const jobsOf = (names: readonly string[]): NodePlan[] =>
+      names.flatMap((name) => changed.get(name) ?? []).filter(({ setup }) => setup);
+    const all = [node, ...jobsOf([...node.after, ...node.needs])];
+    const others = (names: readonly string[]): string[] =>
+      [...new Set(names)].filter((name) => changed.get(name)?.setup !== true);
+    changed.set(node.name, {
+      ...node,
+      needs: others(all.flatMap(({ needs }) => needs)),
+      after: others(all.flatMap(({ after }) => after)),
+      waitFor: all.flatMap(({ waitFor }) => waitFor),
+    });
+  }
+  const nodes = plan.nodes.flatMap(({ name, setup }) => (setup ? [] : (changed.get(name) ?? [])));
+  return { ...plan, nodes };
+}

@@ -1,0 +1,97 @@
+/** What a bundle keeps in the visitor's browser: the disks of its nodes, and the edited files. */
+import {
+  frozenDisks,
+  listDisks,
+  openDisk,
+  type DiskSummary,
+  type NamedDisk,
+} from '../../../../shim/src/index.ts';
+import { PAGE_DISK } from '../manifest.ts';
+
+/** How often and how long the page checks whether its disks are free. Then it lets the nodes report it. */
+const [DISK_CHECKS, DISK_CHECK_MS] = [600, 50];
+
+/** The file with the {@link Notes}. */
+const NOTES = '/notes.json';
+
+/** What the page remembers from one visit to the next. */
+export interface Notes {
+  /** The text of each edited file, by its path. */
+  readonly edits: Readonly<Record<string, string>>;
+  /** The digest of the setup jobs that have run on the disks. */
+  readonly setup?: string;
+}
+
+/** The disks of one network. */
+export class Stored {
+  readonly #network: string;
+  #notes: Notes = { edits: {} };
+
+  constructor(network: string) {
+    this.#network = network;
+  }
+
+  get notes(): Notes {
+    return this.#notes;
+  }
+
+  /**
+   * Reads the notes, and creates the disks that are missing.
+   *
+   * @param disks - Frozen disks by name, which the setup jobs of the digest `setup` have left.
+   */
+  async open(disks: ReadonlyMap<string, Blob>, setup: string): Promise<void> {
+    const existing = (await this.#freeDisks()).map(({ name }) => name);
+    this.#notes = existing.includes(PAGE_DISK) ? await this.#read() : { edits: {} };
+    const missing = [...disks].filter(([name]) => !existing.includes(name));
+    // The note comes first, so the next visit completes an interrupted one without running the jobs.
+    if (missing.length > 0 && missing.length === disks.size) await this.note({ setup });
+    const network = this.#network;
+    await Promise.all(
+      missing.map(([disk, frozen]) => frozenDisks.toNamed(frozen, { disk, network }, 'keep')),
+    );
+  }
+
+  /** Changes the notes, and resolves when that is durable. */
+  async note(change: Partial<Notes>): Promise<void> {
+    this.#notes = { ...this.#notes, ...change };
+    await this.#onDisk((disk) => disk.write(NOTES, JSON.stringify(this.#notes)));
+  }
+
+  /** Deletes all disks, after their nodes have been killed. */
+  async delete(): Promise<void> {
+    for (const disk of await this.#freeDisks()) await openDisk(disk.name, disk).delete();
+  }
+
+  async #read(): Promise<Notes> {
+    try {
+      const bytes = await this.#onDisk((disk) => disk.read(NOTES));
+      // cast: only `note` writes the file.
+      return JSON.parse(new TextDecoder().decode(bytes)) as Notes;
+    } catch (error) {
+      if (error instanceof Error && 'code' in error && error.code === 'ENOENT')
+        return { edits: {} };
+      throw error;
+    }
+  }
+
+  /** Calls take turns, because each one opens the disk. */
+  #onDisk<T>(use: (disk: NamedDisk) => Promise<T>): Promise<T> {
+    return navigator.locks.request(`backtab/bundle/${this.#network}/notes`, () => {
+      const disk = openDisk(PAGE_DISK, { network: this.#network });
+      return use(disk).finally(() => disk.close());
+    });
+  }
+
+  /**
+   * Resolves to the disks when no node uses them. After a kill or a reload, a slow machine can take longer to
+   * end a worker than a node waits for its disk.
+   */
+  async #freeDisks(): Promise<DiskSummary[]> {
+    for (let checks = 0; ; checks++) {
+      const disks = (await listDisks()).filter((disk) => disk.network === this.#network);
+      if (checks === DISK_CHECKS || disks.every(({ owner }) => owner === undefined)) return disks;
+      await new Promise((resolve) => setTimeout(resolve, DISK_CHECK_MS));
+    }
+  }
+}

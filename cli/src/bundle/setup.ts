@@ -1,0 +1,106 @@
+/** Runs the setup jobs of a cluster file, so that the visitors of its bundle need not. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { frozenDisks, listDisks, setDiskDirectory } from '../../../shim/src/nodejs/index.ts';
+import {
+  dependenciesOf,
+  RunningStack,
+  type Loaded,
+  type NodePlan,
+} from '../../../shim/src/stack/index.ts';
+import { report } from '../commands/report.ts';
+import { messageOf, ToolError } from '../errors.ts';
+import { settleRuntime } from '../runtime.ts';
+import { workerDirectory } from '../worker-files.ts';
+
+/** What the setup jobs have left. */
+export interface Prepared {
+  /** All nodes. A server without a disk has its data as its seed. */
+  readonly nodes: readonly NodePlan[];
+  /** Frozen disks, by name. */
+  readonly disks: ReadonlyMap<string, Uint8Array>;
+}
+
+/** How many lines of a node's output an error quotes. */
+const QUOTED_LINES = 30;
+
+/**
+ * Runs the jobs on new disks, together with the nodes that they wait for.
+ *
+ * @throws ToolError with the last output of a node that fails
+ */
+export async function runSetup(loaded: Loaded): Promise<Prepared> {
+  const { nodes } = loaded.plan;
+  const jobs = nodes.filter(({ setup }) => setup);
+  if (jobs.length === 0) return { nodes, disks: new Map() };
+  await settleRuntime({ runtime: 'node' });
+  report(`running ${jobs.map(({ name }) => name).join(', ')}`);
+  const needed = new Set(jobs);
+  for (const node of needed) for (const each of dependenciesOf(node, nodes)) needed.add(each);
+  const directory = mkdtempSync(join(tmpdir(), 'backtab-setup-'));
+  const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+  process.once('exit', remove);
+  setDiskDirectory(directory);
+  try {
+    const seeds = await run(
+      loaded,
+      nodes.filter((node) => needed.has(node)),
+    );
+    const disks = new Map<string, Uint8Array>();
+    for (const { name: disk, network } of await listDisks()) {
+      const frozen = await frozenDisks.ofNamed({ disk, network });
+      disks.set(disk, ArrayBuffer.isView(frozen) ? frozen : await frozen.bytes());
+    }
+    return { nodes: nodes.map((node) => ({ ...node, ...seeds.get(node.name) })), disks };
+  } catch (error) {
+    throw new ToolError(messageOf(error));
+  }
+}
+
+/** Resolves to the seeds of the servers that have no disk, when all nodes have ended. */
+async function run(
+  { plan, packages }: Loaded,
+  nodes: readonly NodePlan[],
+): Promise<Map<string, Pick<NodePlan, 'seed'>>> {
+  const unfinished = new Set(nodes.filter(({ setup }) => setup).map(({ name }) => name));
+  const { promise: finished, resolve, reject } = Promise.withResolvers<undefined>();
+  const stack = await RunningStack.start(
+    { ...plan, open: undefined, faults: undefined, nodes: nodes.map(isolated) },
+    packages,
+    {
+      workerUrl: new URL('node-worker.cjs', workerDirectory(import.meta.url)),
+      onchange(name, state, exit) {
+        if (state !== 'exited') return;
+        if (exit?.status === 0) unfinished.delete(name);
+        else {
+          const cause = exit?.message ?? `it exited with status ${exit?.status}`;
+          const lines = stack.logs(name).trimEnd().split('\n').slice(-QUOTED_LINES).join('\n');
+          reject(new Error(`${name}: ${cause}${lines && `. Its last output was:\n${lines}`}`));
+        }
+        if (unfinished.size === 0) resolve(undefined);
+      },
+    },
+  );
+  try {
+    await finished;
+    const seeds = new Map<string, Pick<NodePlan, 'seed'>>();
+    for (const { name, server, description } of nodes) {
+      const isInMemory =
+        description.disk === undefined && description.mounts.every(({ disk }) => !disk);
+      if (server && isInMemory && stack.state(name) === 'running')
+        seeds.set(name, { seed: await (await stack.server(name).snapshot()).bytes() });
+    }
+    await stack.stop();
+    return seeds;
+  } finally {
+    await stack.killAll();
+  }
+}
+
+/** The setup takes no ports of this machine that a running copy may have, and joins no other machines. */
+function isolated(node: NodePlan): NodePlan {
+  const description = { ...node.description };
+  delete description.carrier;
+  return { ...node, publish: [], description };
+}
