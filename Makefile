@@ -7,7 +7,7 @@
 # make lint     formatting and static checks; CHANGED=1: of C, C++ and shell only what differs from upstream
 # make format   apply the formatting
 # make api-reference  generate docs/reference/api from the TSDoc
-# make gallery  build well-known programs for the tab; PROGRAM=redis: one; TEST=1: test them, too
+# make gallery  build well-known programs and applications for the tab; PROGRAM=redis: one; TEST=1: test them, too
 # make upstream-tests  run the test suites of PostgreSQL, Redis and Valkey; PROGRAM=postgres-18: of one port
 # make soak     programs in tabs that nobody looks at, for 15 minutes: SECONDS=900
 # make sim      run simulated Raft clusters until one goes wrong: SEEDS=100000, from SEED=1 on
@@ -144,6 +144,7 @@ soak: setup-tests build
 .PHONY: gallery
 gallery: $(if $(TEST),setup-tests build,typescript)
 	@$(node) tools/gallery.ts $(PROGRAM)
+	@$(node) tools/applications.ts $(PROGRAM)
 	@$(if $(TEST),sdk/setup.sh gallery postgres)
 	$(if $(TEST),@$(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 \
 	  $(foreach name,$(or $(PROGRAM),**),'ports/$(name)/*.test.ts'))

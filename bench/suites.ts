@@ -30,4 +30,5 @@ export const otherSuites: Readonly<Record<string, string>> = {
   raft: 'raft/main.ts',
   page: 'page/main.ts',
   playground: 'playground/main.ts',
+  applications: 'applications/main.ts',
 };

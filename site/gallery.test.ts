@@ -10,6 +10,7 @@ import { openTab } from '../cli/src/host/browser.ts';
 import { drivers, runOk } from '../sdk/tests/support.ts';
 import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
 import { browserSetting } from '../tests/support/settings.ts';
+import { BundleTab } from '../tests/support/visitor.ts';
 import { shows, siteShows } from './demo-page.ts';
 import { serveDemo, type DemoServer } from './serve.ts';
 
@@ -43,9 +44,14 @@ after(async () => {
 const start = (id: string): Promise<void> => page.locator(`[data-program="${id}"] button`).click();
 
 test('every program has a card, which shows the build command while it is not built', async () => {
-  for (const name of globSync('*/cluster.json', { cwd: join(root, 'ports') }).map(dirname)) {
+  for (const name of globSync('*/{cluster,stack}.json', { cwd: join(root, 'ports') }).map(
+    dirname,
+  )) {
     await shows(page, `[data-program="${name}"]`, `make gallery PROGRAM=${name}`);
-    assert.equal(await page.$(`[data-program="${name}"] button:not([hidden])`), null);
+    assert.equal(
+      await page.$(`[data-program="${name}"] :is(button, a[data-part]):not([hidden])`),
+      null,
+    );
   }
 });
 
@@ -104,6 +110,29 @@ test('the scroll bar of a terminal covers no column', async () => {
     (it) => it.getBoundingClientRect().left,
   );
   assert.ok(text <= bar, `the text ends at ${text}, and the bar begins at ${bar}`);
+});
+
+test('an application opens its bundle with one click, once that is built', async () => {
+  const [folder, project] = [join(root, 'ports/notes'), join(root, 'build/applications/notes')];
+  const web = {
+    ...{ name: 'web', args: ['80', '/www'], dir: [`/www=${folder}`] },
+    program: join(checkout, 'build/wasm/examples/http/file-server.wasm'),
+  };
+  mkdirSync(folder);
+  await writeFile(join(folder, 'index.html'), '<h1>An application</h1>');
+  await writeFile(join(folder, 'stack.json'), JSON.stringify({ open: 'web:80', nodes: [web] }));
+  await page.reload();
+  await shows(page, '#applications [data-program="notes"]', 'make gallery PROGRAM=notes');
+  await runOk(join(checkout, 'backtab'), [
+    'bundle',
+    join(folder, 'stack.json'),
+    join(project, 'site'),
+  ]);
+  await page.waitForSelector('[data-program="notes"] a[data-part]:not([hidden])');
+  await Promise.all([page.waitForNavigation(), page.click('[data-program="notes"] a[data-part]')]);
+  const tab = new BundleTab(page);
+  await tab.shows(/An application/);
+  await tab.reaches('web', 'running');
 });
 
 test('a bad request or cluster file fails one response, and the server keeps running', async (t) => {

@@ -1,6 +1,7 @@
 import { existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { parseCluster, type ClusterNode } from '../cli/src/cluster.ts';
+import { applicationEntries } from './applications.ts';
 import type { GalleryEntry } from './src/gallery/entry.ts';
 
 /** Where the cluster files are that the page offers, from the root of the checkout. */
@@ -23,12 +24,13 @@ export class Gallery {
     this.#root = root;
   }
 
-  /** Returns an entry for every cluster file, the built ones before the others. */
+  /** Returns an entry for every application and cluster file. Built programs come before the others. */
   entries(): GalleryEntry[] {
     const rank = ({ id, isBuilt }: GalleryEntry): number => (id === LEAD ? 0 : isBuilt ? 1 : 2);
-    return globSync(clusterFiles, { cwd: this.#root })
+    const programs = globSync(clusterFiles, { cwd: this.#root })
       .map((file) => this.#entry(file))
       .sort((a, b) => rank(a) - rank(b) || a.title.localeCompare(b.title));
+    return [...applicationEntries(this.#root), ...programs];
   }
 
   /** The paths of the files that {@link Gallery.entries} has listed, by their addresses. */

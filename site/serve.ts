@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import sirv from 'sirv';
 import { createFileServer } from '../cli/src/file-server.ts';
 import { listen } from '../cli/src/listen.ts';
+import { bundleOf } from './applications.ts';
 import { docsOnDemand } from './docs-on-demand.ts';
 import { Gallery } from './gallery.ts';
 import { onDemand } from './on-demand.ts';
@@ -61,6 +62,13 @@ export async function serveDemo(
     }
     if (galleryFile !== undefined) {
       createReadStream(galleryFile).pipe(response);
+      return;
+    }
+    const [, application, inBundle] =
+      /^\/apps\/([\w-][\w.-]*)(\/.*)$/.exec(request.url ?? '') ?? [];
+    if (application !== undefined) {
+      request.url = inBundle;
+      sirv(bundleOf(root, application), { dev: true })(request, response, notFound);
       return;
     }
     if (request.url === '/docs') {

@@ -16,6 +16,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { bundleOf } from './applications.ts';
 import { Gallery } from './gallery.ts';
 
 process.chdir(dirname(dirname(fileURLToPath(import.meta.url))));
@@ -60,6 +61,9 @@ writeFileSync(join(output, 'gallery.json'), JSON.stringify(entries));
 // The gallery's programs and the compiler come later: they are too large to download on the first visit.
 const files = filesIn(output);
 for (const [address, path] of gallery.files) cpSync(path, join(output, decodeURI(address)));
+for (const { id, isBuilt, page } of entries) {
+  if (isBuilt && page) cpSync(bundleOf('.', id), join(output, page), { recursive: true });
+}
 // `make site` builds the compiler; the tests do without it.
 if (existsSync('build/compiler')) {
   cpSync('build/compiler', join(output, 'compiler'), { recursive: true });

@@ -18,6 +18,10 @@ export const gallery = join(root, 'build/gallery');
 export const portsWith = (file: string): Recipe[] =>
   ports.recipes.all().filter(({ folder }) => existsSync(join(folder, file)));
 
+/** Whether a port is a whole application, which applications.ts builds. */
+export const isApplication = ({ folder }: Recipe): boolean =>
+  existsSync(join(folder, 'stack.json'));
+
 /** Installs what these ports are built with. @throws ToolError if something is missing and cannot be installed */
 export async function installTools(recipes: readonly Recipe[]): Promise<void> {
   const missing = missingTools(ports.recipes.withCompanions(recipes));
@@ -28,8 +32,10 @@ export async function installTools(recipes: readonly Recipe[]): Promise<void> {
 if (import.meta.main) {
   try {
     const names = process.argv.slice(2);
-    const chosen =
-      names.length === 0 ? portsWith('cluster.json') : names.map((name) => ports.recipes.get(name));
+    const named = names
+      .map((name) => ports.recipes.get(name))
+      .filter((each) => !isApplication(each));
+    const chosen = names.length === 0 ? portsWith('cluster.json') : named;
     await installTools(chosen);
     for (const [{ name }, files] of await ports.copyPrograms(chosen, gallery)) {
       const shown = new Set(

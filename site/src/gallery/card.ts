@@ -32,8 +32,14 @@ export function createCard(entry: GalleryEntry, start: (entry: GalleryEntry) => 
   named('about').textContent = entry.about;
   named('command').textContent = entry.build;
   named('missing').hidden = entry.isBuilt;
-  named('start').hidden = !entry.isBuilt;
+  named('start').hidden = !entry.isBuilt || entry.page !== undefined;
   named('start').ariaLabel = `Start ${entry.title}`;
+  if (entry.isBuilt && entry.page !== undefined)
+    Object.assign(named('open'), {
+      hidden: false,
+      href: entry.page,
+      ariaLabel: `Open ${entry.title}`,
+    });
 
   const client = entry.nodes.find(({ options }) => options.connect !== undefined);
   if (client !== undefined) {

@@ -21,6 +21,8 @@ export interface GalleryEntry {
   readonly network: string;
   /** The site to show. */
   readonly open: { readonly host: string; readonly port: number } | null;
-  /** Empty if it is not built. */
+  /** The address of an application's own page, which starts it. */
+  readonly page?: string;
+  /** Empty if it is not built, and for an application. */
   readonly nodes: readonly GalleryNode[];
 }

@@ -116,7 +116,7 @@ async function showCards(): Promise<void> {
       const old = shown.get(entry.id);
       if (old?.isBuilt === entry.isBuilt) continue;
       const card = createCard(entry, start);
-      if (old === undefined) select('#cards').append(card);
+      if (old === undefined) select(entry.page ? '#applications' : '#cards').append(card);
       else old.card.replaceWith(card);
       shown.set(entry.id, { card, isBuilt: entry.isBuilt });
     }

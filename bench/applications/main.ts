@@ -1,0 +1,76 @@
+/**
+ * The suite `applications`: how long a visitor waits for the first page of each application of the gallery, and
+ * how much the host sends until then. The host is on this machine. Arguments choose applications and browsers,
+ * and `--built` takes the sites as they are. Prints a table and writes build/bench/applications.json.
+ */
+import { mkdirSync } from 'node:fs';
+import type { BrowserName } from '../../cli/src/browsers.ts';
+import { bundleOf } from '../../site/applications.ts';
+import { Visitor } from '../../tests/support/visitor.ts';
+import { buildApplication } from '../../tools/applications.ts';
+import { root } from '../../tools/dist/files.ts';
+import { portsWith } from '../../tools/gallery.ts';
+import { browsers } from '../support/in-browsers.ts';
+import { median, output, save, table } from '../support/report.ts';
+
+/** Each round has a new profile. */
+const rounds = Number(process.env['BACKTAB_ROUNDS'] ?? 3);
+
+/** The first page of an application has more text than the error pages of its web server. */
+const FIRST_PAGE = /^(?![^]*(Bad Gateway|Unavailable))[^]{100}/;
+
+interface Visit {
+  readonly seconds: number;
+  readonly megabytes: number;
+}
+
+/** Resolves to a first visit, and to one after a restart of the browser. */
+async function visits(browser: BrowserName, site: string): Promise<[Visit, Visit]> {
+  await using visitor = await Visitor.start(browser, site);
+  const visit = async (): Promise<Visit> => {
+    const tab = await visitor.visit(FIRST_PAGE);
+    const status = await tab.evaluate(
+      async (page) => (await page.fetch(page.location.href)).status,
+    );
+    if (status !== 200) throw new Error(`the first page of ${site} has the status ${status}`);
+    await tab.page.waitForFunction(
+      async () =>
+        (await (await caches.open(`backtab/bundle${location.pathname}`)).keys()).length ===
+        document.querySelector('#manifest')?.textContent.match(/\.bin/g)?.length,
+      { polling: 50 },
+    );
+    await visitor.killBrowser();
+    return { seconds: tab.ms / 1000, megabytes: tab.bytes / 1e6 };
+  };
+  return [await visit(), await visit()];
+}
+
+function chosen<Name extends string>(all: readonly Name[]): readonly Name[] {
+  const named = all.filter((name) => process.argv.includes(name));
+  return named.length > 0 ? named : all;
+}
+
+const results: Record<string, [Visit, Visit][]> = {};
+const rows = [['', 'first visit, s', 'slowest', 'MB', 'later visit, s', 'slowest', 'MB']];
+for (const name of chosen(portsWith('stack.json').map((each) => each.name))) {
+  const site = process.argv.includes('--built')
+    ? bundleOf(root, name)
+    : await buildApplication(name);
+  for (const browser of chosen(browsers)) {
+    const pairs: [Visit, Visit][] = [];
+    while (pairs.length < rounds) pairs.push(await visits(browser, site));
+    results[`${name} in ${browser}`] = pairs;
+    const figures = ([0, 1] as const).flatMap((which) => {
+      const times = pairs.map((pair) => pair[which].seconds);
+      return [
+        median(times),
+        Math.max(...times),
+        median(pairs.map((pair) => pair[which].megabytes)),
+      ];
+    });
+    rows.push([`${name} in ${browser}`, ...figures.map((figure) => figure.toFixed(1))]);
+  }
+}
+mkdirSync(output, { recursive: true });
+save('applications', results);
+console.log(table(rows));
