@@ -41,6 +41,8 @@ suite('cluster files', () => {
     assert.deepEqual(parse({ nodes: [node] }), {
       network: 'default',
       faults: undefined,
+      edit: [],
+      exclude: [],
       nodes: [
         {
           name: 'a',
@@ -48,6 +50,7 @@ suite('cluster files', () => {
           description: { ...plain, network: 'default', name: 'a', argv0: 'a.wasm' },
           tab: true,
           workload: false,
+          setup: false,
           waitFor: [],
           needs: [],
           after: [],
@@ -117,6 +120,7 @@ suite('cluster files', () => {
       },
       tab: false,
       workload: true,
+      setup: false,
       needs: [],
       after: ['a'],
       restart: 'always',
