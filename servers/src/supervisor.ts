@@ -1,3 +1,4 @@
+import { signalNumbers } from '../../shim/src/common/signals.ts';
 import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
 import {
   DEFAULT_NETWORK,
@@ -157,7 +158,8 @@ export class Supervisor {
       throw this.#failure(run, `did not shut down within ${this.#timeoutMs} ms, and was killed`);
     }
     // A server without a handler for the signal has nothing to save.
-    if (status.status !== 0 && status.reason !== 'killed') {
+    const isKilled = status.reason === 'killed' || status.status === 128 + signalNumbers[shutdown];
+    if (status.status !== 0 && !isKilled) {
       throw this.#failure(run, `failed to shut down: ${describe(status)}`, status.code);
     }
     // One that the signal has killed had not yet served a client.
