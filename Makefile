@@ -8,7 +8,7 @@
 # make format   apply the formatting
 # make api-reference  generate docs/reference/api from the TSDoc
 # make gallery  build well-known programs and applications for the tab; PROGRAM=redis: one; TEST=1: test them, too
-# make upstream-tests  run the test suites of PostgreSQL, Redis and Valkey; PROGRAM=postgres-18: of one port
+# make upstream-tests  run the test suites of PostgreSQL, Redis, Valkey and CPython; PROGRAM=postgres-18: of one port
 # make soak     programs in tabs that nobody looks at, for 15 minutes: SECONDS=900
 # make sim      run simulated Raft clusters until one goes wrong: SEEDS=100000, from SEED=1 on
 # make sim-proof  find published bugs with the simulator, and run raftd under it: SCENARIO='redis-* lmdb' SEEDS=100 SEED=1

@@ -11,6 +11,7 @@ export const pageSuites: Readonly<Record<string, string>> = {
   bulk: 'bulk/main.ts',
   threads: 'threads/main.ts',
   compute: 'compute/main.ts',
+  python: 'python/main.ts',
   disk: 'disk/main.ts',
   net: 'net/main.ts',
   sim: 'sim/main.ts',

@@ -9,6 +9,7 @@ export type Table =
   | 'servers'
   | 'large-data'
   | 'compute'
+  | 'python'
   | 'files'
   | 'network'
   | 'processes'

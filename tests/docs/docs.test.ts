@@ -16,7 +16,9 @@ import { steps } from './steps.ts';
 const pages = ['README.md', ...globSync('docs/**/*.md').sort()];
 // The blocks of the generated API reference are signatures, which cannot be run.
 // Those of "Databases in tests" need other packages, so the part `postgres` runs them.
-const written = pages.filter((page) => !/^docs\/(reference\/api\/|guide\/databases-in)/.test(page));
+// The tests of Python's port run those of its page.
+const elsewhere = /^docs\/(reference\/api\/|guide\/databases-in|reference\/python)/;
+const written = pages.filter((page) => !elsewhere.test(page));
 const blocks = written.flatMap((page) => blocksOf(page));
 
 // Pages are followed without a network, and one of them builds this port.

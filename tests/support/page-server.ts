@@ -1,5 +1,5 @@
 import { createServer, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import sirv from 'sirv';
@@ -15,12 +15,14 @@ export class PageServer {
   /** The Content-Security-Policy of everything that is served from now on. */
   policy: string | undefined;
   readonly #server: Server;
+  readonly #sockets: Socket[] = [];
 
   private constructor(server: Server, receivers: Map<string, (posted: string) => void>) {
     this.#server = server;
     server.prependListener('request', (_request, response: ServerResponse) => {
       if (this.policy !== undefined) response.setHeader('content-security-policy', this.policy);
     });
+    server.on('connection', (socket) => this.#sockets.push(socket));
     this.receivers = receivers;
     // cast: a server that listens on TCP has an AddressInfo.
     this.origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -62,6 +64,11 @@ export class PageServer {
     });
     await new Promise<void>((listening) => server.listen(port, '127.0.0.1', listening));
     return new PageServer(server, receivers);
+  }
+
+  /** How many bytes it has sent, with headers. */
+  get bytesSent(): number {
+    return this.#sockets.reduce((sum, { bytesWritten }) => sum + bytesWritten, 0);
   }
 
   stop(): void {

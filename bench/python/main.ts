@@ -1,0 +1,113 @@
+/**
+ * The suite `python`: the start of `@backtab/python-3.13` and work that needs only the CPU, beside Pyodide. Each
+ * run has a new process, or a browser without a cache.
+ */
+import { execFileSync } from 'node:child_process';
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { browserTitle } from '../../cli/src/browsers.ts';
+import type * as python from '../../ports/python-3.13/server.ts';
+import { ServerProject } from '../../servers/testing.ts';
+import { startFreshBrowser } from '../../tests/support/browser.ts';
+import { PageServer } from '../../tests/support/page-server.ts';
+import { installTools, ports } from '../../tools/gallery.ts';
+import { installPeers } from '../support/build.ts';
+import { Figures, ROUNDS } from '../support/figures.ts';
+import { mainBrowsers } from '../support/in-browsers.ts';
+import { output } from '../support/report.ts';
+import { report } from '../support/rows.ts';
+
+/** Runs code, and resolves to its lines of output, followed by the milliseconds that it all took. */
+type Runner = (isOurs: boolean, code: string) => string | Promise<string>;
+
+interface Pyodide {
+  loadPyodide(options: {
+    stdout(line: string): void;
+  }): Promise<{ runPython(code: string): unknown }>;
+}
+
+const START = 'Python: import, start and `print(1)`';
+const DOWNLOAD = 'Python: the download for `print(1)`';
+const titles: Readonly<Record<string, string>> = {
+  calls: 'Python: recursive calls',
+  arithmetic: 'Python: a loop of arithmetic',
+  objects: 'Python: objects, dictionaries and sorting',
+  text: 'Python: JSON and regular expressions',
+};
+const work = readFileSync(join(import.meta.dirname, 'work.py'), 'utf8');
+
+await installTools([ports.recipes.get('python-3.13')]);
+installPeers('python');
+using project = new ServerProject();
+const ours = await project.install('python-3.13');
+const theirs = join(output, 'python/node_modules/pyodide');
+cpSync(theirs, join(project.directory, 'pyodide'), { recursive: true });
+
+const results = new Map<string, string>();
+
+/** @param sent - Returns how many bytes have been downloaded so far. */
+async function measure(where: string, run: Runner, sent?: () => number): Promise<void> {
+  const figures = new Figures();
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const side of ['backtab', 'Pyodide']) {
+      const lines = async (code: string) =>
+        (await run(side === 'backtab', code)).trim().split('\n');
+      const before = sent?.() ?? 0;
+      const [one, milliseconds] = await lines('print(1)');
+      if (one !== '1') throw new Error(`${side} printed ${one}`);
+      figures.add(START, side, Number(milliseconds));
+      if (sent) figures.add(DOWNLOAD, side, (sent() - before) / 1e6);
+      for (const line of (await lines(work)).slice(0, -1)) {
+        const [name = '', result = '', time] = line.split(' ');
+        if (result !== (results.get(name) ?? result)) throw new Error(`${side} printed ${line}`);
+        results.set(name, result);
+        figures.add(titles[name] ?? name, side, Number(time));
+      }
+    }
+  }
+  for (const what of figures.rows) {
+    report({
+      ...{ table: 'python', what, where, unit: what === DOWNLOAD ? 'MB' : 'ms' },
+      value: figures.median(what, 'backtab'),
+      baseline: { name: `Pyodide in ${where}`, value: figures.median(what, 'Pyodide') },
+    });
+  }
+}
+
+await measure('Node.js', (isOurs, code) => {
+  const entry = isOurs ? join(ours, 'node.js') : join(theirs, 'pyodide.mjs');
+  const args = [join(import.meta.dirname, 'process.ts'), entry, code];
+  return execFileSync(process.execPath, args, { encoding: 'utf8' });
+});
+
+const files = await PageServer.start({ directory: project.directory });
+for (const name of mainBrowsers) {
+  const fresh = await startFreshBrowser(name);
+  const inPage: Runner = async (isOurs, code) => {
+    const context = await fresh.browser.createBrowserContext();
+    const page = await context.newPage();
+    await page.goto(files.origin);
+    const imports = { backtab: '/node_modules/backtab/shim/dist/index.js' };
+    await page.addScriptTag({ type: 'importmap', content: JSON.stringify({ imports }) });
+    const entry = isOurs ? '/node_modules/@backtab/python-3.13/index.js' : '/pyodide/pyodide.mjs';
+    const running = page.evaluate(
+      async (url, text) => {
+        const start = performance.now();
+        // cast: it is one of these.
+        const module = (await import(url)) as typeof python | Pyodide;
+        let printed = '';
+        if ('run' in module) printed = (await module.run(text)).stdout;
+        else
+          (await module.loadPyodide({ stdout: (line) => (printed += `${line}\n`) })).runPython(
+            text,
+          );
+        return `${printed}${performance.now() - start}`;
+      },
+      entry,
+      code,
+    );
+    return await running.finally(() => context.close());
+  };
+  await measure(browserTitle(name), inPage, () => files.bytesSent).finally(() => fresh.close());
+}
+files.stop();

@@ -1,0 +1,59 @@
+/**
+ * CPython's own tests: `make upstream-tests PROGRAM=python-3.13`. README.md describes its variables, and has the
+ * tests that fail.
+ */
+import assert from 'node:assert/strict';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { suite, test } from 'node:test';
+import { ServerProject } from '../../servers/testing.ts';
+import { root } from '../../tools/dist/files.ts';
+import type * as python from '../python-3.13/server.ts';
+import { buildProgram, chosenPrograms, sourceOf } from '../testing.ts';
+import { inNode, natively, optionsFor, resultsOf } from './suite.ts';
+
+/** The tests in the first column of the README's tables. A star stands for any text. */
+const exceptions = Array.from(
+  readFileSync(join(import.meta.dirname, 'README.md'), 'utf8').matchAll(/^\| (`test_.*?) \|/gm),
+).flatMap(([, cell = '']) =>
+  Array.from(
+    cell.matchAll(/`(.*?)`/g),
+    ([, name = '']) => new RegExp(`\\b${name.replaceAll('.', '\\.').replaceAll('*', '.*')}\\b`),
+  ),
+);
+
+for (const port of chosenPrograms('python-3.13')) {
+  const directory = join(root, 'build/upstream-tests', port);
+  const tests = join(directory, 'test');
+  buildProgram(`${port}-testing`);
+  mkdirSync(directory, { recursive: true });
+  if (!existsSync(tests))
+    cpSync(join(root, await sourceOf(port), 'Lib/test'), tests, { recursive: true });
+  using project = new ServerProject();
+  const module = await project.load<typeof python>(port);
+  const listing = await module.run({ ...optionsFor(tests), args: ['-m', 'test', '--list-tests'] });
+  const names = (process.env['BACKTAB_MODULES'] ?? listing.stdout).match(/\S+/g) ?? [];
+  assert.ok(names.length > 0, listing.stderr);
+  const reference = process.env['BACKTAB_NATIVE_PYTHON'];
+
+  await suite(port, { concurrency: 2 }, () => {
+    for (const name of names) {
+      test(name, async (t) => {
+        const { results, output } = await resultsOf(inNode(module, tests), name);
+        const log = join(directory, `${name}.log`);
+        writeFileSync(log, output);
+        const idsOf = (all: typeof results, ...verdicts: string[]): string[] =>
+          [...all].flatMap(([id, { verdict }]) => (verdicts.includes(verdict) ? id : []));
+        const passed = idsOf(results, 'pass');
+        let missing = idsOf(results, 'fail', 'crash');
+        if (reference !== undefined) {
+          const others = await resultsOf(natively(reference, tests), name, passed);
+          missing = idsOf(others.results, 'pass');
+        }
+        t.diagnostic(`${passed.length} of ${passed.length + missing.length} pass`);
+        const unexplained = missing.filter((id) => !exceptions.some((each) => each.test(id)));
+        assert.deepEqual(unexplained, [], `see ${log}`);
+      });
+    }
+  });
+}

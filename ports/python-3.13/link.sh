@@ -1,0 +1,28 @@
+# Functions for the `programs` of a recipe that links Python, with `depends=python-3.13`.
+# docs/reference/python.md describes them.
+python_modules=()
+
+# python_extension MODULE ARGUMENT… : compiles an extension, such as markupsafe._speedups, for link_python. The
+# arguments are its C or C++ sources and the compiler's options.
+python_extension() {
+  local path=${1//.//}.cpython-313.so
+  mkdir -p "$(dirname "extensions/$path")" "$(dirname "$out/packages/$path")"
+  # shellcheck disable=SC2086
+  "$CC" $CFLAGS -DNDEBUG -fwrapv -shared -I"$prefix/include/python3.13" "${@:2}" -o "extensions/$path"
+  python_modules+=("-Wl,--dlopen=$path=$PWD/extensions/$path")
+  # Python looks for the file before it calls dlopen.
+  : >"$out/packages/$path"
+}
+
+# link_python OPTION… : links $out/python.wasm. The options name further libraries.
+link_python() {
+  local library=$prefix/lib/libpython3.13.a exports
+  # ctypes finds Python's API, and the functions of the C library that Python itself or most examples call.
+  mapfile -t exports < <("$NM" -uj "$library" | grep -x '[a-z][a-z0-9_]*' | grep -vE '^(ffi|lzma|mpd|sqlite3)_' | sort -u)
+  exports+=('Py*' abs atof atoi atol bsearch labs printf puts qsort rand srand sscanf strcat strcpy strdup time to{low,upp}er)
+  # OpenSSL, SQLite and libpq never fork. Python shares little memory, so write barriers would only slow it.
+  "$CXX" -O2 "$prefix/lib/python3.13/python.o" "$library" "${python_modules[@]}" "$@" \
+    "-Wl,--dlopen=psycopg2/_psycopg.cpython-313.so=$prefix/lib/python3.13/psycopg2.so" \
+    "${exports[@]/#/-Wl,--export-dynamic-symbol=}" -l{pq,ssl,crypto,sqlite3,ffi,bz2,lzma,z} \
+    -ffork-in={libpython,libffi,.so} -fno-write-barriers -o "$out/python.wasm"
+}

@@ -1,0 +1,72 @@
+/** The option `packages`: wheels, directories that pip has filled, and images. */
+import { locate, nameOf, readWhole } from '../../servers/src/locations.ts';
+import type { Files } from '../../servers/src/options.ts';
+import { entryOf, isDirectory, isLocation, treeOf, type Tree } from '../../servers/src/tree.ts';
+import { wheelTree, withOurInterpreter } from './wheel.ts';
+
+/**
+ * A wheel, a directory that `pip install --target` or `pip download` has filled, or an image of `makeImage`. Each
+ * can be given by its path or URL. A wheel can also be given as bytes, and a directory as its files.
+ */
+export type PackageSource = string | URL | Uint8Array | Files;
+
+/** What the option comes to. */
+export interface Packages {
+  /** The files for `/packages`. */
+  readonly tree: Tree;
+  readonly images: readonly URL[];
+}
+
+const EXTENSION_MODULE = /\.(cpython-\d+t?-[\w-]+\.so|abi3\.so|cp\d+t?-\w+\.pyd)$/;
+const SHARED_LIBRARY = /\.(so(\.\d+)*|dylib|dll|pyd)$/;
+
+/** The empty file that stands for an extension that a recipe has linked in. */
+const LINKED_MODULE = /\.cpython-313\.so$/;
+
+/** Whether a source is mounted, and not copied. */
+export function isImage(source: PackageSource): source is string | URL {
+  return isLocation(source) && locate(source).pathname.endsWith('.img');
+}
+
+/** Reads the sources. A later one's files replace an earlier one's. */
+export async function readPackages(sources: readonly PackageSource[]): Promise<Packages> {
+  const trees = await Promise.all(
+    sources.flatMap((source, index) => (isImage(source) ? [] : readOne(source, index))),
+  );
+  return {
+    tree: new Map(trees.flatMap((tree) => [...tree])),
+    images: sources.filter(isImage).map(locate),
+  };
+}
+
+async function readOne(source: PackageSource, index: number): Promise<Tree> {
+  if (ArrayBuffer.isView(source)) return await wheelTree(source, `packages[${index}]`);
+  if (!isLocation(source) || isDirectory(locate(source))) return await portable(treeOf(source));
+  const url = locate(source);
+  const remedy = 'give the path or URL of a wheel, since packages are not looked up by name';
+  return await wheelTree(await readWhole(url, remedy), nameOf(url));
+}
+
+/** Replaces what pip has installed for its own machine, and installs the wheels at the top. */
+async function portable(installed: Tree): Promise<Tree> {
+  const tree: Tree = new Map();
+  for (const [path, entry] of installed) {
+    if (/^[^/]+\.whl$/.test(path)) {
+      for (const each of await wheelTree(await entry.read(), path)) tree.set(...each);
+    } else if (EXTENSION_MODULE.test(path)) {
+      // Many packages have the same module in Python, or do without it after an ImportError.
+      const source = path.replace(EXTENSION_MODULE, '.py');
+      if (!installed.has(source)) tree.set(source, entryOf(MISSING_EXTENSION));
+    } else if (LINKED_MODULE.test(path) || !SHARED_LIBRARY.test(path)) {
+      tree.set(path, path.startsWith('bin/') ? withOurInterpreter(entry) : entry);
+    }
+  }
+  return tree;
+}
+
+const MISSING_EXTENSION = `raise ImportError(
+    f"{__name__} is compiled for another machine, so it cannot be loaded; "
+    "use a pure-Python package, or link the extension into the interpreter with a recipe",
+    name=__name__,
+)
+`;

@@ -1,0 +1,57 @@
+# The function `programs`. It links the interpreter, and makes the image of /usr.
+# shellcheck source=link.sh
+. "$ports/python-3.13/link.sh"
+link_python
+mkdir "$out/python-3.13"
+mv "$out/python.wasm" "$out/python-3.13"
+python=$out/python-3.13/python.wasm
+library=root/usr/lib/python3.13
+
+# The image is read-only, so its bytecode need not be checked against the sources.
+compile_all() {
+  PYTHONHOME=$PWD/root/usr "$python" -S -B -m compileall -q -f --invalidation-mode=unchecked-hash -s root -p / "$@"
+}
+
+# These files depend only on `build`.
+if [ ! -e root/complete ]; then
+  rm -rf root
+  mkdir -p root/usr/{bin,share} "${library%/*}"
+  cp -r Lib $library
+  rm -r $library/{ensurepip,idlelib,test,tkinter,turtle.py,turtledemo,site-packages/README.txt,venv/scripts/nt}
+  mkdir $library/lib-dynload
+  cp LICENSE $library/LICENSE.txt
+  cp "$python" python
+  echo none >pybuilddir.txt
+  ./python -B -E -S -m sysconfig --generate-posix-vars
+  cp "$(<pybuilddir.txt)"/_sysconfigdata*.py $library
+  rm python
+  cp -r "$unpacked/psycopg2/lib" $library/site-packages/psycopg2
+  # Python looks for the file before it calls dlopen.
+  : >$library/site-packages/psycopg2/_psycopg.cpython-313.so
+  version=$(psycopg_version)
+  mkdir "$library/site-packages/psycopg2-$version.dist-info"
+  printf '%s\n' 'Metadata-Version: 2.1' 'Name: psycopg2' "Version: $version" \
+    >"$library/site-packages/psycopg2-$version.dist-info/METADATA"
+  cp -r "$prefix/share/zoneinfo" root/usr/share
+  # That is where the kernel shows the node's first program, which is thus not downloaded twice.
+  for name in python python3 python3.13; do ln -s /.program/python3 root/usr/bin/$name; done
+  ln -s /bin/env root/usr/bin/env
+  compile_all $library
+  touch root/complete
+fi
+cp "$ports/python-3.13/backtab_site.py" $library/site-packages/_backtab_site.py
+echo 'import _backtab_site' >$library/site-packages/backtab.pth
+compile_all $library/site-packages/_backtab_site.py
+
+# An import reads only bytecode, so that lies together, after what every start reads.
+(
+  cd root/usr || exit
+  ls lib/python3.13/{encodings/__pycache__/{__init__,aliases,utf_8,utf_8_sig}.*,__pycache__/linecache.*} \
+    lib/python3.13/site-packages/{backtab.pth,__pycache__/*}
+  find . -name '*.pyc' -printf '%P\n' | LC_ALL=C sort
+  find . -mindepth 1 -printf '%P\n' | LC_ALL=C sort
+) | awk '!seen[$0]++' >image-order
+tar -cf usr.tar --owner=0 --group=0 --numeric-owner --mode=u+w,go=u-w --mtime=./README.rst --no-recursion \
+  -C root/usr -T "$PWD/image-order"
+"$BACKTAB_LAUNCHER" image usr.tar "$out/python-3.13/usr.img"
+rm usr.tar

@@ -1,0 +1,157 @@
+import { JsonValue, list, optional, string, type Reader } from '../../shim/src/json.ts';
+import { install } from '../../servers/src/installation.ts';
+import { launch } from '../../servers/src/launch.ts';
+import { locate } from '../../servers/src/locations.ts';
+import type { Files, ServerOptions } from '../../servers/src/options.ts';
+import { validateOptions } from '../../servers/src/read-options.ts';
+import type { Kind, Recipe } from '../../servers/src/recipe.ts';
+import { runToEnd, type RunOptions, type RunResult } from '../../servers/src/run.ts';
+import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
+import type { Storage } from '../../servers/src/storage.ts';
+import { directory, isLocation, treeOf, type Tree } from '../../servers/src/tree.ts';
+import { COMPILE_ALL, imageOf } from './image.ts';
+import { isImage, readPackages, type PackageSource } from './packages.ts';
+
+export type { PackageSource, RunOptions, RunResult };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+
+/**
+ * The options of Python. `args` follow `code`, `script` or `module`. Without one of those, they are the whole
+ * command line of `python`.
+ */
+export interface PythonOptions extends ServerOptions {
+  /** The program's text, as for `python -c`. */
+  readonly code?: string;
+  /** The file to run, relative to `/app`. */
+  readonly script?: string;
+  /** The module to run, as for `python -m`. */
+  readonly module?: string;
+  /** The port that the program listens on, which it also finds in `PORT`. A worker or a job has none. */
+  readonly port?: number;
+  /** The files of `/app`, the working directory, by relative path. In Node.js it can be a directory's path. */
+  readonly app?: Files | string | URL;
+  /** The libraries to install in `/packages`. They must be pure Python, and include their dependencies. */
+  readonly packages?: PackageSource | readonly PackageSource[];
+  /** The path, URL or bytes of a `python.wasm` that your own recipe has linked with more C extensions. */
+  readonly interpreter?: string | URL | Uint8Array;
+}
+
+const APP = '/app';
+const PACKAGES = '/packages';
+const commandKeys = ['code', 'script', 'module'] as const;
+
+const packageSource: Reader<unknown> = (value) => ArrayBuffer.isView(value.raw) || directory(value);
+
+const kind: Kind<PythonOptions> = {
+  options: {
+    code: optional(string),
+    script: optional(string),
+    module: optional(string),
+    app: optional(directory),
+    packages: optional((value) =>
+      Array.isArray(value.raw) ? list(packageSource)(value) : packageSource(value),
+    ),
+    interpreter: optional((value) => {
+      if (isLocation(value.raw) || ArrayBuffer.isView(value.raw)) return;
+      throw value.wrong('the path, URL or bytes of a program');
+    }),
+  },
+  local: ['app', 'packages', 'interpreter'],
+  command: commandKeys,
+  check(options) {
+    const [first, second] = commandKeys.filter((key) => options[key] !== undefined);
+    if (second === undefined) return;
+    throw new JsonValue(undefined, ['options', second]).error(
+      `the option ${first} already says what to run; give only one of them`,
+    );
+  },
+  recipe,
+};
+
+/**
+ * Runs Python to its end, and resolves to its status and output. An exception is the status 1, with its
+ * traceback in `stderr`.
+ *
+ * @param options - A string stands for the option `code`.
+ */
+export function run(options: string | RunOptions<PythonOptions>): Promise<RunResult> {
+  return runToEnd(kind, typeof options === 'string' ? { code: options } : options);
+}
+
+/** Starts Python, and resolves when it listens on `port`, or without that option when it has begun. */
+export function start(options: PythonOptions): Promise<Server> {
+  return launch(kind, options);
+}
+
+/** Throws a `TypeError` for an invalid or unknown option, without starting Python. */
+export function validate(options: object): void {
+  validateOptions(kind, options);
+}
+
+/** Describes the program as a node for `simulation` of `backtab/sim`. */
+export function simNode(options: SimOptions<PythonOptions>): Promise<SimNode> {
+  return simNodeOf(kind, options);
+}
+
+/**
+ * Installs packages, compiles them, and resolves to the bytes of an image. Save it with the ending `.img`. In the
+ * option `packages`, it is then read on demand, and nothing is compiled at a start.
+ */
+export async function makeImage(
+  packages: PackageSource | readonly PackageSource[],
+): Promise<Uint8Array<ArrayBuffer>> {
+  if (sourcesOf(packages).some(isImage))
+    throw new TypeError('an image cannot contain another; give its wheels or directories instead');
+  // The packages' own .pth files and modules must not run.
+  const args = ['-ISc', COMPILE_ALL, PACKAGES];
+  const { status, stderr, outputs } = await run({ packages, args, outputs: [PACKAGES] });
+  if (status !== 0) throw new Error(`the packages could not be compiled: ${stderr}`);
+  return await imageOf(outputs, PACKAGES);
+}
+
+function sourcesOf(packages: NonNullable<PythonOptions['packages']>): readonly PackageSource[] {
+  return [packages].flat();
+}
+
+/** Bytecode records only its source's size and its time in seconds, which an edit can leave equal. */
+function cacheOf(path: string): string | undefined {
+  return path.endsWith('.py') ? path.replace(/[^/]*$/, '__pycache__') : undefined;
+}
+
+async function recipe(options: PythonOptions, storage: Storage): Promise<Recipe> {
+  const { code, script, module, port, app, interpreter } = options;
+  const { tree, images = [] } =
+    options.packages === undefined ? {} : await readPackages(sourcesOf(options.packages));
+  const installed = async (path: string, given: Tree | undefined): Promise<Files> => {
+    if (given === undefined) return {};
+    if (given.size === 0 || !storage.isInArchive(path))
+      return await install(given, path, storage, { overrides: options.files, cacheOf });
+    throw new JsonValue(undefined, ['options', path.slice(1)]).error(
+      `an archive is mounted at ${path}, so nothing can be added there; put these files into it`,
+    );
+  };
+  // backtab_site.py knows these places.
+  const isAlone = images.length === 1 && tree?.size === 0;
+  const mountPoint = (index: number): string => (isAlone ? PACKAGES : `${PACKAGES}.d/${index}`);
+  return {
+    title: 'Python',
+    program: isLocation(interpreter) ? locate(interpreter) : interpreter,
+    args: [
+      ...(code === undefined ? [] : ['-c', code]),
+      ...(module === undefined ? [] : ['-m', module]),
+      ...(script === undefined ? [] : ['--', script]),
+    ],
+    cwd: APP,
+    env: port === undefined ? {} : { PORT: String(port) },
+    files: {
+      ...(!storage.isMountPoint(APP) && { [`${APP}/`]: '' }),
+      ...(await installed(APP, app === undefined ? undefined : treeOf(app))),
+      ...(await installed(PACKAGES, tree)),
+    },
+    images: Object.fromEntries(images.map((url, index) => [mountPoint(index), url])),
+    port,
+    shutdown: 'SIGTERM',
+    url: (authority) => `http://${authority}/`,
+  };
+}

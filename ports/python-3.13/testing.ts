@@ -1,0 +1,51 @@
+/** What the tests of Python's package share. */
+import assert from 'node:assert/strict';
+import { after } from 'node:test';
+import { ServerProject } from '../../servers/testing.ts';
+import type * as module from './server.ts';
+
+/** A project that has the package. */
+export const project = new ServerProject();
+after(() => project[Symbol.dispose]());
+
+/** The package. */
+export const python = await project.load<typeof module>('python-3.13');
+
+/** Resolves to what a program prints, and fails with its errors unless it succeeds. */
+export async function printed(options: Parameters<typeof python.run>[0]): Promise<string> {
+  const { status, message = '', stdout, stderr } = await python.run(options);
+  assert.equal(status, 0, stderr + message);
+  return stdout;
+}
+
+/** A wheel's files beside its metadata, and the headers of its files `WHEEL` and `METADATA`. */
+export interface Wheel {
+  readonly files: Readonly<Record<string, string>>;
+  readonly tag?: string;
+  readonly metadata?: string;
+}
+
+/** Packs wheels of the version 1.0 by name. Files that end in `.txt` are stored, and the others deflated. */
+export async function wheelsOf<Name extends string>(
+  wheels: Readonly<Record<Name, Wheel>>,
+): Promise<Record<Name, Uint8Array>> {
+  const code = `
+import json, sys, zipfile
+for name, wheel in json.load(sys.stdin).items():
+    with zipfile.ZipFile(name, "w") as archive:
+        for path, text in {
+            **wheel["files"],
+            f"{name}-1.0.dist-info/WHEEL": f"Wheel-Version: 1.0\\r\\nTag: {wheel.get('tag', 'py2.py3-none-any')}\\r\\n",
+            f"{name}-1.0.dist-info/METADATA": f"Name: {name}\\nVersion: 1.0\\n{wheel.get('metadata', '')}\\n",
+        }.items():
+            archive.writestr(path, text, 0 if path.endswith(".txt") else zipfile.ZIP_DEFLATED)`;
+  const { outputs, stderr } = await python.run({
+    code,
+    stdin: JSON.stringify(wheels),
+    outputs: ['/app'],
+  });
+  assert.equal(stderr, '');
+  const packed = Object.keys(wheels).map((name) => [name, outputs[`/app/${name}`]]);
+  // cast: it has an entry for each name.
+  return Object.fromEntries(packed) as Record<Name, Uint8Array>;
+}
