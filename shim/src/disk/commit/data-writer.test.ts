@@ -133,3 +133,34 @@ test('a scan that changes a few bytes of every page writes extents, and journals
   await disk.close();
   await assertHolds(medium, bytes);
 });
+
+test('zeros that come with other data take little space, and replace what was there', async () => {
+  const bytes = pattern(4 << 20, 1);
+  const medium = await diskWith(bytes);
+  const { disk, file, sync } = await open(medium);
+  await disk.write(file, 0, bytes.subarray(0, 2 << 20));
+  await sync();
+  // Three extents, and single blocks of a fourth.
+  const [from, to] = [2 << 20, (7 << 19) + 3 * disk.blockSize];
+  await disk.write(file, from, bytes.fill(0, from, to).subarray(from, to));
+  assert.ok((await sync()).bytes < 1000);
+  await disk.close();
+  await assertHolds(medium, bytes);
+
+  const again = await open(medium);
+  assert.equal(await again.disk.allocatedSize(again.file), bytes.length);
+  bytes.set(pattern(100, 2), from + 50_000);
+  await again.disk.write(again.file, from + 50_000, pattern(100, 2));
+  await again.disk.close();
+  await assertHolds(medium, bytes);
+});
+
+test('a block whose last byte alone is not zero is stored', async () => {
+  const bytes = pattern(2 << 20, 1).fill(0, 1 << 20);
+  for (let end = bytes.length; end > 1 << 20; end -= 1 << 19) bytes[end - 1] = 1;
+  await assertHolds(await diskWith(bytes), bytes);
+});
+
+test('zeros alone take their space, so that a program can fill a disk with them', async () => {
+  assert.ok(storedBytes(await diskWith(new Uint8Array(2 << 20))) >= 2 << 20);
+});

@@ -1,3 +1,4 @@
+import { free } from '../free.ts';
 import type { FileInode } from '../tree/inode.ts';
 import { Page } from '../tree/page.ts';
 import type { Changes, Cut } from './cut.ts';
@@ -12,6 +13,13 @@ const YOUNG_FILE_BLOCKS = 2;
 /** In a commit of more pages, comparing the few that have images costs more than it saves. */
 const BULK_COMMIT_PAGES = 64;
 
+/**
+ * Databases extend their files with zeros, and soon overwrite them. Such blocks are stored without their
+ * data, but only in proportion to other data, so that writing zeros can still fill a disk.
+ */
+const ZEROS_PER_BYTE = 2;
+const MAX_ZERO_CREDIT = 64 << 20;
+
 /** Puts the file data of a cut where it belongs: in a group, the journal, a block or an extent. */
 export class DataWriter {
   readonly #codec: Codec;
@@ -20,6 +28,10 @@ export class DataWriter {
   /** Buffers for full extents. The store copies values, so each commit can use them again. */
   readonly #buffers: Uint8Array[] = [];
   #buffersInUse = 0;
+  /** The other large values of the last cut. They are freed once its commit has ended. */
+  readonly #used: Uint8Array[] = [];
+  /** Bytes of zeros that may still be left out. */
+  #zeroCredit = 0;
 
   constructor(codec: Codec, journal: JournalWriter, images: PageImages) {
     this.#codec = codec;
@@ -30,6 +42,7 @@ export class DataWriter {
   /** Takes the truncations and dirty pages. It changes inodes, so it comes before they are written. */
   write(cut: Cut, { files, pages }: Changes): void {
     this.#buffersInUse = 0;
+    for (const buffer of this.#used.splice(0)) if (cut.inFlight === undefined) free(buffer);
     for (const file of files) this.#truncate(cut, file);
     const whole = new Set<Page>();
     for (const unit of cut.written) if (unit instanceof Page && !unit.dropped) whole.add(unit);
@@ -156,14 +169,7 @@ export class DataWriter {
   #put(cut: Cut, pages: readonly [Page, ...Page[]], part: number): void {
     const [first] = pages;
     const { ino } = first.inode;
-    const size = this.#codec.sizeOfBlocks(first, pages.length);
-    const isFull =
-      pages.length === this.#codec.extentBlocks &&
-      first.inode.size >= (first.index + pages.length) * this.#codec.blockSize;
-    const buffer = isFull
-      ? (this.#buffers[this.#buffersInUse++] ??= new Uint8Array(size))
-      : new Uint8Array(size);
-    const value = this.#codec.encodeBlocks(pages, buffer);
+    const value = this.#encode(pages);
     cut.operations.push({ kind: 'put', table: 'blocks', key: [ino, part], value });
     this.#journal.blocks(ino, first.index, pages.length);
     for (const page of pages) {
@@ -171,6 +177,24 @@ export class DataWriter {
       cut.blocks.push(page);
       cut.written.add(page);
     }
+  }
+
+  #encode(pages: readonly [Page, ...Page[]]): Uint8Array {
+    const [first] = pages;
+    const { extentBlocks, stride } = this.#codec;
+    const size = this.#codec.sizeOfBlocks(first, pages.length);
+    if (!pages.every(({ isZero }) => isZero)) {
+      this.#zeroCredit = Math.min(this.#zeroCredit + ZEROS_PER_BYTE * size, MAX_ZERO_CREDIT);
+    } else if (size <= this.#zeroCredit) {
+      this.#zeroCredit -= size;
+      return this.#codec.encodeZeros(first);
+    }
+    const isFull = size === extentBlocks * stride;
+    const buffer = isFull
+      ? (this.#buffers[this.#buffersInUse++] ??= new Uint8Array(size))
+      : new Uint8Array(size);
+    if (!isFull && size >= stride) this.#used.push(buffer);
+    return this.#codec.encodeBlocks(pages, buffer);
   }
 }
 

@@ -292,6 +292,11 @@ export class Codec {
     return value;
   }
 
+  /** The value of a block or an extent that has only zeros: its first block, without data. */
+  encodeZeros(first: Page): Uint8Array {
+    return this.encodeBlocks([first], new Uint8Array(CHECKSUM));
+  }
+
   /** The data of a block, as a view of its value. */
   decodeBlock(ino: number, index: number, value: Uint8Array): Uint8Array {
     const length = value.length - CHECKSUM;

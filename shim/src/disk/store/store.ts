@@ -30,6 +30,11 @@ export type Key = number | string | readonly [number, number | string];
 export interface KeyRange {
   readonly from: Key;
   readonly to: Key;
+  /**
+   * For a read: the keys that the range probably has, in order. If it has that many records, a store may
+   * return them with these keys unseen, so the caller must check that each value belongs to its key.
+   */
+  readonly likelyKeys?: readonly Key[];
 }
 
 /** One change of a transaction. Values are whole buffers, never subarrays of others. */

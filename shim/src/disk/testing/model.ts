@@ -189,6 +189,8 @@ export class Workload {
       }
       default: {
         const bytes = random.bytes(length);
+        // Blocks of zeros are stored in another way.
+        if (length % 4 === 0) bytes.fill(0);
         if (random.below(3) === 0) {
           // As a database writes a page: most of it is what was there.
           bytes.fill(0).set(file.bytes.subarray(offset, offset + length));
@@ -277,7 +279,7 @@ async function readRange(
   offset: number,
   length: number,
 ): Promise<Uint8Array> {
-  if (!disk.isCached(file, offset, length)) return disk.load(file, offset, length);
+  if (!disk.prefetchNow(file, offset, length)) return disk.load(file, offset, length);
   const bytes = new Uint8Array(length);
   disk.read(file, offset, bytes);
   return bytes;

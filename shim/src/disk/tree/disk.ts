@@ -88,7 +88,7 @@ export class Disk extends FileData {
 
   /** @internal Use `openDisk`. */
   constructor(parts: FileDataParts, directories: Directories, root: DirectoryInode) {
-    super(parts);
+    super(parts, directories);
     this.#inodes = parts.inodes;
     this.#directories = directories;
     this.root = root;

@@ -1,6 +1,7 @@
 import { ATOMIC_WRITE_LIMIT, type Committer } from '../commit/committer.ts';
 import { DiskError } from '../error.ts';
 import type { Damage } from './damage.ts';
+import type { Directories } from './directories.ts';
 import type { InodeTable, ReaderParts } from './inode-table.ts';
 import { SPARSE, type FileInode, type Inode } from './inode.ts';
 import type { PageCache } from './page-cache.ts';
@@ -45,7 +46,7 @@ export abstract class FileData {
   readonly #readOnly: boolean;
   readonly #damage: Damage;
 
-  constructor(parts: FileDataParts) {
+  constructor(parts: FileDataParts, directories: Directories) {
     this.blockSize = parts.codec.blockSize;
     this.store = parts.store;
     this.committer = parts.committer;
@@ -53,7 +54,7 @@ export abstract class FileData {
     this.#extentBlocks = parts.codec.extentBlocks;
     this.#cache = parts.cache;
     this.#blocks = parts.blocks;
-    this.#readAhead = new ReadAhead(parts, parts.inodes, parts.blocks);
+    this.#readAhead = new ReadAhead(parts, parts.inodes, directories, parts.blocks);
     this.#readOnly = parts.readOnly;
     this.#damage = parts.damage;
   }
@@ -93,6 +94,20 @@ export abstract class FileData {
       }
     }
     return true;
+  }
+
+  /** As {@link isCached}, after reading what the store can deliver without waiting. */
+  prefetchNow(file: FileInode, offset: number, length: number): boolean {
+    if (this.isCached(file, offset, length)) return true;
+    // A longer range could evict its own start.
+    if (this.store.borrow === undefined || length > this.#cache.capacity / 4) return false;
+    const end = Math.ceil((offset + length) / this.blockSize);
+    for (let index = Math.floor(offset / this.blockSize); index < end; index++) {
+      if (file.pages.has(index) || !file.isStored(index)) continue;
+      if (!this.#readAhead.loadNow(file, index, end - index)) return false;
+      this.#cache.missed(file, index);
+    }
+    return this.isCached(file, offset, length);
   }
 
   /**
@@ -169,7 +184,7 @@ export abstract class FileData {
     if (this.isFull && offset + length > file.size) throw noSpace();
     if (this.committer.hasRoom(length)) {
       if (this.#overwriteLastPage(file, offset, bytes)) return undefined;
-      if (this.#canOverwrite(file, offset, length)) {
+      if (this.#canOverwrite(file, offset, length) || this.#loadEndsNow(file, offset, length)) {
         this.#overwrite(file, offset, bytes);
         return undefined;
       }
@@ -383,6 +398,16 @@ export abstract class FileData {
     );
   }
 
+  /** As {@link #canOverwrite}, after reading those pages if the store need not wait for them. */
+  #loadEndsNow(file: FileInode, offset: number, length: number): boolean {
+    const end = offset + length;
+    for (const at of [offset, end - 1]) {
+      const index = Math.floor(at / this.blockSize);
+      if (!this.#covers(file, index, offset, end)) this.#readAhead.loadNow(file, index, 1);
+    }
+    return this.#canOverwrite(file, offset, length);
+  }
+
   /** Whether `[offset, end)` replaces all that the file has in a block. */
   #covers(file: FileInode, index: number, offset: number, end: number): boolean {
     const { blockSize } = this;
@@ -487,7 +512,9 @@ export abstract class FileData {
   #change(page: Page, from: number, to: number): void {
     const { length } = page.bytes;
     if (to > length) {
-      this.#cache.grow(page, Math.min(this.blockSize, Math.max(to, 2 * length)));
+      // Most files end within their first block.
+      const wanted = page.index === 0 ? Math.max(to, 2 * length) : Infinity;
+      this.#cache.grow(page, Math.min(this.blockSize, wanted));
       if (page.dirtyTo !== 0) this.committer.dirtyBytes += page.bytes.length - length;
     }
     if (page.dirtyTo === 0) this.committer.keepImage(page);

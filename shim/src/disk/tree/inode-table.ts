@@ -109,6 +109,8 @@ export class InodeTable {
    */
   loadAhead(ino: number): Promise<void> {
     const first = groupIndexOf(ino);
+    const { loading } = this.group(first);
+    if (loading !== undefined) return loading;
     const { end, count: last } = this.#lastRead;
     const isSequential = first >= end && first <= end + 2;
     const count = isSequential ? Math.min(2 * last, MAX_READ_AHEAD) : 1;

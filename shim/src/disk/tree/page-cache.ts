@@ -90,6 +90,7 @@ export class PageCache {
 
   /** As {@link add}, with a copy of the data. */
   addCopy(file: FileInode, index: number, data: Uint8Array): Page {
+    if (data.length === 0) return this.add(file, index, noBytes);
     if (data.length < this.#blockSize) return this.add(file, index, data.slice());
     const page = this.addBlock(file, index, 0, data.length);
     page.bytes.set(data);
@@ -98,8 +99,7 @@ export class PageCache {
 
   /** As {@link add}, with a whole block of zeros, except that the caller must fill `[from, to)`. */
   addBlock(file: FileInode, index: number, from: number, to: number): Page {
-    const buffer = this.#spare.pop()?.fill(0, 0, from).fill(0, to);
-    const bytes = buffer ?? new Uint8Array(this.#blockSize);
+    const bytes = this.#allocateBlock(from, to);
     const page = this.add(file, index, bytes);
     page.reusable = bytes;
     return page;
@@ -107,8 +107,10 @@ export class PageCache {
 
   /** Lengthens a page's buffer. */
   grow(page: Page, length: number): void {
-    const bytes = new Uint8Array(length);
+    const isBlock = length === this.#blockSize;
+    const bytes = isBlock ? this.#allocateBlock(0, page.bytes.length) : new Uint8Array(length);
     bytes.set(page.bytes);
+    if (isBlock) page.reusable = bytes;
     this.#used += length - page.bytes.length;
     page.bytes = bytes;
     page.isShared = false;
@@ -127,6 +129,15 @@ export class PageCache {
     if (reusable === undefined) return;
     if (this.#spare.length < MAX_SPARE_BUFFERS) this.#spare.push(reusable);
     else free(reusable);
+  }
+
+  /** A buffer for a block, which has zeros outside `[from, to)`. */
+  #allocateBlock(from: number, to: number): Uint8Array<ArrayBuffer> {
+    const spare = this.#spare.pop();
+    if (spare === undefined) return new Uint8Array(this.#blockSize);
+    if (from !== 0) spare.fill(0, 0, from);
+    if (to !== spare.length) spare.fill(0, to);
+    return spare;
   }
 
   #sizeOf(blocks: number): number {

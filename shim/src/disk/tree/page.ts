@@ -42,6 +42,20 @@ export class Page {
     this.index = index;
   }
 
+  /** Whether the block has only zeros. */
+  get isZero(): boolean {
+    const { bytes } = this;
+    const { buffer, byteOffset, length } = bytes;
+    if (bytes[0] !== 0 || byteOffset % 4 !== 0 || length % 16 !== 0) return !bytes.some(Boolean);
+    const words = new Int32Array(buffer, byteOffset, length / 4);
+    for (let i = 0, end = words.length; i < end; i += 4) {
+      const bits =
+        (words[i] ?? 0) | (words[i + 1] ?? 0) | (words[i + 2] ?? 0) | (words[i + 3] ?? 0);
+      if (bits !== 0) return false;
+    }
+    return true;
+  }
+
   /** Copies the block's bytes from `from` on into all of `into`. */
   copy(from: number, into: Uint8Array): void {
     const part = this.bytes.subarray(from, from + into.length);

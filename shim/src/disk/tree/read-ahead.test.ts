@@ -157,3 +157,79 @@ test('a damaged block of a borrowed extent fails no other', async () => {
   }
   await disk.close();
 });
+
+test('reads and writes that miss the cache do not wait for a store that need not', async () => {
+  const { disk, file, bytes } = await lendingDisk(new MemoryMedium());
+  assert.ok(disk.prefetchNow(file, 100_000, 600_000));
+  const read = new Uint8Array(600_000);
+  disk.read(file, 100_000, read);
+  assert.deepEqual(read, bytes.subarray(100_000, 700_000));
+  bytes.fill(7, 1_500_000, 1_550_000);
+  assert.equal(disk.write(file, 1_500_000, bytes.subarray(1_500_000, 1_550_000)), undefined);
+  assert.equal(Buffer.compare(await disk.load(file, 0, file.size), bytes), 0);
+  await disk.close();
+});
+
+/** A disk with nothing in memory, and files of one block that hold their own index. */
+async function diskWithSmallFiles(): Promise<[Disk, FileInode[], SlowStore]> {
+  const medium = new MemoryMedium();
+  const first = await openDisk(testHost, new MemoryStore(medium));
+  for (let i = 0; i < 200; i++) await writeFile(first, `${i}`, new Uint8Array(16_000).fill(i));
+  await first.close();
+  const store = new SlowStore(medium);
+  const disk = await openDisk(testHost, store, { writeBackMs: Infinity });
+  const files: FileInode[] = [];
+  for (let i = 0; i < 200; i++) {
+    const file = await findInode(disk, `${i}`);
+    assert.ok(file.type === 'file');
+    files.push(file);
+  }
+  return [disk, files, store];
+}
+
+test('small files that are read in order have several reads in flight', async () => {
+  const [disk, files, store] = await diskWithSmallFiles();
+  store.slow = true;
+  let most = 0;
+  for (const [i, file] of files.entries()) {
+    const reading = firstByteOf(disk, file, 0);
+    await new Promise(setImmediate);
+    most = Math.max(most, store.pending.length);
+    if (!disk.isCached(file, 0, 1)) store.pending.shift()?.();
+    assert.equal(await reading, i);
+  }
+  assert.ok(most >= 4, `${most} reads`);
+  await disk.close();
+});
+
+test('a failure to read small files ahead fails none of them', async (t) => {
+  const [disk, files, store] = await diskWithSmallFiles();
+  const read = store.read.bind(store);
+  let [isReading, failures] = [false, 0];
+  // Each read fails that begins behind another.
+  t.mock.method(store, 'read', (...args: Parameters<typeof read>) => {
+    if (isReading) return Promise.reject(new Error(`failure ${++failures}`));
+    isReading = true;
+    queueMicrotask(() => (isReading = false));
+    return read(...args);
+  });
+  for (const [i, file] of files.entries()) assert.equal(await firstByteOf(disk, file, 0), i);
+  assert.ok(failures > 0);
+  await disk.close();
+});
+
+test('small files are read right if a store returns blocks under the wrong likely keys', async (t) => {
+  const [disk, files, store] = await diskWithSmallFiles();
+  const read = store.read.bind(store);
+  let misplaced = 0;
+  t.mock.method(store, 'read', async (...[table, range]: Parameters<typeof read>) => {
+    const records = await read(table, range);
+    const keys = range?.likelyKeys?.toReversed();
+    if (keys === undefined) return records;
+    misplaced += keys.length - 1;
+    return records.map(({ value }, i) => ({ key: keys[i] ?? assert.fail(), value }));
+  });
+  for (const [i, file] of files.entries()) assert.equal(await firstByteOf(disk, file, 0), i);
+  assert.ok(misplaced > 0);
+  await disk.close();
+});

@@ -1,5 +1,7 @@
+import type { Directories } from './directories.ts';
 import type { InodeTable, ReaderParts } from './inode-table.ts';
-import { GROUP_SIZE, type BlockRead, type FileInode } from './inode.ts';
+import type { BlockRead, FileInode } from './inode.ts';
+import { SmallFileReader } from './small-file-reader.ts';
 import type { BlockSource } from './stored-blocks.ts';
 
 /** Bytes that one read within a file fetches at most. */
@@ -8,28 +10,26 @@ const MAX_BYTES = 4 << 20;
 /** The same where reading does not wait. So little stays in the processor's cache until it is used. */
 const MAX_IMMEDIATE_BYTES = 256 << 10;
 
-/** A file of up to this many blocks is read whole, and maybe with the files after it. */
-const SMALL_FILE_BLOCKS = 16;
-
-/** Bytes that one read of several files fetches: at first, and at most. */
-const MIN_FILES_BYTES = 64 << 10;
+/** Bytes of small files that are read ahead at most. */
 const MAX_FILES_BYTES = 2 << 20;
-
-/** Inode numbers that one read of several files spans at most. */
-const MAX_FILES_SPAN = 1024;
 
 /** Decides what is read when a page is missing: more of the file, or the files created after it. */
 export class ReadAhead {
   readonly #parts: ReaderParts;
   readonly #inodes: InodeTable;
   readonly #source: BlockSource;
-  /** The last read of whole files: its last inode number, and the bytes that it was allowed. */
-  #lastFiles = { ino: -Infinity, bytes: 0 };
+  readonly #smallFiles: SmallFileReader;
 
-  constructor(parts: ReaderParts, inodes: InodeTable, source: BlockSource) {
+  constructor(
+    parts: ReaderParts,
+    inodes: InodeTable,
+    directories: Directories,
+    source: BlockSource,
+  ) {
     this.#parts = parts;
     this.#inodes = inodes;
     this.#source = source;
+    this.#smallFiles = new SmallFileReader(inodes, directories, source);
   }
 
   /**
@@ -40,9 +40,11 @@ export class ReadAhead {
   async load(file: FileInode, first: number, wanted: number): Promise<void> {
     if (!file.isStored(first) || file.pages.has(first)) return;
     if (first === 0 && file.packed) return this.#inodes.loadPacked(file);
-    if (this.#readNow(file, first, wanted)) return;
+    if (this.loadNow(file, first, wanted)) return;
+    if (first === 0 && this.#smallFiles.accepts(file)) {
+      return this.#smallFiles.read(file, this.#limit(MAX_FILES_BYTES));
+    }
     const last = file.lastRead;
-    if (first === 0 && isUnreadAndSmall(file)) return this.#readFiles(file);
     const most = Math.ceil(this.#limit(MAX_BYTES) / this.#parts.codec.blockSize);
     const count = Math.min(wanted, most);
     if (last === undefined || first < last.first || first > last.end) {
@@ -61,9 +63,11 @@ export class ReadAhead {
     await (isOnItsWay ? read.done.catch(() => undefined) : read.done);
   }
 
-  /** Returns whether the source had the first page immediately. Then nothing is read in the background. */
-  #readNow(file: FileInode, first: number, wanted: number): boolean {
+  /** As {@link load}, if the source has the first page immediately. Returns whether it has read that. */
+  loadNow(file: FileInode, first: number, wanted: number): boolean {
     const { store, codec } = this.#parts;
+    if (!file.isStored(first) || file.pages.has(first) || (first === 0 && file.packed))
+      return false;
     if (store.borrow === undefined || this.#source.readNow === undefined) return false;
     const last = file.lastRead;
     const isSequential = last !== undefined && first >= last.first && first <= last.end;
@@ -84,43 +88,8 @@ export class ReadAhead {
     return file.lastRead;
   }
 
-  /**
-   * Reads a small file. While files are read in the order of their creation, which is that of their
-   * directory, it takes ever more of the next ones along.
-   */
-  #readFiles(first: FileInode): Promise<void> {
-    const last = this.#lastFiles;
-    const isSequential = first.ino > last.ino && first.ino <= last.ino + GROUP_SIZE;
-    const bytes = isSequential
-      ? this.#limit(Math.min(Math.max(2 * last.bytes, MIN_FILES_BYTES), MAX_FILES_BYTES))
-      : 0;
-    const files = [first];
-    const end = Math.min(first.ino + MAX_FILES_SPAN, this.#inodes.nextIno);
-    for (let ino = first.ino + 1, room = bytes; room > 0 && ino < end; ino++) {
-      const inode = this.#inodes.find(ino);
-      if (inode === undefined) break;
-      if (inode?.type !== 'file' || inode.storedBlocks === 0) continue;
-      if (!isUnreadAndSmall(inode)) break;
-      files.push(inode);
-      room -= inode.size;
-    }
-    this.#lastFiles = { ino: files.at(-1)?.ino ?? first.ino, bytes };
-    const done = this.#source.readFiles(files);
-    for (const file of files) file.lastRead = { first: 0, end: file.storedBlocks, done };
-    return done;
-  }
-
   /** What is read ahead must not evict itself before it is used. */
   #limit(bytes: number): number {
     return Math.max(1, Math.min(bytes, this.#parts.cache.capacity / 4));
   }
-}
-
-function isUnreadAndSmall({ lastRead, pages, storedBlocks, extentEnd }: FileInode): boolean {
-  return (
-    lastRead === undefined &&
-    pages.size === 0 &&
-    storedBlocks <= SMALL_FILE_BLOCKS &&
-    extentEnd === 0
-  );
 }

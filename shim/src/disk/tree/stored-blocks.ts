@@ -134,7 +134,11 @@ export class StoredBlocks implements BlockSource {
     const before = files.map(({ truncations, storedBlocks }) => ({ truncations, storedBlocks }));
     const from = [files[0]?.ino ?? 0, 0] as const;
     const to = [files.at(-1)?.ino ?? 0, Infinity] as const;
-    const all = await reading(store.name, store.read('blocks', { from, to }));
+    // A block under another's key fails its checksum, and is then read by itself.
+    const likelyKeys = files.flatMap(({ ino, storedBlocks: length }) =>
+      Array.from({ length }, (_, index) => [ino, index] as const),
+    );
+    const all = await reading(store.name, store.read('blocks', { from, to, likelyKeys }));
     const records = Map.groupBy(all, ({ key }) => (typeof key === 'object' ? key[0] : NaN));
     for (const [i, file] of [...files.entries()].reverse()) {
       const { truncations, storedBlocks = 0 } = before[i] ?? {};

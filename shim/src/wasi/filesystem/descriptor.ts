@@ -97,7 +97,7 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
     }
     const count = readLength(Math.min(length, size - offset), sink);
     if (count !== 0) {
-      if (!this.#disk.isCached(file, offset, count)) {
+      if (!this.#disk.prefetchNow(file, offset, count)) {
         if (!mayWait) throw failWith('would-block');
         return this.#readSlowly(offset, count, sink);
       }

@@ -67,7 +67,7 @@ export class FileInputStream extends ByteInputStream {
     if (position >= file.size) throw streamClosed;
     const length = readLength(Math.min(len, file.size - position), sink);
     if (length === 0) return;
-    if (this.#disk.isCached(file, position, length)) {
+    if (this.#disk.prefetchNow(file, position, length)) {
       this.#disk.read(file, position, sink.allocate(length));
       this.#position = position + length;
       return;

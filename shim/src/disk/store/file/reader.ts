@@ -75,6 +75,7 @@ export class FileReader implements Records {
     const entry = this.index.get(table, key);
     if (entry === undefined) return null;
     const length = Math.max(0, Math.min(to, entry.length) - from);
+    if (length === 0) return this.#buffer.subarray(0, 0);
     return this.#unlessRelocated(() => this.borrowAt(entry.offset + from, length));
   }
 

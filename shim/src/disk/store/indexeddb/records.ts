@@ -13,11 +13,17 @@ export async function readRecords(
   range?: KeyRange,
 ): Promise<StoreRecord[]> {
   const query = range === undefined ? undefined : keyRange(range);
-  const values = await request<unknown[]>(source.getAll(query));
-  // A run of blocks without holes says what its keys are. Otherwise they are a second request, in
-  // the same transaction: it stays open while a promise made of its request is being handled.
-  const keys: readonly (IDBValidKey | Key)[] =
-    runOfKeys(range, values.length) ?? (await request(source.getAllKeys(query)));
+  const run = runOf(range);
+  const [values, found] = await Promise.all([
+    request<unknown[]>(source.getAll(query)),
+    run === undefined ? request(source.getAllKeys(query)) : undefined,
+  ]);
+  // A run without holes says what its keys are. Otherwise they are a second request, in the same
+  // transaction: it stays open while a promise made of its request is being handled.
+  const keys: readonly unknown[] =
+    run?.length === values.length
+      ? values.map((_, i) => run.keyAt(i))
+      : (found ?? (await request(source.getAllKeys(query))));
   return values.map((value, i) => {
     const key = keys[i];
     if (!isKey(key) || !(value instanceof Uint8Array)) {
@@ -38,14 +44,19 @@ export function keyRange({ from, to }: KeyRange): IDBKeyRange {
   return IDBKeyRange.bound(validKey(from), validKey(to));
 }
 
-/** The keys of a range of consecutive blocks, if it holds exactly that many records. */
-function runOfKeys(range: KeyRange | undefined, count: number): Key[] | undefined {
-  if (typeof range?.from !== 'object' || typeof range.to !== 'object') return undefined;
-  const [ino, first] = range.from;
-  const [last, end] = range.to;
-  if (ino !== last || typeof first !== 'number' || typeof end !== 'number') return undefined;
-  if (end - first + 1 !== count) return undefined;
-  return Array.from({ length: count }, (_, i) => [ino, first + i]);
+/** The keys of a range without holes, if they are known. Listing them costs Chromium a third more time. */
+function runOf(
+  range?: KeyRange,
+): { length: number; keyAt: (i: number) => Key | undefined } | undefined {
+  const { from, to, likelyKeys } = range ?? {};
+  if (likelyKeys !== undefined) return { length: likelyKeys.length, keyAt: (i) => likelyKeys[i] };
+  if (typeof from === 'number' && typeof to === 'number') {
+    return { length: to - from + 1, keyAt: (i) => from + i };
+  }
+  if (typeof from !== 'object' || typeof to !== 'object' || from[0] !== to[0]) return undefined;
+  const [[ino, first], [, end]] = [from, to];
+  if (typeof first !== 'number' || typeof end !== 'number' || end === Infinity) return undefined;
+  return { length: end - first + 1, keyAt: (i) => [ino, first + i] };
 }
 
 export function validKey(key: Key): IDBValidKey {
