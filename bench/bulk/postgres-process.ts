@@ -1,6 +1,6 @@
 /**
  * Loads a table into one PostgreSQL in a new process, and prints JSON:
- * `postgres-process.ts PEERS/ ROWS linux [INITDB_OPTION]` or `… ROWS disk|memory PACKAGE`.
+ * `postgres-process.ts PEERS/ ROWS linux SETTINGS_JSON` or `… ROWS disk|memory PACKAGE`.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -12,9 +12,15 @@ import type * as Postgres from '../../ports/postgres/server.ts';
 import { processTree } from '../../site/process-tree.ts';
 import { memoryOf } from '../support/memory.ts';
 
+/** The settings that decide how much work the load and the scan are. */
+const TUNING = ['shared_buffers', 'wal_buffers', 'min_wal_size', 'max_wal_size'] as const;
+const SETTINGS = ['server_encoding', 'data_checksums', ...TUNING] as const;
+
+type Settings = Readonly<Record<(typeof SETTINGS)[number], string>>;
+
 /** CPU time of client and server in seconds, and the server's memory in MiB. */
 export interface Figures {
-  readonly hasChecksums: boolean;
+  readonly settings: Settings;
   readonly loadSeconds: number;
   readonly loadedMiB: number;
   /** Not for a server in memory. */
@@ -42,7 +48,7 @@ interface Client {
 const ROWS_PER_INSERT = 35_000;
 const TICKS_PER_SECOND = 100;
 
-const [peers = '', count, place, ...rest] = process.argv.slice(2);
+const [peers = '', count, place, argument = ''] = process.argv.slice(2);
 const rows = Number(count);
 // cast: the driver's class.
 const pg = createRequire(peers)('pg') as { Client: new (url: string) => Client };
@@ -69,11 +75,24 @@ function steadily(read: () => number): number {
 
 async function onLinux(): Promise<Server> {
   const port = await choosePort();
-  const server = await startPostgres(port, 'secret', rest);
+  // cast: a run of this script has printed them.
+  const settings = JSON.parse(argument) as Settings;
+  const server = await startPostgres(port, 'secret', [
+    '--no-locale',
+    `--encoding=${settings.server_encoding}`,
+    // With checksums, the first scan also writes each page to the log.
+    ...(settings.data_checksums === 'on' ? ['--data-checksums'] : []),
+  ]);
+  // The packages have no JIT compiler.
+  const url = `postgres://tester:secret@127.0.0.1:${port}/postgres?options=-cjit=off`;
+  const client = new pg.Client(url);
+  await client.connect();
+  for (const name of TUNING) await client.query(`alter system set ${name} = '${settings[name]}'`);
+  await client.end();
+  await server.restart();
   return {
     ...server,
-    // The packages have no JIT compiler.
-    url: () => `postgres://tester:secret@127.0.0.1:${port}/postgres?options=-cjit=off`,
+    url: () => url,
     seconds: () =>
       steadily(() => processTree(server.pid).reduce((sum, pid) => sum + secondsOf(pid), 0)),
     mebibytes: () => steadily(() => memoryOf(server.pid)) / 1024,
@@ -83,7 +102,7 @@ async function onLinux(): Promise<Server> {
 async function inThisProcess(): Promise<Server> {
   const before = process.memoryUsage.rss();
   // cast: the package's entry.
-  const { start } = (await import(pathToFileURL(rest[0] ?? '').href)) as typeof Postgres;
+  const { start } = (await import(pathToFileURL(argument).href)) as typeof Postgres;
   const options = place === 'disk' ? { disk: `rows-${rows}` } : {};
   let server = await start(options);
   return {
@@ -133,9 +152,11 @@ async function scan(): Promise<number> {
 }
 
 try {
-  const hasChecksums = JSON.stringify((await run('show data_checksums')).row).includes('"on"');
+  const columns = SETTINGS.map((name) => `current_setting('${name}') as ${name}`);
+  // cast: the row has these columns.
+  const settings = (await run(`select ${columns.join()}`)).row as Settings;
   const { seconds: loadSeconds, mebibytes: loadedMiB } = await run(...load);
-  const loaded = { hasChecksums, loadSeconds, loadedMiB };
+  const loaded = { settings, loadSeconds, loadedMiB };
   let figures: Figures;
   if (place === 'memory') {
     const { mebibytes } = await run('drop table big', 'checkpoint', ...load);

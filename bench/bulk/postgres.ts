@@ -1,4 +1,5 @@
 /** A large table in PostgreSQL in Node.js, beside Debian's server. */
+import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ServerProject } from '../../servers/testing.ts';
@@ -28,9 +29,9 @@ export async function measurePostgres(): Promise<void> {
   };
 
   const ours = measure(ROWS, 'disk', entry);
-  // With checksums, the first scan also writes each page to the log.
-  const asOurs = ours.hasChecksums ? ['--data-checksums'] : [];
-  const linux = measure(ROWS, 'linux', ...asOurs);
+  const settings = JSON.stringify(ours.settings);
+  const linux = measure(ROWS, 'linux', settings);
+  assert.deepEqual(linux.settings, ours.settings);
   for (const [what, unit, key] of [
     ['Load 480 MB into PostgreSQL on a named disk', 'CPU s', 'loadSeconds'],
     ['Scan that table after a restart', 'CPU s', 'scanSeconds'],
@@ -46,7 +47,7 @@ export async function measurePostgres(): Promise<void> {
     'named disk': ours,
     'named disk, 10 times the rows': measure(10 * ROWS, 'disk', entry),
     Linux: linux,
-    'Linux, 10 times the rows': measure(10 * ROWS, 'linux', ...asOurs),
+    'Linux, 10 times the rows': measure(10 * ROWS, 'linux', settings),
     'in memory': measure(ROWS, 'memory', entry),
   };
   const lines = Object.entries(runs).map(([what, each]) => [

@@ -32,8 +32,11 @@ export type BareRequest = { readonly database: string } & (
     }
 );
 
-/** Bytes per transaction and per read: enough for full speed, little enough for memory. */
+/** Bytes per transaction, and per read of large records: enough for full speed, little enough for memory. */
 const batchSize = 4 << 20;
+
+/** Bytes per read of small records. Chromium delivers larger results more slowly. */
+const smallReadSize = 256 << 10;
 
 function open(name: string): Promise<IDBDatabase> {
   const opening = indexedDB.open(name);
@@ -110,7 +113,7 @@ async function write(
 }
 
 async function read(database: IDBDatabase, recordSize: number, bytes: number): Promise<number> {
-  const perBatch = batchSize / recordSize;
+  const perBatch = (recordSize < 64 << 10 ? smallReadSize : batchSize) / recordSize;
   const start = performance.now();
   const store = database.transaction('records').objectStore('records');
   const reads: Promise<number>[] = [];
