@@ -52,10 +52,16 @@ const bodiless = [204, 205, 301, 302, 303, 304, 307, 308];
 /** The destinations of `fetch` and of the usual resources of a page. */
 const passiveDestinations = ['', 'audio', 'font', 'image', 'json', 'script', 'style', 'video'];
 
+/** Browsers take a body of up to so many bytes immediately, even if the page does not read it. */
+const SMALL_BODY = 16 * 1024;
+
 /** What the service worker knows about a request, beyond the `Request` itself. */
 export interface RequestContext {
-  /** Called when the response has been read or cancelled; not when there is none. */
-  readonly over?: () => void;
+  /**
+   * Called for a response whose body may take a while. Returns what is called when that has been
+   * read or cancelled.
+   */
+  readonly streaming?: () => () => void;
   /** Cancels the request (default: the request's own signal). */
   readonly signal?: AbortSignal;
   /** The site of the page or worker that sent the request. */
@@ -91,7 +97,7 @@ export class Gateway {
     request: Request,
     context: RequestContext = {},
   ): Promise<Response> {
-    const { over = () => undefined, signal = request.signal } = context;
+    const { signal = request.signal } = context;
     const { cookies, mayRunScripts } = this.#options;
     const hasBody = request.method !== 'GET' && request.method !== 'HEAD';
     // A blob, since most small servers want to know the length before they take an upload.
@@ -109,10 +115,15 @@ export class Gateway {
       const fields = [...headers].map(([name, value]) => [capitalized(name), value] as const);
       const message = { method: request.method, target: path, headers: fields, body };
       const response = await http.send(site, message, { signal });
-      stream = streamFromBody(response.body, () => {
-        release?.();
-        over();
-      });
+      if (request.mode !== 'navigate' && isSmall(response)) {
+        stream = streamOf(response.body.take());
+      } else {
+        const over = context.streaming?.();
+        stream = streamFromBody(response.body, () => {
+          release?.();
+          over?.();
+        });
+      }
       // A response that has arrived whole needs its connection no longer.
       if (response.body.end !== undefined) release?.();
       checkStatus(response);
@@ -222,6 +233,22 @@ export class Gateway {
       importMap: `<script nonce="${nonce}" type="importmap">${JSON.stringify({ imports })}</script>`,
     };
   }
+}
+
+/** Whether the body has arrived whole, and is small as the page gets it. */
+function isSmall({ body: { end, available }, headers }: HttpResponse): boolean {
+  const isWhole = end !== undefined && end.error === undefined;
+  return isWhole && available <= SMALL_BODY && codingsOf(headers).length === 0;
+}
+
+/** Chromium delivers a stream faster than the bytes themselves, of which it makes a blob. */
+function streamOf(bytes: Uint8Array<ArrayBuffer>): ByteStream {
+  return new ReadableStream({
+    start(controller) {
+      if (bytes.length > 0) controller.enqueue(bytes);
+      controller.close();
+    },
+  });
 }
 
 /** Whether the response becomes no page or worker. Only those are affected by its sandbox. */

@@ -15,6 +15,7 @@ export interface Client {
 
 /** The ID that the request of a marked `EventSource` lacks; empty if it has received none. */
 export function askLastEventId(client: Client, request: Request): Promise<string> | undefined {
+  if (!request.url.includes(SOURCE_MARK)) return undefined;
   const { hash } = new URL(request.url);
   if (!hash.startsWith(SOURCE_MARK) || request.headers.has('last-event-id')) return undefined;
   const { port1, port2 } = new MessageChannel();

@@ -90,12 +90,21 @@ const gateway = new Gateway({
 
 const clients = new Clients((id) => worker.clients.get(id));
 
+/**
+ * Browsers take a worker for idle while a response is still on its way, unless told.
+ *
+ * @returns what ends the extension before the deadline
+ */
+function extend(event: FetchEvent, deadline: number): () => void {
+  const { promise: over, resolve } = Promise.withResolvers<void>();
+  const limit = setTimeout(resolve, deadline - Date.now());
+  event.waitUntil(over.then(() => clearTimeout(limit)));
+  return resolve;
+}
+
 async function respond(event: FetchEvent, site: Site, path: string): Promise<Response> {
   const { request, clientId } = event;
-  const { promise: over, resolve } = Promise.withResolvers<undefined>();
-  // Browsers take a worker for idle while a response is still on its way, unless told.
-  const limit = setTimeout(resolve, MAX_EVENT_MS);
-  event.waitUntil(over.then(() => clearTimeout(limit)));
+  const deadline = Date.now() + MAX_EVENT_MS;
   if (request.mode === 'navigate') event.waitUntil(session.recordPages(event.resultingClientId));
   const controller = new AbortController();
   let unwatch: (() => void) | undefined;
@@ -106,14 +115,13 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
     const client = await clients.find(clientId);
     if (isForPage && client !== undefined) unwatch = clients.watch(clientId, controller);
     const context = {
-      over: () => resolve(undefined),
+      streaming: () => extend(event, deadline),
       signal: controller.signal,
       client: siteAt(scope, client?.url ?? '')?.site,
       lastEventId: client && (await askLastEventId(client, request)),
     };
     return await replays.once(request, clientId, () => gateway.fetch(site, path, request, context));
   } catch (error) {
-    resolve(undefined);
     if (!(error instanceof GatewayError)) throw error;
     const directory = await readDirectory(host.locks(), site.network);
     return errorResponse(502, request, explain(error, directory));
