@@ -40,6 +40,8 @@ export interface Lower {
    * the `WaitingCall`. Absent for functions to which the host returns nothing after a wait.
    */
   readonly end: ((...args: never[]) => number) | undefined;
+  /** Takes the trampoline, and returns a function that serves some calls without it. */
+  readonly shortcut?: (trampoline: WebAssembly.ExportValue) => WebAssembly.ExportValue;
 }
 
 const coreParamType = {
@@ -104,7 +106,10 @@ export function makeTrampolines(
     return `${key.length} ${key} ${params.join()} ${result} ${end === undefined}`;
   });
   const module = generatedModule(shapes.join(), () => encodeTrampolines(lowers));
-  return new Map(Object.entries(new WebAssembly.Instance(module, { '': imports }).exports));
+  const { exports } = new WebAssembly.Instance(module, { '': imports });
+  return new Map(
+    Object.entries(exports).map(([key, made]) => [key, lowers.get(key)?.shortcut?.(made) ?? made]),
+  );
 }
 
 /** The halves of the nth lower are imported by the names 2n and 2n + 1. */

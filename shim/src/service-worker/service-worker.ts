@@ -96,10 +96,10 @@ const clients = new Clients((id) => worker.clients.get(id));
  * @returns what ends the extension before the deadline
  */
 function extend(event: FetchEvent, deadline: number): () => void {
-  const { promise: over, resolve } = Promise.withResolvers<void>();
+  const { promise: over, resolve } = Promise.withResolvers<undefined>();
   const limit = setTimeout(resolve, deadline - Date.now());
   event.waitUntil(over.then(() => clearTimeout(limit)));
-  return resolve;
+  return () => resolve(undefined);
 }
 
 async function respond(event: FetchEvent, site: Site, path: string): Promise<Response> {

@@ -11,8 +11,9 @@ import type { Host } from '../../host/host.ts';
 import type { CommandNode } from '../exec/index.ts';
 import { loadLayer } from '../layers.ts';
 import type { FirstProcess } from '../program.ts';
+import { DirectCopies } from './direct-copies.ts';
 import { compileImage, ENTER_EXPORT, PROCESS_INTERFACE, type Image } from './image.ts';
-import { Instances, type ProgramInstance } from './instances.ts';
+import { Instances, SPARSE_COPY, type ProgramInstance } from './instances.ts';
 import { SignalTap } from './signal-tap.ts';
 
 const signal = { illegalInstruction: 4, abort: 6, arithmetic: 8, segmentation: 11 } as const;
@@ -40,6 +41,7 @@ export class ProcessHost {
   readonly #images: Map<number, Image>;
   readonly #first: FirstProcess;
   readonly #tap: SignalTap;
+  readonly #copies = new DirectCopies(SPARSE_COPY);
   #nextImage = 1;
   #instances: Instances | undefined;
   /** Whether the kernel has the system call that the processes of other WASI commands need. */
@@ -61,7 +63,7 @@ export class ProcessHost {
   /** Takes the exports of each core instance of the kernel's component before it runs. */
   attach(exports: WebAssembly.Exports): void {
     const call = exports['backtab:call'];
-    if (call !== undefined) this.#instances = new Instances(exports, call, this.#tap);
+    if (call !== undefined) this.#instances = new Instances(exports, call, this.#tap, this.#copies);
     this.#hasDoorbell ||= 'backtab:doorbell' in exports;
   }
 
@@ -100,9 +102,12 @@ export class ProcessHost {
       'grow-memory': query(guest, 2, (instance, units) =>
         Number(instances().grow(instance, units)),
       ),
-      copy: action(guest, 5, (to, toAddress, from, fromAddress, size) =>
-        instances().copy(to, toAddress >>> 0, from, fromAddress >>> 0, size >>> 0),
-      ),
+      copy: {
+        ...action(guest, 5, (to, toAddress, from, fromAddress, size) =>
+          instances().copy(to, toAddress >>> 0, from, fromAddress >>> 0, size >>> 0),
+        ),
+        shortcut: (trampoline) => this.#copies.wrap(trampoline),
+      },
       zero: action(guest, 3, (to, address, size) =>
         instances().zero(to, address >>> 0, size >>> 0),
       ),

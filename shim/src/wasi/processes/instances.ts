@@ -1,19 +1,17 @@
 /** The instances in which processes run, and the copies between their memories. */
 import type { CoreInstance } from '../../abi/trap-details.ts';
+import type { DirectCopies } from './direct-copies.ts';
 import { ENTER_EXPORT, type Image } from './image.ts';
 import type { SignalTap } from './signal-tap.ts';
 
 const MEMORY_UNIT = 65_536;
 const PAGE_SIZE = 4096;
 
-/** Up to this many bytes, a loop is quicker than making a view. */
-const SHORT_COPY = 48;
-
 /** From this many bytes on, zeroing leaves alone the pages that may never have been touched. */
 const SPARSE_ZEROING = 1 << 18;
 
 /** Beyond this many bytes, so does a copy: programs map large areas and use little of them. */
-const SPARSE_COPY = 4 << 20;
+export const SPARSE_COPY = 4 << 20;
 
 /** The kernel's own memory is instance 0. */
 const KERNEL = 0;
@@ -44,6 +42,7 @@ export interface ProgramInstance extends CoreInstance {
 export class Instances {
   readonly #call: WebAssembly.ExportValue;
   readonly #tap: SignalTap;
+  readonly #copies: DirectCopies;
   readonly #table: WebAssembly.Table;
   /** An instance's entry is at this index in the kernel's table, plus its number. */
   readonly #firstEntry: number;
@@ -55,9 +54,15 @@ export class Instances {
    * @param kernel - the exports of the kernel's core instance
    * @param call - its entry for programs
    */
-  constructor(kernel: WebAssembly.Exports, call: WebAssembly.ExportValue, tap: SignalTap) {
+  constructor(
+    kernel: WebAssembly.Exports,
+    call: WebAssembly.ExportValue,
+    tap: SignalTap,
+    copies: DirectCopies,
+  ) {
     this.#call = call;
     this.#tap = tap;
+    this.#copies = copies;
     this.#table = tableOf(kernel);
     this.#firstEntry = this.#table.grow(1);
     this.#memories = [memoryOf(kernel)];
@@ -89,6 +94,7 @@ export class Instances {
     const instance = this.#free.pop() ?? this.#table.grow(1) - this.#firstEntry;
     this.#table.set(this.entryIndex(instance), exports[ENTER_EXPORT]);
     this.#memories[instance] = memory;
+    this.#copies.add(instance, memory.linear, this.#memory(KERNEL).linear);
     this.#programs[instance] = {
       // An image may read them only when they are needed.
       get bytes() {
@@ -103,6 +109,7 @@ export class Instances {
   drop(instance: number): void {
     this.#table.set(this.entryIndex(instance), null);
     this.#memories[instance] = this.#programs[instance] = undefined;
+    this.#copies.drop(instance);
     this.#free.push(instance);
   }
 
@@ -151,10 +158,8 @@ export class Instances {
         if (isZero(part)) this.zero(to, toAddress + done, part.length);
         else target.set(part, toAddress + done);
       }
-    } else if (size > SHORT_COPY) {
-      target.set(new Uint8Array(source.buffer, fromAddress, size), toAddress);
     } else {
-      for (let i = 0; i < size; i++) target[toAddress + i] = source[fromAddress + i] ?? 0;
+      target.set(new Uint8Array(source.buffer, fromAddress, size), toAddress);
     }
   }
 
