@@ -6,6 +6,7 @@
 #include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/signalfd.h>
 #include <sys/stat.h>
 #include <sys/time.h>
 
@@ -503,6 +504,30 @@ void SignalsInProc() {
   }
 }
 
+// Blocks in `read` until a new child sends the signal.
+int AwaitSignalOfChild(int descriptor) {
+  const pid_t sender = Must("fork", fork());
+  if (sender == 0) {
+    usleep(10'000);
+    _exit(kill(getppid(), SIGUSR1));
+  }
+  signalfd_siginfo record{};
+  Must("read", static_cast<int>(read(descriptor, &record, sizeof record)));
+  Wait(sender);
+  return static_cast<int>(record.ssi_signo);
+}
+
+int InheritedSignalFd() {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, SIGUSR1);
+  Mask(SIG_BLOCK, SIGUSR1);
+  const int descriptor = Must("signalfd", signalfd(-1, &set, 0));
+  Print("its creator reads", AwaitSignalOfChild(descriptor));
+  InChild("a child reads", [=] { return AwaitSignalOfChild(descriptor); });
+  return AwaitSignalOfChild(descriptor);
+}
+
 }  // namespace
 
 int main() {
@@ -515,6 +540,7 @@ int main() {
   StoppedWaiter();
   StoppedExclusiveWaiter();
   InChild("signals in /proc", SignalsInProc);
+  InChild("an inherited signalfd", InheritedSignalFd);
   Endings();
   ChildSignals();
   Section("groups and sessions");

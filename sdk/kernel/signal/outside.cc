@@ -27,7 +27,7 @@ bool ExpectsSignal() {
     is_stuck |= WaitKindOf(thread.task) == WaitKind::kLock;
     is_awaited |= (thread.signals.awaited & kUsualOutsideSignals) != 0;
   }
-  const bool has_signalfd = !signal_arrivals.empty();
+  const bool has_signalfd = !Signals().arrivals.empty();
   return !is_stuck && (has_handler || is_awaited || has_signalfd);
 }
 

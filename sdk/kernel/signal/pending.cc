@@ -51,6 +51,7 @@ void Announce(Thread* target, int number) {
   } else {
     OfferToAny(number);
   }
+  Signals().arrivals.Notify();
   signal_arrivals.Notify();
 }
 

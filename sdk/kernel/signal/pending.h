@@ -43,6 +43,8 @@ struct ProcessSignals {
   SignalQueue queue;
   // Signal n has entry n - 1. Empty while all actions are the default.
   Vector<SignalAction> actions;
+  // Notified whenever a signal is added to the queue of the process or of one of its threads.
+  WaitQueue arrivals;
 };
 
 // Notified whenever a signal is added to any queue of any process.

@@ -46,7 +46,7 @@ class SignalFd final : public File, private Waiter {
  public:
   SignalFd(SignalSet set, int flags)
       : File(Kind::kSignalFd, O_RDWR | flags), Waiter(Arrived, kAllEvents), set_(set) {
-    signal_arrivals.Add(*this);
+    FollowCaller();
   }
 
   void Change(SignalSet set) {
@@ -56,6 +56,7 @@ class SignalFd final : public File, private Waiter {
 
   long Read(IoVector& vector) override {
     if (vector.remaining() < sizeof(signalfd_siginfo)) return -EINVAL;
+    FollowCaller();
     while (vector.remaining() >= sizeof(signalfd_siginfo)) {
       SignalInfo info;
       if (TakeSignal(CurrentThread(), set_, info)) {
@@ -74,16 +75,32 @@ class SignalFd final : public File, private Waiter {
   int64_t Seek(int64_t, int) override { return 0; }
 
   Events Readiness(Events) override {
+    FollowCaller();
     return (PendingSignals(CurrentThread()) & set_) != 0 ? POLLIN : 0;
   }
 
  private:
-  static bool Arrived(Waiter& waiter, Events) {
-    static_cast<SignalFd&>(waiter).waiters().Notify(kReadable);
+  static bool Arrived(Waiter& waiter, Events events) {
+    auto& self = static_cast<SignalFd&>(waiter);
+    if (events == kQueueDestroyed) {
+      self.followed_ = nullptr;
+    } else {
+      self.waiters().Notify(kReadable);
+    }
     return false;
   }
 
+  // Only a file that several processes use hears of the signals of all. Otherwise one signal would
+  // wake every process of a server.
+  void FollowCaller() {
+    WaitQueue* const own = &Signals().arrivals;
+    if (followed_ == own || followed_ == &signal_arrivals) return;
+    followed_ = followed_ == nullptr ? own : &signal_arrivals;
+    followed_->Add(*this);
+  }
+
   SignalSet set_;
+  WaitQueue* followed_ = nullptr;
 };
 
 }  // namespace

@@ -108,6 +108,8 @@ void CountAwake(Task& task) {
   const Nanoseconds now = host::Now();
   idle_time += now - std::exchange(idle_since, kNever);
   accounting.Charge(now, &task);
+  // The slice has passed while no thread ran, and would end in the middle of the next request.
+  RestartTimeSlice();
 }
 
 void CountAsleep() {

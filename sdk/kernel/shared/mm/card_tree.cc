@@ -89,7 +89,9 @@ void Drop(Node* node, int height) {
   if (node == nullptr || --node->references > 0) return;
   if (height == 0) return DeleteCard(*static_cast<Card*>(node));
   auto* const branch = static_cast<Branch*>(node);
-  for (Node* const child : branch->children) Drop(child, height - 1);
+  for (Node* const child : branch->children) {
+    if (child != nullptr) Drop(child, height - 1);
+  }
   delete branch;
 }
 
@@ -103,16 +105,23 @@ Node* ChildOf(const Node* node, size_t index) {
   return node != nullptr ? static_cast<const Branch*>(node)->children[index] : nullptr;
 }
 
+const auto& ChildrenOf(const Node* branch) {
+  static constinit const Branch kEmpty;
+  return (branch != nullptr ? *static_cast<const Branch*>(branch) : kEmpty).children;
+}
+
 const uint8_t* BytesOf(const Node* card) {
   return card != nullptr ? static_cast<const Card*>(card)->bytes : nullptr;
 }
 
 // Replaces a branch that is missing or shared by one that may change.
 Branch& Unshare(Node*& node) {
-  if (node == nullptr || node->references > 1) {
+  if (node == nullptr) {
+    node = new Branch;
+  } else if (node->references > 1) {
     auto* const copy = new Branch;
     for (size_t i = 0; i < kChildren; ++i) copy->children[i] = Retain(ChildOf(node, i));
-    if (node != nullptr) --node->references;
+    --node->references;
     node = copy;
   }
   return *static_cast<Branch*>(node);
@@ -122,28 +131,35 @@ Branch& Unshare(Node*& node) {
 void Report(const Node* before, const Node* after, int height, size_t first,
             CardTree::Observer& observer) {
   if (height == 0) return observer.Changed(first, BytesOf(after));
-  static constinit const Branch kEmpty;
-  const auto& old_children = (before ? *static_cast<const Branch*>(before) : kEmpty).children;
-  const auto& new_children = (after ? *static_cast<const Branch*>(after) : kEmpty).children;
+  const auto& old_children = ChildrenOf(before);
+  const auto& new_children = ChildrenOf(after);
+  // So that the misses of the CPU's cache overlap.
+  for (size_t i = 0; height > 1 && i < kChildren; ++i) {
+    const volatile Node* const child = new_children[i];
+    if (child != nullptr && child != old_children[i]) static_cast<void>(child->references);
+  }
   for (size_t i = 0; i < kChildren; ++i) {
     if (old_children[i] == new_children[i]) continue;
     Report(old_children[i], new_children[i], height - 1, first + i * CardsAt(height - 1), observer);
   }
 }
 
-// `cards` lies within the nodes, and is not empty.
+// For branches. `cards` lies within them, and is not empty.
 void AssignPart(Node*& node, Node* source, int height, Range cards, CardTree::Observer* observer) {
   if (node == source) return;
-  if (cards.size() == CardsAt(height)) {
-    if (observer != nullptr) Report(node, source, height, cards.begin, *observer);
-    return Drop(std::exchange(node, Retain(source)), height);
-  }
   auto& children = Unshare(node).children;
-  while (!cards.empty()) {
-    const Range part = Intersect(cards, {0, (cards.begin | (CardsAt(height - 1) - 1)) + 1});
-    const size_t index = IndexOf(part.begin, height);
-    AssignPart(children[index], ChildOf(source, index), height - 1, part, observer);
-    cards.begin = part.end;
+  const auto& wanted = ChildrenOf(source);
+  const size_t step = CardsAt(height - 1);
+  size_t first = cards.begin - cards.begin % step;
+  for (size_t i = IndexOf(first, height); first < cards.end; ++i, first += step) {
+    if (children[i] == wanted[i]) continue;
+    if (first < cards.begin || first + step > cards.end) {
+      AssignPart(children[i], wanted[i], height - 1, Intersect(cards, {first, first + step}),
+                 observer);
+      continue;
+    }
+    if (observer != nullptr) Report(children[i], wanted[i], height - 1, first, *observer);
+    Drop(std::exchange(children[i], Retain(wanted[i])), height - 1);
   }
   if (std::all_of(children, children + kChildren, [](Node* child) { return child == nullptr; })) {
     Drop(std::exchange(node, nullptr), height);
@@ -179,21 +195,19 @@ const uint8_t* CardTree::Find(size_t card) const {
   return BytesOf(node);
 }
 
+uint8_t* CardTree::FindUnshared(size_t card) {
+  Node* node = root_;
+  for (int height = kRootHeight; node != nullptr && node->references == 1; --height) {
+    if (height == 0) return static_cast<Card*>(node)->bytes;
+    node = ChildOf(node, IndexOf(card, height));
+  }
+  return nullptr;
+}
+
 bool CardTree::Store(size_t card, const uint8_t* bytes) {
-  Node* before = root_;
-  bool is_shared = false;
-  for (int height = kRootHeight; height > 0 && before != nullptr; --height) {
-    is_shared = is_shared || before->references > 1;
-    before = ChildOf(before, IndexOf(card, height));
-  }
-  if (before != nullptr && !is_shared && before->references == 1) {
-    std::memcpy(static_cast<Card*>(before)->bytes, bytes, kCardSize);
-    return true;
-  }
   // A mark covers more than has changed, and what has not changed stays shared.
-  if (before != nullptr ? AreEqualCards(bytes, BytesOf(before)) : IsZero({bytes, kCardSize})) {
-    return true;
-  }
+  const uint8_t* const before = Find(card);
+  if (before != nullptr ? AreEqualCards(bytes, before) : IsZero({bytes, kCardSize})) return true;
   Node** node = &root_;
   for (int height = kRootHeight; height > 0; --height) {
     node = &Unshare(*node).children[IndexOf(card, height)];

@@ -33,6 +33,10 @@ class CardTree final : public RefCounted {
 
   const uint8_t* Find(size_t card) const;
 
+  // The card's bytes, which the caller may change; null if it has none or another tree has them
+  // too.
+  uint8_t* FindUnshared(size_t card);
+
   // Returns false, and changes nothing, when there is no swap space.
   bool Store(size_t card, const uint8_t* bytes);
 

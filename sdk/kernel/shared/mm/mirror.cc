@@ -1,8 +1,11 @@
 #include "shared/mm/mirror.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <iterator>
+#include <span>
+#include <utility>
 
 #include "gate/card_table.h"
 #include "shared/mm/swap.h"
@@ -10,9 +13,6 @@
 
 namespace kernel {
 namespace {
-
-// A call of the host costs as much as copying a few cards, so runs of them pass through here.
-alignas(kCacheLine) constinit uint8_t staged[32 * kCardSize] = {};
 
 // A part of a card table.
 alignas(kCacheLine) constinit uint64_t marks[2048] = {};
@@ -27,7 +27,19 @@ Range CardsWithin(Range range) {
 
 Range AddressesOf(Range cards) { return {cards.begin * kCardSize, cards.end * kCardSize}; }
 
-// Joins adjacent writes to one memory. They are complete when it is destroyed.
+// The program has evicted the cards from the CPU's caches since the last switch. Asking for this
+// many before using the first makes the misses overlap.
+constexpr size_t kCardsPerBatch = 48;
+
+// WebAssembly has no instruction for this.
+void Prefetch(const uint8_t* card) {
+  if (card == nullptr) return;
+  const volatile uint8_t* const bytes = card;
+#pragma GCC unroll 8
+  for (size_t at = 0; at < kCardSize; at += kCacheLine) static_cast<void>(bytes[at]);
+}
+
+// Writes cards to one memory. They are complete when it is destroyed, and must not change before.
 class Writer final : public CardTree::Observer {
  public:
   explicit Writer(host::InstanceId instance) : instance_(instance) {}
@@ -35,14 +47,15 @@ class Writer final : public CardTree::Observer {
 
   // Null stands for zeros.
   void Write(uintptr_t address, const uint8_t* bytes, size_t size) {
-    const bool zeros = bytes == nullptr;
-    if (address != run_.end || zeros != zeros_ || (!zeros && run_.size() + size > sizeof staged)) {
-      Flush();
-      run_ = {address, address};
-      zeros_ = zeros;
+    if (bytes == nullptr && count_ > 0) {
+      Part& last = parts_[count_ - 1];
+      if (last.bytes == nullptr && last.address + last.size == address) {
+        last.size += size;
+        return;
+      }
     }
-    if (!zeros) std::memcpy(staged + run_.size(), bytes, size);
-    run_.end += size;
+    if (count_ == kCardsPerBatch) Flush();
+    parts_[count_++] = {address, bytes, size};
   }
 
   void Changed(size_t card, const uint8_t* bytes) override {
@@ -50,15 +63,29 @@ class Writer final : public CardTree::Observer {
   }
 
  private:
+  struct Part {
+    uintptr_t address;
+    const uint8_t* bytes;
+    size_t size;
+  };
+
   void Flush() {
-    if (run_.empty()) return;
-    if (zeros_) return host::Zero({instance_, run_.begin}, run_.size());
-    host::Copy({instance_, run_.begin}, host::KernelLocation(staged), run_.size());
+    const std::span parts(parts_, std::exchange(count_, 0));
+    for (const Part& part : parts) {
+      if (part.size == kCardSize) Prefetch(part.bytes);
+    }
+    for (const auto [address, bytes, size] : parts) {
+      if (bytes == nullptr) {
+        host::Zero({instance_, address}, size);
+      } else {
+        host::Copy({instance_, address}, host::KernelLocation(bytes), size);
+      }
+    }
   }
 
   const host::InstanceId instance_;
-  Range run_;
-  bool zeros_ = false;
+  Part parts_[kCardsPerBatch];
+  size_t count_ = 0;
 };
 
 // Marks the cards that have left a mirror.
@@ -86,14 +113,30 @@ class Marker final : public CardTree::Observer {
 class Mirror::Scan {
  public:
   Scan(const Mirror& mirror, Range cards)
-      : mirror_(mirror), cards_(cards), next_(cards.begin > 0 ? cards.begin - 1 : 0) {}
+      : mirror_(mirror),
+        cards_(cards),
+        found_(cards.begin),
+        loaded_{0, found_ > 0 ? found_ - 1 : 0} {}
 
-  // The next run of such cards; empty after the last.
-  Range Next() {
-    while (next_ < cards_.end && !IsMarked(next_)) Advance();
-    const size_t begin = next_;
-    while (next_ < cards_.end && IsMarked(next_)) ++next_;
-    return begin == next_ ? Range{} : Intersect({begin, next_ + 1}, cards_);
+  // The next few of such cards; empty after the last.
+  std::span<const size_t> Next() {
+    size_t count = 0;
+    // Each of a word's eight marks adds at most two cards.
+    while (count + 2 * sizeof marks[0] <= kCardsPerBatch && (word_ < words_ || Load())) {
+      if (marks[word_] == 0) {
+        word_ += CountZeroWords(&marks[word_], words_ - word_);
+        continue;
+      }
+      const size_t first = loaded_.begin + word_ * sizeof marks[0];
+      if (!std::exchange(has_unmarked_, true)) UnmarkLoadedFrom(first);
+      for (uint64_t word = marks[word_++]; word != 0;) {
+        const int byte = std::countr_zero(word) / 8;
+        word &= ~(uint64_t{0xff} << (byte * 8));
+        found_ = std::max(found_, first + byte);
+        while (found_ < std::min(first + byte + 2, cards_.end)) batch_[count++] = found_++;
+      }
+    }
+    return {batch_, count};
   }
 
   // Makes the scan remove the marks that it finds. Those at both ends stay, because they also stand
@@ -101,37 +144,37 @@ class Mirror::Scan {
   void Unmark() { unmarked_ = {cards_.begin, cards_.end - 1}; }
 
  private:
-  bool IsMarked(size_t card) {
-    if (card >= loaded_.end) {
-      loaded_ = {card, std::min(card + sizeof marks, cards_.end)};
-      host::Copy(host::KernelLocation(marks), {mirror_.instance_, mirror_.table_ + card},
-                 loaded_.size());
-      has_unmarked_ = false;
-    }
-    if (reinterpret_cast<const uint8_t*>(marks)[card - loaded_.begin] == 0) return false;
-    if (!has_unmarked_) {
-      const Range rest = Intersect({card, loaded_.end}, unmarked_);
-      if (!rest.empty()) host::Zero({mirror_.instance_, mirror_.table_ + rest.begin}, rest.size());
-      has_unmarked_ = true;
-    }
+  static_assert(std::endian::native == std::endian::little);
+
+  // Reads the next part of the table, unless the range has ended.
+  bool Load() {
+    loaded_ = {loaded_.end, std::min(loaded_.end + sizeof marks, cards_.end)};
+    if (loaded_.empty()) return false;
+    word_ = 0;
+    words_ = (loaded_.size() + sizeof marks[0] - 1) / sizeof marks[0];
+    marks[words_ - 1] = 0;
+    host::Copy(host::KernelLocation(marks), {mirror_.instance_, mirror_.table_ + loaded_.begin},
+               loaded_.size());
+    has_unmarked_ = false;
     return true;
   }
 
-  // Moves on by at least one card, and not beyond a mark or what is loaded.
-  void Advance() {
-    ++next_;
-    if ((next_ - loaded_.begin) % sizeof marks[0] != 0) return;
-    const uint64_t* const words = &marks[(next_ - loaded_.begin) / sizeof marks[0]];
-    next_ += CountZeroWords(words, (loaded_.end - next_) / sizeof marks[0]) * sizeof marks[0];
+  void UnmarkLoadedFrom(size_t card) const {
+    const Range part = Intersect({card, loaded_.end}, unmarked_);
+    if (!part.empty()) host::Zero({mirror_.instance_, mirror_.table_ + part.begin}, part.size());
   }
 
   const Mirror& mirror_;
   const Range cards_;
-  size_t next_;
-  // The cards whose marks are in `marks`.
+  // No card before this one is returned any more.
+  size_t found_;
+  // The cards whose marks are in `marks`, the words that those fill, and the next of these.
   Range loaded_;
+  size_t words_ = 0;
+  size_t word_ = 0;
   Range unmarked_;
   bool has_unmarked_ = false;
+  size_t batch_[kCardsPerBatch];
 };
 
 void Mirror::Mark(Range range) {
@@ -151,20 +194,27 @@ void Mirror::Mark(Range range) {
   }
 }
 
+bool Mirror::SaveCard(size_t card) {
+  alignas(kCacheLine) static constinit uint8_t staged[kCardSize] = {};
+  uint8_t* const own = contents_.FindUnshared(card);
+  host::Copy(host::KernelLocation(own != nullptr ? own : staged), {instance_, card * kCardSize},
+             kCardSize);
+  return own != nullptr || contents_.Store(card, staged);
+}
+
 Ref<CardTree> Mirror::Save(Range range) {
   const Range cards = CardsAround(range);
   std::fill(std::begin(marked_), std::end(marked_), 0);
   Scan scan(*this, cards);
   scan.Unmark();
-  for (Range run; !(run = scan.Next()).empty();) {
-    while (!run.empty()) {
-      const size_t size = std::min(AddressesOf(run).size(), sizeof staged);
-      host::Copy(host::KernelLocation(staged), {instance_, AddressesOf(run).begin}, size);
-      for (size_t at = 0; at < size; at += kCardSize, ++run.begin) {
-        if (contents_.Store(run.begin, staged + at)) continue;
-        Mark(AddressesOf({run.begin, cards.end}));
-        return nullptr;
-      }
+  for (std::span<const size_t> batch; !(batch = scan.Next()).empty();) {
+    const uint8_t* stored[kCardsPerBatch];
+    for (size_t i = 0; i < batch.size(); ++i) stored[i] = contents_.Find(batch[i]);
+    for (size_t i = 0; i < batch.size(); ++i) Prefetch(stored[i]);
+    for (const size_t card : batch) {
+      if (SaveCard(card)) continue;
+      Mark(AddressesOf({card, cards.end}));
+      return nullptr;
     }
   }
   const auto snapshot = MakeRef<CardTree>();
@@ -188,8 +238,8 @@ void Mirror::Restore(Range range, CardTree& snapshot) {
       if (part.value != 0) return;
       Scan scan(*this, part);
       scan.Unmark();
-      for (Range run; !(run = scan.Next()).empty();) {
-        for (; !run.empty(); ++run.begin) writer.Changed(run.begin, snapshot.Find(run.begin));
+      for (std::span<const size_t> batch; !(batch = scan.Next()).empty();) {
+        for (const size_t card : batch) writer.Changed(card, snapshot.Find(card));
       }
     });
   }
@@ -212,7 +262,7 @@ void Mirror::Forget(Range range) {
 size_t Mirror::CountMarked(Range range) {
   size_t cards = 0;
   Scan scan(*this, CardsAround(range));
-  for (Range run; !(run = scan.Next()).empty();) cards += run.size();
+  while (const size_t count = scan.Next().size()) cards += count;
   return cards * kCardSize;
 }
 

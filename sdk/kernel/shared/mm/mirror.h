@@ -48,6 +48,9 @@ class Mirror {
  private:
   class Scan;
 
+  // Returns false when there is no swap space.
+  bool SaveCard(size_t card);
+
   const host::InstanceId instance_;
   const uintptr_t table_;
   CardTree contents_;
