@@ -3,8 +3,7 @@
 import os
 import site
 
-if os.path.isdir("/packages"):
-    site.addsitedir("/packages")
+site.addsitedir("/packages")
 
 # The option `packages` mounts its images here, unless one is all that it has.
 if os.path.isdir("/packages.d"):

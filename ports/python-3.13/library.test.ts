@@ -8,19 +8,29 @@ test('the compiled modules give known results', async () => {
   const code = `
 import bz2, datetime, decimal, hashlib, lzma, mimetypes, sqlite3, ssl, uuid, zlib, zoneinfo, _decimal, xml.etree.ElementTree as xml
 assert all(each.decompress(each.compress(b"a" * 9999)) == b"a" * 9999 for each in (bz2, lzma, zlib))
-assert uuid.uuid4() != uuid.uuid4() and "日本".encode("shift_jis") == b"\\x93\\xfa\\x96{"
+assert uuid.uuid4() != uuid.uuid4() and "\\N{SNOWMAN}" == "☃"
+print(*("中".encode(name).hex() for name in ("shift_jis", "gbk", "big5", "big5hkscs", "euc_kr", "iso2022_jp")))
 print(hashlib.scrypt(b"", salt=b"", n=16, r=1, p=1).hex()[:8], hashlib.pbkdf2_hmac("sha1", b"password", b"salt", 2).hex()[:8])
 print(decimal.Decimal(1) / 7, ssl.create_default_context().minimum_version.name, xml.fromstring("<a>b</a>").text)
 print(datetime.datetime(2024, 7, 1, tzinfo=zoneinfo.ZoneInfo("US/Eastern")).isoformat(), mimetypes.guess_type("a.css")[0])
 print(*sqlite3.connect("a.db").execute("select json_extract('[5]', '$[0]'), sqrt(4)"))`;
   assert.equal(
     await printed(code),
-    `77d65762 ea6c014d
+    `9286 d6d0 a4a4 a4a4 f1e9 1b244243661b2842
+77d65762 ea6c014d
 0.1428571428571428571428571429 TLSv1_2 b
 2024-07-01T00:00:00-04:00 text/css
 (5, 2.0)
 `,
   );
+});
+
+test('a child of fork has the tables that its parent has loaded', async () => {
+  const code = `
+import os, unicodedata
+if os.fork() == 0: print(unicodedata.normalize("NFD", "é").encode(), unicodedata.name("☃"))
+else: os.wait()`;
+  assert.equal(await printed(code), "b'e\\xcc\\x81' SNOWMAN\n");
 });
 
 test('ctypes calls the C library and Python, and is called back', async () => {

@@ -1,15 +1,23 @@
 # The function `programs`. It links the interpreter, and makes the image of /usr.
 # shellcheck source=link.sh
 . "$ports/python-3.13/link.sh"
-link_python
+with_tables=(_codecs_{cn,hk,jp,kr,tw} unicodedata)
+# shellcheck disable=SC2086
+"$CC" $CFLAGS -Wall -Wextra -Werror -isystem "$prefix/include/python3.13" -c "$ports/python-3.13/tables.c"
+# The names of the C functions would be 5 % of the download.
+link_python -s -Wl,-Map=python.map tables.o "${with_tables[@]/#/-Wl,--wrap=PyInit_}"
 mkdir "$out/python-3.13"
 mv "$out/python.wasm" "$out/python-3.13"
 python=$out/python-3.13/python.wasm
 library=root/usr/lib/python3.13
 
+run_python() {
+  PYTHONHOME=$PWD/root/usr "$python" -S -B "$@"
+}
+
 # The image is read-only, so its bytecode need not be checked against the sources.
 compile_all() {
-  PYTHONHOME=$PWD/root/usr "$python" -S -B -m compileall -q -f --invalidation-mode=unchecked-hash -s root -p / "$@"
+  run_python -m compileall -q -f --invalidation-mode=unchecked-hash -s root -p / "$@"
 }
 
 # These files depend only on `build`.
@@ -18,7 +26,9 @@ if [ ! -e root/complete ]; then
   mkdir -p root/usr/{bin,share} "${library%/*}"
   cp -r Lib $library
   rm -r $library/{ensurepip,idlelib,test,tkinter,turtle.py,turtledemo,site-packages/README.txt,venv/scripts/nt}
-  mkdir $library/lib-dynload
+  mkdir $library/{lib-dynload,test}
+  # It is where CPython's own tests are mounted.
+  cp Lib/test/__init__.py $library/test
   cp LICENSE $library/LICENSE.txt
   cp "$python" python
   echo none >pybuilddir.txt
@@ -40,14 +50,21 @@ if [ ! -e root/complete ]; then
   touch root/complete
 fi
 cp "$ports/python-3.13/backtab_site.py" $library/site-packages/_backtab_site.py
-echo 'import _backtab_site' >$library/site-packages/backtab.pth
 compile_all $library/site-packages/_backtab_site.py
+# Reading a .pth file slows the start, so this link leads to one only in a node that has packages.
+echo 'import _backtab_site' >$library/backtab.pth
+ln -sf /packages/../usr/lib/python3.13/backtab.pth $library/site-packages
+
+rm -rf $library/tables
+run_python "$ports/python-3.13/move_tables.py" "$python" python.map root "${with_tables[@]}"
+cat "$python.new" >"$python"
+rm "$python.new"
 
 # An import reads only bytecode, so that lies together, after what every start reads.
 (
   cd root/usr || exit
   ls lib/python3.13/{encodings/__pycache__/{__init__,aliases,utf_8,utf_8_sig}.*,__pycache__/linecache.*} \
-    lib/python3.13/site-packages/{backtab.pth,__pycache__/*}
+    lib/python3.13/{backtab.pth,site-packages/__pycache__/*}
   find . -name '*.pyc' -printf '%P\n' | LC_ALL=C sort
   find . -mindepth 1 -printf '%P\n' | LC_ALL=C sort
 ) | awk '!seen[$0]++' >image-order

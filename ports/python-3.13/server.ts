@@ -146,6 +146,9 @@ async function recipe(options: PythonOptions, storage: Storage): Promise<Recipe>
     env: port === undefined ? {} : { PORT: String(port) },
     files: {
       ...(!storage.isMountPoint(APP) && { [`${APP}/`]: '' }),
+      ...(images.length > 0 &&
+        !isAlone &&
+        !storage.isMountPoint(PACKAGES) && { [`${PACKAGES}/`]: '' }),
       ...(await installed(APP, app === undefined ? undefined : treeOf(app))),
       ...(await installed(PACKAGES, tree)),
     },
