@@ -1,4 +1,5 @@
 import { Cookie, CookieJar, type SerializedCookieJar } from 'tough-cookie';
+import type { ScriptCookie } from './script-cookies.ts';
 import { authority, type Site } from './sites.ts';
 
 /** Where cookies outlast the service worker, which browsers end when it is idle. */
@@ -56,11 +57,24 @@ export class Cookies {
     return this.#used.has(jar) ? jar.getCookieString(urlOf(site, path)) : '';
   }
 
+  /** The cookies that scripts may see, on any path, the oldest first. */
+  async forScripts(site: Site): Promise<ScriptCookie[]> {
+    const jar = await this.#jar(site);
+    if (!this.#used.has(jar)) return [];
+    const cookies = await jar.getCookies(urlOf(site, '/'), { http: false, allPaths: true });
+    return cookies.map((cookie) => ({
+      ...{ name: cookie.key, value: cookie.value, path: cookie.path ?? '/' },
+      ...(cookie.expires instanceof Date && { expires: cookie.expires.getTime() }),
+    }));
+  }
+
   /**
    * Takes the `Set-Cookie` headers of a response; invalid ones are ignored, as browsers do. Those that
    * cannot be stored are kept as long as this object.
+   *
+   * @param http - false for a script, which can neither set nor replace a cookie that is `HttpOnly`
    */
-  async set(site: Site, path: string, headers: readonly string[]): Promise<void> {
+  async set(site: Site, path: string, headers: readonly string[], http = true): Promise<void> {
     if (headers.length === 0) return;
     const jar = await this.#jar(site);
     for (const header of headers) {
@@ -71,7 +85,7 @@ export class Cookies {
       fixExpiry(cookie, new Date());
       // Cookies are sent in the order of their creation times, which therefore must differ.
       this.#created = Math.max(Date.now(), this.#created + 1);
-      const options = { ignoreError: true, now: new Date(this.#created) };
+      const options = { http, ignoreError: true, now: new Date(this.#created) };
       this.#used.add(jar);
       await jar.setCookie(cookie, urlOf(site, path), options);
     }

@@ -12,6 +12,13 @@ import type { Cookies } from './cookies.ts';
 import { changeLinks, changeRefresh, type Additions } from './links.ts';
 import { allowNonce, headersOf } from './response-headers.ts';
 import { belowSite } from './root-paths.ts';
+import {
+  ASSIGNMENT_HEADER,
+  ownerOf,
+  type Assignment,
+  type CookieUpdate,
+  type ScriptCookie,
+} from './script-cookies.ts';
 import { authority, linkOf, locationOf, originOf, siteAt, urlOf, type Site } from './sites.ts';
 
 /** What a gateway is made of. */
@@ -68,6 +75,15 @@ export interface RequestContext {
   readonly client?: Site | undefined;
   /** The ID of the last event that a reconnecting `EventSource` has received. */
   readonly lastEventId?: string | undefined;
+  /** What scripts have assigned to `document.cookie` just before the request. */
+  readonly assignments?: readonly Assignment[];
+  /** Called when the request has set cookies. The response waits for it. */
+  readonly oncookies?: (update: CookieUpdate) => Promise<void>;
+}
+
+/** What the scripts of a page start with. */
+interface Scripts {
+  readonly cookies: readonly ScriptCookie[];
 }
 
 /** The connections to one site. */
@@ -80,6 +96,8 @@ interface Server {
 export class Gateway {
   readonly #options: GatewayOptions;
   readonly #servers = new Map<string, Server>();
+  /** The assignments to `document.cookie` so far, which later requests wait for. */
+  #assigned: Promise<unknown> = Promise.resolve();
 
   constructor(options: GatewayOptions) {
     this.#options = options;
@@ -99,6 +117,13 @@ export class Gateway {
   ): Promise<Response> {
     const { signal = request.signal } = context;
     const { cookies, mayRunScripts } = this.#options;
+    const assignment = request.headers.get(ASSIGNMENT_HEADER);
+    if (assignment !== null) {
+      await this.#assign(site, [[path, decodeURIComponent(assignment)]], context);
+      return new Response(null, { status: 204 });
+    }
+    if (context.assignments?.length) await this.#assign(site, context.assignments, context);
+    await this.#assigned;
     const hasBody = request.method !== 'GET' && request.method !== 'HEAD';
     // A blob, since most small servers want to know the length before they take an upload.
     const body = hasBody ? await request.blob() : undefined;
@@ -127,8 +152,12 @@ export class Gateway {
       // A response that has arrived whole needs its connection no longer.
       if (response.body.end !== undefined) release?.();
       checkStatus(response);
-      if (usesCookies) await cookies.set(site, path, valuesOf(response.headers, 'set-cookie'));
-      const scripts = !isPassive(request) && (await mayRunScripts(site));
+      const received = usesCookies ? valuesOf(response.headers, 'set-cookie') : [];
+      await cookies.set(site, path, received);
+      if (received.some((each) => !/;\s*httponly\s*(;|$)/i.test(each)))
+        await this.#announce(site, context);
+      const mayRun = !isPassive(request) && (await mayRunScripts(site));
+      const scripts = mayRun ? { cookies: await cookies.forScripts(site) } : undefined;
       signal.throwIfAborted();
       return this.#responseOf(site, path, request, response, stream, scripts);
     } catch (error) {
@@ -138,6 +167,29 @@ export class Gateway {
       const isOfServer = error instanceof NetError || error instanceof HttpError;
       throw isOfServer ? new GatewayError(site, error) : error;
     }
+  }
+
+  /** Takes assignments to `document.cookie`, after all earlier ones. */
+  async #assign(
+    site: Site,
+    assignments: readonly Assignment[],
+    context: RequestContext,
+  ): Promise<void> {
+    const assigning = this.#assigned.then(async () => {
+      for (const [path, text] of assignments)
+        await this.#options.cookies.set(site, path, [text], false);
+    });
+    this.#assigned = assigning.catch(() => undefined);
+    await assigning;
+    await this.#announce(site, context);
+  }
+
+  async #announce(site: Site, { oncookies }: RequestContext): Promise<void> {
+    const { scope, cookies } = this.#options;
+    await oncookies?.({
+      cookiesOf: ownerOf(urlOf(scope, site)),
+      cookies: await cookies.forScripts(site),
+    });
   }
 
   #serverOf(site: Site): Server {
@@ -184,7 +236,7 @@ export class Gateway {
     request: Request,
     response: HttpResponse,
     stream: ByteStream,
-    scripts: boolean,
+    scripts: Scripts | undefined,
   ): Response {
     const isNavigation = request.mode === 'navigate';
     const headers = headersOf(response, !isNavigation && request.destination === '');
@@ -212,7 +264,11 @@ export class Gateway {
       headers.delete('content-length');
       // The added script is not well-formed XML, so it would break an XHTML page.
       const adds = scripts && /^\s*text\/html/i.test(headers.get('content-type') ?? '');
-      body = changeLinks(body, toLink, adds ? this.#additionsFor(site, headers) : undefined);
+      body = changeLinks(
+        body,
+        toLink,
+        adds ? this.#additionsFor(site, headers, scripts) : undefined,
+      );
     }
     // Its connection is free only when it has been read.
     if (body === null) stream.pipeTo(new WritableStream()).catch(() => undefined);
@@ -220,7 +276,7 @@ export class Gateway {
   }
 
   /** The scripts that are added to a page. Changes its policies so that they may run. */
-  #additionsFor(site: Site, headers: Headers): Additions {
+  #additionsFor(site: Site, headers: Headers, { cookies }: Scripts): Additions {
     const { scope, pageScript } = this.#options;
     const nonce = crypto.randomUUID();
     for (const name of ['content-security-policy', 'content-security-policy-report-only']) {
@@ -228,8 +284,10 @@ export class Gateway {
       if (policies !== null) headers.set(name, allowNonce(policies, nonce));
     }
     const imports = { '/': urlOf(scope, site), [scope]: scope };
+    const data =
+      cookies.length > 0 ? ` data-cookies="${encodeURIComponent(JSON.stringify(cookies))}"` : '';
     return {
-      script: `<script nonce="${nonce}" data-site="${urlOf(scope, site)}" data-scope="${scope}">${pageScript}</script>`,
+      script: `<script nonce="${nonce}" data-site="${urlOf(scope, site)}" data-scope="${scope}"${data}>${pageScript}</script>`,
       importMap: `<script nonce="${nonce}" type="importmap">${JSON.stringify({ imports })}</script>`,
     };
   }

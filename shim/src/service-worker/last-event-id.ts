@@ -10,7 +10,7 @@ export const SOURCE_MARK = '#backtab-event-source-';
 export interface Client {
   readonly id: string;
   readonly url: string;
-  postMessage(message: string, transfer: Transferable[]): void;
+  postMessage(message: unknown, transfer: Transferable[]): void;
 }
 
 /** The ID that the request of a marked `EventSource` lacks; empty if it has received none. */

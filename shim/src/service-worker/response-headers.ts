@@ -32,7 +32,15 @@ export function headersOf(response: HttpResponse, isForScript: boolean): Headers
       // The CSP specification has browsers ignore a directive that is not ASCII.
       const ascii = (directive: string): string =>
         directive.search(NON_ASCII) < 0 ? directive : '';
-      headers.append(name, value.replace(/[^;,]+/g, ascii));
+      headers.append(
+        name,
+        value.replace(/[^;,]+/g, (each) => allowOwnFrame(ascii(each))),
+      );
+    } else if (name === 'x-frame-options') {
+      headers.append(name, escapeBytes(value).replace(/\bdeny\b/gi, 'SAMEORIGIN'));
+    } else if (name === 'referrer-policy') {
+      // Without a referrer, the page's own forms would be refused. Other sites still get none.
+      headers.append(name, escapeBytes(value).replace(/no-referrer(?!-)/gi, 'same-origin'));
     } else {
       const keepsBytes =
         name === 'content-disposition' || (isForScript && !alwaysEscaped.includes(name));
@@ -40,6 +48,15 @@ export function headersOf(response: HttpResponse, isForScript: boolean): Headers
     }
   }
   return headers;
+}
+
+/**
+ * Lets the origin's pages show the site in a frame, as that is how they usually show it. Their scripts can do
+ * all that a click there could.
+ */
+function allowOwnFrame(directive: string): string {
+  if (!/^\s*frame-ancestors(\s|$)/i.test(directive) || /'self'/i.test(directive)) return directive;
+  return `${directive.replace(/'none'/i, '').trimEnd()} 'self'`;
 }
 
 /** Lets the scripts with this nonce run under a Content-Security-Policy, and changes nothing else. */

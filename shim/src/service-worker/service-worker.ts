@@ -15,8 +15,9 @@ import { errorResponse, explain } from './error-page.ts';
 import { Gateway, GatewayError } from './gateway.ts';
 import { askLastEventId, type Client } from './last-event-id.ts';
 import { ReplayGuard } from './replays.ts';
+import { CookieCopies, ownerOf, type CookieUpdate } from './script-cookies.ts';
 import { Session } from './session.ts';
-import { isForeignForm, scriptsLock, siteAt, type Site } from './sites.ts';
+import { isForeignForm, scriptsLock, siteAt, urlOf, type Site } from './sites.ts';
 
 /** What a service worker has that the library's types, which are a window's, lack. */
 interface ServiceWorkerScope {
@@ -27,15 +28,18 @@ interface ServiceWorkerScope {
     matchAll(options: { includeUncontrolled: boolean }): Promise<readonly Client[]>;
   };
   skipWaiting(): Promise<void>;
-  addEventListener(
-    type: 'install' | 'activate' | 'message',
-    listener: (event: ExtendableEvent) => void,
-  ): void;
+  addEventListener(type: 'install' | 'activate', listener: (event: ExtendableEvent) => void): void;
+  addEventListener(type: 'message', listener: (event: ExtendableMessageEvent) => void): void;
   addEventListener(type: 'fetch', listener: (event: FetchEvent) => void): void;
 }
 
 interface ExtendableEvent extends Event {
   waitUntil(work: Promise<unknown>): void;
+}
+
+interface ExtendableMessageEvent extends ExtendableEvent {
+  readonly source: Client | null;
+  readonly data: unknown;
 }
 
 interface FetchEvent extends ExtendableEvent {
@@ -102,6 +106,8 @@ function extend(event: FetchEvent, deadline: number): () => void {
   return () => resolve(undefined);
 }
 
+const copies = new CookieCopies(() => worker.clients.matchAll({ includeUncontrolled: false }));
+
 async function respond(event: FetchEvent, site: Site, path: string): Promise<Response> {
   const { request, clientId } = event;
   const deadline = Date.now() + MAX_EVENT_MS;
@@ -114,11 +120,15 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
     clients.abortOrphans(isForPage ? clientId : '');
     const client = await clients.find(clientId);
     if (isForPage && client !== undefined) unwatch = clients.watch(clientId, controller);
+    const isScript = request.mode !== 'navigate' && request.destination === '';
     const context = {
       streaming: () => extend(event, deadline),
       signal: controller.signal,
       client: siteAt(scope, client?.url ?? '')?.site,
       lastEventId: client && (await askLastEventId(client, request)),
+      oncookies: (update: CookieUpdate) => copies.announce(update, isScript ? clientId : ''),
+      assignments:
+        request.mode === 'navigate' ? await copies.assignments(ownerOf(urlOf(scope, site))) : [],
     };
     return await replays.once(request, clientId, () => gateway.fetch(site, path, request, context));
   } catch (error) {
@@ -170,8 +180,11 @@ async function answerClient(event: FetchEvent): Promise<Response> {
 
 worker.addEventListener('install', (event) => event.waitUntil(worker.skipWaiting()));
 worker.addEventListener('activate', (event) => event.waitUntil(worker.clients.claim()));
-// Pages send messages to keep the worker running.
-worker.addEventListener('message', (event) => event.waitUntil(session.recordPages()));
+worker.addEventListener('message', (event) => {
+  copies.receive(event.source?.id ?? '', event.data);
+  // Pages also send messages to keep the worker running.
+  event.waitUntil(session.recordPages());
+});
 worker.addEventListener('fetch', (event) => {
   const { url } = event.request;
   if (url.startsWith(scope)) event.respondWith(answer(event));

@@ -105,6 +105,61 @@ export function testSitePages(pages: () => Pages): void {
     },
   );
 
+  siteTest("document.cookie has the node's cookies, unless they are HttpOnly", {}, async (page) => {
+    const responses = {
+      '*': html('$REQUEST'),
+      '/set': html('', 'Set-Cookie: a="</script>\xc3\xa4"\r\nSet-Cookie: h=1; HttpOnly\r\n'),
+      '/more': html('', 'Set-Cookie: b=2\r\nSet-Cookie: c=3; Path=/sub\r\n'),
+    };
+    const url = await serveCanned(page, responses, 'jar');
+    await showFrame(page, `${url}set`);
+    const first = 'a="</script>ä"';
+    assert.equal(await inFrame(page, 'document.cookie'), first);
+    await inFrame(page, `fetch('/more').then(() => 0)`);
+    await page.waitForFunction(`frames[0].document.cookie === '${first}; b=2'`, { polling: 20 });
+    const assign = `for (const text of ['a=; max-age=0', 'd=4; path=/', 'h=2']) document.cookie = text;`;
+    assert.match(String(await inFrame(page, `${assign} document.cookie`)), /^b=2; d=4/);
+    await page.waitForFunction(`frames[0].document.cookie === 'b=2; d=4'`, { polling: 20 });
+    await showFrame(page, `${url}sub/page`);
+    await shows(page, '|Cookie: c=3; h=1; b=2; d=4|');
+    assert.equal(await inFrame(page, 'document.cookie'), 'c=3; b=2; d=4');
+    assert.equal(await page.evaluate('document.cookie'), '');
+  });
+
+  // The service worker waits only for a moment for the page that is left, which a loaded machine can miss.
+  siteTest(
+    'the request that follows an assignment to document.cookie has the cookie',
+    {},
+    async (page) => {
+      await showFrame(page, await serveCanned(page, { '*': html('$REQUEST') }, 'order'));
+      for (let n = 0; n < 10; n++) {
+        const fetched = `document.cookie = 'a=f${n}'; fetch('/').then((it) => it.text())`;
+        assert.match(String(await inFrame(page, fetched)), new RegExp(`Cookie: a=f${n}`));
+        await inFrame(page, `setTimeout(() => { document.cookie = 'a=n${n}'; location = '${n}' })`);
+        await shows(page, `Cookie: a=n${n}`);
+      }
+    },
+    longOnly,
+  );
+
+  siteTest(
+    'a page that forbids frames and referrers is shown, and its form is sent',
+    {
+      '/deny': html('shown', 'X-Frame-Options: DENY\r\n'),
+      '/strict': html(
+        '<form method=post action="/a"></form>',
+        "Content-Security-Policy: img-src *; frame-ancestors 'none'\r\nReferrer-Policy: no-referrer\r\n",
+      ),
+    },
+    async (page, url) => {
+      await showFrame(page, `${url}deny`);
+      await shows(page, 'shown');
+      await showFrame(page, `${url}strict`);
+      await inFrame(page, `setTimeout(() => document.forms[0].submit())`);
+      await shows(page, 'POST /a ');
+    },
+  );
+
   siteTest('two nodes do not share cached files at the same root path', {}, async (page) => {
     const cached = (type: string, body: string): string =>
       canned(type, body, 'Cache-Control: max-age=1000\r\n');

@@ -2,14 +2,18 @@
  * The script that the gateway adds to each page that may run scripts. It keeps the page on its node
  * where the service worker cannot, and then removes its own element.
  */
+import type { ScriptCookie } from '../script-cookies.ts';
 import { manageAddress } from './address.ts';
+import { useNodeCookies } from './document-cookie.ts';
 import { keepElementsOnNode } from './elements.ts';
 import { trackEventSources } from './event-source.ts';
 
-const { scope, site: siteUrl } = document.currentScript?.dataset ?? {};
+const { scope, site: siteUrl, cookies = '[]' } = document.currentScript?.dataset ?? {};
 document.currentScript?.remove();
 if (scope !== undefined && siteUrl !== undefined) {
   const prepareToLeave = manageAddress({ scope, siteUrl });
   keepElementsOnNode({ scope, siteUrl }, prepareToLeave);
+  // cast: the gateway has written them.
+  useNodeCookies({ scope, siteUrl }, JSON.parse(decodeURIComponent(cookies)) as ScriptCookie[]);
   trackEventSources();
 }
