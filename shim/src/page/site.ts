@@ -1,5 +1,5 @@
 import { every } from '../host/clock.ts';
-import { scriptsLock, urlOf, type Site } from '../service-worker/sites.ts';
+import { isHostname, scriptsLock, urlOf, type Site } from '../service-worker/sites.ts';
 import { platform } from './platform.ts';
 
 /**
@@ -19,6 +19,11 @@ export interface SiteOptions {
    * including its storage, so allow them only for programs that you trust.
    */
   readonly scripts?: boolean;
+  /**
+   * The name or IPv4 address in the headers `Host`, `Origin` and `Referer`, for a server that accepts only some,
+   * such as `localhost`. The default is the node's.
+   */
+  readonly hostname?: string | undefined;
   /** The URL of the package's `service-worker.js`. By default it is next to `index.js`. */
   readonly workerUrl?: URL | string;
 }
@@ -29,6 +34,9 @@ export interface SiteOptions {
  * @throws Error where the browser has no service workers, or the worker's file is missing
  */
 export async function openSite(site: Site, options: SiteOptions): Promise<string> {
+  const { hostname } = options;
+  if (hostname !== undefined && !isHostname(hostname))
+    throw new TypeError('hostname must be a name in lower case or an IPv4 address, without a port');
   // Absent from pages that are neither HTTPS nor on localhost, whatever the types say.
   const container = navigator.serviceWorker as ServiceWorkerContainer | undefined;
   if (container === undefined) {
@@ -54,7 +62,7 @@ export async function openSite(site: Site, options: SiteOptions): Promise<string
     every(platform.host, KEEP_EVERY_MS, () => registration.active?.postMessage(undefined));
   }
   await allowScripts(site, options.scripts === true);
-  return urlOf(scope, site);
+  return urlOf(scope, { ...site, ...(hostname !== undefined && { hostname }) });
 }
 
 /** Resolves when the worker answers requests. */

@@ -1,6 +1,6 @@
 import { Cookie, CookieJar, type SerializedCookieJar } from 'tough-cookie';
 import type { ScriptCookie } from './script-cookies.ts';
-import { authority, type Site } from './sites.ts';
+import { authorityOf, type Site } from './sites.ts';
 
 /** Where cookies outlast the service worker, which browsers end when it is idle. */
 export interface CookieStore {
@@ -156,6 +156,6 @@ function nameOf({ network, host }: Site): string {
 }
 
 /** As on one's own machine, cookies that are for secure connections only work without one. */
-function urlOf({ host, port }: Site, path: string): string {
-  return `https://${authority(host, port)}${path}`;
+function urlOf(site: Site, path: string): string {
+  return `https://${authorityOf(site)}${path}`;
 }

@@ -19,7 +19,7 @@ import {
   type CookieUpdate,
   type ScriptCookie,
 } from './script-cookies.ts';
-import { authority, linkOf, locationOf, originOf, siteAt, urlOf, type Site } from './sites.ts';
+import { authorityOf, linkOf, locationOf, originOf, siteAt, urlOf, type Site } from './sites.ts';
 
 /** What a gateway is made of. */
 export interface GatewayOptions {
@@ -219,7 +219,7 @@ export class Gateway {
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       headers.set('origin', from === undefined ? 'null' : originOf(from.site));
     }
-    headers.set('host', authority(site.host, site.port));
+    headers.set('host', authorityOf(site));
     // Not X-Forwarded-Prefix and its relatives, which would change what servers that obey them answer.
     headers.set('backtab-node-url', urlOf(scope, site));
     headers.set('accept-encoding', 'identity');

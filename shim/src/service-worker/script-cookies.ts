@@ -41,7 +41,7 @@ const ANSWER_MS = 500;
 
 /** Returns the `cookiesOf` for a site's URL. All ports of a node share its cookies. */
 export function ownerOf(siteUrl: string): string {
-  return siteUrl.replace(/\d+\/$/, '');
+  return siteUrl.replace(/\d+(~[^/]*)?\/$/, '');
 }
 
 /** The pages that have a copy of a node's cookies, as the service worker sees them. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isForeignForm, linkOf, locationOf, siteAt, urlOf } from './sites.ts';
+import { isForeignForm, linkOf, locationOf, originOf, siteAt, urlOf } from './sites.ts';
 
 const scope = 'https://example.org/app/node/';
 
@@ -19,6 +19,19 @@ test('whose a URL is', () => {
     assert.equal(siteAt(scope, scope + url), undefined, url);
   }
   assert.equal(siteAt(scope, 'https://example.org/demo/web:80/'), undefined);
+});
+
+test('a site with a hostname is asked by that name, and its links lead back to it', () => {
+  const site = { network: 'demo', host: 'web', port: 8000, hostname: 'shop.example' };
+  const url = `${scope}demo/web:8000~shop.example/`;
+  assert.deepEqual(siteAt(scope, `${url}a`), { site, path: '/a' });
+  assert.equal(originOf(site), 'http://shop.example:8000');
+  for (const link of ['/a', 'http://shop.example:8000/a', 'http://web:8000/a']) {
+    assert.equal(linkOf(scope, site, link), `${url}a`);
+    assert.equal(locationOf(scope, site, '/', link), `${url}a`);
+  }
+  assert.equal(linkOf(scope, site, 'http://other/a'), `${scope}demo/other:80/a`);
+  assert.equal(siteAt(scope, `${scope}demo/web:80~a'b/`), undefined);
 });
 
 test('the URL of a site leads back to it', () => {

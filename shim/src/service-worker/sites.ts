@@ -1,6 +1,6 @@
 /**
  * Which URL is whose: `SCOPE/NETWORK/HOST:PORT/PATH` is what the node HOST of the network serves at
- * `http://HOST:PORT/PATH`.
+ * `http://HOST:PORT/PATH`. With `HOST:PORT~HOSTNAME`, the node is asked for `http://HOSTNAME:PORT/PATH`.
  */
 import { hostNumber, parseAddress } from '../net/address.ts';
 import { isName, resourceName } from '../net/directory/directory.ts';
@@ -11,26 +11,33 @@ export interface Site {
   /** A name or an address; an IPv6 address without brackets. */
   readonly host: string;
   readonly port: number;
+  /** What the server is told that it is called, if that is not `host`. */
+  readonly hostname?: string;
+}
+
+/** Whether a text can be the `hostname` of a site. */
+export function isHostname(text: string): boolean {
+  return /^[a-z\d][a-z\d.-]*$/.test(text);
 }
 
 /** The port that URLs leave out. */
 const HTTP_PORT = 80;
 
 /** The site's address as its own program knows it, such as `http://web:8080`. */
-export function originOf({ host, port }: Site): string {
-  return `http://${authority(host, port)}`;
+export function originOf(site: Site): string {
+  return `http://${authorityOf(site)}`;
 }
 
 /** `HOST:PORT`, without the port when it is HTTP's own, as in the header `Host`. */
-export function authority(host: string, port: number): string {
-  const name = host.includes(':') ? `[${host}]` : host;
+export function authorityOf({ host, port, hostname }: Site): string {
+  const name = hostname ?? (host.includes(':') ? `[${host}]` : host);
   return port === HTTP_PORT ? name : `${name}:${port}`;
 }
 
 /** The site's URL below a scope; it ends in `/`. */
-export function urlOf(scope: string, { network, host, port }: Site): string {
+export function urlOf(scope: string, { network, host, port, hostname }: Site): string {
   const name = host.includes(':') ? `[${host}]` : host;
-  return `${scope}${network}/${name}:${port}/`;
+  return `${scope}${network}/${name}:${port}${hostname === undefined ? '' : `~${hostname}`}/`;
 }
 
 /** The lock that is held while the pages of a site may run scripts. */
@@ -49,14 +56,17 @@ export function siteAt(
 ): { readonly site: Site; readonly path: string | undefined } | undefined {
   if (!url.startsWith(scope)) return undefined;
   const [address = ''] = url.slice(scope.length).split('#');
-  const parts = /^([^/?]+)\/(\[[^/?\]]+\]|[^/?:]+)(?::(\d{1,5}))?([/?][^]*)?$/.exec(address);
+  const parts = /^([^/?]+)\/(\[[^/?\]]+\]|[^/?:]+)(?::(\d{1,5})(?:~([^/?]+))?)?([/?][^]*)?$/.exec(
+    address,
+  );
   if (parts === null) return undefined;
-  const [, network = '', host = '', port, path] = parts;
-  if (!isName(network)) return undefined;
+  const [, network = '', host = '', port, hostname, path] = parts;
+  if (!isName(network) || (hostname !== undefined && !isHostname(hostname))) return undefined;
   const site = {
     network,
     host: host.replace(/^\[|\]$/g, ''),
     port: port === undefined ? HTTP_PORT : Number(port),
+    ...(hostname !== undefined && { hostname }),
   };
   if (site.port < 1 || site.port > 0xffff) return undefined;
   return { site, path: path?.startsWith('/') === true ? path : undefined };
@@ -84,9 +94,9 @@ export function locationOf(scope: string, site: Site, path: string, location: st
   const { protocol, hostname, port, pathname, search, hash } = new URL(location, base);
   const host = hostname.replace(/^\[|\]$/g, '');
   if (protocol !== 'http:' || !isInside(site, host)) return location;
+  const isOwn = isLoopback(host) || host === site.host || host === site.hostname;
   const target = {
-    network: site.network,
-    host: isLoopback(host) ? site.host : host,
+    ...(isOwn ? site : { network: site.network, host }),
     port: port === '' ? HTTP_PORT : Number(port),
   };
   return urlOf(scope, target) + pathname.slice(1) + search + hash;
@@ -113,9 +123,9 @@ function isNodeUrl(scope: string, site: Site, link: string): boolean {
 }
 
 /** Whether a host is one of the site's network. */
-function isInside({ network, host: own }: Site, host: string): boolean {
+function isInside({ network, host: own, hostname }: Site, host: string): boolean {
   const address = parseAddress(host);
-  if (host === own || isLoopback(host)) return true;
+  if (host === own || host === hostname || isLoopback(host)) return true;
   return address === undefined
     ? isName(host) || host.endsWith(`.${network}.internal`)
     : hostNumber(address) !== undefined;

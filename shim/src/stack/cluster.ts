@@ -23,6 +23,7 @@ import {
   type Reader,
 } from '../json.ts';
 import type { NatsOptions } from '../net/carrier/nats/options.ts';
+import { isHostname } from '../service-worker/sites.ts';
 import type { JsonFile } from './document.ts';
 import { messageOf } from './error.ts';
 import {
@@ -81,6 +82,8 @@ export interface Cluster<Node = ClusterNode> {
   readonly about?: string;
   /** The web site that a page shows. */
   readonly open?: Endpoint | undefined;
+  /** What that page tells the site that it is called. */
+  readonly hostname?: string;
   /** The faults that apply from the start. */
   readonly faults: FaultList | undefined;
   /** The files that the visitors of a bundle can edit, by their paths from the cluster file. */
@@ -174,6 +177,9 @@ const writtenCluster = object({
   title: optional(string),
   about: optional(string),
   open: optional(endpoint),
+  hostname: optional(
+    stringOf('a name or an IPv4 address without a port, such as "localhost"', isHostname),
+  ),
   network: optional(name, DEFAULT_NETWORK),
   faults: optional(object(faultFields)),
   edit: optional(list(string), []),

@@ -12,8 +12,8 @@ export { downloadedUrl } from './bundle.ts';
 const HANDOVER_MS = 500;
 
 /** Resolves to the URL of the web site, if the stack has one. */
-async function siteUrl({ open, network: name }: Plan): Promise<string | undefined> {
-  const options = { scripts: true, workerUrl: new URL('service-worker.js', home) };
+async function siteUrl({ open, hostname, network: name }: Plan): Promise<string | undefined> {
+  const options = { scripts: true, hostname, workerUrl: new URL('service-worker.js', home) };
   return open && (await network(name).url(open.host, open.port, options));
 }
 
