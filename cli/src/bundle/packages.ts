@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { ToolError } from '../errors.ts';
 import { PAGE_ENTRY } from '../server-packages.ts';
 import { SITE_MODULE } from './manifest.ts';
-import { digestOf, type SiteFiles } from './site-files.ts';
+import { digestOf, SMALL_ARCHIVE, type SiteFiles } from './site-files.ts';
 
 /** The tool's own build has the page, and the library beside it has the runtime. */
 const page = new URL('./site/', import.meta.url);
@@ -14,7 +14,7 @@ const library = new URL('../../shim/dist/', import.meta.url);
 /** How a package refers to each of its files. */
 const ASSET = /new URL\("\.\/([^"/]+)", import\.meta\.url\)/g;
 
-/** What a server reads whole when it starts. Other files, such as images, are read on demand. */
+/** What a server reads whole when it starts. It reads other files, such as images, on demand. */
 const NEEDED_AT_START = /\.(wasm|snapshot)$/;
 
 function read(directory: URL, name: string): string {
@@ -68,7 +68,8 @@ export function addPackage(site: SiteFiles, name: string, file: string): string 
     // A bundle compresses the program itself, and caches it ready for use.
     const asset = named.replace(/\.wasm\.bin$/, '.wasm');
     const content = readFileSync(join(directory, asset));
-    if (NEEDED_AT_START.test(asset)) return `downloadedUrl(${site.addDownload(content)})`;
+    if (NEEDED_AT_START.test(asset) || content.length <= SMALL_ARCHIVE)
+      return `downloadedUrl(${site.addDownload(content)})`;
     return `new URL("./${basename(site.addPlain(content, extname(asset)))}", import.meta.url)`;
   });
   // A site distributes the programs, so it needs their notices, and the sources of those under the GPL.

@@ -6,6 +6,12 @@ import type { Download, Piece } from './manifest.ts';
 /** Files below this size share one download, in bytes. An application has thousands of them. */
 const SMALL = 256 << 10;
 
+/**
+ * An image or archive up to this size is downloaded whole, in bytes. Reading it on demand would take a round trip
+ * for each few files, in each node and at each visit.
+ */
+export const SMALL_ARCHIVE = 16 << 20;
+
 /** Returns the SHA-256 digest of all parts, in hexadecimal. */
 export function digestOf(...parts: readonly (Uint8Array | string)[]): string {
   return parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest('hex');
@@ -34,6 +40,12 @@ export class SiteFiles {
     const known = this.downloads.findIndex((each) => each.url === url);
     if (known !== -1) return known;
     return this.downloads.push({ url, size: compressed.length, sha256: digestOf(compressed) }) - 1;
+  }
+
+  /** Adds an image or archive, and returns its path. That may be the path of a download. */
+  addArchive(content: Uint8Array): string {
+    if (content.length > SMALL_ARCHIVE) return this.addPlain(content, '.bin');
+    return this.downloads[this.addDownload(content)]?.url ?? '';
   }
 
   /**

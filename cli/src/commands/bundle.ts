@@ -178,11 +178,11 @@ function addPackages(site: SiteFiles, { file, plan, packages }: Loaded): Record<
   return Object.fromEntries(modules);
 }
 
-/** Archives stay files of their own, so that a node reads only the parts that it needs. */
+/** Moves a node's archives into the site. */
 function forPage(site: SiteFiles, node: NodePlan): NodePlan {
   const mounts = node.description.mounts.map((mount) => {
     if (mount.archive?.startsWith('file:') !== true) return mount;
-    return { ...mount, archive: site.addPlain(readFileSync(fileURLToPath(mount.archive)), '.bin') };
+    return { ...mount, archive: site.addArchive(readFileSync(fileURLToPath(mount.archive))) };
   });
   return { ...node, description: { ...node.description, mounts } };
 }

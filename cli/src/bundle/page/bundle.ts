@@ -17,10 +17,12 @@ import { find } from './view.ts';
 export const home = new URL('.', document.baseURI);
 
 let downloaded: readonly Blob[] = [];
+const urls: (string | undefined)[] = [];
 
 /** Returns the URL of a download in memory. `backtab bundle` makes the packages call this for their files. */
 export function downloadedUrl(number: number): URL {
-  return new URL(URL.createObjectURL(downloaded[number] ?? new Blob()));
+  urls[number] ??= URL.createObjectURL(downloaded[number] ?? new Blob());
+  return new URL(urls[number]);
 }
 
 /** A file that visitors can edit. */
@@ -66,7 +68,8 @@ export async function loadBundle(
       for (const { path, piece } of contents.editable)
         if (Object.hasOwn(edits, path)) edited[piece] = new TextEncoder().encode(edits[path]);
       // cast: as above.
-      const plan = unpack(contents.plan, (number) => edited[number]) as Plan;
+      const packed = unpack(contents.plan, (number) => edited[number]) as Plan;
+      const plan = { ...packed, nodes: packed.nodes.map((node) => withArchives(node, manifest)) };
       // A network across machines keeps its name.
       if (plan.nodes.some(({ description }) => typeof description.carrier === 'object'))
         return plan;
@@ -85,6 +88,15 @@ export async function loadBundle(
     ),
     setup: contents.setup,
   };
+}
+
+/** Makes a node read the archives that have been downloaded from the browser's storage. */
+function withArchives(node: NodePlan, { downloads }: Manifest): NodePlan {
+  const mounts = node.description.mounts.map((mount) => {
+    const number = downloads.findIndex(({ url }) => url === mount.archive);
+    return number < 0 ? mount : { ...mount, archive: downloadedUrl(number).href };
+  });
+  return { ...node, description: { ...node.description, mounts } };
 }
 
 async function piecesOf({ pieces }: Contents): Promise<Uint8Array[]> {
