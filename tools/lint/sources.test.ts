@@ -1,4 +1,4 @@
-/** New C, C++ and shell files are checked. */
+/** New C, C++, shell and Python files are checked. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,6 +9,7 @@ const cases = [
   ['a.c', 'int f(int a) { return a - 1; }', 'int f(int a) { return a - a; }', /redundant-expr/],
   ['a.cc', 'int f(int* a) { return *a; }', 'int f(int* a) { return a ? 0 : *a; }', /NullDeref/],
   ['script', '#!/bin/sh\nrm "$1"', '#!/bin/sh\nrm $1', /SC2086/],
+  ['a.py', 'import os\nprint(os.sep)', 'print(os.sep)', /F821/],
 ] as const;
 
 for (const [name, good, bad, finding] of cases) {

@@ -1,5 +1,5 @@
 /**
- * Runs clang-tidy on C and C++ files and shellcheck on shell scripts, except those in exempt.txt.
+ * Runs clang-tidy on C and C++ files, shellcheck on shell scripts and flake8 on Python, except those in exempt.txt.
  *
  *     node tools/lint/sources.ts [FILE…]      by default, all files of the checkout
  *     node tools/lint/sources.ts --changed    those that differ from the upstream branch, or from HEAD
@@ -215,7 +215,9 @@ function needsClangTidy(file: string): boolean {
 /** Checks the files on all processors. */
 async function allPass(files: string[]): Promise<boolean> {
   const groups = [...Map.groupBy(files.filter(needsClangTidy), groupOf).values()];
+  const python = files.filter((file) => file.endsWith('.py'));
   const queue = [
+    ...(python.length > 0 ? [() => succeeds('flake8', ['--extend-ignore=E501', ...python])] : []),
     ...groups.map((group) => () => passClangTidy(group)),
     ...files.filter(isShellScript).map((file) => () => succeeds('shellcheck', ['-fgcc', file])),
   ].values();
