@@ -8,7 +8,7 @@
 # make format   apply the formatting
 # make api-reference  generate docs/reference/api from the TSDoc
 # make gallery  build well-known programs and applications for the tab; PROGRAM=redis: one; TEST=1: test them, too
-# make upstream-tests  run the test suites of PostgreSQL, Redis, Valkey and CPython; PROGRAM=postgres-18: of one port
+# make upstream-tests  run the test suites of PostgreSQL, MariaDB, Redis, Valkey and CPython; PROGRAM=postgres-18: of one port
 # make soak     programs in tabs that nobody looks at, for 15 minutes: SECONDS=900
 # make sim      run simulated Raft clusters until one goes wrong: SEEDS=100000, from SEED=1 on
 # make sim-proof  find published bugs with the simulator, and run raftd under it: SCENARIO='redis-* lmdb' SEEDS=100 SEED=1
@@ -151,7 +151,7 @@ gallery: $(if $(TEST),setup-tests build,typescript)
 
 .PHONY: upstream-tests
 upstream-tests: typescript
-	@BACKTAB_PROGRAMS='$(PROGRAM)' $(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 'ports/*/upstream.ts'
+	@BACKTAB_PROGRAMS='$(PROGRAM)' BACKTAB_SAMPLE=$(SAMPLE) $(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 'ports/*/upstream.ts'
 
 crash: setup-tests build
 	@for work in kills raft-storage; do \

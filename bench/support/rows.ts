@@ -6,6 +6,7 @@ import { output } from './report.ts';
 /** The tables of the page. */
 export type Table =
   | 'databases-in-tests'
+  | 'mariadb'
   | 'servers'
   | 'large-data'
   | 'compute'

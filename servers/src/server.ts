@@ -52,7 +52,7 @@ export interface Server extends AsyncDisposable {
   readonly url: string;
   /**
    * The environment variables from which the usual clients take the server's address: `DATABASE_URL` and
-   * `PG*` for PostgreSQL, and `REDIS_URL` for Redis and Valkey.
+   * `PG*` for PostgreSQL, `DATABASE_URL` and `MYSQL_*` for MariaDB, and `REDIS_URL` for Redis and Valkey.
    */
   readonly env: Readonly<Record<string, string>>;
   /** Where other nodes of its network reach the server. Use `name` for `Faults`. */

@@ -1,0 +1,31 @@
+/** Loads the scripts and dumps of the option `init`. */
+import type { Running } from '../../servers/src/recipe.ts';
+import { namedScripts, narrowed, readScript, type Script } from '../../servers/src/scripts.ts';
+import { inSession, MariaDBError, type Login } from './protocol.ts';
+import { runScript } from './script.ts';
+
+/** The remedies for what commonly goes wrong with a file from elsewhere, by the error's number. */
+const HINTS: Readonly<Record<number, string>> = {
+  1153: "Raise the limit with settings: { max_allowed_packet: '1G' }.",
+  1300: 'Save the file as UTF-8, or begin it with a line such as SET NAMES latin1;',
+  1366: 'If the file is not in UTF-8, begin it with a line such as SET NAMES latin1;',
+};
+
+/** Loads each script in a session of its own. @throws Error at the first statement that fails. */
+export async function load(
+  init: Script | readonly Script[],
+  running: Running,
+  login: Login,
+): Promise<void> {
+  for (const [name, each] of namedScripts(init)) {
+    try {
+      const script = narrowed(await readScript(each));
+      await inSession(await running.connect(), login, (session) => runScript(session, script));
+    } catch (cause) {
+      const reason = cause instanceof Error ? cause.message : String(cause);
+      const hint = cause instanceof MariaDBError ? (HINTS[cause.errno] ?? []) : [];
+      const lines = [`MariaDB cannot load the option ${name}: ${reason}`, hint].flat();
+      throw new Error(lines.join('\n'), { cause });
+    }
+  }
+}

@@ -1,0 +1,140 @@
+/** How MariaDB starts, and how its files become a snapshot. */
+import { Instance } from '../../servers/src/instance.ts';
+import { scalar } from '../../servers/src/read-options.ts';
+import type { Kind, Running, Saved } from '../../servers/src/recipe.ts';
+import { readInit } from '../../servers/src/scripts.ts';
+import { packagedDisk } from '../../servers/src/snapshot.ts';
+import { serverStart } from '../../servers/src/start.ts';
+import type { Storage } from '../../servers/src/storage.ts';
+import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
+import { dictionary, optional, stringOf, type Reader } from '../../shim/src/json.ts';
+import { checkVersion, DATA, dataDirectoryOf, hasData, USUAL_DIRECTORY } from './directories.ts';
+import { load } from './init.ts';
+import { environmentOf, loginOf, setUpScriptOf, urlOf } from './login.ts';
+import { inSession, MariaDBError, type Login } from './protocol.ts';
+import type { MariaDBOptions } from './server.ts';
+import { argumentsOf, settingOf } from './settings.ts';
+
+const SET_UP_FILE = '/tmp/set-up.sql';
+
+/** The server keeps names in a character set without emoji, and drops or refuses a final space. */
+const name = (longest: number): Reader<string> =>
+  stringOf(
+    `a name of 1 to ${longest} characters, without control characters, emoji or a final space`,
+    (text) => text.length <= longest && /^[ -~\xa0-\ud7ff\ue000-\uffff]+(?<! )$/.test(text),
+  );
+
+/** MariaDB, for `launch`. */
+export const mariadb: Kind<MariaDBOptions> = {
+  options: {
+    database: optional(name(64)),
+    user: optional(name(128)),
+    password: optional((value) => {
+      // The message must not quote it.
+      if (typeof value.raw !== 'string' || !/^[^\0]+$/.test(value.raw) || !value.raw.isWellFormed())
+        throw value.error('expected a string that is not empty, without NUL');
+    }),
+    init: optional(readInit),
+    settings: optional(dictionary(scalar)),
+  },
+  seeds: ['init'],
+  setUpKeys: ['init'],
+
+  check(options) {
+    if (options.from !== undefined && options.init !== undefined)
+      throw new TypeError('the options from and init both supply the data; give only one of them');
+    if (settingOf(options, 'init_file') !== undefined)
+      throw new TypeError("the package needs MariaDB's init_file itself; use the option init");
+  },
+
+  async recipe(options, storage, origin) {
+    const { init, port = Number(settingOf(options, 'port') ?? 3306) } = options;
+    const login = loginOf(options);
+    const directory = await dataDirectoryOf(settingOf(options, 'datadir'), storage);
+    const isNew = await prepare(directory, options, storage);
+    const isSetUp = origin && JSON.stringify(login) === JSON.stringify(loginOf(origin));
+    const sets = (setting: string): boolean => settingOf(options, setting) !== undefined;
+    const mounted = storage.isRestored ? storage.defaultDirectory(USUAL_DIRECTORY) : undefined;
+    return {
+      title: 'MariaDB',
+      args: [
+        ...argumentsOf(options.settings),
+        ...argumentsOf({ port, datadir: directory, ...(!isSetUp && { init_file: SET_UP_FILE }) }),
+      ],
+      files: isSetUp ? {} : { [SET_UP_FILE]: await setUpScriptOf(login) },
+      port,
+      shutdown: 'SIGTERM',
+      dataDirectory: mounted ?? directory,
+      url: (authority) => urlOf(login, authority),
+      clientEnv: ({ host, port: published, url }) => ({
+        DATABASE_URL: url,
+        ...environmentOf(login, host, published),
+      }),
+      readyOutput: sets('log_error') ? undefined : 'ready for connections',
+      // It listens early, and greets when it is ready. A refusal shows that too.
+      probe: (connection) =>
+        inSession(connection, login, () => Promise.resolve(true)).catch((error: unknown) => {
+          if (error instanceof MariaDBError) return true;
+          throw error;
+        }),
+      setUp: isNew && init !== undefined ? (running) => load(init, running, login) : undefined,
+      isSlowToWarm: true,
+      // Events and replication change data without a client.
+      isPassive: !sets('event_scheduler') && !sets('server_id'),
+      save: (running) => save(running, login),
+    };
+  },
+};
+
+/** Creates the data directory if there is none. Resolves to whether it has yet to get `init`. */
+async function prepare(
+  directory: string,
+  options: MariaDBOptions,
+  storage: Storage,
+): Promise<boolean> {
+  if (await hasData(directory, storage)) {
+    await checkVersion(directory, storage);
+    return false;
+  }
+  // A disk must not keep a directory that was loaded in part, since the next start would accept it.
+  const loadsFirst = storage.isPersistent(directory) && options.init !== undefined;
+  await storage.install(await (loadsFirst ? loaded(options) : preparedDisk()), DATA, directory);
+  return !loadsFirst;
+}
+
+function preparedDisk(): Promise<FrozenDisk> {
+  const { data } = serverStart.disks;
+  if (data === undefined) throw new Error('the package has no prepared data directory');
+  return packagedDisk(data);
+}
+
+/** The disk of a server in memory that has got the options' `init`. */
+async function loaded(options: MariaDBOptions): Promise<FrozenDisk> {
+  const { user, password, database, init, files, timeoutMs, workerUrl, log } = options;
+  const given = { user, password, database, init, files, timeoutMs, workerUrl, log };
+  const args = [...argumentsOf(options.settings), ...(options.args ?? []), `--datadir=${DATA}`];
+  const network = `init-${crypto.randomUUID()}`;
+  const { port } = options;
+  const alone = { ...given, port, args, network, publish: false };
+  return await (await Instance.start(mariadb, alone)).finish();
+}
+
+/** Tables that a crash can damage. The server's own log tables are in `mysql`. */
+const FIND_UNSAFE = `SELECT 1 FROM information_schema.tables
+  WHERE table_schema NOT IN ('information_schema', 'mysql')
+  AND (engine IN ('MyISAM', 'CSV') OR create_options LIKE '%transactional=0%') LIMIT 1`;
+
+/** Keeps the server and its connections running if it can. */
+async function save(running: Running, login: Login): Promise<Saved> {
+  try {
+    return await inSession(await running.connect(), { ...login, database: '' }, async (session) => {
+      if ((await session.query(FIND_UNSAFE))?.length !== 0) return 'restart';
+      // With another innodb_flush_log_at_trx_commit, commits may be only in memory.
+      await session.query('FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS');
+      return 'recover';
+    });
+  } catch {
+    // The user may have lost the right to do this.
+    return 'restart';
+  }
+}

@@ -1,0 +1,60 @@
+/** The user, password and database of the options, for the server and for its clients. */
+import { hashOf, identifier, type Login } from './protocol.ts';
+
+/** The user that every data directory has. */
+const ROOT = 'root';
+
+/** A login with a database. */
+export interface FullLogin extends Login {
+  readonly database: string;
+}
+
+export function loginOf({ user = ROOT, password, database = 'test' }: Partial<Login>): FullLogin {
+  return { user, password, database };
+}
+
+/** @param authority - `HOST:PORT` */
+export function urlOf({ user, password, database }: FullLogin, authority: string): string {
+  const credentials = [user, password ?? []].flat().map(encodeURIComponent).join(':');
+  return `mysql://${credentials}@${authority}/${encodeURIComponent(database)}`;
+}
+
+/** The client `mariadb` reads the first three. */
+export function environmentOf(
+  login: FullLogin,
+  host: string,
+  port: number,
+): Record<string, string> {
+  const { user, password = '', database } = login;
+  return {
+    MYSQL_HOST: host,
+    MYSQL_TCP_PORT: String(port),
+    MYSQL_PWD: password,
+    MYSQL_USER: user,
+    MYSQL_DATABASE: database,
+  };
+}
+
+/**
+ * The text of an `init_file` that makes a login work. The server runs it before it admits any client, so
+ * there is no moment without the password, and the previous password is not needed.
+ */
+export async function setUpScriptOf({ user, password, database }: FullLogin): Promise<string> {
+  const account = `${identifier(user)}@'%'`;
+  const statements = [
+    "SET NAMES utf8mb4, sql_log_bin = 0, sql_mode = '', tx_read_only = 0",
+    `CREATE DATABASE IF NOT EXISTS ${identifier(database)}`,
+  ];
+  if (user !== ROOT) {
+    statements.push(
+      `CREATE USER IF NOT EXISTS ${account}`,
+      `GRANT ALL ON *.* TO ${account} WITH GRANT OPTION`,
+    );
+  }
+  if (password !== undefined) {
+    const identified = `IDENTIFIED BY PASSWORD '${await hashOf(password)}'`;
+    for (const each of new Set([account, `${identifier(ROOT)}@'%'`, `${ROOT}@localhost`]))
+      statements.push(`ALTER USER IF EXISTS ${each} ${identified}`);
+  }
+  return statements.map((statement) => `${statement};\n`).join('');
+}

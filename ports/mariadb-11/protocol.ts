@@ -1,0 +1,244 @@
+/** As much of a MySQL client as the package needs: logging in, and queries in the text protocol. */
+import { converse, type Conversation } from '../../servers/src/conversation.ts';
+import { bytesOf, textOf } from '../../servers/src/text.ts';
+import type { TCPSocketOpenInfo } from '../../shim/src/index.ts';
+
+/** Who connects, and to which database. */
+export interface Login {
+  readonly user: string;
+  readonly password?: string | undefined;
+  readonly database?: string | undefined;
+}
+
+/** A row by the names of its columns. Binary strings are bytes, and all other values are text. */
+export type Row = Record<string, string | Uint8Array | null>;
+
+/** A connection that has logged in. */
+export interface Session {
+  /** Resolves to the rows of the last result, if it has columns. @throws MariaDBError */
+  query(sql: string | Uint8Array): Promise<Row[] | undefined>;
+  /** Whether a backslash in a string is an escape, which `sql_mode` decides. */
+  readonly hasEscapes: boolean;
+}
+
+/** An error of the server. */
+export class MariaDBError extends Error {
+  /** Its number, such as 1213 for a deadlock. */
+  readonly errno: number;
+
+  constructor(errno: number, message: string) {
+    super(message);
+    this.errno = errno;
+  }
+}
+
+/** A payload of this size continues in the next packet. */
+const FULL_PACKET = 0xffffff;
+
+/** The first bytes of payloads. */
+const [OK, NULL, END, ERROR] = [0, 0xfb, 0xfe, 0xff];
+const [COM_QUIT, COM_QUERY] = [1, 3];
+
+/** LONG_PASSWORD, CONNECT_WITH_DB, PROTOCOL_41, SECURE_CONNECTION, MULTI_STATEMENTS, MULTI_RESULTS, PLUGIN_AUTH */
+const CAPABILITIES = 0x1 | 0x8 | 0x200 | 0x8000 | 0x10000 | 0x20000 | 0x80000;
+
+/** Flags of the server's status. */
+const [MORE_RESULTS, NO_BACKSLASH_ESCAPES] = [0x8, 0x200];
+
+/** The numbers of collations. */
+const [UTF8MB4, BINARY] = [45, 63];
+
+/** The types BIT, and from TINY_BLOB on the strings and GEOMETRY. Numbers and dates are "binary" too. */
+const isStringType = (type: number): boolean => type === 16 || type >= 249;
+
+const PLUGIN = 'mysql_native_password';
+
+/** Quotes the name of a database or a user for SQL. */
+export const identifier = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
+
+async function sha1(...parts: Uint8Array[]): Promise<Uint8Array> {
+  return new Uint8Array(await crypto.subtle.digest('SHA-1', joined(parts)));
+}
+
+/** A password as the server stores it. */
+export async function hashOf(password: string): Promise<string> {
+  const hash = await sha1(await sha1(bytesOf(password)));
+  const digits = Array.from(hash, (byte) => byte.toString(16).padStart(2, '0'));
+  return `*${digits.join('').toUpperCase()}`;
+}
+
+/** Logs in, and lets `use` run queries. @throws MariaDBError if the server refuses the login. */
+export function inSession<T>(
+  connection: TCPSocketOpenInfo,
+  login: Login,
+  use: (session: Session) => Promise<T>,
+): Promise<T> {
+  return converse(connection, async (conversation) => {
+    const client = new Client(conversation);
+    await client.logIn(login);
+    try {
+      return await use(client);
+    } finally {
+      // The server logs a warning about each connection that ends without it.
+      await client.command(COM_QUIT).catch(() => undefined);
+    }
+  });
+}
+
+class Client implements Session {
+  readonly #server: Conversation;
+  #sequence = 0;
+  #status = 0;
+
+  constructor(server: Conversation) {
+    this.#server = server;
+  }
+
+  get hasEscapes(): boolean {
+    return (this.#status & NO_BACKSLASH_ESCAPES) === 0;
+  }
+
+  async logIn({ user, password, database = '' }: Login): Promise<void> {
+    const greeting = await this.#receive();
+    // After the version and the connection's number, the salt comes in two parts.
+    const at = greeting.indexOf(0) + 5;
+    const salt = joined([greeting.subarray(at, at + 8), greeting.subarray(at + 27, at + 39)]);
+    const proof = password === undefined ? new Uint8Array(0) : await proofOf(password, salt);
+    const header = new Uint8Array(32);
+    new DataView(header.buffer).setUint32(0, CAPABILITIES, true);
+    header[8] = UTF8MB4;
+    const names = bytesOf(`${database}\0${PLUGIN}\0`);
+    await this.#send(joined([header, bytesOf(`${user}\0`), [proof.length], proof, names]));
+    const answer = await this.#receive();
+    // ER_NOT_SUPPORTED_AUTH_MODE
+    if (answer[0] !== OK) throw new MariaDBError(1251, `the user "${user}" must use ${PLUGIN}`);
+    this.#noteStatus(answer);
+  }
+
+  command(code: number, argument: string | Uint8Array = ''): Promise<void> {
+    this.#sequence = 0;
+    return this.#send(joined([[code], bytesOf(argument)]));
+  }
+
+  async query(sql: string | Uint8Array): Promise<Row[] | undefined> {
+    // The server answers a statement that is too long before it has all of it, and closes the connection.
+    const sending = this.command(COM_QUERY, sql).catch(() => undefined);
+    let rows: Row[] | undefined;
+    do {
+      const first = await this.#receive();
+      if (first[0] === OK) this.#noteStatus(first);
+      else rows = await this.#rows();
+    } while (this.#status & MORE_RESULTS);
+    await sending;
+    return rows;
+  }
+
+  async #rows(): Promise<Row[]> {
+    const columns = await this.#untilEnd((fields) => {
+      const [name] = Array.from({ length: 6 }, () => fields.string()).slice(4);
+      const [, collation, high, , , , , type = 0] = fields.take(8);
+      const isBinary = collation === BINARY && high === 0 && isStringType(type);
+      return { name: textOf(name ?? ''), isBinary };
+    });
+    const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+    return await this.#untilEnd((fields) =>
+      Object.fromEntries(
+        columns.map(({ name, isBinary }) => {
+          const value = fields.string();
+          return [name, value && (isBinary ? value.slice() : decoder.decode(value))];
+        }),
+      ),
+    );
+  }
+
+  async #untilEnd<T>(read: (fields: Fields) => T): Promise<T[]> {
+    const items: T[] = [];
+    for (;;) {
+      const payload = await this.#receive();
+      if (payload[0] === END && payload.length < 9) {
+        this.#status = integerOf(payload.subarray(3, 5));
+        return items;
+      }
+      items.push(read(new Fields(payload)));
+    }
+  }
+
+  #noteStatus(ok: Uint8Array): void {
+    const fields = new Fields(ok.subarray(1));
+    // The number of rows, and the last generated key.
+    fields.integer();
+    fields.integer();
+    this.#status = integerOf(fields.take(2));
+  }
+
+  async #send(payload: Uint8Array): Promise<void> {
+    let sequence = this.#sequence;
+    for (let at = 0; at <= payload.length; at += FULL_PACKET) {
+      const part = payload.subarray(at, at + FULL_PACKET);
+      const { length } = part;
+      await this.#server.send(joined([[length, length >> 8, length >> 16, sequence++], part]));
+    }
+  }
+
+  /** @throws MariaDBError if the payload is an error. */
+  async #receive(): Promise<Uint8Array> {
+    const parts: Uint8Array[] = [];
+    do {
+      const header = await this.#server.receive(4);
+      this.#sequence = (header[3] ?? 0) + 1;
+      parts.push(await this.#server.receive(integerOf(header.subarray(0, 3))));
+    } while (parts.at(-1)?.length === FULL_PACKET);
+    const payload = joined(parts);
+    if (payload[0] !== ERROR) return payload;
+    const message = textOf(payload.subarray(3)).replace(/^#\w{5}/, '');
+    throw new MariaDBError(integerOf(payload.subarray(1, 3)), message);
+  }
+}
+
+/** Reads the values of a payload in turn. */
+class Fields {
+  #rest: Uint8Array;
+
+  constructor(payload: Uint8Array) {
+    this.#rest = payload;
+  }
+
+  take(count: number): Uint8Array {
+    const taken = this.#rest.subarray(0, count);
+    this.#rest = this.#rest.subarray(count);
+    return taken;
+  }
+
+  /** A length-encoded integer. */
+  integer(): number | null {
+    const first = integerOf(this.take(1));
+    if (first <= NULL) return first === NULL ? null : first;
+    return integerOf(this.take(first === END ? 8 : first - 0xfa));
+  }
+
+  /** A length-encoded string. */
+  string(): Uint8Array | null {
+    const length = this.integer();
+    return length === null ? null : this.take(length);
+  }
+}
+
+function integerOf(littleEndian: Uint8Array): number {
+  return littleEndian.reduceRight((sum, byte) => 256 * sum + byte, 0);
+}
+
+function joined(parts: readonly ArrayLike<number>[]): Uint8Array<ArrayBuffer> {
+  const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const part of parts) {
+    whole.set(part, at);
+    at += part.length;
+  }
+  return whole;
+}
+
+async function proofOf(password: string, salt: Uint8Array): Promise<Uint8Array> {
+  const hash = await sha1(bytesOf(password));
+  const mask = await sha1(salt, await sha1(hash));
+  return hash.map((byte, index) => byte ^ (mask[index] ?? 0));
+}

@@ -1,0 +1,38 @@
+title=MariaDB
+about='SQL database server for MySQL clients, version 11.8'
+release=trixie
+package=mariadb
+archive=mariadb_11.8.9+ds.orig.tar.xz
+sha256=af102b8ca599d764b74788a95ce14b737b17441811fea6e49392cf2890d2dc28
+license=GPL-2.0-only
+license_files='COPYING THIRDPARTY'
+depends='fmt openssl-small pcre2 zlib'
+tools='bison=bison cmake=cmake xz=xz-utils'
+example="{ database: 'app' }"
+
+build() {
+  # With "system", a library that is not found is an error. Otherwise the build would download it.
+  # Only the client needs curses and a line editor, and it is not built.
+  cmake -S . -B build -DCMAKE_INSTALL_PREFIX=/usr -DINSTALL_LAYOUT=DEB -DMYSQL_DATADIR=/var/lib/mysql \
+    -DCMAKE_BUILD_TYPE=Release -DCMAKE_{C,CXX}_FLAGS_RELEASE='-Os -DNDEBUG' \
+    -DWITH_{LIBFMT,PCRE,SSL,ZLIB}=system -DUPDATE_SUBMODULES=OFF \
+    -D{CURSES,LIBEDIT}_LIBRARY=c -D{CURSES_INCLUDE_PATH,LIBEDIT_INCLUDE_DIR}="$prefix/include" -DUSE_LIBEDIT_INTERFACE=ON \
+    -DDISABLE_{SHARED,THREADPOOL}=ON -DWITHOUT_ABI_CHECK=ON -DMYSQL_MAINTAINER_MODE=NO -DSECURITY_HARDENED=OFF \
+    -DWITH_{MARIABACKUP,NUMA,UNIT_TESTS,WSREP}=OFF -DWITH_SYSTEMD=no \
+    -DPLUGIN_{AUTH_GSSAPI,AUTH_PAM,CONNECT,FEEDBACK,MROONGA,OQGRAPH,PERFSCHEMA,ROCKSDB,S3,SPHINX,SPIDER}=NO
+}
+
+programs() {
+  compile -fno-exceptions -c "$port/src/keygen.cc"
+  # The server forks only to print a stack trace after a crash.
+  cmake build -DCMAKE_PROJECT_MariaDB_INCLUDE="$port/src/headers.cmake" \
+    -DWITH_MYSQLD_LDFLAGS="-fno-processes $PWD/keygen.o -Wl,--wrap=EVP_PKEY_keygen"
+  make -C build mariadbd
+  mkdir "$out/mariadb-11"
+  mv build/sql/mariadbd.wasm "$out/mariadb-11"
+  # What mariadb-install-db runs, without the help texts and the schemas `performance_schema` and `sys`.
+  printf 'CREATE DATABASE mysql;\nUSE mysql;\n' |
+    cat - scripts/mariadb_system_tables{,_data}.sql build/scripts/maria_add_gis_sp_bootstrap.sql \
+      >"$out/mariadb-11/system-tables.sql"
+  sed -n 's/^#define MYSQL_SERVER_VERSION\s*"\(.*\)"/\1/p' build/include/mysql_version.h >"$out/mariadb-11/version"
+}

@@ -1,0 +1,64 @@
+import { launch } from '../../servers/src/launch.ts';
+import type { ServerOptions } from '../../servers/src/options.ts';
+import { validateOptions } from '../../servers/src/read-options.ts';
+import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
+import { bytesOf } from '../../servers/src/text.ts';
+import { JsonValue, string } from '../../shim/src/json.ts';
+import { mariadb } from './launcher.ts';
+import { inSession } from './protocol.ts';
+import { runScript } from './script.ts';
+
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+
+/** SQL text, or the bytes or URL of a script or a dump, plain or gzipped. */
+export type InitScript = string | Uint8Array | Blob | URL;
+
+/** The options of MariaDB. */
+export interface MariaDBOptions extends ServerOptions {
+  /** The database in `url`, which is created if it does not exist. The default is `test`. */
+  readonly database?: string;
+  /** The user in `url`, who is created with all privileges. The default is `root`, which always exists. */
+  readonly user?: string;
+  /** The password of that user and of `root`. In a new data directory, they have none by default. */
+  readonly password?: string;
+  /** What is loaded into `database`, in order, when the data directory is new. An error fails the start. */
+  readonly init?: InitScript | readonly InitScript[];
+  /** Settings of `my.cnf`, such as `{ max_connections: 20 }`. */
+  readonly settings?: Readonly<Record<string, string | number | boolean>>;
+}
+
+/** A running MariaDB. */
+export interface MariaDBServer extends Server {
+  /**
+   * Runs statements on a new connection, as the user of `url`, and resolves to the rows of the last one that
+   * has a result. Binary strings are bytes, and all other values are text. It stops at the first error, and
+   * rejects with that error's `errno`.
+   */
+  query(sql: string): Promise<Record<string, string | Uint8Array | null>[]>;
+}
+
+/** Starts MariaDB, and resolves when it accepts queries. */
+export async function start(options: MariaDBOptions = {}): Promise<MariaDBServer> {
+  const server = await launch(mariadb, options);
+  // A copy inherits these from its snapshot.
+  const { MYSQL_USER: user = '', MYSQL_PWD: password, MYSQL_DATABASE: database } = server.env;
+  const login = { user, password: password === '' ? undefined : password, database };
+  return {
+    ...server,
+    async query(sql) {
+      const script = bytesOf(string(new JsonValue(sql, ['sql'])));
+      return await inSession(await server.connect(), login, (each) => runScript(each, script));
+    },
+  };
+}
+
+/** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
+export function validate(options: object): void {
+  validateOptions(mariadb, options);
+}
+
+/** Describes the server as a node for `simulation` of `backtab/sim`. */
+export function simNode(options: Omit<SimOptions<MariaDBOptions>, 'init'> = {}): Promise<SimNode> {
+  return simNodeOf(mariadb, options);
+}

@@ -1,0 +1,68 @@
+/**
+ * MariaDB's suites `main` and `innodb`, against its package: `make upstream-tests`. A test that does not pass
+ * is run again on Debian's server. If it passes there, it has to be a row of the README.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ServerProject } from '../../servers/testing.ts';
+import { freePort } from '../../tests/machines/ports.ts';
+import { numberSetting } from '../../tests/support/settings.ts';
+import { root } from '../../tools/dist/files.ts';
+import { gallery } from '../../tools/gallery.ts';
+import { chosenPrograms, sourceOf } from '../testing.ts';
+import { nativeProgram } from './native.ts';
+import type * as MariaDB from './server.ts';
+import { casesIn } from './upstream-cases.ts';
+import { Runner } from './upstream-runner.ts';
+
+const NOBODY = 65534;
+
+/** The tests that the README's table names. */
+function listedFailures(): string[] {
+  const page = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
+  return (
+    page.slice(page.indexOf('## Upstream tests')).match(/(?<=`)(main|innodb)\.[\w-]+(?=`)/g) ?? []
+  );
+}
+
+for (const port of chosenPrograms('mariadb-11')) {
+  test(port, async (t) => {
+    using project = new ServerProject();
+    const { start } = await project.load<typeof MariaDB>(port);
+    const source = join(root, await sourceOf(port));
+    const [client, server] = [await nativeProgram('mariadb-test'), await nativeProgram('mariadbd')];
+    const scratch = mkdtempSync(join(tmpdir(), 'backtab-upstream-'));
+    t.after(() => rmSync(scratch, { recursive: true }));
+    if (process.getuid?.() === 0) {
+      // The server runs in this process, and shares its files with the client.
+      execFileSync('chown', ['-hR', `${NOBODY}:${NOBODY}`, scratch, project.directory]);
+      process.setgid?.(NOBODY);
+      process.setuid?.(NOBODY);
+    }
+    const tables = readFileSync(join(gallery, port, 'system-tables.sql'), 'latin1');
+    const runner = new Runner(
+      { source, scratch, port: await freePort(), start, client, server },
+      tables,
+    );
+    const all = casesIn(join(source, 'mysql-test'));
+    const listed = listedFailures();
+    const counts = { passed: 0, skipped: 0, failed: 0, 'do not pass on Linux either': 0 };
+    for (const each of all.slice(0, numberSetting('BACKTAB_SAMPLE', all.length))) {
+      await t.test(each.name, async (subtest) => {
+        const { verdict, report } = await runner.run(each, 'backtab');
+        const isOurs =
+          verdict === 'passed' || (await runner.run(each, 'Linux')).verdict === 'passed';
+        const kind = isOurs ? verdict : 'do not pass on Linux either';
+        counts[kind]++;
+        if (kind !== 'passed') subtest.diagnostic(`${each.name}: ${kind}`);
+        assert.ok(verdict === 'passed' || !isOurs || listed.includes(each.name), report);
+      });
+    }
+    const shown = Object.entries(counts).map(([kind, count]) => `${count} ${kind}`);
+    t.diagnostic(`of ${all.length} tests, ${shown.join(', ')}`);
+  });
+}
