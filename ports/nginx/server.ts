@@ -6,6 +6,7 @@ import type { Kind, Recipe } from '../../servers/src/recipe.ts';
 import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import { mediaTypes, SITE, siteFiles } from '../../servers/src/site.ts';
+import { fastcgiFiles } from './fastcgi.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
@@ -69,7 +70,12 @@ http {
 `;
   return {
     title: 'nginx',
-    files: { '/nginx/conf/nginx.conf': config, '/nginx/logs/': '', ...siteFiles(options.site) },
+    files: {
+      '/nginx/conf/nginx.conf': config,
+      ...fastcgiFiles,
+      '/nginx/logs/': '',
+      ...siteFiles(options.site),
+    },
     port,
     shutdown: 'SIGTERM',
     url: (authority) => `http://${authority}/`,

@@ -1,0 +1,24 @@
+/** The two files that configurations for FastCGI servers, such as PHP-FPM, include by name. */
+import type { Files } from '../../servers/src/options.ts';
+
+/** Variables of CGI for which nginx has a variable of the same name. */
+const sameNames =
+  `QUERY_STRING REQUEST_METHOD CONTENT_TYPE CONTENT_LENGTH REQUEST_URI DOCUMENT_URI DOCUMENT_ROOT
+  SERVER_PROTOCOL REMOTE_ADDR REMOTE_PORT SERVER_ADDR SERVER_PORT SERVER_NAME`.split(/\s+/);
+
+const parameters = [
+  ...sameNames.map((name) => `${name} $${name.toLowerCase()}`),
+  'SCRIPT_NAME $fastcgi_script_name',
+  'REQUEST_SCHEME $scheme',
+  'GATEWAY_INTERFACE CGI/1.1',
+  'SERVER_SOFTWARE nginx/$nginx_version',
+  'REDIRECT_STATUS 200',
+]
+  .map((parameter) => `fastcgi_param ${parameter};\n`)
+  .join('');
+
+/** Their contents, by absolute path. */
+export const fastcgiFiles: Files = {
+  '/nginx/conf/fastcgi_params': parameters,
+  '/nginx/conf/fastcgi.conf': `${parameters}fastcgi_param SCRIPT_FILENAME $document_root$fastcgi_script_name;\n`,
+};
