@@ -1,0 +1,132 @@
+/** The package's command line, in Node.js and in a page. fpm.test.ts has the server. */
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import type * as Php from './server.ts';
+import { ServerProject } from '../../servers/testing.ts';
+import { pageOf } from '../package-in-page.ts';
+import { buildProgram } from '../testing.ts';
+
+buildProgram('php-8.4');
+const project = new ServerProject();
+after(() => project[Symbol.dispose]());
+const { run, start, validate } = await project.load<typeof Php>('php-8.4');
+
+/** Resolves to what code prints. It must succeed. */
+async function printed(code: string, options: Parameters<typeof run>[0] & object = {}) {
+  const { status, stdout, stderr } = await run({ code, ...options });
+  assert.deepEqual({ status, stderr }, { status: 0, stderr: '' }, stdout);
+  return stdout;
+}
+
+test('a script gets its files, arguments, variables and input, and returns its results', async () => {
+  const app = join(project.directory, 'my app');
+  mkdirSync(join(app, 'lib'), { recursive: true });
+  writeFileSync(join(app, 'lib/name.php'), '<?php return "Zoë";');
+  writeFileSync(
+    join(app, 'main.php'),
+    `<?php echo require 'lib/name.php', " $argv[1] ", getenv('A'), ' ', fgets(STDIN);
+    fwrite(STDERR, 'warning'); file_put_contents('out', getcwd()); exit(3);`,
+  );
+  const options = { env: { A: 'b' }, stdin: 'input', outputs: ['/app/out'] };
+  const result = await run({ app, script: 'main.php', args: ['-v'], ...options });
+  assert.partialDeepStrictEqual(result, { status: 3, stdout: 'Zoë -v b input', stderr: 'warning' });
+  assert.equal(new TextDecoder().decode(result.outputs['/app/out']), '/app');
+  assert.equal(await printed('echo $argv[1];', { args: ['-v'] }), '-v');
+  assert.match((await run({ args: ['-v'] })).stdout, /^PHP 8\.4\.[^]*OPcache/);
+  assert.equal((await run({ stdin: '<?= PHP_INT_SIZE ?>' })).stdout, '4');
+  assert.partialDeepStrictEqual(await run('throw new Exception("no");'), { status: 255 });
+});
+
+test('settings arrive as they were given', async () => {
+  const user_agent = 'a;b "c" ${HOME} $d\ne\\';
+  const ini = {
+    user_agent,
+    error_reporting: 'E_ERROR | E_PARSE',
+    precision: 3,
+    short_open_tag: false,
+  };
+  const code = `echo json_encode([ini_get('user_agent'), error_reporting(), "" . M_PI, ini_get('short_open_tag')]);`;
+  assert.deepEqual(JSON.parse(await printed(code, { ini })), [user_agent, 5, '3.14', '']);
+  assert.throws(() => validate({ ini: { 'a\nb': 1 } }), /not the name of a setting/);
+  assert.throws(() => validate({ code: '', script: 'a.php' }), /only one of them/);
+  assert.throws(() => validate({ app: { '../a': '' } }), /leads out/);
+});
+
+test('fibers are suspended below the callbacks of extensions', async () => {
+  const code = `
+    $fiber = new Fiber(function () {
+      array_map(fn ($x) => Fiber::suspend($x), ['map']);
+      preg_replace_callback('/.+/', fn ($x) => Fiber::suspend($x[0]), 'pcre');
+      mb_ereg_replace_callback('.+', fn ($x) => Fiber::suspend($x[0]), 'onig');
+      $db = new Pdo\\Sqlite('sqlite::memory:');
+      $db->createFunction('pause', fn ($x) => Fiber::suspend($x));
+      $db->query("SELECT pause('sqlite')");
+      $xml = xml_parser_create();
+      xml_set_character_data_handler($xml, fn ($_, $x) => Fiber::suspend($x));
+      xml_parse($xml, '<a>xml</a>', true);
+      try { Fiber::suspend('last'); } catch (Exception $error) { echo $error->getMessage(); }
+    });
+    for ($word = $fiber->start(); $word != 'last'; $word = $fiber->resume('')) echo "$word ";
+    $fiber->throw(new Exception('thrown'));`;
+  assert.equal(await printed(code), 'map pcre onig sqlite xml thrown');
+});
+
+test('deep recursion works, and endless recursion is an Error, also in a fiber', async () => {
+  const code = `
+    function depth($n) { return $n ? array_map('depth', [$n - 1])[0] + 1 : 0; }
+    function endless() { try { depth(-1); } catch (Error $error) { echo ' ', substr($error->getMessage(), 0, 23); } }
+    echo depth(5000);
+    endless();
+    (new Fiber('endless'))->start();`;
+  assert.equal(await printed(code), `5000${' Maximum call stack size'.repeat(2)}`);
+});
+
+test('the limits of time and memory end a script', async () => {
+  const late = await run('set_time_limit(1); for (;;);');
+  assert.match(late.stdout, /Maximum execution time of 1 second exceeded/);
+  const large = await run('for (;;) $all[] = str_repeat("a", 1 << 20);');
+  assert.match(large.stdout, /Allowed memory size of 134217728 bytes exhausted/);
+});
+
+test('a script forks, and starts the shell and PHP', async () => {
+  const code = `
+    if (pcntl_fork() == 0) exit(7);
+    pcntl_wait($status);
+    echo pcntl_wexitstatus($status), shell_exec('php -r "echo 6 * 7;" | tr 4 5'), exec(PHP_BINARY . ' -r "echo 1;"');`;
+  assert.equal(await printed(code), '7521');
+});
+
+test('the extensions do their work', async () => {
+  const cases = {
+    'image/jpeg': `imagejpeg(imagecreatetruecolor(9, 9), 'a'); echo mime_content_type('a');`,
+    '3x2': `imagepng(imagescale(imagecreatetruecolor(9, 6), 3), 'b'); vprintf('%dx%d', getimagesize('b'));`,
+    zipped: `$zip = new ZipArchive; $zip->open('z', ZipArchive::CREATE); $zip->addFromString('f', 'zipped');
+      $zip->close(); readfile('zip://z#f');`,
+    dom: `echo Dom\\HTMLDocument::createFromString('<!doctype html><p>dom')->querySelector('p')->textContent;`,
+    É: `echo mb_strtoupper(iconv('ISO-8859-1', 'UTF-8', "\\xe9"));`,
+    1: `$key = openssl_pkey_new(['private_key_type' => OPENSSL_KEYTYPE_EC, 'curve_name' => 'prime256v1']);
+      openssl_sign('a', $signature, $key); echo openssl_verify('a', $signature, openssl_pkey_get_details($key)['key']);`,
+    '2040-07-01 CEST': `echo (new DateTime('first day of July 2040 Europe/Berlin'))->format('Y-m-d T');`,
+    '18446744073709551616': `echo bcpow('2', '64');`,
+  };
+  const output = await printed(Object.values(cases).join('echo "\\n";'));
+  assert.deepEqual(output.split('\n'), Object.keys(cases));
+});
+
+test("PHP's own web server answers on the option port", async () => {
+  const app = { 'index.php': '<?= PHP_SAPI ?>' };
+  await using server = await start({ app, args: ['-S', '0.0.0.0:8000'], port: 8000 });
+  assert.equal(await (await fetch(server.url)).text(), 'cli-server');
+});
+
+test('@backtab/php-8.4 runs in a page', async (t) => {
+  const page = await pageOf(t, project);
+  const stdout = await page.evaluate(async (entry) => {
+    const php = (await import(entry)) as typeof Php;
+    return (await php.run('echo (new Fiber(fn () => Fiber::suspend(`echo 6`)))->start() * 7;'))
+      .stdout;
+  }, '/node_modules/@backtab/php-8.4/index.js');
+  assert.equal(stdout, '42');
+});

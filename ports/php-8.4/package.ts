@@ -1,0 +1,16 @@
+/** What the package has beyond `start.json`: a shell, for `exec` and its relatives. */
+import { join } from 'node:path';
+import type { Start } from '../../cli/src/cluster.ts';
+import { shellImage } from '../../servers/frozen-files.ts';
+import type { PackageStart } from '../../servers/stage.ts';
+import { gallery } from '../../tools/gallery.ts';
+
+/** The start of `@backtab/php-8.4`. */
+export async function packageStart(start: Start): Promise<PackageStart> {
+  return {
+    ...start,
+    images: { '/bin': await shellImage() },
+    compresses: true,
+    used: ['sh', 'busybox'].map((name) => join(gallery, 'bin', name)),
+  };
+}

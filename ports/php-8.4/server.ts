@@ -1,0 +1,139 @@
+import { JsonValue, optional, string } from '../../shim/src/json.ts';
+import { install } from '../../servers/src/installation.ts';
+import { launch } from '../../servers/src/launch.ts';
+import type { Files, ServerOptions } from '../../servers/src/options.ts';
+import { validateOptions } from '../../servers/src/read-options.ts';
+import type { Kind, Recipe } from '../../servers/src/recipe.ts';
+import { runToEnd, type RunOptions, type RunResult } from '../../servers/src/run.ts';
+import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
+import type { Storage } from '../../servers/src/storage.ts';
+import { directory, treeOf } from '../../servers/src/tree.ts';
+import { iniOf, settings, type Settings } from './ini.ts';
+
+export type { RunOptions, RunResult, Settings };
+export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+
+/**
+ * The options of PHP. `args` follow `code` or `script`, and without those they are the whole command line of `php`.
+ * With none of the three, `start` runs PHP-FPM.
+ */
+export interface PhpOptions extends ServerOptions {
+  /** The program's text without `<?php`, as for `php -r`. */
+  readonly code?: string;
+  /** The file to run, relative to `/app`. */
+  readonly script?: string;
+  /** The files of `/app`, the working directory, by relative path. In Node.js it can be a directory's path. */
+  readonly app?: Files | string | URL;
+  /** Settings of `php.ini`, such as `{ memory_limit: '256M' }`. */
+  readonly ini?: Settings;
+  /** Settings of FPM's pool, such as `{ 'pm.max_children': 20 }`. */
+  readonly pool?: Settings;
+}
+
+const APP = '/app';
+const SESSIONS = '/var/lib/php/sessions';
+const FPM_CONFIG = '/etc/php/php-fpm.conf';
+
+const isFpm = ({ code, script, args = [] }: PhpOptions): boolean =>
+  code === undefined && script === undefined && args.length === 0;
+
+const optionError = (key: string, problem: string): Error =>
+  new JsonValue(undefined, ['options', key]).error(problem);
+
+const kind: Kind<PhpOptions> = {
+  options: {
+    code: optional(string),
+    script: optional(string),
+    app: optional(directory),
+    ini: optional(settings),
+    pool: optional(settings),
+  },
+  local: ['app'],
+  command: ['code', 'script'],
+  check({ code, script }) {
+    if (code !== undefined && script !== undefined)
+      throw optionError(
+        'script',
+        'the option code already says what to run; give only one of them',
+      );
+  },
+  recipe: (options, storage) => (isFpm(options) ? fpmRecipe : commandRecipe)(options, storage),
+};
+
+/**
+ * Runs the command line to its end, and resolves to its status and output. Without `code`, `script` or `args`, the
+ * script is `stdin`.
+ *
+ * @param options - A string stands for the option `code`.
+ */
+export function run(options: string | RunOptions<PhpOptions>): Promise<RunResult> {
+  const given = typeof options === 'string' ? { code: options } : options;
+  return runToEnd({ ...kind, recipe: commandRecipe }, given);
+}
+
+/** Starts PHP-FPM or the command line. Resolves when it listens, or without a port when it has begun. */
+export function start(options: PhpOptions = {}): Promise<Server> {
+  return launch(kind, options);
+}
+
+/** Throws a `TypeError` for an invalid or unknown option, without starting PHP. */
+export function validate(options: object): void {
+  validateOptions(kind, options);
+}
+
+/** Describes the program as a node for `simulation` of `backtab/sim`. */
+export function simNode(options: SimOptions<PhpOptions> = {}): Promise<SimNode> {
+  return simNodeOf(kind, options);
+}
+
+async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Recipe> {
+  const { code, script, app, port, files: overrides } = options;
+  if (app !== undefined && storage.isInArchive(APP)) {
+    const problem = `an archive is mounted at ${APP}, so nothing can be added there; put these files into it`;
+    throw optionError('app', problem);
+  }
+  const ini = { zend_extension: 'opcache', 'session.save_path': SESSIONS, ...options.ini };
+  return {
+    title: 'PHP',
+    args: [
+      ...(code === undefined ? [] : ['-r', code, '--']),
+      ...(script === undefined ? [] : ['-f', script, '--']),
+    ],
+    cwd: APP,
+    files: {
+      ...(!storage.isMountPoint(APP) && { [`${APP}/`]: '' }),
+      [`${SESSIONS}/`]: '',
+      '/etc/php/conf.d/options.ini': iniOf(ini),
+      ...(app !== undefined && (await install(treeOf(app), APP, storage, { overrides }))),
+    },
+    port,
+    shutdown: 'SIGTERM',
+    url: (authority) => `http://${authority}/`,
+  };
+}
+
+async function fpmRecipe(options: PhpOptions, storage: Storage): Promise<Recipe> {
+  const { port = 9000 } = options;
+  const ini = { log_errors: true, ...options.ini };
+  const recipe = await commandRecipe({ ...options, ini }, storage);
+  const children = Number(options.pool?.['pm.max_children'] ?? 8);
+  const pool = {
+    listen: port,
+    pm: 'dynamic',
+    'pm.max_children': children,
+    'pm.min_spare_servers': 1,
+    'pm.max_spare_servers': Math.min(children, 4),
+    clear_env: false,
+    catch_workers_output: true,
+    decorate_workers_output: false,
+    ...options.pool,
+  };
+  return {
+    ...recipe,
+    args: ['--fpm-config', FPM_CONFIG, '--nodaemonize', '--force-stderr'],
+    files: { ...recipe.files, [FPM_CONFIG]: `error_log = /dev/null\n[www]\n${iniOf(pool)}` },
+    port,
+    url: (authority) => `fcgi://${authority}`,
+  };
+}

@@ -1,0 +1,93 @@
+/**
+ * A sample of PHP's own tests, against its package: `make upstream-tests PROGRAM=php-8.4`. PHP's run-tests.php
+ * runs them in a node, with MariaDB and PostgreSQL in its network.
+ */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { after, suite, test } from 'node:test';
+import type * as Php from './server.ts';
+import { ServerProject } from '../../servers/testing.ts';
+import { root } from '../../tools/dist/files.ts';
+import { chosenPrograms, sourceOf } from '../testing.ts';
+
+const OTHERS = `bcmath,calendar,ctype,date,dom,exif,fileinfo,filter,gd,hash,iconv,json,libxml,mbstring,opcache,openssl,\
+pcntl,pcre,phar,posix,random,reflection,session,simplexml,sockets,spl,tokenizer,xml,xmlreader,xmlwriter,zip,zlib`;
+
+/** Of the tests in these folders, one in `every` runs. */
+const groups = [
+  { name: 'Zend', folders: 'Zend', every: 25 },
+  { name: 'standard', folders: 'ext/standard', every: 20 },
+  { name: 'other extensions', folders: `ext/{${OTHERS}}`, every: 30 },
+  { name: 'SQLite', folders: 'ext/{pdo_sqlite,sqlite3}', every: 8 },
+  { name: 'PostgreSQL', folders: 'ext/{pdo_pgsql,pgsql}', every: 8, server: 'postgres-18' },
+  { name: 'MariaDB', folders: 'ext/{mysqli,pdo_mysql}', every: 8, server: 'mariadb-11' },
+];
+
+const env = {
+  MYSQL_TEST_HOST: 'db',
+  PDO_MYSQL_TEST_DSN: 'mysql:host=db;dbname=test',
+  PDO_MYSQL_TEST_USER: 'root',
+  PDO_PGSQL_TEST_DSN: 'pgsql:host=db;dbname=test;user=postgres',
+  PGSQL_TEST_CONNSTR: 'host=db dbname=test user=postgres',
+};
+
+/** The choice depends on nothing but the path. */
+const isChosen = (path: string, every: number): boolean =>
+  createHash('sha256').update(path).digest().readUInt32BE() % every === 0;
+
+/** The tests that may fail. They are named in the README. */
+function listedFailures(): string[] {
+  const page = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
+  return Array.from(page.matchAll(/`([^`]+\.phpt)`/g), ([, path = '']) => path);
+}
+
+for (const port of chosenPrograms('php-8.4')) {
+  suite(port, async () => {
+    const project = new ServerProject();
+    after(() => project[Symbol.dispose]());
+    const { run } = await project.load<typeof Php>(port);
+    const source = join(root, await sourceOf(port));
+    const below = (glob: string): string[] =>
+      globSync(glob, { cwd: source }).filter((path) => statSync(join(source, path)).isFile());
+    const helpers = below('{Zend,ext/*,sapi/cli}/tests/**/{!(*.phpt),common.phpt}');
+
+    for (const { name, folders, every, server } of groups) {
+      test(name, async (t) => {
+        const network = `php-tests-${process.pid}`;
+        const database = server && (await project.load<typeof Php>(server));
+        const options = { network, name: 'db', database: 'test', publish: false } as const;
+        const running = database ? await database.start(options) : undefined;
+        t.after(() => running?.stop());
+        // common.phpt stands for the tests of another folder.
+        const all = below(`${folders}/tests/**/!(common).phpt`);
+        const chosen = all.filter((path) => isChosen(path, every)).sort();
+        const paths = ['run-tests.php', ...helpers, ...chosen];
+        const { stdout, stderr, outputs } = await run({
+          ...{ network, env },
+          app: Object.fromEntries(paths.map((path) => [path, readFileSync(join(source, path))])),
+          script: 'run-tests.php',
+          args: ['-q', '--show-diff', '--no-color', '--no-progress', '-W', '/results', ...chosen],
+          outputs: ['/results'],
+        });
+        const report = join(root, 'build/upstream-tests', port, `${name}.log`);
+        mkdirSync(dirname(report), { recursive: true });
+        writeFileSync(report, stdout + stderr);
+        const results = new TextDecoder().decode(outputs['/results']);
+        const withResult = (pattern: string): string[] =>
+          Array.from(
+            results.matchAll(new RegExp(`^(?:${pattern})\\t/app/(.+)`, 'gm')),
+            ([, path = '']) => path,
+          );
+        const passed = withResult('PASSED|WARNED|XFAILED').length;
+        const skipped = withResult('SKIPPED').length;
+        const failed = withResult('FAILED|BORKED');
+        console.log(`${name}: ${passed} pass, ${failed.length} fail, ${skipped} skip themselves`);
+        assert.equal(passed + skipped + failed.length, chosen.length, `see ${report}`);
+        const unlisted = failed.filter((path) => !listedFailures().includes(path));
+        assert.deepEqual(unlisted, [], `see ${report}`);
+      });
+    }
+  });
+}
