@@ -6,7 +6,7 @@ import type { Outbox } from '../net/carrier/outbox.ts';
 import type { Stack } from '../net/stack.ts';
 import type { Connection, Wire } from '../net/tcp/connection.ts';
 import { runtimeName } from './runtime-name.ts';
-import { resetSocket } from './sockets.ts';
+import { resetSocket, writeDirectly } from './sockets.ts';
 
 /** How many bytes may wait for the system to take them. */
 export const SEND_WINDOW = 1024 * 1024;
@@ -170,7 +170,9 @@ export class SocketWire implements Wire {
   }
 
   data(_offset: number, bytes: Uint8Array): void {
-    this.#write(Buffer.from(bytes));
+    const taken = this.#isReportDue(bytes.length) ? 0 : writeDirectly(this.#socket, bytes);
+    this.#sent += taken;
+    if (taken < bytes.length) this.#write(Buffer.from(bytes.subarray(taken)));
   }
 
   dataFrom(_offset: number, outbox: Outbox, length: number): void {
@@ -201,15 +203,16 @@ export class SocketWire implements Wire {
     else resetSocket(this.#socket);
   }
 
+  /** A callback for each small write would cost as much as the write. */
+  #isReportDue(length: number): boolean {
+    return this.#sent + length - this.#sentAtReport >= SEND_WINDOW / 4;
+  }
+
   #write(bytes: Buffer): void {
+    const reports = this.#isReportDue(bytes.length);
     this.#sent += bytes.length;
-    // A callback for each small write would cost as much as the write.
-    if (this.#sent - this.#sentAtReport < SEND_WINDOW / 4) {
-      this.#socket.write(bytes);
-    } else {
-      this.#sentAtReport = this.#sent;
-      this.#socket.write(bytes, this.#acknowledge);
-    }
+    if (reports) this.#sentAtReport = this.#sent;
+    this.#socket.write(bytes, reports ? this.#acknowledge : undefined);
   }
 
   readonly #acknowledge = (): void => {

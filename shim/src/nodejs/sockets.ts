@@ -1,10 +1,33 @@
 /** Helpers for the sockets of this machine. */
+import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { runtimeName } from './runtime-name.ts';
 
 /** The errno name of an error of Node.js. */
 export function errorCode(error: unknown): string | undefined {
   // cast: any member of an error can be asked for.
   return error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;
+}
+
+/**
+ * Gives the system as many of the bytes as it takes now, past the socket's stream, whose work costs as
+ * much as the system call. A failure destroys the socket, as it does in `write`.
+ *
+ * @returns how many bytes the caller need not write
+ * @internal
+ */
+export function writeDirectly(socket: Socket, bytes: Uint8Array): number {
+  // cast: Node.js has the descriptor there while the socket is open, and -1 on Windows.
+  const { fd = -1 } = (socket as Socket & { _handle: { fd?: number } | null })._handle ?? {};
+  const isIdle = socket.writable && socket.writableLength === 0 && !socket.connecting;
+  if (fd < 0 || !isIdle || 'encrypted' in socket || runtimeName !== 'node') return 0;
+  try {
+    return writeSync(fd, bytes);
+  } catch (error) {
+    if (errorCode(error) === 'EAGAIN' || errorCode(error) === 'EINTR') return 0;
+    socket.destroy(error instanceof Error ? error : undefined);
+    return bytes.length;
+  }
 }
 
 /** Ends a connection so that the peer does not take a part of the data for all of it. @internal */
