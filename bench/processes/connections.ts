@@ -11,7 +11,12 @@ import { installTools, ports } from '../../tools/gallery.ts';
 import { Figures, ROUNDS } from '../support/figures.ts';
 
 /** The columns of the figures. */
-export const sides = { native: 'Linux, PostgreSQL 15', node: 'Node.js' } as const;
+export const sides = {
+  native: 'Linux, PostgreSQL 15',
+  // The processes of a node share one core too.
+  oneCore: 'Linux, PostgreSQL 15 on one core',
+  node: 'Node.js',
+} as const;
 
 const scripts = { 'select-only': 'reads', 'tpcb-like': 'writes' };
 
@@ -21,7 +26,8 @@ const WARM_UP_SECONDS = 3;
 /** The server allows 100. */
 const connections = isLong() ? [1, 10, 95] : [1, 10];
 
-async function rateOf(
+/** Runs a built-in script of pgbench, and returns transactions per second. */
+export async function rateOf(
   server: Clients,
   script: string,
   clients: number,
@@ -31,17 +37,29 @@ async function rateOf(
   return Number(/^tps = ([\d.]+)/m.exec(await outputOf(server.pgbench(...options).finished))?.[1]);
 }
 
-async function compare(native: Clients, node: Clients): Promise<Figures> {
+/** Runs `work` while a server starts its sessions on one core. */
+async function onOneCore(pid: number, work: () => Promise<number>): Promise<number> {
+  const taskset = (...cores: string[]): string =>
+    execFileSync('taskset', ['--cpu-list', '--pid', ...cores, `${pid}`], { encoding: 'utf8' });
+  const all = taskset().trim().split(' ').at(-1) ?? '';
+  taskset(`${Number.parseInt(all)}`);
+  return await work().finally(() => taskset(all));
+}
+
+/** @param postmaster - the process ID of the native server */
+async function compare(native: Clients, postmaster: number, node: Clients): Promise<Figures> {
   // The package's disk is in memory.
   await native.query('alter system set fsync = off; select pg_reload_conf()');
   for (const server of [native, node]) await outputOf(server.pgbench('--initialize').finished);
   const figures = new Figures();
   for (const [script, work] of Object.entries(scripts)) {
-    await rateOf(node, script, 1, WARM_UP_SECONDS);
+    await rateOf(node, script, 10, WARM_UP_SECONDS);
     for (let round = 0; round < ROUNDS; round++) {
       for (const count of connections) {
         const what = `\`pgbench\` ${work}, ${count} ${count === 1 ? 'connection' : 'connections'}`;
-        figures.add(what, sides.native, await rateOf(native, script, count, 1));
+        const onLinux = (): Promise<number> => rateOf(native, script, count, 1);
+        figures.add(what, sides.native, await onLinux());
+        figures.add(what, sides.oneCore, await onOneCore(postmaster, onLinux));
         figures.add(what, sides.node, await rateOf(node, script, count, 1));
       }
     }
@@ -61,6 +79,7 @@ export async function measureConnections(): Promise<Figures> {
   try {
     return await compare(
       new Clients(port, 'user=tester password=secret'),
+      native.pid,
       new Clients(server.port),
     );
   } finally {

@@ -23,15 +23,16 @@ for (const what of calls.rows) {
 
 const rates = await measureConnections();
 for (const what of rates.rows) {
-  report({
-    table: 'servers',
-    what,
-    where: sides.node,
-    client: 'Linux, through a published port',
-    unit: 'transactions/s',
-    value: rates.median(what, sides.node),
-    baseline: { name: sides.native, value: rates.median(what, sides.native) },
-  });
+  for (const name of [sides.native, sides.oneCore])
+    report({
+      table: 'servers',
+      what,
+      where: sides.node,
+      client: 'Linux, through a published port',
+      unit: 'transactions/s',
+      value: rates.median(what, sides.node),
+      baseline: { name, value: rates.median(what, name) },
+    });
 }
 
 if (isLong()) {

@@ -1,6 +1,6 @@
 /**
  * The suite `servers`: real servers under the load of their users' own clients. `LONG=1` adds every way to
- * each server, up to ten times the clients, and Firefox. BACKTAB_SERVERS='redis nginx' chooses servers, and
+ * each server, time and memory with ten times the clients, and Firefox. BACKTAB_SERVERS='redis nginx' chooses servers, and
  * BACKTAB_TEST_BROWSER a browser.
  */
 import { execFileSync } from 'node:child_process';
@@ -14,6 +14,7 @@ import { measureServer } from './paths.ts';
 import { measurePostgres } from './postgres.ts';
 import { measureRedis } from './redis.ts';
 import { print } from './results.ts';
+import { scaleInTabs, scalePostgres } from './scaling.ts';
 import { servers } from './servers.ts';
 import { measureStatements } from './statements.ts';
 
@@ -36,11 +37,16 @@ if (chosen.includes('redis')) {
 }
 if (chosen.includes('nginx')) {
   for (const browser of mainBrowsers) {
-    report(await measureNodeUrl(browser, isLong() ? [1, 500] : []));
+    report(...(await measureNodeUrl(browser, isLong() ? [1, 500] : [])));
   }
 }
 
 if (isLong()) {
+  if (chosen.includes('postgres')) await scalePostgres();
+  for (const server of ['redis', 'nginx'] as const) {
+    if (!chosen.includes(server)) continue;
+    for (const browser of mainBrowsers) await scaleInTabs(browser, server);
+  }
   if (chosen.includes('postgres')) make('gallery', 'PROGRAM=postgres');
   setUp('servers');
   for (const browser of mainBrowsers) {

@@ -1,32 +1,64 @@
-/** `fetch` of a node's URL, beside a service worker that only answers. */
+/** `fetch` of a node's URL, beside a service worker that only answers and one that only relays. */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Page } from 'puppeteer-core';
 import { browserTitle, type BrowserName } from '../../cli/src/browsers.ts';
 import type * as backtab from '../../shim/src/index.ts';
 import { Pages } from '../../tests/e2e/support/pages.ts';
 import { PACKAGE } from '../../tests/e2e/support/spawned.ts';
-import { served } from '../support/build.ts';
+import { bundleWorker, served } from '../support/build.ts';
+import { startWorker } from '../support/in-browsers.ts';
 import { output } from '../support/report.ts';
 import type { Row } from '../support/rows.ts';
+import type { Exchange } from './bare-channel.ts';
 import { compare, figuresOf, milliseconds, print, type Path } from './results.ts';
 import { nginx, PAGE_BYTES } from './servers.ts';
 
 const PORT = 7000;
 const CLIENTS = 50;
-const BARE = 'bare service worker';
 
 /** It answers with a stream, which Chromium delivers faster than a buffer. */
-const bareScript = `const page = new TextEncoder().encode('x'.repeat(${PAGE_BYTES}));
-  addEventListener('fetch', (event) => {
+const responder = `const page = new TextEncoder().encode('x'.repeat(${PAGE_BYTES}));
+  function responseWith(headers) {
     const body = new ReadableStream({
       start(controller) {
         controller.enqueue(page.slice());
         controller.close();
       },
     });
-    event.respondWith(new Response(body, { headers: { 'content-type': 'text/html' } }));
-  });`;
+    return new Response(body, { headers });
+  }`;
+
+const bareScript = `${responder}
+  onfetch = (event) => event.respondWith(responseWith({ 'content-type': 'text/html' }));`;
+
+/** Those of nginx, and the one that keeps a node's page from running scripts. */
+const realHeaders = {
+  ...{ server: 'nginx', 'content-type': 'text/html', 'content-length': `${PAGE_BYTES}` },
+  ...{ date: new Date().toUTCString(), 'last-modified': new Date().toUTCString() },
+  ...{ etag: '"1-400"', 'accept-ranges': 'bytes' },
+  'content-security-policy': 'sandbox allow-same-origin',
+};
+
+/** What any way to a node must do: it waits for a worker's answer, to six requests in each message. */
+const relayScript = `${responder}
+  const channel = new BroadcastChannel('relay');
+  const waiting = [];
+  let sent = [];
+  function send() {
+    if (sent.length > 0 || waiting.length === 0) return;
+    sent = waiting.splice(0, 6);
+    channel.postMessage(new ArrayBuffer(sent.length * 450));
+  }
+  channel.onmessage = () => {
+    const answered = sent.splice(0);
+    send();
+    for (const respond of answered) respond(responseWith(${JSON.stringify(realHeaders)}));
+  };
+  onfetch = (event) => {
+    event.respondWith(new Promise((respond) => waiting.push(respond)));
+    send();
+  };`;
 
 /** Starts nginx in a page. Resolves to its URL. */
 export function startNginx(page: Page): Promise<string> {
@@ -53,11 +85,11 @@ export function startNginx(page: Page): Promise<string> {
   );
 }
 
-/** Registers the bare service worker. Resolves to a URL in its scope. */
-export function startBareWorker(page: Page): Promise<string> {
-  const script = join(output, 'servers/service-worker.js');
-  mkdirSync(join(output, 'servers'), { recursive: true });
-  writeFileSync(script, bareScript);
+/** Registers a service worker. Resolves to a URL in its scope. */
+function startServiceWorker(page: Page, name: string, code: string): Promise<string> {
+  const script = join(output, 'servers', name, 'service-worker.js');
+  mkdirSync(dirname(script), { recursive: true });
+  writeFileSync(script, code);
   return page.evaluate(async (url) => {
     const registration = await navigator.serviceWorker.register(url);
     while (registration.active?.state !== 'activated') {
@@ -68,7 +100,7 @@ export function startBareWorker(page: Page): Promise<string> {
 }
 
 /** Clients that fetch a URL from the page at that URL: a service worker answers only its own pages. */
-export async function fetchClients(pages: Pages, url: string): Promise<Path> {
+export async function fetchClients(pages: Pages, url: string, ms = milliseconds): Promise<Path> {
   const site = await pages.open();
   await site.goto(url);
   return async (clients) => {
@@ -88,7 +120,7 @@ export async function fetchClients(pages: Pages, url: string): Promise<Path> {
       },
       url,
       clients,
-      milliseconds,
+      ms,
       PAGE_BYTES,
     );
     return figuresOf(times, seconds);
@@ -96,25 +128,33 @@ export async function fetchClients(pages: Pages, url: string): Promise<Path> {
 }
 
 /** @param otherCounts - further numbers of clients, whose figures are only printed */
-export async function measureNodeUrl(browser: BrowserName, otherCounts: number[]): Promise<Row> {
+export async function measureNodeUrl(browser: BrowserName, otherCounts: number[]): Promise<Row[]> {
   const pages = await Pages.start(browser, false);
   try {
     const page = await pages.open();
+    const answering: Exchange = { channel: 'relay', bytes: 6 * (PAGE_BYTES + 300) };
+    await startWorker(page, await bundleWorker('servers/bare-channel'), answering);
     const rows = await compare('nginx', [CLIENTS, ...otherCounts], {
-      [BARE]: await fetchClients(pages, await startBareWorker(page)),
+      bare: await fetchClients(pages, await startServiceWorker(page, 'bare', bareScript)),
+      relay: await fetchClients(pages, await startServiceWorker(page, 'relay', relayScript)),
       'node URL': await fetchClients(pages, await startNginx(page)),
     });
     print(browser, rows);
-    const [bare = NaN, ours = NaN] = rows.map(({ perSecond }) => perSecond);
-    return {
+    const [bare = NaN, relay = NaN, ours = NaN] = rows.map(({ perSecond }) => perSecond);
+    const where = browserTitle(browser);
+    const baselines = [
+      { name: `bare service worker in ${where}`, value: bare },
+      { name: `Floor in ${where}: a service worker that asks a worker`, value: relay },
+    ];
+    return baselines.map((baseline) => ({
       table: 'servers',
       what: `nginx \`GET\` of 1 KiB, ${CLIENTS} clients`,
-      where: browserTitle(browser),
+      where,
       client: '`fetch` of a node URL',
       unit: 'requests/s',
       value: ours,
-      baseline: { name: `${BARE} in ${browserTitle(browser)}`, value: bare },
-    };
+      baseline,
+    }));
   } finally {
     await pages.stop();
   }

@@ -5,16 +5,21 @@ import { choosePort } from '../../cli/src/host/profile.ts';
 import type * as Redis from '../../ports/redis/server.ts';
 import { firstAnswer } from '../../ports/testing.ts';
 import { ServerProject } from '../../servers/testing.ts';
+import { Pages } from '../../tests/e2e/support/pages.ts';
 import { root, Tool } from '../../tests/e2e/support/tool.ts';
 import { open } from '../../tests/nodejs/support.ts';
 import { mainBrowsers } from '../support/in-browsers.ts';
 import type { Row } from '../support/rows.ts';
-import { nativeClients, tabClients } from './clients.ts';
+import { nativeClients } from './clients.ts';
+import { betweenTabs, floorBetweenTabs } from './redis-tabs.ts';
 import { redis, startNatively } from './servers.ts';
 
 const CLIENTS = 50;
 const PORT = 6379;
 const cold = { milliseconds: 3000, warmUpMs: 0 };
+
+/** About as many as a server gets in that time. */
+const FLOOR_REQUESTS = 100_000;
 
 async function rateAt(port: number): Promise<number> {
   return (await nativeClients('redis', port, cold)(CLIENTS)).perSecond;
@@ -37,22 +42,29 @@ async function inNodejs(): Promise<number> {
   return await rateAt(server.port);
 }
 
-/** The rates of a new server in a tab, first from another tab, and then of another through a port. */
-async function inBrowser(browser: BrowserName): Promise<[fromTab: number, published: number]> {
+async function inTabByPort(browser: BrowserName): Promise<number> {
   const tool = new Tool(browser);
-  const start = async (...flags: string[]): Promise<void> => {
-    const program = join(root, 'build/gallery', redis.program);
-    const server = tool.start([...flags, program, ...redis.args('0.0.0.0', PORT, '/')]);
-    await server.printed(/Ready to accept connections/);
-  };
   try {
-    await start('--name=server');
-    const fromTab = await tabClients(tool, 'redis', ['server', PORT], [], cold)(CLIENTS);
     const port = await choosePort();
-    await start('--name=published', `--publish=${port}:${PORT}`);
-    return [fromTab.perSecond, await rateAt(port)];
+    const program = join(root, 'build/gallery', redis.program);
+    const args = [`--publish=${port}:${PORT}`, program, ...redis.args('0.0.0.0', PORT, '/')];
+    await tool.start(args).printed(/Ready to accept connections/);
+    return await rateAt(port);
   } finally {
     await tool.dispose();
+  }
+}
+
+async function inTabs(browser: BrowserName): Promise<Record<'plain' | 'auto' | 'floor', number>> {
+  const pages = await Pages.start(browser, false);
+  try {
+    // This also keeps the browser's own start out of the measurements.
+    const floor = await floorBetweenTabs(pages, CLIENTS, FLOOR_REQUESTS);
+    const plain = await betweenTabs(pages, {}, CLIENTS, cold.milliseconds);
+    const auto = await betweenTabs(pages, { carrier: 'auto' }, CLIENTS, cold.milliseconds);
+    return { plain, auto, floor };
+  } finally {
+    await pages.stop();
   }
 }
 
@@ -67,11 +79,17 @@ export async function measureRedis(): Promise<Row[]> {
   const byPort = 'Linux, through a published port';
   const rows: Row[] = [{ ...common, where: 'Node.js', client: byPort, value: await inNodejs() }];
   for (const browser of mainBrowsers) {
-    const [fromTab, published] = await inBrowser(browser);
+    const { plain, auto, floor } = await inTabs(browser);
     const where = browserTitle(browser);
+    const fromTab = { ...common, where, client: 'another tab', value: plain };
     rows.push(
-      { ...common, where, client: 'another tab', value: fromTab },
-      { ...common, where, client: byPort, value: published },
+      fromTab,
+      {
+        ...fromTab,
+        baseline: { name: `Floor in ${where}: a bare channel plus Redis alone`, value: floor },
+      },
+      { ...fromTab, client: "another tab, with `carrier: 'auto'`", value: auto },
+      { ...common, where, client: byPort, value: await inTabByPort(browser) },
     );
   }
   return rows;

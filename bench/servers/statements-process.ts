@@ -1,12 +1,16 @@
 /**
- * Times short statements in a new process, and prints JSON: `statements-process.ts PEERS/ ENGINE`. The
- * engine is `pglite`, the URL of a running server, or the entry of a server's package.
+ * Times short statements in a new process, and prints JSON: `statements-process.ts PEERS/ ENGINE
+ * [pipelined]`. The engine is `pglite`, `canned` for a server that only answers, the URL of a running server,
+ * or the entry of a server's package. With `pipelined`, no statement waits for the previous answer.
  */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import { Worker } from 'node:worker_threads';
 import type * as Postgres from '../../ports/postgres/server.ts';
 import { median } from '../support/report.ts';
+import { openPipeline, type Statement } from './pipeline.ts';
 
 /** In milliseconds. */
 export interface StatementTimes {
@@ -18,7 +22,7 @@ export interface StatementTimes {
 
 /** What `pg` and PGlite have in common. */
 interface Session {
-  query(sql: string, values?: unknown[]): Promise<{ rows: Record<string, unknown>[] }>;
+  query(sql: string, values?: readonly unknown[]): Promise<{ rows: Record<string, unknown>[] }>;
 }
 
 interface Peers {
@@ -27,52 +31,66 @@ interface Peers {
 }
 
 const TABLES = 20;
+/** How many a round inserts. */
+const ROWS = 500;
 const LATER_ROUNDS = 3;
 
-const [peers = '', engine = ''] = process.argv.slice(2);
+const [peers = '', engine = '', mode] = process.argv.slice(2);
 const require: Peers = createRequire(peers);
+
+async function urlOfEngine(): Promise<string> {
+  if (engine.startsWith('postgres:')) return engine;
+  if (engine === 'canned') {
+    const worker = new Worker(new URL('canned-postgres.ts', import.meta.url));
+    return `postgres://tester@127.0.0.1:${String(await once(worker, 'message'))}`;
+  }
+  // cast: the package's entry.
+  const { start } = (await import(pathToFileURL(engine).href)) as typeof Postgres;
+  return (await start()).url;
+}
 
 async function open(): Promise<Session> {
   if (engine === 'pglite') return await require('@electric-sql/pglite').PGlite.create();
-  let url = engine;
-  if (!engine.startsWith('postgres:')) {
-    // cast: the package's entry.
-    const { start } = (await import(pathToFileURL(engine).href)) as typeof Postgres;
-    ({ url } = await start());
-  }
-  const client = new (require('pg').Client)(url);
+  const client = new (require('pg').Client)(await urlOfEngine());
   await client.connect();
   return client;
 }
 
-/** Runs 2,000 statements with parameters, each in its own transaction. Half of them write. */
-async function runStatements(session: Session): Promise<void> {
-  for (let count = 0; count < 500; count++) {
+/** 2,000 statements with parameters, each in its own transaction. Half of them write. */
+function statementsOf(round: number): Statement[] {
+  return Array.from({ length: ROWS }, (_, count): Statement[] => {
     const table = `t${count % TABLES}`;
-    const insert = `insert into ${table}(name, n) values ($1, $2) returning id`;
-    const id = (await session.query(insert, [`name ${count}`, count])).rows[0]?.['id'];
-    await session.query(`select * from ${table} where id = $1`, [id]);
-    await session.query(`update ${table} set n = n + 1 where id = $1`, [id]);
-    const { rows } = await session.query(`select n from ${table} where id = $1`, [id]);
-    assert.equal(rows[0]?.['n'], count + 1);
-  }
+    const id = Math.floor((round * ROWS + count) / TABLES) + 1;
+    return [
+      [`insert into ${table}(name, n) values ($1, $2) returning id`, [`name ${count}`, count]],
+      [`select * from ${table} where id = $1`, [id]],
+      [`update ${table} set n = n + 1 where id = $1`, [id]],
+      [`select n from ${table} where id = $1`, [id]],
+    ];
+  }).flat();
 }
 
-async function timeOf(work: () => Promise<void>): Promise<number> {
+/** Runs statements one after the other, and resolves to their time in milliseconds. */
+async function runInTurn(session: Session, statements: readonly Statement[]): Promise<number> {
   const before = performance.now();
-  await work();
+  let checked = 0;
+  for (const [sql, values] of statements) {
+    const { rows } = await session.query(sql, values);
+    if (sql.startsWith('select n')) assert.equal(rows[0]?.['n'], ++checked);
+  }
   return performance.now() - before;
 }
 
-const session = await open();
-const first = await timeOf(async () => {
-  const columns = 'id serial primary key, name text, n int, created timestamptz default now()';
-  for (let index = 0; index < TABLES; index++) {
-    await session.query(`create table t${index}(${columns})`);
-  }
-  await runStatements(session);
-});
+const run =
+  mode === 'pipelined'
+    ? await openPipeline(new URL(await urlOfEngine()))
+    : runInTurn.bind(undefined, await open());
+const columns = 'id serial primary key, name text, n int, created timestamptz default now()';
+const tables = Array.from({ length: TABLES }, (_, index): Statement => [
+  `create table t${index}(${columns})`,
+]);
+const first = await run([...tables, ...statementsOf(0)]);
 const later: number[] = [];
-while (later.length < LATER_ROUNDS) later.push(await timeOf(() => runStatements(session)));
+while (later.length < LATER_ROUNDS) later.push(await run(statementsOf(later.length + 1)));
 console.log(JSON.stringify({ first, later: median(later) } satisfies StatementTimes));
 process.exit();

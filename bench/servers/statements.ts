@@ -18,9 +18,9 @@ const works = {
   later: '2,000 more short statements',
 } as const;
 
-function measure(engine: string): StatementTimes {
+function measure(...engine: string[]): StatementTimes {
   const args = [join(import.meta.dirname, 'statements-process.ts'), join(output, 'databases/')];
-  const printed = execFileSync(process.execPath, [...args, engine], { encoding: 'utf8' });
+  const printed = execFileSync(process.execPath, [...args, ...engine], { encoding: 'utf8' });
   // cast: the script prints it.
   return JSON.parse(printed) as StatementTimes;
 }
@@ -39,18 +39,31 @@ async function measureOnLinux(): Promise<StatementTimes> {
   }
 }
 
-/** Measures `@backtab/postgres-18` beside PGlite and Debian's server. */
+/** What would remain without waits, wake-ups and commits. */
+function measureFloor(entry: string): StatementTimes {
+  const [client, server] = [measure('canned'), measure(entry, 'pipelined')];
+  console.error(`pg alone: ${JSON.stringify(client)}; PostgreSQL alone: ${JSON.stringify(server)}`);
+  return { first: client.first + server.first, later: client.later + server.later };
+}
+
+/** Measures `@backtab/postgres-18` beside PGlite, Debian's server and its floor. */
 export async function measureStatements(): Promise<Row[]> {
   installPeers('databases');
   using project = new ServerProject();
   const entry = join(await project.install('postgres-18'), 'node.js');
-  const runs: Record<'ours' | 'pglite' | 'linux', StatementTimes>[] = [];
+  const runs: Record<'ours' | 'pglite' | 'linux' | 'floor', StatementTimes>[] = [];
   while (runs.length < rounds) {
-    runs.push({ ours: measure(entry), pglite: measure('pglite'), linux: await measureOnLinux() });
+    runs.push({
+      ours: measure(entry),
+      pglite: measure('pglite'),
+      linux: await measureOnLinux(),
+      floor: measureFloor(entry),
+    });
   }
   const baselines = [
     ['pglite', 'PGlite, by function calls'],
     ['linux', 'Linux, PostgreSQL 15'],
+    ['floor', 'Floor: `pg` alone plus PostgreSQL alone'],
   ] as const;
   return (['first', 'later'] as const).flatMap((work) =>
     baselines.map(([engine, name]) => ({
