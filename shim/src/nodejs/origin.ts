@@ -25,7 +25,7 @@ import { threadOrigin, type ThreadData } from './thread-platform.ts';
 const WALKS_MESSAGES = runtimeName === 'deno';
 
 /** Under a long load, V8 would let each worker's young generation grow to over 100 MiB. */
-const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 24 };
+const resourceLimits = { maxYoungGenerationSizeMb: 24 };
 
 const origin = crypto.randomUUID();
 const thread = threadOrigin(origin, (): LockHolder => {
@@ -85,7 +85,7 @@ const threadLauncher: Launcher = {
       // The options and preloads of the user's process are not meant for a node. Deno rejects this one.
       execArgv: runtimeName === 'deno' ? [] : ['--disable-warning=ExperimentalWarning'],
       env: { ...process.env, NODE_OPTIONS: '' },
-      ...(runtimeName === 'node' && { resourceLimits: RESOURCE_LIMITS }),
+      ...(runtimeName === 'node' && { resourceLimits }),
     });
     const releaseLocks = serveLocks(locks, port1);
     worker.on('message', (message: FromWorker | CacheMessage) => {

@@ -44,7 +44,7 @@ export function keyRange({ from, to }: KeyRange): IDBKeyRange {
   return IDBKeyRange.bound(validKey(from), validKey(to));
 }
 
-/** The keys of a range without holes, if they are known. Listing them costs Chromium a third more time. */
+/** The keys of a range without holes, if they are known. Listing them costs Chromium a quarter more time. */
 function runOf(
   range?: KeyRange,
 ): { length: number; keyAt: (i: number) => Key | undefined } | undefined {
