@@ -20,8 +20,8 @@ const FILES_PER_DIRECTORY = 15;
 /** About the bytes of those files, in whole batches of the bare reader. */
 const BYTES = 40 << 20;
 
-/** The candidates for the size of record that a browser reads fastest. */
-const RECORD_SIZES = [16 << 10, 1 << 20];
+/** The size of a disk's blocks, and the size that a browser reads fastest. */
+const RECORD_SIZES = { '16 KiB': 16 << 10, '1 MiB': 1 << 20 };
 
 /** Runs files.cc with these arguments on a disk, and resolves to what it prints. */
 type Run = (disk: string, ...args: string[]) => Promise<string> | string;
@@ -35,29 +35,29 @@ async function timeScan(run: Run, files: number): Promise<number> {
   return (median(times) * files) / 1000;
 }
 
+/** This process's largest resident size so far, in MiB, after the last program on each disk. */
+const peakSizes = new Map<string, number>();
+
 async function runInNodeJs(disk: string, ...args: string[]): Promise<string> {
   const node = spawn({ program: readFileSync(wasm), args, disk });
   const [printed, { status, message }] = await Promise.all([text(node.stdout), node.exited]);
+  peakSizes.set(disk, process.resourceUsage().maxRSS / 1024);
   if (status !== 0) throw new Error(`${args.join(' ')}: ${message}`);
   return printed;
 }
 
 /** Milliseconds for IndexedDB alone to read as many bytes, with all requests made at once. */
-async function timeBareRead(browser: KillableBrowser): Promise<number> {
-  const medians: number[] = [];
-  for (const recordSize of RECORD_SIZES) {
-    const records = { database: `bare-${recordSize}`, recordSize, bytes: BYTES };
-    await askBare(browser, { ...records, measure: 'write', durability: 'strict' });
-    const times: number[] = [];
-    while (times.length < ROUNDS) {
-      times.push(...(await askBare(browser, { ...records, measure: 'read' })));
-    }
-    medians.push(median(times));
+async function timeBareRead(browser: KillableBrowser, recordSize: number): Promise<number> {
+  const records = { database: `bare-${recordSize}`, recordSize, bytes: BYTES };
+  await askBare(browser, { ...records, measure: 'write', durability: 'strict' });
+  const times: number[] = [];
+  while (times.length < ROUNDS) {
+    times.push(...(await askBare(browser, { ...records, measure: 'read' })));
   }
-  return Math.min(...medians);
+  return median(times);
 }
 
-/** Reports the time to read the tree. With `LONG=1` it prints that for ten times the files too. */
+/** Reports the time to read the tree. With `LONG=1` it also prints time and memory for ten times the files. */
 export async function measureTree(): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'backtab-bench-'));
   const tenfold = [['Source tree, ms', `${FILES} files`, `${10 * FILES} files`]];
@@ -82,13 +82,16 @@ export async function measureTree(): Promise<void> {
     } as const;
     setDiskDirectory(join(directory, 'disks'));
     report({ ...row, where: 'Node.js', value: await measure('Node.js', runInNodeJs) });
+    tenfold.push(['Node.js, peak MiB', ...[...peakSizes.values()].map((size) => size.toFixed(0))]);
     for (const name of mainBrowsers) {
       const where = browserTitle(name);
       await inIsolatedBrowser(name, async (browser) => {
         const time = await measure(where, (disk, ...args) => runFiles(browser, disk, ...args));
-        const what = 'Read as many bytes from bare IndexedDB, without backtab';
         report({ ...row, where, value: time });
-        report({ ...row, what, where, value: await timeBareRead(browser) });
+        for (const [size, bytes] of Object.entries(RECORD_SIZES)) {
+          const what = `Read as many bytes from bare IndexedDB, in records of ${size}`;
+          report({ ...row, what, where, value: await timeBareRead(browser, bytes) });
+        }
       });
     }
   } finally {

@@ -63,7 +63,7 @@ function inTabs(pages: Pages): Runner {
 const times = new Figures();
 const results = new Map<string, string>();
 
-/** Runs each workload on Linux and then with each build, several times. */
+/** Runs each workload on Linux and with each build in turn, and notes the fastest round of each. */
 async function measure(where: string, run: Runner): Promise<void> {
   for (const [what, [program, ...args]] of Object.entries(workloads)) {
     const sides = [
@@ -74,18 +74,20 @@ async function measure(where: string, run: Runner): Promise<void> {
         run,
       })),
     ];
+    const rounds = new Figures();
     for (let round = 0; round < ROUNDS; round++) {
-      // One run on Linux beside each engine gives the baseline its rounds.
-      for (const side of round === 0 ? sides : sides.slice(1)) {
+      for (const side of sides) {
         const printed = await side.run(side.path, args);
         const [result = '', milliseconds] = printed.trim().split(' ');
         const expected = results.get(what) ?? result;
         if (result !== expected)
           throw new Error(`${side.path} printed ${printed}, not ${expected}`);
         results.set(what, result);
-        times.add(what, side.column, Number(milliseconds));
+        rounds.add(what, side.column, Number(milliseconds));
       }
     }
+    // A virtual machine can run at half its speed for seconds, which spoils a median of a few rounds.
+    for (const { column } of sides) times.add(what, column, Math.min(...rounds.of(what, column)));
   }
 }
 
