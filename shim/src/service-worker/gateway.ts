@@ -11,7 +11,7 @@ import { ConnectionLimit } from './connection-limit.ts';
 import type { Cookies } from './cookies.ts';
 import { changeLinks, changeRefresh, type Additions } from './links.ts';
 import { allowNonce, headersOf } from './response-headers.ts';
-import { belowSite } from './root-paths.ts';
+import { belowSite, BLOB_PATH } from './root-paths.ts';
 import {
   ASSIGNMENT_HEADER,
   ownerOf,
@@ -124,6 +124,8 @@ export class Gateway {
     }
     if (context.assignments?.length) await this.#assign(site, context.assignments, context);
     await this.#assigned;
+    if (request.mode === 'navigate' && path.startsWith(`/${BLOB_PATH}blob:`))
+      return await this.#blobPage(site, path.slice(1 + BLOB_PATH.length));
     const hasBody = request.method !== 'GET' && request.method !== 'HEAD';
     // A blob, since most small servers want to know the length before they take an upload.
     const body = hasBody ? await request.blob() : undefined;
@@ -190,6 +192,22 @@ export class Gateway {
       cookiesOf: ownerOf(urlOf(scope, site)),
       cookies: await cookies.forScripts(site),
     });
+  }
+
+  /** A page that a script of the site has made. Its links are the browser's already. */
+  async #blobPage(site: Site, url: string): Promise<Response> {
+    const { cookies, mayRunScripts } = this.#options;
+    const blob = await (await fetch(url)).blob();
+    const headers = new Headers({ 'content-type': blob.type, 'content-security-policy': SANDBOX });
+    if (!(await mayRunScripts(site))) return new Response(blob, { headers });
+    headers.set('content-security-policy', `${SANDBOX} allow-scripts`);
+    const additions = this.#additionsFor(site, headers, {
+      cookies: await cookies.forScripts(site),
+    });
+    return new Response(
+      changeLinks(blob.stream(), (link) => link, additions),
+      { headers },
+    );
   }
 
   #serverOf(site: Site): Server {

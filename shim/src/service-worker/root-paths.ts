@@ -9,6 +9,9 @@ export interface Place {
   readonly siteUrl: string;
 }
 
+/** Below a site's URL, this and a `blob:` URL make the address of that blob as a page of the site. */
+export const BLOB_PATH = '.backtab-blob?';
+
 /** The spelling of an absolute URL that the service worker receives navigations for. */
 export function belowSite({ scope, siteUrl }: Place, url: string): string {
   const root = new URL('/', scope).href;

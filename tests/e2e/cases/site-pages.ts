@@ -88,6 +88,46 @@ export function testSitePages(pages: () => Pages): void {
   });
 
   siteTest(
+    'a frame with a blob URL loads from the node, and can then show another page',
+    { '/a.js': script(`document.write('loaded')`) },
+    async (page, url) => {
+      const blob = `new Blob(['<body><script src="${url}a.js"></script>'], { type: 'text/html' })`;
+      const frameShows = (text: string): Promise<unknown> =>
+        page.waitForFunction(`frames[0][0].document.body?.innerText.includes('${text}')`, {
+          polling: 20,
+          timeout: 60_000,
+        });
+      for (const assign of ['frame.src = url', `frame.setAttribute('src', url)`]) {
+        await showFrame(page, url);
+        await inFrame(
+          page,
+          `var frame = document.createElement('iframe'), url = URL.createObjectURL(${blob});
+           ${assign}; document.body.append(frame); URL.revokeObjectURL(url)`,
+        );
+        await frameShows('loaded');
+        await inFrame(page, `url = '/inner'; ${assign}`);
+        await frameShows('GET /inner ');
+      }
+      const sandboxed = `new Promise((resolve) => {
+        const frame = document.createElement('iframe');
+        frame.src = URL.createObjectURL(new Blob(['<script>parent.postMessage(origin, "*")</script>'], { type: 'text/html' }));
+        frame.sandbox = 'allow-scripts';
+        onmessage = ({ data }) => resolve(data);
+        document.body.append(frame);
+      })`;
+      assert.equal(await inFrame(page, sandboxed), 'null');
+    },
+  );
+
+  siteTest('a request with keepalive reaches the node', {}, async (page) => {
+    const request = `'/kept', { method: 'POST', body: 'a', keepalive: true }`;
+    for (const args of [request, `new Request(${request})`]) {
+      const text = await inFrame(page, `fetch(${args}).then((response) => response.text())`);
+      assert.match(String(text), /POST \/kept /);
+    }
+  });
+
+  siteTest(
     'a form of a page that shows its root path is sent with Origin and Referer',
     {
       '/app': html('<script defer src="/a.js"></script><form method=post action="/a"></form>'),

@@ -3,6 +3,7 @@
  * URLs below the site's URL, just before the browser uses them.
  */
 import { belowSite, type Place } from '../root-paths.ts';
+import { trackBlobPages } from './blob-frames.ts';
 import { intercept, translated } from './intercept.ts';
 
 /** Keeps workers, frames, forms and new tabs on the node. */
@@ -19,17 +20,26 @@ export function keepElementsOnNode(place: Place, prepareToLeave: () => void): vo
     });
   }
 
+  const ofBlob = trackBlobPages(place);
   const frame = HTMLIFrameElement.prototype;
-  intercept(frame, 'setAttribute', (args) => {
-    if (args[0] === 'src') args[1] = onNode(args[1]);
+  intercept(frame, 'setAttribute', (args, one) => {
+    if (args[0] === 'src') args[1] = onNode(ofBlob(one, args[1]));
   });
   const source = Object.getOwnPropertyDescriptor(frame, 'src') ?? {};
-  intercept(source, 'set', (args) => (args[0] = onNode(args[0])));
+  // cast: a setter's receiver is the element, and not its descriptor.
+  intercept(
+    source,
+    'set',
+    (args, one) => (args[0] = onNode(ofBlob(one as HTMLIFrameElement, args[0]))),
+  );
   Object.defineProperty(frame, 'src', source);
   // Frames that come from `innerHTML` or a template pass neither hook.
   const frames = document.getElementsByTagName('iframe');
   new MutationObserver(() => {
-    for (const one of frames) move(one, 'src');
+    for (const one of frames) {
+      const url = one.getAttribute('src') ?? '';
+      if (onNode(ofBlob(one, url)) !== url) one.setAttribute('src', url);
+    }
   }).observe(document, { childList: true, subtree: true });
 
   const moveForm = (form: HTMLFormElement): void => {

@@ -7,6 +7,7 @@ import { manageAddress } from './address.ts';
 import { useNodeCookies } from './document-cookie.ts';
 import { keepElementsOnNode } from './elements.ts';
 import { trackEventSources } from './event-source.ts';
+import { dropKeepalive } from './keepalive.ts';
 
 const { scope, site: siteUrl, cookies = '[]' } = document.currentScript?.dataset ?? {};
 document.currentScript?.remove();
@@ -16,4 +17,5 @@ if (scope !== undefined && siteUrl !== undefined) {
   // cast: the gateway has written them.
   useNodeCookies({ scope, siteUrl }, JSON.parse(decodeURIComponent(cookies)) as ScriptCookie[]);
   trackEventSources();
+  dropKeepalive();
 }
