@@ -31,7 +31,8 @@ enum { kPoolSize = 1024, kMostParameters = 64 };
 PLACEHOLDER(__backtab_closure_0)
 TIMES_1024(DEFINE, c)
 
-static void* const pointers[kPoolSize] = {TIMES_1024(ADDRESS, c)};
+// Volatile, because a pointer that is copied into the code would be numbered before the others.
+static void* const volatile pointers[kPoolSize] = {TIMES_1024(ADDRESS, c)};
 static ffi_closure* _Atomic closures[kPoolSize];
 
 // The linker numbers the pointers in the order of the array.

@@ -29,3 +29,27 @@ test("libffi's tests of closures pass", async (t) => {
     });
   }
 });
+
+test('all closures of the pool can exist at once', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const env = { BACKTAB_PREFIX: join(cwd, 'prefix') };
+  const backtab = (...args: string[]) => runOk(join(root, 'backtab'), args, { cwd, env });
+  await backtab('port', 'add', 'libffi');
+  const program = `#include <ffi.h>
+    static void Answer(ffi_cif* cif, void* result, void** values, void* data) { *(ffi_arg*)result = (ffi_arg)data; }
+    int main(void) {
+      ffi_cif cif;
+      void* code[1025];
+      ffi_prep_cif(&cif, FFI_DEFAULT_ABI, 0, &ffi_type_sint, 0);
+      for (int i = 0; i < 1024; i++) {
+        ffi_closure* closure = ffi_closure_alloc(sizeof *closure, &code[i]);
+        if (ffi_prep_closure_loc(closure, &cif, Answer, (void*)i, code[i]) != FFI_OK) return 1;
+      }
+      for (int i = 0; i < 1024; i++) if (((int (*)(void))code[i])() != i) return 2;
+      return ffi_closure_alloc(sizeof(ffi_closure), &code[1024]) ? 3 : 0;
+    }`;
+  writeFileSync(join(cwd, 'pool.c'), program);
+  await backtab('cc', 'pool.c', '-Iprefix/include', '-Lprefix/lib', '-lffi', '-o', 'pool.wasm');
+  const { outcome, stderr } = await runProgram(join(cwd, 'pool.wasm'));
+  assert.deepEqual(outcome, { kind: 'exit', status: 0 }, stderr);
+});
