@@ -43,6 +43,7 @@ test('modules have their own namespaces, and start when they are opened', async 
     'same type: 1',
     'dependency: 3',
     'exported: 7',
+    'the C library is the program: 1',
     "not exported: Symbol not found: NotExported (export the program's own symbols with -Wl,--export-dynamic-symbol=NAME)",
     "local: Symbol not found: Report (export the program's own symbols with -Wl,--export-dynamic-symbol=NAME)",
     'global: b',

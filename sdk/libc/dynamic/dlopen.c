@@ -24,6 +24,16 @@ static int CommonComponents(const char* a, const char* b) {
   }
 }
 
+// Whether this is a name of the C library, such as libc.so.6 or libm.so, as musl's loader has them.
+static int IsCLibrary(const char* file) {
+  static const char* const names[] = {"libc.",       "libdl.", "libm.",
+                                      "libpthread.", "librt.", "libutil."};
+  for (size_t i = 0; i < sizeof names / sizeof *names; ++i) {
+    if (strncmp(file, names[i], strlen(names[i])) == 0) return 1;
+  }
+  return 0;
+}
+
 static struct __dlopen_module* FindModule(const char* file) {
   struct __dlopen_module* best = NULL;
   const struct __dlopen_module* rival = NULL;
@@ -37,6 +47,9 @@ static struct __dlopen_module* FindModule(const char* file) {
     best = module;
     rival = NULL;
   }
+  // A program that exports nothing is better told that it cannot use the library.
+  if (best == NULL && IsCLibrary(file) && __dlopen_modules->symbol_count > 0)
+    return __dlopen_modules;
   if (best == NULL) {
     __dl_seterr("%s: not linked into this program; link the program with -Wl,--dlopen=FILE", file);
   } else if (rival != NULL) {
@@ -66,7 +79,7 @@ static void Open(struct __dlopen_module* module) {
 void* dlopen(const char* file, int mode) {
   if (file == NULL || *file == '\0') return __dlopen_modules;
   struct __dlopen_module* module = FindModule(file);
-  if (module == NULL) return NULL;
+  if (module == NULL || module == __dlopen_modules) return module;
   int cancellation;
   pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancellation);
   pthread_mutex_lock(&lock);

@@ -47,6 +47,7 @@ int main() {
 
   void* program = dlopen(nullptr, RTLD_NOW);
   std::printf("exported: %d\n", Call<int>(program, "Exported"));
+  std::printf("the C library is the program: %d\n", dlopen("libm.so.6", RTLD_NOW) == program);
   Show("not exported", dlsym(RTLD_DEFAULT, "NotExported"));
   Show("local", dlsym(RTLD_DEFAULT, "Report"));
   dlopen("b/core.so", RTLD_NOW | RTLD_GLOBAL);
