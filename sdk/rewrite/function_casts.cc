@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <vector>
 
 #include "cast_adapters.h"
@@ -48,7 +49,11 @@ class CastRewriter : ModuleEditor {
     std::size_t end;
     std::uint8_t opcode;
     std::uint8_t tag;
+    std::uint64_t caller;
   };
+
+  // A function with this many indirect calls makes them through one function for each type.
+  static constexpr std::size_t kFewestSharedCalls = 256;
 
   // Returns 0 if all tags are taken; calls of such a type are left as they are.
   std::uint8_t TagOf(std::uint64_t type) {
@@ -62,7 +67,7 @@ class CastRewriter : ModuleEditor {
   void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
     if (opcode != kCallIndirect && opcode != kReturnCallIndirect) return Operands(opcode);
     const std::uint8_t tag = TagOf(Number());
-    if (Number() == 0 && tag != 0) calls_.push_back({place, position_, opcode, tag});
+    if (Number() == 0 && tag != 0) calls_.push_back({place, position_, opcode, tag, function_});
   }
 
   void GrowTable(std::uint32_t more) {
@@ -153,14 +158,42 @@ class CastRewriter : ModuleEditor {
     return segment.append(elements);
   }
 
+  std::string CheckedCall(std::uint8_t opcode, std::uint8_t tag, std::uint64_t check) const {
+    std::string code;
+    AppendConstant(code, tag);
+    AppendInstruction(code, kCall, check);
+    AppendInstruction(code, opcode, tagged_[tag - 1]);
+    AppendBytes(code, {0});
+    return code;
+  }
+
+  // Returns a function that takes a call's arguments and its pointer. V8 optimizes each indirect
+  // call for the targets that it has seen there, and discards the whole function at a new one. An
+  // interpreter with hundreds of such calls would be compiled again and again.
+  std::uint64_t SharedCall(std::uint8_t tag, std::uint64_t check) {
+    const auto [entry, is_new] = shared_calls_.try_emplace(tag);
+    if (!is_new) return entry->second;
+    Signature signature = types()[tagged_[tag - 1]];
+    signature.parameters += char{kI32};
+    std::string body = {0};
+    for (std::size_t i = 0; i < signature.parameters.size(); ++i) {
+      AppendInstruction(body, kLocalGet, i);
+    }
+    body += CheckedCall(kCallIndirect, tag, check) + char{kEnd};
+    return entry->second = AddFunction("indirect_call", signature, body);
+  }
+
   // The linker leaves both operands padded to five bytes, which makes room for the check.
   void RewriteCalls(std::uint64_t check) {
-    for (const auto& [begin, end, opcode, tag] : calls_) {
+    std::map<std::uint64_t, std::size_t> counts;  // by caller
+    for (const Call& call : calls_) ++counts[call.caller];
+    for (const auto& [begin, end, opcode, tag, caller] : calls_) {
       std::string code;
-      AppendConstant(code, tag);
-      AppendInstruction(code, kCall, check);
-      AppendInstruction(code, opcode, tagged_[tag - 1]);
-      AppendBytes(code, {0});
+      if (opcode == kCallIndirect && counts[caller] >= kFewestSharedCalls) {
+        AppendInstruction(code, kCall, SharedCall(tag, check));
+      } else {
+        code = CheckedCall(opcode, tag, check);
+      }
       if (keeps_offsets() && code.size() > end - begin) continue;
       if (keeps_offsets()) code.resize(end - begin, kNop);
       Splice(begin, end, code);
@@ -185,6 +218,7 @@ class CastRewriter : ModuleEditor {
   const std::optional<std::uint64_t> closure_handler_;
   std::vector<std::uint64_t> tagged_;  // type indices, by their tag less one
   std::vector<Call> calls_;
+  std::map<std::uint8_t, std::uint64_t> shared_calls_;  // by tag
   std::vector<CastTarget> targets_;
   std::string data_;  // the tags, then the pairs
   CastLayout layout_ = {};

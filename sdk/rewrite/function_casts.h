@@ -9,6 +9,9 @@
 // adapter. Otherwise the call traps as before, and the exported global `backtab:callee` tells the
 // host which function was called. Pointers keep their values.
 //
+// A function with hundreds of indirect calls, such as an interpreter's, gets direct calls of shared
+// functions in their place.
+//
 // Two types are compatible if their parameters agree as far as both go, and their results agree or
 // one has none. Missing arguments and results are zero.
 //

@@ -59,6 +59,12 @@ for (const flags of [[], ['-g']]) {
   });
 }
 
+test('a function with hundreds of indirect calls shares them', async (t) => {
+  const path = await build(t, 'many_indirect_calls.c', ['-O2', '-w']);
+  assert.ok(readFileSync(path).includes('backtab:indirect_call'));
+  assert.equal((await runProgram(path)).stdout, '256 7\n');
+});
+
 test('with -fno-function-casts, a cast traps and the message names the option', async (t) => {
   const { message } = await trapOf(await build(t, 'casts.c', ['-fno-function-casts']));
   assert.match(message, /called as \(i32, f64\) -> void, .*-fno-function-casts/);
