@@ -3,6 +3,8 @@ release=trixie
 package=python3.13
 archive=python3.13_3.13.5.orig.tar.xz
 sha256=93e583f243454e6e9e4588ca2c2662206ad961659863277afcdb96801647d640
+license=Python-2.0
+license_files=LICENSE
 depends=python-3.13
 
 programs() {

@@ -39,7 +39,7 @@ from ctypes import *
 from ctypes.util import find_library
 numbers = (c_int * 3)(3, 1, 2)
 CDLL(find_library("c")).qsort(numbers, 3, 4, CFUNCTYPE(c_int, POINTER(c_int), POINTER(c_int))(lambda a, b: a[0] - b[0]))
-print(*numbers, CDLL(None).strlen(b"four"), pythonapi.Py_IsInitialized())`;
+print(*numbers, CDLL("libc.so.6").strlen(b"four"), pythonapi.Py_IsInitialized())`;
   assert.equal(await printed(code), '1 2 3 4 1\n');
 });
 

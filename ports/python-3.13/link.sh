@@ -19,7 +19,7 @@ link_python() {
   local library=$prefix/lib/libpython3.13.a exports
   # ctypes finds Python's API, and the functions of the C library that Python itself or most examples call.
   mapfile -t exports < <("$NM" -uj "$library" 2>/dev/null | grep -x '[a-z][a-z0-9_]*' | grep -vE '^(ffi|lzma|mpd|sqlite3)_' | sort -u)
-  exports+=('Py*' abs atof atoi atol bsearch labs printf puts qsort rand srand sscanf strcat strcpy strdup time to{low,upp}er)
+  exports+=('Py*' '_PyImport_Frozen*' abs atof atoi atol bsearch labs printf puts qsort rand srand sscanf strcat strcpy strdup time to{low,upp}er)
   # OpenSSL, SQLite and libpq never fork. Python shares little memory, so write barriers would only slow it.
   "$CXX" -O2 "$prefix/lib/python3.13/python.o" "$library" "${python_modules[@]}" "$@" \
     "-Wl,--dlopen=psycopg2/_psycopg.cpython-313.so=$prefix/lib/python3.13/psycopg2.so" \

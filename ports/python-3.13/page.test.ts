@@ -32,6 +32,7 @@ test('a page runs code after a small download, and a server with a wheel and an 
   );
 
   assert.equal(await loaded.evaluate(async ({ run }) => (await run('print(1)')).stdout), '1\n');
+  t.diagnostic(`${files.bytesSent} bytes`);
   assert.ok(files.bytesSent <= 6e6, `${files.bytesSent} bytes`);
 
   const code = `

@@ -170,7 +170,8 @@ test('every port pins its source, names its license, and has a probe or a cluste
       (other) => other.companions.includes(name) || other.sources.includes(recipe),
     );
     assert.ok(
-      isPart || globSync('{probe.cc,cluster.json,*.test.ts}', { cwd: folder }).length > 0,
+      isPart ||
+        globSync('{probe.cc,cluster.json,upstream.ts,*.test.ts}', { cwd: folder }).length > 0,
       name,
     );
   }
