@@ -66,12 +66,13 @@ test('a site may be written around a directory that it copies, but not into it',
 test('exclude leaves out names and paths, and private files that remain get a warning', async () => {
   const [copied, out] = [join(project, 'copied (1)'), join(scratch, 'excluding')];
   const paths = ['.env', '.venv/a', 'a.pyc', 'drafts/a', 'sub/b.pyc', 'sub/drafts/a', 'subpyc'];
+  paths.push('a.key', 'sub/deep/b.key');
   for (const path of paths) {
     mkdirSync(join(copied, path, '..'), { recursive: true });
     writeFileSync(join(copied, path), `<${path}>`);
   }
   symlinkSync('nowhere', join(copied, '.venv/python'));
-  const exclude = ['.venv/', '*.pyc', 'copied (1)/drafts'];
+  const exclude = ['.venv/', '*.pyc', 'copied (1)/drafts', 'copied (1)/**/*.key'];
   const { err } = await bundle({ exclude, nodes: [{ ...node, dir: ['/app=copied (1)'] }] }, out);
   assert.match(
     err,

@@ -4,7 +4,8 @@ const withSlashes = (path: string): string => path.replaceAll('\\', '/');
 
 /**
  * Returns whether a location is excluded. As in `.gitignore`, a pattern with a slash before its end is a path,
- * and any other is a name at any depth. `*` stands for any part of a name.
+ * and any other is a name at any depth. `*` stands for any part of a name, and `**` between slashes for any
+ * number of directories.
  *
  * @param beside - Returns the location of a path from the cluster file.
  */
@@ -17,7 +18,7 @@ export function exclusionsOf(
     const isPath = pattern.includes('/');
     const source = (isPath ? withSlashes(beside(pattern.replace(/^\//, ''))) : pattern)
       .replaceAll(/[.+?^${}()|[\]]/g, String.raw`\$&`)
-      .replaceAll(/\*+/g, '[^/]*');
+      .replaceAll(/(\/\*\*)+(?=\/)|\*+/g, (stars) => (stars.startsWith('/') ? '(/.*)?' : '[^/]*'));
     return new RegExp(`${isPath ? '^' : '/'}${source}$`);
   });
   return (location) => expressions.some((expression) => expression.test(withSlashes(location)));
