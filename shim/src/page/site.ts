@@ -1,5 +1,5 @@
 import { every } from '../host/clock.ts';
-import { isHostname, scriptsLock, urlOf, type Site } from '../service-worker/sites.ts';
+import { isHostname, scriptsLocks, urlOf, type Site } from '../service-worker/sites.ts';
 import { platform } from './platform.ts';
 
 /**
@@ -61,8 +61,11 @@ export async function openSite(site: Site, options: SiteOptions): Promise<string
     kept.add(scope);
     every(platform.host, KEEP_EVERY_MS, () => registration.active?.postMessage(undefined));
   }
-  await allowScripts(site, options.scripts === true);
-  return urlOf(scope, { ...site, ...(hostname !== undefined && { hostname }) });
+  const named = { ...site, ...(hostname !== undefined && { hostname }) };
+  await Promise.all(
+    scriptsLocks(named).map((lock) => allowScripts(lock, options.scripts === true)),
+  );
+  return urlOf(scope, named);
 }
 
 /** Resolves when the worker answers requests. */
@@ -93,8 +96,7 @@ async function activated({
 const permissions = new Map<string, () => Promise<void>>();
 
 /** Gives or ends a permission, which a lock tells the service worker; resolves when it can know. */
-async function allowScripts(site: Site, allowed: boolean): Promise<void> {
-  const name = scriptsLock(site);
+async function allowScripts(name: string, allowed: boolean): Promise<void> {
   const end = permissions.get(name);
   if (allowed === (end !== undefined)) return;
   permissions.delete(name);

@@ -17,7 +17,7 @@ import { askLastEventId, type Client } from './last-event-id.ts';
 import { ReplayGuard } from './replays.ts';
 import { CookieCopies, ownerOf, type CookieUpdate } from './script-cookies.ts';
 import { Session } from './session.ts';
-import { isForeignForm, scriptsLock, siteAt, urlOf, type Site } from './sites.ts';
+import { isForeignForm, scriptsLocks, siteAt, urlOf, type Site } from './sites.ts';
 
 /** What a service worker has that the library's types, which are a window's, lack. */
 interface ServiceWorkerScope {
@@ -88,7 +88,7 @@ const gateway = new Gateway({
   },
   async mayRunScripts(site) {
     const { held = [] } = await navigator.locks.query();
-    return held.some(({ name }) => name === scriptsLock(site));
+    return scriptsLocks(site).every((lock) => held.some(({ name }) => name === lock));
   },
 });
 

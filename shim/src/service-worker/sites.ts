@@ -40,9 +40,14 @@ export function urlOf(scope: string, { network, host, port, hostname }: Site): s
   return `${scope}${network}/${name}:${port}${hostname === undefined ? '' : `~${hostname}`}/`;
 }
 
-/** The lock that is held while the pages of a site may run scripts. */
-export function scriptsLock({ network, host, port }: Site): string {
-  return resourceName('scripts', network, `${host}:${port}`);
+/**
+ * The locks that are all held while the pages of a site may run scripts. A hostname has its own: any link can
+ * choose one, and a server that makes URLs from `Host` would load scripts from there.
+ */
+export function scriptsLocks({ network, host, port, hostname }: Site): string[] {
+  const lock = (...more: string[]): string =>
+    resourceName('scripts', network, `${host}:${port}`, ...more);
+  return hostname === undefined ? [lock()] : [lock(), lock(hostname)];
 }
 
 /**

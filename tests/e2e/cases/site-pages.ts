@@ -5,6 +5,7 @@ import type { Page } from 'puppeteer-core';
 import { longOnly } from '../../support/settings.ts';
 import { canned, inFrame, serveCanned, showFrame, shows } from '../support/canned-site.ts';
 import type { Pages } from '../support/pages.ts';
+import { PACKAGE } from '../support/spawned.ts';
 
 const html = (body: string, headers = ''): string =>
   canned('text/html', `<!doctype html><body>${body}`, headers);
@@ -53,6 +54,22 @@ export function testSitePages(pages: () => Pages): void {
       await inFrame(page, `new Promise((r) => (new Worker('/odd.js').onmessage = () => r()))`);
       await showFrame(page, `${url}odd`);
       await shows(page, 'alive');
+    },
+  );
+
+  siteTest(
+    'scripts do not run under a hostname that the page has not given',
+    { '/who': html(`$REQUEST<script>document.title = 'ran'</script>`) },
+    async (page, url) => {
+      const titleAt = async (hostname: string): Promise<unknown> => {
+        await showFrame(page, url.replace(/\/$/, `~${hostname}/who`));
+        await shows(page, `Host: ${hostname}|`);
+        return page.evaluate('frames[0].document.title');
+      };
+      await page.evaluate(`import('${PACKAGE}').then(({ network }) =>
+        network('canned').url('web', 80, { scripts: true, hostname: 'given.example' }))`);
+      assert.equal(await titleAt('given.example'), 'ran');
+      assert.equal(await titleAt('other.example'), '');
     },
   );
 
