@@ -59,7 +59,8 @@ async function prepareTheirs(): Promise<() => Promise<Database>> {
     `--defaults-file=${root}/ports/mariadb-11/my.cnf`,
     ...[`--datadir=${data}`, `--socket=${scratch}/socket`, `--pid-file=${scratch}/pid`],
     // Its key for TLS would take most of the time.
-    ...['--user=root', '--skip-ssl'],
+    '--skip-ssl',
+    ...['--user=root', '--log-tc=tc.log'],
   ];
   const copy = (from: string, to: string): void => {
     rmSync(to, { recursive: true, force: true });
@@ -73,10 +74,7 @@ async function prepareTheirs(): Promise<() => Promise<Database>> {
   return async () => {
     const begin = () => (copy(saved, data), startNative(server, args, port));
     let running = await begin();
-    const stop = async (signal?: NodeJS.Signals): Promise<void> => {
-      running.kill(signal);
-      await running.exited;
-    };
+    const stop = (signal?: NodeJS.Signals): Promise<void> => running.stop(signal);
     return {
       url: `mysql://root@127.0.0.1:${port}/test`,
       stop,

@@ -61,7 +61,9 @@ export const mariadb: Kind<MariaDBOptions> = {
         ...argumentsOf(options.settings),
         ...argumentsOf({ port, datadir: directory, ...(!isSetUp && { init_file: SET_UP_FILE }) }),
       ],
-      files: isSetUp ? {} : { [SET_UP_FILE]: await setUpScriptOf(login) },
+      files: isSetUp
+        ? {}
+        : { [SET_UP_FILE]: await setUpScriptOf(login, origin?.password !== undefined) },
       port,
       shutdown: 'SIGTERM',
       dataDirectory: mounted ?? directory,
@@ -122,7 +124,7 @@ async function loaded(options: MariaDBOptions): Promise<FrozenDisk> {
 /** Tables that a crash can damage. The server's own log tables are in `mysql`. */
 const FIND_UNSAFE = `SELECT 1 FROM information_schema.tables
   WHERE table_schema NOT IN ('information_schema', 'mysql')
-  AND (engine IN ('MyISAM', 'CSV') OR create_options LIKE '%transactional=0%') LIMIT 1`;
+  AND (engine IN ('MyISAM', 'CSV') OR engine = 'Aria' AND create_options NOT LIKE '%transactional=1%') LIMIT 1`;
 
 /** Keeps the server and its connections running if it can. */
 async function save(running: Running, login: Login): Promise<Saved> {

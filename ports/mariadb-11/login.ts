@@ -38,8 +38,13 @@ export function environmentOf(
 /**
  * The text of an `init_file` that makes a login work. The server runs it before it admits any client, so
  * there is no moment without the password, and the previous password is not needed.
+ *
+ * @param hadPassword - Whether the data is a snapshot's that has one, which a login without one removes.
  */
-export async function setUpScriptOf({ user, password, database }: FullLogin): Promise<string> {
+export async function setUpScriptOf(
+  { user, password, database }: FullLogin,
+  hadPassword: boolean,
+): Promise<string> {
   const account = `${identifier(user)}@'%'`;
   const statements = [
     "SET NAMES utf8mb4, sql_log_bin = 0, sql_mode = '', tx_read_only = 0",
@@ -51,8 +56,8 @@ export async function setUpScriptOf({ user, password, database }: FullLogin): Pr
       `GRANT ALL ON *.* TO ${account} WITH GRANT OPTION`,
     );
   }
-  if (password !== undefined) {
-    const identified = `IDENTIFIED BY PASSWORD '${await hashOf(password)}'`;
+  if (password !== undefined || hadPassword) {
+    const identified = `IDENTIFIED BY PASSWORD '${password === undefined ? '' : await hashOf(password)}'`;
     for (const each of new Set([account, `${identifier(ROOT)}@'%'`, `${ROOT}@localhost`]))
       statements.push(`ALTER USER IF EXISTS ${each} ${identified}`);
   }

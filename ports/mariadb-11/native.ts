@@ -48,10 +48,9 @@ exec "$root/${loader}" --library-path "${search}" "$root/${owner}/${path}/${name
 
 /** Debian's server, while it runs. */
 export interface NativeServer {
-  readonly exited: Promise<unknown>;
   logs(): string;
-  /** The default is SIGKILL. */
-  kill(signal?: NodeJS.Signals): void;
+  /** Resolves when the server has ended. The default signal is SIGKILL. */
+  stop(signal?: NodeJS.Signals): Promise<void>;
 }
 
 /** Starts Debian's server on a port of 127.0.0.1, and resolves when it greets a client. */
@@ -66,6 +65,10 @@ export async function startNative(
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   const exited = once(child, 'exit');
+  const stop = async (signal: NodeJS.Signals = 'SIGKILL'): Promise<void> => {
+    child.kill(signal);
+    await exited;
+  };
   let output = '';
   child.stderr.on('data', (data) => (output += String(data)));
   while ((child.exitCode ?? child.signalCode) === null) {
@@ -76,8 +79,7 @@ export async function startNative(
     socket.on('error', () => undefined);
     const isReady = await greeted;
     socket.destroy();
-    if (isReady === true)
-      return { exited, logs: () => output, kill: (signal = 'SIGKILL') => void child.kill(signal) };
+    if (isReady === true) return { logs: () => output, stop };
     await delay(5);
   }
   throw new Error(`Debian's MariaDB does not start:\n${output}`);

@@ -27,6 +27,9 @@ test('a password is checked for the user and for root, also by copies and after 
         { errno: 1045 },
       );
   }
+  await using open = await start();
+  await open.restore(from);
+  assert.equal(await valuesOf(open, 'SELECT CURRENT_USER(), DATABASE()'), 'root@% test');
   // With a password, this client insists on TLS, and verifies the certificate.
   assert.match(String(runNative(client, copy, '-Ne', "SHOW STATUS LIKE 'ssl_version'")), /TLSv1.3/);
 });

@@ -5,7 +5,8 @@ package=mariadb
 archive=mariadb_11.8.9+ds.orig.tar.xz
 sha256=af102b8ca599d764b74788a95ce14b737b17441811fea6e49392cf2890d2dc28
 license=GPL-2.0-only
-license_files='COPYING THIRDPARTY'
+license_files='COPYING THIRDPARTY storage/innobase/COPYING.Google storage/innobase/COPYING.Percona'
+code='{mysys,mysys_ssl,sql,sql-common,storage/innobase,strings,tpool,vio}/**/*.{c,cc,h}'
 depends='fmt openssl-small pcre2 zlib'
 tools='bison=bison cmake=cmake xz=xz-utils'
 example="{ database: 'app' }"

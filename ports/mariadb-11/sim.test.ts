@@ -60,6 +60,16 @@ test('commits survive power losses, and a seed gives the same run each time', as
   assert.equal((await sim.run(1)).hash, (await sim.run(1)).hash);
 });
 
+test('the server starts after a crash at any moment of its first start', async () => {
+  const login = { user: 'ada', database: 'shop' };
+  const sim = await simulation({
+    nodes: [await simNode({ name: 'db', ...login })],
+    faults: ['power', 'kill'],
+    workload: (world) => retry(world, (session) => session.query('DO 1'), login),
+  });
+  await sim.check({ seeds: roundsSetting(4, 50) });
+});
+
 test('commits are lost if the server does not sync its log', async () => {
   const sim = await transfers({ innodb_flush_log_at_trx_commit: 0 });
   assert.match((await sim.run(1)).failure?.message ?? '', /commits are lost/);

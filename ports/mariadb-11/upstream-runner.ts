@@ -120,8 +120,7 @@ export class Runner {
       const outcome = await this.#runClient(test, this.#resultOf(test, where), env);
       return { ...outcome, report: `${outcome.report}${running.logs()}` };
     } finally {
-      running.kill();
-      await running.exited;
+      await running.stop().catch(() => undefined);
     }
   }
 
