@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -68,6 +68,7 @@ async function prepareTheirs(): Promise<() => Promise<Database>> {
   };
   const tables = readFileSync(join(root, 'build/gallery/mariadb-11/system-tables.sql'));
   const input = `${tables.toString()}CREATE DATABASE test;\n`;
+  mkdirSync(data);
   execFileSync(server, [...args, '--bootstrap'], { input, stdio: 'pipe' });
   copy(data, saved);
   const port = await freePort();
