@@ -13,6 +13,7 @@
 #include <csetjmp>
 #include <cstring>
 
+#include "support/epoll.h"
 #include "support/processes.h"
 
 namespace {
@@ -528,6 +529,23 @@ int InheritedSignalFd() {
   return AwaitSignalOfChild(descriptor);
 }
 
+void SignalFdInEpoll() {
+  const sigset_t set = Mask(SIG_BLOCK, SIGUSR1);
+  const int descriptor = Must("signalfd", signalfd(-1, &set, 0));
+  Epoll inherited;
+  inherited.Add("signalfd", descriptor, EPOLLIN | EPOLLET);
+  raise(SIGUSR1);
+  Print("its own signal", inherited.Wait());
+  InChild("a child gets one", [] { return raise(SIGUSR1); });
+  Print("which is no edge for the parent", inherited.Wait());
+  InChild("a child that watches it", [&] {
+    Epoll own;
+    own.Add("signalfd", descriptor, EPOLLIN);
+    raise(SIGUSR1);
+    Print("in an instance of its own", own.Wait());
+  });
+}
+
 }  // namespace
 
 int main() {
@@ -541,6 +559,7 @@ int main() {
   StoppedExclusiveWaiter();
   InChild("signals in /proc", SignalsInProc);
   InChild("an inherited signalfd", InheritedSignalFd);
+  InChild("a signalfd in epoll", SignalFdInEpoll);
   Endings();
   ChildSignals();
   Section("groups and sessions");

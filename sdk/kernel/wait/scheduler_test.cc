@@ -7,8 +7,11 @@
 #include "host/clock.h"
 #include "system_call.h"
 #include "testing/calls.h"
+#include "thread/preemption.h"
 #include "wait/timer.h"
 #include "wait/wait_queue.h"
+
+DECLARE_CALL(is_turn_over);
 
 namespace kernel {
 namespace {
@@ -52,6 +55,17 @@ TEST(Scheduler, CountsIdleTimeForATimerThatFiresDuringIt) {
     Block(host::Now() + 2 * kSecond, "two seconds");
     EXPECT_EQ(seen - idle, kSecond);
     Unlock();
+  });
+}
+
+TEST(Scheduler, BeginsANewTimeSliceAfterIdleTime) {
+  const TestThread sleeper([] {
+    RestartTimeSlice();
+    EXPECT_EQ(Call(__kernel_is_turn_over, 0), kTurnGoesOn);
+    Lock();
+    Block(host::Now() + 2 * kTimeSlice, "two time slices");
+    Unlock();
+    EXPECT_EQ(Call(__kernel_is_turn_over, 0), kTurnGoesOn);
   });
 }
 
