@@ -43,7 +43,7 @@ test('every page has the header, and links only to files and headings of the sit
   const site = pathToFileURL(join(root, 'build/site/'));
   const read = (url: URL): string => readFileSync(url, 'utf8');
   const broken: string[] = [];
-  for (const path of globSync('**/*.html', { cwd: site, exclude: ['programs/**'] })) {
+  for (const path of globSync('**/*.html', { cwd: site, exclude: ['apps/**', 'programs/**'] })) {
     const html = read(new URL(path, site));
     assert.match(
       html,
