@@ -136,6 +136,28 @@ export function testSitePages(pages: () => Pages): void {
     },
   );
 
+  siteTest(
+    "links to outer frames end at the site's own",
+    {
+      '/link': html('<a href="/followed">a</a>'),
+      '/outer': html('<iframe src="/link"></iframe>'),
+    },
+    async (page, url) => {
+      for (const target of ['_top', '_parent']) {
+        for (const path of ['link', 'outer']) {
+          await showFrame(page, url + path);
+          const link = `(frames[0] ?? window).document.links[0]`;
+          await inFrame(
+            page,
+            `setTimeout(() => Object.assign(${link}, { target: '${target}' }).click())`,
+          );
+          await shows(page, 'GET /followed ');
+          assert.equal(await page.evaluate('frames.length'), 1);
+        }
+      }
+    },
+  );
+
   siteTest('a request with keepalive reaches the node', {}, async (page) => {
     const request = `'/kept', { method: 'POST', body: 'a', keepalive: true }`;
     for (const args of [request, `new Request(${request})`]) {

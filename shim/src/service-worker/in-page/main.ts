@@ -8,6 +8,7 @@ import { useNodeCookies } from './document-cookie.ts';
 import { keepElementsOnNode } from './elements.ts';
 import { trackEventSources } from './event-source.ts';
 import { dropKeepalive } from './keepalive.ts';
+import { followOuterTargets } from './outer-targets.ts';
 
 const { scope, site: siteUrl, cookies = '[]' } = document.currentScript?.dataset ?? {};
 document.currentScript?.remove();
@@ -18,4 +19,5 @@ if (scope !== undefined && siteUrl !== undefined) {
   useNodeCookies({ scope, siteUrl }, JSON.parse(decodeURIComponent(cookies)) as ScriptCookie[]);
   trackEventSources();
   dropKeepalive();
+  followOuterTargets();
 }
