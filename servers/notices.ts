@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { execFileSync } from 'node:child_process';
 import {
   copyFileSync,
+  existsSync,
   globSync,
   mkdirSync,
   mkdtempSync,
@@ -110,7 +111,8 @@ function archive(target: string, directory: string, ...paths: string[]): void {
 }
 
 async function readmeOf(server: Recipe, upstreams: readonly Recipe[]): Promise<string> {
-  const { name, title, example } = server;
+  const { name, title, example, folder } = server;
+  const own = existsSync(join(folder, 'package.md')) ? `${readText(folder, 'package.md')}\n` : '';
   const rows = (await Promise.all(upstreams.map(describeSource))).map(
     (each) => `| ${each.title} | ${each.version} | ${each.license} | \`${each.sha256}\` |`,
   );
@@ -131,7 +133,7 @@ await server.stop();
 
 In Node.js, ordinary clients connect to \`server.url\`. In a page, \`server.connect()\` opens a TCP connection. Without the option \`disk\`, nothing is stored. \`server.snapshot()\` captures the data, for \`start({ from })\` and \`server.restore()\`. \`index.d.ts\` and \`options.d.ts\` describe all options.
 
-## Licenses
+${own}## Licenses
 
 | Project | Version | License | SHA-256 of its archive |
 |---|---|---|---|

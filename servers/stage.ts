@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { basename, join, posix, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { build, type BuildOptions } from 'esbuild';
 import { readStart, type Start } from '../cli/src/cluster.ts';
@@ -132,7 +133,12 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
     .filter(([, files]) => files.some((file) => used.includes(join(gallery, file))))
     .map(([recipe]) => recipe);
   const parts = [server, ...withDependencies(providers)].flatMap((each) => [each, ...each.sources]);
-  const upstreams = [...new Set(parts)].filter(({ source }) => source !== undefined);
+  // Two ports may build the same source.
+  const upstreams = parts.filter(
+    ({ source }, index) =>
+      source !== undefined &&
+      parts.findIndex((other) => isDeepStrictEqual(other.source, source)) === index,
+  );
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const staged = stageStart(name, start, directory);

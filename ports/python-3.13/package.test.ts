@@ -86,6 +86,14 @@ test('a server has a URL, and a copy of its snapshot serves the same files', asy
   );
 });
 
+test('a server that listens only on its loopback interface is told so', async () => {
+  const code = 'import socket; socket.create_server(("127.0.0.1", 5000)).accept()';
+  await assert.rejects(
+    python.start({ code, port: 5000 }),
+    /only on 127\.0\.0\.1:5000, .*; make it listen on 0\.0\.0\.0$/,
+  );
+});
+
 test('a program without a port may exit at once, or run until it gets a signal', async () => {
   const job = await python.start({ code: 'exit(3)' });
   assert.deepEqual([job.port, job.url, (await job.exited).status], [0, '', 3]);

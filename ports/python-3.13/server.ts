@@ -154,6 +154,7 @@ async function recipe(options: PythonOptions, storage: Storage): Promise<Recipe>
     },
     images: Object.fromEntries(images.map((url, index) => [mountPoint(index), url])),
     port,
+    mayMisbind: true,
     shutdown: 'SIGTERM',
     url: (authority) => `http://${authority}/`,
   };

@@ -14,12 +14,15 @@ const PATIENCE_MS = 2000;
 /** The pause between two probes of a server that usually prints when it is ready, in milliseconds. */
 const QUIET_PAUSE_MS = 250;
 
+/** The pause between two looks for a listener on the loopback interface, in milliseconds. */
+const LOOPBACK_PAUSE_MS = 2000;
+
 /** A proxy may keep an empty connection open, so {@link knock} waits no longer, in milliseconds. */
 const KNOCK_MS = 5000;
 
 /** Resolves when the server is ready in its network. Rejects if it ends first. */
 export async function untilReady(
-  { probe, readyOutput }: Recipe,
+  { probe, readyOutput, mayMisbind, title }: Recipe,
   running: Running,
   sockets: Network,
   output: Output,
@@ -29,7 +32,9 @@ export async function untilReady(
   // The server's own configuration may send its output elsewhere.
   const isAnnounced = async (ms: number): Promise<boolean> => (await sleep(ms, printed)) === true;
   if (printed !== undefined && (await isAnnounced(PATIENCE_MS))) return;
-  await sockets.waitForListener(running.node.ip, running.node.port, { signal: ended });
+  const listening = sockets.waitForListener(running.node.ip, running.node.port, { signal: ended });
+  if (mayMisbind === true) await refuseLoopback(title, running, sockets, listening);
+  await listening;
   if (probe === undefined) return;
   const longestMs = printed === undefined ? LONGEST_PAUSE_MS : QUIET_PAUSE_MS;
   for (
@@ -46,6 +51,28 @@ export async function untilReady(
       if (!passing.includes(String(codeOf(error)))) throw error;
     }
     if (await isAnnounced(pauseMs)) return;
+  }
+}
+
+/** Resolves when `listening` has settled. Rejects if the port has only a listener that no client can reach. */
+async function refuseLoopback(
+  title: string,
+  { node }: Running,
+  sockets: Network,
+  listening: Promise<void>,
+): Promise<void> {
+  const settled = Promise.allSettled([listening]);
+  const isLoopback = new RegExp(`^(127\\.[\\d.]+|\\[::1\\]):${node.port}$`);
+  // A program may open its other listeners a moment later, so one look is not enough.
+  for (let before; (await sleep(LOOPBACK_PAUSE_MS, settled)) === undefined;) {
+    const nodes = await Promise.race([sockets.inspect(), settled.then(() => [])]);
+    const { listeners = [] } = nodes.find(({ name }) => name === node.name)?.stack ?? {};
+    const found = listeners.find(({ local }) => isLoopback.test(local))?.local;
+    if (found !== undefined && found === before) {
+      const message = `${title} listens only on ${found}, which is private to its node; make it listen on 0.0.0.0`;
+      throw Object.assign(new Error(message), { code: 'EADDRNOTAVAIL' });
+    }
+    before = found;
   }
 }
 

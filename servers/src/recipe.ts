@@ -70,6 +70,8 @@ export interface Recipe {
   readonly images?: Readonly<Record<string, URL>>;
   /** The port in the network. Without one, the program is ready when it has begun, and may exit at any time. */
   readonly port?: number | undefined;
+  /** Whether the user's code chooses the address, and so may listen only on loopback, which fails the start. */
+  readonly mayMisbind?: boolean;
   /** Publishes the port for UDP. Readiness still needs a TCP listener on it. */
   readonly udp?: boolean;
   /** The signal for a clean shutdown. */
