@@ -24,6 +24,8 @@ export interface RunOptions {
   readonly onchange?: (node: string, state: NodeState, exit?: NodeExit) => void;
   /** The URL of the package's worker script, as for `spawn`. */
   readonly workerUrl?: URL | string;
+  /** Delays each start of a node until its result resolves. @internal */
+  readonly beforeStart?: (node: NodePlan) => Promise<unknown> | undefined;
 }
 
 /** How many characters of each node's output are kept. */
@@ -52,6 +54,8 @@ export class LocalDriver implements Driver<NodePlan> {
   }
 
   async launch(original: NodePlan, launch: Launch): Promise<Run> {
+    const delay = this.#options.beforeStart?.(original);
+    if (delay) await unlessAborted(delay, launch.signal);
     const node = this.replaced.get(original.name) ?? original;
     const { ip, expand } = launch;
     const description = { ...expandDescription(node, expand), ...(ip && { ip }) };
@@ -125,6 +129,14 @@ export class LocalDriver implements Driver<NodePlan> {
   #tell(call: () => void): void {
     queueMicrotask(call);
   }
+}
+
+function unlessAborted(waiting: Promise<unknown>, signal: AbortSignal): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(new Error('the stack is shutting down'));
+    signal.addEventListener('abort', abort);
+    waiting.finally(() => signal.removeEventListener('abort', abort)).then(resolve, reject);
+  });
 }
 
 /** Opens a node's ports on this machine. If that fails, it kills the node, and resolves to the failure. */

@@ -2,6 +2,7 @@
 import { Faults, network, type Network } from '../index.ts';
 import { injectFaults } from './faults.ts';
 import { LocalDriver, type RunOptions } from './local-driver.ts';
+import { nodeAt } from './order.ts';
 import type { FoundPackage, RunningServer } from './packages.ts';
 import type { NodePlan, Plan } from './plan.ts';
 import { noticeOf, Supervisor, type NodeState } from './supervisor.ts';
@@ -120,7 +121,11 @@ export class RunningStack implements Stack {
   /** Resolves when the port of `open` has a listener, if there is one. Rejects if its node ends first. */
   async served(): Promise<void> {
     const { open } = this.#plan;
-    if (open) await this.#supervisor.listening(open);
+    if (open === undefined) return;
+    // Looking for a listener costs CPU time, which the nodes before it need.
+    const node = nodeAt(this.#plan.nodes, open.host);
+    if (node) await this.#supervisor.started(node.name);
+    await this.#supervisor.listening(open);
   }
 
   server(node: string): RunningServer {

@@ -8,12 +8,16 @@ import {
   chunksOf,
   keep,
   piecesOf,
+  rangesOf,
   type RandomAccess,
   type Source,
 } from './source.ts';
 
 /** The headers by which versions of a file differ. Other origins may hide all but the date. */
 const validators = ['etag', 'last-modified'];
+
+/** A Blob up to this size is read into memory, in bytes. Each request for a range of it takes milliseconds. */
+const SMALL_BLOB = 16 << 20;
 
 /** How an {@link HttpSource} behaves. */
 export interface HttpOptions {
@@ -69,6 +73,7 @@ export class HttpSource implements Source {
 
   read(offset: number, length: number, hasChecksums = false): Promise<Uint8Array> {
     return this.#withRetries(async () => {
+      if (this.#url.startsWith('blob:')) this.#copy ??= await this.#readBlob();
       if (this.#copy !== undefined) return this.#copy.read(offset, length);
       if (this.#version !== undefined) return this.#readRange(offset, length, hasChecksums, true);
       try {
@@ -98,6 +103,13 @@ export class HttpSource implements Source {
 
   reopen(): Source {
     return new HttpSource(this.#clock, this.#url, this.#options);
+  }
+
+  async #readBlob(): Promise<RandomAccess> {
+    const blob = await (await this.#request(undefined)).response.blob();
+    if (blob.size > SMALL_BLOB) return rangesOf(blob);
+    const bytes = new Uint8Array(await blob.arrayBuffer());
+    return { read: (offset, length) => Promise.resolve(bytes.subarray(offset, offset + length)) };
   }
 
   async #readRange(

@@ -98,7 +98,11 @@ export async function keep(
     parts.push(new Blob([concatenate(batch)]));
     [batch, size] = [[], 0];
   }
-  const blob = new Blob([...parts, concatenate(batch)]);
+  return rangesOf(new Blob([...parts, concatenate(batch)]));
+}
+
+/** Reads from a Blob. */
+export function rangesOf(blob: Blob): RandomAccess {
   return {
     read: async (offset, length) =>
       new Uint8Array(await blob.slice(offset, offset + length).arrayBuffer()),

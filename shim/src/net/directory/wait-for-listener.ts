@@ -44,6 +44,11 @@ export async function waitForListener(
     if (told !== undefined && listens(told)) return;
     if (node && (listens(nodeAddress(node, 'ipv4')) || listens(nodeAddress(node, 'ipv6')))) return;
     // A tenth of the wait so far adds little to a quick start.
-    await sleep(clock, Math.min((clock.now() - began) / 10, ASK_EVERY_MS));
+    // In a slow one, frequent questions would take a tenth of a core.
+    const waited = clock.now() - began;
+    await sleep(
+      clock,
+      Math.min(waited / 10, ASK_EVERY_MS + Math.min(waited / 100, 4 * ASK_EVERY_MS)),
+    );
   }
 }
