@@ -4,6 +4,7 @@
  * and `--built` takes the sites as they are. Prints a table and writes build/bench/applications.json.
  */
 import { mkdirSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { BrowserName } from '../../cli/src/browsers.ts';
 import { bundleOf } from '../../site/applications.ts';
 import { Visitor } from '../../tests/support/visitor.ts';
@@ -19,6 +20,9 @@ const rounds = Number(process.env['BACKTAB_ROUNDS'] ?? 3);
 /** The first page of an application has more text than the error pages of its web server. */
 const FIRST_PAGE = /^(?![^]*(Bad Gateway|Unavailable))[^]{100}/;
 
+/** A browser that has just started is busy with itself for this long. */
+const SETTLE_MS = 3000;
+
 interface Visit {
   readonly seconds: number;
   readonly megabytes: number;
@@ -28,6 +32,8 @@ interface Visit {
 async function visits(browser: BrowserName, site: string): Promise<[Visit, Visit]> {
   await using visitor = await Visitor.start(browser, site);
   const visit = async (): Promise<Visit> => {
+    await visitor.startBrowser();
+    await delay(SETTLE_MS);
     const tab = await visitor.visit(FIRST_PAGE);
     const status = await tab.evaluate(
       async (page) => (await page.fetch(page.location.href)).status,

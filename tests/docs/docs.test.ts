@@ -16,8 +16,8 @@ import { steps } from './steps.ts';
 const pages = ['README.md', ...globSync('docs/**/*.md').sort()];
 // The blocks of the generated API reference are signatures, which cannot be run.
 // Those of "Databases in tests" need other packages, so the part `postgres` runs them.
-// The tests of Python's port run those of its page.
-const elsewhere = /^docs\/(reference\/api\/|guide\/databases-in|reference\/python)/;
+// The tests of Python's port run those of its page, and of the guide to static sites.
+const elsewhere = /^docs\/(reference\/api\/|guide\/(databases-in|static-site)|reference\/python)/;
 const written = pages.filter((page) => !elsewhere.test(page));
 const blocks = written.flatMap((page) => blocksOf(page));
 

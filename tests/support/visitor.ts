@@ -217,6 +217,11 @@ export class Visitor implements AsyncDisposable {
     return new Visitor(await KillableBrowser.start(browser), server);
   }
 
+  /** Starts the browser, which a visit would otherwise do. */
+  async startBrowser(): Promise<void> {
+    await this.#browser.open();
+  }
+
   /** Opens the site in a new tab, and waits until its frame shows this text, if one is given. */
   async visit(pattern?: RegExp): Promise<BundleTab> {
     const tab = new BundleTab(await this.#browser.open());

@@ -1,10 +1,15 @@
 /** Runs the stack in this tab, and acts on the buttons that kill, edit and reset it. */
 import { network } from '../../../../shim/src/index.ts';
-import { nodeAt, RunningStack, type Plan } from '../../../../shim/src/stack/index.ts';
+import {
+  dependenciesOf,
+  nodeAt,
+  RunningStack,
+  type Plan,
+} from '../../../../shim/src/stack/index.ts';
 import { messageOf } from '../../errors.ts';
 import { withoutSetup, type Bundle, type EditableFile } from './bundle.ts';
 import { FilesPanel } from './files-panel.ts';
-import { reloadSite, showProgress, showSite } from './stage.ts';
+import { reloadSite, showProgress, showSite, siteLoaded } from './stage.ts';
 import { Stored } from './stored.ts';
 import { find, NodeView, say, showLogs } from './view.ts';
 
@@ -14,6 +19,9 @@ export const DOWNLOAD_SHARE = 0.8;
 /** How long the site is left as it is after an edit, if a node does not listen again, in milliseconds. */
 const RELOAD_PATIENCE_MS = 30_000;
 
+/** How long the nodes that start after the site leave the CPU to its first page, at most, in milliseconds. */
+const HEAD_START_MS = 5000;
+
 const resetButton = find('#reset', HTMLButtonElement);
 
 /** One start of the stack. */
@@ -22,6 +30,7 @@ interface Run {
   readonly plan: Plan;
   /** Whether the start has got as far as the site. */
   isServed: boolean;
+  isStarting: boolean;
 }
 
 /** The stack of the tab that runs the nodes. */
@@ -49,7 +58,7 @@ export class Session {
   /** Starts the nodes, and resolves when the site is shown, or cannot be. */
   async start(): Promise<void> {
     const [bundle, stored] = [this.#bundle, this.#stored];
-    showProgress('Preparing the data', DOWNLOAD_SHARE);
+    showProgress('Starting', DOWNLOAD_SHARE);
     // A visitor can also reset disks that cannot be read.
     await stored.open(bundle.disks, bundle.setup).finally(() => (resetButton.disabled = false));
     this.#files.show(stored.notes.edits);
@@ -67,6 +76,7 @@ export class Session {
       () => ready.then(() => false),
     );
     const url = run.isServed ? await this.#site : undefined;
+    run.isStarting = false;
     if (this.#run === run) showSite(url);
   }
 
@@ -87,7 +97,20 @@ export class Session {
     );
     showLogs(true);
     advance();
+    const front = plan.open && nodeAt(plan.nodes, plan.open.host);
+    const loaded = siteLoaded();
     const stack = await RunningStack.start(plan, this.#bundle.packages, {
+      beforeStart: async (node) => {
+        const { description } = node;
+        await this.#stored.created(
+          [description, ...description.mounts].flatMap(({ disk }) => disk ?? []),
+        );
+        if (front && dependenciesOf(node, plan.nodes).includes(front))
+          await Promise.race([
+            loaded,
+            new Promise((resolve) => setTimeout(resolve, HEAD_START_MS)),
+          ]);
+      },
       log: (text, name) => views.get(name)?.print(text),
       onchange: (name, state, exit) => {
         views.get(name)?.show(state, exit);
@@ -95,10 +118,10 @@ export class Session {
         this.#settled.dispatchEvent(new Event(name));
         if (exit?.status === 0 && jobs.delete(name) && jobs.size === 0)
           this.#stored.note({ setup: this.#bundle.setup }).catch(fail);
-        if (waiting.delete(name) && !find('#loading', HTMLElement).hidden) advance();
+        if (waiting.delete(name) && this.#run.isStarting) advance();
       },
     });
-    return (this.#run = { stack, plan, isServed: false });
+    return (this.#run = { stack, plan, isServed: false, isStarting: true });
   }
 
   async #startAnew(isReset: boolean): Promise<void> {

@@ -22,6 +22,17 @@ export function showSite(url: string | undefined): void {
   if (url === undefined) return;
   site = url;
   open('/');
+  // A server may listen long before it answers.
+  find('#loading', HTMLElement).hidden = false;
+  find('#loading span', HTMLElement).textContent = 'Loading the first page';
+  find('progress', HTMLProgressElement).removeAttribute('value');
+}
+
+/** Resolves when the frame has next loaded a page of the site. */
+export function siteLoaded(): Promise<void> {
+  return new Promise((resolve) =>
+    frame.addEventListener('siteload', () => resolve(), { once: true }),
+  );
 }
 
 /** Requests the current page again, with GET. */
@@ -54,8 +65,10 @@ function show(shown: '#loading' | '#site' | undefined): void {
 }
 
 frame.addEventListener('load', () => {
-  if (frame.contentDocument?.URL === 'about:blank') return;
+  if (frame.contentDocument?.URL === 'about:blank' || find('#site', HTMLElement).hidden) return;
   find('#site', HTMLElement).ariaBusy = 'false';
+  find('#loading', HTMLElement).hidden = true;
+  frame.dispatchEvent(new Event('siteload'));
   const follow = (): void => void (address.value = currentPath() ?? '');
   follow();
   if (frame.contentDocument && 'navigation' in window)

@@ -25,6 +25,7 @@ export interface Notes {
 /** The disks of one network. */
 export class Stored {
   readonly #network: string;
+  readonly #created = new Map<string, Promise<unknown>>();
   #notes: Notes = { edits: {} };
 
   constructor(network: string) {
@@ -36,7 +37,7 @@ export class Stored {
   }
 
   /**
-   * Reads the notes, and creates the disks that are missing.
+   * Reads the notes, and begins to create the disks that are missing.
    *
    * @param disks - Frozen disks by name, which the setup jobs of the digest `setup` have left.
    */
@@ -47,9 +48,17 @@ export class Stored {
     // The note comes first, so the next visit completes an interrupted one without running the jobs.
     if (missing.length > 0 && missing.length === disks.size) await this.note({ setup });
     const network = this.#network;
-    await Promise.all(
-      missing.map(([disk, frozen]) => frozenDisks.toNamed(frozen, { disk, network }, 'keep')),
-    );
+    for (const [disk, frozen] of missing) {
+      const creating = frozenDisks.toNamed(frozen, { disk, network }, 'keep');
+      // The node that needs the disk reports it.
+      creating.catch(() => undefined);
+      this.#created.set(disk, creating);
+    }
+  }
+
+  /** Resolves when these disks have their first contents. */
+  async created(disks: readonly string[]): Promise<void> {
+    for (const disk of disks) await this.#created.get(disk);
   }
 
   /** Changes the notes, and resolves when that is durable. */
@@ -88,6 +97,8 @@ export class Stored {
    * end a worker than a node waits for its disk.
    */
   async #freeDisks(): Promise<DiskSummary[]> {
+    await Promise.allSettled(this.#created.values());
+    this.#created.clear();
     for (let checks = 0; ; checks++) {
       const disks = (await listDisks()).filter((disk) => disk.network === this.#network);
       if (checks === DISK_CHECKS || disks.every(({ owner }) => owner === undefined)) return disks;

@@ -51,6 +51,9 @@ export class NodeView {
     this.#button = find('button', HTMLButtonElement, this.element);
     this.#button.onclick = onclick;
     this.show('waiting', undefined);
+    // The editor takes room from the logs.
+    const log = find('pre', HTMLElement, this.element);
+    new ResizeObserver(() => (log.scrollTop = log.scrollHeight)).observe(log);
   }
 
   show(state: NodeState, exit: NodeExit | undefined): void {
