@@ -102,7 +102,10 @@ test('settings apply to the server and to the new database, and statements may e
     start({ settings: { max_conections: 1 } }),
     /unknown variable 'max_conections=1'/,
   );
-  await using small = await start({ settings: { max_allowed_packet: '1M' } });
+  await using small = await start({
+    files: { '/etc/mysql/my.cnf': '[mysqld]\nmax_allowed_packet=1M' },
+  });
+  assert.equal(await valuesOf(small, 'SELECT @@max_allowed_packet'), '1048576');
   await assert.rejects(small.query(`DO '${long}'`), { errno: 1153 });
 });
 

@@ -23,7 +23,10 @@ export async function packageStart(start: Start): Promise<PackageStart> {
   return {
     ...start,
     argv0: 'mariadbd',
-    env: { MARIADB_MAJOR: readFileSync(version.host, 'utf8').split('.', 2).join('.') },
+    env: {
+      ...start.env,
+      MARIADB_MAJOR: readFileSync(version.host, 'utf8').split('.', 2).join('.'),
+    },
     disks: { data: await frozenFile(inputs, install, () => diskAfter(install, {}, sql())) },
   };
 }

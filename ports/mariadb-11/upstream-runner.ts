@@ -21,7 +21,7 @@ export interface Outcome {
 export interface Setting {
   /** MariaDB's sources. */
   readonly source: string;
-  /** An empty directory. */
+  /** A new directory. */
   readonly scratch: string;
   readonly port: number;
   readonly start: typeof MariaDB.start;

@@ -5,18 +5,18 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { ServerProject } from '../../servers/testing.ts';
-import { freePort } from '../../tests/machines/ports.ts';
+import { freePorts } from '../../shim/src/net/testing/ports.ts';
 import { numberSetting } from '../../tests/support/settings.ts';
 import { root } from '../../tools/dist/files.ts';
 import { gallery } from '../../tools/gallery.ts';
 import { chosenPrograms, sourceOf } from '../testing.ts';
 import { nativeProgram } from './native.ts';
 import type * as MariaDB from './server.ts';
-import { casesIn } from './upstream-cases.ts';
+import { casesIn, type Case } from './upstream-cases.ts';
 import { Runner } from './upstream-runner.ts';
 
 const NOBODY = 65534;
@@ -30,7 +30,8 @@ function listedFailures(): string[] {
 }
 
 for (const port of chosenPrograms('mariadb-11')) {
-  test(port, async (t) => {
+  const concurrency = availableParallelism();
+  test(port, { concurrency }, async (t) => {
     using project = new ServerProject();
     const { start } = await project.load<typeof MariaDB>(port);
     const source = join(root, await sourceOf(port));
@@ -44,24 +45,28 @@ for (const port of chosenPrograms('mariadb-11')) {
       process.setuid?.(NOBODY);
     }
     const tables = readFileSync(join(gallery, port, 'system-tables.sql'), 'latin1');
-    const runner = new Runner(
-      { source, scratch, port: await freePort(), start, client, server },
-      tables,
+    const idle = (await freePorts(concurrency)).map(
+      (free) =>
+        new Runner(
+          { source, scratch: join(scratch, `${free}`), port: free, start, client, server },
+          tables,
+        ),
     );
     const all = casesIn(join(source, 'mysql-test'));
     const listed = listedFailures();
     const counts = { passed: 0, skipped: 0, failed: 0, 'do not pass on Linux either': 0 };
-    for (const each of all.slice(0, numberSetting('BACKTAB_SAMPLE', all.length))) {
-      await t.test(each.name, async (subtest) => {
-        const { verdict, report } = await runner.run(each, 'backtab');
-        const isOurs =
-          verdict === 'passed' || (await runner.run(each, 'Linux')).verdict === 'passed';
-        const kind = isOurs ? verdict : 'do not pass on Linux either';
-        counts[kind]++;
-        if (kind !== 'passed') subtest.diagnostic(`${each.name}: ${kind}`);
-        assert.ok(verdict === 'passed' || !isOurs || listed.includes(each.name), report);
-      });
-    }
+    const check = async (each: Case, subtest: TestContext): Promise<void> => {
+      const runner = idle.pop() ?? assert.fail('no runner is idle');
+      subtest.after(() => idle.push(runner));
+      const { verdict, report } = await runner.run(each, 'backtab');
+      const isOurs = verdict === 'passed' || (await runner.run(each, 'Linux')).verdict === 'passed';
+      const kind = isOurs ? verdict : 'do not pass on Linux either';
+      counts[kind]++;
+      if (kind !== 'passed') subtest.diagnostic(`${each.name}: ${kind}`);
+      assert.ok(verdict === 'passed' || !isOurs || listed.includes(each.name), report);
+    };
+    const sample = all.slice(0, numberSetting('BACKTAB_SAMPLE', all.length));
+    await Promise.all(sample.map((each) => t.test(each.name, (subtest) => check(each, subtest))));
     const shown = Object.entries(counts).map(([kind, count]) => `${count} ${kind}`);
     t.diagnostic(`of ${all.length} tests, ${shown.join(', ')}`);
   });
