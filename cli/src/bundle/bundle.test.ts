@@ -103,6 +103,7 @@ test('what a page cannot run, or must not have, is refused with its line', async
       { nodes: [{ ...node, setup: true, args: ['exit', '3'] }] },
       /^backtab: a: it exited with status 3\. Its last output was:\natexit/m,
     ],
+    [{ exclude: ['*.py[co]'], nodes: [node] }, /json:3:3: exclude\[0\]: .*only "\*" and /],
     [{ open: 'b:80', nodes: [node] }, /json:2:2: open: no node has the name /],
     [
       { nodes: [{ ...node, carrier: 'wss://me:hunter2@nats.example' }] },

@@ -27,7 +27,7 @@ import { printLines } from './print.ts';
 import { report } from './report.ts';
 
 /** What projects have that is rarely meant to be published. */
-const PRIVATE = /(^|\/)(\.env|(\.git|\.venv|node_modules)\/)$/;
+const PRIVATE = /(^|\/)(\.env(\.[^/]+)?|(\.git|\.venv|node_modules)\/)$/;
 
 /** Several nodes may get the same directory. */
 const warned = new Set<string>();

@@ -142,6 +142,12 @@ const packageName = stringOf(
   (text) => /^(@[a-z0-9][\w.-]*\/)?[a-z0-9][a-z0-9._-]*$/.test(text),
 );
 
+/** Taken literally, the other forms of `.gitignore` would leave in what they are meant to leave out. */
+const exclusion = stringOf(
+  'a pattern without "?", "[", "{" or a leading "!"; only "*" and "**" are supported',
+  (text) => !/^!|[?[{]/.test(text),
+);
+
 const temporaryMounts = optional(list(temporaryMount), []);
 const copies = optional(list(pathPair), []);
 
@@ -183,7 +189,7 @@ const writtenCluster = object({
   network: optional(name, DEFAULT_NETWORK),
   faults: optional(object(faultFields)),
   edit: optional(list(string), []),
-  exclude: optional(list(string), []),
+  exclude: optional(list(exclusion), []),
   nodes: (value) => {
     const nodes = list(writtenNode)(value);
     if (nodes.length === 0) throw value.wrong('at least one node');
