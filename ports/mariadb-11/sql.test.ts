@@ -132,3 +132,9 @@ test('the engines and types are there, and numbers have 64 bits', async () => {
       'Émile' = 'emile', ST_AREA(ST_GEOMFROMTEXT('POLYGON((0 0,2 0,2 2,0 0))')), SFORMAT('{:>3}', 'a') FROM t`;
   assert.equal(await valuesOf(server, sql), '5000000000 7 36 ::1 5 1 2   a');
 });
+
+test('ANALYZE shows times in milliseconds', async () => {
+  const plan = await valuesOf(server, 'ANALYZE FORMAT=JSON SELECT SLEEP(0.1) FROM account');
+  // Each of the two rows sleeps at least that long.
+  assert.ok(Number(/"query_block".*?"r_total_time_ms": ([\d.]+)/s.exec(plan)?.[1]) > 190, plan);
+});

@@ -25,3 +25,8 @@ endfunction()
 cmake_language(DEFER CALL backtab_precompile sql mariadb.h sql_priv.h sql_class.h)
 cmake_language(DEFER CALL backtab_precompile innobase
   univ.i dict0dict.h btr0btr.h trx0trx.h lock0lock.h que0que.h srv0srv.h log.h)
+
+# Only directories of the build or the sources are searched before MariaDB's own. The copy keeps its date
+# unless its text changes, since nearly all files depend on it.
+configure_file(${CMAKE_CURRENT_LIST_DIR}/include/my_rdtsc.h ${CMAKE_BINARY_DIR}/backtab/include/my_rdtsc.h COPYONLY)
+include_directories(BEFORE "$<$<COMPILE_LANGUAGE:CXX>:${CMAKE_BINARY_DIR}/backtab/include>")
