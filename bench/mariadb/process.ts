@@ -60,7 +60,7 @@ async function prepareTheirs(): Promise<() => Promise<Database>> {
     ...[`--datadir=${data}`, `--socket=${scratch}/socket`, `--pid-file=${scratch}/pid`],
     // Its key for TLS would take most of the time.
     '--skip-ssl',
-    ...['--user=root', '--log-tc=tc.log'],
+    '--user=root',
   ];
   const copy = (from: string, to: string): void => {
     rmSync(to, { recursive: true, force: true });

@@ -7,9 +7,13 @@ import { runScript } from './script.ts';
 /** The remedies for what commonly goes wrong with a file from elsewhere, by the error's number. */
 const HINTS: Readonly<Record<number, string>> = {
   1153: "Raise the limit with settings: { max_allowed_packet: '1G' }.",
+  1193: 'If this is a dump of MySQL that sets GTID_PURGED, make it with --set-gtid-purged=OFF.',
   1300: 'Save the file as UTF-8, or begin it with a line such as SET NAMES latin1;',
   1366: 'If the file is not in UTF-8, begin it with a line such as SET NAMES latin1;',
 };
+
+/** How files of zip, xz, zstd, bzip2 and 7-Zip begin. */
+const PACKED = /^(PK..[^ -~]\0|\xfd7zXZ|\(\xb5\/\xfd|BZh\d1AY&SY|7z\xbc\xaf)/s;
 
 /** Loads each script in a session of its own. @throws Error at the first statement that fails. */
 export async function load(
@@ -20,7 +24,13 @@ export async function load(
   for (const [name, each] of namedScripts(init)) {
     try {
       const script = narrowed(await readScript(each));
-      await inSession(await running.connect(), login, (session) => runScript(session, script));
+      if (PACKED.test(String.fromCharCode(...script.subarray(0, 10))))
+        throw new Error('it is compressed, but not with gzip; unpack it first');
+      await inSession(await running.connect(), login, async (session) => {
+        await runScript(session, script);
+        // Without autocommit, the end of the session would drop the rows.
+        await session.query('COMMIT');
+      });
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause);
       const hint = cause instanceof MariaDBError ? (HINTS[cause.errno] ?? []) : [];

@@ -13,9 +13,21 @@ import { load } from './init.ts';
 import { environmentOf, loginOf, setUpScriptOf, urlOf } from './login.ts';
 import { inSession, MariaDBError, type Login } from './protocol.ts';
 import type { MariaDBOptions } from './server.ts';
-import { argumentsOf, settingOf } from './settings.ts';
+import { argumentsOf, isOn, settingOf } from './settings.ts';
 
 const SET_UP_FILE = '/tmp/set-up.sql';
+
+/** The package's configuration file, which `files` can replace, and the one that the server reads next. */
+const [OWN_CONFIG, USER_CONFIG] = ['/etc/my.cnf', '/etc/mysql/my.cnf'];
+
+/** These files stay in memory, whatever a configuration file from another machine says. */
+const TEMPORARY_FILES = {
+  socket: '/tmp/mysql.sock',
+  pid_file: '/tmp/mysql.pid',
+  // A crash while the server creates it would make each later start fail. It records only commits in two
+  // transactional engines, and there is one.
+  log_tc: '/tmp/tc.log',
+};
 
 /** The server keeps names in a character set without emoji, and drops or refuses a final space. */
 const name = (longest: number): Reader<string> =>
@@ -24,10 +36,16 @@ const name = (longest: number): Reader<string> =>
     (text) => text.length <= longest && /^[ -~\xa0-\ud7ff\ue000-\uffff]+(?<! )$/.test(text),
   );
 
+/** A database is a directory, in whose name each other character than a letter or digit takes up to 5 bytes. */
+const fitsDirectory = stringOf(
+  'a name with fewer special characters, and without the prefix #mysql50#',
+  (text) => text.replaceAll(/\W/g, '@0000').length <= 255 && !text.startsWith('#mysql50#'),
+);
+
 /** MariaDB, for `launch`. */
 export const mariadb: Kind<MariaDBOptions> = {
   options: {
-    database: optional(name(64)),
+    database: optional((value) => name(64)(value) && fitsDirectory(value)),
     user: optional(name(128)),
     password: optional((value) => {
       // The message must not quote it.
@@ -45,6 +63,8 @@ export const mariadb: Kind<MariaDBOptions> = {
       throw new TypeError('the options from and init both supply the data; give only one of them');
     if (settingOf(options, 'init_file') !== undefined)
       throw new TypeError("the package needs MariaDB's init_file itself; use the option init");
+    if (isOn(options, 'skip_networking'))
+      throw new TypeError('clients connect over TCP; remove the setting skip_networking');
   },
 
   async recipe(options, storage, origin) {
@@ -54,10 +74,14 @@ export const mariadb: Kind<MariaDBOptions> = {
     const isNew = await prepare(directory, options, storage);
     const isSetUp = origin && JSON.stringify(login) === JSON.stringify(loginOf(origin));
     const sets = (setting: string): boolean => settingOf(options, setting) !== undefined;
+    const hasConfig =
+      storage.given(OWN_CONFIG) !== undefined || (await storage.exists(USER_CONFIG));
+    const mayMisbind = hasConfig || sets('bind_address');
     const mounted = storage.isRestored ? storage.defaultDirectory(USUAL_DIRECTORY) : undefined;
     return {
       title: 'MariaDB',
       args: [
+        ...argumentsOf(TEMPORARY_FILES),
         ...argumentsOf(options.settings),
         ...argumentsOf({ port, datadir: directory, ...(!isSetUp && { init_file: SET_UP_FILE }) }),
       ],
@@ -72,7 +96,8 @@ export const mariadb: Kind<MariaDBOptions> = {
         DATABASE_URL: url,
         ...environmentOf(login, host, published),
       }),
-      readyOutput: sets('log_error') ? undefined : 'ready for connections',
+      mayMisbind,
+      readyOutput: mayMisbind || sets('log_error') ? undefined : 'ready for connections',
       // It listens early, and greets when it is ready. A refusal shows that too.
       probe: (connection) =>
         inSession(connection, login, () => Promise.resolve(true)).catch((error: unknown) => {
@@ -82,7 +107,7 @@ export const mariadb: Kind<MariaDBOptions> = {
       setUp: isNew && init !== undefined ? (running) => load(init, running, login) : undefined,
       isSlowToWarm: true,
       // Events and replication change data without a client.
-      isPassive: !sets('event_scheduler') && !sets('server_id'),
+      isPassive: !hasConfig && !sets('event_scheduler') && !sets('server_id'),
       save: (running) => save(running, login),
     };
   },

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { nativeProgram } from './native.ts';
 import { inSession } from './protocol.ts';
 import { loadPackage, runNative, valuesOf } from './testing.ts';
@@ -83,6 +83,35 @@ test('an error in init names its line, and leaves a disk without data', async ()
   assert.equal(await valuesOf(server, 'SELECT * FROM t'), '7');
 });
 
+test('a script that cannot be read, or that needs the client, fails with the cause', async () => {
+  const causes = new Map<string | Uint8Array, RegExp>([
+    [gzipSync('DO 1;'.repeat(1000)).subarray(0, 30), /truncated or corrupt/],
+    [zstdCompressSync('DO 1'), /not with gzip/],
+    ['DO 1;\nsource more.sql', /line 2: .*\nThe client's commands/],
+    ['CREATE PROCEDURE p() BEGIN DO 1; END', /needs DELIMITER/],
+  ]);
+  for (const [init, cause] of causes) await assert.rejects(start({ init }), cause);
+});
+
+test('init follows sql_mode, and commits without autocommit', async () => {
+  await using server = await start({
+    settings: { autocommit: false, sql_mode: 'ANSI', performance_schema: false },
+    init: String.raw`CREATE TABLE t ("a\" TEXT); INSERT INTO t VALUES ('b;c')`,
+  });
+  assert.deepEqual(await server.query('SELECT * FROM t'), [{ 'a\\': 'b;c' }]);
+});
+
+test('a configuration file of another machine works, unless clients could not connect', async () => {
+  const config =
+    '[mysqld]\nsocket = /run/mysqld/mysqld.sock\nlog_error = /tmp/log\nmax_connections = 33\n';
+  await using server = await start({ files: { '/etc/my.cnf': config } });
+  assert.equal(await valuesOf(server, 'SELECT @@max_connections'), '33');
+  await assert.rejects(
+    start({ files: { '/etc/mysql/my.cnf': `${config}bind-address = 127.0.0.1\n` } }),
+    /listens only on 127\.0\.0\.1:3306/,
+  );
+});
+
 test('settings apply to the server and to the new database, and statements may exceed a packet', async () => {
   const settings = {
     'collation-server': 'utf8mb4_bin',
@@ -129,6 +158,9 @@ test('a host directory holds the data, unless it has that of another version', a
 
 test('invalid options are refused without a start', () => {
   assert.throws(() => validate({ database: 'a\nb' }), /options\.database: .*1 to 64 characters/);
+  assert.throws(() => validate({ database: '日'.repeat(52) }), /fewer special characters/);
+  assert.throws(() => validate({ args: ['--skip-networking'] }), /skip_networking/);
+  validate({ settings: { skip_networking: false } });
   assert.throws(() => validate({ password: '' }), /options\.password: .*not empty/);
   assert.throws(() => validate({ init: 'schema.sql' }), /a string is SQL/);
   assert.throws(() => validate({ args: ['--init-file', '/a'] }), /use the option init/);

@@ -27,6 +27,7 @@ export async function packageStart(start: Start): Promise<PackageStart> {
       ...start.env,
       MARIADB_MAJOR: readFileSync(version.host, 'utf8').split('.', 2).join('.'),
     },
+    images: { '/usr/share/mariadb': built('messages.img') },
     disks: { data: await frozenFile(inputs, install, () => diskAfter(install, {}, sql())) },
   };
 }

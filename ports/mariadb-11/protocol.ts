@@ -17,8 +17,8 @@ export type Row = Record<string, string | Uint8Array | null>;
 export interface Session {
   /** Resolves to the rows of the last result, if it has columns. @throws MariaDBError */
   query(sql: string | Uint8Array): Promise<Row[] | undefined>;
-  /** Whether a backslash in a string is an escape, which `sql_mode` decides. */
-  readonly hasEscapes: boolean;
+  /** The quotes between which a backslash is an escape, which `sql_mode` decides. */
+  readonly escapingQuotes: string;
 }
 
 /** An error of the server. */
@@ -43,7 +43,7 @@ const [COM_QUIT, COM_QUERY] = [1, 3];
 const CAPABILITIES = 0x1 | 0x8 | 0x200 | 0x8000 | 0x10000 | 0x20000 | 0x80000;
 
 /** Flags of the server's status. */
-const [MORE_RESULTS, NO_BACKSLASH_ESCAPES] = [0x8, 0x200];
+const [MORE_RESULTS, NO_BACKSLASH_ESCAPES, ANSI_QUOTES] = [0x8, 0x200, 0x8000];
 
 /** The numbers of collations. */
 const [UTF8MB4, BINARY] = [45, 63];
@@ -94,8 +94,9 @@ class Client implements Session {
     this.#server = server;
   }
 
-  get hasEscapes(): boolean {
-    return (this.#status & NO_BACKSLASH_ESCAPES) === 0;
+  get escapingQuotes(): string {
+    if (this.#status & NO_BACKSLASH_ESCAPES) return '';
+    return this.#status & ANSI_QUOTES ? "'" : `'"`;
   }
 
   async logIn({ user, password, database = '' }: Login): Promise<void> {

@@ -35,5 +35,8 @@ programs() {
   printf 'CREATE DATABASE mysql;\nUSE mysql;\n' |
     cat - scripts/mariadb_system_tables{,_data}.sql build/scripts/maria_add_gis_sp_bootstrap.sql \
       >"$out/mariadb-11/system-tables.sql"
+  # The server refuses a locale, even for the names of months, unless it finds the messages of its language.
+  (cd build/sql/share && tar -c --owner=0 --group=0 --numeric-owner --mode=644 --mtime=@0 -- */errmsg.sys) >messages.tar
+  "$BACKTAB_LAUNCHER" image messages.tar "$out/mariadb-11/messages.img"
   sed -n 's/^#define MYSQL_SERVER_VERSION\s*"\(.*\)"/\1/p' build/include/mysql_version.h >"$out/mariadb-11/version"
 }

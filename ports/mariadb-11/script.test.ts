@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { statementsOf } from './script.ts';
 
-const split = (script: string, hasEscapes = true): string[] =>
-  Array.from(statementsOf(Buffer.from(script), { hasEscapes }), ({ sql }) =>
+const split = (script: string, escapingQuotes = `'"`): string[] =>
+  Array.from(statementsOf(Buffer.from(script), { escapingQuotes }), ({ sql }) =>
     Buffer.from(sql).toString().trim(),
   );
 
@@ -21,7 +21,7 @@ test('a delimiter in a string, a name or a comment does not end a statement', ()
 });
 
 test('a backslash is no escape with NO_BACKSLASH_ESCAPES', () => {
-  assert.deepEqual(split("SELECT '\\'; SELECT 2", false), ["SELECT '\\'", 'SELECT 2']);
+  assert.deepEqual(split("SELECT '\\'; SELECT 2", ''), ["SELECT '\\'", 'SELECT 2']);
 });
 
 test('comments and empty statements are not sent, but comments with SQL are', () => {
@@ -39,4 +39,23 @@ test('DELIMITER is a command only between statements', () => {
 test('a string or a comment without an end goes to the server, which reports it', () => {
   assert.deepEqual(split("DO 1; SELECT 'a; DO 2"), ['DO 1', "SELECT 'a; DO 2"]);
   assert.deepEqual(split('DO 1; /* DO 2;'), ['DO 1', '/* DO 2;']);
+});
+
+test('what follows DELIMITER on its line is run too', () => {
+  const script = "DELIMITER '§' BEGIN a; END§ DELIMITER ; DO 1; DELETE FROM t";
+  assert.deepEqual(split(script), ['BEGIN a; END', 'DO 1', 'DELETE FROM t']);
+});
+
+test('USE needs no delimiter at the end of a line', () => {
+  assert.deepEqual(split('use a\r\nUSE `b c`\n;USE d;\nDO 1'), [
+    'use a',
+    'USE `b c`',
+    'USE d',
+    'DO 1',
+  ]);
+});
+
+test('lines that end with CR alone are refused if a comment would hide them', () => {
+  assert.deepEqual(split("DO 1;\rDO '\r'; -- end\r"), ['DO 1', "DO '\r'"]);
+  assert.throws(() => split('-- first\rDO 1;\r'), /CR alone/);
 });

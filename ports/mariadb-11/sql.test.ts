@@ -138,3 +138,11 @@ test('ANALYZE shows times in milliseconds', async () => {
   // Each of the two rows sleeps at least that long.
   assert.ok(Number(/"query_block".*?"r_total_time_ms": ([\d.]+)/s.exec(plan)?.[1]) > 190, plan);
 });
+
+test('months and errors have their names in other languages', async () => {
+  assert.equal(
+    await valuesOf(server, "SET lc_time_names = 'de_DE'; SELECT MONTHNAME('2000-03-01')"),
+    'März',
+  );
+  await assert.rejects(server.query("SET lc_messages = 'es_ES'; SELECT * FROM nada"), /no existe/);
+});

@@ -38,7 +38,11 @@ export async function readScript(source: Script): Promise<Uint8Array> {
   const bytes = await bytesAt(source);
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
   const packed = new Blob([new Uint8Array(bytes)]).stream();
-  return await readAll(packed.pipeThrough(new DecompressionStream('gzip')));
+  return await readAll(packed.pipeThrough(new DecompressionStream('gzip'))).catch(
+    (cause: unknown) => {
+      throw new Error('it is a gzip file that is truncated or corrupt', { cause });
+    },
+  );
 }
 
 /** Converts SQL in UTF-16 to UTF-8, and leaves any other as it is. */
