@@ -10,7 +10,7 @@ import { streamFromBody, type ByteStream } from '../net/http/web-streams.ts';
 import { ConnectionLimit } from './connection-limit.ts';
 import type { Cookies } from './cookies.ts';
 import { changeLinks, changeRefresh, type Additions } from './links.ts';
-import { allowNonce, headersOf } from './response-headers.ts';
+import { allowNonce, headersOf, safePolicies } from './response-headers.ts';
 import { belowSite, BLOB_PATH } from './root-paths.ts';
 import {
   ASSIGNMENT_HEADER,
@@ -194,13 +194,20 @@ export class Gateway {
     });
   }
 
-  /** A page that a script of the site has made. Its links are the browser's already. */
-  async #blobPage(site: Site, url: string): Promise<Response> {
+  /**
+   * A page that a script of the site has made. Its links are the browser's already.
+   *
+   * @param query - what follows {@link BLOB_PATH}
+   */
+  async #blobPage(site: Site, query: string): Promise<Response> {
     const { cookies, mayRunScripts } = this.#options;
-    const blob = await (await fetch(url)).blob();
-    const headers = new Headers({ 'content-type': blob.type, 'content-security-policy': SANDBOX });
-    if (!(await mayRunScripts(site))) return new Response(blob, { headers });
-    headers.set('content-security-policy', `${SANDBOX} allow-scripts`);
+    const blob = await (await fetch(query.replace(/&.*/, ''))).blob();
+    const headers = new Headers({ 'content-type': blob.type });
+    for (const policies of new URLSearchParams(query).getAll('policy'))
+      headers.append('content-security-policy', safePolicies(policies));
+    const mayRun = await mayRunScripts(site);
+    headers.append('content-security-policy', mayRun ? `${SANDBOX} allow-scripts` : SANDBOX);
+    if (!mayRun) return new Response(blob, { headers });
     const additions = this.#additionsFor(site, headers, {
       cookies: await cookies.forScripts(site),
     });
@@ -297,13 +304,16 @@ export class Gateway {
   #additionsFor(site: Site, headers: Headers, { cookies }: Scripts): Additions {
     const { scope, pageScript } = this.#options;
     const nonce = crypto.randomUUID();
+    // The last policy is the sandbox, which each page gets anew.
+    const own = headers.get('content-security-policy')?.replace(/,?[^,]*$/, '') ?? '';
     for (const name of ['content-security-policy', 'content-security-policy-report-only']) {
       const policies = headers.get(name);
       if (policies !== null) headers.set(name, allowNonce(policies, nonce));
     }
     const imports = { '/': urlOf(scope, site), [scope]: scope };
     const data =
-      cookies.length > 0 ? ` data-cookies="${encodeURIComponent(JSON.stringify(cookies))}"` : '';
+      (cookies.length > 0 ? ` data-cookies="${encodeURIComponent(JSON.stringify(cookies))}"` : '') +
+      (own === '' ? '' : ` data-policies="${encodeURIComponent(own)}"`);
     return {
       script: `<script nonce="${nonce}" data-site="${urlOf(scope, site)}" data-scope="${scope}"${data}>${pageScript}</script>`,
       importMap: `<script nonce="${nonce}" type="importmap">${JSON.stringify({ imports })}</script>`,

@@ -14,8 +14,6 @@ const ownHeaders = [
 /** A URL, and a header with which Chromium never completes a `fetch` otherwise. */
 const alwaysEscaped = ['location', 'timing-allow-origin'];
 
-const NON_ASCII = /[\x80-\xff]/g;
-
 /**
  * The headers for the browser. Chromium kills the tab when certain headers of a service worker's
  * response contain a byte above 127. Its list of them may grow, so such bytes remain only where they
@@ -29,13 +27,7 @@ export function headersOf(response: HttpResponse, isForScript: boolean): Headers
     const name = written.toLowerCase();
     if (ownHeaders.includes(name)) continue;
     if (name.startsWith('content-security-policy')) {
-      // The CSP specification has browsers ignore a directive that is not ASCII.
-      const ascii = (directive: string): string =>
-        directive.search(NON_ASCII) < 0 ? directive : '';
-      headers.append(
-        name,
-        value.replace(/[^;,]+/g, (each) => allowOwnFrame(ascii(each))),
-      );
+      headers.append(name, safePolicies(value));
     } else if (name === 'x-frame-options') {
       headers.append(name, escapeBytes(value).replace(/\bdeny\b/gi, 'SAMEORIGIN'));
     } else if (name === 'referrer-policy') {
@@ -48,6 +40,14 @@ export function headersOf(response: HttpResponse, isForScript: boolean): Headers
     }
   }
   return headers;
+}
+
+/** The value of a Content-Security-Policy header for the browser. */
+export function safePolicies(policies: string): string {
+  // The CSP specification has browsers ignore a directive that is not ASCII.
+  return policies
+    .replace(/[\t\n\f\r]/g, ' ')
+    .replace(/[^;,]+/g, (directive) => (/[^ -~]/.test(directive) ? '' : allowOwnFrame(directive)));
 }
 
 /**

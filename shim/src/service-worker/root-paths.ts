@@ -9,7 +9,10 @@ export interface Place {
   readonly siteUrl: string;
 }
 
-/** Below a site's URL, this and a `blob:` URL make the address of that blob as a page of the site. */
+/**
+ * Below a site's URL, this and a `blob:` URL make the address of that blob as a page of the site. The parameters
+ * `policy` that follow have the Content-Security-Policy that the page inherits.
+ */
 export const BLOB_PATH = '.backtab-blob?';
 
 /** The spelling of an absolute URL that the service worker receives navigations for. */

@@ -158,6 +158,30 @@ export function testSitePages(pages: () => Pages): void {
     },
   );
 
+  siteTest(
+    "a frame with a blob URL inherits its page's Content-Security-Policy",
+    {
+      '/header': html('', "Content-Security-Policy: script-src 'self' 'unsafe-eval'\r\n"),
+      '/meta': canned(
+        'text/html',
+        `<meta http-equiv=Content-Security-Policy content="img-src \xe4;\nscript-src 'self' 'unsafe-eval'">`,
+      ),
+      '/a.js': script(`parent.postMessage(self.hasRun ?? false)`),
+    },
+    async (page, url) => {
+      const hasInlineRun = `new Promise((resolve) => {
+        const text = '<script>hasRun = true</script><script src="${url}a.js"></script>';
+        const src = URL.createObjectURL(new Blob([text], { type: 'text/html' }));
+        onmessage = ({ data }) => resolve(data);
+        document.body.append(Object.assign(document.createElement('iframe'), { src }));
+      })`;
+      for (const path of ['none', 'header', 'meta']) {
+        await showFrame(page, url + path);
+        assert.equal(await inFrame(page, hasInlineRun), path === 'none', path);
+      }
+    },
+  );
+
   siteTest('a request with keepalive reaches the node', {}, async (page) => {
     const request = `'/kept', { method: 'POST', body: 'a', keepalive: true }`;
     for (const args of [request, `new Request(${request})`]) {

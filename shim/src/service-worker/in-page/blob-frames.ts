@@ -8,10 +8,15 @@ import { intercept } from './intercept.ts';
 /** A frame that has begun to load does not mind if its URL is revoked, but the gateway reads the blob later. */
 const REVOCATION_DELAY_MS = 60_000;
 
-/** Returns a function that gives the URL that a frame is to load in place of another. */
-export function trackBlobPages({
-  siteUrl,
-}: Place): <T>(frame: HTMLIFrameElement, url: T) => T | string {
+/**
+ * Returns a function that gives the URL that a frame is to load in place of another.
+ *
+ * @param policies - the page's Content-Security-Policy header, which such a frame inherits
+ */
+export function trackBlobPages(
+  { siteUrl }: Place,
+  policies: string,
+): <T>(frame: HTMLIFrameElement, url: T) => T | string {
   const prefix = siteUrl + BLOB_PATH;
   const pages = new Set<unknown>();
   const create = URL.createObjectURL.bind(URL);
@@ -31,9 +36,15 @@ export function trackBlobPages({
   return (frame, url) => {
     // A frame without an origin cannot reach the service worker. Its sandbox may be set after its URL.
     if (frame.hasAttribute('sandbox') && !frame.sandbox.contains('allow-same-origin'))
-      return typeof url === 'string' && url.startsWith(prefix) ? url.slice(prefix.length) : url;
+      return typeof url === 'string' && url.startsWith(prefix)
+        ? url.slice(prefix.length).replace(/&.*/, '')
+        : url;
     if (!pages.has(url)) return url;
     shown.add(url);
-    return prefix + String(url);
+    const elements = document.querySelectorAll<HTMLMetaElement>(
+      'head > meta[http-equiv="content-security-policy" i]',
+    );
+    const inherited = [policies, ...Array.from(elements, ({ content }) => content)].filter(Boolean);
+    return [prefix + String(url), ...inherited.map(encodeURIComponent)].join('&policy=');
   };
 }

@@ -6,8 +6,16 @@ import { belowSite, type Place } from '../root-paths.ts';
 import { trackBlobPages } from './blob-frames.ts';
 import { intercept, translated } from './intercept.ts';
 
-/** Keeps workers, frames, forms and new tabs on the node. */
-export function keepElementsOnNode(place: Place, prepareToLeave: () => void): void {
+/**
+ * Keeps workers, frames, forms and new tabs on the node.
+ *
+ * @param policies - the page's Content-Security-Policy header
+ */
+export function keepElementsOnNode(
+  place: Place,
+  prepareToLeave: () => void,
+  policies: string,
+): void {
   const onNode = <T>(url: T): T | string => translated(url, (one) => belowSite(place, one));
   const move = (element: Element | null | undefined, name: string): void => {
     const url = element?.getAttribute(name) ?? '';
@@ -20,7 +28,7 @@ export function keepElementsOnNode(place: Place, prepareToLeave: () => void): vo
     });
   }
 
-  const ofBlob = trackBlobPages(place);
+  const ofBlob = trackBlobPages(place, policies);
   const frame = HTMLIFrameElement.prototype;
   intercept(frame, 'setAttribute', (args, one) => {
     if (args[0] === 'src') args[1] = onNode(ofBlob(one, args[1]));

@@ -10,11 +10,12 @@ import { trackEventSources } from './event-source.ts';
 import { dropKeepalive } from './keepalive.ts';
 import { followOuterTargets } from './outer-targets.ts';
 
-const { scope, site: siteUrl, cookies = '[]' } = document.currentScript?.dataset ?? {};
+const data = document.currentScript?.dataset ?? {};
+const { scope, site: siteUrl, cookies = '[]', policies = '' } = data;
 document.currentScript?.remove();
 if (scope !== undefined && siteUrl !== undefined) {
   const prepareToLeave = manageAddress({ scope, siteUrl });
-  keepElementsOnNode({ scope, siteUrl }, prepareToLeave);
+  keepElementsOnNode({ scope, siteUrl }, prepareToLeave, decodeURIComponent(policies));
   // cast: the gateway has written them.
   useNodeCookies({ scope, siteUrl }, JSON.parse(decodeURIComponent(cookies)) as ScriptCookie[]);
   trackEventSources();
