@@ -32,6 +32,7 @@ export interface PhpOptions extends ServerOptions {
 }
 
 const APP = '/app';
+const SOURCE = /\.(php|phtml|inc)$/;
 const SESSIONS = '/var/lib/php/sessions';
 const FPM_CONFIG = '/etc/php/php-fpm.conf';
 
@@ -105,7 +106,8 @@ async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Rec
       ...(!storage.isMountPoint(APP) && { [`${APP}/`]: '' }),
       [`${SESSIONS}/`]: '',
       '/etc/php/conf.d/options.ini': iniOf(ini),
-      ...(app !== undefined && (await install(treeOf(app), APP, storage, { overrides }))),
+      ...(app !== undefined &&
+        (await install(treeOf(app), APP, storage, { overrides, source: SOURCE }))),
     },
     port,
     shutdown: 'SIGTERM',

@@ -129,6 +129,87 @@ print(open("data").read(), edited.b.x, *sorted(glob.glob("*")), os.stat(same.a._
   assert.equal(second, `seed++ 2 data edited same turned ${time}`);
 });
 
+test('a new version loses nothing that the application has written, and its code takes effect', async () => {
+  const change = `
+for name in "edited", "deleted", "created", "edited.py", "deleted.py", "forced": open(name, "a").write("# mine")`;
+  const code = `
+import glob
+for name in sorted(glob.glob("*")): print(name, open(name).read())
+print(*sorted(open(name).read() for name in glob.glob("/var/lib/backtab/*.py")))`;
+  const both = { edited: '1', 'edited.py': '1', forced: '1', page: '1' };
+  const first = { app: { ...both, deleted: '1', 'deleted.py': '3', unused: '1' }, code: change };
+  const app = { edited: '2', 'edited.py': '2', forced: '2', page: '2', created: '2' };
+  const job = await python.start({ ...first, disk: 'app', network: network() });
+  await job.exited;
+  const from = await job.snapshot();
+  const place = { disk: 'app', network: network() };
+  const expected = `created # mine
+deleted 1# mine
+edited 1# mine
+edited.py 2
+forced 2
+page 2
+1# mine 3# mine
+`;
+  for (const where of [{}, place]) {
+    const files = { '/app/forced': '2' };
+    const { stdout, stderr } = await python.run({ ...where, from, app, code, files });
+    assert.equal(stdout, expected);
+    const named = stderr.matchAll(/^backtab: the application has changed \/app\/(.*?),/gm);
+    assert.equal(
+      Array.from(named, ([, name = '']) => name)
+        .sort()
+        .join(' '),
+      'created deleted deleted.py edited edited.py',
+    );
+  }
+  const again = await python.run({ ...place, app, code });
+  assert.deepEqual([again.stdout, again.stderr], [expected, '']);
+  const third = await python.start({ ...place, app: { ...app, edited: '3' }, code });
+  await third.exited;
+  assert.match(third.logs(), /^backtab: .* \/app\/edited, so it is not replaced.*\n/);
+  assert.ok(third.logs().endsWith(expected));
+});
+
+test('a database whose changes are only in its write-ahead log is kept', async () => {
+  const connect = 'import os, sqlite3; db = sqlite3.connect("db", autocommit=True)';
+  const made = async (value: number): Promise<Record<string, Uint8Array>> => {
+    const sql = `PRAGMA journal_mode = WAL; CREATE TABLE t AS SELECT ${value}`;
+    const code = `${connect}; db.executescript("${sql}"); db.close()`;
+    const { outputs } = await python.run({ code, outputs: ['/app/db'] });
+    return { db: outputs['/app/db'] ?? assert.fail() };
+  };
+  const place = { disk: 'app', network: network() };
+  const insert = `${connect}; db.execute("INSERT INTO t VALUES (7)"); os._exit(0)`;
+  await printed({ ...place, app: await made(1), code: insert });
+  const code = `${connect}; print(*db.execute("SELECT * FROM t"))`;
+  assert.equal(await printed({ ...place, app: await made(2), code }), '(1,) (7,)\n');
+});
+
+test('a disk or directory that is mounted in the application keeps its data', async () => {
+  const directory = join(project.directory, 'mounted data');
+  mkdirSync(directory);
+  const code =
+    'open("data/db", "a").write("+"); print(open("data/db").read(), open("data/page").read())';
+  for (const mount of [{ disk: 'data' }, { directory }]) {
+    const place = { mounts: { '/app/data': mount }, network: network(), code };
+    const version = (text: string) => ({ app: { 'data/db': text, 'data/page': text } });
+    assert.equal(await printed({ ...place, ...version('1') }), '1+ 1\n');
+    assert.equal(await printed({ ...place, ...version('1') }), '1++ 1\n');
+    assert.equal(await printed({ ...place, ...version('2') }), '1+++ 2\n');
+  }
+});
+
+test('a start that failed halfway leaves the next one able to update every file', async () => {
+  const place = { disk: 'app', network: network(), code: 'print(open("a").read())' };
+  await printed({ ...place, app: { a: '1' } });
+  const failing = { ...place, app: { a: '2', b: '', 'b/c': '' } };
+  await assert.rejects(python.run(failing), /not a directory/i);
+  assert.equal(await printed({ ...place, app: { a: '1' } }), '1\n');
+  await assert.rejects(python.run(failing), /not a directory/i);
+  assert.equal(await printed({ ...place, app: { a: '3' } }), '3\n');
+});
+
 test('a job leaves a snapshot of its disk, and a server without a handler stops cleanly', async () => {
   const job = await python.start({
     disk: 'job',

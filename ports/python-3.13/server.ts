@@ -39,6 +39,7 @@ export interface PythonOptions extends ServerOptions {
 
 const APP = '/app';
 const PACKAGES = '/packages';
+const SOURCE = /^\/packages\/|\.py$/;
 const commandKeys = ['code', 'script', 'module'] as const;
 
 const packageSource: Reader<unknown> = (value) => ArrayBuffer.isView(value.raw) || directory(value);
@@ -126,7 +127,11 @@ async function recipe(options: PythonOptions, storage: Storage): Promise<Recipe>
   const installed = async (path: string, given: Tree | undefined): Promise<Files> => {
     if (given === undefined) return {};
     if (given.size === 0 || !storage.isInArchive(path))
-      return await install(given, path, storage, { overrides: options.files, cacheOf });
+      return await install(given, path, storage, {
+        overrides: options.files,
+        source: SOURCE,
+        cacheOf,
+      });
     throw new JsonValue(undefined, ['options', path.slice(1)]).error(
       `an archive is mounted at ${path}, so nothing can be added there; put these files into it`,
     );

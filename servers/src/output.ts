@@ -41,6 +41,15 @@ export class Output {
     });
   }
 
+  /** Adds text, as if the node had printed it. */
+  add(text: string): void {
+    this.#text = (this.#text.length > 2 * KEPT ? this.text : this.#text) + text;
+    this.#latest += text.length;
+    this.#onText?.();
+    // An exception of the user's function must not end the reading.
+    queueMicrotask(() => this.#log?.(text));
+  }
+
   get text(): string {
     return this.#text.slice(-KEPT);
   }
@@ -55,12 +64,7 @@ export class Output {
     const decoder = new TextDecoder();
     const reader = stream.getReader();
     for (let read = await reader.read(); !read.done; read = await reader.read()) {
-      const text = decoder.decode(read.value, { stream: true });
-      this.#text = (this.#text.length > 2 * KEPT ? this.text : this.#text) + text;
-      this.#latest += text.length;
-      this.#onText?.();
-      // An exception of the user's function must not end the reading.
-      queueMicrotask(() => this.#log?.(text));
+      this.add(decoder.decode(read.value, { stream: true }));
     }
   }
 }

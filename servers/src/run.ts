@@ -68,7 +68,7 @@ export async function runToEnd<Options extends ServerOptions>(
     const [exit, stdout, stderr] = await Promise.all([
       node.exited,
       collect(node.stdout, log),
-      collect(node.stderr, log),
+      collect(node.stderr, log, plan.storage.warnings),
     ]);
     signal?.throwIfAborted();
     if (exit.reason === 'killed' && late.signal.aborted) {
@@ -94,9 +94,14 @@ function feed({ stdin }: Node, bytes: Uint8Array): void {
   writer.close().catch(() => undefined);
 }
 
-async function collect(stream: Node['stdout'], log: ServerOptions['log']): Promise<string> {
+async function collect(
+  stream: Node['stdout'],
+  log: ServerOptions['log'],
+  first = '',
+): Promise<string> {
   const [reader, decoder] = [stream.getReader(), new TextDecoder('utf-8', { ignoreBOM: true })];
-  let all = '';
+  let all = first;
+  if (first !== '') queueMicrotask(() => log?.(first));
   for (let read = await reader.read(); !read.done; read = await reader.read()) {
     const text = decoder.decode(read.value, { stream: true });
     all += text;

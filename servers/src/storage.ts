@@ -48,6 +48,8 @@ function isWithin(path: string, directory: string): boolean {
 export class Storage {
   /** Whether the root disk has just been copied from a snapshot. */
   isRestored = false;
+  /** The lines that the server's output begins with. */
+  warnings = '';
   readonly #options: ServerOptions;
   /** What the disks in memory start with, by mount point. */
   readonly #frozen = new Map<string, FrozenDisk>();
@@ -74,6 +76,11 @@ export class Storage {
     const all = [this.#root, ...temporary.map((path) => ({ path })), ...listed];
     this.#mounts = [...new Map(all.map((each) => [each.path, each])).values()];
     if (root !== undefined) this.fill('/', root);
+  }
+
+  /** Tells the user about something that has happened to the stored files. */
+  warn(message: string): void {
+    this.warnings += `backtab: ${message}\n`;
   }
 
   /** Makes the root disk count as stored, which it is for a simulated node. */
@@ -125,6 +132,11 @@ export class Storage {
     return this.#mountOf(path).path === path;
   }
 
+  /** Where the mount that holds this path is. */
+  mountPointOf(path: string): string {
+    return this.#mountOf(path).path;
+  }
+
   /** Whether this path is in an archive, whose files only a node can read. */
   isInArchive(path: string): boolean {
     return this.#mountOf(path).archive !== undefined;
@@ -143,6 +155,25 @@ export class Storage {
   /** The contents of such a file. */
   async read(path: string): Promise<string | Uint8Array | undefined> {
     return this.given(path) ?? (await this.#ifStored(path, (disk, inside) => disk.read(inside)));
+  }
+
+  /** The contents of those of these paths that are stored files in one mount. */
+  async readAll(mountPoint: string, paths: readonly string[]): Promise<Map<string, Uint8Array>> {
+    const insides = paths.map((path) => absolute(path.slice(mountPoint.length)));
+    const readEach = async (files: Omit<StoredFiles, 'write'>) => {
+      // Each call of `read` would open a named disk again.
+      if (files.readAll !== undefined) return await files.readAll(insides);
+      const contents = [];
+      for (const inside of insides) contents.push(await files.read(inside).catch(ifMissing));
+      return contents;
+    };
+    const found = paths.length === 0 ? [] : await this.#ifStored(mountPoint, readEach);
+    return new Map(
+      paths.flatMap((path, index) => {
+        const bytes = found?.[index];
+        return bytes === undefined ? [] : [[path, bytes]];
+      }),
+    );
   }
 
   /** The text of such a file, or `''` if there is none. */
@@ -253,8 +284,8 @@ export class Storage {
       if (frozen === undefined) return await this.onDisk(path, use);
       return await use(filesOf(frozen), absolute(absolute(path).slice(mountPoint.length)));
     } catch (error) {
-      if (['ENOENT', 'ENOTDIR', 'EISDIR'].includes(String(codeOf(error)))) return undefined;
-      throw error;
+      ifMissing(error);
+      return undefined;
     }
   }
 
@@ -266,6 +297,11 @@ export class Storage {
     const holders = this.#mounts.filter((mount) => isWithin(absolute(path), mount.path));
     return holders.sort((a, b) => b.path.length - a.path.length)[0] ?? this.#root;
   }
+}
+
+/** Throws an error again, unless it says that there is no such file. */
+function ifMissing(error: unknown): undefined {
+  if (!['ENOENT', 'ENOTDIR', 'EISDIR'].includes(String(codeOf(error)))) throw error;
 }
 
 type Removable = Pick<ReturnType<typeof openDisk>, 'remove'>;

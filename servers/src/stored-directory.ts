@@ -4,6 +4,7 @@ import type { FrozenFiles } from '../../shim/src/page/frozen-disks.ts';
 /** What a named disk and a directory of this machine have in common. */
 export interface StoredFiles {
   read(path: string): Promise<Uint8Array>;
+  readAll?(paths: readonly string[]): Promise<(Uint8Array | undefined)[]>;
   list(path: string): Promise<readonly { readonly path: string }[]>;
   stat(path: string): Promise<{ readonly ino: number; readonly modified: Date }>;
   /** Replaces a file atomically. */

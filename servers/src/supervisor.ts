@@ -91,6 +91,7 @@ export class Supervisor {
     const spawnOptions = await spawnOptionsOf(recipe, options);
     if (this.#isOver) throw new Error(`${recipe.title} has ended`);
     this.isDiskFull = false;
+    if (storage.warnings !== '') this.output.add(storage.warnings);
     const ip = this.#running?.node.ip;
     const node = this.slot.spawn(
       { ...spawnOptions, ...(ip !== undefined && { ip }) },

@@ -6,6 +6,7 @@ import {
   listTree,
   makeDirectories,
   openDisk as mountDisk,
+  readFile,
   readPieces,
   removeTree,
   renamePath,
@@ -155,6 +156,19 @@ export class NamedDisk {
     const sink = new WritableStream<Uint8Array>({ write: (piece) => void pieces.push(piece) });
     await this.stream(path).pipeTo(sink);
     return concatenate(pieces);
+  }
+
+  /** @internal Reads many files at one instant. A path that is no file gives undefined. */
+  readAll(paths: readonly string[]): Promise<(Uint8Array | undefined)[]> {
+    const ifMissing = (error: unknown): undefined => {
+      const isMissing = error instanceof DiskError && /^E(NOENT|NOTDIR|ISDIR)$/.test(error.code);
+      if (!isMissing) throw error;
+    };
+    return this.#look(async (disk) => {
+      const contents = [];
+      for (const path of paths) contents.push(await readFile(disk, path).catch(ifMissing));
+      return contents;
+    });
   }
 
   /**
