@@ -12,7 +12,7 @@ import type { Page } from 'puppeteer-core';
 import { browserNames } from '../../cli/src/browsers.ts';
 import { until } from '../../ports/testing.ts';
 import { ServerProject } from '../../servers/testing.ts';
-import { Tool } from '../../tests/e2e/support/tool.ts';
+import { Tool, wasmProgram } from '../../tests/e2e/support/tool.ts';
 import { KillableBrowser } from '../../tests/support/killable-browser.ts';
 import { PageServer } from '../../tests/support/page-server.ts';
 import { isLong, longOnly } from '../../tests/support/settings.ts';
@@ -124,6 +124,19 @@ for (const runtime of ['node', 'browser']) {
     assert.match(stdout, /^db \| .*Redis is now ready to exit/m);
   });
 }
+
+test('backtab up skips a job with the key once when it has succeeded', async () => {
+  const job = { name: 'init', program: wasmProgram('ends'), args: ['exit', '0'] };
+  writeFileSync(at('once.json'), JSON.stringify({ nodes: [{ ...job, once: true, disk: 'a' }] }));
+  const command = ['up', '--runtime', 'node', '--profile', at('once'), at('once.json')];
+  const [first, second] = [
+    await tool.command(command).finished,
+    await tool.command(command).finished,
+  ];
+  assert.deepEqual([first.status, first.stderr, second.status, second.stdout], [0, '', 0, '']);
+  assert.match(first.stdout, /^init \| atexit/);
+  assert.match(second.stderr, /^init \| backtab: skipped/);
+});
 
 test('backtab sim finds no failure under kills and power losses', longOnly, async () => {
   const flags = ['--faults', 'kill,power', '--seeds', '20', '--jobs', '1', '--no-save'];
@@ -293,8 +306,12 @@ for (const name of browserNames) {
           { name: 'cache', server: 'redis' },
           { ...client('migrate', 'db', 'APPEND', 'log', version), setup: true },
           { ...client('warm', 'cache', 'APPEND', 'log', 'warm'), setup: true },
-          // It waits for the server only through the job.
-          { ...client('read', 'db', 'GET', 'log'), waitFor: [], after: ['migrate'] },
+          {
+            ...client('first', 'db', 'APPEND', 'log', 'st'),
+            ...{ setup: true, once: true, disk: 'jobs', after: ['migrate'] },
+          },
+          // It waits for the server only through the jobs.
+          { ...client('read', 'db', 'GET', 'log'), waitFor: [], after: ['first'] },
           { ...client('peek', 'cache', 'GET', 'log'), after: ['warm'] },
           {
             name: 'web',
@@ -318,7 +335,7 @@ for (const name of browserNames) {
 
       await using visitor = await Visitor.start(name, site);
       let tab = await visitor.visit(/The first page/);
-      await tab.printed('read', /^1\n/);
+      await tab.printed('read', /^1st\n/);
       await tab.printed('peek', /^warm\n/);
       assert.equal(await tab.page.$('[data-node="migrate"]'), null);
       await tab.go('/a.txt');
@@ -329,18 +346,18 @@ for (const name of browserNames) {
         ...(await (await page.fetch('a.txt')).bytes()),
       ]);
       assert.equal(Buffer.from(bytes).toString(), '\ufeffnew\r\nline\r\ntext\r\n');
-      await tab.go('/twin.txt');
+      await tab.go('http://web:80/twin.txt');
       await tab.shows(/old/);
 
       await visitor.killBrowser();
       await bundle('2');
       tab = await visitor.visit(/The first page/);
-      await tab.printed('read', /^12\n/);
+      await tab.printed('read', /^1st2\n/);
       await tab.go('/a.txt');
       await tab.shows(/new/);
       await tab.reset();
       await tab.shows(/The first page/);
-      await tab.printed('read', /^2\n/);
+      await tab.printed('read', /^2st\n/);
       await tab.go('/a.txt');
       await tab.shows(/old/);
       assert.equal(await tab.page.$('#problem:not([hidden])'), null);

@@ -73,6 +73,23 @@ test('a node that fails stops the start, and leaves nothing running', async () =
   assert.deepEqual(await network('failing').inspect(), []);
 });
 
+test('a job with the key once runs until it has succeeded on its disk', async () => {
+  const run = async (disk: string, status: string): Promise<string> => {
+    const job = { ...ends('init', 'exit', status), once: true, disk };
+    let output = '';
+    const log = (text: string) => void (output += text);
+    await using stack = await up(cluster('once', [job, { ...store, disk, after: ['init'] }]), {
+      log,
+    });
+    assert.equal(stack.state('kv'), 'running');
+    return output;
+  };
+  await assert.rejects(run('a', '3'), /init: it exited with status 3/);
+  assert.match(await run('a', '0'), /^atexit/);
+  assert.match(await run('a', '3'), /^backtab: skipped, because it has already run on this disk/);
+  assert.match(await run('b', '0'), /^atexit/);
+});
+
 test('a killed node restarts at its address if its key restart says so', async () => {
   // The second node has the second address, although the first is free when it restarts.
   const nodes = [store, { ...web, restart: 'on-failure', waitFor: ['kv:6379'] }];

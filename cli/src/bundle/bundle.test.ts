@@ -66,7 +66,7 @@ test('a site may be written around a directory that it copies, but not into it',
 test('exclude leaves out names and paths, and private files that remain get a warning', async () => {
   const [copied, out] = [join(project, 'copied (1)'), join(scratch, 'excluding')];
   const paths = ['.env', '.venv/a', 'a.pyc', 'drafts/a', 'sub/b.pyc', 'sub/drafts/a', 'subpyc'];
-  paths.push('a.key', 'sub/deep/b.key');
+  paths.push('a.key', 'sub/deep/b.key', 'py/pyvenv.cfg');
   for (const path of paths) {
     mkdirSync(join(copied, path, '..'), { recursive: true });
     writeFileSync(join(copied, path), `<${path}>`);
@@ -76,14 +76,14 @@ test('exclude leaves out names and paths, and private files that remain get a wa
   const { err } = await bundle({ exclude, nodes: [{ ...node, dir: ['/app=copied (1)'] }] }, out);
   assert.match(
     err,
-    /^backtab: every visitor can read .*\.env; .* add ".env" to the key "exclude"\n$/,
+    /^backtab: every visitor can read .*\.env; .* add ".env" to the key "exclude"\n.* add "py" to .*\n$/,
   );
   const downloads = globSync('files/*.bin', { cwd: out }).map((name) =>
     gunzipSync(readFileSync(join(out, name))),
   );
   assert.deepEqual(
     paths.filter((path) => downloads.some((bytes) => bytes.includes(`<${path}>`))),
-    ['.env', 'sub/drafts/a', 'subpyc'],
+    ['.env', 'sub/drafts/a', 'subpyc', 'py/pyvenv.cfg'],
   );
 });
 
@@ -103,6 +103,7 @@ test('what a page cannot run, or must not have, is refused with its line', async
       { nodes: [{ ...node, setup: true, args: ['exit', '3'] }] },
       /^backtab: a: it exited with status 3\. Its last output was:\natexit/m,
     ],
+    [{ nodes: [{ ...node, once: true }] }, /json:6:4: nodes\[0\]\.once: .* needs the key "disk"/],
     [{ exclude: ['*.py[co]'], nodes: [node] }, /json:3:3: exclude\[0\]: .*only "\*" and /],
     [{ open: 'b:80', nodes: [node] }, /json:2:2: open: no node has the name /],
     [

@@ -27,7 +27,7 @@ import { printLines } from './print.ts';
 import { report } from './report.ts';
 
 /** What projects have that is rarely meant to be published. */
-const PRIVATE = /(^|\/)(\.env(\.[^/]+)?|(\.git|\.venv|node_modules)\/)$/;
+const PRIVATE = /(^|\/)(\.env(\.[^/]+)?|(\.git|node_modules)\/)$/;
 
 /** Several nodes may get the same directory. */
 const warned = new Set<string>();
@@ -104,8 +104,9 @@ async function listWithout(
     (path) => path + sep === inside || isExcluded(path),
   );
   for (const [name, path] of listing) {
-    if (!PRIVATE.test(name) || warned.has(path) || name.slice(0, -1).includes('node_modules/'))
-      continue;
+    const isVirtualEnvironment = name.endsWith('/') && listing.has(`${name}pyvenv.cfg`);
+    const isPrivate = isVirtualEnvironment || PRIVATE.test(name);
+    if (!isPrivate || warned.has(path) || name.slice(0, -1).includes('node_modules/')) continue;
     warned.add(path);
     report(
       `every visitor can read ${path}; to leave it out, add "${basename(path)}" to the key "exclude"`,

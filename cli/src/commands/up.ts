@@ -4,6 +4,7 @@ import {
   expandDescription,
   noticeOf,
   pack,
+  runOnce,
   serverStartOf,
   Supervisor,
   type Cluster,
@@ -21,6 +22,7 @@ import { LinePrefixer } from '../client/line-prefixer.ts';
 import type { NodeParts, PageConnection, RemoteNode } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';
 import { publishAll, servePorts } from '../client/publish.ts';
+import { RemoteDisk } from '../client/remote-disk.ts';
 import { copyOutput } from '../client/stdio.ts';
 import { loadCluster } from '../cluster.ts';
 import { messageOf, ToolError } from '../errors.ts';
@@ -160,7 +162,25 @@ class ClusterRun implements Driver<NodePlan> {
     );
   }
 
-  async launch(node: NodePlan, { ip, expand, signal }: Launch): Promise<Run> {
+  async launch(node: NodePlan, launch: Launch): Promise<Run> {
+    const { disk } = node.description;
+    if (!node.once || disk === undefined) return await this.#launch(node, launch);
+    const root = new RemoteDisk(
+      await this.#page(this.#firstTitle),
+      this.#loaded.plan.network,
+      disk,
+    );
+    const create = async (path: string): Promise<void> => {
+      const { input, done } = root.write('write', path);
+      void input.close().catch(() => undefined);
+      await done;
+    };
+    return await runOnce(node.name, { stat: (path) => root.stat(path), create }, () =>
+      this.#launch(node, launch),
+    );
+  }
+
+  async #launch(node: NodePlan, { ip, expand, signal }: Launch): Promise<Run> {
     const page = await this.#page(node.tab ? node.name : this.#firstTitle);
     const given = { ...expandDescription(node, expand), ...(ip && { ip }) };
     const description = await this.#session.complete(given);

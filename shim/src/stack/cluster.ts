@@ -53,6 +53,8 @@ export interface NodeSettings extends Ordered {
   readonly workload: boolean;
   /** Whether it is a job that `backtab bundle` runs ahead of time. */
   readonly setup: boolean;
+  /** Whether it is a job that is skipped if it has succeeded on its disk before. */
+  readonly once: boolean;
   readonly publish: readonly Publication[];
 }
 
@@ -169,6 +171,7 @@ const writtenNode = object({
   tab: optional(boolean, true),
   workload: optional(boolean, false),
   setup: optional(boolean, false),
+  once: optional(boolean, false),
   waitFor: optional(list(later), []),
   after: optional(list(later), []),
   restart: optional(oneOf('no', 'on-failure', 'always')),
@@ -267,7 +270,7 @@ class NodeReader {
 
   read(node: WrittenNode, place: JsonValue): ClusterNode {
     checkKind(node, place);
-    const { name, server, tab, workload, setup, publish } = node;
+    const { name, server, tab, workload, setup, once, publish } = node;
     const start =
       node.start === undefined ? undefined : this.#surroundings.readStart(this.#beside(node.start));
     const needs = new Set<string>();
@@ -288,7 +291,7 @@ class NodeReader {
     const program = node.program === undefined ? start?.program : this.#beside(node.program);
     const below = ({ guest, host }: PathPair): PathPair => ({ guest, host: this.#beside(host) });
     return {
-      ...{ name, tab, workload, setup, publish, waitFor },
+      ...{ name, tab, workload, setup, once, publish, waitFor },
       ...(server === undefined
         ? { path: program ?? string(place.below('program', undefined)) }
         : { server: { package: server, options } }),
@@ -371,10 +374,11 @@ class NodeReader {
   }
 
   /** Whether the file says that a node is meant to exit. */
-  #isJob({ name, workload, setup }: WrittenNode): boolean {
+  #isJob({ name, workload, setup, once }: WrittenNode): boolean {
     return (
       workload ||
       setup ||
+      once ||
       this.#cluster.nodes.some(({ after }) => after.some(({ raw }) => raw === name))
     );
   }
@@ -398,8 +402,12 @@ class NodeReader {
 /** Refuses the keys of a server on a program, and those of a program on a server. */
 function checkKind(node: WrittenNode, place: JsonValue): void {
   const at = (key: string): JsonValue => place.below(key, undefined);
-  if (node.setup && node.restart === 'always')
-    throw at('restart').error('a "setup" job has to finish, so it cannot always restart');
+  if ((node.setup || node.once) && node.restart === 'always') {
+    const key = node.setup ? 'setup' : 'once';
+    throw at('restart').error(`a "${key}" job has to finish, so it cannot always restart`);
+  }
+  if (node.once && node.disk === undefined)
+    throw at('once').error('the job records its success on its disk, so it needs the key "disk"');
   if (node.server === undefined) {
     if ((node.program ?? node.start) === undefined)
       throw place.error('expected one of the keys "program", "server" and "start"');

@@ -39,6 +39,8 @@ export {
   type Publication,
 } from './forms.ts';
 /** @internal */
+export { runOnce } from './once.ts';
+/** @internal */
 export { dependenciesOf, nodeAt, startOrder, type Ordered } from './order.ts';
 /** @internal */
 export { asPackage, importServer, load, specifierOf, type FoundPackage } from './packages.ts';

@@ -78,5 +78,6 @@ find('#home', HTMLElement).onclick = () => open('/');
 find('#reload', HTMLElement).onclick = reloadSite;
 find('#address', HTMLFormElement).onsubmit = (event) => {
   event.preventDefault();
-  open(address.value);
+  // The links that an application prints, as in its mail, start with its own address.
+  open(address.value.replace(/^\s*https?:\/\/[^/?#]*\/?/i, '/'));
 };
