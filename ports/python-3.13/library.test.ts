@@ -85,15 +85,16 @@ def replaced(_=None): return re.sub("a", replaced, "a")
 def cached(): return cached()
 nested = []
 for _ in range(100_000): nested = [nested]
-probes = [lambda: Attribute().a, Init, lambda: repr(Text()), mapped, lambda: list(delegate()), cached, replaced,
+probes = [lambda: Attribute().a, Init, lambda: repr(Text()), mapped, lambda: list(delegate()), cached, replaced, keyed,
     lambda: json.loads("[" * 100_000), lambda: compile("1+" * 100_000 + "1", "", "eval"),
     *(functools.partial(each, nested) for each in (repr, json.dumps, pickle.dumps, copy.deepcopy))]
 def probe():
-    for each in probes + [keyed] * (sys.getrecursionlimit() == 1000):
+    for each in probes:
         try: each()
         except RecursionError: continue
         print("no error in", each)
     print("done")
+compile("a" + ".b" * 9000, "", "eval")
 for limit in 1000, 20_000:
     sys.setrecursionlimit(limit)
     probe()

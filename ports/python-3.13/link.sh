@@ -21,8 +21,9 @@ link_python() {
   mapfile -t exports < <("$NM" -uj "$library" 2>/dev/null | grep -x '[a-z][a-z0-9_]*' | grep -vE '^(ffi|lzma|mpd|sqlite3)_' | sort -u)
   exports+=('Py*' '_PyImport_Frozen*' abs atof atoi atol bsearch labs printf puts qsort rand srand sscanf strcat strcpy strdup time to{low,upp}er)
   # OpenSSL, SQLite and libpq never fork. Python shares little memory, so write barriers would only slow it.
+  # Its compiler allows 10,000 levels of an expression, and takes 1.6 KB of the stack for each.
   "$CXX" -O2 "$prefix/lib/python3.13/python.o" "$library" "${python_modules[@]}" "$@" \
     "-Wl,--dlopen=psycopg2/_psycopg.cpython-313.so=$prefix/lib/python3.13/psycopg2.so" \
     "${exports[@]/#/-Wl,--export-dynamic-symbol=}" -l{pq,ssl,crypto,sqlite3,ffi,bz2,lzma,z} \
-    -ffork-in={libpython,libffi,.so} -fno-write-barriers -o "$out/python.wasm"
+    -ffork-in={libpython,libffi,.so} -fno-write-barriers -Wl,-z,stack-size=$((24 << 20)) -o "$out/python.wasm"
 }

@@ -30,6 +30,8 @@ if [ ! -e tree/complete ]; then
   # It is where CPython's own tests are mounted.
   cp Lib/test/__init__.py $library/test
   cp LICENSE $library/LICENSE.txt
+  install -D -m 644 -t $library/config-3.13 Makefile
+  install -D -m 644 -t tree/usr/include/python3.13 pyconfig.h
   cp "$python" python
   echo none >pybuilddir.txt
   ./python -B -E -S -m sysconfig --generate-posix-vars
