@@ -10,6 +10,8 @@ const network = (): string => `python-${crypto.randomUUID()}`;
 
 test('run resolves to the status and the output', async () => {
   assert.equal(await printed('print("é", 1)'), 'é 1\n');
+  const home = 'import pathlib\r\nprint(pathlib.Path.home().is_dir())';
+  assert.equal(await printed(`\uFEFF${home}`), 'True\n');
   const { status, stdout, stderr } = await python.run('print(1); 1 / 0');
   assert.deepEqual([status, stdout], [1, '1\n']);
   assert.match(stderr, /^Traceback[^]*ZeroDivisionError/);
@@ -49,6 +51,7 @@ test('a timeout and a signal end an endless loop', async () => {
 test('wrong options are named', async () => {
   const cases: [object, RegExp][] = [
     [{ code: '', module: 'a' }, /options\.module: the option code already says what to run/],
+    [{ code: 'a\0b' }, /options\.code: it has a null character/],
     [{ scirpt: 'a' }, /unknown key "scirpt"/],
     [{ app: { '../a': '' } }, /options\.app: the path "\.\.\/a" leads out/],
     [{ packages: [1] }, /options\.packages\[0\]/],

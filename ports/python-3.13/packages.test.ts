@@ -22,6 +22,15 @@ const wheels = await wheelsOf({
         '[other]\na = b:c\n\n[console_scripts]\r\ndemo-tool = demo:Tool.main [extra]\r\n',
     },
   },
+  windows: {
+    isZip64: true,
+    files: {
+      'lib\\part.py': 'x = "crlf"',
+      'windows-1.0.data/scripts/tool': '#!python\r\nimport lib.part\r\nprint(lib.part.x)\r\n',
+    },
+  },
+  future: { ...none, format: '2.0' },
+  bzip: { ...none, method: 12 },
   fast: { ...none, tag: 'cp313-cp313-manylinux_2_17_x86_64' },
   psycopg2_binary: { ...none, tag: 'cp313-cp313-macosx_14_0_arm64' },
   old: { ...none, tag: 'py2-none-any' },
@@ -48,9 +57,19 @@ test('a wheel is installed with its scripts, data and metadata, from bytes, a pa
     );
 });
 
+test('a wheel may have ZIP64 fields, and the separators and line ends of Windows', async () => {
+  const code = 'import subprocess; subprocess.run("tool", check=True)';
+  assert.equal(await printed({ code, packages: wheels.windows }), 'crlf\n');
+});
+
 test('what cannot be installed is refused with its cause and remedy', async () => {
   const flipped = wheels.demo.map((byte, index) => (index === 5000 ? byte ^ 1 : byte));
-  const cases: [Uint8Array, RegExp][] = [
+  const cases: [Uint8Array | Record<string, string>, RegExp][] = [
+    [wheels.future, /^the wheel future-1\.0 has the format 2\.0/],
+    [wheels.bzip, /compressed with another method than deflate; /],
+    [{ 'pyvenv.cfg': '' }, /virtual environment; give its directory site-packages$/],
+    [{ 'a_b-1.0.tar.gz': '' }, /^a_b-1\.0\.tar\.gz is not a wheel; /],
+    [{ 'A-1-py3-none-any.whl': '', 'a-2-py3-none-any.whl': '' }, /wheels of the same library; /],
     [
       wheels.fast,
       /^the wheel fast-1\.0 has compiled code for cp313-cp313-manylinux.*; use a wheel /,
@@ -65,6 +84,15 @@ test('what cannot be installed is refused with its cause and remedy', async () =
   ];
   for (const [packages, message] of cases)
     await assert.rejects(python.run({ code: '', packages }), { code: 'EINVAL', message });
+});
+
+test('a directory from Windows gets the scripts of its entry points', async () => {
+  const packages = {
+    'a.py': 'def main(): print("main")',
+    'a-1.dist-info/entry_points.txt': '[console_scripts]\r\ntool = a:main\r\n',
+    'bin/tool.exe': 'MZ',
+  };
+  assert.equal(await printed({ packages, script: '/packages/bin/tool' }), 'main\n');
 });
 
 test("pip's directory works without what it has for its own machine", async () => {

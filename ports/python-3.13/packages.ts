@@ -1,8 +1,9 @@
 /** The option `packages`: wheels, directories that pip has filled, and images. */
 import { locate, nameOf, readWhole } from '../../servers/src/locations.ts';
 import type { Files } from '../../servers/src/options.ts';
+import { textOf } from '../../servers/src/text.ts';
 import { entryOf, isDirectory, isLocation, treeOf, type Tree } from '../../servers/src/tree.ts';
-import { wheelTree, withOurInterpreter } from './wheel.ts';
+import { launchers, notAWheel, refusal, wheelTree, withOurInterpreter } from './wheel.ts';
 
 /**
  * A wheel, a directory that `pip install --target` or `pip download` has filled, or an image of `makeImage`. Each
@@ -49,8 +50,14 @@ async function readOne(source: PackageSource, index: number): Promise<Tree> {
 
 /** Replaces what pip has installed for its own machine, and installs the wheels at the top. */
 async function portable(installed: Tree): Promise<Tree> {
+  checkTop([...installed.keys()].filter((path) => !path.includes('/')));
   const tree: Tree = new Map();
   for (const [path, entry] of installed) {
+    if (/^[^/]+\.(dist|egg)-info\/entry_points\.txt$/.test(path)) {
+      // On Windows, pip makes programs of them.
+      for (const [command, script] of launchers(textOf(await entry.read())))
+        if (!installed.has(`bin/${command}`)) tree.set(`bin/${command}`, entryOf(script));
+    }
     if (/^[^/]+\.whl$/.test(path)) {
       for (const each of await wheelTree(await entry.read(), path)) tree.set(...each);
     } else if (EXTENSION_MODULE.test(path)) {
@@ -62,6 +69,22 @@ async function portable(installed: Tree): Promise<Tree> {
     }
   }
   return tree;
+}
+
+/** @throws Error if the files at the top of a directory show that it would not give the intended libraries. */
+function checkTop(names: readonly string[]): void {
+  const wheels = new Map<string, string>();
+  for (const name of names) {
+    if (name === 'pyvenv.cfg')
+      throw refusal('packages names a virtual environment; give its directory site-packages');
+    if (/-\d.*\.tar\.gz$/.test(name)) throw notAWheel(name);
+    const project = /^(.+?)-\d.*\.whl$/.exec(name)?.[1]?.toLowerCase().replaceAll('.', '_');
+    if (project === undefined) continue;
+    const other = wheels.get(project);
+    if (other !== undefined)
+      throw refusal(`${other} and ${name} are wheels of the same library; remove one of them`);
+    wheels.set(project, name);
+  }
 }
 
 const MISSING_EXTENSION = `raise ImportError(

@@ -38,6 +38,7 @@ export interface PythonOptions extends ServerOptions {
 }
 
 const APP = '/app';
+const HOME = '/home';
 const PACKAGES = '/packages';
 const SOURCE = /^\/packages\/|\.py$/;
 const commandKeys = ['code', 'script', 'module'] as const;
@@ -46,7 +47,11 @@ const packageSource: Reader<unknown> = (value) => ArrayBuffer.isView(value.raw) 
 
 const kind: Kind<PythonOptions> = {
   options: {
-    code: optional(string),
+    code: optional((value) => {
+      // It would end the argument, and the rest of the program would be missing.
+      if (string(value).includes('\0'))
+        throw value.error('it has a null character; if it comes from a file, check the encoding');
+    }),
     script: optional(string),
     module: optional(string),
     app: optional(directory),
@@ -143,13 +148,15 @@ async function recipe(options: PythonOptions, storage: Storage): Promise<Recipe>
     title: 'Python',
     program: isLocation(interpreter) ? locate(interpreter) : interpreter,
     args: [
-      ...(code === undefined ? [] : ['-c', code]),
+      // Python skips a byte order mark only in a file.
+      ...(code === undefined ? [] : ['-c', code.replace(/^\uFEFF/, '')]),
       ...(module === undefined ? [] : ['-m', module]),
       ...(script === undefined ? [] : ['--', script]),
     ],
     cwd: APP,
     env: port === undefined ? {} : { PORT: String(port) },
     files: {
+      ...(!storage.isMountPoint(HOME) && { [`${HOME}/`]: '' }),
       ...(!storage.isMountPoint(APP) && { [`${APP}/`]: '' }),
       ...(images.length > 0 &&
         !isAlone &&

@@ -23,6 +23,10 @@ export interface Wheel {
   readonly files: Readonly<Record<string, string>>;
   readonly tag?: string;
   readonly metadata?: string;
+  readonly format?: string;
+  /** The number of a compression method. */
+  readonly method?: number;
+  readonly isZip64?: boolean;
 }
 
 /** Packs wheels of the version 1.0 by name. Files that end in `.txt` are stored, and the others deflated. */
@@ -32,13 +36,14 @@ export async function wheelsOf<Name extends string>(
   const code = `
 import json, sys, zipfile
 for name, wheel in json.load(sys.stdin).items():
+    zipfile.ZIP64_LIMIT = 0 if wheel.get("isZip64") else 1 << 30
     with zipfile.ZipFile(name, "w") as archive:
         for path, text in {
             **wheel["files"],
-            f"{name}-1.0.dist-info/WHEEL": f"Wheel-Version: 1.0\\r\\nTag: {wheel.get('tag', 'py2.py3-none-any')}\\r\\n",
+            f"{name}-1.0.dist-info/WHEEL": f"Wheel-Version: {wheel.get('format', '1.0')}\\r\\nTag: {wheel.get('tag', 'py2.py3-none-any')}\\r\\n",
             f"{name}-1.0.dist-info/METADATA": f"Name: {name}\\nVersion: 1.0\\n{wheel.get('metadata', '')}\\n",
         }.items():
-            archive.writestr(path, text, 0 if path.endswith(".txt") else zipfile.ZIP_DEFLATED)`;
+            archive.writestr(path, text, 0 if path.endswith(".txt") else wheel.get("method", zipfile.ZIP_DEFLATED))`;
   const { outputs, stderr } = await python.run({
     code,
     stdin: JSON.stringify(wheels),

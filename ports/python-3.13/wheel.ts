@@ -1,5 +1,6 @@
 /** Lays out a wheel as `pip install --target` does. */
 import { concatenate } from '../../shim/src/concatenate.ts';
+import { codeOf } from '../../servers/src/errors.ts';
 import { bytesOf, textOf } from '../../servers/src/text.ts';
 import { entryOf, staysBelow, type Entry, type Tree } from '../../servers/src/tree.ts';
 import { readZip } from './zip.ts';
@@ -15,7 +16,8 @@ const DATA_FOLDERS = new Map(
   Object.entries({ purelib: '', platlib: '', data: '', scripts: 'bin/', headers: 'include/' }),
 );
 
-function refusal(message: string, cause?: unknown): Error {
+/** The error for a package that cannot be installed. */
+export function refusal(message: string, cause?: unknown): Error {
   return Object.assign(new Error(message, { cause }), { code: 'EINVAL' });
 }
 
@@ -55,21 +57,22 @@ export function withOurInterpreter(entry: Entry): Entry {
       const bytes = await entry.read();
       const start = new TextDecoder('latin1').decode(bytes.subarray(0, 4096));
       // pip writes the second form if the interpreter's path has spaces, or is long.
-      const [head] = /^#!(.*python.*|\/bin\/sh\n'''exec' .*python.*\n' ''')/i.exec(start) ?? [];
+      const [head] = /^#!(.*python.*\r?|\/bin\/sh\n'''exec' .*python.*\n' ''')/i.exec(start) ?? [];
       if (head === undefined) return bytes;
       return concatenate([bytesOf(SHEBANG), bytes.subarray(head.length)]);
     },
   };
 }
 
-function notAWheel(name: string): Error {
+/** The error for a file of another kind. */
+export function notAWheel(name: string): Error {
   return refusal(
     `${name} is not a wheel; make one of a source archive with "pip wheel --no-deps", or check the URL`,
   );
 }
 
 function membersOf(bytes: Uint8Array, name: string): Tree {
-  if (textOf(bytes.subarray(0, 9 + 7)).includes('BT') && bytes[0] === 0x1f) {
+  if (textOf(bytes.subarray(16, 24)) === 'BACKTABI') {
     throw refusal(
       `${name} is an image, which is read on demand; give its URL, or in a cluster file write "archive": ["/packages=FILE"]`,
     );
@@ -85,7 +88,10 @@ function membersOf(bytes: Uint8Array, name: string): Tree {
     ]);
     return new Map(members);
   } catch (cause) {
-    return damaged(cause);
+    if (codeOf(cause) !== 'ENOTSUP') return damaged(cause);
+    throw refusal(
+      `${name} is encrypted, or compressed with another method than deflate; unpack it, and give the directory`,
+    );
   }
 }
 
@@ -97,6 +103,12 @@ function fields(text: string, key: string): string[] {
 }
 
 function checkCompatibility(stem: string, wheel: string, metadata: string): void {
+  const [format = '1.0'] = fields(wheel, 'Wheel-Version');
+  if (Number.parseInt(format, 10) > 1) {
+    throw refusal(
+      `the wheel ${stem} has the format ${format}, and only 1 is known; install it with "pip install --target", and give the directory`,
+    );
+  }
   const tags = fields(wheel, 'Tag');
   const [tag = 'no tag'] = tags;
   const otherVersion = (what: string): Error =>
@@ -136,7 +148,7 @@ function isSatisfied(clause: string): boolean {
 }
 
 /** The scripts of the entry points, by command. */
-function launchers(entryPoints: string): [command: string, script: string][] {
+export function launchers(entryPoints: string): [command: string, script: string][] {
   const sections = entryPoints.split(/^\s*(?=\[)/m);
   return sections
     .filter((section) => /^\[(console|gui)_scripts\]/.test(section))
