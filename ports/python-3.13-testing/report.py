@@ -3,8 +3,10 @@
 import json
 import os
 
+from test import support
 from test.libregrtest.main import main
 from test.libregrtest.testresult import RegressionTestResult
+from test.support import import_helper, os_helper
 
 
 def report_tests():
@@ -21,7 +23,8 @@ def report_tests():
             is_part = hasattr(test, "test_case")
             if verdict and not is_part and getpid() == owner:
                 cause = str(details[-1][1] if verdict == "fail" else details[-1])[:300] if details else ""
-                write(output, b"\x1e%s\n" % dumps([test.id(), verdict, cause]).encode())
+                # Some tests have an attribute `id` of their own.
+                write(output, b"\x1e%s\n" % dumps([type(test).id(test), verdict, cause]).encode())
             return original(self, test, *details)
 
         setattr(RegressionTestResult, method, wrapper)
@@ -37,6 +40,15 @@ def report_tests():
     wrap("stopTest", lambda: "stop")
 
 
+def unlink_if_present(path):
+    """The tests' clean-up tries each directory of sys.path. In a read-only one, as on Linux, that gives EROFS."""
+    if os.path.lexists(path):
+        os_helper.unlink(path)
+
+
 if __name__ == "__main__":
+    # The package is configured without the tests' C modules, which this interpreter has.
+    support.TEST_MODULES_ENABLED = True
+    import_helper.unlink = unlink_if_present
     report_tests()
     main()

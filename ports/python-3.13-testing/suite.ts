@@ -47,7 +47,7 @@ export function inNode({ run }: typeof python, tests: string): Runner {
     run({
       ...{ ...optionsFor(tests), log, signal, network: `test-${crypto.randomUUID()}` },
       app: { 'report.py': script, ignored },
-      args: ['report.py', '-v', '--ignorefile=/app/ignored', module],
+      args: ['-m', 'report', '-v', '--ignorefile=/app/ignored', module],
     }).catch((error: unknown) => log(String(error)));
 }
 
@@ -60,7 +60,7 @@ export function natively(interpreter: string, tests: string): Runner {
     ? `setpriv --reuid=${NOBODY} --regid=${NOBODY} --clear-groups`
     : `unshare --map-user=${NOBODY} --map-group=${NOBODY}`;
   const commands = `ip link set lo up; mount --bind "$1" "$2/test"; mount -t tmpfs tmpfs /dev/shm; cd /dev/shm
-    cat >ignored; printf %s "$3" >report.py; ${drop} setsid "$0" report.py -v --ignorefile=/dev/shm/ignored "$4" 2>&1`;
+    cat >ignored; printf %s "$3" >report.py; ${drop} setsid "$0" -m report -v --ignorefile=/dev/shm/ignored "$4" 2>&1`;
   const namespaces = ['--net', '--pid', '--fork', '--kill-child', '--ipc', '--mount-proc'];
   return async (module, ignored, log, signal) => {
     const args = ['sh', '-ec', commands, interpreter, tests, library, script, module];
