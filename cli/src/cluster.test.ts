@@ -347,6 +347,8 @@ suite('server packages in cluster files', () => {
     for (const [second, message] of [
       [{ ...node, waitfor: [] }, /unknown key "waitfor" .*; did you mean "waitFor"\?$/],
       [{ name: 'a', sevrer: 'redis' }, /; did you mean "server"\?$/],
+      [{ ...node, depends_on: ['db'] }, /unknown key "depends_on" .*; did you mean "waitFor"\?$/],
+      [{ ...node, port: 80 }, /unknown key "port" .*; a server's port belongs in its "options"$/],
       [{ ...node, waitFor: ['bd'] }, /waitFor\[0\]: no node is named "bd"; did you mean "db"\?$/],
       [{ ...node, waitFor: ['a'] }, /"a" is not a server package; write "a:PORT" .* "after"/],
       [{ ...node, after: ['a'] }, /a would never start: it waits for a$/],

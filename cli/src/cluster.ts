@@ -1,5 +1,6 @@
 /** Cluster files on this machine. The parser is that of `backtab/stack`. */
 import * as stack from '../../shim/src/stack/index.ts';
+import { report } from './commands/report.ts';
 import { asToolError } from './errors.ts';
 import { readTextFile } from './text-file.ts';
 
@@ -33,13 +34,15 @@ export function parseCluster(
   }
 }
 
-/** Reads a cluster file with all that it names. @throws ToolError as {@link parseCluster} does */
-export function loadCluster(
+/** Reads a cluster file with all that it names, and prints its warnings. @throws ToolError as {@link parseCluster} does */
+export async function loadCluster(
   file: string,
   options: Partial<stack.LoadOptions> = {},
 ): Promise<stack.Loaded> {
   const importServer = (name: string) => stack.importServer(name, file);
-  return stack
+  const loaded = await stack
     .loadPlan(file, { source: stack.machineSource, importServer, ...options })
     .catch((error: unknown) => Promise.reject(asToolError(error)));
+  for (const warning of loaded.warnings) report(warning);
+  return loaded;
 }

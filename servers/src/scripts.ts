@@ -11,7 +11,9 @@ export type Script = string | Uint8Array | Blob | URL;
 const script: Reader<unknown> = (value) => {
   const { raw } = value;
   if (typeof raw === 'string' && /^(?!\s*--)[^\n;'"]+\.(sql|dump|tar|gz)$/i.test(raw))
-    throw value.error('a string is SQL; give a file as a URL, such as pathToFileURL(path)');
+    throw value.error(
+      'a string is SQL; give a file as a URL, such as pathToFileURL(path), or in a cluster file as {"$file": PATH}',
+    );
   if (typeof raw === 'string' || isUrl(raw) || ArrayBuffer.isView(raw)) return raw;
   if (typeof raw === 'object' && raw !== null && 'arrayBuffer' in raw) return raw;
   throw value.wrong('SQL, or the bytes, Blob or URL of a script or dump');

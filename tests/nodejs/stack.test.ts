@@ -175,6 +175,7 @@ test('what a file names is checked before anything starts, and reported with its
     [{ name: 'b', program: 'text.wasm' }, /program: \S+text\.wasm: .*not a WebAssembly binary/],
     [{ ...web, file: ['/a=text.wasm', '/b=none'] }, /file\[1\]: \S+none: there is no such file$/],
     [{ ...web, dir: ['/a=text.wasm'] }, /dir\[0\]: \S+: it is not a directory$/],
+    [{ ...web, archive: ['/a=none.img'] }, /archive: \S+none\.img: there is no such file$/],
     [{ ...web, seed: '.' }, /seed: \S+: it is a directory$/],
     [{ name: 'b', start: 'none.json' }, /start: \S+none\.json: there is no such file$/],
     [server, /server: the package @backtab\/mine is not installed in /],
@@ -190,4 +191,29 @@ test('what a file names is checked before anything starts, and reported with its
   }
   await assert.rejects(up(join(scratch, 'none.json')), /none\.json: there is no such file$/);
   await assert.rejects(up('cluster.json', { netwrk: 'a' } as UpOptions), /unknown key "netwrk"/);
+});
+
+test('likely mistakes that do not prevent a start get a warning with their line', async (t) => {
+  const warn = t.mock.method(console, 'warn', () => undefined);
+  const start = () => assert.fail('a node has started');
+  const servers = { queue: { start }, scripts: { start, run: start } };
+  const nodes = [
+    { name: 'db', server: 'queue', publish: ['8080:80'] },
+    { name: 'job', server: 'scripts', waitFor: ['db:80', 'bd:80'] },
+    { ...ends('app'), after: ['job', 'db'] },
+  ];
+  const file = cluster('doubtful', nodes, { open: 'db:8080', title: 'a' });
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/\}$/, ',\n"title":"b"}'));
+  const controller = new AbortController();
+  warn.mock.mockImplementation(() => controller.abort(new Error('enough')));
+  await assert.rejects(up(file, { servers, signal: controller.signal }), /enough/);
+  assert.deepEqual(
+    warn.mock.calls.map((call) => String(call.arguments[0]).replace(/.*json:(\d+):\d+/, '$1')),
+    [
+      '1: this "title" is ignored, because the key appears again; merge the two',
+      '1: open: this waits for port 8080, but the port of "db" in the network is 80',
+      '3: nodes[1].waitFor: no node of this file is named "bd", so this waits until one joins the network; did you mean "db"?',
+      '4: nodes[2].after[1]: this waits until the server "db" has exited; to wait until it is ready, use the key "waitFor"',
+    ],
+  );
 });

@@ -104,6 +104,10 @@ test('what a page cannot run, or must not have, is refused with its line', async
       /^backtab: a: it exited with status 3\. Its last output was:\natexit/m,
     ],
     [{ nodes: [{ ...node, once: true }] }, /json:6:4: nodes\[0\]\.once: .* needs the key "disk"/],
+    [
+      { nodes: [{ name: 'a', server: 'nginx', options: { site: '.' } }] },
+      /json:7:5: nodes\[0\]\.options\.site: .*; write \{"\$dir":"\."\}/,
+    ],
     [{ exclude: ['*.py[co]'], nodes: [node] }, /json:3:3: exclude\[0\]: .*only "\*" and /],
     [{ open: 'b:80', nodes: [node] }, /json:2:2: open: no node has the name /],
     [

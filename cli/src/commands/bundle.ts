@@ -1,5 +1,5 @@
 /** `backtab bundle`: writes a cluster file as a static site. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
@@ -28,6 +28,9 @@ import { report } from './report.ts';
 
 /** What projects have that is rarely meant to be published. */
 const PRIVATE = /(^|\/)(\.env(\.[^/]+)?|(\.git|node_modules)\/)$/;
+
+/** The options of packages that take paths in Node.js. */
+const PATH_OPTIONS = ['app', 'site', 'packages', 'interpreter'];
 
 /** Several nodes may get the same directory. */
 const warned = new Set<string>();
@@ -146,7 +149,9 @@ function digestOfSetup(nodes: readonly NodePlan[]): string {
 function check({ nodes, open }: Cluster, file: JsonFile): void {
   if (open !== undefined && nodeAt(nodes, open.host) === undefined)
     throw file.error(['open'], `no node has the name or the "ip" ${open.host}`);
-  for (const [index, { description }] of nodes.entries()) {
+  for (const [index, { description, server }] of nodes.entries()) {
+    for (const key of PATH_OPTIONS)
+      refusePaths(server?.options[key], file, ['nodes', index, 'options', key]);
     const { mounts, carrier } = description;
     if (mounts.some(({ directory }) => directory !== undefined)) {
       const problem = 'a page cannot mount a directory of this machine; copy it in with "dir"';
@@ -162,6 +167,18 @@ function check({ nodes, open }: Cluster, file: JsonFile): void {
     } catch (error) {
       throw file.error(['nodes', index, 'archive'], messageOf(error));
     }
+  }
+}
+
+/** A plain path works in setup jobs, and then fails in each visitor's browser. */
+function refusePaths(option: unknown, file: JsonFile, place: (string | number)[]): void {
+  for (const path of [option].flat()) {
+    if (typeof path !== 'string') continue;
+    const found = [resolve(dirname(file.location), path), path].find(existsSync);
+    if (found === undefined) continue;
+    const reference = JSON.stringify({ [statSync(found).isDirectory() ? '$dir' : '$file']: path });
+    const remedy = path.endsWith('.img') ? 'mount it with the key "archive"' : `write ${reference}`;
+    throw file.error(place, `the site would not contain this path; ${remedy}`);
   }
 }
 

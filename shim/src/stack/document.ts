@@ -8,7 +8,10 @@ import {
 } from 'jsonc-parser';
 import { JsonError, JsonValue, type JsonPath, type Reader } from '../json.ts';
 import { ClusterError } from './error.ts';
-import { suggestion } from './spelling.ts';
+import { keyHint } from './spelling.ts';
+
+/** Finding each one's line takes time that grows with the file. */
+const MAX_REPEATED = 10;
 
 /** A file of JSON, with comments and trailing commas, that knows where each of its values is. @internal */
 export class JsonFile {
@@ -55,6 +58,26 @@ export class JsonFile {
     }
   }
 
+  /** Returns a message for each key whose value is lost, because its object has that key again. */
+  repeatedKeys(): string[] {
+    const messages: string[] = [];
+    const pending = [this.#root];
+    for (const { type, children = [] } of pending) {
+      const offsets = new Map<unknown, number>();
+      for (const child of children) {
+        pending.push(child);
+        if (type !== 'object') continue;
+        const key: unknown = child.children?.[0]?.value;
+        const earlier = offsets.get(key);
+        offsets.set(key, child.offset);
+        if (earlier === undefined || messages.length === MAX_REPEATED) continue;
+        const problem = `this ${JSON.stringify(key)} is ignored, because the key appears again; merge the two`;
+        messages.push(this.#errorAt(earlier, problem).message);
+      }
+    }
+    return messages;
+  }
+
   /** The number of elements of a list, which is 0 if it is absent. */
   lengthOf(path: JsonPath): number {
     return findNodeAtLocation(this.#root, [...path])?.children?.length ?? 0;
@@ -68,7 +91,7 @@ export class JsonFile {
   /** Returns an error at the position of a value, or of the closest one around it if it is absent. */
   errorAt(path: JsonPath, message: string): ClusterError {
     const [, key, known] = /unknown key "(.*)" \(known: (.*)\)$/.exec(message) ?? [];
-    const hint = key === undefined ? '' : suggestion(key, known?.split(', ') ?? []);
+    const hint = key === undefined ? '' : keyHint(key, known?.split(', ') ?? []);
     for (let length = path.length; length > 0; length--) {
       const node = findNodeAtLocation(this.#root, path.slice(0, length));
       if (node === undefined) continue;

@@ -17,9 +17,10 @@ import { ClusterError, messageOf } from './error.ts';
 import { exclusionsOf } from './exclusions.ts';
 import type { FoundPackage } from './packages.ts';
 import { finishOptions, mapOptions, type ServerOptions } from './server-options.ts';
-import type { Source } from './sources.ts';
+import { builtin, hasFileSystem, type Source } from './sources.ts';
 import { decodeText, isUtf8Text } from './text.ts';
 import { expander, type Expand } from './variables.ts';
+import { warningsOf } from './warnings.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -44,6 +45,8 @@ export interface Loaded {
   readonly packages: ReadonlyMap<string, FoundPackage>;
   /** The files of the key `edit`. Each is the very array that the plan has for that file, and for no other. */
   readonly editable: ReadonlyMap<string, Bytes>;
+  /** Likely mistakes that do not prevent a start, each with its line. */
+  readonly warnings: readonly string[];
 }
 
 /** Where the parts of a cluster come from. @internal */
@@ -89,7 +92,8 @@ export async function loadPlan(location: string, options: LoadOptions): Promise<
     cluster.edit.map(async (path, index) => [path, await loader.editable(path, index)] as const),
   );
   const { packages } = loader;
-  return { file, plan: { ...cluster, nodes }, packages, editable: new Map(editable) };
+  const warnings = warningsOf(file, cluster, packages);
+  return { file, plan: { ...cluster, nodes }, packages, editable: new Map(editable), warnings };
 }
 
 /** Like `Promise.all`, but the error is that of the first promise in the list, however long each takes. */
@@ -142,6 +146,13 @@ class Loader {
       server === undefined
         ? { program: await this.#program(path, at('program')) }
         : { server: await this.#server(server, index, seed !== undefined) };
+    for (const { archive } of settings.description.mounts) {
+      if (archive?.startsWith('file:') !== true || !hasFileSystem()) continue;
+      // It is read on demand.
+      const location = builtin('node:url').fileURLToPath(archive);
+      if (!builtin('node:fs').existsSync(location))
+        this.#fail(location, at('archive'), 'there is no such file');
+    }
     // Directories come first, so that a single file wins over a tree.
     const files: Record<string, Bytes> = {};
     for (const [entry, { guest, host }] of dir.entries()) {

@@ -11,6 +11,22 @@ export function suggestion(word: string, known: readonly string[]): string {
   return best === undefined ? '' : `; did you mean "${best.each}"?`;
 }
 
+/** The keys of Docker Compose that have a counterpart here. */
+const counterparts = new Map(
+  Object.entries({
+    ...{ services: 'nodes', image: 'server', command: 'args', environment: 'env' },
+    ...{ ports: 'publish', volumes: 'disk', depends_on: 'waitFor' },
+  }),
+);
+
+/** As {@link suggestion}, for an unknown key of a cluster file. */
+export function keyHint(key: string, known: readonly string[]): string {
+  if (key === 'port' && known.includes('server'))
+    return `; a server's port belongs in its "options"`;
+  const counterpart = counterparts.get(key) ?? '';
+  return suggestion(known.includes(counterpart) ? counterpart : key, known);
+}
+
 /** The edit distance, in which swapping two neighbors is one edit. */
 function distance(a: string, b: string): number {
   const rows: number[][] = [];

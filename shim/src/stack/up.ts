@@ -55,7 +55,7 @@ export async function up(file: string | URL, options: UpOptions = {}): Promise<S
   readOptions(new JsonValue(options, ['options']));
   const { servers = {}, files = {}, network, signal } = options;
   const { source, location } = locate(file);
-  const { plan, packages } = await loadPlan(location, {
+  const { plan, packages, warnings } = await loadPlan(location, {
     source: withFiles(source, location, files),
     async importServer(server) {
       const key = [server, specifierOf(server)].find((each) => Object.hasOwn(servers, each));
@@ -63,6 +63,7 @@ export async function up(file: string | URL, options: UpOptions = {}): Promise<S
       return await importServer(server, source === machineSource ? location : undefined);
     },
   });
+  for (const warning of warnings) console.warn(`backtab: ${warning}`);
   signal?.throwIfAborted();
   const placed = network === undefined ? plan : inNetwork(plan, network);
   const stack = await RunningStack.start(placed, packages, options);
