@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { hasFailed, readFailureFile, simulation } from '../../shim/src/sim/index.ts';
-import { root } from '../e2e/support/tool.ts';
+import { root, wasmProgram } from '../e2e/support/tool.ts';
 
 const program = (name: string) => join(root, 'build/wasm/examples/kv', `kv-${name}.wasm`);
 
@@ -32,4 +32,32 @@ test('a client waits for the text of readyOutput, and for the exits of after', a
     cluster('ready', ['db']),
     /nodes\[1\]\.after\[0\]: expected one of kv, client/,
   );
+});
+
+test('a node starts with what jobs have left on its disk, and with its own files', async () => {
+  const records = wasmProgram('records');
+  const given = { '/app/log': '', '/app/own': '' };
+  const checked = async (path: string, disk: string): Promise<string | undefined> => {
+    const append = { program: records, disk: 'app', files: given };
+    const nodes = [
+      { name: 'first', ...append, args: ['append', '/app/log', '2'] },
+      { name: 'second', ...append, args: ['append', '/app/log', '3'], after: ['first'] },
+      {
+        ...{ name: 'check', program: records, args: ['check', path], disk, after: ['second'] },
+        files: { ...given, '/app/own': 'damaged '.repeat(20), '/new/log': '' },
+      },
+      // Its failure gives the run a file, and the output.
+      { name: 'end', program: wasmProgram('ends'), args: ['exit', '1'], after: ['check'] },
+    ];
+    const sim = await simulation({ nodes, faults: [] });
+    const run = await sim.run(1);
+    assert.ok(hasFailed(run));
+    const replay = await simulation(await readFailureFile(await sim.failureFile(run)).options());
+    assert.equal((await replay.run(1)).hash, run.hash);
+    return run.failure.node === 'end' ? run.failure.output['check']?.trim() : 'failed';
+  };
+  assert.equal(await checked('/app/log', 'app'), 'intact 5');
+  assert.equal(await checked('/app/log', 'other'), 'intact 0');
+  assert.equal(await checked('/new/log', 'app'), 'intact 0');
+  assert.equal(await checked('/app/own', 'app'), 'failed');
 });

@@ -49,6 +49,7 @@ const readNode = object({
   waitFor: list(string),
   after: optional(list(string)),
   readyOutput: optional(string),
+  disk: optional(string),
   unpack: optional(dictionary(digest), {}),
   files: dictionary(digest),
   mounts: list(
@@ -120,6 +121,11 @@ export async function writeFailureFile(
     for (const [path, bytes] of Object.entries(all)) keys[path] = await add(bytes);
     return keys;
   };
+  const diskNames = setup.nodes.flatMap(({ description }) =>
+    [description, ...description.mounts].flatMap(({ disk }) => disk ?? []),
+  );
+  // Other names have no effect, and earlier releases do not know the key.
+  const isShared = (disk?: string): boolean => diskNames.filter((it) => it === disk).length > 1;
   const nodes = [];
   for (const { name, description, ...each } of setup.nodes) {
     const [unpack, files] = [await addAll(each.unpack), await addAll(each.files)];
@@ -136,6 +142,7 @@ export async function writeFailureFile(
       waitFor: each.waitFor.map(({ host, port }) => `${host}:${port}`),
       ...(each.after.length > 0 && { after: each.after }),
       readyOutput: each.readyOutput,
+      ...(isShared(description.disk) && { disk: description.disk }),
     });
   }
   const document = {

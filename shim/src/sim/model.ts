@@ -6,6 +6,7 @@ import type { Disk } from '../disk/index.ts';
 import type { Host } from '../host/host.ts';
 import type { Mounted } from '../worker/mounts.ts';
 import type { DiskErrors } from './disk/errors.ts';
+import type { DiskImage } from './disk/index.ts';
 import type { FaultFamily } from './fault-families.ts';
 import type { Random } from './random.ts';
 
@@ -140,6 +141,8 @@ export interface SimDisk {
   crash(kind: 'kill' | 'power', random: Random): string[];
   /** A read-only copy of what a program would read now. Making it does not change the run. */
   view(host: Host): Disk;
+  /** What a program would read now, for the next node that uses the disk. */
+  image(): DiskImage;
   /** The changes that a power loss could undo now, in words. */
   unsynced(): string[];
 }

@@ -8,7 +8,7 @@ import { Outside } from '../wasi/outside.ts';
 import { Mounts, type Mounted } from '../worker/mounts.ts';
 import { startNode, type NodeParts, type RunningNode } from '../worker/run-node.ts';
 import { DiskErrors } from './disk/errors.ts';
-import { createSimDisk, openTemporaryDisk } from './disk/index.ts';
+import { createSimDisk, openTemporaryDisk, type DiskImage } from './disk/index.ts';
 import { formatDuration } from './duration.ts';
 import { SimulationError } from './error.ts';
 import { Machine } from './machine.ts';
@@ -62,6 +62,8 @@ export class ProgramNode extends Machine {
   readonly #disks = new Map<string, SimDisk>();
   readonly #crashPoints = new Map<string, readonly [FaultPoint, FaultPoint]>();
   #current: Current | undefined;
+  /** How many nodes had exited before it. */
+  #exitOrder = 0;
   #lives = 0;
   #holds = 0;
   #hasLostPower = false;
@@ -125,8 +127,32 @@ export class ProgramNode extends Machine {
       await server.#announcement.promise;
     }
     this.obstacle = undefined;
+    this.#takeOverDisks();
     // Among themselves, servers and workloads start in any order.
     clock.after((this.isWorkload ? WORKLOAD_DELAY_MS : 0) + this.random('boot').fraction(), start);
+  }
+
+  /** Gives each named disk the contents that the last node to exit has left on a disk of that name. */
+  #takeOverDisks(): void {
+    const earlier = this.run.nodes
+      .filter(({ hasExited }) => hasExited)
+      .sort((a, b) => a.#exitOrder - b.#exitOrder)
+      .flatMap((node) => node.#namedDisks());
+    for (const { name, path, image } of this.#namedDisks()) {
+      const last = earlier.findLast((each) => each.name === name);
+      if (last === undefined) continue;
+      this.#disks.set(path, createSimDisk(this, path, image.over(last.disk.image(), last.image)));
+    }
+  }
+
+  /** Each has the image that this node was given for it. */
+  #namedDisks(): { name: string; path: string; image: DiskImage; disk: SimDisk }[] {
+    const { description, mounts } = this.#setup;
+    return mounts.flatMap(({ path, ...mount }) => {
+      const given = path === '/' ? description : description.mounts.find((it) => it.path === path);
+      const [name, disk] = [given?.disk, this.#disks.get(path)];
+      return name && disk && 'image' in mount ? { name, path, image: mount.image, disk } : [];
+    });
   }
 
   override crashPoint(event: string): boolean {
@@ -324,6 +350,7 @@ export class ProgramNode extends Machine {
     const status = outcome.reason === 'exit' ? outcome.status : undefined;
     this.record('exit', status === undefined ? 'trap' : `status ${status}`);
     if (status === 0) {
+      this.#exitOrder = this.run.nodes.filter(({ hasExited }) => hasExited).length;
       this.hasExited = true;
       this.#exit.resolve(undefined);
       this.run.nodeExited();

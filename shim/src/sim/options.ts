@@ -42,6 +42,8 @@ export interface SimNodeOptions extends Partial<SpawnFields> {
   readonly unpack?: Readonly<Record<string, Uint8Array | string | URL>>;
   /** Files by absolute path: their contents, or a URL to read them from. A path that ends in `/` is a directory. */
   readonly files?: Readonly<Record<string, Uint8Array | string | URL>>;
+  /** A name for its disk at `/`. It starts with what a node that has exited has left on a disk of that name. */
+  readonly disk?: string | undefined;
   /** More file systems. */
   readonly mounts?: readonly SimMount[];
   /** Whether the run ends when this node and all other workloads have exited. A workload is never killed. */

@@ -1,5 +1,5 @@
 import type { Random } from '../random.ts';
-import type { DiskImage } from './image.ts';
+import { DiskImage, durableCopy } from './image.ts';
 import { Names } from './names.ts';
 import { buildTree, type FileNode, type InodeTree } from './node.ts';
 
@@ -27,6 +27,11 @@ export class FileSystem {
   /** Builds new inodes for what a program would see now. */
   currentTree(): InodeTree {
     return buildTree(this.root, this.names.current());
+  }
+
+  /** What a program would see now, as the first contents of another disk. */
+  currentImage(): DiskImage {
+    return new DiskImage(durableCopy(this.root, this.names.current()), this.nextIno);
   }
 
   /** Like {@link currentTree}, and makes them the inodes of the nodes. */

@@ -43,6 +43,7 @@ export function createSimDisk(node: SimNode, path: string, image: DiskImage): Si
         },
       });
     },
+    image: () => fileSystem.currentImage(),
     unsynced: () => fileSystem.unsynced(),
   };
 }

@@ -67,10 +67,11 @@ export function buildTree(
   return { root, nodes: new Map([...inodes].map(([node, inode]) => [inode, node])) };
 }
 
-function newInode({ inode: old, data }: FileNode): Inode {
-  if (old.type === 'directory') return withAttributes(new DirectoryInode(old.ino, 0), old);
-  if (old.type === 'symlink') return withAttributes(new SymlinkInode(old.ino, 0, old.target), old);
-  const file = withAttributes(new FileInode(old.ino, 0), old);
+/** Returns an inode with the type, the attributes and the size of a node. */
+export function newInode({ inode: old, data }: FileNode, ino = old.ino): Inode {
+  if (old.type === 'directory') return withAttributes(new DirectoryInode(ino, 0), old);
+  if (old.type === 'symlink') return withAttributes(new SymlinkInode(ino, 0, old.target), old);
+  const file = withAttributes(new FileInode(ino, 0), old);
   file.size = data.contents.size;
   // A simulated disk does not count holes.
   if (old.isSparse) file.mode &= ~SPARSE;
