@@ -117,6 +117,8 @@ class NatsReach implements Reach, Carrier, LockHolder {
   /** The nodes on other machines at the other end of connections, by the names of their channels. */
   readonly #ends = new Map<string, string>();
   #isConnected = true;
+  /** Whether another node has taken a lease of this one. */
+  #hasLostLease = false;
   /** Whom to tell that a node is gone, by its id. */
   readonly #watches = new Map<string, Set<Gone>>();
   /** The nodes on other machines whose leases are watched. */
@@ -131,6 +133,7 @@ class NatsReach implements Reach, Carrier, LockHolder {
       isAlive: async (name) => (await this.#ask(nodeOfLock(name) ?? '')) === 'alive',
       restored: () => this.#links?.ask(),
       lost: () => {
+        this.#hasLostLease = true;
         if (this.#self !== undefined) this.#gone(this.#self, true);
       },
     });
@@ -217,6 +220,10 @@ class NatsReach implements Reach, Carrier, LockHolder {
 
   watch(name: string, gone: Gone): () => void {
     const node = nodeOfLock(name);
+    // A lease can be lost while the node is joining, before its stack watches for that.
+    if (node === this.#self && this.#hasLostLease) {
+      return this.#machine.host.after(0, () => gone(true));
+    }
     const isAway =
       node !== undefined && (this.#links?.has(node) === true || this.#leases.isAway(name));
     if (node === undefined || (!isAway && node !== this.#self)) {

@@ -22,6 +22,9 @@ const PATIENCE_MS = 2000;
 /** After how many rounds of renewals the bucket's replicas are checked. */
 const MAINTENANCE_ROUNDS = 10;
 
+/** The prefix of the leases that map a node's name to its address. */
+const HOST_PREFIX = resourceName('host', '');
+
 /** Stands for an answer that went with a lost connection. */
 const LOST = Symbol('lost');
 
@@ -191,7 +194,9 @@ export class Leases {
       }
       if (!isReached) void this.#bucket.stream.repair();
     }
-    return [...this.#seen.keys()].filter((name) => name.startsWith(prefix));
+    return [...this.#seen.keys()].filter(
+      (name) => name.startsWith(prefix) && !this.#isSuperseded(name),
+    );
   }
 
   /** Who holds the leases whose names begin with `prefix`, as `query` finds them. */
@@ -279,10 +284,24 @@ export class Leases {
     }
   }
 
-  /** Reads the bucket's state, and starts over if the bucket has been replaced. */
+  /**
+   * Whether a lease is the `host` entry of a node whose name another node holds. No deletion arrives
+   * for a dead node's entry that the server has lost.
+   */
+  #isSuperseded(name: string): boolean {
+    if (!name.startsWith(HOST_PREFIX)) return false;
+    const [network = '', , , node = ''] = name.slice(HOST_PREFIX.length).split('/');
+    const owner = this.#seen.get(resourceName('name', network, node));
+    return owner !== undefined && owner.holder !== this.#seen.get(name)?.holder;
+  }
+
+  /** Reads the bucket's state, and starts over if the bucket has been replaced or has lost writes. */
   async #state(): Promise<BucketState> {
+    const { shown } = this.#revisions;
     const state = await this.#bucket.state();
-    if (state.created !== this.#created) {
+    // A concurrent call may have started over already.
+    const hasLostWrites = state.last_seq < Math.min(shown, this.#revisions.shown);
+    if (state.created !== this.#created || hasLostWrites) {
       // The other nodes are not dead: each gets a full expiry to put its leases back.
       for (const [name, seen] of this.#seen) this.#seen.set(name, { ...seen, revision: 0 });
       this.#steadySince = undefined;

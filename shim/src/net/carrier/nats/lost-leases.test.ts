@@ -1,0 +1,136 @@
+/** Addresses and names stay unique and current when the server loses leases. */
+import assert from 'node:assert/strict';
+import { suite, test, type TestContext } from 'node:test';
+import { jetstreamManager } from '@nats-io/jetstream';
+import { Kvm } from '@nats-io/kv';
+import { testHost } from '../../../host/testing/hosts.ts';
+import { formatAddress } from '../../address.ts';
+import { assertReaches, eventually, natsNode, type NatsNode } from '../../testing/nats-nodes.ts';
+import { NatsServer } from '../../testing/nats-server.ts';
+import { timeout, until } from '../../testing/sockets.ts';
+import { bucketOptions } from './bucket-stream.ts';
+import { type Connect, connectTo, openBucket } from './engine.ts';
+import { Leases } from './leases.ts';
+import { connectByWebSocket } from './web-connection.ts';
+
+const STREAM = 'KV_backtab-1-demo';
+
+/** A network on a server of its own. Leases are renewed six times in `expiryMs`. */
+async function network(t: TestContext, expiryMs = 38_000) {
+  const server = await NatsServer.start();
+  const connection = await connectTo(testHost, 'demo', { nats: server.url }, connectByWebSocket);
+  const cleanups: (() => Promise<void>)[] = [];
+  t.after(async () => {
+    await Promise.all(cleanups.map((cleanup) => cleanup()));
+    await connection.close();
+    await server.remove();
+  });
+  const { streams } = await jetstreamManager(connection);
+  const create = (): Promise<unknown> =>
+    new Kvm(connection).create('backtab-1-demo', bucketOptions('demo', expiryMs));
+  await create();
+  const bucket = await openBucket(testHost, connection, 'demo');
+  return {
+    server,
+    streams,
+    bucket,
+    replaceBucket: () => streams.delete(STREAM).then(create),
+    restartServer: async (whileStopped?: () => void): Promise<void> => {
+      const statuses = connection.status();
+      await server.kill();
+      whileStopped?.();
+      await server.start();
+      for await (const { type } of statuses) if (type === 'reconnect') break;
+    },
+    join: async (name: string, connect?: Connect): Promise<NatsNode> => {
+      const node = await natsNode(t, 'demo', { nats: server.url }, name, connect);
+      cleanups.push(() => node.leave());
+      return node;
+    },
+    openLeases: (): Leases => {
+      const events = {
+        appeared() {},
+        isAlive: () => Promise.resolve(true),
+        restored() {},
+        lost() {},
+      };
+      const leases = new Leases(testHost, bucket, { machine: 'this', id: 'holder' }, events);
+      cleanups.push(() => leases.close());
+      return leases;
+    },
+  };
+}
+
+/** Connects as usual, and makes each request wait for `before`. */
+function delayed(before: (subject: string) => Promise<void>): Connect {
+  return async (options) => {
+    const connection = await connectByWebSocket(options);
+    const request = connection.request.bind(connection);
+    connection.request = (subject, ...rest) =>
+      before(subject).then(() => request(subject, ...rest));
+    return connection;
+  };
+}
+
+suite('after the server has lost leases', { timeout, concurrency: true }, () => {
+  test('a node stops if another one has taken its address while it was joining', async (t) => {
+    const { join, streams } = await network(t, 6000);
+    const taken = Promise.withResolvers<undefined>();
+    let hasAddress = false;
+    let rounds = 0;
+    const joining = join(
+      'slow',
+      delayed(async (subject) => {
+        const isName = subject.includes('/name/');
+        hasAddress ||= isName;
+        if (!hasAddress) return;
+        await taken.promise;
+        // Each round of renewals writes this lease, and the first one also puts it back.
+        if (/^\$KV.*\/live\//.test(subject)) rounds++;
+        if (isName) await until(() => rounds > 2);
+      }),
+    );
+    await until(() => hasAddress);
+    await streams.purge(STREAM);
+    const other = await join('other');
+    taken.resolve(undefined);
+    const slow = await joining;
+    assert.deepEqual(slow.stack.address('ipv4'), other.stack.address('ipv4'));
+    await until(() => slow.messages.length > 0);
+    assert.match(slow.messages.join(), /another node has taken its address.*restart it/);
+    const restarted = await join('slow');
+    await assertReaches(restarted, other);
+    await assertReaches(other, restarted);
+  });
+
+  test('the name of a dead node resolves to its successor', async (t) => {
+    const { join, bucket, replaceBucket } = await network(t);
+    const near = await join('near');
+    for (const lease of ['name/demo/far', `host/demo/${'0'.repeat(32)}/10.0.0.9/far`]) {
+      await bucket.kv.put(`backtab/1/${lease}`, 'dead/holder');
+    }
+    const resolved = async (): Promise<string[]> =>
+      (await near.stack.resolve('far')).map(formatAddress);
+    assert.equal((await resolved())[0], '10.0.0.9');
+    await replaceBucket();
+    await resolved();
+    await eventually(t, async () => (await bucket.kv.get('backtab/1/ip/demo/10.0.0.1')) !== null);
+    const far = await join('far');
+    // The lookup of an unknown name waits for the directory, however slow that is.
+    await assert.rejects(near.stack.resolve('unknown'));
+    assert.deepEqual(await resolved(), far.stack.inspect().addresses);
+  });
+
+  test('changes are seen although their revisions repeat in the same bucket', async (t) => {
+    const { server, bucket, openLeases, restartServer } = await network(t);
+    // The creation time must stay the same, even if a restart changes how the server reports it.
+    await restartServer();
+    for (let count = 0; count < 5; count++) await bucket.kv.put('lease', 'old/holder');
+    const leases = openLeases();
+    assert.equal((await leases.holders('')).get('lease'), 'old/holder');
+    await restartServer(() => server.loseMessages(STREAM));
+    assert.equal(await bucket.kv.put('lease', 'new/holder'), 1);
+    leases.reconnected();
+    assert.equal((await leases.holders('')).get('lease'), 'new/holder');
+  });
+});
