@@ -27,6 +27,10 @@ export function sleep(clock: Clock, ms: number): Promise<void> {
 
 /** Settles as `work` does, or resolves to undefined if that takes longer than `ms`. */
 export function within<T>(clock: Clock, ms: number, work: Promise<T>): Promise<T | undefined> {
-  const { promise: timeout, resolve } = Promise.withResolvers<undefined>();
-  return Promise.race([work, timeout]).finally(clock.after(ms, () => resolve(undefined)));
+  let cancel: Cancel;
+  // Without Promise.withResolvers: `backtab join` runs this in Node.js 20.
+  const timeout = new Promise<undefined>((resolve) => {
+    cancel = clock.after(ms, () => resolve(undefined));
+  });
+  return Promise.race([work, timeout]).finally(() => cancel());
 }

@@ -32,3 +32,26 @@ test('a process joins', async (t) => {
     await assert.rejects(addressOf({}, { nats: '127.0.0.1' }), /nats: expected the address/);
   });
 });
+
+test('a process reconnects and leaves without Promise.withResolvers, as in Node.js 20', async (t) => {
+  const server = await NatsServer.start();
+  t.after(() => server.remove());
+  const original = Object.getOwnPropertyDescriptor(Promise, 'withResolvers') ?? assert.fail();
+  Reflect.deleteProperty(Promise, 'withResolvers');
+  const restore = (): void => void Object.defineProperty(Promise, 'withResolvers', original);
+  t.after(restore);
+  const near = await joinNatively({}, { nats: server.nativeUrl });
+  const far = await joinNatively({ name: 'far' }, { nats: server.nativeUrl });
+  try {
+    await far.listen(7);
+    await near.connect('far', 7);
+    // Only the lookup of a known name has a timeout.
+    await near.connect('far', 7);
+  } catch (error) {
+    // A node that fails to leave would keep the process alive.
+    restore();
+    throw error;
+  } finally {
+    await Promise.all([near.leave(), far.leave()]);
+  }
+});
