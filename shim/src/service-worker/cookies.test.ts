@@ -40,6 +40,27 @@ suite('Cookies of nodes', { timeout }, () => {
     assert.equal(await visit(), 'nameless');
   });
 
+  gatewayTest('a cookie for another domain, or a huge one, causes a warning', async (servers) => {
+    const warn = mock.method(console, 'warn', () => undefined);
+    try {
+      const visit = await echo(servers);
+      await visit(`a=1; Domain=.WEB|b=1; Domain=.example.com|c=${'x'.repeat(4096)}`);
+      assert.equal(await visit(), 'a=1');
+      const warnings = warn.mock.calls.map((call) => String(call.arguments[0]));
+      assert.equal(warnings.length, 2);
+      assert.match(warnings[0] ?? '', /“b”.*“example\.com”.*“web”.*hostname/);
+      assert.match(warnings[1] ?? '', /“c”.*4096 bytes/);
+    } finally {
+      warn.mock.restore();
+    }
+  });
+
+  gatewayTest('a malformed domain does not fail the response', async (servers) => {
+    const visit = await echo(servers);
+    assert.equal(await visit('a=1; Domain=é x|b=1'), '');
+    assert.equal(await visit(), 'b=1');
+  });
+
   gatewayTest('cookies keep their order when the service worker restarts', async (servers) => {
     const visit = await echo(servers);
     await visit('a=1|b=1; Max-Age=10|c=1');

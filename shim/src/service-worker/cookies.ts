@@ -1,4 +1,4 @@
-import { Cookie, CookieJar, type SerializedCookieJar } from 'tough-cookie';
+import { Cookie, CookieJar, domainMatch, type SerializedCookieJar } from 'tough-cookie';
 import type { ScriptCookie } from './script-cookies.ts';
 import { authorityOf, type Site } from './sites.ts';
 
@@ -80,8 +80,13 @@ export class Cookies {
     for (const header of headers) {
       // Browsers accept a cookie without a name, which is what `loose` allows.
       const cookie = Cookie.parse(header, { loose: true });
-      if (cookie === undefined || cookie.key.length + cookie.value.length > MAX_COOKIE_BYTES)
+      if (cookie === undefined) continue;
+      const problem = problemOf(cookie, site);
+      if (problem !== undefined) {
+        // The browser's developer tools never see these cookies, so they cannot explain a failed login.
+        console.warn(`backtab ignores the cookie “${cookie.key}” of “${nameOf(site)}”: ${problem}`);
         continue;
+      }
       fixExpiry(cookie, new Date());
       // Cookies are sent in the order of their creation times, which therefore must differ.
       this.#created = Math.max(Date.now(), this.#created + 1);
@@ -140,6 +145,20 @@ export class Cookies {
     if (isOutdated) await this.#save(name, jar);
     return jar;
   }
+}
+
+/** The reason why a browser would refuse a cookie's size or domain, if there is one. */
+function problemOf({ key, value, domain }: Cookie, site: Site): string | undefined {
+  if (key.length + value.length > MAX_COOKIE_BYTES)
+    return `it has more than ${MAX_COOKIE_BYTES} bytes.`;
+  if (!domain) return undefined;
+  const { hostname } = new URL(urlOf(site, '/'));
+  try {
+    if (domainMatch(hostname, domain)) return undefined;
+  } catch {
+    // tough-cookie throws for a malformed international name, which matches no host.
+  }
+  return `its domain “${domain}” does not match the host “${hostname}”. Remove the attribute Domain, or set the option hostname.`;
 }
 
 /** Turns `Max-Age` into a date. tough-cookie would count it from the cookie's last use. */
