@@ -18,7 +18,7 @@ export interface Case {
 const SUITES = { main: 'main', innodb: 'suite/innodb' };
 
 /** Commands that end the server, or run other programs. */
-const OTHER_PROGRAMS = /^\s*(--\s*)?(exec|system|shutdown_server|send_shutdown)\b/im;
+const OTHER_PROGRAMS = /^\s*(--\s*)?(exec|system|shutdown_server|send[_ ]shutdown)\b/im;
 
 /** The files that a test includes if it needs another build, platform or server, or takes very long. */
 const OTHER_NEEDS =

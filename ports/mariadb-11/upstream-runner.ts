@@ -55,6 +55,7 @@ export class Runner {
       ...{ LC_ALL: 'C', TZ: 'GMT-3', PATH: '/usr/bin:/bin', MASTER_MYPORT: String(port) },
       ...{ MYSQL_TEST_DIR: this.#tests, MYSQLTEST_VARDIR: this.#var, DEFAULT_MASTER_PORT: '3306' },
       ...{ MYSQL_TMP_DIR: `${this.#var}/tmp`, MYSQLTEST_REAL_VARDIR: this.#var },
+      STAGING_RUN: '0',
       MASTER_MYSOCK: `${this.#var}/tmp/mysqld.1.sock`,
       MARIADB_DATADIR: `${this.#var}/mysqld.1/data/`,
     };
@@ -113,7 +114,15 @@ export class Runner {
     const starting =
       where === 'Linux'
         ? startNative(server, [`--defaults-file=${defaults}`, ...args], port, env)
-        : start({ port, publish: { hostPort: port }, args, env, files, mounts });
+        : start({
+            name: `server-${port}`,
+            port,
+            publish: { hostPort: port },
+            args,
+            env,
+            files,
+            mounts,
+          });
     const running = await starting.catch(String);
     if (typeof running === 'string') return { verdict: 'failed', report: running };
     try {
@@ -142,6 +151,8 @@ export class Runner {
       ...['--user=root', '--database=test', '--skip-ssl-verify-server-cert', '--tail-lines=10'],
       ...[`--tmpdir=${this.#var}/tmp`, `--logdir=${this.#var}/log`, `--suite-dir=${suite}/`],
       ...[`--test-file=${join(this.#tests, test.test)}`, `--result-file=${result}`],
+      // The client does not use it, but expected messages name it.
+      `--socket=${this.#env['MASTER_MYSOCK']}`,
     ];
     const child = spawn(client, args, {
       ...{ cwd: this.#tests, env: { ...env, MTR_SUITE_DIR: suite } },

@@ -21,6 +21,9 @@ import { Runner } from './upstream-runner.ts';
 
 const NOBODY = 65534;
 
+/** The tests that were chosen by name. */
+const names = process.env['BACKTAB_TESTS']?.match(/\S+/g) ?? undefined;
+
 /** The tests that the README's table names. */
 function listedFailures(): string[] {
   const page = readFileSync(join(import.meta.dirname, 'README.md'), 'utf8');
@@ -59,15 +62,23 @@ for (const port of chosenPrograms('mariadb-11')) {
       const runner = idle.pop() ?? assert.fail('no runner is idle');
       subtest.after(() => idle.push(runner));
       const { verdict, report } = await runner.run(each, 'backtab');
-      const isOurs = verdict === 'passed' || (await runner.run(each, 'Linux')).verdict === 'passed';
+      const native = verdict === 'passed' ? undefined : await runner.run(each, 'Linux');
+      const isOurs = native === undefined || native.verdict === 'passed';
       const kind = isOurs ? verdict : 'do not pass on Linux either';
       counts[kind]++;
       if (kind !== 'passed') subtest.diagnostic(`${each.name}: ${kind}`);
+      if (names !== undefined && native !== undefined)
+        subtest.diagnostic(`In backtab:\n${report}\nOn Linux:\n${native.report}`);
       assert.ok(verdict === 'passed' || !isOurs || listed.includes(each.name), report);
     };
-    const sample = all.slice(0, numberSetting('BACKTAB_SAMPLE', all.length));
+    const sample =
+      names?.map(
+        (name) =>
+          all.find((each) => each.name === name) ??
+          assert.fail(`${name} is not among the tests that run`),
+      ) ?? all.slice(0, numberSetting('BACKTAB_SAMPLE', all.length));
     await Promise.all(sample.map((each) => t.test(each.name, (subtest) => check(each, subtest))));
     const shown = Object.entries(counts).map(([kind, count]) => `${count} ${kind}`);
-    t.diagnostic(`of ${all.length} tests, ${shown.join(', ')}`);
+    t.diagnostic(`of ${sample.length} tests, ${shown.join(', ')}`);
   });
 }
