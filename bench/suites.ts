@@ -13,6 +13,7 @@ export const pageSuites: Readonly<Record<string, string>> = {
   threads: 'threads/main.ts',
   compute: 'compute/main.ts',
   python: 'python/main.ts',
+  applications: 'applications/main.ts',
   disk: 'disk/main.ts',
   net: 'net/main.ts',
   sim: 'sim/main.ts',
@@ -32,5 +33,4 @@ export const otherSuites: Readonly<Record<string, string>> = {
   raft: 'raft/main.ts',
   page: 'page/main.ts',
   playground: 'playground/main.ts',
-  applications: 'applications/main.ts',
 };

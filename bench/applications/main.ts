@@ -1,18 +1,18 @@
 /**
  * The suite `applications`: how long a visitor waits for the first page of each application of the gallery, and
  * how much the host sends until then. The host is on this machine. Arguments choose applications and browsers,
- * and `--built` takes the sites as they are. Prints a table and writes build/bench/applications.json.
+ * and `--built` takes the sites as they are.
  */
-import { mkdirSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { BrowserName } from '../../cli/src/browsers.ts';
+import { type BrowserName, browserTitle } from '../../cli/src/browsers.ts';
 import { bundleOf } from '../../site/applications.ts';
 import { Visitor } from '../../tests/support/visitor.ts';
 import { buildApplication } from '../../tools/applications.ts';
 import { root } from '../../tools/dist/files.ts';
-import { portsWith } from '../../tools/gallery.ts';
+import { ports, portsWith } from '../../tools/gallery.ts';
 import { browsers } from '../support/in-browsers.ts';
-import { median, output, save, table } from '../support/report.ts';
+import { median } from '../support/report.ts';
+import { report } from '../support/rows.ts';
 
 /** Each round has a new profile. */
 const rounds = Number(process.env['BACKTAB_ROUNDS'] ?? 3);
@@ -56,27 +56,21 @@ function chosen<Name extends string>(all: readonly Name[]): readonly Name[] {
   return named.length > 0 ? named : all;
 }
 
-const results: Record<string, [Visit, Visit][]> = {};
-const rows = [['', 'first visit, s', 'slowest', 'MB', 'later visit, s', 'slowest', 'MB']];
 for (const name of chosen(portsWith('stack.json').map((each) => each.name))) {
+  const { title } = ports.recipes.get(name);
   const site = process.argv.includes('--built')
     ? bundleOf(root, name)
     : await buildApplication(name);
   for (const browser of chosen(browsers)) {
     const pairs: [Visit, Visit][] = [];
     while (pairs.length < rounds) pairs.push(await visits(browser, site));
-    results[`${name} in ${browser}`] = pairs;
-    const figures = ([0, 1] as const).flatMap((which) => {
-      const times = pairs.map((pair) => pair[which].seconds);
-      return [
-        median(times),
-        Math.max(...times),
-        median(pairs.map((pair) => pair[which].megabytes)),
-      ];
-    });
-    rows.push([`${name} in ${browser}`, ...figures.map((figure) => figure.toFixed(1))]);
+    for (const [work, unit, figures] of [
+      ['the first visit', 's', pairs.map(([first]) => first.seconds)],
+      ['a later visit', 's', pairs.map(([, later]) => later.seconds)],
+      ['the download of the first visit', 'MB', pairs.map(([first]) => first.megabytes)],
+    ] as const) {
+      const [what, where] = [`${title}: ${work}`, browserTitle(browser)];
+      report({ table: 'applications', what, where, unit, value: median(figures) });
+    }
   }
 }
-mkdirSync(output, { recursive: true });
-save('applications', results);
-console.log(table(rows));

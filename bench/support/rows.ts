@@ -11,6 +11,7 @@ export type Table =
   | 'large-data'
   | 'compute'
   | 'python'
+  | 'applications'
   | 'files'
   | 'network'
   | 'processes'
