@@ -6,7 +6,8 @@ import gc
 gc.set_threshold(100_000)
 
 wsgi_app = "postcards.wsgi"
-bind = "0.0.0.0:8000"
+# nginx uses both addresses of the node, and this socket accepts IPv4 too.
+bind = "[::]:8000"
 # A node has one core, so a second worker would only make the start longer.
 workers = 1
 # A slow device needs more than the default to import Django.
