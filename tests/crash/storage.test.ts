@@ -3,6 +3,7 @@
  * told, and nothing that can be kept is lost. `BACKTAB_TEST_BROWSER=firefox` chooses the browser.
  */
 import assert from 'node:assert/strict';
+import { globSync, rmSync, writeFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from 'backtab';
@@ -187,3 +188,40 @@ test(`${name}: a large write that runs out of space fails with ENOSPC and leaves
   await page.close();
   assert.deepEqual(result, { codes: ['ENOSPC', 'ENOSPC'], isPrefix: true });
 });
+
+if (name === 'firefox') {
+  test('firefox: disks are listed and read after a kill during the creation of another', async (t) => {
+    const own = await KillableBrowser.start(name);
+    t.after(() => own.stop());
+    const write = async (disk: string): Promise<void> =>
+      (await own.open()).evaluate(
+        async (url, text) => {
+          const opened = ((await import(url)) as typeof backtab).openDisk(text);
+          await opened.write('/file', text);
+          await opened.close();
+        },
+        '/shim/dist/index.js',
+        disk,
+      );
+    const readAll = async (): Promise<string[]> =>
+      (await own.open()).evaluate(async (url) => {
+        const { listDisks, openDisk } = (await import(url)) as typeof backtab;
+        const reads = (await listDisks()).map((disk) => openDisk(disk.name).read('/file'));
+        return (await Promise.all(reads)).map((bytes) => new TextDecoder().decode(bytes));
+      }, '/shim/dist/index.js');
+    const files = (): string[] => globSync(`${own.profile}/**/http+*/idb/*.sqlite`);
+
+    await write('old');
+    const before = files();
+    await write('new');
+    await own.kill();
+    // Such a kill leaves only an empty file.
+    const file = files().find((each) => !before.includes(each)) ?? assert.fail('no new database');
+    for (const part of globSync(file.replace(/sqlite$/, '*'))) rmSync(part, { recursive: true });
+    writeFileSync(file, '');
+
+    assert.deepEqual(await readAll(), ['old']);
+    await write('new');
+    assert.deepEqual(await readAll(), ['new', 'old']);
+  });
+}

@@ -119,7 +119,7 @@ export class TabProgram {
  */
 export class KillableBrowser {
   readonly name: BrowserName;
-  readonly #profile = mkdtempSync(join(tmpdir(), 'backtab-killable-'));
+  readonly profile = mkdtempSync(join(tmpdir(), 'backtab-killable-'));
   readonly #server: PageServer;
   #browser: Promise<Browser> | undefined;
   /** The browser itself, once it was needed. */
@@ -152,7 +152,7 @@ export class KillableBrowser {
     if (this.name === 'firefox') {
       const name = 'dom.quotaManager.temporaryStorage.fixedLimit';
       const line = `user_pref("${name}", ${Math.ceil(bytes / 1024)});\n`;
-      writeFileSync(join(this.#profile, 'prefs.js'), line, { flag: 'a' });
+      writeFileSync(join(this.profile, 'prefs.js'), line, { flag: 'a' });
       return;
     }
     // The limit lasts as long as the session, which lasts as long as its tab.
@@ -167,7 +167,7 @@ export class KillableBrowser {
     this.#browser ??= launchBrowser({
       browser: this.name,
       executable: findBrowser(this.name, process.env),
-      directory: this.#profile,
+      directory: this.profile,
       headful: false,
       throttled: this.#throttled,
     });
@@ -259,7 +259,7 @@ export class KillableBrowser {
   async stop(): Promise<void> {
     await this.kill();
     this.#server.stop();
-    rmSync(this.#profile, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
+    rmSync(this.profile, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
   }
 }
 

@@ -1,5 +1,5 @@
 /** The database that holds it, and the store and the key in that. */
-const DATABASE = 'backtab/1/machine';
+export const MACHINE_DATABASE = 'backtab/1/machine';
 const STORE = 'machine';
 const KEY = 'secret';
 
@@ -9,7 +9,7 @@ const KEY = 'secret';
  */
 export function machineSecret(): Promise<string | undefined> {
   return new Promise<string | undefined>((resolve) => {
-    const opening = indexedDB.open(DATABASE, 1);
+    const opening = indexedDB.open(MACHINE_DATABASE, 1);
     // One context only makes the database, and whoever opens it waits for that.
     opening.onupgradeneeded = () => {
       opening.result.createObjectStore(STORE).add(crypto.randomUUID().replaceAll('-', ''), KEY);

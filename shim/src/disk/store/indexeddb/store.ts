@@ -2,6 +2,7 @@ import { DiskError, messageOf } from '../../error.ts';
 import { isFirefox } from '../firefox.ts';
 import { diskOf, nameInOrigin } from '../names.ts';
 import { Ownership, type OwnershipOptions } from '../ownership.ts';
+import { addToCatalog, databaseNames, removeFromCatalog } from './catalog.ts';
 import { beginNewLog } from './chromium-log.ts';
 import { keyRange, readKeys, readRecords, request, validKey } from './records.ts';
 import {
@@ -47,8 +48,7 @@ interface Flight {
 
 /** The full names of all disks of this origin, in alphabetical order. */
 export async function diskNames(): Promise<string[]> {
-  const databases = await indexedDB.databases();
-  return databases.flatMap(({ name = '' }) => diskOf(name) ?? []).sort();
+  return (await databaseNames()).flatMap((name) => diskOf(name) ?? []).sort();
 }
 
 /**
@@ -79,6 +79,7 @@ export class IndexedDbStore implements NamedStore {
     await this.#ownership.take(signal);
     try {
       await beginNewLog(this.#indexedDB);
+      await addToCatalog(this.#indexedDB, nameInOrigin(this.name));
       const database = await this.#openDatabase();
       database.onversionchange = () => this.#lose('it is being deleted or used by a newer backtab');
       database.onclose = () => {
@@ -134,6 +135,7 @@ export class IndexedDbStore implements NamedStore {
     this.#database = undefined;
     try {
       await request(this.#indexedDB.deleteDatabase(nameInOrigin(this.name)));
+      await removeFromCatalog(this.#indexedDB, nameInOrigin(this.name));
     } finally {
       await this.close();
     }
