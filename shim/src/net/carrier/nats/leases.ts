@@ -326,6 +326,8 @@ export class Leases {
 
   /** Frees a lease of that revision. One that cannot be given back expires. */
   #giveBack(name: string, revision: number): Promise<void> {
+    // The server has lost this one, and the client would delete the key without any condition.
+    if (revision === 0) return Promise.resolve();
     const deletion = async (): Promise<number> => {
       await this.#kv.delete(keyOf(name), { previousSeq: revision });
       return revision;

@@ -121,6 +121,18 @@ suite('after the server has lost leases', { timeout, concurrency: true }, () => 
     assert.deepEqual(await resolved(), far.stack.inspect().addresses);
   });
 
+  test("a dead node's lost lease is not taken from its next holder", async (t) => {
+    const { bucket, openLeases, replaceBucket } = await network(t);
+    await bucket.kv.put('lease', 'dead/holder');
+    const leases = openLeases();
+    await leases.query('');
+    await replaceBucket();
+    assert.equal((await leases.holders('')).get('lease'), 'dead/holder');
+    // The server gets these in order, and the burial begins before the new holder is seen.
+    await Promise.all([bucket.kv.put('lease', 'next/holder'), leases.bury('dead/holder')]);
+    assert.equal((await bucket.kv.get('lease'))?.string(), 'next/holder');
+  });
+
   test('changes are seen although their revisions repeat in the same bucket', async (t) => {
     const { server, bucket, openLeases, restartServer } = await network(t);
     // The creation time must stay the same, even if a restart changes how the server reports it.
