@@ -26,7 +26,10 @@ async function inCatalog<T>(
     const ended = new Promise(
       (resolve) => (transaction.oncomplete = transaction.onabort = resolve),
     );
-    return await use(transaction.objectStore(NAMES)).finally(() => ended);
+    const result = await use(transaction.objectStore(NAMES));
+    transaction.commit();
+    await ended;
+    return result;
   } catch {
     // Disks must still open in a full origin.
     return undefined;
