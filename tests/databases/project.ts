@@ -3,17 +3,21 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { root, runOk } from '../../sdk/tests/support.ts';
 import { stageCode } from '../../servers/stage.ts';
-import { installTools, ports } from '../../tools/gallery.ts';
+import { gallery, installTools, ports } from '../../tools/gallery.ts';
 import type { Project } from '../package/project.ts';
 import { requireNamespaces } from '../support/requirements.ts';
 import { isLong } from '../support/settings.ts';
 
+// The build of the release takes 12 minutes of CPU time.
+const postgres = isLong() ? 'postgres-18' : join(import.meta.dirname, 'postgres-18');
+const servers = [postgres, 'redis'].map((name) => ports.recipes.get(name));
+
+// Not in a hook: on a busy machine, the build takes longer than the limit for a test that hangs.
+await installTools(servers);
+await ports.copyPrograms(servers, gallery);
+
 /** Packs backtab, PostgreSQL 18 and Redis into a project's directory, and resolves to their files by name. */
 export async function packServers(project: Project): Promise<Record<string, string>> {
-  // The build of the release takes 12 minutes of CPU time.
-  const postgres = isLong() ? 'postgres-18' : join(import.meta.dirname, 'postgres-18');
-  const servers = [postgres, 'redis'].map((name) => ports.recipes.get(name));
-  await installTools(servers);
   const files: Record<string, string> = { backtab: await project.pack('.') };
   for (const server of servers) {
     // Without the notices and the types, which take long and do not run.
