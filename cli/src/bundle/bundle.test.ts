@@ -87,6 +87,17 @@ test('exclude leaves out names and paths, and private files that remain get a wa
   );
 });
 
+test('a setup job that takes long shows its last line, and a signal ends it', async () => {
+  const quick = { ...node, name: 'quick', setup: true, args: ['exit', '0'] };
+  const slow = { ...node, name: 'slow', setup: true, args: ['sleep'], after: ['quick'] };
+  writeFileSync(file, JSON.stringify({ nodes: [quick, slow] }));
+  const run = start(['bundle', file, join(scratch, 'slow')]);
+  await run.said(/^backtab: slow is still running: asleep$/m, 'err');
+  run.process.kill();
+  assert.equal((await run.result).status, 143);
+  assert.deepEqual(globSync('{slow,backtab-setup-*}', { cwd: scratch }), []);
+});
+
 test('what a page cannot run, or must not have, is refused with its line', async () => {
   const out = join(scratch, 'refused');
   writeFileSync(join(project, 'note'), '');

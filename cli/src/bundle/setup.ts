@@ -9,6 +9,7 @@ import {
   type Loaded,
   type NodePlan,
 } from '../../../shim/src/stack/index.ts';
+import { catchSignals } from '../commands/interruption.ts';
 import { report } from '../commands/report.ts';
 import { messageOf, ToolError } from '../errors.ts';
 import { settleRuntime } from '../runtime.ts';
@@ -24,6 +25,9 @@ export interface Prepared {
 
 /** How many lines of a node's output an error quotes. */
 const QUOTED_LINES = 30;
+
+/** How often the unfinished jobs are reported, in milliseconds. */
+const PROGRESS_MS = 10_000;
 
 /**
  * Runs the jobs on new disks, together with the nodes that they wait for.
@@ -41,6 +45,8 @@ export async function runSetup(loaded: Loaded): Promise<Prepared> {
   const directory = mkdtempSync(join(tmpdir(), 'backtab-setup-'));
   const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   process.once('exit', remove);
+  // A signal's default action would leave the disks behind.
+  void catchSignals().then((status) => process.exit(status));
   setDiskDirectory(directory);
   try {
     const seeds = await run(
@@ -75,13 +81,19 @@ async function run(
         if (exit?.status === 0) unfinished.delete(name);
         else {
           const cause = exit?.message ?? `it exited with status ${exit?.status}`;
-          const lines = stack.logs(name).trimEnd().split('\n').slice(-QUOTED_LINES).join('\n');
+          const lines = lastLines(stack, name, QUOTED_LINES);
           reject(new Error(`${name}: ${cause}${lines && `. Its last output was:\n${lines}`}`));
         }
         if (unfinished.size === 0) resolve(undefined);
       },
     },
   );
+  const progress = setInterval(() => {
+    for (const name of unfinished) {
+      const line = lastLines(stack, name, 1);
+      report(`${name} is still ${stack.state(name)}${line && `: ${line}`}`);
+    }
+  }, PROGRESS_MS);
   try {
     await finished;
     const seeds = new Map<string, Pick<NodePlan, 'seed'>>();
@@ -94,8 +106,13 @@ async function run(
     await stack.stop();
     return seeds;
   } finally {
+    clearInterval(progress);
     await stack.killAll();
   }
+}
+
+function lastLines(stack: RunningStack, name: string, count: number): string {
+  return stack.logs(name).trimEnd().split('\n').slice(-count).join('\n');
 }
 
 /** The setup takes no ports of this machine that a running copy may have, and joins no other machines. */
