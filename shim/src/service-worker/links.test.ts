@@ -83,3 +83,15 @@ test('the header Refresh has a link, too', () => {
   assert.equal(changeRefresh('5; URL=/a', change), `5; URL=${home}/a`);
   assert.equal(changeRefresh('5', change), '5');
 });
+
+test('a page that hides its referrer still sends it with its own forms', async () => {
+  const others =
+    '<meta name=a content=never><meta name=referrer content=no-referrer-when-downgrade>';
+  for (const policy of ['no-referrer', 'Never', 'none']) {
+    const page = `<META content="${policy}" name=Referrer>`;
+    for (const length of [1, 1000]) {
+      const result = await changed(Buffer.from(page + others), length);
+      assert.equal(result.toString(), page.replace(policy, 'same-origin') + others);
+    }
+  }
+});

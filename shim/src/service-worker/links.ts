@@ -14,6 +14,9 @@ const REFRESH = /^[\s\d.]*[;,]\s*(?:url\s*=\s*)?['"]?/i;
 /** A URL that starts at the root of its server. */
 const ROOT_PATH = /^\s*\/(?![/\\])/;
 
+/** The values of `<meta name="referrer">` with which a page sends no referrer. The last two are obsolete. */
+const NO_REFERRER = /^(no-referrer|never|none)$/i;
+
 /** The first byte of a byte order mark of UTF-16. */
 const UTF_16 = /^[\xfe\xff]/;
 
@@ -173,12 +176,19 @@ class LinkChanger {
     const value = this.#slice(start, end);
     let changed = value;
     if (linkAttributes.includes(name)) changed = this.#change(value);
-    if (name === 'content') changed = changeRefresh(value, this.#change);
+    if (name === 'content') changed = this.#changeContent(value);
     if (changed === value) return;
     this.#pass(start);
     this.#changed += changed;
     this.#text = this.#text.slice(value.length);
     this.#start = end;
+  }
+
+  #changeContent(value: string): string {
+    // Without a referrer, the page's own forms would be refused. Other sites still get none.
+    if (this.#tag === 'meta' && this.#valueOf('name') === 'referrer')
+      return value.replace(NO_REFERRER, 'same-origin');
+    return changeRefresh(value, this.#change);
   }
 
   #take(): Uint8Array<ArrayBuffer> {
