@@ -89,6 +89,28 @@ test('a wrong setting of the pool fails the start with its cause', async () => {
   );
 });
 
+test('the pool cannot listen on a Unix socket or on another port than the option port', async () => {
+  for (const listen of [9001, '0.0.0.0:9001', '/run/php/fpm.sock']) {
+    const options = { pool: { listen }, timeoutMs: 10_000 };
+    await assert.rejects(php.start(options), /pool\.listen: .*port 9000/);
+  }
+  await (await php.start({ pool: { listen: '0.0.0.0:9001' }, port: 9001 })).stop();
+});
+
+test('the default number of spare workers suits the given settings', async () => {
+  for (const name of ['pm.start_servers', 'pm.min_spare_servers'])
+    await (await php.start({ pool: { [name]: 5 } })).stop();
+});
+
+test('variables of the pool arrive as they were given, and php.ini can turn off the log', async () => {
+  await using fpm = await site('settings', {
+    app: { 'index.php': `<?= getenv('A'), getenv('B'), ini_get('log_errors') ?>` },
+    pool: { 'env[A]': 'off', 'env[B]': 'E_ALL' },
+    files: { '/etc/php/php.ini': 'log_errors = 0' },
+  });
+  assert.equal(await fpm.text('index.php'), 'offE_ALL0');
+});
+
 for (const [name, dsn, user, native] of [
   [
     'postgres-18',

@@ -54,6 +54,44 @@ test('settings arrive as they were given', async () => {
   assert.throws(() => validate({ app: { '../a': '' } }), /leads out/);
 });
 
+test('On and Off mean what they do in php.ini', async () => {
+  const ini = { file_uploads: 'Off', expose_php: 'on', 'session.cookie_samesite': 'None' };
+  const code = `echo json_encode(array_map('ini_get', ${JSON.stringify(Object.keys(ini))}));`;
+  assert.deepEqual(JSON.parse(await printed(code, { ini })), ['', '1', 'None']);
+});
+
+test('error levels can have numbers, and a mistake in them is refused', async () => {
+  for (const error_reporting of ['E_ALL & 5', '7 & ~(E_WARNING | (8))', '-1 & 5', '5'])
+    assert.equal(await printed('echo error_reporting();', { ini: { error_reporting } }), '5');
+  for (const wrong of ['E_AL', 'e_all', '(E_ALL', 'E_ALL &', 'E_ALL && ~E_NOTICE']) {
+    assert.throws(() => validate({ ini: { error_reporting: wrong } }), /error levels/, wrong);
+    assert.throws(() => validate({ pool: { 'php_value[error_reporting]': wrong } }), /levels/);
+  }
+});
+
+test("configuration files override the package's defaults, and ini overrides them", async () => {
+  const code = `echo session_save_path(), ' ', extension_loaded('Zend OPcache');`;
+  for (const path of ['/etc/php/php.ini', '/etc/php/conf.d/custom.ini']) {
+    const files = { [path]: '\uFEFFsession.save_path = /a\r\nzend_extension=opcache.so\r\n' };
+    assert.equal(await printed(code, { files }), '/a 1');
+    assert.equal(await printed(code, { files, ini: { 'session.save_path': '/b' } }), '/b 1');
+  }
+  const files = { '/etc/php/php.ini': ';session.save_path = /a\n;zend_extension=opcache\n' };
+  assert.equal(await printed(code, { files }), '/var/lib/php/sessions 1');
+});
+
+test('a script that begins with #!/usr/bin/env php is a command', async () => {
+  const app = { 'vendor/bin/tool': '#!/usr/bin/env php\n<?= $argv[1] ?>' };
+  assert.equal(await printed(`system('vendor/bin/tool word');`, { app }), 'word');
+});
+
+test('a server that listens only on loopback fails its start with that cause', async () => {
+  const cases = [{ args: ['-S', 'localhost:9000'] }, { pool: { listen: '127.0.0.1:9000' } }];
+  const refused = (options: Php.PhpOptions) =>
+    assert.rejects(start({ ...options, port: 9000, timeoutMs: 30_000 }), /listen on 0\.0\.0\.0/);
+  await Promise.all(cases.map(refused));
+});
+
 test('fibers are suspended below the callbacks of extensions', async () => {
   const code = `
     $fiber = new Fiber(function () {

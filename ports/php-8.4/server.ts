@@ -9,7 +9,7 @@ import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../serve
 import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
 import type { Storage } from '../../servers/src/storage.ts';
 import { directory, treeOf } from '../../servers/src/tree.ts';
-import { iniOf, settings, type Settings } from './ini.ts';
+import { iniOf, settings, unsetIn, type Settings } from './ini.ts';
 
 export type { RunOptions, RunResult, Settings };
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
@@ -34,13 +34,15 @@ export interface PhpOptions extends ServerOptions {
 const APP = '/app';
 const SOURCE = /\.(php|phtml|inc)$/;
 const SESSIONS = '/var/lib/php/sessions';
+const OPTIONS_INI = '/etc/php/conf.d/options.ini';
+const ENV = '/usr/bin/env';
 const FPM_CONFIG = '/etc/php/php-fpm.conf';
 
 const isFpm = ({ code, script, args = [] }: PhpOptions): boolean =>
   code === undefined && script === undefined && args.length === 0;
 
 const optionError = (key: string, problem: string): Error =>
-  new JsonValue(undefined, ['options', key]).error(problem);
+  new JsonValue(undefined, ['options', ...key.split('.')]).error(problem);
 
 const kind: Kind<PhpOptions> = {
   options: {
@@ -88,13 +90,26 @@ export function simNode(options: SimOptions<PhpOptions> = {}): Promise<SimNode> 
   return simNodeOf(kind, options);
 }
 
+/** Resolves to the option `ini`, with those defaults that the user's configuration files do not set. */
+async function withDefaults(
+  defaults: Settings,
+  { ini }: PhpOptions,
+  storage: Storage,
+): Promise<Settings> {
+  const paths = ['/etc/php/php.ini', ...(await storage.list('/etc/php/conf.d'))];
+  let text = '';
+  for (const path of paths)
+    if (path.endsWith('.ini') && path !== OPTIONS_INI) text += `${await storage.text(path)}\n`;
+  return { ...unsetIn(text, defaults), ...ini };
+}
+
 async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Recipe> {
   const { code, script, app, port, files: overrides } = options;
   if (app !== undefined && storage.isInArchive(APP)) {
     const problem = `an archive is mounted at ${APP}, so nothing can be added there; put these files into it`;
     throw optionError('app', problem);
   }
-  const ini = { zend_extension: 'opcache', 'session.save_path': SESSIONS, ...options.ini };
+  const defaults = { zend_extension: 'opcache', 'session.save_path': SESSIONS };
   return {
     title: 'PHP',
     args: [
@@ -105,11 +120,14 @@ async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Rec
     files: {
       ...(!storage.isMountPoint(APP) && { [`${APP}/`]: '' }),
       [`${SESSIONS}/`]: '',
-      '/etc/php/conf.d/options.ini': iniOf(ini),
+      [OPTIONS_INI]: iniOf(await withDefaults(defaults, options, storage)),
+      // Composer's commands begin with `#!/usr/bin/env php`.
+      ...(storage.isOnRootDisk(ENV) && { [ENV]: '#!/bin/busybox\n' }),
       ...(app !== undefined &&
         (await install(treeOf(app), APP, storage, { overrides, source: SOURCE }))),
     },
     port,
+    mayMisbind: true,
     shutdown: 'SIGTERM',
     url: (authority) => `http://${authority}/`,
   };
@@ -117,15 +135,23 @@ async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Rec
 
 async function fpmRecipe(options: PhpOptions, storage: Storage): Promise<Recipe> {
   const { port = 9000 } = options;
-  const ini = { log_errors: true, ...options.ini };
+  const { listen = port } = options.pool ?? {};
+  if (Number(String(listen).split(':').at(-1)) !== port) {
+    const problem = `other nodes reach FPM only on TCP port ${port}; remove this setting, and use the option port to change that`;
+    throw optionError('pool.listen', problem);
+  }
+  const ini = await withDefaults({ log_errors: true }, options, storage);
   const recipe = await commandRecipe({ ...options, ini }, storage);
   const children = Number(options.pool?.['pm.max_children'] ?? 8);
+  const spares = ['pm.start_servers', 'pm.min_spare_servers'].map(
+    (name) => Number(options.pool?.[name]) || 0,
+  );
   const pool = {
     listen: port,
     pm: 'dynamic',
     'pm.max_children': children,
     'pm.min_spare_servers': 1,
-    'pm.max_spare_servers': Math.min(children, 4),
+    'pm.max_spare_servers': Math.min(children, Math.max(4, ...spares)),
     clear_env: false,
     catch_workers_output: true,
     decorate_workers_output: false,
