@@ -240,7 +240,7 @@ export class Storage {
     if (frozen !== undefined) this.#frozen.set('/', await frozenDisks.pruned(frozen, removeAll));
     if (name === undefined) return;
     const disk = openDisk(name, { network });
-    await removeAll(disk).finally(() => disk.close());
+    await disk.prune(removeAll).finally(() => disk.close());
   }
 
   /** What the disks in memory start with, by mount point. */

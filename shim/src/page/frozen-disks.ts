@@ -9,7 +9,6 @@ import {
   listTree,
   MemoryStore,
   readFile,
-  removeTree,
   viewDisk,
   whenLoaded,
   type Disk,
@@ -18,7 +17,7 @@ import { tables, type StoreOperation } from '../disk/store/store.ts';
 import { exportTar } from '../disk/tar/export-tar.ts';
 import { importTar } from '../disk/tar/import-tar.ts';
 import { ownStore } from './disk-changes.ts';
-import { entryOf, type DiskEntry, type NamedDisk } from './named-disk.ts';
+import { entryOf, pruneDisk, type DiskEntry, type Prune } from './named-disk.ts';
 import { platform } from './platform.ts';
 
 /** A named disk. */
@@ -80,12 +79,9 @@ export const frozenDisks = {
   },
 
   /** Returns a copy of a frozen disk, without the entries that `prune` removes. */
-  pruned(
-    base: FrozenDisk,
-    prune: (files: Pick<NamedDisk, 'remove'>) => Promise<void>,
-  ): Promise<FrozenDisk> {
+  pruned(base: FrozenDisk, prune: Prune): Promise<FrozenDisk> {
     return freezeSettled(platform.host, new CopyOnWriteStore(base), (disk) =>
-      prune({ remove: (path, options) => removeTree(disk, path, options?.recursive === true) }),
+      pruneDisk(disk, prune),
     );
   },
 

@@ -38,6 +38,20 @@ async function inUse(name: string): Promise<AsyncDisposable & { change(): Promis
   };
 }
 
+test('pruning syncs once for all entries, and goes on after a missing one', async (t) => {
+  const disk = openDisk('pruned');
+  for (const name of ['a', 'b/c', 'kept']) await disk.write(name, name);
+  const { mock } = t.mock.method(IndexedDbStore.prototype, 'commit');
+  await disk.prune(async (files) => {
+    await files.remove('a');
+    await assert.rejects(files.remove('missing'), { code: 'ENOENT' });
+    await files.remove('b', { recursive: true });
+  });
+  assert.equal(mock.calls.filter((call) => call.arguments[1] === 'strict').length, 1);
+  assert.deepEqual(paths(await disk.list()), ['/kept']);
+  await disk.close();
+});
+
 test('what is written is listed, read, renamed and removed', async () => {
   const disk = openDisk('plain');
   await disk.write('/etc/app/config', 'first');

@@ -257,6 +257,11 @@ export class NamedDisk {
     return this.#changes.make(false, (disk) => removeTree(disk, path, options.recursive === true));
   }
 
+  /** @internal Removes many entries with one sync. A crash may leave the later ones. */
+  prune(prune: Prune): Promise<void> {
+    return this.#changes.make(false, (disk) => pruneDisk(disk, prune));
+  }
+
   /**
    * Unpacks a tar archive, and creates the disk if necessary. Existing files of the same names are
    * replaced, and others are kept. Nothing changes if the archive is corrupt or has a path that
@@ -369,6 +374,14 @@ export async function listDisks(): Promise<DiskSummary[]> {
       return { network, name, ...(owner === undefined ? {} : { owner }) };
     }),
   );
+}
+
+/** Chooses what to remove from a disk. @internal */
+export type Prune = (files: Pick<NamedDisk, 'remove'>) => Promise<void>;
+
+/** Lets `prune` remove entries of a mounted disk, without syncing it. @internal */
+export function pruneDisk(disk: Disk, prune: Prune): Promise<void> {
+  return prune({ remove: (path, options) => removeTree(disk, path, options?.recursive === true) });
 }
 
 function absolute(path: string): string {
