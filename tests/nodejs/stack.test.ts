@@ -1,6 +1,6 @@
 /** `backtab/stack` in Node.js, with programs. examples/stack tests it with server packages, and in pages. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
@@ -169,12 +169,17 @@ test('a signal ends a start that would wait for ever', async () => {
 
 test('what a file names is checked before anything starts, and reported with its line', async () => {
   write('text.wasm', 'not a program');
+  symlinkSync('..', join(write('looped/below/file', ''), '../up'));
   const server = { name: 'db', server: 'mine' };
   for (const [node, message] of [
     [{ name: 'b', program: 'none.wasm' }, /program: \S+none\.wasm: there is no such file$/],
     [{ name: 'b', program: 'text.wasm' }, /program: \S+text\.wasm: .*not a WebAssembly binary/],
     [{ ...web, file: ['/a=text.wasm', '/b=none'] }, /file\[1\]: \S+none: there is no such file$/],
     [{ ...web, dir: ['/a=text.wasm'] }, /dir\[0\]: \S+: it is not a directory$/],
+    [
+      { ...web, dir: ['/a=looped'] },
+      /dir\[0\]: \S+: below\/up is a link to a directory that contains it; /,
+    ],
     [{ ...web, archive: ['/a=none.img'] }, /archive: \S+none\.img: there is no such file$/],
     [{ ...web, seed: '.' }, /seed: \S+: it is a directory$/],
     [{ name: 'b', start: 'none.json' }, /start: \S+none\.json: there is no such file$/],

@@ -71,12 +71,19 @@ export const machineSource: Source = {
   list: (directory, isExcluded) => onMachine(() => new Map(treeOf(directory, '', isExcluded))),
 };
 
+/** @param above - The real paths of the directories that lead here. */
 function* treeOf(
   directory: string,
   prefix: string,
   isExcluded: (path: string) => boolean,
+  above: readonly string[] = [],
 ): Generator<[string, string]> {
   const fs = builtin('node:fs');
+  const real = fs.realpathSync(directory);
+  if (above.includes(real)) {
+    const remedy = 'remove it, or add it to the key "exclude"';
+    throw new Error(`${prefix.slice(0, -1)} is a link to a directory that contains it; ${remedy}`);
+  }
   for (const name of fs.readdirSync(directory).sort()) {
     const path = builtin('node:path').join(directory, name);
     if (isExcluded(path)) continue;
@@ -86,7 +93,8 @@ function* treeOf(
       throw new Error(`${prefix}${name} ${why}`);
     }
     yield [prefix + name + (status.isDirectory() ? '/' : ''), path];
-    if (status.isDirectory()) yield* treeOf(path, `${prefix}${name}/`, isExcluded);
+    if (status.isDirectory())
+      yield* treeOf(path, `${prefix}${name}/`, isExcluded, [...above, real]);
   }
 }
 
