@@ -267,7 +267,8 @@ export class BucketStream {
 
   /**
    * Deletes a bucket whose oldest entry the server cannot read. NATS 2.9.10 can remove the files of a
-   * bucket that several nodes create or delete at once, and then accepts entries without storing them.
+   * bucket that is created while its predecessor is being deleted, and then acknowledges entries without
+   * storing them.
    */
   async #deleteIfUnreadable(): Promise<void> {
     const found = await this.#find();

@@ -3,7 +3,7 @@ import type { KV, KvEntry } from '@nats-io/kv';
 import { errors } from '@nats-io/nats-core';
 import { type Cancel, every, sleep } from '../../../host/clock.ts';
 import type { Host } from '../../../host/host.ts';
-import { resourceName } from '../../directory/directory.ts';
+import { isAddressLock, resourceName } from '../../directory/directory.ts';
 import type { Gone } from '../../../host/locks.ts';
 import { OUTAGE_MS, RETRY_MS } from './bucket-stream.ts';
 import type { Bucket, BucketState } from './engine.ts';
@@ -24,6 +24,9 @@ const MAINTENANCE_ROUNDS = 10;
 
 /** The prefix of the leases that map a node's name to its address. */
 const HOST_PREFIX = resourceName('host', '');
+
+/** The prefix of the leases on names. A node has joined once it holds one. */
+const NAME_PREFIX = resourceName('name', '');
 
 /** Stands for an answer that went with a lost connection. */
 const LOST = Symbol('lost');
@@ -75,7 +78,7 @@ export class Leases {
   /** What is written into the leases: `MACHINE/ID`, and `/PROOF` if there is one. */
   readonly #holder: string;
   readonly #events: LeaseEvents;
-  /** What is held here, and by which revision. */
+  /** The revisions of the leases held here; 0 if the server may have lost the lease. */
   readonly #held = new Map<string, number>();
   readonly #seen = new Map<string, Seen>();
   /** The ids of nodes by their IPv4 address. */
@@ -126,13 +129,13 @@ export class Leases {
     const begun = this.#host.now();
     let first: number | undefined;
     while (!this.#ended) {
-      const revision = await this.ask(() => unlessTaken(() => this.#kv.create(key, this.#holder)));
+      const revision = await this.#claim(name, () => this.#kv.create(key, this.#holder));
       if (revision !== undefined) return this.#took(name, revision);
       const entry = await this.ask(() => this.#kv.get(key));
       if (entry === null || entry.operation !== 'PUT') continue;
       if (this.isNear(entry.string())) {
-        const own = await this.ask(() =>
-          unlessTaken(() => this.#kv.update(key, this.#holder, entry.revision)),
+        const own = await this.#claim(name, () =>
+          this.#kv.update(key, this.#holder, entry.revision),
         );
         if (own !== undefined) return this.#took(name, own);
         continue;
@@ -150,7 +153,7 @@ export class Leases {
     const revision = this.#held.get(name);
     if (revision === undefined) return;
     this.#held.delete(name);
-    void this.#giveBack(name, revision);
+    void this.#giveBack(name, revision === 0 ? undefined : revision);
   }
 
   /** Gives all leases back and takes no more. */
@@ -285,6 +288,40 @@ export class Leases {
   }
 
   /**
+   * Writes a lease conditionally. Returns its revision, or undefined if the caller has not got it.
+   *
+   * An address or a name is read back, because an acknowledgement does not prove that it was free: a
+   * server that has lost the bucket's files takes every key for missing, and lets all nodes create it.
+   */
+  async #claim(name: string, write: () => Promise<number>): Promise<number | undefined> {
+    if (!isAddressLock(name)) return this.ask(() => unlessTaken(write));
+    for (let attempt = 0; attempt < OUTAGE_MS / RETRY_MS; attempt++) {
+      while (this.#recovery !== undefined) await this.#recovery;
+      const revision = await this.ask(() => unlessTaken(write));
+      if (revision === undefined || this.#ended) return revision;
+      const [own] = await this.ask(() => Promise.all([this.#ownRevision(name), this.#state()]));
+      if (own !== undefined) {
+        // oxlint-disable-next-line typescript/no-unnecessary-condition -- `#state` sets it
+        if (this.#recovery === undefined) return own;
+        // The lease may belong to a running node that has not put it back yet.
+        await this.#giveBack(name, own);
+        return undefined;
+      }
+      void this.#bucket.stream.repair();
+      await sleep(this.#host, RETRY_MS);
+      await this.ask(() => this.#state());
+    }
+    throw new Error('the NATS server does not store the leases: check its JetStream');
+  }
+
+  /** Reads a lease's revision from the server; undefined unless the lease is this holder's. */
+  async #ownRevision(name: string): Promise<number | undefined> {
+    const entry = await this.#kv.get(keyOf(name));
+    const isOwn = entry?.operation === 'PUT' && entry.string() === this.#holder;
+    return isOwn ? entry.revision : undefined;
+  }
+
+  /**
    * Whether a lease is the `host` entry of a node whose name another node holds. No deletion arrives
    * for a dead node's entry that the server has lost.
    */
@@ -301,22 +338,30 @@ export class Leases {
     const state = await this.#bucket.state();
     // A concurrent call may have started over already.
     const hasLostWrites = state.last_seq < Math.min(shown, this.#revisions.shown);
-    if (state.created !== this.#created || hasLostWrites) {
+    const isReplaced = state.created !== this.#created;
+    if (isReplaced || hasLostWrites) {
       // The other nodes are not dead: each gets a full expiry to put its leases back.
       for (const [name, seen] of this.#seen) this.#seen.set(name, { ...seen, revision: 0 });
+      // Revisions repeat, so an old one may now be that of another holder's lease.
+      for (const name of this.#held.keys()) this.#held.set(name, 0);
       this.#steadySince = undefined;
       this.#revisions.reset();
       this.#stopFollowing();
       this.#renewAt = 0;
-      if (!this.#ended && ![...this.#held.keys()].some(hostOf)) this.#awaitRecovery();
+      const hasJoined = [...this.#held.keys()].some((name) => name.startsWith(NAME_PREFIX));
+      if (!this.#ended && !hasJoined) this.#awaitRecovery(isReplaced);
     }
     this.#created = state.created;
     return state;
   }
 
-  /** Holds back the queries of a node that is joining, until running nodes have put their leases back. */
-  #awaitRecovery(): void {
-    const recovery = this.ask(() => this.#bucket.stream.open(true)).finally(() => {
+  /** Blocks a joining node's queries and claims until running nodes have put their leases back. */
+  #awaitRecovery(isReplaced: boolean): void {
+    // A bucket that has only lost writes is not marked as recovering.
+    const waiting = isReplaced
+      ? this.ask(() => this.#bucket.stream.open(true))
+      : sleep(this.#host, (1.5 * this.#bucket.expiryMs) / RENEWALS);
+    const recovery = waiting.finally(() => {
       if (this.#recovery === recovery) this.#recovery = undefined;
     });
     // The queries report it.
@@ -324,13 +369,13 @@ export class Leases {
     this.#recovery = recovery;
   }
 
-  /** Frees a lease of that revision. One that cannot be given back expires. */
-  #giveBack(name: string, revision: number): Promise<void> {
+  /** Frees a lease of that revision, by default this holder's. One that cannot be given back expires. */
+  #giveBack(name: string, revision?: number): Promise<void> {
     // The server has lost this one, and the client would delete the key without any condition.
     if (revision === 0) return Promise.resolve();
-    const deletion = async (): Promise<number> => {
-      await this.#kv.delete(keyOf(name), { previousSeq: revision });
-      return revision;
+    const deletion = async (): Promise<void> => {
+      const previousSeq = revision ?? (await this.#ownRevision(name));
+      if (previousSeq !== undefined) await this.#kv.delete(keyOf(name), { previousSeq });
     };
     const given = this.ask(() => unlessTaken(deletion)).catch(() => undefined);
     this.#releases.push(given);
@@ -473,7 +518,10 @@ export class Leases {
 
   async #renewOne(name: string, revision: number): Promise<void> {
     const key = keyOf(name);
-    let renewed = await unlessTaken(() => this.#kv.update(key, this.#holder, revision));
+    let renewed =
+      revision === 0
+        ? undefined
+        : await unlessTaken(() => this.#kv.update(key, this.#holder, revision));
     if (renewed === undefined) {
       if (!this.#held.has(name)) return;
       const entry: KvEntry | null = await this.#kv.get(key);
@@ -502,8 +550,8 @@ function isForbidden(error: unknown): boolean {
   return error instanceof Error && error.cause instanceof errors.PermissionViolationError;
 }
 
-/** The revision that was written; undefined if the key had another one than expected. */
-async function unlessTaken(write: () => Promise<number>): Promise<number | undefined> {
+/** The result of a write; undefined if the key had another revision than expected. */
+async function unlessTaken<Result>(write: () => Promise<Result>): Promise<Result | undefined> {
   try {
     return await write();
   } catch (error) {

@@ -14,6 +14,8 @@ import { Leases } from './leases.ts';
 import { connectByWebSocket } from './web-connection.ts';
 
 const STREAM = 'KV_backtab-1-demo';
+const NAME = 'backtab/1/name/demo/z';
+const ADDRESS = 'backtab/1/ip/demo/10.0.0.7';
 
 /** A network on a server of its own. Leases are renewed six times in `expiryMs`. */
 async function network(t: TestContext, expiryMs = 38_000) {
@@ -47,14 +49,14 @@ async function network(t: TestContext, expiryMs = 38_000) {
       cleanups.push(() => node.leave());
       return node;
     },
-    openLeases: (): Leases => {
+    openLeases: (machine = 'this', lost = (): void => undefined): Leases => {
       const events = {
         appeared() {},
         isAlive: () => Promise.resolve(true),
         restored() {},
-        lost() {},
+        lost,
       };
-      const leases = new Leases(testHost, bucket, { machine: 'this', id: 'holder' }, events);
+      const leases = new Leases(testHost, bucket, { machine, id: 'holder' }, events);
       cleanups.push(() => leases.close());
       return leases;
     },
@@ -72,7 +74,76 @@ function delayed(before: (subject: string) => Promise<void>): Connect {
   };
 }
 
-suite('after the server has lost leases', { timeout, concurrency: true }, () => {
+suite('after the server has lost leases', { timeout, concurrency: 6 }, () => {
+  for (const lease of [NAME, ADDRESS]) {
+    test(`only one node gets ${lease} from a bucket without files`, async (t) => {
+      const { server, openLeases } = await network(t);
+      server.loseMessages(STREAM);
+      const results = await Promise.all(
+        ['one', 'other'].map((machine) => openLeases(machine).acquire(lease, 0)),
+      );
+      assert.equal(results.filter(Boolean).length, 1);
+    });
+  }
+
+  test('a joining node leaves a name to the running node that puts it back', async (t) => {
+    const { bucket, openLeases, replaceBucket } = await network(t);
+    await bucket.kv.put(NAME, 'running/holder');
+    const leases = openLeases();
+    // A node holds this entry while it waits for its name.
+    await leases.acquire(`backtab/1/host/demo/${'0'.repeat(32)}/10.0.0.9/z`, 0);
+    await replaceBucket();
+    // The recovery lasts until the running node has its lease again.
+    t.mock.method(bucket.stream, 'open', () =>
+      eventually(t, async () => (await bucket.kv.create(NAME, 'running/holder')) > 0),
+    );
+    assert.equal(await leases.acquire(NAME, 0), false);
+  });
+
+  test('a joining node waits for a renewal period after lost writes', async (t) => {
+    const { server, bucket, openLeases, restartServer } = await network(t);
+    await bucket.kv.put(NAME, 'running/holder');
+    const leases = openLeases();
+    await leases.query('');
+    await restartServer(() => server.loseMessages(STREAM));
+    const begun = testHost.now();
+    await leases.query('');
+    assert(testHost.now() - begun > bucket.expiryMs / 6);
+  });
+
+  for (const action of ['renewal', 'release']) {
+    test(`a ${action} spares another holder's lease with the same revision`, async (t) => {
+      const { bucket, openLeases, replaceBucket } = await network(t, 600_000);
+      const lost = t.mock.fn<() => void>();
+      const leases = openLeases('this', lost);
+      await leases.acquire(NAME, 0);
+      await replaceBucket();
+      assert.equal(await bucket.kv.put(NAME, 'next/holder'), 1);
+      await leases.query('');
+      if (action === 'release') {
+        await leases.close();
+      } else {
+        leases.reconnected();
+        await eventually(
+          t,
+          async () => lost.mock.callCount() > 0 || (await bucket.state()).last_seq > 1,
+        );
+      }
+      assert.equal((await bucket.kv.get(NAME))?.string(), 'next/holder');
+    });
+  }
+
+  test('a lease is released if it was taken before the replacement was noticed', async (t) => {
+    const { bucket, openLeases, replaceBucket } = await network(t);
+    await replaceBucket();
+    await bucket.kv.put(NAME, 'running/holder');
+    const leases = openLeases();
+    await leases.acquire('lease', 0);
+    await leases.query('');
+    await leases.close();
+    assert.equal((await bucket.kv.get('lease'))?.operation, 'DEL');
+  });
+
   test('a node stops if another one has taken its address while it was joining', async (t) => {
     const { join, streams } = await network(t, 6000);
     const taken = Promise.withResolvers<undefined>();
