@@ -296,6 +296,8 @@ export class Leases {
   async #claim(name: string, write: () => Promise<number>): Promise<number | undefined> {
     if (!isAddressLock(name)) return this.ask(() => unlessTaken(write));
     for (let attempt = 0; attempt < OUTAGE_MS / RETRY_MS; attempt++) {
+      // A running node stops if it finds its lease taken, however briefly, so look before writing.
+      await this.ask(() => this.#state());
       while (this.#recovery !== undefined) await this.#recovery;
       const revision = await this.ask(() => unlessTaken(write));
       if (revision === undefined || this.#ended) return revision;
@@ -309,7 +311,6 @@ export class Leases {
       }
       void this.#bucket.stream.repair();
       await sleep(this.#host, RETRY_MS);
-      await this.ask(() => this.#state());
     }
     throw new Error('the NATS server does not store the leases: check its JetStream');
   }

@@ -87,7 +87,7 @@ suite('after the server has lost leases', { timeout, concurrency: 6 }, () => {
   }
 
   test('a joining node leaves a name to the running node that puts it back', async (t) => {
-    const { bucket, openLeases, replaceBucket } = await network(t);
+    const { bucket, openLeases, replaceBucket } = await network(t, 600_000);
     await bucket.kv.put(NAME, 'running/holder');
     const leases = openLeases();
     // A node holds this entry while it waits for its name.
@@ -97,7 +97,9 @@ suite('after the server has lost leases', { timeout, concurrency: 6 }, () => {
     t.mock.method(bucket.stream, 'open', () =>
       eventually(t, async () => (await bucket.kv.create(NAME, 'running/holder')) > 0),
     );
+    const { mock } = t.mock.method(bucket.kv, 'delete');
     assert.equal(await leases.acquire(NAME, 0), false);
+    assert.equal(mock.callCount(), 0, 'the running node would stop if it found its name taken');
   });
 
   test('a joining node waits for a renewal period after lost writes', async (t) => {
