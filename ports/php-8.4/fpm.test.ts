@@ -92,6 +92,7 @@ test('a wrong setting of the pool fails the start with its cause', async () => {
 test('the pool cannot listen on a Unix socket or on another port than the option port', async () => {
   for (const listen of [9001, '0.0.0.0:9001', '/run/php/fpm.sock']) {
     const options = { pool: { listen }, timeoutMs: 10_000 };
+    assert.throws(() => php.validate(options), /pool\.listen: .*port 9000/);
     await assert.rejects(php.start(options), /pool\.listen: .*port 9000/);
   }
   await (await php.start({ pool: { listen: '0.0.0.0:9001' }, port: 9001 })).stop();

@@ -10,6 +10,7 @@ export type Settings = Readonly<Record<string, string | number | boolean>>;
 
 const NAME = /^[\w.-]+(\[[\w.-]+\])?$/;
 const SWITCH = /^(on|off)$/i;
+const NO_LEVELS = /^(|no|none|false|null)$/i;
 const ERROR_REPORTING = /^(error_reporting|php_\w+\[error_reporting\])$/;
 const LEVEL =
   /\bE_(ALL|PARSE|STRICT|RECOVERABLE_ERROR|(CORE_|COMPILE_|USER_)?(ERROR|WARNING)|(USER_)?(NOTICE|DEPRECATED))\b|-?\b\d+\b/g;
@@ -22,7 +23,7 @@ export const settings: Reader<unknown> = (value) => {
     const { raw } = member;
     if (!ERROR_REPORTING.test(name) || typeof raw !== 'string') continue;
     // PHP takes any other text for 0, which hides all errors.
-    if (raw !== '' && !SWITCH.test(raw) && !isErrorLevels(raw))
+    if (!NO_LEVELS.test(raw) && !SWITCH.test(raw) && !isErrorLevels(raw))
       throw member.error(`expected error levels such as "E_ALL & ~E_NOTICE", found "${raw}"`);
   }
 };
@@ -36,7 +37,9 @@ export function iniOf(all: Settings): string {
 
 /** Those of the defaults that the text of a configuration file does not set. */
 export function unsetIn(text: string, defaults: Settings): Settings {
-  const lines = [...text.matchAll(/^\s*([\w.-]+)[ \t]*=(.*)/gm)];
+  // What follows such a section applies only to some scripts.
+  const [general = ''] = text.split(/^[ \t]*\[(?:PATH|HOST)=/im);
+  const lines = [...general.matchAll(/^\s*([\w.-]+)[ \t]*=([^;\r\n]*)/gm)];
   // Each line with `zend_extension` loads one more.
   const isSet = ([name, value]: [string, Settings[string]]): boolean =>
     lines.some(

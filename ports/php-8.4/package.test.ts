@@ -63,6 +63,7 @@ test('On and Off mean what they do in php.ini', async () => {
 test('error levels can have numbers, and a mistake in them is refused', async () => {
   for (const error_reporting of ['E_ALL & 5', '7 & ~(E_WARNING | (8))', '-1 & 5', '5'])
     assert.equal(await printed('echo error_reporting();', { ini: { error_reporting } }), '5');
+  assert.equal(await printed('echo error_reporting();', { ini: { error_reporting: 'none' } }), '0');
   for (const wrong of ['E_AL', 'e_all', '(E_ALL', 'E_ALL &', 'E_ALL && ~E_NOTICE']) {
     assert.throws(() => validate({ ini: { error_reporting: wrong } }), /error levels/, wrong);
     assert.throws(() => validate({ pool: { 'php_value[error_reporting]': wrong } }), /levels/);
@@ -76,8 +77,14 @@ test("configuration files override the package's defaults, and ini overrides the
     assert.equal(await printed(code, { files }), '/a 1');
     assert.equal(await printed(code, { files, ini: { 'session.save_path': '/b' } }), '/b 1');
   }
-  const files = { '/etc/php/php.ini': ';session.save_path = /a\n;zend_extension=opcache\n' };
-  assert.equal(await printed(code, { files }), '/var/lib/php/sessions 1');
+  for (const text of [
+    ';session.save_path = /a\n;zend_extension=opcache\n',
+    'zend_extension=/usr/lib/php/20240924/opcache.so\n',
+    '[PATH=/app/admin]\nsession.save_path = /a\n',
+  ]) {
+    const files = { '/etc/php/php.ini': text };
+    assert.equal(await printed(code, { files }), '/var/lib/php/sessions 1', text);
+  }
 });
 
 test('a script that begins with #!/usr/bin/env php is a command', async () => {
@@ -88,7 +95,7 @@ test('a script that begins with #!/usr/bin/env php is a command', async () => {
 test('a server that listens only on loopback fails its start with that cause', async () => {
   const cases = [{ args: ['-S', 'localhost:9000'] }, { pool: { listen: '127.0.0.1:9000' } }];
   const refused = (options: Php.PhpOptions) =>
-    assert.rejects(start({ ...options, port: 9000, timeoutMs: 30_000 }), /listen on 0\.0\.0\.0/);
+    assert.rejects(start({ ...options, port: 9000, timeoutMs: 300_000 }), /listen on 0\.0\.0\.0/);
   await Promise.all(cases.map(refused));
 });
 

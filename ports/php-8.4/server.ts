@@ -36,6 +36,7 @@ const SOURCE = /\.(php|phtml|inc)$/;
 const SESSIONS = '/var/lib/php/sessions';
 const OPTIONS_INI = '/etc/php/conf.d/options.ini';
 const ENV = '/usr/bin/env';
+const FPM_PORT = 9000;
 const FPM_CONFIG = '/etc/php/php-fpm.conf';
 
 const isFpm = ({ code, script, args = [] }: PhpOptions): boolean =>
@@ -54,7 +55,10 @@ const kind: Kind<PhpOptions> = {
   },
   local: ['app'],
   command: ['code', 'script'],
-  check({ code, script }) {
+  check(options) {
+    const { code, script, from } = options;
+    // A snapshot may supply the port.
+    if (from === undefined && isFpm(options)) checkListen(options);
     if (code !== undefined && script !== undefined)
       throw optionError(
         'script',
@@ -97,10 +101,11 @@ async function withDefaults(
   storage: Storage,
 ): Promise<Settings> {
   const paths = ['/etc/php/php.ini', ...(await storage.list('/etc/php/conf.d'))];
-  let text = '';
+  let unset = defaults;
   for (const path of paths)
-    if (path.endsWith('.ini') && path !== OPTIONS_INI) text += `${await storage.text(path)}\n`;
-  return { ...unsetIn(text, defaults), ...ini };
+    if (path.endsWith('.ini') && path !== OPTIONS_INI)
+      unset = unsetIn(await storage.text(path), unset);
+  return { ...unset, ...ini };
 }
 
 async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Recipe> {
@@ -122,7 +127,8 @@ async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Rec
       [`${SESSIONS}/`]: '',
       [OPTIONS_INI]: iniOf(await withDefaults(defaults, options, storage)),
       // Composer's commands begin with `#!/usr/bin/env php`.
-      ...(storage.isOnRootDisk(ENV) && { [ENV]: '#!/bin/busybox\n' }),
+      ...(storage.isOnRootDisk(ENV) &&
+        !(await storage.read(ENV))?.length && { [ENV]: '#!/bin/busybox\n' }),
       ...(app !== undefined &&
         (await install(treeOf(app), APP, storage, { overrides, source: SOURCE }))),
     },
@@ -133,13 +139,17 @@ async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Rec
   };
 }
 
-async function fpmRecipe(options: PhpOptions, storage: Storage): Promise<Recipe> {
-  const { port = 9000 } = options;
-  const { listen = port } = options.pool ?? {};
+function checkListen({ port = FPM_PORT, pool }: PhpOptions): void {
+  const { listen = port } = pool ?? {};
   if (Number(String(listen).split(':').at(-1)) !== port) {
     const problem = `other nodes reach FPM only on TCP port ${port}; remove this setting, and use the option port to change that`;
     throw optionError('pool.listen', problem);
   }
+}
+
+async function fpmRecipe(options: PhpOptions, storage: Storage): Promise<Recipe> {
+  const { port = FPM_PORT } = options;
+  checkListen(options);
   const ini = await withDefaults({ log_errors: true }, options, storage);
   const recipe = await commandRecipe({ ...options, ini }, storage);
   const children = Number(options.pool?.['pm.max_children'] ?? 8);
