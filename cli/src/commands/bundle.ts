@@ -1,6 +1,7 @@
 /** `backtab bundle`: writes a cluster file as a static site. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import {
   machineSource,
@@ -84,6 +85,9 @@ export async function bundle(file: string, directory: string): Promise<number> {
     /%(\w+)%|"@(\w+)@"/g,
     (whole, text?: string, json?: string) => values[text ?? json ?? ''] ?? whole,
   );
+  // A signal that was caught during the compression takes effect between two turns of the event loop.
+  await setImmediate();
+  await setImmediate();
   // It is written last, so a server that is running has all that it refers to.
   writeSite(directory, site.all.set('index.html', page));
   const megabytes = (site.downloads.reduce((sum, { size }) => sum + size, 0) / 1e6).toFixed(1);
