@@ -63,6 +63,8 @@ async function publishedNode(t: TestContext) {
     t.after(() => socket.destroy());
     return socket;
   };
+  // Clients would give up on the tunnel and take the echo, if a test blocked the thread before this.
+  await opened;
   return { stack, client, opened, exit: () => exited.resolve(undefined) };
 }
 
