@@ -143,7 +143,7 @@ soak: setup-tests build
 
 .PHONY: gallery
 gallery: $(if $(TEST),setup-tests build,typescript)
-	@$(node) tools/gallery.ts $(PROGRAM)
+	@$(node) builder/gallery.ts $(PROGRAM)
 	@$(node) tools/applications.ts $(PROGRAM)
 	@$(if $(TEST),sdk/setup.sh gallery postgres)
 	$(if $(TEST),@$(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 \

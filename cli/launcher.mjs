@@ -29,13 +29,13 @@ function load(name) {
   return import(pathToFileURL(file).href);
 }
 
-/** @returns {Promise<typeof import('./src/toolchain/index.ts')>} */
+/** @returns {Promise<typeof import('../builder/toolchain/index.ts')>} */
 const loadToolchain = () => load('toolchain');
 
-/** @returns {Promise<typeof import('./src/toolchain/doctor.ts')>} */
+/** @returns {Promise<typeof import('./src/doctor.ts')>} */
 const loadDoctor = () => load('doctor');
 
-/** @returns {Promise<typeof import('./src/build-runner/listener.ts')>} */
+/** @returns {Promise<typeof import('../builder/build-runner/listener.ts')>} */
 const loadListener = () => load('build-runner-listener');
 
 /** A checkout has its toolchain inside. An installed package may be read-only. */
@@ -158,7 +158,7 @@ async function port(args) {
   // A checkout runs the sources, since only the toolchain has to be set up for ports.
   const node = isCheckout ? join(root, 'node_modules/.bin/node') : process.execPath;
   if (!existsSync(node)) throw new ToolError('the checkout is not set up; run ./backtab setup');
-  const script = join(root, isCheckout ? 'cli/src/ports/main.ts' : 'build/cli/ports.mjs');
+  const script = join(root, isCheckout ? 'builder/ports/main.ts' : 'build/cli/ports.mjs');
   await become(node, [script, ...args], crossVariables(toolchain));
 }
 

@@ -3,7 +3,7 @@
 # port.sh native|build|programs FOLDER     runs that function of a recipe, in the directory $BACKTAB_WORK
 # port.sh plain PATH                       prints a path to a directory that is safe in Makefiles
 #
-# The part of `backtab port` that has to be Bash. cli/src/ports has the rest, and README.md describes recipes.
+# The part of `backtab port` that has to be Bash. builder/ports has the rest, and README.md describes recipes.
 set -euo pipefail
 step=$1 port=$2
 ports=$(cd "$(dirname "$0")" && pwd -P)

@@ -3,10 +3,10 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fetchInto } from '../cli/src/toolchain/debian.ts';
+import { fetchInto } from '../builder/toolchain/debian.ts';
 import { root, type Running, type Tool } from '../tests/e2e/support/tool.ts';
 import { toolchain } from '../tools/dist/files.ts';
-import { ports } from '../tools/gallery.ts';
+import { ports } from '../builder/gallery.ts';
 
 /**
  * Builds a port's programs into build/gallery if they are not up to date.
@@ -14,7 +14,7 @@ import { ports } from '../tools/gallery.ts';
  * @throws Error when its source cannot be downloaded or compiled
  */
 export function buildProgram(name: string): void {
-  execFileSync(process.execPath, [join(root, 'tools/gallery.ts'), name], { stdio: 'pipe' });
+  execFileSync(process.execPath, [join(root, 'builder/gallery.ts'), name], { stdio: 'pipe' });
 }
 
 /** Resolves to a folder with the source that a port is built from, as a path from the checkout's root. */

@@ -82,4 +82,4 @@ if [ -z "$node" ]; then
   ) 9>"$toolchain/lock"
 fi
 # Without the cache, stripping the types would be most of a set-up that has nothing to do.
-NODE_COMPILE_CACHE=$toolchain/compile-cache exec "$node" "$root/tools/setup/main.ts" "$toolchain" "$@"
+NODE_COMPILE_CACHE=$toolchain/compile-cache exec "$node" "$root/builder/setup/main.ts" "$toolchain" "$@"

@@ -15,7 +15,7 @@ import type { Start } from '../cli/src/cluster.ts';
 import { FORMAT_VERSION } from '../shim/src/disk/commit/format.ts';
 import type { FrozenDisk } from '../shim/src/disk/frozen/format.ts';
 import { makeImage, ServerSlot } from '../shim/src/nodejs/index.ts';
-import { ports } from '../tools/gallery.ts';
+import { ports } from '../builder/gallery.ts';
 import { encodeSnapshot } from './src/snapshot-file.ts';
 
 const root = resolve(import.meta.dirname, '..');

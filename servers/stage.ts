@@ -9,10 +9,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { build, type BuildOptions } from 'esbuild';
 import { readStart, type Start } from '../cli/src/cluster.ts';
-import { ToolError } from '../cli/src/errors.ts';
-import { withDependencies, type Recipe } from '../cli/src/ports/recipe.ts';
+import { ToolError } from '../builder/errors.ts';
+import { withDependencies, type Recipe } from '../builder/ports/recipe.ts';
 import manifest from '../package.json' with { type: 'json' };
-import { gallery, ports } from '../tools/gallery.ts';
+import { gallery, ports } from '../builder/gallery.ts';
 import {
   browserField,
   entryConditions,

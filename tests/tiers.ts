@@ -118,7 +118,7 @@ export const tiers: Record<string, Part[]> = {
       env: firefox,
     }),
     node('gallery', 'ports/{redis,leveldb,lmdb}/* ports/sqlite/{browser,programs}'),
-    node('cli', 'cli/**/*'),
+    node('cli', '{builder,cli}/**/*'),
     node('network', 'tests/machines/!(raft) tests/outside/*'),
     node('mixed-raft', 'tests/machines/raft', { long }),
     node('examples', 'examples/!(rust)/*'),

@@ -15,14 +15,14 @@ import {
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseCluster } from '../cli/src/cluster.ts';
-import { ToolError } from '../cli/src/errors.ts';
-import { copyFiles } from '../cli/src/ports/files.ts';
-import { digest } from '../cli/src/ports/keys.ts';
-import type { Recipe } from '../cli/src/ports/recipe.ts';
+import { ToolError } from '../builder/errors.ts';
+import { copyFiles } from '../builder/ports/files.ts';
+import { digest } from '../builder/ports/keys.ts';
+import type { Recipe } from '../builder/ports/recipe.ts';
 import { stageNotices } from '../servers/notices.ts';
 import { stageCode } from '../servers/stage.ts';
 import { root } from './dist/files.ts';
-import { installTools, isApplication, ports, portsWith } from './gallery.ts';
+import { installTools, isApplication, ports, portsWith } from '../builder/gallery.ts';
 
 /** Has a project for each application, and the server packages of all. */
 const directory = join(root, 'build/applications');

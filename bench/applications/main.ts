@@ -9,7 +9,7 @@ import { bundleOf } from '../../site/applications.ts';
 import { Visitor } from '../../tests/support/visitor.ts';
 import { buildApplication } from '../../tools/applications.ts';
 import { root } from '../../tools/dist/files.ts';
-import { ports, portsWith } from '../../tools/gallery.ts';
+import { ports, portsWith } from '../../builder/gallery.ts';
 import { browsers } from '../support/in-browsers.ts';
 import { median } from '../support/report.ts';
 import { report } from '../support/rows.ts';

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ServerProject } from '../../servers/testing.ts';
 import { isLong } from '../../tests/support/settings.ts';
-import { installTools, ports } from '../../tools/gallery.ts';
+import { installTools, ports } from '../../builder/gallery.ts';
 import { installPeers } from '../support/build.ts';
 import { output, table } from '../support/report.ts';
 import { report } from '../support/rows.ts';

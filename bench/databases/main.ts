@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ServerProject } from '../../servers/testing.ts';
 import { isLong, numberSetting } from '../../tests/support/settings.ts';
-import { installTools, ports } from '../../tools/gallery.ts';
+import { installTools, ports } from '../../builder/gallery.ts';
 import { installPeers } from '../support/build.ts';
 import { median, output, save, table } from '../support/report.ts';
 import { report } from '../support/rows.ts';

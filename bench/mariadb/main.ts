@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { nativeProgram } from '../../ports/mariadb-11/native.ts';
 import { ServerProject } from '../../servers/testing.ts';
 import { isLong, numberSetting } from '../../tests/support/settings.ts';
-import { installTools, ports } from '../../tools/gallery.ts';
+import { installTools, ports } from '../../builder/gallery.ts';
 import { installPeers } from '../support/build.ts';
 import { median, output, save } from '../support/report.ts';
 import { report } from '../support/rows.ts';

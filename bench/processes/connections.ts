@@ -7,7 +7,7 @@ import { Clients, outputOf } from '../../ports/postgres/testing.ts';
 import { ServerProject } from '../../servers/testing.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
 import { isLong } from '../../tests/support/settings.ts';
-import { installTools, ports } from '../../tools/gallery.ts';
+import { installTools, ports } from '../../builder/gallery.ts';
 import { Figures, ROUNDS } from '../support/figures.ts';
 
 /** The columns of the figures. */

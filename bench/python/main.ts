@@ -10,7 +10,7 @@ import type * as python from '../../ports/python-3.13/server.ts';
 import { ServerProject } from '../../servers/testing.ts';
 import { startFreshBrowser } from '../../tests/support/browser.ts';
 import { PageServer } from '../../tests/support/page-server.ts';
-import { installTools, ports } from '../../tools/gallery.ts';
+import { installTools, ports } from '../../builder/gallery.ts';
 import { installPeers } from '../support/build.ts';
 import { Figures, ROUNDS } from '../support/figures.ts';
 import { mainBrowsers } from '../support/in-browsers.ts';

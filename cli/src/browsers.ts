@@ -1,8 +1,8 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { ToolError } from './errors.ts';
-import { isExecutable } from './executables.ts';
-import { thisPlatform } from './platform.ts';
+import { ToolError } from '../../builder/errors.ts';
+import { isExecutable } from '../../builder/executables.ts';
+import { thisPlatform } from '../../builder/platform.ts';
 
 export const browserNames = ['chromium', 'firefox'] as const;
 export type BrowserName = (typeof browserNames)[number];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { suite, test } from 'node:test';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { parseCluster } from './cluster.ts';
-import { ToolError } from './errors.ts';
+import { ToolError } from '../../builder/errors.ts';
 import { decodeText } from './text-file.ts';
 
 function parse(document: unknown) {

@@ -1,7 +1,7 @@
 /** Cluster files on this machine. The parser is that of `backtab/stack`. */
 import * as stack from '../../shim/src/stack/index.ts';
 import { report } from './commands/report.ts';
-import { asToolError } from './errors.ts';
+import { asToolError } from '../../builder/errors.ts';
 import { readTextFile } from './text-file.ts';
 
 export type { Cluster, ClusterNode, Start } from '../../shim/src/stack/index.ts';

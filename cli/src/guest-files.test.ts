@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, suite, test } from 'node:test';
-import { ToolError } from './errors.ts';
+import { ToolError } from '../../builder/errors.ts';
 import { checkNamesBelow } from './host-names.ts';
 import { readGuestFiles, writeOutputs } from './guest-files.ts';
 

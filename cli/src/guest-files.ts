@@ -2,11 +2,11 @@ import { accessSync, constants, mkdirSync, readFileSync, statSync, writeFileSync
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { NodeDescription } from '../../shim/src/nodejs/description.ts';
-import { fileError, fileProblem, ToolError } from './errors.ts';
+import { fileError, fileProblem, ToolError } from '../../builder/errors.ts';
 import { namesIn } from './host-names.ts';
 import { HostTree } from './host-tree.ts';
 import type { PathPair } from './options.ts';
-import { thisPlatform, type Platform } from './platform.ts';
+import { thisPlatform, type Platform } from '../../builder/platform.ts';
 import type { RuntimeOptions } from './runtime.ts';
 
 function failure(option: string, { guest, host }: PathPair, error: unknown): ToolError {

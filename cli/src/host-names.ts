@@ -5,7 +5,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readdirSync, readlinkSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { ToolError } from './errors.ts';
+import { ToolError } from '../../builder/errors.ts';
 
 function textOf(name: Buffer, directory: string): string {
   if (isUtf8(name)) return name.toString();

@@ -5,8 +5,8 @@
 import fs from 'node:fs';
 import { basename, isAbsolute, join, relative, sep } from 'node:path';
 import { allowsLinkTarget, nameProblem } from '../../shim/src/nodejs/description.ts';
-import { errorCode, fileProblem, ToolError } from './errors.ts';
-import { thisPlatform, type Platform } from './platform.ts';
+import { errorCode, fileProblem, ToolError } from '../../builder/errors.ts';
+import { thisPlatform, type Platform } from '../../builder/platform.ts';
 import { printable } from './terminal.ts';
 
 /** A directory of this machine that has been entered. */

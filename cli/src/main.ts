@@ -3,7 +3,7 @@ import { CommanderError } from 'commander';
 import { hideCredentials } from '../../shim/src/nodejs/description.ts';
 import { commandLine, completeArguments } from './command-line.ts';
 import { report } from './commands/report.ts';
-import { ToolError, toolStatus } from './errors.ts';
+import { ToolError, toolStatus } from '../../builder/errors.ts';
 
 // Readers may go before the tool has written everything (`backtab run … | head`): the write that
 // fails says so to whoever made it, and nothing else needs to know.

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import type { NatsOptions } from '../../shim/src/index.ts';
 import type { Authenticate } from '../../shim/src/stack/index.ts';
-import { errorCode, fileProblem, ToolError } from './errors.ts';
+import { errorCode, fileProblem, ToolError } from '../../builder/errors.ts';
 import { decodeText } from './text-file.ts';
 
 const kinds = ['password', 'token', 'credentials'] as const;

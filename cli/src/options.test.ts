@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { nodeFields } from '../../shim/src/nodejs/description.ts';
 import { commandLine, completeArguments } from './command-line.ts';
-import { ToolError } from './errors.ts';
+import { ToolError } from '../../builder/errors.ts';
 import {
   parseArchive,
   parseAs,

@@ -24,8 +24,8 @@ import {
   type PathPair,
   type Publication,
 } from '../../shim/src/stack/index.ts';
-import { ToolError } from './errors.ts';
-import { thisPlatform } from './platform.ts';
+import { ToolError } from '../../builder/errors.ts';
+import { thisPlatform } from '../../builder/platform.ts';
 
 export type { PathPair, Publication };
 

@@ -6,7 +6,7 @@ import type { TarHeader } from 'modern-tar';
 import { packTar } from 'modern-tar/fs';
 import { startsAsProgram } from '../../shim/src/nodejs/description.ts';
 import { checkPackedPath } from './host-names.ts';
-import { thisPlatform, type Platform } from './platform.ts';
+import { thisPlatform, type Platform } from '../../builder/platform.ts';
 
 /** A file or a tree, and its name in the archive. */
 export interface PackedFile {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { defaultBrowser, defaultProfile, settleDefaultBrowser } from './paths.ts';
-import { Platform } from './platform.ts';
+import { Platform } from '../../builder/platform.ts';
 
 /** Gives this process an empty home directory, whose `bin` has the machine's only browsers. */
 function emptyMachine(t: TestContext) {

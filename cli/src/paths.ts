@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { browserSnap, locateBrowser, type BrowserName } from './browsers.ts';
-import { thisPlatform } from './platform.ts';
+import { thisPlatform } from '../../builder/platform.ts';
 
 function profileDirectories(browser: BrowserName): { lasting: string; temporary: string } {
   return thisPlatform().profileDirectories(browserSnap(browser, process.env));

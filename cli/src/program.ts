@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { needsAdapting, ProgramError } from '../../shim/src/wasi/adapt.ts';
-import { fileError, ToolError } from './errors.ts';
+import { fileError, ToolError } from '../../builder/errors.ts';
 
 /**
  * Reads a program, and checks it before a browser is started for it.

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
-import { toolStatus } from './errors.ts';
+import { toolStatus } from '../../builder/errors.ts';
 
 const marker = 'BACKTAB_RELAUNCHED';
 

@@ -8,10 +8,10 @@ import { LocalSession } from './client/local-session.ts';
 import type { Progress } from './client/progress.ts';
 import { Session } from './client/session.ts';
 import { chooseProfile } from './commands/choose-profile.ts';
-import { ToolError } from './errors.ts';
+import { ToolError } from '../../builder/errors.ts';
 import { defaultProfile } from './paths.ts';
 import { isRelaunched, relaunch } from './relaunch.ts';
-import { workerDirectory } from './worker-files.ts';
+import { workerDirectory } from '../../builder/worker-files.ts';
 
 /** `auto` is `node` where that works, and `browser` elsewhere. */
 export const runtimeNames = ['browser', 'node', 'auto'] as const;

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
 import { importServer } from '../../shim/src/stack/index.ts';
-import { fileError, messageOf, ToolError } from './errors.ts';
+import { fileError, messageOf, ToolError } from '../../builder/errors.ts';
 
 /** A package's module for pages, which is beside that for Node.js. */
 export const PAGE_ENTRY = 'index.js';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { decodeText as decode } from '../../shim/src/stack/index.ts';
-import { asToolError, fileError } from './errors.ts';
+import { asToolError, fileError } from '../../builder/errors.ts';
 
 /**
  * Reads a text file that somebody wrote, with whatever editor: in UTF-8 or UTF-16, with a byte-order

@@ -2,7 +2,7 @@ import { chmodSync, createWriteStream, fchmodSync, lstatSync, lutimesSync, rmSyn
 import { pipeline } from 'node:stream/promises';
 import { createTarDecoder, type ParsedTarEntry, type TarHeader } from 'modern-tar';
 import type { HostTree } from './host-tree.ts';
-import { thisPlatform } from './platform.ts';
+import { thisPlatform } from '../../builder/platform.ts';
 
 /** Without the set-user-ID and set-group-ID bits, because the files get another owner. */
 const PERMISSIONS = 0o1777;

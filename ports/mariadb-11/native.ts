@@ -5,7 +5,7 @@ import { existsSync, globSync, mkdirSync, renameSync, writeFileSync } from 'node
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fetchInto } from '../../cli/src/toolchain/debian.ts';
+import { fetchInto } from '../../builder/toolchain/debian.ts';
 import { root, toolchain } from '../../tools/dist/files.ts';
 
 const LIBRARIES =

@@ -12,7 +12,7 @@ import { ServerProject } from '../../servers/testing.ts';
 import { freePorts } from '../../shim/src/net/testing/ports.ts';
 import { numberSetting } from '../../tests/support/settings.ts';
 import { root } from '../../tools/dist/files.ts';
-import { gallery } from '../../tools/gallery.ts';
+import { gallery } from '../../builder/gallery.ts';
 import { chosenPrograms, sourceOf } from '../testing.ts';
 import { nativeProgram } from './native.ts';
 import type * as MariaDB from './server.ts';

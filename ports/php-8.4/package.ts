@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Start } from '../../cli/src/cluster.ts';
 import { shellImage } from '../../servers/frozen-files.ts';
 import type { PackageStart } from '../../servers/stage.ts';
-import { gallery } from '../../tools/gallery.ts';
+import { gallery } from '../../builder/gallery.ts';
 
 /** The start of `@backtab/php-8.4`. */
 export async function packageStart(start: Start): Promise<PackageStart> {

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { ServerProject } from '../../servers/testing.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
-import { gallery } from '../../tools/gallery.ts';
+import { gallery } from '../../builder/gallery.ts';
 import { buildProgram } from '../testing.ts';
 
 buildProgram('postgres-client');

@@ -10,7 +10,7 @@ import { text } from 'node:stream/consumers';
 import { before, suite, test } from 'node:test';
 import { spawn } from 'backtab/node';
 import { root } from '../../tools/dist/files.ts';
-import { gallery } from '../../tools/gallery.ts';
+import { gallery } from '../../builder/gallery.ts';
 import { buildProgram, chosenPrograms, sourceOf } from '../testing.ts';
 
 /** One run of pg_regress. */

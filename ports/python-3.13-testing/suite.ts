@@ -3,7 +3,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gallery } from '../../tools/gallery.ts';
+import { gallery } from '../../builder/gallery.ts';
 import type * as python from '../python-3.13/server.ts';
 
 /** How a test has ended. `crash` includes hanging. */

@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { browserNames } from '../../cli/src/browsers.ts';
-import { fetchInto } from '../../cli/src/toolchain/debian.ts';
+import { fetchInto } from '../../builder/toolchain/debian.ts';
 import { blockOf, blocksOf } from '../../tests/docs/blocks.ts';
 import { Visitor } from '../../tests/support/visitor.ts';
 import { root, toolchain } from '../../tools/dist/files.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ports } from '../../tools/gallery.ts';
+import { ports } from '../../builder/gallery.ts';
 
 test('it has the zones, also under their old names', async () => {
   const zones = join(await ports.library(ports.recipes.get('tzdata')), 'share/zoneinfo');

@@ -3,7 +3,7 @@
 // Stands in for a WebAssembly program among a build's processes. The runner behind SOCKET runs the
 // program; this process passes on the standard streams and signals, and ends as the program does.
 // Without a runner there, it starts the script RUNNER, which the build defines, for this one
-// program. cli/src/build-runner/frames.ts describes the frames.
+// program. builder/build-runner/frames.ts describes the frames.
 
 #define _GNU_SOURCE
 #include <errno.h>

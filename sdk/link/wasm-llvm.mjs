@@ -10,7 +10,7 @@ const { WebAssembly } = globalThis;
 
 /**
  * The address of wasi-libc's pointer to the working directory, in the one build of LLVM that
- * cli/src/toolchain/wasm-llvm.ts accepts. WASI has no working directory, and wasm-ld no option for one.
+ * builder/toolchain/wasm-llvm.ts accepts. WASI has no working directory, and wasm-ld no option for one.
  * It is the pointer to "/" that changes during `clang -working-directory`.
  */
 const WORKING_DIRECTORY = 17_848_568;

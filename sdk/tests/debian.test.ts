@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { download, fetchInto } from '../../cli/src/toolchain/debian.ts';
+import { download, fetchInto } from '../../builder/toolchain/debian.ts';
 import { temporaryDirectory } from './support.ts';
 
 const POOL = 'pool/main/libs/libsome';

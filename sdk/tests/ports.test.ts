@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { ports } from '../../tools/gallery.ts';
+import { ports } from '../../builder/gallery.ts';
 import { isLong } from '../../tests/support/settings.ts';
 import { root, run, runOk, runProgram, temporaryDirectory } from './support.ts';
 

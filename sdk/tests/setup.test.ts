@@ -135,7 +135,7 @@ case "$*" in *-y*) echo "$*" >'${directory}/request'; echo 'E: Broken packages' 
   writeFileSync(join(directory, 'apt-get'), script, { mode: 0o755 });
   const env = { PATH: directory };
   const args = [
-    join(root, 'tools/setup/main.ts'),
+    join(root, 'builder/setup/main.ts'),
     join(directory, 'toolchain'),
     'cmake',
     'gallery',

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 import { packTar } from 'modern-tar';
-import { readClangHeaders, wasmLlvmPackage } from '../../cli/src/toolchain/wasm-llvm.ts';
+import { readClangHeaders, wasmLlvmPackage } from '../../builder/toolchain/wasm-llvm.ts';
 import { precompileHeaders } from '../src/playground/compiler/builder.ts';
 import type { Download, Manifest } from '../src/playground/compiler/manifest.ts';
 import { MemoryFiles } from '../src/playground/compiler/memory-files.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { suite, test } from 'node:test';
-import { ports } from '../../tools/gallery.ts';
+import { ports } from '../../builder/gallery.ts';
 import { jco } from '../http/components.ts';
 import { tiers } from '../tiers.ts';
 import { isLong } from '../support/settings.ts';

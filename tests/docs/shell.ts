@@ -71,7 +71,18 @@ export class Shell {
     mkdirSync(join(this.#directory, 'build'), { recursive: true });
     // What pages make must not come into the real one, where somebody may have followed them, too.
     const sources = ['backtab', 'Makefile', 'package.json', 'package-lock.json', 'README.md'];
-    const folders = ['cli', 'site', 'docs', 'examples', 'ports', 'sdk', 'shim', 'tests', 'tools'];
+    const folders = [
+      'builder',
+      'cli',
+      'site',
+      'docs',
+      'examples',
+      'ports',
+      'sdk',
+      'shim',
+      'tests',
+      'tools',
+    ];
     const libraries = ['raft-core', 'raft-storage', 'raft-wasm'];
     const built = ['cli', 'native', 'wasm', 'gallery', 'sources'].map((name) => `build/${name}`);
     for (const path of [

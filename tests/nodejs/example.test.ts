@@ -6,7 +6,7 @@ import { after, before, suite, test } from 'node:test';
 import { buildProgram } from '../../ports/testing.ts';
 import { root, runOk } from '../../sdk/tests/support.ts';
 import { stageServers } from '../../servers/build.ts';
-import { ports } from '../../tools/gallery.ts';
+import { ports } from '../../builder/gallery.ts';
 import { Project } from '../package/project.ts';
 import { startFreshBrowser } from '../support/browser.ts';
 import { PageServer } from '../support/page-server.ts';

@@ -20,7 +20,7 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { stageServers } from '../../servers/build.ts';
-import { installTools, ports, portsWith } from '../gallery.ts';
+import { installTools, ports, portsWith } from '../../builder/gallery.ts';
 import { root } from './files.ts';
 import { pack } from './pack.ts';
 import { stageSdk } from './sdk.ts';

@@ -1,10 +1,10 @@
 /** Puts the prebuilt ports into the SDK package. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { copyFiles } from '../../cli/src/ports/files.ts';
-import { withDependencies, type Recipe } from '../../cli/src/ports/recipe.ts';
+import { copyFiles } from '../../builder/ports/files.ts';
+import { withDependencies, type Recipe } from '../../builder/ports/recipe.ts';
 import { describeSource, noticesOf } from '../../servers/notices.ts';
-import { ports } from '../gallery.ts';
+import { ports } from '../../builder/gallery.ts';
 
 /**
  * Puts libraries into an SDK package: their files into `ports/NAME`, their licenses into `licenses`, and

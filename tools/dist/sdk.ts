@@ -1,10 +1,10 @@
-/** The package `@backtab/sdk`: all of a toolchain but LLVM. cli/src/toolchain/prebuilt.ts installs it. */
+/** The package `@backtab/sdk`: all of a toolchain but LLVM. builder/toolchain/prebuilt.ts installs it. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildSync } from 'esbuild';
-import type { Recipe } from '../../cli/src/ports/recipe.ts';
-import { sdkName } from '../../cli/src/toolchain/sdk-package.ts';
+import type { Recipe } from '../../builder/ports/recipe.ts';
+import { sdkName } from '../../builder/toolchain/sdk-package.ts';
 import {
   cache,
   copyFile,
@@ -67,7 +67,7 @@ function stageDriver(sdk: string): void {
   writeFileSync(join(sdk, 'driver/flags'), `${configured('flags')}\n`);
   buildSync({
     absWorkingDir: root,
-    entryPoints: ['cli/src/toolchain/driver.ts'],
+    entryPoints: ['builder/toolchain/driver.ts'],
     outfile: join(sdk, 'driver/driver.mjs'),
     bundle: true,
     format: 'esm',

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sdkName } from '../../cli/src/toolchain/sdk-package.ts';
+import { sdkName } from '../../builder/toolchain/sdk-package.ts';
 import { copyFile, readManifest, root, writeManifest } from './files.ts';
 
 /** Fills a directory with what the checkout's package.json lists, which has to be built. */

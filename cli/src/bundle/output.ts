@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileError, ToolError } from '../errors.ts';
+import { fileError, ToolError } from '../../../builder/errors.ts';
 
 /** Lists the files that the last run has written, one on a line. Only these are replaced or removed. */
 const LISTING = 'backtab-files.txt';

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, extname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ToolError } from '../errors.ts';
+import { ToolError } from '../../../builder/errors.ts';
 import { PAGE_ENTRY } from '../server-packages.ts';
 import { SITE_MODULE } from './manifest.ts';
 import { digestOf, SMALL_ARCHIVE, type SiteFiles } from './site-files.ts';

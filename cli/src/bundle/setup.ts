@@ -11,9 +11,9 @@ import {
 } from '../../../shim/src/stack/index.ts';
 import { catchSignals } from '../commands/interruption.ts';
 import { report } from '../commands/report.ts';
-import { messageOf, ToolError } from '../errors.ts';
+import { messageOf, ToolError } from '../../../builder/errors.ts';
 import { settleRuntime } from '../runtime.ts';
-import { workerDirectory } from '../worker-files.ts';
+import { workerDirectory } from '../../../builder/worker-files.ts';
 
 /** What the setup jobs have left. */
 export interface Prepared {

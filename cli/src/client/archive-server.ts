@@ -9,7 +9,7 @@ import {
   isCompressedResponse,
   type NodeDescription,
 } from '../../../shim/src/nodejs/description.ts';
-import { errorCode } from '../errors.ts';
+import { errorCode } from '../../../builder/errors.ts';
 import { listen } from '../listen.ts';
 
 /** The headers of another server's response that a page needs. */

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { WebSocket } from 'ws';
 import { browserTitle, findBrowser } from '../browsers.ts';
 import { deferred } from '../deferred.ts';
-import { errorCode, ToolError } from '../errors.ts';
+import { errorCode, ToolError } from '../../../builder/errors.ts';
 import { JsonError } from '../../../shim/src/nodejs/description.ts';
 import {
   controlPath,
@@ -26,7 +26,7 @@ import {
   readProfile,
   type Profile,
 } from '../host/profile.ts';
-import { thisPlatform } from '../platform.ts';
+import { thisPlatform } from '../../../builder/platform.ts';
 
 /** What to do about a browser that is gone. */
 const afterwards = 'try again: all synced data is still on the disks';

@@ -6,7 +6,7 @@ import {
 } from '../../../shim/src/nodejs/description.ts';
 import type { SignalName } from '../../../shim/src/index.ts';
 import { deferred, type Deferred } from '../deferred.ts';
-import { messageOf, ToolError, toolStatus } from '../errors.ts';
+import { messageOf, ToolError, toolStatus } from '../../../builder/errors.ts';
 import { Multiplexer, ProtocolError, readSized, writeAll, type Channel } from '../multiplexer.ts';
 import type { Publication } from '../options.ts';
 import {

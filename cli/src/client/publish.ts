@@ -1,5 +1,5 @@
 import { openPort, type ListeningPort } from '../../../shim/src/nodejs/gateway.ts';
-import { messageOf, ToolError } from '../errors.ts';
+import { messageOf, ToolError } from '../../../builder/errors.ts';
 import type { Publication } from '../options.ts';
 import { channelFlows } from './channel-flows.ts';
 import type { RemoteNode } from './page-connection.ts';

@@ -1,7 +1,7 @@
 import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 import { browserTitle } from '../browsers.ts';
 import { deferred } from '../deferred.ts';
-import { ToolError } from '../errors.ts';
+import { ToolError } from '../../../builder/errors.ts';
 import type { Profile } from '../host/profile.ts';
 import { ArchiveServer } from './archive-server.ts';
 import { Gateways } from './gateways.ts';

@@ -5,7 +5,7 @@ import { tracePackages } from '../../../shim/src/index.ts';
 import { nodeFields } from '../../../shim/src/nodejs/description.ts';
 import { run, type RunOptions } from '../commands/run.ts';
 import { up, type UpOptions } from '../commands/up.ts';
-import { ToolError } from '../errors.ts';
+import { ToolError } from '../../../builder/errors.ts';
 import type { NatsCredentials } from '../nats-credentials.ts';
 import {
   parseAs,

@@ -3,7 +3,7 @@ import { Option, type Command } from 'commander';
 import { faultFamilies, type FaultFamily } from '../../../shim/src/sim/index.ts';
 import { checkHistory } from '../commands/check-history.ts';
 import { sim, type SimOptions } from '../commands/sim.ts';
-import { ToolError } from '../errors.ts';
+import { ToolError } from '../../../builder/errors.ts';
 import {
   parseArchive,
   parsePathPair,

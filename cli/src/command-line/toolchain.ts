@@ -1,6 +1,6 @@
 /** The commands that the launcher runs without starting this tool. They are defined here for `help`. */
 import type { Command } from 'commander';
-import { ToolError } from '../errors.ts';
+import { ToolError } from '../../../builder/errors.ts';
 import { DocumentedCommand, type HelpPage } from './help.ts';
 
 function launcherCommand(name: string, page: HelpPage): Command {

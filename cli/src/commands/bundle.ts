@@ -21,7 +21,7 @@ import { addPackage, addRuntime, pageTemplate } from '../bundle/packages.ts';
 import { runSetup } from '../bundle/setup.ts';
 import { digestOf, SiteFiles } from '../bundle/site-files.ts';
 import { loadCluster } from '../cluster.ts';
-import { asToolError, messageOf } from '../errors.ts';
+import { asToolError, messageOf } from '../../../builder/errors.ts';
 import { checkMounts } from '../guest-files.ts';
 import { shareRuntime } from '../server-packages.ts';
 import { printLines } from './print.ts';

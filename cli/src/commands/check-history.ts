@@ -1,6 +1,6 @@
 /** The command `check-history`. */
 import { checkLinearizability, keyValueModel, parseHistory } from '../../../shim/src/sim/index.ts';
-import { ToolError } from '../errors.ts';
+import { ToolError } from '../../../builder/errors.ts';
 import { readTextFile } from '../text-file.ts';
 
 /** Prints the verdict of each file. Returns the exit status. */

@@ -15,12 +15,12 @@ import { RemoteError, type DiskRequest, type PageConnection } from '../client/pa
 import type { Progress } from '../client/progress.ts';
 import type { RemoteDisk } from '../client/remote-disk.ts';
 import { copyInput, through } from '../client/stdio.ts';
-import { fileError, messageOf, ToolError } from '../errors.ts';
+import { fileError, messageOf, ToolError } from '../../../builder/errors.ts';
 import { checkNamesBelow, checkPackedPath } from '../host-names.ts';
 import { HostTree, identityOf } from '../host-tree.ts';
 import { readDiskPath, type DiskPath } from '../options.ts';
 import { packFiles } from '../pack-files.ts';
-import { thisPlatform } from '../platform.ts';
+import { thisPlatform } from '../../../builder/platform.ts';
 import { unpackArchive } from '../unpack-archive.ts';
 import { diskOf } from './disk.ts';
 import { withPage, type ProfileOptions } from './with-page.ts';

@@ -4,7 +4,7 @@ import { DEFAULT_NETWORK } from '../../../shim/src/index.ts';
 import { RemoteError, type DiskRequest, type PageConnection } from '../client/page-connection.ts';
 import { RemoteDisk } from '../client/remote-disk.ts';
 import { copyInput, through, writeOutput } from '../client/stdio.ts';
-import { errorCode, fileError, ToolError } from '../errors.ts';
+import { errorCode, fileError, ToolError } from '../../../builder/errors.ts';
 import { parseDiskPath, type DiskPath } from '../options.ts';
 import { withPage, type ProfileOptions } from './with-page.ts';
 

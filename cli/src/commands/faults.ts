@@ -1,6 +1,6 @@
 import { DEFAULT_NETWORK } from '../../../shim/src/index.ts';
 import type { FaultList } from '../../../shim/src/nodejs/description.ts';
-import { ToolError } from '../errors.ts';
+import { ToolError } from '../../../builder/errors.ts';
 import { report } from './report.ts';
 import { withPage, type ProfileOptions } from './with-page.ts';
 

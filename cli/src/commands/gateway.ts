@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { Guard, guardedConnector } from '../../../shim/src/nodejs/gateway.ts';
 import { isIPv6 } from 'node:net';
-import { errorCode, messageOf, ToolError } from '../errors.ts';
+import { errorCode, messageOf, ToolError } from '../../../builder/errors.ts';
 import { GatewayServer } from '../gateway/gateway-server.ts';
 import type { Place } from '../options.ts';
 import { catchSignals } from './interruption.ts';

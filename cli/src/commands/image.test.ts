@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
-import { ToolError } from '../errors.ts';
+import { ToolError } from '../../../builder/errors.ts';
 import { image } from './image.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'backtab-test-'));

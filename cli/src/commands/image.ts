@@ -10,7 +10,7 @@ import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { DiskError, makeImage, type ImportOptions } from '../../../shim/src/index.ts';
-import { fileError, ToolError } from '../errors.ts';
+import { fileError, ToolError } from '../../../builder/errors.ts';
 import { checkNamesBelow } from '../host-names.ts';
 import { packDirectory } from '../pack-files.ts';
 

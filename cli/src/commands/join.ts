@@ -5,7 +5,7 @@ import { DEFAULT_NETWORK, type NatsOptions } from '../../../shim/src/index.ts';
 import { Bridges, openPort } from '../../../shim/src/nodejs/gateway.ts';
 import type { NativeNode } from '../../../shim/src/nodejs/native.ts';
 import { deferred } from '../deferred.ts';
-import { messageOf, ToolError } from '../errors.ts';
+import { messageOf, ToolError } from '../../../builder/errors.ts';
 import type { Exposure, Forward } from '../options.ts';
 import { catchSignals } from './interruption.ts';
 import { report } from './report.ts';

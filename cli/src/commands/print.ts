@@ -1,4 +1,4 @@
-import { errorCode, fileError } from '../errors.ts';
+import { errorCode, fileError } from '../../../builder/errors.ts';
 import { printable } from '../terminal.ts';
 
 /** Resolves when the text is written: the process exits next, which would cut off a slow pipe. */

@@ -6,7 +6,7 @@ import { commandOf } from '../host/processes.ts';
 import { isProfile, readProfile } from '../host/profile.ts';
 import { formatNodes } from '../node-listing.ts';
 import { nodeStatus, type NodeStatus } from '../node-status.ts';
-import { thisPlatform } from '../platform.ts';
+import { thisPlatform } from '../../../builder/platform.ts';
 import { printJson, printLines } from './print.ts';
 import { report } from './report.ts';
 import { profileDirectory, withPage, type ProfileOptions } from './with-page.ts';

@@ -13,7 +13,7 @@ import { publishAll, servePorts } from '../client/publish.ts';
 import { copyInput, copyOutput } from '../client/stdio.ts';
 import { UserTerminal } from '../client/user-terminal.ts';
 import { deferred } from '../deferred.ts';
-import { ToolError, toolStatus } from '../errors.ts';
+import { ToolError, toolStatus } from '../../../builder/errors.ts';
 import { checkMounts, readGuestFiles, writeOutputs } from '../guest-files.ts';
 import type { MountOption, PathPair, Publication } from '../options.ts';
 import { prepareProgram } from '../program.ts';

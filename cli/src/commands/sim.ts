@@ -21,7 +21,7 @@ import {
 } from '../../../shim/src/sim/index.ts';
 import { version } from '../build-info.ts';
 import { Progress } from '../client/progress.ts';
-import { fileProblem, ToolError } from '../errors.ts';
+import { fileProblem, ToolError } from '../../../builder/errors.ts';
 import { LiveOutput } from '../sim/live-output.ts';
 import { Pool } from '../sim/pool.ts';
 import { readTarget, type ProgramOptions } from '../sim/target.ts';

@@ -25,7 +25,7 @@ import { publishAll, servePorts } from '../client/publish.ts';
 import { RemoteDisk } from '../client/remote-disk.ts';
 import { copyOutput } from '../client/stdio.ts';
 import { loadCluster } from '../cluster.ts';
-import { messageOf, ToolError } from '../errors.ts';
+import { messageOf, ToolError } from '../../../builder/errors.ts';
 import { checkMounts } from '../guest-files.ts';
 import { authenticator, type NatsCredentials, type SecretFile } from '../nats-credentials.ts';
 import { openSession, type AnySession, type RuntimeOptions } from '../runtime.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { PageConnection } from '../client/page-connection.ts';
 import { Progress } from '../client/progress.ts';
-import { ToolError } from '../errors.ts';
+import { ToolError } from '../../../builder/errors.ts';
 import { isProfile } from '../host/profile.ts';
 import { defaultBrowser, defaultProfile } from '../paths.ts';
 import { diskDirectory, openSession, type RuntimeOptions } from '../runtime.ts';

@@ -4,7 +4,13 @@ import { once } from 'node:events';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 import { LinePrefixer } from '../client/line-prefixer.ts';
-import { errorCode, fileProblem, messageOf, ToolError, toolStatus } from '../errors.ts';
+import {
+  errorCode,
+  fileProblem,
+  messageOf,
+  ToolError,
+  toolStatus,
+} from '../../../builder/errors.ts';
 import { onEndingSignal } from '../relaunch.ts';
 import { settleRuntime } from '../runtime.ts';
 import {

@@ -10,7 +10,7 @@ import {
   resetSocket,
   type Packet,
 } from '../../../shim/src/nodejs/gateway.ts';
-import { errorCode } from '../errors.ts';
+import { errorCode } from '../../../builder/errors.ts';
 import { ByteCredits, PacketCredits, type Credits } from './credits.ts';
 import type { Stream } from './link.ts';
 import type { Client } from './wisp-server.ts';

@@ -6,7 +6,7 @@ import {
   Refusal,
   type Packet,
 } from '../../../shim/src/nodejs/gateway.ts';
-import { errorCode } from '../errors.ts';
+import { errorCode } from '../../../builder/errors.ts';
 import type { Stream } from './link.ts';
 import type { Client } from './wisp-server.ts';
 

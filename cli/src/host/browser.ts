@@ -1,7 +1,7 @@
 import { launch, TargetType, type Browser, type Page } from 'puppeteer-core';
 import { browserEnvironment, type BrowserName } from '../browsers.ts';
-import { messageOf } from '../errors.ts';
-import { thisPlatform } from '../platform.ts';
+import { messageOf } from '../../../builder/errors.ts';
+import { thisPlatform } from '../../../builder/platform.ts';
 
 /** How to start the browser of a profile. */
 export interface LaunchOptions {

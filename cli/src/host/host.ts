@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Browser, Page } from 'puppeteer-core';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { deferred } from '../deferred.ts';
-import { messageOf } from '../errors.ts';
+import { messageOf } from '../../../builder/errors.ts';
 import { refuseUpgrade } from '../refuse-upgrade.ts';
 import { launchBrowser, loadPage, openTab, startProblem } from './browser.ts';
 import {

@@ -4,7 +4,7 @@
  */
 import { truncateSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { workerDirectory } from '../worker-files.ts';
+import { workerDirectory } from '../../../builder/worker-files.ts';
 import { Host } from './host.ts';
 import { listeningLine, portTakenStatus } from './messages.ts';
 import { PortTaken, serveOrigin } from './origin.ts';

@@ -1,6 +1,6 @@
 import type { Server } from 'node:http';
 import sirv, { type Options } from 'sirv';
-import { errorCode, messageOf } from '../errors.ts';
+import { errorCode, messageOf } from '../../../builder/errors.ts';
 import { createFileServer } from '../file-server.ts';
 import { listen } from '../listen.ts';
 

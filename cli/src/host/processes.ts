@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { errorCode } from '../errors.ts';
-import { outputOf } from '../executables.ts';
-import { thisPlatform } from '../platform.ts';
+import { errorCode } from '../../../builder/errors.ts';
+import { outputOf } from '../../../builder/executables.ts';
+import { thisPlatform } from '../../../builder/platform.ts';
 
 /** The command line of a process as one string, or undefined when there is no such process. */
 export function commandOf(pid: number): string | undefined {

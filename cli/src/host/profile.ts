@@ -21,7 +21,7 @@ import {
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { browserNames, browserTitle, type BrowserName } from '../browsers.ts';
-import { errorCode, messageOf, ToolError } from '../errors.ts';
+import { errorCode, messageOf, ToolError } from '../../../builder/errors.ts';
 import { defaultBrowser, temporaryProfiles } from '../paths.ts';
 import {
   boolean,

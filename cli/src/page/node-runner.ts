@@ -19,7 +19,7 @@ import {
   type ServerAddress,
   type ServerStart,
 } from '../../../shim/src/stack/index.ts';
-import { errorCode, messageOf } from '../errors.ts';
+import { errorCode, messageOf } from '../../../builder/errors.ts';
 import { ChannelReset, readSized, writeAll, type Multiplexer } from '../multiplexer.ts';
 import type {
   ExitedMessage,

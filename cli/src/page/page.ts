@@ -1,6 +1,6 @@
 /** The page of a tab: connects back to the tool that opened it and runs nodes for it. */
 import { browserProblem } from '../../../shim/src/index.ts';
-import { messageOf } from '../errors.ts';
+import { messageOf } from '../../../builder/errors.ts';
 import { Multiplexer } from '../multiplexer.ts';
 import { readToolMessage } from '../protocol.ts';
 import { NodeRunner } from './node-runner.ts';

@@ -19,8 +19,8 @@ import {
 } from '../../../shim/src/stack/index.ts';
 import { loadCluster } from '../cluster.ts';
 import { report } from '../commands/report.ts';
-import { asToolError, messageOf } from '../errors.ts';
-import { thisPlatform } from '../platform.ts';
+import { asToolError, messageOf } from '../../../builder/errors.ts';
+import { thisPlatform } from '../../../builder/platform.ts';
 
 type Options = Readonly<Record<string, unknown>>;
 

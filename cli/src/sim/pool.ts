@@ -8,7 +8,7 @@ import type {
   SimEvent,
   SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
-import { ToolError } from '../errors.ts';
+import { ToolError } from '../../../builder/errors.ts';
 import type { FromWorker, ToWorker } from './messages.ts';
 
 /** How a run is shown while it happens. */

@@ -9,7 +9,7 @@ import {
   type SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
 import { isName } from '../../../shim/src/nodejs/description.ts';
-import { fileError, ToolError } from '../errors.ts';
+import { fileError, ToolError } from '../../../builder/errors.ts';
 import { readGuestFiles } from '../guest-files.ts';
 import type { MountOption, PathPair } from '../options.ts';
 import { prepareProgram } from '../program.ts';

@@ -1,4 +1,4 @@
-import { Platform } from '../platform.ts';
+import { Platform } from '../../../builder/platform.ts';
 
 /** The rules of a system, for a user who is not root. */
 export function platformOf(system: NodeJS.Platform): Platform {

@@ -1,6 +1,6 @@
 /** The panel in which a visitor edits files. */
 import { load } from '../../../../shim/src/stack/index.ts';
-import { messageOf } from '../../errors.ts';
+import { messageOf } from '../../../../builder/errors.ts';
 import type { EditableFile } from './bundle.ts';
 import type * as editorModule from './editor.ts';
 import { find, say } from './view.ts';

@@ -6,7 +6,7 @@ import {
   RunningStack,
   type Plan,
 } from '../../../../shim/src/stack/index.ts';
-import { messageOf } from '../../errors.ts';
+import { messageOf } from '../../../../builder/errors.ts';
 import { withoutSetup, type Bundle, type EditableFile } from './bundle.ts';
 import { FilesPanel } from './files-panel.ts';
 import { reloadSite, showProgress, showSite, siteLoaded } from './stage.ts';

@@ -4,7 +4,7 @@
  * It never outlives either.
  */
 import { Socket } from 'node:net';
-import { reuseWorkers } from '../../../shim/src/nodejs/index.ts';
+import { reuseWorkers } from '../../shim/src/nodejs/index.ts';
 import { serveClient } from './job.ts';
 
 if (process.send === undefined) {

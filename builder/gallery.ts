@@ -1,12 +1,12 @@
-/** `node tools/gallery.ts [NAME…]` is `make gallery`. Tests, benchmarks and releases get their ports here too. */
+/** `node builder/gallery.ts [NAME…]` is `make gallery`. Tests, benchmarks and releases get their ports here too. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ToolError } from '../cli/src/errors.ts';
-import { missingTools, PortCache } from '../cli/src/ports/cache.ts';
-import type { Recipe } from '../cli/src/ports/recipe.ts';
-import { Steps } from '../cli/src/toolchain/steps.ts';
-import { installPackages } from '../cli/src/toolchain/system-packages.ts';
-import { root, toolchain } from './dist/files.ts';
+import { ToolError } from './errors.ts';
+import { missingTools, PortCache } from './ports/cache.ts';
+import type { Recipe } from './ports/recipe.ts';
+import { Steps } from './toolchain/steps.ts';
+import { installPackages } from './toolchain/system-packages.ts';
+import { root, toolchain } from '../tools/dist/files.ts';
 
 /** The checkout's ports, built as for a release. */
 export const ports = new PortCache(root, toolchain);

@@ -1,9 +1,9 @@
 /** Set-up of a checkout: `main.ts TOOLCHAIN [COMPONENT…]`, which sdk/setup.sh runs. */
 import { join } from 'node:path';
-import { ToolError } from '../../cli/src/errors.ts';
-import { toolchainFromSource } from '../../cli/src/toolchain/from-source.ts';
-import { commonComponents, setUp, wantedComponents } from '../../cli/src/toolchain/setup.ts';
-import { say } from '../../cli/src/toolchain/steps.ts';
+import { ToolError } from '../errors.ts';
+import { toolchainFromSource } from '../toolchain/from-source.ts';
+import { commonComponents, setUp, wantedComponents } from '../toolchain/setup.ts';
+import { say } from '../toolchain/steps.ts';
 import { developmentComponents } from './components.ts';
 import { npmPackages } from './npm.ts';
 

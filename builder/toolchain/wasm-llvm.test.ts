@@ -9,8 +9,8 @@ import {
   runOk,
   runProgram,
   temporaryDirectory,
-} from '../../../sdk/tests/support.ts';
-import { longOnly } from '../../../tests/support/settings.ts';
+} from '../../sdk/tests/support.ts';
+import { longOnly } from '../../tests/support/settings.ts';
 import { thisPlatform } from '../platform.ts';
 import { chooseLlvm, installWasmLlvm, wasmLlvmPackage } from './wasm-llvm.ts';
 

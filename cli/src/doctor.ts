@@ -1,7 +1,7 @@
 /** `backtab doctor`: what this machine has for compiling and running programs, and what it lacks. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runtimeProblem } from '../../../shim/src/nodejs/index.ts';
+import { runtimeProblem } from '../../shim/src/nodejs/index.ts';
 import {
   browserAdvice,
   browserEnvironment,
@@ -11,14 +11,14 @@ import {
   findBrowser,
   oldestVersion,
   type BrowserName,
-} from '../browsers.ts';
-import { ToolError } from '../errors.ts';
-import { outputOf } from '../executables.ts';
-import { defaultBrowser } from '../paths.ts';
-import { thisPlatform } from '../platform.ts';
-import { checkToolchain } from './prebuilt.ts';
-import { expectsSdk, findSdk, sdkIsMissing } from './sdk-package.ts';
-import { chooseLlvm } from './wasm-llvm.ts';
+} from './browsers.ts';
+import { ToolError } from '../../builder/errors.ts';
+import { outputOf } from '../../builder/executables.ts';
+import { defaultBrowser } from './paths.ts';
+import { thisPlatform } from '../../builder/platform.ts';
+import { checkToolchain } from '../../builder/toolchain/prebuilt.ts';
+import { expectsSdk, findSdk, sdkIsMissing } from '../../builder/toolchain/sdk-package.ts';
+import { chooseLlvm } from '../../builder/toolchain/wasm-llvm.ts';
 
 interface Finding {
   readonly subject: string;

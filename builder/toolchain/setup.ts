@@ -1,4 +1,4 @@
-/** Runs the components of `backtab setup`. tools/setup adds those that only a checkout has. */
+/** Runs the components of `backtab setup`. builder/setup adds those that only a checkout has. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ToolError } from '../errors.ts';

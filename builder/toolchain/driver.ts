@@ -1,8 +1,8 @@
 /** `driver/driver.mjs` of the SDK package: runs the compiler driver, which is WebAssembly, in this process. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runDriver } from '../../../sdk/link/driver.mjs';
-import { nodeSystem } from '../../../sdk/link/node-system.mjs';
+import { runDriver } from '../../sdk/link/driver.mjs';
+import { nodeSystem } from '../../sdk/link/node-system.mjs';
 import { thisPlatform } from '../platform.ts';
 
 /**

@@ -1,21 +1,17 @@
 /** The components for working on backtab itself. The help in sdk/setup.sh describes them. */
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { ToolError } from '../../cli/src/errors.ts';
-import { outputOf } from '../../cli/src/executables.ts';
-import { link } from '../../cli/src/toolchain/configuration.ts';
-import { aptOptions, runTool } from '../../cli/src/toolchain/apt.ts';
-import { unpack } from '../../cli/src/toolchain/debian.ts';
-import { debianLlvm } from '../../cli/src/toolchain/from-source.ts';
-import { oldestLlvm } from '../../cli/src/toolchain/llvm.ts';
-import type { Component } from '../../cli/src/toolchain/setup.ts';
-import { say, textOf, type Steps } from '../../cli/src/toolchain/steps.ts';
-import { downloadLlvm } from '../../cli/src/toolchain/sysroot.ts';
-import {
-  absent,
-  hasCommand,
-  requirePackageLists,
-} from '../../cli/src/toolchain/system-packages.ts';
+import { ToolError } from '../errors.ts';
+import { outputOf } from '../executables.ts';
+import { link } from '../toolchain/configuration.ts';
+import { aptOptions, runTool } from '../toolchain/apt.ts';
+import { unpack } from '../toolchain/debian.ts';
+import { debianLlvm } from '../toolchain/from-source.ts';
+import { oldestLlvm } from '../toolchain/llvm.ts';
+import type { Component } from '../toolchain/setup.ts';
+import { say, textOf, type Steps } from '../toolchain/steps.ts';
+import { downloadLlvm } from '../toolchain/sysroot.ts';
+import { absent, hasCommand, requirePackageLists } from '../toolchain/system-packages.ts';
 
 type Step<T = void> = (steps: Steps) => Promise<T>;
 

@@ -1,10 +1,10 @@
 /** The component `npm` of a checkout: the packages of package-lock.json, and node_modules/.bin/node. */
 import * as fs from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { link } from '../../cli/src/toolchain/configuration.ts';
-import { unpack } from '../../cli/src/toolchain/debian.ts';
-import type { Component } from '../../cli/src/toolchain/setup.ts';
-import { say, timeOf, type Steps } from '../../cli/src/toolchain/steps.ts';
+import { link } from '../toolchain/configuration.ts';
+import { unpack } from '../toolchain/debian.ts';
+import type { Component } from '../toolchain/setup.ts';
+import { say, timeOf, type Steps } from '../toolchain/steps.ts';
 import manifest from '../../package.json' with { type: 'json' };
 
 /** The bindings are generated from jco's .wit files. The demo takes them without jco's dependencies. */
