@@ -1,7 +1,7 @@
 /** Runs the servers' packages in a page, for tests. */
 import type { TestContext } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import type { Server } from '../servers/src/server.ts';
+import type { Server } from '../shim/src/server/server.ts';
 import { ServerProject } from '../servers/testing.ts';
 import { startFreshBrowser } from '../tests/support/browser.ts';
 import { PageServer } from '../tests/support/page-server.ts';

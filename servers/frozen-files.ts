@@ -16,7 +16,7 @@ import { FORMAT_VERSION } from '../shim/src/disk/commit/format.ts';
 import type { FrozenDisk } from '../shim/src/disk/frozen/format.ts';
 import { makeImage, ServerSlot } from '../shim/src/nodejs/index.ts';
 import { ports } from '../builder/gallery.ts';
-import { encodeSnapshot } from './src/snapshot-file.ts';
+import { encodeSnapshot } from '../shim/src/server/snapshot-file.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const cache = join(root, 'build/frozen');

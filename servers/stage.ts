@@ -26,7 +26,7 @@ import { describeSource } from './notices.ts';
 export const root = resolve(import.meta.dirname, '..');
 
 /** How the sources name the package `backtab`. */
-const RUNTIME = '../../shim/src/index.ts';
+const RUNTIME = /\.\.\/(\.\.\/shim\/src\/)?index\.ts/g;
 
 /** A text up to this many bytes is part of the code, which saves a page a request. */
 const LONGEST_INLINE = 4096;
@@ -159,10 +159,10 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
           name: 'runtime',
           setup(plugin) {
             plugin.onResolve({ filter: /index\.ts$/ }, ({ path }) =>
-              path === RUNTIME ? { path: runtime, external: true } : undefined,
+              path.replace(RUNTIME, '') === '' ? { path: runtime, external: true } : undefined,
             );
             const contents = runtime === 'backtab' ? staged.page : staged.node;
-            plugin.onLoad({ filter: /servers.src.start\.ts$/ }, () => ({ contents }));
+            plugin.onLoad({ filter: /src.server.start\.ts$/ }, () => ({ contents }));
           },
         },
       ],
@@ -216,7 +216,7 @@ export function stageTypes(directory: string, servers: readonly Recipe[]): void 
           .replaceAll(RUNTIME, 'backtab')
           .replaceAll(/'(\.[^']*)\.ts';/g, (_, path: string) => {
             const imported = posix.join(source, '..', path);
-            const flat = imported.replace(/^(servers\/src|ports)\//, '').replaceAll('/', '-');
+            const flat = imported.replace(/^(shim\/src\/server|ports)\//, '').replaceAll('/', '-');
             if (!modules.has(imported)) modules.set(imported, flat);
             return `'./${modules.get(imported)}.js';`;
           });

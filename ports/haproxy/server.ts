@@ -1,10 +1,15 @@
 import { string } from '../../shim/src/json.ts';
-import { launch } from '../../servers/src/launch.ts';
-import type { ServerOptions } from '../../servers/src/options.ts';
-import { validateOptions } from '../../servers/src/read-options.ts';
-import type { Kind, Recipe } from '../../servers/src/recipe.ts';
-import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
+import { launch } from '../../shim/src/server/launch.ts';
+import type { ServerOptions } from '../../shim/src/server/options.ts';
+import { validateOptions } from '../../shim/src/server/read-options.ts';
+import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
+import type {
+  Server,
+  ServerFaults,
+  Snapshot,
+  SnapshotSource,
+} from '../../shim/src/server/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 

@@ -1,6 +1,6 @@
 /** Decides where MariaDB has its files, and whether it can open those that are there. */
-import { serverStart } from '../../servers/src/start.ts';
-import { absolute, type Storage } from '../../servers/src/storage.ts';
+import { serverStart } from '../../shim/src/server/start.ts';
+import { absolute, type Storage } from '../../shim/src/server/storage.ts';
 
 /** The data directory by default. */
 export const DATA = '/data';

@@ -1,8 +1,8 @@
 /** Copies the items of memcached, which has them only in memory, to a file and back. */
-import type { Conversation } from '../../servers/src/conversation.ts';
-import { bytesOf, toBase64 } from '../../servers/src/text.ts';
+import type { Conversation } from '../../shim/src/server/conversation.ts';
+import { bytesOf, toBase64 } from '../../shim/src/server/text.ts';
 import { concatenate } from '../../shim/src/concatenate.ts';
-import { sleep } from '../../servers/src/timers.ts';
+import { sleep } from '../../shim/src/server/timers.ts';
 
 /** The number of requests that are sent before their answers are read. */
 const BATCH = 256;

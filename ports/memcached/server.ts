@@ -1,14 +1,19 @@
 import { optional } from '../../shim/src/json.ts';
-import { converse } from '../../servers/src/conversation.ts';
-import { launch } from '../../servers/src/launch.ts';
-import type { ServerOptions } from '../../servers/src/options.ts';
-import { between, validateOptions } from '../../servers/src/read-options.ts';
-import type { Kind, Recipe } from '../../servers/src/recipe.ts';
-import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
-import type { Storage } from '../../servers/src/storage.ts';
-import { bytesOf } from '../../servers/src/text.ts';
-import { sleep } from '../../servers/src/timers.ts';
+import { converse } from '../../shim/src/server/conversation.ts';
+import { launch } from '../../shim/src/server/launch.ts';
+import type { ServerOptions } from '../../shim/src/server/options.ts';
+import { between, validateOptions } from '../../shim/src/server/read-options.ts';
+import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
+import type {
+  Server,
+  ServerFaults,
+  Snapshot,
+  SnapshotSource,
+} from '../../shim/src/server/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
+import type { Storage } from '../../shim/src/server/storage.ts';
+import { bytesOf } from '../../shim/src/server/text.ts';
+import { sleep } from '../../shim/src/server/timers.ts';
 import { dumpItems, loadItems } from './items.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };

@@ -1,6 +1,6 @@
 /** Writes the settings of PHP and of FPM, whose files have the same syntax. */
 import type { Reader } from '../../shim/src/json.ts';
-import { scalar } from '../../servers/src/read-options.ts';
+import { scalar } from '../../shim/src/server/read-options.ts';
 
 /**
  * Settings by name. A string is taken as it is, except for `On`, `Off` and an expression such as

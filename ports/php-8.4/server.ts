@@ -1,14 +1,19 @@
 import { JsonValue, optional, string } from '../../shim/src/json.ts';
-import { install } from '../../servers/src/installation.ts';
-import { launch } from '../../servers/src/launch.ts';
-import type { Files, ServerOptions } from '../../servers/src/options.ts';
-import { validateOptions } from '../../servers/src/read-options.ts';
-import type { Kind, Recipe } from '../../servers/src/recipe.ts';
-import { runToEnd, type RunOptions, type RunResult } from '../../servers/src/run.ts';
-import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
-import type { Storage } from '../../servers/src/storage.ts';
-import { directory, treeOf } from '../../servers/src/tree.ts';
+import { install } from '../../shim/src/server/installation.ts';
+import { launch } from '../../shim/src/server/launch.ts';
+import type { Files, ServerOptions } from '../../shim/src/server/options.ts';
+import { validateOptions } from '../../shim/src/server/read-options.ts';
+import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
+import { runToEnd, type RunOptions, type RunResult } from '../../shim/src/server/run.ts';
+import type {
+  Server,
+  ServerFaults,
+  Snapshot,
+  SnapshotSource,
+} from '../../shim/src/server/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
+import type { Storage } from '../../shim/src/server/storage.ts';
+import { directory, treeOf } from '../../shim/src/server/tree.ts';
 import { iniOf, settings, unsetIn, type Settings } from './ini.ts';
 
 export type { RunOptions, RunResult, Settings };

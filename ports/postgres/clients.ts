@@ -1,15 +1,15 @@
 /** Runs psql, pg_dump and pg_restore, which are part of the server's program, on nodes of their own. */
-import type { Files, ServerOptions } from '../../servers/src/options.ts';
+import type { Files, ServerOptions } from '../../shim/src/server/options.ts';
 import {
   fileBytesOf,
   packageFiles,
   preparedSlot,
   storageOf,
   withPackageMounts,
-} from '../../servers/src/spawn-options.ts';
-import { serverStart } from '../../servers/src/start.ts';
-import { readAll } from '../../servers/src/streams.ts';
-import { bytesOf, textOf } from '../../servers/src/text.ts';
+} from '../../shim/src/server/spawn-options.ts';
+import { serverStart } from '../../shim/src/server/start.ts';
+import { readAll } from '../../shim/src/server/streams.ts';
+import { bytesOf, textOf } from '../../shim/src/server/text.ts';
 import type { Node, SpawnOptions } from '../../shim/src/index.ts';
 
 /** The name of a client program. */

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { ServerOptions } from '../../servers/src/options.ts';
-import { Storage } from '../../servers/src/storage.ts';
+import type { ServerOptions } from '../../shim/src/server/options.ts';
+import { Storage } from '../../shim/src/server/storage.ts';
 import { dataDirectoryOf } from './directories.ts';
 import { openDisk, setDiskDirectory } from '../../shim/src/nodejs/index.ts';
 

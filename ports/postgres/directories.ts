@@ -1,6 +1,6 @@
 /** Decides where PostgreSQL has its files. */
-import type { ServerOptions } from '../../servers/src/options.ts';
-import { absolute, type Storage } from '../../servers/src/storage.ts';
+import type { ServerOptions } from '../../shim/src/server/options.ts';
+import { absolute, type Storage } from '../../shim/src/server/storage.ts';
 
 /** The data directory by default. */
 export const DATA = '/data';

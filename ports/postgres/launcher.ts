@@ -1,12 +1,12 @@
 /** How every major version of PostgreSQL starts, and how its files become a snapshot. */
-import { Instance } from '../../servers/src/instance.ts';
-import { scalar } from '../../servers/src/read-options.ts';
-import type { Kind, Running, Saved } from '../../servers/src/recipe.ts';
-import { readInit } from '../../servers/src/scripts.ts';
-import { packagedDisk } from '../../servers/src/snapshot.ts';
-import { serverStart } from '../../servers/src/start.ts';
-import type { Storage } from '../../servers/src/storage.ts';
-import { bytesOf } from '../../servers/src/text.ts';
+import { Instance } from '../../shim/src/server/instance.ts';
+import { scalar } from '../../shim/src/server/read-options.ts';
+import type { Kind, Running, Saved } from '../../shim/src/server/recipe.ts';
+import { readInit } from '../../shim/src/server/scripts.ts';
+import { packagedDisk } from '../../shim/src/server/snapshot.ts';
+import { serverStart } from '../../shim/src/server/start.ts';
+import type { Storage } from '../../shim/src/server/storage.ts';
+import { bytesOf } from '../../shim/src/server/text.ts';
 import { dictionary, optional, stringOf } from '../../shim/src/json.ts';
 import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
 import { targetOf } from './clients.ts';

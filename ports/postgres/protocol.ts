@@ -1,6 +1,6 @@
 /** As much of a PostgreSQL client as the launcher needs: logging in, and simple queries. */
-import { converse, type Conversation } from '../../servers/src/conversation.ts';
-import { bytesOf, fromBase64, textOf, toBase64 } from '../../servers/src/text.ts';
+import { converse, type Conversation } from '../../shim/src/server/conversation.ts';
+import { bytesOf, fromBase64, textOf, toBase64 } from '../../shim/src/server/text.ts';
 import type { TCPSocketOpenInfo } from '../../shim/src/index.ts';
 
 /** Who connects, and to which database. */

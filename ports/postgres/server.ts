@@ -1,9 +1,14 @@
-import { launch } from '../../servers/src/launch.ts';
-import type { Files, ServerOptions } from '../../servers/src/options.ts';
-import { files, validateOptions } from '../../servers/src/read-options.ts';
-import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
-import { textOf } from '../../servers/src/text.ts';
+import { launch } from '../../shim/src/server/launch.ts';
+import type { Files, ServerOptions } from '../../shim/src/server/options.ts';
+import { files, validateOptions } from '../../shim/src/server/read-options.ts';
+import type {
+  Server,
+  ServerFaults,
+  Snapshot,
+  SnapshotSource,
+} from '../../shim/src/server/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
+import { textOf } from '../../shim/src/server/text.ts';
 import { JsonValue, list, object, optional, string } from '../../shim/src/json.ts';
 import { runClient, targetOf, type ClientName } from './clients.ts';
 import { postgres } from './launcher.ts';

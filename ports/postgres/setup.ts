@@ -1,6 +1,6 @@
 /** Gives a running PostgreSQL the user, password, locale and database that its options ask for. */
-import type { Running } from '../../servers/src/recipe.ts';
-import { sleep } from '../../servers/src/timers.ts';
+import type { Running } from '../../shim/src/server/recipe.ts';
+import { sleep } from '../../shim/src/server/timers.ts';
 import {
   identifier,
   inSession,

@@ -1,8 +1,8 @@
 /** The option `packages`: wheels, directories that pip has filled, and images. */
-import { locate, nameOf, readWhole } from '../../servers/src/locations.ts';
-import type { Files } from '../../servers/src/options.ts';
-import { textOf } from '../../servers/src/text.ts';
-import { entryOf, isDirectory, isLocation, treeOf, type Tree } from '../../servers/src/tree.ts';
+import { locate, nameOf, readWhole } from '../../shim/src/server/locations.ts';
+import type { Files } from '../../shim/src/server/options.ts';
+import { textOf } from '../../shim/src/server/text.ts';
+import { entryOf, isDirectory, isLocation, treeOf, type Tree } from '../../shim/src/server/tree.ts';
 import { launchers, notAWheel, refusal, wheelTree, withOurInterpreter } from './wheel.ts';
 
 /**

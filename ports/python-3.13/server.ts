@@ -1,15 +1,20 @@
 import { JsonValue, list, optional, string, type Reader } from '../../shim/src/json.ts';
-import { install } from '../../servers/src/installation.ts';
-import { launch } from '../../servers/src/launch.ts';
-import { locate } from '../../servers/src/locations.ts';
-import type { Files, ServerOptions } from '../../servers/src/options.ts';
-import { validateOptions } from '../../servers/src/read-options.ts';
-import type { Kind, Recipe } from '../../servers/src/recipe.ts';
-import { runToEnd, type RunOptions, type RunResult } from '../../servers/src/run.ts';
-import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
-import type { Storage } from '../../servers/src/storage.ts';
-import { directory, isLocation, treeOf, type Tree } from '../../servers/src/tree.ts';
+import { install } from '../../shim/src/server/installation.ts';
+import { launch } from '../../shim/src/server/launch.ts';
+import { locate } from '../../shim/src/server/locations.ts';
+import type { Files, ServerOptions } from '../../shim/src/server/options.ts';
+import { validateOptions } from '../../shim/src/server/read-options.ts';
+import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
+import { runToEnd, type RunOptions, type RunResult } from '../../shim/src/server/run.ts';
+import type {
+  Server,
+  ServerFaults,
+  Snapshot,
+  SnapshotSource,
+} from '../../shim/src/server/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
+import type { Storage } from '../../shim/src/server/storage.ts';
+import { directory, isLocation, treeOf, type Tree } from '../../shim/src/server/tree.ts';
 import { COMPILE_ALL, imageOf } from './image.ts';
 import { isImage, readPackages, type PackageSource } from './packages.ts';
 

@@ -1,8 +1,8 @@
 /** Lays out a wheel as `pip install --target` does. */
 import { concatenate } from '../../shim/src/concatenate.ts';
-import { codeOf } from '../../servers/src/errors.ts';
-import { bytesOf, textOf } from '../../servers/src/text.ts';
-import { entryOf, staysBelow, type Entry, type Tree } from '../../servers/src/tree.ts';
+import { codeOf } from '../../shim/src/server/errors.ts';
+import { bytesOf, textOf } from '../../shim/src/server/text.ts';
+import { entryOf, staysBelow, type Entry, type Tree } from '../../shim/src/server/tree.ts';
 import { readZip } from './zip.ts';
 
 const VERSION = [3, 13, 5];

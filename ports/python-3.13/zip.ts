@@ -1,8 +1,8 @@
 /** Reads the zip archives that wheels are. A member is decompressed only when it is needed. */
 import { concatenate } from '../../shim/src/concatenate.ts';
-import { readAll } from '../../servers/src/streams.ts';
-import { textOf } from '../../servers/src/text.ts';
-import type { Tree } from '../../servers/src/tree.ts';
+import { readAll } from '../../shim/src/server/streams.ts';
+import { textOf } from '../../shim/src/server/text.ts';
+import type { Tree } from '../../shim/src/server/tree.ts';
 
 const END_OF_DIRECTORY = 0x06054b50;
 const ZIP64_LOCATOR = 0x07064b50;

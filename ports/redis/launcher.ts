@@ -1,12 +1,12 @@
 /** How Redis and Valkey start, and how their data becomes a snapshot. */
 import { dictionary, list, optional, string } from '../../shim/src/json.ts';
-import { converse, type Conversation } from '../../servers/src/conversation.ts';
-import type { Files } from '../../servers/src/options.ts';
-import { scalar } from '../../servers/src/read-options.ts';
-import type { Kind, Recipe } from '../../servers/src/recipe.ts';
-import { absolute, type Storage } from '../../servers/src/storage.ts';
-import { bytesOf } from '../../servers/src/text.ts';
-import { sleep } from '../../servers/src/timers.ts';
+import { converse, type Conversation } from '../../shim/src/server/conversation.ts';
+import type { Files } from '../../shim/src/server/options.ts';
+import { scalar } from '../../shim/src/server/read-options.ts';
+import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
+import { absolute, type Storage } from '../../shim/src/server/storage.ts';
+import { bytesOf } from '../../shim/src/server/text.ts';
+import { sleep } from '../../shim/src/server/timers.ts';
 import { argumentsOf, valueOf, withIncluded, type Directive } from './directives.ts';
 import type { RedisOptions, RedisValue } from './server.ts';
 

@@ -11,7 +11,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { listNetworks, setDiskDirectory } from 'backtab/node';
 import type * as Redis from './server.ts';
-import { decodeSnapshot, encodeSnapshot } from '../../servers/src/snapshot-file.ts';
+import { decodeSnapshot, encodeSnapshot } from '../../shim/src/server/snapshot-file.ts';
 import { ServerProject } from '../../servers/testing.ts';
 import { exchange, open } from '../../tests/nodejs/support.ts';
 import { isLong } from '../../tests/support/settings.ts';
@@ -268,7 +268,9 @@ suite('snapshots and faults', async () => {
   });
 
   test('a file of format 1 opens', async () => {
-    const from = readFileSync(join(import.meta.dirname, '../../servers/kept-1.snapshot'));
+    const from = readFileSync(
+      join(import.meta.dirname, '../../shim/src/server/testing/kept-1.snapshot'),
+    );
     await using server = await start({ from });
     assert.equal(await ask(server, 'AUTH secret', 'GET greeting'), 'hello');
   });

@@ -1,8 +1,13 @@
-import { launch } from '../../servers/src/launch.ts';
-import type { ServerOptions } from '../../servers/src/options.ts';
-import { validateOptions } from '../../servers/src/read-options.ts';
-import type { Server, ServerFaults, Snapshot, SnapshotSource } from '../../servers/src/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../servers/src/sim-node.ts';
+import { launch } from '../../shim/src/server/launch.ts';
+import type { ServerOptions } from '../../shim/src/server/options.ts';
+import { validateOptions } from '../../shim/src/server/read-options.ts';
+import type {
+  Server,
+  ServerFaults,
+  Snapshot,
+  SnapshotSource,
+} from '../../shim/src/server/server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
 import { redisKind } from '../redis/launcher.ts';
 import type { RedisOptions as ValkeyOptions, RedisValue as ValkeyValue } from '../redis/server.ts';
 

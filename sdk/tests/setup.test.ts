@@ -53,7 +53,7 @@ test('the versions in use are recorded', () => {
 
 test('set-up runs in the Node.js of this machine, of conda-forge, or of npm', async (t) => {
   const checkout = realpathSync(temporaryDirectory(t));
-  const tools = join(checkout, 'tools');
+  const tools = join(checkout, 'builder');
   mkdirSync(join(tools, 'setup'), { recursive: true });
   cpSync(setup, join(checkout, 'sdk/setup.sh'));
   writeFileSync(join(checkout, 'package-lock.json'), '');

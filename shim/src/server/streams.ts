@@ -1,5 +1,5 @@
-import { concatenate } from '../../shim/src/concatenate.ts';
-import { chunksOf } from '../../shim/src/disk/archive/source.ts';
+import { concatenate } from '../concatenate.ts';
+import { chunksOf } from '../disk/archive/source.ts';
 
 /** Reads a stream to its end, and joins its chunks after those that come `first`. */
 export async function readAll(

@@ -1,6 +1,6 @@
 /** Describes a server as a node for `backtab/sim`. Nothing runs here, so the result is the same each time. */
-import { frozenDisks } from '../../shim/src/index.ts';
-import { JsonValue } from '../../shim/src/json.ts';
+import { frozenDisks } from '../index.ts';
+import { JsonValue } from '../json.ts';
 import { combine, inheritedFrom } from './inheritance.ts';
 import type { ServerOptions } from './options.ts';
 import { checkOptions } from './read-options.ts';

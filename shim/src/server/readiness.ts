@@ -1,5 +1,5 @@
 /** Finds out when a server is ready for clients. */
-import type { Network, PublishedPort } from '../../shim/src/index.ts';
+import type { Network, PublishedPort } from '../index.ts';
 import { codeOf } from './errors.ts';
 import type { Output } from './output.ts';
 import type { Recipe, Running } from './recipe.ts';

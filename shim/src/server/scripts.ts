@@ -1,5 +1,5 @@
 /** Reads the SQL scripts and dumps of a database's option `init`. */
-import { list, type Reader } from '../../shim/src/json.ts';
+import { list, type Reader } from '../json.ts';
 import { isUrl, locate, readWhole } from './locations.ts';
 import { bytesIn } from './snapshot.ts';
 import { readAll } from './streams.ts';

@@ -1,6 +1,6 @@
 /** Runs a package's program to its end, for interpreters and other tools that need not listen. */
-import type { ExitStatus, Node } from '../../shim/src/index.ts';
-import { JsonValue, list, string } from '../../shim/src/json.ts';
+import type { ExitStatus, Node } from '../index.ts';
+import { JsonValue, list, string } from '../json.ts';
 import type { ServerOptions } from './options.ts';
 import { firstStart } from './plan.ts';
 import { textOrBytes } from './read-options.ts';

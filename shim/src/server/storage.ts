@@ -1,6 +1,6 @@
 /** Finds out where a server's files are stored, whichever option has given it its disks. */
-import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
-import { DEFAULT_NETWORK, frozenDisks, openDisk, type SpawnOptions } from '../../shim/src/index.ts';
+import type { FrozenDisk } from '../disk/frozen/format.ts';
+import { DEFAULT_NETWORK, frozenDisks, openDisk, type SpawnOptions } from '../index.ts';
 import { codeOf } from './errors.ts';
 import type { ServerOptions } from './options.ts';
 import { copyToDirectory, storedDirectory, type StoredFiles } from './stored-directory.ts';

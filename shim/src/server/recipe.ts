@@ -1,6 +1,6 @@
 /** What a port's server.ts tells `launch`. */
-import type { SignalName, TCPSocketOpenInfo } from '../../shim/src/index.ts';
-import type { Reader } from '../../shim/src/json.ts';
+import type { SignalName, TCPSocketOpenInfo } from '../index.ts';
+import type { Reader } from '../json.ts';
 import type { Files, ServerOptions } from './options.ts';
 import type { Server } from './server.ts';
 import type { Storage } from './storage.ts';

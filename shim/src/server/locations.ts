@@ -1,5 +1,5 @@
 /** Reads and writes whole files, on this machine or at a URL. */
-import { fetchUrl, nameOfUrl, parseUrl, reasonOf } from '../../shim/src/urls.ts';
+import { fetchUrl, nameOfUrl, parseUrl, reasonOf } from '../urls.ts';
 import { codeOf } from './errors.ts';
 
 /** Not an import, which bundlers for pages would try to resolve. */

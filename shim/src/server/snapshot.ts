@@ -1,6 +1,6 @@
 /** Snapshots as users hold them, and the frozen disks of a package. */
-import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
-import { JsonValue } from '../../shim/src/json.ts';
+import type { FrozenDisk } from '../disk/frozen/format.ts';
+import { JsonValue } from '../json.ts';
 import { isUrl, locate, nameOf, readWhole, versionOf, writeWhole } from './locations.ts';
 import type { Snapshot } from './server.ts';
 import { decodeSnapshot, encodeSnapshot, type SnapshotContents } from './snapshot-file.ts';

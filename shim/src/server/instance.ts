@@ -1,5 +1,5 @@
-import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
-import { frozenDisks, type ServerSlot } from '../../shim/src/index.ts';
+import type { FrozenDisk } from '../disk/frozen/format.ts';
+import { frozenDisks, type ServerSlot } from '../index.ts';
 import { heritageOf, inheritedFrom, repeatedFiles } from './inheritance.ts';
 import type { ServerOptions } from './options.ts';
 import { checkData, firstStart, planOf, type Plan } from './plan.ts';

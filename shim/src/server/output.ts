@@ -1,4 +1,4 @@
-import type { Node } from '../../shim/src/index.ts';
+import type { Node } from '../index.ts';
 
 /** How many characters of output are kept. */
 const KEPT = 65_536;

@@ -1,6 +1,6 @@
 /** What all servers' packages share: the object that `start` resolves to. */
-import { JsonValue } from '../../shim/src/json.ts';
-import type { ServerAnswer, ServerRequest } from '../../shim/src/wasi/server/control.ts';
+import { JsonValue } from '../json.ts';
+import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import type { AnyInstance } from './instance.ts';
 import type { ServerOptions } from './options.ts';
 import { between } from './read-options.ts';

@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-import type { ExitStatus, SignalName, TCPSocketOpenInfo } from '../../shim/src/index.ts';
+import type { ExitStatus, SignalName, TCPSocketOpenInfo } from '../index.ts';
 
 /** A server's data at one moment. It never changes, and the garbage collector frees it. */
 export interface Snapshot {

@@ -1,5 +1,5 @@
 /** The files of a mounted directory of this machine, as a server's launcher needs them. */
-import type { FrozenFiles } from '../../shim/src/page/frozen-disks.ts';
+import type { FrozenFiles } from '../page/frozen-disks.ts';
 
 /** What a named disk and a directory of this machine have in common. */
 export interface StoredFiles {

@@ -1,5 +1,5 @@
 /** Timers that a test's fake ones do not stop. The builds for Node.js replace the globals as well. */
-import { unfaked } from '../../shim/src/host/unfaked.ts';
+import { unfaked } from '../host/unfaked.ts';
 
 const start = unfaked('setTimeout', setTimeout);
 const stop = unfaked('clearTimeout', clearTimeout);

@@ -1,4 +1,4 @@
-import type { TCPSocketOpenInfo } from '../../shim/src/index.ts';
+import type { TCPSocketOpenInfo } from '../index.ts';
 import { textOf } from './text.ts';
 
 /** Requests and answers on a connection. */

@@ -1,6 +1,6 @@
 /** Combines a package's start, its recipe and the user's options into those of a node. */
-import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
-import { ServerSlot, type SpawnOptions } from '../../shim/src/index.ts';
+import type { FrozenDisk } from '../disk/frozen/format.ts';
+import { ServerSlot, type SpawnOptions } from '../index.ts';
 import { locate } from './locations.ts';
 import { spawnKeys, type Files, type ServerOptions } from './options.ts';
 import type { Recipe } from './recipe.ts';

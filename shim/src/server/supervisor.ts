@@ -1,5 +1,5 @@
-import { signalNumbers } from '../../shim/src/common/signals.ts';
-import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
+import { signalNumbers } from '../common/signals.ts';
+import type { FrozenDisk } from '../disk/frozen/format.ts';
 import {
   DEFAULT_NETWORK,
   frozenDisks,
@@ -11,7 +11,7 @@ import {
   type PublishedPort,
   type SignalName,
   type TCPSocketOpenInfo,
-} from '../../shim/src/index.ts';
+} from '../index.ts';
 import { codeOf } from './errors.ts';
 import type { Files, ServerOptions } from './options.ts';
 import { Output } from './output.ts';

@@ -1,4 +1,4 @@
-import type { PublishOptions, SpawnOptions } from '../../shim/src/index.ts';
+import type { PublishOptions, SpawnOptions } from '../index.ts';
 import type { SnapshotSource } from './server.ts';
 
 /** The options of `spawn` that every server accepts too. */

@@ -2,7 +2,7 @@
  * Starts the next copy of a snapshot while the present one is in use. A spare costs a thread and its memory,
  * and the last one is never used, so only a caller that keeps replacing its copies gets them.
  */
-import { JsonValue } from '../../shim/src/json.ts';
+import { JsonValue } from '../json.ts';
 import { Instance, type AnyInstance } from './instance.ts';
 import type { ServerOptions } from './options.ts';
 import type { Kind } from './recipe.ts';

@@ -9,7 +9,7 @@ import {
   optional,
   string,
   type Reader,
-} from '../../shim/src/json.ts';
+} from '../json.ts';
 import { spawnKeys, type ServerOptions } from './options.ts';
 import type { Kind } from './recipe.ts';
 

@@ -1,14 +1,8 @@
 /** The bytes of a saved snapshot. See docs/internals/snapshot-format.md. */
-import { chunksOf } from '../../shim/src/disk/archive/source.ts';
-import { xxh32 } from '../../shim/src/disk/commit/checksum.ts';
-import {
-  FrozenRecords,
-  readRange,
-  share,
-  sizeOf,
-  type FrozenDisk,
-} from '../../shim/src/disk/frozen/format.ts';
-import { dictionary, JsonValue, object, string } from '../../shim/src/json.ts';
+import { chunksOf } from '../disk/archive/source.ts';
+import { xxh32 } from '../disk/commit/checksum.ts';
+import { FrozenRecords, readRange, share, sizeOf, type FrozenDisk } from '../disk/frozen/format.ts';
+import { dictionary, JsonValue, object, string } from '../json.ts';
 import { readAll } from './streams.ts';
 import { bytesOf, fromBase64, textOf, toBase64 } from './text.ts';
 

@@ -1,6 +1,6 @@
 /** Trees of the user's files: given as contents, or as a directory of this machine. */
-import { xxh32 } from '../../shim/src/disk/commit/checksum.ts';
-import type { Reader } from '../../shim/src/json.ts';
+import { xxh32 } from '../disk/commit/checksum.ts';
+import type { Reader } from '../json.ts';
 import { isUrl, locate, nameOf } from './locations.ts';
 import type { Files } from './options.ts';
 import { files } from './read-options.ts';

@@ -1,6 +1,6 @@
 /** Turns the user's options into what one start of the program is made of. */
-import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
-import { frozenDisks, type ServerSlot } from '../../shim/src/index.ts';
+import type { FrozenDisk } from '../disk/frozen/format.ts';
+import { frozenDisks, type ServerSlot } from '../index.ts';
 import { combine, inheritedFrom } from './inheritance.ts';
 import type { ServerOptions } from './options.ts';
 import { checkOptions } from './read-options.ts';
