@@ -48,7 +48,7 @@ $(generated): $(wildcard shim/generate/*.ts) shim/src/abi/wit.ts package.json | 
 
 .PHONY: typescript
 typescript: $(generated)
-	@$(node) tools/build.ts
+	@$(node) release/bundling/build.ts
 
 # ---- C++ ----
 # Each build directory is one way to build all of it: natively by g++; by clang, as a second opinion on
@@ -144,7 +144,7 @@ soak: setup-tests build
 .PHONY: gallery
 gallery: $(if $(TEST),setup-tests build,typescript)
 	@$(node) builder/gallery.ts $(PROGRAM)
-	@$(node) tools/applications.ts $(PROGRAM)
+	@$(node) release/applications.ts $(PROGRAM)
 	@$(if $(TEST),sdk/setup.sh gallery postgres)
 	$(if $(TEST),@$(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 \
 	  $(foreach name,$(or $(PROGRAM),**),'ports/$(name)/*.test.ts'))
@@ -187,7 +187,7 @@ dist: | setup
 	@# Files of earlier builds must not be packed.
 	@rm -rf build/cli shim/dist
 	@$(MAKE) --no-print-directory typescript
-	@$(node) tools/dist/main.ts $(if $(filter-out undefined,$(origin PORTS)),--ports '$(PORTS)') \
+	@$(node) release/dist/main.ts $(if $(filter-out undefined,$(origin PORTS)),--ports '$(PORTS)') \
 	  $(if $(filter-out undefined,$(origin SERVERS)),--servers '$(SERVERS)')
 
 minimal: typescript

@@ -30,9 +30,9 @@ import { basename, dirname, join } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { externalLibrary } from '../tools/external-library.mjs';
-import { writeNotices } from '../tools/notices.mjs';
-import { buildWorker } from '../tools/worker.mjs';
+import { externalLibrary } from '../release/bundling/external-library.mjs';
+import { writeNotices } from '../release/bundling/notices.mjs';
+import { buildWorker } from '../release/bundling/worker.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 process.chdir(root);
@@ -201,7 +201,7 @@ if (!upToDate()) {
         linkSteps,
         html,
         'cli/build.mjs',
-        'tools/worker.mjs',
+        'release/bundling/worker.mjs',
         'shim/package.json',
         'tools/package.json',
       ]),

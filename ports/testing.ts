@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fetchInto } from '../builder/toolchain/debian.ts';
 import { root, type Running, type Tool } from '../tests/e2e/support/tool.ts';
-import { toolchain } from '../tools/dist/files.ts';
+import { toolchain } from '../release/dist/files.ts';
 import { ports } from '../builder/gallery.ts';
 
 /**

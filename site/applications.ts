@@ -1,4 +1,4 @@
-/** The gallery's applications. Each is a bundle, which tools/applications.ts builds. */
+/** The gallery's applications. Each is a bundle, which release/applications.ts builds. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parseCluster } from '../cli/src/cluster.ts';

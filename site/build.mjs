@@ -7,8 +7,8 @@ import { dirname, join } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { buildServiceWorker } from '../tools/service-worker.mjs';
-import { buildWorker } from '../tools/worker.mjs';
+import { buildServiceWorker } from '../release/bundling/service-worker.mjs';
+import { buildWorker } from '../release/bundling/worker.mjs';
 import { siteHeader } from './header.ts';
 import { readExamples } from './playground/examples.ts';
 

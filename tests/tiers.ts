@@ -62,7 +62,7 @@ const shim = node('shim', `shim/{src,generate}/**/!(${slowNats})`, {
 });
 const tools = node(
   'tools',
-  'tests/support/**/* tools/**/* bench/publish/* tests/package/{package,worker-size}',
+  'tests/support/**/* {release,tools}/**/* bench/publish/* tests/package/{package,worker-size}',
   {
     needs,
   },

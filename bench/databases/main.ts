@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { isLong, numberSetting } from '../../tests/support/settings.ts';
 import { installTools, ports } from '../../builder/gallery.ts';
 import { installPeers } from '../support/build.ts';

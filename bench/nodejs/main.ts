@@ -9,7 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { firstAnswer } from '../../ports/testing.ts';
 import type * as Redis from '../../ports/redis/server.ts';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
 import { open } from '../../tests/nodejs/support.ts';
 import { nativeClients } from '../servers/clients.ts';

@@ -4,7 +4,7 @@ import { choosePort } from '../../cli/src/host/profile.ts';
 import { startPostgres } from '../../ports/postgres/native.ts';
 import type * as Package from '../../ports/postgres/server.ts';
 import { Clients, outputOf } from '../../ports/postgres/testing.ts';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
 import { isLong } from '../../tests/support/settings.ts';
 import { installTools, ports } from '../../builder/gallery.ts';

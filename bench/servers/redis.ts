@@ -4,7 +4,7 @@ import { browserTitle, type BrowserName } from '../../cli/src/browsers.ts';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import type * as Redis from '../../ports/redis/server.ts';
 import { firstAnswer } from '../../ports/testing.ts';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { Pages } from '../../tests/e2e/support/pages.ts';
 import { root, Tool } from '../../tests/e2e/support/tool.ts';
 import { open } from '../../tests/nodejs/support.ts';

@@ -3,7 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { BrowserName } from '../../cli/src/browsers.ts';
 import type * as Postgres from '../../ports/postgres/server.ts';
 import { Clients, outputOf } from '../../ports/postgres/testing.ts';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { Pages } from '../../tests/e2e/support/pages.ts';
 import { rateOf } from '../processes/connections.ts';
 import { memoryOf } from '../support/memory.ts';

@@ -20,7 +20,7 @@ function readSdkPorts(): { directory: string; entries: PortEntry[] } | undefined
   const sdk = existsSync(join(root, 'package-lock.json')) ? undefined : findSdk(root);
   if (sdk === undefined) return undefined;
   const directory = join(sdk.directory, 'ports');
-  // cast: written by tools/dist/ports.ts.
+  // cast: written by release/dist/ports.ts.
   return {
     directory,
     entries: JSON.parse(readFileSync(join(directory, 'index.json'), 'utf8')) as PortEntry[],

@@ -1,4 +1,4 @@
-/** The npm package with the prebuilt libraries, which tools/dist/sdk.ts makes. */
+/** The npm package with the prebuilt libraries, which release/dist/sdk.ts makes. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -31,7 +31,7 @@ interface Manifest {
 }
 
 function readManifest(directory: string): Manifest {
-  // cast: both manifests are written by tools/dist.
+  // cast: both manifests are written by release/dist.
   return JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as Manifest;
 }
 

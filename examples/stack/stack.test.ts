@@ -11,7 +11,7 @@ import { up, type Stack } from 'backtab/stack';
 import type { Page } from 'puppeteer-core';
 import { browserNames } from '../../cli/src/browsers.ts';
 import { until } from '../../ports/testing.ts';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { Tool, wasmProgram } from '../../tests/e2e/support/tool.ts';
 import { KillableBrowser } from '../../tests/support/killable-browser.ts';
 import { PageServer } from '../../tests/support/page-server.ts';

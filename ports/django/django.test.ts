@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, suite, test } from 'node:test';
 import { browserNames } from '../../cli/src/browsers.ts';
 import { Visitor, type BundleTab } from '../../tests/support/visitor.ts';
-import { buildApplication } from '../../tools/applications.ts';
+import { buildApplication } from '../../release/applications.ts';
 
 const site = await buildApplication('django');
 const VIEWS = 'app/postcards/views.py';

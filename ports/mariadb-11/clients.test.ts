@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { root } from '../../tools/dist/files.ts';
+import { root } from '../../release/dist/files.ts';
 import { nativeProgram } from './native.ts';
 import { loadPackage } from './testing.ts';
 

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fetchInto } from '../../builder/toolchain/debian.ts';
-import { root, toolchain } from '../../tools/dist/files.ts';
+import { root, toolchain } from '../../release/dist/files.ts';
 
 const LIBRARIES =
   `libc6 libgcc-s1 libstdc++6 libssl3t64 zlib1g libzstd1 libpcre2-8-0 libpcre2-posix3

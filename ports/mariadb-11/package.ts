@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Start } from '../../cli/src/cluster.ts';
-import { diskAfter, frozenFile } from '../../servers/frozen-files.ts';
-import type { PackageStart } from '../../servers/stage.ts';
+import { diskAfter, frozenFile } from '../../release/servers/frozen-files.ts';
+import type { PackageStart } from '../../release/servers/stage.ts';
 
 /** The start of `@backtab/mariadb-11`. */
 export async function packageStart(start: Start): Promise<PackageStart> {

@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { after, suite, test } from 'node:test';
 import { openDisk, setDiskDirectory, spawn } from 'backtab/node';
 import type * as Mosquitto from './server.ts';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { exchange } from '../../tests/nodejs/support.ts';
 import { answerInPage } from '../package-in-page.ts';
 import { buildProgram, until } from '../testing.ts';

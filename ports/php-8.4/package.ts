@@ -1,8 +1,8 @@
 /** What the package has beyond `start.json`: a shell, for `exec` and its relatives. */
 import { join } from 'node:path';
 import type { Start } from '../../cli/src/cluster.ts';
-import { shellImage } from '../../servers/frozen-files.ts';
-import type { PackageStart } from '../../servers/stage.ts';
+import { shellImage } from '../../release/servers/frozen-files.ts';
+import type { PackageStart } from '../../release/servers/stage.ts';
 import { gallery } from '../../builder/gallery.ts';
 
 /** The start of `@backtab/php-8.4`. */

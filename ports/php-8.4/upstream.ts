@@ -8,8 +8,8 @@ import { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node
 import { dirname, join } from 'node:path';
 import { after, suite, test } from 'node:test';
 import type * as Php from './server.ts';
-import { ServerProject } from '../../servers/testing.ts';
-import { root } from '../../tools/dist/files.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
+import { root } from '../../release/dist/files.ts';
 import { chosenPrograms, sourceOf } from '../testing.ts';
 
 const OTHERS = `bcmath,calendar,ctype,date,dom,exif,fileinfo,filter,gd,hash,iconv,json,libxml,mbstring,opcache,openssl,\

@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { openDisk, setDiskDirectory } from 'backtab/node';
 import type * as Postgres from './server.ts';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { buildProgram, native } from '../testing.ts';
 
 const query = ({ url }: { url: string }, sql: string): string =>

@@ -1,5 +1,5 @@
 import type { Start } from '../../cli/src/cluster.ts';
-import type { PackageStart } from '../../servers/stage.ts';
+import type { PackageStart } from '../../release/servers/stage.ts';
 import { postgresStart } from '../postgres/package.ts';
 
 /** The start of `@backtab/postgres-18`. */

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
 import { gallery } from '../../builder/gallery.ts';
 import { buildProgram } from '../testing.ts';

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { packTar } from 'modern-tar';
 import type { Start } from '../../cli/src/cluster.ts';
-import { diskAfter, frozenFile } from '../../servers/frozen-files.ts';
-import type { PackageStart } from '../../servers/stage.ts';
+import { diskAfter, frozenFile } from '../../release/servers/frozen-files.ts';
+import type { PackageStart } from '../../release/servers/stage.ts';
 import { frozenDisks } from '../../shim/src/nodejs/index.ts';
 
 const PROGRAM = '/usr/bin/postgres';

@@ -1,7 +1,7 @@
 /** The package of PostgreSQL as a node of a simulation. */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { simulation, type World } from '../../shim/src/sim/index.ts';
 import { inSession } from './protocol.ts';
 import type * as Package from './server.ts';

@@ -9,7 +9,7 @@ import { basename, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { before, suite, test } from 'node:test';
 import { spawn } from 'backtab/node';
-import { root } from '../../tools/dist/files.ts';
+import { root } from '../../release/dist/files.ts';
 import { gallery } from '../../builder/gallery.ts';
 import { buildProgram, chosenPrograms, sourceOf } from '../testing.ts';
 

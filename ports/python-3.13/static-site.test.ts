@@ -8,7 +8,7 @@ import { browserNames } from '../../cli/src/browsers.ts';
 import { fetchInto } from '../../builder/toolchain/debian.ts';
 import { blockOf, blocksOf } from '../../tests/docs/blocks.ts';
 import { Visitor } from '../../tests/support/visitor.ts';
-import { root, toolchain } from '../../tools/dist/files.ts';
+import { root, toolchain } from '../../release/dist/files.ts';
 import { project } from './testing.ts';
 
 const page = join(root, 'docs/guide/static-site.md');

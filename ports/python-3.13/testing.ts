@@ -1,7 +1,7 @@
 /** What the tests of Python's package share. */
 import assert from 'node:assert/strict';
 import { after } from 'node:test';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import type * as module from './server.ts';
 
 /** A project that has the package. */

@@ -11,8 +11,8 @@ import { build } from 'esbuild';
 import { buildProgram } from '../testing.ts';
 import type * as Redis from './server.ts';
 import { root, runOk } from '../../sdk/tests/support.ts';
-import { ServerProject } from '../../servers/testing.ts';
-import { browserField, entryConditions } from '../../tools/node-bundle.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
+import { browserField, entryConditions } from '../../release/bundling/node-bundle.ts';
 import { Project } from '../../tests/package/project.ts';
 import { longOnly } from '../../tests/support/settings.ts';
 

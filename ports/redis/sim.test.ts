@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { run } from '../../sdk/tests/support.ts';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 import { simulation, type SimNodeOptions, type World } from '../../shim/src/sim/index.ts';
 import { blockOf } from '../../tests/docs/blocks.ts';
 import type * as Package from './server.ts';

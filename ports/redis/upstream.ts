@@ -18,8 +18,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, suite, test } from 'node:test';
 import type * as Redis from './server.ts';
-import { ServerProject } from '../../servers/testing.ts';
-import { root } from '../../tools/dist/files.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
+import { root } from '../../release/dist/files.ts';
 import { chosenPrograms, sourceOf } from '../testing.ts';
 
 const NOBODY = 65534;

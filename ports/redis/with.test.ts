@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, test, type TestContext } from 'node:test';
 import { root, run, type ToolResult } from '../../sdk/tests/support.ts';
-import { ServerProject } from '../../servers/testing.ts';
+import { ServerProject } from '../../release/servers/testing.ts';
 
 const project = new ServerProject();
 const cwd = join(project.directory, 'a folder');

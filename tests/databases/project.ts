@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { root, runOk } from '../../sdk/tests/support.ts';
-import { stageCode } from '../../servers/stage.ts';
+import { stageCode } from '../../release/servers/stage.ts';
 import { gallery, installTools, ports } from '../../builder/gallery.ts';
 import type { Project } from '../package/project.ts';
 import { requireNamespaces } from '../support/requirements.ts';

@@ -78,6 +78,7 @@ export class Shell {
       'docs',
       'examples',
       'ports',
+      'release',
       'sdk',
       'shim',
       'tests',

@@ -5,7 +5,7 @@ import { join, relative } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { buildProgram } from '../../ports/testing.ts';
 import { root, runOk } from '../../sdk/tests/support.ts';
-import { stageServers } from '../../servers/build.ts';
+import { stageServers } from '../../release/servers/build.ts';
 import { ports } from '../../builder/gallery.ts';
 import { Project } from '../package/project.ts';
 import { startFreshBrowser } from '../support/browser.ts';

@@ -11,7 +11,7 @@ assert.equal(process.getuid?.(), 0, 'only root can build the root directory; run
 
 const machine = new MinimalRoot(join(root, '.toolchain/conda'));
 before(async () => {
-  const dist = [join(root, 'tools/dist/main.ts'), '--ports=zlib', '--servers='];
+  const dist = [join(root, 'release/dist/main.ts'), '--ports=zlib', '--servers='];
   await runOk(process.execPath, [...dist, join(machine.directory, 'packages')]);
   for (const file of ['server.cc', 'client.mjs']) {
     cpSync(join(import.meta.dirname, 'minimal', file), join(machine.project, file));

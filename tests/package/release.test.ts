@@ -22,7 +22,7 @@ const backtab = (...args: string[]) => run('node_modules/.bin/backtab', args, { 
 
 async function dist(directory: string): Promise<string> {
   const options = ['--ports=zlib', '--servers=', join(cwd, directory)];
-  await runOk(process.execPath, [join(root, 'tools/dist/main.ts'), ...options]);
+  await runOk(process.execPath, [join(root, 'release/dist/main.ts'), ...options]);
   return readFileSync(join(cwd, directory, 'SHA256SUMS'), 'utf8');
 }
 

@@ -1,5 +1,5 @@
 /**
- * Node's own versions of the globals that test runners replace or leave out. tools/node-bundle.ts makes
+ * Node's own versions of the globals that test runners replace or leave out. release/bundling/node-bundle.ts makes
  * the builds for Node.js use each export in place of the global of the same name.
  *
  * Jest runs modules in a realm of its own. Under jsdom, that has no streams, its timers are numbers, and

@@ -1,4 +1,4 @@
-/** What a port's `start.json` and `package.ts` say. servers/stage.ts writes this module for each package. */
+/** What a port's `start.json` and `package.ts` say. release/servers/stage.ts writes this module for each package. */
 
 /** How a server starts, whatever its options are. */
 export interface Start {

@@ -49,7 +49,7 @@ interface FetchEvent extends ExtendableEvent {
   respondWith(response: Promise<Response>): void;
 }
 
-/** The bundle of `in-page/main.ts`; `tools/service-worker.mjs` defines it. */
+/** The bundle of `in-page/main.ts`; `release/bundling/service-worker.mjs` defines it. */
 declare const PAGE_SCRIPT: string;
 
 /**

@@ -2,7 +2,7 @@
  * The parts of WASI that only some programs and mounts need, loaded on demand.
  *
  * In Node.js and in a plain bundle these are ordinary dynamic imports. For the package,
- * `tools/worker.mjs` makes each a file `wasi-NAME.js` that imports nothing, because bundlers rename
+ * `release/bundling/worker.mjs` makes each a file `wasi-NAME.js` that imports nothing, because bundlers rename
  * the worker. It gets the modules that it shares with the worker by a call of its `link`.
  */
 import type { Host } from '../host/host.ts';

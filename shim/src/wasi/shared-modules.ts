@@ -1,5 +1,5 @@
 /**
  * The modules that the files of the layers get from the worker and from each other, by path.
- * `tools/worker.mjs` replaces this module with one that lists the worker's.
+ * `release/bundling/worker.mjs` replaces this module with one that lists the worker's.
  */
 export const sharedModules: Record<string, object> = {};

@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { copyFiles } from '../../builder/ports/files.ts';
 import { withDependencies, type Recipe } from '../../builder/ports/recipe.ts';
-import { describeSource, noticesOf } from '../../servers/notices.ts';
+import { describeSource, noticesOf } from '../servers/notices.ts';
 import { ports } from '../../builder/gallery.ts';
 
 /**

@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { build, type BuildOptions, type Plugin } from 'esbuild';
-import manifest from '../shim/package.json' with { type: 'json' };
+import manifest from '../../shim/package.json' with { type: 'json' };
 import { externalLibrary } from './external-library.mjs';
 import { nodeModule, nodeScript, writeRequireEntry } from './node-bundle.ts';
 import { writeNotices } from './notices.mjs';

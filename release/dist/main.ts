@@ -1,7 +1,7 @@
 /**
  * Writes the npm packages of a release, and their checksums: what `make dist` runs.
  *
- *     node tools/dist/main.ts [--ports 'NAME…'] [--servers 'NAME…'] [DIRECTORY]
+ *     node release/dist/main.ts [--ports 'NAME…'] [--servers 'NAME…'] [DIRECTORY]
  *
  * The directory is build/dist by default. The options replace the lists of prebuilt ports and of the
  * servers that get a package.
@@ -19,7 +19,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { stageServers } from '../../servers/build.ts';
+import { stageServers } from '../servers/build.ts';
 import { installTools, ports, portsWith } from '../../builder/gallery.ts';
 import { root } from './files.ts';
 import { pack } from './pack.ts';

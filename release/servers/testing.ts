@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ports } from '../builder/gallery.ts';
+import { ports } from '../../builder/gallery.ts';
 import { root, stageCode } from './stage.ts';
 
 /** A temporary project, whose `backtab` is this checkout. */

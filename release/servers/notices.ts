@@ -15,9 +15,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { Recipe } from '../builder/ports/recipe.ts';
-import { root, toolchain } from '../tools/dist/files.ts';
-import { ports } from '../builder/gallery.ts';
+import type { Recipe } from '../../builder/ports/recipe.ts';
+import { root, toolchain } from '../dist/files.ts';
+import { ports } from '../../builder/gallery.ts';
 
 /** How the BSD, MIT, ISC and zlib licenses begin. */
 const GRANT = /Redistribution and use|Permission (is (hereby )?granted|to use)/;

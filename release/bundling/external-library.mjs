@@ -1,7 +1,7 @@
 // @ts-check
 import { relative, resolve } from 'node:path';
 
-const sources = resolve(import.meta.dirname, '../shim/src');
+const sources = resolve(import.meta.dirname, '../../shim/src');
 
 /**
  * Leaves entry points of the package `backtab` out of a bundle, which imports them by name instead.

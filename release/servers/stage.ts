@@ -8,22 +8,22 @@ import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { build, type BuildOptions } from 'esbuild';
-import { readStart, type Start } from '../cli/src/cluster.ts';
-import { ToolError } from '../builder/errors.ts';
-import { withDependencies, type Recipe } from '../builder/ports/recipe.ts';
-import manifest from '../package.json' with { type: 'json' };
-import { gallery, ports } from '../builder/gallery.ts';
+import { readStart, type Start } from '../../cli/src/cluster.ts';
+import { ToolError } from '../../builder/errors.ts';
+import { withDependencies, type Recipe } from '../../builder/ports/recipe.ts';
+import manifest from '../../package.json' with { type: 'json' };
+import { gallery, ports } from '../../builder/gallery.ts';
 import {
   browserField,
   entryConditions,
   nodeModule,
   nodeScript,
   writeRequireEntry,
-} from '../tools/node-bundle.ts';
+} from '../bundling/node-bundle.ts';
 import { describeSource } from './notices.ts';
 
 /** The root of the checkout. */
-export const root = resolve(import.meta.dirname, '..');
+export const root = resolve(import.meta.dirname, '../..');
 
 /** How the sources name the package `backtab`. */
 const RUNTIME = /\.\.\/(\.\.\/shim\/src\/)?index\.ts/g;

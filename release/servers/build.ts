@@ -1,6 +1,6 @@
 /** Writes the servers' packages. */
 import { join } from 'node:path';
-import type { Recipe } from '../builder/ports/recipe.ts';
+import type { Recipe } from '../../builder/ports/recipe.ts';
 import { stageNotices } from './notices.ts';
 import { stageCode, stageTypes } from './stage.ts';
 

@@ -1,5 +1,5 @@
 /**
- * `node tools/applications.ts [NAME…]` is the part of `make gallery` that builds applications: ports whose
+ * `node release/applications.ts [NAME…]` is the part of `make gallery` that builds applications: ports whose
  * folders have a `stack.json`. Each becomes a project as a user would have it, and then a bundle.
  */
 import { spawnSync } from 'node:child_process';
@@ -19,8 +19,8 @@ import { ToolError } from '../builder/errors.ts';
 import { copyFiles } from '../builder/ports/files.ts';
 import { digest } from '../builder/ports/keys.ts';
 import type { Recipe } from '../builder/ports/recipe.ts';
-import { stageNotices } from '../servers/notices.ts';
-import { stageCode } from '../servers/stage.ts';
+import { stageNotices } from './servers/notices.ts';
+import { stageCode } from './servers/stage.ts';
 import { root } from './dist/files.ts';
 import { installTools, isApplication, ports, portsWith } from '../builder/gallery.ts';
 

@@ -19,7 +19,7 @@ const isUnwanted = command === 'pack' && process.env['npm_config_ignore_scripts'
 
 if (!isMere && !isUnwanted) {
   // The package of the runtime alone runs this from its own directory.
-  process.chdir(join(import.meta.dirname, '..'));
+  process.chdir(join(import.meta.dirname, '../..'));
   // A fresh clone has no packages, and one that has shown the demo only some.
   if (!existsSync('node_modules/typescript')) {
     const options = ['--no-save', '--no-dry-run', '--include=dev', '--ignore-scripts'];
@@ -31,7 +31,7 @@ if (!isMere && !isUnwanted) {
   }
   // Not there after `npm ci --omit=dev`, which must not fail.
   const { build } = await import('esbuild');
-  for (const script of ['shim/generate/main.ts', 'tools/build-package.ts']) {
+  for (const script of ['shim/generate/main.ts', 'release/bundling/build-package.ts']) {
     const outfile = resolve('build/prepare', script.replace(/\.ts$/, '.mjs'));
     mkdirSync(dirname(outfile), { recursive: true });
     await build({

@@ -11,14 +11,14 @@ import {
 import { basename, join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { packTar } from 'modern-tar';
-import type { Start } from '../cli/src/cluster.ts';
-import { FORMAT_VERSION } from '../shim/src/disk/commit/format.ts';
-import type { FrozenDisk } from '../shim/src/disk/frozen/format.ts';
-import { makeImage, ServerSlot } from '../shim/src/nodejs/index.ts';
-import { ports } from '../builder/gallery.ts';
-import { encodeSnapshot } from '../shim/src/server/snapshot-file.ts';
+import type { Start } from '../../cli/src/cluster.ts';
+import { FORMAT_VERSION } from '../../shim/src/disk/commit/format.ts';
+import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
+import { makeImage, ServerSlot } from '../../shim/src/nodejs/index.ts';
+import { ports } from '../../builder/gallery.ts';
+import { encodeSnapshot } from '../../shim/src/server/snapshot-file.ts';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 const cache = join(root, 'build/frozen');
 
 /**

@@ -13,7 +13,7 @@ const ofMainRealm = [
 export const nodeModule = {
   format: 'esm',
   external: ['node:*'],
-  inject: [resolve(import.meta.dirname, '../shim/src/nodejs/globals.ts')],
+  inject: [resolve(import.meta.dirname, '../../shim/src/nodejs/globals.ts')],
   define: Object.fromEntries(ofMainRealm.map((name) => [name, `mainRealm.${name}`])),
 } satisfies BuildOptions;
 
