@@ -6,7 +6,7 @@ import { missingTools, PortCache } from './ports/cache.ts';
 import type { Recipe } from './ports/recipe.ts';
 import { Steps } from './toolchain/steps.ts';
 import { installPackages } from './toolchain/system-packages.ts';
-import { root, toolchain } from '../release/dist/files.ts';
+import { root, toolchain } from './checkout.ts';
 
 /** The checkout's ports, built as for a release. */
 export const ports = new PortCache(root, toolchain);

@@ -17,7 +17,7 @@ import { pathToFileURL } from 'node:url';
 import { parseCluster } from '../cli/src/cluster.ts';
 import { ToolError } from '../builder/errors.ts';
 import { copyFiles } from '../builder/ports/files.ts';
-import { digest } from '../builder/ports/keys.ts';
+import { digest } from '../builder/digest.ts';
 import type { Recipe } from '../builder/ports/recipe.ts';
 import { stageNotices } from './servers/notices.ts';
 import { stageCode } from './servers/stage.ts';

@@ -1,13 +1,10 @@
 /** What the steps of `make dist` share. */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, relative } from 'node:path';
+import { root, toolchain } from '../../builder/checkout.ts';
 
-/** The root of the checkout. */
-export const root = join(import.meta.dirname, '../..');
-
-/** The toolchain that the packages are made of. */
-export const toolchain = resolve(process.env['BACKTAB_TOOLCHAIN'] || join(root, '.toolchain'));
+export { root, toolchain };
 
 /** Holds what takes long to build, between runs. */
 export const cache = join(root, 'build/dist-cache');
