@@ -3,7 +3,7 @@ import manifest from './package.json' with { type: 'json' };
 import { hostRules } from './tools/lint/host-rules.ts';
 
 /** The places where the shim's code runs, and what they have in common. */
-const places = ['page', 'worker', 'service-worker', 'nodejs', 'sim', 'stack', 'common'];
+const places = ['page', 'worker', 'service-worker', 'nodejs', 'sim', 'server', 'stack', 'common'];
 
 /** The layers of the shim, places → wasi → abi, disk, net → host, and what each must not import. */
 const layers = {
@@ -159,7 +159,12 @@ export default defineConfig({
     },
     {
       files: ['shim/src/**/*.ts'],
-      excludeFiles: ['**/*.test.ts', '**/testing/**'],
+      // The files in server/ are older than the rule's reach.
+      excludeFiles: [
+        '**/*.test.ts',
+        '**/testing/**',
+        'shim/src/server/{installation,spare,tree}.ts',
+      ],
       rules: {
         'eslint-js/no-restricted-syntax': ['error', ...naming],
       },

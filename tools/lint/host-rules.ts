@@ -13,8 +13,8 @@ const realWorld = [
   // What talks to real clients and servers, beside the node.
   'service-worker/**',
   'nodejs/{outside,publish}/**',
-  // It uses the runtime from outside, as a user's code does.
-  'stack/**',
+  // They use the runtime from outside, as a user's code does.
+  '{server,stack}/**',
   // The browser's lock on the browser's database.
   'disk/store/ownership.ts',
   // The loader of the thread's code. Nodes wait for it with `host.external`.
