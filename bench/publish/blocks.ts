@@ -6,22 +6,13 @@ import { pageSuites } from '../suites.ts';
 import { cellsOf } from '../support/format.ts';
 import { publishedResults, readResults, type SuiteResults } from '../support/results.ts';
 import type { Row } from '../support/rows.ts';
+import { headlineCells } from './headlines.ts';
 
 /** The files that have such blocks, from the root. */
 export const PAGES = ['docs/reference/performance.md', 'README.md'] as const;
 
 /** Matches a block. Its groups are the first line, the name and the last line. */
 export const BLOCK = /(^<!-- generated: (\S+) -->\n).*?(^<!-- end -->$)/gms;
-
-/** The README shows the first row that each matches, as `WHAT | WHERE | CLIENT`. */
-export const HEADLINES: readonly RegExp[] = [
-  /^Import and first start/,
-  /^PostgreSQL.*more short statements/,
-  /^Redis.*\| Chromium \| another tab$/,
-  /^Append .* \| Chromium \|/,
-  /^TCP round trip.*\| another tab$/,
-  /^Lua.*\| Chromium \|/,
-];
 
 /** By suite. */
 export type Results = ReadonlyMap<string, SuiteResults>;
@@ -39,23 +30,9 @@ export function rowsOf(results: Results): Row[] {
   return [...results.values()].flatMap(({ rows }) => rows);
 }
 
-function markdownTable(rows: readonly Row[]): string {
-  const [headings = [], ...lines] = cellsOf(rows);
+function markdownTable([headings = [], ...lines]: readonly string[][]): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   return [line(headings), `|${'---|'.repeat(headings.length)}`, ...lines.map(line)].join('\n');
-}
-
-export function headlines(results: Results): Row[] {
-  const rows = rowsOf(results);
-  return HEADLINES.flatMap((pattern) => {
-    const row = rows.find(({ what, where, client = '' }) =>
-      pattern.test(`${what} | ${where} | ${client}`),
-    );
-    if (row === undefined) return [];
-    // On the page, the section's heading names the subject.
-    const isOfTests = row.table === 'databases-in-tests';
-    return isOfTests ? { ...row, what: `PostgreSQL 18: ${row.what.toLowerCase()}` } : row;
-  });
 }
 
 const list = (items: readonly string[]): string => new Intl.ListFormat('en-GB').format(items);
@@ -79,10 +56,10 @@ function contentsOf(name: string, results: Results): string {
   if (name === 'headlines') {
     const isBusy = [...results.values()].some((suite) => suite.isBusy);
     const warning = '\n\nThe machine had other work, so these figures are provisional.';
-    return markdownTable(headlines(results)) + (isBusy ? warning : '');
+    return markdownTable(headlineCells(rowsOf(results))) + (isBusy ? warning : '');
   }
   const rows = rowsOf(results).filter(({ table }) => table === name);
-  return rows.length === 0 ? 'This has not been measured.' : markdownTable(rows);
+  return rows.length === 0 ? 'This has not been measured.' : markdownTable(cellsOf(rows));
 }
 
 /** Returns the text of a page with its blocks made anew. */

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pageSuites } from '../suites.ts';
 import { latestResults, publishedResults, readResults, writeResults } from '../support/results.ts';
-import { HEADLINES, headlines, PAGES, readPublished, withResults } from './blocks.ts';
+import { PAGES, readPublished, withResults } from './blocks.ts';
 
 for (const suite of Object.keys(pageSuites)) {
   const latest = readResults(latestResults(suite));
@@ -14,9 +14,6 @@ for (const suite of Object.keys(pageSuites)) {
 const results = readPublished();
 for (const [suite, { isBusy }] of results) {
   if (isBusy) console.error(`${suite}: the machine was busy, so the page calls it provisional`);
-}
-if (headlines(results).length < HEADLINES.length) {
-  console.error('the README lacks a row: see HEADLINES in bench/publish/blocks.ts');
 }
 for (const page of PAGES) {
   const file = join(import.meta.dirname, '../..', page);

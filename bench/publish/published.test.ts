@@ -4,6 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { BLOCK, PAGES, readPublished, rowsOf, withResults } from './blocks.ts';
+import { headlineCells } from './headlines.ts';
 
 const root = join(import.meta.dirname, '../..');
 const read = (file: string) => readFileSync(join(root, file), 'utf8');
@@ -23,6 +24,22 @@ test('the performance page shows every table, and the conditions', () => {
     wanted.filter((name) => !shown.includes(name)),
     [],
   );
+});
+
+test('a headline spans the best and the worst result of its work', () => {
+  const rows = rowsOf(results);
+  const redis = rows.find(({ what }) => what.startsWith('Redis')) ?? assert.fail('no row of Redis');
+  const extremes = [900, 1].map((value) => ({
+    ...redis,
+    value,
+    baseline: { name: 'Linux', value: 100 },
+  }));
+  assert(
+    headlineCells([...rows, ...extremes])
+      .flat()
+      .includes('0.01 to 9× the rate'),
+  );
+  assert.throws(() => headlineCells([]), /no result matches/);
 });
 
 test('each baseline has one value', () => {

@@ -56,7 +56,8 @@ async function measure(where: string, run: Runner, sent?: () => number): Promise
       const [one, milliseconds] = await lines('print(1)');
       if (one !== '1') throw new Error(`${side} printed ${one}`);
       figures.add(START, side, Number(milliseconds));
-      if (sent) figures.add(DOWNLOAD, side, (sent() - before) / 1e6);
+      // Our files are compressed and this server sends Pyodide's as they are, so the sizes do not compare.
+      if (sent && side === 'backtab') figures.add(DOWNLOAD, side, (sent() - before) / 1e6);
       for (const line of (await lines(work)).slice(0, -1)) {
         const [name = '', result = '', time] = line.split(' ');
         if (result !== (results.get(name) ?? result)) throw new Error(`${side} printed ${line}`);
@@ -66,11 +67,12 @@ async function measure(where: string, run: Runner, sent?: () => number): Promise
     }
   }
   for (const what of figures.rows) {
-    report({
-      ...{ table: 'python', what, where, unit: what === DOWNLOAD ? 'MB' : 'ms' },
-      value: figures.median(what, 'backtab'),
-      baseline: { name: `Pyodide in ${where}`, value: figures.median(what, 'Pyodide') },
-    });
+    const row = { table: 'python', what, where, value: figures.median(what, 'backtab') } as const;
+    if (what === DOWNLOAD) report({ ...row, unit: 'MB' });
+    else {
+      const baseline = { name: `Pyodide in ${where}`, value: figures.median(what, 'Pyodide') };
+      report({ ...row, unit: 'ms', baseline });
+    }
   }
 }
 

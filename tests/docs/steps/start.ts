@@ -3,8 +3,8 @@ import { hello, joined, prints, serveNats, servesTheRest, type Steps } from './c
 
 export const start: Steps = {
   'README.md': {
-    // The part `first-run` is its first command, and all this is the second.
-    'make demo': () => Promise.resolve(),
+    // Other tests run the first example and the demo, and this one is among the tests.
+    'make first': () => Promise.resolve(),
     './backtab up': servesTheRest(undefined, hello),
   },
   'docs/guide/processes.md': { './backtab cc': prints(/^total: 6$/m) },
