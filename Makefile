@@ -109,19 +109,19 @@ demo: pages wasm
 site: components := demo
 site: targets := --target kv-server kv-client raftd file-server raftlog witness simulate
 site: pages html-docs playground wasm
-	@$(node) site/site.mjs
+	@$(node) release/site/site.mjs
 
 # The generator is not among the demo's packages: the demo runs this when its docs are first opened.
 .PHONY: html-docs
 html-docs:
 	@sdk/setup.sh npm
-	@$(node) site/docs/build.mjs
+	@$(node) release/site/docs.mjs
 
 # The compiler of the page Playground. The demo runs this when Run is first pressed.
 .PHONY: playground
 playground: components := toolchain
 playground: | setup
-	@$(node) site/playground/build.ts
+	@$(node) release/site/playground.ts
 
 .PHONY: api-reference
 api-reference: $(generated)
@@ -129,8 +129,8 @@ api-reference: $(generated)
 
 .PHONY: pages
 pages: $(generated)
-	@$(node) cli/build.mjs
-	@$(node) site/build.mjs
+	@$(node) release/bundling/cli.mjs
+	@$(node) release/site/pages.mjs
 
 test: setup-tests
 	@$(if $(LONG),BACKTAB_LONG=1) $(node) tests/run.ts $(SUITE)

@@ -22,7 +22,7 @@ class ToolError extends Error {
   name = 'ToolError';
 }
 
-/** @param {string} name an entry of cli/build.mjs */
+/** @param {string} name an entry of release/bundling/cli.mjs */
 function load(name) {
   const file = join(root, 'build/cli', `${name}.mjs`);
   if (!existsSync(file)) throw new ToolError('the tool is not built yet; run make');

@@ -34,7 +34,7 @@ const pages = [
 ] as const;
 
 before(() => {
-  for (const script of ['site/docs/build.mjs', 'site/site.mjs']) {
+  for (const script of ['release/site/docs.mjs', 'release/site/site.mjs']) {
     execFileSync(process.execPath, [join(root, script)]);
   }
 });

@@ -69,7 +69,7 @@ async function measure(name: BrowserName, url: string): Promise<Figures> {
 }
 
 mkdirSync(output, { recursive: true });
-execFileSync(process.execPath, [join(root, 'site/playground/build.ts')], { stdio: 'inherit' });
+execFileSync(process.execPath, [join(root, 'release/site/playground.ts')], { stdio: 'inherit' });
 const server = await serveDemo(root, 0);
 // The server answers 202 until it knows that the compiler is built.
 await fetch(`${server.url}compiler/manifest.json`);

@@ -1,4 +1,4 @@
-/** Set by the build (cli/build.mjs); absent when the sources run as they are, in tests. */
+/** Set by the build (release/bundling/cli.mjs); absent when the sources run as they are, in tests. */
 declare const BACKTAB_VERSION: string;
 
 /** The version of the package. */

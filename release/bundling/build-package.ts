@@ -80,7 +80,7 @@ writeFileSync(
 const serviceWorker = await buildServiceWorker('shim/dist');
 writeNotices([runtime, stack, ...nodeRuntime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
 
-for (const command of [['cli/build.mjs'], ['node_modules/typescript/bin/tsc', '-p', 'shim']]) {
+for (const command of [['release/bundling/cli.mjs'], ['node_modules/typescript/bin/tsc', '-p', 'shim']]) {
   const { status } = spawnSync(process.execPath, command, { stdio: 'inherit' });
   if (status !== 0) process.exit(status ?? 1);
 }

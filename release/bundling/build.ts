@@ -3,7 +3,7 @@
  * tests load into pages. Takes a few seconds.
  */
 import { build } from 'esbuild';
-import '../../site/build.mjs';
+import '../site/pages.mjs';
 import { browser } from './build-package.ts';
 
 await build({

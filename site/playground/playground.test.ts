@@ -24,7 +24,7 @@ let builds = 0;
 
 async function buildCompiler(): Promise<boolean> {
   if (++builds === 1) return false;
-  await promisify(execFile)(process.execPath, [join(root, 'site/playground/build.ts')]);
+  await promisify(execFile)(process.execPath, [join(root, 'release/site/playground.ts')]);
   return true;
 }
 

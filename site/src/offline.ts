@@ -1,6 +1,6 @@
 /**
  * The service worker of the demo as static files: keeps all of them, so that the pages work without a
- * network after the first visit. `site/site.mjs` says which files there are.
+ * network after the first visit. `release/site/site.mjs` says which files there are.
  */
 declare const FILES: readonly string[];
 /** Another one for other files. */

@@ -17,7 +17,7 @@ import {
   type Project,
 } from './project.ts';
 
-/** site/build.mjs reads them from site/playground/examples. */
+/** release/site/pages.mjs reads them from site/playground/examples. */
 declare const EXAMPLES: readonly [Example, ...Example[]];
 
 const get = <T extends HTMLElement>(id: string, type: new () => T): T =>

@@ -74,7 +74,7 @@ export class FilesPanel {
   }
 
   async #load(): Promise<void> {
-    // cast: cli/build.mjs makes this file of that module.
+    // cast: release/bundling/cli.mjs makes this file of that module.
     const { Editor } = (await load(
       new URL('editor.js', import.meta.url).href,
     )) as typeof editorModule;

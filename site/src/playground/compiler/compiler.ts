@@ -75,7 +75,7 @@ export class Compiler {
     }
     if (response.status === 500) throw new Error('the server could not build it; see its terminal');
     if (!response.ok) throw new Error(`HTTP ${response.status} for ${response.url}`);
-    // cast: site/playground/build.ts writes this type.
+    // cast: release/site/playground.ts writes this type.
     const manifest = (await response.json()) as Manifest;
     this.#progress('Loading the compiler…');
     return { worker: new Worker('compiler/worker.js', { type: 'module' }), manifest };

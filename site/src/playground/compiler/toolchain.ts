@@ -9,7 +9,7 @@ import { ConsoleStdout, File, OpenFile, WASI } from '@bjorn3/browser_wasi_shim';
 import { runDriver, type System } from '../../../../sdk/link/driver.mjs';
 import type { MemoryFiles } from './memory-files.ts';
 
-/** Where the toolchain's own files are. site/playground/build.ts puts them there. */
+/** Where the toolchain's own files are. release/site/playground.ts puts them there. */
 export const TOOLCHAIN = '/toolchain';
 
 const TEMPORARY = '/tmp/backtab';

@@ -1,5 +1,5 @@
 /**
- * Bundles the pages of the demo into build/pages/: `node site/build.mjs`. The programs it runs are
+ * Bundles the pages of the demo into build/pages/: `node release/site/pages.mjs`. The programs it runs are
  * built by CMake; `site/demo.ts` serves both.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -7,12 +7,12 @@ import { dirname, join } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { buildServiceWorker } from '../release/bundling/service-worker.mjs';
-import { buildWorker } from '../release/bundling/worker.mjs';
-import { siteHeader } from './header.ts';
-import { readExamples } from './playground/examples.ts';
+import { buildServiceWorker } from '../bundling/service-worker.mjs';
+import { buildWorker } from '../bundling/worker.mjs';
+import { siteHeader } from '../../site/header.ts';
+import { readExamples } from '../../site/playground/examples.ts';
 
-process.chdir(dirname(dirname(fileURLToPath(import.meta.url))));
+process.chdir(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
 const output = 'build/pages';
 
 await build({

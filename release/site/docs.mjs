@@ -12,8 +12,8 @@ import { slug } from 'github-slugger';
 import MarkdownIt from 'markdown-it';
 import anchor from 'markdown-it-anchor';
 import * as pagefind from 'pagefind';
-import { siteHeader } from '../header.ts';
-import { addressOf, findDocs, siteLink } from './pages.ts';
+import { siteHeader } from '../../site/header.ts';
+import { addressOf, findDocs, siteLink } from '../../site/docs/pages.ts';
 
 const root = join(import.meta.dirname, '../..');
 process.chdir(root);

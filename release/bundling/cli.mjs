@@ -1,5 +1,5 @@
 /**
- * Bundles the command-line tool into build/cli/: `node cli/build.mjs [OUTPUT]`.
+ * Bundles the command-line tool into build/cli/: `node release/bundling/cli.mjs [OUTPUT]`.
  *
  *     backtab.mjs       the tool, for Node 20
  *     host.mjs          the process that owns a profile's browser
@@ -30,11 +30,11 @@ import { basename, dirname, join } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { externalLibrary } from '../release/bundling/external-library.mjs';
-import { writeNotices } from '../release/bundling/notices.mjs';
-import { buildWorker } from '../release/bundling/worker.mjs';
+import { externalLibrary } from './external-library.mjs';
+import { writeNotices } from './notices.mjs';
+import { buildWorker } from './worker.mjs';
 
-const root = dirname(dirname(fileURLToPath(import.meta.url)));
+const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 process.chdir(root);
 const output = process.argv[2] ?? 'build/cli';
 const stamp = join(output, 'sources.json');
@@ -200,7 +200,7 @@ if (!upToDate()) {
         ...sources.filter((source) => source !== '<stdin>'),
         linkSteps,
         html,
-        'cli/build.mjs',
+        'release/bundling/cli.mjs',
         'release/bundling/worker.mjs',
         'shim/package.json',
         'tools/package.json',

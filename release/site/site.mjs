@@ -16,10 +16,10 @@ import { basename, dirname, join, relative } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { bundleOf } from './applications.ts';
-import { Gallery } from './gallery.ts';
+import { bundleOf } from '../../site/applications.ts';
+import { Gallery } from '../../site/gallery.ts';
 
-process.chdir(dirname(dirname(fileURLToPath(import.meta.url))));
+process.chdir(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
 const output = 'build/site';
 const programs = [
   ...['examples/kv/kv-server', 'examples/kv/kv-client'],

@@ -10,10 +10,10 @@ import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 import { packTar } from 'modern-tar';
 import { readClangHeaders, wasmLlvmPackage } from '../../builder/toolchain/wasm-llvm.ts';
-import { precompileHeaders } from '../src/playground/compiler/builder.ts';
-import type { Download, Manifest } from '../src/playground/compiler/manifest.ts';
-import { MemoryFiles } from '../src/playground/compiler/memory-files.ts';
-import { Toolchain, TOOLCHAIN } from '../src/playground/compiler/toolchain.ts';
+import { precompileHeaders } from '../../site/src/playground/compiler/builder.ts';
+import type { Download, Manifest } from '../../site/src/playground/compiler/manifest.ts';
+import { MemoryFiles } from '../../site/src/playground/compiler/memory-files.ts';
+import { Toolchain, TOOLCHAIN } from '../../site/src/playground/compiler/toolchain.ts';
 
 /** The checksum of clang's package, which is not in package.json because nothing else needs its 100 MB. */
 const CLANG_SHA512 =
