@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { transpileBytes } from '@bytecodealliance/jco-transpile';
-import { build } from 'esbuild';
+import { bundle } from '../../release/bundling/bundle.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
 import { output } from './report.ts';
 
@@ -52,10 +52,8 @@ export function compileBoth(name: string): { native: string; wasm: string } {
 /** Bundles NAME.ts of bench/ for a worker, with the packages that {@link installPeers} has put beside it. */
 export async function bundleWorker(name: string): Promise<string> {
   const outfile = join(output, `${name}.js`);
-  await build({
+  await bundle({
     entryPoints: [join(root, 'bench', `${name}.ts`)],
-    bundle: true,
-    format: 'esm',
     outfile,
     nodePaths: [join(dirname(outfile), 'node_modules')],
   });

@@ -4,22 +4,14 @@
  */
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { build, type BuildOptions, type Plugin } from 'esbuild';
-import manifest from '../../shim/package.json' with { type: 'json' };
+import type { Plugin } from 'esbuild';
+import { bundle } from './bundle.ts';
+import './cli.mjs';
 import { externalLibrary } from './external-library.mjs';
 import { nodeModule, nodeScript, writeRequireEntry } from './node-bundle.ts';
 import { writeNotices } from './notices.mjs';
 import { buildServiceWorker } from './service-worker.mjs';
 import { buildWorker } from './worker.mjs';
-
-/** For the browsers that run programs. */
-export const browser = {
-  bundle: true,
-  format: 'esm',
-  target: ['chrome137', 'firefox153', 'safari26'],
-  sourcemap: true,
-  logLevel: 'warning',
-} satisfies BuildOptions;
 
 /** Leaves the code of `Network.fetch` to a file of its own, which a page loads on its first call. */
 const separateFetch = (path: string): Plugin => ({
@@ -32,9 +24,8 @@ const separateFetch = (path: string): Plugin => ({
 
 const FETCH = 'shim/src/net/http/fetch.ts';
 
-const runtime = await build({
-  ...browser,
-  metafile: true,
+const runtime = await bundle({
+  sourcemap: true,
   entryPoints: {
     index: 'shim/src/index.ts',
     adapt: 'shim/src/wasi/adapt.ts',
@@ -42,23 +33,21 @@ const runtime = await build({
     fetch: FETCH,
     sim: 'shim/src/sim/index.ts',
   },
-  define: { BACKTAB_VERSION: JSON.stringify(manifest.version) },
   outdir: 'shim/dist',
   plugins: [separateFetch('./fetch.js')],
   external: ['node:*'],
 });
 // It imports the runtime by name, as server packages do, so one file serves pages and Node.js.
-const stack = await build({
-  ...browser,
-  metafile: true,
+const stack = await bundle({
+  sourcemap: true,
   entryPoints: { stack: 'shim/src/stack/index.ts' },
   outdir: 'shim/dist',
   plugins: [externalLibrary({ 'index.ts': 'backtab' })],
 });
-const forNode = { ...browser, metafile: true, outdir: 'shim/dist' };
+const forNode = { sourcemap: true, outdir: 'shim/dist' };
 const nodeRuntime = await Promise.all([
   ...[nodeModule, nodeScript].map((format) =>
-    build({
+    bundle({
       ...forNode,
       ...format,
       entryPoints: { node: 'shim/src/nodejs/index.ts' },
@@ -66,7 +55,7 @@ const nodeRuntime = await Promise.all([
     }),
   ),
   // The platform makes esbuild list the exports, so that an ES module can import them.
-  build({ ...forNode, ...nodeScript, platform: 'node', entryPoints: { 'node-fetch': FETCH } }),
+  bundle({ ...forNode, ...nodeScript, platform: 'node', entryPoints: { 'node-fetch': FETCH } }),
 ]);
 writeRequireEntry('shim/dist');
 // Every node downloads and parses it. Names stay, for stack traces.
@@ -80,7 +69,6 @@ writeFileSync(
 const serviceWorker = await buildServiceWorker('shim/dist');
 writeNotices([runtime, stack, ...nodeRuntime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
 
-for (const command of [['release/bundling/cli.mjs'], ['node_modules/typescript/bin/tsc', '-p', 'shim']]) {
-  const { status } = spawnSync(process.execPath, command, { stdio: 'inherit' });
-  if (status !== 0) process.exit(status ?? 1);
-}
+const tsc = ['node_modules/typescript/bin/tsc', '-p', 'shim'];
+const { status } = spawnSync(process.execPath, tsc, { stdio: 'inherit' });
+if (status !== 0) process.exit(status ?? 1);

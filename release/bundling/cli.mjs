@@ -1,5 +1,5 @@
 /**
- * Bundles the command-line tool into build/cli/: `node release/bundling/cli.mjs [OUTPUT]`.
+ * Bundles the command-line tool into build/cli/: `node release/bundling/cli.mjs`.
  *
  *     backtab.mjs       the tool, for Node 20
  *     host.mjs          the process that owns a profile's browser
@@ -26,17 +26,15 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import process from 'node:process';
-import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { bundle, forTool, root } from './bundle.ts';
 import { externalLibrary } from './external-library.mjs';
 import { writeNotices } from './notices.mjs';
 import { buildWorker } from './worker.mjs';
 
-const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 process.chdir(root);
-const output = process.argv[2] ?? 'build/cli';
+const output = 'build/cli';
 const stamp = join(output, 'sources.json');
 const linkSteps = 'sdk/link';
 const html = 'cli/src/page/index.html';
@@ -50,15 +48,6 @@ function upToDate() {
     (source) => existsSync(source) && statSync(source).mtimeMs < built,
   );
 }
-
-/** @type {import('esbuild').BuildOptions} */
-const common = {
-  bundle: true,
-  format: 'esm',
-  metafile: true,
-  logLevel: 'warning',
-  absWorkingDir: root,
-};
 
 /**
  * jco's tools only compute, so they get the small implementation of WASI, for pages: the one for Node
@@ -102,12 +91,9 @@ const withoutProxyAgent = {
 };
 
 if (!upToDate()) {
-  const { version } = JSON.parse(readFileSync('shim/package.json', 'utf8'));
   const results = await Promise.all([
-    build({
-      ...common,
-      platform: 'node',
-      target: 'node20',
+    bundle({
+      ...forTool,
       entryPoints: {
         backtab: 'cli/src/main.ts',
         host: 'cli/src/host/main.ts',
@@ -134,18 +120,12 @@ if (!upToDate()) {
       outExtension: { '.js': '.mjs' },
       splitting: true,
       chunkNames: 'chunks/[name]-[hash]',
-      define: {
-        BACKTAB_VERSION: JSON.stringify(version),
-      },
       banner: {
         // CommonJS packages in an ES module bundle call a `require` that has to exist.
         js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",
       },
     }),
-    build({
-      ...common,
-      platform: 'browser',
-      target: ['chrome137', 'firefox153'],
+    bundle({
       entryPoints: {
         page: 'cli/src/page/page.ts',
         nats: 'shim/src/net/carrier/nats/index.ts',
@@ -153,18 +133,14 @@ if (!upToDate()) {
       outdir: join(output, 'page'),
       sourcemap: true,
     }),
-    build({
-      ...common,
-      target: ['chrome137', 'firefox153', 'safari26'],
+    bundle({
       entryPoints: { site: 'cli/src/bundle/page/main.ts', index: 'cli/src/bundle/page/index.html' },
       loader: { '.html': 'copy' },
       plugins: [externalLibrary({ 'index.ts': 'backtab', 'stack/index.ts': 'backtab/stack' })],
       outdir: join(output, 'site'),
     }),
   ]);
-  const editor = await build({
-    ...common,
-    target: ['chrome137', 'firefox153', 'safari26'],
+  const editor = await bundle({
     entryPoints: ['cli/src/bundle/page/editor.ts'],
     minify: true,
     outdir: join(output, 'site'),
@@ -202,7 +178,8 @@ if (!upToDate()) {
         html,
         'release/bundling/cli.mjs',
         'release/bundling/worker.mjs',
-        'shim/package.json',
+        'release/bundling/bundle.ts',
+        'package.json',
         'tools/package.json',
       ]),
     ]),

@@ -7,7 +7,7 @@
  * worker, or a layer whose entry it imports, already has. Classes then keep their identity.
  */
 import { join, relative, resolve } from 'node:path';
-import { build } from 'esbuild';
+import { bundle } from './bundle.ts';
 
 const WORKER = 'shim/src/worker/main.ts';
 const NODE_ENTRIES = {
@@ -31,26 +31,18 @@ const WASI = 'shim/src/wasi';
  *   adds `node-worker.cjs` and `node-runtime.cjs`, which use the same layers
  */
 export async function buildWorker(directory, { forNode = false, ...options } = {}) {
-  const common = /** @satisfies {import('esbuild').BuildOptions} */ ({
-    bundle: true,
-    target: ['chrome137', 'firefox153', 'safari26'],
-    logLevel: 'warning',
-    ...options,
-    absWorkingDir: resolve(),
-    metafile: true,
-  });
   /** @type {Map<string, Bundle>} */
   const layers = new Map();
   /** @param {Bundle[]} providers */
   const plugins = (providers) => [layerFiles(layers), importsFrom(providers)];
-  /** Finds out what a bundle contains. @param {Bundle} bundle @param {Bundle[]} providers */
-  const scan = async (bundle, providers) => {
-    const { metafile } = await build({
-      ...common,
-      ...{ entryPoints: [bundle.entry], format: 'esm', write: false, sourcemap: false },
+  /** Finds out what a bundle contains. @param {Bundle} scanned @param {Bundle[]} providers */
+  const scan = async (scanned, providers) => {
+    const { metafile } = await bundle({
+      ...options,
+      ...{ entryPoints: [scanned.entry], write: false, sourcemap: false },
       plugins: plugins(providers),
     });
-    bundle.modules = new Set(Object.keys(metafile.inputs));
+    scanned.modules = new Set(Object.keys(metafile.inputs));
   };
 
   const worker = newBundle('worker', WORKER);
@@ -71,8 +63,8 @@ export async function buildWorker(directory, { forNode = false, ...options } = {
     const needs = layer.needs.toSorted((a, b) => a.needs.length - b.needs.length);
     const names = JSON.stringify(needs.map(({ name }) => name));
     results.push(
-      await build({
-        ...common,
+      await bundle({
+        ...options,
         stdin: {
           contents: `export * as entry from './${layer.entry}';\n${listing('shared', layer.shared)}`,
           resolveDir: resolve(),
@@ -88,18 +80,17 @@ export async function buildWorker(directory, { forNode = false, ...options } = {
     );
   }
   results.push(
-    await build({
-      ...common,
+    await bundle({
+      ...options,
       entryPoints: [WORKER],
-      format: 'esm',
       outfile: join(directory, 'worker.js'),
       plugins: [...plugins([]), sharedModules(worker.shared)],
     }),
   );
   if (forNode) {
     results.push(
-      await build({
-        ...common,
+      await bundle({
+        ...options,
         entryPoints: NODE_ENTRIES,
         external: ['node:*'],
         format: 'cjs',

@@ -2,19 +2,11 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { buildSync } from 'esbuild';
+import { bundle, forTool } from '../bundling/bundle.ts';
 import type { Recipe } from '../../builder/ports/recipe.ts';
 import { sdkName } from '../../builder/toolchain/sdk-package.ts';
-import {
-  cache,
-  copyFile,
-  digestOf,
-  filesBelow,
-  readManifest,
-  root,
-  toolchain,
-  writeManifest,
-} from './files.ts';
+import { cache, copyFile, digestOf, filesBelow, root, toolchain, writeManifest } from './files.ts';
+import { versionFields } from './manifest.ts';
 import { stagePorts } from './ports.ts';
 
 /** A value of the toolchain's driver.conf. */
@@ -62,17 +54,13 @@ function buildDriver(): string {
   return module;
 }
 
-function stageDriver(sdk: string): void {
+async function stageDriver(sdk: string): Promise<void> {
   copyFile(buildDriver(), join(sdk, 'driver/driver.wasm'));
   writeFileSync(join(sdk, 'driver/flags'), `${configured('flags')}\n`);
-  buildSync({
-    absWorkingDir: root,
+  await bundle({
     entryPoints: ['builder/toolchain/driver.ts'],
     outfile: join(sdk, 'driver/driver.mjs'),
-    bundle: true,
-    format: 'esm',
-    platform: 'node',
-    target: 'node20',
+    ...forTool,
   });
 }
 
@@ -107,19 +95,16 @@ function stageLicenses(sdk: string): void {
 /** Fills a directory with the package. The checkout's toolchain has to be up to date. */
 export async function stageSdk(directory: string, prebuilt: readonly Recipe[]): Promise<void> {
   stageLibraries(directory);
-  stageDriver(directory);
+  await stageDriver(directory);
   stageLicenses(directory);
   await stagePorts(directory, prebuilt);
-  const { version, engines } = readManifest(root);
   writeManifest(directory, {
     name: sdkName,
-    version,
+    ...versionFields('sdk'),
     description: "The prebuilt C and C++ libraries of backtab, for any platform's LLVM",
     license: 'SEE LICENSE IN README.md',
-    engines,
     // Compilers read its files, and cannot look into the archives of Yarn PnP.
     preferUnplugged: true,
-    peerDependencies: { backtab: version },
     digest: digestOf(directory),
   });
 }

@@ -2,8 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sdkName } from '../../builder/toolchain/sdk-package.ts';
 import { copyFile, readManifest, root, writeManifest } from './files.ts';
+import { versionFields } from './manifest.ts';
 
 /** Fills a directory with what the checkout's package.json lists, which has to be built. */
 export function stageTool(directory: string): void {
@@ -29,13 +29,9 @@ export function stageTool(directory: string): void {
   const manifest = readManifest(root);
   const forCheckout = ['scripts', 'workspaces', 'devDependencies', 'files'];
   const kept = Object.entries(manifest).filter(([key]) => !forCheckout.includes(key));
-  const { name, version } = manifest;
   writeManifest(directory, {
-    name,
-    version,
+    name: manifest.name,
     ...Object.fromEntries(kept),
-    // Optional, since a page that only runs programs needs no compiler.
-    peerDependencies: { [sdkName]: version },
-    peerDependenciesMeta: { [sdkName]: { optional: true } },
+    ...versionFields('tool'),
   });
 }

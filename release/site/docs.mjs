@@ -7,15 +7,14 @@ import { join } from 'node:path';
 import process from 'node:process';
 import Eleventy from '@11ty/eleventy';
 import syntaxHighlight from '@11ty/eleventy-plugin-syntaxhighlight';
-import { build } from 'esbuild';
 import { slug } from 'github-slugger';
 import MarkdownIt from 'markdown-it';
 import anchor from 'markdown-it-anchor';
 import * as pagefind from 'pagefind';
+import { bundle, root } from '../bundling/bundle.ts';
 import { siteHeader } from '../../site/header.ts';
 import { addressOf, findDocs, siteLink } from '../../site/docs/pages.ts';
 
-const root = join(import.meta.dirname, '../..');
 process.chdir(root);
 const output = 'build/docs';
 const HIGHLIGHTED = /^(bash|c|cmake|cpp|css|html|js|json|lua|rust|sh|sql|toml|ts)( |$)/;
@@ -81,12 +80,10 @@ const eleventy = new Eleventy('site/docs', output, {
 });
 await eleventy.write();
 
-await build({
+await bundle({
   entryPoints: ['site/docs/docs.css'],
   outdir: output,
-  bundle: true,
   minify: true,
-  logLevel: 'warning',
 });
 
 const { index, errors } = await pagefind.createIndex();

@@ -3,19 +3,18 @@
  * built by CMake; `site/demo.ts` serves both.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import process from 'node:process';
-import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { bundle, root } from '../bundling/bundle.ts';
 import { buildServiceWorker } from '../bundling/service-worker.mjs';
 import { buildWorker } from '../bundling/worker.mjs';
 import { siteHeader } from '../../site/header.ts';
 import { readExamples } from '../../site/playground/examples.ts';
 
-process.chdir(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
+process.chdir(root);
 const output = 'build/pages';
 
-await build({
+await bundle({
   entryPoints: {
     main: 'site/src/main.ts',
     playground: 'site/src/playground/main.ts',
@@ -27,21 +26,14 @@ await build({
     'replay-worker': 'site/src/replay/worker.ts',
   },
   outdir: output,
-  bundle: true,
   minify: true,
-  format: 'esm',
-  target: ['chrome137', 'firefox153', 'safari26'],
   sourcemap: true,
-  define: {
-    EXAMPLES: JSON.stringify(readExamples()),
-    BACKTAB_VERSION: JSON.stringify(JSON.parse(readFileSync('package.json', 'utf8')).version),
-  },
-  logLevel: 'warning',
+  define: { EXAMPLES: JSON.stringify(readExamples()) },
 });
 // The node's worker must lie beside the module that starts it.
 await buildWorker(output, { minify: true, sourcemap: true });
 await buildServiceWorker(output);
-await build({
+await bundle({
   entryPoints: {
     main: 'site/src/main.css',
     playground: 'site/src/playground/playground.css',
@@ -52,9 +44,7 @@ await build({
     replay: 'site/src/replay/replay.css',
   },
   outdir: output,
-  bundle: true,
   minify: true,
-  logLevel: 'warning',
 });
 mkdirSync(output, { recursive: true });
 /** Their names on the server, and where they come from. */

@@ -7,8 +7,8 @@ import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { build } from 'esbuild';
 import { packTar } from 'modern-tar';
+import { bundle, root } from '../bundling/bundle.ts';
 import { readClangHeaders, wasmLlvmPackage } from '../../builder/toolchain/wasm-llvm.ts';
 import { precompileHeaders } from '../../site/src/playground/compiler/builder.ts';
 import type { Download, Manifest } from '../../site/src/playground/compiler/manifest.ts';
@@ -19,7 +19,7 @@ import { Toolchain, TOOLCHAIN } from '../../site/src/playground/compiler/toolcha
 const CLANG_SHA512 =
   'nNIUdoQKrttdSEvO7gpkgczB1fhRtiWEqxYNJHloD9EBf0HBu1bvcYnkTYTmUacXDItRGTFWnogWKnfSe+04Cg==';
 
-process.chdir(join(import.meta.dirname, '../..'));
+process.chdir(root);
 const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? '.toolchain';
 const work = 'build/compiler-parts';
 const output = 'build/compiler';
@@ -160,15 +160,12 @@ const archive = await step(
 );
 
 fs.rmSync(output, { recursive: true, force: true });
-await build({
+await bundle({
   entryPoints: { worker: 'site/src/playground/compiler/worker.ts' },
   outdir: output,
-  bundle: true,
   minify: true,
-  format: 'esm',
   // The component encoder imports these only in Node.js.
   external: ['node:*'],
-  logLevel: 'warning',
 });
 for (const name of ['wasm-tools.core.wasm', 'wasm-tools.core2.wasm']) {
   fs.cpSync(`node_modules/@bytecodealliance/jco-transpile/vendor/${name}`, join(output, name));

@@ -14,12 +14,11 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import process from 'node:process';
-import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { bundle, root } from '../bundling/bundle.ts';
 import { bundleOf } from '../../site/applications.ts';
 import { Gallery } from '../../site/gallery.ts';
 
-process.chdir(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
+process.chdir(root);
 const output = 'build/site';
 const programs = [
   ...['examples/kv/kv-server', 'examples/kv/kv-client'],
@@ -71,12 +70,11 @@ if (existsSync('build/compiler')) {
 
 const hash = createHash('sha256');
 for (const file of files) hash.update(file).update(readFileSync(join(output, file)));
-await build({
+await bundle({
   entryPoints: { offline: 'site/src/offline.ts' },
   outdir: output,
-  bundle: true,
   minify: true,
-  logLevel: 'warning',
+  format: 'iife',
   define: {
     FILES: JSON.stringify(files),
     VERSION: JSON.stringify(hash.digest('hex').slice(0, 16)),
