@@ -35,6 +35,13 @@ function markdownTable([headings = [], ...lines]: readonly string[][]): string {
   return [line(headings), `|${'---|'.repeat(headings.length)}`, ...lines.map(line)].join('\n');
 }
 
+/** Names each work only in the first of its consecutive lines. */
+function grouped(lines: readonly string[][]): string[][] {
+  return lines.map((cells, index) =>
+    cells[0] === lines[index - 1]?.[0] ? cells.with(0, '') : cells,
+  );
+}
+
 const list = (items: readonly string[]): string => new Intl.ListFormat('en-GB').format(items);
 
 /** Says where and when the figures were measured, with a paragraph for each set of conditions. */
@@ -59,7 +66,7 @@ function contentsOf(name: string, results: Results): string {
     return markdownTable(headlineCells(rowsOf(results))) + (isBusy ? warning : '');
   }
   const rows = rowsOf(results).filter(({ table }) => table === name);
-  return rows.length === 0 ? 'This has not been measured.' : markdownTable(cellsOf(rows));
+  return rows.length === 0 ? 'This has not been measured.' : markdownTable(grouped(cellsOf(rows)));
 }
 
 /** Returns the text of a page with its blocks made anew. */
