@@ -1,7 +1,7 @@
 # make          set up and build everything
 # make demo     build and show the main job (HEADLESS=1: without a display)
 # make site     put the demo and the docs into build/site as static files, for any web server
-# make test     set up, build, run every test; SUITE=unit: one tier of tests/tiers.ts, a folder or a file;
+# make test     set up, build, run the tests for every change; SUITE=unit: one tier of tests/tiers.ts, a folder or a file;
 #               LONG=1: with all that takes long
 # make check    the developer's loop: lint of what has changed, unit tests, one path through Chromium
 # make lint     formatting and static checks; CHANGED=1: of C, C++ and shell only what differs from upstream
@@ -133,7 +133,7 @@ pages: $(generated)
 	@$(node) release/site/pages.mjs
 
 test: setup-tests
-	@$(if $(LONG),BACKTAB_LONG=1) $(node) tests/run.ts $(SUITE)
+	@$(node) tests/run.ts $(SUITE)
 
 check: setup-tests
 	@$(node) tests/run.ts check

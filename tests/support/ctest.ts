@@ -14,7 +14,7 @@ const frame =
 const googleTest = /^\[ RUN {6}\] (.*)\n([^]*?)\[ +(OK|SKIPPED|FAILED) +\] \1.*\n?/gm;
 
 /** The output of programs of GoogleTest, without the tests that did not fail. */
-export function withoutPassedTests(output: string): string {
+function withoutPassedTests(output: string): string {
   return output.replace(
     googleTest,
     (whole: string, _name: string, _printed: string, result: string) =>

@@ -1,9 +1,9 @@
-import { appendFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { inspect } from 'node:util';
 import type { TestEvent } from 'node:test/reporters';
 
-/** What one run of the test runner adds to the results; one JSON line per run in the file that `BACKTAB_TALLY` names. */
+/** The results of one job. */
 export interface Tally {
   passed: number;
   skipped: Skip[];
@@ -24,7 +24,7 @@ export interface Skip {
 
 /**
  * A reporter for node:test that is quiet when all is well: it prints only failures, in full, with
- * what the failing file wrote. The results go to `BACKTAB_TALLY`.
+ * what the failing file wrote. The results go to the file that `BACKTAB_TALLY` names.
  */
 export default async function* quietReporter(
   source: AsyncIterable<TestEvent>,
@@ -82,11 +82,11 @@ export default async function* quietReporter(
     if (text !== undefined) yield `  output of ${relative(process.cwd(), file)}:\n${indent(text)}`;
   }
   const path = process.env['BACKTAB_TALLY'];
-  if (path !== undefined) appendFileSync(path, JSON.stringify(tally) + '\n');
+  if (path !== undefined) writeFileSync(path, JSON.stringify(tally));
 }
 
 /** What an error says, without where it comes from. */
-export function messageOf(error: unknown): string {
+function messageOf(error: unknown): string {
   if (error instanceof Error) return error.message;
   return typeof error === 'string' ? error : inspect(error);
 }

@@ -1,10 +1,11 @@
 /** The runner, on small parts of node:test and GoogleTest that are written here. */
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite, test, type TestContext } from 'node:test';
-import { root, run, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
-import type { Part } from '../tiers.ts';
+import { run, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
+import type { Part } from './part.ts';
+import { longOnly } from './settings.ts';
 
 interface Run {
   readonly status: number | null;
@@ -12,36 +13,47 @@ interface Run {
   readonly summary: string;
 }
 
-async function runParts(...chosen: Part[]): Promise<Run> {
-  const script = `import { runParts } from './tests/support/runner.ts';
-    process.exitCode = (await runParts(JSON.parse(process.argv[1]))) ? 0 : 1;`;
-  // With this variable, Node.js would take the inner run for a part of this one.
-  const args = ['-u', 'NODE_TEST_CONTEXT', process.execPath, '--input-type=module', '-e', script];
-  const { status, stdout, stderr } = await run('env', [...args, JSON.stringify(chosen)], {
-    cwd: root,
-  });
-  return { status, summary: stdout.split(/^all .*\n/m)[1] ?? stdout + stderr };
+/** Runs parts on two slots. The output goes to the file `log`, which their tests can read. */
+async function runIn(cwd: string, chosen: Part[], hooks = '{}'): Promise<Run> {
+  const script = `import { runParts } from '${import.meta.resolve('./runner.ts')}';
+    import { printSummary } from '${import.meta.resolve('./summary.ts')}';
+    process.exitCode = printSummary(await runParts(${JSON.stringify(chosen)}, ${hooks})) ? 0 : 1;`;
+  // With the first variable, Node.js would take the inner run for a part of this one.
+  const env = { NODE_TEST_CONTEXT: undefined, BACKTAB_NO_BUILD: undefined, BACKTAB_TEST_JOBS: '2' };
+  const command = [process.execPath, '--input-type=module', '-e', script];
+  const { status } = await run('sh', ['-c', '"$@" >log 2>&1', 'sh', ...command], { cwd, env });
+  const log = readFileSync(join(cwd, 'log'), 'utf8');
+  return { status, summary: log.split(/^all .*\n/m)[1] ?? log };
 }
+
+const runParts = (t: TestContext, ...chosen: Part[]): Promise<Run> =>
+  runIn(temporaryDirectory(t), chosen);
+
+const prelude = `import assert from 'node:assert';
+  import fs from 'node:fs';
+  import { before, suite, test } from 'node:test';
+  const log = () => fs.readFileSync('log', 'utf8');
+  async function until(holds) { while (!holds()) await new Promise((go) => setTimeout(go, 20)); }`;
 
 function nodePart(t: TestContext, name: string, ...sources: string[]): Part {
   const directory = temporaryDirectory(t);
   for (const [i, source] of sources.entries()) {
-    const imports = "import { before, suite, test } from 'node:test';";
-    writeFileSync(join(directory, `${i}.test.mjs`), `${imports}\n${source}`);
+    writeFileSync(join(directory, `${i}.test.mjs`), `${prelude}\n${source}`);
   }
-  return { name, kind: 'node', needs: [], files: [join(directory, '*.test.mjs')] };
+  const files = [join(directory, '*.test.mjs')];
+  return { name, kind: 'node', needs: [], files, timeoutMinutes: 2 };
 }
 
 const passing = "test('good', () => {});";
 
-suite('parts of node:test', { concurrency: 2 }, () => {
+suite('parts of node:test', () => {
   test('skipped tests and groups are listed with their reasons', async (t) => {
     const source = `${passing}
       test('early', { skip: 'by option' }, () => {});
       test('late', (t) => t.skip('by call'));
       suite('group', { skip: 'as a whole' }, () => test('inner', () => {}));
       test.todo('planned');`;
-    assert.deepEqual(await runParts(nodePart(t, 'some', source)), {
+    assert.deepEqual(await runParts(t, nodePart(t, 'some', source)), {
       status: 0,
       summary: `SKIPPED some: early: by option
 SKIPPED some: late: by call
@@ -54,14 +66,14 @@ SKIPPED some: planned: no reason given
 
   test('a part that skips everything fails, although another passes', async (t) => {
     const idle = nodePart(t, 'idle', "test('only', { skip: 'why' }, () => {});");
-    const { status, summary } = await runParts(nodePart(t, 'fine', passing), idle);
+    const { status, summary } = await runParts(t, nodePart(t, 'fine', passing), idle);
     assert.equal(status, 1);
     assert.match(summary, /^FAILED idle: the part ran no test\n.*\n1 passed, 1 failed, 1 skipped/m);
   });
 
   test('a file that defines no test, or exits before it, fails', async (t) => {
     const files = nodePart(t, 'some', passing, '', `process.exit(0); ${passing}`);
-    const { status, summary } = await runParts(files);
+    const { status, summary } = await runParts(t, files);
     assert.equal(status, 1);
     assert.match(summary, /The file ran no test.*\n1 passed, 2 failed, 0 skipped/);
   });
@@ -69,6 +81,7 @@ SKIPPED some: planned: no reason given
   test('a failure outside of any test is reported with its cause', async (t) => {
     const requirements = JSON.stringify(join(import.meta.dirname, 'requirements.ts'));
     const { status, summary } = await runParts(
+      t,
       nodePart(
         t,
         'some',
@@ -84,7 +97,68 @@ SKIPPED some: planned: no reason given
   });
 });
 
-test('parts of ctest list skipped tests, and fail if they run none', async (t) => {
+test('builds come before all tests, and one that fails stops only its parts', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const rules = 'wasm:; echo "once$$BACKTAB_NO_BUILD" >>built\nnative:; echo the cause; false';
+  writeFileSync(join(cwd, 'Makefile'), rules);
+  const source = `test('built', () => {
+    assert.equal(fs.readFileSync('built', 'utf8'), 'once\\n');
+    assert.equal(process.env.BACKTAB_NO_BUILD, '1');
+  });`;
+  const { summary } = await runIn(cwd, [
+    nodePart(t, 'first', source),
+    { ...nodePart(t, 'broken', passing), needs: ['wasm', 'native'] },
+    { ...nodePart(t, 'last', source), needs: ['wasm'] },
+  ]);
+  assert.match(summary, /^FAILED broken: make native\n[^]*the cause\n[^]*^2 passed, 1 failed/m);
+});
+
+test('the longest files fill the slots, and a shorter one waits for a free slot', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const meets = (name: string): string => `test('meets the others', async () => {
+    fs.writeFileSync('${name}', '');
+    await until(() => ['a', 'b', 'c'].every(fs.existsSync));
+  });`;
+  const { summary } = await runIn(cwd, [
+    nodePart(t, 'short', "test('follows', () => assert.match(log(), /1 passed/));"),
+    { ...nodePart(t, 'busy', meets('a')), seconds: 60 },
+    { ...nodePart(t, 'waiting', meets('b'), meets('c')), seconds: 30, cores: 0.5 },
+  ]);
+  assert.equal(summary, '4 passed, 0 failed, 0 skipped\n');
+  const times = readFileSync(join(cwd, 'build/test-times.tsv'), 'utf8');
+  assert.match(times, /^(\w+\t.+\.test\.mjs\t[\d.]+\t[\d.]+\n){4}$/);
+});
+
+test('a failure is printed with its cause while its file still runs', async (t) => {
+  const source = `test('bad', () => { throw new Error('the cause'); });
+    test('reads it', () => until(() => /FAILED: bad.*\\n.*the cause/.test(log())));`;
+  assert.match((await runParts(t, nodePart(t, 'some', source))).summary, /^1 passed, 1 failed/m);
+});
+
+test('a job that does not end is killed, and fails', async (t) => {
+  const cwd = temporaryDirectory(t);
+  writeFileSync(join(cwd, 'Makefile'), 'hang:; sleep infinity');
+  const { summary } = await runIn(cwd, [
+    { name: 'some', kind: 'make', args: ['hang'], needs: [], timeoutMinutes: 0.01 },
+  ]);
+  assert.match(summary, /^FAILED some: make hang\n +killed after 0.02 minutes/);
+});
+
+test('a recalled file does not run, and only a file that passed is recorded', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const hooks = `{
+    recall: ({ file }) => file.endsWith('0.test.mjs')
+      ? { tally: { passed: 7, skipped: [], failures: [] }, wallSeconds: 1, cpuSeconds: 1 }
+      : undefined,
+    record: ({ file }) => console.log('recorded', file.split('/').pop()),
+  }`;
+  const { summary } = await runIn(cwd, [nodePart(t, 'some', 'throw 0', 'throw 1', passing)], hooks);
+  assert.match(summary, /^8 passed, 1 failed/m);
+  const log = readFileSync(join(cwd, 'log'), 'utf8');
+  assert.deepEqual(log.match(/^recorded .*/gm), ['recorded 2.test.mjs']);
+});
+
+test('parts of ctest list skipped tests, and fail if they run none', longOnly, async (t) => {
   const source = temporaryDirectory(t);
   writeFileSync(
     join(source, 'some.cc'),
@@ -106,7 +180,7 @@ test('parts of ctest list skipped tests, and fail if they run none', async (t) =
     add_test(failing ${source}/some --gtest_filter=*.Talks:*.Fails)`,
   );
   const only = (tests: string): Promise<Run> =>
-    runParts({ name: 'c++', kind: 'ctest', needs: [], directory: source, tests });
+    runParts(t, { name: 'c++', kind: 'ctest', needs: [], directory: source, tests });
 
   assert.deepEqual(await only('whole'), {
     status: 0,

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { tiers } from '../tiers.ts';
-import { select } from './selection.ts';
+import { requireLevels, select } from './selection.ts';
 
 function chosen(words: string, isLong = false): string[] {
   return select(words.split(' '), isLong).flatMap((part) =>
@@ -10,17 +8,11 @@ function chosen(words: string, isLong = false): string[] {
   );
 }
 
-test('every file of tests belongs to a tier, or to a target of its own', () => {
-  const included = chosen(`check ${Object.keys(tiers).join(' ')}`, true).map(
-    (each) => each.split(' ')[1],
-  );
-  const files = execFileSync('git', ['ls-files', '*.test.ts'], { encoding: 'utf8' }).match(/.+/g);
-  // Those of `make gallery TEST=1` and `make minimal`.
-  const elsewhere = /^ports\/|^tests\/package\/minimal\./;
-  assert.deepEqual(
-    files?.filter((file) => !included.includes(file) && !elsewhere.test(file)),
-    [],
-  );
+test('a test file that belongs to neither level is an error', () => {
+  requireLevels();
+  assert.throws(() => {
+    requireLevels(['tests/e2e/page.test.ts', 'tests/stray.test.ts']);
+  }, /Neither make test nor make release runs tests\/stray.test.ts;/);
 });
 
 test('a path selects the tests below it, in each browser that runs them', () => {
@@ -33,15 +25,10 @@ test('a path selects the tests below it, in each browser that runs them', () => 
 });
 
 test('a long part runs in a long run, or when nothing else is meant', () => {
-  const hasWebkit = (words: string, isLong = false): boolean =>
-    chosen(words, isLong).some((each) => each.startsWith('webkit '));
+  const hasHttp = (words: string, isLong = false): boolean =>
+    chosen(words, isLong).some((each) => each.startsWith('http '));
   assert.deepEqual(
-    [
-      hasWebkit('browser'),
-      hasWebkit('browser', true),
-      hasWebkit('webkit'),
-      hasWebkit('tests/webkit'),
-    ],
+    [hasHttp('browser'), hasHttp('browser', true), hasHttp('http'), hasHttp('tests/http')],
     [false, true, true, true],
   );
 });
@@ -51,14 +38,13 @@ test('the names of earlier releases select their tests', () => {
     `abi wasi disk net node nats nodejs outside package native seeds sdk http libcxx page gallery
     chromium install examples languages firefox demo demo-firefox cli sqlite-firefox raftd-firefox webkit
     release machines conformance crash-firefox sqlite-chromium raftd-chromium crash-chromium sqlite docs
-    redis raftd raft power-loss sanitized fuzz first-run background lint lint-changes`.split(/\s+/);
+    redis raftd raft power-loss sanitized fuzz first-run background lint lint-changes shim tools
+    unit integration browser check postgres databases network mixed-raft sim kill dist`.split(
+      /\s+/,
+    );
   assert.deepEqual(
     names.filter((name) => chosen(name).length === 0),
     [],
-  );
-  assert.deepEqual(
-    chosen('sqlite-chromium').filter((each) => each.includes('browser')),
-    ['gallery ports/sqlite/browser.test.ts'],
   );
   assert.ok(chosen('disk').some((each) => each.includes('/disk/tree/')));
 });

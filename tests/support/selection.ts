@@ -1,50 +1,68 @@
 /** Which tests the words of `make test SUITE=…` stand for. */
-import { globSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
-import { check, tiers, type Part } from '../tiers.ts';
+import { allParts, check, tiers } from '../tiers.ts';
+import { jobsOf, type Job, type Part } from './part.ts';
 
-const parts = [...new Set([...Object.values(tiers).flat(), ...check])];
-
-/** A part, or some of its files. */
-type Choice = readonly [part: Part, file?: string];
-
-function filesOf(part: Part): Choice[] {
-  return part.kind === 'node' ? globSync(part.files).map((file) => [part, file]) : [[part]];
-}
+const parts = [...new Set([...allParts, ...check])];
+const jobs = parts.flatMap(jobsOf);
 
 /** Whether a word is a path that leads to the file, or consists of words in its path and browser. */
-function matches(word: string, [part, file = '']: Choice): boolean {
+function matches(word: string, { part, file = '' }: Job): boolean {
   if (/[./]/.test(word)) return `${file}/`.startsWith(`${relative('.', word)}/`);
   const browser = part.name.endsWith('firefox') ? 'firefox' : 'chromium';
   const words = `${file} ${browser}`.split(/\W/);
   return word.split('-').every((each) => words.includes(each));
 }
 
-function choose(word: string, isLong: boolean): Choice[] {
-  if (word === 'check') return check.flatMap(filesOf);
+function choose(word: string, isLong: boolean): Job[] {
+  const isInLongRun = ({ part }: Job): boolean => part.releaseOnly !== true;
+  const isInRun = (job: Job): boolean => isInLongRun(job) && (isLong || job.part.long !== true);
+  if (word === 'check') return jobs.filter(({ part }) => check.includes(part));
   const tier = Object.hasOwn(tiers, word) ? tiers[word] : undefined;
-  if (tier) return tier.filter(({ long }) => isLong || long !== true).flatMap(filesOf);
+  if (tier) return jobs.filter((job) => tier.includes(job.part) && isInRun(job));
   // `node` is the earlier name of some of the shim's tests.
-  const named = parts.filter(({ name }) => name === (word === 'node' ? 'shim' : word));
-  if (named.length > 0) return named.flatMap(filesOf);
-  const found = parts.flatMap(filesOf).filter((choice) => matches(word, choice));
-  const short = found.filter(([{ long }]) => long !== true);
-  return isLong || short.length === 0 ? found : short;
+  const named = jobs.filter(({ part }) => part.name === (word === 'node' ? 'shim' : word));
+  const found = jobs.filter((job) => matches(word, job));
+  const meanings = [
+    named.filter(isInLongRun),
+    named,
+    found.filter(isInRun),
+    found.filter(isInLongRun),
+  ];
+  return meanings.find((each) => each.length > 0) ?? found;
 }
 
 /**
  * Each word is a tier, `check`, a part, a path, or an area such as `disk` that paths have in them. Long
- * parts are left out unless `isLong` is set, or the word stands for nothing else.
+ * parts are left out unless `isLong` is set, the word is their name, or it stands for nothing else.
  *
  * @returns the parts in the order of tiers.ts, with only the chosen files
  */
 export function select(words: readonly string[], isLong: boolean): Part[] {
   const chosen = Map.groupBy(
-    words.flatMap((word) => choose(word, isLong)),
-    ([part]) => part,
+    new Set(words.flatMap((word) => choose(word, isLong))),
+    ({ part }) => part,
   );
   return parts.flatMap((part) => {
-    const files = chosen.get(part)?.flatMap(([, file]) => file ?? []);
-    return files ? { ...part, ...(part.kind === 'node' && { files: [...new Set(files)] }) } : [];
+    const files = chosen.get(part)?.flatMap(({ file }) => file ?? []);
+    return files ? { ...part, ...(part.kind === 'node' && { files }) } : [];
   });
+}
+
+/** The test files of the checkout, also those that are not committed yet. */
+function checkoutFiles(): string[] {
+  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '*.test.ts'];
+  return execFileSync('git', args, { encoding: 'utf8' }).split('\0').filter(existsSync);
+}
+
+/** @throws Error if neither `make test` nor `make release` runs one of the test files */
+export function requireLevels(files: readonly string[] = checkoutFiles()): void {
+  const known = new Set(jobs.filter(({ part }) => allParts.includes(part)).map(({ file }) => file));
+  const strays = files.filter((file) => !known.has(file));
+  if (strays.length === 0) return;
+  throw new Error(
+    `Neither make test nor make release runs ${strays.join(', ')}; add a part to tests/tiers.ts or release/parts.ts.`,
+  );
 }

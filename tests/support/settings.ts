@@ -28,11 +28,13 @@ export function numberSetting(variable: string, otherwise: number): number {
  * that is wrong when much is wrong.
  */
 export function isLong(): boolean {
-  return isSet('BACKTAB_LONG');
+  return isSet('BACKTAB_LONG') || isSet('LONG');
 }
 
-/** The options of a test that only a long run includes. */
-export const longOnly = { skip: !isLong() && 'it takes long; LONG=1 runs it' };
+export const longReason = 'it takes long; LONG=1 runs it';
+
+/** The options of a test that only `make release` and `LONG=1` run. */
+export const longOnly = { skip: !isLong() && longReason };
 
 /** How often a test breaks something: `BACKTAB_ROUNDS`, or else a few times, and often in a long run. */
 export function roundsSetting(few: number, many: number): number {

@@ -1,0 +1,68 @@
+/** The end of a run's output. */
+import { say, type Times } from './execute.ts';
+import type { Outcome } from './job.ts';
+import type { Job } from './part.ts';
+import { longReason } from './settings.ts';
+import { timesFile } from './times.ts';
+
+/** As much of a failure's message as is repeated. */
+const messageLines = 12;
+
+export function formatTimes({ wallSeconds, cpuSeconds }: Times): string {
+  return `${wallSeconds.toFixed(1).padStart(6)} s ${cpuSeconds.toFixed(1).padStart(6)} s of CPU time`;
+}
+
+export function formatCounts({ tally: { passed, failures, skipped } }: Outcome): string {
+  return `${passed} passed, ${failures.length} failed, ${skipped.length} skipped`;
+}
+
+/** The sum of some results, in which the name of each test starts with that of its part. */
+export function addUp(results: readonly (Job & Outcome)[]): Outcome {
+  const sum: Outcome = {
+    tally: { passed: 0, skipped: [], failures: [] },
+    wallSeconds: 0,
+    cpuSeconds: 0,
+  };
+  for (const { part, tally, wallSeconds, cpuSeconds } of results) {
+    const named = <T extends { test: string }>(each: T): T => ({
+      ...each,
+      test: `${part.name}: ${each.test}`,
+    });
+    sum.tally.passed += tally.passed;
+    sum.tally.skipped.push(...tally.skipped.map(named));
+    sum.tally.failures.push(...tally.failures.map(named));
+    sum.wallSeconds += wallSeconds;
+    sum.cpuSeconds += cpuSeconds;
+  }
+  return sum;
+}
+
+/**
+ * Prints the times of the parts, the skipped tests, the failures, and `N passed, N failed, N skipped`.
+ *
+ * @returns whether tests ran, and none failed
+ */
+export function printSummary(results: readonly (Job & Outcome)[]): boolean {
+  console.log(`\nParts by CPU time (${timesFile} has each file):`);
+  const parts = [...Map.groupBy(results, ({ part }) => part.name)]
+    .map(([name, own]) => ({ name, sum: addUp(own) }))
+    .sort((a, b) => b.sum.cpuSeconds - a.sum.cpuSeconds);
+  for (const { name, sum } of parts) say(name, `${formatTimes(sum)}  ${formatCounts(sum)}`);
+  const total = addUp(results);
+  say('all', `${formatTimes(total)}  ${process.uptime().toFixed(0)} s elapsed, with builds`);
+
+  const { passed, skipped, failures } = total.tally;
+  const listed = skipped.filter(({ reason }) => reason !== longReason);
+  for (const { test, reason } of listed) console.log(`SKIPPED ${test}: ${reason}`);
+  const long = skipped.length - listed.length;
+  if (long > 0) console.log(`SKIPPED ${long} of the release level, which LONG=1 runs`);
+  // A reader may get only the end of a long log.
+  for (const [message, alike] of Map.groupBy(failures, (each) => each.message)) {
+    for (const { test } of alike) console.log(`FAILED ${test}`);
+    const lines = message.trim().split('\n');
+    if (lines.length > messageLines) lines.splice(messageLines, Infinity, '…');
+    for (const line of lines) console.log(`    ${line}`);
+  }
+  console.log(formatCounts(total));
+  return failures.length === 0 && passed > 0;
+}
