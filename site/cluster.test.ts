@@ -13,7 +13,7 @@ import { openTab } from '../cli/src/host/browser.ts';
 import { blockOf } from '../tests/docs/blocks.ts';
 import { testIn } from '../tests/e2e/support/alike.ts';
 import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
-import { browserSetting } from '../tests/support/settings.ts';
+import { browserSetting, longOnly } from '../tests/support/settings.ts';
 import { drawSeldom, pressDownload } from './demo-page.ts';
 import { serveDemo, type DemoServer } from './serve.ts';
 
@@ -159,55 +159,59 @@ test('a terminal speaks to the cluster, and all nodes have the same state then',
   await page.click('#screen-reader');
 });
 
-test('links are cut one way, nodes are cut off and frozen, and all is healed', async () => {
-  const old = await leader();
-  const other = old === 1 ? 2 : 1;
-  await page.$eval(`#ring .lane[data-way="${old}>${other}"]`, (lane) => {
-    lane.dispatchEvent(new MouseEvent('click', { bubbles: true }));
-  });
-  await cuts(1);
-  await press('#inspector', 'Partition the network');
-  await cuts(4);
-  await press('#inspector', 'Heal everything');
-  await cuts(0);
-  await choose(other);
-  await press('#inspector [data-part="links"]', String(old));
-  await cuts(1);
-  await press('#inspector [data-part="links"]', String(old));
-  await cuts(0);
-  await press('#inspector', 'Freeze');
-  await isNode(other, 'frozen');
-  await press('#inspector', 'Unfreeze');
-  // On a slow machine the partition above lasts long enough for an election.
-  await isNode(other, '(follower|leader)');
-  await press('#inspector', 'Freeze');
-  await isNode(other, 'frozen');
-  await press('#inspector', 'Kill');
-  await isNode(other, 'down');
-  await press('#inspector', 'Start');
-  await isNode(other, '(follower|leader)');
-  await press('#inspector', 'Isolate');
-  await cuts(4);
-  await isNode(other, 'pre-vote');
-  await press('#inspector', 'Heal everything');
-  await cuts(0);
-  await isNode(other, '(follower|leader)');
+test(
+  'links are cut one way, nodes are cut off and frozen, and all is healed',
+  longOnly,
+  async () => {
+    const old = await leader();
+    const other = old === 1 ? 2 : 1;
+    await page.$eval(`#ring .lane[data-way="${old}>${other}"]`, (lane) => {
+      lane.dispatchEvent(new MouseEvent('click', { bubbles: true }));
+    });
+    await cuts(1);
+    await press('#inspector', 'Partition the network');
+    await cuts(4);
+    await press('#inspector', 'Heal everything');
+    await cuts(0);
+    await choose(other);
+    await press('#inspector [data-part="links"]', String(old));
+    await cuts(1);
+    await press('#inspector [data-part="links"]', String(old));
+    await cuts(0);
+    await press('#inspector', 'Freeze');
+    await isNode(other, 'frozen');
+    await press('#inspector', 'Unfreeze');
+    // On a slow machine the partition above lasts long enough for an election.
+    await isNode(other, '(follower|leader)');
+    await press('#inspector', 'Freeze');
+    await isNode(other, 'frozen');
+    await press('#inspector', 'Kill');
+    await isNode(other, 'down');
+    await press('#inspector', 'Start');
+    await isNode(other, '(follower|leader)');
+    await press('#inspector', 'Isolate');
+    await cuts(4);
+    await isNode(other, 'pre-vote');
+    await press('#inspector', 'Heal everything');
+    await cuts(0);
+    await isNode(other, '(follower|leader)');
 
-  const place = await page.$eval(`#ring [aria-label^="Node ${other}:"] .body`, (body) => {
-    body.scrollIntoView({ block: 'center' });
-    const { x, y, width, height } = body.getBoundingClientRect();
-    return { x: x + width / 2, y: y + height / 2 };
-  });
-  await page.mouse.move(place.x, place.y);
-  await page.mouse.down();
-  await page.mouse.move(place.x + 40, place.y + 40, { steps: 4 });
-  await page.mouse.up();
-  await cuts(4);
-  await press('#inspector', 'Change sides');
-  await cuts(0);
-});
+    const place = await page.$eval(`#ring [aria-label^="Node ${other}:"] .body`, (body) => {
+      body.scrollIntoView({ block: 'center' });
+      const { x, y, width, height } = body.getBoundingClientRect();
+      return { x: x + width / 2, y: y + height / 2 };
+    });
+    await page.mouse.move(place.x, place.y);
+    await page.mouse.down();
+    await page.mouse.move(place.x + 40, place.y + 40, { steps: 4 });
+    await page.mouse.up();
+    await cuts(4);
+    await press('#inspector', 'Change sides');
+    await cuts(0);
+  },
+);
 
-test('under load, what clients see is linearizable', async () => {
+test('under load, what clients see is linearizable', longOnly, async () => {
   await page.$eval('#load input', (input) => (input.value = '16'));
   await press('#load', 'Start');
   await shows('#load', /[1-9]\d* operations per second/);
@@ -223,7 +227,7 @@ test('under load, what clients see is linearizable', async () => {
   await leader();
 });
 
-test('a node joins, gets a vote, leads and is removed', async () => {
+test('a node joins, gets a vote, leads and is removed', longOnly, async () => {
   await press('#inspector', 'Add a node');
   await isNode(4, 'learner');
   await choose(4);
@@ -280,27 +284,31 @@ testOnce('a node that was never admitted is taken back without a majority', asyn
   await leader();
 });
 
-test('the page shows the program, the frames and the files that are really there', async () => {
-  const open = (name: string): Promise<void> =>
-    page.$eval(`#evidence details[data-part="${name}"]`, (details) => {
-      if (details instanceof HTMLDetailsElement) details.open = true;
-    });
-  const program = readFileSync(`${root}/build/wasm/raft-wasm/raftd.wasm`);
-  await open('program');
-  await shows(
-    '#evidence pre[data-part="hash"]',
-    new RegExp(createHash('sha256').update(program).digest('hex')),
-  );
-  await shows('#evidence pre[data-part="imports"]', /wasi:sockets\/tcp@/);
-  await open('frame');
-  await shows('#evidence pre[data-part="frame"]', /^0000 ( [0-9a-f]{2}){8}/);
-  await open('disk');
-  await shows('#evidence pre[data-part="files"]', /\/raft\/log-/);
-  await shows('#evidence pre[data-part="records"]', /SET/);
-  assert.ok((await pressDownload(page, '#evidence', 'Download all')).includes('raft/log-'));
-  await open('sockets');
-  await shows('#evidence tbody', /established/);
-});
+test(
+  'the page shows the program, the frames and the files that are really there',
+  longOnly,
+  async () => {
+    const open = (name: string): Promise<void> =>
+      page.$eval(`#evidence details[data-part="${name}"]`, (details) => {
+        if (details instanceof HTMLDetailsElement) details.open = true;
+      });
+    const program = readFileSync(`${root}/build/wasm/raft-wasm/raftd.wasm`);
+    await open('program');
+    await shows(
+      '#evidence pre[data-part="hash"]',
+      new RegExp(createHash('sha256').update(program).digest('hex')),
+    );
+    await shows('#evidence pre[data-part="imports"]', /wasi:sockets\/tcp@/);
+    await open('frame');
+    await shows('#evidence pre[data-part="frame"]', /^0000 ( [0-9a-f]{2}){8}/);
+    await open('disk');
+    await shows('#evidence pre[data-part="files"]', /\/raft\/log-/);
+    await shows('#evidence pre[data-part="records"]', /SET/);
+    assert.ok((await pressDownload(page, '#evidence', 'Download all')).includes('raft/log-'));
+    await open('sockets');
+    await shows('#evidence tbody', /established/);
+  },
+);
 
 /** Does something to the chosen node while "Heal everything" is still at work. */
 const healAnd = (action: string): Promise<unknown> =>
@@ -326,19 +334,23 @@ testOnce('healing starts no node that is killed after it was asked for', async (
   await isNode(first, 'follower');
 });
 
-test('a full disk takes the leadership from its node, and a damaged one is replaced', async () => {
-  const first = await leader();
-  await choose(first);
-  await press('#inspector', 'Fill its disk');
-  await isNode(first, 'follower');
-  await press('#inspector', 'Heal everything');
-  await leader();
-  await healAnd('damage');
-  await shows('#failure', new RegExp(`Node ${first} found corrupt data on its disk`));
-  await press('#inspector', 'Wipe its disk');
-  const news = await shows('#failure', /Its replacement is node \d+/);
-  await isNode(Number(/(\d+)\.$/.exec(news)?.[1]), 'follower');
-});
+test(
+  'a full disk takes the leadership from its node, and a damaged one is replaced',
+  longOnly,
+  async () => {
+    const first = await leader();
+    await choose(first);
+    await press('#inspector', 'Fill its disk');
+    await isNode(first, 'follower');
+    await press('#inspector', 'Heal everything');
+    await leader();
+    await healAnd('damage');
+    await shows('#failure', new RegExp(`Node ${first} found corrupt data on its disk`));
+    await press('#inspector', 'Wipe its disk');
+    const news = await shows('#failure', /Its replacement is node \d+/);
+    await isNode(Number(/(\d+)\.$/.exec(news)?.[1]), 'follower');
+  },
+);
 
 /** The buttons of each story, and how it ends. */
 const stories: Readonly<Record<string, readonly [buttons: readonly RegExp[], end: RegExp]>> = {
@@ -454,35 +466,39 @@ testOnce(
   },
 );
 
-test('a node in a tab of its own joins, is shown, and ends when it is removed', async () => {
-  const opening = fresh.browser.waitForTarget((target) => target.url().includes('?node='));
-  await page.click('#own-tab');
-  const tab = await (await opening).page();
-  assert.ok(tab);
-  const id = Number(/node=(\d+)/.exec(tab.url())?.[1]);
-  // The next one gets another number, though this one has not joined yet.
-  const next = await page.$eval('a#own-tab', (link) => {
-    link.dispatchEvent(new PointerEvent('pointerdown'));
-    return link.href;
-  });
-  assert.match(next, new RegExp(`node=${id + 1}#`));
-  // The page in the background draws nothing, and has to go on at once afterwards.
-  await tab.waitForFunction(
-    (name) => document.querySelector('#alone b')?.textContent === name,
-    {},
-    `node ${id}`,
-  );
-  await page.bringToFront();
-  await isNode(id, '(learner|follower)');
-  await press('#run', 'Delete all data and start over');
-  await shows('#failure', new RegExp(`Node ${id} is running in another tab`));
-  await choose(id);
-  await press('#inspector', 'Remove');
-  await page.waitForFunction(() => document.querySelectorAll('#ring .node').length === 3);
-  await leader();
-  await tab.bringToFront();
-  await tab.waitForFunction(() =>
-    document.querySelector('#failure')?.textContent.includes('was removed from the cluster'),
-  );
-  await tab.close();
-});
+test(
+  'a node in a tab of its own joins, is shown, and ends when it is removed',
+  longOnly,
+  async () => {
+    const opening = fresh.browser.waitForTarget((target) => target.url().includes('?node='));
+    await page.click('#own-tab');
+    const tab = await (await opening).page();
+    assert.ok(tab);
+    const id = Number(/node=(\d+)/.exec(tab.url())?.[1]);
+    // The next one gets another number, though this one has not joined yet.
+    const next = await page.$eval('a#own-tab', (link) => {
+      link.dispatchEvent(new PointerEvent('pointerdown'));
+      return link.href;
+    });
+    assert.match(next, new RegExp(`node=${id + 1}#`));
+    // The page in the background draws nothing, and has to go on at once afterwards.
+    await tab.waitForFunction(
+      (name) => document.querySelector('#alone b')?.textContent === name,
+      {},
+      `node ${id}`,
+    );
+    await page.bringToFront();
+    await isNode(id, '(learner|follower)');
+    await press('#run', 'Delete all data and start over');
+    await shows('#failure', new RegExp(`Node ${id} is running in another tab`));
+    await choose(id);
+    await press('#inspector', 'Remove');
+    await page.waitForFunction(() => document.querySelectorAll('#ring .node').length === 3);
+    await leader();
+    await tab.bringToFront();
+    await tab.waitForFunction(() =>
+      document.querySelector('#failure')?.textContent.includes('was removed from the cluster'),
+    );
+    await tab.close();
+  },
+);

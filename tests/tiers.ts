@@ -1,7 +1,7 @@
 /** The parts of both levels of tests: `make test` runs those that are not `long`, and `make release` all. */
 import { packageParts } from '../release/parts.ts';
-import { make, node, type Part } from './support/part.ts';
-import { isLong } from './support/settings.ts';
+import { make, node, withLong, type Part } from './support/part.ts';
+import { isLong, variants } from './support/settings.ts';
 
 const needs = ['typescript'] as const;
 const long = true;
@@ -21,7 +21,9 @@ const tools = node(
     needs,
   },
 );
+/** Some of the tests of `chromium`, in the whole browser. */
 const page = node('page', 'tests/e2e/page', {
+  long,
   needs: ['typescript', 'page-programs'],
   env: wholeChromium,
 });
@@ -56,13 +58,14 @@ export const tiers: Record<string, Part[]> = {
   ],
   browser: [
     page,
-    node('chromium', 'tests/e2e/chromium'),
-    node('firefox', 'tests/e2e/firefox'),
+    node('chromium', 'tests/e2e/chromium', { seconds: 150 }),
+    node('firefox', 'tests/e2e/firefox', { seconds: 150 }),
     // Only with windows do pages in the background draw nothing.
-    node('demo', 'site/**/*', { env: isLong() ? wholeChromium : {} }),
-    node('demo-firefox', `site/{cluster,page${isLong() ? ',simulator,site' : ''}}`, {
-      env: firefox,
-    }),
+    ...withLong(
+      node('demo', 'site/**/*', { env: isLong() ? wholeChromium : {} }),
+      'site/{gallery,page,replay,simulator,site}',
+    ),
+    node('demo-firefox', 'site/{cluster,page,simulator,site}', { long, env: firefox }),
     node('crash-chromium', 'tests/crash/{kills,storage,raft-storage}', {
       env: wholeChromium,
     }),
@@ -72,29 +75,44 @@ export const tiers: Record<string, Part[]> = {
     node('cli', '{builder,cli}/**/*'),
     node('network', 'tests/machines/!(raft) tests/outside/*'),
     node('mixed-raft', 'tests/machines/raft', { long }),
-    node('examples', 'examples/!(rust)/*'),
-    node('sim', 'tests/sim/*'),
+    node('examples', 'examples/!(rust|stack)/*'),
+    node('examples', 'examples/stack/*', { ports: variants(1, ['redis', 'nginx']), seconds: 40 }),
+    ...withLong(node('sim', 'tests/sim/*', { seconds: 10 }), 'tests/sim/{protocols,raftd,rust}', {
+      setup: ['rust'],
+    }),
     node('kill', 'tests/kill/*'),
-    node('raftd-chromium', 'raft-wasm/jepsen', { env: { BACKTAB_TEST_BROWSER: 'chromium' } }),
+    node('raftd-chromium', 'raft-wasm/jepsen', { long, env: { BACKTAB_TEST_BROWSER: 'chromium' } }),
     node('raftd-firefox', 'raft-wasm/jepsen', { long, env: firefox }),
-    node('languages', 'tests/languages/* examples/rust/*', { long, needs }),
-    node('http', 'tests/http/*', { long, needs }),
+    node('languages', 'examples/rust/*', { needs, setup: ['rust'] }),
+    node('languages', 'tests/languages/*', { long, needs, setup: ['rust', 'go'] }),
+    node('http', 'tests/http/*', { long, needs, setup: ['rust', 'servers'] }),
     // Without windows no tab is in the background.
     node('background', 'tests/soak/*', { alone: true, env: wholeChromium }),
   ],
   release: [
-    node('install', 'tests/package/!(minimal|package|release|worker-size)', { env: wholeChromium }),
+    node('install', 'tests/package/!(minimal|package|release|worker-size)', {
+      long,
+      env: wholeChromium,
+    }),
     ...packageParts,
     make('first-run', 'demo HEADLESS=1', { alone: true }),
   ],
   integration: [
-    node('sdk', 'sdk/**/*', { needs }),
+    ...withLong(
+      node('sdk', 'sdk/**/*', { needs }),
+      'sdk/tests/{cmake,continuations,large-functions,programs,wasm-driver}',
+    ),
     node('nats', `shim/src/**/@(${slowNats})`, { needs }),
     node('conformance', 'tests/conformance/**/*'),
-    node('nodejs', 'tests/nodejs/*'),
-    node('raftd', 'raft-{wasm,sim}/**/* tests/redis/*'),
+    ...withLong(node('nodejs', 'tests/nodejs/*'), 'tests/nodejs/example', { ports: ['redis'] }),
+    // The first two need namespaces.
+    ...withLong(
+      node('raftd', 'raft-{wasm,sim}/**/* tests/redis/*', { cores: 0.5 }),
+      'raft-wasm/{jepsen,slow-link} raft-sim/simulate tests/redis/suite',
+      { cores: 1 },
+    ),
     node('power-loss', 'tests/crash/!(kills|storage|raft-storage)'),
-    node('libcxx', 'tests/libcxx/*', { long, needs }),
+    node('libcxx', 'tests/libcxx/*', { long, needs, setup: ['libcxx-tests'] }),
   ],
 };
 

@@ -13,6 +13,7 @@ import { text } from 'node:stream/consumers';
 import { suite, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { testIn } from '../../tests/e2e/support/alike.ts';
+import { longOnly } from '../../tests/support/settings.ts';
 import type { BrowserName } from './browsers.ts';
 import { commandOf } from './host/processes.ts';
 import { choosePort, readProfile } from './host/profile.ts';
@@ -85,17 +86,21 @@ for (const browser of ['chromium', 'firefox'] as const) {
       assert.match(err, /^backtab: the program was killed: the browser was closed .+\n$/);
     });
 
-    test('a browser left behind by a killed tool and host is ended by the next run', async () => {
-      const orphan = await sleeper(profile, browser);
-      const { host, browser: pid } = processesOf(profile);
-      // Stopped, so that it cannot clean up after the host.
-      orphan.process.kill('SIGSTOP');
-      process.kill(host, 'SIGKILL');
-      orphan.process.kill('SIGKILL');
-      await orphan.result;
-      assert.equal((await run(['--profile', profile, wasm('ends'), 'exit', '4'])).status, 4);
-      assert.ok(gone(pid));
-    });
+    test(
+      'a browser left behind by a killed tool and host is ended by the next run',
+      longOnly,
+      async () => {
+        const orphan = await sleeper(profile, browser);
+        const { host, browser: pid } = processesOf(profile);
+        // Stopped, so that it cannot clean up after the host.
+        orphan.process.kill('SIGSTOP');
+        process.kill(host, 'SIGKILL');
+        orphan.process.kill('SIGKILL');
+        await orphan.result;
+        assert.equal((await run(['--profile', profile, wasm('ends'), 'exit', '4'])).status, 4);
+        assert.ok(gone(pid));
+      },
+    );
 
     testAlike(
       'a killed browser ends its programs with 137, and the profile goes on working',
@@ -135,7 +140,7 @@ for (const browser of ['chromium', 'firefox'] as const) {
 }
 
 suite('tools that meet on one profile', { concurrency: false }, () => {
-  test('five started at once on a new profile share one browser', async () => {
+  test('five started at once on a new profile share one browser', longOnly, async () => {
     const profile = newProfile();
     const runs = Array.from({ length: 5 }, (_, index) =>
       run(['--profile', profile, wasm('ends'), 'exit', String(10 + index)]),
@@ -148,7 +153,7 @@ suite('tools that meet on one profile', { concurrency: false }, () => {
     assert.equal(readProfile(profile).state.hostPid, undefined);
   });
 
-  test('one run after the other finds the profile free each time', async () => {
+  test('one run after the other finds the profile free each time', longOnly, async () => {
     const profile = newProfile();
     const ports = new Set<number>();
     for (let status = 1; status <= 4; status++) {
@@ -159,7 +164,7 @@ suite('tools that meet on one profile', { concurrency: false }, () => {
     assert.equal(ports.size, 1);
   });
 
-  test('one ends while the other goes on', async () => {
+  test('one ends while the other goes on', longOnly, async () => {
     const profile = newProfile();
     const first = await sleeper(profile, 'chromium');
     const second = await sleeper(profile, 'chromium');
@@ -300,7 +305,7 @@ suite('the command line', { concurrency: false }, () => {
     }
   });
 
-  test('a preview 1 program runs with its own status', async () => {
+  test('a preview 1 program runs with its own status', longOnly, async () => {
     // (module (import "wasi_snapshot_preview1" "proc_exit" (func (param i32)))
     //   (memory (export "memory") 1) (func (export "_start") (call 0 (i32.const 33))))
     const module = [
@@ -336,7 +341,7 @@ suite('the command line', { concurrency: false }, () => {
     );
   });
 
-  test('up: nodes have the policies and the faults of the cluster file', async () => {
+  test('up: nodes have the policies and the faults of the cluster file', longOnly, async () => {
     const file = join(scratch, 'faulty.json');
     const nodes = [
       {
@@ -362,28 +367,32 @@ suite('the command line', { concurrency: false }, () => {
     assert.equal(status, 125);
   });
 
-  test('faults, and nodes that wait for others, end with the host and name the cause', async () => {
-    const profile = newProfile();
-    const file = join(scratch, 'waiting.json');
-    const nodes = [
-      { name: 'early', program: wasm('ends'), args: ['sleep'] },
-      { name: 'late', program: wasm('ends'), waitFor: ['nobody:1'] },
-    ];
-    writeFileSync(file, JSON.stringify({ nodes, faults: {} }));
-    const waiting = start(['up', '--profile', profile, file]);
-    await waiting.said('asleep');
-    const faults = start(['faults', '--profile', profile, '--freeze', 'early', '--for', '3600']);
-    await faults.said('has these faults', 'err');
-    process.kill(processesOf(profile).host, 'SIGKILL');
-    const { status, err } = await faults.result;
-    assert.equal(status, 125);
-    // Only the tool that has started the host learns of the signal.
-    assert.match(
-      err,
-      /has these faults .*\nbacktab: the browser's host process exited without a message /,
-    );
-    assert.match((await waiting.result).err, /^late \| .* host process was ended by SIGKILL/m);
-  });
+  test(
+    'faults, and nodes that wait for others, end with the host and name the cause',
+    longOnly,
+    async () => {
+      const profile = newProfile();
+      const file = join(scratch, 'waiting.json');
+      const nodes = [
+        { name: 'early', program: wasm('ends'), args: ['sleep'] },
+        { name: 'late', program: wasm('ends'), waitFor: ['nobody:1'] },
+      ];
+      writeFileSync(file, JSON.stringify({ nodes, faults: {} }));
+      const waiting = start(['up', '--profile', profile, file]);
+      await waiting.said('asleep');
+      const faults = start(['faults', '--profile', profile, '--freeze', 'early', '--for', '3600']);
+      await faults.said('has these faults', 'err');
+      process.kill(processesOf(profile).host, 'SIGKILL');
+      const { status, err } = await faults.result;
+      assert.equal(status, 125);
+      // Only the tool that has started the host learns of the signal.
+      assert.match(
+        err,
+        /has these faults .*\nbacktab: the browser's host process exited without a message /,
+      );
+      assert.match((await waiting.result).err, /^late \| .* host process was ended by SIGKILL/m);
+    },
+  );
 
   test('faults: a disk is full until the command ends', async () => {
     const profile = ['--profile', newProfile()];
@@ -404,7 +413,7 @@ suite('the command line', { concurrency: false }, () => {
     assert.equal((await writer.result).status, 130);
   });
 
-  test('faults: that no node obeys is said, with what to do', async () => {
+  test('faults: that no node obeys is said, with what to do', longOnly, async () => {
     const faults = ['faults', '--profile', newProfile(), '--freeze', 'n1', '--for', '0.1'];
     const { status, err } = await start(faults).result;
     assert.equal(status, 0);

@@ -13,6 +13,7 @@ import { testPage } from '../../tests/docs/page.ts';
 import { Pages } from '../../tests/e2e/support/pages.ts';
 import { PACKAGE, start } from '../../tests/e2e/support/spawned.ts';
 import { rustExample, useCompiler } from '../../tests/support/languages.ts';
+import { isLong, longOnly } from '../../tests/support/settings.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -105,7 +106,7 @@ describe('in a browser tab', () => {
   });
 });
 
-describe('notes', () => {
+describe('notes', longOnly, () => {
   const program = '/examples/rust/notes/target/wasm32-wasip2/debug/notes.wasm';
   before(
     () =>
@@ -161,4 +162,4 @@ describe('notes', () => {
   }
 });
 
-testPage('examples/rust/README.md');
+if (isLong()) testPage('examples/rust/README.md');

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { spawn, type SpawnOptions } from 'backtab';
+import { variants } from '../../tests/support/settings.ts';
 import { build } from './support.ts';
 
 const timeout = 120_000;
@@ -21,7 +22,7 @@ async function output(t: TestContext, options: SpawnOptions): Promise<string> {
   return stdout;
 }
 
-for (const flags of [['-O0', '-g'], ['-O1'], ['-O3', '-g']]) {
+for (const flags of variants(1, [['-O1'], ['-O0', '-g'], ['-O3', '-g']])) {
   test(`loops on shared memory end with ${flags.join(' ')}`, { timeout }, async (t) => {
     const program = await build(t, 'spinning.c', flags);
     const waiter = readFileSync(await build(t, 'spinning.c', [...flags, '-DWAITER']));

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { longOnly } from '../../tests/support/settings.ts';
 import { root, run, runOk, runProgram, temporaryDirectory } from './support.ts';
 
 const launcher = join(root, 'backtab');
@@ -75,7 +76,7 @@ package:\n\tpkg-config --cflags lmdb\n`,
   }
 });
 
-test('configure sets up an Autoconf project, which plain make then builds', async (t) => {
+test('configure sets up an Autoconf project, which plain make then builds', longOnly, async (t) => {
   const { backtab, cwd, prefix, assertAnswers } = project(t, {
     'configure.ac': `AC_INIT([main], [1])
 AC_CANONICAL_HOST
@@ -164,32 +165,39 @@ printf %s "$BACKTAB_RUNNER" >socket
   assert.equal(named.stdout, 'other a\n');
 });
 
-test('Autoconf runs its checks unless told not to, and plain make runs a generator', async (t) => {
-  const { backtab, cwd, env } = project(t, {
-    'tool.c': standIn,
-    'configure.ac': `AC_INIT([main], [1])
+test(
+  'Autoconf runs its checks unless told not to, and plain make runs a generator',
+  longOnly,
+  async (t) => {
+    const { backtab, cwd, env } = project(t, {
+      'tool.c': standIn,
+      'configure.ac': `AC_INIT([main], [1])
 AC_PROG_CC
 AC_RUN_IFELSE([AC_LANG_SOURCE([main() { return sizeof(long) != 4; }])], [a=true], [a=false], [a=guess])
 echo "answer: $a"
 AC_CONFIG_FILES([Makefile])
 AC_OUTPUT
 `,
-    'Makefile.in': 'CC = @CC@\nout: tool\n\t./tool file out\n',
-  });
-  await runOk('autoconf', [], { cwd });
-  const crossing = { ...env, BACKTAB_RUN_PROGRAMS: '0' };
-  assert.match(
-    (await runOk(launcher, ['configure'], { cwd, env: crossing })).stdout,
-    /answer: guess/,
-  );
-  assert.match((await backtab('configure')).stdout, /answer: true/);
-  await runOk('make', [], { cwd, env });
-  assert.equal(readFileSync(join(cwd, 'out'), 'utf8'), 'written\n');
-});
+      'Makefile.in': 'CC = @CC@\nout: tool\n\t./tool file out\n',
+    });
+    await runOk('autoconf', [], { cwd });
+    const crossing = { ...env, BACKTAB_RUN_PROGRAMS: '0' };
+    assert.match(
+      (await runOk(launcher, ['configure'], { cwd, env: crossing })).stdout,
+      /answer: guess/,
+    );
+    assert.match((await backtab('configure')).stdout, /answer: true/);
+    await runOk('make', [], { cwd, env });
+    assert.equal(readFileSync(join(cwd, 'out'), 'utf8'), 'written\n');
+  },
+);
 
-test('C that gcc 12 only warns of compiles and runs, unless warnings are errors', async (t) => {
-  const { backtab, cwd, env } = project(t, {
-    'old.c': `#include <stdio.h>
+test(
+  'C that gcc 12 only warns of compiles and runs, unless warnings are errors',
+  longOnly,
+  async (t) => {
+    const { backtab, cwd, env } = project(t, {
+      'old.c': `#include <stdio.h>
 main(argc, argv) char **argv; {
   char *text;
   int *wrong = argv;
@@ -200,18 +208,19 @@ main(argc, argv) char **argv; {
 }
 void later(text) char *text; { puts(text); }
 `,
-    'new.c': `#include <stdio.h>
+      'new.c': `#include <stdio.h>
 long long twice(long long x) { return 2 * x; }
 void show(int x) { printf("%d\\n", x); }
 `,
-  });
-  const { stdout } = await backtab('env', 'sh', '-c', '$CC old.c new.c -s -o old && ./old');
-  assert.equal(stdout, '-8 7\n3\n');
-  const strict = await run(launcher, ['env', 'sh', '-c', '$CC -Werror -c old.c'], { cwd, env });
-  assert.match(strict.stderr, /error: call to undeclared function 'twice'/);
-});
+    });
+    const { stdout } = await backtab('env', 'sh', '-c', '$CC old.c new.c -s -o old && ./old');
+    assert.equal(stdout, '-8 7\n3\n');
+    const strict = await run(launcher, ['env', 'sh', '-c', '$CC -Werror -c old.c'], { cwd, env });
+    assert.match(strict.stderr, /error: call to undeclared function 'twice'/);
+  },
+);
 
-test('calls without a prototype pass all arguments, or do not link', async (t) => {
+test('calls without a prototype pass all arguments, or do not link', longOnly, async (t) => {
   const caller = (calls: string) => `int show(), say();\nint main(void) { ${calls} }\n`;
   const { backtab, cwd, env } = project(t, {
     'right.c': caller('show("a\\n"); show("%d %d\\n", 1, 2, 3); show("%d\\n", 4); say("b\\n");'),
@@ -237,7 +246,7 @@ int say(const char *format, ...) { va_list list; va_start(list, format); return 
   assert.match(await link('$CC -w hidden.c'), /error: hidden.c calls the variadic function fcntl /);
 });
 
-test('what builds with gcc 12 and glibc needs no further options', async (t) => {
+test('what builds with gcc 12 and glibc needs no further options', longOnly, async (t) => {
   const { backtab, cwd, env } = project(t, {
     'main.c': `#include <stdio.h>
 __BEGIN_DECLS
@@ -271,39 +280,47 @@ test('further attempts to compile lose no input and repeat no output', async (t)
   assert.equal((await shell('$CC -Werror -E -P noisy.c')).trim(), 'once');
 });
 
-test('-fcommon merges variables, and does not link if one would be too small', async (t) => {
-  const { backtab, cwd, env } = project(t, {
-    'large.c': `#include <stdio.h>
+test(
+  '-fcommon merges variables, and does not link if one would be too small',
+  longOnly,
+  async (t) => {
+    const { backtab, cwd, env } = project(t, {
+      'large.c': `#include <stdio.h>
 struct { char c; double d; } table[2];
 int count, set;
 void fill(void);
 int main(void) { fill(); printf("%d %d %d\\n", count, set, table[0].c); }
 `,
-    'small.c': 'char table[31];\nint count, set = 3;\nvoid fill(void) { count = *table = 7; }\n',
-  });
-  const build = '$CC -O2 -fcommon -c large.c && $CC -fcommon large.o small.c && ./a.out';
-  assert.equal((await backtab('env', 'sh', '-c', build)).stdout, '7 3 7\n');
-  const { stderr } = await run(launcher, ['cc', '-fcommon', 'small.c', 'large.o'], { cwd, env });
-  assert.match(stderr, /error: the variable table has definitions of different sizes/);
-});
+      'small.c': 'char table[31];\nint count, set = 3;\nvoid fill(void) { count = *table = 7; }\n',
+    });
+    const build = '$CC -O2 -fcommon -c large.c && $CC -fcommon large.o small.c && ./a.out';
+    assert.equal((await backtab('env', 'sh', '-c', build)).stdout, '7 3 7\n');
+    const { stderr } = await run(launcher, ['cc', '-fcommon', 'small.c', 'large.o'], { cwd, env });
+    assert.match(stderr, /error: the variable table has definitions of different sizes/);
+  },
+);
 
-test("a build that names gcc or ld gets backtab's, except for its generators", async (t) => {
-  const { backtab } = project(t, {
-    'size.c': '#include <stdio.h>\nint main(void) { printf("%zu\\n", sizeof(long)); }\n',
-    configure: '#!/bin/sh\nCC=cc\n$CC size.c && ./a.out\n$CC_FOR_BUILD size.c && ./a.out\n',
-    'named.mk': 'all:\n\tgcc size.c && ./a.out\n',
-    'scripted.mk': 'all:\n\t./configure\n',
-    'linked.mk': `LD = gcc
+test(
+  "a build that names gcc or ld gets backtab's, except for its generators",
+  longOnly,
+  async (t) => {
+    const { backtab } = project(t, {
+      'size.c': '#include <stdio.h>\nint main(void) { printf("%zu\\n", sizeof(long)); }\n',
+      configure: '#!/bin/sh\nCC=cc\n$CC size.c && ./a.out\n$CC_FOR_BUILD size.c && ./a.out\n',
+      'named.mk': 'all:\n\tgcc size.c && ./a.out\n',
+      'scripted.mk': 'all:\n\t./configure\n',
+      'linked.mk': `LD = gcc
 all:
 \tgcc -c size.c && $(LD) size.o && ./a.out
 \t$(CC) -c size.c && ld -r -o all.o size.o && $(LD) all.o && ./a.out
 `,
-  });
-  assert.equal((await backtab('configure')).stdout, '4\n8\n');
-  assert.equal((await backtab('make', '-s', '-f', 'named.mk')).stdout, '4\n');
-  assert.equal((await backtab('make', '-s', '-f', 'scripted.mk')).stdout, '4\n8\n');
-  assert.equal((await backtab('make', '-s', '-f', 'linked.mk')).stdout, '8\n4\n');
-});
+    });
+    assert.equal((await backtab('configure')).stdout, '4\n8\n');
+    assert.equal((await backtab('make', '-s', '-f', 'named.mk')).stdout, '4\n');
+    assert.equal((await backtab('make', '-s', '-f', 'scripted.mk')).stdout, '4\n8\n');
+    assert.equal((await backtab('make', '-s', '-f', 'linked.mk')).stdout, '8\n4\n');
+  },
+);
 
 test("scripts of earlier Autoconfs get the host's triple, and no BUILD_CC", async (t) => {
   const { backtab } = project(t, {
@@ -312,7 +329,7 @@ test("scripts of earlier Autoconfs get the host's triple, and no BUILD_CC", asyn
   assert.equal((await backtab('configure')).stdout, '--host=wasm32-unknown-linux-musl none\n');
 });
 
-test('cmake builds for Linux, finds only the prefix and installs into it', async (t) => {
+test('cmake builds for Linux, finds only the prefix and installs into it', longOnly, async (t) => {
   const { backtab, assertAnswers } = project(t, {
     'probe.c': `#include <stdio.h>
 int main(int argc, char **argv) { putchar(getc(fopen(argv[1], "r"))); return sizeof(long); }
@@ -342,9 +359,12 @@ install(TARGETS main)
   await assertAnswers('prefix/bin/main.wasm');
 });
 
-test('meson builds for Linux, runs checks, finds only the prefix and installs into it', async (t) => {
-  const { backtab, assertAnswers } = project(t, {
-    'meson.build': `project('main', 'c')
+test(
+  'meson builds for Linux, runs checks, finds only the prefix and installs into it',
+  longOnly,
+  async (t) => {
+    const { backtab, assertAnswers } = project(t, {
+      'meson.build': `project('main', 'c')
 assert(host_machine.system() == 'linux')
 assert(not dependency('lmdb', required: false, method: 'pkg-config').found())
 assert(not meson.get_compiler('c').find_library('lmdb', required: false).found())
@@ -353,12 +373,13 @@ assert(meson.get_compiler('c').has_type('size_t', prefix: '#include <stddef.h>')
 library('default', 'answer/answer.c')
 executable('main', 'main.c', dependencies: dependency('answer'), install: true)
 `,
-  });
-  await backtab('make', '-C', 'answer', 'install');
-  await backtab('meson', 'setup', 'build');
-  await backtab('meson', 'install', '-C', 'build');
-  await assertAnswers('prefix/bin/main');
-});
+    });
+    await backtab('make', '-C', 'answer', 'install');
+    await backtab('meson', 'setup', 'build');
+    await backtab('meson', 'install', '-C', 'build');
+    await assertAnswers('prefix/bin/main');
+  },
+);
 
 test('what is missing is named, with the remedy', async (t) => {
   const { cwd, env } = project(t, { 'new/configure.ac': '' });

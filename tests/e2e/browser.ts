@@ -36,7 +36,7 @@ export function testInBrowser(browser: BrowserName): void {
   testThreads(tool);
   testNetworks(tool);
   testDisks(tool);
-  testDiskCommand(tool);
+  if (showsAll(browser)) testDiskCommand(tool);
   testPages(() => pages);
   testSites(() => pages);
   testHandlers(() => pages);

@@ -36,7 +36,7 @@ test('assertions in C', async () => {
   await checkProgram(await buildRace('assertions.c', '-O2 -std=c99 -pedantic'));
 });
 
-test('assertions in C++', async () => {
+test('assertions in C++', longOnly, async () => {
   await checkProgram(await buildRace('assertions.c', '-xc++ -std=c++11 -pedantic'));
 });
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulation, type FaultFamily } from '../../shim/src/sim/index.ts';
 import { testProgram } from '../../shim/src/wasi/testing/run-guest.ts';
-import { roundsSetting } from '../support/settings.ts';
+import { roundsSetting, variants } from '../support/settings.ts';
 
 const program = testProgram('disk-bugs');
 const TWIN_SEEDS = roundsSetting(10, 1000);
@@ -15,11 +15,11 @@ const pairs: [string, FaultFamily, RegExp, FaultFamily[]?][] = [
   ['missing-file-sync', 'power', /the value is (whole|as new as promised)/],
   ['missing-directory-sync', 'power', /the value is as new as promised/],
   ['overwrite-in-place', 'kill', /the value is whole/],
+  ['retried-sync', 'disk', /the log has what was promised/],
   ['unsynced-creation', 'power', /a promised segment exists/],
   ['early-removal', 'power', /a snapshot exists/],
   ['missing-checksum', 'power', /a committed record is whole/],
   ['missing-barrier', 'power', /a counted value is whole/],
-  ['retried-sync', 'disk', /the log has what was promised/],
   ['ignored-sync-error', 'disk', /the log has what was promised/],
   ['ignored-short-write', 'disk', /the log has what was promised/],
   ['missing-sync-flag', 'power', /the log has what was promised/],
@@ -33,7 +33,7 @@ const pairs: [string, FaultFamily, RegExp, FaultFamily[]?][] = [
 const simulate = (faults: FaultFamily[], ...args: string[]) =>
   simulation({ nodes: [{ name: 'store', program, args }], faults });
 
-for (const [name, family, violated, tolerated = all] of pairs) {
+for (const [name, family, violated, tolerated = all] of variants(4, pairs)) {
   test(`${family} exposes ${name}`, async () => {
     const { finding } = await (await simulate([family], name, 'buggy')).search({ seeds: 300 });
     assert(finding?.isReplayable);

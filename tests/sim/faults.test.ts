@@ -10,7 +10,7 @@ import {
 import { roundsSetting } from '../support/settings.ts';
 import { alone, counting, datagrams } from './subjects.ts';
 
-const TWIN_SEEDS = roundsSetting(30, 1000);
+const TWIN_SEEDS = roundsSetting(10, 1000);
 
 const ledger = (variant: string): SimNodeOptions[] => alone('ledger', variant);
 const lease = (variant: string): SimNodeOptions[] => alone('lease', variant);

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
 import { simulation, type Simulation } from '../../shim/src/sim/index.ts';
 import { runGuest } from '../../shim/src/wasi/testing/run-guest.ts';
-import { isLong, roundsSetting } from '../support/settings.ts';
+import { longOnly, roundsSetting, variants } from '../support/settings.ts';
 import { buildRace } from './races/build.ts';
 
 const TWIN_SEEDS = roundsSetting(10, 300);
@@ -23,24 +23,20 @@ const libraryRaces = 'singleton string cache pool philosophers';
 const processRaces = 'counter spin-lock lock-file file-counter early-signal';
 
 /** The source, its flags, the cases with a bug, and those without one. */
-const programs = [
+const programs = variants(2, [
   ['threads.c', OPTIMIZED, threadRaces, 'spinning timeout library'],
-  ['threads.c', UNOPTIMIZED, isLong() ? threadRaces : 'counter overdraft', 'spinning library'],
-  ['threads.c', '-O2', 'lock-order lost-wake-up reference-count sleep spurious-wake-up', 'library'],
   ['processes.c', OPTIMIZED, processRaces, ''],
-  ['processes.c', '-O2', 'lock-file file-counter early-signal', ''],
+  ['library.cc', OPTIMIZED, libraryRaces, 'library'],
+  ['threads.c', UNOPTIMIZED, threadRaces, 'spinning library'],
+  ['processes.c', UNOPTIMIZED, processRaces, ''],
   ['library.cc', UNOPTIMIZED, libraryRaces, 'library'],
-  ...(isLong()
-    ? ([
-        ['processes.c', UNOPTIMIZED, processRaces, ''],
-        ['library.cc', OPTIMIZED, libraryRaces, 'library'],
-      ] as const)
-    : []),
-] as const;
+  ['threads.c', '-O2', 'lock-order lost-wake-up reference-count sleep spurious-wake-up', 'library'],
+  ['processes.c', '-O2', 'lock-file file-counter early-signal', ''],
+] as const);
 
 for (const [source, flags, buggy, correct] of programs) {
   void suite(`${source} ${flags}`, () => {
-    for (const name of buggy.split(' ')) {
+    for (const name of variants(2, buggy.split(' '))) {
       test(`${name} is found`, async () => {
         const sim = await simulate(source, flags, name, 'buggy');
         assert.equal((await sim.run(1, { faults: [] })).failure, undefined);
@@ -52,7 +48,7 @@ for (const [source, flags, buggy, correct] of programs) {
         assert.match(failure?.kind ?? `none in ${seeds} seeds`, /trap|deadlock/);
       });
     }
-    for (const name of `${buggy} ${correct}`.trim().split(' ')) {
+    for (const name of variants(2, `${buggy} ${correct}`.trim().split(' '))) {
       test(`the correct ${name} passes`, async () => {
         const { faultCounts } = await (
           await simulate(source, flags, name)
@@ -66,7 +62,7 @@ for (const [source, flags, buggy, correct] of programs) {
 test('the stall that loses an update has its line', async () => {
   const lines = readFileSync(new URL('races/threads.c', import.meta.url), 'utf8').split('\n');
   const line = lines.findIndex((text) => text.endsWith('// the race')) + 1;
-  for (const flags of [UNOPTIMIZED, OPTIMIZED]) {
+  for (const flags of variants(1, [OPTIMIZED, UNOPTIMIZED])) {
     const { finding } = await (
       await simulate('threads.c', flags, 'counter', 'buggy')
     ).search({ seeds: 300 });
@@ -76,7 +72,7 @@ test('the stall that loses an update has its line', async () => {
   }
 });
 
-test('a deadlock of five threads is shrunk to their stalls', async () => {
+test('a deadlock of five threads is shrunk to their stalls', longOnly, async () => {
   const sim = await simulate('library.cc', UNOPTIMIZED, 'philosophers', 'buggy');
   const { finding } = await sim.search({ seeds: 300 });
   assert(finding?.isReplayable);
@@ -84,7 +80,7 @@ test('a deadlock of five threads is shrunk to their stalls', async () => {
   assert(finding.shrunk.faults.length <= 10);
 });
 
-test('without -fsimulation, no switch falls between a load and a store', async () => {
+test('without -fsimulation, no switch falls between a load and a store', longOnly, async () => {
   await (await simulate('threads.c', '-O2', 'counter', 'buggy')).check({ seeds: TWIN_SEEDS });
 });
 
@@ -99,7 +95,7 @@ test('a trace of the system calls leaves the schedule as it is', async () => {
   }
 });
 
-test('a program with -fsimulation runs outside the simulator', async () => {
+test('a program with -fsimulation runs outside the simulator', longOnly, async () => {
   for (const [source, flags, name] of [
     ['threads.c', UNOPTIMIZED, 'library'],
     ['threads.c', OPTIMIZED, 'spinning'],

@@ -76,6 +76,14 @@ export function node(name: string, files: string, more: Partial<NodePart> = {}):
   return { name, kind: 'node', files: testFiles(files), ...more };
 }
 
+/** Divides a part in two: these files (see {@link testFiles}) go to the release level. */
+export function withLong(part: NodePart, files: string, more: Partial<NodePart> = {}): NodePart[] {
+  return [
+    { ...part, except: [...(part.except ?? []), ...testFiles(files)] },
+    { ...part, files: testFiles(files), long: true, ...more },
+  ];
+}
+
 /** A target of `make` that counts as one test. */
 export function make(name: string, args: string, more: Partial<Settings> = {}): MakePart {
   return { name, kind: 'make', args: args.split(' '), ...more };

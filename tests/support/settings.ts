@@ -36,6 +36,11 @@ export const longReason = 'it takes long; LONG=1 runs it';
 /** The options of a test that only `make release` and `LONG=1` run. */
 export const longOnly = { skip: !isLong() && longReason };
 
+/** The variants of a test: the first `few`, and all in a long run. */
+export function variants<T>(few: number, all: readonly T[]): readonly T[] {
+  return isLong() ? all : all.slice(0, few);
+}
+
 /** How often a test breaks something: `BACKTAB_ROUNDS`, or else a few times, and often in a long run. */
 export function roundsSetting(few: number, many: number): number {
   return numberSetting('BACKTAB_ROUNDS', isLong() ? many : few);

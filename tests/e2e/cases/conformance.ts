@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { BrowserName } from '../../../cli/src/browsers.ts';
 import { compare, readDifferences } from '../../conformance/support/differences.ts';
 import { runNatively } from '../../conformance/support/programs.ts';
-import { isLong } from '../../support/settings.ts';
+import { isLong, variants } from '../../support/settings.ts';
 import { showsAll } from '../support/alike.ts';
 import type { Pages } from '../support/pages.ts';
 import { run } from '../support/spawned.ts';
@@ -20,8 +20,8 @@ const programs = [
 ] as const;
 
 const withProcesses = [
-  ...['process-fork', 'process-exec', 'process-files', 'process-proc', 'process-random'],
-  ...['process-switches', 'memory-sharing', 'system-v', 'terminals'],
+  ...['process-fork', 'process-exec', 'memory-sharing', 'process-proc', 'process-random'],
+  ...['process-switches', 'process-files', 'system-v', 'terminals'],
 ];
 
 /** Programs with threads or processes do in a real browser what they do on Linux. */
@@ -41,7 +41,7 @@ export function testConformance(browser: BrowserName, pages: () => Pages): void 
 
   test('processes do what they do on Linux', async () => {
     const page = await pages().open();
-    for (const name of withProcesses) {
+    for (const name of variants(3, withProcesses)) {
       const linux = await runNatively(name);
       const program = `/build/wasm/tests/conformance/${name}.wasm`;
       const { stdout, message } = await run(page, { program });

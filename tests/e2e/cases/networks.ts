@@ -45,19 +45,22 @@ export function testNetworks(tool: Tool): void {
     assert.equal(served.stdout, 'listening\n200 clients, several at once\n');
   });
 
-  test('a server with a thread for each connection serves 200 clients in four tabs', async () => {
-    const ring = wasmProgram('ring');
-    const server = tool.start(['--name', 'ring', ring, 'serve', '7', '200']);
-    await server.printed(/listening/);
-    const clients = ['join', 'ring', '7', '50', '4'];
-    const tabs = Array.from({ length: 4 }, () => tool.run([ring, ...clients]));
-    for (const { status, stdout, stderr } of await Promise.all(tabs)) {
-      assert.deepEqual([status, stderr, stdout], [0, '', '200 of 200 lines right\n']);
-    }
-    const { status, stdout, stderr } = await server.finished;
-    const printed = 'listening 7\n200 clients, 800 lines passed on\n';
-    assert.deepEqual([status, stderr, stdout], [0, '', printed]);
-  });
+  testAlike(
+    'a server with a thread for each connection serves 200 clients in four tabs',
+    async () => {
+      const ring = wasmProgram('ring');
+      const server = tool.start(['--name', 'ring', ring, 'serve', '7', '200']);
+      await server.printed(/listening/);
+      const clients = ['join', 'ring', '7', '50', '4'];
+      const tabs = Array.from({ length: 4 }, () => tool.run([ring, ...clients]));
+      for (const { status, stdout, stderr } of await Promise.all(tabs)) {
+        assert.deepEqual([status, stderr, stdout], [0, '', '200 of 200 lines right\n']);
+      }
+      const { status, stdout, stderr } = await server.finished;
+      const printed = 'listening 7\n200 clients, 800 lines passed on\n';
+      assert.deepEqual([status, stderr, stdout], [0, '', printed]);
+    },
+  );
 
   testAlike('a node without a listener refuses; an unknown name does not resolve', async () => {
     const idle = tool.start(['--name', 'idle', wasmProgram('ends'), 'sleep']);
