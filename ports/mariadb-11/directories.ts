@@ -1,5 +1,5 @@
 /** Decides where MariaDB has its files, and whether it can open those that are there. */
-import { serverStart } from '../../shim/src/server/start.ts';
+import { serverStart } from '../../shim/src/server/assets.ts';
 import { absolute, type Storage } from '../../shim/src/server/storage.ts';
 
 /** The data directory by default. */

@@ -10,7 +10,7 @@ import type {
   SnapshotSource,
 } from '../../shim/src/server/server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
-import { mediaTypes, SITE, siteFiles } from '../../shim/src/server/site.ts';
+import { mediaTypes, SITE, siteFiles } from '../shared/site.ts';
 import { fastcgiFiles } from './fastcgi.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };

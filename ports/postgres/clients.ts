@@ -7,7 +7,7 @@ import {
   storageOf,
   withPackageMounts,
 } from '../../shim/src/server/spawn-options.ts';
-import { serverStart } from '../../shim/src/server/start.ts';
+import { serverStart } from '../../shim/src/server/assets.ts';
 import { readAll } from '../../shim/src/server/streams.ts';
 import { bytesOf, textOf } from '../../shim/src/server/text.ts';
 import type { Node, SpawnOptions } from '../../shim/src/index.ts';

@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import { userInfo } from 'node:os';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { serverStart } from '../../shim/src/server/start.ts';
+import { serverStart } from '../../shim/src/server/assets.ts';
 
 const CLIENTS = ['psql', 'pg_dump', 'pg_restore', 'pgbench'];
 

@@ -1,5 +1,5 @@
 /** Loads the scripts and dumps of the option `init`. */
-import { namedScripts, narrowed, readScript, type Script } from '../../shim/src/server/scripts.ts';
+import { namedScripts, narrowed, readScript, type Script } from '../shared/scripts.ts';
 import { textOf } from '../../shim/src/server/text.ts';
 import { runClient, type Target } from './clients.ts';
 

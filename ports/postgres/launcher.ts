@@ -2,9 +2,9 @@
 import { Instance } from '../../shim/src/server/instance.ts';
 import { scalar } from '../../shim/src/server/read-options.ts';
 import type { Kind, Running, Saved } from '../../shim/src/server/recipe.ts';
-import { readInit } from '../../shim/src/server/scripts.ts';
+import { readInit } from '../shared/scripts.ts';
 import { packagedDisk } from '../../shim/src/server/snapshot.ts';
-import { serverStart } from '../../shim/src/server/start.ts';
+import { serverStart } from '../../shim/src/server/assets.ts';
 import type { Storage } from '../../shim/src/server/storage.ts';
 import { bytesOf } from '../../shim/src/server/text.ts';
 import { dictionary, optional, stringOf } from '../../shim/src/json.ts';

@@ -1,6 +1,6 @@
 /** The package's command, which makes an image of Python packages. */
 import { writeFileSync } from 'node:fs';
-import { serverStart } from '../../shim/src/server/start.ts';
+import { serverStart } from '../../shim/src/server/assets.ts';
 import { makeImage } from './server.ts';
 
 const [command = '', target = '', ...packages] = process.argv.slice(2);

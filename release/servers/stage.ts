@@ -162,7 +162,7 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
               path.replace(RUNTIME, '') === '' ? { path: runtime, external: true } : undefined,
             );
             const contents = runtime === 'backtab' ? staged.page : staged.node;
-            plugin.onLoad({ filter: /src.server.start\.ts$/ }, () => ({ contents }));
+            plugin.onLoad({ filter: /src.server.assets\.ts$/ }, () => ({ contents }));
           },
         },
       ],

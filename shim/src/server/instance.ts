@@ -7,7 +7,7 @@ import { checkOptions } from './read-options.ts';
 import type { Kind, Recipe } from './recipe.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
 import { storageOf } from './spawn-options.ts';
-import { serverStart } from './start.ts';
+import { serverStart } from './assets.ts';
 import { Supervisor } from './supervisor.ts';
 
 /** How long `restore` waits for a busy program before it takes a new worker, in milliseconds. */

@@ -7,7 +7,7 @@ import { checkOptions } from './read-options.ts';
 import type { Kind } from './recipe.ts';
 import { openSnapshot } from './snapshot.ts';
 import { packageMounts, spawnOptionsOf, storageOf } from './spawn-options.ts';
-import { serverStart } from './start.ts';
+import { serverStart } from './assets.ts';
 import { readAll } from './streams.ts';
 
 /** The options of all servers that also apply in a simulation. */

@@ -4,7 +4,7 @@ import { JsonValue } from '../json.ts';
 import { isUrl, locate, nameOf, readWhole, versionOf, writeWhole } from './locations.ts';
 import type { Snapshot } from './server.ts';
 import { decodeSnapshot, encodeSnapshot, type SnapshotContents } from './snapshot-file.ts';
-import { serverStart } from './start.ts';
+import { serverStart } from './assets.ts';
 
 /** A registered symbol, so that each package recognizes the snapshots of the others. */
 const CONTENTS = Symbol.for('backtab.snapshot.1');

@@ -5,7 +5,7 @@ import { locate } from './locations.ts';
 import { spawnKeys, type Files, type ServerOptions } from './options.ts';
 import type { Recipe } from './recipe.ts';
 import { packagedDisk, readAsset } from './snapshot.ts';
-import { serverStart } from './start.ts';
+import { serverStart } from './assets.ts';
 import { isList, Storage } from './storage.ts';
 import { bytesOf } from './text.ts';
 

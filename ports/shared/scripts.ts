@@ -1,9 +1,9 @@
 /** Reads the SQL scripts and dumps of a database's option `init`. */
-import { list, type Reader } from '../json.ts';
-import { isUrl, locate, readWhole } from './locations.ts';
-import { bytesIn } from './snapshot.ts';
-import { readAll } from './streams.ts';
-import { bytesOf } from './text.ts';
+import { list, type Reader } from '../../shim/src/json.ts';
+import { isUrl, locate, readWhole } from '../../shim/src/server/locations.ts';
+import { bytesIn } from '../../shim/src/server/snapshot.ts';
+import { readAll } from '../../shim/src/server/streams.ts';
+import { bytesOf } from '../../shim/src/server/text.ts';
 
 /** SQL text, or the bytes or URL of a file. */
 export type Script = string | Uint8Array | Blob | URL;
