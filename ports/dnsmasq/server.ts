@@ -1,16 +1,17 @@
-import { dictionary, optional, string, stringOf } from '../../shim/src/json.ts';
-import { closesEmptyConnection } from '../../shim/src/server/conversation.ts';
-import { launch } from '../../shim/src/server/launch.ts';
-import type { ServerOptions } from '../../shim/src/server/options.ts';
-import { validateOptions } from '../../shim/src/server/read-options.ts';
-import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
+import {
+  closesEmptyConnection,
+  defineServer,
+  read,
+  type Recipe,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
@@ -22,26 +23,27 @@ export interface DnsmasqOptions extends ServerOptions {
   readonly config?: string;
 }
 
-const address = stringOf('an IP address', (text) => /^[\da-f.:]+$/i.test(text));
+const address = read.stringOf('an IP address', (text) => /^[\da-f.:]+$/i.test(text));
 
-const kind: Kind<DnsmasqOptions> = {
-  options: { hosts: optional(dictionary(address)), config: optional(string) },
+const launcher = defineServer<DnsmasqOptions>({
+  assets,
+  options: { hosts: read.optional(read.dictionary(address)), config: read.optional(read.string) },
   recipe,
-};
+});
 
 /** Starts the DNS server dnsmasq, and resolves when it listens. */
 export function start(options: DnsmasqOptions = {}): Promise<Server> {
-  return launch(kind, options);
+  return launcher.start(options);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
 export function validate(options: object): void {
-  validateOptions(kind, options);
+  launcher.validate(options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */
 export function simNode(options: SimOptions<DnsmasqOptions> = {}): Promise<SimNode> {
-  return simNodeOf(kind, options);
+  return launcher.simNode(options);
 }
 
 function recipe(options: DnsmasqOptions): Recipe {

@@ -1,15 +1,16 @@
-import { string } from '../../shim/src/json.ts';
-import { launch } from '../../shim/src/server/launch.ts';
-import type { ServerOptions } from '../../shim/src/server/options.ts';
-import { validateOptions } from '../../shim/src/server/read-options.ts';
-import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
+import {
+  defineServer,
+  read,
+  type Recipe,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
@@ -19,21 +20,22 @@ export interface HaproxyOptions extends ServerOptions {
   readonly config: string;
 }
 
-const kind: Kind<HaproxyOptions> = {
-  options: { config: string },
+const launcher = defineServer<HaproxyOptions>({
+  assets,
+  options: { config: read.string },
   recipe,
-};
+});
 
 /** Starts HAProxy, and resolves when it listens. */
 export function start(
   options: HaproxyOptions | (ServerOptions & { readonly from: SnapshotSource }),
 ): Promise<Server> {
-  return launch<HaproxyOptions>(kind, options);
+  return launcher.start(options);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
 export function validate(options: object): void {
-  validateOptions(kind, options);
+  launcher.validate(options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */
@@ -42,7 +44,7 @@ export function simNode(
     | SimOptions<HaproxyOptions>
     | (SimOptions<ServerOptions> & { readonly from: SnapshotSource }),
 ): Promise<SimNode> {
-  return simNodeOf(kind, options);
+  return launcher.simNode(options);
 }
 
 function recipe(options: HaproxyOptions): Recipe {

@@ -1,17 +1,19 @@
-import { optional, string } from '../../shim/src/json.ts';
-import { launch } from '../../shim/src/server/launch.ts';
-import type { Files, ServerOptions } from '../../shim/src/server/options.ts';
-import { files, validateOptions } from '../../shim/src/server/read-options.ts';
-import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
+import {
+  defineServer,
+  read,
+  textOf,
+  type Files,
+  type Recipe,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 import { mediaTypes, SITE, siteFiles } from '../shared/site.ts';
-import { textOf } from '../../shim/src/server/text.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
@@ -23,25 +25,26 @@ export interface LighttpdOptions extends ServerOptions {
   readonly config?: string;
 }
 
-const kind: Kind<LighttpdOptions> = {
-  options: { site: optional(files), config: optional(string) },
+const launcher = defineServer<LighttpdOptions>({
+  assets,
+  options: { site: read.optional(read.files), config: read.optional(read.string) },
   seeds: ['site'],
   recipe,
-};
+});
 
 /** Starts lighttpd, and resolves when it listens. */
 export function start(options: LighttpdOptions = {}): Promise<Server> {
-  return launch(kind, options);
+  return launcher.start(options);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
 export function validate(options: object): void {
-  validateOptions(kind, options);
+  launcher.validate(options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */
 export function simNode(options: SimOptions<LighttpdOptions> = {}): Promise<SimNode> {
-  return simNodeOf(kind, options);
+  return launcher.simNode(options);
 }
 
 function recipe(options: LighttpdOptions): Recipe {

@@ -1,6 +1,6 @@
 /** Decides where MariaDB has its files, and whether it can open those that are there. */
-import { serverStart } from '../../shim/src/server/assets.ts';
-import { absolute, type Storage } from '../../shim/src/server/storage.ts';
+import { absolute, type Storage } from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 
 /** The data directory by default. */
 export const DATA = '/data';
@@ -34,8 +34,8 @@ export async function checkVersion(directory: string, storage: Storage): Promise
     (await storage.text(`${directory}/${VERSION_FILE}`)) ||
     (await storage.text(`${directory}/mysql_upgrade_info`));
   const [series] = /^\d+\.\d+/.exec(recorded) ?? [];
-  const ours = serverStart.env['MARIADB_MAJOR'];
+  const ours = assets.env['MARIADB_MAJOR'];
   if (series === undefined || series === ours) return;
-  const message = `the data in ${directory} is of version ${series}, and @backtab/${serverStart.name} is MariaDB ${ours}; dump it with that version, and load the dump with the option init`;
+  const message = `the data in ${directory} is of version ${series}, and @backtab/${assets.name} is MariaDB ${ours}; dump it with that version, and load the dump with the option init`;
   throw Object.assign(new Error(message), { code: 'EINVAL' });
 }

@@ -1,5 +1,5 @@
 /** Loads the scripts and dumps of the option `init`. */
-import type { Running } from '../../shim/src/server/recipe.ts';
+import type { Running } from 'backtab/server';
 import { namedScripts, narrowed, readScript, type Script } from '../shared/scripts.ts';
 import { inSession, MariaDBError, type Login } from './protocol.ts';
 import { runScript } from './script.ts';

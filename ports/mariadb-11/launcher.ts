@@ -1,13 +1,16 @@
 /** How MariaDB starts, and how its files become a snapshot. */
-import { Instance } from '../../shim/src/server/instance.ts';
-import { scalar } from '../../shim/src/server/read-options.ts';
-import type { Kind, Running, Saved } from '../../shim/src/server/recipe.ts';
+import {
+  defineServer,
+  read,
+  type FrozenDisk,
+  type Launcher,
+  type Reader,
+  type Running,
+  type Saved,
+  type Storage,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 import { readInit } from '../shared/scripts.ts';
-import { packagedDisk } from '../../shim/src/server/snapshot.ts';
-import { serverStart } from '../../shim/src/server/assets.ts';
-import type { Storage } from '../../shim/src/server/storage.ts';
-import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
-import { dictionary, optional, stringOf, type Reader } from '../../shim/src/json.ts';
 import { checkVersion, DATA, dataDirectoryOf, hasData, USUAL_DIRECTORY } from './directories.ts';
 import { load } from './init.ts';
 import { environmentOf, loginOf, setUpScriptOf, urlOf } from './login.ts';
@@ -31,29 +34,30 @@ const TEMPORARY_FILES = {
 
 /** The server keeps names in a character set without emoji, and drops or refuses a final space. */
 const name = (longest: number): Reader<string> =>
-  stringOf(
+  read.stringOf(
     `a name of 1 to ${longest} characters, without control characters, emoji or a final space`,
     (text) => text.length <= longest && /^[ -~\xa0-\ud7ff\ue000-\uffff]+(?<! )$/.test(text),
   );
 
 /** A database is a directory, in whose name each other character than a letter or digit takes up to 5 bytes. */
-const fitsDirectory = stringOf(
+const fitsDirectory = read.stringOf(
   'a name with fewer special characters, and without the prefix #mysql50#',
   (text) => text.replaceAll(/\W/g, '@0000').length <= 255 && !text.startsWith('#mysql50#'),
 );
 
-/** MariaDB, for `launch`. */
-export const mariadb: Kind<MariaDBOptions> = {
+/** The functions of MariaDB. */
+export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
+  assets,
   options: {
-    database: optional((value) => name(64)(value) && fitsDirectory(value)),
-    user: optional(name(128)),
-    password: optional((value) => {
+    database: read.optional((value) => name(64)(value) && fitsDirectory(value)),
+    user: read.optional(name(128)),
+    password: read.optional((value) => {
       // The message must not quote it.
       if (typeof value.raw !== 'string' || !/^[^\0]+$/.test(value.raw) || !value.raw.isWellFormed())
         throw value.error('expected a string that is not empty, without NUL');
     }),
-    init: optional(readInit),
-    settings: optional(dictionary(scalar)),
+    init: read.optional(readInit),
+    settings: read.optional(read.dictionary(read.scalar)),
   },
   seeds: ['init'],
   setUpKeys: ['init'],
@@ -111,7 +115,7 @@ export const mariadb: Kind<MariaDBOptions> = {
       save: (running) => save(running, login),
     };
   },
-};
+});
 
 /** Creates the data directory if there is none. Resolves to whether it has yet to get `init`. */
 async function prepare(
@@ -125,14 +129,14 @@ async function prepare(
   }
   // A disk must not keep a directory that was loaded in part, since the next start would accept it.
   const loadsFirst = storage.isPersistent(directory) && options.init !== undefined;
-  await storage.install(await (loadsFirst ? loaded(options) : preparedDisk()), DATA, directory);
+  await storage.install(loadsFirst ? await loaded(options) : preparedDisk(), DATA, directory);
   return !loadsFirst;
 }
 
-function preparedDisk(): Promise<FrozenDisk> {
-  const { data } = serverStart.disks;
+function preparedDisk(): URL {
+  const { data } = assets.disks;
   if (data === undefined) throw new Error('the package has no prepared data directory');
-  return packagedDisk(data);
+  return data;
 }
 
 /** The disk of a server in memory that has got the options' `init`. */
@@ -140,10 +144,7 @@ async function loaded(options: MariaDBOptions): Promise<FrozenDisk> {
   const { user, password, database, init, files, timeoutMs, workerUrl, log } = options;
   const given = { user, password, database, init, files, timeoutMs, workerUrl, log };
   const args = [...argumentsOf(options.settings), ...(options.args ?? []), `--datadir=${DATA}`];
-  const network = `init-${crypto.randomUUID()}`;
-  const { port } = options;
-  const alone = { ...given, port, args, network, publish: false };
-  return await (await Instance.start(mariadb, alone)).finish();
+  return await mariadb.prepareDisk({ ...given, port: options.port, args });
 }
 
 /** Tables that a crash can damage. The server's own log tables are in `mysql`. */

@@ -1,7 +1,6 @@
 /** As much of a MySQL client as the package needs: logging in, and queries in the text protocol. */
-import { converse, type Conversation } from '../../shim/src/server/conversation.ts';
-import { bytesOf, textOf } from '../../shim/src/server/text.ts';
-import type { TCPSocketOpenInfo } from '../../shim/src/index.ts';
+import type { TCPSocketOpenInfo } from 'backtab';
+import { bytesOf, converse, textOf, type Conversation } from 'backtab/server';
 
 /** Who connects, and to which database. */
 export interface Login {

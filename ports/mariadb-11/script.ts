@@ -1,5 +1,5 @@
 /** Runs a script as the client `mariadb` does, statement by statement and with its command `DELIMITER`. */
-import { bytesOf, textOf } from '../../shim/src/server/text.ts';
+import { bytesOf, textOf } from 'backtab/server';
 import { MariaDBError, type Row, type Session } from './protocol.ts';
 
 /** A statement, without its delimiter and the comments before it. */

@@ -1,15 +1,15 @@
-import { launch } from '../../shim/src/server/launch.ts';
-import type { ServerOptions } from '../../shim/src/server/options.ts';
-import { validateOptions } from '../../shim/src/server/read-options.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
-import { bytesOf } from '../../shim/src/server/text.ts';
-import { JsonValue, string } from '../../shim/src/json.ts';
+import {
+  bytesOf,
+  JsonValue,
+  read,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+} from 'backtab/server';
 import { mariadb } from './launcher.ts';
 import { inSession } from './protocol.ts';
 import { runScript } from './script.ts';
@@ -45,14 +45,14 @@ export interface MariaDBServer extends Server {
 
 /** Starts MariaDB, and resolves when it accepts queries. */
 export async function start(options: MariaDBOptions = {}): Promise<MariaDBServer> {
-  const server = await launch(mariadb, options);
+  const server = await mariadb.start(options);
   // A copy inherits these from its snapshot.
   const { MYSQL_USER: user = '', MYSQL_PWD: password, MYSQL_DATABASE: database } = server.env;
   const login = { user, password: password === '' ? undefined : password, database };
   return {
     ...server,
     async query(sql) {
-      const script = bytesOf(string(new JsonValue(sql, ['sql'])));
+      const script = bytesOf(read.string(new JsonValue(sql, ['sql'])));
       return await inSession(await server.connect(), login, (each) => runScript(each, script));
     },
   };
@@ -60,10 +60,10 @@ export async function start(options: MariaDBOptions = {}): Promise<MariaDBServer
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
 export function validate(options: object): void {
-  validateOptions(mariadb, options);
+  mariadb.validate(options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */
 export function simNode(options: Omit<SimOptions<MariaDBOptions>, 'init'> = {}): Promise<SimNode> {
-  return simNodeOf(mariadb, options);
+  return mariadb.simNode(options);
 }

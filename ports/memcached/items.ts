@@ -1,8 +1,5 @@
 /** Copies the items of memcached, which has them only in memory, to a file and back. */
-import type { Conversation } from '../../shim/src/server/conversation.ts';
-import { bytesOf, toBase64 } from '../../shim/src/server/text.ts';
-import { concatenate } from '../../shim/src/concatenate.ts';
-import { sleep } from '../../shim/src/server/timers.ts';
+import { binary, bytesOf, sleep, type Conversation } from 'backtab/server';
 
 /** The number of requests that are sent before their answers are read. */
 const BATCH = 256;
@@ -25,13 +22,13 @@ export async function dumpItems(memcached: Conversation): Promise<Uint8Array> {
       commands.push(await memcached.receive(Number(size) + 2));
     }
   }
-  return concatenate(commands);
+  return binary.concatenate(commands);
 }
 
 /** Runs the result of {@link dumpItems}. */
 export async function loadItems(memcached: Conversation, commands: Uint8Array): Promise<void> {
   // Only a failure is answered, and the last command.
-  const sending = memcached.send(concatenate([commands, bytesOf('mn\r\n')]));
+  const sending = memcached.send(binary.concatenate([commands, bytesOf('mn\r\n')]));
   sending.catch(() => undefined);
   const answer = await memcached.receiveLine();
   if (answer !== 'MN') refuse(answer);
@@ -54,7 +51,9 @@ async function listItems(
       String.fromCharCode(parseInt(hex, 16)),
     );
     const bytes = Uint8Array.from(key, (char) => char.charCodeAt(0));
-    const written = /^[!-~]+$/.test(key) ? { key, mode: '' } : { key: toBase64(bytes), mode: 'b ' };
+    const written = /^[!-~]+$/.test(key)
+      ? { key, mode: '' }
+      : { key: binary.toBase64(bytes), mode: 'b ' };
     items.push({ ...written, expiry: Math.max(0, Number(expiry)) });
   }
   return items;

@@ -1,19 +1,20 @@
-import { optional } from '../../shim/src/json.ts';
-import { converse } from '../../shim/src/server/conversation.ts';
-import { launch } from '../../shim/src/server/launch.ts';
-import type { ServerOptions } from '../../shim/src/server/options.ts';
-import { between, validateOptions } from '../../shim/src/server/read-options.ts';
-import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
-import type { Storage } from '../../shim/src/server/storage.ts';
-import { bytesOf } from '../../shim/src/server/text.ts';
-import { sleep } from '../../shim/src/server/timers.ts';
+import {
+  bytesOf,
+  converse,
+  defineServer,
+  read,
+  sleep,
+  type Recipe,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+  type Storage,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 import { dumpItems, loadItems } from './items.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
@@ -27,27 +28,28 @@ export interface MemcachedOptions extends ServerOptions {
 /** The items in a snapshot. */
 const ITEMS = '/memcached.items';
 
-const kind: Kind<MemcachedOptions> = {
-  options: { memoryMiB: optional(between(2, 2048)) },
+const launcher = defineServer<MemcachedOptions>({
+  assets,
+  options: { memoryMiB: read.optional(read.between(2, 2048)) },
   setUpKeys: ['from'],
   recipe,
-};
+});
 
 /** Starts memcached, and resolves when it listens. */
 export function start(options: MemcachedOptions = {}): Promise<Server> {
-  return launch(kind, options);
+  return launcher.start(options);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
 export function validate(options: object): void {
-  validateOptions(kind, options);
+  launcher.validate(options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */
 export function simNode(
   options: Omit<SimOptions<MemcachedOptions>, 'from'> = {},
 ): Promise<SimNode> {
-  return simNodeOf(kind, options);
+  return launcher.simNode(options);
 }
 
 async function recipe(options: MemcachedOptions, storage: Storage): Promise<Recipe> {

@@ -1,19 +1,21 @@
-import { optional, string } from '../../shim/src/json.ts';
-import { closesEmptyConnection } from '../../shim/src/server/conversation.ts';
-import { launch } from '../../shim/src/server/launch.ts';
-import type { ServerOptions } from '../../shim/src/server/options.ts';
-import { validateOptions } from '../../shim/src/server/read-options.ts';
-import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
-import { absolute, type Storage } from '../../shim/src/server/storage.ts';
-import { textOf } from '../../shim/src/server/text.ts';
-import { sleep } from '../../shim/src/server/timers.ts';
+import {
+  absolute,
+  closesEmptyConnection,
+  defineServer,
+  read,
+  sleep,
+  textOf,
+  type Recipe,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+  type Storage,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
@@ -33,24 +35,25 @@ const USUAL_DIRECTORY = /^(\/data|\/mosquitto(\/data)?|\/var\/lib\/mosquitto)$/;
 
 type Setting = readonly [name: string, value: string];
 
-const kind: Kind<MosquittoOptions> = {
-  options: { config: optional(string) },
+const launcher = defineServer<MosquittoOptions>({
+  assets,
+  options: { config: read.optional(read.string) },
   recipe,
-};
+});
 
 /** Starts the MQTT broker Mosquitto, and resolves when it listens. */
 export function start(options: MosquittoOptions = {}): Promise<Server> {
-  return launch(kind, options);
+  return launcher.start(options);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
 export function validate(options: object): void {
-  validateOptions(kind, options);
+  launcher.validate(options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */
 export function simNode(options: SimOptions<MosquittoOptions> = {}): Promise<SimNode> {
-  return simNodeOf(kind, options);
+  return launcher.simNode(options);
 }
 
 async function recipe(options: MosquittoOptions, storage: Storage): Promise<Recipe> {

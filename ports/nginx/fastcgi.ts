@@ -1,5 +1,5 @@
 /** The two files that configurations for FastCGI servers, such as PHP-FPM, include by name. */
-import type { Files } from '../../shim/src/server/options.ts';
+import type { Files } from 'backtab/server';
 
 /** Variables of CGI for which nginx has a variable of the same name. */
 const sameNames =

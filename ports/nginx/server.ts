@@ -1,15 +1,17 @@
-import { optional, string } from '../../shim/src/json.ts';
-import { launch } from '../../shim/src/server/launch.ts';
-import type { Files, ServerOptions } from '../../shim/src/server/options.ts';
-import { files, validateOptions } from '../../shim/src/server/read-options.ts';
-import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
+import {
+  defineServer,
+  read,
+  type Files,
+  type Recipe,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 import { mediaTypes, SITE, siteFiles } from '../shared/site.ts';
 import { fastcgiFiles } from './fastcgi.ts';
 
@@ -25,29 +27,30 @@ export interface NginxOptions extends ServerOptions {
   readonly config?: string;
 }
 
-const kind: Kind<NginxOptions> = {
+const launcher = defineServer<NginxOptions>({
+  assets,
   options: {
-    site: optional(files),
-    server: optional(string),
-    config: optional(string),
+    site: read.optional(read.files),
+    server: read.optional(read.string),
+    config: read.optional(read.string),
   },
   seeds: ['site'],
   recipe,
-};
+});
 
 /** Starts nginx, and resolves when it listens. */
 export function start(options: NginxOptions = {}): Promise<Server> {
-  return launch(kind, options);
+  return launcher.start(options);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
 export function validate(options: object): void {
-  validateOptions(kind, options);
+  launcher.validate(options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */
 export function simNode(options: SimOptions<NginxOptions> = {}): Promise<SimNode> {
-  return simNodeOf(kind, options);
+  return launcher.simNode(options);
 }
 
 function recipe(options: NginxOptions): Recipe {

@@ -1,6 +1,5 @@
 /** Writes the settings of PHP and of FPM, whose files have the same syntax. */
-import type { Reader } from '../../shim/src/json.ts';
-import { scalar } from '../../shim/src/server/read-options.ts';
+import { read, type Reader } from 'backtab/server';
 
 /**
  * Settings by name. A string is taken as it is, except for `On`, `Off` and an expression such as
@@ -19,7 +18,7 @@ const LEVEL =
 export const settings: Reader<unknown> = (value) => {
   for (const [name, member] of value.entries()) {
     if (!NAME.test(name)) throw member.error('this is not the name of a setting');
-    scalar(member);
+    read.scalar(member);
     const { raw } = member;
     if (!ERROR_REPORTING.test(name) || typeof raw !== 'string') continue;
     // PHP takes any other text for 0, which hides all errors.

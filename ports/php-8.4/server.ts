@@ -1,19 +1,23 @@
-import { JsonValue, optional, string } from '../../shim/src/json.ts';
-import { install } from '../../shim/src/server/installation.ts';
-import { launch } from '../../shim/src/server/launch.ts';
-import type { Files, ServerOptions } from '../../shim/src/server/options.ts';
-import { validateOptions } from '../../shim/src/server/read-options.ts';
-import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
-import { runToEnd, type RunOptions, type RunResult } from '../../shim/src/server/run.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
-import type { Storage } from '../../shim/src/server/storage.ts';
-import { directory, treeOf } from '../../shim/src/server/tree.ts';
+import {
+  defineServer,
+  JsonValue,
+  read,
+  userFiles,
+  type Files,
+  type Kind,
+  type Recipe,
+  type RunOptions,
+  type RunResult,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+  type Storage,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 import { iniOf, settings, unsetIn, type Settings } from './ini.ts';
 
 export type { RunOptions, RunResult, Settings };
@@ -51,12 +55,13 @@ const optionError = (key: string, problem: string): Error =>
   new JsonValue(undefined, ['options', ...key.split('.')]).error(problem);
 
 const kind: Kind<PhpOptions> = {
+  assets,
   options: {
-    code: optional(string),
-    script: optional(string),
-    app: optional(directory),
-    ini: optional(settings),
-    pool: optional(settings),
+    code: read.optional(read.string),
+    script: read.optional(read.string),
+    app: read.optional(read.directory),
+    ini: read.optional(settings),
+    pool: read.optional(settings),
   },
   local: ['app'],
   command: ['code', 'script'],
@@ -73,6 +78,9 @@ const kind: Kind<PhpOptions> = {
   recipe: (options, storage) => (isFpm(options) ? fpmRecipe : commandRecipe)(options, storage),
 };
 
+const launcher = defineServer(kind);
+const commandLine = defineServer({ ...kind, recipe: commandRecipe });
+
 /**
  * Runs the command line to its end, and resolves to its status and output. Without `code`, `script` or `args`, the
  * script is `stdin`.
@@ -81,22 +89,22 @@ const kind: Kind<PhpOptions> = {
  */
 export function run(options: string | RunOptions<PhpOptions>): Promise<RunResult> {
   const given = typeof options === 'string' ? { code: options } : options;
-  return runToEnd({ ...kind, recipe: commandRecipe }, given);
+  return commandLine.run(given);
 }
 
 /** Starts PHP-FPM or the command line. Resolves when it listens, or without a port when it has begun. */
 export function start(options: PhpOptions = {}): Promise<Server> {
-  return launch(kind, options);
+  return launcher.start(options);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting PHP. */
 export function validate(options: object): void {
-  validateOptions(kind, options);
+  launcher.validate(options);
 }
 
 /** Describes the program as a node for `simulation` of `backtab/sim`. */
 export function simNode(options: SimOptions<PhpOptions> = {}): Promise<SimNode> {
-  return simNodeOf(kind, options);
+  return launcher.simNode(options);
 }
 
 /** Resolves to the option `ini`, with those defaults that the user's configuration files do not set. */
@@ -135,7 +143,10 @@ async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Rec
       ...(storage.isOnRootDisk(ENV) &&
         !(await storage.read(ENV))?.length && { [ENV]: '#!/bin/busybox\n' }),
       ...(app !== undefined &&
-        (await install(treeOf(app), APP, storage, { overrides, source: SOURCE }))),
+        (await userFiles.install(userFiles.treeOf(app), APP, storage, {
+          overrides,
+          source: SOURCE,
+        }))),
     },
     port,
     mayMisbind: true,

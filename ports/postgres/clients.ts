@@ -1,27 +1,25 @@
 /** Runs psql, pg_dump and pg_restore, which are part of the server's program, on nodes of their own. */
-import type { Files, ServerOptions } from '../../shim/src/server/options.ts';
 import {
-  fileBytesOf,
-  packageFiles,
-  preparedSlot,
-  storageOf,
-  withPackageMounts,
-} from '../../shim/src/server/spawn-options.ts';
-import { serverStart } from '../../shim/src/server/assets.ts';
-import { readAll } from '../../shim/src/server/streams.ts';
-import { bytesOf, textOf } from '../../shim/src/server/text.ts';
-import type { Node, SpawnOptions } from '../../shim/src/index.ts';
+  binary,
+  bytesOf,
+  textOf,
+  type Files,
+  type Launcher,
+  type ServerOptions,
+} from 'backtab/server';
 
 /** The name of a client program. */
 export type ClientName = 'psql' | 'pg_dump' | 'pg_restore';
 
-/** Where a client finds its server. */
+/** How a client starts, and where it finds its server. */
 export interface Target extends Pick<ServerOptions, 'network' | 'carrier' | 'workerUrl'> {
+  readonly spawn: Launcher<ServerOptions>['spawn'];
   readonly env: Readonly<Record<string, string>>;
 }
 
 /** The target in the network of a server with these options. */
 export function targetOf(
+  { spawn }: Pick<Target, 'spawn'>,
   { network, carrier, workerUrl }: ServerOptions,
   env: Target['env'],
 ): Target {
@@ -29,29 +27,9 @@ export function targetOf(
     ...(network && { network }),
     ...(carrier && { carrier }),
     ...(workerUrl && { workerUrl }),
+    spawn,
     env,
   };
-}
-
-/** Starts a client. Its worker is kept for the next client or server. */
-async function spawnClient(
-  name: ClientName,
-  options: Omit<SpawnOptions, 'program'>,
-): Promise<Node> {
-  const [{ frozen }, slot] = await Promise.all([storageOf({}), preparedSlot(options)]);
-  const node = slot.spawn(
-    {
-      ...options,
-      program: serverStart.program,
-      argv0: `/usr/bin/${name}`,
-      env: { ...serverStart.env, ...options.env },
-      files: { ...(await packageFiles()), ...options.files },
-      mounts: withPackageMounts(options.mounts),
-    },
-    frozen,
-  );
-  void node.exited.then(() => slot.close());
-  return node;
 }
 
 /**
@@ -62,20 +40,27 @@ async function spawnClient(
 export async function runClient(
   name: ClientName,
   args: readonly string[],
-  target: Target,
+  { spawn, ...target }: Target,
   {
     input = '',
-    files,
+    files = {},
   }: { input?: string | Uint8Array | undefined; files?: Files | undefined } = {},
 ): Promise<Uint8Array<ArrayBuffer>> {
   const env = { PGCLIENTENCODING: 'UTF8', ...target.env };
-  const node = await spawnClient(name, { ...target, args, env, files: fileBytesOf(files) });
+  const contents = Object.entries(files).map(([path, data]) => [path, bytesOf(data)] as const);
+  const node = await spawn({
+    ...target,
+    argv0: `/usr/bin/${name}`,
+    args,
+    env,
+    files: Object.fromEntries(contents),
+  });
   const writer = node.stdin.getWriter();
   // A client need not read all of it.
   void Promise.allSettled([writer.write(bytesOf(input)), writer.close()]);
   const [stdout, errors, { status, message }] = await Promise.all([
-    readAll(node.stdout),
-    readAll(node.stderr),
+    binary.readAll(node.stdout),
+    binary.readAll(node.stderr),
     node.exited,
   ]);
   if (status === 0) return stdout;

@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import { userInfo } from 'node:os';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { serverStart } from '../../shim/src/server/assets.ts';
+import { assets } from '../shared/assets.ts';
 
 const CLIENTS = ['psql', 'pg_dump', 'pg_restore', 'pgbench'];
 
@@ -15,7 +15,7 @@ const DESTINATIONS = ['localhost', '*', '0.0.0.0/0', '[::]/0'];
 const [client = '', ...args] = process.argv.slice(2);
 if (!CLIENTS.includes(client)) {
   const isHelp = ['--help', '-h'].includes(client);
-  const usage = `Usage: npx @backtab/${serverStart.name} ${CLIENTS.join('|')} [ARGUMENT...]`;
+  const usage = `Usage: npx @backtab/${assets.name} ${CLIENTS.join('|')} [ARGUMENT...]`;
   console[isHelp ? 'log' : 'error'](usage);
   process.exit(isHelp ? 0 : 2);
 }
@@ -45,7 +45,7 @@ process.argv.splice(
   ],
   ...DESTINATIONS.map((destination) => `--connect=${destination}`),
   ...Object.entries(env).map(([name, value]) => `--env=${name}=${value}`),
-  fileURLToPath(serverStart.program),
+  fileURLToPath(assets.program),
   ...args,
 );
 await import(tool.href);

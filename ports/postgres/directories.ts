@@ -1,6 +1,5 @@
 /** Decides where PostgreSQL has its files. */
-import type { ServerOptions } from '../../shim/src/server/options.ts';
-import { absolute, type Storage } from '../../shim/src/server/storage.ts';
+import { absolute, type ServerOptions, type Storage } from 'backtab/server';
 
 /** The data directory by default. */
 export const DATA = '/data';
@@ -9,7 +8,10 @@ export const DATA = '/data';
 export const USUAL_DIRECTORY = /^(\/data|\/var\/lib\/postgresql(\/\d+)?(\/(data|main|docker))?)$/;
 
 /** The value for `PGDATA`. */
-export async function dataDirectoryOf(options: ServerOptions, storage: Storage): Promise<string> {
+export async function dataDirectoryOf(
+  options: ServerOptions,
+  storage: Pick<Storage, 'exists' | 'defaultDirectory' | 'isPersistent' | 'isMountPoint'>,
+): Promise<string> {
   const hasCluster = (directory: string): Promise<boolean> =>
     storage.exists(`${directory}/PG_VERSION`);
   // Stored data is never left behind for a new, empty directory.

@@ -1,6 +1,6 @@
 /** Loads the scripts and dumps of the option `init`. */
+import { textOf } from 'backtab/server';
 import { namedScripts, narrowed, readScript, type Script } from '../shared/scripts.ts';
-import { textOf } from '../../shim/src/server/text.ts';
 import { runClient, type Target } from './clients.ts';
 
 /** Loads each script in turn. @throws Error at the first statement that fails. */

@@ -1,14 +1,16 @@
 /** How every major version of PostgreSQL starts, and how its files become a snapshot. */
-import { Instance } from '../../shim/src/server/instance.ts';
-import { scalar } from '../../shim/src/server/read-options.ts';
-import type { Kind, Running, Saved } from '../../shim/src/server/recipe.ts';
+import {
+  bytesOf,
+  defineServer,
+  read,
+  type FrozenDisk,
+  type Launcher,
+  type Running,
+  type Saved,
+  type Storage,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 import { readInit } from '../shared/scripts.ts';
-import { packagedDisk } from '../../shim/src/server/snapshot.ts';
-import { serverStart } from '../../shim/src/server/assets.ts';
-import type { Storage } from '../../shim/src/server/storage.ts';
-import { bytesOf } from '../../shim/src/server/text.ts';
-import { dictionary, optional, stringOf } from '../../shim/src/json.ts';
-import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
 import { targetOf } from './clients.ts';
 import { DATA, dataDirectoryOf, USUAL_DIRECTORY } from './directories.ts';
 import { load } from './init.ts';
@@ -24,24 +26,27 @@ const CANNOT_CONNECT_NOW = '57P03';
 
 const isText = (text: string): boolean => /^[^\0]+$/.test(text) && text.isWellFormed();
 
-const name = stringOf(
+const name = read.stringOf(
   `a name of 1 to ${MAX_NAME} bytes`,
   (text) => isText(text) && bytesOf(text).length <= MAX_NAME,
 );
 
-/** PostgreSQL, for `launch`. */
-export const postgres: Kind<PostgresOptions> = {
+/** The functions of PostgreSQL. */
+export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>({
+  assets,
   options: {
-    database: optional(name),
-    user: optional(name),
-    password: optional((value) => {
+    database: read.optional(name),
+    user: read.optional(name),
+    password: read.optional((value) => {
       // The message must not quote it.
       if (typeof value.raw !== 'string' || !isText(value.raw))
         throw value.error('expected a string that is not empty, without NUL');
     }),
-    locale: optional(stringOf('a locale such as de_DE.UTF-8', (text) => /^[\w.@-]+$/.test(text))),
-    init: optional(readInit),
-    settings: optional(dictionary(scalar)),
+    locale: read.optional(
+      read.stringOf('a locale such as de_DE.UTF-8', (text) => /^[\w.@-]+$/.test(text)),
+    ),
+    init: read.optional(readInit),
+    settings: read.optional(read.dictionary(read.scalar)),
   },
   seeds: ['init'],
   setUpKeys: ['database', 'user', 'password', 'locale', 'init'],
@@ -92,14 +97,14 @@ export const postgres: Kind<PostgresOptions> = {
       async setUp(running) {
         if (!isSetUp) await setUp(running, wanted);
         if (!isNew || init === undefined) return;
-        await load(init, targetOf(options, environmentOf(login, running.node.ip, port)));
+        await load(init, targetOf(postgres, options, environmentOf(login, running.node.ip, port)));
       },
       isSlowToWarm: true,
       isPassive: true,
       save: (running) => save(running, login),
     };
   },
-};
+});
 
 function loginOf({
   user = ADMIN.user,
@@ -136,33 +141,32 @@ async function prepare(
   options: PostgresOptions,
   storage: Storage,
 ): Promise<boolean> {
-  const major = serverStart.env['PG_MAJOR'];
+  const major = assets.env['PG_MAJOR'];
   const found = await storage.read(`${directory}/PG_VERSION`);
   if (found !== undefined) {
     const version = (await storage.text(`${directory}/PG_VERSION`)).trim().slice(0, 20);
     if (version === major) return false;
-    const message = `the data in ${directory} is of PostgreSQL ${version}, and @backtab/${serverStart.name} is PostgreSQL ${major}; open it with the package of its own version, or move it with pgDump() and the option init`;
+    const message = `the data in ${directory} is of PostgreSQL ${version}, and @backtab/${assets.name} is PostgreSQL ${major}; open it with the package of its own version, or move it with pgDump() and the option init`;
     throw Object.assign(new Error(message), { code: 'EINVAL' });
   }
   // A disk must not keep a directory that was loaded in part, since the next start would accept it.
   const loadsFirst =
     storage.isPersistent(directory) && (options.init ?? options.locale) !== undefined;
-  await storage.install(await (loadsFirst ? loaded(options) : preparedDisk()), DATA, directory);
+  await storage.install(loadsFirst ? await loaded(options) : preparedDisk(), DATA, directory);
   return !loadsFirst;
 }
 
-function preparedDisk(): Promise<FrozenDisk> {
-  const { data } = serverStart.disks;
+function preparedDisk(): URL {
+  const { data } = assets.disks;
   if (data === undefined) throw new Error('the package has no prepared data directory');
-  return packagedDisk(data);
+  return data;
 }
 
 /** The disk of a server in memory that has got the options' locale and `init`. */
 async function loaded(options: PostgresOptions): Promise<FrozenDisk> {
   const { user, database, locale, init, settings, files, timeoutMs, workerUrl, log } = options;
   const given = { user, database, locale, init, settings, files, timeoutMs, workerUrl, log };
-  const network = `init-${crypto.randomUUID()}`;
-  return await (await Instance.start(postgres, { ...given, network, publish: false })).finish();
+  return await postgres.prepareDisk(given);
 }
 
 /** A checkpoint leaves out unlogged tables, and recovery empties them. */

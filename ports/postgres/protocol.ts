@@ -1,7 +1,6 @@
 /** As much of a PostgreSQL client as the launcher needs: logging in, and simple queries. */
-import { converse, type Conversation } from '../../shim/src/server/conversation.ts';
-import { bytesOf, fromBase64, textOf, toBase64 } from '../../shim/src/server/text.ts';
-import type { TCPSocketOpenInfo } from '../../shim/src/index.ts';
+import type { TCPSocketOpenInfo } from 'backtab';
+import { binary, bytesOf, converse, textOf, type Conversation } from 'backtab/server';
 
 /** Who connects, and to which database. */
 export interface Login {
@@ -105,7 +104,7 @@ async function logIn(
   await postgres.send(
     messageOf('', `\0\x03\0\0${Object.entries(parameters).flat().join('\0')}\0\0`),
   );
-  const first = `n=,r=${toBase64(crypto.getRandomValues(new Uint8Array(18)))}`;
+  const first = `n=,r=${binary.toBase64(crypto.getRandomValues(new Uint8Array(18)))}`;
   for (;;) {
     const { type, body } = await receive(postgres);
     if (type === 'Z') return;
@@ -139,7 +138,7 @@ async function proofOf(password: string, first: string, challenge: string): Prom
     return await subtle.sign('HMAC', key, utf8(text));
   };
   const salted = await subtle.deriveBits(
-    { name: 'PBKDF2', hash: 'SHA-256', salt: fromBase64(salt), iterations: Number(rounds) },
+    { name: 'PBKDF2', hash: 'SHA-256', salt: binary.fromBase64(salt), iterations: Number(rounds) },
     await subtle.importKey('raw', utf8(password), 'PBKDF2', false, ['deriveBits']),
     256,
   );
@@ -147,7 +146,7 @@ async function proofOf(password: string, first: string, challenge: string): Prom
   const key = await hmac(salted, 'Client Key');
   const stored = await subtle.digest('SHA-256', key);
   const signature = new Uint8Array(await hmac(stored, [first, challenge, last].join()));
-  return `${last},p=${toBase64(new Uint8Array(key).map((byte, i) => byte ^ (signature[i] ?? 0)))}`;
+  return `${last},p=${binary.toBase64(new Uint8Array(key).map((byte, i) => byte ^ (signature[i] ?? 0)))}`;
 }
 
 async function rowsOf(postgres: Conversation): Promise<string[]> {

@@ -1,15 +1,16 @@
-import { launch } from '../../shim/src/server/launch.ts';
-import type { Files, ServerOptions } from '../../shim/src/server/options.ts';
-import { files, validateOptions } from '../../shim/src/server/read-options.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
-import { textOf } from '../../shim/src/server/text.ts';
-import { JsonValue, list, object, optional, string } from '../../shim/src/json.ts';
+import {
+  JsonValue,
+  read,
+  textOf,
+  type Files,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+} from 'backtab/server';
 import { runClient, targetOf, type ClientName } from './clients.ts';
 import { postgres } from './launcher.ts';
 
@@ -55,16 +56,16 @@ export interface PostgresServer extends Server {
   pgRestore(dump: Uint8Array, args?: readonly string[]): Promise<void>;
 }
 
-const readClientOptions = object({
-  input: optional((value) => {
-    if (!ArrayBuffer.isView(value.raw)) string(value);
+const readClientOptions = read.object({
+  input: read.optional((value) => {
+    if (!ArrayBuffer.isView(value.raw)) read.string(value);
   }),
-  files: optional(files),
+  files: read.optional(read.files),
 });
 
 /** Starts PostgreSQL, and resolves when it accepts queries. */
 export async function start(options: PostgresOptions = {}): Promise<PostgresServer> {
-  const server = await launch(postgres, options);
+  const server = await postgres.start(options);
   const env = { ...server.env, PGHOST: server.node.ip, PGPORT: String(server.node.port) };
   const run = async (
     name: ClientName,
@@ -72,9 +73,9 @@ export async function start(options: PostgresOptions = {}): Promise<PostgresServ
     args: unknown,
     given: ClientOptions = {},
   ) => {
-    const words = [...first, ...list(string)(new JsonValue(args, ['args']))];
+    const words = [...first, ...read.list(read.string)(new JsonValue(args, ['args']))];
     readClientOptions(new JsonValue(given, ['options']));
-    return await runClient(name, words, targetOf(options, env), given);
+    return await runClient(name, words, targetOf(postgres, options, env), given);
   };
   return {
     ...server,
@@ -90,7 +91,7 @@ export async function start(options: PostgresOptions = {}): Promise<PostgresServ
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
 export function validate(options: object): void {
-  validateOptions(postgres, options);
+  postgres.validate(options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */
@@ -100,5 +101,5 @@ export function simNode(
     'database' | 'user' | 'password' | 'locale' | 'init'
   > = {},
 ): Promise<SimNode> {
-  return simNodeOf(postgres, options);
+  return postgres.simNode(options);
 }

@@ -1,6 +1,5 @@
 /** Gives a running PostgreSQL the user, password, locale and database that its options ask for. */
-import type { Running } from '../../shim/src/server/recipe.ts';
-import { sleep } from '../../shim/src/server/timers.ts';
+import { sleep, type Running } from 'backtab/server';
 import {
   identifier,
   inSession,

@@ -1,13 +1,13 @@
 /** The package's command, which makes an image of Python packages. */
 import { writeFileSync } from 'node:fs';
-import { serverStart } from '../../shim/src/server/assets.ts';
+import { assets } from '../shared/assets.ts';
 import { makeImage } from './server.ts';
 
 const [command = '', target = '', ...packages] = process.argv.slice(2);
 if (command !== 'image' || !target.endsWith('.img') || packages.length === 0) {
   const isHelp = [command, target].some((word) => ['--help', '-h'].includes(word));
   console[isHelp ? 'log' : 'error'](
-    `Usage: npx @backtab/${serverStart.name} image FILE.img WHEEL|DIRECTORY...
+    `Usage: npx @backtab/${assets.name} image FILE.img WHEEL|DIRECTORY...
 
 Installs pure-Python wheels and directories of "pip install --target" into an image, with their bytecode.`,
   );

@@ -1,6 +1,6 @@
 /** Packs installed packages and their bytecode into an image. */
 import { packTar } from 'modern-tar';
-import { makeImage } from '../../shim/src/index.ts';
+import { makeImage } from 'backtab';
 
 /**
  * Compiles all modules below a directory. An image is read-only, so its bytecode needs no check. Like pip, this

@@ -1,8 +1,5 @@
 /** The option `packages`: wheels, directories that pip has filled, and images. */
-import { locate, nameOf, readWhole } from '../../shim/src/server/locations.ts';
-import type { Files } from '../../shim/src/server/options.ts';
-import { textOf } from '../../shim/src/server/text.ts';
-import { entryOf, isDirectory, isLocation, treeOf, type Tree } from '../../shim/src/server/tree.ts';
+import { textOf, userFiles, type Files } from 'backtab/server';
 import { launchers, notAWheel, refusal, wheelTree, withOurInterpreter } from './wheel.ts';
 
 /**
@@ -14,7 +11,7 @@ export type PackageSource = string | URL | Uint8Array | Files;
 /** What the option comes to. */
 export interface Packages {
   /** The files for `/packages`. */
-  readonly tree: Tree;
+  readonly tree: userFiles.Tree;
   readonly images: readonly URL[];
 }
 
@@ -26,7 +23,7 @@ const LINKED_MODULE = /\.cpython-313\.so$/;
 
 /** Whether a source is mounted, and not copied. */
 export function isImage(source: PackageSource): source is string | URL {
-  return isLocation(source) && locate(source).pathname.endsWith('.img');
+  return userFiles.isLocation(source) && userFiles.locate(source).pathname.endsWith('.img');
 }
 
 /** Reads the sources. A later one's files replace an earlier one's. */
@@ -40,30 +37,31 @@ export async function readPackages(sources: readonly PackageSource[]): Promise<P
   };
 }
 
-async function readOne(source: PackageSource, index: number): Promise<Tree> {
+async function readOne(source: PackageSource, index: number): Promise<userFiles.Tree> {
   if (ArrayBuffer.isView(source)) return await wheelTree(source, `packages[${index}]`);
-  if (!isLocation(source) || isDirectory(locate(source))) return await portable(treeOf(source));
-  const url = locate(source);
+  if (!userFiles.isLocation(source) || userFiles.isDirectory(userFiles.locate(source)))
+    return await portable(userFiles.treeOf(source));
+  const url = userFiles.locate(source);
   const remedy = 'give the path or URL of a wheel, since packages are not looked up by name';
-  return await wheelTree(await readWhole(url, remedy), nameOf(url));
+  return await wheelTree(await userFiles.readWhole(url, remedy), userFiles.nameOf(url));
 }
 
 /** Replaces what pip has installed for its own machine, and installs the wheels at the top. */
-async function portable(installed: Tree): Promise<Tree> {
+async function portable(installed: userFiles.Tree): Promise<userFiles.Tree> {
   checkTop([...installed.keys()].filter((path) => !path.includes('/')));
-  const tree: Tree = new Map();
+  const tree: userFiles.Tree = new Map();
   for (const [path, entry] of installed) {
     if (/^[^/]+\.(dist|egg)-info\/entry_points\.txt$/.test(path)) {
       // On Windows, pip makes programs of them.
       for (const [command, script] of launchers(textOf(await entry.read())))
-        if (!installed.has(`bin/${command}`)) tree.set(`bin/${command}`, entryOf(script));
+        if (!installed.has(`bin/${command}`)) tree.set(`bin/${command}`, userFiles.entryOf(script));
     }
     if (/^[^/]+\.whl$/.test(path)) {
       for (const each of await wheelTree(await entry.read(), path)) tree.set(...each);
     } else if (EXTENSION_MODULE.test(path)) {
       // Many packages have the same module in Python, or do without it after an ImportError.
       const source = path.replace(EXTENSION_MODULE, '.py');
-      if (!installed.has(source)) tree.set(source, entryOf(MISSING_EXTENSION));
+      if (!installed.has(source)) tree.set(source, userFiles.entryOf(MISSING_EXTENSION));
     } else if (LINKED_MODULE.test(path) || !SHARED_LIBRARY.test(path)) {
       tree.set(path, path.startsWith('bin/') ? withOurInterpreter(entry) : entry);
     }

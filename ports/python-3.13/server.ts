@@ -1,20 +1,23 @@
-import { JsonValue, list, optional, string, type Reader } from '../../shim/src/json.ts';
-import { install } from '../../shim/src/server/installation.ts';
-import { launch } from '../../shim/src/server/launch.ts';
-import { locate } from '../../shim/src/server/locations.ts';
-import type { Files, ServerOptions } from '../../shim/src/server/options.ts';
-import { validateOptions } from '../../shim/src/server/read-options.ts';
-import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
-import { runToEnd, type RunOptions, type RunResult } from '../../shim/src/server/run.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
-import type { Storage } from '../../shim/src/server/storage.ts';
-import { directory, isLocation, treeOf, type Tree } from '../../shim/src/server/tree.ts';
+import {
+  defineServer,
+  JsonValue,
+  read,
+  userFiles,
+  type Files,
+  type Reader,
+  type Recipe,
+  type RunOptions,
+  type RunResult,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+  type Storage,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 import { COMPILE_ALL, imageOf } from './image.ts';
 import { isImage, readPackages, type PackageSource } from './packages.ts';
 
@@ -48,23 +51,25 @@ const PACKAGES = '/packages';
 const SOURCE = /^\/packages\/|\.py$/;
 const commandKeys = ['code', 'script', 'module'] as const;
 
-const packageSource: Reader<unknown> = (value) => ArrayBuffer.isView(value.raw) || directory(value);
+const packageSource: Reader<unknown> = (value) =>
+  ArrayBuffer.isView(value.raw) || read.directory(value);
 
-const kind: Kind<PythonOptions> = {
+const launcher = defineServer<PythonOptions>({
+  assets,
   options: {
-    code: optional((value) => {
+    code: read.optional((value) => {
       // It would end the argument, and the rest of the program would be missing.
-      if (string(value).includes('\0'))
+      if (read.string(value).includes('\0'))
         throw value.error('it has a null character; if it comes from a file, check the encoding');
     }),
-    script: optional(string),
-    module: optional(string),
-    app: optional(directory),
-    packages: optional((value) =>
-      Array.isArray(value.raw) ? list(packageSource)(value) : packageSource(value),
+    script: read.optional(read.string),
+    module: read.optional(read.string),
+    app: read.optional(read.directory),
+    packages: read.optional((value) =>
+      Array.isArray(value.raw) ? read.list(packageSource)(value) : packageSource(value),
     ),
-    interpreter: optional((value) => {
-      if (isLocation(value.raw) || ArrayBuffer.isView(value.raw)) return;
+    interpreter: read.optional((value) => {
+      if (userFiles.isLocation(value.raw) || ArrayBuffer.isView(value.raw)) return;
       throw value.wrong('the path, URL or bytes of a program');
     }),
   },
@@ -78,7 +83,7 @@ const kind: Kind<PythonOptions> = {
     );
   },
   recipe,
-};
+});
 
 /**
  * Runs Python to its end, and resolves to its status and output. An exception is the status 1, with its
@@ -87,22 +92,22 @@ const kind: Kind<PythonOptions> = {
  * @param options - A string stands for the option `code`.
  */
 export function run(options: string | RunOptions<PythonOptions>): Promise<RunResult> {
-  return runToEnd(kind, typeof options === 'string' ? { code: options } : options);
+  return launcher.run(typeof options === 'string' ? { code: options } : options);
 }
 
 /** Starts Python, and resolves when it listens on `port`, or without that option when it has begun. */
 export function start(options: PythonOptions): Promise<Server> {
-  return launch(kind, options);
+  return launcher.start(options);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting Python. */
 export function validate(options: object): void {
-  validateOptions(kind, options);
+  launcher.validate(options);
 }
 
 /** Describes the program as a node for `simulation` of `backtab/sim`. */
 export function simNode(options: SimOptions<PythonOptions>): Promise<SimNode> {
-  return simNodeOf(kind, options);
+  return launcher.simNode(options);
 }
 
 /**
@@ -134,10 +139,10 @@ async function recipe(options: PythonOptions, storage: Storage): Promise<Recipe>
   const { code, script, module, port, app, interpreter } = options;
   const { tree, images = [] } =
     options.packages === undefined ? {} : await readPackages(sourcesOf(options.packages));
-  const installed = async (path: string, given: Tree | undefined): Promise<Files> => {
+  const installed = async (path: string, given: userFiles.Tree | undefined): Promise<Files> => {
     if (given === undefined) return {};
     if (given.size === 0 || !storage.isInArchive(path))
-      return await install(given, path, storage, {
+      return await userFiles.install(given, path, storage, {
         overrides: options.files,
         source: SOURCE,
         cacheOf,
@@ -151,7 +156,7 @@ async function recipe(options: PythonOptions, storage: Storage): Promise<Recipe>
   const mountPoint = (index: number): string => (isAlone ? PACKAGES : `${PACKAGES}.d/${index}`);
   return {
     title: 'Python',
-    program: isLocation(interpreter) ? locate(interpreter) : interpreter,
+    program: userFiles.isLocation(interpreter) ? userFiles.locate(interpreter) : interpreter,
     args: [
       // Python skips a byte order mark only in a file.
       ...(code === undefined ? [] : ['-c', code.replace(/^\uFEFF/, '')]),
@@ -166,7 +171,7 @@ async function recipe(options: PythonOptions, storage: Storage): Promise<Recipe>
       ...(images.length > 0 &&
         !isAlone &&
         !storage.isMountPoint(PACKAGES) && { [`${PACKAGES}/`]: '' }),
-      ...(await installed(APP, app === undefined ? undefined : treeOf(app))),
+      ...(await installed(APP, app === undefined ? undefined : userFiles.treeOf(app))),
       ...(await installed(PACKAGES, tree)),
     },
     images: Object.fromEntries(images.map((url, index) => [mountPoint(index), url])),

@@ -1,8 +1,5 @@
 /** Lays out a wheel as `pip install --target` does. */
-import { concatenate } from '../../shim/src/concatenate.ts';
-import { codeOf } from '../../shim/src/server/errors.ts';
-import { bytesOf, textOf } from '../../shim/src/server/text.ts';
-import { entryOf, staysBelow, type Entry, type Tree } from '../../shim/src/server/tree.ts';
+import { binary, bytesOf, textOf, userFiles } from 'backtab/server';
 import { readZip } from './zip.ts';
 
 const VERSION = [3, 13, 5];
@@ -27,7 +24,7 @@ export function refusal(message: string, cause?: unknown): Error {
  * @param name - What messages call it, until its own name is known.
  * @throws Error with the code `EINVAL` unless it is a whole wheel of pure Python for this version.
  */
-export async function wheelTree(bytes: Uint8Array, name: string): Promise<Tree> {
+export async function wheelTree(bytes: Uint8Array, name: string): Promise<userFiles.Tree> {
   const members = membersOf(bytes, name);
   const folder = [...members.keys()].find((path) => /^[^/]+\.dist-info\/WHEEL$/.test(path));
   if (folder === undefined) throw notAWheel(name);
@@ -35,9 +32,9 @@ export async function wheelTree(bytes: Uint8Array, name: string): Promise<Tree> 
   const textIn = async (file: string): Promise<string> =>
     textOf((await members.get(`${stem}.dist-info/${file}`)?.read()) ?? '');
   checkCompatibility(stem, await textIn('WHEEL'), await textIn('METADATA'));
-  const tree: Tree = new Map();
+  const tree: userFiles.Tree = new Map();
   for (const [path, entry] of members) {
-    if (!staysBelow(path))
+    if (!userFiles.staysBelow(path))
       throw refusal(`${name} has the file ${path} outside its directory; get it from its authors`);
     const [, kind = '', rest = ''] = /^[^/]+\.data\/([^/]+)\/(.+)$/.exec(path) ?? [];
     const place = DATA_FOLDERS.get(kind);
@@ -45,12 +42,12 @@ export async function wheelTree(bytes: Uint8Array, name: string): Promise<Tree> 
     else tree.set(place + rest, kind === 'scripts' ? withOurInterpreter(entry) : entry);
   }
   for (const [command, script] of launchers(await textIn('entry_points.txt')))
-    tree.set(`bin/${command}`, entryOf(script));
+    tree.set(`bin/${command}`, userFiles.entryOf(script));
   return tree;
 }
 
 /** A script whose first line names any Python, with the node's in its place. */
-export function withOurInterpreter(entry: Entry): Entry {
+export function withOurInterpreter(entry: userFiles.Entry): userFiles.Entry {
   return {
     digest: entry.digest,
     async read() {
@@ -59,7 +56,7 @@ export function withOurInterpreter(entry: Entry): Entry {
       // pip writes the second form if the interpreter's path has spaces, or is long.
       const [head] = /^#!(.*python.*\r?|\/bin\/sh\n'''exec' .*python.*\n' ''')/i.exec(start) ?? [];
       if (head === undefined) return bytes;
-      return concatenate([bytesOf(SHEBANG), bytes.subarray(head.length)]);
+      return binary.concatenate([bytesOf(SHEBANG), bytes.subarray(head.length)]);
     },
   };
 }
@@ -71,7 +68,7 @@ export function notAWheel(name: string): Error {
   );
 }
 
-function membersOf(bytes: Uint8Array, name: string): Tree {
+function membersOf(bytes: Uint8Array, name: string): userFiles.Tree {
   if (textOf(bytes.subarray(16, 24)) === 'BACKTABI') {
     throw refusal(
       `${name} is an image, which is read on demand; give its URL, or in a cluster file write "archive": ["/packages=FILE"]`,
@@ -82,13 +79,13 @@ function membersOf(bytes: Uint8Array, name: string): Tree {
     throw refusal(`${name} is damaged or incomplete; download it again`, cause);
   };
   try {
-    const members = Array.from(readZip(bytes), ([path, entry]): [string, Entry] => [
+    const members = Array.from(readZip(bytes), ([path, entry]): [string, userFiles.Entry] => [
       path,
       { digest: entry.digest, read: () => entry.read().catch(damaged) },
     ]);
     return new Map(members);
   } catch (cause) {
-    if (codeOf(cause) !== 'ENOTSUP') return damaged(cause);
+    if (Reflect.get(Object(cause), 'code') !== 'ENOTSUP') return damaged(cause);
     throw refusal(
       `${name} is encrypted, or compressed with another method than deflate; unpack it, and give the directory`,
     );

@@ -1,8 +1,5 @@
 /** Reads the zip archives that wheels are. A member is decompressed only when it is needed. */
-import { concatenate } from '../../shim/src/concatenate.ts';
-import { readAll } from '../../shim/src/server/streams.ts';
-import { textOf } from '../../shim/src/server/text.ts';
-import type { Tree } from '../../shim/src/server/tree.ts';
+import { binary, textOf, type userFiles } from 'backtab/server';
 
 const END_OF_DIRECTORY = 0x06054b50;
 const ZIP64_LOCATOR = 0x07064b50;
@@ -20,7 +17,7 @@ const GZIP_HEADER = Uint8Array.of(0x1f, 0x8b, DEFLATED, 0, 0, 0, 0, 0, 0, 0);
  * @throws RangeError if it is damaged. `read` rejects if a member is.
  * @throws Error with the code `ENOTSUP` if a member is encrypted, or is neither stored nor deflated.
  */
-export function readZip(bytes: Uint8Array): Tree {
+export function readZip(bytes: Uint8Array): userFiles.Tree {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const u16 = (at: number): number => view.getUint16(at, true);
   const u32 = (at: number): number => view.getUint32(at, true);
@@ -39,7 +36,7 @@ export function readZip(bytes: Uint8Array): Tree {
     let next = field - 4;
     return short.map((value) => (value === ELSEWHERE ? u64((next += 8)) : value));
   };
-  const entries: Tree = new Map();
+  const entries: userFiles.Tree = new Map();
   for (let at = first; at < first + length;) {
     if (u32(at) !== DIRECTORY_ENTRY) throw new RangeError('its directory is damaged');
     const [isEncrypted, method] = [(u16(at + 8) & 1) !== 0, u16(at + 10)];
@@ -60,7 +57,7 @@ export function readZip(bytes: Uint8Array): Tree {
       entries.set(name, {
         digest: `z${u32(at + 16).toString(36)}-${size}`,
         // As a gzip member, it is verified too.
-        read: () => gunzip(concatenate([GZIP_HEADER, ...blocks(), ...trailer])),
+        read: () => gunzip(binary.concatenate([GZIP_HEADER, ...blocks(), ...trailer])),
       });
     }
     at += 46 + u16(at + 28) + u16(at + 30) + u16(at + 32);
@@ -90,5 +87,5 @@ async function gunzip(member: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
       controller.close();
     },
   });
-  return await readAll(source.pipeThrough(new DecompressionStream('gzip')));
+  return await binary.readAll(source.pipeThrough(new DecompressionStream('gzip')));
 }

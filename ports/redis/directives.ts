@@ -1,5 +1,5 @@
 /** Reads the directives that a user gives to Redis in arguments and in included files. */
-import type { Storage } from '../../shim/src/server/storage.ts';
+import type { Storage } from 'backtab/server';
 
 /** A directive, with its arguments joined by spaces. */
 export type Directive = readonly [name: string, value: string];

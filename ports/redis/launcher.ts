@@ -1,25 +1,33 @@
 /** How Redis and Valkey start, and how their data becomes a snapshot. */
-import { dictionary, list, optional, string } from '../../shim/src/json.ts';
-import { converse, type Conversation } from '../../shim/src/server/conversation.ts';
-import type { Files } from '../../shim/src/server/options.ts';
-import { scalar } from '../../shim/src/server/read-options.ts';
-import type { Kind, Recipe } from '../../shim/src/server/recipe.ts';
-import { absolute, type Storage } from '../../shim/src/server/storage.ts';
-import { bytesOf } from '../../shim/src/server/text.ts';
-import { sleep } from '../../shim/src/server/timers.ts';
+import {
+  absolute,
+  bytesOf,
+  converse,
+  read,
+  sleep,
+  type Conversation,
+  type Files,
+  type Kind,
+  type Recipe,
+  type Storage,
+} from 'backtab/server';
+import { assets } from '../shared/assets.ts';
 import { argumentsOf, valueOf, withIncluded, type Directive } from './directives.ts';
 import type { RedisOptions, RedisValue } from './server.ts';
 
 /** Where Debian and the Docker images have the data, and so where users mount a disk for it. */
 const USUAL_DIRECTORY = /^(\/data|\/var\/lib\/(redis|valkey))$/;
 
-/** Redis or Valkey, for `launch`. */
+/** Redis or Valkey, for `defineServer`. */
 export function redisKind(title: string): Kind<RedisOptions> {
   return {
+    assets,
     options: {
-      password: optional(string),
-      config: optional(
-        dictionary((value) => (Array.isArray(value.raw) ? list(scalar) : scalar)(value)),
+      password: read.optional(read.string),
+      config: read.optional(
+        read.dictionary((value) =>
+          (Array.isArray(value.raw) ? read.list(read.scalar) : read.scalar)(value),
+        ),
       ),
     },
     recipe: (options, storage, origin) => recipeOf(title, options, storage, origin !== undefined),

@@ -1,13 +1,13 @@
-import { launch } from '../../shim/src/server/launch.ts';
-import type { ServerOptions } from '../../shim/src/server/options.ts';
-import { validateOptions } from '../../shim/src/server/read-options.ts';
-import type {
-  Server,
-  ServerFaults,
-  Snapshot,
-  SnapshotSource,
-} from '../../shim/src/server/server.ts';
-import { simNodeOf, type SimNode, type SimOptions } from '../../shim/src/server/sim-node.ts';
+import {
+  defineServer,
+  type Server,
+  type ServerFaults,
+  type ServerOptions,
+  type SimNode,
+  type SimOptions,
+  type Snapshot,
+  type SnapshotSource,
+} from 'backtab/server';
 import { redisKind } from './launcher.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
@@ -23,17 +23,19 @@ export interface RedisOptions extends ServerOptions {
   readonly config?: Readonly<Record<string, RedisValue>>;
 }
 
+const launcher = defineServer(redisKind('Redis'));
+
 /** Starts Redis, and resolves when it has loaded its data and answers commands. */
 export function start(options: RedisOptions = {}): Promise<Server> {
-  return launch(redisKind('Redis'), options);
+  return launcher.start(options);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */
 export function validate(options: object): void {
-  validateOptions(redisKind('Redis'), options);
+  launcher.validate(options);
 }
 
 /** Describes the server as a node for `simulation` of `backtab/sim`. */
 export function simNode(options: SimOptions<RedisOptions> = {}): Promise<SimNode> {
-  return simNodeOf(redisKind('Redis'), options);
+  return launcher.simNode(options);
 }

@@ -1,9 +1,5 @@
 /** Reads the SQL scripts and dumps of a database's option `init`. */
-import { list, type Reader } from '../../shim/src/json.ts';
-import { isUrl, locate, readWhole } from '../../shim/src/server/locations.ts';
-import { bytesIn } from '../../shim/src/server/snapshot.ts';
-import { readAll } from '../../shim/src/server/streams.ts';
-import { bytesOf } from '../../shim/src/server/text.ts';
+import { binary, bytesOf, read, userFiles, type Reader } from 'backtab/server';
 
 /** SQL text, or the bytes or URL of a file. */
 export type Script = string | Uint8Array | Blob | URL;
@@ -14,14 +10,14 @@ const script: Reader<unknown> = (value) => {
     throw value.error(
       'a string is SQL; give a file as a URL, such as pathToFileURL(path), or in a cluster file as {"$file": PATH}',
     );
-  if (typeof raw === 'string' || isUrl(raw) || ArrayBuffer.isView(raw)) return raw;
+  if (userFiles.isLocation(raw) || ArrayBuffer.isView(raw)) return raw;
   if (typeof raw === 'object' && raw !== null && 'arrayBuffer' in raw) return raw;
   throw value.wrong('SQL, or the bytes, Blob or URL of a script or dump');
 };
 
 /** Reads the option. */
 export const readInit: Reader<unknown> = (value) =>
-  (Array.isArray(value.raw) ? list(script) : script)(value);
+  (Array.isArray(value.raw) ? read.list(script) : script)(value);
 
 /** The scripts in order, each with its name in messages. */
 export function namedScripts(init: Script | readonly Script[]): [name: string, script: Script][] {
@@ -31,8 +27,10 @@ export function namedScripts(init: Script | readonly Script[]): [name: string, s
 
 async function bytesAt(source: Script): Promise<Uint8Array> {
   if (typeof source === 'string') return bytesOf(source);
-  if (isUrl(source)) return await readWhole(locate(source), 'check the URL');
-  return (await bytesIn(source)) ?? new Uint8Array(0);
+  if (userFiles.isLocation(source))
+    return await userFiles.readWhole(userFiles.locate(source), 'check the URL');
+  if (!ArrayBuffer.isView(source)) return new Uint8Array(await source.arrayBuffer());
+  return new Uint8Array(source.buffer, source.byteOffset, source.byteLength);
 }
 
 /** Resolves to a script's bytes, decompressed if they are gzipped. */
@@ -40,11 +38,11 @@ export async function readScript(source: Script): Promise<Uint8Array> {
   const bytes = await bytesAt(source);
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
   const packed = new Blob([new Uint8Array(bytes)]).stream();
-  return await readAll(packed.pipeThrough(new DecompressionStream('gzip'))).catch(
-    (cause: unknown) => {
+  return await binary
+    .readAll(packed.pipeThrough(new DecompressionStream('gzip')))
+    .catch((cause: unknown) => {
       throw new Error('it is a gzip file that is truncated or corrupt', { cause });
-    },
-  );
+    });
 }
 
 /** Converts SQL in UTF-16 to UTF-8, and leaves any other as it is. */

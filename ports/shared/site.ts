@@ -1,5 +1,5 @@
 /** What the web servers share. */
-import type { Files } from '../../shim/src/server/options.ts';
+import type { Files } from 'backtab/server';
 
 /** The document root. */
 export const SITE = '/site';

@@ -2,11 +2,14 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { ServerError, SimNode } from '../../../shim/src/server/index.ts';
 import type { SimNodeOptions, SimulationOptions } from '../../../shim/src/sim/index.ts';
 import {
   expandDescription,
   expander,
   pack,
+  placeKeys,
+  resourceKeys,
   serverError,
   serverStartOf,
   startOrder,
@@ -19,34 +22,19 @@ import {
 } from '../../../shim/src/stack/index.ts';
 import { loadCluster } from '../cluster.ts';
 import { report } from '../commands/report.ts';
-import { asToolError, messageOf } from '../../../builder/errors.ts';
+import { asToolError } from '../../../builder/errors.ts';
 import { thisPlatform } from '../../../builder/platform.ts';
 
 type Options = Readonly<Record<string, unknown>>;
 
 /** What a simulation uses of a server package. */
 interface Simulated {
-  simNode(options: Options): Promise<
-    SimNodeOptions & {
-      readonly program: URL | Uint8Array;
-      readonly server?: {
-        readonly url: string;
-        readonly port: number;
-        readonly readyOutput?: string;
-      };
-    }
-  >;
+  simNode(options: Options): Promise<Partial<SimNode> & Pick<SimNode, 'program'>>;
   start(options: Options): Promise<RunningServer>;
 }
 
 /** The options of a node that the simulator takes or refuses by itself, or that mean nothing to it. */
-const simulatorKeys = [
-  ...['network', 'disk', 'mounts', 'durability', 'storage', 'persist', 'cacheSize', 'faults'],
-  ...['carrier', 'connect', 'gateway', 'timeoutMs'],
-];
-
-/** The options that a copy of a snapshot does not inherit. */
-const placeKeys = ['name', 'ip', 'domain', 'policy', 'env'];
+const simulatorKeys = [...resourceKeys, 'timeoutMs'];
 
 const filter = (options: Options, keeps: (key: string) => boolean): Options =>
   Object.fromEntries(Object.entries(options).filter(([key]) => keeps(key)));
@@ -121,10 +109,22 @@ async function describe(
   try {
     return await module.simNode(options);
   } catch (error) {
-    if (!/^options\.(?!from:)\w+: this needs a running server/.test(messageOf(error))) throw error;
+    if (!needsSnapshot(error)) throw error;
   }
   const from = await preparedSnapshot(module, name, options);
-  return await module.simNode({ ...filter(options, (key) => placeKeys.includes(key)), from });
+  return await module.simNode({
+    ...filter(options, (key) => placeKeys.some((each) => each === key)),
+    from,
+  });
+}
+
+/** Whether `simNode` has refused an option that a snapshot can replace. */
+function needsSnapshot(error: unknown): boolean {
+  // cast: any member of an error can be asked for.
+  const { code, path = [] } = Object(error) as Partial<ServerError>;
+  if (path.length !== 2 || path[1] === 'from') return false;
+  // Packages of version 0.1 have no codes. If the option is just invalid, their `start` refuses it too.
+  return code === undefined || code === 'ERR_NEEDS_RUNNING_SERVER';
 }
 
 /**

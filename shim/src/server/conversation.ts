@@ -3,8 +3,9 @@ import { textOf } from './text.ts';
 
 /** Requests and answers on a connection. */
 export interface Conversation {
+  /** Writes to the connection. */
   send(bytes: Uint8Array): Promise<void>;
-  /** @throws Error with the code `ECONNRESET` if the server closes the connection first. */
+  /** Reads this many bytes. It fails with the code `ECONNRESET` if the server closes the connection first. */
   receive(length: number): Promise<Uint8Array>;
   /** The next line, without its LF or CR LF. Fails as `receive` does. */
   receiveLine(): Promise<string>;

@@ -6,8 +6,7 @@ import { checkData, firstStart, planOf, type Plan } from './plan.ts';
 import { checkOptions } from './read-options.ts';
 import type { Kind, Recipe } from './recipe.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
-import { storageOf } from './spawn-options.ts';
-import { serverStart } from './assets.ts';
+import { spawnOptionsOf, storageOf } from './spawn-options.ts';
 import { Supervisor } from './supervisor.ts';
 
 /** How long `restore` waits for a busy program before it takes a new worker, in milliseconds. */
@@ -48,7 +47,7 @@ export class Instance<Options extends ServerOptions> {
     const { options, plan, slot, snapshot } = await firstStart(kind, given, opening);
     const instance = new Instance(kind, options, plan, slot);
     instance.supervisor.keepsWorker = snapshot !== undefined || plan.recipe.isSlowToWarm === true;
-    await instance.supervisor.start(plan.recipe, options, plan.storage);
+    await instance.#start(options, plan);
     if (options.disk === undefined && !('files' in given)) instance.#origin = snapshot?.disk;
     return instance;
   }
@@ -135,13 +134,16 @@ export class Instance<Options extends ServerOptions> {
 
   #heritage(): Omit<SnapshotContents, 'disk'> {
     checkData(this.#plan);
-    return { server: serverStart.name, ...heritageOf(this.#kind, this.#options, this.recipe) };
+    return {
+      server: this.#kind.assets.name,
+      ...heritageOf(this.#kind, this.#options, this.recipe),
+    };
   }
 
   /** @param root - What the last run has left on the root disk, unless that is stored. */
   async #startAgain(root: FrozenDisk | undefined): Promise<void> {
     const options = { ...this.#options, env: { ...this.#options.env, ...this.recipe.env } };
-    const storage = await storageOf(options, root);
+    const storage = await storageOf(this.#kind.assets, options, root);
     await this.#start(options, {
       storage,
       recipe: await this.#kind.recipe(options, storage, options),
@@ -151,15 +153,23 @@ export class Instance<Options extends ServerOptions> {
   async #start(options: Options, plan: Plan): Promise<void> {
     this.#plan = plan;
     this.#origin = undefined;
-    await this.supervisor.start(plan.recipe, options, plan.storage);
+    const spawnOptions = await spawnOptionsOf(this.#kind.assets, plan.recipe, options);
+    await this.supervisor.start(plan.recipe, spawnOptions, plan.storage);
   }
 
-  /** Lets a copy recover and shut down, so that later copies need not. It cannot reach other nodes. */
+  /** Lets a copy recover and shut down, so that later copies need not. */
   async #recovered(contents: SnapshotContents): Promise<SnapshotContents> {
     const { env, workerUrl, timeoutMs } = this.#options;
-    const network = `snapshot-${crypto.randomUUID()}`;
-    const given = { env, workerUrl, timeoutMs, network, publish: false };
-    const copy = await Instance.start(this.#kind, given, contents);
-    return { ...contents, disk: await copy.finish() };
+    return { ...contents, disk: await diskOf(this.#kind, { env, workerUrl, timeoutMs }, contents) };
   }
+}
+
+/** Starts a server that cannot reach other nodes, shuts it down, and resolves to its root disk. */
+export async function diskOf<Options extends ServerOptions>(
+  kind: Kind<Options>,
+  given: object,
+  from?: SnapshotContents,
+): Promise<FrozenDisk> {
+  const alone = { ...given, network: `alone-${crypto.randomUUID()}`, publish: false };
+  return await (await Instance.start(kind, alone, from)).finish();
 }

@@ -1,6 +1,7 @@
 /** What all servers' packages share: the object that `start` resolves to. */
 import { JsonValue } from '../json.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
+import { withCode } from './errors.ts';
 import type { AnyInstance } from './instance.ts';
 import type { ServerOptions } from './options.ts';
 import { between } from './read-options.ts';
@@ -16,16 +17,10 @@ const MAX_LATENCY_MS = 30_000;
 /** Runs work after all earlier work on the server, unless that has ended. */
 type InTurn = <T>(work: () => Promise<T>) => Promise<T>;
 
-/**
- * Starts a server, and resolves when it is ready.
- *
- * @throws TypeError that names an invalid or unknown option.
- * @throws Error with the server's last output, if it ends or is not ready in time. Nothing of it is
- *   then left running. The error's `code` is the errno name, if there is one.
- */
+/** Starts a server, and resolves when it is ready. */
 export async function launch<Options extends ServerOptions>(
   kind: Kind<Options>,
-  options: Options | ServerOptions,
+  options: object,
 ): Promise<Server> {
   const instance = await startOrTakeSpare(kind, options);
   const { supervisor, recipe } = instance;
@@ -35,7 +30,8 @@ export async function launch<Options extends ServerOptions>(
   let turn: Promise<unknown> = Promise.resolve();
   const inTurn: InTurn = (work) => {
     const result = turn.then(() => {
-      if (supervisor.isOver) throw new Error(`${recipe.title} has ended`);
+      if (supervisor.isOver)
+        throw withCode('ERR_SERVER_ENDED', new Error(`${recipe.title} has ended`));
       return work();
     });
     turn = result.catch(() => undefined);
@@ -63,7 +59,7 @@ export async function launch<Options extends ServerOptions>(
       return snapshotOf(await instance.remains());
     },
     restore: (source) =>
-      inTurn(async () => instance.restore(await openSnapshot(source, ['snapshot']))),
+      inTurn(async () => instance.restore(await openSnapshot(kind.assets, source, ['snapshot']))),
     faults: faultsOf(instance, inTurn),
     kill: (signal) => supervisor.kill(signal),
     stop,

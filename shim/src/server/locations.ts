@@ -1,11 +1,11 @@
 /** Reads and writes whole files, on this machine or at a URL. */
 import { fetchUrl, nameOfUrl, parseUrl, reasonOf } from '../urls.ts';
-import { codeOf } from './errors.ts';
+import { codeOf } from '../common/errors.ts';
 
 /** Not an import, which bundlers for pages would try to resolve. */
 const builtin: typeof process.getBuiltinModule = (name: string) => process.getBuiltinModule(name);
 
-/** Also for one of Node.js under jsdom, which has a class of its own. */
+/** Whether a value is a URL, also one of Node.js under jsdom, which has a class of its own. */
 export function isUrl(value: unknown): value is URL {
   return Object.prototype.toString.call(value) === '[object URL]';
 }
@@ -32,6 +32,8 @@ export function nameOf(url: URL): string {
 }
 
 /**
+ * Reads a file of this machine, or downloads one.
+ *
  * @param remedy - What the user can do if it fails.
  * @throws Error with the `code` of the system, or `ENOENT` for HTTP 404.
  */

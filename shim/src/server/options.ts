@@ -1,12 +1,9 @@
+import { placeKeys, resourceKeys } from '../common/option-keys.ts';
 import type { PublishOptions, SpawnOptions } from '../index.ts';
 import type { SnapshotSource } from './server.ts';
 
 /** The options of `spawn` that every server accepts too. */
-export const spawnKeys = [
-  ...(['disk', 'mounts', 'durability', 'storage', 'persist', 'cacheSize', 'env'] as const),
-  ...(['network', 'name', 'ip', 'carrier', 'domain', 'policy', 'connect', 'gateway'] as const),
-  ...(['faults', 'workerUrl'] as const),
-];
+export const spawnKeys = [...resourceKeys, ...placeKeys, 'workerUrl' as const];
 
 /** The contents of files, by path. Strings are encoded as UTF-8. */
 export type Files = Readonly<Record<string, string | Uint8Array>>;

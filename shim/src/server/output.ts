@@ -3,9 +3,6 @@ import type { Node } from '../index.ts';
 /** How many characters of output are kept. */
 const KEPT = 65_536;
 
-/** How many lines an error message quotes. */
-const QUOTED_LINES = 20;
-
 /** Reads a server's output, since its node blocks if that is left unread, and keeps the end of it. */
 export class Output {
   readonly #log: ((text: string) => void) | undefined;
@@ -52,12 +49,6 @@ export class Output {
 
   get text(): string {
     return this.#text.slice(-KEPT);
-  }
-
-  /** The last lines, as the end of an error message. */
-  excerpt(): string {
-    const lines = this.text.trimEnd().split('\n').slice(-QUOTED_LINES).join('\n');
-    return lines === '' ? '' : `. Its last output was:\n${lines}`;
   }
 
   async #read(stream: ReadableStream<Uint8Array>): Promise<void> {

@@ -34,10 +34,10 @@ export async function firstStart<Options extends ServerOptions>(
   given: object,
   opening?: Promise<SnapshotContents> | SnapshotContents,
 ): Promise<FirstStart<Options>> {
-  const slot = preparedSlot(given);
+  const slot = preparedSlot(kind.assets, given);
   // A later error of the same cause is reported.
   slot.catch(() => undefined);
-  preloadDisks(opening === undefined && !('disk' in given || 'mounts' in given));
+  preloadDisks(kind.assets, opening === undefined && !('disk' in given || 'mounts' in given));
   const snapshot = await opening;
   const origin = snapshot && checkOptions(inheritedFrom(kind, snapshot), kind);
   const options = checkOptions(origin ? combine(kind, origin, given) : given, kind);
@@ -59,7 +59,7 @@ export async function planOf<Options extends ServerOptions>(
   snapshot: FrozenDisk | undefined,
   origin: Options | undefined,
 ): Promise<Plan> {
-  const storage = await storageOf(options, snapshot);
+  const storage = await storageOf(kind.assets, options, snapshot);
   storage.isRestored = snapshot !== undefined;
   return { storage, recipe: await kind.recipe(options, storage, snapshot && origin) };
 }

@@ -1,6 +1,6 @@
 /** Finds out when a server is ready for clients. */
 import type { Network, PublishedPort } from '../index.ts';
-import { codeOf } from './errors.ts';
+import { codeOf } from '../common/errors.ts';
 import type { Output } from './output.ts';
 import type { Recipe, Running } from './recipe.ts';
 import { sleep } from './timers.ts';

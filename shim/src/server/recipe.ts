@@ -1,6 +1,7 @@
-/** What a port's server.ts tells `launch`. */
+/** What a package tells `defineServer`. */
 import type { SignalName, TCPSocketOpenInfo } from '../index.ts';
 import type { Reader } from '../json.ts';
+import type { Assets } from './assets.ts';
 import type { Files, ServerOptions } from './options.ts';
 import type { Server } from './server.ts';
 import type { Storage } from './storage.ts';
@@ -10,6 +11,8 @@ export type OwnKeys<Options> = Exclude<keyof Options, keyof ServerOptions>;
 
 /** One kind of server. */
 export interface Kind<Options extends ServerOptions> {
+  /** The package's name and files. */
+  readonly assets: Assets;
   /** The reader of each of its own options. */
   readonly options: Record<OwnKeys<Options>, Reader<unknown>>;
   /**
@@ -23,7 +26,7 @@ export interface Kind<Options extends ServerOptions> {
   readonly command?: readonly OwnKeys<Options>[];
   /** The options that {@link Recipe.setUp} applies. A simulated server has no such step, and refuses them. */
   readonly setUpKeys?: readonly (OwnKeys<Options> | 'from')[];
-  /** Throws if the options conflict. It is called before anything is stored. */
+  /** Throws a `TypeError` if the options conflict. It is called before anything is stored. */
   check?(options: Options): void;
   /**
    * Called for each start of the program, also for those of `restore` and after a crash.
@@ -35,8 +38,11 @@ export interface Kind<Options extends ServerOptions> {
 
 /** A server's program while it runs, for its recipe. */
 export interface Running {
+  /** Its address in its network. */
   readonly node: Server['node'];
+  /** Opens a TCP connection to its port. */
   readonly connect: () => Promise<TCPSocketOpenInfo>;
+  /** Sends it a signal. */
   readonly kill: (signal: SignalName) => void;
   /** A value that changes when a file on the root disk is replaced. */
   readonly versionOf: (path: string) => Promise<string | undefined>;
@@ -53,14 +59,15 @@ export type Saved =
   /** Only a shutdown completes them, after which the server starts again. */
   | 'restart';
 
-/** How to run one server, beyond its `start.json`. */
+/** How to run one server, beyond what its {@link Assets} say. */
 export interface Recipe {
   /** The server's name in messages. */
   readonly title: string;
-  /** They follow those of `start.json`. */
+  /** Command-line arguments, between those of the assets and the user's. */
   readonly args?: readonly string[];
   /** They override the user's variables. Unlike those, copies inherit them. */
   readonly env?: Readonly<Record<string, string>>;
+  /** Files to write before the start, by absolute path. A path that ends in `/` is a directory. */
   readonly files?: Files;
   /** Replaces the package's program. */
   readonly program?: URL | Uint8Array | undefined;
@@ -80,7 +87,7 @@ export interface Recipe {
   readonly savedFile?: string | undefined;
   /** Where the server has its data. Snapshots need that to be on the root disk. The default is `/`. */
   readonly dataDirectory?: string;
-  /** @param authority - `HOST:PORT` */
+  /** The URL for clients, given `HOST:PORT`. */
   url(authority: string): string;
   /** The environment variables from which the server's usual clients take its address. */
   clientEnv?(server: Pick<Server, 'host' | 'port' | 'url'>): Readonly<Record<string, string>>;

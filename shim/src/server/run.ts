@@ -1,6 +1,7 @@
 /** Runs a package's program to its end, for interpreters and other tools that need not listen. */
 import type { ExitStatus, Node } from '../index.ts';
 import { JsonValue, list, string } from '../json.ts';
+import { withCode } from './errors.ts';
 import type { ServerOptions } from './options.ts';
 import { firstStart } from './plan.ts';
 import { textOrBytes } from './read-options.ts';
@@ -30,13 +31,7 @@ export interface RunResult extends ExitStatus {
   readonly stderr: string;
 }
 
-/**
- * Resolves when the program has ended, whatever its status is.
- *
- * @throws TypeError that names an invalid or unknown option.
- * @throws Error if the program could not be run, or took longer than `timeoutMs`. Its `code` is the errno name,
- *   if there is one.
- */
+/** Resolves when the program has ended, whatever its status is. */
 export async function runToEnd<Options extends ServerOptions>(
   kind: Kind<Options>,
   given: RunOptions<Options>,
@@ -52,10 +47,11 @@ export async function runToEnd<Options extends ServerOptions>(
   if (signal !== undefined && typeof signal.throwIfAborted !== 'function')
     throw value.below('signal', signal).wrong('an AbortSignal');
   const from: unknown = 'from' in others ? others.from : undefined;
-  const opening = from === undefined ? undefined : openSnapshot(from, ['options', 'from']);
+  const opening =
+    from === undefined ? undefined : openSnapshot(kind.assets, from, ['options', 'from']);
   const { options, plan, slot } = await firstStart(kind, others, opening);
   const { log, timeoutMs } = options;
-  const spawnOptions = { ...(await spawnOptionsOf(plan.recipe, options)), outputs };
+  const spawnOptions = { ...(await spawnOptionsOf(kind.assets, plan.recipe, options)), outputs };
   signal?.throwIfAborted();
   const node = slot.spawn(spawnOptions, plan.storage.frozen);
   const kill = (): void => node.kill();
@@ -77,7 +73,7 @@ export async function runToEnd<Options extends ServerOptions>(
     }
     if (exit.reason === 'error') {
       const error = new Error(`${plan.recipe.title} could not run: ${exit.message}`);
-      throw Object.assign(error, exit.code && { code: exit.code });
+      throw Object.assign(withCode('ERR_SERVER_START', error), exit.code && { code: exit.code });
     }
     return { ...exit, stdout, stderr };
   } finally {

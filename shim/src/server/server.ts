@@ -3,7 +3,7 @@ import type { ExitStatus, SignalName, TCPSocketOpenInfo } from '../index.ts';
 
 /** A server's data at one moment. It never changes, and the garbage collector frees it. */
 export interface Snapshot {
-  /** The package that can start it, without the scope, such as `postgres-18`. */
+  /** The package that can start it, without the scope `@backtab`, such as `postgres-18`. */
   readonly server: string;
   /** Resolves to the contents of its file, which include the server's password. */
   bytes(): Promise<Uint8Array<ArrayBuffer>>;

@@ -1,10 +1,11 @@
 /** Snapshots as users hold them, and the frozen disks of a package. */
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { JsonValue } from '../json.ts';
+import { specifierOf } from '../common/package-name.ts';
+import type { Assets } from './assets.ts';
 import { isUrl, locate, nameOf, readWhole, versionOf, writeWhole } from './locations.ts';
 import type { Snapshot } from './server.ts';
 import { decodeSnapshot, encodeSnapshot, type SnapshotContents } from './snapshot-file.ts';
-import { serverStart } from './assets.ts';
 
 /** A registered symbol, so that each package recognizes the snapshots of the others. */
 const CONTENTS = Symbol.for('backtab.snapshot.1');
@@ -24,15 +25,19 @@ export function snapshotOf(contents: SnapshotContents): Snapshot {
 }
 
 /**
- * Opens what a user gave as a snapshot of this package's server.
+ * Opens what a user gave as a snapshot of a package's server.
  *
  * @param path - Names the value in a TypeError.
  * @throws Error with the code `EINVAL` if it is damaged, or of another server.
  */
-export async function openSnapshot(source: unknown, path: string[]): Promise<SnapshotContents> {
-  const contents = await contentsOf(source, path);
-  if (contents.server === serverStart.name) return contents;
-  const [theirs, ours] = [contents.server, serverStart.name].map((name) => `@backtab/${name}`);
+export async function openSnapshot(
+  { name }: Assets,
+  source: unknown,
+  path: string[],
+): Promise<SnapshotContents> {
+  const contents = await contentsOf(name, source, path);
+  if (contents.server === name) return contents;
+  const [theirs, ours] = [contents.server, name].map(specifierOf);
   const message = `the snapshot is of ${theirs}, and ${ours} cannot use its files; start it with that package, or move the data with a dump`;
   throw Object.assign(new Error(message), { code: 'EINVAL' });
 }
@@ -41,8 +46,12 @@ function isLocation(value: unknown): value is string | URL {
   return (typeof value === 'string' && value !== '') || isUrl(value);
 }
 
-async function contentsOf(source: unknown, path: string[]): Promise<SnapshotContents> {
-  if (isLocation(source)) return await read(locate(source));
+async function contentsOf(
+  server: string,
+  source: unknown,
+  path: string[],
+): Promise<SnapshotContents> {
+  if (isLocation(source)) return await read(server, locate(source));
   if (typeof source === 'object' && source !== null) {
     // cast: only `snapshotOf` sets this member.
     if (CONTENTS in source) return source[CONTENTS] as SnapshotContents;
@@ -55,22 +64,24 @@ async function contentsOf(source: unknown, path: string[]): Promise<SnapshotCont
 }
 
 /** The bytes of a typed array or a Blob, also of one from a test runner's realm. */
-export async function bytesIn(source: object): Promise<Uint8Array | undefined> {
+async function bytesIn(source: object): Promise<Uint8Array | undefined> {
   if (ArrayBuffer.isView(source))
     return new Uint8Array(source.buffer, source.byteOffset, source.byteLength);
   // cast: it has a Blob's method.
   return 'arrayBuffer' in source ? new Uint8Array(await (source as Blob).arrayBuffer()) : undefined;
 }
 
-/** The files that were read last, the oldest first. Copies share their memory. */
-const recent = new Map<string, Promise<SnapshotContents>>();
+/** For each package, the files that were read last, the oldest first. Copies share their memory. */
+const recentFiles = new Map<string, Map<string, Promise<SnapshotContents>>>();
 const MAX_RECENT = 4;
 
-async function read(url: URL): Promise<SnapshotContents> {
+async function read(server: string, url: URL): Promise<SnapshotContents> {
   const version = await versionOf(url);
   const load = async (): Promise<SnapshotContents> =>
     await decodeSnapshot(await readWhole(url, 'save a snapshot there first'), nameOf(url));
   if (version === undefined) return await load();
+  const recent = recentFiles.get(server) ?? new Map<string, Promise<SnapshotContents>>();
+  recentFiles.set(server, recent);
   const contents = remember(recent, version, load);
   const [oldest = version] = recent.keys();
   if (recent.size > MAX_RECENT) recent.delete(oldest);

@@ -25,8 +25,8 @@ interface Series {
   spare?: Spare | undefined;
 }
 
-/** That of the latest copy. Each package has this module, for its one kind of server. */
-let latest: Series | undefined;
+/** That of the latest copy, for each kind of server. */
+const latestSeries = new WeakMap<object, Series>();
 
 /** A copy that nobody has asked for yet. It ends after a few seconds unless it is taken. */
 class Spare {
@@ -70,12 +70,13 @@ export async function startOrTakeSpare<Options extends ServerOptions>(
   const entries = new JsonValue(given, ['options']).entries();
   const from = entries.find(([name]) => name === 'from')?.[1].raw;
   if (from === undefined) return await Instance.start(kind, given);
-  const opening = openSnapshot(from, ['options', 'from']);
+  const opening = openSnapshot(kind.assets, from, ['options', 'from']);
   const others = entries.filter(([name, { raw }]) => name !== 'from' && raw !== undefined);
   const isPlain = others.every(([name]) => name in kind.options || HARMLESS.includes(name));
   if (!isPlain) return await Instance.start(kind, given, opening);
   // The first start prepares its worker while the snapshot is being read.
-  const snapshot = latest && (await opening);
+  const snapshot = latestSeries.get(kind) && (await opening);
+  const latest = latestSeries.get(kind);
   const key = keyOf(others);
   const known = latest?.key === key && latest?.snapshot.deref() === snapshot ? latest : undefined;
   const taking = known?.spare?.take();
@@ -85,7 +86,7 @@ export async function startOrTakeSpare<Options extends ServerOptions>(
   const instance = await starting;
   if (key !== undefined && instance.recipe.isSlowToWarm === true) {
     const series = known ?? { snapshot: new WeakRef(await opening), key, ended: 0 };
-    latest = series;
+    latestSeries.set(kind, series);
     void instance.supervisor.exited.then(() => series.ended++);
   }
   return instance;

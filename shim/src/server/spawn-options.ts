@@ -1,11 +1,11 @@
-/** Combines a package's start, its recipe and the user's options into those of a node. */
+/** Combines a package's assets, its recipe and the user's options into those of a node. */
 import type { FrozenDisk } from '../disk/frozen/format.ts';
-import { ServerSlot, type SpawnOptions } from '../index.ts';
+import { ServerSlot, type Node, type SpawnOptions } from '../index.ts';
+import type { Assets } from './assets.ts';
 import { locate } from './locations.ts';
 import { spawnKeys, type Files, type ServerOptions } from './options.ts';
 import type { Recipe } from './recipe.ts';
 import { packagedDisk, readAsset } from './snapshot.ts';
-import { serverStart } from './assets.ts';
 import { isList, Storage } from './storage.ts';
 import { bytesOf } from './text.ts';
 
@@ -15,8 +15,8 @@ export function fileBytesOf(files: Files = {}): Record<string, Uint8Array> {
 }
 
 /** The files that the package writes for each node. */
-export async function packageFiles(): Promise<Record<string, Uint8Array>> {
-  const files = Object.entries(serverStart.files).map(
+async function packageFiles(assets: Assets): Promise<Record<string, Uint8Array>> {
+  const files = Object.entries(assets.files ?? {}).map(
     async ([path, data]) =>
       [path, data instanceof URL ? await readAsset(data) : bytesOf(data)] as const,
   );
@@ -31,10 +31,10 @@ export interface PackageMount {
 }
 
 /** The mounts that the package and its recipe add. */
-export function packageMounts(images: Recipe['images']): PackageMount[] {
+export function packageMounts(assets: Assets, images: Recipe['images']): PackageMount[] {
   return [
-    ...serverStart.tmp.map((path) => ({ path, readOnly: false })),
-    ...Object.entries({ ...serverStart.images, ...images }).map(([path, url]) => ({
+    ...(assets.tmp ?? []).map((path) => ({ path, readOnly: false })),
+    ...Object.entries({ ...assets.images, ...images }).map(([path, url]) => ({
       ...{ path, readOnly: true },
       archive: locate(url).href,
     })),
@@ -42,11 +42,12 @@ export function packageMounts(images: Recipe['images']): PackageMount[] {
 }
 
 /** The mounts of the package, followed by those that are given. */
-export function withPackageMounts(
+function withPackageMounts(
+  assets: Assets,
   mounts: SpawnOptions['mounts'] = {},
   images?: Recipe['images'],
 ): NonNullable<SpawnOptions['mounts']> {
-  const own = packageMounts(images);
+  const own = packageMounts(assets, images);
   if (isList(mounts)) return [...own, ...mounts];
   const byPath = own.map(
     ({ path, archive }) => [path, archive === undefined ? 'memory' : { archive }] as const,
@@ -59,11 +60,13 @@ export function withPackageMounts(
  *
  * @param root - What the root disk starts with, if it is in memory.
  */
-export async function storageOf(options: ServerOptions, root?: FrozenDisk): Promise<Storage> {
-  const storage = new Storage(options, serverStart.tmp, root);
-  const mounted = Object.entries(serverStart.disks).filter(([key]) =>
-    serverStart.tmp.includes(key),
-  );
+export async function storageOf(
+  { tmp = [], disks = {} }: Assets,
+  options: ServerOptions,
+  root?: FrozenDisk,
+): Promise<Storage> {
+  const storage = new Storage(options, tmp, root);
+  const mounted = Object.entries(disks).filter(([key]) => tmp.includes(key));
   await Promise.all(
     mounted.map(async ([path, url]) => storage.fill(path, await packagedDisk(url))),
   );
@@ -75,15 +78,15 @@ export async function storageOf(options: ServerOptions, root?: FrozenDisk): Prom
  *
  * @param isNew - Whether the server is sure to need new data.
  */
-export function preloadDisks(isNew: boolean): void {
-  for (const [key, url] of Object.entries(serverStart.disks))
-    if (isNew || serverStart.tmp.includes(key)) void packagedDisk(url);
+export function preloadDisks({ tmp = [], disks = {} }: Assets, isNew: boolean): void {
+  for (const [key, url] of Object.entries(disks))
+    if (isNew || tmp.includes(key)) void packagedDisk(url);
 }
 
 /** Resolves to a slot whose worker and program are on their way. It holds nothing until its first node. */
-export async function preparedSlot(options: ServerOptions): Promise<ServerSlot> {
+export async function preparedSlot(assets: Assets, options: ServerOptions): Promise<ServerSlot> {
   const slot = new ServerSlot();
-  await slot.prepare({ ...sharedOptionsOf(options), program: serverStart.program });
+  await slot.prepare({ ...sharedOptionsOf(options), program: assets.program });
   return slot;
 }
 
@@ -93,18 +96,45 @@ function sharedOptionsOf(options: ServerOptions): Omit<SpawnOptions, 'program'> 
 
 /** The options for the server's node. */
 export async function spawnOptionsOf(
+  assets: Assets,
   recipe: Recipe,
   options: ServerOptions,
 ): Promise<SpawnOptions> {
   return {
     ...sharedOptionsOf(options),
-    program: recipe.program ?? serverStart.program,
+    program: recipe.program ?? assets.program,
     ...(recipe.cwd !== undefined && { cwd: recipe.cwd }),
     // Bundlers rename the file.
-    argv0: serverStart.argv0 ?? recipe.title.toLowerCase(),
-    args: [...serverStart.args, ...(recipe.args ?? []), ...(options.args ?? [])],
-    env: { ...serverStart.env, ...options.env, ...recipe.env },
-    files: { ...(await packageFiles()), ...fileBytesOf({ ...recipe.files, ...options.files }) },
-    mounts: withPackageMounts(options.mounts, recipe.images),
+    argv0: assets.argv0 ?? recipe.title.toLowerCase(),
+    args: [...(assets.args ?? []), ...(recipe.args ?? []), ...(options.args ?? [])],
+    env: { ...assets.env, ...options.env, ...recipe.env },
+    files: {
+      ...(await packageFiles(assets)),
+      ...fileBytesOf({ ...recipe.files, ...options.files }),
+    },
+    mounts: withPackageMounts(assets, options.mounts, recipe.images),
   };
+}
+
+/** Starts the package's program without a recipe. Its worker is kept for the next client or server. */
+export async function spawnWithAssets(
+  assets: Assets,
+  options: Omit<SpawnOptions, 'program'>,
+): Promise<Node> {
+  const [{ frozen }, slot] = await Promise.all([
+    storageOf(assets, {}),
+    preparedSlot(assets, options),
+  ]);
+  const node = slot.spawn(
+    {
+      ...options,
+      program: assets.program,
+      env: { ...assets.env, ...options.env },
+      files: { ...(await packageFiles(assets)), ...options.files },
+      mounts: withPackageMounts(assets, options.mounts),
+    },
+    frozen,
+  );
+  void node.exited.then(() => slot.close());
+  return node;
 }

@@ -1,8 +1,10 @@
 /** Finds out where a server's files are stored, whichever option has given it its disks. */
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { DEFAULT_NETWORK, frozenDisks, openDisk, type SpawnOptions } from '../index.ts';
-import { codeOf } from './errors.ts';
+import { codeOf } from '../common/errors.ts';
+import { isUrl } from './locations.ts';
 import type { ServerOptions } from './options.ts';
+import { packagedDisk } from './snapshot.ts';
 import { copyToDirectory, storedDirectory, type StoredFiles } from './stored-directory.ts';
 import { textOf } from './text.ts';
 
@@ -48,7 +50,7 @@ function isWithin(path: string, directory: string): boolean {
 export class Storage {
   /** Whether the root disk has just been copied from a snapshot. */
   isRestored = false;
-  /** The lines that the server's output begins with. */
+  /** The lines that the server's output begins with. @internal */
   warnings = '';
   readonly #options: ServerOptions;
   /** What the disks in memory start with, by mount point. */
@@ -59,6 +61,7 @@ export class Storage {
   /**
    * @param temporary - The directories that the package keeps in memory.
    * @param root - What the root disk starts with, if it is in memory.
+   * @internal
    */
   constructor(options: ServerOptions, temporary: readonly string[] = [], root?: FrozenDisk) {
     const { disk } = options;
@@ -78,22 +81,22 @@ export class Storage {
     if (root !== undefined) this.fill('/', root);
   }
 
-  /** Tells the user about something that has happened to the stored files. */
+  /** Tells the user about something that has happened to the stored files. @internal */
   warn(message: string): void {
     this.warnings += `backtab: ${message}\n`;
   }
 
-  /** Makes the root disk count as stored, which it is for a simulated node. */
+  /** Makes the root disk count as stored, which it is for a simulated node. @internal */
   simulate(): void {
     this.#root.isSimulated = true;
   }
 
-  /** Whether the server can write to a directory of this machine. */
+  /** Whether the server can write to a directory of this machine. @internal */
   get hasHostDirectory(): boolean {
     return this.#mounts.some((mount) => mount.directory !== undefined && isPersistent(mount));
   }
 
-  /** Whether the server may have something to save when it stops. */
+  /** Whether the server may have something to save when it stops. @internal */
   get hasStoredFiles(): boolean {
     return this.#mounts.some((mount) => mount.disk !== undefined || isPersistent(mount));
   }
@@ -112,6 +115,7 @@ export class Storage {
     return isPersistent(this.#mountOf(path));
   }
 
+  /** Whether this path is in neither a named disk, a host directory nor an archive. */
   isInMemory(path: string): boolean {
     const { disk, directory, archive } = this.#mountOf(path);
     return (disk ?? directory ?? archive) === undefined;
@@ -122,17 +126,17 @@ export class Storage {
     return this.#mountOf(path) === this.#root;
   }
 
-  /** Whether this path is in a mount that each start creates anew. */
+  /** Whether this path is in a mount that each start creates anew. @internal */
   isTemporary(path: string): boolean {
     return this.isInMemory(path) && !this.isOnRootDisk(path);
   }
 
-  /** @param path - An {@link absolute} path. */
+  /** Whether an {@link absolute} path is the top of a mount. */
   isMountPoint(path: string): boolean {
     return this.#mountOf(path).path === path;
   }
 
-  /** Where the mount that holds this path is. */
+  /** Where the mount that holds this path is. @internal */
   mountPointOf(path: string): string {
     return this.#mountOf(path).path;
   }
@@ -157,7 +161,7 @@ export class Storage {
     return this.given(path) ?? (await this.#ifStored(path, (disk, inside) => disk.read(inside)));
   }
 
-  /** The contents of those of these paths that are stored files in one mount. */
+  /** The contents of those of these paths that are stored files in one mount. @internal */
   async readAll(mountPoint: string, paths: readonly string[]): Promise<Map<string, Uint8Array>> {
     const insides = paths.map((path) => absolute(path.slice(mountPoint.length)));
     const readEach = async (files: Omit<StoredFiles, 'write'>) => {
@@ -193,19 +197,24 @@ export class Storage {
     return [...new Set(paths)].sort();
   }
 
-  /** The metadata of a path, if it exists on a named disk, in a snapshot or in a host directory. */
+  /** The metadata of a path, if it exists on a named disk, in a snapshot or in a host directory. @internal */
   stat(path: string): Promise<Awaited<ReturnType<StoredFiles['stat']>> | undefined> {
     return this.#ifStored(path, (disk, inside) => disk.stat(inside));
   }
 
-  /** A value that changes when a stored file is replaced. */
+  /** A value that changes when a stored file is replaced. @internal */
   async versionOf(path: string): Promise<string | undefined> {
     const entry = await this.stat(path);
     return entry && `${entry.ino} ${entry.modified.getTime()}`;
   }
 
-  /** Copies a directory, which is all that a frozen disk holds, to a path. A crash leaves all or nothing. */
-  async install(source: FrozenDisk, from: string, to: string): Promise<void> {
+  /**
+   * Copies a directory, which is all that a disk holds, to a path. A crash leaves all or nothing.
+   *
+   * @param prepared - One of {@link Assets.disks}, or the result of {@link Launcher.prepareDisk}.
+   */
+  async install(prepared: URL | FrozenDisk, from: string, to: string): Promise<void> {
+    const source = isUrl(prepared) ? await packagedDisk(prepared) : prepared;
     const { disk: name, directory, path: mountPoint } = this.#mountOf(to);
     const inside = absolute(to.slice(mountPoint.length));
     const files = filesOf(source);
@@ -226,7 +235,7 @@ export class Storage {
     }
   }
 
-  /** Removes entries from the root disk. It passes over those that are missing, or are not empty. */
+  /** Removes entries from the root disk. It passes over those that are missing, or are not empty. @internal */
   async remove(removals: readonly Removal[]): Promise<void> {
     const removeAll = async (files: Removable): Promise<void> => {
       for (const { path, recursive = false } of removals) {
@@ -243,12 +252,12 @@ export class Storage {
     await disk.prune(removeAll).finally(() => disk.close());
   }
 
-  /** What the disks in memory start with, by mount point. */
+  /** What the disks in memory start with, by mount point. @internal */
   get frozen(): Record<string, FrozenDisk> {
     return Object.fromEntries(this.#frozen);
   }
 
-  /** Sets what a disk in memory starts with. */
+  /** Sets what a disk in memory starts with. @internal */
   fill(mountPoint: string, disk: FrozenDisk): void {
     if (this.isInMemory(mountPoint)) this.#frozen.set(mountPoint, disk);
   }

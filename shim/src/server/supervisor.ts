@@ -10,14 +10,16 @@ import {
   type Node,
   type PublishedPort,
   type SignalName,
+  type SpawnOptions,
   type TCPSocketOpenInfo,
 } from '../index.ts';
-import { codeOf } from './errors.ts';
+import { codeOf, errorWithOutput } from '../common/errors.ts';
+import { withCode, type ServerErrorCode } from './errors.ts';
 import type { Files, ServerOptions } from './options.ts';
 import { Output } from './output.ts';
 import { knock, untilReady } from './readiness.ts';
 import type { Recipe, Running } from './recipe.ts';
-import { fileBytesOf, spawnOptionsOf } from './spawn-options.ts';
+import { fileBytesOf } from './spawn-options.ts';
 import { Storage } from './storage.ts';
 import { after, sleep } from './timers.ts';
 
@@ -87,9 +89,8 @@ export class Supervisor {
    * @throws Error with the server's last output, if it ends or is not ready in time. Nothing of it is
    *   then left running. The error's `code` is the errno name, if there is one.
    */
-  async start(recipe: Recipe, options: ServerOptions, storage: Storage): Promise<void> {
-    const spawnOptions = await spawnOptionsOf(recipe, options);
-    if (this.#isOver) throw new Error(`${recipe.title} has ended`);
+  async start(recipe: Recipe, spawnOptions: SpawnOptions, storage: Storage): Promise<void> {
+    if (this.#isOver) throw withCode('ERR_SERVER_ENDED', new Error(`${recipe.title} has ended`));
     this.isDiskFull = false;
     if (storage.warnings !== '') this.output.add(storage.warnings);
     const ip = this.#running?.node.ip;
@@ -113,7 +114,12 @@ export class Supervisor {
         throw this.#failure(run, what, 'ETIMEDOUT');
       }
       if (status.reason === 'killed') throw error;
-      throw this.#failure(run, `could not start: ${describe(status)}`, status.code);
+      throw this.#failure(
+        run,
+        `could not start: ${describe(status)}`,
+        'ERR_SERVER_START',
+        status.code,
+      );
     } finally {
       endStart();
     }
@@ -156,16 +162,25 @@ export class Supervisor {
     run.node.kill(shutdown);
     const status = await run.exited;
     if (!endShutdown()) {
-      throw this.#failure(run, `did not shut down within ${this.#timeoutMs} ms, and was killed`);
+      throw this.#failure(
+        run,
+        `did not shut down within ${this.#timeoutMs} ms, and was killed`,
+        'ETIMEDOUT',
+      );
     }
     // A server without a handler for the signal has nothing to save.
     const isKilled = status.reason === 'killed' || status.status === 128 + signalNumbers[shutdown];
     if (status.status !== 0 && !isKilled) {
-      throw this.#failure(run, `failed to shut down: ${describe(status)}`, status.code);
+      throw this.#failure(
+        run,
+        `failed to shut down: ${describe(status)}`,
+        'ERR_SERVER_SHUTDOWN',
+        status.code,
+      );
     }
     // One that the signal has killed had not yet served a client.
     if (savedFile && status.status === 0 && (await storage.versionOf(savedFile)) === before) {
-      throw this.#failure(run, `could not save its data in ${savedFile}`);
+      throw this.#failure(run, `could not save its data in ${savedFile}`, 'ERR_SERVER_SHUTDOWN');
     }
   }
 
@@ -254,7 +269,10 @@ export class Supervisor {
       node: { network: networkName, name, ip, port },
       connect: async () => {
         if (port === 0)
-          throw new Error(`${recipe.title} has no port; start it with the option port`);
+          throw withCode(
+            'ENOTSUP',
+            new Error(`${recipe.title} has no port; start it with the option port`),
+          );
         const connection = await open(this.#sockets, ip, port);
         contacts++;
         return connection;
@@ -301,9 +319,9 @@ export class Supervisor {
     };
   }
 
-  #failure({ recipe }: Run, what: string, code?: string): Error {
-    const message = `${recipe.title} ${what}${this.output.excerpt()}`;
-    return Object.assign(new Error(message), code && { code });
+  #failure({ recipe }: Run, what: string, code: ServerErrorCode, errno?: string): Error {
+    const error = errorWithOutput(`${recipe.title} ${what}`, this.output.text);
+    return Object.assign(error, { code: errno ?? code });
   }
 }
 

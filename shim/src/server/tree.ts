@@ -10,6 +10,7 @@ import { bytesOf } from './text.ts';
 export interface Entry {
   /** It changes with the contents. */
   readonly digest: string;
+  /** Resolves to the contents. */
   read(): Promise<Uint8Array>;
 }
 
@@ -47,14 +48,14 @@ export function staysBelow(path: string): boolean {
   return !path.split('/').includes('..');
 }
 
-/** Reads an option for {@link treeOf}. */
+/** Reads an option for `userFiles.treeOf`. */
 export const directory: Reader<unknown> = (value) => {
   if (isLocation(value.raw)) return;
   const outside = Object.keys(files(value)).find((path) => !staysBelow(path));
   if (outside !== undefined) throw value.error(`the path "${outside}" leads out of its directory`);
 };
 
-/** @throws Error if a location is not a directory of this machine. */
+/** The tree of the given files, or of a directory of this machine. Any other location is an error. */
 export function treeOf(source: Files | string | URL): Tree {
   if (isLocation(source)) return directoryTree(locate(source));
   const entries = Object.entries(source)

@@ -1,5 +1,6 @@
 /** The description of a simulation, and what in it cannot be deterministic. */
 import { nodeFieldsOf, readNode, type NodeDescription } from '../common/description.ts';
+import type { placeKeys } from '../common/option-keys.ts';
 import { JsonValue, list, oneOf } from '../json.ts';
 import { SimulationError } from './error.ts';
 import { faultFamilies, type FaultFamily } from './fault-families.ts';
@@ -11,10 +12,7 @@ type SpawnFields = Pick<
   | 'argv0'
   | 'args'
   | 'cwd'
-  | 'env'
-  | 'ip'
-  | 'domain'
-  | 'policy'
+  | (typeof placeKeys)[number]
   | 'httpPort'
   | 'maxInstances'
   | 'requestsPerInstance'
@@ -54,6 +52,8 @@ export interface SimNodeOptions extends Partial<SpawnFields> {
   readonly after?: readonly string[];
   /** A text that it prints when it is ready. Nodes that wait for one of its ports also wait for that. */
   readonly readyOutput?: string;
+  /** The address that a server package's `simNode` adds for its caller. It has no effect on a run. */
+  readonly server?: { readonly url: string; readonly port: number };
 }
 
 /** What to simulate. */
@@ -97,7 +97,16 @@ const outsideOptions = {
   publish: 'lets outside clients reach it; run those as workloads',
 };
 
-const ownOptions = ['program', 'unpack', 'files', 'workload', 'waitFor', 'after', 'readyOutput'];
+const ownOptions = [
+  'program',
+  'unpack',
+  'files',
+  'workload',
+  'waitFor',
+  'after',
+  'readyOutput',
+  'server',
+];
 
 /**
  * Validates the options that a simulated node shares with any other.

@@ -22,6 +22,12 @@ export {
   type Start,
 } from './cluster.ts';
 /** @internal */
+export { summaryOf } from '../common/errors.ts';
+/** @internal */
+export { placeKeys, resourceKeys } from '../common/option-keys.ts';
+/** @internal */
+export { specifierOf } from '../common/package-name.ts';
+/** @internal */
 export { JsonFile } from './document.ts';
 /** @internal */
 export { injectFaults } from './faults.ts';
@@ -43,7 +49,7 @@ export { runOnce } from './once.ts';
 /** @internal */
 export { dependenciesOf, nodeAt, startOrder, type Ordered } from './order.ts';
 /** @internal */
-export { asPackage, importServer, load, specifierOf, type FoundPackage } from './packages.ts';
+export { asPackage, importServer, load, type FoundPackage } from './packages.ts';
 /** @internal */
 export { pack, unpack } from './packing.ts';
 /** @internal */

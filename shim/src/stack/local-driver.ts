@@ -1,7 +1,7 @@
 /** Runs the nodes of a stack on workers of this page, or on threads of this process. */
 import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
 import { openDisk, spawn, type Network, type Node } from '../index.ts';
-import { codeOf } from './error.ts';
+import { codeOf } from '../common/errors.ts';
 import type { Endpoint } from './forms.ts';
 import { runOnce } from './once.ts';
 import type { FoundPackage, RunningServer } from './packages.ts';

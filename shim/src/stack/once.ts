@@ -1,5 +1,5 @@
 /** The key `once` of a cluster file: a job that does not run again on a disk on which it has succeeded. */
-import { codeOf, messageOf } from './error.ts';
+import { codeOf, messageOf } from '../common/errors.ts';
 import { failureOf } from './server-node.ts';
 import type { NodeExit, Run } from './supervisor.ts';
 

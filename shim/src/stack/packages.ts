@@ -1,6 +1,7 @@
 /** Finds server packages, and says what a stack uses of them. */
 import type { ExitStatus, SignalName, TCPSocketOpenInfo } from '../index.ts';
-import { codeOf, messageOf } from './error.ts';
+import { codeOf, messageOf } from '../common/errors.ts';
+import { specifierOf } from '../common/package-name.ts';
 import { builtin, hasFileSystem } from './sources.ts';
 
 /** The members that the servers of all packages have. A package's own types describe the others. */
@@ -41,11 +42,6 @@ export interface FoundPackage {
   readonly module: ServerPackage;
   /** The path of its module, if it is a file of this machine. */
   readonly file?: string;
-}
-
-/** `redis` stands for `@backtab/redis`. A name with a slash is a package's or a module's own. @internal */
-export function specifierOf(name: string): string {
-  return name.includes('/') ? name : `@backtab/${name}`;
 }
 
 /**

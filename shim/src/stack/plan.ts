@@ -13,7 +13,8 @@ import {
   type Start,
 } from './cluster.ts';
 import { JsonFile } from './document.ts';
-import { ClusterError, messageOf } from './error.ts';
+import { messageOf } from '../common/errors.ts';
+import { ClusterError } from './error.ts';
 import { exclusionsOf } from './exclusions.ts';
 import type { FoundPackage } from './packages.ts';
 import { finishOptions, mapOptions, type ServerOptions } from './server-options.ts';

@@ -1,7 +1,7 @@
 /** Runs a server package as if it were a program, so that a supervisor treats both alike. */
 import type { NodeDescription } from '../common/description.ts';
 import type { ExitStatus, SignalName } from '../index.ts';
-import { codeOf, messageOf } from './error.ts';
+import { codeOf, summaryOf } from '../common/errors.ts';
 import type { Publication } from './forms.ts';
 import type { RunningServer, ServerPackage } from './packages.ts';
 import type { NodePlan } from './plan.ts';
@@ -137,7 +137,7 @@ function addressOf({ url, host, port, node }: RunningServer): ServerAddress | un
 /** The end of a node that backtab could not run. */
 export function failureOf(error: unknown): ExitStatus {
   // A package quotes the server's last output, which has been shown already.
-  const [message = ''] = messageOf(error).split('. Its last output was:\n');
+  const message = summaryOf(error);
   const code = codeOf(error);
   return { status: 125, reason: 'error', message, outputs: {}, ...(code && { code }) };
 }

@@ -1,4 +1,5 @@
 /** The `options` of a server in a cluster file: JSON with variables, and with references to files. */
+import { placeKeys, resourceKeys } from '../common/option-keys.ts';
 import { JsonValue, string } from '../json.ts';
 import { textOrBytes } from './text.ts';
 import type { Expand } from './variables.ts';
@@ -39,10 +40,7 @@ export function mapOptions(options: JsonValue, visitor: Visitor): ServerOptions 
 /** The options of `start` that a cluster file has as keys of the node, each with that key. */
 const nodeKeys: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
-    [
-      ...['name', 'ip', 'domain', 'carrier', 'policy', 'connect', 'gateway', 'faults', 'publish'],
-      ...['args', 'env', 'disk', 'durability', 'storage', 'persist'],
-    ].map((key) => [key, key]),
+    [...placeKeys, ...resourceKeys, 'publish', 'args'].map((key) => [key, key]),
   ),
   ...{ from: 'seed', seed: 'seed', files: 'file', mounts: 'mount', cacheSize: 'cache' },
 };
@@ -60,9 +58,9 @@ export function readServerOptions(
 ): ServerOptions {
   if (value.raw === undefined) return {};
   for (const [key, member] of value.entries()) {
+    if (key === 'network') throw member.error('write this at the top of the file');
     if (Object.hasOwn(nodeKeys, key))
       throw member.error(`write this beside "server", as the node's key "${nodeKeys[key]}"`);
-    if (key === 'network') throw member.error('write this at the top of the file');
   }
   return mapOptions(value, {
     text(place, text) {

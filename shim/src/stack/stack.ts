@@ -1,4 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
+import { errorWithOutput } from '../common/errors.ts';
 import { Faults, network, type Network } from '../index.ts';
 import { injectFaults } from './faults.ts';
 import { LocalDriver, type RunOptions } from './local-driver.ts';
@@ -41,9 +42,6 @@ export interface Stack extends AsyncDisposable {
 
 /** How long nodes may take to shut down, in milliseconds. */
 const GRACE_MS = 30_000;
-
-/** How many lines of a node's output an error quotes. */
-const QUOTED_LINES = 20;
 
 /** A stack from the moment at which it begins to start. @internal */
 export class RunningStack implements Stack {
@@ -111,8 +109,7 @@ export class RunningStack implements Stack {
     const failed = supervisor.firstFailure.then(({ node: { name }, exit }) => {
       if (this.#stopped) return;
       const cause = noticeOf('exited', exit) ?? `it exited with status ${exit.status}`;
-      const lines = this.logs(name).trimEnd().split('\n').slice(-QUOTED_LINES).join('\n');
-      throw new Error(`${name}: ${cause}${lines && `. Its last output was:\n${lines}`}`);
+      throw errorWithOutput(`${name}: ${cause}`, this.logs(name));
     });
     // The failure has fewer steps to go than what it causes, so it wins.
     await Promise.race([failed, Promise.all(waits)]);

@@ -1,7 +1,8 @@
 import { name } from '../common/description.ts';
+import { specifierOf } from '../common/package-name.ts';
 import { JsonValue, object, optional, type Reader } from '../json.ts';
 import type { RunOptions } from './local-driver.ts';
-import { asPackage, importServer, specifierOf, type ServerPackage } from './packages.ts';
+import { asPackage, importServer, type ServerPackage } from './packages.ts';
 import { loadPlan, type Plan } from './plan.ts';
 import { locate, machineSource, withFiles } from './sources.ts';
 import { RunningStack, type Stack } from './stack.ts';

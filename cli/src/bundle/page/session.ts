@@ -4,6 +4,7 @@ import {
   dependenciesOf,
   nodeAt,
   RunningStack,
+  summaryOf,
   type Plan,
 } from '../../../../shim/src/stack/index.ts';
 import { messageOf } from '../../../../builder/errors.ts';
@@ -68,7 +69,7 @@ export class Session {
     const run = await this.#launch(isSetUp ? withoutSetup(whole) : whole);
     const ready = run.stack.ready().catch((error: unknown) => {
       // The logs beside it have the node's output.
-      if (this.#run === run) say('problem', messageOf(error).split('. Its last output was:')[0]);
+      if (this.#run === run) say('problem', summaryOf(error));
     });
     // Nodes that do not serve the site, such as a worker, may start or fail after it is shown.
     run.isServed = await run.stack.served().then(

@@ -1,0 +1,3 @@
+export { concatenate } from '../concatenate.ts';
+export { readAll } from './streams.ts';
+export { fromBase64, toBase64 } from './text.ts';

@@ -1,0 +1,50 @@
+import type { FrozenDisk } from '../disk/frozen/format.ts';
+import type { Node, SpawnOptions } from '../index.ts';
+import { rethrowWithCode } from './errors.ts';
+import { diskOf } from './instance.ts';
+import { launch } from './launch.ts';
+import type { ServerOptions } from './options.ts';
+import { validateOptions } from './read-options.ts';
+import type { Kind } from './recipe.ts';
+import { runToEnd, type RunOptions, type RunResult } from './run.ts';
+import type { Server } from './server.ts';
+import { simNodeOf, type SimNode, type SimOptions } from './sim-node.ts';
+import { spawnWithAssets } from './spawn-options.ts';
+
+/** The functions of one kind of server. A package exports the first three. They fail with a {@link ServerError}. */
+export interface Launcher<Options extends ServerOptions> {
+  /** Starts a server, and resolves when it is ready. If that fails, nothing is left running. */
+  readonly start: (options?: Partial<Options>) => Promise<Server>;
+  /** Throws for an invalid or unknown option, without starting anything. */
+  readonly validate: (options: object) => void;
+  /** Describes the server as a node for `simulation` of `backtab/sim`. */
+  readonly simNode: (options?: Partial<SimOptions<Options>>) => Promise<SimNode>;
+  /** Runs the program to its end, and resolves to its status and output. */
+  readonly run: (options: RunOptions<Options>) => Promise<RunResult>;
+  /** Starts the program with the package's files and variables but without the recipe, for a client that it includes. */
+  readonly spawn: (options: Omit<SpawnOptions, 'program'>) => Promise<Node>;
+  /** Starts a server in a private network, shuts it down, and resolves to its disk for {@link Storage.install}. */
+  readonly prepareDisk: (options: {
+    readonly [Key in Exclude<keyof Options, 'from'>]?: Options[Key] | undefined;
+  }) => Promise<FrozenDisk>;
+}
+
+/** Makes the functions of a server package. Nothing is read or started until one of them is called. */
+export function defineServer<Options extends ServerOptions>(
+  kind: Kind<Options>,
+): Launcher<Options> {
+  return {
+    start: (options = {}) => launch(kind, options).catch(rethrowWithCode),
+    validate(options) {
+      try {
+        validateOptions(kind, options);
+      } catch (error) {
+        rethrowWithCode(error);
+      }
+    },
+    simNode: (options = {}) => simNodeOf(kind, options).catch(rethrowWithCode),
+    run: (options) => runToEnd(kind, options).catch(rethrowWithCode),
+    spawn: (options) => spawnWithAssets(kind.assets, options).catch(rethrowWithCode),
+    prepareDisk: (options) => diskOf(kind, options).catch(rethrowWithCode),
+  };
+}

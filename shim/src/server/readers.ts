@@ -1,0 +1,3 @@
+export { boolean, dictionary, list, object, oneOf, optional, string, stringOf } from '../json.ts';
+export { between, files, scalar } from './read-options.ts';
+export { directory } from './tree.ts';

@@ -1,0 +1,11 @@
+export { install, type Surroundings } from './installation.ts';
+export { locate, nameOf, readWhole } from './locations.ts';
+export {
+  entryOf,
+  isDirectory,
+  isLocation,
+  staysBelow,
+  treeOf,
+  type Entry,
+  type Tree,
+} from './tree.ts';
