@@ -8,6 +8,7 @@ import type { Kind, Recipe } from './recipe.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
 import { spawnOptionsOf, storageOf } from './spawn-options.ts';
 import { Supervisor } from './supervisor.ts';
+import { realClock } from './timers.ts';
 
 /** How long `restore` waits for a busy program before it takes a new worker, in milliseconds. */
 const RESTORE_PATIENCE_MS = 2000;
@@ -28,7 +29,7 @@ export class Instance<Options extends ServerOptions> {
   private constructor(kind: Kind<Options>, options: Options, plan: Plan, slot: ServerSlot) {
     const noSeeds = Object.fromEntries((kind.seeds ?? []).map((key) => [key, undefined]));
     const files = repeatedFiles(options, plan.recipe, plan.storage);
-    this.supervisor = new Supervisor(options, slot);
+    this.supervisor = new Supervisor(options, slot, realClock);
     this.#kind = kind;
     this.#options = { ...options, ...noSeeds, files, from: undefined };
     this.#plan = plan;

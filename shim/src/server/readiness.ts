@@ -1,9 +1,9 @@
 /** Finds out when a server is ready for clients. */
+import { sleep, within, type Clock } from '../host/clock.ts';
 import type { Network, PublishedPort } from '../index.ts';
 import { codeOf } from '../common/errors.ts';
 import type { Output } from './output.ts';
 import type { Recipe, Running } from './recipe.ts';
-import { sleep } from './timers.ts';
 
 /** The pause between two probes grows to this, in milliseconds. */
 const LONGEST_PAUSE_MS = 50;
@@ -26,14 +26,16 @@ export async function untilReady(
   running: Running,
   sockets: Network,
   output: Output,
+  clock: Clock,
 ): Promise<void> {
   const { ended } = running;
   const printed = readyOutput === undefined ? undefined : output.waitFor(readyOutput);
   // The server's own configuration may send its output elsewhere.
-  const isAnnounced = async (ms: number): Promise<boolean> => (await sleep(ms, printed)) === true;
+  const isAnnounced = async (ms: number): Promise<boolean> =>
+    (await (printed ? within(clock, ms, printed) : sleep(clock, ms))) === true;
   if (printed !== undefined && (await isAnnounced(PATIENCE_MS))) return;
   const listening = sockets.waitForListener(running.node.ip, running.node.port, { signal: ended });
-  if (mayMisbind === true) await refuseLoopback(title, running, sockets, listening);
+  if (mayMisbind === true) await refuseLoopback(title, running, sockets, listening, clock);
   await listening;
   if (probe === undefined) return;
   const longestMs = printed === undefined ? LONGEST_PAUSE_MS : QUIET_PAUSE_MS;
@@ -60,11 +62,12 @@ async function refuseLoopback(
   { node }: Running,
   sockets: Network,
   listening: Promise<void>,
+  clock: Clock,
 ): Promise<void> {
   const settled = Promise.allSettled([listening]);
   const isLoopback = new RegExp(`^(127\\.[\\d.]+|\\[::1\\]):${node.port}$`);
   // A program may open its other listeners a moment later, so one look is not enough.
-  for (let before; (await sleep(LOOPBACK_PAUSE_MS, settled)) === undefined;) {
+  for (let before; (await within(clock, LOOPBACK_PAUSE_MS, settled)) === undefined;) {
     const nodes = await Promise.race([sockets.inspect(), settled.then(() => [])]);
     const { listeners = [] } = nodes.find(({ name }) => name === node.name)?.stack ?? {};
     const found = listeners.find(({ local }) => isLoopback.test(local))?.local;

@@ -9,7 +9,7 @@ import type { Kind } from './recipe.ts';
 import { openSnapshot } from './snapshot.ts';
 import { spawnOptionsOf } from './spawn-options.ts';
 import { bytesOf } from './text.ts';
-import { after } from './timers.ts';
+import { realClock } from './timers.ts';
 
 /** The options of `run`: those of `start`, without a port, and with these. */
 export type RunOptions<Options> = Omit<Options, 'port' | 'publish' | 'timeoutMs'> & {
@@ -58,7 +58,8 @@ export async function runToEnd<Options extends ServerOptions>(
   signal?.addEventListener('abort', kill);
   const late = new AbortController();
   late.signal.addEventListener('abort', kill);
-  const endTimer = timeoutMs === undefined ? undefined : after(timeoutMs, () => late.abort());
+  const endTimer =
+    timeoutMs === undefined ? undefined : realClock.after(timeoutMs, () => late.abort());
   try {
     feed(node, bytesOf(stdin));
     const [exit, stdout, stderr] = await Promise.all([

@@ -14,6 +14,8 @@ import {
   type TCPSocketOpenInfo,
 } from '../index.ts';
 import { codeOf, errorWithOutput } from '../common/errors.ts';
+import { within, type Clock } from '../host/clock.ts';
+import { Lifecycle, type Release } from '../stack/lifecycle.ts';
 import { withCode, type ServerErrorCode } from './errors.ts';
 import type { Files, ServerOptions } from './options.ts';
 import { Output } from './output.ts';
@@ -21,7 +23,6 @@ import { knock, untilReady } from './readiness.ts';
 import type { Recipe, Running } from './recipe.ts';
 import { fileBytesOf } from './spawn-options.ts';
 import { Storage } from './storage.ts';
-import { after, sleep } from './timers.ts';
 
 const DEFAULT_TIMEOUT_MS = 120_000;
 
@@ -47,8 +48,8 @@ export class Supervisor {
   published: PublishedPort | undefined;
   /** Whether the worker is kept for the next server. Otherwise no thread is left when the server has ended. */
   keepsWorker = false;
-  /** While this fault lasts, a program that exits waits for a restart. */
-  isDiskFull = false;
+  readonly #clock: Clock;
+  readonly #lifecycle: Lifecycle;
   readonly #options: ServerOptions;
   readonly #timeoutMs: number;
   readonly #sockets: Network;
@@ -57,10 +58,13 @@ export class Supervisor {
   #running: Running | undefined;
   /** The connections that the current run has had while it started, unless it was touched since. */
   #ownContacts: number | undefined;
-  #isRestarting = false;
-  #isOver = false;
+  #endFullDisk: Release | undefined;
 
-  constructor(options: ServerOptions, slot: ServerSlot) {
+  constructor(options: ServerOptions, slot: ServerSlot, clock: Clock) {
+    this.#clock = clock;
+    this.#lifecycle = new Lifecycle(clock, () =>
+      this.#last.resolve(this.#run?.exited ?? { status: 137, reason: 'killed', outputs: {} }),
+    );
     this.slot = slot;
     this.#options = options;
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
@@ -74,7 +78,18 @@ export class Supervisor {
 
   /** Whether the server has ended, or was told to. */
   get isOver(): boolean {
-    return this.#isOver;
+    return this.#lifecycle.isOver;
+  }
+
+  /** While this fault lasts, a program that exits waits for a restart. */
+  get isDiskFull(): boolean {
+    return this.#endFullDisk !== undefined;
+  }
+
+  set isDiskFull(isFull: boolean) {
+    const release = this.#endFullDisk;
+    this.#endFullDisk = isFull ? this.#hold() : undefined;
+    release?.();
   }
 
   /** The current run, once it has joined its network. */
@@ -90,16 +105,17 @@ export class Supervisor {
    *   then left running. The error's `code` is the errno name, if there is one.
    */
   async start(recipe: Recipe, spawnOptions: SpawnOptions, storage: Storage): Promise<void> {
-    if (this.#isOver) throw withCode('ERR_SERVER_ENDED', new Error(`${recipe.title} has ended`));
-    this.isDiskFull = false;
+    if (this.isOver) throw withCode('ERR_SERVER_ENDED', new Error(`${recipe.title} has ended`));
     if (storage.warnings !== '') this.output.add(storage.warnings);
     const ip = this.#running?.node.ip;
     const node = this.slot.spawn(
       { ...spawnOptions, ...(ip !== undefined && { ip }) },
       storage.frozen,
     );
+    this.#lifecycle.began();
+    this.isDiskFull = false;
     const run = this.#follow(node, recipe);
-    const endStart = this.#setDeadline(run);
+    const endStart = this.#lifecycle.deadline(run.node, this.#timeoutMs);
     try {
       await this.#prepare(run);
     } catch (error) {
@@ -127,7 +143,7 @@ export class Supervisor {
 
   /** Lets `work` end the run and start the next one. If it fails or leaves none running, the server ends. */
   async restart<T>(work: () => Promise<T>): Promise<T> {
-    this.#isRestarting = true;
+    const release = this.#hold();
     try {
       return await work();
     } catch (error) {
@@ -135,8 +151,7 @@ export class Supervisor {
       await this.exited;
       throw error;
     } finally {
-      this.#isRestarting = false;
-      if (this.#run?.ended.aborted) this.kill();
+      release();
     }
   }
 
@@ -158,7 +173,7 @@ export class Supervisor {
     const { savedFile, shutdown } = run.recipe;
     // A disk that cannot be read must not keep the server running.
     const before = savedFile && (await storage.versionOf(savedFile).catch(() => undefined));
-    const endShutdown = this.#setDeadline(run);
+    const endShutdown = this.#lifecycle.deadline(run.node, this.#timeoutMs);
     run.node.kill(shutdown);
     const status = await run.exited;
     if (!endShutdown()) {
@@ -187,8 +202,8 @@ export class Supervisor {
   /** Ends the server, cleanly if it may have something to save. */
   async stop(): Promise<void> {
     const saves =
-      !this.#isOver && !this.#run?.ended.aborted && new Storage(this.#options).hasStoredFiles;
-    this.#isOver = true;
+      !this.isOver && !this.#run?.ended.aborted && new Storage(this.#options).hasStoredFiles;
+    this.#lifecycle.close();
     try {
       await (saves ? this.shutDown() : this.crash(STOP_PATIENCE_MS));
     } finally {
@@ -199,19 +214,11 @@ export class Supervisor {
 
   /** Sends a signal, or without one ends the server and its worker immediately. */
   kill(signal?: SignalName): void {
-    const run = this.#run;
     this.touch();
     this.isDiskFull = false;
-    run?.node.kill(signal);
+    this.#run?.node.kill(signal);
     // A page may use the method as an event listener, which gets the event.
-    if (
-      typeof signal === 'string' &&
-      signal !== 'SIGKILL' &&
-      (this.#isRestarting || !run?.ended.aborted)
-    )
-      return;
-    this.#isOver = true;
-    this.#last.resolve(run?.exited ?? { status: 137, reason: 'killed', outputs: {} });
+    if (typeof signal !== 'string' || signal === 'SIGKILL') this.#lifecycle.close();
   }
 
   /** Freezes the root disk with all that the program has written, and these files. */
@@ -225,7 +232,7 @@ export class Supervisor {
   async isUntouched(patienceMs: number): Promise<boolean> {
     if (this.#ownContacts === undefined) return false;
     const counting = this.slot.request({ type: 'count-contacts' }).catch(() => undefined);
-    const answer = await sleep(patienceMs, counting);
+    const answer = await within(this.#clock, patienceMs, counting);
     return answer?.contacts !== undefined && answer.contacts === this.#ownContacts;
   }
 
@@ -238,7 +245,7 @@ export class Supervisor {
   async inTime<T>(what: string, work: Promise<T>): Promise<T> {
     const late = Promise.withResolvers<never>();
     const message = `${what} did not finish within ${this.#timeoutMs} ms; check the option timeoutMs`;
-    const cancel = after(this.#timeoutMs, () =>
+    const cancel = this.#clock.after(this.#timeoutMs, () =>
       late.reject(Object.assign(new Error(message), { code: 'ETIMEDOUT' })),
     );
     return await Promise.race([work, late.promise]).finally(cancel);
@@ -250,10 +257,7 @@ export class Supervisor {
     node.stdin.close().catch(() => undefined);
     const exited = node.exited.then(async (status) => {
       ended.abort();
-      if (!this.#isRestarting && !this.isDiskFull) {
-        this.#isOver = true;
-        this.#last.resolve(exited);
-      }
+      this.#lifecycle.exited();
       await complete;
       return status;
     });
@@ -283,7 +287,7 @@ export class Supervisor {
     };
     this.#running = running;
     if (port === 0) return;
-    await untilReady(recipe, running, this.#sockets, this.output);
+    await untilReady(recipe, running, this.#sockets, this.output, this.#clock);
     await recipe.setUp?.(running);
     this.published = await this.#publish(node, port, recipe.udp);
     // A server that has announced that it is ready has opened all its listeners.
@@ -306,17 +310,9 @@ export class Supervisor {
     }
   }
 
-  /** Kills the run unless the returned function is called in time, which tells whether it was. */
-  #setDeadline({ node }: Run): () => boolean {
-    let isMet = true;
-    const cancel = after(this.#timeoutMs, () => {
-      isMet = false;
-      node.kill();
-    });
-    return () => {
-      cancel();
-      return isMet;
-    };
+  /** Keeps the server from ending with its run. At the release it ends after all, unless it runs again. */
+  #hold(): Release {
+    return this.#lifecycle.hold(() => this.kill());
   }
 
   #failure({ recipe }: Run, what: string, code: ServerErrorCode, errno?: string): Error {

@@ -2,6 +2,8 @@ import { openReadOnlyDisk } from '../disk/index.ts';
 import type { WorkerOutcome } from '../common/protocol.ts';
 import { waitForListener } from '../net/directory/wait-for-listener.ts';
 import type { Stack } from '../net/stack.ts';
+import { Lifecycle } from '../stack/lifecycle.ts';
+import { prerequisitesOf, type Prerequisite } from '../stack/order.ts';
 import type { InputSource, OutputSink } from '../wasi/cli.ts';
 import { alwaysReady } from '../wasi/io.ts';
 import { Outside } from '../wasi/outside.ts';
@@ -52,25 +54,32 @@ interface Current {
 
 /** A machine that runs a program, and restarts it on the same disks after a crash. */
 export class ProgramNode extends Machine {
-  /** Whether its program has exited for good. */
-  hasExited = false;
   /** What keeps it from starting, in words. */
   obstacle: string | undefined;
   readonly #exit = Promise.withResolvers<undefined>();
   readonly #announcement = Promise.withResolvers<undefined>();
   readonly #setup: NodeSetup;
+  readonly #lifecycle: Lifecycle;
   readonly #disks = new Map<string, SimDisk>();
   readonly #crashPoints = new Map<string, readonly [FaultPoint, FaultPoint]>();
   #current: Current | undefined;
   /** How many nodes had exited before it. */
   #exitOrder = 0;
   #lives = 0;
-  #holds = 0;
   #hasLostPower = false;
 
   constructor(run: Run, setup: NodeSetup) {
     super(run, setup.name, setup.number, setup.isWorkload);
     this.#setup = setup;
+    this.#lifecycle = new Lifecycle(run.clock, () => {
+      this.#exit.resolve(undefined);
+      run.nodeExited();
+    });
+  }
+
+  /** Whether its program has exited for good. */
+  get hasExited(): boolean {
+    return this.#lifecycle.isOver;
   }
 
   /** The file systems of its program. While it is down, these are only the disks that survive. */
@@ -104,32 +113,45 @@ export class ProgramNode extends Machine {
       this.#disks.set(mount.path, createSimDisk(this, mount.path, mount.image));
     }
     const start = this.#hold();
-    const { network } = this.run.setup;
-    const domain = this.#setup.description.domain ?? `${network}.internal`;
     const { clock } = this.run;
-    const locks = this.run.network.directory.withListeners;
-    const { waitFor, after, readyOutput } = this.#setup;
+    const { readyOutput } = this.#setup;
     if (readyOutput !== undefined) {
       this.run.lines.listen((line, node) => {
         if (node === this.name && line.includes(readyOutput)) this.#announcement.resolve(undefined);
       });
     }
-    for (const node of this.run.nodes.filter(({ name }) => after.includes(name))) {
-      this.obstacle = `${node.name} has not exited`;
-      await node.#exit.promise;
-    }
-    for (const endpoint of waitFor) {
-      this.obstacle = `nothing listens on ${endpoint.host}:${endpoint.port}`;
-      await waitForListener(network, { ...endpoint, domain, clock, locks });
-      const server = this.run.nodes.find(({ name }) => name === endpoint.host);
-      if (server === undefined || server.#setup.readyOutput === undefined) continue;
-      this.obstacle = `${server.name} is not ready`;
-      await server.#announcement.promise;
+    for (const { obstacle, wait } of this.#prerequisites()) {
+      this.obstacle = obstacle;
+      await wait();
     }
     this.obstacle = undefined;
     this.#takeOverDisks();
     // Among themselves, servers and workloads start in any order.
     clock.after((this.isWorkload ? WORKLOAD_DELAY_MS : 0) + this.random('boot').fraction(), start);
+  }
+
+  #prerequisites(): Prerequisite[] {
+    const { clock, nodes } = this.run;
+    const { network } = this.run.setup;
+    const { waitFor, description } = this.#setup;
+    const domain = description.domain ?? `${network}.internal`;
+    const locks = this.run.network.directory.withListeners;
+    const after = nodes.map(({ name }) => name).filter((name) => this.#setup.after.includes(name));
+    const named = (name: string): ProgramNode => {
+      const node = nodes.find((each) => each.name === name);
+      if (node === undefined) throw new SimulationError(`no node is named "${name}"`);
+      return node;
+    };
+    return prerequisitesOf(
+      { after, waitFor, needs: [] },
+      {
+        exited: (name) => named(name).#exit.promise,
+        listening: (endpoint) => waitForListener(network, { ...endpoint, domain, clock, locks }),
+        ready: (name) => named(name).#announcement.promise,
+        listensEarly: (host) =>
+          nodes.some((node) => node.name === host && node.#setup.readyOutput !== undefined),
+      },
+    );
   }
 
   /** Gives each named disk the contents that the last node to exit has left on a disk of that name. */
@@ -239,10 +261,8 @@ export class ProgramNode extends Machine {
 
   /** Keeps the node down. It starts when the result has been called, and all others like it. */
   #hold(): () => void {
-    this.#holds++;
-    const release = (): void => {
-      if (--this.#holds === 0) this.#start();
-    };
+    const release = this.#lifecycle.hold(() => this.#start());
+    this.#lifecycle.exited();
     const { running } = this.#current ?? {};
     return () => {
       void Promise.resolve(running?.ended).then(() => {
@@ -253,6 +273,7 @@ export class ProgramNode extends Machine {
 
   #start(): void {
     if (this.run.isOver) return;
+    this.#lifecycle.began();
     if (this.#hasLostPower) this.reboot();
     this.#hasLostPower = false;
     this.run.lines.restart(this.name);
@@ -351,9 +372,7 @@ export class ProgramNode extends Machine {
     this.record('exit', status === undefined ? 'trap' : `status ${status}`);
     if (status === 0) {
       this.#exitOrder = this.run.nodes.filter(({ hasExited }) => hasExited).length;
-      this.hasExited = true;
-      this.#exit.resolve(undefined);
-      this.run.nodeExited();
+      this.#lifecycle.exited();
       return;
     }
     const message = 'message' in outcome ? outcome.message : '';

@@ -15,6 +15,47 @@ export interface Ordered {
   readonly restart: 'no' | 'on-failure' | 'always';
 }
 
+/** The events of other nodes that a start can wait for. @internal */
+export interface Progress {
+  exited(name: string): Promise<unknown>;
+  listening(endpoint: Endpoint): Promise<unknown>;
+  ready(name: string): Promise<unknown>;
+  /** Whether a host's listeners count only once it is ready. */
+  listensEarly?(host: string): boolean;
+}
+
+/** One condition of a node's first start. @internal */
+export interface Prerequisite {
+  /** What is missing meanwhile, in words. */
+  readonly obstacle: string;
+  readonly wait: () => Promise<unknown>;
+}
+
+/** All that a node waits for. The simulator waits in this order, so a change alters the runs of stored seeds. @internal */
+export function prerequisitesOf(
+  { after, waitFor, needs }: Pick<Ordered, 'after' | 'waitFor' | 'needs'>,
+  progress: Progress,
+): Prerequisite[] {
+  const ready = (name: string): Prerequisite => ({
+    obstacle: `${name} is not ready`,
+    wait: () => progress.ready(name),
+  });
+  return [
+    ...after.map((name) => ({
+      obstacle: `${name} has not exited`,
+      wait: () => progress.exited(name),
+    })),
+    ...needs.map(ready),
+    ...waitFor.flatMap((endpoint) => [
+      {
+        obstacle: `nothing listens on ${endpoint.host}:${endpoint.port}`,
+        wait: () => progress.listening(endpoint),
+      },
+      ...(progress.listensEarly?.(endpoint.host) ? [ready(endpoint.host)] : []),
+    ]),
+  ];
+}
+
 /** Finds a node by its name or its fixed address. A host may also be a node of another cluster. @internal */
 export function nodeAt<Node extends Ordered>(
   nodes: readonly Node[],

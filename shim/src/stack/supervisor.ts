@@ -1,7 +1,10 @@
 /** Starts the nodes of a cluster in order, restarts them and shuts them down, wherever they run. */
+import type { Clock } from '../host/clock.ts';
+import { RealHost } from '../host/real-host.ts';
 import type { ExitStatus, SignalName } from '../index.ts';
 import type { Endpoint } from './forms.ts';
-import { dependenciesOf, nodeAt, type Ordered } from './order.ts';
+import { Lifecycle, type Release } from './lifecycle.ts';
+import { dependenciesOf, nodeAt, prerequisitesOf, type Ordered } from './order.ts';
 import { failureOf } from './server-node.ts';
 import { expander, type Expand, type ServerAddress } from './variables.ts';
 
@@ -78,10 +81,15 @@ class Member<Node> {
   restarts = 0;
   /** Whether the current run or pause is followed by a start, whatever the key `restart` says. */
   isRestarting = false;
-  pauseEnd = new Deferred<undefined>();
+  endPause: Release | undefined;
+  /** How the run has ended after which there is no restart. */
+  exit: NodeExit | undefined;
+  /** A start by hand begins a new one. */
+  lifecycle: Lifecycle;
 
-  constructor(node: Node) {
+  constructor(node: Node, lifecycle: Lifecycle) {
     this.node = node;
+    this.lifecycle = lifecycle;
   }
 }
 
@@ -89,6 +97,7 @@ class Member<Node> {
 export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
   readonly #nodes: readonly Node[];
   readonly #driver: Driver<Node>;
+  readonly #clock: Clock;
   readonly #members: ReadonlyMap<string, Member<Node>>;
   readonly #addresses = new Map<string, ServerAddress | undefined>();
   /** Nodes that wait for the same port share one promise, so they start in the order of the file. */
@@ -99,13 +108,17 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
   #status = 0;
 
   /** Starts the nodes. The driver is first called in a later microtask. */
-  constructor(nodes: readonly Node[], driver: Driver<Node>) {
+  constructor(nodes: readonly Node[], driver: Driver<Node>, clock: Clock = new RealHost()) {
+    this.#clock = clock;
     this.#nodes = nodes;
     this.#driver = driver;
-    this.#members = new Map(nodes.map((node) => [node.name, new Member(node)]));
+    this.#members = new Map(
+      nodes.map((node) => [node.name, new Member(node, this.#lifecycleOf(node))]),
+    );
     for (const { name, server } of nodes) if (server) this.#addresses.set(name, undefined);
     for (const member of this.#members.values()) {
-      void Promise.resolve().then(() => this.#supervise(member, () => this.#turnOf(member.node)));
+      void Promise.resolve().then(() => this.#supervise(member, this.#turnOf(member.node)));
+      void this.#cancelled.promise.then(() => member.lifecycle.close());
     }
   }
 
@@ -160,8 +173,14 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
   start(name: string): void {
     const member = this.#member(name);
     if (member.state !== 'exited' || this.#shutdown.signal.aborted) return;
-    Object.assign(member, { ended: new Deferred(), restarts: 0, state: 'starting' });
-    void this.#supervise(member, () => Promise.resolve());
+    Object.assign(member, {
+      ended: new Deferred(),
+      restarts: 0,
+      state: 'starting',
+      exit: undefined,
+    });
+    member.lifecycle = this.#lifecycleOf(member.node);
+    void this.#supervise(member);
   }
 
   /** Shuts a node down and starts it again. A node that is waiting, or has finished its work, is left alone. */
@@ -170,8 +189,8 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
     if (member.state === 'exited' && member.hasFailed) this.start(name);
     else if (member.state !== 'exited' && member.state !== 'waiting') {
       Object.assign(member, { isRestarting: true, restarts: 0 });
-      member.pauseEnd.resolve(undefined);
-      if (member.run) endForRestart(member.run);
+      member.endPause?.();
+      if (member.run) endForRestart(member.lifecycle, member.run);
     }
   }
 
@@ -211,17 +230,16 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
   }
 
   /** Resolves when a node may start, or the cluster shuts down. */
-  async #turnOf({ needs, waitFor, after }: Node): Promise<void> {
-    const waits = [
-      ...needs.map((name) =>
+  async #turnOf(node: Node): Promise<void> {
+    const waits = prerequisitesOf(node, {
+      ready: (name) =>
         Promise.race([this.#member(name).started.promise, this.#tooEarly(name, 'it was ready')]),
-      ),
-      ...waitFor.map((endpoint) => this.listening(endpoint)),
-      ...after.map(async (name) => {
+      listening: (endpoint) => this.listening(endpoint),
+      exited: async (name) => {
         const exit = await this.#member(name).ended.promise;
         if (exit && exit.status !== 0) throw new Error(`${name} ended with status ${exit.status}`);
-      }),
-    ];
+      },
+    }).map(({ wait }) => wait());
     try {
       await Promise.race([this.#cancelled.promise, Promise.all(waits)]);
     } catch (cause) {
@@ -230,30 +248,41 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
     }
   }
 
-  async #supervise(member: Member<Node>, turn: () => Promise<void>): Promise<void> {
+  #lifecycleOf({ name }: Node): Lifecycle {
+    return new Lifecycle(this.#clock, () => this.#end(this.#member(name)));
+  }
+
+  /** Runs a node once, and holds it if another run is to follow. */
+  async #supervise(member: Member<Node>, turn?: Promise<void>): Promise<void> {
     const { signal } = this.#shutdown;
-    let exit: NodeExit | undefined;
+    const { lifecycle } = member;
+    const again = (): void => void this.#supervise(member);
     try {
-      await turn();
-      while (!signal.aborted) {
-        const began = performance.now();
-        exit = await this.#run(member);
-        if (member.isRestarting) {
-          exit = undefined;
-          continue;
-        }
-        if (performance.now() - began > HEALTHY_MS) member.restarts = 0;
-        const delayMs = this.#restarts(member, exit)
-          ? restartDelaysMs[member.restarts++]
-          : undefined;
-        if (delayMs === undefined) break;
-        this.#change(member, 'restarting', exit);
-        exit = undefined;
-        await this.#pause(member, delayMs);
+      await turn;
+      if (signal.aborted) return;
+      lifecycle.began();
+      const began = this.#clock.now();
+      const exit = await this.#run(member);
+      if (this.#clock.now() - began > HEALTHY_MS) member.restarts = 0;
+      const delayMs = this.#restarts(member, exit) ? restartDelaysMs[member.restarts] : undefined;
+      if (member.isRestarting) member.endPause = lifecycle.hold(again);
+      else if (delayMs === undefined) member.exit = exit;
+      else {
+        member.restarts++;
+        member.endPause = lifecycle.hold(again, delayMs);
       }
+      lifecycle.exited();
+      if (member.isRestarting) member.endPause?.();
+      else if (!lifecycle.isOver) this.#change(member, 'restarting', exit);
     } catch (error) {
-      exit = signal.aborted ? undefined : failureOf(error);
+      member.exit = signal.aborted ? undefined : failureOf(error);
+      lifecycle.close();
+      lifecycle.exited();
     }
+  }
+
+  #end(member: Member<Node>): void {
+    const { exit } = member;
     if (exit && exit.status !== 0) {
       this.#status ||= exit.status;
       this.#firstFailure.resolve({ node: member.node, exit });
@@ -272,7 +301,7 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
     member.run = run;
     // cast: the reason that `shutDown` gives.
     if (signal.aborted) run.kill(signal.reason as SignalName);
-    else if (member.isRestarting) endForRestart(run);
+    else if (member.isRestarting) endForRestart(member.lifecycle, run);
     // If this run does not start, another node may have taken the address, and the next run takes any.
     member.ip = undefined;
     run.started.then(
@@ -295,23 +324,15 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
     return restart === 'always' || (restart === 'on-failure' && status !== 0);
   }
 
-  async #pause(member: Member<Node>, ms: number): Promise<void> {
-    const over = (member.pauseEnd = new Deferred<undefined>());
-    const timer = setTimeout(() => over.resolve(undefined), ms);
-    await Promise.race([over.promise, this.#cancelled.promise]);
-    clearTimeout(timer);
-  }
-
   #change(member: Member<Node>, state: NodeState, exit?: NodeExit): void {
     member.state = state;
     this.#driver.onchange(member.node, state, exit);
   }
 }
 
-function endForRestart(run: Run): void {
+function endForRestart(lifecycle: Lifecycle, run: Run): void {
   run.kill('SIGTERM');
-  const timer = setTimeout(() => run.kill(), RESTART_GRACE_MS);
-  void run.exited.then(() => clearTimeout(timer));
+  void run.exited.then(lifecycle.deadline(run, RESTART_GRACE_MS));
 }
 
 /** What to tell the user about a node's change, if anything. @internal */
