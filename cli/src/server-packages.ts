@@ -109,13 +109,18 @@ export async function loadServer(name: string): Promise<StartServer> {
  * if they share a copy of it.
  */
 export function shareRuntime(): void {
-  const runtime = new URL('./runtime.mjs', import.meta.url).href;
+  const files = new Map([
+    ['backtab', './runtime.mjs'],
+    ['backtab/node', './runtime.mjs'],
+    ['backtab/server', './server.mjs'],
+  ]);
   // Node.js 20 has no export of this name.
   process.getBuiltinModule('node:module').registerHooks({
-    resolve: (specifier, context, next) =>
-      /^backtab(\/node)?$/.test(specifier)
-        ? { url: runtime, format: 'module', shortCircuit: true }
-        : next(specifier, context),
+    resolve(specifier, context, next) {
+      const file = files.get(specifier);
+      if (file === undefined) return next(specifier, context);
+      return { url: new URL(file, import.meta.url).href, format: 'module', shortCircuit: true };
+    },
   });
 }
 

@@ -33,7 +33,7 @@ export async function readPackages(sources: readonly PackageSource[]): Promise<P
   );
   return {
     tree: new Map(trees.flatMap((tree) => [...tree])),
-    images: sources.filter(isImage).map(locate),
+    images: sources.filter(isImage).map(userFiles.locate),
   };
 }
 

@@ -23,6 +23,7 @@ const separateFetch = (path: string): Plugin => ({
 });
 
 const FETCH = 'shim/src/net/http/fetch.ts';
+const SERVER = 'shim/src/server/index.ts';
 
 const runtime = await bundle({
   sourcemap: true,
@@ -37,10 +38,10 @@ const runtime = await bundle({
   plugins: [separateFetch('./fetch.js')],
   external: ['node:*'],
 });
-// It imports the runtime by name, as server packages do, so one file serves pages and Node.js.
-const stack = await bundle({
+// They import the runtime by name, so a page has one copy of it.
+const layers = await bundle({
   sourcemap: true,
-  entryPoints: { stack: 'shim/src/stack/index.ts' },
+  entryPoints: { stack: 'shim/src/stack/index.ts', server: SERVER },
   outdir: 'shim/dist',
   plugins: [externalLibrary({ 'index.ts': 'backtab' })],
 });
@@ -54,10 +55,21 @@ const nodeRuntime = await Promise.all([
       plugins: [separateFetch('./node-fetch.cjs')],
     }),
   ),
+  ...[nodeModule, nodeScript].map((format) =>
+    bundle({
+      ...forNode,
+      ...format,
+      entryPoints: { 'server-node': SERVER },
+      plugins: [
+        externalLibrary({ 'index.ts': format === nodeScript ? './node.cjs' : './node.js' }),
+      ],
+    }),
+  ),
   // The platform makes esbuild list the exports, so that an ES module can import them.
   bundle({ ...forNode, ...nodeScript, platform: 'node', entryPoints: { 'node-fetch': FETCH } }),
 ]);
 writeRequireEntry('shim/dist');
+writeRequireEntry('shim/dist', 'server-');
 // Every node downloads and parses it. Names stay, for stack traces.
 const compact = { minifyWhitespace: true, lineLimit: 200 };
 const worker = await buildWorker('shim/dist', { ...compact, sourcemap: true, forNode: true });
@@ -67,7 +79,7 @@ writeFileSync(
   '// Nothing loads this file: WASI preview 1 is part of worker.js.\n',
 );
 const serviceWorker = await buildServiceWorker('shim/dist');
-writeNotices([runtime, stack, ...nodeRuntime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
+writeNotices([runtime, layers, ...nodeRuntime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
 
 const tsc = ['node_modules/typescript/bin/tsc', '-p', 'shim'];
 const { status } = spawnSync(process.execPath, tsc, { stdio: 'inherit' });

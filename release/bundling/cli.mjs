@@ -10,6 +10,7 @@
  *     build-runner*.mjs what runs the programs of a build under the wrappers
  *     NAME.mjs          the package's entries for other tools, which share their chunks with this one
  *     runtime.mjs       the tool's runtime, for the server packages that `up` starts
+ *     server.mjs        `backtab/server` on that runtime
  *     site/             the page of the command `bundle`, which imports the library
  *     link/             sdk/link with the packages that it uses, for where these are not installed
  *     page/             what that process serves: the page of a tab and the worker of a node
@@ -104,6 +105,7 @@ if (!upToDate()) {
         'build-runner': 'builder/build-runner/main.ts',
         'build-runner-listener': 'builder/build-runner/listener.ts',
         runtime: 'shim/src/nodejs/index.ts',
+        server: 'shim/src/server/index.ts',
         description: 'shim/src/nodejs/description.ts',
         gateway: 'shim/src/nodejs/gateway.ts',
         native: 'shim/src/nodejs/native.ts',
@@ -132,6 +134,11 @@ if (!upToDate()) {
       },
       outdir: join(output, 'page'),
       sourcemap: true,
+    }),
+    bundle({
+      entryPoints: { server: 'shim/src/server/index.ts' },
+      plugins: [externalLibrary({ 'index.ts': 'backtab' })],
+      outdir: join(output, 'page'),
     }),
     bundle({
       entryPoints: { site: 'cli/src/bundle/page/main.ts', index: 'cli/src/bundle/page/index.html' },

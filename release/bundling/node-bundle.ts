@@ -30,13 +30,13 @@ export const nodeScript = {
 } satisfies BuildOptions;
 
 /**
- * The export conditions that select among `index.js`, `node.js` and `node.cjs` in a directory.
+ * The export conditions that select among the build for pages, `node.js` and `node.cjs` in a directory.
  *
  * Jest with jsdom asks for `browser`, as bundlers do, but only they ask for `module`. Whatever can
  * `require` an ES module asks for `module-sync`, and so has only one copy of the package.
  */
-export function entryConditions(directory: string): object {
-  const [browser, module, script, either] = ['index.js', 'node.js', 'node.cjs', EITHER].map(
+export function entryConditions(directory: string, page = 'index.js'): object {
+  const [browser, module, script, either] = [page, 'node.js', 'node.cjs', EITHER].map(
     (file) => `${directory}/${file}`,
   );
   return {
@@ -53,11 +53,14 @@ export function entryConditions(directory: string): object {
 const EITHER = 'require.cjs';
 
 /** Writes the file that `require` gets under the condition `browser`. */
-export function writeRequireEntry(directory: string): void {
-  writeFileSync(join(directory, EITHER), "module.exports = require('./node.cjs');\n");
+export function writeRequireEntry(directory: string, prefix = ''): void {
+  writeFileSync(
+    join(directory, prefix + EITHER),
+    `module.exports = require('./${prefix}node.cjs');\n`,
+  );
 }
 
 /** The field `browser` of the manifest. */
-export function browserField(directory: string): object {
-  return { [`${directory}/node.cjs`]: `${directory}/index.js` };
+export function browserField(directory: string, page = 'index.js'): object {
+  return { [`${directory}/node.cjs`]: `${directory}/${page}` };
 }

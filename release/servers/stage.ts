@@ -3,16 +3,18 @@ import { isUtf8 } from 'node:buffer';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join, posix, resolve } from 'node:path';
+import { basename, join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import { build, type BuildOptions } from 'esbuild';
+import type { BuildOptions, Plugin } from 'esbuild';
 import { readStart, type Start } from '../../cli/src/cluster.ts';
 import { ToolError } from '../../builder/errors.ts';
 import { withDependencies, type Recipe } from '../../builder/ports/recipe.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import { gallery, ports } from '../../builder/gallery.ts';
+import * as contract from '../../shim/src/server/index.ts';
+import { bundle, root } from '../bundling/bundle.ts';
 import {
   browserField,
   entryConditions,
@@ -20,13 +22,32 @@ import {
   nodeScript,
   writeRequireEntry,
 } from '../bundling/node-bundle.ts';
+import { versionFields } from '../dist/manifest.ts';
 import { describeSource } from './notices.ts';
 
-/** The root of the checkout. */
-export const root = resolve(import.meta.dirname, '../..');
+export { root };
 
-/** How the sources name the package `backtab`. */
-const RUNTIME = /\.\.\/(\.\.\/shim\/src\/)?index\.ts/g;
+/** The build for bundlers. Pages without one load `index.js`. */
+const FOR_BUNDLERS = 'module.js';
+
+/** Finds `backtab/server` beside the runtime in a page whose import map names only `backtab`. */
+const serverBesideRuntime: Plugin = {
+  name: 'server-beside-runtime',
+  setup(plugin) {
+    const [filter, namespace] = [/^backtab\/server$/, 'import-map'];
+    plugin.onResolve({ filter }, ({ path }) => ({ path, namespace }));
+    plugin.onLoad({ filter, namespace }, () => ({
+      contents: `function serverUrl() {
+        try {
+          return import.meta.resolve('backtab/server');
+        } catch {
+          return new URL('server.js', import.meta.resolve('backtab')).href;
+        }
+      }
+      export const { ${Object.keys(contract).join()} } = await import(serverUrl());`,
+    }));
+  },
+};
 
 /** A text up to this many bytes is part of the code, which saves a page a request. */
 const LONGEST_INLINE = 4096;
@@ -42,7 +63,7 @@ export interface PackageStart extends Start {
   readonly argv0?: string;
   /** The contents of short files, by absolute path. */
   readonly texts?: Readonly<Record<string, string>>;
-  /** The paths of snapshot files, with the keys of `disks` in src/start.ts. */
+  /** The paths of snapshot files, with the keys of `Assets.disks`. */
   readonly disks?: Readonly<Record<string, string>>;
   /** The paths of images, by mount point. */
   readonly images?: Readonly<Record<string, string>>;
@@ -65,7 +86,7 @@ async function startOf({ folder }: Recipe): Promise<PackageStart> {
   return await packageStart(start);
 }
 
-/** Copies the files that a server starts with into its package, and returns the texts of src/start.ts. */
+/** Copies the files that a server starts with into its package, and returns the texts of ports/shared/assets.ts. */
 function stageStart(
   name: string,
   start: PackageStart,
@@ -108,7 +129,7 @@ function stageStart(
     ]),
   );
   const source = (url: string): string =>
-    `export const serverStart = { program: ${url}, files: ${files}, disks: ${copies}, images: ${mounted}, ${plain} };`;
+    `export const assets = { program: ${url}, files: ${files}, disks: ${copies}, images: ${mounted}, ${plain} };`;
   const node = source(stage(program));
   if (start.compresses !== true) return { page: node, node };
   // With the ending .gz, some web servers would decompress the file on its way.
@@ -142,36 +163,29 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const staged = stageStart(name, start, directory);
-  const bundle = (
-    entry: string,
-    runtime: string,
-    options: BuildOptions,
-    source = entryPoint,
-  ): Promise<unknown> =>
-    build({
+  const write = (file: string, contents: string, options: BuildOptions): Promise<unknown> =>
+    bundle({
+      entryPoints: [entryPoint],
       ...options,
-      absWorkingDir: root,
-      entryPoints: { [entry]: source },
-      outdir: directory,
-      ...{ bundle: true, target: 'es2022', logLevel: 'warning' },
+      outfile: join(directory, file),
+      target: 'es2022',
+      external: ['backtab', ...(options.external ?? [])],
       plugins: [
+        ...(options.plugins ?? []),
         {
-          name: 'runtime',
-          setup(plugin) {
-            plugin.onResolve({ filter: /index\.ts$/ }, ({ path }) =>
-              path.replace(RUNTIME, '') === '' ? { path: runtime, external: true } : undefined,
-            );
-            const contents = runtime === 'backtab' ? staged.page : staged.node;
-            plugin.onLoad({ filter: /src.server.assets\.ts$/ }, () => ({ contents }));
-          },
+          name: 'assets',
+          setup: (plugin) =>
+            plugin.onLoad({ filter: /ports.shared.assets\.ts$/ }, () => ({ contents })),
         },
       ],
     });
   await Promise.all([
-    bundle('index', 'backtab', { format: 'esm' }),
-    bundle('node', 'backtab/node', nodeModule),
-    bundle('node', 'backtab/node', nodeScript),
-    start.command && bundle('command', 'backtab/node', executable, start.command),
+    write('index.js', staged.page, { plugins: [serverBesideRuntime] }),
+    write(FOR_BUNDLERS, staged.page, {}),
+    write('node.js', staged.node, nodeModule),
+    write('node.cjs', staged.node, nodeScript),
+    start.command &&
+      write('command.js', staged.node, { ...executable, entryPoints: [start.command] }),
   ]);
   writeRequireEntry(directory);
   const licenses = [
@@ -181,19 +195,17 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
   ];
   const description = {
     name: `@backtab/${name}`,
-    version: manifest.version,
+    ...versionFields('server'),
     description: `${title} compiled to WebAssembly, for a page or for tests in Node.js`,
     type: 'module',
     license: [...new Set(licenses)].join(' AND '),
     sideEffects: false,
     // A node's worker reads the program, and cannot look into the archives of Yarn PnP.
     preferUnplugged: true,
-    exports: { '.': { types: './index.d.ts', ...entryConditions('.') } },
-    browser: browserField('.'),
+    exports: { '.': { types: './index.d.ts', ...entryConditions('.', FOR_BUNDLERS) } },
+    browser: browserField('.', FOR_BUNDLERS),
     // Not the server's own name, which would hide a native one from the project's scripts.
     ...(start.command && { bin: { [`backtab-${name}`]: 'command.js' } }),
-    // Servers share a network only if they share one copy of the runtime.
-    peerDependencies: { backtab: `^${manifest.version}` },
     sources: await Promise.all(upstreams.map(describeSource)),
   };
   writeFileSync(join(directory, 'package.json'), `${JSON.stringify(description, null, 2)}\n`);
@@ -212,14 +224,15 @@ export function stageTypes(directory: string, servers: readonly Recipe[]): void 
       // The declarations of the entry, and of all that they import, in one flat directory.
       const modules = new Map([[`ports/${name}/server`, 'index']]);
       for (const [source, module] of modules) {
-        const text = readFileSync(join(emitted, `${source}.d.ts`), 'utf8')
-          .replaceAll(RUNTIME, 'backtab')
-          .replaceAll(/'(\.[^']*)\.ts';/g, (_, path: string) => {
+        const text = readFileSync(join(emitted, `${source}.d.ts`), 'utf8').replaceAll(
+          /'(\.[^']*)\.ts';/g,
+          (_, path: string) => {
             const imported = posix.join(source, '..', path);
-            const flat = imported.replace(/^(shim\/src\/server|ports)\//, '').replaceAll('/', '-');
+            const flat = imported.replace(/^ports\//, '').replaceAll('/', '-');
             if (!modules.has(imported)) modules.set(imported, flat);
             return `'./${modules.get(imported)}.js';`;
-          });
+          },
+        );
         writeFileSync(join(directory, name, `${module}.d.ts`), text);
       }
     }

@@ -12,7 +12,7 @@ const page = new URL('./site/', import.meta.url);
 const library = new URL('../../shim/dist/', import.meta.url);
 
 /** How a package refers to each of its files. */
-const ASSET = /new URL\("\.\/([^"/]+)", import\.meta\.url\)/g;
+const ASSET = /new URL\(\s*["'`]\.\/((?:[\w-]+\/)*[^"'`/]+)["'`],\s*import\.meta\.url,?\s*\)/g;
 
 /** What a server reads whole when it starts. It reads other files, such as images, on demand. */
 const NEEDED_AT_START = /\.(wasm|snapshot)$/;
@@ -34,7 +34,7 @@ export function addRuntime(site: SiteFiles, hasEditor: boolean): Record<string, 
   site.all.set('service-worker.js', read(library, 'service-worker.js'));
   site.all.set('licenses/backtab.txt', read(library, 'LICENSES.txt'));
   const scripts = readdirSync(library)
-    .filter((name) => /^(index|stack|worker|fetch|nats|wasi-.*)\.js$/.test(name))
+    .filter((name) => /^(index|server|stack|worker|fetch|nats|wasi-.*)\.js$/.test(name))
     .sort()
     .map((name): [string, string] => [name, read(library, name)]);
   scripts.push(['site.js', read(page, 'site.js')]);
@@ -47,6 +47,7 @@ export function addRuntime(site: SiteFiles, hasEditor: boolean): Record<string, 
   for (const [name, text] of scripts) site.all.set(`${directory}/${name}`, text);
   return {
     backtab: `./${directory}/index.js`,
+    'backtab/server': `./${directory}/server.js`,
     'backtab/stack': `./${directory}/stack.js`,
     [SITE_MODULE]: `./${directory}/site.js`,
   };
@@ -62,8 +63,10 @@ export function addPackage(site: SiteFiles, name: string, file: string): string 
   const directory = dirname(file);
   const entry = join(directory, PAGE_ENTRY);
   const code = existsSync(entry) ? readFileSync(entry, 'utf8') : undefined;
-  if (code === undefined || /^(import|export|\}).* from ["'](?!backtab["'])/m.test(code))
-    throw new Error(`a bundle needs ${entry} as one module that imports only "backtab"`);
+  if (code === undefined || /^(import|export|\}).* from ["'](?!backtab(\/server)?["'])/m.test(code))
+    throw new Error(
+      `a bundle needs ${entry} as one module that imports only "backtab" and "backtab/server"`,
+    );
   const linked = code.replaceAll(ASSET, (_, named: string) => {
     // A bundle compresses the program itself, and caches it ready for use.
     const asset = named.replace(/\.wasm\.bin$/, '.wasm');
