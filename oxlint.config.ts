@@ -1,5 +1,4 @@
 import { defineConfig, type OxlintOverride } from 'oxlint';
-import manifest from './package.json' with { type: 'json' };
 import { hostRules } from './tools/lint/host-rules.ts';
 
 /** The places where the shim's code runs, and what they have in common. */
@@ -13,11 +12,6 @@ const layers = {
   net: ['abi', 'wasi', 'disk', ...places],
   wasi: places,
 };
-
-/** The sources of what the package exports: the tool and the demo get no more than any other user. */
-const publicEntries = Object.values(manifest.exports).flatMap((entry) =>
-  typeof entry === 'string' ? [] : entry.types.replace(/^.*\/types\/(.*)\.d\.ts$/, '$1.ts'),
-);
 
 /** Top-level constants of the shim: whatever is written out as a number, a text or a pattern. */
 const constant = ':matches(Program, ExportNamedDeclaration) > VariableDeclaration[kind="const"] >';
@@ -42,10 +36,14 @@ export default defineConfig({
   ],
   options: { typeAware: true, reportUnusedDisableDirectives: 'error' },
   plugins: ['oxc'],
-  jsPlugins: [{ name: 'eslint-js', specifier: 'oxlint-plugin-eslint' }],
+  jsPlugins: [
+    { name: 'eslint-js', specifier: 'oxlint-plugin-eslint' },
+    './tools/lint/import-direction.ts',
+  ],
   // Most rules; the others by name.
   categories: { correctness: 'error' },
   rules: {
+    'backtab/import-direction': 'error',
     'no-array-constructor': 'error',
     'no-case-declarations': 'error',
     'no-empty': 'error',
@@ -159,7 +157,7 @@ export default defineConfig({
     },
     {
       files: ['shim/src/**/*.ts'],
-      // The files in server/ are older than the rule's reach.
+      // Those three files are older than their place in the shim.
       excludeFiles: [
         '**/*.test.ts',
         '**/testing/**',
@@ -170,22 +168,6 @@ export default defineConfig({
       },
     },
     ...hostRules(naming),
-    {
-      files: ['cli/**/*.ts', 'site/**/*.ts'],
-      rules: {
-        'no-restricted-imports': [
-          'error',
-          {
-            patterns: [
-              {
-                group: ['**/shim/src/**', ...publicEntries.map((name) => `!**/shim/src/${name}`)],
-                message: `Import the runtime by ${publicEntries.join(' or ')} (see docs/internals/architecture.md).`,
-              },
-            ],
-          },
-        ],
-      },
-    },
     ...Object.entries(layers).map(([layer, forbidden]): OxlintOverride => ({
       files: [`shim/src/${layer}/**/*.ts`],
       excludeFiles: ['**/*.test.ts'],

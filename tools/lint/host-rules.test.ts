@@ -1,11 +1,6 @@
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
 import { test } from 'node:test';
-
-const root = resolve(import.meta.dirname, '../..');
+import { refusedLines } from './testing.ts';
 
 const banned = [
   'setTimeout(f, 1);',
@@ -60,13 +55,7 @@ const allowed = [
   'function local(channel: BroadcastChannel) { let sum = 0; const seen = new Set(); }',
 ];
 
-test("lint refuses the host's globals in the runtime, and shared state in nodes", (t) => {
-  const project = mkdtempSync(join(tmpdir(), 'backtab-lint-'));
-  t.after(() => rmSync(project, { recursive: true }));
-  for (const file of ['oxlint.config.ts', 'package.json', 'tools/lint/host-rules.ts']) {
-    cpSync(join(root, file), join(project, file));
-  }
-  symlinkSync(join(root, 'node_modules'), join(project, 'node_modules'));
+test("lint refuses the host's globals in the runtime, and shared state in nodes", () => {
   const inNodes = [...banned, ...bannedInNodes];
   const expected = {
     ...Object.fromEntries(
@@ -80,17 +69,6 @@ test("lint refuses the host's globals in the runtime, and shared state in nodes"
     'shim/src/net/new.test.ts': [],
   };
   const lines = [...inNodes, ...allowed];
-  for (const file of Object.keys(expected)) {
-    mkdirSync(dirname(join(project, file)), { recursive: true });
-    writeFileSync(join(project, file), lines.join('\n'));
-  }
-  const oxlint = [join(root, 'node_modules/oxlint/bin/oxlint'), '--format', 'agent', 'shim'];
-  const { stdout } = spawnSync(process.execPath, oxlint, { cwd: project, encoding: 'utf8' });
-  const findings = stdout.split('\n').filter((finding) => finding.includes('"The host"'));
-  for (const [file, refused] of Object.entries(expected)) {
-    const found = lines.filter((_, index) =>
-      findings.some((finding) => finding.startsWith(`${file}:${index + 1}:`)),
-    );
-    assert.deepEqual(found, refused, file);
-  }
+  const files = Object.fromEntries(Object.keys(expected).map((file) => [file, lines]));
+  assert.deepEqual(refusedLines(files, '"The host"'), expected);
 });
