@@ -7,27 +7,33 @@ sha256=af102b8ca599d764b74788a95ce14b737b17441811fea6e49392cf2890d2dc28
 license=GPL-2.0-only
 license_files='COPYING THIRDPARTY storage/innobase/COPYING.Google storage/innobase/COPYING.Percona'
 code='{mysys,mysys_ssl,sql,sql-common,storage/innobase,strings,tpool,vio}/**/*.{c,cc,h}'
-depends='fmt openssl-small pcre2 zlib'
+depends='fmt pcre2 wolfssl zlib'
 tools='bison=bison cmake=cmake xz=xz-utils'
 example="{ database: 'app' }"
 
 build() {
+  # OpenSSL's license is not compatible with MariaDB's. Debian has removed the bundled wolfSSL. With no
+  # target of that name, the build links -lwolfssl, which is the port.
+  mkdir -p extra/wolfssl/wolfssl
+  touch extra/wolfssl/{,wolfssl/}CMakeLists.txt
+  cp -R "$prefix/include/wolfssl" extra/wolfssl/wolfssl
   # With "system", a library that is not found is an error. Otherwise the build would download it.
-  # Only the client needs curses and a line editor, and it is not built.
+  # Only the client needs curses, a line editor and OpenSSL, and it is not built.
   cmake -S . -B build -DCMAKE_INSTALL_PREFIX=/usr -DINSTALL_LAYOUT=DEB -DMYSQL_DATADIR=/var/lib/mysql \
     -DCMAKE_BUILD_TYPE=Release -DCMAKE_{C,CXX}_FLAGS_RELEASE='-Os -DNDEBUG' \
-    -DWITH_{LIBFMT,PCRE,SSL,ZLIB}=system -DUPDATE_SUBMODULES=OFF \
+    -DWITH_{LIBFMT,PCRE,ZLIB}=system -DUPDATE_SUBMODULES=OFF \
+    -DWITH_SSL=bundled -DCONC_WITH_SSL=OPENSSL -DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=ON \
     -D{CURSES,LIBEDIT}_LIBRARY=c -D{CURSES_INCLUDE_PATH,LIBEDIT_INCLUDE_DIR}="$prefix/include" -DUSE_LIBEDIT_INTERFACE=ON \
     -DDISABLE_{SHARED,THREADPOOL}=ON -DWITHOUT_ABI_CHECK=ON -DMYSQL_MAINTAINER_MODE=NO -DSECURITY_HARDENED=OFF \
     -DWITH_{MARIABACKUP,NUMA,UNIT_TESTS,WSREP}=OFF -DWITH_SYSTEMD=no \
-    -DPLUGIN_{AUTH_GSSAPI,AUTH_PAM,CONNECT,FEEDBACK,MROONGA,OQGRAPH,PERFSCHEMA,ROCKSDB,S3,SPHINX,SPIDER}=NO
+    -DPLUGIN_{AUTH_{GSSAPI,MYSQL_SHA2,PAM,PARSEC},CONNECT,FEEDBACK,MROONGA,OQGRAPH,PERFSCHEMA,ROCKSDB,S3,SPHINX,SPIDER}=NO
 }
 
 programs() {
-  compile -fno-exceptions -c "$port/src/keygen.cc"
+  compile -fno-exceptions -DWOLFSSL_USER_SETTINGS -isystem "$prefix/include/wolfssl" -c "$port/src/tls.cc"
   # The server forks only to print a stack trace after a crash.
   cmake build -DCMAKE_PROJECT_MariaDB_INCLUDE="$port/src/headers.cmake" \
-    -DWITH_MYSQLD_LDFLAGS="-fno-processes $PWD/keygen.o -Wl,--wrap=EVP_PKEY_keygen"
+    -DWITH_MYSQLD_LDFLAGS="-fno-processes $PWD/tls.o -Wl,--wrap=wolfSSL_EVP_PKEY_keygen -Wl,--wrap=wolfSSL_CTX_new"
   make -C build mariadbd
   mkdir "$out/mariadb-11"
   mv build/sql/mariadbd.wasm "$out/mariadb-11"
