@@ -18,6 +18,7 @@
 # make fuzz     give the Raft library and the parsers all kinds of input, for 10 minutes: SECONDS=600; SEED=1: the same inputs each time
 # make posix-tests  run the Open POSIX Test Suite; INTERFACE='mmap sig*': some interfaces; SAMPLE=100 SEED=1: a sample
 # make newcomer run the demo from nothing on a fresh Debian, as root: RELEASE=trixie; TEST=1: the tests, too
+# make release  build the packages, install them, and run all tests on them; PACKAGE=redis: those of one
 # make dist     write the npm packages of a release to build/dist; PORTS='zlib lz4' SERVERS=redis: only these
 # make minimal  install and use them in a root that has only Node.js, conda-forge's clang and Firefox, as root
 # make bench    measure what the performance page shows; SUITE=calls: one suite; SUITE=all: everything
@@ -46,9 +47,15 @@ $(generated): $(wildcard shim/generate/*.ts) shim/src/abi/wit.ts package.json | 
 	@$(node) shim/generate/main.ts
 	@touch $@
 
-.PHONY: typescript
-typescript: $(generated)
+# During `make release`, these two are links into the installed package. A killed run leaves them behind.
+.PHONY: typescript unlink-installed
+unlink-installed:
+	@for build in shim/dist build/cli; do [ ! -L $$build ] || rm $$build; done
+
+ifndef BACKTAB_INSTALLED
+typescript: $(generated) unlink-installed
 	@$(node) release/bundling/build.ts
+endif
 
 # ---- C++ ----
 # Each build directory is one way to build all of it: natively by g++; by clang, as a second opinion on
@@ -128,7 +135,7 @@ api-reference: $(generated)
 	@$(node) tools/api-reference/generate.ts
 
 .PHONY: pages
-pages: $(generated)
+pages: $(generated) unlink-installed
 	@$(node) release/bundling/cli.mjs
 	@$(node) release/site/pages.mjs
 
@@ -146,12 +153,11 @@ gallery: $(if $(TEST),setup-tests build,typescript)
 	@$(node) builder/gallery.ts $(PROGRAM)
 	@$(node) release/applications.ts $(PROGRAM)
 	@$(if $(TEST),sdk/setup.sh gallery postgres)
-	$(if $(TEST),@$(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 \
-	  $(foreach name,$(or $(PROGRAM),**),'ports/$(name)/*.test.ts'))
+	@$(if $(TEST),$(node) release/port-tests.ts gallery $(PROGRAM))
 
 .PHONY: upstream-tests
 upstream-tests: typescript
-	@BACKTAB_PROGRAMS='$(PROGRAM)' BACKTAB_SAMPLE=$(SAMPLE) $(node) --disable-warning=ExperimentalWarning --test --test-concurrency=1 'ports/*/upstream.ts'
+	@BACKTAB_SAMPLE=$(SAMPLE) BACKTAB_SEED=$(SEED) $(node) release/port-tests.ts upstream $(PROGRAM)
 
 crash: setup-tests build
 	@for work in kills raft-storage; do \
@@ -182,11 +188,20 @@ posix-tests: typescript
 	@set -f; BACKTAB_SAMPLE=$(SAMPLE) BACKTAB_SEED=$(SEED) \
 	  $(node) --disable-warning=ExperimentalWarning tests/posix/main.ts $(INTERFACE)
 
-.PHONY: dist minimal
-dist: | setup
-	@# Files of earlier builds must not be packed.
+.PHONY: fresh-typescript release previous-release dist minimal
+# Files of earlier builds must not be packed.
+fresh-typescript: | setup
 	@rm -rf build/cli shim/dist
 	@$(MAKE) --no-print-directory typescript
+
+release: export BACKTAB_RELEASE := 1
+release: setup-tests fresh-typescript
+	@BACKTAB_LONG=1 $(node) release/main.ts --packages '$(PACKAGE)' $(SUITE)
+
+previous-release: | setup
+	@$(node) release/previous.ts
+
+dist: fresh-typescript
 	@$(node) release/dist/main.ts $(if $(filter-out undefined,$(origin PORTS)),--ports '$(PORTS)') \
 	  $(if $(filter-out undefined,$(origin SERVERS)),--servers '$(SERVERS)')
 

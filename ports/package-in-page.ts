@@ -8,7 +8,7 @@ import { PageServer } from '../tests/support/page-server.ts';
 import { browserSetting } from '../tests/support/settings.ts';
 
 /** Opens a page of the project, in which its packages can import `backtab`. */
-export async function pageOf(t: TestContext, project: ServerProject): Promise<Page> {
+export async function pageOf(t: TestContext, project: { directory: string }): Promise<Page> {
   const files = await PageServer.start({ directory: project.directory });
   t.after(() => files.stop());
   const fresh = await startFreshBrowser(browserSetting());

@@ -1,5 +1,6 @@
 /** What the tests of ports share. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -7,15 +8,7 @@ import { fetchInto } from '../builder/toolchain/debian.ts';
 import { root, type Running, type Tool } from '../tests/e2e/support/tool.ts';
 import { toolchain } from '../release/dist/files.ts';
 import { ports } from '../builder/gallery.ts';
-
-/**
- * Builds a port's programs into build/gallery if they are not up to date.
- *
- * @throws Error when its source cannot be downloaded or compiled
- */
-export function buildProgram(name: string): void {
-  execFileSync(process.execPath, [join(root, 'builder/gallery.ts'), name], { stdio: 'pipe' });
-}
+import { numberSetting } from '../tests/support/settings.ts';
 
 /** Resolves to a folder with the source that a port is built from, as a path from the checkout's root. */
 export async function sourceOf(name: string): Promise<string> {
@@ -98,4 +91,18 @@ export const firstResponse = (url: string): Promise<Response> => firstAnswer(() 
 export function chosenPrograms(...names: string[]): string[] {
   const chosen = process.env['BACKTAB_PROGRAMS']?.match(/\S+/g) ?? names;
   return names.filter((name) => chosen.includes(name));
+}
+
+/** As many tests of an upstream suite as `SAMPLE` says, drawn by `SEED`. All of them by default. */
+export function sampleOf<Test>(
+  all: readonly Test[],
+  nameOf: (test: Test) => string = String,
+): Test[] {
+  const size = numberSetting('BACKTAB_SAMPLE', all.length);
+  if (size >= all.length) return [...all];
+  const seed = numberSetting('BACKTAB_SEED', 0);
+  console.log(`${size} of ${all.length}, drawn with SEED=${seed}`);
+  const rank = (test: Test): string => hash('sha256', `${nameOf(test)}${seed || ''}`);
+  const drawn = new Set(all.map(rank).sort().slice(0, size));
+  return all.filter((test) => drawn.has(rank(test)));
 }

@@ -17,12 +17,13 @@ import { pathToFileURL } from 'node:url';
 import { parseCluster } from '../cli/src/cluster.ts';
 import { ToolError } from '../builder/errors.ts';
 import { copyFiles } from '../builder/ports/files.ts';
-import { digest } from '../builder/digest.ts';
+import { digest, digestOfPath } from '../builder/digest.ts';
 import type { Recipe } from '../builder/ports/recipe.ts';
-import { stageNotices } from './servers/notices.ts';
-import { stageCode } from './servers/stage.ts';
 import { root } from './dist/files.ts';
 import { installTools, isApplication, ports, portsWith } from '../builder/gallery.ts';
+import { openStore } from '../builder/store.ts';
+import { backtabCommand, runtime } from './installed.ts';
+import { ServerProject } from './servers/testing.ts';
 
 /** Has a project for each application, and the server packages of all. */
 const directory = join(root, 'build/applications');
@@ -38,35 +39,23 @@ function serversOf({ folder }: Recipe): Recipe[] {
   return Array.from(names, (name) => ports.recipes.get(name));
 }
 
-async function install(server: Recipe): Promise<void> {
-  const target = join(directory, 'node_modules/@backtab', server.name);
-  const upstreams = await stageCode(server, target);
-  // Collecting the licenses takes longer than all the rest.
-  const keys = await Promise.all(upstreams.map((each) => ports.key(each)));
-  const notices = join(directory, 'node_modules/.notices', `${server.name}-${digest(...keys)}`);
-  if (!existsSync(notices)) {
-    const draft = `${notices}.${process.pid}`;
-    mkdirSync(draft, { recursive: true });
-    await stageNotices(server, upstreams, draft);
-    renameSync(draft, notices);
-  }
-  cpSync(notices, target, { recursive: true });
+/** Ports, with the servers of those that are applications. */
+export function withServers(names: readonly string[]): Recipe[] {
+  const recipes = names.map((name) => ports.recipes.get(name));
+  return [...new Set([...recipes, ...recipes.filter(isApplication).flatMap(serversOf)])];
 }
 
-/** Builds an application and its servers. Resolves to the directory of its site. */
-export async function buildApplication(name: string): Promise<string> {
-  const application = ports.recipes.get(name);
-  const servers = serversOf(application);
-  await installTools([application, ...servers]);
-  const runtime = join(directory, 'node_modules/backtab');
-  mkdirSync(join(directory, 'node_modules'), { recursive: true });
-  rmSync(runtime, { force: true });
-  symlinkSync('../../..', runtime);
-  for (const server of servers) await install(server);
+/** Leaves an equal directory alone, since a server or a test may be reading it. */
+function replace(target: string, source: string): void {
+  if (digestOfPath(target) === digestOfPath(source)) return;
+  const draft = `${target}.${process.pid}`;
+  cpSync(source, draft, { recursive: true });
+  rmSync(target, { recursive: true, force: true });
+  renameSync(draft, target);
+}
 
-  const project = join(directory, name);
-  const built = await ports.programs(application);
-  rmSync(project, { recursive: true, force: true });
+/** Writes an application's project, with its bundle in `site`. */
+async function bundle(application: Recipe, built: string, project: string): Promise<void> {
   const filter = (path: string): boolean => !NOT_COPIED.test(basename(path));
   cpSync(application.folder, project, { recursive: true, filter });
   copyFiles(built, project);
@@ -79,21 +68,39 @@ export async function buildApplication(name: string): Promise<string> {
     await prepare(project);
   }
 
-  const [site, draft] = [join(project, 'site'), join(project, 'site.new')];
-  const command = [
-    join(root, 'build/cli/backtab.mjs'),
-    'bundle',
-    join(project, 'stack.json'),
-    draft,
-  ];
+  const site = join(project, 'site');
+  const command = [backtabCommand, 'bundle', join(project, 'stack.json'), site];
   const { status } = spawnSync(process.execPath, command, {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
-  if (status !== 0) throw new ToolError(`the application ${name} could not be bundled`);
-  copyFiles(join(project, 'licenses'), join(draft, 'licenses'));
-  // The gallery offers it from now on.
-  renameSync(draft, site);
-  return site;
+  if (status !== 0) throw new ToolError(`the application ${application.name} could not be bundled`);
+  copyFiles(join(project, 'licenses'), join(site, 'licenses'));
+}
+
+/** Builds an application and its servers. Resolves to the directory of its site. */
+export async function buildApplication(name: string): Promise<string> {
+  const application = ports.recipes.get(name);
+  await installTools([application]);
+  const built = await ports.programs(application);
+  const inputs = [import.meta.filename, application.folder, built];
+  inputs.push(join(runtime, 'shim/dist'), join(runtime, 'build/cli'));
+  using scratch = new ServerProject();
+  for (const server of serversOf(application)) {
+    const installed = await scratch.install(server.name);
+    replace(join(directory, 'node_modules/@backtab', server.name), installed);
+    inputs.push(installed);
+  }
+  const link = join(directory, 'node_modules/backtab');
+  mkdirSync(join(directory, 'node_modules'), { recursive: true });
+  if (!existsSync(link)) symlinkSync('../../..', link);
+
+  const key = digest(...inputs.map((path) => digestOfPath(path, /\.test\.ts$/)));
+  const entry = await openStore().entry('applications', key, async (target) => {
+    await bundle(application, built, join(scratch.directory, name));
+    cpSync(join(scratch.directory, name), target, { recursive: true });
+  });
+  replace(join(directory, name), entry);
+  return join(directory, name, 'site');
 }
 
 if (import.meta.main) {

@@ -1,29 +1,136 @@
-/** The parts whose tests use the ports or the packages. tests/tiers.ts has the others. */
-import { node, testFiles, type Part } from '../tests/support/part.ts';
-import { isLong } from '../tests/support/settings.ts';
+/**
+ * The parts whose tests use the ports or the packages. tests/tiers.ts has the others. The first of a part's
+ * `ports` is the one that it is about.
+ */
+import { globSync } from 'node:fs';
+import { basename, delimiter, dirname, join } from 'node:path';
+import { toolchain } from '../builder/checkout.ts';
+import { blocksOf } from '../tests/docs/blocks.ts';
+import { followedPages, packagePages } from '../tests/docs/pages.ts';
+import { node, testFiles, type NodePart, type Part } from '../tests/support/part.ts';
 
 const needs = ['typescript'] as const;
 const long = true;
-const libraries = 'ports/{leveldb,lmdb,libffi}/* ports/sqlite/{browser,programs}';
+const releaseOnly = true;
+
+const folderOf = (file: string): string => basename(dirname(file));
+const matching = (files: string): string[] => globSync(testFiles(files)).sort();
+
+/** The ports that test files use beside that of their folder and its companions. */
+const otherPorts: Record<string, string[]> = {
+  'ports/nginx/nginx.test.ts': ['shell'],
+  'ports/php-8.4/fpm.test.ts': ['nginx', 'postgres-18', 'mariadb-11'],
+  'ports/php-8.4/upstream.ts': ['postgres-18', 'mariadb-11'],
+  'ports/postgres/package.test.ts': ['postgres-18'],
+  'ports/postgres-18/stack.test.ts': ['postgres-client'],
+  'ports/python-3.13/library.test.ts': ['postgres-18'],
+  'ports/python-3.13-testing/upstream.ts': ['python-3.13-testing'],
+};
+
+function portPart(name: string, file: string, port = folderOf(file)): NodePart {
+  const ports = [port, ...(otherPorts[file] ?? [])];
+  return { name, kind: 'node', files: [file], needs, ports };
+}
+
+const shortFiles = matching('ports/redis/!(redis|numbers)');
+const longFiles = matching('ports/{redis,leveldb,lmdb,libffi}/* ports/sqlite/{browser,programs}');
+
+/** What `make gallery TEST=1` runs. Each file is a part, so that it needs only its own ports. */
+export const portParts = matching('ports/*/*').map((file): NodePart => {
+  if (longFiles.includes(file))
+    return { ...portPart('gallery', file), long: !shortFiles.includes(file) };
+  const setup = /^postgres(-client)?$/.test(folderOf(file)) ? ['postgres'] : ['gallery'];
+  return { ...portPart('ports', file), releaseOnly, setup };
+});
+
+/** The folder of each upstream suite, the size of a release's sample, and the ports that it tests. */
+const suites = [
+  ['redis', 6, 'redis', 'valkey-9'],
+  ['postgres', 8, 'postgres', 'postgres-17', 'postgres-18'],
+  ['mariadb-11', 30, 'mariadb-11'],
+  ['php-8.4', 40, 'php-8.4'],
+  ['python-3.13-testing', 25, 'python-3.13'],
+] as const;
+
+/** What `make upstream-tests` runs whole. */
+export const upstreamParts = suites.flatMap(([folder, sample, ...names]) =>
+  names.map((port): NodePart => ({
+    ...portPart('upstream', `ports/${folder}/upstream.ts`, port),
+    ...{ releaseOnly, seconds: 120 },
+    env: { BACKTAB_PROGRAMS: port, BACKTAB_SAMPLE: `${sample}` },
+  })),
+);
+
+function followed(page: string, more: Partial<NodePart>): NodePart {
+  return node('docs', 'tests/docs/follow', { long, env: { BACKTAB_PAGE: page }, ...more });
+}
+
+const galleryPorts = globSync('ports/*/{cluster,stack}.json').map(folderOf).sort();
+const pageSettings: Record<string, Partial<NodePart>> = {
+  'docs/guide/gallery.md': { releaseOnly, needs, ports: galleryPorts, package: 'gallery' },
+  'docs/guide/porting.md': { ports: ['zlib'] },
+  'docs/internals/contributing.md': { needs: ['typescript', 'native'], ofCheckout: true },
+  'ports/sqlite/README.md': { needs, ports: ['sqlite'] },
+  // The tests of the other examples follow their pages.
+  'examples/http/README.md': {},
+  'examples/kv/README.md': {},
+};
+
+/** What `make gallery TEST=1` runs too, if they use ports. The part `languages` follows its own page. */
+export const pageParts = [...new Set([...followedPages, ...Object.keys(pageSettings)])]
+  .filter((page) => page !== 'docs/guide/languages.md')
+  .filter((page) => blocksOf(page).some(({ language }) => language !== ''))
+  .map((page) => followed(page, pageSettings[page] ?? {}));
+
+const examples = Object.entries(packagePages).map(([page, ports]) =>
+  node('docs', 'tests/docs/packages', {
+    ...{ needs, ports, env: { BACKTAB_PAGE: page } },
+    releaseOnly: ports.join() !== 'redis',
+  }),
+);
+
+const databases = { long, needs, ports: ['postgres-18', 'redis'] };
+const guide = node('postgres', 'tests/databases/guide', databases);
+
+/** At least one file for each package. */
+const everyNodeFiles = matching(`ports/!(postgres)/package ports/postgres*/{contents,postgis}
+  ports/redis/{snapshots,with} ports/valkey-9/numbers ports/mariadb-11/options`);
+
+/** Runs some parts again with each supported version of Node.js that is not the runner's. */
+const otherNodes = ['24', '26']
+  .filter((major) => !process.version.startsWith(`v${major}.`))
+  .flatMap((major) => {
+    const name = `node-${major}`;
+    const bin = join(toolchain, name, 'bin');
+    const env = { PATH: [bin, process.env['PATH']].join(delimiter) };
+    const parts = everyNodeFiles.map((file) => portPart(name, file));
+    return [...parts, guide, node(name, 'tests/nodejs/{api,tool}')].map((part) => ({
+      ...part,
+      ...{ name, releaseOnly, env, setup: [name], node: join(bin, 'node') },
+    }));
+  });
+
+const sdk = { long, needs, ports: ['zlib'], package: 'sdk' };
 
 export const packageParts: Part[] = [
-  node('gallery', 'ports/redis/*', { ports: ['redis'] }),
-  node('gallery', libraries, { long, ports: ['leveldb', 'lmdb', 'libffi', 'sqlite'] }),
+  ...portParts,
   node('sqlite-firefox', 'ports/sqlite/browser', {
-    long,
-    ports: ['sqlite'],
+    ...{ long, needs, ports: ['sqlite'] },
     env: { BACKTAB_TEST_BROWSER: 'firefox' },
   }),
-  node('postgres', 'tests/databases/guide', { long, needs, ports: ['postgres-18'] }),
-  node('databases', 'tests/databases/!(guide)', { long, needs, ports: ['postgres-18', 'redis'] }),
+  ...upstreamParts,
+  guide,
+  node('databases', 'tests/databases/!(guide)', { ...databases, setup: ['python'] }),
+  node('docs', 'tests/docs/!(follow|packages)', { needs, ofCheckout: true }),
+  ...pageParts,
+  ...examples,
+  ...otherNodes,
   node('webkit', 'tests/webkit/*', { long, setup: ['webkit'] }),
-  node('docs', 'tests/docs/**/*', {
-    needs: ['typescript', isLong() ? 'native' : 'native-programs', 'wasm'],
+  node('upgrade', 'tests/package/release-upgrade', {
+    ...{ releaseOnly, ports: ['redis'] },
+    needs: ['typescript', 'previous-release'],
   }),
-  node('dist', 'tests/package/release', { long, needs }),
-  node('minimal', 'tests/package/minimal', { releaseOnly: true, needs, setup: ['conda'] }),
-  node('ports', 'ports/**/*', {
-    releaseOnly: true,
-    except: testFiles(`ports/redis/* ${libraries}`),
-  }),
+  node('dist', 'tests/package/release', sdk),
+  node('dist', 'tests/package/release-twice', { ...sdk, ofCheckout: true }),
+  node('minimal', 'tests/package/minimal', { ...sdk, releaseOnly, setup: ['conda'] }),
 ];

@@ -5,6 +5,7 @@ import { isLong, variants } from './support/settings.ts';
 
 const needs = ['typescript'] as const;
 const long = true;
+const ofCheckout = true;
 const firefox = { BACKTAB_TEST_BROWSER: 'firefox' };
 /** Chromium with its windows; most parts use its headless shell (see support/execute.ts). */
 const wholeChromium = { BACKTAB_CHROMIUM: process.env['BACKTAB_CHROMIUM'] ?? '' };
@@ -17,9 +18,7 @@ const shim = node('shim', `shim/{src,generate}/**/!(${slowNats})`, {
 const tools = node(
   'tools',
   'tests/support/**/* {release,tools}/**/* bench/publish/* tests/package/{package,worker-size}',
-  {
-    needs,
-  },
+  { needs, ofCheckout },
 );
 /** Some of the tests of `chromium`, in the whole browser. */
 const page = node('page', 'tests/e2e/page', {
@@ -62,10 +61,10 @@ export const tiers: Record<string, Part[]> = {
     node('firefox', 'tests/e2e/firefox', { seconds: 150 }),
     // Only with windows do pages in the background draw nothing.
     ...withLong(
-      node('demo', 'site/**/*', { env: isLong() ? wholeChromium : {} }),
+      node('demo', 'site/**/*', { ofCheckout, env: isLong() ? wholeChromium : {} }),
       'site/{gallery,page,replay,simulator,site}',
     ),
-    node('demo-firefox', 'site/{cluster,page,simulator,site}', { long, env: firefox }),
+    node('demo-firefox', 'site/{cluster,page,simulator,site}', { long, ofCheckout, env: firefox }),
     node('crash-chromium', 'tests/crash/{kills,storage,raft-storage}', {
       env: wholeChromium,
     }),
@@ -90,7 +89,8 @@ export const tiers: Record<string, Part[]> = {
     node('background', 'tests/soak/*', { alone: true, env: wholeChromium }),
   ],
   release: [
-    node('install', 'tests/package/!(minimal|package|release|worker-size)', {
+    node('install', 'tests/package/!(minimal|package|release*|worker-size)', {
+      ofCheckout,
       long,
       env: wholeChromium,
     }),
@@ -99,7 +99,7 @@ export const tiers: Record<string, Part[]> = {
   ],
   integration: [
     ...withLong(
-      node('sdk', 'sdk/**/*', { needs }),
+      node('sdk', 'sdk/**/*', { needs, ofCheckout }),
       'sdk/tests/{cmake,continuations,large-functions,programs,wasm-driver}',
     ),
     node('nats', `shim/src/**/@(${slowNats})`, { needs }),

@@ -2,7 +2,7 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nativeProgram, programs } from '../../ports/sqlite/testing.ts';
-import { buildProgram, sourceOf } from '../../ports/testing.ts';
+import { sourceOf } from '../../ports/testing.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
 import { makeScripts } from '../sqlite/scripts.ts';
 import { make } from '../support/build.ts';
@@ -17,7 +17,7 @@ export const OUT = 'build/bench/compute';
 const flags = { linux: '-O2', default: '-O2', simd: '-O2 -msimd128', lto: '-O2 -flto' };
 export type Build = keyof typeof flags | 'wasm-opt';
 
-buildProgram('sqlite');
+make('gallery', 'PROGRAM=sqlite');
 const sources = [
   `lua=${await sourceOf('lua')}`,
   `zlib=${await sourceOf('zlib')}`,

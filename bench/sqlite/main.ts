@@ -9,10 +9,9 @@ import { join } from 'node:path';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../shim/src/index.ts';
 import { nativeProgram, programs } from '../../ports/sqlite/testing.ts';
-import { buildProgram } from '../../ports/testing.ts';
 import { PACKAGE } from '../../tests/e2e/support/spawned.ts';
 import { settleLog } from '../../tests/support/settled-log.ts';
-import { bundleWorker, inScratch } from '../support/build.ts';
+import { bundleWorker, inScratch, make } from '../support/build.ts';
 import { askWorker, inBrowsers, inTab } from '../support/in-browsers.ts';
 import { median, save, table } from '../support/report.ts';
 import { makeScripts, settings } from './scripts.ts';
@@ -30,7 +29,7 @@ interface Figures extends Record<ScriptName, number> {
   readonly journal: Journal;
 }
 
-buildProgram('sqlite');
+make('gallery', 'PROGRAM=sqlite');
 const scripts = makeScripts(nativeProgram('speedtest1'), 5);
 
 const worker = await bundleWorker('sqlite/worker');

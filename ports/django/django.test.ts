@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { after, before, suite, test } from 'node:test';
 import { browserNames } from '../../cli/src/browsers.ts';
 import { Visitor, type BundleTab } from '../../tests/support/visitor.ts';
-import { buildApplication } from '../../release/applications.ts';
+import { root } from '../../builder/checkout.ts';
+import { bundleOf } from '../../site/applications.ts';
 
-const site = await buildApplication('django');
+const site = bundleOf(root, 'django');
 const VIEWS = 'app/postcards/views.py';
 
 for (const browser of browserNames) {

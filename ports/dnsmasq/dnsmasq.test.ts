@@ -5,9 +5,8 @@ import { after, test } from 'node:test';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, firstAnswer, startCluster } from '../testing.ts';
+import { firstAnswer, startCluster } from '../testing.ts';
 
-buildProgram('dnsmasq');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -4,9 +4,6 @@ import { test } from 'node:test';
 import type * as Dnsmasq from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { answerInPage } from '../package-in-page.ts';
-import { buildProgram } from '../testing.ts';
-
-buildProgram('dnsmasq');
 
 test('the package @backtab/dnsmasq', async () => {
   using project = new ServerProject();

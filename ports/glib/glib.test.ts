@@ -12,9 +12,8 @@ import { MemoryMedium, MemoryStore, openDisk, writeFile } from '../../shim/src/d
 import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { root, Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, sourceOf, startCluster } from '../testing.ts';
+import { sourceOf, startCluster } from '../testing.ts';
 
-buildProgram('glib');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -4,9 +4,8 @@ import { after, test } from 'node:test';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, firstResponse, startCluster } from '../testing.ts';
+import { firstResponse, startCluster } from '../testing.ts';
 
-buildProgram('haproxy');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -8,9 +8,8 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, native, startCluster } from '../testing.ts';
+import { native, startCluster } from '../testing.ts';
 
-buildProgram('https');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -19,7 +19,6 @@ import {
   type Victim,
 } from '../../tests/support/killable-browser.ts';
 import { isLong, longOnly } from '../../tests/support/settings.ts';
-import { buildProgram } from '../testing.ts';
 
 const BUILD = 'build/gallery/leveldb';
 const LEDGER = { program: `/${BUILD}/ledger.wasm`, disk: 'ledger' };
@@ -35,8 +34,6 @@ function assertBenchmarks(stdout: string, benchmarks: readonly string[]): void {
   const ran = [...stdout.matchAll(/^(\w+) +: +[\d.]+ micros\/op/gm)].map(([, name]) => name);
   assert.deepEqual(ran, benchmarks, stdout);
 }
-
-buildProgram('leveldb');
 
 testPage('ports/leveldb/README.md', longOnly);
 

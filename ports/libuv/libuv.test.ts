@@ -11,9 +11,8 @@ import { MemoryCarrier } from '../../shim/src/net/carrier/memory.ts';
 import { MemoryLocks } from '../../shim/src/host/locks.ts';
 import { Stack } from '../../shim/src/net/stack.ts';
 import { createSockets } from '../../shim/src/wasi/sockets.ts';
-import { buildProgram, sourceOf } from '../testing.ts';
+import { sourceOf } from '../testing.ts';
 
-buildProgram('libuv');
 const runner = readFileSync(join(root, 'build/gallery/uv_run_tests_a.wasm'));
 const fixtures = join(root, await sourceOf('libuv'), 'test/fixtures');
 

@@ -3,9 +3,6 @@ import { test } from 'node:test';
 import type * as Lighttpd from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { answerInPage } from '../package-in-page.ts';
-import { buildProgram } from '../testing.ts';
-
-buildProgram('lighttpd');
 
 test('the package @backtab/lighttpd', async () => {
   using project = new ServerProject();

@@ -14,7 +14,6 @@ import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { testPage } from '../../tests/docs/page.ts';
 import { KillableBrowser, type Victim } from '../../tests/support/killable-browser.ts';
 import { isLong, longOnly } from '../../tests/support/settings.ts';
-import { buildProgram } from '../testing.ts';
 
 const BUILD = 'build/gallery/lmdb';
 const TESTS = ['mtest', 'mtest2', 'mtest3', 'mtest4', 'mtest5'];
@@ -41,8 +40,6 @@ async function succeed(store: MemoryStore, name: string, args: string[], stdin =
   assert.deepEqual(outcome, { kind: 'exit', status: 0 }, stderr);
   return stdout;
 }
-
-buildProgram('lmdb');
 
 testPage('ports/lmdb/README.md', longOnly);
 

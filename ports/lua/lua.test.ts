@@ -3,9 +3,8 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, startCluster } from '../testing.ts';
+import { startCluster } from '../testing.ts';
 
-buildProgram('lua');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 const program = 'build/gallery/lua.wasm';

@@ -5,9 +5,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { root } from '../../release/dist/files.ts';
 import { nativeProgram } from './native.ts';
 import { loadPackage } from './testing.ts';
+import { backtabCommand } from '../../release/installed.ts';
 
 const { project } = await loadPackage();
 const at = (name: string): string => join(project.directory, name);
@@ -15,7 +15,7 @@ writeFileSync(at('schema.sql'), "\ufeffCREATE TABLE greeting AS SELECT 'héllo' 
 
 async function backtab(...args: string[]): Promise<string> {
   const options = { cwd: project.directory, env: { ...process.env, XDG_CACHE_HOME: at('cache') } };
-  return (await promisify(execFile)(join(root, 'backtab'), args, options)).stdout;
+  return (await promisify(execFile)(backtabCommand, args, options)).stdout;
 }
 
 const SERVER = ['mariadb-11', 'database=shop', 'user=app', 'password=p@ss', 'init=@schema.sql'];

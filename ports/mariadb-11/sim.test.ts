@@ -1,7 +1,7 @@
 /** MariaDB as a node of a simulation. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulation, type World } from '../../shim/src/sim/index.ts';
+import { simulation, type World } from 'backtab/sim';
 import { roundsSetting } from '../../tests/support/settings.ts';
 import { Bank, SCHEMA } from './bank.ts';
 import { inSession, MariaDBError, type Session } from './protocol.ts';

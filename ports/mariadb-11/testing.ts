@@ -4,13 +4,11 @@ import { join } from 'node:path';
 import { after } from 'node:test';
 import { setDiskDirectory } from 'backtab/node';
 import { ServerProject } from '../../release/servers/testing.ts';
-import { buildProgram } from '../testing.ts';
 import { inSession, type Session } from './protocol.ts';
 import type * as MariaDB from './server.ts';
 
 /** Builds the package, and installs it into a project that lasts as long as the test file. */
 export async function loadPackage(): Promise<typeof MariaDB & { project: ServerProject }> {
-  buildProgram('mariadb-11');
   const project = new ServerProject();
   after(() => project[Symbol.dispose]());
   setDiskDirectory(join(project.directory, 'disks'));

@@ -10,10 +10,9 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { freePorts } from '../../shim/src/net/testing/ports.ts';
-import { numberSetting } from '../../tests/support/settings.ts';
 import { root } from '../../release/dist/files.ts';
 import { gallery } from '../../builder/gallery.ts';
-import { chosenPrograms, sourceOf } from '../testing.ts';
+import { chosenPrograms, sampleOf, sourceOf } from '../testing.ts';
 import { nativeProgram } from './native.ts';
 import type * as MariaDB from './server.ts';
 import { casesIn, type Case } from './upstream-cases.ts';
@@ -76,7 +75,7 @@ for (const port of chosenPrograms('mariadb-11')) {
         (name) =>
           all.find((each) => each.name === name) ??
           assert.fail(`${name} is not among the tests that run`),
-      ) ?? all.slice(0, numberSetting('BACKTAB_SAMPLE', all.length));
+      ) ?? sampleOf(all, ({ name }) => name);
     await Promise.all(sample.map((each) => t.test(each.name, (subtest) => check(each, subtest))));
     const shown = Object.entries(counts).map(([kind, count]) => `${count} ${kind}`);
     t.diagnostic(`of ${sample.length} tests, ${shown.join(', ')}`);

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, startCluster } from '../testing.ts';
+import { startCluster } from '../testing.ts';
 
 const WORKERS = 4;
 const CLIENTS = 8;
@@ -60,7 +60,6 @@ class Client {
   }
 }
 
-buildProgram('memcached');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -6,9 +6,6 @@ import type * as Memcached from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { exchange } from '../../tests/nodejs/support.ts';
 import { answerInPage } from '../package-in-page.ts';
-import { buildProgram } from '../testing.ts';
-
-buildProgram('memcached');
 
 test('the package @backtab/memcached', async () => {
   using project = new ServerProject();

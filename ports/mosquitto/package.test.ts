@@ -7,9 +7,7 @@ import type * as Mosquitto from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { exchange } from '../../tests/nodejs/support.ts';
 import { answerInPage } from '../package-in-page.ts';
-import { buildProgram, until } from '../testing.ts';
-
-buildProgram('mosquitto');
+import { until } from '../testing.ts';
 
 /** A CONNECT of MQTT 3.1.1, as Latin-1. */
 function connectPacket(...credentials: string[]): string {

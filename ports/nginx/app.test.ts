@@ -9,7 +9,6 @@ import { inFrame, showFrame, shows } from '../../tests/e2e/support/canned-site.t
 import { Pages } from '../../tests/e2e/support/pages.ts';
 import { PACKAGE } from '../../tests/e2e/support/spawned.ts';
 import { Project } from '../../tests/package/project.ts';
-import { buildProgram } from '../testing.ts';
 
 const sources = {
   'index.html': '<!doctype html><div id="app"></div><script type="module" src="/main.js"></script>',
@@ -39,8 +38,6 @@ const CONFIGURATION = `daemon off; error_log stderr; pid /nginx/nginx.pid; event
     access_log off;
     server { listen 80; root /site; try_files $uri /index.html; }
   }`;
-
-buildProgram('nginx');
 
 suite('a Vite build with a router', () => {
   const files: Record<string, string> = { '/nginx/conf/nginx.conf': CONFIGURATION };

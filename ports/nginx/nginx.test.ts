@@ -7,10 +7,8 @@ import { choosePort } from '../../cli/src/host/profile.ts';
 import { get } from 'node:http';
 import { root, Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, firstResponse, startCluster, until } from '../testing.ts';
+import { firstResponse, startCluster, until } from '../testing.ts';
 
-buildProgram('nginx');
-buildProgram('shell');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -6,9 +6,7 @@ import type * as Nginx from '../nginx/server.ts';
 import type * as Php from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { setDiskDirectory } from 'backtab/node';
-import { buildProgram } from '../testing.ts';
 
-buildProgram('php-8.4');
 const project = new ServerProject();
 after(() => project[Symbol.dispose]());
 setDiskDirectory(join(project.directory, 'disks'));

@@ -6,9 +6,7 @@ import { after, test } from 'node:test';
 import type * as Php from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { pageOf } from '../package-in-page.ts';
-import { buildProgram } from '../testing.ts';
 
-buildProgram('php-8.4');
 const project = new ServerProject();
 after(() => project[Symbol.dispose]());
 const { run, start, validate } = await project.load<typeof Php>('php-8.4');

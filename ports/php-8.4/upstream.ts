@@ -10,7 +10,7 @@ import { after, suite, test } from 'node:test';
 import type * as Php from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { root } from '../../release/dist/files.ts';
-import { chosenPrograms, sourceOf } from '../testing.ts';
+import { chosenPrograms, sampleOf, sourceOf } from '../testing.ts';
 
 const OTHERS = `bcmath,calendar,ctype,date,dom,exif,fileinfo,filter,gd,hash,iconv,json,libxml,mbstring,opcache,openssl,\
 pcntl,pcre,phar,posix,random,reflection,session,simplexml,sockets,spl,tokenizer,xml,xmlreader,xmlwriter,zip,zlib`;
@@ -62,7 +62,7 @@ for (const port of chosenPrograms('php-8.4')) {
         t.after(() => running?.stop());
         // common.phpt stands for the tests of another folder.
         const all = below(`${folders}/tests/**/!(common).phpt`);
-        const chosen = all.filter((path) => isChosen(path, every)).sort();
+        const chosen = sampleOf(all.filter((path) => isChosen(path, every)).sort());
         const paths = ['run-tests.php', ...helpers, ...chosen];
         const { stdout, stderr, outputs } = await run({
           ...{ network, env },

@@ -9,12 +9,10 @@ import { gzipSync } from 'node:zlib';
 import { openDisk, setDiskDirectory } from 'backtab/node';
 import type * as Postgres from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
-import { buildProgram, native } from '../testing.ts';
+import { native } from '../testing.ts';
 
 const query = ({ url }: { url: string }, sql: string): string =>
   native('psql', '-XAtqwc', sql, url).trim();
-
-buildProgram('postgres-18');
 
 suite('the options of PostgreSQL', async () => {
   const project = new ServerProject();

@@ -7,9 +7,6 @@ import { serveDemo } from '../../site/serve.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
 import { startFreshBrowser } from '../../tests/support/browser.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram } from '../testing.ts';
-
-buildProgram('postgres-18');
 
 const [alice, bob] = ['.node[aria-label="alice"]', '.node[aria-label="bob"]'];
 

@@ -9,7 +9,7 @@ import { ServerProject } from '../../release/servers/testing.ts';
 import { isLong } from '../../tests/support/settings.ts';
 import { pageOf } from '../package-in-page.ts';
 import { inSession, type Query } from '../postgres/protocol.ts';
-import { buildProgram, native, until } from '../testing.ts';
+import { native, until } from '../testing.ts';
 
 const query = ({ url }: Postgres.Server, sql: string): string =>
   native('psql', '-XAtqc', sql, url).trim();
@@ -19,8 +19,6 @@ async function session(server: Postgres.Server, use: (query: Query) => Promise<v
     await inSession(await server.connect(), { user: 'postgres', database: 'postgres' }, use),
   );
 }
-
-buildProgram('postgres-18');
 
 suite('snapshots of PostgreSQL', async () => {
   const project = new ServerProject();

@@ -6,11 +6,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { ServerProject } from '../../release/servers/testing.ts';
-import { root } from '../../tests/e2e/support/tool.ts';
 import { gallery } from '../../builder/gallery.ts';
-import { buildProgram } from '../testing.ts';
-
-buildProgram('postgres-client');
+import { backtabCommand } from '../../release/installed.ts';
 
 test('backtab sim applies init once, and starts a client when the server accepts queries', async () => {
   using project = new ServerProject();
@@ -26,7 +23,7 @@ test('backtab sim applies init once, and starts a client when the server accepts
   writeFileSync(at('cluster.json'), JSON.stringify({ nodes }));
   const run = () =>
     promisify(execFile)(
-      join(root, 'backtab'),
+      backtabCommand,
       ['sim', at('cluster.json'), '--seed', '1', '--faults', 'none'],
       { env: { ...process.env, XDG_CACHE_HOME: at('cache') } },
     );

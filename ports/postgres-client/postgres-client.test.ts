@@ -4,10 +4,8 @@ import { after, test } from 'node:test';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram } from '../testing.ts';
 import { startPostgres } from '../postgres/native.ts';
 
-buildProgram('postgres-client');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -6,10 +6,9 @@ import { killTree } from '../../site/process-tree.ts';
 import { browserProcess } from '../../tests/e2e/support/browser-process.ts';
 import { Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting, roundsSetting } from '../../tests/support/settings.ts';
-import { buildProgram, until } from '../testing.ts';
+import { until } from '../testing.ts';
 import { Clients, outputOf, startServer } from './testing.ts';
 
-buildProgram('postgres');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

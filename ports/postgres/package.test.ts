@@ -7,9 +7,7 @@ import type * as Postgres from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { copyWithSqlite } from '../../tests/nodejs/released-disk.ts';
 import { answerInPage } from '../package-in-page.ts';
-import { buildProgram, native } from '../testing.ts';
-
-buildProgram('postgres');
+import { native } from '../testing.ts';
 
 test('the package @backtab/postgres', async () => {
   using project = new ServerProject();

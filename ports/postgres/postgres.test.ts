@@ -4,10 +4,9 @@ import { after, test } from 'node:test';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { Tool, type Running } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, startCluster, until } from '../testing.ts';
+import { startCluster, until } from '../testing.ts';
 import { Clients, outputOf, runInClientTab, startServer } from './testing.ts';
 
-buildProgram('postgres');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { ServerProject } from '../../release/servers/testing.ts';
-import { simulation, type World } from '../../shim/src/sim/index.ts';
+import { simulation, type World } from 'backtab/sim';
 import { inSession } from './protocol.ts';
 import type * as Package from './server.ts';
 

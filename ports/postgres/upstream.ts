@@ -11,7 +11,7 @@ import { before, suite, test } from 'node:test';
 import { spawn } from 'backtab/node';
 import { root } from '../../release/dist/files.ts';
 import { gallery } from '../../builder/gallery.ts';
-import { buildProgram, chosenPrograms, sourceOf } from '../testing.ts';
+import { chosenPrograms, sampleOf, sourceOf } from '../testing.ts';
 
 /** One run of pg_regress. */
 interface Run {
@@ -101,7 +101,6 @@ for (const port of chosenPrograms('postgres', 'postgres-17', 'postgres-18')) {
   suite(port, () => {
     const source = join(root, 'build/upstream-tests', port);
     before(async () => {
-      buildProgram(port);
       rmSync(source, { recursive: true, force: true });
       mkdirSync(source, { recursive: true });
       const original = join(root, await sourceOf(port));
@@ -111,13 +110,17 @@ for (const port of chosenPrograms('postgres', 'postgres-17', 'postgres-18')) {
     });
 
     const parts: Record<string, () => Run[]> = {
+      // These tests depend on each other, so a sample has all of them.
       server: () => [{ folder: 'src/test/regress', args: '--schedule=parallel_schedule' }],
       contrib: () =>
-        globSync('contrib/*/Makefile', { cwd: source })
-          .map((file) => dirname(file))
-          .filter((folder) => !NOT_BUILT.test(folder))
-          .sort()
-          .flatMap((folder) => runsOf(source, folder)),
+        sampleOf(
+          globSync('contrib/*/Makefile', { cwd: source })
+            .map((file) => dirname(file))
+            .filter((folder) => !NOT_BUILT.test(folder))
+            .sort()
+            .flatMap((folder) => runsOf(source, folder)),
+          ({ folder }) => folder,
+        ),
       pgvector: () => runsOf(source, 'pgvector'),
     };
     for (const [part, runs] of Object.entries(parts)) {

@@ -3,13 +3,13 @@
  * tests that fail.
  */
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { root } from '../../release/dist/files.ts';
 import type * as python from '../python-3.13/server.ts';
-import { buildProgram, chosenPrograms, sourceOf } from '../testing.ts';
+import { chosenPrograms, sampleOf, sourceOf } from '../testing.ts';
 import { inNode, natively, optionsFor, resultsOf } from './suite.ts';
 
 /** The tests in the first column of the README's tables. A star stands for any text. */
@@ -25,10 +25,9 @@ const exceptions = Array.from(
 for (const port of chosenPrograms('python-3.13')) {
   const directory = join(root, 'build/upstream-tests', port);
   const tests = join(directory, 'test');
-  buildProgram(`${port}-testing`);
   mkdirSync(directory, { recursive: true });
-  if (!existsSync(tests))
-    cpSync(join(root, await sourceOf(port), 'Lib/test'), tests, { recursive: true });
+  rmSync(tests, { recursive: true, force: true });
+  cpSync(join(root, await sourceOf(port), 'Lib/test'), tests, { recursive: true });
   using project = new ServerProject();
   const module = await project.load<typeof python>(port);
   const listing = await module.run({ ...optionsFor(tests), args: ['-m', 'test', '--list-tests'] });
@@ -37,7 +36,7 @@ for (const port of chosenPrograms('python-3.13')) {
   const reference = process.env['BACKTAB_NATIVE_PYTHON'];
 
   await suite(port, { concurrency: 2 }, () => {
-    for (const name of names) {
+    for (const name of sampleOf(names)) {
       test(name, async (t) => {
         const { results, output } = await resultsOf(inNode(module, tests), name);
         const log = join(directory, `${name}.log`);

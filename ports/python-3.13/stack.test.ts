@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { up } from 'backtab/stack';
-import { root } from '../../tests/e2e/support/tool.ts';
 import { until } from '../testing.ts';
 import { project } from './testing.ts';
+import { backtabCommand } from '../../release/installed.ts';
 
 const server = 'python-3.13';
 mkdirSync(join(project.directory, 'app'));
@@ -30,7 +30,7 @@ const fetching = {
     code: 'import sys, urllib.request as r; print(r.urlopen(sys.argv[1]).read().decode())',
   },
 };
-const backtab = (...args: string[]) => promisify(execFile)(join(root, 'backtab'), args);
+const backtab = (...args: string[]) => promisify(execFile)(backtabCommand, args);
 
 test('a job runs when its server is ready, and a worker after it until the shutdown', async () => {
   const code =

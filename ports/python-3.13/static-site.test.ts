@@ -10,6 +10,7 @@ import { blockOf, blocksOf } from '../../tests/docs/blocks.ts';
 import { Visitor } from '../../tests/support/visitor.ts';
 import { root, toolchain } from '../../release/dist/files.ts';
 import { project } from './testing.ts';
+import { backtabCommand } from '../../release/installed.ts';
 
 const page = join(root, 'docs/guide/static-site.md');
 const [notes, demo] = [
@@ -28,7 +29,7 @@ for (const name of libraries.split(' ').map((each) => `python3-${each}`)) {
 }
 const commands: Record<string, string> = {
   '@backtab/python-3.13': 'node_modules/@backtab/python-3.13/command.js',
-  backtab: join(root, 'backtab'),
+  backtab: backtabCommand,
 };
 for (const line of blockOf(page, 'pip install').text.trim().split('\n').slice(1)) {
   const [, command = '', ...args] = line.split(' ');

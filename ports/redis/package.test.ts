@@ -9,13 +9,11 @@ import { ServerProject } from '../../release/servers/testing.ts';
 import { open } from '../../tests/nodejs/support.ts';
 import { isLong } from '../../tests/support/settings.ts';
 import { pageOf } from '../package-in-page.ts';
-import { buildProgram, native } from '../testing.ts';
+import { native } from '../testing.ts';
 
 /** Blocks this thread, which the server does not need. */
 const cli = ({ url }: Redis.Server, ...args: string[]): string =>
   native('redis-cli', '-u', url.replace('//:', '//default:'), ...args).trim();
-
-buildProgram('redis');
 
 suite('@backtab/redis', async () => {
   const project = new ServerProject();

@@ -8,9 +8,8 @@ import { killTree } from '../../site/process-tree.ts';
 import { browserProcess } from '../../tests/e2e/support/browser-process.ts';
 import { root, Running, Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, native, startCluster, until } from '../testing.ts';
+import { native, startCluster, until } from '../testing.ts';
 
-buildProgram('redis');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -2,21 +2,19 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { compileFunction, createContext, runInContext, runInNewContext } from 'node:vm';
 import { build } from 'esbuild';
-import { buildProgram } from '../testing.ts';
 import type * as Redis from './server.ts';
 import { root, runOk } from '../../sdk/tests/support.ts';
-import { ServerProject } from '../../release/servers/testing.ts';
+import { ServerProject, tarballOf } from '../../release/servers/testing.ts';
 import { browserField, entryConditions } from '../../release/bundling/node-bundle.ts';
 import { Project } from '../../tests/package/project.ts';
 import { longOnly } from '../../tests/support/settings.ts';
-
-buildProgram('redis');
+import { runtime } from '../../release/installed.ts';
 
 const SCENARIO = join(import.meta.dirname, 'scenario.cjs');
 
@@ -25,7 +23,7 @@ interface Scenario {
   readonly expected: string;
 }
 
-const RUNTIME = join(root, 'shim/dist/node.cjs');
+const RUNTIME = join(runtime, 'shim/dist/node.cjs');
 
 /** Makes a realm with its own copies of modules, as Jest does for each test file. */
 function createRealm() {
@@ -62,7 +60,9 @@ test('the CommonJS builds run in a realm that has no globals of Node.js or the w
   assert.equal(await scenario({ ...given, URL: ownUrl }), scenario.expected);
 });
 
-test('the realm of a test file is freed after a later file has used the same server', async () => {
+test('the realm of a test file is freed after a later file has used the same server', async ({
+  signal,
+}) => {
   using project = new ServerProject();
   const redis = join(await project.install('redis'), 'node.cjs');
   const runFile = async (): Promise<WeakRef<object>> => {
@@ -80,10 +80,9 @@ test('the realm of a test file is freed after a later file has used the same ser
   await runFile();
   const second = await runFile();
   await runFile();
-  // Idle workers and compiled programs are kept for 5 s.
-  for (let seconds = 0; second.deref() !== undefined; seconds++) {
-    assert(seconds < 30, 'the realm is still reachable');
-    await setTimeout(1000);
+  // Idle workers and compiled programs are kept for a while. A leak runs into the runner's limit.
+  while (second.deref() !== undefined) {
+    await setTimeout(500, undefined, { signal });
     collectGarbage();
   }
 });
@@ -134,7 +133,7 @@ test("a bundler without the condition 'module' gets the builds for browsers", as
 test("all packages select their builds alike, and stay out of Yarn's archives", async () => {
   using project = new ServerProject();
   const packages = [
-    [root, './shim/dist'],
+    [runtime, './shim/dist'],
     [join(root, 'shim'), './dist'],
     [await project.install('redis'), '.'],
   ] as const;
@@ -190,9 +189,7 @@ suite('the packed packages', longOnly, () => {
 
   before(async () => {
     project = new Project();
-    using servers = new ServerProject();
-    const redis = relative(root, await servers.install('redis'));
-    const packed = [await project.pack('shim'), await project.pack(redis)];
+    const packed = [await tarballOf('backtab'), await tarballOf('redis')];
     const runners = ['jest@30.5.2', 'jest-environment-jsdom@30.5.2', 'vitest@5.1.2'];
     await project.install(...packed, ...runners);
     copyFileSync(SCENARIO, join(project.directory, 'scenario.cjs'));

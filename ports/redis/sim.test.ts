@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { run } from '../../sdk/tests/support.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
-import { simulation, type SimNodeOptions, type World } from '../../shim/src/sim/index.ts';
+import { simulation, type SimNodeOptions, type World } from 'backtab/sim';
 import { blockOf } from '../../tests/docs/blocks.ts';
 import type * as Package from './server.ts';
 

@@ -16,7 +16,6 @@ import { ServerProject } from '../../release/servers/testing.ts';
 import { exchange, open } from '../../tests/nodejs/support.ts';
 import { isLong } from '../../tests/support/settings.ts';
 import { pageOf } from '../package-in-page.ts';
-import { buildProgram } from '../testing.ts';
 
 /** Sends inline commands on a new connection. Resolves to the last line of their answers. */
 async function ask(server: Redis.Server, ...commands: string[]): Promise<string | undefined> {
@@ -34,8 +33,6 @@ async function connected(server: Redis.Server): Promise<{ failure: Promise<unkno
 
 const runId = async (server: Redis.Server): Promise<unknown> =>
   /run_id:(\w+)/.exec(String(await exchange(server, 'INFO server\r\nQUIT\r\n')))?.[1];
-
-buildProgram('redis');
 
 suite('snapshots and faults', async () => {
   const project = new ServerProject();

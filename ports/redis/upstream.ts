@@ -20,7 +20,7 @@ import { after, suite, test } from 'node:test';
 import type * as Redis from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { root } from '../../release/dist/files.ts';
-import { chosenPrograms, sourceOf } from '../testing.ts';
+import { chosenPrograms, sampleOf, sourceOf } from '../testing.ts';
 
 const NOBODY = 65534;
 const isRoot = process.getuid?.() === 0;
@@ -81,7 +81,8 @@ for (const port of chosenPrograms('redis', 'valkey-9')) {
     mkdirSync(reports, { recursive: true });
     const listed = listedFailures(port);
 
-    for (const file of globSync('unit/{,type/}*.tcl', { cwd: join(directory, 'tests') }).sort()) {
+    const files = globSync('unit/{,type/}*.tcl', { cwd: join(directory, 'tests') });
+    for (const file of sampleOf(files.sort())) {
       test(file, async () => {
         await using server = await start({ config });
         const report = await reportOf(file.replace(/\.tcl$/, ''), directory, server);

@@ -6,12 +6,13 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, before, test, type TestContext } from 'node:test';
-import { root, run, type ToolResult } from '../../sdk/tests/support.ts';
+import { run, type ToolResult } from '../../sdk/tests/support.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
+import { backtabCommand } from '../../release/installed.ts';
 
 const project = new ServerProject();
 const cwd = join(project.directory, 'a folder');
-const tool = join(root, 'backtab');
+const tool = backtabCommand;
 after(() => project[Symbol.dispose]());
 
 before(async () => {

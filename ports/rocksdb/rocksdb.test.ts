@@ -4,9 +4,6 @@ import { test } from 'node:test';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
 import { KillableBrowser } from '../../tests/support/killable-browser.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram } from '../testing.ts';
-
-buildProgram('rocksdb');
 
 for (const seed of seeds(1)) {
   test(`acknowledged writes survive kills, and ldb reads them, seed ${seed}`, async (t) => {

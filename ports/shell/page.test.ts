@@ -6,9 +6,6 @@ import { serveDemo } from '../../site/serve.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
 import { startFreshBrowser } from '../../tests/support/browser.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram } from '../testing.ts';
-
-buildProgram('shell');
 
 test('the page has a terminal with job control', async (t) => {
   const server = await serveDemo(root, 0);

@@ -7,9 +7,7 @@ import { after, test } from 'node:test';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { root, Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram } from '../testing.ts';
 
-buildProgram('shell');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

@@ -17,7 +17,6 @@ import {
   numberSetting,
   roundsSetting,
 } from '../../tests/support/settings.ts';
-import { buildProgram } from '../testing.ts';
 import { programs, threadsOutput } from './testing.ts';
 
 const victims: readonly Victim[] = ['worker', 'tab', 'browser', 'worker', 'tab', 'worker'];
@@ -25,7 +24,6 @@ const rounds = roundsSetting(3, victims.length);
 const seed = numberSetting('BACKTAB_SEED', Date.now() % 1e6);
 
 const name = browserSetting();
-buildProgram('sqlite');
 let browser: KillableBrowser;
 before(async () => {
   browser = await KillableBrowser.start(name);

@@ -11,10 +11,8 @@ import { testHost } from '../../shim/src/host/testing/hosts.ts';
 import { createFilesystem } from '../../shim/src/wasi/filesystem.ts';
 import { runGuest } from '../../shim/src/wasi/testing/run-guest.ts';
 import { root } from '../../tests/e2e/support/tool.ts';
-import { buildProgram } from '../testing.ts';
 import { nativeProgram, programs, threadsOutput } from './testing.ts';
 
-buildProgram('sqlite');
 const program = (name: string): string => join(root, programs, name);
 
 test('the shell keeps a database, in a rollback journal and in a write-ahead log', async () => {

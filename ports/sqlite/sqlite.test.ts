@@ -5,9 +5,8 @@ import { DatabaseSync } from 'node:sqlite';
 import { after, test } from 'node:test';
 import { Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, startCluster } from '../testing.ts';
+import { startCluster } from '../testing.ts';
 
-buildProgram('sqlite');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 const shell = ['--disk', 'notes', 'build/gallery/sqlite3.wasm', '-bail', '/notes.db'];

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { after, before, suite, test } from 'node:test';
 import { browserNames } from '../../cli/src/browsers.ts';
 import { Visitor, type BundleTab } from '../../tests/support/visitor.ts';
-import { buildApplication } from '../../release/applications.ts';
+import { root } from '../../builder/checkout.ts';
+import { bundleOf } from '../../site/applications.ts';
 
-const site = await buildApplication('wordpress');
+const site = bundleOf(root, 'wordpress');
 
 /** The block editor shows the post in a frame of its own. */
 const CANVAS = `document.querySelector('[name=editor-canvas]')?.contentDocument`;

@@ -5,9 +5,8 @@ import { after, test } from 'node:test';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { Running, Tool } from '../../tests/e2e/support/tool.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { buildProgram, native, startCluster } from '../testing.ts';
+import { native, startCluster } from '../testing.ts';
 
-buildProgram('zeromq');
 const tool = new Tool(browserSetting());
 after(() => tool.dispose());
 

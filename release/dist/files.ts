@@ -6,9 +6,6 @@ import { root, toolchain } from '../../builder/checkout.ts';
 
 export { root, toolchain };
 
-/** Holds what takes long to build, between runs. */
-export const cache = join(root, 'build/dist-cache');
-
 /** A package.json. */
 export type Manifest = Record<string, unknown> & { name: string; version: string };
 

@@ -1,13 +1,15 @@
 /** The package `@backtab/sdk`: all of a toolchain but LLVM. builder/toolchain/prebuilt.ts installs it. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bundle, forTool } from '../bundling/bundle.ts';
 import type { Recipe } from '../../builder/ports/recipe.ts';
 import { sdkName } from '../../builder/toolchain/sdk-package.ts';
-import { cache, copyFile, digestOf, filesBelow, root, toolchain, writeManifest } from './files.ts';
+import { copyFile, digestOf, filesBelow, root, toolchain, writeManifest } from './files.ts';
 import { versionFields } from './manifest.ts';
 import { stagePorts } from './ports.ts';
+import { digest } from '../../builder/digest.ts';
+import { openStore } from '../../builder/store.ts';
 
 /** A value of the toolchain's driver.conf. */
 function configured(key: string): string {
@@ -35,27 +37,24 @@ function stageLibraries(sdk: string): void {
 }
 
 /** Builds the driver as WebAssembly unless that was done from the same sources and libraries. */
-function buildDriver(): string {
-  const module = join(cache, 'driver.wasm');
-  const stamp = join(cache, 'driver.inputs');
+async function buildDriver(): Promise<string> {
   const inputs = digestOf(
     join(root, 'sdk/driver'),
     join(root, 'sdk/rewrite'),
     join(toolchain, 'runtime'),
     join(toolchain, 'sysroot/lib'),
   );
-  if (!existsSync(module) || !existsSync(stamp) || readFileSync(stamp, 'utf8') !== inputs) {
+  const key = digest(inputs, readFileSync(join(toolchain, 'versions')));
+  const entry = await openStore().entry('driver-wasm', key, (directory) => {
     console.error('backtab: building the compiler driver as WebAssembly');
-    mkdirSync(cache, { recursive: true });
-    rmSync(stamp, { force: true });
+    const module = join(directory, 'driver.wasm');
     execFileSync(join(root, 'sdk/driver/build-wasm.sh'), [module], { stdio: 'inherit' });
-    writeFileSync(stamp, inputs);
-  }
-  return module;
+  });
+  return join(entry, 'driver.wasm');
 }
 
 async function stageDriver(sdk: string): Promise<void> {
-  copyFile(buildDriver(), join(sdk, 'driver/driver.wasm'));
+  copyFile(await buildDriver(), join(sdk, 'driver/driver.wasm'));
   writeFileSync(join(sdk, 'driver/flags'), `${configured('flags')}\n`);
   await bundle({
     entryPoints: ['builder/toolchain/driver.ts'],

@@ -1,13 +1,5 @@
 /** Makes the frozen disks and images that a package ships. */
-import { createHash, randomUUID } from 'node:crypto';
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  writeFileSync,
-} from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { packTar } from 'modern-tar';
@@ -17,9 +9,10 @@ import type { FrozenDisk } from '../../shim/src/disk/frozen/format.ts';
 import { makeImage, ServerSlot } from '../../shim/src/nodejs/index.ts';
 import { ports } from '../../builder/gallery.ts';
 import { encodeSnapshot } from '../../shim/src/server/snapshot-file.ts';
+import { digest } from '../../builder/digest.ts';
+import { openStore } from '../../builder/store.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-const cache = join(root, 'build/frozen');
 
 /**
  * Returns the path of a snapshot file with a disk. It is made again only if its inputs change.
@@ -63,17 +56,12 @@ async function cachedFile(
   settings: unknown,
   make: () => Promise<Uint8Array>,
 ): Promise<string> {
-  const hash = createHash('sha256').update(JSON.stringify([FORMAT_VERSION, settings]));
-  for (const path of [import.meta.filename, ...paths]) hash.update(readFileSync(path));
-  const file = join(cache, hash.digest('hex'));
-  if (existsSync(file)) return file;
-  const bytes = await make();
-  // Tests stage the same package concurrently.
-  const temporary = join(cache, randomUUID());
-  mkdirSync(cache, { recursive: true });
-  writeFileSync(temporary, bytes);
-  renameSync(temporary, file);
-  return file;
+  const files = [import.meta.filename, ...paths].map((path) => readFileSync(path));
+  const key = digest(JSON.stringify([FORMAT_VERSION, settings]), ...files);
+  const entry = await openStore().entry('frozen', key, async (directory) =>
+    writeFileSync(join(directory, 'file'), await make()),
+  );
+  return join(entry, 'file');
 }
 
 /**

@@ -4,16 +4,15 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import manifest from '../../examples/databases/package.json' with { type: 'json' };
-import { root, runOk } from '../../sdk/tests/support.ts';
+import { root } from '../../sdk/tests/support.ts';
 import { Project } from '../package/project.ts';
-import { packServers, runOffline, write } from './project.ts';
+import { copyTarballs, runOffline, write } from './project.ts';
 
 const project = new Project();
 after(() => project.remove());
 
 before(async () => {
-  await runOk(join(root, 'sdk/setup.sh'), ['python']);
-  await packServers(project);
+  await copyTarballs(project);
   cpSync(join(root, 'examples/databases'), project.directory, {
     recursive: true,
     filter: (path) => !path.endsWith('node_modules'),

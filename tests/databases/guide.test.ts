@@ -7,8 +7,7 @@ import example from '../../examples/databases/package.json' with { type: 'json' 
 import { root } from '../../sdk/tests/support.ts';
 import { blockOf, blocksOf } from '../docs/blocks.ts';
 import { Project } from '../package/project.ts';
-import { isLong } from '../support/settings.ts';
-import { packServers, runOffline, write } from './project.ts';
+import { copyTarballs, runOffline, write } from './project.ts';
 
 const project = new Project();
 after(() => project.remove());
@@ -16,7 +15,7 @@ after(() => project.remove());
 before(async () => {
   const { pg, jest, vitest } = { ...example.dependencies, ...example.devDependencies };
   const runners = [`vitest@${vitest}`, `jest@${jest}`, `jest-environment-jsdom@${jest}`];
-  const packed = Object.values(await packServers(project));
+  const packed = Object.values(await copyTarballs(project));
   await project.install(...packed, `pg@${pg}`, ...runners);
 });
 
@@ -49,10 +48,6 @@ const jestFile = `globalThis.TextEncoder = require('node:util').TextEncoder; con
 const nodeFile = `import pg from 'pg'; import { after as afterAll, mock, test } from 'node:test';
   ${isolated('mock.timers.enable()')}`;
 
-/** Only the release's build has to meet the runners' default timeouts. The quick one is slower. */
-const patient = (...names: string[]): string =>
-  isLong() ? '' : names.map((name) => `--${name}=300000`).join(' ');
-
 interface Step {
   readonly prints: RegExp;
   /** For a test runner: its flags, for two workers, and the reader's tests. */
@@ -65,14 +60,14 @@ const steps: Record<string, Step> = {
   'npx vitest': {
     prints: /Tests +8 passed/,
     runner: [
-      `--maxWorkers=2 ${patient('testTimeout', 'hookTimeout')}`,
+      '--maxWorkers=2',
       { 'a.test.mjs': vitestFile, 'b.test.mjs': `// @vitest-environment jsdom\n${vitestFile}` },
     ],
   },
   'npx jest': {
     prints: /Tests: +6 passed/,
     runner: [
-      `--maxWorkers=2 ${patient('testTimeout')}`,
+      '--maxWorkers=2',
       { 'a.test.js': jestFile, 'b.test.js': `/** @jest-environment jsdom */\n${jestFile}` },
     ],
   },

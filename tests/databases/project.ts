@@ -1,29 +1,18 @@
 /** Projects that have the packed packages, as a user's has. */
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { root, runOk } from '../../sdk/tests/support.ts';
-import { stageCode } from '../../release/servers/stage.ts';
-import { gallery, installTools, ports } from '../../builder/gallery.ts';
 import type { Project } from '../package/project.ts';
 import { requireNamespaces } from '../support/requirements.ts';
-import { isLong } from '../support/settings.ts';
+import { tarballOf } from '../../release/servers/testing.ts';
 
-// The build of the release takes 12 minutes of CPU time.
-const postgres = isLong() ? 'postgres-18' : join(import.meta.dirname, 'postgres-18');
-const servers = [postgres, 'redis'].map((name) => ports.recipes.get(name));
-
-// Not in a hook: on a busy machine, the build takes longer than the limit for a test that hangs.
-await installTools(servers);
-await ports.copyPrograms(servers, gallery);
-
-/** Packs backtab, PostgreSQL 18 and Redis into a project's directory, and resolves to their files by name. */
-export async function packServers(project: Project): Promise<Record<string, string>> {
-  const files: Record<string, string> = { backtab: await project.pack('.') };
-  for (const server of servers) {
-    // Without the notices and the types, which take long and do not run.
-    const directory = join(project.directory, 'staged', server.name);
-    await stageCode(server, directory);
-    files[`@backtab/${server.name}`] = await project.pack(relative(root, directory));
+/** Copies the tarballs of backtab, PostgreSQL 18 and Redis into a project, and resolves to them by name. */
+export async function copyTarballs({ directory }: Project): Promise<Record<string, string>> {
+  const files: Record<string, string> = {};
+  for (const name of ['backtab', '@backtab/postgres-18', '@backtab/redis']) {
+    const tarball = await tarballOf(basename(name));
+    files[name] = join(directory, basename(tarball));
+    copyFileSync(tarball, files[name]);
   }
   return files;
 }

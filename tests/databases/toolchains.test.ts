@@ -8,7 +8,7 @@ import { after, before, test, type TestContext } from 'node:test';
 import { root, runOk } from '../../sdk/tests/support.ts';
 import { Project } from '../package/project.ts';
 import { startFreshBrowser } from '../support/browser.ts';
-import { packServers, write } from './project.ts';
+import { copyTarballs, write } from './project.ts';
 
 const tools = [
   ...['bun@1.5.0', 'deno@2.9.6', 'pnpm@12.30.1', '@yarnpkg/cli-dist@4.19.0', 'webpack@5.113.0'],
@@ -66,7 +66,7 @@ function addSources({ directory }: Project): void {
 }
 
 before(async () => {
-  packed = await packServers(project);
+  packed = await copyTarballs(project);
   // The scripts only link the programs that `installed` finds.
   await project.install('--ignore-scripts', ...Object.values(packed), ...tools);
   addSources(project);

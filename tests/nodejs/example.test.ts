@@ -1,18 +1,15 @@
 /** A project that installs the packed packages: examples/node-tests, its types, and a page from Vite. */
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
-import { buildProgram } from '../../ports/testing.ts';
 import { root, runOk } from '../../sdk/tests/support.ts';
-import { stageServers } from '../../release/servers/build.ts';
-import { ports } from '../../builder/gallery.ts';
 import { Project } from '../package/project.ts';
 import { startFreshBrowser } from '../support/browser.ts';
 import { PageServer } from '../support/page-server.ts';
-import { isLong, longOnly } from '../support/settings.ts';
-
-if (isLong()) buildProgram('redis');
+import { longOnly } from '../support/settings.ts';
+import { tarballOf } from '../../release/servers/testing.ts';
+import { tarballs } from '../../release/installed.ts';
 
 const CONSUMER = `
 import { start, type Server } from '@backtab/redis';
@@ -31,18 +28,13 @@ suite('a project with the packed packages', longOnly, () => {
   before(async () => {
     project = new Project();
     const example = join(root, 'examples/node-tests');
-    const staged = join(project.directory, 'staged');
-    await stageServers(staged, [ports.recipes.get('redis')]);
-    const packed = [
-      await project.pack('shim'),
-      await project.pack(relative(root, join(staged, 'redis'))),
-    ];
+    const packed = [await tarballOf('backtab'), await tarballOf('redis')];
     cpSync(example, project.directory, {
       recursive: true,
       filter: (path) => !path.endsWith('node_modules'),
     });
     const manifest = readFileSync(join(example, 'package.json'), 'utf8');
-    write('package.json', manifest.replaceAll('../../build/dist/', ''));
+    write('package.json', manifest.replaceAll('../../build/dist', tarballs));
     await project.install(...packed);
     project.env['RAFTD'] = join(root, 'build/wasm/raft-wasm/raftd.wasm');
   });

@@ -4,15 +4,16 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { crc32 } from 'node:zlib';
-import { root, runOk } from '../../sdk/tests/support.ts';
+import { root } from '../../sdk/tests/support.ts';
 import { MinimalRoot } from './minimal/root.ts';
+import { tarballOf } from '../../release/servers/testing.ts';
 
 assert.equal(process.getuid?.(), 0, 'only root can build the root directory; run it as root');
 
 const machine = new MinimalRoot(join(root, '.toolchain/conda'));
 before(async () => {
-  const dist = [join(root, 'release/dist/main.ts'), '--ports=zlib', '--servers='];
-  await runOk(process.execPath, [...dist, join(machine.directory, 'packages')]);
+  for (const name of ['backtab', 'sdk'])
+    cpSync(await tarballOf(name), join(machine.directory, 'packages', `${name}.tgz`));
   for (const file of ['server.cc', 'client.mjs']) {
     cpSync(join(import.meta.dirname, 'minimal', file), join(machine.project, file));
   }

@@ -1,18 +1,11 @@
 /** The packages of `make dist` in a project of their own, with this machine's LLVM. */
 import assert from 'node:assert/strict';
-import {
-  existsSync,
-  globSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import { drivers, root, run, runOk, runProgram } from '../../sdk/tests/support.ts';
+import { after, test } from 'node:test';
+import { drivers, run, runOk, runProgram } from '../../sdk/tests/support.ts';
 import { Project } from './project.ts';
+import { tarballOf } from '../../release/servers/testing.ts';
 
 const project = new Project();
 const { directory: cwd, env } = project;
@@ -20,24 +13,10 @@ env['XDG_CACHE_HOME'] = join(cwd, 'cache');
 const toolchain = join(cwd, 'cache/backtab/toolchain');
 const backtab = (...args: string[]) => run('node_modules/.bin/backtab', args, { cwd, env });
 
-async function dist(directory: string): Promise<string> {
-  const options = ['--ports=zlib', '--servers=', join(cwd, directory)];
-  await runOk(process.execPath, [join(root, 'release/dist/main.ts'), ...options]);
-  return readFileSync(join(cwd, directory, 'SHA256SUMS'), 'utf8');
-}
-
-const tarballs = (pattern: string): string[] => globSync(join(cwd, 'packages', pattern));
-
-let checksums: string;
-before(async () => (checksums = await dist('packages')));
 after(() => project.remove());
 
-test('a second run writes the same bytes', async () => {
-  assert.equal(await dist('again'), checksums);
-});
-
 test('without the SDK, set-up says what to install', async () => {
-  assert.deepEqual(await project.install(...tarballs('backtab-[0-9]*.tgz')), ['backtab']);
+  assert.deepEqual(await project.install(await tarballOf('backtab')), ['backtab']);
   const { status, stderr } = await backtab('setup');
   assert.equal(status, 125);
   assert.match(stderr, /^backtab: .* run "npm install --save-dev @backtab\/sdk"\n$/);
@@ -45,7 +24,7 @@ test('without the SDK, set-up says what to install', async () => {
 });
 
 test("set-up replaces nothing in a directory of the user's", async () => {
-  await project.install(...tarballs('backtab-sdk-*.tgz'));
+  await project.install(await tarballOf('sdk'));
   mkdirSync(join(cwd, 'driver'));
   const options = { cwd, env: { BACKTAB_TOOLCHAIN: '.' } };
   const { stderr } = await run('node_modules/.bin/backtab', ['setup'], options);
@@ -79,7 +58,7 @@ test("programs are the same as the checkout's", async () => {
 
 test('a prebuilt port is found by pkg-config under the build wrappers, and can be removed', async () => {
   assert.equal((await backtab('port', 'add', 'zlib')).stderr, '');
-  assert.match((await backtab('port', 'list')).stdout, /^curl +no +no [^]*^zlib +yes +yes /m);
+  assert.match((await backtab('port', 'list')).stdout, /^redis +no +no [^]*^zlib +yes +yes /m);
   writeFileSync(
     join(cwd, 'z.c'),
     '#include <stdio.h>\n#include <zlib.h>\nint main(void) { printf("%lx", crc32(0, (Bytef*)"a", 1)); }\n',

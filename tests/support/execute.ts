@@ -21,7 +21,7 @@ let scratchFiles = 0;
 /** A new path, which is removed when the run ends. */
 export const scratchFile = (): string => join(scratch, `${scratchFiles++}.out`);
 
-const headlessShell = '/usr/lib/chromium/chromium-headless-shell';
+export const headlessShell = '/usr/lib/chromium/chromium-headless-shell';
 
 function environment(): NodeJS.ProcessEnv {
   return {

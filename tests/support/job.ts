@@ -25,7 +25,7 @@ function executeTests(part: Part, command: string[], env?: NodeJS.ProcessEnv): P
   // tini reaps orphans, such as those of a killed browser. So their CPU time counts, and they do not stay
   // as zombies in a container without an init process.
   return execute(['tini', '-s', '-g', '--', ...command], {
-    env: { BACKTAB_NO_BUILD: '1', ...part.env, ...env },
+    env: { BACKTAB_NO_BUILD: '1', BACKTAB_PORTS: part.ports?.join(' ') ?? '', ...part.env, ...env },
     timeoutMinutes: 2 * timeoutMinutes(part),
     ...(part.kind !== 'ctest' && { name: part.name }),
   });
@@ -81,7 +81,11 @@ function start({ part, file = '' }: Job): Promise<Run> {
 
 /** The file of a job, or its command. */
 export function titleOf({ part, file }: Job): string {
-  return file ?? (part.kind === 'make' ? `make ${part.args.join(' ')}` : part.kind);
+  return (
+    part.env?.['BACKTAB_PAGE'] ??
+    file ??
+    (part.kind === 'make' ? `make ${part.args.join(' ')}` : part.kind)
+  );
 }
 
 export async function runJob(job: Job): Promise<Outcome> {

@@ -9,6 +9,7 @@ export type Build =
   | 'native'
   | 'sanitized'
   | 'page-programs'
+  | 'previous-release'
   | 'wasm';
 
 interface Settings {
@@ -24,6 +25,10 @@ interface Settings {
   setup?: readonly string[];
   /** The ports that its tests use. A test cannot build one. */
   ports?: readonly string[];
+  /** What `make release PACKAGE=…` calls it (default: the first of its ports, or else `backtab`). */
+  package?: string;
+  /** Whether it scans, packs or builds the checkout. `make release` gives it no installed packages. */
+  ofCheckout?: boolean;
   env?: Record<string, string>;
   /** The slots that each job takes (default: 1). A job that mostly waits takes a fraction. */
   cores?: number;

@@ -38,7 +38,7 @@ async function build({
   for (const name of setup) commands.set(`setup ${name}`, ['sdk/setup.sh', name]);
   for (const name of needs) commands.set(`make ${name}`, ['make', '--silent', name]);
   for (const name of ports)
-    commands.set(`port ${name}`, [process.execPath, 'builder/gallery.ts', name]);
+    commands.set(`port ${name}`, [process.execPath, 'release/prepare.ts', name]);
   for (const [title, command] of commands) {
     let execution = builds.get(title);
     if (execution === undefined) {

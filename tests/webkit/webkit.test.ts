@@ -3,7 +3,7 @@
  * their work.
  */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { after, suite, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -18,8 +18,6 @@ import { PACKAGE, run, start } from '../e2e/support/spawned.ts';
 import { PageServer } from '../support/page-server.ts';
 import { numberSetting } from '../support/settings.ts';
 import { WebKit, type Tab } from './webkit.ts';
-
-execFileSync(join(root, 'sdk/setup.sh'), ['webkit'], { stdio: 'inherit' });
 
 const server = await PageServer.start();
 const browser = await WebKit.start(server.origin);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import type { BrowserName } from '../../../cli/src/browsers.ts';
+import { backtabCommand } from '../../../release/installed.ts';
 
 /** The checkout's root; the test runner is started there. */
 export const root = resolve(import.meta.dirname, '../../..');
@@ -105,7 +106,7 @@ export class Tool {
   start(args: readonly string[], input?: string | Buffer): Running {
     return this.#track(
       new Running(
-        join(root, 'backtab'),
+        backtabCommand,
         ['run', '--browser', this.browser, '--profile', this.profile, ...args],
         input,
       ),
@@ -119,7 +120,7 @@ export class Tool {
 
   /** Starts another command of the tool, with nothing added. */
   command(args: readonly string[], input: string | Buffer = ''): Running {
-    return this.#track(new Running(join(root, 'backtab'), args, input));
+    return this.#track(new Running(backtabCommand, args, input));
   }
 
   /** Ends what a failed test has left running, and with it the browser; removes the profile. */

@@ -1,0 +1,45 @@
+/** Which of the checkout's files a test can depend on. A file counts unless a rule here says that it cannot. */
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+/** These count only for the tests that use them: pages, ports, tests, and the scripts around the product. */
+const SEPARATE =
+  /^(docs|ports|bench|\.ci|\.github)\/|^[^/]+\.md$|README\.md$|\.test\.ts$|^(tests|sdk\/tests|release|tools)\/.*\.ts$/;
+
+/** Outside these, a string such as README.md is not a path in the checkout. */
+const TEST_CODE = /^(tests|ports)\/|\btest(s|ing)?[./]/;
+
+/** A quoted path, unless it is the key of an object. */
+const QUOTED_PATH = /(?<=['"`])[\w./-]+\.\w+(?=['"`](?!:))/g;
+
+/** What a script imports, starts or reads by name. Not all of these paths exist. */
+function namedBy(root: string, file: string): string[] {
+  if (!/\.(ts|[cm]?js)$/.test(file)) return [];
+  const paths: string[] = readFileSync(join(root, file), 'utf8').match(QUOTED_PATH) ?? [];
+  return paths.flatMap((path) => {
+    const beside = join(dirname(file), path);
+    if (path.startsWith('.')) return beside;
+    return TEST_CODE.test(file) ? [beside, path.replace(/^\//, '')] : [];
+  });
+}
+
+/**
+ * @param files - all files of the checkout, relative to `root`
+ * @param entries - the test, and the page that it runs
+ * @param folders - those of the test and of its ports, which count whole but for other tests and pages
+ */
+export function sourcesOf(
+  root: string,
+  files: readonly string[],
+  entries: readonly string[],
+  folders: readonly string[],
+): string[] {
+  const all = new Set(files);
+  const isInFolder = (file: string): boolean =>
+    folders.some((folder) => file.startsWith(`${folder}/`)) && !/\.(test\.ts|md)$/.test(file);
+  const used = new Set(entries);
+  for (const file of used) {
+    for (const path of namedBy(root, file)) if (all.has(path)) used.add(path);
+  }
+  return files.filter((file) => !SEPARATE.test(file) || used.has(file) || isInFolder(file));
+}

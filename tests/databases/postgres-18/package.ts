@@ -1,1 +1,0 @@
-export * from '../../../ports/postgres-18/package.ts';

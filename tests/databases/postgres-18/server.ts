@@ -1,1 +1,0 @@
-export * from '../../../ports/postgres-18/server.ts';
