@@ -1,10 +1,7 @@
-import { Kvm } from '@nats-io/kv';
-import { wsconnect } from '@nats-io/nats-core';
 import type { Host } from '../../host/host.ts';
 import { randomId } from '../../host/random.ts';
 import { testHost } from '../../host/testing/hosts.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
-import { bucketOptions } from '../carrier/nats/bucket-stream.ts';
 import { reachByNats } from '../carrier/nats/index.ts';
 import type { Reach } from '../carrier/reach.ts';
 import { type LockHolder, MemoryLocks } from '../../host/locks.ts';
@@ -42,13 +39,6 @@ export class Machines {
   constructor(server: NatsServer, delayMs = 0) {
     this.#server = server;
     this.#delayMs = delayMs;
-  }
-
-  /** Lets leases expire after that time instead of half a minute. Before the first node. */
-  async expireAfter(ms: number): Promise<void> {
-    const connection = await wsconnect({ servers: this.#server.url });
-    await new Kvm(connection).create(`backtab-1-${this.network}`, bucketOptions(this.network, ms));
-    await connection.close();
   }
 
   /** Cuts the lines of a machine's nodes to the server. */

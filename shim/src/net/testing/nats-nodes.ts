@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import type { Host } from '../../host/host.ts';
 import { randomId } from '../../host/random.ts';
 import { testHost } from '../../host/testing/hosts.ts';
 import { MemoryCarrier } from '../carrier/memory.ts';
@@ -32,19 +33,19 @@ export async function natsNode(
   network: string,
   options: NatsOptions,
   name?: string,
-  connect?: Connect,
+  { host = testHost, connect }: { host?: Host; connect?: Connect | undefined } = {},
 ): Promise<NatsNode> {
   const messages: string[] = [];
   const log = (message: string): void => void messages.push(message);
   const machine = {
-    host: testHost,
-    id: randomId(testHost),
-    carrier: new MemoryCarrier(testHost),
-    locks: new MemoryLocks(testHost).holder(),
+    host,
+    id: randomId(host),
+    carrier: new MemoryCarrier(host),
+    locks: new MemoryLocks(host).holder(),
   };
   const reach = await reachByNats(network, machine, options, connect, log);
   const creating = Stack.create({
-    host: testHost,
+    host,
     network,
     name,
     log,

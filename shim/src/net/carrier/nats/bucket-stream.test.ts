@@ -2,46 +2,59 @@ import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
-import { wsconnect } from '@nats-io/nats-core';
-import { testHost } from '../../../host/testing/hosts.ts';
-import { assertReaches, eventually, natsNode, type NatsNode } from '../../testing/nats-nodes.ts';
+import { NatsClock } from '../../testing/nats-clock.ts';
+import { assertReaches, natsNode, type NatsNode } from '../../testing/nats-nodes.ts';
 import { NatsServer } from '../../testing/nats-server.ts';
 import { timeout, until } from '../../testing/sockets.ts';
 import { bucketOptions, BucketStream } from './bucket-stream.ts';
-import { openBucket } from './engine.ts';
+import { connectTo, openBucket } from './engine.ts';
 import { Leases } from './leases.ts';
+
+const HOUR_MS = 3_600_000;
 
 /** A server with one account, and an operator's view of it. */
 async function account(t: TestContext, limits = 'enabled') {
   const server = await NatsServer.start(
     `accounts { a: { jetstream: ${limits}, users: [{ user: a, password: a }] } }`,
   );
-  const connection = await wsconnect({ servers: server.url, user: 'a', pass: 'a' });
+  const clock = NatsClock.skippingWaits(t);
+  const { host } = clock;
+  const login = { nats: server.url, user: 'a', password: 'a' };
+  const connection = await connectTo(host, 'operator', login, clock.connect);
+  const nodes: NatsNode[] = [];
   t.after(async () => {
+    // The clock stands still for a node without a server.
+    await Promise.all(nodes.map((node) => node.leave()));
     await connection.close();
     await server.remove();
   });
   const manager = await jetstreamManager(connection);
   const { streams } = manager;
   return {
+    host,
     server,
     streams,
     connection,
-    bucketOf: (network: string) => new BucketStream(testHost, connection, manager, network),
+    bucketOf: (network: string) => new BucketStream(host, connection, manager, network),
     buckets: new Kvm(connection),
-    join: (network: string) => natsNode(t, network, { nats: server.url, user: 'a', password: 'a' }),
+    join: async (network: string): Promise<NatsNode> => {
+      const node = await natsNode(t, network, login, undefined, clock);
+      nodes.push(node);
+      return node;
+    },
+    /** Makes all buckets look older to the nodes. */
+    age: (ms: number) => t.mock.method(host, 'systemTime', () => Date.now() + ms),
     networks: async () =>
       (await streams.names().next()).map((name) => name.replace('KV_backtab-1-', '')).sort(),
   };
 }
 
-suite('the bucket of a network', { timeout, concurrency: true }, () => {
+suite('the bucket of a network', { timeout, concurrency: 4 }, () => {
   for (const limits of ['', ', max_file: 2MB', ', disk_max_stream_bytes: 100KB']) {
     test(`fits an account with max_bytes_required${limits}`, async (t) => {
       const { join } = await account(t, `{ max_bytes_required: true${limits} }`);
       const [one, other] = await Promise.all([join('demo'), join('demo')]);
       await assertReaches(one, other);
-      await Promise.all([one.leave(), other.leave()]);
     });
   }
 
@@ -57,7 +70,6 @@ suite('the bucket of a network', { timeout, concurrency: true }, () => {
     assert.notEqual(one.stack.name, other.stack.name);
     await assertReaches(one, other);
     assert.notEqual((await bucketOf('demo').info()).created, created);
-    await Promise.all([one.leave(), other.leave()]);
   });
 
   test('is deleted by the last node that leaves', async (t) => {
@@ -90,20 +102,17 @@ suite('the bucket of a network', { timeout, concurrency: true }, () => {
     const [one, other] = await Promise.all([joined.promise, join('demo')]);
     assert.notEqual(one.stack.name, other.stack.name);
     await assertReaches(one, other);
-    await Promise.all([one.leave(), other.leave()]);
   });
 
   test('is deleted by another network when abandoned, unless an operator created it', async (t) => {
-    const { join, networks, buckets } = await account(t);
-    await buckets.create('backtab-1-own', { ttl: 100 });
+    const { join, networks, buckets, age } = await account(t);
+    await buckets.create('backtab-1-own', { ttl: HOUR_MS });
     await buckets.create('unrelated', { ttl: 38_000 });
-    await buckets.create('backtab-1-abandoned', bucketOptions('abandoned', 100));
-    await buckets.create('backtab-1-recent', bucketOptions('recent', 38_000));
+    await buckets.create('backtab-1-abandoned', bucketOptions('abandoned', HOUR_MS));
+    await buckets.create('backtab-1-recent', bucketOptions('recent', 2 * HOUR_MS));
     const before = await networks();
-    await eventually(t, async () => {
-      await (await join('demo')).leave();
-      return !(await networks()).includes('abandoned');
-    });
+    age(11 * HOUR_MS);
+    await (await join('demo')).leave();
     assert.deepEqual(
       await networks(),
       before.filter((name) => name !== 'abandoned'),
@@ -111,25 +120,27 @@ suite('the bucket of a network', { timeout, concurrency: true }, () => {
   });
 
   test('takes the place of an unused one in an account that is full', async (t) => {
-    const { join, networks, buckets } = await account(t, '{ max_streams: 1 }');
-    await buckets.create('backtab-1-unused', bucketOptions('unused', 500));
-    await eventually(t, () => join('demo').then(() => true));
+    const { join, networks, buckets, age } = await account(t, '{ max_streams: 1 }');
+    await buckets.create('backtab-1-unused', bucketOptions('unused', HOUR_MS));
+    await assert.rejects(join('demo'), /maximum number of streams/);
+    age(2 * HOUR_MS);
+    await join('demo');
     assert.deepEqual(await networks(), ['demo']);
     await assert.rejects(join('more'), /maximum number of streams.*within its limits/);
   });
 
   test('is read anew when it is replaced before the first query', async (t) => {
-    const { connection, streams } = await account(t);
-    const old = await openBucket(testHost, connection, 'demo');
+    const { host, connection, streams } = await account(t);
+    const old = await openBucket(host, connection, 'demo');
     await old.kv.put('old', 'other/holder');
     const appeared = t.mock.fn();
     const events = { appeared, isAlive: () => Promise.resolve(true), restored() {}, lost() {} };
-    const leases = new Leases(testHost, old, { machine: 'this', id: 'holder' }, events);
-    t.after(() => leases.close());
+    const leases = new Leases(host, old, { machine: 'this', id: 'holder' }, events);
     await until(() => appeared.mock.callCount() > 0);
     await streams.delete('KV_backtab-1-demo');
-    await (await openBucket(testHost, connection, 'demo')).kv.put('new', 'other/holder');
+    await (await openBucket(host, connection, 'demo')).kv.put('new', 'other/holder');
     assert.deepEqual(await leases.query('new'), ['new']);
+    await leases.close();
   });
 
   test('is created again when it is deleted under running nodes', async (t) => {
@@ -139,6 +150,5 @@ suite('the bucket of a network', { timeout, concurrency: true }, () => {
     await streams.delete('KV_backtab-1-demo');
     await assertReaches(one, other);
     await assertReaches(other, one);
-    await Promise.all([one.leave(), other.leave()]);
   });
 });

@@ -93,12 +93,14 @@ suite('the credentials of a node', { timeout }, () => {
       await connection.close();
       await server.remove();
     });
+    const logs = [messages, ...nodes.map((node) => node.messages)];
     server.reconfigure('hunter2', 'another');
-    await until(() => pauses.mock.calls.some(({ result = 0 }) => result >= 2000));
+    await until(() => pauses.mock.calls.some(({ result = 0 }) => result >= 1000));
+    await until(() => logs.every((logged) => logged.length > 0));
     server.reconfigure('another', 'hunter2');
     await Promise.all(nodes.map(({ stack }) => stack.resolve('nobody').catch(() => undefined)));
     await assertReaches(...nodes);
-    for (const logged of [messages, ...nodes.map((node) => node.messages)]) {
+    for (const logged of logs) {
       assert.equal(logged.length, 1);
       assert.match(logged.join(), /has stopped accepting this node's credentials/);
       assert.doesNotMatch(logged.join(), /hunter2/);

@@ -1,21 +1,24 @@
 import assert from 'node:assert/strict';
-import { after, before, suite, test } from 'node:test';
+import { after, before, mock, suite, test } from 'node:test';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
 import type { NatsConnection } from '@nats-io/nats-core';
-import { testHost } from '../../../host/testing/hosts.ts';
+import { NatsClock } from '../../testing/nats-clock.ts';
 import { NatsServer } from '../../testing/nats-server.ts';
 import { timeout, until } from '../../testing/sockets.ts';
 import { type Bucket, connectTo, openBucket } from './engine.ts';
 import { followKeys } from './follow-keys.ts';
-import { connectByWebSocket } from './web-connection.ts';
 
 suite('the keys of a network', { timeout }, () => {
+  const clock = new NatsClock();
+  const { host } = clock;
+  // A difference between the two clocks would look like a sleep of the machine.
+  mock.method(host, 'systemTime', () => host.now());
   let server: NatsServer;
   let connection: NatsConnection;
   before(async () => {
     server = await NatsServer.start();
-    connection = await connectTo(testHost, 'test', { nats: server.url }, connectByWebSocket);
+    connection = await connectTo(host, 'test', { nats: server.url }, clock.connect);
   });
   after(async () => {
     await connection.close();
@@ -38,7 +41,7 @@ suite('the keys of a network', { timeout }, () => {
       while (!isOver) {
         followed.rounds++;
         await followKeys(
-          testHost,
+          host,
           bucket,
           (change) => {
             if (change.operation === 'PUT') followed.keys.set(change.key, change.string());
@@ -57,18 +60,22 @@ suite('the keys of a network', { timeout }, () => {
     return followed;
   };
 
-  /** Changes a key until the server keeps no watch any more. */
-  const untilUnwatched = async (bucket: Bucket, network: string): Promise<void> => {
+  /** Changes a key until a watch has shown it, and the server keeps no watch any more. */
+  const untilUnwatched = async (
+    bucket: Bucket,
+    network: string,
+    keys: ReadonlyMap<string, string>,
+  ): Promise<void> => {
     do await bucket.kv.put('clock', 'ticks');
-    while ((await watches(network)) > 0);
+    while (!keys.has('clock') || (await watches(network)) > 0);
   };
 
   test('are followed without a watch, once one has shown them', async () => {
-    const bucket = await openBucket(testHost, connection, 'modern');
+    const bucket = await openBucket(host, connection, 'modern');
     await bucket.kv.put('before', 'here');
     const { keys, stop } = follow(bucket);
     await until(() => keys.has('before'));
-    await untilUnwatched(bucket, 'modern');
+    await untilUnwatched(bucket, 'modern', keys);
     await bucket.kv.put('backtab/1/ip/modern/10.0.0.1', 'one');
     await until(() => keys.get('backtab/1/ip/modern/10.0.0.1') === 'one');
     await bucket.kv.delete('before');
@@ -77,46 +84,46 @@ suite('the keys of a network', { timeout }, () => {
   });
 
   test('are looked at again when news are missing', async () => {
-    const bucket = await openBucket(testHost, connection, 'lossy');
-    let isDeaf = false;
+    const bucket = await openBucket(host, connection, 'lossy');
     const followed = follow({
       ...bucket,
       hear: (take) =>
         bucket.hear((news) => {
-          if (!isDeaf) take(news);
+          if (news.key !== 'missed') take(news);
         }),
     });
-    await untilUnwatched(bucket, 'lossy');
-    isDeaf = true;
+    await untilUnwatched(bucket, 'lossy', followed.keys);
     await bucket.kv.put('missed', 'this');
-    isDeaf = false;
     await bucket.kv.put('heard', 'that');
+    await clock.advance(2000);
     await until(() => followed.keys.get('missed') === 'this');
     assert.equal(followed.rounds, 2);
     await followed.stop();
   });
 
   test('are looked at again after a silence, once the server answers', async () => {
-    const bucket = await openBucket(testHost, connection, 'silent');
+    const bucket = await openBucket(host, connection, 'silent');
     let questions = 0;
     let isCut = true;
     const state = (): ReturnType<Bucket['state']> => {
       questions++;
       return isCut ? Promise.reject(new Error('timeout')) : bucket.state();
     };
-    const followed = follow({ ...bucket, state, expiryMs: 3000 });
-    await untilUnwatched(bucket, 'silent');
+    const followed = follow({ ...bucket, state });
+    await untilUnwatched(bucket, 'silent', followed.keys);
     const { rounds } = followed;
-    await until(() => questions > 1);
+    await clock.advance(2 * bucket.expiryMs);
+    assert(questions > 1);
     assert.equal(followed.rounds, rounds);
     isCut = false;
-    await until(() => followed.rounds > rounds);
+    await clock.advance(bucket.expiryMs);
+    assert.equal(followed.rounds, rounds + 1);
     await followed.stop();
   });
 
   test('are watched where an earlier version has made the bucket', async () => {
     await new Kvm(connection).create('backtab-1-old', { ttl: 38_000, history: 1 });
-    const bucket = await openBucket(testHost, connection, 'old');
+    const bucket = await openBucket(host, connection, 'old');
     const followed = follow(bucket);
     for (const value of ['one', 'two', 'three']) {
       await bucket.kv.put('key', value);

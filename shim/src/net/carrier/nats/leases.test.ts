@@ -2,35 +2,35 @@ import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
 import { jetstreamManager } from '@nats-io/jetstream';
 import type { KvWatchEntry } from '@nats-io/kv';
-import { testHost } from '../../../host/testing/hosts.ts';
+import { NatsClock } from '../../testing/nats-clock.ts';
 import { NatsServer } from '../../testing/nats-server.ts';
 import { timeout } from '../../testing/sockets.ts';
 import { type Bucket, connectTo, openBucket } from './engine.ts';
 import { Leases } from './leases.ts';
-import { connectByWebSocket } from './web-connection.ts';
 
 const HOLDER = 'other/holder';
 
 /** A bucket on a server of its own, with leases of another machine. */
 async function bucketWith(t: TestContext, ...names: string[]) {
   const server = await NatsServer.start();
-  const connection = await connectTo(testHost, 'demo', { nats: server.url }, connectByWebSocket);
+  const { host, connect } = NatsClock.skippingWaits(t);
+  const connection = await connectTo(host, 'demo', { nats: server.url }, connect);
   const opened: Leases[] = [];
   t.after(async () => {
     await Promise.all(opened.map((leases) => leases.close()));
     await connection.close();
     await server.remove();
   });
-  const bucket = await openBucket(testHost, connection, 'demo');
+  const bucket = await openBucket(host, connection, 'demo');
   for (const name of names) await bucket.kv.put(name, HOLDER);
   const leasesOf = (view: Bucket): Leases => {
     const isAlive = (): Promise<boolean> => Promise.resolve(true);
     const events = { appeared() {}, isAlive, restored() {}, lost() {} };
-    const leases = new Leases(testHost, view, { machine: 'this', id: 'holder' }, events);
+    const leases = new Leases(host, view, { machine: 'this', id: 'holder' }, events);
     opened.push(leases);
     return leases;
   };
-  return { bucket, connection, leasesOf };
+  return { host, bucket, connection, leasesOf };
 }
 
 /** Makes watches start after `start`, and deliver each entry after `delay`. */
@@ -84,7 +84,7 @@ suite('a query', { timeout }, () => {
   });
 
   test('does not count revisions of a bucket that has been replaced', async (t) => {
-    const { bucket, connection, leasesOf } = await bucketWith(t, 'old', 'old', 'old');
+    const { host, bucket, connection, leasesOf } = await bucketWith(t, 'old', 'old', 'old');
     const queued = Promise.withResolvers<undefined>();
     const noticed = Promise.withResolvers<undefined>();
     slowDown(t, bucket, Promise.resolve(), async ({ key }) => {
@@ -99,7 +99,7 @@ suite('a query', { timeout }, () => {
     const leases = leasesOf({ ...bucket, state });
     await queued.promise;
     await (await jetstreamManager(connection)).streams.delete('KV_backtab-1-demo');
-    await (await openBucket(testHost, connection, 'demo')).kv.put('new', HOLDER);
+    await (await openBucket(host, connection, 'demo')).kv.put('new', HOLDER);
     assert.deepEqual(await leases.query('new'), ['new']);
   });
 });

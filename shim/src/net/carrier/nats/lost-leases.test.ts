@@ -3,24 +3,25 @@ import assert from 'node:assert/strict';
 import { suite, test, type TestContext } from 'node:test';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
-import { testHost } from '../../../host/testing/hosts.ts';
 import { formatAddress } from '../../address.ts';
+import { NatsClock } from '../../testing/nats-clock.ts';
 import { assertReaches, eventually, natsNode, type NatsNode } from '../../testing/nats-nodes.ts';
 import { NatsServer } from '../../testing/nats-server.ts';
 import { timeout, until } from '../../testing/sockets.ts';
 import { bucketOptions } from './bucket-stream.ts';
 import { type Connect, connectTo, openBucket } from './engine.ts';
 import { Leases } from './leases.ts';
-import { connectByWebSocket } from './web-connection.ts';
 
 const STREAM = 'KV_backtab-1-demo';
 const NAME = 'backtab/1/name/demo/z';
 const ADDRESS = 'backtab/1/ip/demo/10.0.0.7';
 
-/** A network on a server of its own. Leases are renewed six times in `expiryMs`. */
+/** A network on a server and a clock of its own. Leases are renewed six times in `expiryMs`. */
 async function network(t: TestContext, expiryMs = 38_000) {
   const server = await NatsServer.start();
-  const connection = await connectTo(testHost, 'demo', { nats: server.url }, connectByWebSocket);
+  const clock = NatsClock.skippingWaits(t);
+  const { host } = clock;
+  const connection = await connectTo(host, 'demo', { nats: server.url }, clock.connect);
   const cleanups: (() => Promise<void>)[] = [];
   t.after(async () => {
     await Promise.all(cleanups.map((cleanup) => cleanup()));
@@ -31,9 +32,10 @@ async function network(t: TestContext, expiryMs = 38_000) {
   const create = (): Promise<unknown> =>
     new Kvm(connection).create('backtab-1-demo', bucketOptions('demo', expiryMs));
   await create();
-  const bucket = await openBucket(testHost, connection, 'demo');
+  const bucket = await openBucket(host, connection, 'demo');
   return {
     server,
+    clock,
     streams,
     bucket,
     replaceBucket: () => streams.delete(STREAM).then(create),
@@ -44,8 +46,8 @@ async function network(t: TestContext, expiryMs = 38_000) {
       await server.start();
       for await (const { type } of statuses) if (type === 'reconnect') break;
     },
-    join: async (name: string, connect?: Connect): Promise<NatsNode> => {
-      const node = await natsNode(t, 'demo', { nats: server.url }, name, connect);
+    join: async (name: string, connect = clock.connect): Promise<NatsNode> => {
+      const node = await natsNode(t, 'demo', { nats: server.url }, name, { host, connect });
       cleanups.push(() => node.leave());
       return node;
     },
@@ -56,17 +58,17 @@ async function network(t: TestContext, expiryMs = 38_000) {
         restored() {},
         lost,
       };
-      const leases = new Leases(testHost, bucket, { machine, id: 'holder' }, events);
+      const leases = new Leases(host, bucket, { machine, id: 'holder' }, events);
       cleanups.push(() => leases.close());
       return leases;
     },
   };
 }
 
-/** Connects as usual, and makes each request wait for `before`. */
-function delayed(before: (subject: string) => Promise<void>): Connect {
+/** Makes each request of a connection wait for `before`. */
+function delayed(connect: Connect, before: (subject: string) => Promise<void>): Connect {
   return async (options) => {
-    const connection = await connectByWebSocket(options);
+    const connection = await connect(options);
     const request = connection.request.bind(connection);
     connection.request = (subject, ...rest) =>
       before(subject).then(() => request(subject, ...rest));
@@ -103,14 +105,13 @@ suite('after the server has lost leases', { timeout, concurrency: 6 }, () => {
   });
 
   test('a joining node waits for a renewal period after lost writes', async (t) => {
-    const { server, bucket, openLeases, restartServer } = await network(t);
+    const { server, clock, bucket, openLeases, restartServer } = await network(t);
     await bucket.kv.put(NAME, 'running/holder');
     const leases = openLeases();
     await leases.query('');
     await restartServer(() => server.loseMessages(STREAM));
-    const begun = testHost.now();
-    await leases.query('');
-    assert(testHost.now() - begun > bucket.expiryMs / 6);
+    clock.host.after(bucket.expiryMs / 6, () => void bucket.kv.put(ADDRESS, 'running/holder'));
+    assert((await leases.query('')).includes(ADDRESS));
   });
 
   for (const action of ['renewal', 'release']) {
@@ -147,13 +148,13 @@ suite('after the server has lost leases', { timeout, concurrency: 6 }, () => {
   });
 
   test('a node stops if another one has taken its address while it was joining', async (t) => {
-    const { join, streams } = await network(t, 6000);
+    const { clock, join, streams } = await network(t);
     const taken = Promise.withResolvers<undefined>();
     let hasAddress = false;
     let rounds = 0;
     const joining = join(
       'slow',
-      delayed(async (subject) => {
+      delayed(clock.connect, async (subject) => {
         const isName = subject.includes('/name/');
         hasAddress ||= isName;
         if (!hasAddress) return;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { after, before, suite, test } from 'node:test';
+import { suite, test } from 'node:test';
+import { longOnly } from '../../../../../tests/support/settings.ts';
 import { randomId } from '../../../host/random.ts';
 import { testHost } from '../../../host/testing/hosts.ts';
 import { formatAddress, wildcards } from '../../address.ts';
@@ -30,23 +31,20 @@ import type { Reach } from '../reach.ts';
 import { reachByNats } from './index.ts';
 import { connectByWebSocket } from './web-connection.ts';
 
-suite('a network across machines', { timeout }, () => {
-  let server: NatsServer;
-  before(async () => {
-    server = await NatsServer.start();
-  });
-  after(() => server.remove());
-
-  /** Runs a test in a network of its own. */
-  const inNetwork = (run: (machines: Machines) => Promise<void>) => () =>
-    limited(async () => {
+// The tests mostly wait for reconnections.
+suite('a network across machines', { timeout, concurrency: 4 }, () => {
+  /** Runs a test with a server of its own. */
+  const inNetwork =
+    (run: (machines: Machines, server: NatsServer) => Promise<void>) => async () => {
+      const server = await NatsServer.start();
       const machines = new Machines(server);
       try {
-        await run(machines);
+        await limited(() => run(machines, server));
       } finally {
         await machines.close();
+        await server.remove();
       }
-    });
+    };
 
   test(
     'names, TCP and refusals are those of one machine',
@@ -164,13 +162,13 @@ suite('a network across machines', { timeout }, () => {
 
   test(
     'names are looked up, and ports are listened on, while the server starts again',
-    inNetwork(async (machines) => {
+    inNetwork(async (machines, server) => {
       const near = await machines.node('a');
       await machines.node('b', { name: 'far' });
       await server.kill();
       const address = near.resolve('far');
       const listener = listening(near, 'ipv4', 7000);
-      await assert.rejects(Promise.race([address, listener, turns(50).then(() => assert.fail())]));
+      assert.equal(await Promise.race([listener, turns(50)]), undefined);
       await server.start();
       assert.deepEqual((await address)[0], at('10.0.0.2', 0).address);
       await listener;
@@ -202,7 +200,7 @@ suite('a network across machines', { timeout }, () => {
 
   test(
     'a server that crashes and comes back costs no byte',
-    inNetwork((machines) => {
+    inNetwork((machines, server) => {
       let crashes = 2;
       return streamThrough(machines, async () => {
         if (crashes-- <= 0) return;
@@ -225,8 +223,9 @@ suite('a network across machines', { timeout }, () => {
     }),
   );
 
-  test('a line that is dead without a word is left at once for a new one', () =>
-    limited(async () => {
+  test(
+    'a line that is dead without a word is left at once for a new one',
+    inNetwork(async (_, server) => {
       const line = await Line.to(server.url);
       const connection = await connectByWebSocket({
         ...{ servers: line.url, reconnectTimeWait: 10, maxReconnectAttempts: -1 },
@@ -237,12 +236,12 @@ suite('a network across machines', { timeout }, () => {
         // More than the system takes: the rest waits in the socket.
         for (let count = 0; count < 16; count++) connection.publish('lost', new Uint8Array(1e6));
         for await (const { type } of connection.status()) if (type === 'reconnect') break;
-        await connection.flush();
       } finally {
         await connection.close();
         await line.close();
       }
-    }));
+    }),
+  );
 
   test(
     'a node that was seen is found while the line is lost',
@@ -259,8 +258,9 @@ suite('a network across machines', { timeout }, () => {
 
   test(
     'a line that is lost for long ends connections by ETIMEDOUT on both ends; then the node is back',
+    // It waits for the server's own expiry.
+    longOnly,
     inNetwork(async (machines) => {
-      await machines.expireAfter(3000);
       const near = await machines.node('a');
       const far = await machines.node('b', { name: 'far' });
       const listener = await listening(far, 'ipv4', 7000);

@@ -45,7 +45,7 @@ async function join(t: TestContext, lost?: number) {
     restart = server.kill().then(() => server.start());
   });
   const add = async (name: string, how?: Connect): Promise<NatsNode> => {
-    const node = await natsNode(t, 'demo', { nats: server.url }, name, how);
+    const node = await natsNode(t, 'demo', { nats: server.url }, name, { connect: how });
     nodes.push(node);
     return node;
   };
