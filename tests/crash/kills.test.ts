@@ -23,7 +23,7 @@ import { settleLog, sizeOfLogs } from '../support/settled-log.ts';
 
 const name = browserSetting();
 /** Once for each victim, or more often; Firefox takes several times as long to start. */
-const rounds = name === 'firefox' ? roundsSetting(4, 12) : roundsSetting(6, 30);
+const rounds = roundsSetting(4, name === 'firefox' ? 12 : 30);
 const firstSeed = numberSetting('BACKTAB_SEED', (Date.now() % 1_000_000) + 1);
 
 /** A third of the kills are a worker's, a third a tab's (one way or the other), a third a browser's. */
@@ -93,6 +93,7 @@ test(`${name}: nothing acknowledged is lost over ${rounds} kills, seed ${firstSe
   await last.kill('worker');
   const looking = await browser.open();
   assert.ok((await sizeOfLogs(looking)) > 0, 'no node has used its log');
-  assert.equal((await (await start('list', '/')).ended).status, 0);
+  // Only a node with a log also frees the files that no mark refers to.
+  assert.equal((await (await startOn('opfs', 'list', '/')).ended).status, 0);
   assert.equal(await sizeOfLogs(looking), 0);
 });

@@ -2,20 +2,26 @@ import type { Page } from 'puppeteer-core';
 import { LOG_DIRECTORY } from '../../shim/src/disk/store/logged/opfs.ts';
 
 /**
- * Adds a file that was created long ago to the origin's pool of write-ahead logs. In Chromium, a node
+ * One file is not enough. A node that is killed while it starts its log leaves a file that is not
+ * free, and its successor takes another one before it frees that.
+ */
+const SETTLED_FILES = 4;
+
+/**
+ * Adds files that were created long ago to the origin's pool of write-ahead logs. In Chromium, a node
  * with `storage: 'opfs'` relies on a file only a minute after it was created.
  *
- * @param disk - the disk that the file is meant for, which only makes its name unique
+ * @param disk - the disk that the files are meant for, which only makes their names unique
  */
 export async function settleLog(page: Page, disk: string): Promise<void> {
   await page.evaluate(
-    async (directory, file) => {
+    async (directory, files) => {
       const root = await navigator.storage.getDirectory();
       const logs = await root.getDirectoryHandle(directory, { create: true });
-      await logs.getFileHandle(file, { create: true });
+      for (const file of files) await logs.getFileHandle(file, { create: true });
     },
     LOG_DIRECTORY,
-    `1-${disk.replace('/', '_')}`,
+    Array.from({ length: SETTLED_FILES }, (_, index) => `1-${disk.replace('/', '_')}-${index}`),
   );
 }
 
