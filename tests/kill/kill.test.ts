@@ -1,7 +1,4 @@
-/**
- * Nodes that are started and killed in turn in one worker leave nothing behind. LONG=1 runs 1,000 in
- * each engine, and checks the sizes of the heap and the process too.
- */
+/** Nodes that are started and killed in turn in one worker leave nothing behind. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -16,11 +13,11 @@ import { testProgram } from '../../shim/src/wasi/testing/run-guest.ts';
 import { processTree } from '../../site/process-tree.ts';
 import { startFreshBrowser } from '../support/browser.ts';
 import { PageServer } from '../support/page-server.ts';
-import { numberSetting, roundsSetting } from '../support/settings.ts';
+import { longOnly, numberSetting } from '../support/settings.ts';
 import type { Batch, Report } from './series.ts';
 
-const NODES = roundsSetting(24, 1000);
-const BATCH = Math.min(NODES, 100);
+/** Two for each kind of moment at which a series ends a node. */
+const NODES = numberSetting('BACKTAB_ROUNDS', 16);
 const SEED = numberSetting('BACKTAB_SEED', 1);
 
 /** What 500 nodes may add, in MiB. The memories of one node alone have more than the resident limit. */
@@ -118,21 +115,32 @@ function statusOf(pid: number): string {
   }
 }
 
+/** Runs nodes, and checks that their objects, channels and locks are gone. */
+async function runBatch(subject: Subject, seed: number, count: number): Promise<void> {
+  const programs = { restless: testProgram('restless'), blockers: await blockingPrograms() };
+  const report = await subject.run({ seed, count, ...programs });
+  if (typeof report === 'string') assert.fail(report);
+  assert.deepEqual(report.left, {});
+  assert(Number(report.made['memories']) > count, 'too few memories were seen');
+}
+
 for (const engine of ['node', ...browserNames] as const) {
-  test(`${NODES} nodes leave nothing behind in their worker: ${engine}`, async (t) => {
-    const subject = engine === 'node' ? inNode(t) : await inBrowser(t, engine);
-    const programs = { restless: testProgram('restless'), blockers: await blockingPrograms() };
+  const start = async (t: TestContext): Promise<Subject> =>
+    engine === 'node' ? inNode(t) : inBrowser(t, engine);
+
+  test(`${NODES} nodes leave nothing behind in their worker: ${engine}, seed ${SEED}`, async (t) => {
+    await runBatch(await start(t), SEED, NODES);
+  });
+
+  test(`memory does not grow over 1,000 nodes: ${engine}, seed ${SEED}`, longOnly, async (t) => {
+    const subject = await start(t);
     const samples: Partial<typeof mostGrowth>[] = [];
-    for (let done = 0; done < NODES; done += BATCH) {
-      const report = await subject.run({ seed: SEED + done, count: BATCH, ...programs });
-      if (typeof report === 'string') assert.fail(report);
+    for (let done = 0; done < 1000; done += 100) {
+      await runBatch(subject, SEED + done, 100);
       samples.push(await subject.measure());
-      t.diagnostic(JSON.stringify({ nodes: done + BATCH, ...samples.at(-1), made: report.made }));
-      assert.deepEqual(report.left, {});
-      assert(Number(report.made['memories']) > BATCH, 'too few memories were seen');
+      t.diagnostic(JSON.stringify({ nodes: done + 100, ...samples.at(-1) }));
     }
     // The first batches warm the engine up, and allocators keep what is free for a while.
-    if (samples.length < 10) return;
     for (const key of ['heap', 'resident', 'descriptors'] as const) {
       const least = (some: typeof samples): number => Math.min(...some.map((one) => one[key] ?? 0));
       const growth = least(samples.slice(-3)) - least(samples.slice(2, 5));

@@ -70,6 +70,9 @@ type Moment = keyof typeof moments | 'blocked';
 const NETWORK = 'kill';
 const PATIENCE_MS = 60_000;
 
+/** After how many requests for a garbage collection an object counts as leaked. */
+const COLLECTIONS = 300;
+
 /** The nodes of one worker. */
 export class Series {
   readonly #engine: Engine;
@@ -127,13 +130,13 @@ export class Series {
       await this.#explained(blocker.name, this.#live(blocker, 'blocked', 1));
     }
     const made = this.#made.splice(0);
-    const deadline = performance.now() + PATIENCE_MS / 4;
+    let collections = 0;
     do {
       // A reference that was just read keeps its target until the task ends.
       await this.#host.nextTask();
       this.#engine.collect();
       await new Promise((resolve) => setTimeout(resolve, 50));
-    } while (made.some(([, ref]) => ref.deref()) && performance.now() < deadline);
+    } while (made.some(([, ref]) => ref.deref()) && ++collections < COLLECTIONS);
     for (const [kind, ref] of made) {
       tally(report.made, kind);
       if (ref.deref()) tally(report.left, kind);

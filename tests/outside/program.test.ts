@@ -9,7 +9,7 @@ import { after, before, suite, test } from 'node:test';
 import { choosePort, readProfile } from '../../cli/src/host/profile.ts';
 import { nativeProgram, root, wasmProgram } from '../e2e/support/tool.ts';
 import { startRedis, type Server } from '../redis/support/servers.ts';
-import { isLong } from '../support/settings.ts';
+import { longOnly } from '../support/settings.ts';
 
 const tool = join(root, 'backtab');
 const program = join(root, 'build/wasm/examples/kv/kv-client.wasm');
@@ -54,8 +54,8 @@ suite('a program in a tab and a server outside', () => {
     assert.match(printed, /^closed \| Could not connect to localhost:\d+: Connection refused$/m);
   });
 
-  test('many connections at once', async () => {
-    const clients = isLong() ? 1000 : 200;
+  test('many connections at once', longOnly, async () => {
+    const clients = 1000;
     const port = await choosePort();
     const server = spawn(nativeProgram('event-loop'), ['serve', String(port), String(clients)], {
       stdio: ['ignore', 'pipe', 'inherit'],

@@ -165,9 +165,10 @@ suite('TCP to the outside', { timeout }, () => {
       for (const how of ['exit', 'kill'] as const) {
         const stack = await it.node(connect, gateway.port);
         await sendAll(await dial(stack, 'localhost', port), bytesOf('last words'));
+        const before = ends.length;
         await stack.close(how);
+        await until(() => ends.length > before);
       }
-      await until(() => ends.length === 2);
       assert.deepEqual(ends, ['end', 'reset']);
     }),
   );

@@ -1,20 +1,17 @@
-// Sends a byte every 100 ms and waits for it to come back, for so many seconds: shows whether
-// timers and connections keep going.
+// Sends a byte every 100 ms and waits for it to come back: shows whether timers and connections
+// keep going.
 //
-//   metronome HOST PORT SECONDS    prints "beats N, latest L ms": how many there were, and how late
-//                                  the latest one came
+//   metronome HOST PORT    prints a dot for each beat, until it is killed
 #include <netdb.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <cstdlib>
 #include <thread>
 
 int main(int argc, char** argv) {
-  if (argc != 4) return 2;
+  if (argc != 3) return 2;
   addrinfo hints{};
   hints.ai_family = AF_INET;
   hints.ai_socktype = SOCK_STREAM;
@@ -25,26 +22,14 @@ int main(int argc, char** argv) {
     std::perror("connect");
     return 1;
   }
-  std::puts("beating");
-  std::fflush(stdout);
-
-  using Clock = std::chrono::steady_clock;
-  constexpr std::chrono::milliseconds kBeat(100);
-  const auto end = Clock::now() + std::chrono::seconds(std::atol(argv[3]));
-  long beats = 0;
-  Clock::duration latest{};
-  for (auto due = Clock::now() + kBeat; due < end; due = std::max(due, Clock::now()) + kBeat) {
-    std::this_thread::sleep_until(due);
-    latest = std::max(latest, Clock::now() - due);
+  for (;;) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
     char byte = 'x';
     if (write(fd, &byte, 1) != 1 || read(fd, &byte, 1) != 1) {
       std::perror("beat");
       return 1;
     }
-    ++beats;
+    std::putchar('.');
+    std::fflush(stdout);
   }
-  std::printf("beats %ld, latest %lld ms\n", beats,
-              static_cast<long long>(
-                  std::chrono::duration_cast<std::chrono::milliseconds>(latest).count()));
-  return 0;
 }
