@@ -9,10 +9,14 @@ const ofCheckout = true;
 const firefox = { BACKTAB_TEST_BROWSER: 'firefox' };
 /** Chromium with its windows; most parts use its headless shell (see support/execute.ts). */
 const wholeChromium = { BACKTAB_CHROMIUM: process.env['BACKTAB_CHROMIUM'] ?? '' };
-/** These mostly wait for the elections of real NATS clusters. */
-const slowNats = 'cluster|isolation|restart';
+/** These wait for the elections and restarts of real NATS servers. */
+const slowNats = node('nats', 'shim/src/net/carrier/nats/{cluster,isolation,random,restart}', {
+  long,
+  needs,
+});
 
-const shim = node('shim', `shim/{src,generate}/**/!(${slowNats})`, {
+const shim = node('shim', 'shim/{src,generate}/**/*', {
+  except: slowNats.files,
   needs: ['typescript', 'page-programs'],
 });
 const tools = node(
@@ -65,14 +69,22 @@ export const tiers: Record<string, Part[]> = {
       'site/{gallery,page,replay,simulator,site}',
     ),
     node('demo-firefox', 'site/{cluster,page,simulator,site}', { long, ofCheckout, env: firefox }),
-    node('crash-chromium', 'tests/crash/{kills,storage,raft-storage}', {
-      env: wholeChromium,
-    }),
-    node('crash-firefox', `tests/crash/{kills,storage${isLong() ? ',raft-storage' : ''}}`, {
-      env: firefox,
-    }),
+    ...withLong(
+      node('crash-chromium', 'tests/crash/{kills,storage}', {
+        env: isLong() ? wholeChromium : {},
+        seconds: 20,
+      }),
+      'tests/crash/raft-storage',
+    ),
+    ...withLong(
+      node('crash-firefox', 'tests/crash/kills', { env: firefox, seconds: 30 }),
+      'tests/crash/{storage,raft-storage}',
+    ),
     node('cli', '{builder,cli}/**/*'),
-    node('network', 'tests/machines/!(raft) tests/outside/*'),
+    ...withLong(
+      node('network', 'tests/machines/!(raft) tests/outside/*'),
+      'tests/machines/{configurations,credentials}',
+    ),
     node('mixed-raft', 'tests/machines/raft', { long }),
     node('examples', 'examples/!(rust|stack)/*'),
     node('examples', 'examples/stack/*', { ports: variants(1, ['redis', 'nginx']), seconds: 40 }),
@@ -86,7 +98,7 @@ export const tiers: Record<string, Part[]> = {
     node('languages', 'tests/languages/*', { long, needs, setup: ['rust', 'go'] }),
     node('http', 'tests/http/*', { long, needs, setup: ['rust', 'servers'] }),
     // Without windows no tab is in the background.
-    node('background', 'tests/soak/*', { alone: true, env: wholeChromium }),
+    node('background', 'tests/soak/*', { long, env: wholeChromium }),
   ],
   release: [
     node('install', 'tests/package/!(minimal|package|release*|worker-size)', {
@@ -102,7 +114,7 @@ export const tiers: Record<string, Part[]> = {
       node('sdk', 'sdk/**/*', { needs, ofCheckout }),
       'sdk/tests/{cmake,continuations,large-functions,programs,wasm-driver}',
     ),
-    node('nats', `shim/src/**/@(${slowNats})`, { needs }),
+    slowNats,
     node('conformance', 'tests/conformance/**/*'),
     ...withLong(node('nodejs', 'tests/nodejs/*'), 'tests/nodejs/example', { ports: ['redis'] }),
     // The first two need namespaces.
@@ -111,7 +123,10 @@ export const tiers: Record<string, Part[]> = {
       'raft-wasm/{jepsen,slow-link} raft-sim/simulate tests/redis/suite',
       { cores: 1 },
     ),
-    node('power-loss', 'tests/crash/!(kills|storage|raft-storage)'),
+    ...withLong(
+      node('power-loss', 'tests/crash/!(kills|storage|raft-storage)'),
+      'tests/crash/migration',
+    ),
     node('libcxx', 'tests/libcxx/*', { long, needs, setup: ['libcxx-tests'] }),
   ],
 };

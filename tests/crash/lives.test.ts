@@ -12,6 +12,7 @@ import { PowerLossDevice, PowerLossStore } from '../../shim/src/disk/testing/pow
 import type { Survivors } from '../../shim/src/disk/testing/power-loss.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
 import { testHost } from '../../shim/src/host/testing/hosts.ts';
+import { isLong } from '../support/settings.ts';
 
 /** So small that the workload's files have extents. */
 const extentBlocks = 4;
@@ -93,7 +94,7 @@ async function assertNoLeaks(store: PowerLossStore, disk: Disk): Promise<void> {
   }
 }
 
-for (const seed of seeds(60)) {
+for (const seed of seeds(isLong() ? 60 : 15)) {
   test(`power is lost ten times, also while mounting, seed ${seed}`, async () => {
     const random = new Random(seed);
     let device = new PowerLossDevice();

@@ -16,6 +16,7 @@ import { PowerLossLog } from '../../shim/src/disk/testing/power-loss-log.ts';
 import { PowerLossDevice, PowerLossStore } from '../../shim/src/disk/testing/power-loss.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
 import { testHost } from '../../shim/src/host/testing/hosts.ts';
+import { isLong } from '../support/settings.ts';
 
 class DeletableStore extends PowerLossStore {
   delete(): Promise<void> {
@@ -35,7 +36,7 @@ function losePower({ device, log }: Machine, random: Random): Machine {
   return { device: device.after(fewest + random.below(most - fewest + 1)), log: log.after() };
 }
 
-for (const seed of seeds(15)) {
+for (const seed of seeds(isLong() ? 15 : 4)) {
   test(`power is lost with a log in use, seed ${seed}`, async () => {
     const random = new Random(seed);
     let machine: Machine = { device: new PowerLossDevice(), log: new PowerLossLog(random) };
@@ -149,7 +150,7 @@ function describeBlocks(records: readonly StoreRecord[]): string {
   return records.map(({ key, value }) => [String(key), value.length, value[0]].join()).join(' ');
 }
 
-for (const seed of seeds(3)) {
+for (const seed of seeds(isLong() ? 3 : 1)) {
   test(`power is lost at every instant of a log that wraps around, seed ${seed}`, async () => {
     const random = new Random(seed);
     const machine = { device: new PowerLossDevice(), log: new PowerLossLog(random) };

@@ -15,6 +15,7 @@ import { PowerLossDevice, PowerLossStore } from '../../shim/src/disk/testing/pow
 import type { Survivors } from '../../shim/src/disk/testing/power-loss.ts';
 import { Random, seeds } from '../../shim/src/disk/testing/random.ts';
 import { testHost } from '../../shim/src/host/testing/hosts.ts';
+import { isLong } from '../support/settings.ts';
 
 /** An instant at which power may be lost. */
 interface Instant extends Survivors {
@@ -232,7 +233,7 @@ test('one write is there as a whole or not at all, also where it has to wait', a
   await runScript(steps, { writeBackMs: 0, cacheSize: 1 });
 });
 
-for (const seed of seeds(60)) {
+for (const seed of seeds(isLong() ? 60 : 15)) {
   test(`random operations and fsyncs, seed ${seed}`, async () => {
     const random = new Random(seed);
     const witness = new Witness();
@@ -269,7 +270,7 @@ for (const seed of seeds(60)) {
   });
 }
 
-for (const seed of seeds(12)) {
+for (const seed of seeds(isLong() ? 12 : 3)) {
   test(`large writes whose commits overlap and fail, seed ${seed}`, async () => {
     const random = new Random(seed);
     const witness = new Witness();

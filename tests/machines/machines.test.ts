@@ -5,9 +5,10 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { after, test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { NatsServer } from '../../shim/src/net/testing/nats-server.ts';
+import { isLong } from '../support/settings.ts';
 import { echoing, freePort } from './ports.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -37,14 +38,18 @@ async function start(t: TestContext, args: readonly string[], said: string): Pro
   });
 }
 
+const scratch = mkdtempSync(join(tmpdir(), 'backtab-machines-'));
+const nats = await NatsServer.start();
+// After the test's own hooks, which end the browsers that write to their profiles.
+after(async () => {
+  await nats.remove();
+  rmSync(scratch, { recursive: true, force: true, maxRetries: 10 });
+});
+
 test(
   'Chromium, Firefox and a native process are on one network',
   { timeout: 600_000 },
   async (t) => {
-    const scratch = mkdtempSync(join(tmpdir(), 'backtab-machines-'));
-    t.after(() => rmSync(scratch, { recursive: true, force: true, maxRetries: 10 }));
-    const nats = await NatsServer.start();
-    t.after(() => nats.remove());
     const inBrowser = (browser: string): string[] => [
       ...['run', '--browser', browser, '--profile', join(scratch, browser)],
       ...['--network', 'demo', '--carrier', nats.url],
@@ -68,6 +73,7 @@ test(
     assert.equal((await call('redis-cli', ['-p', `${port}`, 'GET', 'greeting'])).stdout, 'hello\n');
     // And from a browser to the native process; it checks every byte that comes back.
     const peer = join(root, 'build/wasm/tests/programs/peer.wasm');
-    await call(tool, [...inBrowser('firefox'), peer, 'call', 'native', '7', '3000000']);
+    const caller = inBrowser(isLong() ? 'firefox' : 'chromium');
+    await call(tool, [...caller, peer, 'call', 'native', '7', '3000000']);
   },
 );
