@@ -20,6 +20,7 @@
 # make newcomer run the demo from nothing on a fresh Debian, as root: RELEASE=trixie; TEST=1: the tests, too
 # make release  build the packages, install them, and run all tests on them; PACKAGE=redis: those of one
 # make dist     write the npm packages of a release to build/dist; PORTS='zlib lz4' SERVERS=redis: only these
+# make lock     put Debian's current files into builder/sources.lock.json; ONLY=bookworm/source/redis: update or add one
 # make minimal  install and use them in a root that has only Node.js, conda-forge's clang and Firefox, as root
 # make bench    measure what the performance page shows; SUITE=calls: one suite; SUITE=all: everything
 # make bench-page  write the results of `make bench` into the performance page and the README
@@ -208,6 +209,11 @@ dist: fresh-typescript
 minimal: typescript
 	@sdk/setup.sh conda
 	@$(node) --disable-warning=ExperimentalWarning --test tests/package/minimal.test.ts
+
+.PHONY: lock
+lock:
+	@sdk/setup.sh npm
+	@$(node) builder/update-lock.ts $(ONLY)
 
 .PHONY: newcomer
 newcomer:

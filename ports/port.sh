@@ -11,7 +11,7 @@ cross_scripts=${ports%/*}/sdk/cross
 
 load() {
   title='' about='' release=bookworm package=${port##*/} form='' archive='' sha256='' license='' license_files=''
-  code='' depends='' sources='' binaries='' companions='' tools='' prebuilt='' example=''
+  code='' depends='' sources='' binaries='' companions='' tools='' prebuilt='' example='' debian_patches=''
   # shellcheck source=/dev/null
   . "$port/recipe.sh"
 }

@@ -1,24 +1,18 @@
-/**
- * The cache of built ports, in the toolchain's directory. Each port has a directory there:
- *
- *     source/, sources/, native/    the trees of its build, kept if it has programs to link
- *     prefix/                       the libraries that it depends on
- *     library/                      what it installs, with a placeholder for the prefix
- *     out/                          its programs
- *     built, linked                 the keys of these two, written last
- */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+/** Builds ports into the store. docs/internals/builds.md says what their keys cover. */
+import { mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { digest } from '../digest.ts';
 import { ToolError } from '../errors.ts';
-import { isExecutable } from '../executables.ts';
-import { thisPlatform } from '../platform.ts';
-import { download, unpack, type DebianFile, type DebianRequest } from '../toolchain/debian.ts';
-import { withLock } from '../toolchain/lock.ts';
+import { openStore } from '../store.ts';
+import { download, downloadAll, unpack, type DebianFile } from '../toolchain/debian.ts';
+import { applyPatches } from '../toolchain/patches.ts';
 import { prefixPlaceholder } from '../toolchain/sdk-package.ts';
+import { hasCommand } from '../toolchain/system-packages.ts';
 import { copyFiles } from './files.ts';
-import { digest, libraryKey, linkerKey, recipeKey } from './keys.ts';
+import { libraryKey, linkerKey, recipeKey } from './keys.ts';
 import { Recipes, withDependencies, type Recipe } from './recipe.ts';
-import { Steps } from './steps.ts';
+import { canRunPrograms, fixedVariables, runStep, type Step } from './steps.ts';
+import { inWorkspace, restoreTrees, saveTrees, workspaceParent } from './workspace.ts';
 
 /** Debug information, which some projects ask for, would name the toolchain's directory. */
 const OPTIMIZED = '-O2 -g0';
@@ -35,12 +29,14 @@ export function chosenFlags(): Record<string, string> {
 
 /** The Debian packages of the tools that these ports need and this machine lacks, by tool. */
 export function missingTools(recipes: readonly Recipe[]): Map<string, string> {
-  const tools = withDependencies(recipes).flatMap((recipe) => recipe.tools);
-  const missing = tools.filter(
-    ([tool = '']) => !thisPlatform().commandPlaces(tool).some(isExecutable),
-  );
+  const missing = withDependencies(recipes)
+    .flatMap(({ tools, patches }) => (patches.length > 0 ? [...tools, ['patch']] : tools))
+    .filter(([tool = '']) => !hasCommand(tool));
   return new Map(missing.map(([tool = '', name = tool]) => [tool, name]));
 }
+
+const changedError = ({ name }: Recipe): ToolError =>
+  new ToolError(`the port ${name} or the toolchain changed during the build; build it again`);
 
 /** How a {@link PortCache} builds. */
 export interface CacheOptions {
@@ -57,7 +53,7 @@ export class PortCache {
   readonly #toolchain: string;
   readonly #options: CacheOptions;
   readonly #keys = new Map<Recipe, string>();
-  #steps: Steps | undefined;
+  #parent: string | undefined;
   #libraryKey: string | undefined;
 
   constructor(root: string, toolchain: string, options: CacheOptions = {}) {
@@ -67,21 +63,26 @@ export class PortCache {
     this.#options = options;
   }
 
-  /** How builds run on this machine. */
-  get steps(): Steps {
-    return (this.#steps ??= new Steps(this.#root, this.#toolchain));
-  }
-
   /** Downloads the archive with a port's source. Resolves to undefined if it has none. */
   async source({ source }: Recipe): Promise<DebianFile | undefined> {
-    return source && (await this.#download(source));
+    return source && (await download(source));
   }
 
-  /** Puts the unchanged source of a port into a directory. */
-  async unpack(recipe: Recipe, directory: string): Promise<void> {
-    const source = await this.source(recipe);
+  /** Downloads a port's source, Debian's changes to it, and its binary packages. */
+  async sourceFiles({ source, binaries }: Recipe): Promise<DebianFile[]> {
+    const files = [];
+    for (const each of source ? [source, ...binaries] : binaries)
+      files.push(...(await downloadAll(each)));
+    return files;
+  }
+
+  /** Puts the source of a port into a directory, with Debian's patches. Resolves to their names. */
+  async unpack({ source, patches }: Recipe, directory: string): Promise<string[]> {
     mkdirSync(directory, { recursive: true });
-    if (source !== undefined) await unpack(source.path, directory);
+    if (source === undefined) return [];
+    const [upstream, changes] = await downloadAll(source);
+    await unpack(upstream.path, directory);
+    return await applyPatches(changes, patches, directory);
   }
 
   /** A digest of all that a port's objects depend on, apart from the flags. */
@@ -93,22 +94,59 @@ export class PortCache {
       // Without the function `build`, it is `programs` that compiles.
       recipeKey(recipe, this.recipes.directory, !recipe.functions.has('build')),
     ];
-    for (const each of [recipe, ...recipe.sources])
-      parts.push((await this.source(each))?.sha256 ?? '');
-    for (const each of recipe.binaries) parts.push((await this.#download(each)).sha256);
-    for (const each of recipe.depends) parts.push(this.#prebuilt(each) ?? (await this.key(each)));
+    for (const each of [recipe, ...recipe.sources]) {
+      const files = await this.sourceFiles(each);
+      parts.push(each.name, ...each.patches, ...files.map(({ sha256 }) => sha256));
+    }
+    // The key of the toolchain covers the SDK package.
+    for (const each of recipe.depends)
+      parts.push(this.#prebuilt(each) ? each.name : await this.key(each));
     this.#keys.set(recipe, digest(...parts));
     return digest(...parts);
   }
 
   /** Builds a port's library. Resolves to the directory with its files, which is missing if it has none. */
   async library(recipe: Recipe): Promise<string> {
-    return this.#prebuilt(recipe) ?? join(await this.#update(recipe, false), 'library');
+    const prebuilt = this.#prebuilt(recipe);
+    if (prebuilt !== undefined) return prebuilt;
+    const key = await this.#builtKey(recipe);
+    const entry = await openStore().entry('libraries', key, async (draft) => {
+      if (!recipe.functions.has('build')) return;
+      await this.#inWorkspace(recipe, async (work, libraries) => {
+        if (!(await restoreTrees(openStore(), key, work)))
+          await this.#build(recipe, work, libraries);
+        copyFiles(join(work, 'library'), join(draft, 'library'));
+      });
+    });
+    return join(entry, 'library');
   }
 
   /** Builds a port's programs. Resolves to the directory with them, which is missing if it has none. */
   async programs(recipe: Recipe): Promise<string> {
-    return join(await this.#update(recipe, recipe.functions.has('programs')), 'out');
+    if (!recipe.functions.has('programs')) return join(await this.library(recipe), '../out');
+    const store = openStore();
+    const linker = linkerKey(this.#toolchain);
+    const { built, compiled, linked } = await this.#programKeys(recipe);
+    const entry = await store.entry('programs', linked, (draft) =>
+      this.#inWorkspace(recipe, async (work, libraries) => {
+        if ((await restoreTrees(store, compiled, work)) || (await restoreTrees(store, built, work)))
+          console.error(`backtab: linking ${recipe.name}`);
+        else await this.#build(recipe, work, libraries);
+        mkdirSync(join(work, 'out'));
+        await this.#run('programs', recipe, work);
+        await saveTrees(store, compiled, work);
+        if (linkerKey(this.#toolchain) !== linker) throw changedError(recipe);
+        copyFiles(join(work, 'out'), join(draft, 'out'));
+      }),
+    );
+    return join(entry, 'out');
+  }
+
+  /** Whether the store has a port's library or its programs. */
+  async isBuilt(recipe: Recipe, part: 'libraries' | 'programs'): Promise<boolean> {
+    if (!recipe.functions.has(part === 'programs' ? part : 'build')) return true;
+    const { built, linked } = await this.#programKeys(recipe);
+    return openStore().find(part, part === 'programs' ? linked : built) !== undefined;
   }
 
   /** Builds the programs of ports and of their companions. Resolves to the files that each has in `directory`. */
@@ -125,85 +163,81 @@ export class PortCache {
 
   #isOurs = (recipe: Recipe): boolean => dirname(recipe.folder) === this.recipes.directory;
 
-  #download(request: DebianRequest): Promise<DebianFile> {
-    return download(request, join(this.#toolchain, 'debian'));
-  }
-
   #prebuilt(recipe: Recipe): string | undefined {
     return this.#isOurs(recipe) ? this.#options.prebuilt?.(recipe.name) : undefined;
   }
 
-  /** Resolves to the port's directory. */
-  async #update(recipe: Recipe, links: boolean): Promise<string> {
-    const chosen = this.#options.flags ?? {};
-    // Other flags, and a user's port of the same name, do not evict the usual build.
-    const variant = [
-      ...Object.entries(chosen).flat(),
-      ...(this.#isOurs(recipe) ? [] : [recipe.folder]),
-    ];
-    const suffix = variant.length === 0 ? '' : `+${digest(...variant).slice(0, 8)}`;
-    const work = join(this.#toolchain, 'ports', recipe.name + suffix);
-    const flags = {
-      CFLAGS: OPTIMIZED,
-      CXXFLAGS: OPTIMIZED,
-      CPPFLAGS: undefined,
-      LDFLAGS: undefined,
-      ...chosen,
-    };
-    // A tree is configured for the path at which its build sees it, and one without programs is not kept.
-    const hasPrograms = recipe.functions.has('programs');
-    const built = digest(await this.key(recipe), this.steps.visible(work), String(hasPrograms));
-    const unless = async (stamp: string, key: string, step: () => Promise<void>): Promise<void> => {
-      const file = join(work, stamp);
-      if (existsSync(file) && readFileSync(file, 'utf8') === key) return;
-      rmSync(file, { force: true });
-      await step();
-      writeFileSync(file, key);
-    };
-    mkdirSync(dirname(work), { recursive: true });
-    await withLock(`${work}.pid`, async () => {
-      let activity = 'linking';
-      await unless('built', built, async () => {
-        activity = '';
-        await this.#build(recipe, work, flags);
-      });
-      if (!links) return;
-      const linked = digest(
-        linkerKey(this.#toolchain),
-        recipeKey(recipe, this.recipes.directory, true),
-      );
-      await unless('linked', linked, async () => {
-        if (activity !== '') console.error(`backtab: ${activity} ${recipe.name}`);
-        rmSync(join(work, 'out'), { recursive: true, force: true });
-        mkdirSync(join(work, 'out'));
-        await this.steps.run('programs', recipe, work, flags);
-      });
-    });
-    return work;
+  get #flags(): NodeJS.ProcessEnv {
+    const unset = { CPPFLAGS: undefined, LDFLAGS: undefined };
+    return { CFLAGS: OPTIMIZED, CXXFLAGS: OPTIMIZED, ...unset, ...this.#options.flags };
   }
 
-  async #build(recipe: Recipe, work: string, flags: NodeJS.ProcessEnv): Promise<void> {
-    const libraries = [];
+  #work({ name }: Recipe): string {
+    return join((this.#parent ??= workspaceParent(this.#root)), name);
+  }
+
+  async #builtKey(recipe: Recipe): Promise<string> {
+    const setting = [this.#flags, fixedVariables, this.#work(recipe), canRunPrograms(this.#root)];
+    return `${recipe.name}-${digest(await this.key(recipe), JSON.stringify(setting))}`;
+  }
+
+  /** `programs` may compile too, so the trees that it leaves serve only the same function. */
+  async #programKeys(recipe: Recipe): Promise<Record<'built' | 'compiled' | 'linked', string>> {
+    const built = await this.#builtKey(recipe);
+    const compiled = `${recipe.name}-${digest(built, recipeKey(recipe, this.recipes.directory, true))}`;
+    return {
+      built,
+      compiled,
+      linked: `${recipe.name}-${digest(compiled, linkerKey(this.#toolchain))}`,
+    };
+  }
+
+  /** Runs a step. Its result would be stored under the wrong key if an input had changed meanwhile. */
+  async #run(step: Step, recipe: Recipe, work: string): Promise<void> {
+    if (!recipe.functions.has(step)) return;
+    const inputs = (each: Recipe): string =>
+      recipeKey(each, this.recipes.directory, step === 'programs');
+    const before = inputs(recipe);
+    await runStep(this.#root, step, recipe, work, this.#flags);
+    const isSame =
+      inputs(new Recipes(this.#root).get(recipe.folder)) === before &&
+      libraryKey(this.#root, this.#toolchain) === this.#libraryKey;
+    // A user's recipe may write to its own folder.
+    if (!isSame && this.#isOurs(recipe)) throw changedError(recipe);
+  }
+
+  async #inWorkspace(
+    recipe: Recipe,
+    use: (work: string, libraries: string[]) => Promise<void>,
+  ): Promise<void> {
+    if (process.env['BACKTAB_NO_BUILD'] === '1' && this.#isOurs(recipe)) {
+      throw new ToolError(
+        `the port ${recipe.name} is not built, and tests build no ports; name it among the needs of the test's part`,
+      );
+    }
+    const libraries: string[] = [];
     for (const each of withDependencies(recipe.depends)) libraries.push(await this.library(each));
-    if (recipe.functions.size > 0) console.error(`backtab: building ${recipe.name}`);
-    rmSync(work, { recursive: true, force: true });
-    const prefix = this.steps.visible(join(work, 'prefix'));
-    for (const library of libraries)
-      copyFiles(library, join(work, 'prefix'), [prefixPlaceholder, prefix]);
+    const work = this.#work(recipe);
+    await inWorkspace(work, this.#toolchain, () => use(work, libraries));
+  }
+
+  async #build(recipe: Recipe, work: string, libraries: readonly string[]): Promise<void> {
+    console.error(`backtab: building ${recipe.name}`);
+    const prefix = join(work, 'prefix');
+    for (const library of libraries) copyFiles(library, prefix, [prefixPlaceholder, prefix]);
     await this.unpack(recipe, join(work, 'source'));
     for (const each of recipe.sources) await this.unpack(each, join(work, 'sources', each.name));
     for (const each of recipe.binaries)
-      await unpack((await this.#download(each)).path, join(work, 'sources', each.name));
+      await unpack((await download(each)).path, join(work, 'sources', each.name));
     if (recipe.functions.has('native')) await this.unpack(recipe, join(work, 'native'));
-    await this.steps.run('native', recipe, work, flags);
-    await this.steps.run('build', recipe, work, flags);
+    await this.#run('native', recipe, work);
+    await this.#run('build', recipe, work);
     copyFiles(join(work, 'stage', prefix), join(work, 'library'), [prefix, prefixPlaceholder]);
-    const hasPrograms = recipe.functions.has('programs');
+    if (!recipe.functions.has('programs') || !recipe.functions.has('build')) return;
     // Its programs use the library as any others would.
-    if (hasPrograms) copyFiles(join(work, 'stage', prefix), join(work, 'prefix'));
-    const trees = hasPrograms ? [] : ['source', 'sources', 'native', 'prefix'];
-    for (const part of ['stage', ...trees])
-      rmSync(join(work, part), { recursive: true, force: true });
+    copyFiles(join(work, 'stage', prefix), prefix);
+    rmSync(join(work, 'stage'), { recursive: true });
+    await saveTrees(openStore(), await this.#builtKey(recipe), work);
   }
 }
 

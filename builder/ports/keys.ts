@@ -1,23 +1,20 @@
 /** Digests of what a port is made from, which tell whether its cached build is still right. */
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { digest, digestOfPath } from '../digest.ts';
+import { digestOfCode } from '../source-code.ts';
+import { encoderVersion } from '../toolchain/configuration.ts';
 import { archiveMember } from '../toolchain/debian.ts';
 import { filesBelow } from './files.ts';
 import type { Recipe } from './recipe.ts';
 
-/** A short hash of several values. */
-export function digest(...parts: readonly (string | Uint8Array)[]): string {
-  const hash = createHash('sha256');
-  for (const part of parts) hash.update(`${part.length}\0`).update(part);
-  return hash.digest('hex').slice(0, 32);
-}
-
 const contentOf = (path: string): Buffer => (existsSync(path) ? readFileSync(path) : Buffer.of());
 
-function digestBelow(directory: string, isIgnored: RegExp): string {
-  const files = filesBelow(directory).filter((file) => !isIgnored.test(file));
-  return digest(...files.flatMap((file) => [file, contentOf(join(directory, file))]));
+function codeBelow(directory: string, ignored: RegExp): string {
+  return digestOfCode(
+    directory,
+    filesBelow(directory).filter((file) => !ignored.test(file)),
+  );
 }
 
 const configured = (toolchain: string, key: string): string =>
@@ -37,7 +34,7 @@ function symbolsOf(library: string): string[] {
  * headers, and which functions exist.
  */
 export function libraryKey(root: string, toolchain: string): string {
-  const stamps = ['sysroot', 'sdk', 'driver'].map((name) =>
+  const stamps = ['sysroot', 'sdk', 'compiler'].map((name) =>
     contentOf(join(toolchain, 'stamps', name)),
   );
   const symbols = ['libc.a', 'libmissing.a'].flatMap((name) =>
@@ -47,9 +44,10 @@ export function libraryKey(root: string, toolchain: string): string {
   return digest(
     ...stamps,
     versions,
-    ...['sdk/cross', 'sdk/cmake'].map((folder) => digestBelow(join(root, folder), /\.md$/)),
+    digestOfCode(join(root, 'ports'), ['port.sh']),
+    ...['sdk/cross', 'sdk/cmake'].map((folder) => codeBelow(join(root, folder), /\.md$/)),
     // No port includes backtab's own headers.
-    digestBelow(join(toolchain, 'runtime/include'), /^backtab\//),
+    codeBelow(join(toolchain, 'runtime/include'), /^backtab\//),
     configured(toolchain, 'flags'),
     ...[...new Set(symbols)].sort(),
   );
@@ -58,9 +56,11 @@ export function libraryKey(root: string, toolchain: string): string {
 /** What only linking depends on: the code of the C library and the kernel, and the linker. */
 export function linkerKey(toolchain: string): string {
   return digest(
-    digestBelow(join(toolchain, 'runtime'), /^include\//),
+    digestOfPath(join(toolchain, 'runtime'), /^include\//),
     contentOf(join(toolchain, 'bin/backtab-cc')),
-    digestBelow(dirname(configured(toolchain, 'componentize')), /\.m?ts$/),
+    contentOf(configured(toolchain, 'builtins')),
+    digestOfPath(dirname(configured(toolchain, 'componentize')), /\.m?ts$/),
+    encoderVersion,
   );
 }
 
@@ -68,7 +68,7 @@ export function linkerKey(toolchain: string): string {
 const NOT_AN_INPUT = /^(recipe\.sh|probe\.cc|(cluster|start)\.json)$|\.(ts|md)$/;
 
 /**
- * A digest of a recipe, with the files of each port's folder that it refers to.
+ * A digest of a recipe, with the files of each port's folder that it or their scripts refer to.
  *
  * @param isLinking - whether the function `programs` counts
  */
@@ -78,9 +78,17 @@ export function recipeKey(recipe: Recipe, ports: string, isLinking: boolean): st
     .join('\n')
     .replaceAll(`${recipe.folder}/`, '$port/')
     .replaceAll(`${ports}/`, '$ports/');
-  const others = Array.from(text.matchAll(/\$\{?ports\}?"?\/([\w.-]+)/g), ([, name = '']) =>
-    join(ports, name),
-  );
-  const folders = [...(/\$\{?port\b/.test(text) ? [recipe.folder] : []), ...others];
-  return digest(text, ...folders.map((folder) => digestBelow(folder, NOT_AN_INPUT)));
+  const foldersIn = (script: string): string[] => [
+    ...(/\$\{?port\b/.test(script) ? [recipe.folder] : []),
+    ...Array.from(script.matchAll(/\$\{?ports\}?"?\/([\w.-]+)/g), ([, name = '']) =>
+      join(ports, name),
+    ),
+  ];
+  const folders = new Set(foldersIn(text));
+  for (const folder of folders) {
+    const scripts = filesBelow(folder).filter((file) => /(?<!^recipe)\.sh$/.test(file));
+    for (const file of scripts)
+      for (const other of foldersIn(readFileSync(join(folder, file), 'utf8'))) folders.add(other);
+  }
+  return digest(text, ...Array.from(folders, (folder) => digestOfPath(folder, NOT_AN_INPUT)));
 }

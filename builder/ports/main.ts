@@ -9,7 +9,7 @@ import { findSdk, type PortEntry } from '../toolchain/sdk-package.ts';
 import { chosenFlags, PortCache, requireTools } from './cache.ts';
 import { Prefix } from './prefix.ts';
 import { isPath, withDependencies, type Recipe } from './recipe.ts';
-import { plainPath } from './steps.ts';
+import { plainPath } from './workspace.ts';
 
 const root = dirname(process.env['BACKTAB_LAUNCHER'] ?? '');
 const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? '';
@@ -184,15 +184,14 @@ async function fetchPackage(args: readonly string[]): Promise<void> {
     throw new ToolError('usage: backtab port fetch [--binary] PACKAGE[/RELEASE] [DIRECTORY]');
   }
   const [name = '', release] = wanted.split('/');
-  const downloads = join(toolchain, 'debian');
   let request = { name, release: release ?? 'bookworm', isBinary };
-  const { file, sha256, poolPath } = await download(request, downloads).catch((error: unknown) => {
+  const { file, sha256, poolPath } = await download(request).catch((error: unknown) => {
     // A package may be younger than the default release.
     if (!(error instanceof UnknownPackage) || release !== undefined) throw error;
     request = { ...request, release: 'installed' };
-    return download(request, downloads).catch(() => Promise.reject(error));
+    return download(request).catch(() => Promise.reject(error));
   });
-  if (directory !== undefined) await fetchInto(request, directory, downloads);
+  if (directory !== undefined) await fetchInto(request, directory);
   const form = isBinary ? 'form=binary\n' : '';
   console.log(
     `release=${request.release}\npackage=${name}\n${form}archive=${isBinary ? poolPath : file}\nsha256=${sha256}`,

@@ -14,6 +14,8 @@ export interface Recipe {
   readonly about: string;
   /** Undefined for a port that only has files of its own. */
   readonly source: DebianRequest | undefined;
+  /** Which of Debian's patches it takes; see toolchain/patches.ts. */
+  readonly patches: readonly string[];
   /** An SPDX expression. */
   readonly license: string;
   readonly licenseFiles: readonly string[];
@@ -138,17 +140,22 @@ export class Recipes {
       pin: file === '' ? undefined : { file, sha256 },
     };
     const binaries = words('binaries').map((word) => {
+      if (!word.includes('=')) return { name: word, release: source.release, isBinary: true };
       const [, name, file = '', sha256 = ''] = /^([^=]+)=(.+\.deb)=([\da-f]{64})$/.exec(word) ?? [];
       if (name === undefined)
         throw wrong(`write each of binaries as PACKAGE=ARCHIVE=SHA256, and not as "${word}"`);
       return { name, release: source.release, isBinary: true, pin: { file, sha256 } };
     });
+    const patches = words('debian_patches');
+    if (!patches.every((word) => /^(all|cve|(after|except)=.+)$/.test(word)))
+      throw wrong('debian_patches takes the words all, cve, after=PATCH and except=PATCH');
     return {
       name,
       folder,
       title: text('title') || name,
       about: text('about'),
       source: source.name === '' ? undefined : source,
+      patches,
       license: text('license'),
       licenseFiles: words('license_files'),
       code: text('code'),

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
 import { link } from '../toolchain/configuration.ts';
-import { aptOptions, runTool } from '../toolchain/apt.ts';
-import { unpack } from '../toolchain/debian.ts';
+import { runTool } from '../toolchain/apt.ts';
+import { downloadAll, unpack, type DebianRequest } from '../toolchain/debian.ts';
 import { debianLlvm } from '../toolchain/from-source.ts';
 import { oldestLlvm } from '../toolchain/llvm.ts';
 import type { Component } from '../toolchain/setup.ts';
@@ -49,16 +49,28 @@ async function librariesOf(steps: Steps, packages: () => string[]): Promise<stri
   return dependencies(packages(), /^lib(?!llvm)/).filter(lacks);
 }
 
-/** Unpacks packages of sid, and those of their dependencies whose names match. */
-async function fetchClosure(steps: Steps, part: string, packages: string, pattern = /./) {
-  const options = [...(await aptOptions('sid', steps.path('debian'))), '--no-install-recommends'];
-  const install = ['--print-uris', 'install', ...packages.split(/\s+/)];
-  const uris = await runTool('apt-get', [...options, ...install]);
-  const names = (uris.match(/(?<=^'.*' )[^_]+/gm) ?? []).filter((name) => pattern.test(name));
-  // One call for all of them, since each reads the package list.
-  const cwd = fs.mkdtempSync(steps.scratch('packages.'));
-  await runTool('apt-get', [...options, 'download', ...names], cwd);
-  for (const file of fs.readdirSync(cwd)) await unpack(join(cwd, file), steps.scratch(part));
+function closure(name: string, packages: string, pattern = /./): DebianRequest {
+  return { name, release: 'sid', closure: { packages, pattern } };
+}
+
+/** The programs that run with sid's libraries. */
+export const closures = {
+  // WebKit draws with OpenGL even without a display. Its package does not name all that it links.
+  webkit: closure(
+    'webkit',
+    `libwpewebkit-2.0-1 libwpebackend-fdo-1.0-1 libwayland-cursor0 libwayland-egl1
+    libwayland-server0 libegl-mesa0 libgl1-mesa-dri libgles2 fonts-dejavu-core`,
+  ),
+  rust: closure(
+    'rust',
+    'rustc cargo rust-llvm libstd-rust-dev-wasm32',
+    /^(rustc|rust-llvm|cargo|zlib1g|lib)/,
+  ),
+  crates: closure('crates', 'librust-axum-dev librust-tokio-dev librust-socket2-dev', /^librust-/),
+};
+
+async function fetchClosure(steps: Steps, part: string, request: DebianRequest): Promise<void> {
+  for (const { path } of await downloadAll(request)) await unpack(path, steps.scratch(part));
 }
 
 /** Creates an environment in place, since its files name their directory. */
@@ -99,10 +111,7 @@ async function fetchLibcxxTests(steps: Steps): Promise<void> {
 
 /** A root directory with Safari's engine. Only sid's has JSPI, and it needs sid's libraries. */
 async function fetchWebkit(steps: Steps): Promise<void> {
-  // WebKit draws with OpenGL even without a display. Its package does not name all that it links.
-  const packages = `libwpewebkit-2.0-1 libwpebackend-fdo-1.0-1 libwayland-cursor0 libwayland-egl1
-    libwayland-server0 libegl-mesa0 libgl1-mesa-dri libgles2 fonts-dejavu-core`;
-  await fetchClosure(steps, 'webkit', packages);
+  await fetchClosure(steps, 'webkit', closures.webkit);
   for (const name of ['dev', 'proc', 'profile', 'sys', 'tmp'])
     fs.mkdirSync(steps.scratch('webkit', name), { recursive: true });
   for (const name of ['lib', 'lib64']) link(`usr/${name}`, steps.scratch('webkit', name));
@@ -111,10 +120,7 @@ async function fetchWebkit(steps: Steps): Promise<void> {
 /** Only sid has a Rust and crates that are new enough for tokio on WASI. */
 async function fetchRust(steps: Steps): Promise<void> {
   const [cwd, home] = [steps.scratch('rust'), steps.path('rust')];
-  const compiler = 'rustc cargo rust-llvm libstd-rust-dev-wasm32';
-  await fetchClosure(steps, 'rust', compiler, /^(rustc|rust-llvm|cargo|zlib1g|lib)/);
-  const wanted = 'librust-axum-dev librust-tokio-dev librust-socket2-dev';
-  await fetchClosure(steps, 'rust', wanted, /^librust-/);
+  for (const each of [closures.rust, closures.crates]) await fetchClosure(steps, 'rust', each);
   // Debian takes tokio back to a socket2 that has no networking on WASI.
   const [crates, patch] = ['usr/share/cargo/registry', 'debian/patches/socket2-0.5.patch'];
   for (const file of fs.globSync(`${crates}/tokio-1*/${patch}`, { cwd })) {
@@ -142,7 +148,8 @@ source.debian.directory = "${home}/${crates}"
   fs.writeFileSync(join(cwd, 'home/config.toml'), sources);
 }
 
-const buildTools = 'bzip2 openssl meson ninja-build=ninja pkgconf=pkg-config tcl=tclsh autoconf';
+const buildTools =
+  'bzip2 zstd openssl meson ninja-build=ninja pkgconf=pkg-config tcl=tclsh autoconf';
 const galleryTools = 'automake libtool=libtoolize libzmq3-dev=/usr/include/zmq.h';
 const webServers = ['nginx', 'memcached'];
 const condaLlvm = `clang=${oldestLlvm} lld=${oldestLlvm} llvm-tools=${oldestLlvm}`;

@@ -4,7 +4,7 @@
  */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { ToolError } from '../errors.ts';
 import { isExecutable, outputOf } from '../executables.ts';
 import { thisPlatform } from '../platform.ts';
@@ -29,16 +29,30 @@ export function runTool(program: string, args: readonly string[], cwd?: string):
   });
 }
 
+const answers = new Map<string, string>();
+
 /** A line in `format` for each of Debian's lists that the system's apt has. */
 function systemLists(format: string, ...filters: string[]): string[] {
   const query = ['--format', format, 'Created-By: Packages', 'Origin: Debian', ...filters];
-  return [...new Set(outputOf(['apt-get', 'indextargets', ...query])?.match(/.+/g))].sort();
+  // Without its binary cache, as in containers, apt takes a second to answer.
+  const answer = answers.get(query.join()) ?? outputOf(['apt-get', 'indextargets', ...query]);
+  if (answer) answers.set(query.join(), answer);
+  return [...new Set(answer?.match(/.+/g))].sort();
 }
 
-/** The URL of the Debian mirror, without a last slash. @throws ToolError if none is known */
-export function debianMirror(): string {
-  const mirror =
-    process.env['BACKTAB_DEBIAN_MIRROR'] || systemLists('$(REPO_URI)', 'Label: Debian')[0];
+/**
+ * The URL of the Debian mirror, or of that of its security updates, without a last slash.
+ *
+ * @throws ToolError if none is known
+ */
+export function debianMirror(isSecurity = false): string {
+  const named = process.env['BACKTAB_DEBIAN_MIRROR'] || undefined;
+  const system = (label: string) => systemLists('$(REPO_URI)', `Label: ${label}`)[0];
+  if (isSecurity) {
+    const own = named === undefined ? system('Debian-Security') : undefined;
+    return own?.replace(/\/+$/, '') ?? `${debianMirror()}-security`;
+  }
+  const mirror = named ?? system('Debian');
   if (mirror !== undefined) return mirror.replace(/\/+$/, '');
   throw new ToolError(
     'no Debian mirror is known; set BACKTAB_DEBIAN_MIRROR to the URL of one, or on Debian run apt-get update as root',
@@ -66,15 +80,13 @@ export const commonAptOptions = (): string[] =>
  * Updates the package lists of a release.
  *
  * @param release - a code name, or `installed` for the releases that this system uses
- * @param cache - the directory that keeps the lists
  * @returns the options that make `apt-get` and `apt-cache` use them
  */
 export async function aptOptions(
   release: string,
-  cache: string,
   type: 'deb' | 'deb-src' = 'deb',
 ): Promise<string[]> {
-  const state = resolve(cache, `${release}-${type}`);
+  const state = join(thisPlatform().cacheDirectory, 'apt', `${release}-${type}`);
   for (const part of ['lists/partial', 'cache/archives/partial', 'parts']) {
     mkdirSync(join(state, part), { recursive: true });
   }
@@ -94,7 +106,7 @@ export async function aptOptions(
     const suites =
       release === 'installed'
         ? systemLists('$(REPO_URI) $(CODENAME) $(COMPONENT)')
-        : [`${debianMirror()} ${release} main`];
+        : [`${debianMirror(release.endsWith('-security'))} ${release} main`];
     const key = encodeURI(await keyringIn(state));
     const lines = suites.map((suite) => `${type} [signed-by=${key}] ${suite}\n`);
     writeFileSync(join(state, 'sources.list'), lines.join(''));

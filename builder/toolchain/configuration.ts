@@ -1,6 +1,7 @@
 /** `driver.conf` and the commands in `bin`, which are alike in built and in prebuilt toolchains. */
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import manifest from '../../tools/package.json' with { type: 'json' };
 import { thisPlatform } from '../platform.ts';
 import type { Llvm } from './llvm.ts';
 
@@ -48,6 +49,9 @@ export function configuration(
     `wasi-sdk=${platform.variable('WASI_SDK_PATH') ?? ''}\n`,
   ].join('\n');
 }
+
+/** The version of the encoder of components, which sdk/link calls. */
+export const encoderVersion = manifest.dependencies['@bytecodealliance/jco-transpile'];
 
 /** Like `ln -sfn`. */
 export function link(target: string, path: string): void {

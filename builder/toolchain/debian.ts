@@ -1,13 +1,26 @@
-/** Downloads upstream sources and binary packages from any Debian release, with or without apt. */
-import { createHash, randomUUID } from 'node:crypto';
+/** Downloads from Debian the files that sources.lock.json names, and unpacks them. */
+import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { basename, join, resolve } from 'node:path';
+import { digest } from '../digest.ts';
 import { messageOf, ToolError } from '../errors.ts';
-import { aptOptions, commonAptOptions, debianMirror, hasApt, runTool } from './apt.ts';
-import { withLock } from './lock.ts';
+import lockFile from '../sources.lock.json' with { type: 'json' };
+import { openStore } from '../store.ts';
+import { runTool } from './apt.ts';
+import {
+  closureOf,
+  isDropped,
+  machine,
+  save,
+  versionsOf,
+  type Checksums,
+  type DebianFile,
+} from './mirror.ts';
 
-export { aptOptions };
+export type { DebianFile };
+
+/** The tested files of each download, by {@link lockName}. */
+export const lock: Readonly<Record<string, Checksums>> = lockFile;
 
 /** What to download. */
 export interface DebianRequest {
@@ -16,184 +29,135 @@ export interface DebianRequest {
   /** A code name such as `trixie` or `sid`, or `installed` for what this system uses. */
   readonly release: string;
   readonly isBinary?: boolean;
-  /**
-   * The tested file: its name, or its path below `pool/main`. Mirrors drop a file when Debian updates the
-   * package, and the release's current one is then taken, with a warning.
-   */
+  /** Makes `name` that of a group: these binary packages, and their dependencies whose names match. */
+  readonly closure?: { readonly packages: string; readonly pattern: RegExp };
+  /** A file in place of the lock's: its name, or its path below `pool/main`. */
   readonly pin?: { readonly file: string; readonly sha256: string } | undefined;
-}
-
-/** A downloaded file whose checksum was verified. */
-export interface DebianFile {
-  readonly path: string;
-  readonly file: string;
-  /** Its path below `pool/main`. */
-  readonly poolPath: string;
-  /** As in the file's name. */
-  readonly version: string;
-  readonly sha256: string;
 }
 
 /** The release has no such package. */
 export class UnknownPackage extends ToolError {}
 
-interface Candidate {
-  readonly url: string;
-  readonly sha256: string;
+function systemRelease(): string {
+  const text = existsSync('/etc/os-release') ? readFileSync('/etc/os-release', 'utf8') : '';
+  return /^VERSION_CODENAME=(\w+)/m.exec(text)?.[1] ?? 'installed';
 }
 
-const sha256Of = (data: Uint8Array | string): string =>
-  createHash('sha256').update(data).digest('hex');
-
-async function get(url: string): Promise<Buffer> {
-  const response = await fetch(url).catch((error: unknown) => {
-    throw new ToolError(messageOf(error instanceof Error ? (error.cause ?? error) : error));
-  });
-  if (!response.ok)
-    throw new ToolError(`the mirror answers HTTP ${response.status} for ${basename(url)}`);
-  return Buffer.from(await response.arrayBuffer());
+/** The name of a download in the lock, such as `bookworm/source/redis`. */
+export function lockName({ name, release, isBinary, closure }: DebianRequest): string {
+  const kind = closure ? 'closure' : isBinary ? 'binary' : 'source';
+  return `${release === 'installed' ? systemRelease() : release}/${kind}/${name}`;
 }
 
-/** The lists of a release, each with the URL that its paths are relative to. */
-async function listsOf(request: DebianRequest, cache: string): Promise<[string, Buffer][]> {
-  const { release, isBinary = false } = request;
-  if (!hasApt()) {
-    const mirror = debianMirror();
-    // Only apt checks a list's signature.
-    if (!/^(https:|http:\/\/127\.0\.0\.1[:/])/.test(mirror)) {
-      throw new ToolError('without apt, BACKTAB_DEBIAN_MIRROR has to be an https URL');
-    }
-    const machine = process.arch === 'x64' ? 'amd64' : process.arch;
-    const list = isBinary ? `binary-${machine}/Packages` : 'source/Sources';
-    return [[`${mirror}/`, gunzipSync(await get(`${mirror}/dists/${release}/main/${list}.gz`))]];
-  }
-  let options;
-  try {
-    options = await aptOptions(release, cache, isBinary ? 'deb' : 'deb-src');
-  } catch (error) {
-    // Any other failure may pass, and must not leave other versions behind.
-    const isDropped = messageOf(error).includes('does not have a Release file');
-    if (!isDropped || release === 'installed') throw error;
-    console.error(
-      `backtab: the mirror no longer has Debian ${release}; taking this system's version, which is not tested`,
-    );
-    return await listsOf({ ...request, release: 'installed' }, cache);
-  }
-  const query = ['indextargets', '--no-release-info', '--format', '$(REPO_URI) $(FILENAME)'];
-  const kind = `Created-By: ${isBinary ? 'Packages' : 'Sources'}`;
-  const targets = await runTool('apt-get', [...options, ...query, kind]);
-  return [...targets.matchAll(/^(\S+) (.+)$/gm)]
-    .filter(([, , file = '']) => existsSync(file))
-    .map(([, url = '', file = '']) => [url, readFileSync(file)]);
-}
-
-/** The files that a release has of a package, the newest first. */
-async function candidatesOf(request: DebianRequest, cache: string): Promise<Candidate[]> {
-  const found: (Candidate & { version: string })[] = [];
-  const heading = `Package: ${request.name}\n`;
-  for (const [base, list] of await listsOf(request, cache)) {
-    for (let at = list.indexOf(heading); at >= 0; at = list.indexOf(heading, at + 1)) {
-      if (at > 0 && list[at - 1] !== 0x0a) continue;
-      const end = list.indexOf('\n\n', at);
-      const stanza = list.toString('utf8', at, end < 0 ? undefined : end);
-      const field = (key: string): string =>
-        new RegExp(`^${key}: (.*)`, 'm').exec(stanza)?.[1] ?? '';
-      const [, sha256 = field('SHA256'), file] =
-        /^ ([\da-f]{64}) \d+ (\S+\.orig\.tar\.\w+)$/m.exec(stanza) ?? [];
-      if (sha256 === '') continue;
-      const path = file === undefined ? field('Filename') : `${field('Directory')}/${file}`;
-      found.push({ url: base + path, sha256, version: field('Version') });
-    }
-  }
-  return found.sort((a, b) => b.version.localeCompare(a.version, 'en', { numeric: true }));
-}
-
-/** Resolves to undefined if the mirror lacks the file. */
-async function save({ url, sha256 }: Candidate, cache: string): Promise<DebianFile | undefined> {
-  const file = basename(url);
-  const path = resolve(cache, 'files', sha256, file);
-  const draft = `${path}.${randomUUID()}`;
-  const saved = {
-    path,
-    file,
-    poolPath: url.replace(/.*\/pool\/(updates\/)?main\//, ''),
-    version: /_(.+?)(_|\.orig\.|$)/.exec(file)?.[1] ?? '',
-    sha256,
-  };
-  if (existsSync(path) && sha256Of(readFileSync(path)) === sha256) return saved;
-  mkdirSync(dirname(path), { recursive: true });
-  try {
-    const helper = [...commonAptOptions(), 'download-file', url, draft];
-    if (hasApt()) await runTool('/usr/lib/apt/apt-helper', helper);
-    else writeFileSync(draft, await get(url));
-    const actual = sha256Of(readFileSync(draft));
-    if (actual !== sha256) throw new ToolError(`${file} has the SHA-256 ${actual}, not ${sha256}`);
-    renameSync(draft, path);
-    return saved;
-  } catch (error) {
-    if (/ 404 /.test(messageOf(error))) return undefined;
-    throw error;
-  } finally {
-    rmSync(draft, { force: true });
-  }
-}
-
-async function find(request: DebianRequest, cache: string): Promise<DebianFile> {
-  const { name, release, pin } = request;
+/** The files that were tested, if there are any for this machine. */
+export function testedFiles(request: DebianRequest): Checksums | undefined {
+  const { name, pin } = request;
   if (pin !== undefined) {
     const folder = pin.file.includes('/') ? '' : `${/^(lib)?./.exec(name)?.[0] ?? ''}/${name}/`;
-    const url = `${debianMirror()}/pool/main/${folder}${pin.file}`;
-    const pinned = await save({ url, sha256: pin.sha256 }, cache);
-    if (pinned !== undefined) return pinned;
+    return { [`pool/main/${folder}${pin.file}`]: pin.sha256 };
   }
-  const candidates = await candidatesOf(request, cache);
-  if (candidates.length === 0) throw new UnknownPackage(`Debian ${release} has no package ${name}`);
-  // Mirrors lack some of the newest versions, those of security updates.
-  for (const candidate of candidates) {
-    const saved = await save(candidate, cache);
-    if (saved === undefined) continue;
-    if (pin !== undefined && pin.sha256 !== saved.sha256) {
-      const old = basename(pin.file);
-      console.error(`backtab: Debian has replaced ${old} by ${saved.file}, which is not tested`);
+  const locked = lock[lockName(request)];
+  const foreign = new RegExp(`_(?!all\\.|${machine}\\.)[a-z\\d]+\\.deb$`);
+  return Object.keys(locked ?? {}).some((path) => foreign.test(path)) ? undefined : locked;
+}
+
+/** Resolves to the files, or to the name of the first one that the mirror lacks. */
+async function saveAll(checksums: Checksums): Promise<DebianFile[] | string> {
+  const files = [];
+  for (const [path, sha256] of Object.entries(checksums)) {
+    try {
+      files.push(await save(path, sha256));
+    } catch (error) {
+      if (isDropped(error)) return basename(path);
+      throw error;
     }
-    return saved;
   }
-  throw new ToolError('the mirror lists it, but does not have its file');
+  return files;
+}
+
+/** Downloads the newest version of which the mirror has the files. */
+export async function currentFiles(request: DebianRequest): Promise<Checksums> {
+  const { name, release, isBinary = false, closure } = request;
+  const versions = closure
+    ? [await closureOf(closure.packages, release, closure.pattern)]
+    : await versionsOf(name, release, isBinary);
+  if (versions.length === 0) throw new UnknownPackage(`Debian ${release} has no package ${name}`);
+  // Debian lists old upstream versions for as long as a binary package contains one.
+  const [tested] = Object.values(testedFiles(request) ?? {});
+  const oldest = versions.findLastIndex((each) => Object.values(each)[0] === tested);
+  if (oldest >= 0) versions.splice(oldest + 1);
+  const unpatched = versions.map((each) => Object.fromEntries(Object.entries(each).slice(0, 1)));
+  for (const version of closure || isBinary ? versions : [...versions, ...unpatched]) {
+    const saved = await saveAll(version);
+    if (typeof saved !== 'string') return version;
+    console.error(`backtab: the mirror lists ${saved}, but does not have it`);
+  }
+  throw new ToolError('the mirror has no version of it');
+}
+
+/** Like {@link currentFiles}, but with the same answer for as long as the store has the files. */
+async function substitute(request: DebianRequest, tested?: Checksums): Promise<DebianFile[]> {
+  const key = digest(lockName(request), machine, JSON.stringify(tested ?? {}));
+  for (;;) {
+    const note = await openStore().entry('substitutes', key, async (draft) =>
+      writeFileSync(join(draft, 'json'), JSON.stringify(await currentFiles(request))),
+    );
+    // cast: written above.
+    const saved = await saveAll(JSON.parse(readFileSync(join(note, 'json'), 'utf8')) as Checksums);
+    if (typeof saved !== 'string') return saved;
+    rmSync(note, { recursive: true, force: true });
+  }
+}
+
+const warned = new Set<string>();
+
+async function find(request: DebianRequest): Promise<DebianFile[]> {
+  const tested = testedFiles(request);
+  const saved = tested && (await saveAll(tested));
+  if (Array.isArray(saved)) return saved;
+  if (process.env['BACKTAB_RELEASE'] === '1') {
+    const cause = saved === undefined ? 'it is not in the lock' : `the mirror has dropped ${saved}`;
+    throw new ToolError(
+      `${cause}, and a release uses only locked files; run make lock ONLY=${lockName(request)}`,
+    );
+  }
+  const files = await substitute(request, tested);
+  const other = files.find(({ sha256 }) => !Object.values(tested ?? {}).includes(sha256));
+  if (saved !== undefined && !warned.has(saved)) {
+    warned.add(saved);
+    console.error(
+      `backtab: Debian has replaced ${saved} by ${(other ?? files[0])?.file ?? ''}, which is not tested`,
+    );
+  }
+  return files;
 }
 
 /**
- * Downloads the upstream archive of a source package, without Debian's changes, or a binary package. The
- * same request gets the same file, without a network, for as long as `cache` keeps it.
+ * Downloads binary packages, or a source package's upstream archive followed by Debian's changes. Mirrors
+ * drop a file when Debian updates the package. The current one is then taken with a warning, unless
+ * BACKTAB_RELEASE is 1.
  *
- * @throws ToolError if it cannot be downloaded, or has another checksum
+ * @throws ToolError if a file cannot be downloaded, or has another checksum
  */
-export async function download(request: DebianRequest, cache: string): Promise<DebianFile> {
-  const { name, release, isBinary = false, pin } = request;
+export async function downloadAll(request: DebianRequest): Promise<[DebianFile, ...DebianFile[]]> {
+  const { name, release } = request;
   if (![name, release].every((word) => /^[a-z\d][a-z\d+.-]*$/.test(word))) {
     throw new ToolError(`"${name}/${release}" is not a package and a release of Debian`);
   }
-  const identity = sha256Of(JSON.stringify([release, isBinary, pin?.file, pin?.sha256]));
-  const note = join(cache, 'requests', `${name}-${identity.slice(0, 16)}`);
-  mkdirSync(dirname(note), { recursive: true });
-  return await withLock(`${note}.pid`, async () => {
-    if (existsSync(note)) {
-      // cast: written below.
-      const known = JSON.parse(readFileSync(note, 'utf8')) as DebianFile;
-      const path = resolve(cache, 'files', known.sha256, known.file);
-      if (existsSync(path) && sha256Of(readFileSync(path)) === known.sha256)
-        return { ...known, path };
-    }
-    const found = await find(request, cache).catch((error: unknown) => {
-      if (error instanceof UnknownPackage) throw error;
-      throw new ToolError(
-        `${name} could not be downloaded from Debian ${release}: ${messageOf(error)}`,
-      );
-    });
-    writeFileSync(`${note}.new`, JSON.stringify({ ...found, path: undefined }));
-    renameSync(`${note}.new`, note);
-    return found;
+  const [first, ...others] = await find(request).catch((error: unknown) => {
+    if (error instanceof UnknownPackage) throw error;
+    throw new ToolError(
+      `${name} could not be downloaded from Debian ${release}: ${messageOf(error)}`,
+    );
   });
+  if (first === undefined) throw new ToolError(`${name} has no files; run make lock`);
+  // A pin names an upstream archive alone.
+  return request.pin ? [first] : [first, ...others];
 }
+
+/** The first file of {@link downloadAll}. */
+export const download = async (request: DebianRequest): Promise<DebianFile> =>
+  (await downloadAll(request))[0];
 
 /** A member of an `ar` archive, such as a Debian package or a static library. */
 export function archiveMember(archive: Buffer, name: RegExp): Buffer | undefined {
@@ -220,19 +184,15 @@ export async function unpack(
     return;
   }
   // tar recognizes the compression only of a file.
-  const data = `${path}.${randomUUID()}`;
+  const data = join(directory, randomUUID());
   writeFileSync(data, archiveMember(readFileSync(path), /^data\.tar/) ?? 'no data');
   await tar(data).finally(() => rmSync(data));
 }
 
 /** Downloads and unpacks a package, unless `directory` exists. It appears only when it is complete. */
-export async function fetchInto(
-  request: DebianRequest,
-  directory: string,
-  cache: string,
-): Promise<void> {
+export async function fetchInto(request: DebianRequest, directory: string): Promise<void> {
   if (existsSync(directory)) return;
-  const { path } = await download(request, cache);
+  const { path } = await download(request);
   const draft = `${resolve(directory)}.${randomUUID()}`;
   try {
     await unpack(path, draft);

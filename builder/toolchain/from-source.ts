@@ -1,19 +1,17 @@
 /** The component `toolchain` without the SDK package: builds the driver, the libraries and the kernel. */
-import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
 import { thisPlatform } from '../platform.ts';
 import { configuration, driverNames, link, linkTools } from './configuration.ts';
 import { findLlvm, llvmVariable, oldestLlvm, type Llvm } from './llvm.ts';
+import { installRuntime, nativeCompiler } from './runtime.ts';
 import type { Component } from './setup.ts';
-import { say, textOf, timeOf, type Steps } from './steps.ts';
+import { textOf, type Steps } from './steps.ts';
 import * as sysroot from './sysroot.ts';
-import { absent, hasCommand, updatePackageLists } from './system-packages.ts';
+import { absent, updatePackageLists } from './system-packages.ts';
 
-const nativeCompiler = thisPlatform().variable('CXX_FOR_BUILD') ?? 'c++';
 const isWasiSdk = llvmVariable(thisPlatform()) === 'WASI_SDK_PATH';
 
 /** The toolchain's link `llvm`, resolved. The linters and the sanitized build use it too. */
@@ -45,41 +43,12 @@ export async function debianLlvm(steps: Steps): Promise<number> {
   );
 }
 
-/** Runs sdk/setup/runtime.mk, which builds the driver and the kernel, and completes the C library. */
-async function buildRuntime(steps: Steps, llvm: Llvm, linkSteps: string): Promise<void> {
-  const [sdk, objects] = [join(steps.root, 'sdk'), steps.path('objects')];
-  // make cannot see that the sources are another checkout's, or that the compiler was updated.
-  const { size, mtimeMs } = fs.statSync(llvm.tools.clang);
-  const key = `${sdk} ${size} ${Math.floor(mtimeMs / 1000)}\n`;
-  const begun = join(objects, 'begun');
-  if (textOf(begun) !== key || timeOf(steps.path('stamps/sysroot')) > timeOf(begun)) {
-    steps.remove('objects', 'runtime');
-    fs.mkdirSync(objects);
-    link('../sysroot', join(objects, 'sysroot'));
-    link(sdk, join(objects, 'sdk'));
-    fs.writeFileSync(begun, key);
-  }
-  const CXX_FOR_BUILD = hasCommand(nativeCompiler) ? nativeCompiler : llvm.tools['clang++'];
-  // The options of a make that runs set-up are not meant for this one.
-  const env = { ...sysroot.environment(llvm), CXX_FOR_BUILD, LINK: linkSteps, MAKEFLAGS: '' };
-  const make = ['-s', `-j${availableParallelism()}`, '-C', objects, '-f', 'sdk/setup/runtime.mk'];
-  const isMade = (...goals: string[]): boolean =>
-    spawnSync('make', [...make, '--question', ...goals], { env }).status === 0;
-  if (isMade()) return;
-  if (!isMade('../stamps/driver')) say('building the compiler driver');
-  if (!isMade('../stamps/runtime')) say('building the kernel and the runtime library');
-  // What fails here fails again below, where its errors are shown once.
-  if (!isMade('kernel.pch')) await steps.run('', ['make', ...make, 'first'], { env }).catch(String);
-  const failure = 'the driver, the kernel or the runtime library could not be built';
-  await steps.run(failure, ['make', ...make], { env, stdio: ['ignore', 2, 2] });
-}
-
 /** @param linkSteps the directory of sdk/link, or of its bundle */
 export function toolchainFromSource(linkSteps: string): Component {
   let found: Llvm | undefined;
   return {
     async needs(steps) {
-      const packages = absent('make xz-utils=xz');
+      const packages = absent('make patch xz-utils=xz');
       try {
         found = chooseLlvm(steps);
       } catch (error) {
@@ -90,18 +59,14 @@ export function toolchainFromSource(linkSteps: string): Component {
       // A wasi-sdk has no library for this machine, and Debian's clang uses that of g++.
       const isComplete = !isWasiSdk && found?.tools.clang.startsWith('/usr/') === false;
       if (!isComplete) packages.push(...absent(`g++=${nativeCompiler}`));
-      // The download runs beside apt, unless it needs apt's xz to unpack.
-      const canUnpack = !packages.includes('xz-utils');
-      if (canUnpack && (found === undefined || !sysroot.hasSysroot(steps, found)))
-        void steps.once(sysroot.downloadLibraries);
       return packages;
     },
     async install(steps) {
       const llvm = found ?? chooseLlvm(steps);
       const home = dirname(dirname(fs.realpathSync(llvm.tools.clang)));
       if (!isWasiSdk && earlierLlvm(steps)[0] !== home) link(home, steps.path('llvm'));
-      if (!sysroot.hasSysroot(steps, llvm)) await sysroot.buildSysroot(steps, llvm);
-      await buildRuntime(steps, llvm, linkSteps);
+      await sysroot.installSysroot(steps, llvm);
+      await installRuntime(steps, llvm, linkSteps);
       const flags = textOf(join(steps.root, 'sdk/setup/target.flags')).match(/^[^#\n].*/gm) ?? [];
       const builtins = await sysroot.findBuiltins(steps, llvm);
       const text = configuration(llvm, steps.path(), builtins, linkSteps, flags.join(' '));

@@ -28,8 +28,9 @@ export async function withLock<T>(file: string, work: () => T | Promise<T>): Pro
     } catch (error) {
       if (errorCode(error) !== 'EEXIST') throw error;
     }
-    if (isAbandoned(file)) rmSync(file, { force: true });
-    else await delay(100);
+    if (!isAbandoned(file)) await delay(100);
+    // Of two processes that find it abandoned, the slower must not remove the lock of the faster.
+    else await withLock(`${file}~`, () => isAbandoned(file) && rmSync(file, { force: true }));
   }
   const renewal = setInterval(() => utimesSync(file, new Date(), new Date()), longestHold / 10);
   try {

@@ -73,7 +73,7 @@ export class Steps {
 
   /** Downloads from Debian, and unpacks into a scratch directory. Resolves to version and checksum. */
   async fetch(directory: string, request: DebianRequest, tarArgs?: string[]): Promise<string> {
-    const { path, version, sha256 } = await download(request, this.path('debian'));
+    const { path, version, sha256 } = await download(request);
     await unpack(path, this.scratch(directory), tarArgs);
     return `${version} (SHA-256 ${sha256})`;
   }

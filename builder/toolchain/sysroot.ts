@@ -1,21 +1,36 @@
 /** Builds musl and libc++ from Debian's sources, and finds the compiler's builtins. */
-import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
+import { digest } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
+import { filesBelow } from '../ports/files.ts';
+import { digestOfCode } from '../source-code.ts';
+import { openStore } from '../store.ts';
+import { downloadAll, testedFiles } from './debian.ts';
 import type { Llvm } from './llvm.ts';
+import { applyPatches } from './patches.ts';
 import { say, textOf, type Steps } from './steps.ts';
 import { requirePackageLists } from './system-packages.ts';
 
-/** Raise it when libraries that are already installed have to be built again. */
-const sysrootVersion = 4;
+/** Raise it when this file makes another sysroot from the same inputs. */
+const sysrootVersion = '5';
 
-/** The release of musl that sdk/libc was written for. It uses musl's internal headers. */
-const pin = {
-  file: 'musl_1.2.6.orig.tar.gz',
-  sha256: 'd585fd3b613c66151fc3249e8ed44f77020cb5e6c1e635a616d3f9f82460512a',
-};
+const musl = { name: 'musl', release: 'sid' };
+
+/** The packages that the sysroot is made of. */
+export const sysrootSources = [
+  musl,
+  ...['linux-libc-dev', 'wasi-libc', 'emscripten'].map((name) => ({
+    name,
+    release: 'sid',
+    isBinary: true,
+  })),
+];
+
+/** The first line of a compiler's `--version`, which names its build. */
+export const versionOf = (compiler: string): string =>
+  outputOf([compiler, '--version'])?.split('\n')[0] ?? '';
 
 /** The environment of the scripts and the makefile of sdk, which names the tools. */
 export function environment({ tools }: Llvm): NodeJS.ProcessEnv {
@@ -23,33 +38,30 @@ export function environment({ tools }: Llvm): NodeJS.ProcessEnv {
   return { ...process.env, WASM_CC: clang, WASM_CXX: cxx, WASM_AR: ar, WASM_NM: nm, WASM_LD: ld };
 }
 
-/** What the sysroot is made of. */
-function keyOf(steps: Steps, llvm: Llvm): string {
-  const folder = join(steps.root, 'sdk/libc/arch');
-  const arch = fs.readdirSync(folder, { recursive: true, encoding: 'utf8' });
-  const input = [...arch.sort(), '../omitted.txt', '../../setup/target.flags']
-    .map((name) => join(folder, name))
-    .filter((path) => fs.statSync(path).isFile());
-  const sum = execFileSync('cksum', { input: input.map(textOf).join(''), encoding: 'utf8' });
-  return `${sysrootVersion} ${fs.realpathSync(llvm.tools.clang)} ${sum}`;
-}
-
-/** Whether the sysroot was built with this compiler and these sources. */
-export function hasSysroot(steps: Steps, llvm: Llvm): boolean {
-  const isCurrent = textOf(steps.path('stamps/sysroot')) === keyOf(steps, llvm);
-  return isCurrent && fs.existsSync(steps.path('sysroot/src/musl.a'));
+function keyOf(steps: Steps, llvm: Llvm, checksums: readonly string[]): string {
+  const sdk = join(steps.root, 'sdk');
+  const files = [
+    ...filesBelow(join(sdk, 'libc/arch')).map((file) => `libc/arch/${file}`),
+    ...['libc/omitted.txt', 'setup/target.flags'],
+    ...['build-musl.sh', 'build-libcxx.sh', 'compile-many.sh'],
+  ];
+  return digest(
+    sysrootVersion,
+    versionOf(llvm.tools.clang),
+    digestOfCode(sdk, files),
+    ...checksums,
+  );
 }
 
 /**
  * Unpacks musl, Linux's headers, wasi-libc for its description of WASI, and emscripten for the sources
  * of libc++ and dlmalloc. Resolves to their lines in `versions`.
  */
-export async function downloadLibraries(steps: Steps): Promise<string> {
-  await steps.once(requirePackageLists);
-  say('downloading the sources of musl and libc++ from Debian (22 MB)');
-  const musl = await steps.fetch('sysroot/src/musl', { name: 'musl', release: 'sid', pin });
+async function unpackLibraries(steps: Steps): Promise<string> {
+  const version = await steps.fetch('sysroot/src/musl', musl);
+  await applyPatches((await downloadAll(musl))[1], ['cve'], steps.scratch('sysroot/src/musl'));
   const parts = ['--wildcards', '*/system/lib', '*/doc/emscripten/copyright'];
-  return `musl: ${musl}
+  return `musl: ${version}
 Linux headers: ${await steps.fetchSid('linux-libc-dev')}
 wasi-libc: ${await steps.fetchSid('wasi-libc')}, for its bindings
 emscripten: ${await steps.fetchSid('emscripten', undefined, parts)}, for libc++ and dlmalloc`;
@@ -69,7 +81,11 @@ async function buildLibcxx(steps: Steps, llvm: Llvm, emscripten: string): Promis
   const [script, env] = [join(steps.root, 'sdk/build-libcxx.sh'), environment(llvm)];
   const build = (sources: string): Promise<void> =>
     steps.run('libc++ could not be built', [script, sources, steps.scratch('sysroot')], { env });
-  await build(emscripten).catch(async () => {
+  await build(emscripten).catch(async (error: unknown) => {
+    // The locked sources are known to work, and another library must not be stored under their key.
+    const request = { name: 'emscripten', release: 'sid', isBinary: true };
+    const [{ sha256 }] = await downloadAll(request);
+    if (Object.values(testedFiles(request) ?? {}).includes(sha256)) throw error;
     say("downloading LLVM's sources (200 MB), because those of emscripten cannot be used");
     const parts = ['libcxx', 'libcxxabi', 'libunwind', 'libc'].map((name) => `*/${name}`);
     await downloadLlvm(steps, parseInt(llvm.version), ['--exclude=*/test/*', ...parts]);
@@ -98,9 +114,9 @@ async function takeWasiBindings(steps: Steps, llvm: Llvm): Promise<void> {
   fs.renameSync(join(cwd, 'wasip2.c.obj'), join(cwd, 'wasip2.o'));
 }
 
-/** Builds the toolchain's `sysroot`, and writes `versions`. */
-export async function buildSysroot(steps: Steps, llvm: Llvm): Promise<void> {
-  const sources = await steps.once(downloadLibraries);
+/** Builds `sysroot` and `versions` in a directory. */
+async function buildSysroot(steps: Steps, llvm: Llvm, directory: string): Promise<void> {
+  const sources = await unpackLibraries(steps);
   const sysroot = steps.scratch('sysroot');
   // Programs contain parts of these libraries; see sdk/libc/README.md.
   fs.cpSync(join(sysroot, 'src/musl/COPYRIGHT'), join(sysroot, 'share/licenses/musl'));
@@ -115,13 +131,44 @@ export async function buildSysroot(steps: Steps, llvm: Llvm): Promise<void> {
   const script = join(steps.root, 'sdk/build-musl.sh');
   await steps.run('musl could not be built', [script, sysroot], { env: environment(llvm) });
   await takeWasiBindings(steps, llvm);
-  const versions = `clang: ${outputOf([llvm.tools.clang, '--version'])?.split('\n')[0] ?? ''}
+  const versions = `clang: ${versionOf(llvm.tools.clang)}
 ${sources}
 libc++: ${await buildLibcxx(steps, llvm, emscripten)}, built with exceptions
 `;
-  steps.commit('sysroot');
-  fs.writeFileSync(steps.path('versions'), versions);
-  fs.writeFileSync(steps.path('stamps/sysroot'), keyOf(steps, llvm));
+  fs.cpSync(sysroot, join(directory, 'sysroot'), { recursive: true, verbatimSymlinks: true });
+  fs.writeFileSync(join(directory, 'versions'), versions);
+}
+
+/** Brings the toolchain's `sysroot` and `versions` up to date, through the store. */
+export async function installSysroot(steps: Steps, llvm: Llvm): Promise<void> {
+  const stamp = steps.path('stamps/sysroot');
+  const installed = fs.existsSync(steps.path('sysroot/src/musl.a')) ? textOf(stamp) : '';
+  const locked = sysrootSources.flatMap((each) => Object.values(testedFiles(each) ?? {}));
+  let key = keyOf(steps, llvm, locked);
+  if (key !== installed && openStore().find('sysroots', key) === undefined) {
+    await steps.once(requirePackageLists);
+    if (installed === '') say('downloading the sources of musl and libc++ from Debian (22 MB)');
+    const files = [];
+    for (const each of sysrootSources) files.push(...(await downloadAll(each)));
+    // It differs if the mirror has dropped a file of the lock.
+    key = keyOf(
+      steps,
+      llvm,
+      files.map(({ sha256 }) => sha256),
+    );
+  }
+  if (key === installed) return;
+  const entry = await openStore().entry('sysroots', key, (draft) =>
+    buildSysroot(steps, llvm, draft),
+  );
+  steps.remove('stamps/sysroot', 'sysroot', 'versions');
+  // The headers have to stay older than the objects in the stored trees of ports.
+  await steps.run(
+    'the libraries could not be copied',
+    ['cp', '-Rp', 'sysroot', 'versions', steps.path()],
+    { cwd: entry },
+  );
+  fs.writeFileSync(stamp, key);
 }
 
 /** The path of compiler-rt's library for wasm32. conda-forge's clang has none, and gets Debian's. */

@@ -2,8 +2,7 @@ title=BusyBox
 about='About 250 Unix commands in one program'
 release=bookworm
 package=busybox
-archive=busybox_1.35.0.orig.tar.bz2
-sha256=faeeb244c35a348a334f4a59e44626ee870fb07b6884d68c10ae8bc19f83a694
+debian_patches='after=use-libresolv'
 license=GPL-2.0-only
 license_files=LICENSE
 code='!(scripts|examples|testsuite)/**/*.c'

@@ -1,8 +1,7 @@
 about='bzip2 compression'
 release=bookworm
 package=bzip2
-archive=bzip2_1.0.8.orig.tar.gz
-sha256=ab5a03176ee106d3f0fa90e381da478ddae405918153cca248e682cd0c4a2269
+debian_patches='after=makefile'
 license=bzip2-1.0.6
 license_files=LICENSE
 

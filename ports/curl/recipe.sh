@@ -1,8 +1,7 @@
 about='Client for HTTP and other protocols'
 release=bookworm
 package=curl
-archive=curl_7.88.1.orig.tar.gz
-sha256=cdb38b72e36bc5d33d5b8810f8018ece1baa29a8f215b4495e495ded82bbf3c7
+debian_patches='after=libnss-pem except=90_gnutls except=99_nss'
 license=curl
 license_files=COPYING
 depends='openssl zlib'

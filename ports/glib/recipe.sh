@@ -2,8 +2,7 @@ title=GLib
 about='GLib, GObject and GIO'
 release=bookworm
 package=glib2.0
-archive=glib2.0_2.74.6.orig.tar.xz
-sha256=069cf7e51cd261eb163aaf06c8d1754c6835f31252180aff5814e5afc7757fbc
+debian_patches='all except=debian/ except=01_gettext'
 license=LGPL-2.1-or-later
 license_files=COPYING
 depends='libffi pcre2 zlib'

@@ -2,8 +2,7 @@ title=ICU
 about='Unicode collation, case, conversion and formats, with all locales'
 release=trixie
 package=icu
-archive=icu_76.1.orig.tar.gz
-sha256=dfacb46bfe4747410472ce3e1144bf28a102feeaa4e3875bac9b4c6cf30f4f3e
+debian_patches='after=ICU-22610'
 license=Unicode-3.0
 license_files=LICENSE
 

@@ -1,8 +1,7 @@
 about='JSON parser'
 release=trixie
 package=json-c
-archive=json-c_0.18+ds.orig.tar.xz
-sha256=f6439962c9622c1f9f4746d5b3daf5e0800c335281b048fab00159f2a29d7daa
+debian_patches='after=doxygen'
 license=MIT
 license_files=COPYING
 tools=cmake=cmake

@@ -2,8 +2,7 @@ title=LevelDB
 about='Persistent key-value store, without compression'
 release=bookworm
 package=leveldb
-archive=leveldb_1.23.orig.tar.gz
-sha256=9a37f8a6174f09bd622bc723b55881dc541cd50747cbd08831c2a82d620f6d76
+debian_patches='after=re-enable-rtti'
 license=BSD-3-Clause
 license_files=LICENSE
 sources=googletest

@@ -1,8 +1,7 @@
 about='Event loop, without its OpenSSL part'
 release=bookworm
 package=libevent
-archive=libevent_2.1.12-stable.orig.tar.gz
-sha256=92e6de1be9ec176428fd2367677e61ceffc2ee1cb119035037a27d346b0403bb
+debian_patches='after=add_bytes_noop'
 license=BSD-3-Clause
 license_files=LICENSE
 code='*.c'

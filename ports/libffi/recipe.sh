@@ -1,8 +1,7 @@
 about='Calls of C functions whose types are known only at run time'
 release=bookworm
 package=libffi
-archive=libffi_3.4.4.orig.tar.gz
-sha256=d66c56ad259a82cf2a9dfc408b32bf5da52371500b84745f7fb8b645712df676
+debian_patches='after=no-toolexeclibdir'
 license=MIT
 license_files=LICENSE
 

@@ -2,8 +2,7 @@ title='Boehm GC'
 about='Conservative garbage collector for C and C++'
 release=bookworm
 package=libgc
-archive=libgc_8.2.2.orig.tar.gz
-sha256=f30107bcb062e0920a790ffffa56d9512348546859364c23a14be264b38836a0
+debian_patches=all
 license=Boehm-GC
 license_files=README.QUICK
 tools=cmake=cmake

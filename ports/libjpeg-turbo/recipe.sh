@@ -1,8 +1,7 @@
 about='JPEG images'
 release=trixie
 package=libjpeg-turbo
-archive=libjpeg-turbo_2.1.5.orig.tar.gz
-sha256=254f3642b04e309fee775123133c6464181addc150499561020312ec61c1bf7c
+debian_patches=all
 license='IJG AND BSD-3-Clause'
 license_files='LICENSE.md README.ijg'
 tools=cmake=cmake

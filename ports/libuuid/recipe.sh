@@ -1,8 +1,7 @@
 about='Universally unique identifiers, from util-linux'
 release=trixie
 package=util-linux
-archive=util-linux_2.41.5.orig.tar.xz
-sha256=f586e35d320ff537aab3ffeca37e9ecd482ccbe013590db4429a414d8aa6a728
+debian_patches='after=salsa-ci'
 license=BSD-3-Clause
 license_files='libuuid/COPYING Documentation/licenses/COPYING.BSD-3-Clause'
 code='libuuid/src/*.c'

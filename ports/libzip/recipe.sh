@@ -1,8 +1,7 @@
 about='ZIP archives'
 release=trixie
 package=libzip
-archive=libzip_1.11.3.orig.tar.xz
-sha256=9509d878ba788271c8b5abca9cfde1720f075335686237b7e9a9e7210fe67c1b
+debian_patches=all
 license=BSD-3-Clause
 license_files=LICENSE
 depends=zlib

@@ -1,8 +1,7 @@
 about='Web server, with its modules linked in'
 release=bookworm
 package=lighttpd
-archive=lighttpd_1.4.69.orig.tar.xz
-sha256=16ac8db95e719629ba61949b99f8a26feba946a81d185215b28379bb4116b0b4
+debian_patches=all
 license=BSD-3-Clause
 license_files=COPYING
 code='src/**/*.{c,h}'

@@ -2,8 +2,7 @@ title=LMDB
 about='Memory-mapped key-value store'
 release=bookworm
 package=lmdb
-archive=lmdb_0.9.24.orig.tar.gz
-sha256=8e7200fdc9bb09b0cfad1d4eee8b20d539e43fe05c7ef9406247d64659c4a480
+debian_patches='after=reproducible'
 license=OLDAP-2.8
 license_files='libraries/liblmdb/COPYRIGHT libraries/liblmdb/LICENSE'
 

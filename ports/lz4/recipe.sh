@@ -2,8 +2,7 @@ title=LZ4
 about='LZ4 compression'
 release=bookworm
 package=lz4
-archive=lz4_1.9.4.orig.tar.gz
-sha256=0b0e3aa07c8c063ddf40b082bdf7e37a1562bda40a0ff5272957f3e987e0e54b
+debian_patches='after=optimize-to-O2'
 license=BSD-2-Clause
 license_files='LICENSE lib/LICENSE'
 prebuilt=yes

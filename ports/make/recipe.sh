@@ -3,8 +3,7 @@ about='GNU make'
 # Debian 12's source has no configure script, and Autoconf cannot generate one from it.
 release=trixie
 package=make-dfsg
-archive=make-dfsg_4.4.1.orig.tar.xz
-sha256=3b16b00ea1079af9f8096bbc71ff7cc00c249fc6a862003da3c42308a0adb0fe
+debian_patches='after=large-command-line'
 license=GPL-3.0-or-later
 license_files=COPYING
 

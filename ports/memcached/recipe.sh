@@ -1,8 +1,7 @@
 about='Cache server'
 release=bookworm
 package=memcached
-archive=memcached_1.6.18.orig.tar.xz
-sha256=35872bd25f8d29d7cc2072d23e74344530891bfd0aa4f4f64184a8ae7291164b
+debian_patches=all
 license=BSD-3-Clause
 license_files='COPYING LICENSE.bipbuffer'
 code='*.{c,h}'

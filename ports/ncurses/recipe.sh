@@ -1,8 +1,7 @@
 about='Terminal screens and terminfo, with wide characters'
 release=trixie
 package=ncurses
-archive=ncurses_6.5+20250216.orig.tar.gz
-sha256=b37baafa436e7133bb12a185cb8f60e1599b1947e9f0181c76f3190acf28b6eb
+debian_patches='after=omit-L'
 license=X11-distribute-modifications-variant
 license_files=COPYING
 

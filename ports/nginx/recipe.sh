@@ -1,8 +1,7 @@
 about='Web server and reverse proxy'
 release=bookworm
 package=nginx
-archive=nginx_1.22.1.orig.tar.gz
-sha256=9ebb333a9e82b952acd3e2b4aeb1d4ff6406f72491bab6cd9fe69f0dea737f31
+debian_patches='after=ssl_cert_cb_yield'
 license=BSD-2-Clause
 license_files=LICENSE
 code='src/**/*.c'

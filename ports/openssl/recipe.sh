@@ -2,8 +2,7 @@ title=OpenSSL
 about='TLS and cryptography'
 release=bookworm
 package=openssl
-archive=openssl_3.0.20.orig.tar.gz
-sha256=c80a01dfc70ece4dc21168932c37739042d404d46ccc81a5986dd75314ecda6f
+debian_patches='after=provider-section'
 license=Apache-2.0
 license_files=LICENSE.txt
 prebuilt=yes

@@ -2,8 +2,7 @@ title=PHP
 about='PHP 8.4, with PHP-FPM and the command line'
 release=trixie
 package=php8.4
-archive=php8.4_8.4.27.orig.tar.xz
-sha256=dcf93923b0e38e0d5252b25b796520b5a47761a08b3488b6d0b5d1115764d3f0
+debian_patches=cve
 license='PHP-3.01 AND Zend-2.0 AND Apache-2.0 AND BSD-2-Clause AND BSD-3-Clause AND GD AND LGPL-2.1-only AND MIT'
 license_files='LICENSE README.REDIST.BINS Zend/LICENSE TSRM/LICENSE sapi/fpm/LICENSE ext/bcmath/libbcmath/LICENSE
   ext/date/lib/LICENSE.rst ext/dom/lexbor/LICENSE ext/dom/lexbor/NOTICE ext/fileinfo/libmagic/LICENSE

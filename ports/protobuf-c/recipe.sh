@@ -1,8 +1,7 @@
 about='The run-time library of Protocol Buffers for C'
 release=bookworm
 package=protobuf-c
-archive=protobuf-c_1.4.1.orig.tar.gz
-sha256=4cc4facd508172f3e0a4d3a8736225d472418aee35b4ad053384b137b220339f
+debian_patches=all
 license=BSD-2-Clause
 license_files=LICENSE
 

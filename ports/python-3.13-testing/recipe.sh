@@ -1,8 +1,7 @@
 about="Python with the C modules of CPython's own tests"
 release=trixie
 package=python3.13
-archive=python3.13_3.13.5.orig.tar.xz
-sha256=93e583f243454e6e9e4588ca2c2662206ad961659863277afcdb96801647d640
+debian_patches='after=documentation-path'
 license=Python-2.0
 license_files=LICENSE
 depends=python-3.13

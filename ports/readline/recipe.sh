@@ -2,8 +2,7 @@ title='GNU Readline'
 about='Line editing and history'
 release=trixie
 package=readline
-archive=readline_8.2.orig.tar.gz
-sha256=3feb7171f16a84ee82ca18a36d7b9be109a52c04f492a053331d7d1095007c35
+debian_patches='after=rlfe-fix-ftbfs'
 license=GPL-3.0-or-later
 license_files=COPYING
 depends=ncurses

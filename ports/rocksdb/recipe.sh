@@ -2,8 +2,7 @@ title=RocksDB
 about='Persistent key-value store, without compression and range locks'
 release=bookworm
 package=rocksdb
-archive=rocksdb_7.8.3.orig.tar.gz
-sha256=b85408a374770897332bf15e51620a5f35720dd416a4749e3899057f9cfaf84d
+debian_patches='after=optimization-on-Power'
 license='Apache-2.0 AND BSD-3-Clause'
 license_files='LICENSE.Apache LICENSE.leveldb'
 tools=cmake=cmake

@@ -2,8 +2,7 @@ title=SQLite
 about='SQL database in a file'
 release=bookworm
 package=sqlite3
-archive=sqlite3_3.40.1.orig.tar.xz
-sha256=aaa776260ab4dc976db34aa7891819484c8676b5b2783123ebc6301e2ca5d655
+debian_patches='after=amalgamation_configure'
 license=blessing
 license_files=LICENSE.md
 prebuilt=yes

@@ -2,8 +2,7 @@ title=ZeroMQ
 about='ZeroMQ message sockets'
 release=bookworm
 package=zeromq3
-archive=zeromq3_4.3.4.orig.tar.gz
-sha256=0ff5a531c9ffaf0dfdc7dc78d13d1383088f454896d252934c429b2554d10559
+debian_patches=all
 license=LGPL-3.0-or-later
 license_files='COPYING COPYING.LESSER'
 tools=cmake=cmake

@@ -1,11 +1,11 @@
-# Builds the compiler driver, and into the toolchain's runtime/ what programs are linked with. Set-up
+# Builds the compiler driver, and what programs are linked with, into out/ for the store. Set-up
 # runs it in the toolchain's objects/, where the links `sdk` and `sysroot` stand for those
 # directories. No path is absolute, so spaces do no harm and nothing depends on the checkout's place.
 #
 # Variables: WASM_CC and so on name LLVM's tools, CXX_FOR_BUILD this machine's compiler, and LINK the
 # directory of sdk/link.
 
-all: ../stamps/driver ../stamps/runtime
+.PHONY: driver runtime first
 .SUFFIXES:
 .DELETE_ON_ERROR:
 MAKEFLAGS += --no-builtin-rules
@@ -14,7 +14,7 @@ export LC_ALL := C
 clang := "$(WASM_CC)"
 ar := "$(WASM_AR)"
 nm := "$(WASM_NM)"
-out := ../runtime
+out := out/runtime
 rules := sdk/setup/runtime.mk
 musl := sysroot/src/musl
 # Headers that complete musl's. Those of arch/ are part of the sysroot.
@@ -49,28 +49,27 @@ ifneq ($$(strip $$(file <$1.list)),$2.)
 $$(file >$1.list,$2.)
 endif
 endef
+# The driver is built at the same time, by another make.
+ifneq ($(MAKECMDGOALS),driver)
 $(eval $(call remember,libc,$(libc_sources)))
 $(eval $(call remember,kernel,$(kernel_sources)))
 $(eval $(call remember,headers,$(headers)))
+endif
 $(shell mkdir -p libc kernel $(out)/gate $(out)/shared)
 
-../stamps/runtime: headers.copied $(addprefix $(out)/,libc.a libkernel.a libmissing.a libwasi.a \
+runtime: headers.copied $(addprefix $(out)/,libc.a libkernel.a libmissing.a libwasi.a \
     gate/libkernel.a shared/libkernel.a libprocesses.a processes_type.o \
     crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc)
-	rm -rf ../components
-	touch $@
 
 # ---- The compiler driver ----
 # As one file, since most of the time goes into the standard headers.
 driver_sources := $(filter-out %_test.cc,$(sort $(wildcard sdk/driver/*.cc sdk/rewrite/*.cc)))
-# The stamp is a digest of the sources that decide what is in an object, for the cache of the ports.
-compiler_sources := $(filter-out %_test.cc,$(sort $(wildcard sdk/driver/*.cc sdk/driver/*.h sdk/rewrite/call_records.*)))
-../stamps/driver: $(driver_sources) $(wildcard sdk/driver/*.h sdk/rewrite/*.h) $(rules)
+driver: out/bin/backtab-c++
+out/bin/backtab-c++: $(driver_sources) $(wildcard sdk/driver/*.h sdk/rewrite/*.h) $(rules)
 	printf '#include "%s"\n' $(driver_sources) >driver.cc
-	"$(CXX_FOR_BUILD)" -std=c++20 -O1 -Wall -Wextra -fno-exceptions -fno-rtti driver.cc -o driver
-	mkdir -p ../bin
-	mv driver ../bin/backtab-c++
-	cat $(compiler_sources) | cksum >$@
+	"$(CXX_FOR_BUILD)" -std=c++20 -O1 -Wall -Wextra -fno-exceptions -fno-rtti driver.cc -o driver.new
+	mkdir -p $(@D)
+	mv driver.new $@
 
 # ---- The first build ----
 # compile_together SOURCES OPTIONS: compiles in few processes, in half the time. That yields no lists
@@ -86,7 +85,6 @@ precompile := $(clang) $(kernel_flags) -Xclang -fno-pch-timestamp -fpch-instanti
 
 # Precompiling the kernel's headers saves a third of the time. A source whose own names clash with
 # those of any header fails here, and the build then takes twice as long.
-.PHONY: all first
 first: kernel.pch
 	printf '#include "%s"\n' $(kernel_headers) >common.h
 	$(precompile) -include-pch kernel.pch common.h -o common.pch
@@ -98,7 +96,7 @@ kernel.pch: sdk/setup/kernel_headers.h $(rules)
 	$(precompile) $< -o $@
 
 $(kernel_objects): kernel.pch
-	$(launcher) $(clang) $(kernel_flags) $(if $(filter %.cc,$(source)),-include-pch kernel.pch) \
+	$(clang) $(kernel_flags) $(if $(filter %.cc,$(source)),-include-pch kernel.pch) \
 	  -MMD -MP -c $(source) -o $@
 
 define archive
@@ -141,7 +139,7 @@ calls.checked: $(filter-out $(entry_object),$(kernel_objects)) kernel.list
 $(entry_object): calls.checked
 
 stubs.o: sdk/runtime/stubs.cc calls.checked sdk/kernel/gate/forward.h
-	$(launcher) $(clang) $(kernel_flags) -c $< -o $@
+	$(clang) $(kernel_flags) -c $< -o $@
 
 # The driver looks for these two in the linker's map: the calls that no kernel has, and those that
 # only a shared kernel has.
@@ -152,12 +150,12 @@ $(out)/libmissing.a: calls.checked
 $(out)/libprocesses.a: calls.checked
 	grep -vxFf linked.calls all.calls | $(call failing_calls,processes)
 
-$(out)/processes_type.o: sdk/kernel/shared/host/instances.wit $(rules)
+$(out)/processes_type.o: sdk/kernel/shared/host/instances.wit sdk/link/component-type.mjs $(rules)
 	node "$(LINK)/component-type.mjs" $< processes | $(clang) $(target) -w -x assembler -c - -o $@
 
 # ---- The C library ----
 $(libc_objects): $(rules) headers.list
-	$(launcher) $(clang) $(libc_flags) -mgc -MD -MP -c $(source) -o $@
+	$(clang) $(libc_flags) -mgc -MD -MP -c $(source) -o $@
 libc/misc.syscall.o: calls.checked
 
 # A source replaces musl's of the same base name.
@@ -176,16 +174,16 @@ headers.copied: $(headers) headers.list
 
 # ---- Single objects ----
 $(out)/%.o: sdk/runtime/%.c $(rules)
-	$(launcher) $(clang) $(libc_flags) -c $< -o $@
+	$(clang) $(libc_flags) -c $< -o $@
 
 $(out)/terminate.o: sdk/runtime/terminate.cc $(rules)
-	$(launcher) $(clang) $(cpp_flags) -O2 -fwasm-exceptions -c $< -o $@
+	$(clang) $(cpp_flags) -O2 -fwasm-exceptions -c $< -o $@
 
 $(out)/mark.bc: sdk/runtime/mark.ll
 	$(clang) $(target) -w -emit-llvm -c $< -o $@
 
 # The status of exit-with-code needs a component type, too.
-$(out)/exit.o: sdk/runtime/exit.c sdk/runtime/exit.wit $(rules)
+$(out)/exit.o: sdk/runtime/exit.c sdk/runtime/exit.wit sdk/link/component-type.mjs $(rules)
 	node "$(LINK)/component-type.mjs" sdk/runtime/exit.wit runtime >exit_type.s
 	$(clang) $(libc_flags) -c $< exit_type.s
 	"$(WASM_LD)" -r exit.o exit_type.o -o $@
@@ -200,4 +198,6 @@ $(out)/libwasi.a: $(rules)
 	rm -f $@
 	$(ar) rcs $@ sysroot/src/wasi/*.o
 
+ifneq ($(MAKECMDGOALS),driver)
 -include $(libc_objects:.o=.d) $(kernel_objects:.o=.d)
+endif

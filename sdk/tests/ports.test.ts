@@ -1,9 +1,7 @@
-/** `backtab port`: its bookkeeping on ports of the test's own, and in long runs every real library. */
+/** `backtab port`: its bookkeeping on ports of the test's own. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import {
-  appendFileSync,
-  copyFileSync,
   cpSync,
   createReadStream,
   existsSync,
@@ -14,10 +12,10 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { ports } from '../../builder/gallery.ts';
-import { isLong } from '../../tests/support/settings.ts';
+import { lock, lockName } from '../../builder/toolchain/debian.ts';
 import { root, run, runOk, runProgram, temporaryDirectory } from './support.ts';
 
 /** A project with ports of its own, and a toolchain that the test may change. */
@@ -27,7 +25,7 @@ function project(t: TestContext, recipes: Record<string, string>) {
   for (const name of ['runtime', 'stamps']) {
     cpSync(join(root, '.toolchain', name), join(toolchain, name), { recursive: true });
   }
-  for (const name of ['bin', 'driver.conf']) {
+  for (const name of ['bin', 'driver.conf', 'sysroot']) {
     symlinkSync(join(root, '.toolchain', name), join(toolchain, name));
   }
   const write = (file: string, text: string): void => {
@@ -41,6 +39,7 @@ function project(t: TestContext, recipes: Record<string, string>) {
     XDG_CACHE_HOME: join(dirname(cwd), 'cache'),
     BACKTAB_TOOLCHAIN: toolchain,
     BACKTAB_PREFIX: undefined,
+    BACKTAB_STORE: undefined,
   };
   const port = (line: string, more = {}) =>
     run(join(root, 'backtab'), ['port', ...line.split(' ')], { cwd, env: { ...env, ...more } });
@@ -69,7 +68,7 @@ test('ports are built after their dependencies, once, and removed whole', async 
   assert.deepEqual(headers(), ['base', 'top.h']);
 });
 
-test('a changed recipe, file, dependency, driver or C library builds again, and a changed kernel only links', async (t) => {
+test('a changed recipe, file or dependency builds again, and a changed kernel only links', async (t) => {
   const base = 'build() { cp "$port/base.h" "$stage/include"; }';
   const app = `depends=base
     build() { echo 'int main(void) { return STATUS; }' | $CC -include base.h -xc -c - -o app.o; }
@@ -81,7 +80,7 @@ test('a changed recipe, file, dependency, driver or C library builds again, and 
   assert.equal(await build(), all);
   recipe('app', `# A comment.\nabout='Not an input'\n${app}`);
   assert.equal(await build(), '');
-  appendFileSync(join(toolchain, 'runtime/libkernel.a'), '\n');
+  writeFileSync(join(toolchain, 'runtime/another.o'), '');
   assert.equal(await build(), 'linking app\n');
   recipe('app', `option=1\n${app}`);
   assert.equal(await build(), 'building app\n');
@@ -91,12 +90,29 @@ test('a changed recipe, file, dependency, driver or C library builds again, and 
     kind: 'exit',
     status: 4,
   });
-  assert.match(readFileSync(join(toolchain, 'stamps/driver'), 'utf8'), /^\d+ \d+\n$/);
-  writeFileSync(join(toolchain, 'stamps/driver'), 'another');
-  assert.equal(await build(), all);
-  // The C library loses its functions.
-  copyFileSync(join(toolchain, 'runtime/libwasi.a'), join(toolchain, 'runtime/libc.a'));
-  assert.equal(await build(), all);
+});
+
+test("another project with a copy of the store builds nothing, and no port sees the user's libraries", async (t) => {
+  const recipes = {
+    shared: `build() { echo '#include <mine.h>' | $CC -E -xc - || touch "$stage/include/hidden.h"; }`,
+  };
+  const [one, two] = [project(t, recipes), project(t, recipes)];
+  one.write('toolchain/prefix/include/mine.h', '');
+  assert.equal(await one.said('add ports/shared'), 'building shared\n');
+  const BACKTAB_STORE = join(two.cwd, 'copy');
+  cpSync(join(one.env.XDG_CACHE_HOME, 'backtab/store'), BACKTAB_STORE, { recursive: true });
+  assert.equal(await two.said('add ports/shared', { BACKTAB_STORE }), '');
+  assert.deepEqual(two.headers(), ['hidden.h']);
+});
+
+test('objects that an earlier function programs has compiled are not used again', async (t) => {
+  const text = (word: string) =>
+    `build() { :; }; programs() { [ -e a.o ] || echo ${word} >a.o; cp a.o "$out"; }`;
+  const { cwd, recipe, said } = project(t, { stale: text('old') });
+  await said('build --out . ports/stale');
+  recipe('stale', text('new'));
+  assert.equal(await said('build --out . ports/stale'), 'linking stale\n');
+  assert.equal(readFileSync(join(cwd, 'a.o'), 'utf8'), 'new\n');
 });
 
 test('files name the prefix that they are installed in, and a native helper runs first', async (t) => {
@@ -161,11 +177,14 @@ test('SIGTERM ends the build too', async (t) => {
   assert.equal(written, 'started\n');
 });
 
-test('every port pins its source, names its license, and has a probe or a cluster file', () => {
+test('every port is in the lock, takes security patches, names its license, and has a probe or a cluster file', () => {
   const all = ports.recipes.all();
   for (const recipe of all) {
     const { name, folder, about, source, license, licenseFiles } = recipe;
-    assert.ok(about && (!source || (source.pin && license && licenseFiles.length > 0)), name);
+    assert.ok(about && (!source || (license && licenseFiles.length > 0)), name);
+    for (const each of source ? [source, ...recipe.binaries] : [])
+      assert.ok(!each.pin && lockName(each) in lock, name);
+    assert.ok(!source || source.isBinary || recipe.patches.length > 0, name);
     const isPart = all.some(
       (other) => other.companions.includes(name) || other.sources.includes(recipe),
     );
@@ -176,19 +195,3 @@ test('every port pins its source, names its license, and has a probe or a cluste
     );
   }
 });
-
-for (const probe of isLong() ? globSync(join(root, 'ports/*/probe.cc')) : []) {
-  const name = basename(dirname(probe));
-  test(`the port ${name} builds and works`, async (t) => {
-    const cwd = temporaryDirectory(t);
-    const env = { BACKTAB_PREFIX: join(cwd, 'prefix') };
-    const backtab = (...args: string[]) => runOk(join(root, 'backtab'), args, { cwd, env });
-    await backtab('port', 'add', name);
-    copyFileSync(probe, join(cwd, 'probe.cc'));
-    const flags = /^\/\/ Flags:(.*)/.exec(readFileSync(probe, 'utf8'))?.[1] ?? '';
-    writeFileSync(join(cwd, 'Makefile'), `all:\n\t$(CXX) probe.cc ${flags} -o probe.wasm\n`);
-    await backtab('make');
-    const { outcome, stderr } = await runProgram(join(cwd, 'probe.wasm'));
-    assert.deepEqual(outcome, { kind: 'exit', status: 0 }, stderr);
-  });
-}

@@ -9,7 +9,6 @@ import {
   realpathSync,
   rmSync,
   statSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { createServer } from 'node:http';
@@ -97,15 +96,6 @@ test('the help describes every component', async () => {
   );
 });
 
-/** Gives a toolchain parts of the checkout's, which take long to build. */
-async function copyParts(toolchain: string, ...parts: string[]): Promise<void> {
-  mkdirSync(toolchain, { recursive: true });
-  // Node's own copy rounds the times of files, which make compares.
-  await runOk('cp', ['--archive', '--parents', ...parts, toolchain], {
-    cwd: join(root, '.toolchain'),
-  });
-}
-
 test('a toolchain whose libraries could not be downloaded is not taken for a finished one', async (t) => {
   const mirror = createServer((_, response) => response.writeHead(403).end());
   await once(mirror.listen(0, '127.0.0.1'), 'listening');
@@ -113,6 +103,7 @@ test('a toolchain whose libraries could not be downloaded is not taken for a fin
   const toolchain = join(temporaryDirectory(t), 'my toolchain');
   const env = {
     BACKTAB_TOOLCHAIN: toolchain,
+    BACKTAB_STORE: join(toolchain, '../store'),
     BACKTAB_DEBIAN_MIRROR: `http://127.0.0.1:${(mirror.address() as AddressInfo).port}`,
   };
   for (const attempt of ['first', 'second']) {
@@ -155,13 +146,9 @@ test('a wasi-sdk supplies the compiler', async (t) => {
   const sdk = join(directory, 'wasi sdk');
   const toolchain = join(directory, 'my toolchain');
   makeWasiSdk(sdk);
-  await copyParts(toolchain, 'bin', 'stamps', 'objects', 'runtime');
-  symlinkSync(join(root, '.toolchain/sysroot'), join(toolchain, 'sysroot'));
-  // It has to build at least this.
-  rmSync(join(toolchain, 'runtime/exit.o'));
   const env = { WASI_SDK_PATH: sdk, BACKTAB_TOOLCHAIN: toolchain };
   const { stderr } = await runOk(setup, [], { env });
-  assert.equal(stderr, 'backtab: building the kernel and the runtime library\n');
+  assert.equal(stderr, '', 'the store has all that this compiler builds');
   const theirs = configuration(toolchain);
   assert.equal(theirs.get('wasi-sdk'), sdk);
   assert.equal(theirs.get('clang'), join(sdk, 'bin/clang'));

@@ -1,0 +1,76 @@
+/** Applies Debian's patches to an upstream source. */
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { ToolError } from '../errors.ts';
+import { runTool } from './apt.ts';
+import { unpack, type DebianFile } from './debian.ts';
+import { say, textOf } from './steps.ts';
+
+/** With a newer time, these would make the build run the exact Autotools that upstream had. */
+const AUTOTOOLS_INPUT = /^\+\+\+ [^/\s]+\/(\S+\.(?:ac|am|m4))\s/gm;
+
+async function apply(patch: string, directory: string): Promise<void> {
+  const kept = Array.from(textOf(patch).matchAll(AUTOTOOLS_INPUT), ([, file = '']) =>
+    join(directory, file),
+  )
+    .filter(fs.existsSync)
+    .map((path) => [path, fs.statSync(path).mtime] as const);
+  const args = ['-p1', '--force', '--fuzz=0', '--remove-empty-files', '--no-backup-if-mismatch'];
+  await runTool('patch', [...args, '-i', patch], directory).catch(() => {
+    throw new ToolError(
+      `Debian's patch ${basename(patch)} does not apply; add the patches that it needs to debian_patches`,
+    );
+  });
+  for (const [path, time] of kept) if (fs.existsSync(path)) fs.utimesSync(path, time, time);
+}
+
+/** Whether the words choose each patch of a series. */
+function chosenIn(series: readonly string[], words: readonly string[]): boolean[] {
+  const after = words.find((word) => word.startsWith('after='))?.slice('after='.length);
+  const last = after === undefined ? -1 : series.findIndex((name) => name.includes(after));
+  if (after !== undefined && last < 0)
+    say(`Debian has no patch ${after} any more, so only those that name a CVE are applied`);
+  const excepted = words.flatMap((word) => /^except=(.+)/.exec(word)?.[1] ?? []);
+  return series.map(
+    (name, index) =>
+      (words.includes('all') || (last >= 0 && index > last)) &&
+      !excepted.some((part) => name.includes(part)),
+  );
+}
+
+/**
+ * Applies the patches that name a CVE, and those that the words choose. Many security fixes name none, but
+ * Debian appends them to the series, behind the patches that adapt a program to its own system.
+ *
+ * @param changes - the file with Debian's changes, if there is one
+ * @param words - as in a recipe's `debian_patches`. Without any, nothing is applied.
+ * @returns the names of the applied patches
+ */
+export async function applyPatches(
+  changes: DebianFile | undefined,
+  words: readonly string[],
+  directory: string,
+): Promise<string[]> {
+  if (changes === undefined || words.length === 0) return [];
+  const scratch = fs.mkdtempSync(join(tmpdir(), 'backtab-patches-'));
+  try {
+    // The oldest format of source packages is one patch, which may bring a series.
+    const isDiff = changes.file.endsWith('.diff.gz');
+    if (isDiff) {
+      fs.writeFileSync(join(scratch, changes.file), gunzipSync(fs.readFileSync(changes.path)));
+      await apply(join(scratch, changes.file), directory);
+    } else await unpack(changes.path, scratch);
+    const folder = join(isDiff ? join(directory, 'debian') : scratch, 'patches');
+    const series = textOf(join(folder, 'series')).match(/(?<=^[ \t]*)[^#\s]\S*/gm) ?? [];
+    const chosen = chosenIn(series, words);
+    const applied = series.filter(
+      (name, index) => chosen[index] || /CVE-\d/i.test(name + textOf(join(folder, name))),
+    );
+    for (const name of applied) await apply(join(folder, name), directory);
+    return isDiff ? [changes.file, ...applied] : applied;
+  } finally {
+    fs.rmSync(scratch, { recursive: true });
+  }
+}

@@ -1,0 +1,113 @@
+/** Builds the compiler driver, the kernel and the rest of the C library, through the store. */
+import * as fs from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { digest, digestOfPath } from '../digest.ts';
+import { ToolError } from '../errors.ts';
+import { thisPlatform } from '../platform.ts';
+import { copyFiles, filesBelow } from '../ports/files.ts';
+import { digestOfCode } from '../source-code.ts';
+import { openStore } from '../store.ts';
+import { encoderVersion, link } from './configuration.ts';
+import type { Llvm } from './llvm.ts';
+import { say, textOf, type Steps } from './steps.ts';
+import { environment, versionOf } from './sysroot.ts';
+import { hasCommand } from './system-packages.ts';
+
+/** The compiler for this machine. */
+export const nativeCompiler = thisPlatform().variable('CXX_FOR_BUILD') ?? 'c++';
+
+const NOT_COMPILED = /_test\.cc$|(^|\/)testing\/|\.md$|CMakeLists\.txt$|common_headers|LICENSE/;
+
+/** The parts of the driver that act only on a whole program. */
+const LINKS_ONLY = /^(component|earlier_objects|failing_calls|placement|system_wasm)\./;
+
+/** A digest of the driver's code that decides what is in an object, for the keys of ports. */
+export function compilerKey(sdk: string): string {
+  const own = filesBelow(join(sdk, 'driver')).filter(
+    (file) => /\.(cc|h)$/.test(file) && !NOT_COMPILED.test(file) && !LINKS_ONLY.test(file),
+  );
+  const shared = ['access_points.h', 'call_records.h', 'call_records.cc'];
+  return digestOfCode(sdk, [
+    ...own.map((file) => `driver/${file}`),
+    ...shared.map((file) => `rewrite/${file}`),
+  ]);
+}
+
+/** The directory of sdk/setup/runtime.mk, which compiles only what has changed since its last run. */
+function prepareObjects(steps: Steps, compilers: string): string {
+  const [sdk, objects] = [join(steps.root, 'sdk'), steps.path('objects')];
+  // make cannot see that the sources are another checkout's, or that a compiler was updated.
+  const key = `${sdk} ${compilers}`;
+  if (textOf(join(objects, 'begun')) !== key) {
+    steps.remove('objects');
+    fs.mkdirSync(objects);
+    link('../sysroot', join(objects, 'sysroot'));
+    link(sdk, join(objects, 'sdk'));
+    fs.writeFileSync(join(objects, 'begun'), key);
+  }
+  return objects;
+}
+
+/**
+ * Brings the toolchain's `bin/backtab-c++` and `runtime` up to date.
+ *
+ * @param linkSteps the directory of sdk/link, or of its bundle
+ */
+export async function installRuntime(steps: Steps, llvm: Llvm, linkSteps: string): Promise<void> {
+  const sdk = join(steps.root, 'sdk');
+  const CXX_FOR_BUILD = hasCommand(nativeCompiler) ? nativeCompiler : llvm.tools['clang++'];
+  const native = digest(versionOf(CXX_FOR_BUILD), process.platform, process.arch);
+  const sysroot = textOf(steps.path('stamps/sysroot'));
+  // The options of a make that runs set-up are not meant for this one.
+  const env = { ...environment(llvm), CXX_FOR_BUILD, LINK: linkSteps, MAKEFLAGS: '' };
+  const make = ['make', '-s', `-j${availableParallelism()}`, '-f', 'sdk/setup/runtime.mk'];
+
+  async function install(
+    part: 'driver' | 'runtime',
+    title: string,
+    tools: string,
+    sources: string[],
+  ): Promise<void> {
+    const [folder, sign] = part === 'driver' ? ['bin', 'backtab-c++'] : ['runtime', 'libc.a'];
+    const keyOf = (): string =>
+      digest(tools, ...sources.map((path) => digestOfPath(join(sdk, path), NOT_COMPILED)));
+    const [key, stamp] = [keyOf(), steps.path('stamps', part)];
+    if (textOf(stamp) === key && fs.existsSync(steps.path(folder, sign))) return;
+    const entry = await openStore().entry(`${part}s`, key, async (draft) => {
+      say(`building ${title}`);
+      const cwd = prepareObjects(steps, digest(native, sysroot, encoderVersion));
+      // What fails here fails again below, where its errors are shown once.
+      if (part === 'runtime' && !fs.existsSync(join(cwd, 'kernel.pch')))
+        await steps.run('', [...make, 'first'], { cwd, env }).catch(String);
+      await steps.run(`${title} could not be built`, [...make, part], {
+        cwd,
+        env,
+        stdio: ['ignore', 2, 2],
+      });
+      if (keyOf() !== key) {
+        steps.remove('objects/begun');
+        throw new ToolError(`the sources of ${title} changed during the build; try again`);
+      }
+      copyFiles(join(cwd, 'out', folder), draft);
+    });
+    steps.remove(`stamps/${part}`, 'components');
+    const files = new Set(copyFiles(entry, steps.path(folder)));
+    if (part === 'driver') fs.writeFileSync(steps.path('stamps/compiler'), compilerKey(sdk));
+    for (const file of part === 'runtime' ? filesBelow(steps.path(folder)) : [])
+      if (!files.has(file)) steps.remove(join(folder, file));
+    fs.writeFileSync(stamp, key);
+  }
+
+  const results = await Promise.allSettled([
+    install('driver', 'the compiler driver', native, ['driver', 'rewrite', 'setup/runtime.mk']),
+    install('runtime', 'the kernel and the runtime library', sysroot + encoderVersion, [
+      'kernel',
+      'libc',
+      'runtime',
+      'setup',
+      'link/component-type.mjs',
+    ]),
+  ]);
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+}

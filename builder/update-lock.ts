@@ -1,0 +1,45 @@
+/**
+ * `make lock`: puts Debian's current files into sources.lock.json, for all downloads or the named ones.
+ *
+ *     node builder/update-lock.ts [RELEASE/source|binary/PACKAGE…]
+ */
+import { writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { root } from './checkout.ts';
+import { ToolError } from './errors.ts';
+import { Recipes } from './ports/recipe.ts';
+import { closures } from './setup/components.ts';
+import { currentFiles, lock, lockName, type DebianRequest } from './toolchain/debian.ts';
+import { say } from './toolchain/steps.ts';
+
+function requestOf(entry: string): DebianRequest {
+  const closure = Object.values(closures).find((each) => lockName(each) === entry);
+  if (closure !== undefined) return closure;
+  const [, release = '', kind, name] = /^(\w+)\/(source|binary)\/([^/]+)$/.exec(entry) ?? [];
+  if (name === undefined) throw new ToolError('name a download as in bookworm/source/redis');
+  return { name, release, isBinary: kind === 'binary' };
+}
+
+function allEntries(): string[] {
+  const ofPorts = new Recipes(root)
+    .all()
+    .flatMap(({ source, binaries }) => (source ? [source, ...binaries] : binaries));
+  return [...Object.keys(lock), ...ofPorts.map(lockName)];
+}
+
+const named = process.argv.slice(2);
+const updated = { ...lock };
+for (const entry of new Set(named.length > 0 ? named : allEntries())) {
+  try {
+    const files = await currentFiles(requestOf(entry));
+    const added = Object.keys(files).filter((path) => lock[entry]?.[path] !== files[path]);
+    if (added.length > 0) console.log(`${entry}: ${added.map((path) => basename(path)).join(' ')}`);
+    updated[entry] = files;
+  } catch (error) {
+    if (!(error instanceof ToolError)) throw error;
+    say(`${entry} was not updated: ${error.message}`);
+    process.exitCode = 1;
+  }
+}
+const sorted = Object.fromEntries(Object.entries(updated).sort(([a], [b]) => (a < b ? -1 : 1)));
+writeFileSync(join(root, 'builder/sources.lock.json'), `${JSON.stringify(sorted, null, 2)}\n`);
