@@ -6,15 +6,13 @@ import {
   globSync,
   mkdirSync,
   readFileSync,
-  readlinkSync,
-  realpathSync,
   rmSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { openStore } from '../../builder/store.ts';
 import { drivers, lean, root, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
 import { isLong } from '../support/settings.ts';
 import { Project } from './project.ts';
@@ -70,40 +68,6 @@ async function commitCheckout(repository: string): Promise<void> {
   await git(['commit', '--quiet', '--message=The checkout as it is']);
 }
 
-/** Gives a toolchain the C and C++ libraries that the same script has made for the checkout. */
-function shareLibraries(toolchain: string): void {
-  const ours = join(root, '.toolchain');
-  mkdirSync(join(toolchain, 'stamps'), { recursive: true });
-  symlinkSync(join(ours, 'sysroot'), join(toolchain, 'sysroot'));
-  // Written anew if the set-up finds that the libraries are not for its compiler.
-  cpSync(join(ours, 'versions'), join(toolchain, 'versions'));
-  symlinkSync(readlinkSync(join(ours, 'llvm')), join(toolchain, 'llvm'));
-  const stamp = readFileSync(join(ours, 'stamps/sysroot'), 'utf8');
-  writeFileSync(join(toolchain, 'stamps/sysroot'), stamp.replaceAll(ours, toolchain));
-}
-
-/**
- * Gives a toolchain the checkout's driver and kernel, which take over a minute to compile. Set-up still
- * builds one object of each kind from the package, and all archives.
- */
-async function shareObjects(toolchain: string, installed: string): Promise<void> {
-  const copy = join(toolchain, 'package');
-  mkdirSync(copy);
-  await runOk('cp', ['-R', 'sdk', 'build', copy], { cwd: installed });
-  await runOk('find', [copy, '-exec', 'touch', '--date=2000-01-01', '{}', '+']);
-  const parts = ['bin/backtab-c++', 'stamps/driver', 'objects'];
-  await runOk('cp', ['--archive', '--parents', ...parts, toolchain], {
-    cwd: join(root, '.toolchain'),
-  });
-  const objects = join(toolchain, 'objects');
-  for (const file of ['sdk', 'headers.copied', 'kernel/fs.open.o', 'libc/string.memcpy.o']) {
-    rmSync(join(objects, file));
-  }
-  symlinkSync(join(copy, 'sdk'), join(objects, 'sdk'));
-  const key = readFileSync(join(objects, 'begun'), 'utf8');
-  writeFileSync(join(objects, 'begun'), key.replace(realpathSync(root), realpathSync(copy)));
-}
-
 suite('a project that has installed the repository’s URL', () => {
   const project = new Project();
   const { directory: cwd, env } = project;
@@ -111,16 +75,14 @@ suite('a project that has installed the repository’s URL', () => {
   env['XDG_DATA_HOME'] = join(cwd, 'data');
   env['XDG_CACHE_HOME'] = join(cwd, 'cache');
   const toolchain = join(cwd, 'cache/backtab/toolchain');
+  // The keys of the package's sources are those of the checkout's. A long run builds them all the same.
+  env['BACKTAB_STORE'] = isLong() ? '' : openStore().directory;
   let installed: string[];
 
   before(async () => {
     const repository = join(cwd, 'repository.git');
     await commitCheckout(repository);
     installed = await project.install(`git+${pathToFileURL(repository).href}`);
-    if (!isLong()) {
-      shareLibraries(toolchain);
-      await shareObjects(toolchain, join(cwd, 'node_modules/backtab'));
-    }
     await runOk('npx', ['--no', '--', 'backtab', 'setup'], { cwd, env });
     writeFileSync(join(cwd, 'lines.cc'), program);
     await project.run('backtab', 'c++', ...compile, 'lines.cc', '-o', 'lines.wasm');
