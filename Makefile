@@ -1,4 +1,5 @@
 # make          set up and build everything
+# make first    build and run the README's first example
 # make demo     build and show the main job (HEADLESS=1: without a display)
 # make site     put the demo and the docs into build/site as static files, for any web server
 # make test     set up, build, run the tests for every change; SUITE=unit: one tier of tests/tiers.ts, a folder or a file;
@@ -106,6 +107,11 @@ relink: | setup
 build: typescript native wasm
 
 # ---- use ----
+.PHONY: first
+first: components := npm toolchain
+first: typescript
+	@$(node) release/first.ts
+
 # The demo has the least that shows it; the rest of the project is set up and built by the others, and
 # the programs for Raft while somebody looks at the first page.
 demo: components := demo

@@ -6,7 +6,6 @@ import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fetchInto } from '../builder/toolchain/debian.ts';
 import { root, type Running, type Tool } from '../tests/e2e/support/tool.ts';
-import { toolchain } from '../release/dist/files.ts';
 import { ports } from '../builder/gallery.ts';
 import { numberSetting } from '../tests/support/settings.ts';
 
@@ -14,7 +13,7 @@ import { numberSetting } from '../tests/support/settings.ts';
 export async function sourceOf(name: string): Promise<string> {
   const recipe = ports.recipes.get(name);
   const folder = `build/sources/${name}-${(await ports.source(recipe))?.version ?? ''}`;
-  if (recipe.source) await fetchInto(recipe.source, join(root, folder), join(toolchain, 'debian'));
+  if (recipe.source) await fetchInto(recipe.source, join(root, folder));
   return folder;
 }
 

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fetchInto } from '../../builder/toolchain/debian.ts';
-import { root, toolchain } from '../../release/dist/files.ts';
+import { root } from '../../release/dist/files.ts';
 
 const LIBRARIES =
   `libc6 libgcc-s1 libstdc++6 libssl3t64 zlib1g libzstd1 libpcre2-8-0 libpcre2-posix3
@@ -30,7 +30,7 @@ export async function nativeProgram(name: keyof typeof PROGRAMS): Promise<string
   const [owner, path] = PROGRAMS[name];
   for (const each of [owner, ...LIBRARIES]) {
     const request = { name: each, release: 'trixie', isBinary: true };
-    await fetchInto(request, join(folder, each), join(toolchain, 'debian'));
+    await fetchInto(request, join(folder, each));
   }
   const [loader] = globSync('libc6/usr/lib/*-gnu*/ld-linux*', { cwd: folder });
   const libraries = globSync('{lib*,zlib*}/usr/lib/*-gnu*', { cwd: folder });

@@ -8,7 +8,7 @@ import { browserNames } from '../../cli/src/browsers.ts';
 import { fetchInto } from '../../builder/toolchain/debian.ts';
 import { blockOf, blocksOf } from '../../tests/docs/blocks.ts';
 import { Visitor } from '../../tests/support/visitor.ts';
-import { root, toolchain } from '../../release/dist/files.ts';
+import { root } from '../../release/dist/files.ts';
 import { project } from './testing.ts';
 import { backtabCommand } from '../../release/installed.ts';
 
@@ -24,7 +24,7 @@ for (const { file, text } of blocksOf(page)) if (file) writeFileSync(join(notes,
 const libraries = 'blinker click flask gunicorn itsdangerous jinja2 markupsafe packaging werkzeug';
 for (const name of libraries.split(' ').map((each) => `python3-${each}`)) {
   const files = join(project.directory, name);
-  await fetchInto({ name, release: 'trixie', isBinary: true }, files, join(toolchain, 'debian'));
+  await fetchInto({ name, release: 'trixie', isBinary: true }, files);
   cpSync(join(files, 'usr/lib/python3/dist-packages'), join(demo, 'vendor'), { recursive: true });
 }
 const commands: Record<string, string> = {
