@@ -24,6 +24,10 @@ interface Scenario {
 }
 
 const RUNTIME = join(runtime, 'shim/dist/node.cjs');
+const entries: Record<string, string> = {
+  'backtab/node': RUNTIME,
+  'backtab/server': join(runtime, 'shim/dist/server-node.cjs'),
+};
 
 /** Makes a realm with its own copies of modules, as Jest does for each test file. */
 function createRealm() {
@@ -35,7 +39,7 @@ function createRealm() {
       const require = (name: string): unknown =>
         isBuiltin(name)
           ? createRequire(file)(name)
-          : load(name === 'backtab/node' ? RUNTIME : join(dirname(file), name));
+          : load(entries[name] ?? join(dirname(file), name));
       const parameters = ['module', 'require', '__filename'];
       const run = compileFunction(readFileSync(file, 'utf8'), parameters, { parsingContext });
       Reflect.apply(run, undefined, [module, require, file]);
@@ -123,10 +127,10 @@ test("a bundler without the condition 'module' gets the builds for browsers", as
     },
     ...{ bundle: true, format: 'esm', conditions: ['production'], write: false, metafile: true },
   });
-  const entries = Object.keys(metafile.inputs).filter((path) => /\/(index|node)\.c?js$/.test(path));
+  const inputs = Object.keys(metafile.inputs).filter((path) => /\/(index|module|server|(server-)?node)\.c?js$/.test(path));
   assert.deepEqual(
-    entries.map((path) => basename(path)),
-    ['index.js', 'index.js'],
+    inputs.map((path) => basename(path)),
+    ['index.js', 'server.js', 'module.js'],
   );
 });
 
@@ -135,9 +139,9 @@ test("all packages select their builds alike, and stay out of Yarn's archives", 
   const packages = [
     [runtime, './shim/dist'],
     [join(root, 'shim'), './dist'],
-    [await project.install('redis'), '.'],
+    [await project.install('redis'), '.', 'module.js'],
   ] as const;
-  for (const [directory, builds] of packages) {
+  for (const [directory, builds, entry] of packages) {
     // cast: a manifest.
     const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as {
       exports: { '.': object };
@@ -147,9 +151,9 @@ test("all packages select their builds alike, and stay out of Yarn's archives", 
     // As text, since the order of conditions matters.
     assert.equal(
       JSON.stringify({ ...manifest.exports['.'], types: undefined }),
-      JSON.stringify(entryConditions(builds)),
+      JSON.stringify(entryConditions(builds, entry)),
     );
-    assert.deepEqual(manifest.browser, browserField(builds));
+    assert.deepEqual(manifest.browser, browserField(builds, entry));
     assert.equal(manifest.preferUnplugged, true);
   }
 });

@@ -12,9 +12,9 @@ export const packagePages: Readonly<Record<string, string[]>> = {
   'docs/reference/php.md': ['php-8.4', 'nginx'],
 };
 
-// The blocks of the generated API reference are signatures. tests/databases runs "Databases in tests", and
-// the tests of Python's port run its page and the guide to static sites.
-const elsewhere = /^docs\/(reference\/api\/|guide\/(databases-in|static-site)|reference\/python)/;
+// The blocks of the generated API reference are signatures. tests/databases runs "Databases in tests",
+// tests/package "Adding a server", and the tests of Python's port run its page and the guide to static sites.
+const elsewhere = /^docs\/(reference\/api\/|guide\/(adding-a-server|databases-in|static-site)|reference\/python)/;
 
 /** The pages that follow.ts runs. */
 export const followedPages = pages.filter(
