@@ -4,9 +4,12 @@ import { copyFileSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { root, runOk, runProgram, temporaryDirectory } from '../sdk/tests/support.ts';
+import { chosenPrograms } from './testing.ts';
 
-for (const probe of globSync(join(root, 'ports/*/probe.cc'))) {
-  const name = basename(dirname(probe));
+const names = globSync(join(root, 'ports/*/probe.cc')).map((probe) => basename(dirname(probe)));
+
+for (const name of chosenPrograms(...names)) {
+  const probe = join(root, 'ports', name, 'probe.cc');
   test(`the port ${name} works`, async (t) => {
     const cwd = temporaryDirectory(t);
     const env = { BACKTAB_PREFIX: join(cwd, 'prefix') };

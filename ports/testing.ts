@@ -1,10 +1,9 @@
 /** What the tests of ports share. */
 import { spawnSync } from 'node:child_process';
-import { hash } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { hash, randomUUID } from 'node:crypto';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fetchInto } from '../builder/toolchain/debian.ts';
 import { root, type Running, type Tool } from '../tests/e2e/support/tool.ts';
 import { ports } from '../builder/gallery.ts';
 import { numberSetting } from '../tests/support/settings.ts';
@@ -12,8 +11,14 @@ import { numberSetting } from '../tests/support/settings.ts';
 /** Resolves to a folder with the source that a port is built from, as a path from the checkout's root. */
 export async function sourceOf(name: string): Promise<string> {
   const recipe = ports.recipes.get(name);
-  const folder = `build/sources/${name}-${(await ports.source(recipe))?.version ?? ''}`;
-  if (recipe.source) await fetchInto(recipe.source, join(root, folder));
+  const folder = `build/sources/${name}-${await ports.key(recipe)}`;
+  const [target, draft] = [join(root, folder), join(root, `${folder}.${randomUUID()}`)];
+  if (existsSync(target)) return folder;
+  // Debian's patches change tests too.
+  await ports.unpack(recipe, draft);
+  // Another test may have been faster.
+  if (existsSync(target)) rmSync(draft, { recursive: true });
+  else renameSync(draft, target);
   return folder;
 }
 

@@ -62,6 +62,8 @@ async function release(subjects: readonly string[], words: readonly string[]): P
     }
   }
 
+  // What tests download is not shipped, and some of it has to match this system.
+  delete process.env['BACKTAB_RELEASE'];
   const results = await test(parts, tarballs);
   const [, , failed, notRun] = countJobs(parts, results);
   if (!printSummary(results) || notRun > 0)

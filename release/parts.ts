@@ -43,6 +43,18 @@ export const portParts = matching('ports/*/*').map((file): NodePart => {
   return { ...portPart('ports', file), releaseOnly, setup };
 });
 
+const probes = globSync('ports/*/probe.cc')
+  .map(folderOf)
+  .sort()
+  .map((port) =>
+    node('probes', 'ports/probes', {
+      releaseOnly,
+      needs,
+      ports: [port],
+      env: { BACKTAB_PROGRAMS: port },
+    }),
+  );
+
 /** The folder of each upstream suite, the size of a release's sample, and the ports that it tests. */
 const suites = [
   ['redis', 6, 'redis', 'valkey-9'],
@@ -118,6 +130,7 @@ export const packageParts: Part[] = [
     ...{ long, needs, ports: ['sqlite'] },
     env: { BACKTAB_TEST_BROWSER: 'firefox' },
   }),
+  ...probes,
   ...upstreamParts,
   guide,
   node('databases', 'tests/databases/!(guide)', { ...databases, setup: ['python'] }),

@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { nativeProgram } from './native.ts';
 import { loadPackage } from './testing.ts';
 import { backtabCommand } from '../../release/installed.ts';
+import { drivers, runOk } from '../../sdk/tests/support.ts';
 
 const { project } = await loadPackage();
 const at = (name: string): string => join(project.directory, name);
@@ -109,7 +110,7 @@ const PROGRAM = String.raw`
 
 test('a cluster file starts a client when the server is ready, in Node.js and in backtab sim', async () => {
   writeFileSync(at('query.c'), PROGRAM);
-  await backtab('cc', '-w', 'query.c', '-o', 'query.wasm');
+  await runOk(drivers.cc, ['-w', at('query.c'), '-o', at('query.wasm')]);
   const nodes = [
     {
       name: 'db',

@@ -127,7 +127,9 @@ test("a bundler without the condition 'module' gets the builds for browsers", as
     },
     ...{ bundle: true, format: 'esm', conditions: ['production'], write: false, metafile: true },
   });
-  const inputs = Object.keys(metafile.inputs).filter((path) => /\/(index|module|server|(server-)?node)\.c?js$/.test(path));
+  const inputs = Object.keys(metafile.inputs).filter((path) =>
+    /\/(index|module|server|(server-)?node)\.c?js$/.test(path),
+  );
   assert.deepEqual(
     inputs.map((path) => basename(path)),
     ['index.js', 'server.js', 'module.js'],

@@ -3,8 +3,9 @@ import { jco } from '../http/components.ts';
 import { blocksOf } from './blocks.ts';
 import { testPage } from './page.ts';
 import { chosenPage } from './pages.ts';
+import { isLong } from '../support/settings.ts';
 
 const page = chosenPage();
 // Pages are followed without a network.
-if (blocksOf(page).some(({ text }) => text.includes('jco '))) jco();
+if (isLong() && blocksOf(page).some(({ text }) => text.includes('jco '))) jco();
 testPage(page);

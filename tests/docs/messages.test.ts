@@ -20,7 +20,7 @@ function joinedSource(file: string): string {
 test('every message on the troubleshooting page is in the sources', () => {
   const files = globSync([
     'cli/launcher.mjs',
-    '{shim/src,cli/src,sdk,raft-wasm}/**/*.{ts,mjs,sh,c,cc,h}',
+    '{builder,shim/src,cli/src,sdk,raft-wasm}/**/*.{ts,mjs,sh,c,cc,h}',
   ]);
   const sources = files.filter((file) => !/[./_]test(s|ing)?[./]/.test(file)).map(joinedSource);
   const messages = quotedMessages(readFileSync('docs/guide/troubleshooting.md', 'utf8'));

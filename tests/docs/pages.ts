@@ -14,7 +14,8 @@ export const packagePages: Readonly<Record<string, string[]>> = {
 
 // The blocks of the generated API reference are signatures. tests/databases runs "Databases in tests",
 // tests/package "Adding a server", and the tests of Python's port run its page and the guide to static sites.
-const elsewhere = /^docs\/(reference\/api\/|guide\/(adding-a-server|databases-in|static-site)|reference\/python)/;
+const elsewhere =
+  /^docs\/(reference\/api\/|guide\/(adding-a-server|databases-in|static-site)|reference\/python)/;
 
 /** The pages that follow.ts runs. */
 export const followedPages = pages.filter(
