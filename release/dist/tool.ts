@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { copyFile, readManifest, root, writeManifest } from './files.ts';
+import { copyFile, readManifest, root, toolchain, writeManifest } from './files.ts';
 import { versionFields } from './manifest.ts';
 
 /** Fills a directory with what the checkout's package.json lists, which has to be built. */
@@ -25,6 +25,8 @@ export function stageTool(directory: string): void {
         readFileSync(target, 'utf8').replace(/\n\/\/# sourceMappingURL=.*\n$/, '\n'),
       );
   }
+  // For `backtab bundle` on a machine without a toolchain.
+  copyFile(join(toolchain, 'sysroot/share/licenses/musl'), join(directory, 'licenses/musl'));
 
   const manifest = readManifest(root);
   const forCheckout = ['scripts', 'workspaces', 'devDependencies', 'files'];

@@ -139,3 +139,20 @@ test('what a page cannot run, or must not have, is refused with its line', async
   );
   assert.deepEqual(globSync('*', { cwd: out }), ['index.html']);
 });
+
+test('a bundle has the notices of its programs, and names the source that has to go with it', async () => {
+  const out = join(scratch, 'licensed');
+  const notice = (path: string) => readFileSync(join(out, 'licenses', path), 'utf8');
+  assert.match((await bundle({ nodes: [node] }, out)).out, /^Wrote .*\n$/);
+  assert.match(notice('musl.txt'), /^musl .* MIT license/);
+  assert.match(notice('LICENSE'), /Apache License[^]*LLVM Exceptions/);
+
+  const server = join(project, 'node_modules/@own/server');
+  mkdirSync(server, { recursive: true });
+  writeFileSync(join(server, 'package.json'), '{ "type": "module", "exports": "./index.js" }');
+  writeFileSync(join(server, 'index.js'), 'export function start() {}');
+  writeFileSync(join(server, 'SOURCE.txt'), 'It is in own-source.tar.');
+  const result = await bundle({ nodes: [{ name: 'a', server: '@own/server' }] }, out);
+  assert.match(result.out, /publish own-source\.tar with it/, result.err);
+  assert.match(notice('own-server/SOURCE.txt'), /own-source/);
+});

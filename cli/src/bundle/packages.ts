@@ -1,9 +1,10 @@
 /** Adds the runtime and the server packages to a bundle. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, dirname, extname, join, relative } from 'node:path';
+import { basename, dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ToolError } from '../../../builder/errors.ts';
 import { PAGE_ENTRY } from '../server-packages.ts';
+import { addOwnLicenses, addPackageLicenses } from './licenses.ts';
 import { SITE_MODULE } from './manifest.ts';
 import { digestOf, SMALL_ARCHIVE, type SiteFiles } from './site-files.ts';
 
@@ -32,6 +33,7 @@ export function pageTemplate(): string {
 export function addRuntime(site: SiteFiles, hasEditor: boolean): Record<string, string> {
   // Its place decides the URLs of the nodes, which stay the same from one version to the next.
   site.all.set('service-worker.js', read(library, 'service-worker.js'));
+  addOwnLicenses(site);
   site.all.set('licenses/backtab.txt', read(library, 'LICENSES.txt'));
   const scripts = readdirSync(library)
     .filter((name) => /^(index|server|stack|worker|fetch|nats|wasi-.*)\.js$/.test(name))
@@ -75,13 +77,6 @@ export function addPackage(site: SiteFiles, name: string, file: string): string 
       return `downloadedUrl(${site.addDownload(content)})`;
     return `new URL("./${basename(site.addPlain(content, extname(asset)))}", import.meta.url)`;
   });
-  // A site distributes the programs, so it needs their notices, and the sources of those under the GPL.
-  const folder = `licenses/${name.replace('@', '').replace('/', '-')}`;
-  for (const each of readdirSync(directory, { recursive: true, withFileTypes: true })) {
-    const path = join(each.parentPath, each.name);
-    const inside = relative(directory, path).replaceAll('\\', '/');
-    if (each.isFile() && /^(LICENSE|THIRD-PARTY-NOTICES|source\/)/.test(inside))
-      site.all.set(`${folder}/${inside}`, readFileSync(path));
-  }
+  addPackageLicenses(site, name, directory);
   return site.addPlain(`import { downloadedUrl } from "${SITE_MODULE}";\n${linked}`, '.js');
 }

@@ -15,6 +15,7 @@ import {
   type Source,
 } from '../../../shim/src/stack/index.ts';
 import { runtimeProblem } from '../../../shim/src/nodejs/index.ts';
+import { licenseReminders } from '../bundle/licenses.ts';
 import { SITE_MODULE, type Contents, type Editable, type Manifest } from '../bundle/manifest.ts';
 import { writeSite } from '../bundle/output.ts';
 import { addPackage, addRuntime, pageTemplate } from '../bundle/packages.ts';
@@ -93,6 +94,7 @@ export async function bundle(file: string, directory: string): Promise<number> {
   const megabytes = (site.downloads.reduce((sum, { size }) => sum + size, 0) / 1e6).toFixed(1);
   await printLines([
     `Wrote ${directory}, with ${megabytes} MB of programs and data. Serve it over HTTPS, or from localhost.`,
+    ...licenseReminders(site),
   ]);
   return 0;
 }
