@@ -4,6 +4,7 @@ import { appendFileSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative, basename } from 'node:path';
 import type { Recipe } from '../../builder/ports/recipe.ts';
 import { packPackage } from '../packages.ts';
+import { writeSource } from '../servers/source.ts';
 
 /** It starts without the files of an earlier run. */
 export class Distribution {
@@ -19,6 +20,8 @@ export class Distribution {
   async add(name: string, prebuilt?: readonly Recipe[]): Promise<string> {
     const tarball = await packPackage(name, this.#directory, prebuilt);
     this.#list(tarball);
+    const source = await writeSource(tarball);
+    if (source !== undefined) this.#list(source);
     return tarball;
   }
 

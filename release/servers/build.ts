@@ -25,7 +25,7 @@ function declarations(): Promise<string> {
 
 async function notices(server: Recipe, upstreams: readonly Recipe[]): Promise<string> {
   const inputs = [
-    ...digestsOf('release/servers release/dist LICENSE sdk/LICENSE package.json package-lock.json'),
+    ...digestsOf('release/servers release/dist LICENSE package.json package-lock.json'),
     ...['versions', 'sysroot/share/licenses'].map((path) => digestOfPath(join(toolchain, path))),
   ];
   for (const each of [server, ...upstreams]) {

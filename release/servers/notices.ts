@@ -1,11 +1,9 @@
 /** Writes what a server's package says about itself and owes to the projects in it. */
 import { isUtf8 } from 'node:buffer';
-import { execFileSync } from 'node:child_process';
 import {
   copyFileSync,
   existsSync,
   globSync,
-  mkdirSync,
   mkdtempSync,
   rmSync,
   readdirSync,
@@ -14,10 +12,11 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
 import type { Recipe } from '../../builder/ports/recipe.ts';
 import { root, toolchain } from '../dist/files.ts';
 import { ports } from '../../builder/gallery.ts';
+import { checkLinkedLicenses } from './licenses.ts';
+import { SOURCE_NOTICE, sourceNotice } from './source.ts';
 
 /** How the BSD, MIT, ISC and zlib licenses begin. */
 const GRANT = /Redistribution and use|Permission (is (hereby )?granted|to use)/;
@@ -26,11 +25,6 @@ const GRANT = /Redistribution and use|Permission (is (hereby )?granted|to use)/;
 function readText(...path: string[]): string {
   const bytes = readFileSync(join(...path));
   return bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1');
-}
-
-/** A copyleft license requires the sources to accompany the program. */
-function isCopyleft({ license }: Recipe): boolean {
-  return license.includes('GPL');
 }
 
 function section(title: string, text: string): string {
@@ -75,7 +69,7 @@ export async function noticesOf(recipe: Recipe): Promise<string> {
   const title = `${recipe.title} ${(await describeSource(recipe)).version}`;
   const sources = mkdtempSync(join(tmpdir(), 'backtab-notices-'));
   try {
-    await ports.unpack(recipe, sources);
+    const patches = await ports.unpack(recipe, sources);
     const comments = new Map<string, string>();
     for (const file of recipe.code === '' ? [] : globSync(recipe.code, { cwd: sources }).sort()) {
       for (const [comment] of readText(sources, file).matchAll(/\/\*[^]*?\*\//g)) {
@@ -87,27 +81,12 @@ export async function noticesOf(recipe: Recipe): Promise<string> {
     const texts = recipe.licenseFiles.map((file) =>
       section(`${title}: ${file}`, readText(sources, file)),
     );
+    if (patches.length > 0)
+      texts.push(section(`${title}: patches from Debian`, patches.join('\n')));
     return [...texts, ...comments.values()].join('');
   } finally {
     rmSync(sources, { recursive: true });
   }
-}
-
-/** Archives files with the same bytes on every machine. */
-function archive(target: string, directory: string, ...paths: string[]): void {
-  const options = [
-    '--sort=name',
-    '--mtime=@0',
-    '--owner=0',
-    '--group=0',
-    '--numeric-owner',
-    '--exclude=*.ts',
-    '--mode=go=rX,u+rw',
-  ];
-  const tar = execFileSync('tar', ['-c', ...options, '-C', directory, ...paths], {
-    maxBuffer: 1 << 30,
-  });
-  writeFileSync(target, gzipSync(tar, { level: 9 }));
 }
 
 async function readmeOf(server: Recipe, upstreams: readonly Recipe[]): Promise<string> {
@@ -116,12 +95,12 @@ async function readmeOf(server: Recipe, upstreams: readonly Recipe[]): Promise<s
   const rows = (await Promise.all(upstreams.map(describeSource))).map(
     (each) => `| ${each.title} | ${each.version} | ${each.license} | \`${each.sha256}\` |`,
   );
-  const sources = upstreams.some(isCopyleft)
-    ? ' `source/` has the sources of the parts under the GPL, and the scripts that built them; the package `backtab` has the toolchain.'
+  const sources = sourceNotice(server, upstreams)
+    ? ' `SOURCE.txt` names the archive with the source of the copyleft programs, which you must offer if you distribute them.'
     : '';
   return `# @backtab/${name}
 
-${title}, compiled to WebAssembly from unmodified source. It runs in a web page, and in Node.js 24 or newer without Docker.
+${title}, compiled to WebAssembly with Debian's security patches and none of ours. It runs in a web page, and in Node.js 24 or newer without Docker.
 
 \`\`\`js
 import { start } from '@backtab/${name}';
@@ -139,16 +118,17 @@ ${own}## Licenses
 |---|---|---|---|
 ${rows.join('\n')}
 
-These are the upstream sources of Debian's packages, which \`sources\` in \`package.json\` names. \`toolchain.txt\` has the versions of the compiler and the C library. \`THIRD-PARTY-NOTICES.txt\` has their licenses, and those of the C library.${sources} backtab's own code is under Apache-2.0. The projects' authors do not maintain or endorse this package.
+These are the upstream sources of Debian's packages, which \`sources\` in \`package.json\` names. \`toolchain.txt\` has the versions of the compiler and the C library. \`THIRD-PARTY-NOTICES.txt\` has the licenses, and names the patches.${sources} backtab's own code is under Apache-2.0, in part with the LLVM exception. The projects' authors do not maintain or endorse this package.
 `;
 }
 
-/** Adds the README, the licenses, and the sources that a license asks for. */
+/** Adds the README, the licenses, and the name of the source archive if a license asks for one. */
 export async function stageNotices(
   server: Recipe,
   upstreams: readonly Recipe[],
   directory: string,
 ): Promise<void> {
+  for (const program of [server, ...upstreams]) checkLinkedLicenses(program);
   const licenses = join(toolchain, 'sysroot/share/licenses');
   const runtime = readdirSync(licenses)
     .sort()
@@ -160,17 +140,6 @@ export async function stageNotices(
   writeFileSync(join(directory, 'README.md'), await readmeOf(server, upstreams));
   copyFileSync(join(toolchain, 'versions'), join(directory, 'toolchain.txt'));
   copyFileSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
-  const copyleft = upstreams.filter(isCopyleft);
-  if (copyleft.length === 0) return;
-  mkdirSync(join(directory, 'source'));
-  for (const source of await Promise.all(copyleft.map((each) => ports.source(each)))) {
-    if (source !== undefined) copyFileSync(source.path, join(directory, 'source', source.file));
-  }
-  const recipes = copyleft.map(({ name }) => name);
-  archive(
-    join(directory, 'source/build-scripts.tar.gz'),
-    ports.recipes.directory,
-    'port.sh',
-    ...recipes,
-  );
+  const source = sourceNotice(server, upstreams);
+  if (source !== undefined) writeFileSync(join(directory, SOURCE_NOTICE), source);
 }
