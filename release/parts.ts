@@ -145,5 +145,12 @@ export const packageParts: Part[] = [
   }),
   node('dist', 'tests/package/release', sdk),
   node('dist', 'tests/package/release-twice', { ...sdk, ofCheckout: true }),
+  node('dist', 'tests/package/release-source', { long, needs, ofCheckout: true }),
+  node('workflow', 'tests/package/release-workflow', {
+    ...sdk,
+    releaseOnly,
+    ports: ['redis', 'zlib'],
+    setup: ['actionlint'],
+  }),
   node('minimal', 'tests/package/minimal', { ...sdk, releaseOnly, setup: ['conda'] }),
 ];
