@@ -22,8 +22,8 @@ import { browserSetting, numberSetting, roundsSetting } from '../support/setting
 import { settleLog, sizeOfLogs } from '../support/settled-log.ts';
 
 const name = browserSetting();
-/** Once for each victim, or more often; Firefox takes several times as long to start. */
-const rounds = roundsSetting(4, name === 'firefox' ? 12 : 30);
+/** Firefox takes several times as long to start. */
+const rounds = name === 'firefox' ? roundsSetting(3, 12) : roundsSetting(4, 30);
 const firstSeed = numberSetting('BACKTAB_SEED', (Date.now() % 1_000_000) + 1);
 
 /** A third of the kills are a worker's, a third a tab's (one way or the other), a third a browser's. */

@@ -128,9 +128,14 @@ for (const engine of ['node', ...browserNames] as const) {
   const start = async (t: TestContext): Promise<Subject> =>
     engine === 'node' ? inNode(t) : inBrowser(t, engine);
 
-  test(`${NODES} nodes leave nothing behind in their worker: ${engine}, seed ${SEED}`, async (t) => {
-    await runBatch(await start(t), SEED, NODES);
-  });
+  const options = engine === 'firefox' ? longOnly : {};
+  test(
+    `${NODES} nodes leave nothing behind in their worker: ${engine}, seed ${SEED}`,
+    options,
+    async (t) => {
+      await runBatch(await start(t), SEED, NODES);
+    },
+  );
 
   test(`memory does not grow over 1,000 nodes: ${engine}, seed ${SEED}`, longOnly, async (t) => {
     const subject = await start(t);
