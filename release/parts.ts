@@ -23,6 +23,8 @@ const otherPorts: Record<string, string[]> = {
   'ports/php-8.4/upstream.ts': ['postgres-18', 'mariadb-11'],
   'ports/postgres/package.test.ts': ['postgres-18'],
   'ports/postgres-18/stack.test.ts': ['postgres-client'],
+  // Both link the interpreter's library, which only a dependent port puts into the store.
+  'ports/python-3.13/docs.test.ts': ['python-3.13-testing'],
   'ports/python-3.13/library.test.ts': ['postgres-18'],
   'ports/python-3.13-testing/upstream.ts': ['python-3.13-testing'],
 };

@@ -12,7 +12,7 @@ try {
     await installTools([recipe]);
     if (isApplication(recipe)) await buildApplication(name);
     else await ports.copyPrograms([recipe], gallery);
-    const isLibrary = existsSync(join(recipe.folder, 'probe.cc'));
+    const isLibrary = recipe.isPrebuilt || existsSync(join(recipe.folder, 'probe.cc'));
     if (isLibrary) await ports.library(recipe);
     if (existsSync(join(recipe.folder, 'server.ts'))) await tarballOf(name);
   }
