@@ -12,9 +12,10 @@ try {
     await installTools([recipe]);
     if (isApplication(recipe)) await buildApplication(name);
     else await ports.copyPrograms([recipe], gallery);
-    const isLibrary = recipe.isPrebuilt || existsSync(join(recipe.folder, 'probe.cc'));
-    if (isLibrary) await ports.library(recipe);
-    if (existsSync(join(recipe.folder, 'server.ts'))) await tarballOf(name);
+    const has = (file: string): boolean => existsSync(join(recipe.folder, file));
+    const isOnlyProgram = (has('cluster.json') || has('start.json')) && !has('probe.cc');
+    if (!isOnlyProgram) await ports.library(recipe);
+    if (has('server.ts')) await tarballOf(name);
   }
 } catch (error) {
   if (!(error instanceof ToolError)) throw error;

@@ -12,6 +12,7 @@ import { tarballOf } from '../../release/servers/testing.ts';
 import { root, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
 import { write } from '../databases/project.ts';
 import { Project } from './project.ts';
+import { Visitor } from '../support/visitor.ts';
 
 const previous = (pattern: string): string[] => globSync(join(previousRelease(), pattern));
 const [runtime, redis] = [await tarballOf('backtab'), await tarballOf('redis')];
@@ -77,7 +78,8 @@ test('the new command starts, simulates and bundles an old server package', asyn
   assert.match(await command(mixed, 'sim', 'sim.json', '--seed=1', '--faults=none'), /\| PONG$/m);
   write(mixed.directory, 'stack.json', JSON.stringify({ nodes: [server] }));
   await command(mixed, 'bundle', 'stack.json', 'site');
-  assert.notDeepEqual(globSync('site/**/*redis-server*', { cwd: mixed.directory }), []);
+  await using visitor = await Visitor.start('chromium', join(mixed.directory, 'site'));
+  await (await visitor.visit()).printed('cache', /Ready to accept connections/);
 });
 
 for (const [name, project] of Object.entries({ old: mixed, new: current })) {
