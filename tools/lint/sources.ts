@@ -5,22 +5,26 @@
  *     node tools/lint/sources.ts --changed    those that differ from the upstream branch, or from HEAD
  */
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import {
   existsSync,
   lstatSync,
-  mkdirSync,
   mkdtempSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
+import { toolchain } from '../../builder/checkout.ts';
+import { digest } from '../../builder/digest.ts';
+import { includedFiles } from './includes.ts';
+import { configurationsOf, hasPassed, recordPassed, type Check } from './results.ts';
 
-const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? '.toolchain';
-/** Has a file for each source that clang-tidy has passed, so that `make check` repeats none. */
-const PASSED = 'build/lint';
+const CLANG_TIDY = `${toolchain}/llvm/bin/clang-tidy`;
+
+/** Runs a tool, prints its findings, and resolves to whether there were none. */
+type Job = () => Promise<boolean>;
 
 /** Folders whose C and C++ files may need the headers of a port that is not built. */
 const USES_PORTS = /^(ports|tests\/package\/minimal)\//;
@@ -103,39 +107,6 @@ function succeeds(command: string, args: string[], reports = true): Promise<bool
   });
 }
 
-/** The arguments that make clang precompile a file's standard headers; none where that saves no time. */
-function standardHeaders(file: string, flags: string[]): string[] {
-  const isTest = file.endsWith('_test.cc');
-  if (!isTest && !/^sdk\/kernel\/.*\.cc$/.test(file)) return [];
-  const included = isTest ? ['-include', 'gtest/gtest.h'] : [];
-  return [...flags, ...included, '-xc++-header', 'sdk/setup/kernel_headers.h'];
-}
-
-/** By the arguments that make it: a precompiled header, or nothing if one file has needed it so far. */
-const precompiled = new Map<string, string | undefined>();
-
-/** Flags that spare clang-tidy the standard headers, which are half of its work. */
-function precompiledHeaders(file: string, flags: string[]): string[] {
-  const args = standardHeaders(file, flags);
-  const key = args.join(' ');
-  if (args.length === 0 || !precompiled.has(key)) {
-    precompiled.set(key, undefined);
-    return [];
-  }
-  let output = precompiled.get(key);
-  if (output === undefined) {
-    output = join(scratch, `${digest(key)}.pch`);
-    args.push('-fpch-instantiate-templates', '-o', output);
-    execFileSync(`${toolchain}/llvm/bin/clang`, args);
-    precompiled.set(key, output);
-  }
-  return ['-include-pch', output];
-}
-
-function digest(...parts: (string | Uint8Array)[]): string {
-  return parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest('hex');
-}
-
 function isKernelHeader(file: string): boolean {
   return /^sdk\/kernel\/(?!testing\/).*\.h$/.test(file);
 }
@@ -157,48 +128,57 @@ function tidyArguments(file: string): [own: string[], flags: string[]] {
   ];
 }
 
-function stampOf(file: string): string {
-  const inputs = ['.clang-tidy', file].map((input) => readFileSync(input));
-  return join(PASSED, digest(file, tidyArguments(file).join('\0'), ...inputs));
+const textOf = (file: string): string => readFileSync(file, 'latin1');
+const isProgram = (file: string): boolean => /\bint main\(/.test(textOf(file));
+
+/** Includes a file. A program gets a namespace for its names, and its headers stay outside of that. */
+function inclusionOf(file: string, index: number): string[] {
+  const line = `#include "${resolve(file)}"  // NOLINT`;
+  if (!isProgram(file)) return [line];
+  const headers = textOf(file).match(/^#include .*/gm) ?? [];
+  return [...headers, `namespace program${index} {`, line, '}'];
 }
 
 /** Writes a source that includes the files. Only under this name does the static analyzer enter them. */
 function unifiedSource(files: string[]): string {
   const source = join(scratch, `UnifiedSource-${digest(...files)}.cc`);
-  const lines = files.map((file) => `#include "${resolve(file)}"  // NOLINT\n`);
-  writeFileSync(source, lines.join(''));
+  writeFileSync(source, files.flatMap(inclusionOf).join('\n'));
   return source;
 }
 
 /** Checks files in one run. If that fails, perhaps only because their names clash, it checks each half. */
-async function passClangTidy(files: string[]): Promise<boolean> {
+async function passClangTidy(files: string[], checks: Map<string, Check>): Promise<boolean> {
   const [first = ''] = files;
   const [own, flags] = tidyArguments(first);
   const isAlone = files.length === 1;
   const source = isAlone && !isKernelHeader(first) ? first : unifiedSource(files);
   const names = files.join('\n').replace(/[^\w/\n-]/g, '\\$&');
   const filter = `--header-filter=(^|/)(${names.replaceAll('\n', '|')})$`;
-  const args = [...own, filter, source, '--', ...flags, ...precompiledHeaders(first, flags)];
-  if (await succeeds(`${toolchain}/llvm/bin/clang-tidy`, args, isAlone)) {
-    for (const file of files) writeFileSync(stampOf(file), '');
+  if (!isAlone && isProgram(first)) flags.push(`-iquote${dirname(first)}`);
+  if (await succeeds(CLANG_TIDY, [...own, filter, source, '--', ...flags], isAlone)) {
+    await recordPassed(files.flatMap((file) => checks.get(file) ?? []));
     return true;
   }
   if (isAlone) return false;
   const half = files.length >> 1;
-  const passed = await passClangTidy(files.slice(0, half));
-  return (await passClangTidy(files.slice(half))) && passed;
+  const passed = await passClangTidy(files.slice(0, half), checks);
+  return (await passClangTidy(files.slice(half), checks)) && passed;
 }
 
 /** Files with the same key are checked together, since most of the time goes into their common headers. */
 function groupOf(file: string): string {
   if (isKernelHeader(file)) return 'kernel headers';
   const [own, flags] = tidyArguments(file);
-  const isProgram = file.endsWith('_test.cc') || /\bmain\(/.test(readFileSync(file, 'latin1'));
-  return isProgram || !flags.includes('-xc++') ? file : [dirname(file), own, flags].join();
+  // Unused using-declarations are found only in the main file.
+  if (!flags.includes('-xc++') || /^using [\w:]+;/m.test(textOf(file))) return file;
+  // Such a program's headers cannot be moved in front of it.
+  if (isProgram(file) && /^#(?!include)[^]*^#include/m.test(textOf(file))) return file;
+  const folder = /^sdk\/kernel\/\w+\/\w+_test\.cc$/.test(file) ? 'kernel tests' : dirname(file);
+  return [folder, isProgram(file), own, flags].join();
 }
 
 function isShellScript(file: string): boolean {
-  return file.endsWith('.sh') || /^#!.*\b(ba|da)?sh\b/.test(readFileSync(file, 'latin1'));
+  return file.endsWith('.sh') || /^#!.*\b(ba|da)?sh\b/.test(textOf(file));
 }
 
 function lacksHeader(file: string): boolean {
@@ -207,19 +187,62 @@ function lacksHeader(file: string): boolean {
   return spawnSync(`${toolchain}/llvm/bin/clang`, args).stderr.includes('file not found');
 }
 
-function needsClangTidy(file: string): boolean {
-  if (!/\.(c|cc|h)$/.test(file) || file.endsWith('/probe.cc')) return false;
-  return !existsSync(stampOf(file)) && !lacksHeader(file);
+function clangTidyJobs(files: string[]): Job[] {
+  const sources = files.filter((file) => /\.(c|cc|h)$/.test(file) && !file.endsWith('/probe.cc'));
+  const flagsOf = (file: string): string[] => [...tidyArguments(file)[1], '-D__clang_analyzer__'];
+  const checks = new Map<string, Check>();
+  for (const [file, included] of includedFiles(sources, flagsOf, scratch)) {
+    const args = tidyArguments(file).flat();
+    checks.set(file, { tool: CLANG_TIDY, args, inputs: ['.clang-tidy', ...included] });
+  }
+  const unchecked = sources.filter((file) => {
+    const check = checks.get(file);
+    return check === undefined ? !lacksHeader(file) : !hasPassed(check);
+  });
+  // The largest start first, so that no core is idle at the end.
+  const groups = [...Map.groupBy(unchecked, groupOf).values()].sort((a, b) => b.length - a.length);
+  return groups.map((group) => () => passClangTidy(group, checks));
+}
+
+/** A script and all that it may source: the scripts whose names it mentions, and so on. */
+function sourcedScripts(script: string, candidates: string[]): string[] {
+  const found = new Set([script]);
+  for (const file of found) {
+    const lines =
+      textOf(file)
+        .match(/(^|[\s;&|(])(\.\s|source[\s=]).*/gm)
+        ?.join() ?? '';
+    for (const other of candidates) if (lines.includes(basename(other))) found.add(other);
+  }
+  return [...found];
+}
+
+function shellcheckJobs(files: string[]): Job[] {
+  const candidates = allFiles().filter((file) => statSync(file).isFile() && isShellScript(file));
+  const checks = files.filter(isShellScript).map((file) => {
+    const configurations = configurationsOf(file, ['.shellcheckrc', 'shellcheckrc']);
+    // Without a configuration it follows no `source`, and must not fall back on the user's.
+    if (configurations.length === 0)
+      return { tool: 'shellcheck', args: ['-fgcc', '--norc', file], inputs: [file] };
+    const inputs = [...configurations, ...sourcedScripts(file, candidates)];
+    return { tool: 'shellcheck', args: ['-fgcc', file], inputs };
+  });
+  return checks
+    .filter((check) => !hasPassed(check))
+    .map((check) => async () => {
+      const passed = await succeeds(check.tool, check.args);
+      if (passed) await recordPassed([check]);
+      return passed;
+    });
 }
 
 /** Checks the files on all processors. */
 async function allPass(files: string[]): Promise<boolean> {
-  const groups = [...Map.groupBy(files.filter(needsClangTidy), groupOf).values()];
   const python = files.filter((file) => file.endsWith('.py'));
   const queue = [
     ...(python.length > 0 ? [() => succeeds('flake8', ['--extend-ignore=E501', ...python])] : []),
-    ...groups.map((group) => () => passClangTidy(group)),
-    ...files.filter(isShellScript).map((file) => () => succeeds('shellcheck', ['-fgcc', file])),
+    ...clangTidyJobs(files),
+    ...shellcheckJobs(files),
   ].values();
   const workers = Array.from({ length: availableParallelism() }, async () => {
     let passed = true;
@@ -235,6 +258,7 @@ function listFiles(command: string, ...args: string[]): string[] {
 }
 
 const untrackedFiles = (): string[] => listFiles('ls-files', '--others', '--exclude-standard');
+const allFiles = (): string[] => [...listFiles('ls-files'), ...untrackedFiles()];
 
 function changedFiles(): string[] {
   const fork = spawnSync('git', ['merge-base', 'HEAD', '@{upstream}'], { encoding: 'utf8' });
@@ -243,13 +267,14 @@ function changedFiles(): string[] {
 }
 
 function chosenFiles(args: string[]): string[] {
-  if (args.length === 0) return [...listFiles('ls-files'), ...untrackedFiles()];
+  if (args.length === 0) return allFiles();
   return args[0] === '--changed' ? changedFiles() : args;
 }
 
 const scratch = mkdtempSync(join(tmpdir(), 'backtab-lint-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
-mkdirSync(PASSED, { recursive: true });
+// It would be an input that no key has.
+delete process.env['SHELLCHECK_OPTS'];
 const exempt = new Set(readFileSync(join(import.meta.dirname, 'exempt.txt'), 'utf8').split('\n'));
 const checked = chosenFiles(process.argv.slice(2)).filter(
   (file) => !exempt.has(file) && !lstatSync(file).isSymbolicLink(),
