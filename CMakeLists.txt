@@ -11,6 +11,7 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 add_compile_options(-Wall -Wextra -Werror)
+include(tools/ccache/ccache.cmake)
 
 if(NOT CMAKE_CROSSCOMPILING)
   # Functions and lines are what a stack trace needs; all of -g takes a third longer to compile.
@@ -46,8 +47,6 @@ if(NOT CMAKE_CROSSCOMPILING)
   add_subdirectory(sdk/driver)
   add_subdirectory(sdk/kernel)
 else()
-  # Checks name their source file; programs must not depend on where the checkout is.
-  add_compile_options(-fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
   # libc++'s headers include each other for old programs' sake: a fifth of the time to compile ours.
   add_compile_definitions(_LIBCPP_REMOVE_TRANSITIVE_INCLUDES)
   # GoogleTest for the tab is built from the sources that come with the native one. The unit tests
@@ -100,10 +99,24 @@ if(BACKTAB_FUZZ)
 endif()
 
 # The sources of these libraries are compiled as a few, as those of the Raft library are.
-set_source_files_properties(${CMAKE_CURRENT_SOURCE_DIR}/examples/kv/client.cc TARGET_DIRECTORY kv
-  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set_target_properties(kv raft-redis raft-sim raftd-parts PROPERTIES
   UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 12)
+
+# Keeps sources out of a unity build, because their local names clash with those of another source.
+function(compile_alone target)
+  if(TARGET ${target})
+    get_target_property(directory ${target} SOURCE_DIR)
+    list(TRANSFORM ARGN PREPEND ${directory}/)
+    set_source_files_properties(${ARGN} TARGET_DIRECTORY ${target} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  endif()
+endfunction()
+compile_alone(driver-test ../rewrite/threads_test.cc)
+compile_alone(kernel
+  fs/remembered_modes.cc net/unix_names.cc net/unix_transfer.cc signal/signalfd.cc signal/wait.cc)
+compile_alone(kv client.cc)
+compile_alone(raft-core-test parts_test.cc testing/cluster.cc)
+compile_alone(raft-storage-test log_test.cc snapshot_file_test.cc state_file_test.cc)
+compile_alone(raftd-test peer/transport_test.cc)
 
 # What these include of the standard library is compiled once for all of them. Not for the fuzzers, who see
 # fewer edges then.
@@ -161,6 +174,10 @@ if(TARGET GTest::gtest)
         target_compile_options(${target} PRIVATE -O0)
         target_precompile_headers(${target} REUSE_FROM precompiled-headers)
         add_dependencies(unit-tests ${target})
+        # Instrumenting the templates that tests share is most of the work. g++ compiles each file alone.
+        if(BACKTAB_SANITIZE AND NOT target MATCHES "^(raft-sim-test|transcript_test)$")
+          set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+        endif()
         # Whoever has the sanitized ones can do without the native ones, and in tabs without those that
         # use no files: they are asked for.
         if(NOT BACKTAB_SANITIZE AND NOT (CMAKE_CROSSCOMPILING AND target STREQUAL raft-storage-test))

@@ -70,8 +70,9 @@ wasm: cmake_options := -DCMAKE_BUILD_TYPE=Release -DCMAKE_TOOLCHAIN_FILE="$(CURD
 native sanitized: | setup-tests
 native sanitized wasm: | setup
 	@mkdir -p build/$@
-	@# CMake can take neither other options nor a directory that was moved.
-	@options=$$(echo "$(CURDIR)" $(cmake_options)); \
+	@$(node) tools/ccache/environment.ts $@ > build/$@.env.$$$$ && mv build/$@.env.$$$$ build/$@.env
+	@# CMake can take neither other options nor a directory that was moved, and cannot see another compiler.
+	@. build/$@.env; options=$$(echo "$(CURDIR)" $(cmake_options) $$CCACHE_NAMESPACE); \
 	if [ "$$(cat build/$@/options 2>/dev/null)" != "$$options" ]; then \
 	  rm -rf build/$@/*; \
 	  tools/step.sh build/$@.log "configuring build/$@" \
@@ -80,8 +81,8 @@ native sanitized wasm: | setup
 	@# It may name targets that are newer than what was configured.
 	@$(if $(targets),tools/step.sh build/$@.log "configuring build/$@" \
 	  cmake --build build/$@ --target cmake_check_build_system,:)
-	@tools/step.sh build/$@.log "compiling C++ in build/$@ ($(or $(duration),some minutes the first time))" \
-	  cmake --build build/$@ $(targets) -j 2 -- --quiet
+	@. build/$@.env; tools/step.sh build/$@.log "compiling C++ in build/$@ ($(or $(duration),some minutes the first time))" \
+	  cmake --build build/$@ $(targets) -j $$(nproc) -- --quiet
 
 # Without the unit tests.
 .PHONY: native-programs
@@ -95,12 +96,10 @@ unit-tests:
 page-programs:
 	@$(MAKE) --no-print-directory wasm targets='--target busy-writer carry echo ends peer records'
 
-# CMake cannot see changes of the toolchain. Programs are compiled again for another C library, and linked
-# again for another kernel.
+# Programs are linked again for another kernel, which CMake cannot see.
 wasm: relink
 .PHONY: relink
 relink: | setup
-	@if [ "$(toolchain)/stamps/sysroot" -nt build/wasm/options ]; then rm -rf build/wasm; fi
 	@if [ -e build/wasm/Makefile ] && [ "$(toolchain)/stamps/runtime" -nt build/wasm/Makefile ]; then \
 	  find build/wasm -name '*.wasm' -delete; touch build/wasm/Makefile; fi
 

@@ -53,7 +53,8 @@ if(TARGET GTest::gtest)
     testing/data_driven.cc testing/interaction.cc testing/membership_transcript.cc
     testing/quorum_transcript.cc testing/transcript_test.cc)
   target_compile_options(transcript_test PRIVATE -fno-exceptions -fno-rtti)
-  target_compile_definitions(transcript_test PRIVATE
+  # A source that is given an absolute path is compiled again in each checkout.
+  set_property(SOURCE testing/transcript_test.cc PROPERTY COMPILE_DEFINITIONS
     RAFT_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata"
     RAFT_SHARED_TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/../../shared/transcripts")
   target_link_libraries(transcript_test PRIVATE raft-core GTest::gtest)

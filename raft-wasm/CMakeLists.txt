@@ -18,8 +18,8 @@ add_custom_command(OUTPUT ${llhttp_sources}
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/../sdk/setup.sh llhttp)
 add_library(llhttp STATIC ${llhttp_sources})
 target_include_directories(llhttp SYSTEM PUBLIC ${llhttp})
-# Not ours to warn about, and not of the compiler that the options for C++ are for.
-set_target_properties(llhttp PROPERTIES COMPILE_OPTIONS -w)
+# Not ours to warn about. The C compiler may have other sanitizers than that for C++.
+target_compile_options(llhttp PRIVATE -w -fno-sanitize=all)
 
 # The HMAC that authenticates peers comes from Debian's source of Mbed TLS, fetched in the same way.
 set(mbedtls_sources constant_time.c md.c platform_util.c sha256.c)
@@ -28,9 +28,9 @@ add_custom_command(OUTPUT ${mbedtls_sources}
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/../sdk/setup.sh mbedtls)
 add_library(mbedtls-hmac STATIC ${mbedtls_sources})
 target_include_directories(mbedtls-hmac SYSTEM PUBLIC ${toolchain}/mbedtls/include)
-target_compile_definitions(mbedtls-hmac PRIVATE
-  MBEDTLS_CONFIG_FILE="${CMAKE_CURRENT_SOURCE_DIR}/peer/mbedtls_config.h")
-set_target_properties(mbedtls-hmac PROPERTIES COMPILE_OPTIONS -w)
+target_include_directories(mbedtls-hmac PRIVATE peer)
+target_compile_definitions(mbedtls-hmac PRIVATE MBEDTLS_CONFIG_FILE="mbedtls_config.h")
+target_compile_options(mbedtls-hmac PRIVATE -w -fno-sanitize=all)
 
 add_library(raftd-parts STATIC
   http/host.cc http/port.cc http/request.cc

@@ -13,7 +13,16 @@ list(FILTER sources EXCLUDE REGEX "_test\\.cc$|^(gate|host|shared|testing)/|^bas
 add_library(kernel STATIC EXCLUDE_FROM_ALL ${sources} gate/preemption.cc gate/switch_points.cc)
 target_include_directories(kernel PUBLIC .)
 target_compile_options(kernel PUBLIC -fno-exceptions -fno-rtti -O0 PRIVATE -ffunction-sections)
-target_precompile_headers(kernel PRIVATE ../setup/common_headers.h)
+# Without the brackets CMake would write an absolute path, and ccache would miss in other checkouts.
+target_precompile_headers(kernel PRIVATE <../setup/common_headers.h>)
+# With the sanitizers each folder is compiled as one file, except the files that shared/ or testing/ replace.
+set_target_properties(kernel PROPERTIES UNITY_BUILD "${BACKTAB_SANITIZE}" UNITY_BUILD_MODE GROUP)
+foreach(source IN LISTS sources)
+  if(NOT shared/${source} IN_LIST shared_memory AND source MATCHES "^([a-z]+)/")
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${CMAKE_MATCH_1})
+  endif()
+endforeach()
+set_source_files_properties(base/user_memory.cc fs/socket_file.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_executable(kernel-test ${tests})
 target_link_libraries(kernel-test PRIVATE kernel GTest::gtest)

@@ -11,5 +11,7 @@ endforeach()
 if(CMAKE_CROSSCOMPILING)
   target_compile_options(simulated PRIVATE -g)
   target_link_options(simulated PRIVATE -g)
+  # ccache would change the paths in its debug information.
+  set_target_properties(simulated PROPERTIES CXX_COMPILER_LAUNCHER "")
   target_link_options(stuck PRIVATE -fno-preempt-loops)
 endif()
