@@ -114,7 +114,7 @@ compile_alone(driver-test ../rewrite/threads_test.cc)
 compile_alone(kernel
   fs/remembered_modes.cc net/unix_names.cc net/unix_transfer.cc signal/signalfd.cc signal/wait.cc)
 compile_alone(kv client.cc)
-compile_alone(raft-core-test parts_test.cc testing/cluster.cc)
+compile_alone(raft-core-test parts_test.cc thesis_test.cc testing/cluster.cc)
 compile_alone(raft-storage-test log_test.cc snapshot_file_test.cc state_file_test.cc)
 compile_alone(raftd-test peer/transport_test.cc)
 

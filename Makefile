@@ -96,11 +96,12 @@ unit-tests:
 page-programs:
 	@$(MAKE) --no-print-directory wasm targets='--target busy-writer carry echo ends peer records'
 
-# Programs are linked again for another kernel, which CMake cannot see.
+# Programs are linked again for another kernel or rewriter, which CMake cannot see.
 wasm: relink
 .PHONY: relink
 relink: | setup
-	@if [ -e build/wasm/Makefile ] && [ "$(toolchain)/stamps/runtime" -nt build/wasm/Makefile ]; then \
+	@if [ -e build/wasm/Makefile ] && \
+	  [ -n "$$(find "$(toolchain)/stamps/driver" "$(toolchain)/stamps/runtime" -newer build/wasm/Makefile)" ]; then \
 	  find build/wasm -name '*.wasm' -delete; touch build/wasm/Makefile; fi
 
 build: typescript native wasm

@@ -64,7 +64,12 @@ test('objects for tabs depend on the driver, the sysroot and its headers, but no
   for (const path of ['driver.conf', 'stamps', 'runtime/include', 'runtime/mark.bc'])
     fs.cpSync(join(toolchain, path), join(copy, path), { recursive: true, dereference: true });
   let before = await environmentOf('wasm', {});
-  for (const file of ['stamps/runtime', 'stamps/driver', 'stamps/sysroot', 'runtime/include/a.h']) {
+  for (const file of [
+    'stamps/runtime',
+    'stamps/compiler',
+    'stamps/sysroot',
+    'runtime/include/a.h',
+  ]) {
     fs.appendFileSync(join(copy, file), 'changed');
     const after = await environmentOf('wasm', { BACKTAB_TOOLCHAIN: copy });
     assert.equal(after === before, file === 'stamps/runtime', file);

@@ -18,7 +18,7 @@ const versionOf = (clang: string): string => outputOf([clang, '--version'])?.spl
 /** The compiler behind the driver, and what the driver adds to a command. The kernel is only linked. */
 function driverInputs(): string[] {
   const configuration = readFileSync(join(toolchain, 'driver.conf'), 'utf8');
-  const files = ['stamps/driver', 'stamps/sysroot', 'runtime/include', 'runtime/mark.bc'];
+  const files = ['stamps/compiler', 'stamps/sysroot', 'runtime/include', 'runtime/mark.bc'];
   return [
     versionOf(/^clang=(.*)/m.exec(configuration)?.[1] ?? 'clang'),
     /^flags=.*/m.exec(configuration)?.[0] ?? '',

@@ -87,9 +87,8 @@ function compilerFlags(file: string): string[] {
   if (file.startsWith('sdk/cross/')) language.push('-DHOOK="h"', '-DCLIENT="c"', '-DRUNNER="r"');
   // The machine's ffi.h must find our target's header.
   if (file.startsWith('ports/libffi/')) language.push('-Iports/libffi');
-  // A port's own programs see the libraries of its build.
-  const port = /^ports\/[^/]+\//.exec(file)?.[0] ?? '';
-  const prefix = [`${port}prefix/include`, `${port}library/include`];
+  // A port's own programs see the libraries that `backtab port add` has installed.
+  const prefix = file.startsWith('ports/') ? ['prefix/include'] : [];
   const libraries = ['llhttp', 'mbedtls/include', ...prefix].map(
     (path) => `-isystem${toolchain}/${path}`,
   );
