@@ -57,7 +57,10 @@ export const tiers: Record<string, Part[]> = {
     },
     { name: 'sanitized', kind: 'ctest', needs: ['sanitized'], directory: 'build/sanitized' },
     // With the same inputs each time; longer runs find what is new.
-    make('fuzz', `fuzz SECONDS=${isLong() ? 30 : 10} SEED=1`, { needs: ['sanitized', ...needs] }),
+    make('fuzz', `fuzz SECONDS=${isLong() ? 30 : 3} SEED=1`, {
+      needs: ['sanitized', ...needs],
+      cores: 2,
+    }),
   ],
   browser: [
     page,

@@ -3,24 +3,55 @@
  * for the rows of differences.md, each of which must still hold.
  */
 import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { suite, test } from 'node:test';
+import { isLong } from '../support/settings.ts';
 import { compare, readDifferences } from './support/differences.ts';
 import { programs, runInShim, runNatively } from './support/programs.ts';
 
 /** Lines shown of a failure. For a seed that differs: `--seed` shows each operation, see file-random.cc. */
 const mostShown = 20;
 
+/** The arguments of the slowest randomized programs in a short run. */
+const fewerSeeds: Record<string, string[]> = {
+  'file-random': ['--seeds', '1', '30'],
+  'net-random': ['--count', '30'],
+  'threads/random': ['--count', '15'],
+};
+
 const differences = readDifferences();
+
+/**
+ * What Linux prints. A container's seccomp filter answers some calls in the kernel's place, so a program
+ * that makes them has a recording, NAME.txt, which is checked wherever there is no filter.
+ */
+function referenceOf(program: string, nativeOutput: string): string {
+  const path = join(import.meta.dirname, `${program}.txt`);
+  if (!existsSync(path)) return nativeOutput;
+  const recording = readFileSync(path, 'utf8');
+  if (!/^Seccomp:\s*2/m.test(readFileSync('/proc/self/status', 'utf8')))
+    assert.equal(recording, nativeOutput, `${path} is out of date; write the native output to it`);
+  return recording;
+}
 
 suite('programs print what they print on Linux', () => {
   for (const program of programs()) {
     test(program, async () => {
-      const [linux, shim] = await Promise.all([runNatively(program), runInShim(program)]);
+      const args = isLong() ? [] : fewerSeeds[program];
+      const [linux, shim] = await Promise.all([
+        runNatively(program, args),
+        runInShim(program, args),
+      ]);
       assert.equal(linux.end, 'status 0', 'the native run');
       assert.equal(shim.end, 'status 0', 'the run in the shim');
       assert.ok(linux.stdout.split('\n').length > 3, 'the program observes something');
       const rows = differences.filter((difference) => difference.program === program);
-      const { unexpected, obsolete } = compare(linux.stdout, shim.stdout, rows);
+      const { unexpected, obsolete } = compare(
+        referenceOf(program, linux.stdout),
+        shim.stdout,
+        rows,
+      );
       assert.deepEqual(
         { unexpected: unexpected.slice(0, mostShown), obsolete },
         { unexpected: [], obsolete: [] },

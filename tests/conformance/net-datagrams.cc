@@ -146,8 +146,9 @@ void Unreachable(int family) {
 
 void Binding(int family) {
   Section("bind");
-  const int first = Bound(family);
-  Address address = LocalOf(first);
+  const int first = Must("socket", socket(family, SOCK_DGRAM, 0));
+  Address address = Loopback(family, FreePort());
+  Must("bind", bind(first, address.get(), address.length));
   const int second = Must("socket", socket(family, SOCK_DGRAM, 0));
   PrintOutcome("bind to the same address", bind(second, address.get(), address.length));
   Address elsewhere = At(family == AF_INET ? "192.0.2.1" : "2001:db8::1", 0);

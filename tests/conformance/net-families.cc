@@ -45,7 +45,7 @@ void Clients(int server, int port) {
 void Streams() {
   for (const int only : {-1, 0, 1}) {
     Section(only < 0 ? "as it is" : "IPV6_V6ONLY " + std::to_string(only));
-    const int server = Server(SOCK_STREAM, "::", 0, only);
+    const int server = Server(SOCK_STREAM, "::", FreePort(), only);
     const int port = LocalOf(server).port();
     Print("getsockname", LocalOf(server).host());
     const int late = 1;
@@ -57,7 +57,7 @@ void Streams() {
     close(server);
   }
   Section("IPv4 alone, by an IPv6 address");
-  const int server = Server(SOCK_STREAM, "::ffff:127.0.0.1", 0, -1);
+  const int server = Server(SOCK_STREAM, "::ffff:127.0.0.1", FreePort(), -1);
   Print("getsockname", LocalOf(server).host());
   Clients(server, LocalOf(server).port());
   close(server);

@@ -263,5 +263,7 @@ int main(int argc, char** argv) {
     if (argc == 6) RunSeed(seed, Role::kClient, argv[4], argv[5]);
     return 0;
   }
-  for (std::uint32_t seed = 1; seed <= 100; seed++) RunSeed(seed);
+  const bool has_count = argc == 3 && std::strcmp(argv[1], "--count") == 0;
+  const unsigned long count = has_count ? std::strtoul(argv[2], nullptr, 10) : 100;
+  for (std::uint32_t seed = 1; seed <= count; seed++) RunSeed(seed);
 }

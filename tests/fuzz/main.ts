@@ -1,5 +1,5 @@
 /**
- * Runs all fuzzers side by side and prints what they find.
+ * Runs all fuzzers and prints what they find.
  *
  *     node tests/fuzz/main.ts SECONDS [SEED]
  *
@@ -11,6 +11,7 @@ import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { writeWasmSeeds } from './wasm-seeds.ts';
 
 const [seconds = '', seed] = process.argv.slice(2);
@@ -93,8 +94,23 @@ async function fuzzParser(name: string, speed: number): Promise<boolean> {
   return child.exitCode === 0;
 }
 
-const quiet = await Promise.all([
-  ...Object.entries(inputsPerSecond).map(([name, speed]) => fuzz(name, speed)),
-  ...Object.entries(parserInputsPerSecond).map(([name, speed]) => fuzzParser(name, speed)),
-]);
-process.exitCode = quiet.every(Boolean) ? 0 : 1;
+const fuzzers = [
+  ...Object.entries(inputsPerSecond).map(
+    ([name, speed]) =>
+      () =>
+        fuzz(name, speed),
+  ),
+  ...Object.entries(parserInputsPerSecond).map(
+    ([name, speed]) =>
+      () =>
+        fuzzParser(name, speed),
+  ),
+];
+const queue = fuzzers.values();
+// Without a seed they share the same seconds. With one, each has a number of inputs and can wait for a core.
+const length = seed === undefined ? fuzzers.length : availableParallelism();
+await Promise.all(
+  Array.from({ length }, async () => {
+    for (const run of queue) if (!(await run())) process.exitCode = 1;
+  }),
+);

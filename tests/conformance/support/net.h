@@ -113,6 +113,23 @@ inline int Listen(int family, int backlog = 16) {
   return listener;
 }
 
+// A port that is free for TCP and UDP in both families. Binding port 0 promises that only for the
+// socket's own kind, and natively other processes may share the network.
+inline int FreePort() {
+  for (;;) {
+    const int tcp = Must("socket", socket(AF_INET6, SOCK_STREAM, 0));
+    const int udp = Must("socket", socket(AF_INET6, SOCK_DGRAM, 0));
+    Address address = At("::", 0);
+    Must("bind", bind(tcp, address.get(), address.length));
+    address = LocalOf(tcp);
+    const int result = bind(udp, address.get(), address.length);
+    if (result < 0 && errno != EADDRINUSE) Must("bind", result);
+    close(tcp);
+    close(udp);
+    if (result == 0) return address.port();
+  }
+}
+
 // The two ends of a connection.
 struct Pair {
   int client = -1;
