@@ -60,7 +60,7 @@ try {
     JSON.stringify({ nodes: [{ name: 'cache', server: 'redis' }] }),
   );
   npm('exec --no -- backtab bundle stack.json site');
-  for (const file of ['index.html', 'licenses/musl.txt', 'licenses/backtab-redis/LICENSE'])
+  for (const file of ['index.html', 'licenses/musl.txt', 'licenses/redis/LICENSE'])
     assert.equal(globSync(`site/${file}`, { cwd }).length, 1, file);
   console.log(`The packages work on ${process.platform} with Node.js ${process.version}.`);
 } finally {
