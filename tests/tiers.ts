@@ -69,7 +69,7 @@ export const tiers: Record<string, Part[]> = {
     // Only with windows do pages in the background draw nothing.
     ...withLong(
       node('demo', 'site/**/*', { ofCheckout, env: isLong() ? wholeChromium : {} }),
-      'site/{gallery,page,replay,simulator,site}',
+      'site/{gallery,page,replay,run,simulator,site} site/playground/*',
     ),
     node('demo-firefox', 'site/{cluster,page,simulator,site}', { long, ofCheckout, env: firefox }),
     ...withLong(
@@ -83,17 +83,21 @@ export const tiers: Record<string, Part[]> = {
       node('crash-firefox', 'tests/crash/kills', { env: firefox, seconds: 30 }),
       'tests/crash/{storage,raft-storage}',
     ),
-    node('cli', '{builder,cli}/**/*'),
+    ...withLong(node('cli', '{builder,cli}/**/*'), 'cli/src/{reports,signals}'),
     ...withLong(
       node('network', 'tests/machines/!(raft) tests/outside/*'),
       'tests/machines/{configurations,credentials}',
     ),
     node('mixed-raft', 'tests/machines/raft', { long }),
-    node('examples', 'examples/!(rust|stack)/*'),
+    ...withLong(node('examples', 'examples/!(rust|stack)/*'), 'examples/raft/cluster'),
     node('examples', 'examples/stack/*', { ports: variants(1, ['redis', 'nginx']), seconds: 40 }),
-    ...withLong(node('sim', 'tests/sim/*', { seconds: 10 }), 'tests/sim/{protocols,raftd,rust}', {
-      setup: ['rust'],
-    }),
+    ...withLong(
+      node('sim', 'tests/sim/*', { seconds: 10 }),
+      'tests/sim/{failures,model,protocols,raftd,rust}',
+      {
+        setup: ['rust'],
+      },
+    ),
     node('kill', 'tests/kill/*'),
     node('raftd-chromium', 'raft-wasm/jepsen', { long, env: { BACKTAB_TEST_BROWSER: 'chromium' } }),
     node('raftd-firefox', 'raft-wasm/jepsen', { long, env: firefox }),
@@ -115,11 +119,13 @@ export const tiers: Record<string, Part[]> = {
   integration: [
     ...withLong(
       node('sdk', 'sdk/**/*', { needs, ofCheckout }),
-      'sdk/tests/{cmake,continuations,large-functions,programs,wasm-driver}',
+      'sdk/tests/{cmake,continuations,dwarf,large-functions,programs,reentry,wasm-driver}',
     ),
     slowNats,
     node('conformance', 'tests/conformance/**/*'),
-    ...withLong(node('nodejs', 'tests/nodejs/*'), 'tests/nodejs/example', { ports: ['redis'] }),
+    ...withLong(node('nodejs', 'tests/nodejs/*'), 'tests/nodejs/{example,host-directory,stuck}', {
+      ports: ['redis'],
+    }),
     // The first two need namespaces.
     ...withLong(
       node('raftd', 'raft-{wasm,sim}/**/* tests/redis/*', { cores: 0.5 }),

@@ -13,7 +13,7 @@ import { text } from 'node:stream/consumers';
 import { suite, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { testIn } from '../../tests/e2e/support/alike.ts';
-import { longOnly } from '../../tests/support/settings.ts';
+import { longOnly, variants } from '../../tests/support/settings.ts';
 import type { BrowserName } from './browsers.ts';
 import { commandOf } from './host/processes.ts';
 import { choosePort, readProfile } from './host/profile.ts';
@@ -47,7 +47,7 @@ async function sleeper(profile: string, browser: BrowserName, ...options: string
   return sleeping;
 }
 
-for (const browser of ['chromium', 'firefox'] as const) {
+for (const browser of variants(1, ['chromium', 'firefox'] as const)) {
   suite(`killed processes, ${browser}`, { concurrency: false }, () => {
     const profile = newProfile();
     const testAlike = testIn(browser);

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { longOnly, variants } from '../../tests/support/settings.ts';
 import { drivers, programs, root, run, runOk, temporaryDirectory } from './support.ts';
 
 const source = join(programs, 'interpreter.cc');
@@ -39,12 +38,12 @@ async function tiersOf(program: string): Promise<string> {
   return Array.from(entries, ([, tier]) => tier).join('');
 }
 
-for (const flags of variants(1, [
+for (const flags of [
   ['-O0', '-DSMALL'],
   ['-O2', '-DSYSTEM', '-DSMALL', '-DHANDLER_AROUND'],
   ['-O2', '-DSYSTEM', '-g'],
   ['-O2', '-DSYSTEM', '-fconservative-gc'],
-])) {
+]) {
   test(
     `an interpreter computes what it does on Linux: ${flags.join(' ')}`,
     { timeout },
@@ -78,11 +77,7 @@ for (const [flag, why] of [
   ['--plain-exit', 'old hosts have no tail calls'],
   ['-g', 'debuggers need the offsets'],
 ] as const) {
-  test(
-    `with ${flag}, a plain program is left alone, since ${why}`,
-    { timeout, ...longOnly },
-    async (t) => {
-      assert.equal(await tiersOf(await compile(t, drivers.cxx, ['-O2', flag])), '~');
-    },
-  );
+  test(`with ${flag}, a plain program is left alone, since ${why}`, { timeout }, async (t) => {
+    assert.equal(await tiersOf(await compile(t, drivers.cxx, ['-O2', flag])), '~');
+  });
 }

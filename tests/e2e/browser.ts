@@ -14,6 +14,7 @@ import { testPages } from './cases/pages.ts';
 import { testPlacements } from './cases/placements.ts';
 import { testPolicy } from './cases/policy.ts';
 import { testPrograms } from './cases/programs.ts';
+import { testSitePages } from './cases/site-pages.ts';
 import { testSites } from './cases/sites.ts';
 import { testThreads } from './cases/threads.ts';
 import { testTraps } from './cases/traps.ts';
@@ -38,6 +39,7 @@ export function testInBrowser(browser: BrowserName): void {
   testDisks(tool);
   if (showsAll(browser)) testDiskCommand(tool);
   testPages(() => pages);
+  if (showsAll(browser)) testSitePages(() => pages);
   testSites(() => pages);
   testHandlers(() => pages);
   testPolicy(() => pages);

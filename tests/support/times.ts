@@ -2,11 +2,12 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Times } from './execute.ts';
+import { titleOf } from './job.ts';
 import type { Job } from './part.ts';
 
 export const timesFile = 'build/test-times.tsv';
 
-const keyOf = ({ part, file = '' }: Job): string => `${part.name}\t${file}\t`;
+const keyOf = (job: Job): string => `${job.part.name}\t${titleOf(job)}\t`;
 
 const readLines = (): string[] =>
   (existsSync(timesFile) ? readFileSync(timesFile, 'utf8') : '').match(/.+/g) ?? [];

@@ -102,7 +102,7 @@ export function testDiskCommand(tool: Tool): void {
     },
   );
 
-  test('disk: an archive of a disk in use makes another disk', async () => {
+  test('disk: an archive of a disk in use makes another disk', longOnly, async () => {
     const records = wasmProgram('records');
     const owner = tool.start(['--disk', 'live', '--name', 'writer', records, 'append', '/log']);
     await owner.printed(/^synced 20$/m);

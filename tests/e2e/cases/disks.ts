@@ -92,7 +92,7 @@ export function testDisks(tool: Tool): void {
   }
 
   const size = isLong() ? '200' : '50';
-  test(`a disk of ${size} MiB works with 8 MiB of cache`, async () => {
+  testAlike(`a disk of ${size} MiB works with 8 MiB of cache`, async () => {
     const bulk = (...args: string[]) =>
       tool.run(['--cache', '8', '--disk', 'bulk', wasmProgram('bulk'), ...args]);
     assert.equal((await bulk('write', '/large', size)).stdout, `written ${size} MiB\n`);

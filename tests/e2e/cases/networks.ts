@@ -8,6 +8,7 @@ import { choosePort } from '../../../cli/src/host/profile.ts';
 import { requireProgram } from '../../support/requirements.ts';
 import { testIn } from '../support/alike.ts';
 import { root, Running, wasmProgram, type Tool } from '../support/tool.ts';
+import { longOnly } from '../../support/settings.ts';
 
 /** Nodes that talk to each other, each in a tab of its own unless said otherwise. */
 export function testNetworks(tool: Tool): void {
@@ -45,8 +46,9 @@ export function testNetworks(tool: Tool): void {
     assert.equal(served.stdout, 'listening\n200 clients, several at once\n');
   });
 
-  testAlike(
+  test(
     'a server with a thread for each connection serves 200 clients in four tabs',
+    longOnly,
     async () => {
       const ring = wasmProgram('ring');
       const server = tool.start(['--name', 'ring', ring, 'serve', '7', '200']);
@@ -73,7 +75,7 @@ export function testNetworks(tool: Tool): void {
     await idle.finished;
   });
 
-  testAlike('two networks cannot see each other', async () => {
+  test('two networks cannot see each other', longOnly, async () => {
     const server = tool.start([
       '--network',
       'a',
@@ -101,7 +103,7 @@ export function testNetworks(tool: Tool): void {
     await there.finished;
   });
 
-  testAlike('a killed peer is a reset, an ended one an end of file', async () => {
+  test('a killed peer is a reset, an ended one an end of file', longOnly, async () => {
     const watcher = tool.start(['--name', 'watcher', peer, 'watch', '7']);
     await watcher.printed(/listening/);
     const holder = tool.start([peer, 'hold', 'watcher', '7']);

@@ -22,7 +22,7 @@ const program = '/build/wasm/tests/conformance/net-random.wasm';
 
 /** The ends of connections behave as on Linux wherever they are. */
 export function testPlacements(browser: BrowserName, pages: () => Pages): void {
-  for (const [placement, carrier] of showsAll(browser) ? placements : placements.slice(-2)) {
+  for (const [placement, carrier] of showsAll(browser) ? placements : placements.slice(-1)) {
     test(`random connections go as on Linux ${placement}`, async () => {
       const page = await pages().open();
       const other = placement === 'in two tabs' ? await pages().open() : page;

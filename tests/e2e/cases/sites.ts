@@ -4,7 +4,6 @@ import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../../shim/src/index.ts';
 import type { Pages } from '../support/pages.ts';
 import { PACKAGE } from '../support/spawned.ts';
-import { testSitePages } from './site-pages.ts';
 
 const PROGRAM = '/build/wasm/examples/http/file-server.wasm';
 
@@ -79,7 +78,6 @@ function looks(page: Page, tab?: string): Promise<unknown> {
 
 /** The URLs of servers in tabs, as frames and tabs show them. */
 export function testSites(pages: () => Pages): void {
-  testSitePages(pages);
   test('a frame and a new tab show the site of a server in another tab', async () => {
     const server = await pages().open();
     await serve(server, 'web');
