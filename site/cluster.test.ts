@@ -11,14 +11,12 @@ import { fileURLToPath } from 'node:url';
 import type { Page } from 'puppeteer-core';
 import { openTab } from '../cli/src/host/browser.ts';
 import { blockOf } from '../tests/docs/blocks.ts';
-import { testIn } from '../tests/e2e/support/alike.ts';
 import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
 import { browserSetting, longOnly } from '../tests/support/settings.ts';
 import { drawSeldom, pressDownload } from './demo-page.ts';
 import { serveDemo, type DemoServer } from './serve.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const testOnce = testIn(browserSetting());
 let server: DemoServer;
 let fresh: FreshBrowser;
 /** One page for all tests, as a cluster takes some seconds to start. */
@@ -240,7 +238,7 @@ test('a node joins, gets a vote, leads and is removed', longOnly, async () => {
   await leader();
 });
 
-testOnce('what needs a majority is refused at once without one', async () => {
+test('what needs a majority is refused at once without one', longOnly, async () => {
   await press('#inspector', 'Add a node');
   const added = Number(/\d+/.exec(await shows('#failure', /^Node \d+ joins/))?.[0]);
   await isNode(added, 'learner');
@@ -263,7 +261,7 @@ testOnce('what needs a majority is refused at once without one', async () => {
   await leader();
 });
 
-testOnce('a node that was never admitted is taken back without a majority', async () => {
+test('a node that was never admitted is taken back without a majority', longOnly, async () => {
   await leader();
   for (const id of [1, 2]) {
     await choose(id);
@@ -324,7 +322,7 @@ const healAnd = (action: string): Promise<unknown> =>
     `#inspector [data-action=${action}]:enabled`,
   );
 
-testOnce('healing starts no node that is killed after it was asked for', async () => {
+test('healing starts no node that is killed after it was asked for', longOnly, async () => {
   const first = await leader();
   await choose(first);
   await healAnd('kill');
@@ -361,7 +359,7 @@ const stories: Readonly<Record<string, readonly [buttons: readonly RegExp[], end
   'Losing the majority': [[/^Kill nodes/, /^Start node/, /^Start the rest/], /have the same data/],
 };
 for (const [title, [buttons, end]] of Object.entries(stories)) {
-  testOnce(`the cluster acts out the story "${title}"`, async () => {
+  test(`the cluster acts out the story "${title}"`, longOnly, async () => {
     await press('#stories', title);
     for (const button of buttons) {
       await press('#story', await shows('#story [data-part="next"]:enabled', button));
@@ -386,8 +384,9 @@ async function renew(act: () => Promise<unknown>, fragment: string): Promise<voi
   );
 }
 
-testOnce(
+test(
   'two tabs show one cluster, whichever runs a node, removes it or starts over',
+  longOnly,
   async (context) => {
     const first = page;
     const second = await openTab(fresh.browser);
@@ -436,24 +435,32 @@ testOnce(
   },
 );
 
-testOnce('the controls of the cluster choose another one, and the address says so', async () => {
-  const simulator = 'a#simulator';
-  await page.$eval(simulator, (link) => {
-    link.addEventListener('click', (event) => event.preventDefault(), { once: true });
-    link.click();
-  });
-  assert.match(await page.$eval(simulator, (link) => link.href), /simulator\.html#.*nodes=3/);
-  const click = (selector: 'input#pre-vote' | 'input#check-quorum'): Promise<void> =>
-    page.$eval(selector, (box) => box.click());
-  await renew(() => page.select('#size', '5'), '#nodes=5');
-  await shows('#count', /Five/);
-  await renew(() => page.select('#speed', '5'), '#nodes=5&slowness=5');
-  await renew(() => click('input#pre-vote'), '#nodes=5&slowness=5&pre-vote=no');
-  await renew(() => click('input#check-quorum'), '#nodes=5&slowness=5&pre-vote=no&check-quorum=no');
-});
+test(
+  'the controls of the cluster choose another one, and the address says so',
+  longOnly,
+  async () => {
+    const simulator = 'a#simulator';
+    await page.$eval(simulator, (link) => {
+      link.addEventListener('click', (event) => event.preventDefault(), { once: true });
+      link.click();
+    });
+    assert.match(await page.$eval(simulator, (link) => link.href), /simulator\.html#.*nodes=3/);
+    const click = (selector: 'input#pre-vote' | 'input#check-quorum'): Promise<void> =>
+      page.$eval(selector, (box) => box.click());
+    await renew(() => page.select('#size', '5'), '#nodes=5');
+    await shows('#count', /Five/);
+    await renew(() => page.select('#speed', '5'), '#nodes=5&slowness=5');
+    await renew(() => click('input#pre-vote'), '#nodes=5&slowness=5&pre-vote=no');
+    await renew(
+      () => click('input#check-quorum'),
+      '#nodes=5&slowness=5&pre-vote=no&check-quorum=no',
+    );
+  },
+);
 
-testOnce(
+test(
   'a link begins a story once there is a leader, and the story says what the switches change',
+  longOnly,
   async () => {
     await page.goto(`${server.url}#pre-vote=no&story=return`);
     const text = '#story [data-part="text"]';
