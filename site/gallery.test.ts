@@ -1,7 +1,14 @@
 /** The gallery page in a real browser. Needs a complete build, but none of the gallery's programs. */
 import assert from 'node:assert/strict';
-import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -78,7 +85,8 @@ test('a program that is built later starts with its client and replaces the runn
       waitFor: ['server:6379'],
     },
   ];
-  await writeFile(join(root, 'ports/redis/cluster.json'), JSON.stringify({ nodes }));
+  // The server runs in this process, so it cannot see the file half written.
+  writeFileSync(join(root, 'ports/redis/cluster.json'), JSON.stringify({ nodes }));
   await page.waitForSelector('[data-program="redis"] button:not([hidden])');
   await start('redis');
   await shows(page, '.node[aria-label="client"]', 'PONG');
@@ -91,7 +99,7 @@ test('lines before and after the switch to raw mode begin where they do on Linux
   const source = join(import.meta.dirname, 'prompt.c');
   await runOk(drivers.cc, ['-fprocesses', source, '-o', join(folder, 'prompt.wasm')]);
   const nodes = [{ name: 'psql', program: 'prompt.wasm' }];
-  await writeFile(join(folder, 'cluster.json'), JSON.stringify({ nodes }));
+  writeFileSync(join(folder, 'cluster.json'), JSON.stringify({ nodes }));
   await page.reload();
   await start('redis');
   await shows(page, '.xterm-rows', 'down');
@@ -119,8 +127,8 @@ test('an application opens its bundle with one click, once that is built', async
     program: join(checkout, 'build/wasm/examples/http/file-server.wasm'),
   };
   mkdirSync(folder);
-  await writeFile(join(folder, 'index.html'), '<h1>An application</h1>');
-  await writeFile(join(folder, 'stack.json'), JSON.stringify({ open: 'web:80', nodes: [web] }));
+  writeFileSync(join(folder, 'index.html'), '<h1>An application</h1>');
+  writeFileSync(join(folder, 'stack.json'), JSON.stringify({ open: 'web:80', nodes: [web] }));
   await page.reload();
   await shows(page, '#applications [data-program="notes"]', 'make gallery PROGRAM=notes');
   await runOk(join(checkout, 'backtab'), [
@@ -141,7 +149,7 @@ test('a bad request or cluster file fails one response, and the server keeps run
     (await fetch(server.url + path, { headers })).status;
   assert.equal(await status('%'), 404);
   assert.equal(await status('gallery.html', { range: 'bytes=5-1' }), 200);
-  await writeFile(join(root, 'ports/redis/cluster.json'), '{');
+  writeFileSync(join(root, 'ports/redis/cluster.json'), '{');
   assert.equal(await status('gallery.json'), 500);
   assert.equal(await status('gallery.html'), 200);
 });
