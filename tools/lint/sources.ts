@@ -39,7 +39,7 @@ function wasmFlags(file: string): string[] {
   const sysroot = `${toolchain}/sysroot`;
   const target = [...targetFlags(), '-mgc'];
   if (file.endsWith('.cc') || file.startsWith('sdk/kernel/')) {
-    const directories = [`${sysroot}/include/c++/v1`, `${toolchain}/objects`];
+    const directories = [`${sysroot}/include/c++/v1`, 'tools/lint/calls'];
     return [
       ...target,
       '-xc++',
@@ -51,7 +51,7 @@ function wasmFlags(file: string): string[] {
   const musl = ['arch/generic', 'src/include', 'src/internal', '.'];
   const directories = [
     `${toolchain}/runtime/include`,
-    `${toolchain}/objects`,
+    'tools/lint/calls',
     `${sysroot}/src/arch`,
     ...musl.map((path) => `${sysroot}/src/musl/${path}`),
     `${sysroot}/src/dlmalloc`,
