@@ -155,7 +155,7 @@ test("all packages select their builds alike, and stay out of Yarn's archives", 
       JSON.stringify({ ...manifest.exports['.'], types: undefined }),
       JSON.stringify(entryConditions(builds, entry)),
     );
-    assert.deepEqual(manifest.browser, browserField(builds, entry));
+    assert.partialDeepStrictEqual(manifest.browser, browserField(builds, entry));
     assert.equal(manifest.preferUnplugged, true);
   }
 });

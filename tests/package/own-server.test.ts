@@ -53,7 +53,7 @@ test('the module passes the type checker, without the types of Node.js', async (
 test('the package has snapshots, crashes and error codes, beside another one in CommonJS', async () => {
   const script = `import assert from 'node:assert/strict';
     import { createRequire } from 'node:module';
-    import { bytesOf, converse } from 'backtab/server';
+    import { bytesOf, converse, defineServer } from 'backtab/server';
     import { simulation } from 'backtab/sim';
     import { simNode, start, validate } from '@example/kv';
     const ask = async (server, command) => converse(await server.connect(), async (kv) => {
@@ -75,12 +75,20 @@ test('the package has snapshots, crashes and error codes, beside another one in 
     assert.equal(described.server.url, 'redis://kv:6379');
     await simulation({ nodes: [described] });
 
+    const { prepareDisk } = defineServer({
+      assets: { name: '@example/kv', program: new URL('kv/kv-server.wasm', import.meta.url) },
+      options: {},
+      recipe: () => ({ title: 'kv', port: 6379, shutdown: 'SIGTERM', url: () => '' }),
+    });
+    await assert.rejects(prepareDisk({}), { code: 'ERR_SERVER_SHUTDOWN', message: /handler for SIGTERM/ });
+
     const client = createRequire(import.meta.url)('backtab/server').defineServer({
       assets: { name: '@example/client', program: new URL('kv-client.wasm', import.meta.url) },
       options: {},
       recipe: () => ({ title: 'client', shutdown: 'SIGTERM', url: () => '' }),
     });
     assert.match((await client.run({ args: ['--help'] })).stdout, /^Usage: kv-client/);
+    assert.equal((await (await client.spawn({ args: ['--help'] })).exited).status, 0);
     await assert.rejects(client.start({ from }), { code: 'EINVAL', message: /of @example.kv, and @example.client / });`;
   await node('--no-require-module', write('api.js', script));
 });
@@ -128,7 +136,10 @@ test('backtab sim applies an option that needs a running server through a snapsh
       }),
     });`,
   );
-  const file = cluster({ server: '@example/greeting', options: { init: 'SET greeting hello\r\n' } });
+  const file = cluster({
+    server: '@example/greeting',
+    options: { init: 'SET greeting hello\r\n' },
+  });
   const { stdout } = await runOk(
     process.execPath,
     [LAUNCHER, 'sim', file, '--seed', '1', '--no-save'],

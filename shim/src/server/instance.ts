@@ -80,8 +80,7 @@ export class Instance<Options extends ServerOptions> {
     const saved = await supervisor.inTime('the snapshot', saving);
     if (saved === 'restart') {
       const disk = await supervisor.restart(async () => {
-        await supervisor.shutDown();
-        const frozen = await supervisor.freeze();
+        const frozen = await supervisor.shutDownAndFreeze();
         await this.#startAgain(frozen);
         return frozen;
       });
@@ -125,10 +124,7 @@ export class Instance<Options extends ServerOptions> {
   /** Shuts the server down cleanly, and resolves to its root disk. */
   async finish(): Promise<FrozenDisk> {
     const { supervisor } = this;
-    const disk = await supervisor.restart(async () => {
-      await supervisor.shutDown();
-      return await supervisor.freeze();
-    });
+    const disk = await supervisor.restart(() => supervisor.shutDownAndFreeze());
     await supervisor.exited;
     return disk;
   }

@@ -81,7 +81,7 @@ export interface Recipe {
   readonly mayMisbind?: boolean;
   /** Publishes the port for UDP. Readiness still needs a TCP listener on it. */
   readonly udp?: boolean;
-  /** The signal for a clean shutdown. */
+  /** The signal for a clean shutdown. `prepareDisk`, and a snapshot by `restart`, need the program to handle it. */
   readonly shutdown: SignalName;
   /** The file that a shutdown replaces, for a server that exits with status 0 even if it cannot. */
   readonly savedFile?: string | undefined;

@@ -199,6 +199,18 @@ export class Supervisor {
     }
   }
 
+  /** Ends the run cleanly, and resolves to its root disk. */
+  async shutDownAndFreeze(): Promise<FrozenDisk> {
+    const run = this.#run;
+    await this.shutDown();
+    // A signal's default action ends the worker, and with it the disks in memory.
+    if (run !== undefined && (await run.exited).reason === 'killed' && !this.isOver) {
+      const what = `was killed before its files were saved; it needs a handler for ${run.recipe.shutdown}`;
+      throw this.#failure(run, what, 'ERR_SERVER_SHUTDOWN');
+    }
+    return await this.freeze();
+  }
+
   /** Ends the server, cleanly if it may have something to save. */
   async stop(): Promise<void> {
     const saves =
