@@ -27,6 +27,7 @@
 #define WOLFSSL_STATIC_RSA
 
 // Certificates.
+#define HAVE_CRL
 #define KEEP_OUR_CERT
 #define WOLFSSL_ALT_CERT_CHAINS
 #define WOLFSSL_CERT_EXT
