@@ -201,9 +201,9 @@ fresh-typescript: | setup
 	@rm -rf build/cli shim/dist
 	@$(MAKE) --no-print-directory typescript
 
-release: export BACKTAB_RELEASE := 1
 release: setup-tests fresh-typescript
-	@BACKTAB_LONG=1 $(node) release/main.ts --packages '$(PACKAGE)' $(SUITE)
+	@BACKTAB_RELEASE=1 sdk/setup.sh
+	@BACKTAB_RELEASE=1 BACKTAB_LONG=1 $(node) release/main.ts --packages '$(PACKAGE)' $(SUITE)
 
 previous-release: | setup
 	@$(node) release/previous.ts

@@ -5,7 +5,7 @@ import { ToolError } from './errors.ts';
 import { missingTools, PortCache } from './ports/cache.ts';
 import type { Recipe } from './ports/recipe.ts';
 import { Steps } from './toolchain/steps.ts';
-import { installPackages } from './toolchain/system-packages.ts';
+import { installPackages, requirePackageLists } from './toolchain/system-packages.ts';
 import { root, toolchain } from './checkout.ts';
 
 /** The checkout's ports, built as for a release. */
@@ -26,7 +26,12 @@ export const isApplication = ({ folder }: Recipe): boolean =>
 export async function installTools(recipes: readonly Recipe[]): Promise<void> {
   const missing = missingTools(ports.recipes.withCompanions(recipes));
   const steps = new Steps(root, toolchain);
-  await installPackages(steps, [...new Set(missing.values())]).finally(() => steps.finish());
+  try {
+    await requirePackageLists(steps);
+    await installPackages(steps, [...new Set(missing.values())]);
+  } finally {
+    await steps.finish();
+  }
 }
 
 if (import.meta.main) {

@@ -54,7 +54,12 @@ export class Store {
     return unlessMissing(() => {
       // A power loss or an interrupted copy of the store leaves files short or missing.
       if (fs.readFileSync(size, 'utf8') !== String(bytesOf(files))) return undefined;
-      fs.utimesSync(size, new Date(), new Date());
+      try {
+        fs.utimesSync(size, new Date(), new Date());
+      } catch (error) {
+        // Another user's store, or a read-only one, can still be read.
+        if (errorCode(error) === 'ENOENT') throw error;
+      }
       return files;
     });
   }
@@ -138,5 +143,6 @@ export function openStore(): Store {
       `BACKTAB_STORE_GB is "${limit}"; set it to a number of gigabytes, such as 10`,
     );
   const directory = platform.variable('BACKTAB_STORE') ?? join(platform.cacheDirectory, 'store');
-  return new Store(resolve(directory), Number(limit) * 1e9);
+  // The last fifth is for ccache, which trims its own folder.
+  return new Store(resolve(directory), Number(limit) * 0.8e9);
 }

@@ -32,6 +32,11 @@ const updated = { ...lock };
 for (const entry of new Set(named.length > 0 ? named : allEntries())) {
   try {
     const files = await currentFiles(requestOf(entry));
+    if (
+      entry.includes('/source/') &&
+      Object.keys(files).length < Object.keys(lock[entry] ?? {}).length
+    )
+      throw new ToolError("it would lose Debian's patches; try another mirror");
     const added = Object.keys(files).filter((path) => lock[entry]?.[path] !== files[path]);
     if (added.length > 0) console.log(`${entry}: ${added.map((path) => basename(path)).join(' ')}`);
     updated[entry] = files;

@@ -53,6 +53,7 @@ export class PortCache {
   readonly #toolchain: string;
   readonly #options: CacheOptions;
   readonly #keys = new Map<Recipe, string>();
+  readonly #recipeKeys = new Map<string, string>();
   #parent: string | undefined;
   #libraryKey: string | undefined;
 
@@ -92,8 +93,10 @@ export class PortCache {
     const parts = [
       (this.#libraryKey ??= libraryKey(this.#root, this.#toolchain)),
       // Without the function `build`, it is `programs` that compiles.
-      recipeKey(recipe, this.recipes.directory, !recipe.functions.has('build')),
+      this.#recipeKey(recipe, !recipe.functions.has('build')),
     ];
+    // A user's recipe may compile any file of its project.
+    if (!this.#isOurs(recipe)) parts.push(recipe.folder);
     for (const each of [recipe, ...recipe.sources]) {
       const files = await this.sourceFiles(each);
       parts.push(each.name, ...each.patches, ...files.map(({ sha256 }) => sha256));
@@ -172,6 +175,14 @@ export class PortCache {
     return { CFLAGS: OPTIMIZED, CXXFLAGS: OPTIMIZED, ...unset, ...this.#options.flags };
   }
 
+  /** The key of a recipe as it was when first asked for. */
+  #recipeKey(recipe: Recipe, isLinking: boolean): string {
+    const name = `${isLinking} ${recipe.folder}`;
+    const key = this.#recipeKeys.get(name) ?? recipeKey(recipe, this.recipes.directory, isLinking);
+    this.#recipeKeys.set(name, key);
+    return key;
+  }
+
   #work({ name }: Recipe): string {
     return join((this.#parent ??= workspaceParent(this.#root)), name);
   }
@@ -184,7 +195,7 @@ export class PortCache {
   /** `programs` may compile too, so the trees that it leaves serve only the same function. */
   async #programKeys(recipe: Recipe): Promise<Record<'built' | 'compiled' | 'linked', string>> {
     const built = await this.#builtKey(recipe);
-    const compiled = `${recipe.name}-${digest(built, recipeKey(recipe, this.recipes.directory, true))}`;
+    const compiled = `${recipe.name}-${digest(built, this.#recipeKey(recipe, true))}`;
     return {
       built,
       compiled,
@@ -195,12 +206,10 @@ export class PortCache {
   /** Runs a step. Its result would be stored under the wrong key if an input had changed meanwhile. */
   async #run(step: Step, recipe: Recipe, work: string): Promise<void> {
     if (!recipe.functions.has(step)) return;
-    const inputs = (each: Recipe): string =>
-      recipeKey(each, this.recipes.directory, step === 'programs');
-    const before = inputs(recipe);
     await runStep(this.#root, step, recipe, work, this.#flags);
+    const [now, isLinking] = [new Recipes(this.#root).get(recipe.folder), step === 'programs'];
     const isSame =
-      inputs(new Recipes(this.#root).get(recipe.folder)) === before &&
+      recipeKey(now, this.recipes.directory, isLinking) === this.#recipeKey(recipe, isLinking) &&
       libraryKey(this.#root, this.#toolchain) === this.#libraryKey;
     // A user's recipe may write to its own folder.
     if (!isSame && this.#isOurs(recipe)) throw changedError(recipe);

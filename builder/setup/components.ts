@@ -1,11 +1,12 @@
 /** The components for working on backtab itself. The help in sdk/setup.sh describes them. */
 import * as fs from 'node:fs';
 import { join } from 'node:path';
+import { digest } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
 import { link } from '../toolchain/configuration.ts';
 import { runTool } from '../toolchain/apt.ts';
-import { downloadAll, unpack, type DebianRequest } from '../toolchain/debian.ts';
+import { downloadAll, lock, unpack, type DebianRequest } from '../toolchain/debian.ts';
 import { debianLlvm } from '../toolchain/from-source.ts';
 import { oldestLlvm } from '../toolchain/llvm.ts';
 import type { Component } from '../toolchain/setup.ts';
@@ -15,14 +16,16 @@ import { absent, hasCommand, requirePackageLists } from '../toolchain/system-pac
 
 type Step<T = void> = (steps: Steps) => Promise<T>;
 
-/** A step that fills a scratch directory and commits it, unless the toolchain's has these `files`. */
-function downloaded(part: string, what: string, fill: Step<unknown>, files = '.'): Step {
+/** A step that fills a scratch directory and commits it, unless that was done with the same lock. */
+function downloaded(part: string, what: string, fill: Step<unknown>): Step {
   return async (steps) => {
-    if (files.split(' ').every((file) => fs.existsSync(steps.path(part, file)))) return;
+    const [stamp, key] = [steps.path('stamps', part), digest(JSON.stringify(lock))];
+    if (textOf(stamp) === key && fs.existsSync(steps.path(part))) return;
     say(`downloading ${what}`);
     await steps.once(requirePackageLists);
     await fill(steps);
     steps.commit(part);
+    fs.writeFileSync(stamp, key);
   };
 }
 
@@ -98,7 +101,6 @@ async function fetchLlhttp(steps: Steps): Promise<void> {
     .catch(() => steps.fetch('llhttp', older, flat));
 }
 
-const mbedtlsFiles = 'constant_time md platform_util sha256'.replaceAll(/\w+/g, 'library/$&.c');
 const fetchMbedtls = (steps: Steps) =>
   steps.fetch('mbedtls', { name: 'mbedtls', release: 'bookworm' });
 
@@ -179,8 +181,8 @@ export const developmentComponents: Record<string, Component> = {
     },
   },
   gallery: { needs: () => absent(`${buildTools} ${galleryTools}`) },
-  llhttp: { install: downloaded('llhttp', 'llhttp', fetchLlhttp, llhttpFiles) },
-  mbedtls: { install: downloaded('mbedtls', 'Mbed TLS', fetchMbedtls, mbedtlsFiles) },
+  llhttp: { install: downloaded('llhttp', 'llhttp', fetchLlhttp) },
+  mbedtls: { install: downloaded('mbedtls', 'Mbed TLS', fetchMbedtls) },
   nats: { install: unpacked('nats', 'nats-server') },
   postgres: {
     needs: (steps) => librariesOf(steps, () => [postgres()]),

@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, statSync, utimes, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode } from '../errors.ts';
 
@@ -32,7 +32,11 @@ export async function withLock<T>(file: string, work: () => T | Promise<T>): Pro
     // Of two processes that find it abandoned, the slower must not remove the lock of the faster.
     else await withLock(`${file}~`, () => isAbandoned(file) && rmSync(file, { force: true }));
   }
-  const renewal = setInterval(() => utimesSync(file, new Date(), new Date()), longestHold / 10);
+  // A process in another container cannot see this one, and may have removed the lock.
+  const renewal = setInterval(
+    () => utimes(file, new Date(), new Date(), () => undefined),
+    longestHold / 10,
+  );
   try {
     return await work();
   } finally {

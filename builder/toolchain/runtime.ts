@@ -22,12 +22,16 @@ const NOT_COMPILED = /_test\.cc$|(^|\/)testing\/|\.md$|CMakeLists\.txt$|common_h
 /** The parts of the driver that act only on a whole program. */
 const LINKS_ONLY = /^(component|earlier_objects|failing_calls|placement|system_wasm)\./;
 
+/** The parts of the rewriter that the driver also uses for objects. */
+const ALSO_COMPILES =
+  /^((access_points|passes)\.h|(call_records|module_reader|module_writer|text)\.)/;
+
 /** A digest of the driver's code that decides what is in an object, for the keys of ports. */
 export function compilerKey(sdk: string): string {
   const own = filesBelow(join(sdk, 'driver')).filter(
     (file) => /\.(cc|h)$/.test(file) && !NOT_COMPILED.test(file) && !LINKS_ONLY.test(file),
   );
-  const shared = ['access_points.h', 'call_records.h', 'call_records.cc'];
+  const shared = filesBelow(join(sdk, 'rewrite')).filter((file) => ALSO_COMPILES.test(file));
   return digestOfCode(sdk, [
     ...own.map((file) => `driver/${file}`),
     ...shared.map((file) => `rewrite/${file}`),
@@ -100,7 +104,12 @@ export async function installRuntime(steps: Steps, llvm: Llvm, linkSteps: string
   }
 
   const results = await Promise.allSettled([
-    install('driver', 'the compiler driver', native, ['driver', 'rewrite', 'setup/runtime.mk']),
+    install('driver', 'the compiler driver', native, [
+      'driver',
+      'rewrite',
+      'kernel/gate',
+      'setup/runtime.mk',
+    ]),
     install('runtime', 'the kernel and the runtime library', sysroot + encoderVersion, [
       'kernel',
       'libc',

@@ -39,8 +39,11 @@ export async function updatePackageLists(steps: Steps): Promise<void> {
 
 /** The lists say which mirror to ask, and images of systems come without them. */
 export async function requirePackageLists(steps: Steps): Promise<void> {
-  const lists = outputOf(['apt-get', 'indextargets', 'Created-By: Packages']);
-  if (!lists) await steps.once(updatePackageLists);
+  // With the releases' information, apt would take seconds to answer in a container.
+  const query = ['--no-release-info', '--format', '$(FILENAME)', 'Created-By: Packages'];
+  const lists = outputOf(['apt-get', 'indextargets', ...query])?.split('\n') ?? [];
+  const files = lists.flatMap((list) => ['', '.lz4', '.gz', '.xz'].map((ending) => list + ending));
+  if (!files.some(existsSync)) await steps.once(updatePackageLists);
 }
 
 /** @throws ToolError if the packages cannot be installed */

@@ -9,7 +9,9 @@ sources=googletest
 tools=cmake=cmake
 
 build() {
-  cmake -S "$port" -B backtab-build -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_FLAGS_RELEASE=-DNDEBUG \
+  # The tree is stored, and must not refer to this checkout.
+  install -D -m 644 -t backtab "$port"/{CMakeLists.txt,ledger.cc}
+  cmake -S backtab -B backtab-build -DCMAKE_BUILD_TYPE=Release -DCMAKE_CXX_FLAGS_RELEASE=-DNDEBUG \
     "-DLEVELDB_SOURCE=$PWD" "-DGOOGLETEST_SOURCE=$unpacked/googletest"
   cmake --build backtab-build --target leveldb
   cp -R include/leveldb "$stage/include"

@@ -1,13 +1,20 @@
-/** The SQL functions that wolfSSL implements, compared with the OpenSSL of Node.js. */
+/** What wolfSSL implements for the server. */
 import assert from 'node:assert/strict';
+import { execSync } from 'node:child_process';
 import { createCipheriv, hash, hkdfSync, pbkdf2Sync } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { loadPackage, valuesOf } from './testing.ts';
+import { temporaryDirectory } from '../../sdk/tests/support.ts';
+import { nativeProgram } from './native.ts';
+import { loadPackage, runNative, valuesOf } from './testing.ts';
+
+const { start } = await loadPackage();
 
 const KEY = '0123456789abcdef';
 
 test('hashes, ciphers and key derivation give the same results as with OpenSSL', async (t) => {
-  const server = await (await loadPackage()).start();
+  const server = await start();
   t.after(() => server.stop());
   const check = async (sql: string, expected: Buffer) =>
     assert.equal(
@@ -34,4 +41,46 @@ test('hashes, ciphers and key derivation give the same results as with OpenSSL',
   );
   await check("DES_DECRYPT(DES_ENCRYPT('text', 'key'), 'key')", Buffer.from('text'));
   assert.equal(await valuesOf(server, 'SELECT RANDOM_BYTES(16) = RANDOM_BYTES(16)'), '0');
+});
+
+const CERTIFICATES = `set -e
+  new='openssl req -x509 -newkey rsa:2048 -nodes'
+  $new -subj /CN=ca -keyout ca.key -out ca.pem
+  for name in good revoked; do
+    $new -subj /CN=$name -CA ca.pem -CAkey ca.key -addext basicConstraints=CA:FALSE -keyout $name.key -out $name.pem
+  done
+  : >index
+  printf '[own]\ndatabase=index\n' >ca.cnf
+  ca='openssl ca -config ca.cnf -name own -md sha256 -cert ca.pem -keyfile ca.key'
+  $ca -revoke revoked.pem
+  $ca -gencrl -crldays 1 -out 0.r0`;
+
+test('a client with a revoked certificate is refused', async (t) => {
+  const cwd = temporaryDirectory(t);
+  execSync(CERTIFICATES, { cwd, stdio: 'pipe' });
+  const files = Object.fromEntries(
+    ['ca.pem', 'good.pem', 'good.key', '0.r0'].map((name) => [
+      `/tls/${name}`,
+      readFileSync(join(cwd, name), 'utf8'),
+    ]),
+  );
+  const tls = { ssl_ca: '/tls/ca.pem', ssl_cert: '/tls/good.pem', ssl_key: '/tls/good.key' };
+  const client = await nativeProgram('mariadb');
+  for (const [key, path] of Object.entries({ ssl_crl: '/tls/0.r0', ssl_crlpath: '/tls' })) {
+    const server = await start({ files, settings: { ...tls, [key]: path } });
+    t.after(() => server.stop());
+    const queryAs = (name: string): Buffer => {
+      const identity = [`--ssl-cert=${cwd}/${name}.pem`, `--ssl-key=${cwd}/${name}.key`];
+      return runNative(
+        client,
+        server,
+        ...identity,
+        '--skip-ssl-verify-server-cert',
+        '-Ne',
+        'SELECT 1',
+      );
+    };
+    assert.equal(String(queryAs('good')), '1\n');
+    assert.throws(() => queryAs('revoked'), /ERROR 20\d\d/);
+  }
 });

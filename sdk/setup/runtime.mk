@@ -65,7 +65,7 @@ runtime: headers.copied $(addprefix $(out)/,libc.a libkernel.a libmissing.a libw
 # As one file, since most of the time goes into the standard headers.
 driver_sources := $(filter-out %_test.cc,$(sort $(wildcard sdk/driver/*.cc sdk/rewrite/*.cc)))
 driver: out/bin/backtab-c++
-out/bin/backtab-c++: $(driver_sources) $(wildcard sdk/driver/*.h sdk/rewrite/*.h) $(rules)
+out/bin/backtab-c++: $(driver_sources) $(wildcard sdk/driver/*.h sdk/rewrite/*.h sdk/kernel/gate/*.h) $(rules)
 	printf '#include "%s"\n' $(driver_sources) >driver.cc
 	"$(CXX_FOR_BUILD)" -std=c++20 -O1 -Wall -Wextra -fno-exceptions -fno-rtti driver.cc -o driver.new
 	mkdir -p $(@D)

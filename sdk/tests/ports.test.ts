@@ -92,7 +92,7 @@ test('a changed recipe, file or dependency builds again, and a changed kernel on
   });
 });
 
-test("another project with a copy of the store builds nothing, and no port sees the user's libraries", async (t) => {
+test("another toolchain with a copy of the store builds nothing, and no port sees the user's libraries", async (t) => {
   const recipes = {
     shared: `build() { echo '#include <mine.h>' | $CC -E -xc - || touch "$stage/include/hidden.h"; }`,
   };
@@ -101,8 +101,13 @@ test("another project with a copy of the store builds nothing, and no port sees 
   assert.equal(await one.said('add ports/shared'), 'building shared\n');
   const BACKTAB_STORE = join(two.cwd, 'copy');
   cpSync(join(one.env.XDG_CACHE_HOME, 'backtab/store'), BACKTAB_STORE, { recursive: true });
-  assert.equal(await two.said('add ports/shared', { BACKTAB_STORE }), '');
+  assert.equal(await one.said('add ports/shared', { ...two.env, BACKTAB_STORE }), '');
   assert.deepEqual(two.headers(), ['hidden.h']);
+  assert.equal(
+    await two.said('add ports/shared', { BACKTAB_STORE }),
+    'building shared\n',
+    "another project's recipe",
+  );
 });
 
 test('objects that an earlier function programs has compiled are not used again', async (t) => {

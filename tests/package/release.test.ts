@@ -1,8 +1,17 @@
 /** The packages of `make dist` in a project of their own, with this machine's LLVM. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { probeLibrary } from '../../sdk/tests/probe.ts';
 import { drivers, run, runOk, runProgram } from '../../sdk/tests/support.ts';
 import { Project } from './project.ts';
 import { tarballOf } from '../../release/servers/testing.ts';
@@ -71,6 +80,22 @@ test('a prebuilt port is found by pkg-config under the build wrappers, and can b
   assert.equal((await runProgram(join(cwd, 'z.wasm'))).stdout, 'e8b7be43');
   await project.run('backtab', 'port', 'remove', 'zlib');
   assert.ok(!existsSync(join(toolchain, 'prefix/lib/libz.a')));
+});
+
+test('every prebuilt library works', async () => {
+  const names =
+    (await backtab('port', 'list')).stdout.match(/^\S+(?= +no +yes )/gm) ?? assert.fail();
+  for (const name of names)
+    await probeLibrary(name, cwd, (...args) => project.run('backtab', ...args));
+});
+
+test("a user's port is built with the package's toolchain, on a prebuilt library", async () => {
+  mkdirSync(join(cwd, 'checksum'));
+  copyFileSync(join(cwd, 'z.c'), join(cwd, 'checksum/z.c'));
+  const recipe = 'package= depends=zlib; programs() { $CC "$port/z.c" -lz -o crc; finish crc; }';
+  writeFileSync(join(cwd, 'checksum/recipe.sh'), recipe);
+  await project.run('backtab', 'port', 'build', '--out=.', './checksum');
+  assert.equal((await runProgram(join(cwd, 'crc.wasm'))).stdout, 'e8b7be43');
 });
 
 test('a toolchain of another SDK is refused, and one survives its package', async () => {

@@ -36,7 +36,7 @@ const store = openStore();
 const variables = {
   BACKTAB_CCACHE: outputOf(['ccache', '--version']) === undefined ? '' : '1',
   CCACHE_DIR: join(store.directory, 'ccache'),
-  CCACHE_MAXSIZE: `${Math.ceil(store.limitBytes / 5 / 1000)}k`,
+  CCACHE_MAXSIZE: `${Math.ceil(store.limitBytes / 4 / 1000)}k`,
   CCACHE_BASEDIR: root,
   CCACHE_NAMESPACE: digest(...hiddenInputs(build)),
   CCACHE_COMPILERCHECK: build === 'wasm' ? 'none' : 'content',

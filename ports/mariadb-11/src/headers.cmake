@@ -28,5 +28,7 @@ cmake_language(DEFER CALL backtab_precompile innobase
 
 # Only directories of the build or the sources are searched before MariaDB's own. The copy keeps its date
 # unless its text changes, since nearly all files depend on it.
-configure_file(${CMAKE_CURRENT_LIST_DIR}/include/my_rdtsc.h ${CMAKE_BINARY_DIR}/backtab/include/my_rdtsc.h COPYONLY)
+foreach(header my_rdtsc.h sslopt-case.h)
+  configure_file(${CMAKE_CURRENT_LIST_DIR}/include/${header} ${CMAKE_BINARY_DIR}/backtab/include/${header} COPYONLY)
+endforeach()
 include_directories(BEFORE "$<$<COMPILE_LANGUAGE:CXX>:${CMAKE_BINARY_DIR}/backtab/include>")
