@@ -176,7 +176,8 @@ export default defineConfig({
           'error',
           {
             patterns: forbidden.map((name) => ({
-              group: [`**/${name}/*`, `**/${name}/**`],
+              // wasi/ has a folder `server` of its own.
+              group: [`../**/${name}/*`, `../**/${name}/**`],
               message: `${layer}/ must not import ${name}/ (see docs/internals/architecture.md).`,
             })),
           },

@@ -15,6 +15,8 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
 
 /** The files that belong to another part than their top folder. The first match counts. */
 const exceptions = Object.entries({
+  // It lists the dependencies of all parts.
+  'package.json': ['tools/package.json'],
   tools: ['tools/**', 'oxlint.config.ts'],
   tests: [
     ...[
