@@ -71,7 +71,7 @@ async function bundle(application: Recipe, built: string, project: string): Prom
   const site = join(project, 'site');
   const command = [backtabCommand, 'bundle', join(project, 'stack.json'), site];
   const { status } = spawnSync(process.execPath, command, {
-    stdio: ['ignore', 'ignore', 'inherit'],
+    stdio: ['ignore', 2, 2],
   });
   if (status !== 0) throw new ToolError(`the application ${application.name} could not be bundled`);
   copyFiles(join(project, 'licenses'), join(site, 'licenses'));

@@ -12,8 +12,15 @@ import { installPackages, packPackage } from './packages.ts';
 
 const SERVER = 'postgres-18';
 
-/** The CPU time of each build, on the machine that docs/internals/builds.md names. */
-const cpuSeconds: Record<string, number> = { [SERVER]: 600 };
+/** The CPU time of the longer builds, as measured on an AMD EPYC (Zen 3). */
+const cpuSeconds: Record<string, number> = {
+  [SERVER]: 600,
+  'openssl-small': 160,
+  busybox: 150,
+  'icu-collation': 60,
+  libxml2: 55,
+  make: 40,
+};
 const USUAL_CPU_SECONDS = 20;
 
 /** Configure scripts and links use one core. */

@@ -175,6 +175,8 @@ suite('snapshots and faults', async () => {
     await using server = await start({ disk: 'replayed' });
     await ask(server, 'INCR count');
     await server.restore(await server.snapshot());
+    await assert.rejects(server.restore(42 as never), { code: 'ERR_INVALID_OPTION' });
+    await assert.rejects(server.faults.latency(-1), { code: 'ERR_INVALID_OPTION' });
     assert.equal(await ask(server, 'INCR count'), ':2');
     await server.faults.crash();
     assert.equal(await ask(server, 'GET count'), '2');
@@ -183,7 +185,11 @@ suite('snapshots and faults', async () => {
   test('a snapshot is not written to a disk with an invalid name', async () => {
     for (const names of [{ disk: 'Wrong' }, { disk: 'right', network: 'Wrong' }])
       await assert.rejects(start({ from: snapshot, ...names }), TypeError);
-    assert.doesNotMatch(readdirSync(project.directory, { recursive: true }).join(), /Wrong/);
+    await assert.rejects(start({ from: 42 as never }), { code: 'ERR_INVALID_OPTION' });
+    assert.doesNotMatch(
+      readdirSync(join(project.directory, 'disks'), { recursive: true }).join(),
+      /Wrong/,
+    );
   });
 
   test('data in a mount is refused, not left out', async () => {

@@ -110,7 +110,7 @@ console.log(server.url);
 await server.stop();
 \`\`\`
 
-In Node.js, ordinary clients connect to \`server.url\`. In a page, \`server.connect()\` opens a TCP connection. Without the option \`disk\`, nothing is stored. \`server.snapshot()\` captures the data, for \`start({ from })\` and \`server.restore()\`. \`index.d.ts\` and \`options.d.ts\` describe all options.
+In Node.js, ordinary clients connect to \`server.url\`. In a page, \`server.connect()\` opens a TCP connection. Without the option \`disk\`, nothing is stored. \`server.snapshot()\` captures the data, for \`start({ from })\` and \`server.restore()\`. \`index.d.ts\` and \`ServerOptions\` of \`backtab/server\` describe all options.
 
 ${own}## Licenses
 

@@ -26,7 +26,7 @@ export type ServerErrorCode =
   | 'EINVAL'
   | 'ENOTSUP';
 
-/** The members of the errors that a server's functions throw. Errors of a recipe's own code pass through. */
+/** The members of the errors that a server's functions throw. A recipe's own errors pass through, and its `TypeError` counts as an invalid option. */
 export interface ServerError extends Error {
   /** The cause. If a disk, file or socket has failed, it is that errno name, such as `EBUSY`. */
   readonly code: ServerErrorCode | `E${string}`;

@@ -1,7 +1,7 @@
 /** What all servers' packages share: the object that `start` resolves to. */
 import { JsonValue } from '../json.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
-import { withCode } from './errors.ts';
+import { rethrowWithCode, withCode } from './errors.ts';
 import type { AnyInstance } from './instance.ts';
 import type { ServerOptions } from './options.ts';
 import { between } from './read-options.ts';
@@ -59,7 +59,9 @@ export async function launch<Options extends ServerOptions>(
       return snapshotOf(await instance.remains());
     },
     restore: (source) =>
-      inTurn(async () => instance.restore(await openSnapshot(kind.assets, source, ['snapshot']))),
+      inTurn(async () =>
+        instance.restore(await openSnapshot(kind.assets, source, ['snapshot'])),
+      ).catch(rethrowWithCode),
     faults: faultsOf(instance, inTurn),
     kill: (signal) => supervisor.kill(signal),
     stop,
@@ -82,7 +84,14 @@ function faultsOf(instance: AnyInstance, inTurn: InTurn): ServerFaults {
       await sleep(5);
     },
     async latency(ms) {
-      await inject({ type: 'latency', ms: between(0, MAX_LATENCY_MS)(new JsonValue(ms, ['ms'])) });
+      try {
+        await inject({
+          type: 'latency',
+          ms: between(0, MAX_LATENCY_MS)(new JsonValue(ms, ['ms'])),
+        });
+      } catch (error) {
+        rethrowWithCode(error);
+      }
     },
     crash: () => inTurn(() => instance.crash()),
     async fillDisk() {

@@ -90,5 +90,7 @@ function failure(what: string, cause: unknown, remedy: string): Error {
   const code = codeOf(cause);
   const message = `${what} (${typeof code === 'string' ? code : reasonOf(cause)}); ${remedy}`;
   const isMissing = cause instanceof Error && 'status' in cause && cause.status === 404;
-  return Object.assign(new Error(message, { cause }), { code: isMissing ? 'ENOENT' : code });
+  return Object.assign(new Error(message, { cause }), {
+    code: isMissing ? 'ENOENT' : (code ?? 'EIO'),
+  });
 }

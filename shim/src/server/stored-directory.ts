@@ -73,7 +73,10 @@ export async function copyToDirectory(
     parent = join(parent, name);
     const existing = await fs.lstat(parent).catch(() => undefined);
     if (existing === undefined) await fs.mkdir(parent);
-    else if (!existing.isDirectory()) throw new Error(`${parent} is not a directory; remove it`);
+    else if (!existing.isDirectory())
+      throw Object.assign(new Error(`${parent} is not a directory; remove it`), {
+        code: 'ENOTDIR',
+      });
   }
   const target = join(parent, names.at(-1) ?? '');
   const temporary = `${target}.new`;
