@@ -29,7 +29,7 @@ build() {
 }
 
 programs() {
-  compile -fno-exceptions -DWOLFSSL_USER_SETTINGS -isystem "$prefix/include/wolfssl" -c "$port/src/tls.cc"
+  compile -fno-exceptions -DWOLFSSL_USER_SETTINGS -c "$port/src/tls.cc"
   # The server forks only to print a stack trace after a crash.
   cmake build -DCMAKE_PROJECT_MariaDB_INCLUDE="$port/src/headers.cmake" \
     -DWITH_MYSQLD_LDFLAGS="-fno-processes $PWD/tls.o -Wl,--wrap=wolfSSL_EVP_PKEY_keygen -Wl,--wrap=wolfSSL_CTX_new -Wl,--wrap=new_VioSSLAcceptorFd"

@@ -1,9 +1,9 @@
 // The functions for TLS that the link of the server replaces.
 
 #include <glob.h>
-#include <openssl/ec.h>
-#include <openssl/evp.h>
-#include <openssl/ssl.h>
+#include <wolfssl/openssl/ec.h>
+#include <wolfssl/openssl/evp.h>
+#include <wolfssl/openssl/ssl.h>
 
 #include <cstdint>
 #include <string>
