@@ -19,6 +19,7 @@
 #   webkit        WPE WebKit from Debian sid, with all its libraries
 #   rust, go      these compilers, in .toolchain/rust/bin and .toolchain/go/bin; Rust with tokio and axum
 #   node-24, node-26  these versions of Node.js, for `make release`
+#   actionlint    the checker of the hosted CI workflow
 #   conda, newcomer   what `make minimal` and `make newcomer` need
 #
 # Outside the checkout only apt-get install changes anything, beside the caches of npm and conda.

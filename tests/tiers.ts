@@ -55,7 +55,13 @@ export const tiers: Record<string, Part[]> = {
       directory: 'build/native/raft-sim',
       tests: '^(explore|find_planted_bugs)$',
     },
-    { name: 'sanitized', kind: 'ctest', needs: ['sanitized'], directory: 'build/sanitized' },
+    {
+      name: 'sanitized',
+      kind: 'ctest',
+      needs: ['sanitized'],
+      seconds: 90,
+      directory: 'build/sanitized',
+    },
     // With the same inputs each time; longer runs find what is new.
     make('fuzz', `fuzz SECONDS=${isLong() ? 30 : 3} SEED=1`, {
       needs: ['sanitized', ...needs],
@@ -85,7 +91,7 @@ export const tiers: Record<string, Part[]> = {
     ),
     ...withLong(node('cli', '{builder,cli}/**/*'), 'cli/src/{reports,signals}'),
     ...withLong(
-      node('network', 'tests/machines/!(raft) tests/outside/*'),
+      node('network', 'tests/machines/!(raft) tests/outside/*', { cores: 0.5 }),
       'tests/machines/{configurations,credentials}',
     ),
     node('mixed-raft', 'tests/machines/raft', { long }),
@@ -122,18 +128,18 @@ export const tiers: Record<string, Part[]> = {
       'sdk/tests/{cmake,continuations,dwarf,large-functions,programs,reentry,wasm-driver}',
     ),
     slowNats,
-    node('conformance', 'tests/conformance/**/*'),
+    node('conformance', 'tests/conformance/**/*', { seconds: 30 }),
     ...withLong(node('nodejs', 'tests/nodejs/*'), 'tests/nodejs/{example,host-directory,stuck}', {
       ports: ['redis'],
     }),
     // The first two need namespaces.
     ...withLong(
-      node('raftd', 'raft-{wasm,sim}/**/* tests/redis/*', { cores: 0.5 }),
+      node('raftd', 'raft-{wasm,sim}/**/* tests/redis/*', { cores: 0.25, seconds: 10 }),
       'raft-wasm/{jepsen,slow-link} raft-sim/simulate tests/redis/suite',
       { cores: 1 },
     ),
     ...withLong(
-      node('power-loss', 'tests/crash/!(kills|storage|raft-storage)'),
+      node('power-loss', 'tests/crash/!(kills|storage|raft-storage)', { cores: 0.5 }),
       'tests/crash/migration',
     ),
     node('libcxx', 'tests/libcxx/*', { long, needs, setup: ['libcxx-tests'] }),

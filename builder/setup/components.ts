@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { digest } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
+import { openStore } from '../store.ts';
 import { link } from '../toolchain/configuration.ts';
 import { runTool } from '../toolchain/apt.ts';
 import { downloadAll, lock, unpack, type DebianRequest } from '../toolchain/debian.ts';
@@ -73,7 +74,14 @@ export const closures = {
 };
 
 async function fetchClosure(steps: Steps, part: string, request: DebianRequest): Promise<void> {
-  for (const { path } of await downloadAll(request)) await unpack(path, steps.scratch(part));
+  const files = await downloadAll(request);
+  const key = digest(...files.map(({ sha256 }) => sha256));
+  const entry = await openStore().entry('closures', key, async (draft) => {
+    for (const { path } of files) await unpack(path, draft);
+  });
+  // No later step changes a file in place, so hard links do, within one file system.
+  const copy = ['--archive', '--remove-destination', `${entry}/.`, steps.scratch(part)];
+  await runTool('cp', ['--link', ...copy]).catch(() => runTool('cp', copy));
 }
 
 /** Creates an environment in place, since its files name their directory. */

@@ -62,29 +62,37 @@ for (const browser of variants(1, ['chromium', 'firefox'] as const)) {
       assert.equal(readProfile(profile).state.hostPid, undefined);
     });
 
-    test('a killed host takes its browser along, and the profile goes on working', async () => {
-      const orphan = await sleeper(profile, browser);
-      const { host, browser: pid } = processesOf(profile);
-      process.kill(host, 'SIGKILL');
-      const { status, err } = await orphan.result;
-      assert.equal(status, 137);
-      // The browser ends with its host, so the tool may lose its page before it misses the host.
-      assert.match(err, /: the browser's host process was ended by SIGKILL, .*; try again: /);
-      await eventually('the browser ends with its host', () => gone(pid));
-      assert.equal((await run(['--profile', profile, wasm('ends'), 'exit', '3'])).status, 3);
-    });
+    test(
+      'a killed host takes its browser along, and the profile goes on working',
+      longOnly,
+      async () => {
+        const orphan = await sleeper(profile, browser);
+        const { host, browser: pid } = processesOf(profile);
+        process.kill(host, 'SIGKILL');
+        const { status, err } = await orphan.result;
+        assert.equal(status, 137);
+        // The browser ends with its host, so the tool may lose its page before it misses the host.
+        assert.match(err, /: the browser's host process was ended by SIGKILL, .*; try again: /);
+        await eventually('the browser ends with its host', () => gone(pid));
+        assert.equal((await run(['--profile', profile, wasm('ends'), 'exit', '3'])).status, 3);
+      },
+    );
 
-    testAlike('a host that is asked to end takes its programs along, and says so', async () => {
-      // Without a profile of its own, so that nothing is left that could be read.
-      const asked = start(['run', '--browser', browser, wasm('ends'), 'sleep']);
-      await asked.said('asleep');
-      const [directory = ''] = readdirSync(scratch).filter((name) => name.startsWith('backtab-'));
-      const { host } = processesOf(join(scratch, directory));
-      process.kill(host, 'SIGTERM');
-      const { status, err } = await asked.result;
-      assert.equal(status, 137);
-      assert.match(err, /^backtab: the program was killed: the browser was closed .+\n$/);
-    });
+    test(
+      'a host that is asked to end takes its programs along, and says so',
+      longOnly,
+      async () => {
+        // Without a profile of its own, so that nothing is left that could be read.
+        const asked = start(['run', '--browser', browser, wasm('ends'), 'sleep']);
+        await asked.said('asleep');
+        const [directory = ''] = readdirSync(scratch).filter((name) => name.startsWith('backtab-'));
+        const { host } = processesOf(join(scratch, directory));
+        process.kill(host, 'SIGTERM');
+        const { status, err } = await asked.result;
+        assert.equal(status, 137);
+        assert.match(err, /^backtab: the program was killed: the browser was closed .+\n$/);
+      },
+    );
 
     test(
       'a browser left behind by a killed tool and host is ended by the next run',
@@ -325,21 +333,25 @@ suite('the command line', { concurrency: false }, () => {
     });
   });
 
-  test('up: a node that waits for one that ended is told, and the first bad status counts', async () => {
-    const file = join(scratch, 'cluster.json');
-    const nodes = [
-      { name: 'a', program: wasm('ends'), args: ['exit', '9'] },
-      { name: 'b', program: wasm('ends'), waitFor: ['a:80'] },
-    ];
-    writeFileSync(file, JSON.stringify({ nodes }));
-    const { status, out, err } = await start(['up', '--runtime=node', file]).result;
-    assert.equal(status, 9);
-    assert.equal(out, 'a | atexit\na | destructor\n');
-    assert.match(
-      err,
-      /^b \| backtab: a ended with status 9 before it listened on port 80[^\n]*\n$/,
-    );
-  });
+  test(
+    'up: a node that waits for one that ended is told, and the first bad status counts',
+    longOnly,
+    async () => {
+      const file = join(scratch, 'cluster.json');
+      const nodes = [
+        { name: 'a', program: wasm('ends'), args: ['exit', '9'] },
+        { name: 'b', program: wasm('ends'), waitFor: ['a:80'] },
+      ];
+      writeFileSync(file, JSON.stringify({ nodes }));
+      const { status, out, err } = await start(['up', '--runtime=node', file]).result;
+      assert.equal(status, 9);
+      assert.equal(out, 'a | atexit\na | destructor\n');
+      assert.match(
+        err,
+        /^b \| backtab: a ended with status 9 before it listened on port 80[^\n]*\n$/,
+      );
+    },
+  );
 
   test('up: nodes have the policies and the faults of the cluster file', longOnly, async () => {
     const file = join(scratch, 'faulty.json');
@@ -423,7 +435,7 @@ suite('the command line', { concurrency: false }, () => {
     );
   });
 
-  test('up: SIGINT ends all nodes', async () => {
+  test('up: SIGINT ends all nodes', longOnly, async () => {
     const file = join(scratch, 'sleepers.json');
     const sleep = { program: wasm('ends'), args: ['sleep'] };
     const nodes = [

@@ -15,7 +15,7 @@ import { ServerProject } from '../../release/servers/testing.ts';
 import { Tool, wasmProgram } from '../../tests/e2e/support/tool.ts';
 import { KillableBrowser } from '../../tests/support/killable-browser.ts';
 import { PageServer } from '../../tests/support/page-server.ts';
-import { isLong, longOnly } from '../../tests/support/settings.ts';
+import { isLong, longOnly, variants } from '../../tests/support/settings.ts';
 import { Visitor } from '../../tests/support/visitor.ts';
 import { choosePort } from '../../cli/src/host/profile.ts';
 
@@ -107,7 +107,7 @@ test("a package's complaint about an option has the option's line", async () => 
   assert.match(stderr, new RegExp(message));
 });
 
-for (const runtime of ['node', 'browser']) {
+for (const runtime of variants(1, ['node', 'browser'])) {
   test(`backtab up --runtime ${runtime} publishes ports, and shuts the server down last`, async () => {
     const [site, redis] = [await choosePort(), await choosePort()];
     const file = write('published.json', {
@@ -125,7 +125,7 @@ for (const runtime of ['node', 'browser']) {
   });
 }
 
-test('backtab up skips a job with the key once when it has succeeded', async () => {
+test('backtab up skips a job with the key once when it has succeeded', longOnly, async () => {
   const job = { name: 'init', program: wasmProgram('ends'), args: ['exit', '0'] };
   writeFileSync(at('once.json'), JSON.stringify({ nodes: [{ ...job, once: true, disk: 'a' }] }));
   const command = ['up', '--runtime', 'node', '--profile', at('once'), at('once.json')];
@@ -288,10 +288,9 @@ suite('in browsers', () => {
 });
 
 for (const name of browserNames) {
-  const options = name === 'firefox' ? longOnly : {};
   test(
     `a bundle has the data of its setup jobs, and keeps edits until a reset in ${name}`,
-    options,
+    longOnly,
     async () => {
       const built = (path: string) =>
         resolve(import.meta.dirname, `../../build/wasm/examples/${path}.wasm`);

@@ -1,5 +1,6 @@
 import { after, before } from 'node:test';
 import type { BrowserName } from '../../cli/src/browsers.ts';
+import { isLong } from '../support/settings.ts';
 import { testArchives } from './cases/archives.ts';
 import { testConformance } from './cases/conformance.ts';
 import { testDeaths } from './cases/deaths.ts';
@@ -39,7 +40,7 @@ export function testInBrowser(browser: BrowserName): void {
   testDisks(tool);
   if (showsAll(browser)) testDiskCommand(tool);
   testPages(() => pages);
-  if (showsAll(browser)) testSitePages(() => pages);
+  if (isLong()) testSitePages(() => pages);
   testSites(() => pages);
   testHandlers(() => pages);
   testPolicy(() => pages);

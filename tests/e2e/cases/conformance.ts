@@ -26,7 +26,7 @@ const withProcesses = [
 
 /** Programs with threads or processes do in a real browser what they do on Linux. */
 export function testConformance(browser: BrowserName, pages: () => Pages): void {
-  for (const [name, ...runs] of showsAll(browser) ? programs : programs.slice(0, 1)) {
+  for (const [name, ...runs] of variants(showsAll(browser) ? 2 : 1, programs)) {
     test(`threads do what they do on Linux: ${name}`, async () => {
       const page = await pages().open();
       for (const args of runs) {

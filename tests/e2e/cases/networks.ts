@@ -36,15 +36,19 @@ export function testNetworks(tool: Tool): void {
     assert.equal((await server.finished).status, 0);
   });
 
-  testAlike('a server with one loop over epoll serves 200 clients in another tab', async () => {
-    const loop = wasmProgram('event-loop');
-    const server = tool.start(['--name', 'loop', loop, 'serve', '7', '200']);
-    await server.printed(/listening/);
-    const { status, stdout, stderr } = await tool.run([loop, 'call', 'loop', '7', '200']);
-    assert.deepEqual([status, stderr, stdout], [0, '', '4000 messages\n']);
-    const served = await server.finished;
-    assert.equal(served.stdout, 'listening\n200 clients, several at once\n');
-  });
+  test(
+    'a server with one loop over epoll serves 200 clients in another tab',
+    longOnly,
+    async () => {
+      const loop = wasmProgram('event-loop');
+      const server = tool.start(['--name', 'loop', loop, 'serve', '7', '200']);
+      await server.printed(/listening/);
+      const { status, stdout, stderr } = await tool.run([loop, 'call', 'loop', '7', '200']);
+      assert.deepEqual([status, stderr, stdout], [0, '', '4000 messages\n']);
+      const served = await server.finished;
+      assert.equal(served.stdout, 'listening\n200 clients, several at once\n');
+    },
+  );
 
   test(
     'a server with a thread for each connection serves 200 clients in four tabs',
@@ -64,16 +68,20 @@ export function testNetworks(tool: Tool): void {
     },
   );
 
-  testAlike('a node without a listener refuses; an unknown name does not resolve', async () => {
-    const idle = tool.start(['--name', 'idle', wasmProgram('ends'), 'sleep']);
-    await idle.printed(/asleep/);
-    const refused = await tool.run([peer, 'refused', 'idle', '9']);
-    assert.equal(refused.stdout, 'ECONNREFUSED\n');
-    const unknown = await tool.run([peer, 'resolve', 'nobody']);
-    assert.deepEqual([unknown.status, unknown.stdout.startsWith('error: ')], [1, true]);
-    idle.child.kill('SIGINT');
-    await idle.finished;
-  });
+  test(
+    'a node without a listener refuses; an unknown name does not resolve',
+    longOnly,
+    async () => {
+      const idle = tool.start(['--name', 'idle', wasmProgram('ends'), 'sleep']);
+      await idle.printed(/asleep/);
+      const refused = await tool.run([peer, 'refused', 'idle', '9']);
+      assert.equal(refused.stdout, 'ECONNREFUSED\n');
+      const unknown = await tool.run([peer, 'resolve', 'nobody']);
+      assert.deepEqual([unknown.status, unknown.stdout.startsWith('error: ')], [1, true]);
+      idle.child.kill('SIGINT');
+      await idle.finished;
+    },
+  );
 
   test('two networks cannot see each other', longOnly, async () => {
     const server = tool.start([
@@ -163,7 +171,7 @@ export function testNetworks(tool: Tool): void {
     },
   );
 
-  testAlike('up publishes ports of its nodes', async () => {
+  test('up publishes ports of its nodes', longOnly, async () => {
     const port = await choosePort();
     const file = join(mkdtempSync(join(tmpdir(), 'backtab-up-')), 'cluster.json');
     const node = { name: 'server', program: peer, args: ['serve', '7', '1'] };

@@ -8,7 +8,7 @@ import type { Pages } from '../support/pages.ts';
 import { run, start } from '../support/spawned.ts';
 
 /** The seeds of tests/conformance/net-random.cc that are run; each is another set of connections. */
-const seeds = isLong() ? ['1', '2', '5', '17'] : ['1', '17'];
+const seeds = isLong() ? ['1', '2', '5', '17'] : ['17'];
 
 /** What browsers have a part in comes last. */
 const placements = [
@@ -22,7 +22,9 @@ const program = '/build/wasm/tests/conformance/net-random.wasm';
 
 /** The ends of connections behave as on Linux wherever they are. */
 export function testPlacements(browser: BrowserName, pages: () => Pages): void {
-  for (const [placement, carrier] of showsAll(browser) ? placements : placements.slice(-1)) {
+  for (const [placement, carrier] of isLong()
+    ? placements
+    : placements.slice(showsAll(browser) ? -2 : -1)) {
     test(`random connections go as on Linux ${placement}`, async () => {
       const page = await pages().open();
       const other = placement === 'in two tabs' ? await pages().open() : page;

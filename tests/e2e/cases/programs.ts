@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { longOnly, variants } from '../../support/settings.ts';
 import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { cat } from '../../../shim/src/wasi/p3/testing/commands.ts';
 import { testIn } from '../support/alike.ts';
@@ -14,13 +15,13 @@ export function testPrograms(tool: Tool): void {
   const ends = wasmProgram('ends');
   const testAlike = testIn(tool.browser);
 
-  for (const [way, status] of [
+  for (const [way, status] of variants(1, [
+    ['return', 42],
     ['return', 0],
     ['return', 1],
-    ['return', 42],
     ['exit', 255],
     ['_exit', 7],
-  ] as const) {
+  ] as const)) {
     testAlike(`${way} ${status} is the exit status and runs what it runs natively`, async () => {
       const native = await new Running(nativeProgram('ends'), [way, String(status)], '').finished;
       const inTab = await tool.run([ends, way, String(status)]);
@@ -38,7 +39,7 @@ export function testPrograms(tool: Tool): void {
     assert.match(stderr, /InnermostFunction[^]*MiddleFunction[^]*main/);
   });
 
-  test('abort and an uncaught exception exit 134', async () => {
+  test('abort and an uncaught exception exit 134', longOnly, async () => {
     assert.equal((await tool.run([ends, 'abort'])).status, 134);
     assert.equal((await tool.run([ends, 'throw'])).status, 134);
   });
@@ -82,8 +83,9 @@ export function testPrograms(tool: Tool): void {
     assert.deepEqual([status, stdout === input, stderr], [0, true, '']);
   });
 
-  testAlike(
+  test(
     '--trace shows the calls on standard error, and only of the packages asked for',
+    longOnly,
     async () => {
       const traced = await tool.run([
         '--trace=filesystem',

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { longOnly } from '../../support/settings.ts';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../../shim/src/index.ts';
 import type { Pages } from '../support/pages.ts';
@@ -98,7 +99,7 @@ export function testSites(pages: () => Pages): void {
     await server.close();
   });
 
-  test('links and forms that name a path from the top stay at their server', async () => {
+  test('links and forms that name a path from the top stay at their server', longOnly, async () => {
     const page = await pages().open();
     await serve(page, 'web');
     const address = await show(page, 'site/', false);
@@ -179,7 +180,7 @@ export function testSites(pages: () => Pages): void {
     await page.close();
   });
 
-  test('pages that are left before they answer hold no connection', async () => {
+  test('pages that are left before they answer hold no connection', longOnly, async () => {
     const page = await pages().open();
     const shown = await page.evaluate(async (url) => {
       // cast: as above.
