@@ -22,7 +22,7 @@ import { countJobs, formatTable, subjectOf } from './report.ts';
 function chooseParts(subjects: readonly string[], words: readonly string[]): Part[] {
   const unknown = words.find((word) => select([word], true).length === 0);
   if (unknown) throw new ToolError(`no test matches "${unknown}"; name a part, a folder or a file`);
-  const parts = words.length === 0 ? allParts : select(words, true);
+  const parts = words.length === 0 ? allParts : select(words, true, true);
   const known = [...new Set(parts.map(subjectOf))].sort();
   const stray = subjects.find((name) => !known.includes(name));
   if (stray) throw new ToolError(`no test is about "${stray}"; choose among ${known.join(', ')}`);

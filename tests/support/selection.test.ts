@@ -48,3 +48,9 @@ test('the names of earlier releases select their tests', () => {
   );
   assert.ok(chosen('disk').some((each) => each.includes('/disk/tree/')));
 });
+
+test("in a release, a part's name also stands for its tests that LONG=1 leaves out", () => {
+  const hasPostgres = (isRelease: boolean) =>
+    select(['docs'], true, isRelease).some(({ ports }) => ports?.[0] === 'postgres-18');
+  assert.deepEqual([hasPostgres(false), hasPostgres(true)], [false, true]);
+});

@@ -16,8 +16,8 @@ function matches(word: string, { part, file = '' }: Job): boolean {
   return word.split('-').every((each) => words.includes(each));
 }
 
-function choose(word: string, isLong: boolean): Job[] {
-  const isInLongRun = ({ part }: Job): boolean => part.releaseOnly !== true;
+function choose(word: string, isLong: boolean, isRelease: boolean): Job[] {
+  const isInLongRun = ({ part }: Job): boolean => isRelease || part.releaseOnly !== true;
   const isInRun = (job: Job): boolean => isInLongRun(job) && (isLong || job.part.long !== true);
   if (word === 'check') return jobs.filter(({ part }) => check.includes(part));
   const tier = Object.hasOwn(tiers, word) ? tiers[word] : undefined;
@@ -38,11 +38,12 @@ function choose(word: string, isLong: boolean): Job[] {
  * Each word is a tier, `check`, a part, a path, or an area such as `disk` that paths have in them. Long
  * parts are left out unless `isLong` is set, the word is their name, or it stands for nothing else.
  *
+ * @param isRelease - whether the parts that only a release runs count as long ones
  * @returns the parts in the order of tiers.ts, with only the chosen files
  */
-export function select(words: readonly string[], isLong: boolean): Part[] {
+export function select(words: readonly string[], isLong: boolean, isRelease = false): Part[] {
   const chosen = Map.groupBy(
-    new Set(words.flatMap((word) => choose(word, isLong))),
+    new Set(words.flatMap((word) => choose(word, isLong, isRelease))),
     ({ part }) => part,
   );
   return parts.flatMap((part) => {
