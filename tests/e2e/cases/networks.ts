@@ -186,7 +186,7 @@ export function testNetworks(tool: Tool): void {
     assert.deepEqual([status, stdout], [0, 'server | listening 7\nserver | echoed 16\n']);
   });
 
-  test('redis-cli talks to the C++ server in a tab, whose data outlast the tab', async () => {
+  testAlike('redis-cli talks to the C++ server in a tab, whose data outlast the tab', async () => {
     const redis = async (port: string, ...args: string[]): Promise<string> => {
       const { stdout, stderr } = await new Running('redis-cli', ['-p', port, ...args], '').finished;
       return stdout + stderr;

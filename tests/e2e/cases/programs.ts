@@ -50,7 +50,7 @@ export function testPrograms(tool: Tool): void {
     assert.deepEqual([inTab.status, inTab.stdout], [0, native.stdout]);
   });
 
-  test('1 MiB goes through stdin and comes out of stdout unchanged', async () => {
+  testAlike('1 MiB goes through stdin and comes out of stdout unchanged', async () => {
     const data = randomBytes(1024 * 1024);
     const { status, stdoutBytes, stderr } = await tool.run([wasmProgram('echo')], data);
     assert.equal(status, 0);
