@@ -3,6 +3,6 @@
 
 int main() {
   sqlite3* d;
-  return !sqlite3_open("/db", &d) &&
-         !sqlite3_exec(d, "pragma journal_mode=wal; create table t(a)", 0, 0, 0);
+  if (sqlite3_open("/db", &d) != SQLITE_OK) return 1;
+  return sqlite3_exec(d, "pragma journal_mode=wal; create table t(a)", 0, 0, 0);
 }

@@ -16,5 +16,5 @@ export async function probeLibrary(
   writeFileSync(join(cwd, 'Makefile'), `all:\n\t$(CXX) probe.cc ${flags} -o probe.wasm\n`);
   await backtab('make');
   const { outcome, stderr } = await runProgram(join(cwd, 'probe.wasm'));
-  assert.deepEqual(outcome, { kind: 'exit', status: 0 }, stderr);
+  assert.deepEqual(outcome, { kind: 'exit', status: 0 }, `${name}: ${stderr}`);
 }
