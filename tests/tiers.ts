@@ -61,6 +61,8 @@ export const tiers: Record<string, Part[]> = {
       needs: ['sanitized'],
       seconds: 90,
       directory: 'build/sanitized',
+      // The part `seeds` runs `explore` too, without the sanitizers.
+      ...(!isLong() && { tests: '[.]|[-_]test$' }),
     },
     // With the same inputs each time; longer runs find what is new.
     make('fuzz', `fuzz SECONDS=${isLong() ? 30 : 3} SEED=1`, {
@@ -120,7 +122,7 @@ export const tiers: Record<string, Part[]> = {
       env: wholeChromium,
     }),
     ...packageParts,
-    make('first-run', 'demo HEADLESS=1', { alone: true }),
+    make('first-run', 'demo HEADLESS=1', { long, alone: true }),
   ],
   integration: [
     ...withLong(
