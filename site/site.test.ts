@@ -39,6 +39,12 @@ before(() => {
   }
 });
 
+test('the site has the notices of its scripts and of the C library', () => {
+  const read = (path: string): string => readFileSync(join(root, 'build/site', path), 'utf8');
+  assert.match(read('LICENSES.txt'), /^@xterm\/xterm .*\n\nCopyright/m);
+  assert.match(read('licenses/musl'), /Permission is hereby granted/);
+});
+
 test('every page has the header, and links only to files and headings of the site', () => {
   const site = pathToFileURL(join(root, 'build/site/'));
   const read = (url: URL): string => readFileSync(url, 'utf8');

@@ -6,6 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
 import { bundle, root } from '../bundling/bundle.ts';
+import { writeNotices } from '../bundling/notices.mjs';
 import { buildServiceWorker } from '../bundling/service-worker.mjs';
 import { buildWorker } from '../bundling/worker.mjs';
 import { siteHeader } from '../../site/header.ts';
@@ -14,7 +15,7 @@ import { readExamples } from '../../site/playground/examples.ts';
 process.chdir(root);
 const output = 'build/pages';
 
-await bundle({
+const scripts = await bundle({
   entryPoints: {
     main: 'site/src/main.ts',
     playground: 'site/src/playground/main.ts',
@@ -31,8 +32,8 @@ await bundle({
   define: { EXAMPLES: JSON.stringify(readExamples()) },
 });
 // The node's worker must lie beside the module that starts it.
-await buildWorker(output, { minify: true, sourcemap: true });
-await buildServiceWorker(output);
+const worker = await buildWorker(output, { minify: true, sourcemap: true });
+writeNotices([scripts, ...worker, await buildServiceWorker(output)], join(output, 'LICENSES.txt'));
 await bundle({
   entryPoints: {
     main: 'site/src/main.css',

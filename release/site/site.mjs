@@ -15,6 +15,7 @@ import {
 import { basename, dirname, join, relative } from 'node:path';
 import process from 'node:process';
 import { bundle, root } from '../bundling/bundle.ts';
+import { toolchain } from '../../builder/checkout.ts';
 import { bundleOf } from '../../site/applications.ts';
 import { Gallery } from '../../site/gallery.ts';
 
@@ -63,6 +64,8 @@ for (const [address, path] of gallery.files) cpSync(path, join(output, decodeURI
 for (const { id, isBuilt, page } of entries) {
   if (isBuilt && page) cpSync(bundleOf('.', id), join(output, page), { recursive: true });
 }
+cpSync(join(toolchain, 'sysroot/share/licenses'), join(output, 'licenses'), { recursive: true });
+cpSync('LICENSE', join(output, 'licenses/LICENSE'));
 // `make site` builds the compiler; the tests do without it.
 if (existsSync('build/compiler')) {
   cpSync('build/compiler', join(output, 'compiler'), { recursive: true });
