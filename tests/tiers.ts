@@ -18,6 +18,7 @@ const slowNats = node('nats', 'shim/src/net/carrier/nats/{cluster,isolation,rand
 const shim = node('shim', 'shim/{src,generate}/**/*', {
   except: slowNats.files,
   needs: ['typescript', 'page-programs'],
+  cores: 0.75,
 });
 const tools = node(
   'tools',
@@ -91,7 +92,7 @@ export const tiers: Record<string, Part[]> = {
       node('crash-firefox', 'tests/crash/kills', { env: firefox, seconds: 30 }),
       'tests/crash/{storage,raft-storage}',
     ),
-    ...withLong(node('cli', '{builder,cli}/**/*'), 'cli/src/{reports,signals}'),
+    ...withLong(node('cli', '{builder,cli}/**/*', { cores: 0.75 }), 'cli/src/{reports,signals}'),
     ...withLong(
       node('network', 'tests/machines/!(raft) tests/outside/*', { cores: 0.5 }),
       'tests/machines/{configurations,credentials}',
