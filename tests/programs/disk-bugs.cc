@@ -211,6 +211,8 @@ void MissingChecksum() {
     Require(value == Value(++count), "a committed record is whole");
   }
   Require(count >= promise.Get(), "the log has what was promised");
+  // After a kill, a later record may be only in the cache, from which a failed fsync drops it.
+  count = promise.Get();
   Require(ftruncate(log, static_cast<off_t>(count * kRecordSize)) == 0,
           "a torn end can be cut off");
   Require(posix_fallocate(log, 0, (kRounds / 2) * kRecordSize) == 0, "space can be allocated");

@@ -5,6 +5,7 @@ import { DiskFaults } from './faults.ts';
 import { FileSystem } from './file-system.ts';
 import type { DiskImage } from './image.ts';
 import { MountedDisk } from './mounted-disk.ts';
+import type { FileNode } from './node.ts';
 
 export { readDiskImage, type DiskImage } from './image.ts';
 
@@ -19,11 +20,16 @@ export function createSimDisk(node: SimNode, path: string, image: DiskImage): Si
   const isChecker = node.isWorkload && node.run.nodes.some(({ isWorkload }) => !isWorkload);
   const faults = new DiskFaults(node, isChecker);
   let mounted: MountedDisk | undefined;
+  let mapped = new WeakSet<FileNode>();
   return {
     open(life) {
       // So a program that restarts after a failed fsync reads what the device has.
       for (const file of fileSystem.changed) file.data.evict();
-      mounted = new MountedDisk({ life, fileSystem, faults, mapped: new WeakSet() });
+      // Unsynced stores survive a kill, and the kernel cannot see that the next life repeats them.
+      mapped = new WeakSet(
+        [...fileSystem.changed].filter((file) => mapped.has(file) && !file.data.isClean),
+      );
+      mounted = new MountedDisk({ life, fileSystem, faults, mapped });
       return Promise.resolve(mounted);
     },
     crash(kind, random) {
