@@ -76,7 +76,9 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
       this.#appender ??= this.#mount.table.reopen(file, hostFlags(this.#flags) | O_APPEND);
     } catch (error) {
       // Its mode no longer allows writing, or its name is gone: no other process can open it either.
-      const isPrivate = codeOf(error) === 'access' || codeOf(error) === 'no-entry';
+      const isPrivate = ['access', 'no-entry', 'not-directory', 'loop'].some(
+        (code) => code === codeOf(error),
+      );
       if (isPrivate) return new HostOutputStream(file.retain(), 'end');
       throw translate(error);
     }
