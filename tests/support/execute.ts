@@ -1,16 +1,20 @@
 /** The runner's child processes: their environment, output and times. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { killTree } from '../../site/process-tree.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'backtab-'));
+/** The tests' /tmp, with its mode, because upstream suites run as the user nobody. */
+const temporary = mkdtempSync(join(tmpdir(), 'backtab-'));
+chmodSync(temporary, 0o1777);
 process.on('exit', () => {
   try {
-    rmSync(scratch, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
+    for (const directory of [scratch, temporary])
+      rmSync(directory, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
   } catch (error) {
     console.log(`temporary files are left: ${String(error)}`);
   }
@@ -33,7 +37,7 @@ function environment(): NodeJS.ProcessEnv {
     MAKELEVEL: undefined,
     MFLAGS: undefined,
     // Tests and killed browsers leave files behind. The path is short, since sockets lie there.
-    TMPDIR: scratch,
+    TMPDIR: temporary,
     // Each file of tests is a process that loads much the same modules.
     NODE_COMPILE_CACHE: join(scratch, 'modules'),
   };
