@@ -47,6 +47,15 @@ for (const [name, family, violated, tolerated = all] of variants(4, pairs)) {
   });
 }
 
+test('twins pass when an fsync fails on what a killed process left unsynced', async () => {
+  for (const [name, seed] of [
+    ['missing-checksum', 107],
+    ['missing-msync', 124],
+  ] as const) {
+    await (await simulate(all, name, 'correct')).check({ seeds: [seed, seed] });
+  }
+});
+
 test('a kill loses nothing that was written', async () => {
   for (const name of ['missing-file-sync', 'missing-directory-sync', 'missing-msync']) {
     await (await simulate(['kill'], name, 'buggy')).check({ seeds: TWIN_SEEDS });
