@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { checkPlan, faultOf, type FaultPlan, withAddresses } from './fault-plan.ts';
+import { ManualHost } from '../../host/testing/hosts.ts';
+import { encodeTrunk } from '../frame.ts';
+import { carrierOver } from './broadcastchannel.ts';
+import { FaultyCarrier } from './faulty.ts';
 import { untilReady } from '../readiness.ts';
 import type { Stack } from '../stack.ts';
 import { FaultyNetwork } from '../testing/faults.ts';
@@ -54,6 +58,15 @@ function received({ connection }: Connected): string {
 }
 
 suite('Faults', () => {
+  test('a kill in the middle of a post does not post to the closed channel', () => {
+    const host = new ManualHost();
+    const carrier = new FaultyCarrier(host, carrierOver(host), 'net');
+    const channel = carrier.open('trunk', () => undefined);
+    host.now = () => (carrier.close(), 0);
+    const route = { node: '0'.repeat(32), source: at(A, 1), destination: at(B, 2) };
+    assert.doesNotThrow(() => channel.post(encodeTrunk(route, 0)));
+  });
+
   faulty('a cut link holds what connections send and delivers it on heal', async (network) => {
     const { near, far } = await pair(network);
     network.faults.cut(A, B);

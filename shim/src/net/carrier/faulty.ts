@@ -212,6 +212,8 @@ class FaultyChannel implements Channel {
     // What was posted before the end is still to arrive.
     if (!this.#closed) return;
     this.#base?.close();
+    // A kill can come in the middle of a post, which then goes on.
+    this.#base = undefined;
     this.#carrier.closed(this);
   }
 }
