@@ -140,8 +140,8 @@ export class Editor {
     const compiled = this.#files.get(file)?.compiled;
     if (compiled === undefined || line < 1 || line > compiled.text.lines) return undefined;
     const { from, text } = compiled.text.line(line);
-    const start = column === 0 ? 0 : indexOfColumn(text, column);
-    const word = column === 0 ? text : (/^(\w+|.)/u.exec(text.slice(start))?.[0] ?? '');
+    const start = column === 0 ? text.search(/\S|$/) : indexOfColumn(text, column);
+    const word = column === 0 ? text.trim() : (/^(\w+|.)/u.exec(text.slice(start))?.[0] ?? '');
     const begin = compiled.edits.mapPos(from + start, 1);
     return { from: begin, to: Math.max(begin, compiled.edits.mapPos(from + start + word.length)) };
   }
