@@ -1,6 +1,6 @@
 /**
  * Redis's own tests, from the source of Debian 12's package, against our protocol and state machine.
- * Every case passes, or needs a command that is not served.
+ * Every case passes, needs a command that is not served, or tests a documented difference.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -22,6 +22,9 @@ const units = [
   'type/list',
   'type/string',
 ];
+
+/** The second expects Redis to give up on a pattern that does match. */
+const exempt = /unknown (sub)?command '|^Regression for pattern matching very long nested loops/i;
 
 interface Case {
   status: string;
@@ -52,8 +55,7 @@ suite("Redis's own tests", () => {
     test(unit, async () => {
       const cases = await run(unit);
       const failed = cases.filter(
-        ({ status, text }) =>
-          ['err', 'exception'].includes(status) && !/unknown (sub)?command '/i.test(text),
+        ({ status, text }) => ['err', 'exception'].includes(status) && !exempt.test(text),
       );
       assert.deepEqual(
         failed.map(({ text }) => text.slice(0, 1000)),
