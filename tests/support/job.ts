@@ -81,6 +81,8 @@ function start({ part, file = '' }: Job): Promise<Run> {
 
 /** The file of a job, or its command. */
 export function titleOf({ part, file }: Job): string {
+  const port = part.env?.['BACKTAB_PROGRAMS'];
+  if (port !== undefined) return `${file} for ${port}`;
   return (
     part.env?.['BACKTAB_PAGE'] ??
     file ??
