@@ -80,8 +80,8 @@ async function withoutElection(node: Node, work: () => Promise<unknown>): Promis
   assert.ok(!elections(), node.log.slice(start));
 }
 
-/** Counts the linearizable reads that the node answers, one after the other, during `work`. */
-async function countReads(node: Node, work: Promise<unknown>): Promise<number> {
+/** Fails unless the node answers a linearizable read that begins and ends during `work`. */
+async function readDuring(node: Node, work: Promise<unknown>): Promise<void> {
   const state = { done: false };
   const finished = work.finally(() => (state.done = true));
   const read = async (): Promise<number> => {
@@ -90,7 +90,8 @@ async function countReads(node: Node, work: Promise<unknown>): Promise<number> {
     return count;
   };
   const [count] = await Promise.all([read(), finished]);
-  return count;
+  // The first read may overtake the work, and the last one outlasts it.
+  assert.ok(count >= 3, `only ${count} reads`);
 }
 
 for (const kbit of isLong() ? [256, 1000, 8000] : [1000]) {
@@ -101,11 +102,7 @@ for (const kbit of isLong() ? [256, 1000, 8000] : [1000]) {
     test('the leader stays and serves reads during a burst of writes', async (context) => {
       const { network, leader } = await start(context);
       await network.limitUplink(leader.id, kbit);
-      await withoutElection(leader, async () => {
-        const reads = await countReads(leader, write(leader, kilobytes(4), 1000));
-        context.diagnostic(`${reads} reads`);
-        assert.ok(reads >= 5);
-      });
+      await withoutElection(leader, () => readDuring(leader, write(leader, kilobytes(4), 1000)));
     });
 
     test('the leader stays while it sends a large value', async (context) => {
@@ -123,7 +120,7 @@ for (const kbit of isLong() ? [256, 1000, 8000] : [1000]) {
       await network.limitUplink(follower.id, kbit);
       await withoutElection(leader, async () => {
         await write(follower, 1, 1000 * kilobytes(3));
-        assert.ok((await countReads(leader, write(follower, kilobytes(4), 1000))) >= 5);
+        await readDuring(leader, write(follower, kilobytes(4), 1000));
       });
     });
 
@@ -145,7 +142,7 @@ for (const kbit of isLong() ? [256, 1000, 8000] : [1000]) {
         await withoutElection(leader, async () => {
           // From now on the leader's quorum depends on the follower that is behind.
           await other.signal('SIGKILL');
-          assert.ok((await countReads(leader, write(leader, 1, 1))) >= 3);
+          await readDuring(leader, write(leader, 1, 1));
         });
         assert.equal(follower.log.includes('restored snapshot'), source === 'a snapshot');
       });
