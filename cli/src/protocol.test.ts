@@ -65,6 +65,7 @@ const toolMessages: ToolMessage[] = [
   },
   { type: 'kill', node: 1 },
   { type: 'connect', request: 6, node: 1, port: 80, channel: 6 },
+  { type: 'reserve', request: 7, network: 'demo', name: 'a', ip: '10.0.0.1' },
   { type: 'watch-listener', request: 2, network: 'demo', host: 'a', port: 80 },
 ];
 

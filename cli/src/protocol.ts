@@ -110,6 +110,8 @@ const toolMessages = {
     channel: integer,
     udp: optional(boolean),
   },
+  /** Keeps a node's address for its next run, until the page ends. */
+  reserve: { request: integer, network: string, name: string, ip: string },
   /** Done once some node of the network listens on host:port. */
   'watch-listener': { request: integer, network: string, host: string, port: integer },
 };

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { listDisks, network, openDisk } from 'backtab';
+import { listDisks, network, openDisk, spawn } from 'backtab';
 import { setDiskDirectory } from 'backtab/node';
 import { up, type Stack, type UpOptions } from 'backtab/stack';
 import { until } from '../../ports/testing.ts';
@@ -111,6 +111,23 @@ test('a killed node restarts at its address if its key restart says so', async (
   await stack.stop();
   assert.deepEqual(await network('restarts').inspect(), []);
   assert.equal(await stack.exited, 137);
+});
+
+test('a node that starts while another is down does not take its address', async () => {
+  const addressFor = async (name: string) => {
+    const node = spawn({ name, network: 'reserved', program: readFileSync(store.program) });
+    const { ip } = await node.started;
+    node.kill();
+    await node.exited;
+    return ip;
+  };
+  await using stack = await up(cluster('reserved', [store, { ...web, waitFor: ['kv:6379'] }]));
+  stack.kill('kv');
+  await until(() => stack.state('kv') === 'exited');
+  assert.equal(await addressFor('late'), '10.0.0.3');
+  assert.equal(await addressFor('kv'), '10.0.0.1');
+  await stack.stop();
+  assert.equal(await addressFor('late'), '10.0.0.1');
 });
 
 test("a seed fills a program's disk only while that is new", async () => {

@@ -238,6 +238,11 @@ export class PageConnection {
     await this.#ask((request) => ({ type: 'watch-listener', request, network, host, port }));
   }
 
+  /** Keeps a node's address for its next run. @throws ToolError when the page is lost */
+  async reserve(network: string, name: string, ip: string): Promise<void> {
+    await this.#ask((request) => ({ type: 'reserve', request, network, name, ip }));
+  }
+
   /**
    * Makes faults in a network until the page ends. Resolves when each node that obeys has them.
    *

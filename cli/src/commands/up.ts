@@ -230,6 +230,14 @@ class ClusterRun implements Driver<NodePlan> {
     };
   }
 
+  reserve({ name, restart, tab }: NodePlan, ip: string): void {
+    if (restart === 'no') return;
+    // The nodes of a lost page report the loss.
+    this.#page(tab ? name : this.#firstTitle)
+      .then((page) => page.reserve(this.#loaded.plan.network, name, ip))
+      .catch(() => undefined);
+  }
+
   async waitForListener({ host, port }: Endpoint): Promise<void> {
     const page = await this.#page(this.#firstTitle);
     await page.watchListener(this.#loaded.plan.network, host, port);

@@ -99,6 +99,9 @@ export class NodeRunner {
         return this.#output(message.output, () => listNodes(message.network));
       case 'connect':
         return this.#connect(message);
+      case 'reserve':
+        await this.#network(message.network).reserve(message.name, message.ip);
+        return undefined;
       case 'watch-listener':
         await this.#network(message.network).waitForListener(message.host, message.port);
         return undefined;

@@ -1,6 +1,6 @@
 import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { Reach } from '../net/carrier/reach.ts';
-import { checkName } from '../net/directory/directory.ts';
+import { checkName, resourceName } from '../net/directory/directory.ts';
 import { inspectNetwork, type NodeInfo } from '../net/directory/inspection.ts';
 import type { LockHolder } from '../host/locks.ts';
 import { waitForListener } from '../net/directory/wait-for-listener.ts';
@@ -71,6 +71,8 @@ export interface Network extends JoiningSockets {
    * @throws Error if service workers are not available, or if `service-worker.js` is missing.
    */
   url(host: string, port: number, options?: SiteOptions): Promise<string>;
+  /** Keeps a node's address for its next run, until `leave`. @internal */
+  reserve(node: string, ip: string): Promise<void>;
 }
 
 /**
@@ -99,8 +101,18 @@ export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): N
   };
   const { sockets, connect } = joiningSockets(backgroundHost, name, reachOthers, choices);
   let fetch: Network['fetch'] | undefined;
+  let reservations: LockHolder | undefined;
   return {
     ...sockets,
+    async reserve(node, ip) {
+      reservations ??= backgroundHost.locks();
+      await reservations.acquire(resourceName('reserved', name, ip, node), 0);
+    },
+    leave() {
+      reservations?.releaseAll();
+      reservations = undefined;
+      return sockets.leave();
+    },
     async fetch(input, init) {
       // The HTTP parser is larger than all that most pages need.
       const { createFetch } = await import('../net/http/fetch.ts');

@@ -92,6 +92,10 @@ export class LocalDriver implements Driver<NodePlan> {
     return { ...run, exited: printed.then(() => run.exited) };
   }
 
+  reserve({ name }: NodePlan, ip: string): void {
+    void this.#network.reserve(name, ip);
+  }
+
   waitForListener({ host, port }: Endpoint, signal: AbortSignal): Promise<void> {
     return this.#network.waitForListener(host, port, { signal });
   }

@@ -51,6 +51,7 @@ export class RunningStack implements Stack {
   // Safari has no such symbol.
   declare [Symbol.asyncDispose]: () => Promise<void>;
   readonly #plan: Plan;
+  readonly #sockets: Network;
   readonly #driver: LocalDriver;
   readonly #supervisor: Supervisor<NodePlan>;
   readonly #faults: Faults | undefined;
@@ -77,6 +78,7 @@ export class RunningStack implements Stack {
     this.network = plan.network;
     this.nodes = plan.nodes.map(({ name }) => name);
     this.#plan = plan;
+    this.#sockets = sockets;
     this.#faults = faults;
     this.#driver = new LocalDriver(sockets, packages, {
       ...options,
@@ -87,7 +89,7 @@ export class RunningStack implements Stack {
       },
     });
     this.#supervisor = new Supervisor(plan.nodes, this.#driver);
-    this.exited = this.#supervisor.ended();
+    this.exited = this.#ended();
     if ('asyncDispose' in Symbol) this[Symbol.asyncDispose] = () => this.stop();
   }
 
@@ -166,6 +168,11 @@ export class RunningStack implements Stack {
     await stopping.catch(() => undefined);
   }
 
+  /** Frees the nodes' addresses when all have ended. */
+  #ended(): Promise<number> {
+    return this.#supervisor.ended().finally(() => this.#sockets.leave());
+  }
+
   async #stop(): Promise<void> {
     this.#supervisor.shutDown('SIGTERM');
     const timer = setTimeout(() => {
@@ -175,7 +182,7 @@ export class RunningStack implements Stack {
         this.#shutdownFailure ??= `${late.join(', ')} took too long, and had to be killed`;
       this.#supervisor.shutDown();
     }, GRACE_MS);
-    await this.#supervisor.ended();
+    await this.#ended();
     clearTimeout(timer);
     this.#faults?.close();
     if (this.#shutdownFailure !== undefined) throw new Error(this.#shutdownFailure);

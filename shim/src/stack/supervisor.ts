@@ -46,6 +46,8 @@ export interface Launch {
 export interface Driver<Node> {
   /** Starts a node. If it rejects, the node is not restarted. */
   launch(node: Node, launch: Launch): Promise<Run>;
+  /** Keeps other nodes from taking this node's address while it is down. */
+  reserve?(node: Node, ip: string): void;
   waitForListener(endpoint: Endpoint, signal: AbortSignal): Promise<void>;
   /** @param exit - How a run has ended, if that has caused the change. */
   onchange(node: Node, state: NodeState, exit: NodeExit | undefined): void;
@@ -302,11 +304,12 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
     // cast: the reason that `shutDown` gives.
     if (signal.aborted) run.kill(signal.reason as SignalName);
     else if (member.isRestarting) endForRestart(member.lifecycle, run);
-    // If this run does not start, another node may have taken the address, and the next run takes any.
+    // If this run does not start, another node may have asked for the address, so the next one does not insist.
     member.ip = undefined;
     run.started.then(
       (started) => {
         Object.assign(member, { ip: started.ip, hasStarted: true });
+        if (member.run === run) this.#driver.reserve?.(node, started.ip);
         if (started.address) this.#addresses.set(node.name, started.address);
         member.started.resolve(undefined);
         if (member.run === run && !member.isRestarting) this.#change(member, 'running');

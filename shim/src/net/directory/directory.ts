@@ -38,6 +38,8 @@ export interface Snapshot {
   readonly nodes: readonly DirectoryNode[];
   /** The host numbers leased by somebody. */
   readonly leases: ReadonlySet<number>;
+  /** The host numbers that stacks keep for their nodes, with the nodes' names. */
+  readonly reservations?: ReadonlyMap<number, string>;
   /** The listening addresses, as `formatSocketAddress` writes them. */
   readonly listeners: ReadonlySet<string>;
   /**
@@ -123,6 +125,7 @@ export function checkDomain(domain: string): void {
  *
  *   backtab/1/live/NETWORK/ID          the node with this id is alive
  *   backtab/1/ip/NETWORK/IPV4          this address (and the IPv6 address of its host number) is leased
+ *   backtab/1/reserved/NETWORK/IPV4/NAME  no node of another name gets this address by default
  *   backtab/1/name/NETWORK/NAME        this name is taken
  *   backtab/1/host/NETWORK/ID/IPV4/NAME  this node has this address and this name
  *   backtab/1/tcp/NETWORK/ADDRESS:PORT  somebody listens here
@@ -168,7 +171,7 @@ export class Directory {
           `a node that has ended cannot join the network "${network}"`,
         );
       }
-      const host = await leaseHost(locks, network, wanted);
+      const host = await leaseHost(locks, network, name, wanted);
       const address = formatAddress(hostAddress('ipv4', host));
       const own = name ?? `node-${host}`;
       const [named] = await Promise.all([
@@ -264,6 +267,7 @@ function listenerLock(network: string, address: SocketAddress): string {
 async function leaseHost(
   locks: LockHolder,
   network: string,
+  name: string | undefined,
   wanted: number | 'first' | 'last',
 ): Promise<number> {
   const lease = (host: number, waitMs: number): Promise<boolean> =>
@@ -273,10 +277,13 @@ async function leaseHost(
     const address = formatAddress(hostAddress('ipv4', wanted));
     throw new NetError('EADDRINUSE', `another node of the network "${network}" has ${address}`);
   }
-  const { leases } = await readDirectory(locks, network);
+  const { leases, reservations } = await readDirectory(locks, network);
+  for (const [host, owner] of reservations ?? []) {
+    if (owner === name && (await lease(host, TAKEOVER_MS))) return host;
+  }
   for (let count = 1; count <= MAX_HOST; count++) {
     const host = wanted === 'first' ? count : MAX_HOST + 1 - count;
-    if (!leases.has(host) && (await lease(host, 0))) return host;
+    if (!leases.has(host) && !reservations?.has(host) && (await lease(host, 0))) return host;
   }
   throw new NetError('EADDRNOTAVAIL', `the network "${network}" has no free address`);
 }
@@ -295,6 +302,7 @@ export async function readDirectory(
 function parseLocks(locks: readonly string[], network: string): Snapshot {
   const nodes: DirectoryNode[] = [];
   const leases = new Set<number>();
+  const reservations = new Map<number, string>();
   const listeners = new Set<string>();
   const closed = new Map<string, readonly string[]>();
   for (const lock of locks) {
@@ -303,6 +311,9 @@ function parseLocks(locks: readonly string[], network: string): Snapshot {
     if (kind === 'ip') {
       const host = parseLease(parts[0]);
       if (host !== undefined) leases.add(host);
+    } else if (kind === 'reserved') {
+      const host = parseLease(parts[0]);
+      if (host !== undefined) reservations.set(host, parts[1] ?? '');
     } else if (kind === 'host') {
       const [id = '', address, name = ''] = parts;
       const host = parseLease(address);
@@ -317,7 +328,7 @@ function parseLocks(locks: readonly string[], network: string): Snapshot {
       closed.set(address, [...(closed.get(address) ?? []), ...list.split('-').slice(1)]);
     }
   }
-  return { nodes, leases, listeners, closed };
+  return { nodes, leases, reservations, listeners, closed };
 }
 
 function parseLease(text: string | undefined): number | undefined {
