@@ -79,7 +79,10 @@ function followed(page: string, more: Partial<NodePart>): NodePart {
   return node('docs', 'tests/docs/follow', { long, env: { BACKTAB_PAGE: page }, ...more });
 }
 
-const galleryPorts = globSync('ports/*/{cluster,stack}.json').map(folderOf).sort();
+/** With the server packages, which the applications use. */
+const galleryPorts = [
+  ...new Set(globSync('ports/*/{cluster.json,stack.json,server.ts}').map(folderOf)),
+].sort();
 const pageSettings: Record<string, Partial<NodePart>> = {
   'docs/guide/gallery.md': { releaseOnly, needs, ports: galleryPorts, package: 'gallery' },
   'docs/guide/porting.md': { ports: ['zlib'] },

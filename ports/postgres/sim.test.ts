@@ -29,10 +29,10 @@ test('a commit survives a power loss, and a seed gives the same run each time', 
       nodes: [await simNode({ name: 'db', settings: { max_connections: 7 } })],
       faults: [],
       async workload(world) {
-        const sql = "CREATE TABLE t AS SELECT current_setting('max_connections')";
+        const sql = "CREATE TABLE public.t AS SELECT current_setting('max_connections')";
         await query(world, 'postgres', sql);
         world.faults.powerOff('db')();
-        assert.deepEqual(await query(world, 'postgres', 'TABLE t'), ['7']);
+        assert.deepEqual(await query(world, 'postgres', 'TABLE public.t'), ['7']);
       },
     });
     return sim.run(1);
@@ -49,7 +49,7 @@ test('a database and its tables come from a snapshot, and not from options', asy
   const sim = await simulation({
     nodes: [await simNode({ name: 'db', from: await server.snapshot() })],
     async workload(world) {
-      assert.deepEqual(await query(world, 'app', 'TABLE t'), ['42']);
+      assert.deepEqual(await query(world, 'app', 'TABLE public.t'), ['42']);
     },
   });
   await sim.check({ seeds: 1 });

@@ -112,7 +112,7 @@ test('a server that ends early is reported', async (t) => {
 
 test('a mistake gets one sentence, and the command does not run', async () => {
   for (const [words, status, message] of [
-    ['redis mariadb-11 -- echo', 125, /@backtab\/mariadb-11 is not installed/],
+    ['redis mariadb-1 -- echo', 125, /@backtab\/mariadb-1 is not installed/],
     ['redis ./one.js pasword=x -- echo', 125, /\.\/one\.js: .*pasword/],
     ['backtab/node -- echo', 125, /not a server package/],
     ['redis echo', 125, /expected servers, "--" and a command/],

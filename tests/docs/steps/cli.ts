@@ -11,6 +11,6 @@ export const cli: Steps = {
   'docs/guide/porting.md': {
     // The checkout's own prefix stays as it is.
     './backtab port add': (shell, text) =>
-      shell.run(`export BACKTAB_PREFIX=$PWD/prefix CFLAGS=-O0\n${text}`, /^3610a686$/m),
+      shell.run(`export BACKTAB_PREFIX=$PWD/prefix\n${text}`, /^3610a686$/m),
   },
 };
