@@ -29,7 +29,8 @@ async function take(port: number): Promise<boolean> {
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
-    const port = 10_000 + Math.floor(Math.random() * 22_000);
+    // Above 10080, the highest port that fetch and WebSocket refuse.
+    const port = 10_100 + Math.floor(Math.random() * 22_000);
     if (await take(port)) ports.push(port);
   }
   return ports;
