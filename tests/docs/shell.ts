@@ -144,6 +144,8 @@ export class Shell {
       XDG_DATA_HOME: this.#home,
       NODE_EXTRA_CA_CERTS: existsSync(authority) ? authority : undefined,
       BACKTAB_CHROMIUM: join(bin, 'trusting-browser'),
+      // Other tests would find what a page installs in the checkout's prefix.
+      BACKTAB_PREFIX: join(this.#home, 'prefix'),
       BACKTAB_DOCS_BROWSER: findBrowser('chromium', process.env),
     });
     this.#jobs.push(job);

@@ -8,9 +8,5 @@ export const cli: Steps = {
     'redis-cli GET': prints(hello),
   },
   'docs/guide/images.md': { 'mkdir -p tree': prints(/^hello\n[^]*^share\/greeting$/m) },
-  'docs/guide/porting.md': {
-    // The checkout's own prefix stays as it is.
-    './backtab port add': (shell, text) =>
-      shell.run(`export BACKTAB_PREFIX=$PWD/prefix\n${text}`, /^3610a686$/m),
-  },
+  'docs/guide/porting.md': { './backtab port add': prints(/^3610a686$/m) },
 };
