@@ -174,13 +174,11 @@ export class Directory {
       const host = await leaseHost(locks, network, name, wanted);
       const address = formatAddress(hostAddress('ipv4', host));
       const own = name ?? `node-${host}`;
-      const [named] = await Promise.all([
-        locks.acquire(resourceName('name', network, own), TAKEOVER_MS),
-        locks.acquire(resourceName('host', network, id, address, own), 0),
-      ]);
-      if (!named) {
+      if (!(await locks.acquire(resourceName('name', network, own), TAKEOVER_MS))) {
         throw new NetError('EADDRINUSE', `the network "${network}" already has a node "${own}"`);
       }
+      // Only now, or the clients of the name's owner could be sent here while this node waits.
+      await locks.acquire(resourceName('host', network, id, address, own), 0);
       return new Directory(network, { id, name: own, host }, locks);
     } catch (error) {
       locks.releaseAll();
