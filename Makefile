@@ -184,6 +184,7 @@ jepsen: native-programs $(if $(BROWSER),setup-tests build)
 	  $(node) --disable-warning=ExperimentalWarning --test raft-wasm/jepsen.test.ts
 
 machines: setup-tests build
+	@sdk/setup.sh node-20
 	@BACKTAB_ROUNDS=$(or $(ROUNDS),20) BACKTAB_SEED=$(or $(SEED),1) \
 	  $(node) --disable-warning=ExperimentalWarning --test tests/machines/raft.test.ts
 

@@ -97,7 +97,7 @@ export const tiers: Record<string, Part[]> = {
       node('network', 'tests/machines/!(raft) tests/outside/*', { cores: 0.5 }),
       'tests/machines/{configurations,credentials}',
     ),
-    node('mixed-raft', 'tests/machines/raft', { long }),
+    node('mixed-raft', 'tests/machines/raft', { long, setup: ['node-20'] }),
     ...withLong(node('examples', 'examples/!(rust|stack)/*'), 'examples/raft/cluster'),
     node('examples', 'examples/stack/*', { ports: variants(1, ['redis', 'nginx']), seconds: 40 }),
     ...withLong(

@@ -218,6 +218,8 @@ export const developmentComponents: Record<string, Component> = {
     install: downloaded('rust', 'Rust and some crates (280 MB)', fetchRust),
   },
   go: { install: (steps) => fromConda(steps, 'go', 'go-nocgo=1.26') },
+  // The oldest that runs the tool.
+  'node-20': { install: (steps) => fromConda(steps, 'node-20', 'nodejs=20.19') },
   // An early one, which has JSPI only behind a flag.
   'node-24': { install: (steps) => fromConda(steps, 'node-24', 'nodejs=24.13') },
   'node-26': { install: (steps) => fromConda(steps, 'node-26', 'nodejs=26') },

@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { toolchain } from '../../builder/checkout.ts';
 import type { FaultyCluster } from '../../raft-wasm/testing/chaos.ts';
 import { PrivateNetwork } from '../../raft-wasm/testing/private-network.ts';
 import { RaftdNode, until } from '../../raft-wasm/testing/raftd-node.ts';
@@ -15,7 +16,8 @@ import { NatsServer } from '../../shim/src/net/testing/nats-server.ts';
 import { type Command, Host } from './host.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-const tool = join(root, 'backtab');
+/** On the oldest Node.js that it supports, since `join` runs the shim's network there. */
+const tool = [join(toolchain, 'node-20/bin/node'), join(root, 'backtab')];
 
 const network = 'raft';
 /** The nodes with their machines. Two may share one, so their ports for clients differ. */
@@ -123,7 +125,8 @@ class TabNode extends MixedNode {
     const { id, clientPort } = this.place;
     return {
       run: [
-        ...[tool, 'run', '--browser', this.#browser, '--profile', this.#profile],
+        ...tool,
+        ...['run', '--browser', this.#browser, '--profile', this.#profile],
         ...['--carrier', this.around.engine.url, '--network', network, '--name', `node${id}`],
         ...['--disk', `raft${id}`, '--publish', `${this.host.address}:${clientPort}:6379`],
         join(root, 'build/wasm/raft-wasm/raftd.wasm'),
@@ -156,7 +159,8 @@ class NativeNode extends MixedNode {
     const others = places.filter((other) => other.id !== id);
     return {
       join: [
-        ...[tool, 'join', '--nats', this.around.engine.nativeUrl, '--network', network],
+        ...tool,
+        ...['join', '--nats', this.around.engine.nativeUrl, '--network', network],
         ...['--name', `node${id}`, '--expose', String(peerPort(id))],
         ...others.flatMap((other) => {
           const port = peerPort(other.id);
@@ -256,6 +260,25 @@ export class MixedCluster implements FaultyCluster<MixedNode> {
     for (const node of this.nodes) this.#crash(node);
     await this.#around.engine.kill();
     await Promise.all(this.nodes.map((node) => this.heal(node)));
+  }
+
+  /**
+   * Restarts a native node while the other one leads. Tabs dial native nodes too, so only this shows
+   * that `join` can reconnect, and random faults seldom come to it.
+   */
+  async restartBesideNativeLeader(): Promise<void> {
+    const [leader, follower] = this.nodes.filter((node) => node instanceof NativeNode);
+    if (leader === undefined || follower === undefined) throw new Error('two nodes are native');
+    for (const command of follower.expectEnd('raftd')) command.kill();
+    await follower.start();
+    const leads = async (): Promise<boolean> => (await leader.info())?.leads === true;
+    await until(`node ${follower.id} reaches its native leader`, async () => {
+      if (await leads()) return (await follower.ask('DEL', 'unused')) === 0 && (await leads());
+      await this.#transfer(leader);
+      return false;
+    }).catch((cause: unknown) => {
+      throw new Error(`node ${follower.id} said:\n${follower.log}`, { cause });
+    });
   }
 
   /** Ends what runs. The machines are there for as long as this process. */

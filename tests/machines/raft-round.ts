@@ -12,6 +12,7 @@ const [seed = '', files = '', history = '', share] = process.argv.slice(2);
 
 const random = new Random(Number(seed));
 const cluster = await MixedCluster.start(files);
+await cluster.restartBesideNativeLeader();
 // Some faults are over soon, and some outlast the leases of addresses and names.
 const pauseMs = random.pick([2000, 4000, 12_000]);
 const isShort = share === 'short';
