@@ -46,7 +46,9 @@ export async function packPackage(
   const key = digest(
     digestOfPath(staged),
     executables.toString().split('\n').sort().join(),
-    digestOfPath(join(import.meta.dirname, 'dist/pack.ts')),
+    ...['pack.ts', 'trapping-calls.ts'].map((file) =>
+      digestOfPath(join(import.meta.dirname, 'dist', file)),
+    ),
   );
   copyFiles(await openStore().entry('tarballs', key, (to) => pack(staged, to)), destination);
   return resolve(destination, tarballName(name));

@@ -2,10 +2,15 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { root, temporaryDirectory } from '../../sdk/tests/support.ts';
+import { drivers, root, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
 import { pack } from './pack.ts';
 
-function packed(t: TestContext, files: Record<string, string>, mode = 0o644, time = 1): Buffer {
+function packed(
+  t: TestContext,
+  files: Record<string, string | Buffer>,
+  mode = 0o644,
+  time = 1,
+): Buffer {
   const directory = join(temporaryDirectory(t), 'package');
   mkdirSync(directory);
   const all = { 'package.json': '{"name":"a","version":"1.0.0"}', LICENSE: '', ...files };
@@ -26,4 +31,43 @@ test('a package is refused that names the checkout, or would not arrive whole', 
   assert.throws(() => packed(t, { 'a.h': '', 'A.h': '' }), /one file on macOS and Windows/);
   assert.throws(() => packed(t, { 'aux.h': '' }), /Windows does not allow/);
   assert.throws(() => packed(t, { 'a.orig': '' }), /npm has left a\.orig out/);
+});
+
+/** Links a program with a second file, which defines `int twice(int)`. */
+async function linked(t: TestContext, main: string, flags: readonly string[]): Promise<Buffer> {
+  const directory = temporaryDirectory(t);
+  const at = (name: string): string => join(directory, name);
+  writeFileSync(at('main.c'), main);
+  writeFileSync(at('twice.c'), 'int twice(int n) { return 2 * n; }');
+  await runOk(drivers.cc, [...flags, at('main.c'), at('twice.c'), '-o', at('program')]);
+  return readFileSync(at('program'));
+}
+
+/** Programs, each with the name of its stub and its options. */
+const TRAPPING = [
+  ['int twice(double), fork(void); int main() { return twice(fork()); }', /mismatch:twice/],
+  [
+    'int f(int n) { return n; } int main() { return ((int (*)(double))f)(1); }',
+    /f_bitcast_invalid/,
+  ],
+  [
+    'int f(void); int main() { return f(); }',
+    /undefined_stub/,
+    '--no-component',
+    '-Wl,--unresolved-symbols=ignore-all',
+  ],
+] as const;
+
+test('a package is refused that has a call which is known to trap', async (t) => {
+  for (const [main, stub, ...flags] of TRAPPING) {
+    const program = await linked(t, main, flags);
+    assert.throws(() => packed(t, { program }), stub);
+  }
+});
+
+test('an adapted call, a weak function and the name of a stub in data are packed', async (t) => {
+  const main = `void twice(int); int puts(const char *); __attribute__((weak)) void f(void);
+    int main() { if (f) f(); twice(puts("signature_mismatch:f")); }`;
+  const program = await linked(t, main, ['-fmismatched-calls']);
+  assert.doesNotThrow(() => packed(t, { program }));
 });

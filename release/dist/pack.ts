@@ -4,6 +4,7 @@ import { chmodSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { nameProblem } from '../../shim/src/nodejs/host-directory/names.ts';
 import { filesBelow, root, toolchain } from './files.ts';
+import { checkCalls } from './trapping-calls.ts';
 
 /** @throws Error for what would make a package depend on its build, or fail to install somewhere */
 export function checkPortable(directory: string, localPaths: readonly string[]): void {
@@ -31,6 +32,7 @@ export function checkPortable(directory: string, localPaths: readonly string[]):
 export function pack(directory: string, destination: string): string {
   checkPortable(directory, [root, toolchain]);
   const files = filesBelow(directory);
+  checkCalls(files.map((file) => join(directory, file)));
   // Whatever the umask was.
   for (const path of files.map((file) => join(directory, file))) {
     chmodSync(path, statSync(path).mode & 0o100 ? 0o755 : 0o644);

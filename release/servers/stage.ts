@@ -23,6 +23,7 @@ import {
   writeRequireEntry,
 } from '../bundling/node-bundle.ts';
 import { versionFields } from '../dist/manifest.ts';
+import { checkCalls } from '../dist/trapping-calls.ts';
 import { describeSource } from './notices.ts';
 
 export { root };
@@ -150,6 +151,8 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
   const copied = await ports.copyPrograms([server], gallery);
   const start = await startOf(server);
   const used = [start.program, ...start.file.map(({ host }) => host), ...(start.used ?? [])];
+  // Packing cannot see the programs in disks and images.
+  checkCalls(start.used ?? []);
   const providers = [...copied]
     .filter(([, files]) => files.some((file) => used.includes(join(gallery, file))))
     .map(([recipe]) => recipe);

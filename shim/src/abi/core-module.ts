@@ -70,12 +70,12 @@ export class CoreModule {
   }
 
   nameOf(index: number): string | undefined {
-    return this.#functionNames()?.find(([number]) => number === index)?.[1];
+    return this.functionNames()?.find(([number]) => number === index)?.[1];
   }
 
   /** The index of the first function with a name. */
   functionNamed(name: string): number | undefined {
-    return this.#functionNames()?.find(([, found]) => found === name)?.[0];
+    return this.functionNames()?.find(([, found]) => found === name)?.[0];
   }
 
   /** A function's locals and code, as a view of the module. */
@@ -98,7 +98,8 @@ export class CoreModule {
     return bodies.filter((_, position) => wanted.has(indices[position] ?? -1));
   }
 
-  #functionNames(): (readonly [number, string])[] | undefined {
+  /** The index and the name of each function that has one. */
+  functionNames(): (readonly [number, string])[] | undefined {
     const FUNCTION_NAMES = 1;
     return unlessMalformed(() => {
       const reader = new Reader(this.#sections.get('name') ?? nothing, 0);
