@@ -5,6 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, suite, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { openDisk, setDiskDirectory } from 'backtab/node';
 import type * as Postgres from './server.ts';
@@ -17,7 +18,7 @@ const query = ({ url }: { url: string }, sql: string): string =>
 suite('the options of PostgreSQL', async () => {
   const project = new ServerProject();
   after(() => project[Symbol.dispose]());
-  const { start } = await project.load<typeof Postgres>('postgres-18');
+  const { start, simNode } = await project.load<typeof Postgres>('postgres-18');
   setDiskDirectory(join(project.directory, 'disks'));
 
   test('a password is checked, also by copies and after a restore', async () => {
@@ -54,6 +55,61 @@ suite('the options of PostgreSQL', async () => {
     assert.equal(query(swedish, sorted), 'aBzä');
     assert.equal(query({ url: swedish.url.replace(/app$/, 'postgres') }, sorted), 'aBzä');
     await assert.rejects(start({ locale: 'xx_YY.UTF-8' }), /cannot use the locale "xx_YY.UTF-8"/);
+  });
+
+  const defaults = "select '01.02.2024'::date, 1::money, current_setting('timezone')";
+  const german = { locale: 'de_DE.UTF-8', env: { TZ: 'Europe/Berlin' } };
+
+  test('init sees the defaults of locale and TZ, which disks and snapshots keep', async () => {
+    const row = '2024-02-01|1,00 €|Europe/Berlin';
+    const init = `create table t as ${defaults}; alter system reset all`;
+    const env = { TZ: 'Asia/Tokyo' };
+    await using first = await start({ ...german, init });
+    await using copy = await start({ from: await first.snapshot(), env });
+    await (await start({ ...german, init, disk: 'german' })).stop();
+    await using reopened = await start({ disk: 'german', env });
+    for (const server of [first, copy, reopened])
+      assert.equal(query(server, `table t; ${defaults}`), `${row}\n${row}`);
+  });
+
+  test('TZ applies without a locale, also behind rules that keep the launcher out', async () => {
+    const files = { '/data/pg_hba.conf': 'host template1 all all trust' };
+    for (const options of [{}, { disk: 'zone' }, { files }]) {
+      await using server = await start({ env: german.env, ...options });
+      const url = server.url.replace(/postgres$/, 'template1');
+      assert.equal(query({ url }, defaults), '2024-01-02|$1.00|Europe/Berlin');
+    }
+  });
+
+  test('a simulated node gets TZ, and has the same files as any other', async () => {
+    const [zoned, plain] = [await simNode({ env: german.env }), await simNode()];
+    assert.ok(zoned.args.includes('timezone=Europe/Berlin'));
+    assert.ok(isDeepStrictEqual(zoned.unpack, plain.unpack));
+  });
+
+  test("the user's settings override the defaults of locale and TZ", async () => {
+    const settings = { DateStyle: 'iso, mdy', timezone: 'UTC' };
+    await using server = await start({ ...german, settings });
+    assert.equal(query(server, defaults), '2024-01-02|1,00 €|UTC');
+    const files = { '/data/postgresql.conf': "listen_addresses = '*'\ntimezone = UTC\n" };
+    await using configured = await start({ ...german, files });
+    assert.equal(query(configured, 'show timezone'), 'UTC');
+  });
+
+  test('a new database beside others gets the defaults of its locale alone', async () => {
+    await using older = await start({ settings: { lc_monetary: 'en_GB' } });
+    await using server = await start({ ...german, from: await older.snapshot(), database: 'app' });
+    assert.equal(query(server, defaults), '2024-02-01|£1.00|UTC');
+    const url = server.url.replace(/app$/, 'postgres');
+    assert.equal(query({ url }, defaults), '2024-01-02|£1.00|UTC');
+  });
+
+  test('a locale that glibc lacks is refused, unless settings name the formats', async () => {
+    const options = { locale: 'en_DE.UTF-8', disk: 'formats' };
+    await assert.rejects(start(options), /glibc has no formats/);
+    const settings = { datestyle: 'dmy', lc_monetary: 'de_DE', lc_numeric: 'C', lc_time: 'C' };
+    await using server = await start({ ...options, settings });
+    assert.equal(query(server, defaults), '2024-02-01|1,00 €|UTC');
   });
 
   test('init loads scripts in any encoding and line ending, in order', async () => {

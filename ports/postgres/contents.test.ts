@@ -22,6 +22,7 @@ test('a directory without the mark of locales sorts by bytes, and refuses to pro
 
   await using earlier = await start({ disk: 'data' });
   assert.equal(await query(earlier, "SELECT 'a' < 'B'"), 'f\n');
+  assert.equal(await query(earlier, "SET lc_monetary = 'ja_JP'; SELECT 1::money"), '$1.00\n');
   for (const sql of [
     "CREATE DATABASE other TEMPLATE template0 LOCALE 'de_DE.UTF-8'",
     "CREATE COLLATION other (locale = 'de_DE.UTF-8')",

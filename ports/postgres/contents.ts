@@ -29,6 +29,45 @@ const ANSWERS = {
   "'[1,2]'::vector <-> '[4,6]', 'É'::citext = 'é', unaccent('é')": '5|t|e',
 };
 
+const LOCALIZED = `SELECT '01.02.03'::date, to_tsvector('Häuser'), (-1234.5)::money,
+  to_char(1234.5, 'FM9G999D9'), to_char(date '2024-03-05', 'TMDay TMDy TMMonth TMMon'),
+  timestamptz '2024-07-01 12:00Z', current_setting('log_timezone')`;
+
+/** Locales and values of `TZ`, with the answer to that query after `initdb` on Debian 12. */
+const LOCALIZED_ANSWERS = [
+  [
+    'de_DE.UTF-8',
+    'Europe/Berlin',
+    "2003-02-01|'haus':1|-1.234,50 €|1.234,5|Dienstag Di März Mär|2024-07-01 14:00:00+02|Europe/Berlin",
+  ],
+  [
+    'en_GB.utf8',
+    'Europe/London',
+    "2003-02-01|'häuser':1|-£1,234.50|1,234.5|Tuesday Tue March Mar|2024-07-01 13:00:00+01|Europe/London",
+  ],
+  [
+    'fr_FR.Utf-8',
+    'CET-1CEST,M3.5.0,M10.5.0/3',
+    "2003-02-01|'häus':1|-1\u202f234,50 €|1\u202f234,5|Mardi Mar. Mars Mars|2024-07-01 14:00:00+02|CET-1CEST,M3.5.0,M10.5.0/3",
+  ],
+  [
+    'ja_JP.UTF8',
+    ':Asia/Tokyo',
+    "2001-02-03|'häuser':1|￥-1,235|1,234.5|火曜日 火 3月  3月|2024-07-01 21:00:00+09|Asia/Tokyo",
+  ],
+  [
+    'sv_SE.utf-8',
+    '/usr/share/zoneinfo/Europe/Stockholm',
+    "2001-02-03|'häus':1|-1\u202f234,50 kr|1\u202f234,5|Tisdag Tis Mars Mar|2024-07-01 14:00:00+02|Europe/Stockholm",
+  ],
+  // Debian's initdb calls this zone NOWHERE0.
+  [
+    'C.UTF-8',
+    'Nowhere/Land',
+    "2003-01-02|'häuser':1|-$1,234.50|1,234.5|Tuesday Tue March Mar|2024-07-01 12:00:00+00|UTC",
+  ],
+] as const;
+
 /** Declares the tests for the package of this port. */
 export function testContents(port: string): void {
   test(`what @backtab/${port} includes`, async (t) => {
@@ -65,6 +104,26 @@ export function testContents(port: string): void {
       assert.deepEqual([await collate('de_DE.UTF-8'), await collate('sv_SE.UTF-8')], ['t', 'f']);
       for (const locale of ['xx_YY.UTF-8', 'de_DE.ISO-8859-1', 'german'])
         await assert.rejects(collate(locale), /could not create locale/);
+    });
+
+    await t.test('a new server has the defaults of initdb for its locale and TZ', async () => {
+      for (const [locale, TZ, row] of LOCALIZED_ANSWERS) {
+        await using localized = await start({ locale, env: { TZ } });
+        assert.equal(await localized.psql(['-Atc', LOCALIZED]), `${row}\n`);
+      }
+    });
+
+    await t.test('large objects survive dumps of each format and compression', async () => {
+      await using source = await start();
+      const input = '\\lo_import in\n\\lo_export :LASTOID out\n\\lo_import out';
+      await source.psql([], { input, files: { '/in': 'abc'.repeat(20_000) } });
+      const count = `SELECT count(*) FROM pg_largeobject_metadata
+        WHERE lo_get(oid) = repeat('abc', 20000)::bytea`;
+      const since16 = port === 'postgres' ? [] : ['-Fc -Zlz4', '-Fc -Zzstd'];
+      for (const args of ['-Fp', '-Fc', '-Ft', ...since16]) {
+        await using copy = await start({ init: await source.pgDump(args.split(' ')) });
+        assert.equal(await copy.psql(['-Atc', count]), '2\n', args);
+      }
     });
 
     await t.test('a native client verifies the certificate of TLS', async () => {

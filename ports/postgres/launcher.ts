@@ -12,6 +12,7 @@ import {
 import { assets } from '../shared/assets.ts';
 import { readInit } from '../shared/scripts.ts';
 import { targetOf } from './clients.ts';
+import { FORMATS, timeZoneOf } from './defaults.ts';
 import { DATA, dataDirectoryOf, USUAL_DIRECTORY } from './directories.ts';
 import { load } from './init.ts';
 import { inSession, inUserSession, type Login } from './protocol.ts';
@@ -60,19 +61,28 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
     const { locale, init, port = Number(options.settings?.['port'] ?? 5432) } = options;
     const login = loginOf(options);
     const directory = await dataDirectoryOf(options, storage);
-    const isNew = await prepare(directory, options, storage);
     const sets = (setting: RegExp): boolean =>
       [...Object.keys(options.settings ?? {}), ...(options.args ?? [])].some((word) =>
         setting.test(word),
       );
-    const hasOurRules =
-      login.password !== undefined &&
-      storage.given(`${directory}/pg_hba.conf`) === undefined &&
-      !sets(/hba[-_]file/i);
-    const wanted = { ...login, locale, isNew, hasOurRules };
+    const hasFile = (file: string): boolean => storage.given(`${directory}/${file}`) !== undefined;
+    const hasOwnRules = hasFile('pg_hba.conf') || sets(/hba[-_]file/i);
+    const hasOurRules = login.password !== undefined && !hasOwnRules;
+    const hasOwnConfiguration = hasFile('postgresql.conf');
+    const isNew = await prepare(directory, options, storage, hasOwnRules);
+    const timeZone = isNew ? timeZoneOf(options.env?.['TZ']) : undefined;
+    const wanted = { ...login, locale, timeZone, isNew, hasOurRules, hasOwnConfiguration };
     const isSetUp =
+      timeZone === undefined &&
       JSON.stringify([login, locale]) === JSON.stringify([loginOf(origin ?? {}), origin?.locale]);
-    const settings = { ...options.settings, port, ...(hasOurRules && { hba_file: HBA_FILE }) };
+    const zones = timeZone !== undefined &&
+      isSimulated(options, storage) && { timezone: timeZone, log_timezone: timeZone };
+    const settings = {
+      ...zones,
+      ...options.settings,
+      port,
+      ...(hasOurRules && { hba_file: HBA_FILE }),
+    };
     const mounted = storage.isRestored ? storage.defaultDirectory(USUAL_DIRECTORY) : undefined;
     return {
       title: 'PostgreSQL',
@@ -133,13 +143,14 @@ function environmentOf(login: Login, host: string, port: number): Record<string,
 /**
  * Creates the data directory if there is none.
  *
- * @returns whether it is new, and has yet to get its locale and `init`
+ * @returns whether it is new, and has yet to get its locale, time zone and `init`
  * @throws Error with the code `EINVAL` if it is of another major version.
  */
 async function prepare(
   directory: string,
   options: PostgresOptions,
   storage: Storage,
+  hasOwnRules: boolean,
 ): Promise<boolean> {
   const major = assets.env['PG_MAJOR'];
   const found = await storage.read(`${directory}/PG_VERSION`);
@@ -150,10 +161,19 @@ async function prepare(
     throw Object.assign(new Error(message), { code: 'EINVAL' });
   }
   // A disk must not keep a directory that was loaded in part, since the next start would accept it.
+  // The user's own pg_hba.conf may keep the launcher out.
+  const { init, locale, env } = options;
   const loadsFirst =
-    storage.isPersistent(directory) && (options.init ?? options.locale) !== undefined;
+    !isSimulated(options, storage) &&
+    (storage.isPersistent(directory) || (hasOwnRules && init === undefined)) &&
+    (init ?? locale ?? timeZoneOf(env?.['TZ'])) !== undefined;
   await storage.install(loadsFirst ? await loaded(options) : preparedDisk(), DATA, directory);
   return !loadsFirst;
+}
+
+/** Whether the node is for a simulation, which supplies the disk, and never runs `setUp`. */
+function isSimulated({ disk, mounts }: PostgresOptions, storage: Storage): boolean {
+  return (disk ?? mounts) === undefined && storage.isPersistent('/');
 }
 
 function preparedDisk(): URL {
@@ -162,11 +182,17 @@ function preparedDisk(): URL {
   return data;
 }
 
-/** The disk of a server in memory that has got the options' locale and `init`. */
+/** The disk of a server in memory that has got the options' locale, time zone and `init`. */
 async function loaded(options: PostgresOptions): Promise<FrozenDisk> {
   const { user, database, locale, init, settings, files, timeoutMs, workerUrl, log } = options;
-  const given = { user, database, locale, init, settings, files, timeoutMs, workerUrl, log };
-  return await postgres.prepareDisk(given);
+  const env = { TZ: options.env?.['TZ'] ?? '' };
+  const given = { user, database, locale, env, timeoutMs, workerUrl, log };
+  if (init !== undefined) return await postgres.prepareDisk({ ...given, init, settings, files });
+  // Other settings may name files in mounts, which this server lacks.
+  const formats = Object.entries(settings ?? {}).filter(([key]) =>
+    FORMATS.includes(key.toLowerCase()),
+  );
+  return await postgres.prepareDisk({ ...given, settings: Object.fromEntries(formats) });
 }
 
 /** A checkpoint leaves out unlogged tables, and recovery empties them. */

@@ -36,14 +36,18 @@ cp -r added/. root/usr
 modules=("$destination"/usr/lib/postgresql/*.so)
 link+=("${modules[@]/#/-Wl,--dlopen=}")
 
+# A module's undefined names are bound to the server before libpq, and both define lo_read and lo_write.
+# So each client has its own copy of these, as it has of libpgcommon and libpgport.
+"$AR" rcs backtab/large-objects.a src/interfaces/libpq/fe-lobj.o
 for client in "${clients[@]}"; do
-  make -C "src/${client%/*}" "${client##*/}" LDFLAGS_EX=-shared 'LIBS=-lpgcommon -lpgport' ICU_LIBS= SHLIB_LINK=
+  make -C "src/${client%/*}" "${client##*/}" LDFLAGS_EX=-shared ICU_LIBS= SHLIB_LINK= \
+    "LIBS=$PWD/backtab/large-objects.a -lpgcommon -lpgport"
   link+=("-Wl,--dlopen=$PWD/src/$client")
   ln -s postgres "root/usr/bin/${client##*/}"
 done
 
 # These files replace functions. Each __wrap_NAME in them is called in place of NAME.
-replacements=(main.cc key_files.cc locales.cc)
+replacements=(main.cc key_files.cc locale_formats.cc locales.cc)
 [ "$package" != postgresql-15 ] || replacements+=(earlier_directories.cc)
 (cd backtab && compile -fno-exceptions -D_GNU_SOURCE -isystem ../src/include -c "${replacements[@]}")
 mapfile -t -O ${#link[@]} link < <(cd backtab && sed -n 's/.* __wrap_\(\w*\)(.*/-Wl,--wrap=\1/p' "${replacements[@]}")
@@ -52,6 +56,16 @@ link+=("$PWD"/backtab/*.o -luuid)
 link+=(-ffork-in={postmaster/,libpgport,"$PWD/backtab/"})
 rm -f src/backend/postgres
 make -C src/backend install "${install[@]}" --eval="postgres: private override LDFLAGS += ${link[*]}"
+
+# The linker notices a client's use of the server's function only if their types differ.
+# shellcheck disable=SC2046
+"$NM" -gjU $(cat src/{backend/*,timezone}/objfiles.txt) src/{common,port}/*_srv.a | sort -u >backtab/defined
+"$NM" -uj "${clients[@]/#/src/}" src/interfaces/libpq/libpq.so | sort -u >backtab/undefined
+if comm -12 backtab/{defined,undefined} | grep .; then
+  echo "a client would be bound to the server's definitions of these names; link it with its own" >&2
+  exit 1
+fi
+
 make -C src/timezone install "${install[@]}"
 [ "$package" = postgresql-15 ] || make -C src/include/catalog install "${install[@]}"
 mv root/usr/bin/postgres "$target"
@@ -61,6 +75,8 @@ for client in "${clients[@]}"; do ln "$target/postgres" "$target/${client##*/}";
 # The server checks that a module's file exists before it calls dlopen.
 truncate --size=0 "${modules[@]}"
 cp -r "$prefix/share/icu" root/usr/share
+perl "$ports/postgres/locale-formats.pl" "$unpacked/glibc-locales/usr/share/i18n/locales" src/bin/initdb/initdb.c \
+  root/usr/share/locale-formats
 # initdb makes a collation of each locale that this lists. The official Docker image has the same.
 printf '#!/bin/sh\necho C.utf8\necho en_US.utf8\n' >root/usr/bin/locale
 chmod +x root/usr/bin/locale

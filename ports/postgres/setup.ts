@@ -1,5 +1,12 @@
-/** Gives a running PostgreSQL the user, password, locale and database that its options ask for. */
+/** Gives a running PostgreSQL the user, password, locale, time zone and database that its options ask for. */
 import { sleep, type Running } from 'backtab/server';
+import {
+  configureDatabase,
+  configureServer,
+  localeDefaults,
+  withoutEncoding,
+  zoneDefaults,
+} from './defaults.ts';
 import {
   identifier,
   inSession,
@@ -31,6 +38,9 @@ export function hbaFileOf(isSet: boolean): string {
 /** What a server is to have. */
 export interface Wanted extends Login {
   readonly locale: string | undefined;
+  readonly timeZone: string | undefined;
+  /** Whether the user's file has replaced the data directory's postgresql.conf. */
+  readonly hasOwnConfiguration: boolean;
   /** Whether the data directory has just been created. */
   readonly isNew: boolean;
   /** Whether the server uses {@link HBA_FILE}. */
@@ -43,6 +53,12 @@ export async function setUp(running: Running, wanted: Wanted): Promise<void> {
   const use = async (query: Query): Promise<void> => {
     if (locale !== undefined && wanted.isNew)
       await step(`use the locale "${locale}"`, setLocale(query, locale));
+    if (wanted.isNew && !wanted.hasOwnConfiguration) {
+      await configureServer(query, {
+        ...(await localeDefaults(query, locale)),
+        ...(await zoneDefaults(query, wanted.timeZone)),
+      });
+    }
     if (user !== ADMIN.user || password !== undefined)
       await step(`set up the user "${user}"`, createUser(query, wanted));
     await step(`create the database "${database}"`, createDatabase(query, wanted));
@@ -97,10 +113,12 @@ async function createDatabase(query: Query, wanted: Wanted): Promise<void> {
   if (found === undefined) {
     const template =
       locale === undefined || isNew ? '' : `TEMPLATE template0 LOCALE ${literal(locale)}`;
+    const defaults = isNew || wanted.hasOwnConfiguration ? {} : await localeDefaults(query, locale);
     await query(`CREATE DATABASE ${identifier(database)} OWNER ${identifier(user)} ${template}`);
+    await configureDatabase(query, database, defaults);
     return;
   }
-  const plain = (name: string): string => name.toLowerCase().replace(/\.utf-?8$/, '');
+  const plain = (name: string): string => withoutEncoding(name).toLowerCase();
   if (locale === undefined || plain(found) === plain(locale)) return;
   throw new Error(
     `the database "${database}" has the locale "${found}", which cannot be changed to "${locale}"; choose another database, or leave the option locale out`,

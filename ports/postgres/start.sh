@@ -1,11 +1,11 @@
 #!/bin/sh
 # Starts the server, with the given options. At the first start it creates the data directory, PGDATA:
-# an empty one with the locale LOCALE, or a replica if PRIMARY names a server.
+# an empty one with the locale LOCALE and the time zone TZ, or a replica if PRIMARY names a server.
 set -e
 export PATH=/usr/bin:/bin PGDATA="${PGDATA:-/data}"
 
 create() {
-  TZ=UTC initdb --pgdata="$1" --username=postgres --auth=trust --encoding=UTF8 \
+  TZ="${TZ:-UTC}" initdb --pgdata="$1" --username=postgres --auth=trust --encoding=UTF8 \
     --locale="${LOCALE:-C}" --no-sync --no-instructions
   printf 'host %s all all trust\n' all replication >>"$1/pg_hba.conf"
   while IFS= read -r line; do printf '%s\n' "$line"; done </usr/settings.conf >>"$1/postgresql.conf"

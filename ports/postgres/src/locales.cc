@@ -1,8 +1,8 @@
 #include "locales.h"
 
 #include <errno.h>
-#include <langinfo.h>
 #include <locale.h>
+#include <strings.h>
 #include <unicode/uchar.h>
 #include <unicode/ucol.h>
 #include <unicode/uenum.h>
@@ -18,25 +18,11 @@ extern "C" {
 
 char* __real_setlocale(int category, const char* name);
 locale_t __real_newlocale(int mask, const char* name, locale_t base);
-lconv* __real_localeconv();
 wint_t __real_towlower(wint_t letter);
 wint_t __real_towupper(wint_t letter);
 }
 
 namespace {
-
-constexpr std::string_view kEncodings[] = {".UTF-8", ".utf8", ".utf-8", ".UTF8"};
-
-std::string_view WithoutEncoding(std::string_view name) {
-  for (const std::string_view encoding : kEncodings) {
-    if (name.ends_with(encoding)) return name.substr(0, name.size() - encoding.size());
-  }
-  return name;
-}
-
-bool IsUsEnglish(const char* name) { return WithoutEncoding(name) == "en_US"; }
-
-bool KeepsByteOrder() { return HasOnlyByteOrder != nullptr && HasOnlyByteOrder(); }
 
 // Whether ICU knows this language and country, such as "de_DE".
 bool IsKnown(std::string_view name) {
@@ -51,18 +37,13 @@ bool IsKnown(std::string_view name) {
   return each != nullptr;
 }
 
-// Dates, numbers and money have formats only for C and en_US.
+// glibc has no formats for some of ICU's locales.
 bool Exists(int mask, const char* name) {
-  if (*name == '\0' || IsByteOrderLocale(name) || IsUsEnglish(name) || KeepsByteOrder())
-    return true;
+  if (*name == '\0' || IsByteOrderLocale(name) || KeepsByteOrder()) return true;
   const bool needs_formats = (mask & (LC_TIME_MASK | LC_NUMERIC_MASK | LC_MONETARY_MASK)) != 0;
-  return !needs_formats && IsKnown(WithoutEncoding(name));
-}
-
-// The C library keeps each name at one address for ever.
-const char* NameOf(int category) { return nl_langinfo(NL_LOCALE_NAME(category)); }
-const char* NameOf(int category, locale_t locale) {
-  return nl_langinfo_l(NL_LOCALE_NAME(category), locale);
+  // The default locale does not wait for ICU's list.
+  return (IsUsEnglish(name) || IsKnown(WithoutEncoding(name))) &&
+         (!needs_formats || HasFormats(name));
 }
 
 // Returns null for the order of bytes.
@@ -134,6 +115,12 @@ wint_t Upper(wint_t letter, const char* locale) {
 
 }  // namespace
 
+std::string_view WithoutEncoding(const char* name) {
+  const char* dot = strchrnul(name, '.');
+  const bool is_utf8 = strcasecmp(dot, ".utf8") == 0 || strcasecmp(dot, ".utf-8") == 0;
+  return is_utf8 ? std::string_view(name, dot) : name;
+}
+
 bool IsByteOrderLocale(const char* name) {
   return WithoutEncoding(name) == "C" || std::string_view(name) == "POSIX";
 }
@@ -165,28 +152,6 @@ wint_t __wrap_towlower_l(wint_t letter, locale_t locale) {
 }
 wint_t __wrap_towupper_l(wint_t letter, locale_t locale) {
   return Upper(letter, NameOf(LC_CTYPE, locale));
-}
-
-lconv* __wrap_localeconv() {
-  static lconv formats;
-  const auto text = [](const char* constant) { return const_cast<char*>(constant); };
-  formats = *__real_localeconv();
-  if (IsUsEnglish(NameOf(LC_NUMERIC))) {
-    formats.thousands_sep = text(",");
-    formats.grouping = text("\3");
-  }
-  if (IsUsEnglish(NameOf(LC_MONETARY))) {
-    formats.int_curr_symbol = text("USD ");
-    formats.currency_symbol = text("$");
-    formats.mon_decimal_point = text(".");
-    formats.mon_thousands_sep = text(",");
-    formats.mon_grouping = text("\3");
-    formats.negative_sign = text("-");
-    formats.int_frac_digits = formats.frac_digits = 2;
-    formats.p_cs_precedes = formats.n_cs_precedes = formats.p_sign_posn = formats.n_sign_posn = 1;
-    formats.p_sep_by_space = formats.n_sep_by_space = 0;
-  }
-  return &formats;
 }
 
 }  // extern "C"
