@@ -3,6 +3,6 @@ about="The source of glibc's locale definitions, from which PostgreSQL's ports t
 release=bookworm
 package=locales
 form=binary
-# The definitions begin with the Free Software Foundation's disclaimer of copyright.
+# The definitions that are used begin with the Free Software Foundation's disclaimer of copyright.
 license=LicenseRef-public-domain
 license_files=usr/share/i18n/locales/en_US

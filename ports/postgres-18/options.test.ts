@@ -106,7 +106,7 @@ suite('the options of PostgreSQL', async () => {
 
   test('a locale that glibc lacks is refused, unless settings name the formats', async () => {
     const options = { locale: 'en_DE.UTF-8', disk: 'formats' };
-    await assert.rejects(start(options), /glibc has no formats/);
+    await assert.rejects(start(options), /has no formats/);
     const settings = { datestyle: 'dmy', lc_monetary: 'de_DE', lc_numeric: 'C', lc_time: 'C' };
     await using server = await start({ ...options, settings });
     assert.equal(query(server, defaults), '2024-02-01|1,00 €|UTC');

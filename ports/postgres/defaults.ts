@@ -38,7 +38,7 @@ export async function localeDefaults(query: Query, locale: string | undefined): 
     const chosen = await chosenSettings(query);
     if (FORMATS.every((setting) => chosen.includes(setting))) return {};
     throw new Error(
-      `PostgreSQL cannot use the locale "${locale}", because glibc has no formats of dates and money for it; choose another, or set all of ${FORMATS.join(', ')} in the option settings`,
+      `PostgreSQL cannot use the locale "${locale}", because the package has no formats of dates and money for it; choose another, or set all of ${FORMATS.join(', ')} in the option settings`,
     );
   }
   const field = (key: string) => new RegExp(`^${key}=(\\w+)$`, 'm').exec(file)?.[1];

@@ -14,6 +14,12 @@ sub contents_of {
   return scalar <$file>;
 }
 
+# A few definitions are under the GPL or the LGPL, which the packages must not inherit.
+sub is_public_domain {
+  my $text = contents_of("$definitions/" . shift);
+  return $text =~ /does not claim any copyright/ && $text !~ /General Public/;
+}
+
 # The keywords of a category, each with its list of operands; see locale(5).
 sub category_of {
   my ($locale, $category) = @_;
@@ -44,6 +50,7 @@ my %text_search = reverse $table =~ /\{"(\w+)", "(\w+)"\}/g;
 mkdir $output;
 opendir(my $directory, $definitions);
 for my $locale (grep { /^[a-z]+_[A-Z]{2}$/ } readdir $directory) {
+  next unless is_public_domain($locale);
   my %numbers = map { category_of($locale, $_) } qw(LC_MONETARY LC_NUMERIC);
   my %time = category_of($locale, 'LC_TIME');
   my %values = map { $_ => $numbers{$_}[0] } keys %numbers;
