@@ -20,11 +20,12 @@ export const nativeCompiler = thisPlatform().variable('CXX_FOR_BUILD') ?? 'c++';
 const NOT_COMPILED = /_test\.cc$|(^|\/)testing\/|\.md$|CMakeLists\.txt$|common_headers|LICENSE/;
 
 /** The parts of the driver that act only on a whole program. */
-const LINKS_ONLY = /^(component|earlier_objects|failing_calls|placement|system_wasm)\./;
+const LINKS_ONLY =
+  /^(common_initializers|component|earlier_objects|failing_calls|placement|system_wasm)\./;
 
 /** The parts of the rewriter that the driver also uses for objects. */
 const ALSO_COMPILES =
-  /^((access_points|passes)\.h|(call_records|module_reader|module_writer|text)\.)/;
+  /^((access_points|passes|skipped_cleanups)\.h|(call_records|module_reader|module_writer|text)\.)/;
 
 /** A digest of the driver's code that decides what is in an object, for the keys of ports. */
 export function compilerKey(sdk: string): string {

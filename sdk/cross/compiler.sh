@@ -62,39 +62,19 @@ declare_function() {
   add_options -include "$file"
 }
 
-# WebAssembly passes variable arguments differently, so these cannot be called without a prototype.
-variadic_prototype() {
-  case $1 in
-    execl | execle | execlp) echo "int $1(const char *, const char *, ...);" ;;
-    open | open64) echo "int $1(const char *, int, ...);" ;;
-    fcntl | ioctl) echo "int $1(int, int, ...);" ;;
-    asprintf) echo "int $1(char **, const char *, ...);" ;;
-    dprintf) echo "int $1(int, const char *, ...);" ;;
-    err | errx | syslog) echo "void $1(int, const char *, ...);" ;;
-    prctl) echo "int $1(int, ...);" ;;
-    syscall) echo "long $1(long, ...);" ;;
-  esac
-}
-
 # Each remedy reads the compiler's $messages and $status, and extends $command if another attempt can help.
 
-# Declares the functions above, and any that is called before it is defined as `void`, which is always an
-# error in clang. The driver also has to know of calls without a prototype.
+# Declares any function that is called before it is defined as `void`, which is always an error in clang.
+# The driver is also faster if it knows of calls without a prototype.
 remedy_old_c() {
-  local named="(conflicting types for|undeclared function|implicit declaration of function) '([[:alnum:]_]+)'"
-  local rest=$messages name prototype
+  local named="conflicting types for '([[:alnum:]_]+)'"
+  local rest=$messages name
   if [[ $messages =~ -non-prototype|undeclared\ function && $hides_calls == no ]]; then
     command+=(-Wno-deprecated-non-prototype -funprototyped-calls) hides_calls=yes
   fi
   while [[ $rest =~ $named ]]; do
-    name=${BASH_REMATCH[2]} rest=${rest#*"${BASH_REMATCH[0]}"}
-    if [[ ${BASH_REMATCH[1]} == conflicting* ]]; then
-      [[ $rest != *'previous implicit declaration'* ]] || declare_function "$name" "void $name();"
-    elif [[ $status == 0 || $messages == *'previous implicit declaration'* ]]; then
-      prototype=$(variadic_prototype "$name")
-      [[ -z $prototype || $messages == *"types for '$name'"* ]] ||
-        declare_function "$name-variadic" "$prototype"
-    fi
+    name=${BASH_REMATCH[1]} rest=${rest#*"${BASH_REMATCH[0]}"}
+    [[ $rest != *'previous implicit declaration'* ]] || declare_function "$name" "void $name();"
   done
   # clang insists on the types of main's parameters, but not under the name that it gives that function.
   [[ $messages != *"parameter of 'main' (argument"* ]] || add_options -Dmain=__main_argc_argv

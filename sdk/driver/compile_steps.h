@@ -3,12 +3,17 @@
 //
 //   common_symbols.h      C that is compiled with -fcommon
 //   large_functions.h     generated scanners and other very large functions
-//   unprototyped_calls.h  C that calls functions without a prototype, or defines variadic ones
+//   setjmp_cleanups.h     C++ that calls setjmp
+//   unprototyped_calls.h  C that calls functions without a prototype
+//
+// A source's text does not tell the last two. So clang first compiles as usual, and for C also
+// dumps the IR. If that or the object shows the need, the source is compiled again in steps.
 
 #ifndef BACKTAB_SDK_DRIVER_COMPILE_STEPS_H_
 #define BACKTAB_SDK_DRIVER_COMPILE_STEPS_H_
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,8 +26,22 @@ namespace backtab {
 // not empty.
 using JobRunner = std::function<int(const Job& job, const std::string& messages)>;
 
-// Whether a source among these arguments of the driver may need steps.
-bool MayNeedSteps(const std::vector<std::string>& arguments, const PassSwitches& switches);
+// The first attempt at compiling one source to an object.
+struct Attempt {
+  std::string source;
+  std::string object;
+  bool is_c = false;
+};
+
+// The attempt for these arguments of the driver, which include -c. Returns nothing if clang has to
+// be asked for its jobs, which takes longer.
+std::optional<Attempt> AttemptWithoutJobs(const std::vector<std::string>& arguments, bool is_cpp);
+
+// Adds the options for an attempt to a command or a job of clang.
+Job CommandOfAttempt(const Attempt& attempt, Job command, const std::string& directory);
+
+// Adds the records of calls to the object. If steps are needed, removes it and returns false.
+bool FinishAttempt(const Attempt& attempt, const std::string& directory);
 
 // Runs one of clang's jobs, in steps if it needs that. `directory` is for temporary files.
 int RunInSteps(const Job& job, const PassSwitches& switches, const std::string& directory,

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "object_file.h"
+
 namespace backtab {
 namespace {
 
@@ -11,7 +13,7 @@ bool IsEarlierObject(std::string_view object) {
   const auto mentions = [object](std::string_view text) {
     return object.rfind(text) != std::string_view::npos;
   };
-  const bool is_bitcode = object.starts_with("BC\xc0\xde");
+  const bool is_bitcode = IsBitcode(object);
   if (!is_bitcode && !object.starts_with(std::string_view("\0asm", 4))) return false;
   if (mentions("backtab-linux-abi") || mentions("rustc")) return false;
   // The assembler does not write this section.

@@ -1,9 +1,9 @@
 // The compiler driver behind `backtab c++` and `backtab cc`: clang's command line in, WASI 0.2
 // components out. One program with two names; see command_line.h.
 //
-// A compile-only call becomes clang at once. A link runs clang's jobs and wasm-ld into a temporary
-// core module, then the component encoder, which needs Node, unless component.h makes that
-// superfluous.
+// A compile-only call runs clang (compile_steps.h). A link runs clang's jobs and wasm-ld into a
+// temporary core module, then the component encoder, which needs Node, unless component.h makes
+// that superfluous.
 
 #include <algorithm>
 #include <filesystem>
@@ -20,6 +20,7 @@
 #include "../rewrite/passes.h"
 #include "clang_arguments.h"
 #include "command_line.h"
+#include "common_initializers.h"
 #include "compile_steps.h"
 #include "component.h"
 #include "configuration.h"
@@ -136,11 +137,18 @@ class Driver {
 
   int Compile(const CommandLine& command) {
     std::vector<std::string> clang = ClangArguments(mode_, configuration_, command, "", "", "");
-    const bool needs_jobs =
-        !configuration_.single_process.empty() ||
-        (std::ranges::count(clang, "-c") > 0 && MayNeedSteps(command.arguments, switches_));
-    if (needs_jobs && std::ranges::count(clang, "-###") == 0) {
+    const bool is_single_process = !configuration_.single_process.empty();
+    if ((is_single_process || std::ranges::count(clang, "-c") > 0) &&
+        std::ranges::count(clang, "-###") == 0) {
       if (!MakeTemporary()) return Fail("cannot make a temporary directory");
+      const std::optional<Attempt> attempt =
+          AttemptWithoutJobs(command.arguments, mode_ == Mode::kCpp);
+      if (attempt && !is_single_process && !switches_.compiles_in_steps) {
+        const int status = Run(Shorten(CommandOfAttempt(*attempt, clang, temporary_)));
+        if (status != 0 || FinishAttempt(*attempt, temporary_)) return Started(clang[0], status);
+        switches_.compiles_in_steps = true;
+        clang.emplace_back("-w");
+      }
       std::vector<Job> jobs;
       const int status = ListJobs(std::move(clang), jobs);
       return status != 0 ? status : RunJobs(jobs);
@@ -209,7 +217,7 @@ class Driver {
         command.link_map.empty() ? (temporary_ / "link.map").string() : command.link_map;
     const std::string references = (temporary_ / "references").string();
     MakeDirectory(temporary_ / "core");
-    adapts_calls_ = command.action == Action::kLink && command.passes.mismatched_calls;
+    links_program_ = command.action == Action::kLink;
 
     // Like other linkers: no stale output survives a link that fails.
     if (IsFile(command.output)) Remove(command.output);
@@ -309,7 +317,12 @@ class Driver {
     if (!problem.empty()) return Fail(problem);
     const std::string messages = (temporary_ / "messages").string();
     int status = RunLinker(arguments, messages);
-    while (status == 0 && adapts_calls_ && ExportMismatchedFunctions(arguments, messages)) {
+    const LinkerRunner link = [this](const std::vector<std::string>& other) {
+      return RunLinker(other, temporary_ / "other-messages");
+    };
+    while (status == 0 && links_program_ &&
+           (AddCommonInitializers(arguments, Libraries(), temporary_, link) ||
+            ExportMismatchedFunctions(arguments, messages))) {
       status = RunLinker(arguments, messages);
     }
     if (status == 0 && processes != Processes::kNever &&
@@ -320,7 +333,8 @@ class Driver {
         status = RunLinker(arguments, messages);
       }
     }
-    PrintError(ReadFile(messages).value_or(""));
+    const std::string text = ReadFile(messages).value_or("");
+    PrintError(status == 0 ? WithoutWarningsAboutMain(text) : text);
     if (status == 0) problem = shared.Finish();
     return problem.empty() ? Started(configuration_.linker, status) : Fail(problem);
   }
@@ -332,7 +346,7 @@ class Driver {
     const std::string map = ReadFile(LinkerOption(arguments, "-Map")).value_or("");
     for (const std::string& name :
          MismatchedFunctions(ReadFile(messages).value_or(""), map, Libraries())) {
-      const std::string option = "--export=" + name;
+      const std::string option = "--export-if-defined=" + name;
       if (std::ranges::count(arguments, option) == 0) arguments.push_back(option);
     }
     return arguments.size() > count;
@@ -409,7 +423,7 @@ class Driver {
   fs::path temporary_;
   PassSwitches switches_;
   bool verbose_ = false;
-  bool adapts_calls_ = false;
+  bool links_program_ = false;
 };
 
 }  // namespace

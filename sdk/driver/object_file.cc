@@ -14,13 +14,6 @@ constexpr std::string_view kNeededSection = "backtab.needed";
 
 enum LinkingSubsection : std::uint8_t { kInitFunctions = 6, kComdats = 7, kSymbolTable = 8 };
 
-void AppendCustomSection(std::string& object, std::string_view name, std::string_view content) {
-  std::string section;
-  AppendText(section, name);
-  object += static_cast<char>(kCustom);
-  AppendText(object, section.append(content));
-}
-
 // Whether the name of a symbol that is not data follows its index.
 bool HasOwnName(const ObjectSymbol& symbol) {
   return symbol.kind != ObjectSymbol::kSectionSymbol &&
@@ -134,6 +127,13 @@ class ObjectReader : ModuleReader {
 };
 
 }  // namespace
+
+void AppendCustomSection(std::string& object, std::string_view name, std::string_view content) {
+  std::string section;
+  AppendText(section, name);
+  object += static_cast<char>(kCustom);
+  AppendText(object, section.append(content));
+}
 
 std::optional<ObjectFile> ReadObject(std::string_view object) {
   return ObjectReader(object).Read();

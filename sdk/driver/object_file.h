@@ -45,6 +45,11 @@ struct ObjectFile {
   std::optional<std::vector<std::string>> needed;
 };
 
+// Whether `object` was compiled with -flto.
+inline bool IsBitcode(std::string_view object) { return object.starts_with("BC\xc0\xde"); }
+
+void AppendCustomSection(std::string& object, std::string_view name, std::string_view content);
+
 // Returns nothing for anything but a relocatable WebAssembly object.
 std::optional<ObjectFile> ReadObject(std::string_view object);
 

@@ -41,6 +41,8 @@ bool IsFile(const std::string& path);
 // The absolute path without symbolic links. Nothing if the file does not exist.
 std::optional<std::string> RealPath(const std::string& path);
 
+// The name of any one entry. Nothing if there is none.
+std::optional<std::string> FirstInDirectory(const std::string& path);
 // Succeeds if the directory exists afterwards.
 bool MakeDirectory(const std::string& path);
 std::optional<std::string> MakeTemporaryDirectory();

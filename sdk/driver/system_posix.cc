@@ -89,6 +89,13 @@ std::optional<std::string> RealPath(const std::string& path) {
   return real;
 }
 
+std::optional<std::string> FirstInDirectory(const std::string& path) {
+  std::error_code ignored;
+  const std::filesystem::directory_iterator first(path, ignored);
+  if (first == std::filesystem::directory_iterator()) return std::nullopt;
+  return first->path().filename();
+}
+
 bool MakeDirectory(const std::string& path) {
   std::error_code error;
   std::filesystem::create_directory(path, error);

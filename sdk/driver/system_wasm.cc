@@ -26,6 +26,7 @@ HOST_FUNCTION("writeFileAtomically")
 bool WriteFileAtomically(const char*, std::size_t, const char*, std::size_t);
 HOST_FUNCTION("isFile") bool IsFile(const char*, std::size_t);
 HOST_FUNCTION("realPath") int RealPath(const char*, std::size_t);
+HOST_FUNCTION("firstInDirectory") int FirstInDirectory(const char*, std::size_t);
 HOST_FUNCTION("makeDirectory") bool MakeDirectory(const char*, std::size_t);
 HOST_FUNCTION("makeTemporaryDirectory") int MakeTemporaryDirectory();
 HOST_FUNCTION("remove") void Remove(const char*, std::size_t);
@@ -85,6 +86,10 @@ bool IsFile(const std::string& path) { return host::IsFile(path.data(), path.siz
 
 std::optional<std::string> RealPath(const std::string& path) {
   return TakeResult(host::RealPath(path.data(), path.size()));
+}
+
+std::optional<std::string> FirstInDirectory(const std::string& path) {
+  return TakeResult(host::FirstInDirectory(path.data(), path.size()));
 }
 
 bool MakeDirectory(const std::string& path) {

@@ -1,12 +1,16 @@
 #include "unprototyped_calls.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <map>
+#include <optional>
+#include <set>
 #include <vector>
 
 #include "../rewrite/call_records.h"
 #include "ir_text.h"
+#include "object_file.h"
 
 namespace backtab {
 namespace {
@@ -27,60 +31,125 @@ FunctionInLine FindFunctionIn(std::string_view line) {
           SplitOperands(line.substr(end + 1))};
 }
 
-// The parameters for a call's arguments. Empty if one is not a plain number or pointer.
-std::string ParametersFor(const std::vector<std::string_view>& arguments) {
-  std::string parameters;
-  for (const std::string_view argument : arguments) {
-    const std::string_view type = argument.substr(0, argument.find(' '));
-    if (type != "i32" && type != "i64" && type != "ptr" && type != "double") return "";
-    parameters.append(parameters.empty() ? "" : ", ").append(type);
+bool IsCallWithFixedArguments(const FunctionInLine& call) {
+  return !call.before.ends_with("...) ");
+}
+
+bool IsScalarOfWasm(std::string_view type) {
+  return std::ranges::count(
+             std::array{"void", "ptr", "i1", "i8", "i16", "i32", "i64", "float", "double"}, type) >
+         0;
+}
+
+// The parameters for a call's arguments. Nothing if one is not a plain number or pointer.
+std::optional<std::string> ParametersFor(const std::vector<std::string_view>& arguments) {
+  std::string list;
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const std::string_view type = arguments[i].substr(0, arguments[i].find(' '));
+    if (!IsScalarOfWasm(type) && type != "fp128" && type != "i128") return std::nullopt;
+    list.append(i == 0 ? "" : ", ").append(type).append(" %a" + std::to_string(i));
   }
-  return parameters;
+  return list;
+}
+
+// Adds the definition of the call's thunk, and returns its name. Empty if a type is unusual.
+std::string AddThunk(const FunctionInLine& call, std::set<std::string>& thunks) {
+  const std::string_view head = call.before.substr(0, call.before.size() - 1);
+  const std::string result(head.substr(head.rfind(' ') + 1));
+  const std::optional<std::string> list = ParametersFor(call.operands);
+  if (!IsScalarOfWasm(result) || !list) return "";
+  std::string name = std::string(kThunkPrefix).append(call.name) + "." + result;
+  for (std::string_view argument : call.operands) name.append(".").append(TakeUntil(argument, ' '));
+  // The empty assembly keeps the call indirect, so that neither LLVM nor wasm-ld compares types.
+  const bool is_void = result == "void";
+  std::string text =
+      "define linkonce hidden " + result + " @" + name + "(" + *list + ") noinline {\n";
+  text.append(R"(  %f = call ptr asm "", "=r,0"(ptr @)").append(call.name).append(")\n");
+  text += (is_void ? "  call " : "  %r = call ") + result + " %f(" + *list + ")\n";
+  thunks.insert(text + "  ret " + result + (is_void ? "\n}\n" : " %r\n}\n"));
+  return name;
 }
 
 }  // namespace
 
-bool MayDefineVariadicFunction(std::string_view source) {
-  return std::ranges::any_of(
-      std::vector{"va_start", "VA_START", "va_list"},
-      [source](const char* word) { return source.find(word) != std::string_view::npos; });
+ModuleCalls FindCalls(std::string_view module) {
+  ModuleCalls found;
+  CallRecords::Unit unit;
+  std::map<std::string_view, std::vector<std::string_view>> longest;
+  std::map<std::string_view, bool> declared;  // whether with "...", as one without a prototype is
+  for (std::string_view text = module; !text.empty();) {
+    const std::string_view line = TakeTextLine(text);
+    if (!line.starts_with("  ") && !line.starts_with("de")) continue;
+    const FunctionInLine function = FindFunctionIn(line);
+    const auto& [before, name, operands] = function;
+    if (name.empty() || name.starts_with("llvm.") || name.starts_with("_Z")) continue;
+    const bool has_dots = !operands.empty() && operands.back() == "...";
+    if (line.starts_with("declare ")) {
+      declared[name] = has_dots;
+    } else if (line.starts_with("define internal ")) {
+      unit.locals.push_back(name);
+    } else if (line.starts_with("define ")) {
+      unit.globals.push_back(name);
+      if (has_dots)
+        found.variadic_records += CallRecords::OfVariadicFunction(name, operands.size() - 1);
+    } else {
+      const bool is_fixed = IsCallWithFixedArguments(function);
+      const Convention convention = is_fixed ? Convention::kFixed : Convention::kVariadic;
+      if (unit.calls.try_emplace(name, convention).first->second != convention)
+        unit.calls[name] = Convention::kUnknown;
+      if (is_fixed && operands.size() > longest[name].size()) longest[name] = operands;
+    }
+  }
+  std::erase_if(unit.calls, [&](const auto& call) { return !declared.contains(call.first); });
+  for (const auto& [name, arguments] : longest) {
+    if (arguments.empty() || !declared[name]) continue;
+    // LLVM has to see the calls of these.
+    if (name == "setjmp" || name == "_setjmp" || name == "longjmp") continue;
+    found.unprototyped[name] = arguments;
+    unit.calls.erase(name);
+  }
+  found.unit_records = CallRecords::OfUnit(unit);
+  return found;
 }
 
-std::string WithRecordedCalls(std::string_view module, std::string_view file) {
-  // By function: the arguments of the call that has the most. A call with "(...)" has a prototype.
-  std::map<std::string_view, std::vector<std::string_view>> longest;
-  for (std::string_view text = module; !text.empty();) {
-    const std::string_view line = TakeTextLine(text);
-    if (!line.starts_with("  ")) continue;
-    auto [before, name, arguments] = FindFunctionIn(line);
-    if (!before.ends_with("...) ") && arguments.size() > longest[name].size())
-      longest[name] = std::move(arguments);
-  }
-
+std::string WithThunks(std::string_view module, const ModuleCalls& calls) {
   std::string result;
-  std::string records;
+  std::set<std::string> thunks;
   for (std::string_view text = module; !text.empty();) {
-    const std::string_view line = TakeTextLine(text);
-    const bool is_declaration = line.starts_with("declare ");
-    const auto [before, name, parameters] =
-        is_declaration || line.starts_with("define ") ? FindFunctionIn(line) : FunctionInLine();
-    std::string replaced;
-    if (parameters.empty() || parameters.back() != "...") {
-      // It has a prototype, and is not variadic.
-    } else if (!is_declaration) {
-      if (!before.starts_with("define internal "))
-        records += CallRecords::OfVariadicFunction(name, parameters.size() - 1);
-    } else if (parameters.size() == 1 && !longest[name].empty()) {
-      records += CallRecords::OfCall(name, longest[name].size(), file);
-      replaced = ParametersFor(longest[name]);
+    std::string_view line = TakeTextLine(text);
+    const FunctionInLine call = FindFunctionIn(line);
+    const auto longest = calls.unprototyped.find(call.name);
+    const bool is_unprototyped = longest != calls.unprototyped.end();
+    // With -flto, wasm-ld does compare the declared type, and makes the pointer null if it differs.
+    if (is_unprototyped && line.starts_with("declare ") && call.operands.size() == 1) {
+      if (const std::optional<std::string> list = ParametersFor(longest->second)) {
+        result.append(call.before).append("@").append(call.name).append("(" + *list + ")\n");
+        continue;
+      }
     }
-    if (replaced.empty()) {
-      result.append(line).append("\n");
-    } else {
-      result.append(before).append("@").append(name).append("(" + replaced + ")\n");
+    const bool needs_thunk =
+        is_unprototyped && line.starts_with("  ") && IsCallWithFixedArguments(call);
+    if (const std::string thunk = needs_thunk ? AddThunk(call, thunks) : ""; !thunk.empty()) {
+      result.append(call.before).append("@").append(thunk);
+      line.remove_prefix(call.before.size() + 1 + call.name.size());
     }
+    result.append(line).append("\n");
   }
-  return result + CustomSectionInIr(CallRecords::kSection, records, 0);
+  for (const std::string& thunk : thunks) result += thunk;
+  return result;
+}
+
+bool MayDefineVariadicFunction(std::string_view source, std::string_view object) {
+  if (source.find("va_start") == std::string_view::npos) return false;
+  const std::optional<ObjectFile> file = ReadObject(object);
+  return !file || std::ranges::any_of(file->symbols, [source](const ObjectSymbol& symbol) {
+    if (!symbol.IsDefinition() || symbol.name.starts_with("_Z")) return false;
+    for (std::size_t at = 0; (at = source.find(symbol.name, at)) != std::string_view::npos; ++at) {
+      const std::string_view head = source.substr(at, source.find_first_of("{;", at) - at);
+      if (head.find("...") != std::string_view::npos) return true;
+    }
+    return false;
+  });
 }
 
 }  // namespace backtab

@@ -1,23 +1,33 @@
-// The compiler's half of calls without a prototype, which old C makes.
+// The compiler's half of calls that disagree with the function's definition, which old C makes.
 //
-// A function has one type in an object, and LLVM takes it from an arbitrary call. The other calls
-// would silently lose arguments, so the type is taken from the call that has the most.
-//
-// If the function turns out to be variadic, the call cannot work. Objects therefore list such
-// calls and their variadic functions for the link; see rewrite/call_records.h.
+// A function has one type in an object, but calls without a prototype can differ, and the function
+// may turn out to be variadic. Such calls therefore go to a thunk for each list of types, which the
+// link replaces (rewrite/mismatched_calls.h). `module` is always the front end's textual IR.
 
 #ifndef BACKTAB_SDK_DRIVER_UNPROTOTYPED_CALLS_H_
 #define BACKTAB_SDK_DRIVER_UNPROTOTYPED_CALLS_H_
 
+#include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace backtab {
 
-bool MayDefineVariadicFunction(std::string_view source);
+struct ModuleCalls {
+  // The functions that get arguments without a prototype, with those of the longest call.
+  std::map<std::string_view, std::vector<std::string_view>> unprototyped;
+  // Lines for rewrite/call_records.h.
+  std::string variadic_records;
+  std::string unit_records;
+};
 
-// `module` is the front end's textual IR, and `file` names its source in messages.
-std::string WithRecordedCalls(std::string_view module, std::string_view file);
+ModuleCalls FindCalls(std::string_view module);
+
+std::string WithThunks(std::string_view module, const ModuleCalls& calls);
+
+// Whether C++ `source`, which was compiled to `object`, may define a variadic function for C.
+bool MayDefineVariadicFunction(std::string_view source, std::string_view object);
 
 }  // namespace backtab
 

@@ -12,6 +12,7 @@ export interface System {
   writeFileAtomically(path: string, content: Uint8Array): void;
   isFile(path: string): boolean;
   realPath(path: string): string;
+  firstInDirectory(path: string): string | undefined;
   makeDirectory(path: string): void;
   makeTemporaryDirectory(): string;
   remove(path: string): void;

@@ -64,6 +64,8 @@ function systemImports(system, argv, memory) {
     writeFileAtomically: write('writeFileAtomically'),
     isFile: (at, length) => attempt(() => system.isFile(text(at, length))) ?? false,
     realPath: (at, length) => offer(attempt(() => system.realPath(text(at, length)))),
+    firstInDirectory: (at, length) =>
+      offer(attempt(() => system.firstInDirectory(text(at, length)))),
     makeDirectory: (at, length) => succeeds(() => system.makeDirectory(text(at, length))),
     makeTemporaryDirectory: () => offer(attempt(() => system.makeTemporaryDirectory())),
     remove: (at, length) => succeeds(() => system.remove(text(at, length))),

@@ -66,6 +66,7 @@ export function nodeSystem() {
     writeFileAtomically,
     isFile: (path) => fs.statSync(path).isFile(),
     realPath: (path) => withSlashes(fs.realpathSync(path)),
+    firstInDirectory: (path) => fs.readdirSync(path)[0],
     makeDirectory: (path) => void fs.mkdirSync(path, { recursive: true }),
     makeTemporaryDirectory: () => withSlashes(fs.mkdtempSync(join(tmpdir(), 'backtab-'))),
     remove: (path) => fs.rmSync(path, { recursive: true, force: true }),

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <optional>
 #include <utility>
 
 #include "text.h"
@@ -10,13 +9,31 @@
 namespace backtab {
 namespace {
 
-// The C library's variadic functions that old programs call, with their fixed parameters.
+// The C library's variadic functions, with their fixed parameters.
 constexpr std::pair<std::string_view, std::size_t> kVariadicInLibrary[] = {
-    {"asprintf", 2}, {"dprintf", 2}, {"err", 2},      {"errx", 2},    {"execl", 2},  {"execle", 2},
-    {"execlp", 2},   {"fcntl", 2},   {"fprintf", 2},  {"fscanf", 2},  {"ioctl", 2},  {"open", 2},
-    {"openat", 3},   {"prctl", 1},   {"printf", 1},   {"scanf", 1},   {"semctl", 3}, {"sscanf", 2},
-    {"sprintf", 2},  {"syslog", 2},  {"snprintf", 3}, {"syscall", 1}, {"warn", 1},   {"warnx", 1},
+    {"asprintf", 2},  {"dprintf", 2},       {"err", 2},      {"errx", 2},     {"execl", 2},
+    {"execle", 2},    {"execlp", 2},        {"fcntl", 2},    {"fprintf", 2},  {"fscanf", 2},
+    {"ioctl", 2},     {"open", 2},          {"openat", 3},   {"prctl", 1},    {"printf", 1},
+    {"scanf", 1},     {"semctl", 3},        {"sscanf", 2},   {"sprintf", 2},  {"syslog", 2},
+    {"snprintf", 3},  {"syscall", 1},       {"warn", 1},     {"warnx", 1},    {"clone", 4},
+    {"error", 3},     {"error_at_line", 5}, {"fwprintf", 2}, {"fwscanf", 2},  {"makecontext", 3},
+    {"mq_open", 2},   {"mremap", 4},        {"ptrace", 1},   {"sem_open", 2}, {"strfmon", 3},
+    {"strfmon_l", 4}, {"swprintf", 3},      {"swscanf", 2},  {"ulimit", 1},   {"wprintf", 1},
+    {"wscanf", 1},    {"open64", 2},        {"openat64", 3}, {"fcntl64", 2},
 };
+
+bool IsOfLibrary(const Origin& function, const std::vector<std::string>& libraries) {
+  return std::ranges::any_of(
+      libraries, [&](const std::string& library) { return function.file.starts_with(library); });
+}
+
+// Zero for a function that is not variadic.
+std::size_t FixedParametersInLibrary(std::string_view function) {
+  for (const auto& [name, count] : kVariadicInLibrary) {
+    if (name == function) return count;
+  }
+  return 0;
+}
 
 }  // namespace
 
@@ -24,10 +41,16 @@ std::string CallRecords::OfVariadicFunction(std::string_view name, std::size_t p
   return "variadic " + std::string(name) + " " + std::to_string(parameters) + "\n";
 }
 
-std::string CallRecords::OfCall(std::string_view name, std::size_t arguments,
-                                std::string_view source) {
-  return "call " + std::string(name) + " " + std::to_string(arguments) + " " +
-         std::string(TakeUntil(source, '\n')) + "\n";
+std::string CallRecords::OfUnit(const Unit& unit) {
+  std::string lines = "unit\n";
+  for (const std::string_view name : unit.globals) lines.append("global ").append(name) += '\n';
+  for (const std::string_view name : unit.locals) lines.append("local ").append(name) += '\n';
+  for (const auto& [name, convention] : unit.calls) {
+    if (convention == Convention::kUnknown) continue;
+    lines += convention == Convention::kFixed ? "fixed-call " : "variadic-call ";
+    lines.append(name) += '\n';
+  }
+  return lines;
 }
 
 std::string CallRecords::OfCommonSymbol(std::string_view name, std::size_t size) {
@@ -48,11 +71,33 @@ void CallRecords::ReadSection(const Section& section) {
     std::from_chars(digits.data(), digits.data() + digits.size(), count);
     if (kind == "common") {
       if (count > common_.try_emplace(name, count).first->second) truncated_ = name;
-      continue;
+    } else if (kind == "variadic") {
+      variadic_.emplace(name, count);
+    } else if (kind == "call") {
+      if (count > calls_[name].count) calls_[name] = {count, line};
+    } else if (kind == "unit" || units_.empty()) {
+      units_.emplace_back();
+    } else if (kind == "global") {
+      units_.back().globals.push_back(name);
+      globals_.insert(name);
+    } else if (kind == "local") {
+      units_.back().locals.push_back(name);
+    } else {
+      units_.back().calls[name] = kind == "fixed-call" ? Convention::kFixed : Convention::kVariadic;
     }
-    Record& record = (kind == "call" ? calls_ : variadic_)[name];
-    if (count > record.count) record = {count, line};
   }
+}
+
+Convention CallRecords::ConventionOf(const Origin& function,
+                                     const std::vector<std::string>& libraries) const {
+  if (IsOfLibrary(function, libraries))
+    return FixedParametersInLibrary(function.symbol) > 0 ? Convention::kVariadic
+                                                         : Convention::kUnknown;
+  // Modules for dlopen can have different functions of one name.
+  const std::size_t all = globals_.count(function.symbol);
+  const std::size_t variadic = variadic_.count(function.symbol);
+  if (variadic == 0) return all > 0 ? Convention::kFixed : Convention::kUnknown;
+  return variadic >= all ? Convention::kVariadic : Convention::kUnknown;
 }
 
 std::string CallRecords::FindProblem(const Symbols& symbols,
@@ -66,20 +111,14 @@ std::string CallRecords::FindProblem(const Symbols& symbols,
   if (calls_.empty()) return "";
   for (const auto& [index, origin] : symbols.functions()) {
     const auto call = calls_.find(origin.symbol);
-    if (call == calls_.end()) continue;
-    std::optional<std::size_t> fixed;
-    if (const auto own = variadic_.find(origin.symbol); own != variadic_.end())
-      fixed = own->second.count;
-    for (const auto& [name, count] : kVariadicInLibrary) {
-      for (const std::string& library : libraries) {
-        if (name == origin.symbol && origin.file.starts_with(library)) fixed = count;
-      }
-    }
-    if (fixed && call->second.count > *fixed) {
+    if (call == calls_.end() || ConventionOf(origin, libraries) != Convention::kVariadic) continue;
+    const std::size_t fixed = IsOfLibrary(origin, libraries)
+                                  ? FixedParametersInLibrary(origin.symbol)
+                                  : variadic_.find(origin.symbol)->second;
+    if (call->second.count > fixed) {
       return std::string(call->second.source) + " calls the variadic function " +
              std::string(origin.symbol) +
-             " without a prototype, which passes wrong arguments in WebAssembly; declare it, for "
-             "example with CPPFLAGS='-include FILE'";
+             " without a prototype, and was compiled by an earlier release; recompile it";
     }
   }
   return "";

@@ -1,11 +1,11 @@
 // Direct calls of a function that was defined with another type than the caller had declared.
 //
-// Old C makes such calls whenever it omits a declaration. wasm-ld leads them to a stub that traps.
-// This pass leads them to an adapter instead, which does what native calling conventions do: it
-// ignores extra arguments and results, and converts between the two sizes of integers. Missing
-// arguments and results are zero. A call that confuses integers and floating-point numbers still
-// traps, and so does one with extra arguments for what may be a variadic function
-// (call_records.h).
+// Old C makes such calls whenever it omits a declaration. This pass leads three kinds of them to
+// adapters (call_adapters.h):
+//
+// - Calls of the stubs that wasm-ld makes where types differ, which would trap.
+// - Calls of thunks (driver/unprototyped_calls.h). Most need no adapter, and become direct calls.
+// - Calls whose type matches although only one side is variadic (call_records.h).
 
 #ifndef BACKTAB_SDK_REWRITE_MISMATCHED_CALLS_H_
 #define BACKTAB_SDK_REWRITE_MISMATCHED_CALLS_H_
@@ -28,8 +28,14 @@ namespace backtab {
 std::set<std::string> MismatchedFunctions(std::string_view messages, std::string_view link_map,
                                           const std::vector<std::string>& libraries);
 
-// Returns nothing for a module that has no stub of an exported function or is not understood.
-std::optional<std::string> WithMismatchedCalls(std::string_view module, const Symbols& symbols);
+// Removes the warnings about `main`, which the C library calls in whatever form it has.
+std::string WithoutWarningsAboutMain(std::string messages);
+
+// Returns nothing for a module that has no such calls or is not understood. Sets `note` if a call
+// without a prototype will trap.
+std::optional<std::string> WithMismatchedCalls(std::string_view module, const Symbols& symbols,
+                                               const std::vector<std::string>& libraries,
+                                               std::string& note);
 
 }  // namespace backtab
 

@@ -20,6 +20,7 @@
 #include "reentry.h"
 #include "shared_memory_use.h"
 #include "short_names.h"
+#include "skipped_cleanups.h"
 #include "symbols.h"
 #include "threads.h"
 #include "visible_pointers.h"
@@ -84,9 +85,9 @@ bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
   } else if (argument == "-fsimulation" || argument == "-fno-simulation") {
     switches.simulation = argument == "-fsimulation";
   } else if (argument == "-fmismatched-calls") {
-    switches.mismatched_calls = true;
+    // Builds for earlier releases ask for what every link now does.
   } else if (argument == "-funprototyped-calls") {
-    switches.unprototyped_calls = true;
+    switches.compiles_in_steps = true;
   } else if (argument == "-fconservative-gc" || argument == "-fno-conservative-gc") {
     switches.conservative_gc = argument == "-fconservative-gc";
   } else if (argument == "-fwrite-barriers" || argument == "-fno-write-barriers") {
@@ -114,7 +115,8 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   if (!problem.empty()) return std::nullopt;
   const bool wants_write_barriers = WantsWriteBarriers(module, symbols, options.switches);
   // First, since the other passes have to see the calls that these add.
-  if (options.switches.mismatched_calls) apply(WithMismatchedCalls(module, symbols));
+  std::string note;
+  apply(WithMismatchedCalls(module, symbols, options.libraries, note));
   apply(CallRecords(module).ModuleWithoutRecords());
   apply(WithDynamicCalls(module, symbols));
   std::set<std::uint64_t> without_fork;
@@ -161,6 +163,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
     for (const std::uint64_t function : points.allowed) at_atomics.allowed.erase(function);
   }
   apply(WithoutAtomics(module, at_atomics));
+  apply(WithSkippedCleanups(module, symbols));
 
   const std::set<std::uint64_t> own = OwnFunctions(symbols, options.libraries);
   // One process must be able to kill another, and the rewrite for fork moves code anyway.
@@ -211,6 +214,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   }
   apply(WithShortNames(module));
   if (rare.preempt || rare.reentering) apply(WithBranchHints(module, rare));
+  if (problem.empty()) problem = note;
   return module;
 }
 

@@ -16,9 +16,8 @@ enum class PreemptedLoops : std::uint8_t { kNone, kDefault, kAll };
 
 // What the command line chooses.
 struct PassSwitches {
-  bool mismatched_calls = false;
-  // For the compiler; see driver/unprototyped_calls.h.
-  bool unprototyped_calls = false;
+  // Saves the compiler its first attempt; see driver/compile_steps.h.
+  bool compiles_in_steps = false;
   bool function_casts = true;
   // Unless it is given, the driver looks for such a collector (collectors.h).
   std::optional<bool> conservative_gc;

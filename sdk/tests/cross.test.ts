@@ -220,13 +220,17 @@ void show(int x) { printf("%d\\n", x); }
   },
 );
 
-test('calls without a prototype pass all arguments, or do not link', longOnly, async (t) => {
+test('calls without a prototype pass all arguments', longOnly, async (t) => {
   const caller = (calls: string) => `int show(), say();\nint main(void) { ${calls} }\n`;
-  const { backtab, cwd, env } = project(t, {
+  const { backtab, cwd } = project(t, {
     'right.c': caller('show("a\\n"); show("%d %d\\n", 1, 2, 3); show("%d\\n", 4); say("b\\n");'),
-    // The types of these two calls match those of the functions.
+    // The type of this call matches that of the function.
     'wrong.c': caller('say("%d\\n", 5);'),
-    'hidden.c': 'int main(void) { return fcntl(0, 2, 1); }\n',
+    'hidden.c': `main(c, v) char **v; {
+  if (c == 1) execl(v[0], v[0], "%d\\n", (char *)0);
+  dprintf(1, v[1], fcntl(1, 0, 40));
+}
+`,
     'library.c': `#include <stdarg.h>
 #include <stdio.h>
 int show(format, a, b) char *format; { return printf(format, a, b); }
@@ -237,13 +241,8 @@ int say(const char *format, ...) { va_list list; va_start(list, format); return 
   const { stdout } = await backtab('env', 'sh', '-c', `${build} && ./a.out`);
   assert.equal(stdout, 'a\n1 2\n4\nb\n');
   assert.ok(!readFileSync(join(cwd, 'a.out')).includes('backtab:calls'));
-  const link = async (command: string) =>
-    (await run(launcher, ['env', 'sh', '-c', command], { cwd, env })).stderr;
-  assert.match(
-    await link('$CC wrong.c library.a -s'),
-    /error: wrong.c calls the variadic function say /,
-  );
-  assert.match(await link('$CC -w hidden.c'), /error: hidden.c calls the variadic function fcntl /);
+  const variadic = '$CC -Werror wrong.c library.a -s && ./a.out && $CC -w hidden.c && ./a.out';
+  assert.equal((await backtab('env', 'sh', '-c', variadic)).stdout, '5\n40\n');
 });
 
 test('what builds with gcc 12 and glibc needs no further options', longOnly, async (t) => {

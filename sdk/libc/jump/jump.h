@@ -1,6 +1,7 @@
 // What a jmp_buf holds.
 #include <features.h>
 #include <setjmp.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 // What the exception of a jump points to; clang's code reads it.
@@ -18,6 +19,8 @@ struct Jump {
   void (*restore)(jmp_buf);
   // The value of __context_stack in setjmp.
   struct ContextStack *stack;
+  // Whether the jump runs destructors, as the end of a thread does.
+  bool runs_cleanups;
 };
 _Static_assert(sizeof(struct Jump) <= sizeof(__jmp_buf), "jmp_buf is too small");
 

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "../jump/jump.h"
 #include "cooperation.h"
 #include "lock.h"
 #include "stdio_impl.h"
@@ -163,6 +164,7 @@ _Noreturn void __pthread_exit(void *result) {
       handler.__f(handler.__x);
     }
     self->result = result;
+    ((struct Jump *)*__thread_start)->runs_cleanups = true;
     longjmp(*__thread_start, 1);
   }
   Release(result);

@@ -62,6 +62,12 @@ export class MemoryFiles {
     return directory;
   }
 
+  /** The entries of a directory; none if there is no such directory. */
+  namesIn(path: string): string[] {
+    const directory = this.#find(path);
+    return directory instanceof Directory ? [...directory.contents.keys()] : [];
+  }
+
   /** Removes a file, or a directory with its contents. */
   remove(path: string): void {
     const [parent, name] = split(path);

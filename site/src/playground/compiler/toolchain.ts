@@ -66,6 +66,7 @@ export class Toolchain {
       writeFileAtomically: write,
       isFile: (path) => this.files.read(path) !== undefined,
       realPath: (path) => (this.#read(path), path),
+      firstInDirectory: (path) => this.files.namesIn(path)[0],
       makeDirectory: (path) => void this.files.makeDirectory(path),
       makeTemporaryDirectory: () => (this.files.makeDirectory(TEMPORARY), TEMPORARY),
       remove: (path) => this.files.remove(path),

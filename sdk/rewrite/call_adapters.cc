@@ -1,0 +1,111 @@
+#include "call_adapters.h"
+
+#include <algorithm>
+
+#include "module_writer.h"
+
+namespace backtab {
+namespace {
+
+constexpr std::size_t kWidestArgument = 16;
+
+std::size_t AlignedOffset(std::size_t offset, std::size_t alignment) {
+  return (offset + alignment - 1) / alignment * alignment;
+}
+
+// Converts the value on top of the stack; returns whether that is possible.
+bool ConvertInteger(std::string& code, char from, char to) {
+  constexpr std::uint8_t kI32Wrap = 0xa7;
+  constexpr std::uint8_t kI64ExtendSigned = 0xac;
+  if (from == to) return true;
+  if ((from != kI32 && from != kI64) || (to != kI32 && to != kI64)) return false;
+  AppendBytes(code, {to == kI32 ? kI32Wrap : kI64ExtendSigned});
+  return true;
+}
+
+bool IsSignatureOfC(const Signature& signature, bool is_variadic) {
+  return signature.results.size() <= 1 && (!is_variadic || signature.parameters.ends_with(kI32)) &&
+         std::ranges::all_of(signature.parameters + signature.results,
+                             [](char type) { return type >= kV128; });
+}
+
+void PushLocalPlus(std::string& code, std::size_t local, std::size_t offset) {
+  AppendInstruction(code, kLocalGet, local);
+  AppendConstant(code, static_cast<std::int32_t>(offset));
+  AppendBytes(code, {kI32Add});
+}
+
+// Stores the arguments from `first` on in a new frame, whose address goes to the first local.
+// Returns the frame's size.
+std::size_t StoreArguments(std::string& code, const AdaptedCall& adapted, std::size_t first,
+                           std::uint64_t stack_pointer) {
+  const std::string& types = adapted.call.parameters;
+  std::string stores;
+  std::size_t size = 0;
+  for (std::size_t i = first; i < types.size(); ++i) {
+    const bool is_wide = adapted.wide_arguments.contains(i);
+    size = AlignedOffset(size, is_wide ? kWidestArgument : SizeOf(types[i]));
+    AppendInstruction(stores, kLocalGet, types.size());
+    AppendInstruction(stores, kLocalGet, i);
+    AppendAccess(stores, kFirstStoreOpcode, types[i], size);
+    size += SizeOf(types[i]);
+  }
+  size = AlignedOffset(size, kWidestArgument);
+  AppendInstruction(code, kGlobalGet, stack_pointer);
+  AppendConstant(code, static_cast<std::int32_t>(size));
+  AppendBytes(code, {kI32Subtract});
+  AppendInstruction(code, kLocalTee, types.size());
+  AppendInstruction(code, kGlobalSet, stack_pointer);
+  code += stores;
+  return size;
+}
+
+}  // namespace
+
+std::optional<std::string> BodyOfCallAdapter(const AdaptedCall& adapted,
+                                             std::uint64_t stack_pointer) {
+  const Signature& call = adapted.call;
+  const Signature& definition = adapted.definition;
+  if (!IsSignatureOfC(call, adapted.is_variadic_call) ||
+      !IsSignatureOfC(definition, adapted.is_variadic_definition)) {
+    return std::nullopt;
+  }
+  // The numbers of fixed arguments. The local `given` has the address of the others.
+  const std::size_t given = call.parameters.size() - (adapted.is_variadic_call ? 1 : 0);
+  const std::size_t taken = definition.parameters.size() - (adapted.is_variadic_definition ? 1 : 0);
+  const bool has_frame = adapted.is_variadic_definition && given > taken;
+  if (has_frame && adapted.is_variadic_call) return std::nullopt;
+
+  std::string code = {1, 1, kI32};
+  const std::size_t frame = has_frame ? StoreArguments(code, adapted, taken, stack_pointer) : 0;
+  std::size_t loaded = 0;
+  for (std::size_t i = 0; i < taken; ++i) {
+    const char type = definition.parameters[i];
+    if (i < given) {
+      AppendInstruction(code, kLocalGet, i);
+      if (!ConvertInteger(code, call.parameters[i], type)) return std::nullopt;
+    } else if (adapted.is_variadic_call) {
+      loaded = AlignedOffset(loaded, SizeOf(type));
+      AppendInstruction(code, kLocalGet, given);
+      AppendAccess(code, kFirstLoadOpcode, type, loaded);
+      loaded += SizeOf(type);
+    } else {
+      AppendZero(code, type);
+    }
+  }
+  if (adapted.is_variadic_definition) PushLocalPlus(code, given, loaded);
+  AppendInstruction(code, kCall, adapted.callee);
+  if (call.results.empty() || definition.results.empty() ||
+      !ConvertInteger(code, definition.results[0], call.results[0])) {
+    if (!definition.results.empty()) AppendBytes(code, {kDrop});
+    if (!call.results.empty()) AppendZero(code, call.results[0]);
+  }
+  if (has_frame) {
+    PushLocalPlus(code, given, frame);
+    AppendInstruction(code, kGlobalSet, stack_pointer);
+  }
+  AppendBytes(code, {kEnd});
+  return code;
+}
+
+}  // namespace backtab
