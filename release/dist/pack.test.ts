@@ -58,10 +58,11 @@ const TRAPPING = [
   ],
 ] as const;
 
-test('a package is refused that has a call which is known to trap', async (t) => {
+test('a package is refused that has a call which is known to trap, even if stripped', async (t) => {
   for (const [main, stub, ...flags] of TRAPPING) {
-    const program = await linked(t, main, flags);
+    const program = await linked(t, main, ['-s', ...flags]);
     assert.throws(() => packed(t, { program }), stub);
+    assert.ok(!program.includes('__original_main'));
   }
 });
 

@@ -10,9 +10,6 @@ import { section } from '../../shim/src/abi/wasm-encoder.ts';
  */
 const STUB = /^signature_mismatch:|_bitcast_invalid(\.\d+)?$|^undefined_stub$/;
 
-/** How the functions of sdk/rewrite/mismatched_calls.cc begin. */
-const ADAPTER = 'backtab:adapt:';
-
 function stubsIn(binary: Uint8Array<ArrayBuffer>): string[] {
   const kind = readOutline(binary)?.kind;
   if (kind === undefined) return [];
@@ -24,13 +21,7 @@ function stubsIn(binary: Uint8Array<ArrayBuffer>): string[] {
     });
   }
   const names = (new CoreModule(binary).functionNames() ?? []).map(([, name]) => name);
-  const stubs = names.filter((name) => STUB.test(name));
-  // Each adapter has taken over the calls of one stub. A function has a stub for each wrong type.
-  for (const adapter of names.filter((name) => name.startsWith(ADAPTER))) {
-    const index = stubs.indexOf(adapter.replace(ADAPTER, 'signature_mismatch:'));
-    if (index >= 0) stubs.splice(index, 1);
-  }
-  return stubs;
+  return names.filter((name) => STUB.test(name));
 }
 
 /** @throws Error if one of these files is a program with such a stub */

@@ -18,6 +18,7 @@
 #include "../rewrite/mismatched_calls.h"
 #include "../rewrite/module_check.h"
 #include "../rewrite/passes.h"
+#include "../rewrite/stub_names.h"
 #include "clang_arguments.h"
 #include "command_line.h"
 #include "common_initializers.h"
@@ -306,6 +307,10 @@ class Driver {
   // Runs the linker with the arguments that clang has for it.
   int LinkModule(std::vector<std::string> arguments) {
     const Processes processes = TakeLinkStepArgument(arguments);
+    const auto has = [&](const char* option) { return std::ranges::count(arguments, option) > 0; };
+    strips_names_ =
+        (has("-s") || has("--strip-all") || has("-strip-all")) && !has("--keep-section=name");
+    if (strips_names_) arguments.emplace_back("--keep-section=name");
     const std::string earlier = FindEarlierObject(InputFiles(arguments, Libraries()), ReadFile);
     if (!earlier.empty()) {
       return Fail(earlier +
@@ -411,7 +416,8 @@ class Driver {
         std::move(linked), link_map, {.libraries = Libraries(), .switches = switches}, problem);
     if (!module) return Fail(problem);
     if (!problem.empty()) PrintError(program_ + ": note: " + problem + "\n");
-    return WriteFile(path, *module) ? 0 : Fail("cannot write " + path);
+    const std::string named = WithStubNames(*module, strips_names_).value_or(*module);
+    return WriteFile(path, named) ? 0 : Fail("cannot write " + path);
   }
 
   const std::string path_;
@@ -422,6 +428,8 @@ class Driver {
   fs::path kept_components_;
   fs::path temporary_;
   PassSwitches switches_;
+  // The driver does this in place of the linker; see stub_names.h.
+  bool strips_names_ = false;
   bool verbose_ = false;
   bool links_program_ = false;
 };
