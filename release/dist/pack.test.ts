@@ -46,6 +46,7 @@ async function linked(t: TestContext, main: string, flags: readonly string[]): P
 /** Programs, each with the name of its stub and its options. */
 const TRAPPING = [
   ['int twice(double), fork(void); int main() { return twice(fork()); }', /mismatch:twice/],
+  ['int twice(); int main() { return twice(1, 2) + twice(1.5); }', /unprototyped\.twice/],
   [
     'int f(int n) { return n; } int main() { return ((int (*)(double))f)(1); }',
     /f_bitcast_invalid/,
@@ -67,8 +68,8 @@ test('a package is refused that has a call which is known to trap, even if strip
 });
 
 test('an adapted call, a weak function and the name of a stub in data are packed', async (t) => {
-  const main = `void twice(int); int puts(const char *); __attribute__((weak)) void f(void);
-    int main() { if (f) f(); twice(puts("signature_mismatch:f")); }`;
-  const program = await linked(t, main, ['-fmismatched-calls']);
+  const main = `void twice(int); int dup(), puts(const char *); __attribute__((weak)) void f(void);
+    int main() { if (f) f(); twice(dup(puts("signature_mismatch:f"))); }`;
+  const program = await linked(t, main, []);
   assert.doesNotThrow(() => packed(t, { program }));
 });

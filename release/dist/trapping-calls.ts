@@ -5,10 +5,10 @@ import { CoreModule } from '../../shim/src/abi/core-module.ts';
 import { section } from '../../shim/src/abi/wasm-encoder.ts';
 
 /**
- * The names of the stubs for a wrong declaration, a wrong cast and an ignored undefined symbol. The driver
- * keeps them in a stripped program. Undefined weak functions have stubs too, but callers test for those.
+ * The names of the stubs for a wrong or missing prototype, a wrong cast and an ignored undefined symbol. The
+ * driver keeps them in a stripped program. Undefined weak functions have stubs too, but callers test for those.
  */
-const STUB = /^signature_mismatch:|_bitcast_invalid(\.\d+)?$|^undefined_stub$/;
+const STUB = /^signature_mismatch:|^__unprototyped\.|_bitcast_invalid(\.\d+)?$|^undefined_stub$/;
 
 function stubsIn(binary: Uint8Array<ArrayBuffer>): string[] {
   const kind = readOutline(binary)?.kind;

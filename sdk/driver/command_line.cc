@@ -169,10 +169,11 @@ class Parser {
     if (result_.action != Action::kRefuse) {
       if (print_target_) {
         result_.action = Action::kPrintTarget;
-      } else if (!no_link_ && !question_.empty() && (question_ == "--version" || !has_input_)) {
+      } else if (!no_link_ && !question_.empty() &&
+                 (question_ == "--version" || !result_.has_input)) {
         result_.action = Action::kAskLinker;
         result_.arguments = {question_};
-      } else if (no_link_ || !has_input_ || only_headers_) {
+      } else if (no_link_ || !result_.has_input || only_headers_) {
         result_.action = Action::kCompile;
         if (has_output_) {
           result_.arguments.push_back("-o");
@@ -208,7 +209,7 @@ class Parser {
   void ParseArgument() {
     const std::string& argument = input_[position_++];
     if (only_inputs_ || argument.empty() || argument == "-" || argument[0] != '-') {
-      has_input_ = true;
+      result_.has_input = true;
       if (HasCppExtension(argument)) result_.cpp = true;
       if (!IsHeader(argument)) only_headers_ = false;
       // "--" itself is dropped, since more options follow the inputs of a link.
@@ -339,7 +340,7 @@ class Parser {
     if (argument == "-l" || (argument.starts_with("-l") && argument.size() > 2)) {
       std::optional<std::string> name =
           argument == "-l" ? TakeValue() : std::optional<std::string>(argument.substr(2));
-      has_input_ = true;
+      result_.has_input = true;
       only_headers_ = false;
       if (name && !Contains(kBuiltInLibraries, *name)) Keep("-l" + *name);
       if (name == "c") result_.names_libc = true;
@@ -438,7 +439,6 @@ class Parser {
   bool print_target_ = false;
   bool no_link_ = false;
   bool partial_ = false;
-  bool has_input_ = false;
   bool only_headers_ = true;
   bool has_output_ = false;
   bool only_inputs_ = false;

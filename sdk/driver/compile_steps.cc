@@ -193,7 +193,7 @@ std::optional<Attempt> AttemptWithoutJobs(const std::vector<std::string>& argume
     const auto is_any = [&](std::initializer_list<std::string_view> options) {
       return std::ranges::count(options, argument) > 0;
     };
-    if (is_any({"-o", "-MF", "-MT", "-MQ", "-I", "-D", "-isystem", "-iquote", "-include"})) {
+    if (is_any({"-o", "-MF", "-MJ", "-MT", "-MQ", "-I", "-D", "-isystem", "-iquote", "-include"})) {
       if (++i < arguments.size() && argument == "-o") attempt.object = arguments[i];
     } else if (is_any({"-", "-E", "-S", "-M", "-MM", "-fsyntax-only", "-fcommon"}) ||
                (argument.starts_with("--") && argument.find('=') == std::string::npos) ||

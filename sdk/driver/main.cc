@@ -140,7 +140,7 @@ class Driver {
     std::vector<std::string> clang = ClangArguments(mode_, configuration_, command, "", "", "");
     const bool is_single_process = !configuration_.single_process.empty();
     if ((is_single_process || std::ranges::count(clang, "-c") > 0) &&
-        std::ranges::count(clang, "-###") == 0) {
+        std::ranges::count(clang, "-###") == 0 && command.has_input) {
       if (!MakeTemporary()) return Fail("cannot make a temporary directory");
       const std::optional<Attempt> attempt =
           AttemptWithoutJobs(command.arguments, mode_ == Mode::kCpp);
@@ -308,8 +308,8 @@ class Driver {
   int LinkModule(std::vector<std::string> arguments) {
     const Processes processes = TakeLinkStepArgument(arguments);
     const auto has = [&](const char* option) { return std::ranges::count(arguments, option) > 0; };
-    strips_names_ =
-        (has("-s") || has("--strip-all") || has("-strip-all")) && !has("--keep-section=name");
+    strips_names_ = links_program_ && (has("-s") || has("--strip-all") || has("-strip-all")) &&
+                    !has("--keep-section=name");
     if (strips_names_) arguments.emplace_back("--keep-section=name");
     const std::string earlier = FindEarlierObject(InputFiles(arguments, Libraries()), ReadFile);
     if (!earlier.empty()) {
@@ -321,15 +321,7 @@ class Driver {
     std::string problem = shared.Prepare(arguments);
     if (!problem.empty()) return Fail(problem);
     const std::string messages = (temporary_ / "messages").string();
-    int status = RunLinker(arguments, messages);
-    const LinkerRunner link = [this](const std::vector<std::string>& other) {
-      return RunLinker(other, temporary_ / "other-messages");
-    };
-    while (status == 0 && links_program_ &&
-           (AddCommonInitializers(arguments, Libraries(), temporary_, link) ||
-            ExportMismatchedFunctions(arguments, messages))) {
-      status = RunLinker(arguments, messages);
-    }
+    int status = RunLinkerUntilComplete(arguments, messages);
     if (status == 0 && processes != Processes::kNever &&
         (processes == Processes::kAlways ||
          UsesProcesses(ReadFile(LinkerOption(arguments, "-Map")).value_or("")))) {
@@ -342,6 +334,26 @@ class Driver {
     PrintError(status == 0 ? WithoutWarningsAboutMain(text) : text);
     if (status == 0) problem = shared.Finish();
     return problem.empty() ? Started(configuration_.linker, status) : Fail(problem);
+  }
+
+  // Adds to `arguments` what the linker leaves out of a program, although GNU ld would not.
+  int RunLinkerUntilComplete(std::vector<std::string>& arguments, const std::string& messages) {
+    const LinkerRunner link = [this](const std::vector<std::string>& other) {
+      return RunLinker(other, temporary_ / "other-messages");
+    };
+    int status = RunLinker(arguments, messages);
+    while (status == 0 && links_program_) {
+      std::vector<std::string> before = arguments;
+      const bool initializes = AddCommonInitializers(arguments, Libraries(), temporary_, link);
+      if (!initializes && !ExportMismatchedFunctions(arguments, messages)) break;
+      status = RunLinker(arguments, messages);
+      // A build's check for a function often omits the libraries that the function needs.
+      if (status != 0 && !initializes && !switches_.needs_mismatched_functions) {
+        arguments = std::move(before);
+        return RunLinker(arguments, messages);
+      }
+    }
+    return status;
   }
 
   // Returns whether it has added to the linker's arguments; see mismatched_calls.h.
@@ -416,8 +428,8 @@ class Driver {
         std::move(linked), link_map, {.libraries = Libraries(), .switches = switches}, problem);
     if (!module) return Fail(problem);
     if (!problem.empty()) PrintError(program_ + ": note: " + problem + "\n");
-    const std::string named = WithStubNames(*module, strips_names_).value_or(*module);
-    return WriteFile(path, named) ? 0 : Fail("cannot write " + path);
+    const auto stripped = strips_names_ ? WithOnlyNamesOfStubs(*module) : std::nullopt;
+    return WriteFile(path, stripped ? *stripped : *module) ? 0 : Fail("cannot write " + path);
   }
 
   const std::string path_;

@@ -103,10 +103,14 @@ bool MakeDirectory(const std::string& path) {
 }
 
 std::optional<std::string> MakeTemporaryDirectory() {
-  std::error_code error;
-  std::string name = std::filesystem::temp_directory_path(error) / "backtab-XXXXXX";
-  if (error || mkdtemp(name.data()) == nullptr) return std::nullopt;
-  return name;
+  std::error_code ignored;
+  const std::string preferred = std::filesystem::temp_directory_path(ignored);
+  // Like gcc, this does not depend on a usable TMPDIR.
+  for (const std::filesystem::path parent : {preferred.c_str(), "/tmp", "."}) {
+    std::string name = parent / "backtab-XXXXXX";
+    if (!parent.empty() && mkdtemp(name.data()) != nullptr) return name;
+  }
+  return std::nullopt;
 }
 
 void Remove(const std::string& path) {

@@ -228,6 +228,17 @@ class MismatchedCallWriter : ModuleEditor {
         }
       }
     }
+    // If the linker has dropped the unit, that is a file which only shares names of local
+    // functions.
+    const auto is_in_best = [&](std::string_view name) {
+      return std::ranges::any_of(
+          named_[name], [&](std::uint64_t function) { return OriginOf(function).file == best; });
+    };
+    const auto has_global_there = [&](const CallRecords::Unit& one) {
+      return std::ranges::any_of(one.globals, is_in_best);
+    };
+    if (!has_global_there(unit) && std::ranges::any_of(records_.units(), has_global_there))
+      return {};
     return by_file[best];
   }
 

@@ -21,6 +21,7 @@
 #include "shared_memory_use.h"
 #include "short_names.h"
 #include "skipped_cleanups.h"
+#include "stub_names.h"
 #include "symbols.h"
 #include "threads.h"
 #include "visible_pointers.h"
@@ -85,7 +86,7 @@ bool ParsePassSwitch(std::string_view argument, PassSwitches& switches) {
   } else if (argument == "-fsimulation" || argument == "-fno-simulation") {
     switches.simulation = argument == "-fsimulation";
   } else if (argument == "-fmismatched-calls") {
-    // Builds for earlier releases ask for what every link now does.
+    switches.needs_mismatched_functions = true;
   } else if (argument == "-funprototyped-calls") {
     switches.compiles_in_steps = true;
   } else if (argument == "-fconservative-gc" || argument == "-fno-conservative-gc") {
@@ -116,7 +117,8 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   const bool wants_write_barriers = WantsWriteBarriers(module, symbols, options.switches);
   // First, since the other passes have to see the calls that these add.
   std::string note;
-  apply(WithMismatchedCalls(module, symbols, options.libraries, note));
+  if (apply(WithMismatchedCalls(module, symbols, options.libraries, note)))
+    apply(WithoutNamesOfUnusedStubs(module));
   apply(CallRecords(module).ModuleWithoutRecords());
   apply(WithDynamicCalls(module, symbols));
   std::set<std::uint64_t> without_fork;

@@ -1,19 +1,50 @@
 #include "stub_names.h"
 
+#include <cstddef>
 #include <cstdint>
-#include <map>
+#include <functional>
+#include <set>
 #include <utility>
-#include <vector>
 
-#include "module_reader.h"
+#include "call_records.h"
+#include "module_editor.h"
 #include "module_writer.h"
 
 namespace backtab {
 namespace {
 
-class StubNameFilter : ModuleReader {
+// release/dist/trapping-calls.ts looks for the same names.
+bool IsNameOfStub(std::string_view name) {
+  return name.starts_with("signature_mismatch:") || name.starts_with(kThunkPrefix) ||
+         name == "undefined_stub" || name.find("_bitcast_invalid") != std::string_view::npos;
+}
+
+class UsedFunctions : ModuleEditor {
  public:
-  StubNameFilter(std::string_view module, bool strips) : ModuleReader(module), strips_(strips) {}
+  explicit UsedFunctions(std::string_view module) : ModuleEditor(module) {
+    if (!Open()) return;
+    for (const TableEntry& entry : ReadTableEntries()) used_.insert(entry.function);
+    ReadFunctions();
+  }
+
+  bool MayContain(std::uint64_t function) const { return !understood_ || used_.contains(function); }
+
+ private:
+  void ReadInstruction(std::size_t /*place*/, std::uint8_t opcode) override {
+    if (opcode != kCall && opcode != kReturnCall) return Operands(opcode);
+    used_.insert(Number());
+  }
+
+  std::set<std::uint64_t> used_;
+};
+
+class NameFilter : ModuleReader {
+ public:
+  using Predicate = std::function<bool(std::uint64_t function, std::string_view name)>;
+
+  // With `strips`, the names of all that is not a function are removed too.
+  NameFilter(std::string_view module, bool strips, Predicate keeps)
+      : ModuleReader(module), strips_(strips), keeps_(std::move(keeps)) {}
 
   std::optional<std::string> Run() {
     if (!ReadModule() || result_.empty()) return std::nullopt;
@@ -21,9 +52,6 @@ class StubNameFilter : ModuleReader {
   }
 
  private:
-  static constexpr std::string_view kMismatch = "signature_mismatch:";
-  static constexpr std::string_view kAdapter = "backtab:adapt:";
-
   void ReadSection(const Section& section) override {
     constexpr std::uint8_t kFunctionNames = 1;
     if (section.id != kCustom || Text() != "name") return;
@@ -47,38 +75,41 @@ class StubNameFilter : ModuleReader {
   // Returns "" if none is left.
   std::string FunctionNames() {
     Number();  // the size
-    std::vector<std::pair<std::uint64_t, std::string_view>> names;
-    // A function has a stub for each wrong type.
-    std::map<std::string_view, int> unadapted;
+    std::string names;
+    std::uint64_t count = 0;
     List([&] {
-      const std::uint64_t index = Number();
-      const std::string_view name = names.emplace_back(index, Text()).second;
-      if (name.starts_with(kMismatch)) ++unadapted[name.substr(kMismatch.size())];
-      if (name.starts_with(kAdapter)) --unadapted[name.substr(kAdapter.size())];
-    });
-    std::erase_if(names, [&](const auto& entry) {
-      const std::string_view name = entry.second;
-      if (name.starts_with(kMismatch)) return unadapted[name.substr(kMismatch.size())] <= 0;
-      return strips_ && name != "undefined_stub" &&
-             name.find("_bitcast_invalid") == std::string_view::npos;
+      const std::uint64_t function = Number();
+      const std::string_view name = Text();
+      if (!keeps_(function, name)) return;
+      ++count;
+      AppendNumber(names, function);
+      AppendText(names, name);
     });
     std::string contents;
-    if (!names.empty()) AppendNumber(contents, names.size());
-    for (const auto& [index, name] : names) {
-      AppendNumber(contents, index);
-      AppendText(contents, name);
-    }
-    return contents;
+    if (count > 0) AppendNumber(contents, count);
+    return contents + names;
   }
 
   const bool strips_;
+  const Predicate keeps_;
   std::string result_;
 };
 
 }  // namespace
 
-std::optional<std::string> WithStubNames(std::string_view module, bool strips) {
-  return StubNameFilter(module, strips).Run();
+std::optional<std::string> WithoutNamesOfUnusedStubs(std::string_view module) {
+  std::optional<UsedFunctions> used;
+  const auto keeps = [&](std::uint64_t function, std::string_view name) {
+    if (!IsNameOfStub(name)) return true;
+    if (!used) used.emplace(module);
+    return used->MayContain(function);
+  };
+  return NameFilter(module, false, keeps).Run();
+}
+
+std::optional<std::string> WithOnlyNamesOfStubs(std::string_view module) {
+  const auto keeps = [](std::uint64_t, std::string_view name) { return IsNameOfStub(name); };
+  return NameFilter(module, true, keeps).Run();
 }
 
 }  // namespace backtab

@@ -1,6 +1,6 @@
 /** Calls, jumps and variables that WebAssembly treats differently, compared with gcc's programs. */
 import assert from 'node:assert/strict';
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { longOnly } from '../../tests/support/settings.ts';
@@ -129,4 +129,35 @@ extern "C" void say(const char *f, ...) { va_list a; va_start(a, f); vprintf(f, 
 `,
   });
   assert.equal(messages.match(/warning:/g)?.length, 1);
+});
+
+test('a wrong prototype in an unused file does not affect another file', longOnly, async (t) => {
+  const source = (parameter: string, name: string) => `int report(const char *, ${parameter});
+static void usage(void) { report("%d", 1); }
+int ${name}(void) { usage(); return 0; }
+`;
+  await assertAsNative(t, '$CC main.c unused.c callees.c', {
+    'main.c': source('...', 'main'),
+    'unused.c': source('int', 'unused'),
+  });
+});
+
+test('a check for a function links without what the function needs', longOnly, async (t) => {
+  const cwd = temporaryDirectory(t);
+  writeFileSync(join(cwd, 'check.c'), 'char f(void); int main(void) { return f(); }');
+  writeFileSync(join(cwd, 'f.c'), 'int g(int); int f(int n) { return g(n); }');
+  await runOk(drivers.cc, ['check.c', 'f.c'], { cwd });
+  const { stderr } = await run(drivers.cc, ['-fmismatched-calls', 'check.c', 'f.c'], { cwd });
+  assert.match(stderr, /undefined symbol: g/);
+});
+
+test('a compilation needs an input but no TMPDIR, and writes its entry for -MJ', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const source = join(programs, 'old_c/callees.c');
+  await runOk(drivers.cc, ['-MJ', 'a.json', '-c', source], {
+    cwd,
+    env: { TMPDIR: join(cwd, 'missing') },
+  });
+  assert.deepEqual(readdirSync(cwd).toSorted(), ['a.json', 'callees.o']);
+  assert.match((await run(drivers.cc, ['-c'])).stderr, /no input files/);
 });
