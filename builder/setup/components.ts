@@ -1,5 +1,6 @@
 /** The components for working on backtab itself. The help in sdk/setup.sh describes them. */
 import * as fs from 'node:fs';
+import { machine } from 'node:os';
 import { join } from 'node:path';
 import { digest } from '../digest.ts';
 import { ToolError } from '../errors.ts';
@@ -136,7 +137,7 @@ async function fetchRust(steps: Steps): Promise<void> {
   for (const file of fs.globSync(`${crates}/tokio-1*/${patch}`, { cwd })) {
     await runTool('patch', ['-Rp1', '-i', patch], join(cwd, file.replace(patch, '')));
   }
-  const libraries = `${home}/usr/lib/${outputOf(['uname', '-m']) ?? ''}-linux-gnu`;
+  const libraries = `${home}/usr/lib/${machine()}-linux-gnu`;
   const path = `${home}/bin:/usr/lib/llvm-${await debianLlvm(steps)}/bin:$PATH`;
   // Each program runs with the libraries of its release.
   const wrap = (file: string, program: string): void => {

@@ -9,7 +9,8 @@ depends='pcre2 zlib'
 example="{ site: { 'index.html': 'Hello' } }"
 
 build() {
-  configure --prefix=/nginx
+  # For an unknown processor it assumes 32, which is too small a hash bucket for ordinary server names.
+  configure --prefix=/nginx --with-cc-opt=-DNGX_CPU_CACHE_LINE=64
 }
 
 programs() {

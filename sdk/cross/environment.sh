@@ -82,6 +82,13 @@ END
 #!/bin/sh
 exec $STRIP "\$@"
 END
+  for tool in uname arch getconf; do
+    generate "path/$tool" <<END
+#!/usr/bin/env bash
+name=$tool real=$(PATH=/usr/bin:/bin:$PATH command -v "$tool" || echo false)
+$(cat "$cross_sources"/{triples,machine}.sh)
+END
+  done
   # There are no shared libraries, so a library's own dependencies always have to be linked.
   package_config=$(command -v pkg-config || echo pkg-config)
   generate bin/pkg-config <<END
@@ -106,6 +113,7 @@ cpp = '$CXX'
 ar = '$AR'
 nm = '$NM'
 strip = '$STRIP'
+uname = '$cross/path/uname'
 pkgconfig = '$PKG_CONFIG'
 pkg-config = '$PKG_CONFIG'
 $wrapper
@@ -131,6 +139,11 @@ END
 generate_cmake_file() {
   generate toolchain.cmake <<END
 set(ENV{BACKTAB_TOOLCHAIN} "$toolchain")
+# A plain make or ninja may configure again.
+string(FIND "\$ENV{PATH}" "$cross/path:" backtab_position)
+if(backtab_position EQUAL -1)
+  set(ENV{PATH} "$cross/path:\$ENV{PATH}")
+endif()
 include([==[$(dirname "$cross_sources")/cmake/backtab.cmake]==])
 set(CMAKE_C_COMPILER "$CC")
 set(CMAKE_CXX_COMPILER "$CXX")
@@ -169,6 +182,7 @@ enter_cross_environment() {
   for directory in path compilers linkers; do PATH=${PATH//"$cross/$directory:"/}; done
   export AR=$toolchain/bin/$triple-ar RANLIB=$toolchain/bin/$triple-ranlib
   export NM=$toolchain/bin/$triple-nm STRIP=$toolchain/bin/$triple-strip CHOST=$triple
+  export HOSTTYPE=${triple%%-*} MACHTYPE=$triple
   export CC=$cross/bin/backtab-cc CXX=$cross/bin/backtab-c++ PKG_CONFIG=$cross/bin/pkg-config
   export CC_FOR_BUILD=${CC_FOR_BUILD:-cc} CXX_FOR_BUILD=${CXX_FOR_BUILD:-c++}
   export CPP="$CC -E" CXXCPP="$CXX -E" CPP_FOR_BUILD="$CC_FOR_BUILD -E"

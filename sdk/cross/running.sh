@@ -62,6 +62,12 @@ END
   fi
 }
 
+# Prints what Autoconf's scripts read in both kinds of build.
+print_site() {
+  echo "backtab_prefix=$prefix"
+  cat "$cross_sources"/{triples.sh,config.site}
+}
+
 # A Makefile from a configure script that could run programs expects to run them under a plain make too.
 # So config.status makes it include this file, behind its line "CC = @CC@". Shell scripts have no space
 # there. With other flags for the shell, make leaves every command to the shell, which gets the hook.
@@ -74,7 +80,7 @@ export CONFIG_SITE = $cross/running.site
 endif
 END
   generate running.site <<END
-$(<"$cross_sources/config.site")
+$(print_site)
 
 # The checks are run, although --host differs from --build.
 cross_compiling=no
@@ -86,7 +92,7 @@ END
 # Sets $hooks, and $runs_programs to yes or no. Exports what the build needs in either case.
 enter_running_environment() {
   local obstacle key
-  key=$(cat "$cross_sources"/{exec_hook,run_client}.c - <<<"$MACHTYPE $cross" | cksum)
+  key=$(cat "$cross_sources"/{exec_hook,run_client}.c - <<<"${BASH_VERSINFO[5]} $cross" | cksum)
   hooks=$cross/native-${key%% *}
   runs_programs=no
   # What CMake and Meson put before a program.
@@ -116,7 +122,7 @@ END
     [[ ${LD_PRELOAD-} == *"$hooks/hook.so"* ]] ||
       export LD_PRELOAD=${LD_PRELOAD:+$LD_PRELOAD:}$hooks/hook.so
   else
-    cat "$cross_sources"/{config,guessing}.site | generate config.site
+    print_site | cat - "$cross_sources/guessing.site" | generate config.site
     export CONFIG_SITE=$cross/config.site
   fi
 }

@@ -8,18 +8,8 @@ set -euo pipefail
 . "$(dirname "$(readlink -f "$0")")/environment.sh"
 # shellcheck source=names.sh
 . "$cross_sources/names.sh"
-
-# The name for --host that the project's config.sub accepts. Those from before 2014 do not know musl.
-host_triple() {
-  local checker
-  while IFS= read -r checker; do
-    if ! sh "$checker" "$triple" >/dev/null 2>&1; then
-      echo "${triple%-musl}-gnu"
-      return
-    fi
-  done < <(find "$1/" -maxdepth 4 -name config.sub)
-  echo "$triple"
-}
+# shellcheck source=triples.sh
+. "$cross_sources/triples.sh"
 
 # is_autoconf SCRIPT : Autoconf 2.13 and the fork that ncurses uses sign their scripts differently. In a
 # cross build those are treated like hand-written scripts, whose test programs can still run.
@@ -30,7 +20,7 @@ is_autoconf() {
 }
 
 wrap_configure() {
-  local script=./configure build options=()
+  local script=./configure options=()
   if [[ $# -gt 0 && $1 != -* && $1 != *=* ]] && [[ $1 == */* || -f $1 ]]; then
     script=$1
     shift
@@ -43,8 +33,7 @@ wrap_configure() {
   fi
   if is_autoconf "$script"; then
     # With both triples it takes this for a cross build, unless running.site says otherwise.
-    build=$($CC_FOR_BUILD -dumpmachine 2>/dev/null) || build=$(uname -m)-unknown-linux-gnu
-    options=("--host=$(host_triple "$(dirname "$script")")" "--build=$build" "--prefix=$prefix")
+    options=("--host=$(host_triple "$(dirname "$script")")" "--build=$(build_triple)" "--prefix=$prefix")
     export BACKTAB_PROBES=link
     # In a native build, scripts like that of ncurses give this compiler the flags and libraries of $CC.
     [ "$runs_programs,$CC_FOR_BUILD" != yes,cc ] || unset BUILD_CC

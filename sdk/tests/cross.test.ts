@@ -117,6 +117,54 @@ test('another configure script can run its test programs', async (t) => {
   assert.equal((await backtab('configure', '--own')).stdout, '4\n3 --own\n');
 });
 
+test('a build that asks for the machine gets the one that CC compiles for', async (t) => {
+  const { backtab, cwd } = project(t, {
+    ask: `#!/bin/bash
+echo $(uname -m) $(uname -sm) $(uname -s) $(arch) $(getconf LONG_BIT) $(sh /usr/share/misc/config.guess)
+`,
+    Makefile:
+      'all:\n\t./ask; echo $(MACHTYPE) $(shell $(CC) -dumpmachine)\n\tCC=$(CC_FOR_BUILD) ./ask\n',
+  });
+  assert.equal(
+    (await backtab('make', '-s')).stdout,
+    `wasm32 Linux wasm32 Linux wasm32 32 wasm32-unknown-linux-gnu
+wasm32-unknown-linux-musl wasm32-unknown-linux-musl
+${(await runOk('./ask', [], { cwd })).stdout}`,
+  );
+});
+
+test('an Autoconf script that another script starts knows the target', longOnly, async (t) => {
+  const { backtab, cwd, env, prefix } = project(t, {
+    configure: '#!/bin/sh\nexec real/configure -q "$@"\n',
+    'real/configure.ac':
+      'AC_INIT([main], [1])\nAC_CANONICAL_HOST\nAC_PROG_CC\necho $host $build $prefix $cross_compiling\n',
+  });
+  for (const name of ['config.guess', 'config.sub']) {
+    cpSync(join('/usr/share/misc', name), join(cwd, 'real', name));
+  }
+  await runOk('autoconf', [], { cwd: join(cwd, 'real') });
+  const native = (await runOk('./configure', [], { cwd })).stdout;
+  const triples = `wasm32-unknown-linux-musl ${native.split(' ')[1]}`;
+  assert.equal((await backtab('configure')).stdout, `${triples} ${prefix} no\n`);
+  assert.equal((await backtab('env', './configure', 'CC=cc')).stdout, native);
+  const crossing = { cwd, env: { ...env, BACKTAB_RUN_PROGRAMS: '0' } };
+  const { stdout } = await runOk(launcher, ['env', './configure'], crossing);
+  assert.equal(stdout, `${triples} NONE yes\n`);
+});
+
+test('uname names the target when CMake or Meson configure again', longOnly, async (t) => {
+  const { backtab, cwd } = project(t, {
+    'CMakeLists.txt':
+      'cmake_minimum_required(VERSION 3.20)\nproject(a NONE)\nexecute_process(COMMAND uname -m)\n',
+    'meson.build': "project('a')\nmessage(run_command(find_program('uname'), '-m').stdout())\n",
+  });
+  await backtab('cmake', '-B', 'one');
+  assert.match((await runOk('cmake', ['one'], { cwd })).stdout, /^wasm32$/m);
+  await backtab('meson', 'setup', 'two');
+  const { stdout } = await runOk('meson', ['setup', '--reconfigure', 'two'], { cwd });
+  assert.match(stdout, /Message: wasm32/);
+});
+
 const standIn = `#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
