@@ -61,7 +61,7 @@ bool Connection::Receive(Request* request) {
 
 size_t Connection::ReadBody(char* buffer, size_t size) {
   if (body_left_ == 0 || (input_.empty() && !Fill())) return 0;
-  const size_t count = std::min<uint64_t>({size, input_.size(), body_left_});
+  const auto count = static_cast<size_t>(std::min<uint64_t>({size, input_.size(), body_left_}));
   input_.copy(buffer, count);
   input_.erase(0, count);
   body_left_ -= count;

@@ -264,6 +264,8 @@ class Parser {
       result_.component = false;
     } else if (argument == "--plain-exit") {
       result_.exit_codes = false;
+    } else if (argument == "-Wnarrow-long" || argument == "-Wno-narrow-long") {
+      result_.warns_of_narrow_long = argument == "-Wnarrow-long";
     } else if (argument == "-fprocesses") {
       result_.processes = Processes::kAlways;
     } else if (argument == "-fno-processes") {

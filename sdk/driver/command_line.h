@@ -60,6 +60,8 @@ struct CommandLine {
   bool standard_headers = true;
   // False after -nostdlib++.
   bool cpp_library = true;
+  // False after -Wno-narrow-long.
+  bool warns_of_narrow_long = true;
   Processes processes = Processes::kIfUsed;
   PassSwitches passes;
 };

@@ -29,6 +29,7 @@
 #include "failing_calls.h"
 #include "jobs.h"
 #include "link_step.h"
+#include "narrow_long.h"
 #include "placement.h"
 #include "response_file.h"
 #include "shared_objects.h"
@@ -64,6 +65,7 @@ class Driver {
     if (program_.ends_with("-strip")) return Strip(arguments);
     const CommandLine command = ParseCommandLine(mode_, ExpandResponseFiles(arguments, ReadFile));
     switches_ = command.passes;
+    if (command.warns_of_narrow_long) added_warnings_ = NarrowLongWarnings(command.arguments);
     switch (command.action) {
       case Action::kRefuse:
         return Fail(command.refusal);
@@ -136,6 +138,15 @@ class Driver {
     return status;
   }
 
+  // Runs clang, or one of its jobs that compile.
+  int RunCompiler(Job job) {
+    if (added_warnings_.empty() || !MakeTemporary()) return Run(Shorten(job));
+    if (job[1] != "-cc1" && WantsColors()) job.insert(job.begin() + 1, "-fcolor-diagnostics");
+    return RunWithNarrowLongWarnings(
+        job, added_warnings_, temporary_,
+        [this](const Job& command, const auto& file) { return Run(Shorten(command), file); });
+  }
+
   int Compile(const CommandLine& command) {
     std::vector<std::string> clang = ClangArguments(mode_, configuration_, command, "", "", "");
     const bool is_single_process = !configuration_.single_process.empty();
@@ -145,7 +156,7 @@ class Driver {
       const std::optional<Attempt> attempt =
           AttemptWithoutJobs(command.arguments, mode_ == Mode::kCpp);
       if (attempt && !is_single_process && !switches_.compiles_in_steps) {
-        const int status = Run(Shorten(CommandOfAttempt(*attempt, clang, temporary_)));
+        const int status = RunCompiler(CommandOfAttempt(*attempt, clang, temporary_));
         if (status != 0 || FinishAttempt(*attempt, temporary_)) return Started(clang[0], status);
         switches_.compiles_in_steps = true;
         clang.emplace_back("-w");
@@ -154,6 +165,7 @@ class Driver {
       const int status = ListJobs(std::move(clang), jobs);
       return status != 0 ? status : RunJobs(jobs);
     }
+    if (!added_warnings_.empty()) return Started(clang[0], RunCompiler(clang));
     clang = Shorten(std::move(clang));
     // A response file has to be removed afterwards.
     return Started(clang[0], temporary_.empty() ? Become(clang) : Run(clang));
@@ -185,7 +197,8 @@ class Driver {
       if (std::ranges::none_of(job, [&](const auto& file) { return missing.contains(file); })) {
         if (verbose_) PrintError(JobLine(job));
         status = RunInSteps(job, switches_, temporary_, [this](const Job& step, const auto& file) {
-          return Started(step[0], Run(Shorten(step), file));
+          const bool prints_warnings = file.empty() && step[1] == "-cc1";
+          return Started(step[0], prints_warnings ? RunCompiler(step) : Run(Shorten(step), file));
         });
       }
       if (status == 0) continue;
@@ -442,6 +455,7 @@ class Driver {
   PassSwitches switches_;
   // The driver does this in place of the linker; see stub_names.h.
   bool strips_names_ = false;
+  std::vector<std::string> added_warnings_;
   bool verbose_ = false;
   bool links_program_ = false;
 };
