@@ -104,6 +104,57 @@ void SameRangeTwice() {
   TRY(mprotect(reads, kSize, kReadWrite));
 }
 
+char* MapFirstPage(int fd, int protection) {
+  return static_cast<char*>(mmap(nullptr, kPage, protection, MAP_SHARED, fd, 0));
+}
+
+void DifferentRanges() {
+  Section("a read-only mapping of a part");
+  const TwoWays first("read part");
+  char* writes = Map(first.writer, PROT_READ);
+  char* reads = MapFirstPage(first.reader, PROT_READ);
+  TRY(mprotect(reads, kPage, kReadWrite));
+  TRY(mprotect(writes, kSize, kReadWrite));
+  TRY(mprotect(writes, kSize, kReadWrite));
+  TRY(mprotect(reads, kPage, PROT_READ));
+  TRY(mprotect(reads, kPage, kReadWrite));
+  TryStore(reads, writes);
+  TRY(madvise(reads, kPage, MADV_REMOVE));
+  InChild([&] {
+    munmap(writes, kSize);
+    TRY(mprotect(reads, kPage, PROT_NONE));
+    TRY(mprotect(reads, kPage, kReadWrite));
+  });
+  munmap(reads, kPage);
+  TRY(mprotect(writes, kPage, kReadWrite));
+  char stored = 0;
+  pread(first.reader, &stored, 1, 0);
+  Print("the file has the store", stored == 'x');
+
+  Section("a writable mapping of a part");
+  const TwoWays second("written part");
+  reads = Map(second.reader, PROT_READ);
+  munmap(MapFirstPage(second.writer, PROT_READ), kPage);
+  TRY(mprotect(reads, kPage, kReadWrite));
+  writes = MapFirstPage(second.writer, PROT_READ);
+  TRY(mprotect(reads, kSize, kReadWrite));
+  TRY(mprotect(writes, kPage, kReadWrite));
+  TRY(mprotect(reads, kSize, PROT_READ));
+  TRY(mprotect(reads, kPage, kReadWrite));
+  TRY(mprotect(writes, kPage, PROT_READ));
+  reads = static_cast<char*>(mremap(reads, kSize, 100 * kSize, MREMAP_MAYMOVE));
+  TRY(mprotect(reads, 100 * kSize, kReadWrite));
+  TRY(mprotect(writes, kPage, kReadWrite));
+
+  Section("a read-only mapping that has grown in place");
+  const TwoWays third("grown");
+  reads = Map(-1, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS);
+  munmap(reads, kSize);
+  if (mmap(reads, kPage, PROT_READ, MAP_SHARED | MAP_FIXED, third.reader, 0) != reads) std::abort();
+  if (mremap(reads, kPage, kSize, 0) != reads) std::abort();
+  TryBoth(reads, Map(third.writer, kReadWrite));
+}
+
 void OneMapping() {
   Section("a file that is open for reading");
   const TwoWays file("file");
@@ -135,6 +186,11 @@ void SystemV() {
   auto* const writes = static_cast<char*>(shmat(id, nullptr, 0));
   shmctl(id, IPC_RMID, nullptr);
   TryBoth(reads, writes);
+  InChild([&] {
+    shmdt(reads);
+    TRY(mprotect(writes, kSize, PROT_READ));
+    TRY(mprotect(writes, kSize, kReadWrite));
+  });
   shmdt(writes);
   TRY(mprotect(reads, kSize, kReadWrite));
 }
@@ -169,6 +225,7 @@ int main() {
   Arguments();
   OneMapping();
   SameRangeTwice();
+  DifferentRanges();
   Seals();
   SystemV();
 }

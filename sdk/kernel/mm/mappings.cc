@@ -86,10 +86,10 @@ Ref<HeldFile> WithoutUnmapped(const HeldFile& newest, UserAddress begin, UserAdd
 
 }  // namespace
 
-void Region::AddUser(int wanted_protection, bool may_write) {
+void Region::AddUser(UserAddress from, UserAddress to, int wanted_protection, bool may_write) {
   ++users;
   protection |= static_cast<uint8_t>(wanted_protection);
-  write_access.AddMapping(may_write, (wanted_protection & PROT_WRITE) != 0);
+  if (shared) write_access.AddMapping(from, to, may_write, (wanted_protection & PROT_WRITE) != 0);
 }
 
 std::span<const Region> Regions() { return RegionTable(); }
@@ -112,7 +112,7 @@ void MergeRegions(UserAddress begin, UserAddress end) {
   for (Region& region : RegionsIn(begin - 1, end + 1)) {
     if (lower != nullptr && !region.backing && Continues(*lower, region) &&
         lower->needs_zeroing == region.needs_zeroing &&
-        lower->write_access.has_read_only() == region.write_access.has_read_only()) {
+        lower->write_access.IsReadOnly(begin, end) == region.write_access.IsReadOnly(begin, end)) {
       region.begin = lower->begin;
       lower->users = 0;
     }
@@ -183,7 +183,7 @@ long Unmap(UserAddress address, size_t size) {
   RETURN_IF_ERROR(FlushRegions(address, end));
   for (Region& region : IsolateRegions(address, end)) {
     if (--region.users > 0) {
-      region.write_access.KeepMappings(region.users);
+      region.write_access.RemoveMapping(address, end);
       if (region.files) region.files = WithoutUnmapped(*region.files, address, end);
       continue;
     }

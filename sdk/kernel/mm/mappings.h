@@ -74,8 +74,8 @@ struct Region {
   // Null for anonymous memory that no other process can see.
   Ref<Backing> backing{};
 
-  // For a call of mmap or shmat that returns these pages.
-  void AddUser(int wanted_protection, bool may_write);
+  // For a call of mmap or shmat that returns a range with these pages.
+  void AddUser(UserAddress from, UserAddress to, int wanted_protection, bool may_write);
 
   size_t size() const { return end - begin; }
   // Whether RLIMIT_DATA counts it.

@@ -34,17 +34,18 @@ void Zero(UserAddress begin, UserAddress end) {
   if (begin < end) ZeroPages(begin, end - begin);
 }
 
-long Protect(Region& region, int protection) {
+// The range is that of the whole call.
+long Protect(Region& region, int protection, UserAddress begin, UserAddress end) {
   const bool writable = (protection & PROT_WRITE) != 0;
   if (writable) {
-    if (!region.write_access.MayBecomeWritable()) return -EACCES;
+    if (!region.write_access.MayBecomeWritable(begin, end)) return -EACCES;
     if (!region.shared && !region.is_data() && !MayGrow(0, region.size())) return -ENOMEM;
     if (region.backing) RETURN_IF_ERROR(region.backing->AllowWrites());
   }
   if (protection != PROT_NONE && std::exchange(region.needs_zeroing, false)) {
     CommitPages(region.begin, region.size(), Contents::kZeros);
   }
-  region.write_access.SetWritable(writable);
+  region.write_access.SetWritable(begin, end, writable);
   region.protection = static_cast<uint8_t>(protection | (region.users > 1 ? region.protection : 0));
   return 0;
 }
@@ -73,6 +74,7 @@ long Remove(UserAddress begin, UserAddress end) {
   if (regions.empty()) return -EINVAL;
   for (const Region& region : regions) {
     if (!region.shared) return region.backing ? -EACCES : -EINVAL;
+    if (region.write_access.IsReadOnly(begin, end)) return -EACCES;
     if (region.backing) RETURN_IF_ERROR(region.backing->AllowWrites());
     if (region.needs_zeroing) continue;
     Zero(std::max(begin, region.begin),
@@ -134,7 +136,7 @@ SYSTEM_CALL(mprotect, (UserAddress address, size_t size, int protection)) {
   const UserAddress mapped_end = address + run.size;
   long result = 0;
   for (Region& region : IsolateRegions(address, mapped_end)) {
-    if (result == 0) result = Protect(region, protection & kAccess);
+    if (result == 0) result = Protect(region, protection & kAccess, address, end);
   }
   MergeRegions(address, mapped_end);
   return result == 0 && mapped_end < end ? -ENOMEM : result;

@@ -89,7 +89,7 @@ long Share(UserAddress address, size_t size, int protection, File& file,
     if ((protection & PROT_WRITE) != 0) RETURN_IF_ERROR(region.backing->AllowWrites());
   }
   for (Region& region : regions) {
-    region.AddUser(protection, source.may_write);
+    region.AddUser(address, address + size, protection, source.may_write);
     region.files = MakeRef<HeldFile>(file, address, address + size, std::move(region.files));
   }
   return static_cast<long>(address);
@@ -158,10 +158,10 @@ SYSTEM_CALL(mmap2, (UserAddress address, size_t length, int protection, int flag
   if (type == MAP_SHARED_VALIDATE && (flags & ~kKnownFlags) != 0) return -EOPNOTSUPP;
 
   protection &= PROT_READ | PROT_WRITE | PROT_EXEC;
-  Region region{.shared = type != MAP_PRIVATE, .users = 0};
+  Region region{
+      .protection = static_cast<uint8_t>(protection), .shared = type != MAP_PRIVATE, .users = 0};
   FileView::Source source{nullptr, int64_t{first_page} * int64_t{kPageSize}, region.shared};
   if (file) RETURN_IF_ERROR(CheckFile(*file, (protection & PROT_WRITE) != 0, source));
-  region.AddUser(protection, !file || !region.shared || source.may_write);
 
   const UserAddress copy =
       source.inode && region.shared ? FindSharedCopy(*file, source, size, protection) : 0;
@@ -183,6 +183,7 @@ SYSTEM_CALL(mmap2, (UserAddress address, size_t length, int protection, int flag
   }
   region.begin = address;
   region.end = address + size;
+  region.AddUser(region.begin, region.end, protection, !file || source.may_write);
   if (source.inode) region.files = MakeRef<HeldFile>(*file, region.begin, region.end, nullptr);
   if (const long result = Fill(region, source); result < 0) {
     ReleasePages(address, size);

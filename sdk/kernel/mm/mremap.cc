@@ -20,8 +20,6 @@ constexpr int kKeepOld = 4;
 long Prepare(const Region& model, UserAddress from, size_t leaving, UserAddress to, size_t size,
              Region& region) {
   region = {.begin = to, .end = to + size, .protection = model.protection, .shared = model.shared};
-  region.write_access = model.write_access;
-  region.write_access.KeepMappings(1);
   if (model.files) region.files = MakeRef<HeldFile>(*model.files->file, to, to + size, nullptr);
   SetForkAdvice(to, size, ForkAdviceAt(std::min(from, model.end - kPageSize)), true);
   if (!model.backing) {
@@ -50,6 +48,7 @@ long Move(UserAddress from, size_t old_size, UserAddress to, size_t new_size, bo
   // Pages that two mappings use stay where they are.
   const size_t leaving = keep_old || model.users > 1 ? 0 : old_size;
   RETURN_IF_ERROR(Prepare(model, from, leaving, to, new_size, region));
+  region.write_access = model.write_access.Remapped(from, from + old_size, to, new_size);
   CopyContents(from, to, std::min(old_size, new_size));
   AddRegion(std::move(region));
   if (keep_old) {
@@ -101,6 +100,8 @@ SYSTEM_CALL(mremap, (UserAddress address, size_t old_size, size_t new_size, int 
       ReservePagesAt(end, more, may_move ? Placement::kPreferred : Placement::kRequired)) {
     Region region;
     RETURN_IF_ERROR(Prepare(last, end, 0, end, more, region));
+    region.write_access = last.write_access.Remapped(address, end, address, new_size);
+    for (Region& old : RegionsIn(address, end)) old.write_access.Extend(address, end, new_size);
     AddRegion(std::move(region));
     return static_cast<long>(address);
   }

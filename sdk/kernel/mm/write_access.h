@@ -1,45 +1,67 @@
 // Whether mprotect may make a region writable.
 //
 // Mappings of one range of a file have one address, so a call does not say which of them it means.
-// It is taken to mean one that it would change.
+// It is taken to mean one with exactly its range, or else one that contains its range. Among those,
+// it means one that it would change.
 
 #ifndef BACKTAB_KERNEL_MM_WRITE_ACCESS_H_
 #define BACKTAB_KERNEL_MM_WRITE_ACCESS_H_
 
-#include <algorithm>
 #include <cstdint>
+
+#include "base/containers.h"
+#include "base/user_memory.h"
 
 namespace kernel {
 
+// A range is that of the whole call, and may reach beyond the region. A region without recorded
+// mappings may write.
 class WriteAccess {
  public:
-  void AddMapping(bool may_write, bool writable) {
-    has_read_only_ = has_read_only_ || !may_write;
-    permitted_ += may_write ? 1 : 0;
-    writable_ += writable ? 1 : 0;
-  }
+  void AddMapping(UserAddress begin, UserAddress end, bool may_write, bool writable);
 
-  // After munmap. Any of the mappings may be among those that are left.
-  void KeepMappings(uint32_t count) {
-    permitted_ = std::min(permitted_, count);
-    writable_ = std::min(writable_, count);
-  }
+  // After munmap.
+  void RemoveMapping(UserAddress begin, UserAddress end);
 
-  // Whether one of the mappings may never write.
-  bool has_read_only() const { return has_read_only_; }
+  // For mremap: only the mapping that the call means, with its new range.
+  WriteAccess Remapped(UserAddress begin, UserAddress end, UserAddress to, size_t size) const;
 
-  bool MayBecomeWritable() const { return !has_read_only_ || writable_ < permitted_; }
+  // After mremap has grown a mapping in place.
+  void Extend(UserAddress begin, UserAddress end, size_t size);
+
+  // Whether the call means a mapping that may never write.
+  bool IsReadOnly(UserAddress begin, UserAddress end) const;
+
+  bool MayBecomeWritable(UserAddress begin, UserAddress end) const;
 
   // After mprotect.
-  void SetWritable(bool writable) {
-    writable_ = writable ? std::min(writable_ + 1, permitted_) : std::max(writable_, 1U) - 1;
-  }
+  void SetWritable(UserAddress begin, UserAddress end, bool writable);
 
  private:
-  // The mappings that may write, and those of them that have PROT_WRITE.
-  uint32_t permitted_ = 0;
-  uint32_t writable_ = 0;
-  bool has_read_only_ = false;
+  // Mappings that no call can tell apart.
+  struct Group {
+    UserAddress begin = UINTPTR_MAX;
+    UserAddress end = 0;
+    uint32_t count = 0;
+    // The mappings that may write, and those of them that have PROT_WRITE.
+    uint32_t permitted = 0;
+    uint32_t writable = 0;
+    bool has_read_only = false;
+
+    void Merge(const Group& other);
+    // Any of the mappings may be among those that are kept.
+    void Keep(uint32_t kept);
+  };
+
+  enum class Fit : uint8_t { kOverlaps, kContains, kEquals };
+
+  static Fit FitOf(const Group& group, UserAddress begin, UserAddress end);
+  Fit BestFit(UserAddress begin, UserAddress end) const;
+  // The sum of the groups with the best fit. Fits above `enough` count as no better.
+  Group Candidates(UserAddress begin, UserAddress end, Fit enough = Fit::kEquals) const;
+  void Add(const Group& added);
+
+  Vector<Group> groups_;
 };
 
 }  // namespace kernel

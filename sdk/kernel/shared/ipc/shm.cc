@@ -102,7 +102,7 @@ long AttachAgain(UserAddress address, size_t size, int protection, Segment& segm
   }
   const bool writes = (protection & PROT_WRITE) != 0;
   for (Region& region : IsolateRegions(address, address + size)) {
-    region.AddUser(protection, writes);
+    region.AddUser(address, address + size, protection, writes);
     if (writes) static_cast<SharedMapping&>(*region.backing).GrantWriting();
   }
   return 0;
@@ -193,7 +193,7 @@ SYSTEM_CALL(shmat, (int id, UserAddress address, int flags)) {
   } else {
     RETURN_IF_ERROR(Reserve(address, size, flags, *segment));
     Region region{.begin = address, .end = address + size, .shared = true, .users = 0};
-    region.AddUser(protection, writes);
+    region.AddUser(address, address + size, protection, writes);
     region.backing = SharedMapping::OfSegment({address, address + size}, *segment, 0, writes);
     AddRegion(std::move(region));
   }
