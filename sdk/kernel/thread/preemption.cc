@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "gate/switch_points.h"
 #include "host/clock.h"
 #include "system_call.h"
 #include "wait/scheduler.h"
@@ -13,6 +14,10 @@ namespace {
 // Checks that are further apart than this, without the time in which all threads wait, are too
 // rare.
 constexpr Nanoseconds kLongestInterval = 4 * kTimeSlice;
+
+// A simulated clock advances only by a microsecond at each check. A slice would then take seconds
+// of real time, and a loop that waits for a stalled thread needs many slices.
+constexpr Nanoseconds kSimulatedInterval = kTimeSlice / 8;
 
 // kNever until the first check of a slice that was restarted.
 constinit Nanoseconds slice_end = 0;
@@ -29,6 +34,7 @@ DIRECT_CALL(is_turn_over, (int is_polling)) {
   const Nanoseconds busy = now - IdleTime();
   const Nanoseconds interval = busy - std::exchange(last_check, busy);
   if (slice_end == kNever) slice_end = now + kTimeSlice;
+  if (backtab_is_simulated) slice_end -= kSimulatedInterval;
   if (now < slice_end && now < EarliestDeadline() && !current_task->interrupted) return kTurnGoesOn;
   slice_end = now + kTimeSlice;
   return interval > kLongestInterval ? kCheckOverdue : kTurnOver;

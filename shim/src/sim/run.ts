@@ -38,6 +38,8 @@ export interface RunContext {
   readonly setup: Setup;
   readonly faults: FaultSource;
   readonly timeLimitMs: number;
+  /** The CPU time that may pass without a moment at which all nodes wait. */
+  readonly livelockMs: number;
   readonly isPilot: boolean;
   readonly learned: Map<string, unknown>;
   readonly heartbeat: (() => void) | undefined;
@@ -66,9 +68,11 @@ export class Run implements SimRun, ScheduleOwner {
   isHealed = false;
   /** Whether the result is decided. Nothing is recorded any more. */
   isOver = false;
+  /** The CPU time that the watchdog has measured. */
+  cpuMs = 0;
   readonly #context: RunContext;
   readonly #options: RunOptions;
-  readonly #hash = new Hash();
+  #hash = new Hash();
   readonly #streams = new Map<string, Random>();
   readonly #faults: Fault[] = [];
   readonly #coverage = new Map<string, boolean>();
@@ -83,6 +87,9 @@ export class Run implements SimRun, ScheduleOwner {
   /** When a program last read its clock, or something was recorded. */
   #activeMs = 0;
   #readings = 0;
+  /** The virtual time and the CPU time at which all nodes last waited. */
+  #idleMs = 0;
+  #cpuAtIdleMs = 0;
   /** When the last timer is due that was set when the nodes had fallen silent. */
   #lastChanceMs = 0;
   #failure: (Pick<Failure, 'kind' | 'message'> & { readonly node?: SimNode }) | undefined;
@@ -288,6 +295,10 @@ export class Run implements SimRun, ScheduleOwner {
       this.#readings = loop.readings;
       this.#activeMs = loop.now;
     }
+    if (due > loop.now) {
+      this.#idleMs = due;
+      this.#cpuAtIdleMs = this.cpuMs;
+    }
     const time = Math.max(due, loop.now);
     if (!this.isHealed && time >= this.#context.timeLimitMs / 2) {
       const healAt = Math.max(loop.now, this.#context.timeLimitMs / 2);
@@ -300,10 +311,21 @@ export class Run implements SimRun, ScheduleOwner {
       this.failWith('deadlock', undefined, message + this.#waiting());
     } else if (time > loop.limitMs && !this.#hasOvertime()) {
       this.#failAtLimit(this.#waiting());
+    } else if (this.cpuMs - this.#cpuAtIdleMs > this.#context.livelockMs) {
+      this.#failAsLivelock();
     } else {
       this.#hash.number(time);
     }
     return this.#failure === undefined;
+  }
+
+  /** Computing takes almost no virtual time, so the time limit could be hours away. */
+  #failAsLivelock(): void {
+    // A replay is ended at another step, and must have the same hash.
+    this.#hash = new Hash().number(this.seed).number(this.#idleMs);
+    const message =
+      "livelock: the nodes compute without waiting, far longer than without faults; if they need that long, raise the watchdog's limit";
+    this.failWith('watchdog', undefined, message);
   }
 
   #failAtLimit(detail: string): void {

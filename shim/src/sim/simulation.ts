@@ -19,8 +19,11 @@ import { Watchdog, type Watched } from './watchdog.ts';
 /** The least default of the time limit, in milliseconds. */
 const USUAL_LIMIT_MS = 600_000;
 
-/** The default time limit as a multiple of the pilot's time. */
+/** The default time limit, and that of a livelock, as multiples of the pilot's time. */
 const LIMIT_PER_PILOT = 10;
+
+/** The least CPU time that counts as a livelock, in milliseconds. */
+const LIVELOCK_MS = 60_000;
 
 /** The watchdog's patience once it has found a loop, in milliseconds. Replays need only confirm it. */
 const REPLAY_WATCHDOG_MS = 1500;
@@ -67,6 +70,7 @@ export class SimulationFailure extends Error {
 interface Pilot {
   readonly census: readonly EventCount[];
   readonly timeLimitMs: number;
+  readonly livelockMs: number;
 }
 
 class Simulator implements Simulation {
@@ -87,9 +91,9 @@ class Simulator implements Simulation {
   run(seed: number, options: RunOptions = {}): Promise<RunResult> {
     const result = this.#queue.then(async () => {
       checkSeed(seed);
-      const { census, timeLimitMs } = (this.#pilot ??= await this.#runPilot());
+      const { census, ...limits } = (this.#pilot ??= await this.#runPilot());
       const faults = options.faults ? { places: options.faults } : { census };
-      return (await this.#execute(seed, { faults, timeLimitMs, isPilot: false }, options)).result;
+      return (await this.#execute(seed, { faults, ...limits, isPilot: false }, options)).result;
     });
     this.#queue = result.catch(() => undefined);
     return result;
@@ -118,19 +122,21 @@ class Simulator implements Simulation {
 
   async #runPilot(): Promise<Pilot> {
     const given = this.#setup.timeLimitMs;
-    const context = { faults: { places: [] }, timeLimitMs: given ?? USUAL_LIMIT_MS, isPilot: true };
+    const limits = { timeLimitMs: given ?? USUAL_LIMIT_MS, livelockMs: Infinity };
+    const context = { faults: { places: [] }, ...limits, isPilot: true };
     this.#learned.clear();
     const { run, result } = await this.#execute(0, context, { isQuick: true });
     const { timeMs, failure } = result;
     const hasEnded = failure?.kind !== 'time-limit' && failure?.kind !== 'deadlock';
     const needed = hasEnded ? Math.ceil(timeMs * LIMIT_PER_PILOT) : 0;
     const timeLimitMs = given ?? Math.max(USUAL_LIMIT_MS, needed);
-    return { census: run.schedule.census(), timeLimitMs };
+    const livelockMs = Math.max(LIVELOCK_MS, this.#setup.watchdogMs, run.cpuMs * LIMIT_PER_PILOT);
+    return { census: run.schedule.census(), timeLimitMs, livelockMs };
   }
 
   async #execute(
     seed: number,
-    context: Pick<RunContext, 'faults' | 'timeLimitMs' | 'isPilot'>,
+    context: Pick<RunContext, 'faults' | 'timeLimitMs' | 'livelockMs' | 'isPilot'>,
     options: RunOptions,
   ): Promise<{ run: Run; result: RunResult }> {
     const { watchdogMs } = this.#setup;
@@ -138,6 +144,7 @@ class Simulator implements Simulation {
     const isKnown = this.#stuck.has(seed) || this.#stuck.has('pilot');
     const watched: Watched = {
       limitMs: isKnown ? Math.min(watchdogMs, REPLAY_WATCHDOG_MS) : watchdogMs,
+      oncompute: (cpuMs) => (run.cpuMs += cpuMs),
       onstuck: (error) => {
         this.#stuck.add(context.isPilot ? 'pilot' : seed);
         run.interrupt(error);

@@ -8,6 +8,8 @@ import { wasmFrames } from '../abi/wasm-stack.ts';
 export interface Watched {
   /** The CPU time that may pass between two heartbeats, in milliseconds. */
   readonly limitMs: number;
+  /** Gets the run's further CPU time, about ten times a second. */
+  oncompute(cpuMs: number): void;
   /** Gets an error with the stack of the loop, which is then discarded with all pending microtasks. */
   onstuck(error: Error): void;
 }
@@ -81,8 +83,11 @@ export class Watchdog {
   /** Notes that a run advances. */
   beat(watched: Watched): void {
     if (watched === this.#watched && Atomics.load(this.#numbers, SILENT_MS) === 0) return;
+    const cpuMs = this.#cpuMs();
+    // A longer time between two heartbeats was the caller's.
+    this.#watched?.oncompute(Math.min(cpuMs - this.#cpuAtBeatMs, this.#watched.limitMs));
     this.#watched = watched;
-    this.#cpuAtBeatMs = this.#cpuMs();
+    this.#cpuAtBeatMs = cpuMs;
     Atomics.store(this.#numbers, SILENT_MS, 0);
     Atomics.store(this.#numbers, LIMIT_MS, Math.min(Math.ceil(watched.limitMs), LONGEST_LIMIT_MS));
   }
