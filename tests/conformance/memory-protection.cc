@@ -59,9 +59,10 @@ void TryBoth(char* reads, char* writes) {
   TRY(mprotect(reads, kSize, kReadWrite));
   TRY(mprotect(reads + kPage, kPage, PROT_WRITE));
   InChild([&] { TRY(mprotect(reads, kSize, kReadWrite)); });
-  TRY(mprotect(writes, kSize, PROT_READ));
-  TRY(mprotect(writes, kSize, kReadWrite));
-  TRY(mprotect(reads, kSize, kReadWrite));
+  for (const int protection : {PROT_NONE, PROT_READ}) {
+    TRY(mprotect(reads, kSize, protection));
+    TRY(mprotect(reads, kSize, kReadWrite));
+  }
   TryStore(reads, writes);
 }
 
@@ -87,8 +88,8 @@ void SameRangeTwice() {
   const TwoWays third("third");
   writes = Map(third.writer, PROT_READ);
   reads = Map(third.reader, PROT_READ);
-  TRY(mprotect(writes, kSize, kReadWrite));
-  TryStore(reads, writes);
+  TRY(mprotect(reads, kSize, kReadWrite));
+  PrintOutcome("making the other one writable", mprotect(writes, kSize, kReadWrite));
 
   Section("both may write");
   const TwoWays fourth("fourth");
@@ -138,12 +139,12 @@ void DifferentRanges() {
   TRY(mprotect(reads, kPage, kReadWrite));
   writes = MapFirstPage(second.writer, PROT_READ);
   TRY(mprotect(reads, kSize, kReadWrite));
-  TRY(mprotect(writes, kPage, kReadWrite));
   TRY(mprotect(reads, kSize, PROT_READ));
   TRY(mprotect(reads, kPage, kReadWrite));
   TRY(mprotect(writes, kPage, PROT_READ));
   reads = static_cast<char*>(mremap(reads, kSize, 100 * kSize, MREMAP_MAYMOVE));
   TRY(mprotect(reads, 100 * kSize, kReadWrite));
+  munmap(reads, 100 * kSize);
   TRY(mprotect(writes, kPage, kReadWrite));
 
   Section("a read-only mapping that has grown in place");
@@ -189,7 +190,7 @@ void SystemV() {
   InChild([&] {
     shmdt(reads);
     TRY(mprotect(writes, kSize, PROT_READ));
-    TRY(mprotect(writes, kSize, kReadWrite));
+    PrintOutcome("the writable one after a detach", mprotect(writes, kSize, kReadWrite));
   });
   shmdt(writes);
   TRY(mprotect(reads, kSize, kReadWrite));

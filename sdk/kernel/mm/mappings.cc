@@ -89,7 +89,7 @@ Ref<HeldFile> WithoutUnmapped(const HeldFile& newest, UserAddress begin, UserAdd
 void Region::AddUser(UserAddress from, UserAddress to, int wanted_protection, bool may_write) {
   ++users;
   protection |= static_cast<uint8_t>(wanted_protection);
-  if (shared) write_access.AddMapping(from, to, may_write, (wanted_protection & PROT_WRITE) != 0);
+  if (shared) write_access.AddMapping(from, to, may_write);
 }
 
 std::span<const Region> Regions() { return RegionTable(); }

@@ -45,7 +45,6 @@ long Protect(Region& region, int protection, UserAddress begin, UserAddress end)
   if (protection != PROT_NONE && std::exchange(region.needs_zeroing, false)) {
     CommitPages(region.begin, region.size(), Contents::kZeros);
   }
-  region.write_access.SetWritable(begin, end, writable);
   region.protection = static_cast<uint8_t>(protection | (region.users > 1 ? region.protection : 0));
   return 0;
 }

@@ -8,15 +8,8 @@ void WriteAccess::Group::Merge(const Group& other) {
   begin = std::min(begin, other.begin);
   end = std::max(end, other.end);
   count += other.count;
-  permitted += other.permitted;
-  writable += other.writable;
+  has_writable = has_writable || other.has_writable;
   has_read_only = has_read_only || other.has_read_only;
-}
-
-void WriteAccess::Group::Keep(uint32_t kept) {
-  count = std::min(count, kept);
-  permitted = std::min(permitted, kept);
-  writable = std::min(writable, kept);
 }
 
 WriteAccess::Fit WriteAccess::FitOf(const Group& group, UserAddress begin, UserAddress end) {
@@ -49,13 +42,13 @@ void WriteAccess::Add(const Group& added) {
   groups_.push_back(added);
 }
 
-void WriteAccess::AddMapping(UserAddress begin, UserAddress end, bool may_write, bool writable) {
-  Add({begin, end, 1, may_write ? 1U : 0U, writable ? 1U : 0U, !may_write});
+void WriteAccess::AddMapping(UserAddress begin, UserAddress end, bool may_write) {
+  Add({begin, end, 1, may_write, !may_write});
 }
 
 void WriteAccess::RemoveMapping(UserAddress begin, UserAddress end) {
   Group rest = Candidates(begin, end);
-  rest.Keep(rest.count - 1);
+  if (rest.count > 0) --rest.count;
   const Fit best = BestFit(begin, end);
   std::erase_if(groups_, [&](const Group& group) { return FitOf(group, begin, end) == best; });
   Add(rest);
@@ -64,7 +57,7 @@ void WriteAccess::RemoveMapping(UserAddress begin, UserAddress end) {
 WriteAccess WriteAccess::Remapped(UserAddress begin, UserAddress end, UserAddress to,
                                   size_t size) const {
   Group moved = Candidates(begin, end);
-  moved.Keep(1);
+  moved.count = std::min(moved.count, 1U);
   moved.begin = to;
   moved.end = to + size;
   WriteAccess access;
@@ -80,23 +73,11 @@ void WriteAccess::Extend(UserAddress begin, UserAddress end, size_t size) {
 
 bool WriteAccess::IsReadOnly(UserAddress begin, UserAddress end) const {
   const Group meant = Candidates(begin, end);
-  return meant.has_read_only && meant.permitted == 0;
+  return meant.has_read_only && !meant.has_writable;
 }
 
 bool WriteAccess::MayBecomeWritable(UserAddress begin, UserAddress end) const {
-  const Group meant = Candidates(begin, end);
-  // A call that changes nothing for these may mean a part of a larger mapping.
-  return meant.writable < meant.permitted || !Candidates(begin, end, Fit::kContains).has_read_only;
-}
-
-void WriteAccess::SetWritable(UserAddress begin, UserAddress end, bool writable) {
-  const Fit best = BestFit(begin, end);
-  for (Group& group : groups_) {
-    const bool changes = group.writable != (writable ? group.permitted : 0);
-    if (!changes || FitOf(group, begin, end) != best) continue;
-    group.writable = writable ? group.writable + 1 : group.writable - 1;
-    return;
-  }
+  return !Candidates(begin, end, Fit::kContains).has_read_only;
 }
 
 }  // namespace kernel

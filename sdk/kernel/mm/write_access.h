@@ -1,8 +1,8 @@
 // Whether mprotect may make a region writable.
 //
 // Mappings of one range of a file have one address, so a call does not say which of them it means.
-// It is taken to mean one with exactly its range, or else one that contains its range. Among those,
-// it means one that it would change.
+// It is taken to mean one with exactly its range, or else one that contains its range. Write access
+// is refused if the call could mean any mapping that may never write.
 
 #ifndef BACKTAB_KERNEL_MM_WRITE_ACCESS_H_
 #define BACKTAB_KERNEL_MM_WRITE_ACCESS_H_
@@ -18,7 +18,7 @@ namespace kernel {
 // mappings may write.
 class WriteAccess {
  public:
-  void AddMapping(UserAddress begin, UserAddress end, bool may_write, bool writable);
+  void AddMapping(UserAddress begin, UserAddress end, bool may_write);
 
   // After munmap.
   void RemoveMapping(UserAddress begin, UserAddress end);
@@ -34,23 +34,17 @@ class WriteAccess {
 
   bool MayBecomeWritable(UserAddress begin, UserAddress end) const;
 
-  // After mprotect.
-  void SetWritable(UserAddress begin, UserAddress end, bool writable);
-
  private:
   // Mappings that no call can tell apart.
   struct Group {
     UserAddress begin = UINTPTR_MAX;
     UserAddress end = 0;
     uint32_t count = 0;
-    // The mappings that may write, and those of them that have PROT_WRITE.
-    uint32_t permitted = 0;
-    uint32_t writable = 0;
+    // Both stay set after munmap, since any of the mappings may be among those that are left.
+    bool has_writable = false;
     bool has_read_only = false;
 
     void Merge(const Group& other);
-    // Any of the mappings may be among those that are kept.
-    void Keep(uint32_t kept);
   };
 
   enum class Fit : uint8_t { kOverlaps, kContains, kEquals };
