@@ -12,7 +12,8 @@ is_called_by_config_guess() {
   return 1
 }
 
-compiles_for_backtab || exec "$real" "$@"
+# Outside the wrappers, only CMake and Meson come here, and they do not take their compiler from $CC again.
+[[ ${CHOST-} != wasm32* && -z ${CC-} ]] || compiles_for_backtab || exec "$real" "$@"
 case "$name $*" in
   'arch ' | 'uname -'[mpi] | 'uname --processor' | 'uname --hardware-platform') echo wasm32 ;;
   # config.guess fails for Linux on a processor that it does not know. It accepts any for GNU/KERNEL, and

@@ -1,12 +1,12 @@
 # shellcheck shell=sh
 # Which machine a build is for. Configure scripts read this too, so it is for any shell.
 
-# Fails in the part of a build that sets CC to this machine's compiler, to make its own tools.
+# Fails in the part of a build that sets CC to this machine's compiler, or removes it, to make its own tools.
 compiles_for_backtab() {
-  case ${CC:-backtab-cc} in *backtab-cc*) return 0 ;; esac
+  case ${CC-} in *backtab-cc*) return 0 ;; esac
   # The compiler may be a script that calls uname.
   # shellcheck disable=SC2086
-  case $(env CC= $CC -dumpmachine 2>/dev/null </dev/null) in wasm32* | '') return 0 ;; esac
+  case $(env CC=backtab-cc ${CC:-cc} -dumpmachine 2>/dev/null </dev/null) in wasm32* | '') return 0 ;; esac
   return 1
 }
 

@@ -137,7 +137,7 @@ test('an Autoconf script that another script starts knows the target', longOnly,
   const { backtab, cwd, env, prefix } = project(t, {
     configure: '#!/bin/sh\nexec real/configure -q "$@"\n',
     'real/configure.ac':
-      'AC_INIT([main], [1])\nAC_CANONICAL_HOST\nAC_PROG_CC\necho $host $build $prefix $cross_compiling\n',
+      'AC_INIT([main], [1])\nAC_CANONICAL_HOST\nAC_PROG_CC\necho $host $build $prefix $cross_compiling\nAC_OUTPUT\n',
   });
   for (const name of ['config.guess', 'config.sub']) {
     cpSync(join('/usr/share/misc', name), join(cwd, 'real', name));
@@ -147,6 +147,9 @@ test('an Autoconf script that another script starts knows the target', longOnly,
   const triples = `wasm32-unknown-linux-musl ${native.split(' ')[1]}`;
   assert.equal((await backtab('configure')).stdout, `${triples} ${prefix} no\n`);
   assert.equal((await backtab('env', './configure', 'CC=cc')).stdout, native);
+  assert.equal((await backtab('env', 'env', '-u', 'CC', './configure')).stdout, native);
+  await backtab('configure', '--config-cache');
+  await backtab('env', './config.status', '--recheck');
   const crossing = { cwd, env: { ...env, BACKTAB_RUN_PROGRAMS: '0' } };
   const { stdout } = await runOk(launcher, ['env', './configure'], crossing);
   assert.equal(stdout, `${triples} NONE yes\n`);
