@@ -20,7 +20,8 @@ int main(void) {
 test('the driver as a module links the same bytes as the native one', longOnly, async (t) => {
   const directory = temporaryDirectory(t);
   const path = (name: string) => join(directory, name);
-  await runOk(join(root, 'sdk/driver/build-wasm.sh'), [path('driver.wasm')]);
+  const { stderr } = await runOk(join(root, 'sdk/driver/build-wasm.sh'), [path('driver.wasm')]);
+  assert.doesNotMatch(stderr, /warning/);
   const bytes = readFileSync(path('driver.wasm'));
   assert.ok(!bytes.includes(join(root, 'sdk')), 'the module must not name the checkout');
   const module = new WebAssembly.Module(bytes);
