@@ -92,7 +92,10 @@ export const tiers: Record<string, Part[]> = {
       node('crash-firefox', 'tests/crash/kills', { env: firefox, seconds: 30 }),
       'tests/crash/{storage,raft-storage}',
     ),
-    ...withLong(node('cli', '{builder,cli}/**/*', { cores: 0.75 }), 'cli/src/{reports,signals}'),
+    ...withLong(
+      node('cli', '{builder,cli}/**/*', { cores: 0.75 }),
+      'cli/src/{reports,signals,bundle/deploy}',
+    ),
     ...withLong(
       node('network', 'tests/machines/!(raft) tests/outside/*', { cores: 0.5 }),
       'tests/machines/{configurations,credentials}',

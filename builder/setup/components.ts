@@ -224,6 +224,7 @@ export const developmentComponents: Record<string, Component> = {
   'node-24': { install: (steps) => fromConda(steps, 'node-24', 'nodejs=24.13') },
   'node-26': { install: (steps) => fromConda(steps, 'node-26', 'nodejs=26') },
   actionlint: { install: (steps) => fromConda(steps, 'actionlint', 'actionlint=1.7.12') },
+  uv: { install: (steps) => fromConda(steps, 'uv', 'uv=0.12') },
   conda: { install: (steps) => fromConda(steps, 'conda', minimal) },
   newcomer: { needs: () => absent('debootstrap=/usr/sbin/debootstrap') },
 };

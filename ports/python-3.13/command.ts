@@ -9,7 +9,9 @@ if (command !== 'image' || !target.endsWith('.img') || packages.length === 0) {
   console[isHelp ? 'log' : 'error'](
     `Usage: npx @backtab/${assets.name} image FILE.img WHEEL|DIRECTORY...
 
-Installs pure-Python wheels and directories of "pip install --target" into an image, with their bytecode.`,
+Installs pure-Python wheels and directories of libraries into an image, with their bytecode. To fill a directory:
+
+  uv pip install --python-version 3.13.5 --python-platform linux --target vendor -r requirements.txt`,
   );
   process.exit(isHelp ? 0 : 2);
 }

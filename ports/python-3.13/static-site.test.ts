@@ -1,4 +1,4 @@
-/** Follows docs/guide/static-site.md. Debian's packages stand in for what pip would download. */
+/** Follows docs/guide/static-site.md. Debian's packages stand in for what uv would download. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -31,7 +31,7 @@ const commands: Record<string, string> = {
   '@backtab/python-3.13': 'node_modules/@backtab/python-3.13/command.js',
   backtab: backtabCommand,
 };
-for (const line of blockOf(page, 'pip install').text.trim().split('\n').slice(1)) {
+for (const line of blockOf(page, 'uv pip install').text.trim().split('\n').slice(1)) {
   const [, command = '', ...args] = line.split(' ');
   execFileSync(process.execPath, [commands[command] ?? command, ...args], { cwd: demo });
 }

@@ -1,6 +1,6 @@
 /** A visitor of a site that `backtab bundle` has written, for tests and benchmarks. */
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import type { Page } from 'puppeteer-core';
 import sirv from 'sirv';
@@ -210,9 +210,15 @@ export class Visitor implements AsyncDisposable {
     this.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
   }
 
-  /** @param site - The directory of a bundle. */
-  static async start(browser: BrowserName, site: string): Promise<Visitor> {
-    const server = createServer(sirv(site, { dev: true })).listen(0, '127.0.0.1');
+  /**
+   * @param site - The directory of a bundle.
+   * @param maxAgeSeconds - How long the browser may cache its files.
+   */
+  static async start(browser: BrowserName, site: string, maxAgeSeconds?: number): Promise<Visitor> {
+    const setHeaders = (response: ServerResponse): void => {
+      if (maxAgeSeconds) response.setHeader('Cache-Control', `max-age=${maxAgeSeconds}`);
+    };
+    const server = createServer(sirv(site, { dev: true, setHeaders })).listen(0, '127.0.0.1');
     await once(server, 'listening');
     return new Visitor(await KillableBrowser.start(browser), server);
   }

@@ -1,5 +1,6 @@
 /** What `backtab bundle` writes and refuses. examples/stack runs a bundle in browsers. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import {
   appendFileSync,
   existsSync,
@@ -155,4 +156,27 @@ test('a bundle has the notices of its programs, and names the source that has to
   const result = await bundle({ nodes: [{ name: 'a', server: '@own/server' }] }, out);
   assert.match(result.out, /publish own-source\.tar with it/, result.err);
   assert.match(notice('own-server/SOURCE.txt'), /own-source/);
+});
+
+test('ignored files, links and idle patterns are named, and --list looks into archives', async () => {
+  const at = (path: string): string => join(scratch, 'private', path);
+  for (const path of ['app/instance/config.py', 'app/a.pem', 'app/main', 'outside/token']) {
+    mkdirSync(at(`${path}/..`), { recursive: true });
+    writeFileSync(at(path), '');
+  }
+  writeFileSync(at('app/.gitignore'), 'instance/');
+  for (const [link, target] of Object.entries({ out: '../outside', pem: 'a.pem', fine: 'main' }))
+    symlinkSync(target, at(`app/${link}`));
+  const tar = at('data.tgz');
+  execFileSync('tar', ['-czf', tar, '-C', at('outside'), 'token']);
+  const nodes = [{ ...node, dir: [`/app=${at('app')}`], archive: [`/data=${tar}`], seed: tar }];
+  writeFileSync(file, JSON.stringify({ exclude: ['**/*.pem', 'no/such'], nodes }));
+  const { out, err } = await start(['bundle', '--list', file, at('site')]).result;
+  assert.match(err, /exclude\[1\]: "no\/such" matches nothing/);
+  assert.match(err, /\(instance\/config\.py\), which git ignores; .* set "gitignore": true/);
+  assert.match(err, /\(out\/token\), which links out of the project to .*outside;/);
+  assert.match(err, /pem, which links to the excluded .*a\.pem;/);
+  assert.equal(err.trimEnd().split('\n').length, 4, err);
+  for (const line of ['files\t/app/out/token', 'seed\ttoken', 'archive /data\ttoken'])
+    assert.ok(out.includes(`node a ${line}\n`), out);
 });

@@ -1,9 +1,9 @@
 /** Adds the notices to a bundle that its publisher has to distribute. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defaultToolchain } from '../../../builder/toolchain/prebuilt.ts';
-import type { SiteFiles } from './site-files.ts';
+import { MAX_FILE_SIZE, split, type SiteFiles } from './site-files.ts';
 
 /** The package `backtab`, or the checkout. The tool is in its build/cli. */
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -31,8 +31,22 @@ export function addPackageLicenses(site: SiteFiles, name: string, directory: str
     const path = join(each.parentPath, each.name);
     const inside = relative(directory, path).replaceAll('\\', '/');
     if (each.isFile() && /^(LICENSE|THIRD-PARTY-NOTICES|SOURCE\.txt|source\/)/.test(inside))
-      site.all.set(`${folder}/${inside}`, readFileSync(path));
+      addInParts(site, `${folder}/${inside}`, readFileSync(path));
   }
+}
+
+/** People download these files, so one that has to be split gets a note. */
+function addInParts(site: SiteFiles, path: string, content: Uint8Array): void {
+  if (content.length <= MAX_FILE_SIZE) return void site.all.set(path, content);
+  const parts = split(content).map(
+    (part, index) => [`${path}.${String(index + 1).padStart(3, '0')}`, part] as const,
+  );
+  for (const part of parts) site.all.set(...part);
+  const names = parts.map(([each]) => `"${basename(each)}"`).join(' ');
+  site.all.set(
+    `${path}.txt`,
+    `This file is split. To join it, run:\ncat ${names} > "${basename(path)}"\n`,
+  );
 }
 
 /** What the site lacks and its publisher has to add, one sentence for each. */

@@ -6,8 +6,11 @@ export const SITE_MODULE = 'backtab/site';
 /** The disk on which the page keeps a visitor's edits, so that a reset deletes them with the others. */
 export const PAGE_DISK = 'backtab-page';
 
+/** In place of an archive's URL, this precedes the number of its download. */
+export const DOWNLOAD_SCHEME = 'download:';
+
 /** A file that the page downloads before it starts. It is gzipped, and named by its digest. */
-export interface Download {
+export interface Part {
   readonly url: string;
   /** The size of the file in bytes. */
   readonly size: number;
@@ -20,7 +23,9 @@ export type Piece = readonly [download: number, start: number, end: number];
 
 /** The contents of the element `#manifest`. */
 export interface Manifest {
-  readonly downloads: readonly Download[];
+  readonly parts: readonly Part[];
+  /** Each download is the decompressed contents of the parts with these numbers. */
+  readonly downloads: readonly (readonly number[])[];
   /** The number of the download that has the {@link Contents}. */
   readonly contents: number;
 }

@@ -12,7 +12,7 @@ import { dirname, join } from 'node:path';
 import { fileError, ToolError } from '../../../builder/errors.ts';
 
 /** Lists the files that the last run has written, one on a line. Only these are replaced or removed. */
-const LISTING = 'backtab-files.txt';
+export const LISTING = 'backtab-files.txt';
 
 /** The paths that a bundle can have. A listing that was edited must not remove others. */
 const OWN_PATH =
@@ -42,6 +42,7 @@ export function writeSite(
       mkdirSync(dirname(at(path)), { recursive: true });
       writeFileSync(at(path), content);
     }
+    // Old files may have what the user has just excluded. A page that misses them loads the new version.
     for (const path of old.filter((each) => !files.has(each) && existsSync(at(each)))) {
       rmSync(at(path));
       for (

@@ -6,7 +6,7 @@ import { ToolError } from '../../../builder/errors.ts';
 import { PAGE_ENTRY } from '../server-packages.ts';
 import { addOwnLicenses, addPackageLicenses } from './licenses.ts';
 import { SITE_MODULE } from './manifest.ts';
-import { digestOf, SMALL_ARCHIVE, type SiteFiles } from './site-files.ts';
+import { digestOf, MAX_FILE_SIZE, SMALL_ARCHIVE, type SiteFiles } from './site-files.ts';
 
 /** The tool's own build has the page, and the library beside it has the runtime. */
 const page = new URL('./site/', import.meta.url);
@@ -73,9 +73,12 @@ export function addPackage(site: SiteFiles, name: string, file: string): string 
     // A bundle compresses the program itself, and caches it ready for use.
     const asset = named.replace(/\.wasm\.bin$/, '.wasm');
     const content = readFileSync(join(directory, asset));
-    if (NEEDED_AT_START.test(asset) || content.length <= SMALL_ARCHIVE)
+    site.assets.push({ owner: name, name: asset, content });
+    // Only a mount can read a file that is split.
+    const isTooLarge = content.length > MAX_FILE_SIZE && !asset.endsWith('.img');
+    if (NEEDED_AT_START.test(asset) || content.length <= SMALL_ARCHIVE || isTooLarge)
       return `downloadedUrl(${site.addDownload(content)})`;
-    return `new URL("./${basename(site.addPlain(content, extname(asset)))}", import.meta.url)`;
+    return `new URL("./${basename(site.addArchive(content, extname(asset)))}", import.meta.url)`;
   });
   addPackageLicenses(site, name, directory);
   return site.addPlain(`import { downloadedUrl } from "${SITE_MODULE}";\n${linked}`, '.js');

@@ -1,7 +1,14 @@
 /** The files of a bundle, until they are written. */
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
-import type { Download, Piece } from './manifest.ts';
+import { partUrl, splitUrl } from '../../../shim/src/disk/archive/split-source.ts';
+import { DOWNLOAD_SCHEME, type Part, type Piece } from './manifest.ts';
+
+/** The largest file that Cloudflare Pages accepts, in bytes. */
+export const MAX_FILE_SIZE = 25 << 20;
+
+/** The size at which contents are split, in bytes. It leaves room for what gzip adds to random data. */
+const PART_SIZE = 24 << 20;
 
 /** Files below this size share one download, in bytes. An application has thousands of them. */
 const SMALL = 256 << 10;
@@ -17,35 +24,58 @@ export function digestOf(...parts: readonly (Uint8Array | string)[]): string {
   return parts.reduce((hash, part) => hash.update(part), createHash('sha256')).digest('hex');
 }
 
+/** Splits contents into parts that any host accepts. All but the last have the same size. */
+export function split(content: Uint8Array): Uint8Array[] {
+  return Array.from({ length: Math.ceil(content.length / PART_SIZE) }, (_, index) =>
+    content.subarray(index * PART_SIZE, (index + 1) * PART_SIZE),
+  );
+}
+
+function pathOf(content: Uint8Array | string, extension: string): string {
+  return `files/${digestOf(content).slice(0, 20)}${extension}`;
+}
+
 /** Collects files. Names follow from contents, so a cache never has an old file under a current name. */
 export class SiteFiles {
   /** By path in the site. */
   readonly all = new Map<string, Uint8Array | string>();
-  readonly downloads: Download[] = [];
+  readonly parts: Part[] = [];
+  readonly downloads: number[][] = [];
+  /** The files of server packages, for the site's inventory. */
+  readonly assets: { owner: string; name: string; content: Uint8Array }[] = [];
   readonly #pieces: Uint8Array[] = [];
   readonly #pieceNumbers = new Map<string, number>();
 
   /** Adds a file that is served as it is, and returns its path. */
   addPlain(content: Uint8Array | string, extension: string): string {
-    const path = `files/${digestOf(content).slice(0, 20)}${extension}`;
+    const path = pathOf(content, extension);
     this.all.set(path, content);
     return path;
   }
 
   /** Adds a file that the page downloads before it starts, and returns its number. */
-  addDownload(content: Uint8Array | string): number {
+  addDownload(content: Uint8Array): number {
+    const numbers = split(content).map((part) => this.#addPart(part));
+    const known = this.downloads.findIndex((each) => each.join() === numbers.join());
+    return known === -1 ? this.downloads.push(numbers) - 1 : known;
+  }
+
+  #addPart(content: Uint8Array): number {
     // Many hosts compress only text. With the ending .gz, some would decompress the file on its way.
     const compressed = gzipSync(content);
     const url = this.addPlain(compressed, '.bin');
-    const known = this.downloads.findIndex((each) => each.url === url);
+    const known = this.parts.findIndex((each) => each.url === url);
     if (known !== -1) return known;
-    return this.downloads.push({ url, size: compressed.length, sha256: digestOf(compressed) }) - 1;
+    return this.parts.push({ url, size: compressed.length, sha256: digestOf(compressed) }) - 1;
   }
 
-  /** Adds an image or archive, and returns its path. That may be the path of a download. */
-  addArchive(content: Uint8Array): string {
-    if (content.length > SMALL_ARCHIVE) return this.addPlain(content, '.bin');
-    return this.downloads[this.addDownload(content)]?.url ?? '';
+  /** Adds an image or archive, and returns the URL by which the page mounts it. */
+  addArchive(content: Uint8Array, extension = '.bin'): string {
+    if (content.length <= SMALL_ARCHIVE) return `${DOWNLOAD_SCHEME}${this.addDownload(content)}`;
+    if (content.length <= MAX_FILE_SIZE) return this.addPlain(content, extension);
+    const path = pathOf(content, extension);
+    for (const [index, part] of split(content).entries()) this.all.set(partUrl(path, index), part);
+    return splitUrl(path, content.length, PART_SIZE);
   }
 
   /**

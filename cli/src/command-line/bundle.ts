@@ -23,5 +23,8 @@ export function bundleCommand(ended: Ended): Command {
   })
     .argument('<cluster>', 'the cluster file')
     .argument('<directory>', 'where to write the site')
-    .action(async (file: string, directory: string) => ended(await bundle(file, directory)));
+    .option('--list', 'print every file in the site, also in images and seeds')
+    .action(async (file: string, directory: string, options: { list?: boolean }) =>
+      ended(await bundle(file, directory, options)),
+    );
 }

@@ -1,10 +1,9 @@
 /** `backtab bundle`: writes a cluster file as a static site. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import {
-  machineSource,
   nodeAt,
   pack,
   serverError,
@@ -12,15 +11,16 @@ import {
   type JsonFile,
   type Loaded,
   type NodePlan,
-  type Source,
 } from '../../../shim/src/stack/index.ts';
 import { runtimeProblem } from '../../../shim/src/nodejs/index.ts';
+import { inventoryOf } from '../bundle/inventory.ts';
 import { licenseReminders } from '../bundle/licenses.ts';
 import { SITE_MODULE, type Contents, type Editable, type Manifest } from '../bundle/manifest.ts';
 import { writeSite } from '../bundle/output.ts';
 import { addPackage, addRuntime, pageTemplate } from '../bundle/packages.ts';
+import { PublishedFiles } from '../bundle/private-files.ts';
 import { runSetup } from '../bundle/setup.ts';
-import { digestOf, SiteFiles } from '../bundle/site-files.ts';
+import { digestOf, MAX_FILE_SIZE, SiteFiles } from '../bundle/site-files.ts';
 import { loadCluster } from '../cluster.ts';
 import { asToolError, messageOf } from '../../../builder/errors.ts';
 import { checkMounts } from '../guest-files.ts';
@@ -28,27 +28,27 @@ import { shareRuntime } from '../server-packages.ts';
 import { printLines } from './print.ts';
 import { report } from './report.ts';
 
-/** What projects have that is rarely meant to be published. */
-const PRIVATE = /(^|\/)(\.env(\.[^/]+)?|(\.git|node_modules)\/)$/;
-
 /** The options of packages that take paths in Node.js. */
 const PATH_OPTIONS = ['app', 'site', 'packages', 'interpreter'];
 
-/** Several nodes may get the same directory. */
-const warned = new Set<string>();
-
 /** Runs the command. Resolves to the tool's exit status. */
-export async function bundle(file: string, directory: string): Promise<number> {
-  const list: Source['list'] = (from, isExcluded) => listWithout(directory, from, isExcluded);
+export async function bundle(
+  file: string,
+  directory: string,
+  { list = false } = {},
+): Promise<number> {
+  const published = new PublishedFiles(file, directory);
   const loaded = await loadCluster(file, {
-    source: { ...machineSource, list },
+    source: published.source,
     check(cluster, document) {
       check(cluster, document);
+      published.allowPrograms(cluster);
       // The packages have to run the setup jobs in the tool's network.
       if (cluster.nodes.some(({ setup }) => setup) && runtimeProblem() === undefined)
         shareRuntime();
     },
   });
+  for (const warning of [...unmatchedPatterns(loaded), ...published.warnings()]) report(warning);
   const { title = basename(dirname(resolve(file))), about = '' } = loaded.plan;
 
   const site = new SiteFiles();
@@ -72,7 +72,8 @@ export async function bundle(file: string, directory: string): Promise<number> {
     setup: digestOfSetup(nodes),
   };
   const manifest: Manifest = {
-    contents: site.addDownload(JSON.stringify(contents)),
+    contents: site.addDownload(Buffer.from(JSON.stringify(contents))),
+    parts: site.parts,
     downloads: site.downloads,
   };
   const values: Record<string, string> = {
@@ -81,47 +82,39 @@ export async function bundle(file: string, directory: string): Promise<number> {
     script: imports[SITE_MODULE] ?? '',
     imports: asScript({ imports }),
     manifest: asScript(manifest),
+    version: digestOf(JSON.stringify([imports, manifest])),
   };
   const page = pageTemplate().replaceAll(
     /%(\w+)%|"@(\w+)@"/g,
     (whole, text?: string, json?: string) => values[text ?? json ?? ''] ?? whole,
   );
+  // It is written last, so a server that is running has all that it refers to.
+  site.all.set('index.html', page);
+  const inventory = list ? await inventoryOf(prepared, site) : [];
+  for (const [path, content] of site.all) {
+    if (Buffer.byteLength(content) > MAX_FILE_SIZE)
+      report(
+        `${path} exceeds the 25 MiB that some hosts allow, and code cannot be split; move its data into files`,
+      );
+  }
   // A signal that was caught during the compression takes effect between two turns of the event loop.
   await setImmediate();
   await setImmediate();
-  // It is written last, so a server that is running has all that it refers to.
-  writeSite(directory, site.all.set('index.html', page));
-  const megabytes = (site.downloads.reduce((sum, { size }) => sum + size, 0) / 1e6).toFixed(1);
+  writeSite(directory, site.all);
+  const megabytes = (site.parts.reduce((sum, { size }) => sum + size, 0) / 1e6).toFixed(1);
   await printLines([
+    ...inventory,
     `Wrote ${directory}, with ${megabytes} MB of programs and data. Serve it over HTTPS, or from localhost.`,
     ...licenseReminders(site),
   ]);
   return 0;
 }
 
-/** Lists a directory that the cluster file copies. If the site is inside it, its last version is left out. */
-async function listWithout(
-  site: string,
-  from: string,
-  isExcluded: (path: string) => boolean,
-): Promise<Map<string, string>> {
-  const [inside, copied] = [join(resolve(site), sep), join(resolve(from), sep)];
-  if (inside === copied)
-    throw new Error('the site would contain itself; write it to another directory');
-  const listing = await machineSource.list(
-    from,
-    (path) => path + sep === inside || isExcluded(path),
-  );
-  for (const [name, path] of listing) {
-    const isVirtualEnvironment = name.endsWith('/') && listing.has(`${name}pyvenv.cfg`);
-    const isPrivate = isVirtualEnvironment || PRIVATE.test(name);
-    if (!isPrivate || warned.has(path) || name.slice(0, -1).includes('node_modules/')) continue;
-    warned.add(path);
-    report(
-      `every visitor can read ${path}; to leave it out, add "${basename(path)}" to the key "exclude"`,
-    );
-  }
-  return listing;
+function unmatchedPatterns({ file, plan, unmatched }: Loaded): string[] {
+  return unmatched.map((index) => {
+    const problem = `${JSON.stringify(plan.exclude[index])} matches nothing that would be copied; write the path from the cluster file, or remove it`;
+    return file.error(['exclude', index], problem).message;
+  });
 }
 
 function editableOf(

@@ -92,6 +92,8 @@ export interface Cluster<Node = ClusterNode> {
   readonly edit: readonly string[];
   /** Patterns of what `dir` and `$dir` leave out. */
   readonly exclude: readonly string[];
+  /** Whether they also leave out what git ignores. */
+  readonly gitignore?: boolean;
   readonly nodes: readonly Node[];
 }
 
@@ -193,6 +195,7 @@ const writtenCluster = object({
   faults: optional(object(faultFields)),
   edit: optional(list(string), []),
   exclude: optional(list(exclusion), []),
+  gitignore: optional(boolean),
   nodes: (value) => {
     const nodes = list(writtenNode)(value);
     if (nodes.length === 0) throw value.wrong('at least one node');

@@ -45,6 +45,8 @@ export {
   type Publication,
 } from './forms.ts';
 /** @internal */
+export { GitIgnores, isWithin, pathsUpTo } from './git-ignores.ts';
+/** @internal */
 export { runOnce } from './once.ts';
 /** @internal */
 export { dependenciesOf, nodeAt, startOrder, type Ordered } from './order.ts';

@@ -15,7 +15,8 @@ import {
 import { JsonFile } from './document.ts';
 import { messageOf } from '../common/errors.ts';
 import { ClusterError } from './error.ts';
-import { exclusionsOf } from './exclusions.ts';
+import { Exclusions } from './exclusions.ts';
+import { GitIgnores } from './git-ignores.ts';
 import type { FoundPackage } from './packages.ts';
 import { finishOptions, mapOptions, type ServerOptions } from './server-options.ts';
 import { builtin, hasFileSystem, type Source } from './sources.ts';
@@ -48,6 +49,8 @@ export interface Loaded {
   readonly editable: ReadonlyMap<string, Bytes>;
   /** Likely mistakes that do not prevent a start, each with its line. */
   readonly warnings: readonly string[];
+  /** The indices of the path patterns in `exclude` that have left nothing out. */
+  readonly unmatched: readonly number[];
 }
 
 /** Where the parts of a cluster come from. @internal */
@@ -87,14 +90,29 @@ export async function loadPlan(location: string, options: LoadOptions): Promise<
   const readStart = (at: string): Start => starts.get(at) as Start;
   const cluster = parseCluster(file, { source, authenticate, readStart });
   options.check?.(cluster, file);
-  loader.isExcluded = exclusionsOf(cluster.exclude, (path) => source.beside(location, path));
+  const exclusions = new Exclusions(cluster.exclude, (path) => source.beside(location, path));
+  loader.exclusions = exclusions;
+  // From a web server come only the files that the caller names.
+  if (
+    cluster.gitignore &&
+    hasFileSystem() &&
+    source.urlOf(source.beside(location, '.')).startsWith('file:')
+  )
+    loader.git = new GitIgnores();
   const nodes = await inOrder(cluster.nodes.map((node, index) => loader.node(node, index)));
   const editable = await inOrder(
     cluster.edit.map(async (path, index) => [path, await loader.editable(path, index)] as const),
   );
   const { packages } = loader;
-  const warnings = warningsOf(file, cluster, packages);
-  return { file, plan: { ...cluster, nodes }, packages, editable: new Map(editable), warnings };
+  const warnings = [...warningsOf(file, cluster, packages), ...loader.warnings];
+  return {
+    file,
+    plan: { ...cluster, nodes },
+    packages,
+    editable: new Map(editable),
+    warnings,
+    unmatched: exclusions.unmatched(),
+  };
 }
 
 /** Like `Promise.all`, but the error is that of the first promise in the list, however long each takes. */
@@ -129,7 +147,10 @@ export function serverError(file: JsonFile, index: number, error: unknown): Clus
 
 class Loader {
   readonly packages = new Map<string, FoundPackage>();
-  isExcluded: (location: string) => boolean = () => false;
+  readonly warnings = new Set<string>();
+  exclusions: Exclusions | undefined;
+  /** Set by the key `gitignore`. */
+  git: GitIgnores | undefined;
   readonly #file: JsonFile;
   readonly #options: LoadOptions;
   /** Nodes often share a program. */
@@ -200,15 +221,31 @@ class Loader {
   }
 
   async #tree(directory: string, place: JsonPath): Promise<(readonly [string, Bytes])[]> {
-    const listing = await this.#options.source
-      .list(directory, this.isExcluded)
-      .catch((error: unknown) => this.#fail(directory, place, error));
+    const listing = await this.#list(directory).catch((error: unknown) =>
+      this.#fail(directory, place, error),
+    );
     return await inOrder(
       Array.from(listing, async ([name, location]) => {
         const bytes = name.endsWith('/') ? new Uint8Array() : await this.read(location, place);
         return [name, bytes] as const;
       }),
     );
+  }
+
+  async #list(directory: string): Promise<Map<string, string>> {
+    const { git } = this;
+    const isExcluded = this.exclusions?.below(directory);
+    const isIgnored = (path: string): boolean =>
+      git !== undefined && (/[\\/]\.git$/.test(path) || git.matches(path, directory));
+    const listing = await this.#options.source.list(
+      directory,
+      (path) => isExcluded?.(path) === true || isIgnored(path),
+    );
+    if (git?.hasRules(directory) === false) {
+      const problem = `${directory} is in no git repository and has no .gitignore; add one, or name its private files in "exclude"`;
+      this.warnings.add(this.#file.error(['gitignore'], problem).message);
+    }
+    return listing;
   }
 
   async #program(location: string, place: JsonPath): Promise<Bytes> {

@@ -22,14 +22,20 @@ export interface ArchiveParts {
 
 /** Mounts the image or tar archive at an absolute URL. */
 export async function mountArchive(url: string, parts: ArchiveParts): Promise<Disk> {
-  const { HttpSource, openArchive } = await loadLayer(parts.host, 'archive');
+  const { HttpSource, openArchive, openParts } = await loadLayer(parts.host, 'archive');
   const { host, cacheSize, openFile, signal, progress, warn } = parts;
   const name = nameOfUrl(url);
   let received = 0;
+  const openUrl = (part: string): InstanceType<typeof HttpSource> => {
+    let counted = 0;
+    const onprogress = (bytes: number): void => {
+      received += bytes - counted;
+      counted = bytes;
+    };
+    return new HttpSource(host, part, { signal, onprogress });
+  };
   const source =
-    openFile && url.startsWith('file:')
-      ? openFile(url, signal)
-      : new HttpSource(host, url, { signal, onprogress: (bytes) => (received = bytes) });
+    openFile && url.startsWith('file:') ? openFile(url, signal) : openParts(url, openUrl);
   const stopNotices = every(host, NOTICEABLE_MS, () => {
     progress(`reading ${name}: ${(received / 2 ** 20).toFixed(1)} MiB`);
   });

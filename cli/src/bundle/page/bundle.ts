@@ -9,7 +9,7 @@ import {
   type NodePlan,
   type Plan,
 } from '../../../../shim/src/stack/index.ts';
-import type { Contents, Editable, Manifest } from '../manifest.ts';
+import { DOWNLOAD_SCHEME, type Contents, type Editable, type Manifest } from '../manifest.ts';
 import { downloadAll } from './downloads.ts';
 import { find } from './view.ts';
 
@@ -49,7 +49,10 @@ export async function loadBundle(
 ): Promise<Bundle> {
   // cast: `backtab bundle` has written these types.
   const manifest = JSON.parse(find('#manifest', HTMLScriptElement).text) as Manifest;
-  downloaded = await downloadAll(manifest.downloads, `backtab/bundle${home.pathname}`, onprogress);
+  const parts = await downloadAll(manifest.parts, `backtab/bundle${home.pathname}`, onprogress);
+  downloaded = manifest.downloads.map(
+    (numbers) => new Blob(numbers.flatMap((number) => parts[number] ?? [])),
+  );
   // cast: as above.
   const contents = JSON.parse((await downloaded[manifest.contents]?.text()) ?? '') as Contents;
   const importing = Object.entries(contents.packages).map(
@@ -69,7 +72,7 @@ export async function loadBundle(
         if (Object.hasOwn(edits, path)) edited[piece] = new TextEncoder().encode(edits[path]);
       // cast: as above.
       const packed = unpack(contents.plan, (number) => edited[number]) as Plan;
-      const plan = { ...packed, nodes: packed.nodes.map((node) => withArchives(node, manifest)) };
+      const plan = { ...packed, nodes: packed.nodes.map(withArchives) };
       // A network across machines keeps its name.
       if (plan.nodes.some(({ description }) => typeof description.carrier === 'object'))
         return plan;
@@ -91,10 +94,11 @@ export async function loadBundle(
 }
 
 /** Makes a node read the archives that have been downloaded from the browser's storage. */
-function withArchives(node: NodePlan, { downloads }: Manifest): NodePlan {
+function withArchives(node: NodePlan): NodePlan {
   const mounts = node.description.mounts.map((mount) => {
-    const number = downloads.findIndex(({ url }) => url === mount.archive);
-    return number < 0 ? mount : { ...mount, archive: downloadedUrl(number).href };
+    if (mount.archive?.startsWith(DOWNLOAD_SCHEME) !== true) return mount;
+    const number = Number(mount.archive.slice(DOWNLOAD_SCHEME.length));
+    return { ...mount, archive: downloadedUrl(number).href };
   });
   return { ...node, description: { ...node.description, mounts } };
 }

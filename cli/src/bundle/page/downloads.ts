@@ -1,5 +1,5 @@
 /** Downloads the files of a bundle, and keeps them in Cache Storage, whatever headers the host sends. */
-import type { Download } from '../manifest.ts';
+import type { Part } from '../manifest.ts';
 
 /**
  * Resolves to the decompressed contents of each file.
@@ -7,14 +7,14 @@ import type { Download } from '../manifest.ts';
  * @param onprogress - Gets the bytes that have arrived, and those that were not in the cache.
  */
 export async function downloadAll(
-  downloads: readonly Download[],
+  parts: readonly Part[],
   cacheName: string,
   onprogress: (done: number, total: number) => void,
 ): Promise<Blob[]> {
   // The site also works without a cache, or with one that is full.
   const cache = await caches.open(cacheName).catch(() => undefined);
   const cached = await Promise.all(
-    downloads.map(
+    parts.map(
       ({ url }) =>
         cache
           ?.match(url)
@@ -22,24 +22,21 @@ export async function downloadAll(
           .catch(() => undefined) ?? Promise.resolve(undefined),
     ),
   );
-  const total = downloads.reduce((sum, { size }, index) => sum + (cached[index] ? 0 : size), 0);
+  const total = parts.reduce((sum, { size }, index) => sum + (cached[index] ? 0 : size), 0);
   let done = 0;
   const contents = await Promise.all(
-    downloads.map(async (file, index) => {
+    parts.map(async (file, index) => {
       if (cached[index]) return cached[index];
       const blob = await download(file, (bytes) => onprogress((done += bytes), total));
       cache?.put(file.url, new Response(blob)).catch(() => undefined);
       return blob;
     }),
   );
-  if (cache) removeOthers(cache, downloads).catch(() => undefined);
+  if (cache) removeOthers(cache, parts).catch(() => undefined);
   return contents;
 }
 
-async function download(
-  { url, sha256 }: Download,
-  onbytes: (count: number) => void,
-): Promise<Blob> {
+async function download({ url, sha256 }: Part, onbytes: (count: number) => void): Promise<Blob> {
   try {
     // The browser's own cache would hold a second copy, and could keep a damaged one.
     const response = await fetch(url, { cache: 'no-store' });
@@ -62,8 +59,8 @@ async function download(
 }
 
 /** Removes the files of the site's earlier versions. */
-async function removeOthers(cache: Cache, downloads: readonly Download[]): Promise<void> {
-  const current = downloads.map(({ url }) => new URL(url, document.baseURI).href);
+async function removeOthers(cache: Cache, parts: readonly Part[]): Promise<void> {
+  const current = parts.map(({ url }) => new URL(url, document.baseURI).href);
   for (const request of await cache.keys())
     if (!current.includes(request.url)) await cache.delete(request);
 }

@@ -3,6 +3,7 @@ import { load } from '../../../../shim/src/stack/index.ts';
 import { messageOf } from '../../../../builder/errors.ts';
 import type { EditableFile } from './bundle.ts';
 import type * as editorModule from './editor.ts';
+import { upgradeOr } from './version.ts';
 import { find, say } from './view.ts';
 
 const panel = find('#files', HTMLElement);
@@ -69,7 +70,9 @@ export class FilesPanel {
     if (this.#isLoading) return;
     this.#isLoading = true;
     this.#load().catch((error: unknown) => {
-      say('problem', `The editor could not be loaded: ${messageOf(error)}. Reload this page.`);
+      upgradeOr(() =>
+        say('problem', `The editor could not be loaded: ${messageOf(error)}. Reload this page.`),
+      );
     });
   }
 

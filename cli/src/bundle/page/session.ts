@@ -12,6 +12,7 @@ import { withoutSetup, type Bundle, type EditableFile } from './bundle.ts';
 import { FilesPanel } from './files-panel.ts';
 import { reloadSite, showProgress, showSite, siteLoaded } from './stage.ts';
 import { Stored } from './stored.ts';
+import { upgradeOr } from './version.ts';
 import { find, NodeView, say, showLogs } from './view.ts';
 
 /** The part of the progress bar that stands for the download. The rest is for the start of the nodes. */
@@ -22,6 +23,9 @@ const RELOAD_PATIENCE_MS = 30_000;
 
 /** How long the nodes that start after the site leave the CPU to its first page, at most, in milliseconds. */
 const HEAD_START_MS = 5000;
+
+/** What a node prints when a read from an image fails. Its program gets EIO, and may keep running. */
+const READ_FAILURE = 'backtab: cannot read from ';
 
 const resetButton = find('#reset', HTMLButtonElement);
 
@@ -69,7 +73,9 @@ export class Session {
     const run = await this.#launch(isSetUp ? withoutSetup(whole) : whole);
     const ready = run.stack.ready().catch((error: unknown) => {
       // The logs beside it have the node's output.
-      if (this.#run === run) say('problem', summaryOf(error));
+      upgradeOr(() => {
+        if (this.#run === run) say('problem', summaryOf(error));
+      });
     });
     // Nodes that do not serve the site, such as a worker, may start or fail after it is shown.
     run.isServed = await run.stack.served().then(
@@ -112,9 +118,13 @@ export class Session {
             new Promise((resolve) => setTimeout(resolve, HEAD_START_MS)),
           ]);
       },
-      log: (text, name) => views.get(name)?.print(text),
+      log: (text, name) => {
+        views.get(name)?.print(text);
+        if (text.includes(READ_FAILURE)) upgradeOr();
+      },
       onchange: (name, state, exit) => {
         views.get(name)?.show(state, exit);
+        if (exit?.reason === 'error') upgradeOr();
         if (state === 'starting' || this.#run?.plan !== plan) return;
         this.#settled.dispatchEvent(new Event(name));
         if (exit?.status === 0 && jobs.delete(name) && jobs.size === 0)
@@ -187,6 +197,8 @@ export class Session {
 
 /** Shows an error in place of the site. */
 export function fail(error: unknown): void {
-  say('problem', messageOf(error));
-  showSite(undefined);
+  upgradeOr(() => {
+    say('problem', messageOf(error));
+    showSite(undefined);
+  });
 }
