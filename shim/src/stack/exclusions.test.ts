@@ -94,6 +94,6 @@ test('gitignore needs git, but no repository', async (t) => {
   assert.deepEqual((await loadPlain()).files, ['a']);
   put('plain', ['.git'], 'gitdir: gone');
   await assert.rejects(loadPlain(), /git cannot list what it ignores/);
-  t.mock.property(process, 'env', { PATH: scratch });
+  t.mock.property(process, 'env', { PATH: join(scratch, 'plain') });
   await assert.rejects(loadPlain(), /git is needed .*; install it/);
 });
