@@ -20,6 +20,7 @@
 #   rust, go      these compilers, in .toolchain/rust/bin and .toolchain/go/bin; Rust with tokio and axum
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
 #   actionlint    the checker of the hosted CI workflow
+#   uv            the installer of Python libraries that the docs use
 #   conda, newcomer   what `make minimal` and `make newcomer` need
 #
 # Outside the checkout only apt-get install changes anything, beside the caches of npm and conda.

@@ -176,7 +176,7 @@ suite('cluster files', () => {
     refuses({ nodes: [] }, 'nodes: expected at least one node, found an array');
     refuses(
       { nodes: [node], disks: 1 },
-      'unknown key "disks" (known: title, about, open, hostname, network, faults, edit, exclude, nodes)',
+      'unknown key "disks" (known: title, about, open, hostname, network, faults, edit, exclude, gitignore, nodes)',
     );
     refuses(
       { network: 'A', nodes: [node] },

@@ -37,15 +37,7 @@ async function load(folder: string, copied: string, keys: object) {
 }
 
 test('paths start at the cluster file, and at a project around it', async () => {
-  put('paths', [
-    'a.pem',
-    'new\nline/b.pem',
-    'key',
-    'app/key',
-    'app/a',
-    'app/cle\u0301',
-    'demo/key',
-  ]);
+  put('paths', ['a.pem', 'new\nline/b.pem', 'key', 'app/key', 'app/a', 'app/cle\u0301']);
   const exclude = ['**/*.pem', '/key', 'app/cl\u00e9', './app', 'no/such', 'none', '../a.pem'];
   const { files, unmatched } = await load('paths/demo', '..', { exclude });
   assert.deepEqual(files, ['app/a', 'app/key']);
@@ -53,6 +45,18 @@ test('paths start at the cluster file, and at a project around it', async () => 
   assert.deepEqual((await load('paths/demo', '../app', { exclude })).files, ['a']);
   const inside = await load('paths', 'app', { exclude: ['/key', 'app/cl*'] });
   assert.deepEqual(inside.files, ['a', 'key']);
+});
+
+test('a path that matches from the cluster file means only that, and either reading warns', async () => {
+  put('both', ['vendor/a', 'demo/vendor/b', 'key', 'a.pem', 'demo/b.pem']);
+  const vague = await load('both/demo', '..', { exclude: ['/vendor', '/key', '**/*.pem'] });
+  assert.deepEqual(vague.files, ['vendor/a']);
+  assert.match(
+    vague.warnings.join('\n'),
+    /^.*"\/vendor" .* not leave out .*both\/vendor; .*\n.*"\/key" .* leaves out .*both\/key; .*$/,
+  );
+  const exact = await load('both/demo', '..', { exclude: ['./vendor', '../key', '*.pem'] });
+  assert.deepEqual([exact.files, exact.warnings], [['vendor/a'], []]);
 });
 
 test('gitignore follows all rules of git, also in submodules and worktrees', async () => {

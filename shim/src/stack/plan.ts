@@ -99,12 +99,21 @@ export async function loadPlan(location: string, options: LoadOptions): Promise<
     source.urlOf(source.beside(location, '.')).startsWith('file:')
   )
     loader.git = new GitIgnores();
-  const nodes = await inOrder(cluster.nodes.map((node, index) => loader.node(node, index)));
+  const loadNodes = (): Promise<NodePlan[]> =>
+    inOrder(cluster.nodes.map((node, index) => loader.node(node, index)));
+  let nodes = await loadNodes();
+  if (exclusions.dropNeedlessGuesses()) nodes = await loadNodes();
   const editable = await inOrder(
     cluster.edit.map(async (path, index) => [path, await loader.editable(path, index)] as const),
   );
   const { packages } = loader;
-  const warnings = [...warningsOf(file, cluster, packages), ...loader.warnings];
+  const warnings = [
+    ...warningsOf(file, cluster, packages),
+    ...loader.warnings,
+    ...exclusions
+      .ambiguities()
+      .map(([index, text]) => file.error(['exclude', index], text).message),
+  ];
   return {
     file,
     plan: { ...cluster, nodes },

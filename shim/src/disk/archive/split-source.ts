@@ -18,19 +18,24 @@ export function openParts(url: string, open: (url: string) => Source): Source {
   if (match === null) return open(url);
   const [size, partSize] = [Number(match[1]), Number(match[2])];
   const parts: (Source | undefined)[] = [];
+  const measured = new Set<Source>();
   const source: Source = {
     detectsChanges: true,
-    async read(offset, length) {
+    async read(offset, length, hasChecksums = false) {
       const pieces: Uint8Array[] = [];
       const end = Math.min(offset + length, size);
       for (let at = offset; at < end;) {
         const [index, start] = [Math.floor(at / partSize), at % partSize];
         const part = (parts[index] ??= open(partUrl(url.slice(0, match.index), index)));
         const wanted = Math.min(end - at, partSize - start);
-        // Each deployment gives the same bytes a new date.
-        const piece = await part.read(start, wanted, true);
-        // Some hosts send their index.html in place of a file that is gone.
+        const piece = await part.read(start, wanted, hasChecksums);
         if (piece.length < wanted) throw new ChangedError();
+        // Some hosts send their index.html in place of a file that is gone. Its size gives it away.
+        if (!hasChecksums && !measured.has(part)) {
+          const last = Math.min(partSize, size - index * partSize) - 1;
+          if ((await part.read(last, 2)).length !== 1) throw new ChangedError();
+          measured.add(part);
+        }
         pieces.push(piece);
         at += wanted;
       }
