@@ -2,12 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { messageOf, ToolError } from '../../../builder/errors.ts';
-import { chunksOf, inOnePass } from '../../../shim/src/disk/archive/source.ts';
-import { gunzipIfNeeded } from '../../../shim/src/disk/tar/gunzip.ts';
-import { nameDecoder } from '../../../shim/src/disk/tar/headers.ts';
-import { listTar } from '../../../shim/src/disk/tar/read-tar.ts';
+import { decodeSnapshot, listArchive } from '../../../shim/src/nodejs/description.ts';
 import { frozenDisks } from '../../../shim/src/nodejs/index.ts';
-import { decodeSnapshot } from '../../../shim/src/server/snapshot-file.ts';
 import type { NodePlan } from '../../../shim/src/stack/index.ts';
 import { printable } from '../terminal.ts';
 import type { Prepared } from './setup.ts';
@@ -26,7 +22,7 @@ export async function inventoryOf({ nodes, disks }: Prepared, site: SiteFiles): 
     ...nodes.flatMap(containersOf),
     ...Array.from(disks, ([name, disk]): Container => [`disk ${name}`, () => inDisk(disk)]),
     ...site.assets.map(({ owner, name, content }): Container => {
-      if (name.endsWith('.img')) return [`package ${owner} ${name}`, () => inArchive(content)];
+      if (name.endsWith('.img')) return [`package ${owner} ${name}`, () => listArchive(content)];
       if (name.endsWith('.snapshot'))
         return [`package ${owner} ${name}`, () => inSnapshot(content)];
       return [`package ${owner}`, () => [name]];
@@ -53,10 +49,11 @@ function containersOf({ name, description, files, server, seed }: NodePlan): Con
       : [`${node} program`, () => [description.argv0 ?? name]],
     [`${node} files`, () => Object.keys(files)],
   ];
-  if (seed) containers.push([`${node} seed`, () => (server ? inSnapshot(seed) : inArchive(seed))]);
+  if (seed)
+    containers.push([`${node} seed`, () => (server ? inSnapshot(seed) : listArchive(seed))]);
   for (const { path, archive } of description.mounts) {
     if (archive?.startsWith('file:') !== true) continue;
-    const list = (): Promise<string[]> => inArchive(readFileSync(fileURLToPath(archive)));
+    const list = (): Promise<string[]> => listArchive(readFileSync(fileURLToPath(archive)));
     containers.push([`${node} archive ${path}`, list]);
   }
   return containers;
@@ -69,13 +66,6 @@ function inOptions(value: unknown, path: readonly string[] = []): string[] {
   return Object.entries(value).flatMap(([key, member]) =>
     inOptions(member, key === '$file' || key === '$dir' ? path : [...path, key]),
   );
-}
-
-/** An image is also a gzipped tar archive. */
-async function inArchive(bytes: Uint8Array): Promise<string[]> {
-  const tar = chunksOf(await gunzipIfNeeded(new Blob([new Uint8Array(bytes)]).stream()));
-  const entries = await listTar(inOnePass(tar), nameDecoder('latin1'));
-  return entries.filter(({ type }) => type !== 'directory').map(({ name }) => name);
 }
 
 async function inSnapshot(bytes: Uint8Array): Promise<string[]> {

@@ -1,7 +1,7 @@
 /** The files of a bundle, until they are written. */
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
-import { partUrl, splitUrl } from '../../../shim/src/disk/archive/split-source.ts';
+import { partUrl, splitUrl } from '../../../shim/src/nodejs/description.ts';
 import { DOWNLOAD_SCHEME, type Part, type Piece } from './manifest.ts';
 
 /** The largest file that Cloudflare Pages accepts, in bytes. */

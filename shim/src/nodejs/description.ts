@@ -58,3 +58,9 @@ export { concatenate } from '../concatenate.ts';
 export { RealHost } from '../host/real-host.ts';
 /** @internal */
 export { allowsLinkTarget, nameProblem } from './host-directory/names.ts';
+/** @internal */
+export { listArchive } from '../disk/archive/list-archive.ts';
+/** @internal */
+export { partUrl, splitUrl } from '../disk/archive/split-source.ts';
+/** @internal */
+export { decodeSnapshot } from '../server/snapshot-file.ts';

@@ -1,6 +1,7 @@
 /** Where the files come from that a cluster file names: this machine, or a web server. */
 import { fetchUrl, nameOfUrl, parseUrl, reasonOf } from '../urls.ts';
 import { codeOf, messageOf } from '../common/errors.ts';
+import { HeldFiles, readKeepingLocks } from '../common/held-files.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -48,6 +49,14 @@ function onMachine<T>(work: () => T): Promise<T> {
   }
 }
 
+let held: HeldFiles | undefined;
+
+/** All files of a directory are read in one microtask, and share one scan of the descriptors. */
+function heldFiles(): HeldFiles {
+  if (held === undefined) queueMicrotask(() => (held = undefined));
+  return (held ??= new HeldFiles());
+}
+
 /** The files of this machine. @internal */
 export const machineSource: Source = {
   /** Behind a link to the file's folder, `..` may mean the parent of either. */
@@ -63,7 +72,7 @@ export const machineSource: Source = {
   nameOf: (path) => path,
   read: (path) =>
     onMachine(() => {
-      const bytes = builtin('node:fs').readFileSync(path);
+      const bytes = readKeepingLocks(path, heldFiles());
       // A small Buffer is part of a pool, which a worker would get whole. Any Buffer has a slow toJSON.
       const isWhole = bytes.length === bytes.buffer.byteLength;
       return isWhole ? new Uint8Array(bytes.buffer) : new Uint8Array(bytes);
