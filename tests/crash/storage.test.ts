@@ -7,6 +7,7 @@ import { globSync, rmSync, writeFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import type * as backtab from 'backtab';
+import { LOG_DIRECTORY } from '../../shim/src/disk/store/logged/opfs.ts';
 import type * as disks from '../e2e/support/disk-in-page.ts';
 import { KillableBrowser } from '../support/killable-browser.ts';
 import type { TabProgram } from '../support/killable-browser.ts';
@@ -67,8 +68,7 @@ test(`${name}: so does a full disk with a write-ahead log`, longOnly, async (con
   await fillAndEmpty(own, 'opfs');
 });
 
-// How far Chromium's IndexedDB exceeds the quota depends on the timing of LevelDB's compactions.
-for (const storage of name === 'firefox' ? (['opfs', 'indexeddb'] as const) : (['opfs'] as const)) {
+for (const storage of ['opfs', 'indexeddb'] as const) {
   test(
     `${name}: files can be removed in a full origin, with storage ${storage}`,
     longOnly,
@@ -103,6 +103,75 @@ for (const storage of name === 'firefox' ? (['opfs', 'indexeddb'] as const) : ([
     },
   );
 }
+
+test(
+  `${name}: a damaged write-ahead log is refused, reported and salvaged`,
+  longOnly,
+  async (t) => {
+    const own = await KillableBrowser.start(name);
+    t.after(() => own.stop());
+    const page = await own.open();
+    await settleLog(page, 'data');
+    const records = (mode: string): Promise<TabProgram> =>
+      own.run({
+        program: '/build/wasm/tests/programs/records.wasm',
+        args: [mode, '/records'],
+        disk: 'data',
+        storage: 'opfs',
+      });
+    const writer = await records('append');
+    await writer.printed(/^synced 200$/m);
+    await writer.kill('worker');
+
+    // It flips a bit in each record. The worker may have the file open for a moment longer.
+    await page.bringToFront();
+    await page.waitForFunction(
+      async (directory) => {
+        const logs = await (await navigator.storage.getDirectory()).getDirectoryHandle(directory);
+        for await (const file of logs.keys()) {
+          const handle = await logs.getFileHandle(file);
+          if ((await handle.getFile()).size === 0) continue;
+          const stream = await handle
+            .createWritable({ keepExistingData: true })
+            .catch(() => undefined);
+          if (stream === undefined) return false;
+          const bytes = await (await handle.getFile()).bytes();
+          await stream.write(
+            bytes.map((byte, at) => (at > 8192 && at % 64 === 0 ? byte ^ 1 : byte)),
+          );
+          await stream.close();
+        }
+        return true;
+      },
+      { polling: 100 },
+      LOG_DIRECTORY,
+    );
+    assert.match((await (await records('check')).ended).message, /lost.*backtab disk export/);
+
+    const reports = await page.evaluate(async (url) => {
+      // cast: the package that the page serves is the one whose types are imported above.
+      const disk = ((await import(url)) as typeof backtab).openDisk('data');
+      const pieces: BlobPart[] = [];
+      const sink = new WritableStream<Uint8Array>({
+        write: (piece) => void pieces.push(piece.slice()),
+      });
+      const messages = [
+        await disk.list().then(() => '', String),
+        (await disk.check()).join(),
+        await disk
+          .export()
+          .pipeTo(sink)
+          .then(() => '', String),
+      ];
+      await disk.delete();
+      await disk.import(new Blob(pieces));
+      await disk.close();
+      return messages;
+    }, '/shim/dist/index.js');
+    for (const report of reports) assert.match(report, /the write-ahead log is damaged/);
+    assert.match((await (await records('check')).ended).stdout, /^intact [1-9]/);
+  },
+);
 
 /** Ways for a disk's database to go while a node has it open, each with what the node is told. */
 const losses: Record<string, [(page: Page) => Promise<unknown>, RegExp]> = {

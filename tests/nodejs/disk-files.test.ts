@@ -1,7 +1,7 @@
 /** What users and their tools do to the files of disks: copy, scan, restore and upgrade them. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
@@ -155,4 +155,30 @@ test('on a full device, disks can be read, emptied and deleted', longOnly, () =>
     { encoding: 'utf8' },
   );
   assert.equal(status, 0, stderr);
+});
+
+test('a damaged disk is refused, reported, salvaged and deleted', async (t) => {
+  const directory = scratchDirectory();
+  const running = startApplication(t, directory);
+  const synced = await progress(running);
+  running.child.kill('SIGKILL');
+  await running.finished;
+  const bytes = readFileSync(fileIn(directory));
+  const damaged = bytes.fill(0, 20_480);
+  writeFileSync(fileIn(directory), damaged);
+  setDiskDirectory(directory);
+  const disk = openDisk('data');
+  const refusal = { code: 'EIO', message: /backtab disk export default\/data --runtime node/ };
+  await assert.rejects(disk.list(), refusal);
+  await assert.rejects(disk.write('/file', ''), refusal);
+  assert.match((await disk.check()).join(), /bytes of synced commits are lost/);
+  const pieces: Uint8Array[] = [];
+  const sink = new WritableStream<Uint8Array>({ write: (piece) => void pieces.push(piece) });
+  await assert.rejects(disk.export().pipeTo(sink), /commits are lost.*last change was at/);
+  assert.ok(readFileSync(fileIn(directory)).equals(damaged));
+  await disk.delete();
+  await disk.import(Buffer.concat(pieces));
+  await disk.close();
+  const left = await countRecords(directory);
+  assert.ok(left > 0 && left < synced, `${left} of ${synced}`);
 });

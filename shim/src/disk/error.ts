@@ -46,3 +46,8 @@ export function messageOf(error: unknown): string {
     ? `${error.name}: ${error.message}`
     : String(error);
 }
+
+/** What to do about a damaged disk, given the arguments that select it on the command line. */
+export function salvageAdvice(disk: string): string {
+  return `restore the disk from a copy, or save the remaining files with "backtab disk export ${disk}" and import them into a new disk`;
+}

@@ -10,8 +10,8 @@ const KEPT_FOR_MS = 200;
 const OWNER = 'a page';
 
 /** An owner's store for a disk of this origin, not yet opened. */
-export function ownStore(name: string): NamedStore {
-  return platform.disks().store(name, OWNER, { writeLog: writeLogInWorker });
+export function ownStore(name: string, salvage = false): NamedStore {
+  return platform.disks().store(name, OWNER, { writeLog: writeLogInWorker, salvage });
 }
 
 /**

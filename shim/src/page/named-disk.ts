@@ -186,10 +186,10 @@ export class NamedDisk {
   /**
    * Streams a tar archive of a file or a directory tree, by default of the whole disk. Links,
    * permissions, owners and times are preserved. More than 256 MiB of data needs exclusive use of
-   * the disk.
+   * the disk. Of a corrupt disk it streams what is left, and then fails with what is lost.
    */
   export(path = '/'): ReadableStream<Uint8Array> {
-    return this.#stream(path, (disk) => exportTar(disk, path));
+    return this.#stream(path, (disk) => exportTar(disk, path), true);
   }
 
   /** Returns usage statistics. */
@@ -208,7 +208,7 @@ export class NamedDisk {
         changed: new Date(usage.changed),
         ...(disk.damage === undefined ? {} : { damage: disk.damage }),
       };
-    });
+    }, true);
   }
 
   /**
@@ -219,8 +219,11 @@ export class NamedDisk {
   async check(): Promise<string[]> {
     const fits = await this.#look(
       async (disk) => (await measure(disk, '/')).size <= SNAPSHOT_LIMIT,
+      true,
     );
-    const store = fits ? platform.disks().snapshot(this.#fullName) : ownStore(this.#fullName);
+    const store = fits
+      ? platform.disks().snapshot(this.#fullName, { salvage: true })
+      : ownStore(this.#fullName, true);
     await store.open();
     try {
       return await checkDisk(platform.host, store);
@@ -285,7 +288,7 @@ export class NamedDisk {
     if (!(await platform.disks().names()).includes(this.#fullName)) {
       throw new DiskError('ENOENT', `there is no disk "${this.#fullName}"`);
     }
-    const store = ownStore(this.#fullName);
+    const store = ownStore(this.#fullName, true);
     await store.open();
     await store.delete();
   }
@@ -300,12 +303,18 @@ export class NamedDisk {
 
   // ---- inside --------------------------------------------------------------------------------
 
-  /** Looks at one instant of the disk. Nothing but the disk may be awaited meanwhile. */
-  async #look<T>(look: (disk: Disk) => T | Promise<T>): Promise<T> {
-    const snapshot = platform.disks().snapshot(this.#fullName);
+  /**
+   * Looks at one instant of the disk. Nothing but the disk may be awaited meanwhile.
+   *
+   * @param salvage - whether `look` reports damage itself, which can hide files or show old contents
+   */
+  async #look<T>(look: (disk: Disk) => T | Promise<T>, salvage = false): Promise<T> {
+    const snapshot = platform.disks().snapshot(this.#fullName, { salvage });
     const disk = await viewDisk(platform.host, snapshot);
     try {
-      return await look(disk);
+      return await Promise.resolve(look(disk)).finally(() => {
+        if (!salvage && disk.damage !== undefined) throw new DiskError('EIO', disk.damage);
+      });
     } finally {
       await disk.close();
     }
@@ -318,6 +327,7 @@ export class NamedDisk {
   #stream(
     path: string,
     read: (disk: Disk) => AsyncIterable<Uint8Array>,
+    salvage = false,
   ): ReadableStream<Uint8Array> {
     const look = this.#look.bind(this);
     const name = this.#fullName;
@@ -331,14 +341,14 @@ export class NamedDisk {
           };
           const [copied] = await Promise.allSettled([copying()]);
           return { pieces, copied };
-        });
+        }, salvage);
         if (copy !== undefined) {
           yield* copy.pieces;
           // What could be read comes before the failure, as from a stream that is not copied.
           if (copy.copied.status === 'rejected') throw copy.copied.reason;
           return;
         }
-        const disk = await mountDisk(platform.host, ownStore(name), { readOnly: true });
+        const disk = await mountDisk(platform.host, ownStore(name, salvage), { readOnly: true });
         try {
           yield* read(disk);
         } finally {

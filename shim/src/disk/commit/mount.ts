@@ -85,7 +85,7 @@ function isConflict(error: unknown): boolean {
 
 async function mount(host: Host, store: Store, options: DiskOptions): Promise<Disk> {
   const { format, isNew } = await readFormat(host, store, options.extentBlocks);
-  if (isNew) await storeFormat(store, format);
+  if (isNew && store.damage === undefined) await storeFormat(store, format);
   const tree = await readTwice(host, store, format, options);
   const parts = diskParts(host, tree, options);
   const disk = new Disk(parts, tree.directories, tree.root);
@@ -150,8 +150,13 @@ async function readFormat(
   extentBlocks = isFirefox() ? FIREFOX_EXTENT_BLOCKS : DEFAULT_EXTENT_BLOCKS,
 ): Promise<{ format: Format & { version: number }; isNew: boolean }> {
   const [record] = await store.read('meta', { from: 'format', to: 'format' });
-  if (record !== undefined)
-    return { format: decodeFormat(record.value, extentBlocks), isNew: false };
+  try {
+    if (record !== undefined)
+      return { format: decodeFormat(record.value, extentBlocks), isNew: false };
+  } catch (error) {
+    // Nothing can be read without this record, but the store's damage can still be reported.
+    if (store.damage === undefined) throw error;
+  }
   const diskId = randomUint32(host);
   const format = { version: FORMAT_VERSION, blockSize: DEFAULT_BLOCK_SIZE, extentBlocks, diskId };
   return { format, isNew: true };

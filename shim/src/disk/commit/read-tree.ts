@@ -41,6 +41,7 @@ export async function readTree(
 ): Promise<Tree> {
   const codec = new Codec(format);
   const damage = new Damage(store.name);
+  if (store.damage !== undefined) damage.report(store.damage);
   const cache = new PageCache({
     blockSize: format.blockSize,
     limit: options.cacheSize,

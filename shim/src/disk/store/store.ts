@@ -96,6 +96,9 @@ export interface Store {
   /** The disk's name, for messages. */
   readonly name: string;
 
+  /** What is wrong with a store that was opened for salvage, if anything. It then takes no commits. */
+  readonly damage?: string | undefined;
+
   /**
    * Takes ownership and opens the store, creating it when it does not exist.
    *
@@ -160,6 +163,8 @@ export interface Store {
 export interface NamedStore extends Store {
   /** Removes the disk with all that is on it, and ends the ownership. */
   delete(): Promise<void>;
+  /** Recovers space that outdated records take. Resolves to false if no commit can fit even so. */
+  reclaim?(): Promise<boolean>;
 }
 
 /**
@@ -167,6 +172,12 @@ export interface NamedStore extends Store {
  * to it, and takes no changes. It ends by itself as soon as anything else than its reads is awaited.
  */
 export type Snapshot = Store;
+
+/** How a disk's store is opened. */
+export interface OpenOptions {
+  /** Whether a store that has lost synced commits shows the rest, instead of failing with EIO. */
+  readonly salvage?: boolean | undefined;
+}
 
 /** Where an origin keeps its named disks. */
 export interface DiskStorage {
@@ -182,10 +193,10 @@ export interface DiskStorage {
   store(
     name: string,
     owner: string,
-    options?: { readonly log?: boolean; readonly writeLog?: LogWriter },
+    options?: OpenOptions & { readonly log?: boolean; readonly writeLog?: LogWriter },
   ): NamedStore;
   /** A disk to look at; to open it fails with ENOENT where there is none. */
-  snapshot(name: string): Snapshot;
+  snapshot(name: string, options?: OpenOptions): Snapshot;
 }
 
 /**

@@ -14,7 +14,7 @@ import { formatTime } from './time.ts';
  * disk must not change meanwhile.
  *
  * Of a damaged disk the archive is whole, too: zeros stand for data that cannot be read, and the stream
- * fails behind its end with EIO, which names the files.
+ * fails behind its end with EIO, which says what is lost.
  *
  * The stream also fails with ENOENT and with what `resolve` throws.
  *
@@ -29,12 +29,14 @@ export function exportTar(
   /** The first name of each file that has several. */
   const names = new Map<Inode, string>();
   const damaged = new Set<string>();
+  let newestSeconds = 0;
   const pack = async (): Promise<void> => {
     const top = await findInode(disk, path);
     const ownName = path.split('/').findLast((name) => name !== '') ?? '';
     const entries = top.type === 'directory' ? below(disk, top, '') : [[ownName, top] as const];
     if (withTop) await controller.add(headerOf('.', top, undefined)).close();
     for await (const [name, inode] of entries) {
+      newestSeconds = Math.max(newestSeconds, inode.changed.seconds);
       const first = names.get(inode);
       const body = controller.add(keepingMarks(headerOf(name, inode, first))).getWriter();
       if (inode.type !== 'directory' && inode.nlink > 1) names.set(inode, first ?? name);
@@ -51,12 +53,20 @@ export function exportTar(
   const reportDamage = new TransformStream<Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>>({
     flush() {
       const [first, ...others] = damaged;
-      if (first === undefined) return;
       const more = others.length === 0 ? '' : ` and ${others.length} more`;
-      throw new DiskError(
-        'EIO',
-        `data of "${first}"${more} is damaged and was exported as zeros; the rest of the archive is complete`,
-      );
+      const zeros =
+        first === undefined
+          ? ''
+          : `data of "${first}"${more} is damaged and was exported as zeros; `;
+      if (disk.problems !== undefined) {
+        const newest = new Date(newestSeconds * 1000).toISOString().replace('.000', '');
+        const kept =
+          newestSeconds === 0
+            ? 'no file could be saved'
+            : `the archive has the remaining files, whose last change was at ${newest}`;
+        throw new DiskError('EIO', `${zeros}the disk is damaged (${disk.problems}); ${kept}`);
+      }
+      if (zeros !== '') throw new DiskError('EIO', `${zeros}the rest of the archive is complete`);
     },
   });
   return readable.pipeThrough(reportDamage);

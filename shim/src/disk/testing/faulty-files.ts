@@ -33,8 +33,11 @@ export class FaultyFiles {
     this.#directory = directory;
     this.#random = random;
     const real = { ...fs };
-    mock.method(fs, 'openSync', (path: string, flags: string, mode?: number) => {
-      const fd = real.openSync(path, flags, mode);
+    const writeThrough = new Set<number>();
+    mock.method(fs, 'openSync', (path: string, flags: string | number, mode?: number) => {
+      const syncs = typeof flags === 'number' && (flags & fs.constants.O_DSYNC) !== 0;
+      const fd = real.openSync(path, syncs ? 'r+' : flags, mode);
+      writeThrough[syncs ? 'add' : 'delete'](fd);
       if (flags === 'wx' && path.startsWith(directory)) {
         this.#byPath.set(path, { synced: Buffer.alloc(0), changes: [] });
       }
@@ -45,7 +48,7 @@ export class FaultyFiles {
     });
     mock.method(fs, 'writevSync', (fd: number, pieces: Uint8Array[], at: number) => {
       const room = real.fstatSync(fd).size + Math.max(0, this.capacity - this.usedBytes) - at;
-      if (room <= 0) throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
+      if (room <= 0) throw noSpace();
       const bytes = Buffer.concat(pieces).subarray(0, room);
       real.writevSync(fd, [bytes], at);
       for (let done = 0; done < bytes.length;) {
@@ -56,9 +59,12 @@ export class FaultyFiles {
         done = end;
       }
       this.oninstant?.();
+      const inode = writeThrough.has(fd) ? this.#byDescriptor.get(fd) : undefined;
+      if (inode !== undefined) inode.synced = applied(inode.synced, [{ at, bytes }]);
       return bytes.length;
     });
     mock.method(fs, 'ftruncateSync', (fd: number, size: number) => {
+      if (size - real.fstatSync(fd).size > this.capacity - this.usedBytes) throw noSpace();
       real.ftruncateSync(fd, size);
       this.#byDescriptor.get(fd)?.changes.push({ size });
       this.oninstant?.();
@@ -97,6 +103,10 @@ export class FaultyFiles {
     mock.reset();
     syncBuiltinESMExports();
   }
+}
+
+function noSpace(): Error {
+  return Object.assign(new Error('no space'), { code: 'ENOSPC' });
 }
 
 function applied(before: Buffer, changes: readonly Change[]): Buffer {

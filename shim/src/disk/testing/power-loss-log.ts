@@ -1,6 +1,6 @@
 import type { Host } from '../../host/host.ts';
 import { hostWith } from '../../host/testing/hosts.ts';
-import { HEADER_SIZE } from '../store/logged/format.ts';
+import { HEADER_SIZE, RECEIPT_OFFSET } from '../store/logged/format.ts';
 import type { DrainRequest, LogDirectory, LogFile, LogPlace } from '../store/logged/log-place.ts';
 import type { Random } from './random.ts';
 
@@ -157,7 +157,7 @@ class Directory implements LogDirectory {
       getSize: () => sizeOf(file),
       write: (bytes, { at }) => {
         if (at === HEADER_SIZE && last > at && bytes.some(Boolean)) device.wraps++;
-        if (bytes.some(Boolean)) last = at;
+        if (at !== RECEIPT_OFFSET && bytes.some(Boolean)) last = at;
         const length = isFull() ? device.random.below(bytes.length) : bytes.length;
         change({ at, bytes: bytes.slice(0, length) });
         return length;

@@ -18,12 +18,16 @@ export class Damage {
     this.#disk = disk;
   }
 
+  /** The first problem, and the number of others. */
+  get summary(): string | undefined {
+    const [first] = this.found;
+    return this.found.size > 1 ? `${first} and ${this.found.size - 1} more` : first;
+  }
+
   /** What is wrong and what to do, in one sentence. */
   get description(): string | undefined {
-    const [first] = this.found;
-    if (first === undefined) return undefined;
-    const others = this.found.size === 1 ? '' : ` and ${this.found.size - 1} more`;
-    return `disk "${this.#disk}" is damaged (${first}${others}) and read-only; save the remaining files with "backtab disk export ${this.#disk}" and import them into a new disk`;
+    if (!this.exists) return undefined;
+    return `disk "${this.#disk}" is damaged (${this.summary}) and read-only; save the remaining files with "backtab disk export ${this.#disk}" and import them into a new disk`;
   }
 
   report(problem: string): void {

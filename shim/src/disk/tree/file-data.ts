@@ -69,6 +69,11 @@ export abstract class FileData {
     return this.#damage.description;
   }
 
+  /** As {@link damage}, in a few words and without the remedy. */
+  get problems(): string | undefined {
+    return this.#damage.summary;
+  }
+
   /** Calls back with {@link damage} when there is some, immediately or later. */
   watchDamage(callback: (damage: string) => void): void {
     const { description } = this.#damage;

@@ -13,6 +13,7 @@ const VERSION = 2;
 /** Each slot has a page of its own, so that a torn write harms nothing else. */
 const PAGE_SIZE = 4096;
 const SLOT_SIZE = 512;
+const RECEIPT_SIZE = 16;
 /** The most UTF-16 code units of an owner's name that always fit into a slot. */
 const OWNER_LENGTH = 140;
 
@@ -44,6 +45,8 @@ export interface Slot {
   readonly syncedEnd: number;
   /** The last owner's name, for messages. */
   readonly owner: string;
+  /** The file as its owner found it, or compacted it in place. Undefined once it is closed. */
+  readonly opened?: { readonly size: number; readonly index: Position } | undefined;
 }
 
 /** Where a record's value is in the file. */
@@ -72,20 +75,29 @@ export function encodeMagic(): Uint8Array {
   return bytes;
 }
 
-/**
- * Whether a file is of version 1, given its first bytes. SQLite takes an empty file for a database.
- *
- * @throws Error if it has no known version.
- */
-export function isSqlite(start: Uint8Array): boolean {
-  const bytes = Buffer.from(start.buffer, start.byteOffset, start.length);
-  if (bytes.length === 0 || bytes.toString('latin1', 0, 16) === 'SQLite format 3\0') return true;
-  if (bytes.length < MAGIC.length + 4 || bytes.toString('latin1', 0, MAGIC.length) !== MAGIC) {
-    throw new Error('it is not the file of a disk; move it away, or restore the disk from a copy');
-  }
-  if (bytes.readUInt32LE(MAGIC.length) !== VERSION) throw newerVersion();
-  return false;
+/** Whether a file starts as one of this version does. */
+export function hasMagic(header: Uint8Array): boolean {
+  return encodeMagic().every((byte, at) => header[at] === byte);
 }
+
+/**
+ * Whether a file is of version 1, given its header. Otherwise it is of this version, or what damage
+ * has left of one.
+ *
+ * @throws Error if it is neither.
+ */
+export function isSqlite(header: Uint8Array): boolean {
+  const start = String.fromCharCode(...header.subarray(0, 16));
+  // SQLite leaves an empty file if it is killed while it creates a database.
+  if (start === '' || start === 'SQLite format 3\0') return true;
+  const isCutOff = encodeMagic().every((byte, at) => (header[at] ?? byte) === byte);
+  if (isCutOff || newestSlot(header) !== undefined || !header.some(Boolean)) return false;
+  if (start.startsWith(MAGIC)) throw newerVersion();
+  throw new Error('it is not the file of a disk; move it away, or restore the disk from a copy');
+}
+
+/** The file has lost synced data. The message says which. */
+export class DamagedFile extends Error {}
 
 export function newerVersion(): Error {
   return new Error('a newer version of backtab has written it; update backtab');
@@ -100,12 +112,24 @@ export function slotOffset(generation: number): number {
   return (1 + (generation % 2)) * PAGE_SIZE;
 }
 
-export function encodeSlot({ generation, epoch, index, syncedEnd, owner }: Slot): Uint8Array {
+export function encodeSlot({
+  generation,
+  epoch,
+  index,
+  syncedEnd,
+  owner,
+  opened,
+}: Slot): Uint8Array {
   const writer = new ByteWriter();
   writer.uint32(0);
   for (const number of [generation, epoch, index.offset, syncedEnd]) writer.varint(number);
   writer.uint32(index.seed);
   writer.string(owner.slice(0, OWNER_LENGTH));
+  if (opened !== undefined) {
+    writer.varint(opened.size);
+    writer.varint(opened.index.offset);
+    writer.uint32(opened.index.seed);
+  }
   while (writer.length < SLOT_SIZE) writer.uint8(0);
   writer.setUint32(0, crc32(writer.view().subarray(4, SLOT_SIZE)));
   return writer.finish();
@@ -126,7 +150,43 @@ function decodeSlot(header: Uint8Array, at: number): Slot | undefined {
   const offset = reader.varint();
   const syncedEnd = reader.varint();
   const index = { offset, seed: reader.uint32() };
-  return { generation, epoch, index, syncedEnd, owner: reader.string() };
+  const owner = reader.string();
+  const size = reader.varint();
+  const opened =
+    size === 0 ? undefined : { size, index: { offset: reader.varint(), seed: reader.uint32() } };
+  return { generation, epoch, index, syncedEnd, owner, opened };
+}
+
+/** Whether two headers have the same slots. */
+export function haveSameSlots(a: Uint8Array, b: Uint8Array): boolean {
+  return [slotOffset(0), slotOffset(1)].every(
+    (at) => Buffer.compare(a.subarray(at, at + SLOT_SIZE), b.subarray(at, at + SLOT_SIZE)) === 0,
+  );
+}
+
+/** A receipt is on the page of the next slot, so that only one slot's page is ever unsynced. */
+export function receiptOffset(generation: number): number {
+  return slotOffset(generation + 1) + SLOT_SIZE;
+}
+
+/** Encodes a receipt, which says that a sync up to `syncedEnd` has completed since a slot. */
+export function encodeReceipt({ generation, epoch }: Slot, syncedEnd: number): Uint8Array {
+  const bytes = Buffer.alloc(RECEIPT_SIZE);
+  bytes.writeUIntLE(generation, 4, 6);
+  bytes.writeUIntLE(syncedEnd, 10, 6);
+  bytes.writeUInt32LE(crc32(bytes.subarray(4), epoch));
+  return bytes;
+}
+
+/** The offset up to which a slot and the receipts since then say that the file was synced. */
+export function syncedEndOf(header: Uint8Array, { generation, epoch, syncedEnd }: Slot): number {
+  const ends = [receiptOffset(0), receiptOffset(1)].map((at) => {
+    const bytes = Buffer.from(header.subarray(at, at + RECEIPT_SIZE));
+    const isIntact =
+      bytes.length === RECEIPT_SIZE && bytes.readUInt32LE() === crc32(bytes.subarray(4), epoch);
+    return isIntact && bytes.readUIntLE(4, 6) >= generation ? bytes.readUIntLE(10, 6) : 0;
+  });
+  return Math.max(syncedEnd, ...ends);
 }
 
 /** Encodes a transaction as the frame that follows `seed`. Its values follow these bytes. */
@@ -187,9 +247,14 @@ export function positionAfter(frame: Uint8Array, offset: number): Position {
 
 /** Decodes the {@link frameSize} bytes at a position. Returns undefined unless they follow from it. */
 export function decodeFrame(bytes: Uint8Array, at: Position): Frame | undefined {
-  const { offset: valuesOffset, seed } = positionAfter(bytes, at.offset);
   if (bytes.length < EMPTY_INDEX_SIZE) return undefined;
-  if (seed !== crc32(bytes.subarray(FRAME_PREFIX_SIZE), at.seed)) return undefined;
+  const checksum = crc32(bytes.subarray(FRAME_PREFIX_SIZE), at.seed);
+  return checksum === positionAfter(bytes, 0).seed ? decodeUnchecked(bytes, at.offset) : undefined;
+}
+
+/** Decodes the frame at `start` without verifying its checksum. It throws if the frame is malformed. */
+export function decodeUnchecked(bytes: Uint8Array, start: number): Frame {
+  const { offset: valuesOffset, seed } = positionAfter(bytes, start);
   const reader = new ByteReader(bytes, FRAME_PREFIX_SIZE + 4);
   const valuesChecksum = reader.uint32();
   const end = { offset: valuesOffset + reader.varint(), seed };

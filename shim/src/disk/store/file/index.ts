@@ -19,8 +19,9 @@ export function fileStorage(host: Host, directory: string): NamedDisks {
       const disks = files.filter((file) => FILE_NAME.test(file));
       return Promise.resolve(disks.map((file) => file.replace(FILE_NAME, '$1/$2')).sort());
     },
-    store: (name, owner) => new FileStore(host, name, pathOf(name), owner),
-    snapshot: (name) => new FileSnapshot(name, pathOf(name)),
+    store: (name, owner, { salvage } = {}) =>
+      new FileStore(host, name, pathOf(name), owner, { salvage }),
+    snapshot: (name, options) => new FileSnapshot(name, pathOf(name), options),
     ownerOf: (name) => ownerOfFile(pathOf(name)),
     // The file is one.
     hasLogs: () => true,

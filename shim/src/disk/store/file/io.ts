@@ -1,6 +1,8 @@
 /** The few file operations that need more than one call of node:fs. */
 import {
   closeSync,
+  constants as flags,
+  fstatSync,
   fsyncSync,
   mkdirSync,
   openSync,
@@ -68,6 +70,31 @@ export function isNoSpace(error: unknown): boolean {
   if (['ENOSPC', 'EDQUOT', 'EFBIG'].includes(String(codeOf(error)))) return true;
   // libuv has no name for EDQUOT.
   return isObject(error) && 'errno' in error && error.errno === -constants.errno.EDQUOT;
+}
+
+/** Whether there was space for a write. */
+export function fits(write: () => void): boolean {
+  try {
+    write();
+    return true;
+  } catch (error) {
+    if (isNoSpace(error)) return false;
+    throw error;
+  }
+}
+
+/**
+ * Opens the file of `fd` again, for writes that sync only their own bytes. Returns undefined if `path`
+ * is another file by now, and outside Linux, where O_DSYNC need not flush the device's cache.
+ */
+export function reopenWriteThrough(fd: number, path: string): number | undefined {
+  // Bun and Deno reimplement node:fs, and a flag that they dropped would lose synced data.
+  const isNode = !('bun' in process.versions || 'deno' in process.versions);
+  if (process.platform !== 'linux' || !isNode) return undefined;
+  const other = openSync(path, flags.O_WRONLY | flags.O_DSYNC);
+  if (fstatSync(other, { bigint: true }).ino === fstatSync(fd, { bigint: true }).ino) return other;
+  closeSync(other);
+  return undefined;
 }
 
 /** The free space of a directory's device, or Infinity if that is unknown. */

@@ -1,5 +1,5 @@
 import { closeSync, openSync } from 'node:fs';
-import { isSqlite } from './format.ts';
+import { HEADER_SIZE, isSqlite } from './format.ts';
 import { codeOf, readAt } from './io.ts';
 import type { Records } from './records.ts';
 import { SqliteRecords } from './sqlite.ts';
@@ -22,7 +22,7 @@ export function openRecords(
     throw error;
   }
   try {
-    if (!isSqlite(readAt(fd, 0, 16))) return (records = load(fd));
+    if (!isSqlite(readAt(fd, 0, HEADER_SIZE))) return (records = load(fd));
   } finally {
     if (records === undefined) closeSync(fd);
   }

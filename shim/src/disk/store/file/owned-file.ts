@@ -128,9 +128,10 @@ export class OwnedFile {
     this.#records = openRecords(this.#path, 'r+', (fd) => {
       // The file may have just got its name, from this process or from one that was killed.
       syncDirectory(dirname(this.#path));
-      for (const path of sqliteCompanionsOf(this.#path)) rmSync(path, { force: true });
-      return new FileWriter(this.#host, fd, this.#owner, () => freeBytesAt(dirname(this.#path)));
+      return new FileWriter(this.#host, fd, this.#path, this.#owner);
     });
+    if (!(this.#records instanceof FileWriter)) return;
+    for (const path of sqliteCompanionsOf(this.#path)) rmSync(path, { force: true });
   }
 
   #closeRecords(): void {

@@ -33,7 +33,7 @@ function transaction(random: Random): StoreOperation[] {
 
 for (const [device, capacity] of [
   ['with space', Infinity],
-  ['that is often full', 170_000],
+  ['that is often full', 150_000],
 ] as const) {
   for (const seed of seeds(2)) {
     test(`a power loss keeps every synced commit on a device ${device}, seed ${seed}`, (t) => {

@@ -1,17 +1,23 @@
 import { closeSync, fstatSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import type { Key, KeyRange, StoreRecord, Table } from '../store.ts';
+import { findFirstIndex } from './first-index.ts';
 import {
   corrupt,
+  DamagedFile,
   decodeFrame,
   FRAME_PREFIX_SIZE,
   frameSize,
+  hasMagic,
+  haveSameSlots,
   HEADER_SIZE,
   newestSlot,
+  syncedEndOf,
   type Frame,
   type Position,
   type Slot,
 } from './format.ts';
+import { isFormerSize } from './growth.ts';
 import { readAt, readInto } from './io.ts';
 import { RecordIndex } from './record-index.ts';
 import type { Records, TableRecord } from './records.ts';
@@ -21,6 +27,18 @@ const WINDOW_SIZE = 32 << 10;
 
 /** The most bytes that are held in memory to verify a frame's values. */
 const VERIFY_SIZE = 1 << 20;
+
+/** Opening also verifies this much before the slot's synced end. Older values are checked when read. */
+const RECENT_BYTES = 1 << 20;
+
+/** Stands for the slots of a file that has lost both. */
+const noSlot: Slot = {
+  generation: 0,
+  epoch: 0,
+  index: { offset: HEADER_SIZE, seed: 0 },
+  syncedEnd: 0,
+  owner: '',
+};
 
 /** The longest value that is read into a buffer that is kept. All extents fit. */
 const MAX_BORROWED_SIZE = 2 << 20;
@@ -37,7 +55,15 @@ export function readSlot(fd: number): Slot | undefined {
 export class FileReader implements Records {
   readonly fd: number;
   readonly index = new RecordIndex();
+  /** What is wrong with a file that was opened for salvage. */
+  readonly damage: string | undefined;
   protected slot: Slot;
+  /** The index frame that reading began with. */
+  protected readonly start: Position;
+  /** Whether this is a copy of a file in use, whose header is newer than its size. */
+  protected readonly isShortCopy: boolean;
+  readonly #syncedEnd: number;
+  readonly #problems: string[] = [];
   /** The end of the last frame. */
   protected tail: Position;
   /** The start of the last frame. */
@@ -48,14 +74,31 @@ export class FileReader implements Records {
   readonly #header = new Uint8Array(HEADER_SIZE);
   #decoded: { readonly header: Uint8Array; readonly slot: Slot | undefined } | undefined;
 
-  /** Takes over the descriptor, unless it throws. */
-  constructor(fd: number) {
+  /**
+   * Takes over the descriptor, unless it throws.
+   *
+   * @throws DamagedFile if synced data is lost, unless `salvage` asks for the rest.
+   */
+  constructor(fd: number, salvage = false) {
     this.fd = fd;
-    const slot = readSlot(fd);
-    if (slot === undefined) throw corrupt();
-    this.slot = slot;
-    this.tail = slot.index;
-    this.#unlessRelocated(() => this.replay());
+    const header = readAt(fd, 0, HEADER_SIZE);
+    const { size } = fstatSync(fd);
+    this.slot = newestSlot(header) ?? noSlot;
+    this.#syncedEnd = syncedEndOf(header, this.slot);
+    const { index, opened } = this.slot;
+    this.isShortCopy =
+      size < this.#syncedEnd && opened !== undefined && isFormerSize(size, opened.size);
+    this.tail = this.start = (this.isShortCopy ? opened?.index : undefined) ?? index;
+    if (this.slot === noSlot) {
+      this.#problems.push('the header is missing, so any number of commits may be lost');
+    } else if (!hasMagic(header)) {
+      this.#problems.push('the first bytes are damaged, or those of a newer version of backtab');
+    }
+    this.#unlessRelocated(() => this.#load(size, salvage));
+    const [problem] = this.#problems;
+    if (problem === undefined) return;
+    this.damage = `the file is corrupt or incomplete: ${problem}`;
+    if (!salvage) throw new DamagedFile(this.damage);
   }
 
   read(table: Table, range: KeyRange | undefined): StoreRecord[] {
@@ -94,7 +137,7 @@ export class FileReader implements Records {
   /** As {@link readSlot}. Each commit and read checks the slots, which seldom change. */
   protected presentSlot(): Slot | undefined {
     const header = readInto(this.fd, 0, this.#header);
-    if (this.#decoded === undefined || Buffer.compare(header, this.#decoded.header) !== 0) {
+    if (this.#decoded === undefined || !haveSameSlots(header, this.#decoded.header)) {
       this.#decoded = { header: header.slice(), slot: newestSlot(header) };
     }
     return this.#decoded.slot;
@@ -107,8 +150,12 @@ export class FileReader implements Records {
     return this.#fill(this.#buffer.subarray(0, length), offset);
   }
 
-  /** Applies the frames behind the tail, up to the first one that is not intact. */
-  protected replay(): void {
+  /**
+   * Applies the frames behind the tail, up to the first one that is torn or cannot be decoded.
+   *
+   * @returns where that one claims to end
+   */
+  protected replay(): number {
     const { size } = fstatSync(this.fd);
     let window = { offset: 0, bytes: readAt(this.fd, 0, 0) };
     const bytesAt = (offset: number, length: number): Uint8Array | undefined => {
@@ -121,14 +168,19 @@ export class FileReader implements Records {
     };
     for (;;) {
       const prefix = bytesAt(this.tail.offset, FRAME_PREFIX_SIZE);
-      const bytes = prefix && bytesAt(this.tail.offset, frameSize(prefix));
+      if (prefix === undefined) return this.tail.offset + FRAME_PREFIX_SIZE;
+      const bytes = bytesAt(this.tail.offset, frameSize(prefix));
       const frame = bytes && decodeFrame(bytes, this.tail);
-      if (frame === undefined || frame.end.offset > size) break;
-      // Synced values are not torn, and the disk's own checksums find other damage.
-      if (frame.end.offset > this.slot.syncedEnd && !hasIntactValues(frame, bytesAt)) break;
+      if (frame === undefined) return this.tail.offset + frameSize(prefix);
+      const end = frame.end.offset;
+      if (end > size) return end;
+      if (end > this.slot.syncedEnd - RECENT_BYTES && !hasIntactValues(frame, bytesAt)) {
+        if (end > this.#syncedEnd) return end;
+        // Salvage goes on, since the disk's own checksums tell which of the values it is.
+        this.#problems.push(`the synced commit at byte ${this.tail.offset} fails its checksum`);
+      }
       this.apply(frame);
     }
-    if (this.tail.offset < this.slot.syncedEnd) throw corrupt();
   }
 
   protected apply({ changes, end }: Frame): void {
@@ -138,6 +190,32 @@ export class FileReader implements Records {
     this.tail = end;
   }
 
+  #load(size: number, salvage: boolean): void {
+    const nextEnd = this.replay();
+    const hasIndex = this.replayed !== 0;
+    if (this.isShortCopy && hasIndex && nextEnd > size && nextEnd <= this.#syncedEnd) return;
+    if (salvage && !hasIndex) this.#replayFromEarlierIndex();
+    const lost = this.#syncedEnd - this.tail.offset;
+    if (lost > 0) {
+      this.#problems.unshift(
+        `${lost} bytes of synced commits are lost from byte ${this.tail.offset} on`,
+      );
+    } else if (!hasIndex) {
+      this.#problems.push('the index is damaged');
+    }
+  }
+
+  #replayFromEarlierIndex(): void {
+    this.tail = this.slot.opened?.index ?? this.tail;
+    this.replay();
+    if (this.replayed !== 0) return;
+    this.tail = noSlot.index;
+    const first = findFirstIndex(this.fd);
+    if (first === undefined) return;
+    this.apply(first);
+    this.replay();
+  }
+
   #fill(bytes: Uint8Array, offset: number): Uint8Array {
     if (readInto(this.fd, offset, bytes) !== bytes) throw corrupt();
     return bytes;
@@ -145,7 +223,7 @@ export class FileReader implements Records {
 
   #unlessRelocated<T>(read: () => T): T {
     const check = (): void => {
-      if (this.presentSlot()?.epoch === this.slot.epoch) return;
+      if ((this.presentSlot() ?? noSlot).epoch === this.slot.epoch) return;
       throw new Error('it was compacted or overwritten while it was read; try again');
     };
     try {

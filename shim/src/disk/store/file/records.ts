@@ -7,6 +7,8 @@ export interface TableRecord extends StoreRecord {
 
 /** The tables in an open file of either version. */
 export interface Records {
+  /** As a store's `damage`. */
+  readonly damage?: string | undefined;
   read(table: Table, range: KeyRange | undefined): StoreRecord[];
   keys(table: Table, range: KeyRange): Key[];
   /** As a store's `borrow`, but it throws if it fails. */

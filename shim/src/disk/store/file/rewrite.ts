@@ -11,6 +11,7 @@ import type { Host } from '../../../host/host.ts';
 import { randomUint32 } from '../../../host/random.ts';
 import type { StoreOperation } from '../store.ts';
 import { encodeIndex, encodeMagic, encodeSlot, HEADER_SIZE, slotOffset } from './format.ts';
+import { grow } from './growth.ts';
 import { replaceFile, writeAt } from './io.ts';
 import { RecordIndex } from './record-index.ts';
 import type { TableRecord } from './records.ts';
@@ -87,8 +88,12 @@ export class Rewrite {
     const syncedEnd = index.offset + frame.length;
     const header = new Uint8Array(HEADER_SIZE);
     header.set(encodeMagic());
-    header.set(encodeSlot({ generation: 0, epoch: 0, index, syncedEnd, owner: '' }), slotOffset(0));
+    for (const generation of [0, 1]) {
+      const slot = { generation, epoch: 0, index, syncedEnd, owner: '' };
+      header.set(encodeSlot(slot), slotOffset(generation));
+    }
     writeAt(this.#file, index.offset, [frame]);
+    grow(this.#file, syncedEnd, syncedEnd);
     writeAt(this.#file, 0, [header]);
     fdatasyncSync(this.#file);
     this.#close();

@@ -2,7 +2,7 @@ import { closeSync, lstatSync, openSync, readlinkSync, realpathSync, rmSync } fr
 import { dirname, resolve as resolvePath } from 'node:path';
 import { sleep } from '../../../host/clock.ts';
 import type { Host } from '../../../host/host.ts';
-import { DiskError, messageOf } from '../../error.ts';
+import { DiskError, messageOf, salvageAdvice } from '../../error.ts';
 import { inUse, OWNER_WAIT_MS } from '../ownership.ts';
 import {
   checkAdds,
@@ -11,11 +11,13 @@ import {
   type Key,
   type KeyRange,
   type NamedStore,
+  type OpenOptions,
   type Snapshot,
   type StoreOperation,
   type StoreRecord,
   type Table,
 } from '../store.ts';
+import { DamagedFile } from './format.ts';
 import { isNoSpace, makeDirectoryDurably, syncDirectory } from './io.ts';
 import { isLocked, takeLock, type Release } from './lock.ts';
 import { openRecords } from './open.ts';
@@ -46,8 +48,8 @@ function targetOf(path: string): string {
   return target;
 }
 
-function view(path: string): Records | undefined {
-  return openRecords(targetOf(path), 'r', (fd) => new FileReader(fd));
+function view(path: string, salvage: boolean): Records | undefined {
+  return openRecords(targetOf(path), 'r', (fd) => new FileReader(fd, salvage));
 }
 
 /** Who uses the disk in this file: undefined if it is free, and '' if the name is unknown. */
@@ -74,11 +76,17 @@ abstract class FileTables {
   readonly name: string;
   onlost: ((error: DiskError) => void) | undefined;
   protected readonly path: string;
+  protected readonly salvage: boolean;
 
   /** @param name - The disk's full name. */
-  constructor(name: string, path: string) {
+  constructor(name: string, path: string, { salvage = false }: OpenOptions = {}) {
     this.name = name;
     this.path = path;
+    this.salvage = salvage;
+  }
+
+  get damage(): string | undefined {
+    return this.records?.damage;
   }
 
   read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
@@ -104,7 +112,9 @@ abstract class FileTables {
   protected failure(cause: unknown, verb: 'opened' | 'read' | 'closed'): DiskError {
     if (cause instanceof DiskError && cause.code !== 'EIO') return cause;
     const reason = cause instanceof Error ? cause.message : String(cause);
-    const message = `disk "${this.name}": ${this.path} cannot be ${verb} (${reason})`;
+    const advice =
+      cause instanceof DamagedFile ? `; ${salvageAdvice(`${this.name} --runtime node`)}` : '';
+    const message = `disk "${this.name}": ${this.path} cannot be ${verb} (${reason})${advice}`;
     return new DiskError(isNoSpace(cause) ? 'ENOSPC' : 'EIO', message, { cause });
   }
 
@@ -122,7 +132,7 @@ abstract class FileTables {
 }
 
 /** How a {@link FileStore} behaves. */
-export interface FileStoreOptions {
+export interface FileStoreOptions extends OpenOptions {
   /** How long `open` waits for another owner to end. */
   readonly waitMs?: number;
   readonly sizes?: CompactionSizes;
@@ -135,6 +145,8 @@ export class FileStore extends FileTables implements NamedStore {
   readonly #options: FileStoreOptions;
   #release: Release | undefined;
   #file: OwnedFile | undefined;
+  /** Instead of the file, if that is damaged. */
+  #salvaged: Records | undefined;
   /** Whether a commit has failed in a way that leaves the file's state unknown. */
   #hasFailed = false;
 
@@ -145,7 +157,7 @@ export class FileStore extends FileTables implements NamedStore {
     owner: string,
     options: FileStoreOptions = {},
   ) {
-    super(name, path);
+    super(name, path, options);
     this.#host = host;
     this.#owner = owner;
     this.#options = options;
@@ -163,9 +175,7 @@ export class FileStore extends FileTables implements NamedStore {
         signal?.throwIfAborted();
       }
       this.#hasFailed = false;
-      this.#file = new OwnedFile(this.#host, path, this.#owner, sizes, (error) =>
-        this.#lose(error),
-      );
+      this.#openFile(path, sizes);
     } catch (error) {
       await this.close();
       throw this.failure(error, 'opened');
@@ -199,6 +209,7 @@ export class FileStore extends FileTables implements NamedStore {
   async delete(): Promise<void> {
     try {
       const path = targetOf(this.path);
+      this.#closeSalvaged();
       this.#file?.discard();
       this.#file = undefined;
       // SQLite discards a log without a database, but a database without its log has lost commits.
@@ -215,6 +226,7 @@ export class FileStore extends FileTables implements NamedStore {
       const [file, release] = [this.#file, this.#release];
       this.#file = this.#release = undefined;
       try {
+        this.#closeSalvaged();
         if (this.#hasFailed || isAbrupt) file?.discard();
         else file?.close();
       } catch (error) {
@@ -227,7 +239,23 @@ export class FileStore extends FileTables implements NamedStore {
   }
 
   protected get records(): Records | undefined {
-    return this.#file?.records;
+    return this.#file?.records ?? this.#salvaged;
+  }
+
+  #openFile(path: string, sizes: CompactionSizes): void {
+    try {
+      this.#file = new OwnedFile(this.#host, path, this.#owner, sizes, (error) =>
+        this.#lose(error),
+      );
+    } catch (error) {
+      if (!this.salvage || !(error instanceof DamagedFile)) throw error;
+      this.#salvaged = view(path, true);
+    }
+  }
+
+  #closeSalvaged(): void {
+    this.#salvaged?.close();
+    this.#salvaged = undefined;
   }
 
   #lose(cause: unknown): void {
@@ -246,7 +274,7 @@ export class FileSnapshot extends FileTables implements Snapshot {
   open(): Promise<void> {
     return attempt(() => {
       try {
-        this.records = view(this.path);
+        this.records = view(this.path, this.salvage);
       } catch (error) {
         throw this.failure(error, 'opened');
       }

@@ -1,4 +1,5 @@
-import { fdatasyncSync, fstatSync, ftruncateSync, statSync } from 'node:fs';
+import { closeSync, fdatasyncSync, fstatSync, ftruncateSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { Host } from '../../../host/host.ts';
 import { randomUint32 } from '../../../host/random.ts';
 import { CommitError, shareToLeave, type Durability, type StoreOperation } from '../store.ts';
@@ -7,21 +8,21 @@ import {
   decodeFrame,
   encodeCommit,
   encodeIndex,
+  encodeReceipt,
   encodeSlot,
   FRAME_PREFIX_SIZE,
   HEADER_SIZE,
   indexedSize,
   positionAfter,
+  receiptOffset,
   slotOffset,
   type Position,
   type Slot,
 } from './format.ts';
-import { isNoSpace, readAt, writeAt, writeZeros } from './io.ts';
+import { grow } from './growth.ts';
+import { fits, freeBytesAt, isNoSpace, readAt, reopenWriteThrough, writeAt } from './io.ts';
 import { FileReader } from './reader.ts';
 import { planRelocation } from './relocate.ts';
-
-/** The file grows by this many zeros at once, so that most syncs need not store a new size. */
-const GROWTH_BYTES = 256 << 10;
 
 /**
  * The most bytes that are kept for the commits that free space on a full device. Such a commit also
@@ -50,26 +51,36 @@ export class FileWriter extends FileReader {
   #size: number;
   /** The newest index frame, which the slot names after the next sync. */
   #index: Position;
+  /** Whether everything but the receipt is durable. */
   #isSynced = false;
+  /** Syncs a frame without the last receipt, whose page would make each sync a quarter slower. */
+  readonly #writeThrough: number | undefined;
   /** Some file systems report no links for any file. */
   readonly #hadLinks: boolean;
-  readonly #freeBytes: () => number;
+  readonly #directory: string;
   #isSpaceLow: boolean;
 
-  /**
-   * Takes over the descriptor, unless it throws, and fences off earlier owners.
-   *
-   * @param freeBytes - Returns the free space of the device.
-   */
-  constructor(host: Host, fd: number, owner: string, freeBytes: () => number) {
+  /** Takes over the descriptor of the file at `path`, unless it throws, and fences off earlier owners. */
+  constructor(host: Host, fd: number, path: string, owner: string) {
     super(fd);
     this.#host = host;
-    this.#freeBytes = freeBytes;
-    this.#isSpaceLow = freeBytes() < LOW_SPACE_BYTES;
-    this.#index = this.slot.index;
+    this.#directory = dirname(path);
+    this.#isSpaceLow = freeBytesAt(this.#directory) < LOW_SPACE_BYTES;
+    const index = (this.#index = this.start);
+    const opened = { size: fstatSync(fd).size, index };
+    const claim = (): void =>
+      this.#writeSlot({ owner, opened, index, syncedEnd: this.tail.offset });
     this.#sync();
-    // A copy-on-write file system needs space even for this. The disk can still be deleted.
-    fits(() => this.#writeSlot({ owner }));
+    if (this.isShortCopy) {
+      // Before its size changes, neither slot may name the commits that the copy lacks.
+      claim();
+      this.#sync();
+      claim();
+      this.#sync();
+    } else {
+      // A copy-on-write file system needs space even for this. The disk can still be deleted.
+      fits(claim);
+    }
     // An earlier owner that has lost its lock may have committed until it saw that slot.
     this.replay();
     this.#isSynced = false;
@@ -77,6 +88,12 @@ export class FileWriter extends FileReader {
     this.#size = size;
     this.#hadLinks = nlink !== 0;
     this.#tryReserve(1);
+    this.#writeThrough = reopenWriteThrough(fd, path);
+  }
+
+  override close(): void {
+    super.close();
+    if (this.#writeThrough !== undefined) closeSync(this.#writeThrough);
   }
 
   /** Bytes that compaction would free. */
@@ -131,6 +148,7 @@ export class FileWriter extends FileReader {
     }
     const isFar = this.tail.offset - this.slot.syncedEnd > UNMARKED_BYTES;
     if (isFar || this.#index !== this.slot.index) this.#tryMark();
+    else this.#tryReceipt();
   }
 
   /**
@@ -157,6 +175,8 @@ export class FileWriter extends FileReader {
     }
     this.#switchToIndex(end);
     this.#trim();
+    // This also replaces the other slot, whose index is gone.
+    this.#tryMark({ opened: { size: this.#size, index: this.#index } });
     return true;
   }
 
@@ -165,7 +185,7 @@ export class FileWriter extends FileReader {
     this.checkOwned();
     if (this.replayed > this.index.count + QUICK_REPLAY_CHANGES) this.#tryIndex();
     if (!this.#isSynced) this.#sync();
-    this.#tryMark();
+    this.#tryMark({ opened: undefined });
     this.#trim();
   }
 
@@ -181,7 +201,7 @@ export class FileWriter extends FileReader {
 
   #tryReserve(removalShare: number): boolean {
     const [size, needed] = [this.#size, this.tail.offset + this.#reserve(removalShare)];
-    if (needed <= size || fits(() => this.#grow(size, needed, GROWTH_BYTES))) return true;
+    if (needed <= size || fits(() => this.#grow(size, needed))) return true;
     this.#resize(size);
     return false;
   }
@@ -190,11 +210,11 @@ export class FileWriter extends FileReader {
     const { offset } = this.tail;
     const end = pieces.reduce((sum, { length }) => sum + length, offset);
     const [size, wasSynced] = [this.#size, this.#isSynced];
+    const grows = end + reserve > size;
+    const writeThrough = syncs && wasSynced && !grows ? this.#writeThrough : undefined;
     try {
-      // Zeros ahead of large frames would only be written twice.
-      const extra = end - offset < GROWTH_BYTES ? GROWTH_BYTES : 0;
-      if (end + reserve > size) this.#grow(Math.max(end, size), end + reserve, extra);
-      writeAt(this.fd, offset, pieces);
+      if (grows) this.#grow(Math.max(end, size), end + reserve);
+      if (writeThrough === undefined) writeAt(this.fd, offset, pieces);
       this.#isSynced = false;
     } catch (error) {
       // A frame is written from its start, so a partial one fails its check.
@@ -203,7 +223,9 @@ export class FileWriter extends FileReader {
     }
     if (!syncs) return;
     try {
-      this.#sync();
+      if (writeThrough === undefined) fdatasyncSync(this.fd);
+      else writeAt(writeThrough, offset, pieces);
+      this.#isSynced = true;
     } catch (cause) {
       writeAt(this.fd, offset, [new Uint8Array(FRAME_PREFIX_SIZE)]);
       // The system may have dropped all unsynced bytes. Only those of this frame can be written again.
@@ -216,15 +238,11 @@ export class FileWriter extends FileReader {
     }
   }
 
-  /** Allocates the bytes from `from` to `to`, and `extra` more if there is space. */
-  #grow(from: number, to: number, extra: number): void {
-    writeZeros(this.fd, from, to - from);
-    this.#isSpaceLow = this.#freeBytes() < LOW_SPACE_BYTES;
-    if (fits(() => writeZeros(this.fd, to, extra))) {
-      this.#size = to + extra;
-    } else {
-      this.#resize(to);
-    }
+  #grow(from: number, to: number): void {
+    this.#isSpaceLow = freeBytesAt(this.#directory) < LOW_SPACE_BYTES;
+    // Rounding up must not take the space of a frame that is yet to be written.
+    this.#size = grow(this.fd, this.#isSpaceLow ? this.#size : from, to);
+    this.#isSynced = false;
   }
 
   #trim(): void {
@@ -257,13 +275,24 @@ export class FileWriter extends FileReader {
     const at = { offset, seed: randomUint32(this.#host) };
     this.#writeIndex(at, 0);
     this.#sync();
-    this.#writeSlot({ epoch: this.slot.epoch + 1, index: at, syncedEnd: this.tail.offset });
+    this.#writeSlot({
+      epoch: this.slot.epoch + 1,
+      index: at,
+      syncedEnd: this.tail.offset,
+      opened: undefined,
+    });
     this.#sync();
   }
 
   /** Records in the slot what was just synced, if there is space. */
-  #tryMark(): void {
-    fits(() => this.#writeSlot({ index: this.#index, syncedEnd: this.tail.offset }));
+  #tryMark(changes?: Partial<Slot>): void {
+    fits(() => this.#writeSlot({ ...changes, index: this.#index, syncedEnd: this.tail.offset }));
+  }
+
+  /** Only something written after a sync can tell later damage to its frames from a torn write. */
+  #tryReceipt(): void {
+    const receipt = encodeReceipt(this.slot, this.tail.offset);
+    fits(() => writeAt(this.fd, receiptOffset(this.slot.generation), [receipt]));
   }
 
   /** The other slot must be durable, because a power loss can tear this one. */
@@ -277,16 +306,5 @@ export class FileWriter extends FileReader {
   #sync(): void {
     fdatasyncSync(this.fd);
     this.#isSynced = true;
-  }
-}
-
-/** Whether there was space for a write. */
-function fits(write: () => void): boolean {
-  try {
-    write();
-    return true;
-  } catch (error) {
-    if (isNoSpace(error)) return false;
-    throw error;
   }
 }

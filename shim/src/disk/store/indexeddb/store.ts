@@ -4,6 +4,7 @@ import { diskOf, nameInOrigin } from '../names.ts';
 import { Ownership, type OwnershipOptions } from '../ownership.ts';
 import { addToCatalog, databaseNames, removeFromCatalog } from './catalog.ts';
 import { beginNewLog } from './chromium-log.ts';
+import { reclaimQuota } from './chromium-quota.ts';
 import { keyRange, readKeys, readRecords, request, validKey } from './records.ts';
 import {
   CommitError,
@@ -128,6 +129,10 @@ export class IndexedDbStore implements NamedStore {
     if (this.#newest === flight) this.#newest = undefined;
     flight.outcome.resolve(failure);
     if (failure !== undefined) throw failure;
+  }
+
+  reclaim(): Promise<boolean> {
+    return reclaimQuota(this.#indexedDB, this.#connection());
   }
 
   async delete(): Promise<void> {

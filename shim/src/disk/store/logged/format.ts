@@ -8,6 +8,9 @@ import type { StoreOperation, Table } from '../store.ts';
 /** The bytes reserved for the header. Records start behind them. */
 export const HEADER_SIZE = 4096;
 
+/** Where the header has its receipt, in a sector of its own. */
+export const RECEIPT_OFFSET = HEADER_SIZE - 512;
+
 /** The bytes of a record's length and checksum. */
 const RECORD_HEADER = 8;
 
@@ -85,6 +88,22 @@ export function encodeHeader(disk: string): Uint8Array {
 /** Whether a file starts with the header of that disk's log. */
 export function belongsTo(file: Uint8Array, disk: string): boolean {
   return encodeHeader(disk).every((byte, index) => file[index] === byte);
+}
+
+/** Encodes a receipt, which says that the records before this sequence number were flushed. */
+export function encodeReceipt(sequence: number): Uint8Array {
+  const bytes = new Uint8Array(12);
+  const view = new DataView(bytes.buffer);
+  view.setBigUint64(0, BigInt(sequence), true);
+  view.setUint32(8, xxh32(bytes, 0, 8, 0), true);
+  return bytes;
+}
+
+/** The sequence number in a whole header's receipt, or 0 if it has no intact one. */
+export function readReceipt(file: Uint8Array): number {
+  const view = new DataView(file.buffer, file.byteOffset + RECEIPT_OFFSET);
+  const isIntact = view.getUint32(8, true) === xxh32(file, RECEIPT_OFFSET, RECEIPT_OFFSET + 8, 0);
+  return isIntact ? Number(view.getBigUint64(0, true)) : 0;
 }
 
 /**

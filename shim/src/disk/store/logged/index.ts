@@ -8,8 +8,9 @@ import { LoggedStore } from './store.ts';
 export function withLogs(host: Host, storage: DiskStorage, place: LogPlace): DiskStorage {
   return {
     names: () => storage.names(),
-    store: (name, owner, { log = false, writeLog } = {}) =>
-      new LoggedStore(host, storage.store(name, owner), place, { log, writeLog }),
-    snapshot: (name) => new LoggedSnapshot(host, () => storage.snapshot(name), place),
+    store: (name, owner, { log = false, writeLog, salvage } = {}) =>
+      new LoggedStore(host, storage.store(name, owner), place, { log, writeLog, salvage }),
+    snapshot: (name, options) =>
+      new LoggedSnapshot(host, () => storage.snapshot(name), place, options),
   };
 }

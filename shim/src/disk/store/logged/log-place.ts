@@ -18,7 +18,7 @@ export interface LogWrite {
   readonly bytes: Uint8Array;
 }
 
-/** Writes to a log that is not open, and flushes it. Resolves to whether that has succeeded. */
+/** Writes to a log that is not open, with a flush after each write. Resolves to whether all succeeded. */
 export type LogWriter = (file: string, writes: readonly LogWrite[]) => Promise<boolean>;
 
 /** A page's request to a worker to act as its {@link LogWriter}. */

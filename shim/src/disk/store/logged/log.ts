@@ -2,7 +2,14 @@ import type { Host } from '../../../host/host.ts';
 import { randomUint32 } from '../../../host/random.ts';
 import { ByteWriter } from '../../commit/bytes.ts';
 import { shareToLeave, type StoreOperation } from '../store.ts';
-import { encodeHeader, encodeRecord, HEADER_SIZE, type Mark } from './format.ts';
+import {
+  encodeHeader,
+  encodeReceipt,
+  encodeRecord,
+  HEADER_SIZE,
+  RECEIPT_OFFSET,
+  type Mark,
+} from './format.ts';
 import type { LogFile } from './log-place.ts';
 import type { Backlog } from './marks.ts';
 import { freeFile } from './pool.ts';
@@ -148,6 +155,7 @@ export class Log {
     this.#hasFailed = false;
     this.#head = { file, offset: at + length, sequence: sequence + 1, seed, lap: nextLap };
     this.#undrained += length;
+    if (flush) this.#writeReceipt();
     return true;
   }
 
@@ -177,7 +185,7 @@ export class Log {
     this.#tail = this.#head = start;
     this.#undrained = 0;
     this.#hasFailed = false;
-    const least = shares.growth * this.#maxSize + this.#reserveBytes;
+    const least = Math.max(HEADER_SIZE, shares.growth * this.#maxSize) + this.#reserveBytes;
     if (shrink) this.#resize(Math.min(this.#size, least));
   }
 
@@ -189,6 +197,15 @@ export class Log {
   /** Gives the file back to the pool, once the store has no mark. */
   free(): void {
     freeFile(this.#file);
+  }
+
+  /** Only something written after the flush can tell later damage to a record from a torn write. */
+  #writeReceipt(): void {
+    try {
+      this.#file.write(encodeReceipt(this.#head.sequence), { at: RECEIPT_OFFSET });
+    } catch {
+      // The record is durable all the same.
+    }
   }
 
   /** The offset at which that many bytes are free and allocated. */

@@ -111,9 +111,11 @@ const logs = new OpfsDirectory(LOG_DIRECTORY);
 export const writeLog: LogWriter = async (name, writes) => {
   const file = await logs.open(name);
   try {
-    const isWritten = writes.every(({ at, bytes }) => file?.write(bytes, { at }) === bytes.length);
-    file?.flush();
-    return isWritten;
+    for (const { at, bytes } of writes) {
+      if (file?.write(bytes, { at }) !== bytes.length) return false;
+      file.flush();
+    }
+    return true;
   } catch {
     return false;
   } finally {

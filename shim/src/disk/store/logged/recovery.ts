@@ -1,5 +1,4 @@
 import { type Clock, sleep } from '../../../host/clock.ts';
-import { DiskError } from '../../error.ts';
 import { inUse, OWNER_WAIT_MS } from '../ownership.ts';
 import type { Store } from '../store.ts';
 import type { LogPlace } from './log-place.ts';
@@ -12,7 +11,7 @@ const PAUSE_MS = 50;
  * Reads the log that an earlier owner has left, once that owner can no longer write to it.
  *
  * @returns undefined if the store has all commits
- * @throws DiskError EBUSY if the earlier owner keeps running, EIO if the log is missing
+ * @throws DiskError EBUSY if the earlier owner keeps running
  */
 export async function recoverLog(
   clock: Clock,
@@ -30,17 +29,7 @@ export async function recoverLog(
     // The earlier owner may have moved or deleted the mark until now.
     mark = await findMark(store, place);
     if (mark?.file !== file || bytes === 'changing') continue;
-    const backlog = bytes === 'missing' ? undefined : await mark.replay(bytes);
-    if (backlog === undefined) throw missingLog(store.name);
-    return { mark, backlog };
+    return { mark, backlog: await mark.replay(bytes) };
   }
   return undefined;
-}
-
-function missingLog(disk: string): DiskError {
-  return new DiskError(
-    'EIO',
-    `disk "${disk}": the write-ahead log with the latest writes is missing from the origin private file system; ` +
-      'export the remaining files, delete the disk and import them again',
-  );
 }

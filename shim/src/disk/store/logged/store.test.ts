@@ -258,6 +258,41 @@ test('a disk whose log is missing says so, and can be deleted', async () => {
   await opened.disk.discard();
 });
 
+test('damage to synced records of a log is refused, and salvage changes nothing', async () => {
+  const opened = await openLogged(undefined, undefined, {}, 1 << 20);
+  for (const word of ['first', 'second', 'third']) {
+    await writeFile(opened.disk, '/a', text.encode(word));
+    await opened.disk.sync();
+  }
+  const cases: [(log: Buffer) => Uint8Array, RegExp, string][] = [
+    [(log) => log.with(log.indexOf('third'), 0), /last synced commit is lost/, 'second'],
+    [(log) => log.subarray(0, log.indexOf('second')), /last 2 synced commits/, 'first'],
+    [(log) => log.fill(0, 4096, 8192), /last 2 synced commits/, 'first'],
+    [(log) => log.with(3, 0), /header/, 'third'],
+    [(log) => log.subarray(0, 512), /is missing/, 'first'],
+  ];
+  for (const [damage, message, left] of cases) {
+    const [medium, place] = killed(opened);
+    for (const [name, { flushed }] of place.logs.files) {
+      if (flushed.length !== 0) place.logs.put(name, damage(Buffer.from(flushed)));
+    }
+    const take = (): TestStore => new TestStore(medium);
+    for (const open of [
+      (salvage: boolean) =>
+        openDisk(testHost, new LoggedStore(testHost, take(), place, { log: false, salvage })),
+      (salvage: boolean) =>
+        viewDisk(testHost, new LoggedSnapshot(testHost, take, place, { salvage })),
+    ]) {
+      const disk = await open(true);
+      assert.match(disk.damage ?? '', message);
+      assert.equal(new TextDecoder().decode(await readFile(disk, '/a')), left);
+      await disk.close();
+      await assert.rejects(open(false), { code: 'EIO', message: /backtab disk export test/ });
+    }
+  }
+  await opened.disk.discard();
+});
+
 test('a disk that cannot be read says so as ever, and can be deleted', async () => {
   const store = new TestStore(new MemoryMedium());
   store.inject({ readError: 1 });

@@ -9,6 +9,7 @@ import {
   type Key,
   type KeyRange,
   type NamedStore,
+  type OpenOptions,
   type StoreOperation,
   type StoreRecord,
   type Table,
@@ -18,7 +19,7 @@ import { DeferredFile } from './deferred-file.ts';
 import { legacyFileOf } from './legacy.ts';
 import { Log, MAX_LOG_SIZE } from './log.ts';
 import type { LogPlace, LogWriter } from './log-place.ts';
-import { deleteMarks, putMark, type FoundMark } from './marks.ts';
+import { damagedLog, deleteMarks, putMark, type FoundMark } from './marks.ts';
 import {
   addSpares,
   freeFile,
@@ -41,7 +42,7 @@ const REMOVAL_ATTEMPTS = 20;
 const REMOVAL_INTERVAL_MS = 250;
 
 /** How a {@link LoggedStore} behaves. */
-export interface LoggedStoreOptions {
+export interface LoggedStoreOptions extends OpenOptions {
   /** Whether to use a log. One that an earlier owner has left is replayed in any case. */
   readonly log: boolean;
   /** Milliseconds after which the log is drained; 5,000 by default. */
@@ -63,6 +64,7 @@ export interface LoggedStoreOptions {
 export class LoggedStore implements NamedStore {
   readonly name: string;
   onlost: ((error: DiskError) => void) | undefined;
+  damage: string | undefined;
   readonly #host: Host;
   readonly #store: NamedStore;
   readonly #place: LogPlace;
@@ -200,8 +202,13 @@ export class LoggedStore implements NamedStore {
     const found = await recoverLog(this.#host, this.#store, this.#place);
     if (found === undefined) return false;
     const { mark, backlog } = found;
-    this.#inherited = mark;
     this.#pending = new Changes(backlog.operations);
+    if (backlog.damage !== undefined) {
+      if (this.#options.salvage !== true) throw damagedLog(this.name, backlog.damage);
+      this.damage = backlog.damage;
+      return true;
+    }
+    this.#inherited = mark;
     if (await fits(this.#drainAll([], false))) return true;
     // The disk works with what is in the log. Only a worker can add deletions to it, or flush it.
     const file = await mark.directory.open(mark.file);
@@ -310,18 +317,22 @@ export class LoggedStore implements NamedStore {
   async #commitRemoval(operations: StoreOperation[], durability: Durability): Promise<void> {
     await this.#reserving;
     const { reserve } = this.#place;
-    const parts = (await reserve?.release()) ?? 0;
-    if (parts === 0) return this.#commit(operations, durability, true);
+    if (reserve === undefined) return this.#commit(operations, durability, true);
+    const parts = await reserve.release();
     try {
       // For a few seconds, Chromium counts both the input and the output of a compaction.
-      for (let attempt = 1; attempt < REMOVAL_ATTEMPTS; attempt++) {
-        if (await fits(this.#commit(operations, durability, true))) return;
+      for (let attempt = 1; attempt <= REMOVAL_ATTEMPTS; attempt++) {
+        // A refused transaction leaves copies of all that it deletes, so a small one goes first.
+        const mayFit = this.#isMarked || (await this.#store.reclaim?.()) !== false;
+        if (mayFit && (await fits(this.#commit(operations, durability, true)))) return;
         await sleep(this.#host, REMOVAL_INTERVAL_MS);
       }
-      await this.#commit(operations, durability, true);
+      const advice =
+        'the origin is so far over its quota that the browser refuses even a removal; delete a whole disk or other data of this site, or free space on the device';
+      throw new CommitError('full', advice, { advice });
     } finally {
       // Before other commits take the space, and again if the browser is slow to free it.
-      await reserve?.keep(this.#host, parts);
+      await reserve.keep(this.#host, parts);
       this.#bytesUntilReserve = FIRST_RESERVE_BYTES;
     }
   }
