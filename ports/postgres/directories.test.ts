@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { ServerOptions } from '../../shim/src/server/options.ts';
 import { Storage } from '../../shim/src/server/storage.ts';
-import { dataDirectoryOf } from './directories.ts';
+import { dataDirectoryOf, directoryIn } from './directories.ts';
 import { openDisk, setDiskDirectory } from '../../shim/src/nodejs/index.ts';
 
 test('the data goes to the disk that is meant for it, and stays where it is', async (t) => {
@@ -34,4 +34,15 @@ test('the data goes to the disk that is meant for it, and stays where it is', as
     const storage = new Storage(options, ['/bin', '/usr', '/tmp']);
     assert.equal(await dataDirectoryOf(options, storage), expected, JSON.stringify(options));
   }
+});
+
+test('arguments can name the data directory', () => {
+  for (const line of [
+    '-D /a',
+    '-D/b -D/a',
+    '-c data_directory=/a -D /b',
+    '-cDATA_DIRECTORY=/b --data-directory=/a',
+  ])
+    assert.equal(directoryIn(line.split(' ')), '/a', line);
+  assert.equal(directoryIn(['-d', '1', '-c', 'log_directory=/a']), undefined);
 });

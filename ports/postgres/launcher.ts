@@ -13,7 +13,7 @@ import { assets } from '../shared/assets.ts';
 import { readInit } from '../shared/scripts.ts';
 import { targetOf } from './clients.ts';
 import { FORMATS, timeZoneOf } from './defaults.ts';
-import { DATA, dataDirectoryOf, USUAL_DIRECTORY } from './directories.ts';
+import { DATA, dataDirectoryOf, directoryIn, USUAL_DIRECTORY } from './directories.ts';
 import { load } from './init.ts';
 import { inSession, inUserSession, type Login } from './protocol.ts';
 import type { PostgresOptions } from './server.ts';
@@ -83,16 +83,17 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       port,
       ...(hasOurRules && { hba_file: HBA_FILE }),
     };
+    const args = Object.entries(settings).flatMap(([key, value]) => ['-c', `${key}=${value}`]);
     const mounted = storage.isRestored ? storage.defaultDirectory(USUAL_DIRECTORY) : undefined;
     return {
       title: 'PostgreSQL',
-      args: Object.entries(settings).flatMap(([key, value]) => ['-c', `${key}=${value}`]),
+      args,
       env: { PGDATA: directory },
       files: hasOurRules ? { [HBA_FILE]: hbaFileOf(isSetUp) } : {},
       port,
       // The fast shutdown, which does not wait for clients.
       shutdown: 'SIGINT',
-      dataDirectory: String(options.settings?.['data_directory'] ?? mounted ?? directory),
+      dataDirectory: directoryIn([...args, ...(options.args ?? [])]) ?? mounted ?? directory,
       url: (authority) => urlOf(login, authority),
       clientEnv: ({ host, port: published, url }) => ({
         DATABASE_URL: url,
