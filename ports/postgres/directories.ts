@@ -30,7 +30,9 @@ export async function dataDirectoryOf(
 
 /** The data directory that the server's arguments put in place of `PGDATA`. The setting overrides `-D`. */
 export function directoryIn(args: readonly string[]): string | undefined {
-  const options = args.map((arg, index) => (/^-[cD]$/.test(arg) ? arg + args[index + 1] : arg));
+  const options = args.map((arg, index) =>
+    /^-[cD]$/.test(arg) ? arg + (args[index + 1] ?? '') : arg,
+  );
   const last = (prefix: RegExp): string | undefined =>
     options.findLast((option) => prefix.test(option))?.replace(prefix, '');
   return last(/^-[c-]data[-_]directory=/i) ?? last(/^-D/);
