@@ -152,6 +152,7 @@ async function persistenceOf(
     const snapshot =
       storage.given(`${chosen ?? ''}/${dump}`) ?? (await storage.read(`${dir}/${dump}`));
     if (snapshot !== undefined) {
+      await storage.lock(dir);
       await storage.onDisk(log, (disk, path) =>
         disk.write(path, new Uint8Array(bytesOf(snapshot))),
       );

@@ -1,13 +1,13 @@
 /** The package `@backtab/redis`, and with it what all servers' packages share. */
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, suite, test } from 'node:test';
 import { listNetworks, openDisk, setDiskDirectory } from 'backtab/node';
 import type * as Redis from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { open } from '../../tests/nodejs/support.ts';
-import { isLong } from '../../tests/support/settings.ts';
+import { isLong, longOnly } from '../../tests/support/settings.ts';
 import { pageOf } from '../package-in-page.ts';
 import { native } from '../testing.ts';
 
@@ -31,6 +31,15 @@ suite('@backtab/redis', async () => {
     for (const server of servers) await assert.rejects(open(server), { code: 'ECONNREFUSED' });
     assert.deepEqual(await listNetworks(), []);
     assert.deepEqual(readdirSync(project.directory), ['node_modules', 'package.json']);
+  });
+
+  test('a second server on a host directory is refused before it writes', longOnly, async () => {
+    const directory = mkdtempSync(join(project.directory, 'data'));
+    const mounts = { '/data': { directory } };
+    await using first = await start({ mounts, config: { appendonly: false } });
+    cli(first, 'SAVE');
+    await assert.rejects(async () => (await start({ mounts })).stop(), { code: 'EBUSY' });
+    assert.deepEqual(readdirSync(directory), ['backtab-lock', 'dump.rdb']);
   });
 
   test('a disk keeps what was answered, and start waits until it is loaded', async () => {

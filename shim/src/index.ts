@@ -46,5 +46,7 @@ export { tracePackages } from './wasi/trace-packages.ts';
 /** @internal */
 export { frozenDisks } from './page/frozen-disks.ts';
 /** @internal */
+export { directoryLock } from './page/platform.ts';
+/** @internal */
 export { ServerSlot } from './page/server-slot.ts';
 export type { AdaptedProgram } from './wasi/program.ts';

@@ -2,31 +2,15 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
-import { Readable } from 'node:stream';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { spawn } from 'backtab';
 import { root, Running, wasmProgram } from '../e2e/support/tool.ts';
+import { descriptorsBelow, start } from './host-files.ts';
 import { scratchDirectory } from './support.ts';
 
 const scratch = scratchDirectory();
 const fresh = (): string => fs.realpathSync(fs.mkdtempSync(join(scratch, 'with space ')));
-
-/** Starts host-files.cc. Commands and answers are bytes, written as Latin-1. */
-function start(t: TestContext, directory: string, readOnly = false) {
-  const mounts = { '/task': { directory, readOnly } };
-  const node = spawn({ program: wasmProgram('host-files'), mounts });
-  t.after(() => node.kill());
-  const input = node.stdin.getWriter();
-  const output = Readable.from(node.stdout, { objectMode: false }).setEncoding('latin1');
-  const answers = createInterface(output)[Symbol.asyncIterator]();
-  const ask = async (command: string): Promise<string> => {
-    await input.write(new Uint8Array(Buffer.from(`${command}\n`, 'latin1')));
-    return String((await answers.next()).value);
-  };
-  return { node, ask };
-}
 
 test('a program starts in its cwd, and not at all if that is missing', async () => {
   const directory = fresh();
@@ -95,15 +79,7 @@ test('a link out of the directory is resolved in the node, and read-only means E
 
 test("a killed node's files are closed", async (t) => {
   const directory = fresh();
-  const targetOf = (fd: string): string => {
-    try {
-      return fs.readlinkSync(`/proc/self/fd/${fd}`);
-    } catch {
-      return '';
-    }
-  };
-  const held = () =>
-    fs.readdirSync('/proc/self/fd').filter((fd) => targetOf(fd).startsWith(directory));
+  const held = () => descriptorsBelow(directory);
   const { node, ask } = start(t, directory);
   await ask('create /task/open');
   assert.notDeepEqual(held(), []);

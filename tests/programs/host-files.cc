@@ -40,6 +40,14 @@ int List(const char* path) {
   return closedir(directory);
 }
 
+// Opens and closes a file many times.
+int Reopen(const char* path) {
+  for (int i = 0; i < 100; ++i) {
+    if (close(open(path, O_RDONLY)) < 0) return -1;
+  }
+  return 0;
+}
+
 int Run(std::string_view command, const char* path) {
   char buffer[256];
   if (command == "append") return AppendLines(path);
@@ -48,7 +56,13 @@ int Run(std::string_view command, const char* path) {
   if (command == "create") return open(path, O_WRONLY | O_CREAT, 0644);
   if (command == "getcwd") return getcwd(buffer, sizeof buffer) != nullptr ? 0 : -1;
   if (command == "list") return List(path);
+  if (command == "mkdir") return mkdir(path, 0777);
   if (command == "mkfifo") return mkfifo(path, 0600);
+  if (command == "pipe") return mkfifo(path, 0666);
+  if (command == "publish") return fchmod(open(path, O_WRONLY | O_CREAT, 0600), 0644);
+  if (command == "reopen") return Reopen(path);
+  if (command == "script") return open(path, O_WRONLY | O_CREAT, 0777);
+  if (command == "unmask") return static_cast<int>(umask(0));
   errno = EINVAL;
   return -1;
 }

@@ -1,7 +1,9 @@
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { constants, fstatSync, readSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { isHeld } from '../common/held-files.ts';
 import { ChangedError, piecesOf, type Source } from '../disk/archive/source.ts';
 import { DiskError, messageOf } from '../disk/error.ts';
+import { directOpener, type Opener } from './keeper/opener.ts';
 
 /**
  * An archive in a file of this machine. It stays open until the signal is aborted, so replacing it
@@ -11,12 +13,15 @@ export class FileSource implements Source {
   readonly detectsChanges = true;
   readonly #url: string;
   readonly #signal: AbortSignal | undefined;
+  readonly #keeper: () => Opener;
   #descriptor: number | undefined;
   #version: string | undefined;
 
-  constructor(url: string, signal?: AbortSignal) {
+  /** @param keeper - For a file that the user's code has open. It costs a thread. */
+  constructor(url: string, signal?: AbortSignal, keeper = () => directOpener) {
     this.#url = url;
     this.#signal = signal;
+    this.#keeper = keeper;
   }
 
   read(offset: number, length: number, hasChecksums = false): Promise<Uint8Array> {
@@ -39,15 +44,17 @@ export class FileSource implements Source {
   }
 
   reopen(): Source {
-    const next = new FileSource(this.#url, this.#signal);
+    const next = new FileSource(this.#url, this.#signal, this.#keeper);
     next.#descriptor = this.#descriptor;
     return next;
   }
 
   #open(): number {
     try {
-      const descriptor = openSync(fileURLToPath(this.#url), 'r');
-      this.#signal?.addEventListener('abort', () => closeSync(descriptor));
+      const path = fileURLToPath(this.#url);
+      const opener = isHeld(path) ? this.#keeper() : directOpener;
+      const descriptor = opener.open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+      this.#signal?.addEventListener('abort', () => opener.close(descriptor));
       return descriptor;
     } catch (cause) {
       // cast: any member of an error can be asked for.

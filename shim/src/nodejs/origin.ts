@@ -1,7 +1,7 @@
 /** Makes the thread that loads this module an origin: the supervisor of nodes on worker threads. */
 import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { MessageChannel, Worker } from 'node:worker_threads';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { MessageChannel, Worker, type WorkerOptions } from 'node:worker_threads';
 import { RealHost } from '../host/real-host.ts';
 import { pagePorts } from '../page/origin-ports.ts';
 import { usePlatform } from '../page/platform.ts';
@@ -11,7 +11,10 @@ import { type LockHolder, MemoryLocks } from '../host/locks.ts';
 import { useLauncher, type Launcher } from '../page/launcher.ts';
 import { nameOfUrl, parseUrl } from '../urls.ts';
 import { CodeCache, type CacheMessage } from './code-cache.ts';
+import { HostDirectoryLock } from './directory-lock.ts';
 import { enableFeatures, runtimeProblem } from './engine.ts';
+import { KEEPER, type Connect } from './keeper/protocol.ts';
+import { KeeperLink } from './keeper/thread.ts';
 import { runtimeName } from './runtime-name.ts';
 import { createClientState, resetClients } from './publish/reset-on-kill.ts';
 import { splitProgram } from './split-programs.ts';
@@ -57,6 +60,16 @@ function checkVersion(): void {
   if (problem !== undefined) throw new Error(problem);
 }
 
+function startThread(script: URL, options: WorkerOptions): Worker {
+  return new Worker(script, {
+    ...options,
+    // The options and preloads of the user's process are not meant for a node. Deno rejects this one.
+    execArgv: runtimeName === 'deno' ? [] : ['--disable-warning=ExperimentalWarning'],
+    env: { ...process.env, NODE_OPTIONS: '' },
+    ...(runtimeName === 'node' && { resourceLimits }),
+  });
+}
+
 const threadLauncher: Launcher = {
   check: checkVersion,
   keyOf: directoryOfDisks,
@@ -78,25 +91,26 @@ const threadLauncher: Launcher = {
       scriptCache,
       clients: createClientState(),
     };
-    const worker = new Worker(url, {
+    const worker = startThread(url, {
       name: node.name ?? 'backtab node',
       workerData,
       transferList: [port2],
-      // The options and preloads of the user's process are not meant for a node. Deno rejects this one.
-      execArgv: runtimeName === 'deno' ? [] : ['--disable-warning=ExperimentalWarning'],
-      env: { ...process.env, NODE_OPTIONS: '' },
-      ...(runtimeName === 'node' && { resourceLimits }),
     });
     const releaseLocks = serveLocks(locks, port1);
-    worker.on('message', (message: FromWorker | CacheMessage) => {
-      if (message.type === 'cache-script' || message.type === 'cache-module')
-        codeCache.add(url.href, message);
-      else events.message(message);
-    });
-    worker.on('error', (error) => {
+    const failed = (error: unknown): void => {
       const reason = error instanceof Error ? error.message : String(error);
       events.failed(`the node's worker at ${nameOfUrl(url)} failed: ${reason}`);
+    };
+    const startKeeper = (): Worker =>
+      startThread(url, { name: 'backtab files', workerData: KEEPER });
+    const keeper = new KeeperLink(worker, startKeeper, failed);
+    worker.on('message', (message: FromWorker | CacheMessage | Connect) => {
+      if (message.type === 'cache-script' || message.type === 'cache-module')
+        codeCache.add(url.href, message);
+      else if (message.type === 'connect-keeper') keeper.connect(message);
+      else events.message(message);
     });
+    worker.on('error', failed);
     return {
       ports: pagePorts,
       post(message, transfer) {
@@ -114,7 +128,7 @@ const threadLauncher: Launcher = {
           worker.postMessage({ type: 'kill' } satisfies ToWorker),
         );
         releaseLocks();
-        return worker.terminate();
+        return keeper.terminateWorker();
       },
     };
   },
@@ -126,6 +140,11 @@ usePlatform({
   disks() {
     checkVersion();
     return fileStorage(host, directoryOfDisks());
+  },
+  directoryLock(root, inside) {
+    const { protocol, href } = threadLauncher.resolveUrl(root);
+    if (protocol !== 'file:') return undefined;
+    return new HostDirectoryLock(host, fileURLToPath(href), inside);
   },
 });
 useLauncher(threadLauncher);

@@ -1,6 +1,7 @@
 /** Compiles the programs of servers once for all their workers. */
-import { open } from 'node:fs/promises';
+import { constants, open } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import { isHeld } from '../common/held-files.ts';
 import type { Cancel } from '../host/clock.ts';
 import type { Host } from '../host/host.ts';
 import { perHost } from '../host/per-host.ts';
@@ -39,6 +40,8 @@ export async function splitProgram(host: Host, { href }: URL): Promise<SplitProg
 }
 
 async function split(host: Host, url: string): Promise<SplitProgram | undefined> {
+  // Each worker then reads it in a way that keeps the process's locks.
+  if (isHeld(fileURLToPath(url))) return undefined;
   const file = await readResizable(fileURLToPath(url));
   const first = embeddedProgram(file);
   if (first === undefined) return undefined;
@@ -54,7 +57,7 @@ async function split(host: Host, url: string): Promise<SplitProgram | undefined>
  * keeps twice as much free memory in the arena of each thread.
  */
 async function readResizable(path: string): Promise<Uint8Array<ArrayBuffer>> {
-  const file = await open(path);
+  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const { size } = await file.stat();
     const bytes = new Uint8Array(new ArrayBuffer(size, { maxByteLength: size }), 0, size);

@@ -1,38 +1,49 @@
 /**
  * The entry point of a node's worker thread, `node-worker.cjs`. It runs the bundle of worker.ts with the
  * origin's code cache. Both are CommonJS, because a thread takes time to set up the loader of ES modules.
+ * The keeper's thread starts here too.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { constants, Script } from 'node:vm';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { CacheMessage } from './code-cache.ts';
+import { KEEPER } from './keeper/protocol.ts';
+import { serveKeeper } from './keeper/serve.ts';
 import type { ThreadData } from './thread-platform.ts';
 
-// cast: origin.ts starts this worker.
-const { scriptCache } = workerData as ThreadData;
-const post = (message: CacheMessage): void => parentPort?.postMessage(message);
+if (workerData === KEEPER && parentPort !== null) serveKeeper(parentPort);
+else runNode();
 
-// Processes compile modules too, at any time and deep inside the shim.
-const compile = WebAssembly.compile.bind(WebAssembly);
-WebAssembly.compile = async (bytes, options) => {
-  const module = await compile(bytes, options);
-  post({ type: 'cache-module', module, size: bytes.byteLength });
-  return module;
-};
+function runNode(): void {
+  // cast: origin.ts starts this worker.
+  const { scriptCache } = workerData as ThreadData;
+  const post = (message: CacheMessage): void => parentPort?.postMessage(message);
 
-const filename = join(__dirname, 'node-runtime.cjs');
-const script = new Script(`(function (require, warmedUp) {${readFileSync(filename, 'utf8')}\n})`, {
-  filename,
-  importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
-  ...(typeof scriptCache === 'object' && { cachedData: scriptCache }),
-});
+  // Processes compile modules too, at any time and deep inside the shim.
+  const compile = WebAssembly.compile.bind(WebAssembly);
+  WebAssembly.compile = async (bytes, options) => {
+    const module = await compile(bytes, options);
+    post({ type: 'cache-module', module, size: bytes.byteLength });
+    return module;
+  };
 
-let wantsCache = scriptCache === 'create';
+  const filename = join(__dirname, 'node-runtime.cjs');
+  const script = new Script(
+    `(function (require, warmedUp) {${readFileSync(filename, 'utf8')}\n})`,
+    {
+      filename,
+      importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
+      ...(typeof scriptCache === 'object' && { cachedData: scriptCache }),
+    },
+  );
 
-// cast: the function in the script's source above.
-const run = script.runInThisContext() as (load: NodeJS.Require, warmedUp: () => void) => void;
-run(require, () => {
-  if (wantsCache) post({ type: 'cache-script', code: script.createCachedData() });
-  wantsCache = false;
-});
+  let wantsCache = scriptCache === 'create';
+
+  // cast: the function in the script's source above.
+  const run = script.runInThisContext() as (load: NodeJS.Require, warmedUp: () => void) => void;
+  run(require, () => {
+    if (wantsCache) post({ type: 'cache-script', code: script.createCachedData() });
+    wantsCache = false;
+  });
+}

@@ -1,7 +1,7 @@
 /** A node's worker thread in Node.js, which worker-loader.ts runs as `node-runtime.cjs`. */
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
+import { readKeepingLocks } from '../common/held-files.ts';
 import type { ToWorker } from '../common/protocol.ts';
 import { fileStorage } from '../disk/store/file/index.ts';
 import type { Host } from '../host/host.ts';
@@ -10,8 +10,11 @@ import type { OutsideConnector } from '../net/outside/connector.ts';
 import { serveNode } from '../worker/worker.ts';
 import { FileSource } from './file-source.ts';
 import { directoryOpener } from './host-directory/index.ts';
+import { KeeperClient } from './keeper/client.ts';
+import { directOpener, type Opener } from './keeper/opener.ts';
 import { ThreadPublisher, type KeptPorts } from './publish/publisher.ts';
 import { UnfinishedClients } from './publish/reset-on-kill.ts';
+import { runtimeName } from './runtime-name.ts';
 import { locksOver } from './thread-locks.ts';
 import { threadOrigin, type ThreadData } from './thread-platform.ts';
 
@@ -44,7 +47,7 @@ function directConnector(
 function readProgram(url: string): Uint8Array<ArrayBuffer> {
   const path = fileURLToPath(url);
   try {
-    const { buffer, byteOffset, length } = readFileSync(path);
+    const { buffer, byteOffset, length } = readKeepingLocks(path);
     // Not the Buffer itself, whose slice() does not copy.
     return new Uint8Array(buffer, byteOffset, length);
   } catch (cause) {
@@ -56,6 +59,11 @@ function readProgram(url: string): Uint8Array<ArrayBuffer> {
   }
 }
 
+/** Windows has no locks that a close could end, and other runtimes need not share descriptors among threads. */
+const hasKeeper = runtimeName === 'node' && process.platform !== 'win32';
+let keeper: KeeperClient | undefined;
+const opener = (): Opener => (hasKeeper ? (keeper ??= new KeeperClient(supervisor)) : directOpener);
+
 const unfinished = new UnfinishedClients(clients);
 const kept: KeptPorts = new Map();
 const receive = serveNode({
@@ -63,13 +71,14 @@ const receive = serveNode({
   disks: (host) => fileStorage(host, diskDirectory),
   post(message, transfer = []) {
     if (message.type === 'output' || message.type === 'ended') warmedUp();
+    keeper?.flushWritten();
     // cast: only buffers are transferred.
     supervisor.postMessage(message, transfer as ArrayBuffer[]);
   },
   readProgram,
   directConnector,
-  directoryOpener,
-  openFile: (url, signal) => new FileSource(url, signal),
+  directoryOpener: () => directoryOpener(opener),
+  openFile: (url, signal) => new FileSource(url, signal, opener),
   createPublisher: (keepsPorts) => new ThreadPublisher(unfinished, keepsPorts ? kept : undefined),
   closeKeptPorts() {
     for (const port of kept.values()) port.close();

@@ -1,8 +1,9 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { frozenDisks, type ServerSlot } from '../index.ts';
+import { DirectoryLocks } from './directory-locks.ts';
 import { heritageOf, inheritedFrom, repeatedFiles } from './inheritance.ts';
 import type { ServerOptions } from './options.ts';
-import { checkData, firstStart, planOf, type Plan } from './plan.ts';
+import { checkData, firstStart, lockData, planOf, type Plan } from './plan.ts';
 import { checkOptions } from './read-options.ts';
 import type { Kind, Recipe } from './recipe.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
@@ -22,14 +23,22 @@ export class Instance<Options extends ServerOptions> {
   readonly #kind: Kind<Options>;
   /** Without what only the first start writes. */
   readonly #options: Options;
+  readonly #locks: DirectoryLocks;
   #plan: Plan;
   /** The snapshot that the current run is an exact copy of in memory, apart from what clients have done. */
   #origin: FrozenDisk | undefined;
 
-  private constructor(kind: Kind<Options>, options: Options, plan: Plan, slot: ServerSlot) {
+  private constructor(
+    kind: Kind<Options>,
+    options: Options,
+    plan: Plan,
+    slot: ServerSlot,
+    locks: DirectoryLocks,
+  ) {
     const noSeeds = Object.fromEntries((kind.seeds ?? []).map((key) => [key, undefined]));
     const files = repeatedFiles(options, plan.recipe, plan.storage);
-    this.supervisor = new Supervisor(options, slot, realClock);
+    this.supervisor = new Supervisor(options, slot, realClock, () => locks.release());
+    this.#locks = locks;
     this.#kind = kind;
     this.#options = { ...options, ...noSeeds, files, from: undefined };
     this.#plan = plan;
@@ -45,12 +54,18 @@ export class Instance<Options extends ServerOptions> {
     given: object,
     opening?: Promise<SnapshotContents> | SnapshotContents,
   ): Promise<Instance<Options>> {
-    const { options, plan, slot, snapshot } = await firstStart(kind, given, opening);
-    const instance = new Instance(kind, options, plan, slot);
-    instance.supervisor.keepsWorker = snapshot !== undefined || plan.recipe.isSlowToWarm === true;
-    await instance.#start(options, plan);
-    if (options.disk === undefined && !('files' in given)) instance.#origin = snapshot?.disk;
-    return instance;
+    const locks = new DirectoryLocks();
+    try {
+      const { options, plan, slot, snapshot } = await firstStart(kind, given, locks, opening);
+      const instance = new Instance(kind, options, plan, slot, locks);
+      instance.supervisor.keepsWorker = snapshot !== undefined || plan.recipe.isSlowToWarm === true;
+      await instance.#start(options, plan);
+      if (options.disk === undefined && !('files' in given)) instance.#origin = snapshot?.disk;
+      return instance;
+    } catch (error) {
+      locks.release();
+      throw error;
+    }
   }
 
   get recipe(): Recipe {
@@ -105,7 +120,10 @@ export class Instance<Options extends ServerOptions> {
       await supervisor.crash(RESTORE_PATIENCE_MS);
       if (disk !== undefined)
         await frozenDisks.toNamed(snapshot.disk, { disk, network }, 'replace');
-      await this.#start(options, await planOf(this.#kind, options, snapshot.disk, origin));
+      await this.#start(
+        options,
+        await planOf(this.#kind, options, this.#locks, snapshot.disk, origin),
+      );
     });
     if (disk === undefined) this.#origin = snapshot.disk;
   }
@@ -141,6 +159,7 @@ export class Instance<Options extends ServerOptions> {
   async #startAgain(root: FrozenDisk | undefined): Promise<void> {
     const options = { ...this.#options, env: { ...this.#options.env, ...this.recipe.env } };
     const storage = await storageOf(this.#kind.assets, options, root);
+    storage.locks = this.#locks;
     await this.#start(options, {
       storage,
       recipe: await this.#kind.recipe(options, storage, options),
@@ -152,6 +171,12 @@ export class Instance<Options extends ServerOptions> {
     this.#origin = undefined;
     const spawnOptions = await spawnOptionsOf(this.#kind.assets, plan.recipe, options);
     await this.supervisor.start(plan.recipe, spawnOptions, plan.storage);
+    // The program may have created the directory.
+    await lockData(plan).catch(async (error: unknown) => {
+      this.supervisor.kill();
+      await this.supervisor.exited;
+      throw error;
+    });
   }
 
   /** Lets a copy recover and shut down, so that later copies need not. */

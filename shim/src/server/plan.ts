@@ -1,6 +1,7 @@
 /** Turns the user's options into what one start of the program is made of. */
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { frozenDisks, type ServerSlot } from '../index.ts';
+import type { DirectoryLocks } from './directory-locks.ts';
 import { combine, inheritedFrom } from './inheritance.ts';
 import type { ServerOptions } from './options.ts';
 import { checkOptions } from './read-options.ts';
@@ -27,11 +28,13 @@ export interface FirstStart<Options> {
 /**
  * Checks the options and prepares the disks, while the worker starts.
  *
+ * @param locks - The caller releases them, also if this fails.
  * @param opening - What the option `from` names.
  */
 export async function firstStart<Options extends ServerOptions>(
   kind: Kind<Options>,
   given: object,
+  locks: DirectoryLocks,
   opening?: Promise<SnapshotContents> | SnapshotContents,
 ): Promise<FirstStart<Options>> {
   const slot = preparedSlot(kind.assets, given);
@@ -47,8 +50,9 @@ export async function firstStart<Options extends ServerOptions>(
   const isCopy =
     snapshot !== undefined &&
     (disk === undefined || (await frozenDisks.toNamed(snapshot.disk, { disk, network }, 'keep')));
-  const plan = await planOf(kind, options, isCopy ? snapshot.disk : undefined, origin);
+  const plan = await planOf(kind, options, locks, isCopy ? snapshot.disk : undefined, origin);
   if (isCopy) checkData(plan);
+  await lockData(plan);
   return { options, plan, slot: await slot, snapshot };
 }
 
@@ -56,12 +60,19 @@ export async function firstStart<Options extends ServerOptions>(
 export async function planOf<Options extends ServerOptions>(
   kind: Kind<Options>,
   options: Options,
+  locks: DirectoryLocks,
   snapshot: FrozenDisk | undefined,
   origin: Options | undefined,
 ): Promise<Plan> {
   const storage = await storageOf(kind.assets, options, snapshot);
+  storage.locks = locks;
   storage.isRestored = snapshot !== undefined;
   return { storage, recipe: await kind.recipe(options, storage, snapshot && origin) };
+}
+
+/** Locks the data directory. Servers that name none, such as web servers, can share their files. */
+export async function lockData({ recipe, storage }: Plan): Promise<void> {
+  if (recipe.dataDirectory !== undefined) await storage.lock(recipe.dataDirectory);
 }
 
 /** @throws Error unless the data is on the root disk, which is all that a snapshot has. */

@@ -85,7 +85,10 @@ export interface Recipe {
   readonly shutdown: SignalName;
   /** The file that a shutdown replaces, for a server that exits with status 0 even if it cannot. */
   readonly savedFile?: string | undefined;
-  /** Where the server has its data. Snapshots need that to be on the root disk. The default is `/`. */
+  /**
+   * Where the server has its data. Snapshots need that to be on the root disk. The default is `/`. If it is
+   * given and lies in a host directory, a second server on it is refused.
+   */
   readonly dataDirectory?: string;
   /** The URL for clients, given `HOST:PORT`. */
   url(authority: string): string;

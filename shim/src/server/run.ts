@@ -1,6 +1,7 @@
 /** Runs a package's program to its end, for interpreters and other tools that need not listen. */
 import type { ExitStatus, Node } from '../index.ts';
 import { JsonValue, list, string } from '../json.ts';
+import { DirectoryLocks } from './directory-locks.ts';
 import { withCode } from './errors.ts';
 import type { ServerOptions } from './options.ts';
 import { firstStart } from './plan.ts';
@@ -36,6 +37,15 @@ export async function runToEnd<Options extends ServerOptions>(
   kind: Kind<Options>,
   given: RunOptions<Options>,
 ): Promise<RunResult> {
+  const locks = new DirectoryLocks();
+  return await runWith(locks, kind, given).finally(() => locks.release());
+}
+
+async function runWith<Options extends ServerOptions>(
+  locks: DirectoryLocks,
+  kind: Kind<Options>,
+  given: RunOptions<Options>,
+): Promise<RunResult> {
   const value = new JsonValue(given, ['options']);
   for (const [key, member] of value.entries()) {
     if (['port', 'publish'].includes(key) && member.raw !== undefined)
@@ -49,7 +59,7 @@ export async function runToEnd<Options extends ServerOptions>(
   const from: unknown = 'from' in others ? others.from : undefined;
   const opening =
     from === undefined ? undefined : openSnapshot(kind.assets, from, ['options', 'from']);
-  const { options, plan, slot } = await firstStart(kind, others, opening);
+  const { options, plan, slot } = await firstStart(kind, others, locks, opening);
   const { log, timeoutMs } = options;
   const spawnOptions = { ...(await spawnOptionsOf(kind.assets, plan.recipe, options)), outputs };
   signal?.throwIfAborted();

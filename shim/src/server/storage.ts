@@ -2,6 +2,7 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { DEFAULT_NETWORK, frozenDisks, openDisk, type SpawnOptions } from '../index.ts';
 import { codeOf } from '../common/errors.ts';
+import type { DirectoryLocks } from './directory-locks.ts';
 import { isUrl } from './locations.ts';
 import type { ServerOptions } from './options.ts';
 import { packagedDisk } from './snapshot.ts';
@@ -52,6 +53,8 @@ export class Storage {
   isRestored = false;
   /** The lines that the server's output begins with. @internal */
   warnings = '';
+  /** Those of the server that is to run on these files. @internal */
+  locks: DirectoryLocks | undefined;
   readonly #options: ServerOptions;
   /** What the disks in memory start with, by mount point. */
   readonly #frozen = new Map<string, FrozenDisk>();
@@ -209,6 +212,19 @@ export class Storage {
   }
 
   /**
+   * Keeps other servers off a directory in a host directory, until this one ends. {@link Recipe.dataDirectory}
+   * and the target of {@link install} are locked anyway; call this before the recipe writes there itself.
+   *
+   * @throws Error with the code `EBUSY` if another server uses the directory.
+   */
+  async lock(path: string): Promise<void> {
+    const { directory, path: mountPoint } = this.#mountOf(path);
+    // `spawn` explains what is wrong with any other value.
+    if ((typeof directory === 'string' || isUrl(directory)) && this.isPersistent(path))
+      await this.locks?.take(directory, absolute(absolute(path).slice(mountPoint.length)));
+  }
+
+  /**
    * Copies a directory, which is all that a disk holds, to a path. A crash leaves all or nothing.
    *
    * @param prepared - One of {@link Assets.disks}, or the result of {@link Launcher.prepareDisk}.
@@ -219,6 +235,7 @@ export class Storage {
     const inside = absolute(to.slice(mountPoint.length));
     const files = filesOf(source);
     if (directory !== undefined) {
+      await this.lock(to);
       await copyToDirectory(files, from, directory, inside);
     } else if (name !== undefined) {
       const network = this.#options.network ?? DEFAULT_NETWORK;

@@ -1,4 +1,5 @@
 /** The files of a mounted directory of this machine, as a server's launcher needs them. */
+import { readKeepingLocks } from '../common/held-files.ts';
 import type { FrozenFiles } from '../page/frozen-disks.ts';
 
 /** What a named disk and a directory of this machine have in common. */
@@ -30,7 +31,7 @@ export function storedDirectory(directory: URL | string): StoredFiles {
     return real;
   };
   return {
-    read: async (path) => fs.readFile(await inside(path)),
+    read: async (path) => readKeepingLocks(await inside(path)),
     list: async (path) => (await fs.readdir(await inside(path))).map((name) => ({ path: name })),
     async stat(path) {
       const { ino, mtime } = await fs.stat(await inside(path));
@@ -39,10 +40,19 @@ export function storedDirectory(directory: URL | string): StoredFiles {
     async write(path, bytes) {
       const target = join(await inside(dirname(path)), basename(path));
       const temporary = `${target}.${crypto.randomUUID()}`;
-      await fs.writeFile(temporary, bytes, { flag: 'wx', flush: true });
+      // A new file is a copy of one that may be private, or a record of such files.
+      const mode = (await permissionsAt(target)) ?? 0o600;
+      await fs.writeFile(temporary, bytes, { mode, flag: 'wx', flush: true });
       await fs.rename(temporary, target);
     },
   };
+}
+
+/** The permissions of what a rename to this path would replace, unless that is a link. */
+async function permissionsAt(path: string): Promise<number | undefined> {
+  const fs = process.getBuiltinModule('node:fs/promises');
+  const status = await fs.lstat(path).catch(() => undefined);
+  return status?.isSymbolicLink() === false ? status.mode & 0o777 : undefined;
 }
 
 function pathOf(directory: URL | string): string {
@@ -83,7 +93,10 @@ export async function copyToDirectory(
   await fs.rm(temporary, { recursive: true, force: true });
   const entries = await files.tree(from);
   const directories = entries.filter(({ type }) => type === 'directory');
-  for (const { path, mode } of directories) await fs.mkdir(join(temporary, path), { mode });
+  // The copy may replace an empty directory that the user has made private.
+  const allowed = 0o7700 | ((await permissionsAt(target)) ?? 0o777);
+  for (const { path, mode } of directories)
+    await fs.mkdir(join(temporary, path), { mode: mode & allowed });
   const pending = entries.filter(({ type }) => type === 'file').values();
   const copyFiles = async (): Promise<void> => {
     for (const { path, mode } of pending) {

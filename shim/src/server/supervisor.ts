@@ -60,7 +60,8 @@ export class Supervisor {
   #ownContacts: number | undefined;
   #endFullDisk: Release | undefined;
 
-  constructor(options: ServerOptions, slot: ServerSlot, clock: Clock) {
+  /** @param release - Frees what else the server holds, once no run can write any more. */
+  constructor(options: ServerOptions, slot: ServerSlot, clock: Clock, release?: Release) {
     this.#clock = clock;
     this.#lifecycle = new Lifecycle(clock, () =>
       this.#last.resolve(this.#run?.exited ?? { status: 137, reason: 'killed', outputs: {} }),
@@ -72,6 +73,7 @@ export class Supervisor {
     this.output = new Output(options.log);
     this.exited = this.#last.promise.then(async (status) => {
       await Promise.allSettled([this.#sockets.leave(), this.slot.close(this.keepsWorker)]);
+      release?.();
       return status;
     });
   }

@@ -1,4 +1,5 @@
 /** Trees of the user's files: given as contents, or as a directory of this machine. */
+import { HeldFiles, readKeepingLocks } from '../common/held-files.ts';
 import { xxh32 } from '../disk/commit/checksum.ts';
 import type { Reader } from '../json.ts';
 import { isUrl, locate, nameOf } from './locations.ts';
@@ -75,6 +76,7 @@ function directoryTree(url: URL): Tree {
   // Not an import, which bundlers for pages would try to resolve.
   const fs = process.getBuiltinModule('node:fs');
   const tree: Tree = new Map();
+  const held = new HeldFiles();
   const visit = (folder: string, prefix: string, above: readonly string[]): void => {
     const names = fs.readdirSync(folder).sort();
     const real = fs.realpathSync(folder);
@@ -85,7 +87,7 @@ function directoryTree(url: URL): Tree {
       const path = `${folder}/${name}`;
       const status = fs.statSync(path, { throwIfNoEntry: false });
       if (status?.isDirectory()) visit(path, `${prefix}${name}/`, [...above, real]);
-      else if (status?.isFile()) tree.set(prefix + name, entryOf(fs.readFileSync(path)));
+      else if (status?.isFile()) tree.set(prefix + name, entryOf(readKeepingLocks(path, held)));
     }
   };
   visit(nameOf(url), '', []);

@@ -1,4 +1,5 @@
 /** What the simulator needs of the real world: tasks, compilation, downloads and digests. */
+import { readKeepingLocks } from '../common/held-files.ts';
 import { hex } from '../hex.ts';
 import { RealHost } from '../host/real-host.ts';
 import { fetchUrl, nameOfUrl, reasonOf } from '../urls.ts';
@@ -23,10 +24,9 @@ export async function sha256(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
 /** Reads a URL. In Node.js, a string that is no URL is a path. */
 export async function download(location: string | URL): Promise<Uint8Array<ArrayBuffer>> {
   const url = String(location);
-  const files = typeof process === 'object' ? process.getBuiltinModule('node:fs') : undefined;
   try {
-    if (files !== undefined && !/^(https?|data|blob):/i.test(url)) {
-      return new Uint8Array(files.readFileSync(url.startsWith('file:') ? new URL(url) : url));
+    if (typeof process === 'object' && !/^(https?|data|blob):/i.test(url)) {
+      return new Uint8Array(readKeepingLocks(url.startsWith('file:') ? new URL(url) : url));
     }
     const base = typeof document === 'object' ? document.baseURI : undefined;
     const response = await fetchUrl(URL.parse(url, base)?.href ?? url, {});

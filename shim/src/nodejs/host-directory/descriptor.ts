@@ -20,7 +20,8 @@ import { ExtendedDescriptor } from '../../wasi/filesystem/requests.ts';
 import { HostInputStream, HostOutputStream, readAt, writeAt } from './data.ts';
 import { attempt, codeOf, translate } from './errors.ts';
 import { escapeBytes, unescapeBytes } from './escapes.ts';
-import { isSameFile, type HostFile } from './host-file.ts';
+import { deniedTo, FirstMode } from './first-mode.ts';
+import { isSameFile, lstat, type HostFile } from './host-file.ts';
 import type { HostMount } from './mount.ts';
 import { allowsLinkTarget } from './names.ts';
 import { replaceBySpecialFile } from './special-files.ts';
@@ -45,6 +46,8 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
   /** The file with `O_APPEND`, once it is needed. */
   #appender: HostFile | undefined;
   #mayHaveSetId: boolean;
+  /** Only while the file is new. */
+  #firstMode: FirstMode | undefined;
 
   /** It takes over the reference to the file. */
   constructor(mount: HostMount, file: HostFile, flags: number) {
@@ -130,7 +133,9 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
   }
 
   metadataHash(): MetadataHashValue {
-    return attempt(() => hashOf(this.#mount, this.#file.stat()));
+    // For a program without the kernel, the hash must stay the same.
+    const added = this.#mount.hasSignedTimes === true ? this.#firstMode?.read() : 0;
+    return attempt(() => hashOf(this.#mount, this.#file.stat(), added));
   }
 
   protected hashAt(pathFlags: number, path: string): MetadataHashValue {
@@ -159,8 +164,10 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
     });
   }
 
-  protected setMode(mode: number): void {
+  protected setMode(wanted: number): void {
     this.#checkWritable();
+    const mode = this.#firstMode?.limit(wanted) ?? wanted;
+    this.#firstMode = undefined;
     attempt(() => {
       const type = mode & TYPE_BITS;
       if (type !== 0 && this.#file.initial.isFile()) this.#becomeSpecial(type);
@@ -212,8 +219,7 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
     const last = isExclusive ? 'keep' : lastLink(pathFlags);
     for (let attempts = 1; ; attempts++) {
       try {
-        const file = this.#walk(path, last, (place) => this.#open(place, how, flags), creates);
-        return new HostDescriptor(this.#mount, file, flags);
+        return this.#walk(path, last, (place) => this.#descriptorAt(place, how, flags), creates);
       } catch (error) {
         const isRace = creates && !isExclusive && codeOf(error) === 'exist';
         if (!isRace || attempts === CREATE_ATTEMPTS) throw error;
@@ -249,6 +255,7 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
       if (place.stats !== undefined) throw failWith('exist');
       this.#checkWritable();
       fs.mkdirSync(unescapeBytes(place.path), 0o755);
+      this.#mount.newDirectory = lstat(place.path);
     });
   }
 
@@ -294,7 +301,7 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
       if (place.dots !== undefined) throw failWith('is-directory');
       this.#checkWritable();
       if (existing(place).isDirectory()) throw failWith('is-directory');
-      fs.unlinkSync(unescapeBytes(place.path));
+      this.#mount.table.unlink(place.path);
     });
   }
 
@@ -331,6 +338,16 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
       this.#checkWritable();
       add(unescapeBytes(place.path));
     });
+  }
+
+  #descriptorAt(place: Place, how: number, flags: number): HostDescriptor {
+    const { newDirectory, umask } = this.#mount;
+    this.#mount.newDirectory = undefined;
+    const file = this.#open(place, how, flags);
+    const descriptor = new HostDescriptor(this.#mount, file, flags);
+    if (place.stats === undefined || (newDirectory && isSameFile(newDirectory, file.initial)))
+      descriptor.#firstMode = new FirstMode(deniedTo(file.initial, umask));
+    return descriptor;
   }
 
   #open(place: Place, how: number, flags: number): HostFile {
@@ -383,6 +400,7 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
       fs.fchmodSync(file.fd, Number(file.stat().mode) & ~(TYPE_BITS | SET_ID_BITS));
     }
     this.#mayHaveSetId = false;
+    this.#firstMode = undefined;
     return file;
   }
 
@@ -397,9 +415,13 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
     const { initial, isOpen } = this.#file;
     if (!initial.isFile() && !initial.isDirectory()) throw failWith('invalid');
     // Windows flushes only what is open for writing, which a directory never is.
-    if (this.#mount.system === 'win32' && (this.#flags & WRITE) === 0) return;
+    const { system, readOnly, table } = this.#mount;
+    const needsWriter = system === 'win32' && (this.#flags & WRITE) === 0;
+    if (needsWriter && (initial.isDirectory() || readOnly)) return;
     const file = attempt(() =>
-      isOpen ? this.#file.retain() : this.#mount.table.reopen(this.#file, O_RDONLY),
+      isOpen && !needsWriter
+        ? this.#file.retain()
+        : table.reopen(this.#file, needsWriter ? O_WRONLY : O_RDONLY),
     );
     try {
       await promisify(call)(file.fd);

@@ -1,13 +1,15 @@
 /** Whole files and trees of a host directory, for a node's options `files` and `outputs`. */
 import fs from 'node:fs';
+import { readAt, writeAt } from '../../disk/store/file/io.ts';
 import { failWith } from '../../wasi/filesystem/error.ts';
 import { codeOf } from './errors.ts';
 import { escapeBytes, unescapeBytes } from './escapes.ts';
+import { withExecute } from './first-mode.ts';
 import type { HostFile } from './host-file.ts';
 import type { HostMount } from './mount.ts';
 import { existing, walk, type Place } from './walk.ts';
 
-const { O_CREAT, O_RDONLY, O_TRUNC, O_WRONLY } = fs.constants;
+const { O_CREAT, O_RDONLY, O_WRONLY } = fs.constants;
 
 /** Writes a file and the directories on its way. A path that ends in `/` has only directories. */
 export function writeFile(
@@ -26,11 +28,13 @@ export function writeFile(
   if (path.endsWith('/')) return;
   walk(mount, mount.root, path, 'follow', (place) => {
     if (place.stats?.isFile() === false) throw failWith('exist');
-    withFile(mount.table.open(place.path, O_WRONLY | O_CREAT | O_TRUNC), ({ fd, initial }) => {
+    withFile(mount.table.open(place.path, O_WRONLY | O_CREAT), ({ fd, initial }) => {
       // Without the set-ID bits, which root's writes would keep.
-      const mode = (Number(initial.mode) & 0o777) | (isProgram ? 0o111 : 0);
+      const permissions = Number(initial.mode) & 0o777;
+      const mode = isProgram ? withExecute(permissions, mount.umask) : permissions;
       if (mode !== (Number(initial.mode) & 0o7777)) fs.fchmodSync(fd, mode);
-      fs.writeFileSync(fd, bytes);
+      fs.ftruncateSync(fd);
+      writeAt(fd, 0, [bytes]);
     });
   });
 }
@@ -43,9 +47,8 @@ export function readTree(mount: HostMount, path: string): [suffix: string, bytes
   const found: [string, Uint8Array][] = [];
   const read = (suffix: string, place: Place): void => {
     if (existing(place).isFile()) {
-      // A small Buffer would be posted with the whole pool that it is part of.
-      withFile(mount.table.open(place.path, O_RDONLY), ({ fd }) => {
-        found.push([suffix, new Uint8Array(fs.readFileSync(fd))]);
+      withFile(mount.table.open(place.path, O_RDONLY), ({ fd, initial }) => {
+        found.push([suffix, readAt(fd, 0, Number(initial.size))]);
       });
     } else if (existing(place).isDirectory()) {
       found.push([`${suffix}/`, new Uint8Array(0)]);

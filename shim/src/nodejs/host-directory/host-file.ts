@@ -5,11 +5,10 @@
  */
 import fs, { type BigIntStats } from 'node:fs';
 import { sep } from 'node:path';
+import { O_PATH } from '../../common/held-files.ts';
 import { failWith } from '../../wasi/filesystem/error.ts';
+import { directOpener, type Opener } from '../keeper/opener.ts';
 import { escapeBytes, unescapeBytes } from './escapes.ts';
-
-/** Linux's flag on all processors that Node.js supports. */
-const O_PATH = 0o10000000;
 
 // On Windows these are undefined, which counts as 0 in a bitwise or. The last two protect against a
 // file that has just been replaced by a FIFO or a terminal.
@@ -20,9 +19,11 @@ export class FileTable {
   /** Whether paths go through `/proc/self/fd`. */
   readonly hasProc: boolean;
   readonly files = new Set<HostFile>();
+  readonly #opener: Opener;
 
-  constructor(hasProc: boolean) {
+  constructor(hasProc: boolean, opener: Opener) {
     this.hasProc = hasProc;
+    this.#opener = opener;
   }
 
   /**
@@ -35,22 +36,29 @@ export class FileTable {
     return this.#add(path, fd, false, (stats) => !stats.isSymbolicLink());
   }
 
-  /** Opens a regular file with the flags of open(2). The path is as for {@link pin}. */
+  /** Opens a regular file as {@link Opener.open} does. The path is as for {@link pin}. */
   open(path: string, flags: number): HostFile {
-    const fd = fs.openSync(unescapeBytes(path), flags | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY, 0o644);
+    const fd = this.#opener.open(unescapeBytes(path), flags | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY);
     return this.#add(path, fd, true, (stats) => stats.isFile());
   }
 
   /** Opens a regular file or a directory again, with the flags of open(2). */
   reopen(file: HostFile, flags: number): HostFile {
     const { path } = file;
-    const fd = fs.openSync(unescapeBytes(path), flags | O_NONBLOCK);
+    const fd = this.#opener.open(unescapeBytes(path), flags | O_NONBLOCK);
     return this.#add(path, fd, true, (stats) => isSameFile(stats, file.initial));
+  }
+
+  /** Removes a name. A file that is not closed yet would keep its space, and on NFS a hidden name. */
+  unlink(path: string): void {
+    this.#opener.flush();
+    fs.unlinkSync(unescapeBytes(path));
   }
 
   /** Renames a file, and keeps the references to it and to the files below it valid. */
   rename(from: string, to: string): void {
     const before = this.hasProc || this.files.size === 0 ? undefined : realPathOfName(from);
+    this.#opener.flush();
     fs.renameSync(unescapeBytes(from), unescapeBytes(to));
     const after = before === undefined ? undefined : realPathOfName(to);
     if (before === undefined || after === undefined) return;
@@ -60,6 +68,12 @@ export class FileTable {
   /** Closes all files, also those that are still referred to. */
   close(): void {
     for (const file of this.files) file.close();
+    this.#opener.flush();
+  }
+
+  /** Closes a {@link HostFile.fd}. Closing one with `O_PATH` ends no locks. */
+  closeDescriptor(fd: number, isOpen: boolean): void {
+    (isOpen ? this.#opener : directOpener).close(fd);
   }
 
   #add(
@@ -74,7 +88,7 @@ export class FileTable {
       if (stats === undefined || !isExpected(stats)) throw failWith('no-entry');
       return new HostFile(this, stats, fd, isOpen, this.hasProc ? undefined : realPath(path));
     } catch (error) {
-      if (fd !== undefined) fs.closeSync(fd);
+      if (fd !== undefined) this.closeDescriptor(fd, isOpen);
       throw error;
     }
   }
@@ -155,11 +169,7 @@ export class HostFile {
   close(): void {
     if (!this.#table.files.delete(this)) return;
     this.#references = 0;
-    try {
-      if (this.#fd !== undefined) fs.closeSync(this.#fd);
-    } catch {
-      // The descriptor is closed nevertheless, and dropping a resource cannot fail in WASI.
-    }
+    if (this.#fd !== undefined) this.#table.closeDescriptor(this.#fd, this.isOpen);
   }
 }
 

@@ -5,10 +5,12 @@ import { fileURLToPath } from 'node:url';
 import { DescriptorFlags, type Descriptor } from '../../generated/filesystem.ts';
 import type { Volume } from '../../worker/mounts.ts';
 import type { DirectoryOpener } from '../../worker/open-mounts.ts';
+import { directOpener, type Opener } from '../keeper/opener.ts';
 import { HostDescriptor } from './descriptor.ts';
 import { codeOf } from './errors.ts';
 import { escapeBytes } from './escapes.ts';
 import { readTree, writeFile } from './files.ts';
+import { readUmask } from './first-mode.ts';
 import { FileTable, realPath, type HostFile } from './host-file.ts';
 import { FileSystems, type HostMount } from './mount.ts';
 import { existing, readLink, walk } from './walk.ts';
@@ -20,6 +22,7 @@ export interface HostDirectoryOptions {
   readonly fileSystems?: FileSystems;
   /** Whose rules apply. The default is this machine's. */
   readonly system?: NodeJS.Platform;
+  readonly opener?: Opener;
 }
 
 /** A mounted directory of the host. Mounting reads nothing in it. */
@@ -33,10 +36,12 @@ export class HostDirectory implements Volume {
       readOnly = false,
       fileSystems = new FileSystems(),
       system = process.platform,
+      opener = directOpener,
     } = options;
-    const table = new FileTable(system === 'linux' && fs.existsSync('/proc/self/fd'));
+    const table = new FileTable(system === 'linux' && fs.existsSync('/proc/self/fd'), opener);
     this.#path = path;
-    this.#mount = { root: pinDirectory(table, path), table, readOnly, system, fileSystems };
+    const root = pinDirectory(table, path);
+    this.#mount = { root, table, readOnly, system, fileSystems, umask: readUmask() };
   }
 
   openRoot(): Descriptor {
@@ -84,13 +89,13 @@ export class HostDirectory implements Volume {
 }
 
 /** Makes what mounts the directories of one node. */
-export function directoryOpener(): DirectoryOpener {
+export function directoryOpener(opener: () => Opener): DirectoryOpener {
   const fileSystems = new FileSystems();
   return (url, readOnly) => {
     if (!url.startsWith('file:')) {
       throw new Error('a mounted directory must be on this machine; give its path or file: URL');
     }
-    return new HostDirectory(fileURLToPath(url), { readOnly, fileSystems });
+    return new HostDirectory(fileURLToPath(url), { readOnly, fileSystems, opener: opener() });
   };
 }
 

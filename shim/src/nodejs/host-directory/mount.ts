@@ -1,4 +1,4 @@
-import fs from 'node:fs';
+import fs, { type BigIntStats } from 'node:fs';
 import { unescapeBytes } from './escapes.ts';
 import type { FileTable, HostFile } from './host-file.ts';
 
@@ -9,6 +9,9 @@ export interface HostMount {
   readonly readOnly: boolean;
   readonly system: NodeJS.Platform;
   readonly fileSystems: FileSystems;
+  readonly umask: number;
+  /** The directory that the program has created since it last opened anything. */
+  newDirectory?: BigIntStats | undefined;
   /** Whether the program reads a time's seconds as a signed number, as backtab's kernel does. */
   hasSignedTimes?: boolean;
 }

@@ -45,13 +45,18 @@ export function statOf(mount: HostMount, stats: BigIntStats): DescriptorStat {
   };
 }
 
-/** The result of `metadata-hash`: the file's identity and its mode. */
-export function hashOf(mount: HostMount, stats: BigIntStats): MetadataHashValue {
-  // Windows has no execute bits, so there every file is executable.
-  const permissions = (Number(stats.mode) & 0o7777) | (mount.system === 'win32' ? 0o111 : 0);
+/** The result of `metadata-hash`: the file's identity, and its mode with the `added` bits. */
+export function hashOf(mount: HostMount, stats: BigIntStats, added = 0): MetadataHashValue {
   const hasHoles = stats.isFile() && allocatedSize(stats) < stats.size;
-  const mode = permissions | (hasHoles ? SPARSE : 0);
+  const mode = permissionsOf(mount, stats) | added | (hasHoles ? SPARSE : 0);
   return { lower: stats.ino, upper: hashWithMode(mount.fileSystems.numberOf(stats.dev), mode) };
+}
+
+function permissionsOf({ system }: HostMount, stats: BigIntStats): number {
+  if (system !== 'win32') return Number(stats.mode) & 0o7777;
+  // Windows has only a read-only flag for files, which libuv reports as the rights of everyone. Servers
+  // refuse data, keys and configuration with such modes.
+  return stats.isDirectory() ? 0o700 : 0o500 | (Number(stats.mode) & 0o200);
 }
 
 /** The bytes that a file takes. */
