@@ -18,6 +18,7 @@ const matching = (files: string): string[] => globSync(testFiles(files)).sort();
 
 /** The ports that test files use beside that of their folder and its companions. */
 const otherPorts: Record<string, string[]> = {
+  'ports/mariadb-11/time-zones.test.ts': ['tzdata'],
   'ports/nginx/nginx.test.ts': ['shell'],
   'ports/php-8.4/fpm.test.ts': ['nginx', 'postgres-18', 'mariadb-11'],
   'ports/php-8.4/upstream.ts': ['postgres-18', 'mariadb-11'],
@@ -138,9 +139,13 @@ export const packageParts: Part[] = [
   ...probes,
   ...upstreamParts,
   guide,
-  node('databases', 'tests/databases/!(guide)', { ...databases, setup: ['python'] }),
   node('docs', 'tests/docs/!(follow|packages|python-libraries)', { needs, ofCheckout: true }),
   node('docs', 'tests/docs/python-libraries', { releaseOnly, ofCheckout: true, setup: ['uv'] }),
+  node('databases', 'tests/databases/!(guide|publishing)', { ...databases, setup: ['python'] }),
+  node('publishing', 'tests/databases/publishing', {
+    ...{ releaseOnly, needs },
+    ports: ['postgres-18', 'mariadb-11', 'redis', 'valkey-9', 'memcached', 'mosquitto'],
+  }),
   ...pageParts,
   ...examples,
   ...otherNodes,

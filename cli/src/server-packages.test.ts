@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
+import { longOnly } from '../../tests/support/settings.ts';
 import { parseServers, urlVariable } from './server-packages.ts';
 
 const optionsOf = (...words: string[]): unknown =>
@@ -52,4 +53,14 @@ test("a server's variable has its name", () => {
     'MARIA_DB_URL',
     'SHOP_URL',
   ]);
+});
+
+test('a file that is too long for a string, or has 2 GiB, is bytes', longOnly, (t) => {
+  const path = join(temporaryDirectory(t), 'large');
+  writeFileSync(path, Buffer.alloc(2 ** 29, ' '));
+  for (const size of [2 ** 29, 2 ** 31]) {
+    truncateSync(path, size);
+    const value = parseServers(['db', `from=@${path}`])[0]?.options['from'];
+    assert.equal(value instanceof Uint8Array && value.length, size);
+  }
 });

@@ -1,7 +1,7 @@
 /** The server packages that a user names on the command line, and their options. */
-import { isUtf8 } from 'node:buffer';
-import { readFileSync } from 'node:fs';
+import { constants, isUtf8 } from 'node:buffer';
 import { basename, extname } from 'node:path';
+import { userFiles } from '../../shim/src/server/index.ts';
 import { importServer } from '../../shim/src/stack/index.ts';
 import { fileError, messageOf, ToolError } from '../../builder/errors.ts';
 
@@ -79,7 +79,8 @@ function valueOf(key: string, operator: string, text: string): unknown {
   if (operator === '=') return text;
   try {
     if (operator === ':=') return JSON.parse(text);
-    const content = readFileSync(text);
+    const content = userFiles.readFileOfAnySize(text);
+    if (content.length > constants.MAX_STRING_LENGTH) return content;
     return isUtf8(content) && !content.includes(0) ? content.toString() : content;
   } catch (error) {
     if (operator === '=@') throw fileError(text, error);

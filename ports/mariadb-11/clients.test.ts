@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -27,6 +28,11 @@ test("Debian's client finds the server by its variables", async () => {
     await backtab('with', ...SERVER, '--', 'sh', '-c', command, await nativeProgram('mariadb')),
     'héllo\n',
   );
+});
+
+test('tools can read the manifests', () => {
+  for (const name of ['backtab', '@backtab/mariadb-11'])
+    assert.ok('engines' in createRequire(at('main.js'))(`${name}/package.json`));
 });
 
 const APPLICATION = `

@@ -10,10 +10,11 @@ const HINTS: Readonly<Record<number, string>> = {
   1193: 'If this is a dump of MySQL that sets GTID_PURGED, make it with --set-gtid-purged=OFF.',
   1300: 'Save the file as UTF-8, or begin it with a line such as SET NAMES latin1;',
   1366: 'If the file is not in UTF-8, begin it with a line such as SET NAMES latin1;',
+  4166: 'Give the data to the server with the option files, and leave out LOCAL.',
 };
 
-/** How files of zip, xz, zstd, bzip2 and 7-Zip begin. */
-const PACKED = /^(PK..[^ -~]\0|\xfd7zXZ|\(\xb5\/\xfd|BZh\d1AY&SY|7z\xbc\xaf)/s;
+/** How files of zip, xz, bzip2 and 7-Zip begin. */
+const PACKED = /^(PK..[^ -~]\0|\xfd7zXZ|BZh\d1AY&SY|7z\xbc\xaf)/s;
 
 /** Loads each script in a session of its own. @throws Error at the first statement that fails. */
 export async function load(
@@ -25,7 +26,7 @@ export async function load(
     try {
       const script = narrowed(await readScript(each));
       if (PACKED.test(String.fromCharCode(...script.subarray(0, 10))))
-        throw new Error('it is compressed, but not with gzip; unpack it first');
+        throw new Error('it is compressed, but not with gzip or zstd; unpack it first');
       await inSession(await running.connect(), login, async (session) => {
         await runScript(session, script);
         // Without autocommit, the end of the session would drop the rows.

@@ -17,8 +17,14 @@ import { environmentOf, loginOf, setUpScriptOf, urlOf } from './login.ts';
 import { inSession, MariaDBError, type Login } from './protocol.ts';
 import type { MariaDBOptions } from './server.ts';
 import { argumentsOf, isOn, settingOf } from './settings.ts';
+import { missingZonesOf, zoneImagesOf } from './time-zones.ts';
 
 const SET_UP_FILE = '/tmp/set-up.sql';
+
+/** The start of that file, which makes it independent of the user's settings. */
+const SET_UP_SESSION = `SET NAMES utf8mb4, sql_log_bin = 0, sql_mode = '', tx_read_only = 0, autocommit = 1,
+  sql_big_selects = 1, max_statement_time = 0;
+`;
 
 /** The package's configuration file, which `files` can replace, and the one that the server reads next. */
 const [OWN_CONFIG, USER_CONFIG] = ['/etc/my.cnf', '/etc/mysql/my.cnf'];
@@ -77,6 +83,9 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
     const directory = await dataDirectoryOf(settingOf(options, 'datadir'), storage);
     const isNew = await prepare(directory, options, storage);
     const isSetUp = origin && JSON.stringify(login) === JSON.stringify(loginOf(origin));
+    const script =
+      (isSetUp ? '' : await setUpScriptOf(login, origin?.password !== undefined)) +
+      (isNew ? '' : await missingZonesOf(directory, storage));
     const sets = (setting: string): boolean => settingOf(options, setting) !== undefined;
     const hasConfig =
       storage.given(OWN_CONFIG) !== undefined || (await storage.exists(USER_CONFIG));
@@ -87,11 +96,14 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
       args: [
         ...argumentsOf(TEMPORARY_FILES),
         ...argumentsOf(options.settings),
-        ...argumentsOf({ port, datadir: directory, ...(!isSetUp && { init_file: SET_UP_FILE }) }),
+        ...argumentsOf({
+          port,
+          datadir: directory,
+          ...(script !== '' && { init_file: SET_UP_FILE }),
+        }),
       ],
-      files: isSetUp
-        ? {}
-        : { [SET_UP_FILE]: await setUpScriptOf(login, origin?.password !== undefined) },
+      files: script === '' ? {} : { [SET_UP_FILE]: SET_UP_SESSION + script },
+      images: await zoneImagesOf(options, storage),
       port,
       shutdown: 'SIGTERM',
       dataDirectory: mounted ?? directory,
@@ -141,8 +153,8 @@ function preparedDisk(): URL {
 
 /** The disk of a server in memory that has got the options' `init`. */
 async function loaded(options: MariaDBOptions): Promise<FrozenDisk> {
-  const { user, password, database, init, files, timeoutMs, workerUrl, log } = options;
-  const given = { user, password, database, init, files, timeoutMs, workerUrl, log };
+  const { user, password, database, init, files, env, timeoutMs, workerUrl, log } = options;
+  const given = { user, password, database, init, files, env, timeoutMs, workerUrl, log };
   const args = [...argumentsOf(options.settings), ...(options.args ?? []), `--datadir=${DATA}`];
   return await mariadb.prepareDisk({ ...given, port: options.port, args });
 }

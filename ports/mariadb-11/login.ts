@@ -19,7 +19,7 @@ export function urlOf({ user, password, database }: FullLogin, authority: string
   return `mysql://${credentials}@${authority}/${encodeURIComponent(database)}`;
 }
 
-/** The client `mariadb` reads the first three. */
+/** The client `mariadb` reads the first four, and prefers `MARIADB_HOST`. */
 export function environmentOf(
   login: FullLogin,
   host: string,
@@ -27,6 +27,7 @@ export function environmentOf(
 ): Record<string, string> {
   const { user, password = '', database } = login;
   return {
+    MARIADB_HOST: host,
     MYSQL_HOST: host,
     MYSQL_TCP_PORT: String(port),
     MYSQL_PWD: password,
@@ -36,7 +37,7 @@ export function environmentOf(
 }
 
 /**
- * The text of an `init_file` that makes a login work. The server runs it before it admits any client, so
+ * Statements for `init_file` that make a login work. The server runs them before it admits any client, so
  * there is no moment without the password, and the previous password is not needed.
  *
  * @param hadPassword - Whether the data is a snapshot's that has one, which a login without one removes.
@@ -46,10 +47,7 @@ export async function setUpScriptOf(
   hadPassword: boolean,
 ): Promise<string> {
   const account = `${identifier(user)}@'%'`;
-  const statements = [
-    "SET NAMES utf8mb4, sql_log_bin = 0, sql_mode = '', tx_read_only = 0",
-    `CREATE DATABASE IF NOT EXISTS ${identifier(database)}`,
-  ];
+  const statements = [`CREATE DATABASE IF NOT EXISTS ${identifier(database)}`];
   if (user !== ROOT) {
     statements.push(
       `CREATE USER IF NOT EXISTS ${account}`,

@@ -18,6 +18,7 @@ const PROGRAMS = {
   mariadb: ['mariadb-client-core', 'usr/bin'],
   'mariadb-dump': ['mariadb-client', 'usr/bin'],
   'mariadb-test': ['mariadb-test', 'usr/bin'],
+  'mariadb-tzinfo-to-sql': ['mariadb-client', 'usr/bin'],
   mariadbd: ['mariadb-server-core', 'usr/sbin'],
 } as const;
 

@@ -63,7 +63,10 @@ test('init loads a dump with routines, triggers and binary data, and scripts fro
   const latin = new Blob([
     Buffer.from("SET NAMES latin1; UPDATE t SET data = 'x', name = 'ü' WHERE id = 2", 'latin1'),
   ]);
-  await using target = await start({ database: 'shop', init: [pathToFileURL(file), wide, latin] });
+  await using target = await start({
+    database: 'shop',
+    init: [pathToFileURL(file), zstdCompressSync(wide), latin],
+  });
   assert.equal(
     await valuesOf(target, 'SELECT * FROM v'),
     "1 it's 😀; \\ 00FF275C3B0A 2 a;b 2 ü 78 4 a;b",
@@ -86,8 +89,8 @@ test('an error in init names its line, and leaves a disk without data', async ()
 test('a script that cannot be read, or that needs the client, fails with the cause', async () => {
   const causes = new Map<string | Uint8Array, RegExp>([
     [gzipSync('DO 1;'.repeat(1000)).subarray(0, 30), /truncated or corrupt/],
-    [zstdCompressSync('DO 1'), /not with gzip/],
-    ['DO 1;\nsource more.sql', /line 2: .*\nThe client's commands/],
+    [Buffer.from('BZh91AY&SY'), /not with gzip/],
+    ['DO 1;\nsource more.sql', /line 2: the client's command source/],
     ['CREATE PROCEDURE p() BEGIN DO 1; END', /needs DELIMITER/],
   ]);
   for (const [init, cause] of causes) await assert.rejects(start({ init }), cause);

@@ -16,7 +16,7 @@ import { runScript } from './script.ts';
 
 export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
-/** SQL text, or the bytes or URL of a script or a dump, plain or gzipped. */
+/** SQL text, or the bytes or URL of a script or a dump, plain or compressed with gzip or zstd. */
 export type InitScript = string | Uint8Array | Blob | URL;
 
 /** The options of MariaDB. */
@@ -53,7 +53,9 @@ export async function start(options: MariaDBOptions = {}): Promise<MariaDBServer
     ...server,
     async query(sql) {
       const script = bytesOf(read.string(new JsonValue(sql, ['sql'])));
-      return await inSession(await server.connect(), login, (each) => runScript(each, script));
+      return await inSession(await server.connect(), login, (each) =>
+        runScript(each, script, { isVerbatim: true }),
+      );
     },
   };
 }

@@ -35,7 +35,10 @@ export async function asRoot<T>(
 /** Runs one of Debian's clients as the user of `url`, and returns its output. @throws Error if it fails. */
 export function runNative(program: string, { env }: MariaDB.Server, ...args: string[]): Buffer {
   const login = ['--no-defaults', `--user=${env['MYSQL_USER']}`, '--default-character-set=utf8mb4'];
-  const { status, stdout, stderr } = spawnSync(program, [...login, ...args], { env });
+  const { status, stdout, stderr } = spawnSync(program, [...login, ...args], {
+    env,
+    maxBuffer: Infinity,
+  });
   if (status !== 0) throw new Error(`${program} ended with ${status}: ${String(stderr)}`);
   return stdout;
 }

@@ -56,6 +56,16 @@ test('the first server has a shared variable, and nothing inherited overrides it
   assert.equal(stdout, 'one unset unset kept\n1\n1\n');
 });
 
+test("psql's startup file is hidden only if it connects", async () => {
+  const env = { PSQLRC: join(cwd, 'psqlrc') };
+  const seen = async (): Promise<string> =>
+    (await runWith('./one.js', 'echo "$PSQLRC"', { env })).stdout.trim();
+  writeFileSync(env.PSQLRC, '\\conninfo\n-- \\c mine\n');
+  assert.equal(await seen(), env.PSQLRC);
+  writeFileSync(`${env.PSQLRC}-18`, '\\connect service=mine\n');
+  assert.equal(await seen(), '/dev/null');
+});
+
 test('a server may be a CommonJS module whose exports only running it reveals', async () => {
   const module = "Object.assign(exports, require('@backtab/redis'));";
   writeFileSync(join(cwd, 'common.cjs'), module);

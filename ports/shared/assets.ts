@@ -1,4 +1,5 @@
 import type { Assets } from 'backtab/server';
 
 /** What a port's `start.json` and `package.ts` say. release/servers/stage.ts writes this module for each package. */
-export declare const assets: Assets & Required<Pick<Assets, 'env' | 'disks'>>;
+export declare const assets: Assets &
+  Required<Pick<Assets, 'env' | 'disks'>> & { readonly resources: Readonly<Record<string, URL>> };

@@ -6,7 +6,7 @@ export type Script = string | Uint8Array | Blob | URL;
 
 const script: Reader<unknown> = (value) => {
   const { raw } = value;
-  if (typeof raw === 'string' && /^(?!\s*--)[^\n;'"]+\.(sql|dump|tar|gz)$/i.test(raw))
+  if (typeof raw === 'string' && /^(?!\s*--)[^\n;'"]+\.(sql|dump|tar|gz|zst)$/i.test(raw))
     throw value.error(
       'a string is SQL; give a file as a URL, such as pathToFileURL(path), or in a cluster file as {"$file": PATH}',
     );
@@ -33,16 +33,9 @@ async function bytesAt(source: Script): Promise<Uint8Array> {
   return new Uint8Array(source.buffer, source.byteOffset, source.byteLength);
 }
 
-/** Resolves to a script's bytes, decompressed if they are gzipped. */
+/** Resolves to a script's bytes, decompressed if they are in gzip or zstd. */
 export async function readScript(source: Script): Promise<Uint8Array> {
-  const bytes = await bytesAt(source);
-  if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
-  const packed = new Blob([new Uint8Array(bytes)]).stream();
-  return await binary
-    .readAll(packed.pipeThrough(new DecompressionStream('gzip')))
-    .catch((cause: unknown) => {
-      throw new Error('it is a gzip file that is truncated or corrupt', { cause });
-    });
+  return await binary.decompress(await bytesAt(source));
 }
 
 /** Converts SQL in UTF-16 to UTF-8, and leaves any other as it is. */

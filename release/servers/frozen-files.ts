@@ -41,17 +41,22 @@ export async function shellImage(): Promise<string> {
         .map((file) => join(directory, file)),
     );
   }
-  const entries = paths.map((path) => {
-    const body = readFileSync(path);
-    const header = { name: basename(path), size: body.length, mode: 0o755, mtime: new Date(0) };
-    return { header, body };
-  });
-  return await cachedFile(paths, 'shell', async () =>
+  return await imageFile(new Map(paths.map((path) => [basename(path), readFileSync(path)])), 0o755);
+}
+
+/** Returns the path of an image with these files, by name. */
+export async function imageFile(files: ReadonlyMap<string, Buffer>, mode: number): Promise<string> {
+  const entries = [...files].map(([name, body]) => ({
+    header: { name, size: body.length, mode, mtime: new Date(0) },
+    body,
+  }));
+  return await cachedFile([], [mode, digest(...[...files].flat())], async () =>
     (await makeImage(new Uint8Array(await packTar(entries)))).bytes(),
   );
 }
 
-async function cachedFile(
+/** Returns the path of a file with any contents. The parameters are those of {@link frozenFile}. */
+export async function cachedFile(
   paths: readonly string[],
   settings: unknown,
   make: () => Promise<Uint8Array>,

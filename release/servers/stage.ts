@@ -68,10 +68,14 @@ export interface PackageStart extends Start {
   readonly disks?: Readonly<Record<string, string>>;
   /** The paths of images, by mount point. */
   readonly images?: Readonly<Record<string, string>>;
+  /** The paths of files that only some starts need, by their names in the package. */
+  readonly resources?: Readonly<Record<string, string>>;
   /** Whether pages download the program with gzip, whatever their web server does. The package then has it twice. */
   readonly compresses?: boolean;
   /** The programs of the gallery that are in those files, for the licenses. */
   readonly used?: readonly string[];
+  /** The ports whose data is in those files, for the licenses too. */
+  readonly data?: readonly Recipe[];
   /** The source of the package's command. */
   readonly command?: string;
 }
@@ -129,8 +133,14 @@ function stageStart(
       copy(readFileSync(path), `${basename(key)}.img`),
     ]),
   );
+  const resources = members(
+    Object.entries(start.resources ?? {}).map(([key, path]) => [
+      key,
+      copy(readFileSync(path), key),
+    ]),
+  );
   const source = (url: string): string =>
-    `export const assets = { program: ${url}, files: ${files}, disks: ${copies}, images: ${mounted}, ${plain} };`;
+    `export const assets = { program: ${url}, files: ${files}, disks: ${copies}, images: ${mounted}, resources: ${resources}, ${plain} };`;
   const node = source(stage(program));
   if (start.compresses !== true) return { page: node, node };
   // With the ending .gz, some web servers would decompress the file on its way.
@@ -156,7 +166,10 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
   const providers = [...copied]
     .filter(([, files]) => files.some((file) => used.includes(join(gallery, file))))
     .map(([recipe]) => recipe);
-  const parts = [server, ...withDependencies(providers)].flatMap((each) => [each, ...each.sources]);
+  const parts = [server, ...withDependencies(providers), ...(start.data ?? [])].flatMap((each) => [
+    each,
+    ...each.sources,
+  ]);
   // Two ports may build the same source.
   const upstreams = parts.filter(
     ({ source }, index) =>
@@ -205,7 +218,10 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
     sideEffects: false,
     // A node's worker reads the program, and cannot look into the archives of Yarn PnP.
     preferUnplugged: true,
-    exports: { '.': { types: './index.d.ts', ...entryConditions('.', FOR_BUNDLERS) } },
+    exports: {
+      '.': { types: './index.d.ts', ...entryConditions('.', FOR_BUNDLERS) },
+      './package.json': './package.json',
+    },
     browser: browserField('.', FOR_BUNDLERS),
     // Not the server's own name, which would hide a native one from the project's scripts.
     ...(start.command && { bin: { [`backtab-${name}`]: 'command.js' } }),

@@ -48,5 +48,7 @@ export { frozenDisks } from './page/frozen-disks.ts';
 /** @internal */
 export { directoryLock } from './page/platform.ts';
 /** @internal */
+export { gunzipIfNeeded } from './disk/tar/gunzip.ts';
+/** @internal */
 export { ServerSlot } from './page/server-slot.ts';
 export type { AdaptedProgram } from './wasi/program.ts';

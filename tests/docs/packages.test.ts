@@ -61,6 +61,11 @@ const checks: Record<string, (text: string) => Promise<void>> = {
       for (const each of [server, copy, saved]) console.log(await each.psql(['-Atc', 'SELECT count(*) FROM users']));`;
     assert.match(await printed(text, counts), /^0\s+1\s+0\s+$/);
   },
+  async 'public.ts'(text) {
+    const query = `await using saved = await start({ from: 'public.snapshot' });
+      console.log(await saved.psql(['-Atc', 'TABLE users']));`;
+    assert.match(await printed(text, query), /^anonymous\s+$/);
+  },
   async 'upgrade.ts'(text) {
     await printed(`import { start } from '@backtab/postgres';
       await using server = await start({ disk: 'shop', database: 'shop', init: "CREATE TABLE users AS SELECT 'Ada' AS name" });`);

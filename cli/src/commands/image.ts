@@ -1,15 +1,8 @@
-import {
-  createReadStream,
-  createWriteStream,
-  lstatSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { createReadStream, statSync } from 'node:fs';
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
 import { DiskError, makeImage, type ImportOptions } from '../../../shim/src/index.ts';
+import { userFiles } from '../../../shim/src/server/index.ts';
 import { fileError, ToolError } from '../../../builder/errors.ts';
 import { checkNamesBelow } from '../host-names.ts';
 import { packDirectory } from '../pack-files.ts';
@@ -42,14 +35,10 @@ export async function image(
       ? new ToolError(`${source}: ${error.message}`)
       : fileError(source, error);
   }
-  // A server may be serving the earlier image. Anything but a file, such as a link, is not replaced.
-  const isFile = lstatSync(target, { throwIfNoEntry: false })?.isFile() ?? true;
-  const part = isFile ? `${target}.${process.pid}.part` : target;
   try {
-    await pipeline(made.stream(), createWriteStream(part));
-    if (isFile) renameSync(part, target);
+    // A server may be serving the earlier image.
+    await userFiles.replaceFile(target, made.stream());
   } catch (error) {
-    if (isFile) rmSync(part, { force: true });
     throw fileError(target, error);
   }
   return 0;

@@ -11,6 +11,8 @@ import {
   ToolError,
   toolStatus,
 } from '../../../builder/errors.ts';
+import { mariadbOverrides } from '../native-clients/mariadb.ts';
+import { postgresOverrides } from '../native-clients/postgres.ts';
 import { onEndingSignal } from '../relaunch.ts';
 import { settleRuntime } from '../runtime.ts';
 import {
@@ -32,9 +34,6 @@ type Servers = Map<string, RunningServer>;
 
 /** How many lines of its output are shown when a server ends early. */
 const LAST_LINES = 20;
-
-/** libpq prefers these to `PGHOST`, so an inherited one would send a test to the user's own database. */
-const OVERRIDING_PGHOST = ['PGHOSTADDR', 'PGSERVICE'];
 
 /**
  * Runs `SERVER… -- COMMAND…`, and resolves to the exit status.
@@ -117,9 +116,13 @@ function environmentFor(servers: Servers): NodeJS.ProcessEnv {
     ...[...servers.values()].reverse().flatMap(({ env = {} }) => Object.entries(env)),
     ...[...servers].map(([name, { url }]) => [urlVariable(name), url] as const),
   ]);
-  const dropped = 'PGHOST' in variables ? OVERRIDING_PGHOST : [];
-  const inherited = Object.entries(process.env).filter(([name]) => !dropped.includes(name));
-  return { ...Object.fromEntries(inherited), ...variables };
+  const { MYSQL_HOST: host, MYSQL_TCP_PORT: port } = variables;
+  return {
+    ...process.env,
+    ...('PGHOST' in variables && postgresOverrides()),
+    ...(host !== undefined && port !== undefined && mariadbOverrides(host, port)),
+    ...variables,
+  };
 }
 
 /** Reports each server that ends, since the command sees only refused connections. Returns what ends this. */

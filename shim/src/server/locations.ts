@@ -1,6 +1,9 @@
 /** Reads and writes whole files, on this machine or at a URL. */
 import { fetchUrl, nameOfUrl, parseUrl, reasonOf } from '../urls.ts';
 import { codeOf } from '../common/errors.ts';
+import { isHeld, readKeepingLocks } from '../common/held-files.ts';
+import { readFileOfAnySize } from '../common/read-file.ts';
+import { makeDirectory, replaceFile } from './replace-file.ts';
 
 /** Not an import, which bundlers for pages would try to resolve. */
 const builtin: typeof process.getBuiltinModule = (name: string) => process.getBuiltinModule(name);
@@ -39,7 +42,7 @@ export function nameOf(url: URL): string {
  */
 export async function readWhole(url: URL, remedy: string): Promise<Uint8Array> {
   try {
-    if (url.protocol === 'file:') return await builtin('node:fs/promises').readFile(nameOf(url));
+    if (url.protocol === 'file:') return await readFile(nameOf(url));
     return new Uint8Array(await successOf(await fetchUrl(url.href, {})).arrayBuffer());
   } catch (cause) {
     const verb = url.protocol === 'file:' ? 'read' : 'fetched';
@@ -59,23 +62,23 @@ export async function versionOf(url: URL): Promise<string | undefined> {
 /** Replaces a file atomically and creates its directory, or sends the bytes with PUT. */
 export async function writeWhole(url: URL, bytes: Uint8Array<ArrayBuffer>): Promise<void> {
   try {
-    if (url.protocol === 'file:') await replaceFile(nameOf(url), bytes);
-    else successOf(await fetchUrl(url.href, { method: 'PUT', body: bytes }));
+    if (url.protocol === 'file:') {
+      await makeDirectory(builtin('node:path').dirname(nameOf(url)));
+      await replaceFile(nameOf(url), bytes);
+    } else successOf(await fetchUrl(url.href, { method: 'PUT', body: bytes }));
   } catch (cause) {
     const remedy = url.protocol === 'file:' ? 'check the path' : 'the server must accept PUT';
     throw failure(`${nameOf(url)} cannot be written`, cause, remedy);
   }
 }
 
-async function replaceFile(path: string, bytes: Uint8Array): Promise<void> {
-  const fs = builtin('node:fs/promises');
-  const temporary = `${path}.${crypto.randomUUID()}`;
-  await fs.mkdir(builtin('node:path').dirname(path), { recursive: true });
+async function readFile(path: string): Promise<Uint8Array> {
+  if (isHeld(path)) return readKeepingLocks(path);
   try {
-    await fs.writeFile(temporary, bytes, { flag: 'wx', flush: true });
-    await fs.rename(temporary, path);
-  } finally {
-    await fs.rm(temporary, { force: true });
+    return await builtin('node:fs/promises').readFile(path);
+  } catch (error) {
+    if (codeOf(error) !== 'ERR_FS_FILE_TOO_LARGE') throw error;
+    return readFileOfAnySize(path);
   }
 }
 

@@ -1,9 +1,9 @@
 /** The bytes of a saved snapshot. See docs/internals/snapshot-format.md. */
 import { chunksOf } from '../disk/archive/source.ts';
 import { xxh32 } from '../disk/commit/checksum.ts';
-import { FrozenRecords, readRange, share, sizeOf, type FrozenDisk } from '../disk/frozen/format.ts';
+import { FrozenRecords, share, sizeOf, type FrozenDisk } from '../disk/frozen/format.ts';
 import { dictionary, JsonValue, object, string } from '../json.ts';
-import { readAll } from './streams.ts';
+import { readAll, stepsOf } from './streams.ts';
 import { bytesOf, fromBase64, textOf, toBase64 } from './text.ts';
 
 /** All that a snapshot holds. */
@@ -30,8 +30,8 @@ const MAX_DISK_SIZE = 2 ** 32 - 1;
 /** Deflate cannot expand its input by more. */
 const MAX_RATIO = 1032;
 
-/** Bytes that are given to a compressor or decompressor at a time. */
-const STEP = 256 << 10;
+/** Bytes that zlib gets at a time. It counts them in 32 bits. */
+const LONGEST_INPUT = 1 << 30;
 
 /** Bytes that zlib returns at a time. */
 const CHUNK_SIZE = 1 << 20;
@@ -115,9 +115,10 @@ function gunzipped(member: Uint8Array): AsyncIterable<Uint8Array> {
     return chunksOf(stepsOf(member).pipeThrough(new DecompressionStream('gzip')));
   // The web's streams come in chunks of 16 KiB there, which takes a tenth of PostgreSQL's first start.
   const gunzip = process.getBuiltinModule('node:zlib').createGunzip({ chunkSize: CHUNK_SIZE });
-  return typeof SharedArrayBuffer === 'function'
-    ? freedAfterUse(gunzip.end(member))
-    : gunzip.end(member);
+  for (let at = 0; at < member.length; at += LONGEST_INPUT)
+    gunzip.write(member.subarray(at, at + LONGEST_INPUT));
+  gunzip.end();
+  return typeof SharedArrayBuffer === 'function' ? freedAfterUse(gunzip) : gunzip;
 }
 
 /** Chunks that waited for the garbage collector would leave holes in the heap, which stay resident. */
@@ -130,17 +131,6 @@ async function* freedAfterUse(
     if (chunk.length === CHUNK_SIZE && chunk.buffer.byteLength === CHUNK_SIZE)
       chunk.buffer.transfer(0);
   }
-}
-
-function stepsOf(bytes: FrozenDisk): ReadableStream<Uint8Array<ArrayBuffer>> {
-  let at = 0;
-  return new ReadableStream({
-    async pull(controller) {
-      if (at >= sizeOf(bytes)) controller.close();
-      // A copy, since streams refuse shared memory.
-      else controller.enqueue(new Uint8Array(await readRange(bytes, at, (at += STEP))));
-    },
-  });
 }
 
 function problem(code: string, message: string, cause?: unknown): Error {

@@ -1,6 +1,7 @@
 /** The files of a mounted directory of this machine, as a server's launcher needs them. */
 import { readKeepingLocks } from '../common/held-files.ts';
 import type { FrozenFiles } from '../page/frozen-disks.ts';
+import { replaceEntry, syncDirectory } from './replace-file.ts';
 
 /** What a named disk and a directory of this machine have in common. */
 export interface StoredFiles {
@@ -38,12 +39,8 @@ export function storedDirectory(directory: URL | string): StoredFiles {
       return { ino, modified: mtime };
     },
     async write(path, bytes) {
-      const target = join(await inside(dirname(path)), basename(path));
-      const temporary = `${target}.${crypto.randomUUID()}`;
       // A new file is a copy of one that may be private, or a record of such files.
-      const mode = (await permissionsAt(target)) ?? 0o600;
-      await fs.writeFile(temporary, bytes, { mode, flag: 'wx', flush: true });
-      await fs.rename(temporary, target);
+      await replaceEntry(join(await inside(dirname(path)), basename(path)), bytes, 0o600);
     },
   };
 }
@@ -106,13 +103,7 @@ export async function copyToDirectory(
   };
   // Concurrent syncs share the file system's commits.
   await Promise.all(Array.from({ length: 8 }, copyFiles));
-  const sync = async (path: string): Promise<void> => {
-    // Windows cannot sync a directory.
-    if (process.platform === 'win32') return;
-    const handle = await fs.open(path);
-    await handle.sync().finally(() => handle.close());
-  };
-  for (const { path } of directories) await sync(join(temporary, path));
+  for (const { path } of directories) await syncDirectory(join(temporary, path));
   await fs.rename(temporary, target);
-  await sync(parent);
+  await syncDirectory(parent);
 }

@@ -1,0 +1,28 @@
+/** Keeps the clients of PostgreSQL away from the user's own server. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { devNull, homedir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { report } from '../commands/report.ts';
+import { orNone } from './or-none.ts';
+
+/** The variables to change, or to remove, so that `PGHOST` and `PGPORT` decide. */
+export function postgresOverrides(): NodeJS.ProcessEnv {
+  const removed = { PGHOSTADDR: undefined, PGSERVICE: undefined };
+  const file = startupFiles().find(connects);
+  if (file === undefined) return removed;
+  report(`${file} connects to another database, so the command's psql will not use it`);
+  return { ...removed, PSQLRC: devNull };
+}
+
+/** psql prefers a file that has its version as a suffix. */
+function startupFiles(): string[] {
+  const path = (process.env['PSQLRC'] ?? '~/.psqlrc').replace(/^~(?=\/)/, homedir);
+  return orNone(() => readdirSync(dirname(path)))
+    .filter((name) => [name, name.replace(/-[\d.]+$/, '')].includes(basename(path)))
+    .map((name) => join(dirname(path), name));
+}
+
+function connects(file: string): boolean {
+  const lines = orNone(() => readFileSync(file, 'utf8').split('\n'));
+  return lines.some((line) => /^(?!\s*--).*(?<!\\)\\c(onnect)?\s/.test(line));
+}
