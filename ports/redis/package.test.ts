@@ -39,7 +39,7 @@ suite('@backtab/redis', async () => {
     await using first = await start({ mounts, config: { appendonly: false } });
     cli(first, 'SAVE');
     await assert.rejects(async () => (await start({ mounts })).stop(), { code: 'EBUSY' });
-    assert.deepEqual(readdirSync(directory), ['backtab-lock', 'dump.rdb']);
+    assert.deepEqual(readdirSync(directory), ['dump.rdb']);
   });
 
   test('a disk keeps what was answered, and start waits until it is loaded', async () => {

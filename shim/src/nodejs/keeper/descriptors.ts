@@ -16,6 +16,11 @@ export class Descriptors {
   readonly #flags = new Map<number, number>();
   /** The identity of each parked one's file. */
   readonly #parked = new Map<number, string>();
+  /**
+   * The files that the user's code was seen to have open, and whether a node has used each since the last
+   * sweep. That code may lock one again between our look and our close, so they are closed seldom.
+   */
+  readonly #contested = new Map<string, boolean>();
 
   get isEmpty(): boolean {
     return this.#flags.size === 0;
@@ -27,17 +32,34 @@ export class Descriptors {
     return fd;
   }
 
-  /** Closes these and the parked ones, except those whose files the user's code has open. */
+  /** Closes these, except those of files that the user's code has open, or recently had. */
   close(descriptors: Iterable<number>): void {
-    for (const fd of descriptors) this.#parked.set(fd, identityAt(fd));
-    if (this.#parked.size === 0) return;
-    const held = new HeldFiles((fd) => this.#flags.has(fd));
-    for (const [fd, identity] of this.#parked) {
-      if (held.has(identity)) continue;
-      directOpener.close(fd);
-      this.#parked.delete(fd);
-      this.#flags.delete(fd);
+    for (const fd of descriptors) {
+      const identity = identityAt(fd);
+      this.#parked.set(fd, identity);
+      if (this.#contested.has(identity)) this.#contested.set(identity, true);
     }
+    const candidates = [...this.#parked].filter(([, identity]) => !this.#contested.has(identity));
+    if (candidates.length === 0) return;
+    const held = new HeldFiles((fd) => this.#flags.has(fd));
+    for (const [fd, identity] of candidates) {
+      if (held.has(identity)) {
+        this.#contested.set(identity, false);
+      } else {
+        directOpener.close(fd);
+        this.#parked.delete(fd);
+        this.#flags.delete(fd);
+      }
+    }
+  }
+
+  /** Tries again to close the files that no node has used since the last sweep. */
+  sweep(): void {
+    for (const [identity, wasUsed] of this.#contested) {
+      if (wasUsed) this.#contested.set(identity, false);
+      else this.#contested.delete(identity);
+    }
+    this.close([]);
   }
 
   #unpark(path: string | Buffer, flags: number): number | undefined {

@@ -2,7 +2,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { Descriptors } from './descriptors.ts';
 import { PHASE, phases, RESULT, type FromKeeper, type Request, type ToKeeper } from './protocol.ts';
 
-/** How often parked descriptors are looked at, and so how long an idle keeper stays, in milliseconds. */
+/** How often parked descriptors are looked at, and so the longest that an idle keeper stays, in milliseconds. */
 const SWEEP_MS = 1000;
 
 /** The same on Linux and macOS. */
@@ -15,8 +15,8 @@ export function serveKeeper(origin: MessagePort): void {
   let latest = 0;
   const post = (message: FromKeeper): void => origin.postMessage(message);
   // oxlint-disable-next-line no-restricted-globals -- this thread has no node
-  const sweeper = setInterval(() => {
-    descriptors.close([]);
+  setInterval(() => {
+    descriptors.sweep();
     if (clients.size === 0 && descriptors.isEmpty) post({ type: 'idle', client: latest });
   }, SWEEP_MS);
   origin.on('message', (message: ToKeeper) => {
@@ -24,7 +24,6 @@ export function serveKeeper(origin: MessagePort): void {
     if (message.type === 'release') {
       descriptors.close(clients.get(client) ?? []);
       clients.delete(client);
-      sweeper.refresh();
       post({ type: 'released', client });
       return;
     }
