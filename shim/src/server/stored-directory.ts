@@ -1,5 +1,7 @@
 /** The files of a mounted directory of this machine, as a server's launcher needs them. */
+import { readKeepingLocks } from '../common/held-files.ts';
 import type { FrozenFiles } from '../page/frozen-disks.ts';
+import { replaceEntry, syncDirectory } from './replace-file.ts';
 
 /** What a named disk and a directory of this machine have in common. */
 export interface StoredFiles {
@@ -30,19 +32,24 @@ export function storedDirectory(directory: URL | string): StoredFiles {
     return real;
   };
   return {
-    read: async (path) => fs.readFile(await inside(path)),
+    read: async (path) => readKeepingLocks(await inside(path)),
     list: async (path) => (await fs.readdir(await inside(path))).map((name) => ({ path: name })),
     async stat(path) {
       const { ino, mtime } = await fs.stat(await inside(path));
       return { ino, modified: mtime };
     },
     async write(path, bytes) {
-      const target = join(await inside(dirname(path)), basename(path));
-      const temporary = `${target}.${crypto.randomUUID()}`;
-      await fs.writeFile(temporary, bytes, { flag: 'wx', flush: true });
-      await fs.rename(temporary, target);
+      // A new file is a copy of one that may be private, or a record of such files.
+      await replaceEntry(join(await inside(dirname(path)), basename(path)), bytes, 0o600);
     },
   };
+}
+
+/** The permissions of what a rename to this path would replace, unless that is a link. */
+async function permissionsAt(path: string): Promise<number | undefined> {
+  const fs = process.getBuiltinModule('node:fs/promises');
+  const status = await fs.lstat(path).catch(() => undefined);
+  return status?.isSymbolicLink() === false ? status.mode & 0o777 : undefined;
 }
 
 function pathOf(directory: URL | string): string {
@@ -83,7 +90,10 @@ export async function copyToDirectory(
   await fs.rm(temporary, { recursive: true, force: true });
   const entries = await files.tree(from);
   const directories = entries.filter(({ type }) => type === 'directory');
-  for (const { path, mode } of directories) await fs.mkdir(join(temporary, path), { mode });
+  // The copy may replace an empty directory that the user has made private.
+  const allowed = 0o7700 | ((await permissionsAt(target)) ?? 0o777);
+  for (const { path, mode } of directories)
+    await fs.mkdir(join(temporary, path), { mode: mode & allowed });
   const pending = entries.filter(({ type }) => type === 'file').values();
   const copyFiles = async (): Promise<void> => {
     for (const { path, mode } of pending) {
@@ -93,13 +103,7 @@ export async function copyToDirectory(
   };
   // Concurrent syncs share the file system's commits.
   await Promise.all(Array.from({ length: 8 }, copyFiles));
-  const sync = async (path: string): Promise<void> => {
-    // Windows cannot sync a directory.
-    if (process.platform === 'win32') return;
-    const handle = await fs.open(path);
-    await handle.sync().finally(() => handle.close());
-  };
-  for (const { path } of directories) await sync(join(temporary, path));
+  for (const { path } of directories) await syncDirectory(join(temporary, path));
   await fs.rename(temporary, target);
-  await sync(parent);
+  await syncDirectory(parent);
 }
