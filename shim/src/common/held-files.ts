@@ -3,6 +3,7 @@
  * locks that the process has on it, such as SQLite's, so backtab must not close one of these.
  */
 import type { BigIntStats } from 'node:fs';
+import { readFileOfAnySize } from './read-file.ts';
 
 /** Not an import, which bundlers for pages would try to resolve. */
 const builtin: typeof process.getBuiltinModule = (name: string) => process.getBuiltinModule(name);
@@ -56,12 +57,7 @@ export function readKeepingLocks(path: string | URL, held = new HeldFiles()): Bu
     const real = fs.realpathSync(path);
     if (!real.startsWith('/dev/fd/')) return readInChild(real);
   }
-  const fd = fs.openSync(path, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
-  try {
-    return fs.readFileSync(fd);
-  } finally {
-    fs.closeSync(fd);
-  }
+  return readFileOfAnySize(path, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
 }
 
 function readInChild(path: string): Buffer<ArrayBuffer> {

@@ -2,10 +2,13 @@
 const LONGEST_READ = 1 << 30;
 
 /** Like `readFileSync` of Node.js, which refuses a file of 2 GiB. @internal */
-export function readFileOfAnySize(path: string): Buffer<ArrayBuffer> {
+export function readFileOfAnySize(
+  path: string | URL,
+  flags: 'r' | number = 'r',
+): Buffer<ArrayBuffer> {
   // Not an import, which bundlers for pages would try to resolve.
   const fs = process.getBuiltinModule('node:fs');
-  const file = fs.openSync(path, 'r');
+  const file = fs.openSync(path, flags);
   try {
     const { size } = fs.fstatSync(file);
     if (size <= LONGEST_READ) return fs.readFileSync(file);
