@@ -258,8 +258,9 @@ test('a disk whose log is missing says so, and can be deleted', async () => {
   await opened.disk.discard();
 });
 
-test('damage to synced records of a log is refused, and salvage changes nothing', async () => {
+test('damage to synced records of a log is refused, and salvage changes nothing', async (t) => {
   const opened = await openLogged(undefined, undefined, {}, 1 << 20);
+  t.after(() => opened.disk.discard());
   for (const word of ['first', 'second', 'third']) {
     await writeFile(opened.disk, '/a', text.encode(word));
     await opened.disk.sync();
@@ -290,7 +291,6 @@ test('damage to synced records of a log is refused, and salvage changes nothing'
       await assert.rejects(open(false), { code: 'EIO', message: /backtab disk export test/ });
     }
   }
-  await opened.disk.discard();
 });
 
 test('a disk that cannot be read says so as ever, and can be deleted', async () => {
