@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, suite, test } from 'node:test';
@@ -6,6 +7,7 @@ import { openDisk, setDiskDirectory, spawn } from 'backtab/node';
 import type * as Mosquitto from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { exchange } from '../../tests/nodejs/support.ts';
+import { longOnly } from '../../tests/support/settings.ts';
 import { answerInPage } from '../package-in-page.ts';
 import { until } from '../testing.ts';
 
@@ -34,6 +36,16 @@ suite('the package @backtab/mosquitto', async () => {
       spawn({ program, args: ['-h', node.name, '-t', 'room', '-q', '1', ...args] }).stdout,
     );
   };
+
+  test('brokers can share a host directory, but not a file in it', longOnly, async (t) => {
+    const mounts = { '/data': { directory: mkdtempSync(join(project.directory, 'data')) } };
+    const add = async (config: string): Promise<void> => {
+      const server = await start({ mounts, config });
+      t.after(() => server.stop());
+    };
+    for (const config of ['', 'persistence_file other.db', 'persistence false']) await add(config);
+    await assert.rejects(add('persistence_file other.db'), { code: 'EBUSY' });
+  });
 
   const mounted = (disk: string, config = '') => ({ mounts: { '/data': { disk } }, config });
   const disks: Record<string, Mosquitto.MosquittoOptions> = {

@@ -98,6 +98,7 @@ async function recipe(options: MosquittoOptions, storage: Storage): Promise<Reci
     url: (authority) => `mqtt://${authority}`,
     probe: closesEmptyConnection,
     dataDirectory: directory,
+    dataFiles: persists || !isComplete ? database.split('/').slice(-1) : [],
     async save({ kill, versionOf, ended }) {
       if (!persists)
         throw new Error(

@@ -82,6 +82,8 @@ async function recipeOf(
     port,
     shutdown: 'SIGTERM',
     dataDirectory,
+    // Other file names do not suffice: temporary files are named by process ID, which is the same in each node.
+    dataFiles: writesFiles(all, storage) ? undefined : [],
     url: (authority) => `redis://${secret && `:${encodeURIComponent(secret)}@`}${authority}`,
     clientEnv: ({ url }) => ({ REDIS_URL: url }),
     probe: mayHaveData || password ? (connection) => converse(connection, probe) : undefined,
@@ -91,6 +93,21 @@ async function recipeOf(
       return {};
     },
   };
+}
+
+/** Whether the server may write to its directory without a command such as SAVE. */
+function writesFiles(directives: readonly Directive[], storage: Storage): boolean {
+  const isOn = (name: string): boolean => !/^no$/i.test(valueOf(name, directives) ?? 'no');
+  return (
+    valueOf('save', directives) !== '' ||
+    ['appendonly', 'cluster-enabled', 'replicaof', 'slaveof', 'shutdown-on-sigterm'].some(isOn) ||
+    includesArchive(directives, storage)
+  );
+}
+
+/** Whether there are more directives in an archive, which the launcher cannot read. */
+function includesArchive(directives: readonly Directive[], storage: Storage): boolean {
+  return directives.some(([name, path]) => /^include$/i.test(name) && storage.isInArchive(path));
 }
 
 /**
@@ -134,9 +151,7 @@ async function persistenceOf(
   if (dir === undefined || !storage.isPersistent(dir)) return { save: '' };
   const defaults = { ...(chosen === undefined && { dir }), appendfsync: 'always' };
   // Save points on a mount are a choice of snapshots, and a file in an archive may make that choice.
-  const mayWantSnapshots =
-    Boolean(setting('save')) ||
-    directives.some(([name, path]) => /^include$/i.test(name) && storage.isInArchive(path));
+  const mayWantSnapshots = Boolean(setting('save')) || includesArchive(directives, storage);
   const appends =
     setting('appendonly') ?? (mayWantSnapshots && !storage.isPersistent('/') ? 'no' : 'yes');
   // Redis's own save points remain, since it saves at shutdown only if it has some.

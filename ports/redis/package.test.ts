@@ -42,6 +42,20 @@ suite('@backtab/redis', async () => {
     assert.deepEqual(readdirSync(directory), ['dump.rdb']);
   });
 
+  test('only servers that save nothing can share a host directory', longOnly, async () => {
+    const mounts = { '/data': { directory: mkdtempSync(join(project.directory, 'data')) } };
+    const cache = { appendonly: false, save: '' };
+    await using first = await start({ mounts, config: cache });
+    await using saving = await start({ mounts });
+    await using second = await start({ mounts, config: cache });
+    for (const server of [first, saving, second]) assert.match(cli(server, 'PING'), /PONG/);
+    for (const config of [
+      { appendonly: false, dbfilename: 'other.rdb' },
+      { ...cache, replicaof: [saving.node.name, 6379] },
+    ])
+      await assert.rejects(async () => (await start({ mounts, config })).stop(), { code: 'EBUSY' });
+  });
+
   test('a disk keeps what was answered, and start waits until it is loaded', async () => {
     await using crashing = await start({ disk: 'cache' });
     cli(crashing, 'EVAL', 'for i = 1, 5000 do redis.call("SET", i, i) end', '0');

@@ -81,7 +81,12 @@ test('so does reading the file as an output, an archive or a program', longOnly,
 
 test('so does a node that a worker thread has started', longOnly, async (t) => {
   const { directory, isLocked } = lockedDatabase(t);
-  const options = { program: hello, mounts: { '/in': { directory } }, outputs: ['/in'] };
+  const options = {
+    program: hello,
+    mounts: { '/in': { directory } },
+    files: { '/in/app.db': new Uint8Array() },
+    outputs: ['/in'],
+  };
   const script = `
     import { parentPort, workerData } from 'node:worker_threads';
     import { spawn } from '${import.meta.resolve('backtab')}';
@@ -90,4 +95,30 @@ test('so does a node that a worker thread has started', longOnly, async (t) => {
   t.after(() => worker.terminate());
   assert.match(String(await once(worker, 'message')), /app\.db/);
   assert.ok(isLocked());
+});
+
+test("a terminated thread's nodes write to no other file", longOnly, async () => {
+  const directory = fresh();
+  const [log, mine] = [join(directory, 'log'), join(directory, 'mine')];
+  // Node.js ends them one by one, so the last of several has time to write.
+  const script = `
+    import { parentPort, workerData } from 'node:worker_threads';
+    import { start } from '${import.meta.resolve('./host-files.ts')}';
+    const nodes = [1, 2, 3, 4].map(() => start({ after() {} }, workerData));
+    parentPort.postMessage(await Promise.all(nodes.map(({ ask }) => ask('flood /task/log'))));`;
+  const worker = new Worker(script, { eval: true, workerData: directory });
+  await once(worker, 'message');
+  const theirs = descriptorsBelow(log).map(Number);
+  const ended = worker.terminate();
+  assert.equal(theirs.length, 4);
+  // Each number is taken as soon as it is free.
+  const opened: number[] = [];
+  while (!theirs.every((fd) => opened.includes(fd))) {
+    const fd = fs.openSync(mine, 'a');
+    if (fd > Math.max(...theirs)) fs.closeSync(fd);
+    else opened.push(fd);
+  }
+  await ended;
+  for (const fd of opened) fs.closeSync(fd);
+  assert.equal(fs.statSync(mine).size, 0);
 });

@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <cstring>
 #include <string_view>
+#include <tuple>
 
 namespace {
 
@@ -48,12 +49,21 @@ int Reopen(const char* path) {
   return 0;
 }
 
+// Answers, and then writes for ever, whatever fails.
+[[noreturn]] void Flood(const char* path) {
+  const int fd = open(path, O_WRONLY | O_CREAT, 0644);
+  std::puts("ok");
+  std::fflush(stdout);
+  for (;;) std::ignore = pwrite(fd, "x", 1, 0);
+}
+
 int Run(std::string_view command, const char* path) {
   char buffer[256];
   if (command == "append") return AppendLines(path);
   if (command == "block") return AppendBlock(path);
   if (command == "chdir") return chdir(path);
   if (command == "create") return open(path, O_WRONLY | O_CREAT, 0644);
+  if (command == "flood") Flood(path);
   if (command == "getcwd") return getcwd(buffer, sizeof buffer) != nullptr ? 0 : -1;
   if (command == "list") return List(path);
   if (command == "mkdir") return mkdir(path, 0777);

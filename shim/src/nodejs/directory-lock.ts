@@ -21,15 +21,17 @@ const RETRY_MS = 50;
 /** The file is `backtab-lock`. It has no dot, so that `rm *` leaves an empty directory after a kill. */
 const LOCK_NAME = 'backtab';
 
-/** The lock of the directory at the path `inside` of the mounted directory `root`. */
+/** The lock of the directory at the path `inside` of the mounted directory `root`, or of one `file` in it. */
 export class HostDirectoryLock implements DirectoryLock {
   readonly #host: Host;
   readonly #root: string;
   readonly #path: string;
+  readonly #file: string | undefined;
   #releaseOuter: Release | undefined;
   #releaseInner: Release | undefined;
 
-  constructor(host: Host, root: string, inside: string) {
+  constructor(host: Host, root: string, inside: string, file?: string) {
+    this.#file = file;
     this.#host = host;
     this.#root = realPathOf(root);
     this.#path = realPathOf(join(this.#root, inside));
@@ -39,12 +41,16 @@ export class HostDirectoryLock implements DirectoryLock {
     if (this.#releaseInner !== undefined) return;
     // The server cannot follow a link out of its mount, so nothing is written there.
     if (!join(this.#path, sep).startsWith(join(this.#root, sep))) return;
-    const native = nativeServerIn(this.#path);
+    const native = this.#file === undefined ? nativeServerIn(this.#path) : undefined;
     if (native !== undefined) throw this.#inUse(native);
     const deadline = this.#host.now() + OWNER_WAIT_MS;
-    this.#releaseOuter ??= await this.#lock(outerPathOf(this.#path), deadline);
+    const inner = join(
+      this.#path,
+      this.#file === undefined ? LOCK_NAME : `${LOCK_NAME}-${this.#file}`,
+    );
+    this.#releaseOuter ??= await this.#lock(outerPathOf(inner), deadline);
     if (!hasEntries(this.#path)) return;
-    this.#releaseInner = await this.#lock(join(this.#path, LOCK_NAME), deadline);
+    this.#releaseInner = await this.#lock(inner, deadline);
     if (this.#releaseInner === undefined) return;
     this.#releaseOuter?.();
     this.#releaseOuter = undefined;
@@ -96,10 +102,10 @@ function hasEntries(directory: string): boolean {
   }
 }
 
-function outerPathOf(directory: string): string {
+function outerPathOf(inner: string): string {
   // Loading it would slow down every import of backtab.
   const { createHash } = process.getBuiltinModule('node:crypto');
-  const digest = createHash('sha256').update(directory).digest('hex').slice(0, 32);
+  const digest = createHash('sha256').update(inner).digest('hex').slice(0, 32);
   // Not TMPDIR, on which two processes may disagree.
   const temporary = process.platform === 'win32' ? tmpdir() : '/tmp';
   return join(temporary, `backtab-${process.geteuid?.() ?? 0}-${digest}`);

@@ -1,7 +1,7 @@
 /** Makes the thread that loads this module an origin: the supervisor of nodes on worker threads. */
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { MessageChannel, Worker, type WorkerOptions } from 'node:worker_threads';
+import { isMainThread, MessageChannel, Worker, type WorkerOptions } from 'node:worker_threads';
 import { RealHost } from '../host/real-host.ts';
 import { pagePorts } from '../page/origin-ports.ts';
 import { usePlatform } from '../page/platform.ts';
@@ -86,6 +86,7 @@ const threadLauncher: Launcher = {
     const scriptCache = WALKS_MESSAGES ? 'none' : codeCache.forWorker(url.href);
     const workerData: ThreadData = {
       origin,
+      isNested: !isMainThread,
       diskDirectory: directoryOfDisks(),
       locks: port2,
       scriptCache,
@@ -101,8 +102,9 @@ const threadLauncher: Launcher = {
       const reason = error instanceof Error ? error.message : String(error);
       events.failed(`the node's worker at ${nameOfUrl(url)} failed: ${reason}`);
     };
+    // In `process.exit`, it may end before the nodes that use its descriptors. A nested one ignores the option.
     const startKeeper = (): Worker =>
-      startThread(url, { name: 'backtab files', workerData: KEEPER });
+      startThread(url, { name: 'backtab files', workerData: KEEPER, trackUnmanagedFds: false });
     const keeper = new KeeperLink(worker, startKeeper, failed);
     worker.on('message', (message: FromWorker | CacheMessage | Connect) => {
       if (message.type === 'cache-script' || message.type === 'cache-module')
@@ -141,10 +143,10 @@ usePlatform({
     checkVersion();
     return fileStorage(host, directoryOfDisks());
   },
-  directoryLock(root, inside) {
+  directoryLock(root, inside, file) {
     const { protocol, href } = threadLauncher.resolveUrl(root);
     if (protocol !== 'file:') return undefined;
-    return new HostDirectoryLock(host, fileURLToPath(href), inside);
+    return new HostDirectoryLock(host, fileURLToPath(href), inside, file);
   },
 });
 useLauncher(threadLauncher);

@@ -7,6 +7,8 @@ import type { ScriptCache } from './code-cache.ts';
 export interface ThreadData {
   /** The random id of the origin. */
   readonly origin: string;
+  /** Whether the origin is a worker thread itself. */
+  readonly isNested: boolean;
   /** The absolute path of the directory of named disks. */
   readonly diskDirectory: string;
   /** Leads to the origin's locks. */

@@ -12,6 +12,7 @@ import { FileSource } from './file-source.ts';
 import { directoryOpener } from './host-directory/index.ts';
 import { KeeperClient } from './keeper/client.ts';
 import { directOpener, type Opener } from './keeper/opener.ts';
+import { OwnWriters } from './keeper/own-writers.ts';
 import { ThreadPublisher, type KeptPorts } from './publish/publisher.ts';
 import { UnfinishedClients } from './publish/reset-on-kill.ts';
 import { runtimeName } from './runtime-name.ts';
@@ -26,7 +27,7 @@ if (supervisor === null)
   throw new Error('this script is the worker of a node; start it with spawn');
 
 // cast: origin.ts starts this worker.
-const { origin, diskDirectory, locks, clients } = workerData as ThreadData;
+const { origin, diskDirectory, locks, clients, isNested } = workerData as ThreadData;
 const thread = threadOrigin(origin, locksOver(locks));
 
 function directConnector(
@@ -62,7 +63,11 @@ function readProgram(url: string): Uint8Array<ArrayBuffer> {
 /** Windows has no locks that a close could end, and other runtimes need not share descriptors among threads. */
 const hasKeeper = runtimeName === 'node' && process.platform !== 'win32';
 let keeper: KeeperClient | undefined;
-const opener = (): Opener => (hasKeeper ? (keeper ??= new KeeperClient(supervisor)) : directOpener);
+const opener = (): Opener => {
+  if (!hasKeeper) return directOpener;
+  keeper ??= new KeeperClient(supervisor);
+  return isNested ? new OwnWriters(keeper) : keeper;
+};
 
 const unfinished = new UnfinishedClients(clients);
 const kept: KeptPorts = new Map();

@@ -19,7 +19,7 @@ export interface Platform {
   /** The host of JavaScript's own sockets, whose timers do not keep a process of Node.js alive. */
   readonly backgroundHost: Host;
   disks(): NamedDisks;
-  directoryLock?(root: URL | string, inside: string): DirectoryLock | undefined;
+  directoryLock?(root: URL | string, inside: string, file?: string): DirectoryLock | undefined;
 }
 
 const host = new RealHost();
@@ -28,8 +28,12 @@ const host = new RealHost();
 export let platform: Platform = { host, backgroundHost: host, disks: () => browserStorage(host) };
 
 /** The lock of a path in a mounted directory. Undefined for a mount that `spawn` refuses, as in a page. */
-export function directoryLock(root: URL | string, inside: string): DirectoryLock | undefined {
-  return platform.directoryLock?.(root, inside);
+export function directoryLock(
+  root: URL | string,
+  inside: string,
+  file?: string,
+): DirectoryLock | undefined {
+  return platform.directoryLock?.(root, inside, file);
 }
 
 /** Replaces the platform. An entry point calls it before anything uses a network or a disk. */

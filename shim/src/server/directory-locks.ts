@@ -7,9 +7,9 @@ export class DirectoryLocks {
   #isReleased = false;
 
   /** As {@link DirectoryLock.take}, for the path `inside` of a mounted directory. */
-  async take(root: URL | string, inside: string): Promise<void> {
-    const key = JSON.stringify([root, inside]);
-    const lock = this.#locks.get(key) ?? directoryLock(root, inside);
+  async take(root: URL | string, inside: string, file?: string): Promise<void> {
+    const key = JSON.stringify([root, inside, file]);
+    const lock = this.#locks.get(key) ?? directoryLock(root, inside, file);
     this.#locks.set(key, lock);
     try {
       await lock?.take();

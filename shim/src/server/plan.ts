@@ -72,7 +72,10 @@ export async function planOf<Options extends ServerOptions>(
 
 /** Locks the data directory. Servers that name none, such as web servers, can share their files. */
 export async function lockData({ recipe, storage }: Plan): Promise<void> {
-  if (recipe.dataDirectory !== undefined) await storage.lock(recipe.dataDirectory);
+  const { dataDirectory, dataFiles } = recipe;
+  if (dataDirectory === undefined) return;
+  if (dataFiles === undefined) await storage.lock(dataDirectory);
+  else for (const file of dataFiles) await storage.lock(dataDirectory, file);
 }
 
 /** @throws Error unless the data is on the root disk, which is all that a snapshot has. */

@@ -90,6 +90,11 @@ export interface Recipe {
    * given and lies in a host directory, a second server on it is refused.
    */
   readonly dataDirectory?: string;
+  /**
+   * The names of all that the server writes in {@link dataDirectory}, if it can share the directory. A second
+   * server is then refused only if it lists one of these names too.
+   */
+  readonly dataFiles?: readonly string[] | undefined;
   /** The URL for clients, given `HOST:PORT`. */
   url(authority: string): string;
   /** The environment variables from which the server's usual clients take its address. */

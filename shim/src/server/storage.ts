@@ -215,13 +215,14 @@ export class Storage {
    * Keeps other servers off a directory in a host directory, until this one ends. {@link Recipe.dataDirectory}
    * and the target of {@link install} are locked anyway; call this before the recipe writes there itself.
    *
+   * @param file - Locks only this name in the directory, as {@link Recipe.dataFiles} does.
    * @throws Error with the code `EBUSY` if another server uses the directory.
    */
-  async lock(path: string): Promise<void> {
+  async lock(path: string, file?: string): Promise<void> {
     const { directory, path: mountPoint } = this.#mountOf(path);
     // `spawn` explains what is wrong with any other value.
     if ((typeof directory === 'string' || isUrl(directory)) && this.isPersistent(path))
-      await this.locks?.take(directory, absolute(absolute(path).slice(mountPoint.length)));
+      await this.locks?.take(directory, absolute(absolute(path).slice(mountPoint.length)), file);
   }
 
   /**

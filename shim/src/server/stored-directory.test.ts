@@ -23,4 +23,12 @@ test('what a launcher replaces or copies in a host directory stays private', asy
   await copyToDirectory(frozenDisks.view(disk), '/data', root, '/data');
   const modes = ['old', 'copy', 'data'].map((name) => fs.statSync(join(root, name)).mode & 0o777);
   assert.deepEqual(modes, [0o640, 0o600, 0o700]);
+
+  await t.test('a second copy is refused, and leaves nothing', async () => {
+    await assert.rejects(
+      copyToDirectory(frozenDisks.view(disk), '/data', root, '/data'),
+      /start again/,
+    );
+    assert.deepEqual(fs.readdirSync(root), ['copy', 'data', 'old']);
+  });
 });

@@ -86,6 +86,10 @@ export async function copyToDirectory(
       });
   }
   const target = join(parent, names.at(-1) ?? '');
+  if ((await fs.readdir(target).catch(() => [])).length > 0) {
+    const message = `the new data directory ${target} is not empty; start again if another server has just created it, or else empty it`;
+    throw Object.assign(new Error(message), { code: 'ENOTEMPTY' });
+  }
   const temporary = `${target}.new`;
   await fs.rm(temporary, { recursive: true, force: true });
   const entries = await files.tree(from);
