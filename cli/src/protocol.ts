@@ -92,6 +92,8 @@ const toolMessages = {
     recursive: boolean,
     /** Of the names in an archive that are not UTF-8. */
     encoding: optional(string),
+    /** Whether to export a corrupt disk as it was before the damage. */
+    consistent: optional(boolean),
     /** The channels of what goes in and comes out. Results that are no bytes of files are JSON. */
     input: integer,
     output: integer,

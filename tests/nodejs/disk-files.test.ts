@@ -175,6 +175,7 @@ test('a damaged disk is refused, reported, salvaged and deleted', async (t) => {
   const pieces: Uint8Array[] = [];
   const sink = new WritableStream<Uint8Array>({ write: (piece) => void pieces.push(piece) });
   await assert.rejects(disk.export().pipeTo(sink), /commits are lost.*last change was at/);
+  await assert.rejects(text(disk.export('/', { consistent: true })), /the last consistent state/);
   assert.ok(readFileSync(fileIn(directory)).equals(damaged));
   await disk.delete();
   await disk.import(Buffer.concat(pieces));

@@ -80,8 +80,8 @@ export class RemoteDisk {
   }
 
   /** A file's bytes, or an archive; `done` tells whether they are all. */
-  read(operation: 'stream' | 'export', path: string): DiskRequest {
-    const { input, ...request } = this.#start(operation, path);
+  read(operation: 'stream' | 'export', path: string, consistent = false): DiskRequest {
+    const { input, ...request } = this.#start(operation, path, false, { consistent });
     void input.close().catch(() => undefined);
     return request;
   }
@@ -96,7 +96,7 @@ export class RemoteDisk {
     path: string,
     encoding?: string,
   ): DiskRequest & { input: WritableStream<Uint8Array> } {
-    return this.#start(operation, path, false, encoding);
+    return this.#start(operation, path, false, { encoding });
   }
 
   async remove(path: string, recursive: boolean): Promise<void> {
@@ -111,10 +111,10 @@ export class RemoteDisk {
     operation: DiskMessage['operation'],
     path = '/',
     recursive = false,
-    encoding?: string,
+    { encoding, consistent }: { encoding?: string | undefined; consistent?: boolean } = {},
   ): DiskRequest & { input: WritableStream<Uint8Array> } {
     const [network, disk] = [this.#network, this.#disk];
-    return this.#page.disk({ operation, network, disk, path, recursive, encoding });
+    return this.#page.disk({ operation, network, disk, path, recursive, encoding, consistent });
   }
 
   #ask(

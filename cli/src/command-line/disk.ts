@@ -106,6 +106,7 @@ function subcommands(ended: Ended): Command[] {
       ],
     })
       .argument('<disk[:path]>')
+      .option('--consistent', 'of a corrupt disk, export the state before the damage')
       .action(status(exportArchive)),
     subcommand('import', {
       summary: 'unpack a tar archive to a disk',

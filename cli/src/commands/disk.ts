@@ -67,12 +67,19 @@ function explainRecursion(error: unknown): never {
 }
 
 /** Writes a tar archive to standard output. */
-export function exportArchive(argument: string, options: ProfileOptions): Promise<number> {
+export function exportArchive(
+  argument: string,
+  options: ProfileOptions & { consistent?: boolean },
+): Promise<number> {
   const path = parseDiskPath(argument);
   if (isatty(1))
     throw new ToolError(`cannot write an archive to a terminal; add > ${path.disk}.tar`);
   return withPage(options, false, async (page, progress) => {
-    const { output, done } = diskOf(page, path, options).read('export', path.path ?? '/');
+    const { output, done } = diskOf(page, path, options).read(
+      'export',
+      path.path ?? '/',
+      options.consistent,
+    );
     await write({ output: output.pipeThrough(progress.transfer('exporting')), done });
     return 0;
   });

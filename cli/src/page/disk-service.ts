@@ -21,7 +21,7 @@ export async function serveDisk(
 
 async function perform(
   disk: NamedDisk,
-  { operation, path, recursive, encoding }: DiskMessage,
+  { operation, path, recursive, encoding, consistent = false }: DiskMessage,
   input: ReadableStream<Uint8Array>,
 ): Promise<Result> {
   switch (operation) {
@@ -36,7 +36,7 @@ async function perform(
     case 'stream':
       return disk.stream(path);
     case 'export':
-      return disk.export(path);
+      return disk.export(path, { consistent });
     case 'write':
       await disk.write(path, input);
       return undefined;

@@ -1,4 +1,5 @@
 import { DiskError, openDisk, type Disk, type NamedStore } from '../disk/index.ts';
+import type { SalvageMode } from '../disk/store/store.ts';
 import type { Cancel } from '../host/clock.ts';
 import { writeLogInWorker } from './log-writer.ts';
 import { platform } from './platform.ts';
@@ -10,7 +11,7 @@ const KEPT_FOR_MS = 200;
 const OWNER = 'a page';
 
 /** An owner's store for a disk of this origin, not yet opened. */
-export function ownStore(name: string, salvage = false): NamedStore {
+export function ownStore(name: string, salvage: SalvageMode = false): NamedStore {
   return platform.disks().store(name, OWNER, { writeLog: writeLogInWorker, salvage });
 }
 

@@ -19,6 +19,8 @@ import {
   type Inode,
   type InodeType,
 } from '../disk/index.ts';
+import type { SalvageMode } from '../disk/store/store.ts';
+import { findLost } from '../disk/tree/lost-files.ts';
 import { exportTar } from '../disk/tar/export-tar.ts';
 import { importTar, type ImportOptions } from '../disk/tar/import-tar.ts';
 import { DiskChanges, ownStore } from './disk-changes.ts';
@@ -187,9 +189,14 @@ export class NamedDisk {
    * Streams a tar archive of a file or a directory tree, by default of the whole disk. Links,
    * permissions, owners and times are preserved. More than 256 MiB of data needs exclusive use of
    * the disk. Of a corrupt disk it streams what is left, and then fails with what is lost.
+   *
+   * @param path - The file or directory.
+   * @param options.consistent - Of a corrupt disk, exports the state before the first damaged commit.
    */
-  export(path = '/'): ReadableStream<Uint8Array> {
-    return this.#stream(path, (disk) => exportTar(disk, path), true);
+  export(path = '/', options: { readonly consistent?: boolean } = {}): ReadableStream<Uint8Array> {
+    const { consistent = false } = options;
+    const salvage = consistent ? 'consistent' : true;
+    return this.#stream(path, (disk) => exportTar(disk, path, false, consistent), salvage);
   }
 
   /** Returns usage statistics. */
@@ -308,12 +315,12 @@ export class NamedDisk {
    *
    * @param salvage - whether `look` reports damage itself, which can hide files or show old contents
    */
-  async #look<T>(look: (disk: Disk) => T | Promise<T>, salvage = false): Promise<T> {
+  async #look<T>(look: (disk: Disk) => T | Promise<T>, salvage: SalvageMode = false): Promise<T> {
     const snapshot = platform.disks().snapshot(this.#fullName, { salvage });
-    const disk = await viewDisk(platform.host, snapshot);
+    const disk = await viewDisk(platform.host, snapshot, salvage === true);
     try {
       return await Promise.resolve(look(disk)).finally(() => {
-        if (!salvage && disk.damage !== undefined) throw new DiskError('EIO', disk.damage);
+        if (salvage === false && disk.damage !== undefined) throw new DiskError('EIO', disk.damage);
       });
     } finally {
       await disk.close();
@@ -327,14 +334,19 @@ export class NamedDisk {
   #stream(
     path: string,
     read: (disk: Disk) => AsyncIterable<Uint8Array>,
-    salvage = false,
+    salvage: SalvageMode = false,
   ): ReadableStream<Uint8Array> {
     const look = this.#look.bind(this);
     const name = this.#fullName;
     return streamOf(
       (async function* () {
         const copy = await look(async (disk) => {
-          if ((await measure(disk, path)).size > SNAPSHOT_LIMIT) return undefined;
+          let { size } = await measure(disk, path);
+          if (salvage === true && disk.damage !== undefined) {
+            for (const lost of (await findLost(disk)).all)
+              if (lost.type === 'file') size += lost.size;
+          }
+          if (size > SNAPSHOT_LIMIT) return undefined;
           const pieces: Uint8Array[] = [];
           const copying = async (): Promise<void> => {
             for await (const piece of read(disk)) pieces.push(piece);
@@ -348,7 +360,10 @@ export class NamedDisk {
           if (copy.copied.status === 'rejected') throw copy.copied.reason;
           return;
         }
-        const disk = await mountDisk(platform.host, ownStore(name, salvage), { readOnly: true });
+        const disk = await mountDisk(platform.host, ownStore(name, salvage), {
+          readOnly: true,
+          skipDamage: salvage === true,
+        });
         try {
           yield* read(disk);
         } finally {

@@ -40,7 +40,8 @@ export const ORPHANS = 0;
 /** Bytes of a checksum. */
 const CHECKSUM = 4;
 
-const FORMAT_MAGIC = 'BACKTABD';
+/** The start of the format record. */
+export const FORMAT_MAGIC = 'BACKTABD';
 
 const inodeTypes = ['file', 'directory', 'symlink'] as const;
 
@@ -116,6 +117,19 @@ export function decodeFormat(
     throw new DiskError('EIO', 'the format record is damaged: restore the disk from a copy');
   }
   return format;
+}
+
+/** Reads a format record in which one bit may be flipped. Nothing can be salvaged without it. */
+export function repairFormat(bytes: Uint8Array): ReturnType<typeof decodeFormat> | undefined {
+  for (let bit = -1; bit < 8 * bytes.length; bit++) {
+    const repaired = bytes.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte));
+    try {
+      return decodeFormat(repaired, DEFAULT_EXTENT_BLOCKS);
+    } catch {
+      // It is another bit.
+    }
+  }
+  return undefined;
 }
 
 function encodeTime(writer: ByteWriter, time: Timestamp): void {

@@ -13,6 +13,7 @@ import {
   FIREFOX_EXTENT_BLOCKS,
   encodeFormat,
   FORMAT_VERSION,
+  repairFormat,
   type Format,
 } from './format.ts';
 import type { Damage } from '../tree/damage.ts';
@@ -20,7 +21,7 @@ import type { FileDataParts } from '../tree/file-data.ts';
 import { InodeGroup } from '../tree/inode.ts';
 import { Journal } from './journal.ts';
 import { Page } from '../tree/page.ts';
-import { readTree, type Tree } from './read-tree.ts';
+import { readTree, type FoundFormat, type Tree } from './read-tree.ts';
 import { CommitError, type Store } from '../store/store.ts';
 import { StoredBlocks, type BlockSource } from '../tree/stored-blocks.ts';
 
@@ -61,10 +62,10 @@ export async function openDisk(host: Host, store: Store, options: DiskOptions = 
  *
  * @throws DiskError as the store's `open` and {@link openDisk}
  */
-export async function viewDisk(host: Host, store: Store): Promise<Disk> {
+export async function viewDisk(host: Host, store: Store, skipDamage = false): Promise<Disk> {
   try {
     await store.open();
-    return (await mountView(host, store)).disk;
+    return (await mountView(host, store, skipDamage)).disk;
   } catch (error) {
     await store.close();
     throw openingError(store, error);
@@ -84,7 +85,7 @@ function isConflict(error: unknown): boolean {
 }
 
 async function mount(host: Host, store: Store, options: DiskOptions): Promise<Disk> {
-  const { format, isNew } = await readFormat(host, store, options.extentBlocks);
+  const { format, isNew } = await readFormat(host, store, options);
   if (isNew && store.damage === undefined) await storeFormat(store, format);
   const tree = await readTwice(host, store, format, options);
   const parts = diskParts(host, tree, options);
@@ -99,9 +100,18 @@ async function mount(host: Host, store: Store, options: DiskOptions): Promise<Di
 }
 
 /** As {@link viewDisk} for a store that is open, with the list of the damage that reading finds. */
-export async function mountView(host: Host, store: Store): Promise<{ disk: Disk; damage: Damage }> {
-  const options = { readOnly: true, cacheSize: 16 << 20 };
-  const tree = await readTwice(host, store, (await readFormat(host, store)).format, options);
+export async function mountView(
+  host: Host,
+  store: Store,
+  skipDamage = false,
+): Promise<{ disk: Disk; damage: Damage }> {
+  const options = { readOnly: true, cacheSize: 16 << 20, skipDamage };
+  const tree = await readTwice(
+    host,
+    store,
+    (await readFormat(host, store, options)).format,
+    options,
+  );
   const disk = new Disk(diskParts(host, tree, options), tree.directories, tree.root);
   return { disk, damage: tree.parts.damage };
 }
@@ -147,13 +157,18 @@ async function readTwice(...parameters: Parameters<typeof readTree>): Promise<Tr
 async function readFormat(
   host: Host,
   store: Store,
-  extentBlocks = isFirefox() ? FIREFOX_EXTENT_BLOCKS : DEFAULT_EXTENT_BLOCKS,
-): Promise<{ format: Format & { version: number }; isNew: boolean }> {
+  {
+    extentBlocks = isFirefox() ? FIREFOX_EXTENT_BLOCKS : DEFAULT_EXTENT_BLOCKS,
+    skipDamage = false,
+  }: DiskOptions,
+): Promise<{ format: FoundFormat; isNew: boolean }> {
   const [record] = await store.read('meta', { from: 'format', to: 'format' });
   try {
     if (record !== undefined)
       return { format: decodeFormat(record.value, extentBlocks), isNew: false };
   } catch (error) {
+    const repaired = skipDamage ? record && repairFormat(record.value) : undefined;
+    if (repaired !== undefined) return { format: { ...repaired, isRepaired: true }, isNew: false };
     // Nothing can be read without this record, but the store's damage can still be reported.
     if (store.damage === undefined) throw error;
   }

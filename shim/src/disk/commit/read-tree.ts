@@ -20,6 +20,9 @@ const KEPT_MOUNTS = 64;
 /** A root directory of up to this many names is loaded by mounting: nearly every program needs it. */
 const SMALL_ROOT = 4096;
 
+/** A format record as mounting has found it. */
+export type FoundFormat = Format & { readonly version: number; readonly isRepaired?: boolean };
+
 /** A disk as mounting has found it. */
 export interface Tree {
   readonly parts: ReaderParts;
@@ -36,12 +39,13 @@ export interface Tree {
 export async function readTree(
   host: Host,
   store: Store,
-  format: Format & { version: number },
+  format: FoundFormat,
   options: DiskOptions,
 ): Promise<Tree> {
   const codec = new Codec(format);
   const damage = new Damage(store.name);
   if (store.damage !== undefined) damage.report(store.damage);
+  if (format.isRepaired === true) damage.report('the format record is damaged');
   const cache = new PageCache({
     blockSize: format.blockSize,
     limit: options.cacheSize,
@@ -57,7 +61,7 @@ export async function readTree(
   ]);
   const replay = new Replay(codec);
   if (!isCurrent) await readVersion1(parts, records, replay, options.onprogress);
-  damage.tolerate(() => replay.applyJournal(records));
+  replay.applyJournal(records, damage, options.skipDamage === true);
 
   // The lost part of a damaged journal may have given out more inode numbers.
   const storedEnd = damage.exists ? Infinity : replay.nextIno;

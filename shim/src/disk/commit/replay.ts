@@ -1,9 +1,9 @@
 /** Reads the journal into what it changes in the tables, without reading those. */
-import { DiskError } from '../error.ts';
 import type { StoreRecord } from '../store/store.ts';
+import type { Damage } from '../tree/damage.ts';
 import { ROOT_INO, type Inode } from '../tree/inode.ts';
 import type { Patch } from '../tree/page.ts';
-import { damaged, groupIndexOf, type Codec } from './format.ts';
+import { groupIndexOf, type Codec } from './format.ts';
 import { decodeJournal, type JournalEntry } from './journal-format.ts';
 
 /** The changes to one unit, and the first journal record that has one of them. */
@@ -38,19 +38,25 @@ export class Replay {
   }
 
   /**
-   * Applies the journal's records in order.
-   *
-   * @throws DiskError EIO at the first that is damaged or missing: the later ones build on it.
+   * Applies the journal's records in order. Later ones build on one that is damaged or missing, so it
+   * stops there unless `skipDamage` is set.
    */
-  applyJournal(journal: readonly StoreRecord[]): void {
+  applyJournal(journal: readonly StoreRecord[], damage: Damage, skipDamage: boolean): void {
     let previous: number | undefined;
-    for (const { key: sequence, value } of journal) {
-      if (typeof sequence !== 'number') throw damaged('a key of the journal');
-      const { entries, nextIno } = decodeJournal(this.#codec, sequence, value);
+    for (const { key, value } of journal) {
+      const sequence = Number(key);
+      const record = damage.tolerate(() => decodeJournal(this.#codec, sequence, value));
+      if (record === undefined) {
+        if (!skipDamage) return;
+        previous = undefined;
+        continue;
+      }
+      const { entries, nextIno } = record;
       // Fences stay when the records around them go, so only records with changes must be in a row.
       const isFence = entries.length === 1 && entries[0]?.kind === 'mount';
       if (previous !== undefined && sequence !== previous + 1) {
-        throw new DiskError('EIO', `journal record ${previous + 1} is missing`);
+        damage.report(`journal record ${previous + 1} is missing`);
+        if (!skipDamage) return;
       }
       if (!isFence || previous !== undefined) previous = sequence;
       this.records.push({ sequence, bytes: value.length });

@@ -173,10 +173,13 @@ export interface NamedStore extends Store {
  */
 export type Snapshot = Store;
 
+/** What a damaged disk shows: nothing, all that is left, or the state before the damage. */
+export type SalvageMode = boolean | 'consistent';
+
 /** How a disk's store is opened. */
 export interface OpenOptions {
   /** Whether a store that has lost synced commits shows the rest, instead of failing with EIO. */
-  readonly salvage?: boolean | undefined;
+  readonly salvage?: SalvageMode | undefined;
 }
 
 /** Where an origin keeps its named disks. */

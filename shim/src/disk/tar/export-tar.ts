@@ -5,6 +5,7 @@ import { DiskError } from '../error.ts';
 import { findInode, readPieces } from '../tree/files.ts';
 import type { DirectoryInode, Inode } from '../tree/inode.ts';
 import { whenLoaded } from '../tree/loading.ts';
+import { findLost } from '../tree/lost-files.ts';
 import { formatTime } from './time.ts';
 
 /**
@@ -19,21 +20,35 @@ import { formatTime } from './time.ts';
  * The stream also fails with ENOENT and with what `resolve` throws.
  *
  * @param withTop - whether a directory has an entry `./` for its own permissions
+ * @param consistent - whether the disk was opened in its state before any damage
  */
 export function exportTar(
   disk: Disk,
   path: string,
   withTop = false,
+  consistent = false,
 ): ReadableStream<Uint8Array<ArrayBuffer>> {
   const { readable, controller } = createTarPacker();
   /** The first name of each file that has several. */
   const names = new Map<Inode, string>();
   const damaged = new Set<string>();
   let newestSeconds = 0;
+  let found = '';
+  async function* withLost(top: DirectoryInode): AsyncGenerator<readonly [string, Inode]> {
+    yield* below(disk, top, '');
+    if (!top.isRoot || disk.problems === undefined || consistent) return;
+    let directory = 'lost+found';
+    while (top.entries.has(directory)) directory += '+';
+    for (const inode of (await findLost(disk)).unnamed) {
+      found = `files that have lost their names are in "${directory}"; `;
+      yield [`${directory}/${inode.ino}`, inode];
+      if (inode.type === 'directory') yield* below(disk, inode, `${directory}/${inode.ino}/`);
+    }
+  }
   const pack = async (): Promise<void> => {
     const top = await findInode(disk, path);
     const ownName = path.split('/').findLast((name) => name !== '') ?? '';
-    const entries = top.type === 'directory' ? below(disk, top, '') : [[ownName, top] as const];
+    const entries = top.type === 'directory' ? withLost(top) : [[ownName, top] as const];
     if (withTop) await controller.add(headerOf('.', top, undefined)).close();
     for await (const [name, inode] of entries) {
       newestSeconds = Math.max(newestSeconds, inode.changed.seconds);
@@ -60,10 +75,16 @@ export function exportTar(
           : `data of "${first}"${more} is damaged and was exported as zeros; `;
       if (disk.problems !== undefined) {
         const newest = new Date(newestSeconds * 1000).toISOString().replace('.000', '');
+        const doubt = 'files may be missing, and any file may have outdated parts or zeros';
+        const isSound = zeros === '' && disk.isOnlyStoreDamaged;
+        const verdict = isSound
+          ? 'this is the last consistent state'
+          : `no consistent state is left: ${doubt}`;
+        const state = consistent ? verdict : `${doubt}, so export a database with --consistent`;
         const kept =
           newestSeconds === 0
             ? 'no file could be saved'
-            : `the archive has the remaining files, whose last change was at ${newest}`;
+            : `the archive has the remaining files, whose last change was at ${newest}; ${found}${state}`;
         throw new DiskError('EIO', `${zeros}the disk is damaged (${disk.problems}); ${kept}`);
       }
       if (zeros !== '') throw new DiskError('EIO', `${zeros}the rest of the archive is complete`);

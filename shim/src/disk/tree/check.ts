@@ -13,7 +13,7 @@ import type { Inode } from './inode.ts';
  * @throws DiskError EIO when it cannot be read at all
  */
 export async function checkDisk(host: Host, store: Store): Promise<string[]> {
-  const { disk, damage } = await mountView(host, store);
+  const { disk, damage } = await mountView(host, store, true);
   const problems: string[] = [];
   for (const [inode, names] of Map.groupBy(await listTree(disk, '/'), (entry) => entry.inode)) {
     const path = `/${names[0]?.path ?? ''}`;

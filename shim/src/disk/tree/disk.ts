@@ -24,6 +24,8 @@ export const MAX_LINKS = 65_000;
 
 /** How a disk is opened. */
 export interface DiskOptions {
+  /** Whether to apply the journal's records behind a damaged one. The result may be inconsistent. */
+  readonly skipDamage?: boolean;
   /** Ends the wait for another owner. */
   readonly signal?: AbortSignal | undefined;
   /** What an fsync promises; `strict` unless told. */
@@ -92,6 +94,11 @@ export class Disk extends FileData {
     this.#inodes = parts.inodes;
     this.#directories = directories;
     this.root = root;
+  }
+
+  /** Reads all inodes, with or without a name. */
+  allInodes(): Promise<Inode[]> {
+    return this.#inodes.all();
   }
 
   /** Bytes in the store that are not part of the tables yet. */

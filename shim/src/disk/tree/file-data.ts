@@ -74,6 +74,11 @@ export abstract class FileData {
     return this.#damage.summary;
   }
 
+  /** Whether the only damage found so far is that the store lacks commits. */
+  get isOnlyStoreDamaged(): boolean {
+    return this.store.damage !== undefined && this.#damage.found.size === 1;
+  }
+
   /** Calls back with {@link damage} when there is some, immediately or later. */
   watchDamage(callback: (damage: string) => void): void {
     const { description } = this.#damage;

@@ -57,6 +57,13 @@ export class InodeTable {
     return inode === undefined && (group.isLoaded || group.isDamaged) ? null : inode;
   }
 
+  /** Reads all inodes that are intact. */
+  async all(): Promise<Inode[]> {
+    const keys = await this.#parts.store.keys('inodes', { from: 0, to: Infinity });
+    await this.load(keys.map((key) => this.group(Number(key))));
+    return [...this.#groups.values()].flatMap(({ slots }) => slots.flatMap((inode) => inode ?? []));
+  }
+
   /** Adds a new inode, or one that the journal has. */
   add(inode: Inode): void {
     inode.group = this.group(groupIndexOf(inode.ino));

@@ -111,7 +111,7 @@ test('one damaged slot loses nothing, and hides no other damage', () => {
   }
 });
 
-test('salvage gets past a damaged header or value, and up to a damaged frame', () => {
+test('salvage gets past a damaged header or value, and leaves out a damaged frame', () => {
   const bytes = threeCommits();
   const whole = [0, 8, HEADER_SIZE + 9, valueAt(bytes, 1)].map((at) => flipped(bytes, at));
   for (const damaged of [...whole, zeroed(bytes, 0, HEADER_SIZE)]) {

@@ -5,6 +5,7 @@ import { randomUint32 } from '../../../host/random.ts';
 import { ByteReader, ByteWriter } from '../../commit/bytes.ts';
 import { decodeKey, encodeKey } from '../key-format.ts';
 import type { Key, KeyRange, StoreOperation, Table } from '../store.ts';
+import type { BytesAt } from './io.ts';
 
 const MAGIC = 'BACKTABF';
 /** Version 1 is an SQLite database. */
@@ -22,6 +23,9 @@ export const HEADER_SIZE = 3 * PAGE_SIZE;
 
 /** The bytes of a frame's length and checksum. */
 export const FRAME_PREFIX_SIZE = 8;
+
+/** The most bytes that are held in memory to verify a frame's values. */
+const VERIFY_SIZE = 1 << 20;
 
 // Frames contain indexes into these lists.
 const kinds = ['put', 'delete', 'refer'] as const;
@@ -260,20 +264,48 @@ export function decodeUnchecked(bytes: Uint8Array, start: number): Frame {
   const end = { offset: valuesOffset + reader.varint(), seed };
   const changes: Change[] = [];
   for (let offset = valuesOffset; !reader.done;) {
-    const tag = reader.uint8();
-    const kind = kinds[Math.floor(tag / tables.length)];
-    const table = tables[tag % tables.length];
-    if (kind === undefined || table === undefined) throw corrupt();
-    const key = decodeKey(reader);
-    if (kind === 'delete') {
-      changes.push({ table, range: { from: key, to: decodeKey(reader) } });
-      continue;
-    }
-    const length = reader.varint();
-    changes.push({ table, key, offset: kind === 'put' ? offset : reader.varint(), length });
-    if (kind === 'put') offset += length;
+    const change = decodeChange(reader, offset);
+    changes.push(change);
+    // An index refers only to values elsewhere.
+    if ('offset' in change && change.offset === offset) offset += change.length;
   }
   return { changes, valuesOffset, valuesChecksum, end };
+}
+
+/** Decodes a change, whose value is at `offset` if it is a put. It throws if that is malformed. */
+export function decodeChange(reader: ByteReader, offset: number): Change {
+  const tag = reader.uint8();
+  const kind = kinds[Math.floor(tag / tables.length)];
+  const table = tables[tag % tables.length];
+  if (kind === undefined || table === undefined) throw corrupt();
+  const key = decodeKey(reader);
+  if (kind === 'delete') return { table, range: { from: key, to: decodeKey(reader) } };
+  const length = reader.varint();
+  return { table, key, offset: kind === 'put' ? offset : reader.varint(), length };
+}
+
+/** A quick test of whether bytes start as a change of an index, or else of a commit, does. */
+export function mayBeChange(bytes: Buffer, at: number, ofIndex: boolean): boolean {
+  const tag = bytes.readUInt8(at);
+  const kind = kinds[Math.floor(tag / tables.length)];
+  if (kind === undefined || (kind === 'refer') !== ofIndex) return false;
+  const table = tables[tag % tables.length];
+  const parts = table === 'entries' || table === 'blocks' ? 2 : 1;
+  return bytes[at + 1] === parts && bytes[at + 2] === (table === 'meta' ? 2 : 0);
+}
+
+/** Whether a frame's values match their checksum. */
+export function hasIntactValues(
+  { valuesOffset, valuesChecksum, end }: Frame,
+  bytesAt: BytesAt,
+): boolean {
+  let checksum = 0;
+  for (let offset = valuesOffset; offset < end.offset; offset += VERIFY_SIZE) {
+    const bytes = bytesAt(offset, Math.min(VERIFY_SIZE, end.offset - offset));
+    if (bytes === undefined) return false;
+    checksum = crc32(bytes, checksum);
+  }
+  return checksum === valuesChecksum;
 }
 
 function beginFrame(host: Host, valuesLength: number, valuesChecksum: number): ByteWriter {

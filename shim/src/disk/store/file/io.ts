@@ -14,6 +14,7 @@ import {
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
 
+const WINDOW_SIZE = 32 << 10;
 const ZEROS_SIZE = 64 << 10;
 const zeros = new Uint8Array(ZEROS_SIZE);
 
@@ -31,6 +32,22 @@ export function readInto(fd: number, offset: number, bytes: Uint8Array): Uint8Ar
     done += count;
   }
   return bytes;
+}
+
+/** Bytes of a file, or undefined if it ends before them. */
+export type BytesAt = (offset: number, length: number) => Uint8Array | undefined;
+
+/** Reads a file of that size through a buffer. */
+export function windowOn(fd: number, size: number): BytesAt {
+  let window = { offset: 0, bytes: readAt(fd, 0, 0) };
+  return (offset, length) => {
+    if (offset + length > size) return undefined;
+    if (offset < window.offset || offset + length > window.offset + window.bytes.length) {
+      window = { offset, bytes: readAt(fd, offset, Math.max(length, WINDOW_SIZE)) };
+    }
+    const bytes = window.bytes.subarray(offset - window.offset).subarray(0, length);
+    return bytes.length === length ? bytes : undefined;
+  };
 }
 
 /** Writes `length` zeros. */

@@ -1,13 +1,12 @@
 import { closeSync, fstatSync } from 'node:fs';
-import { crc32 } from 'node:zlib';
-import type { Key, KeyRange, StoreRecord, Table } from '../store.ts';
-import { findFirstIndex } from './first-index.ts';
+import type { Key, KeyRange, SalvageMode, StoreRecord, Table } from '../store.ts';
 import {
   corrupt,
   DamagedFile,
   decodeFrame,
   FRAME_PREFIX_SIZE,
   frameSize,
+  hasIntactValues,
   hasMagic,
   haveSameSlots,
   HEADER_SIZE,
@@ -18,15 +17,10 @@ import {
   type Slot,
 } from './format.ts';
 import { isFormerSize } from './growth.ts';
-import { readAt, readInto } from './io.ts';
+import { readAt, readInto, windowOn } from './io.ts';
 import { RecordIndex } from './record-index.ts';
 import type { Records, TableRecord } from './records.ts';
-
-/** Bytes that one call reads while frames are replayed. */
-const WINDOW_SIZE = 32 << 10;
-
-/** The most bytes that are held in memory to verify a frame's values. */
-const VERIFY_SIZE = 1 << 20;
+import { inSequence, Salvage } from './salvage.ts';
 
 /** Opening also verifies this much before the slot's synced end. Older values are checked when read. */
 const RECENT_BYTES = 1 << 20;
@@ -62,6 +56,7 @@ export class FileReader implements Records {
   protected readonly start: Position;
   /** Whether this is a copy of a file in use, whose header is newer than its size. */
   protected readonly isShortCopy: boolean;
+  readonly #salvage: SalvageMode;
   readonly #syncedEnd: number;
   readonly #problems: string[] = [];
   /** The end of the last frame. */
@@ -79,7 +74,8 @@ export class FileReader implements Records {
    *
    * @throws DamagedFile if synced data is lost, unless `salvage` asks for the rest.
    */
-  constructor(fd: number, salvage = false) {
+  constructor(fd: number, salvage: SalvageMode = false) {
+    this.#salvage = salvage;
     this.fd = fd;
     const header = readAt(fd, 0, HEADER_SIZE);
     const { size } = fstatSync(fd);
@@ -94,11 +90,11 @@ export class FileReader implements Records {
     } else if (!hasMagic(header)) {
       this.#problems.push('the first bytes are damaged, or those of a newer version of backtab');
     }
-    this.#unlessRelocated(() => this.#load(size, salvage));
+    this.#unlessRelocated(() => this.#load(size));
     const [problem] = this.#problems;
     if (problem === undefined) return;
     this.damage = `the file is corrupt or incomplete: ${problem}`;
-    if (!salvage) throw new DamagedFile(this.damage);
+    if (salvage === false) throw new DamagedFile(this.damage);
   }
 
   read(table: Table, range: KeyRange | undefined): StoreRecord[] {
@@ -157,15 +153,8 @@ export class FileReader implements Records {
    */
   protected replay(): number {
     const { size } = fstatSync(this.fd);
-    let window = { offset: 0, bytes: readAt(this.fd, 0, 0) };
-    const bytesAt = (offset: number, length: number): Uint8Array | undefined => {
-      if (offset + length > size) return undefined;
-      if (offset + length > window.offset + window.bytes.length) {
-        window = { offset, bytes: readAt(this.fd, offset, Math.max(length, WINDOW_SIZE)) };
-      }
-      const bytes = window.bytes.subarray(offset - window.offset).subarray(0, length);
-      return bytes.length === length ? bytes : undefined;
-    };
+    const bytesAt = windowOn(this.fd, size);
+    const isStrict = this.#salvage === 'consistent';
     for (;;) {
       const prefix = bytesAt(this.tail.offset, FRAME_PREFIX_SIZE);
       if (prefix === undefined) return this.tail.offset + FRAME_PREFIX_SIZE;
@@ -174,8 +163,9 @@ export class FileReader implements Records {
       if (frame === undefined) return this.tail.offset + frameSize(prefix);
       const end = frame.end.offset;
       if (end > size) return end;
-      if (end > this.slot.syncedEnd - RECENT_BYTES && !hasIntactValues(frame, bytesAt)) {
-        if (end > this.#syncedEnd) return end;
+      const verifies = isStrict || end > this.slot.syncedEnd - RECENT_BYTES;
+      if (verifies && !hasIntactValues(frame, bytesAt)) {
+        if (isStrict || end > this.#syncedEnd) return end;
         // Salvage goes on, since the disk's own checksums tell which of the values it is.
         this.#problems.push(`the synced commit at byte ${this.tail.offset} fails its checksum`);
       }
@@ -190,30 +180,61 @@ export class FileReader implements Records {
     this.tail = end;
   }
 
-  #load(size: number, salvage: boolean): void {
+  #load(size: number): void {
+    if (this.#salvage === 'consistent') this.#startBeforeDamage();
     const nextEnd = this.replay();
     const hasIndex = this.replayed !== 0;
     if (this.isShortCopy && hasIndex && nextEnd > size && nextEnd <= this.#syncedEnd) return;
-    if (salvage && !hasIndex) this.#replayFromEarlierIndex();
-    const lost = this.#syncedEnd - this.tail.offset;
-    if (lost > 0) {
-      this.#problems.unshift(
-        `${lost} bytes of synced commits are lost from byte ${this.tail.offset} on`,
-      );
+    if (this.#salvage !== false && !hasIndex) this.#replayFromEarlierIndex();
+    const { offset } = this.tail;
+    const lost = this.#syncedEnd - offset;
+    const isCutShort = lost > 0 || this.slot === noSlot;
+    if (this.#salvage === true && isCutShort && this.#skipDamage(size)) {
+      this.#problems.unshift(`synced commits are damaged, the first at byte ${offset}`);
+    } else if (lost > 0) {
+      this.#problems.unshift(`${lost} bytes of synced commits are lost from byte ${offset} on`);
     } else if (!hasIndex) {
       this.#problems.push('the index is damaged');
     }
+  }
+
+  /** The newest index may refer to the values of a damaged commit before it. */
+  #startBeforeDamage(): void {
+    // Compaction in place overwrites the earlier frames.
+    if (this.slot.epoch !== 0) return;
+    const salvage = new Salvage(this.fd);
+    const first = salvage.firstIndex();
+    if (first?.isSound !== true || salvage.isIntact(first.frame.end, this.start.offset)) return;
+    this.apply(first.frame);
   }
 
   #replayFromEarlierIndex(): void {
     this.tail = this.slot.opened?.index ?? this.tail;
     this.replay();
     if (this.replayed !== 0) return;
-    this.tail = noSlot.index;
-    const first = findFirstIndex(this.fd);
+    const first = new Salvage(this.fd).firstIndex();
     if (first === undefined) return;
-    this.apply(first);
+    this.tail = { offset: first.offset, seed: 0 };
+    if (!first.isSound) return;
+    this.apply(first.frame);
     this.replay();
+  }
+
+  /** Applies what is intact behind the damaged frame at the tail. Returns whether there is any. */
+  #skipDamage(size: number): boolean {
+    const salvage = new Salvage(this.fd);
+    const format = salvage.useFormat(this.index.get('meta', 'format'));
+    if (format === undefined) return false;
+    this.index.apply(format);
+    const [from, to] = [this.tail.offset, this.slot === noSlot ? size : this.#syncedEnd];
+    const chains = salvage.chains(from, to);
+    const indexEnd = chains[0]?.[0]?.valuesOffset ?? to;
+    const entries = this.replayed === 0 ? salvage.indexEntries(from, indexEnd) : [];
+    for (const entry of entries) this.index.apply(entry);
+    const frames = inSequence(chains, this.index.range('journal'), to);
+    for (const frame of frames) this.apply(frame);
+    this.replay();
+    return entries.length + frames.length !== 0;
   }
 
   #fill(bytes: Uint8Array, offset: number): Uint8Array {
@@ -232,17 +253,4 @@ export class FileReader implements Records {
       check();
     }
   }
-}
-
-function hasIntactValues(
-  { valuesOffset, valuesChecksum, end }: Frame,
-  bytesAt: (offset: number, length: number) => Uint8Array | undefined,
-): boolean {
-  let checksum = 0;
-  for (let offset = valuesOffset; offset < end.offset; offset += VERIFY_SIZE) {
-    const bytes = bytesAt(offset, Math.min(VERIFY_SIZE, end.offset - offset));
-    if (bytes === undefined) return false;
-    checksum = crc32(bytes, checksum);
-  }
-  return checksum === valuesChecksum;
 }

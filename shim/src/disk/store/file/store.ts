@@ -12,6 +12,7 @@ import {
   type KeyRange,
   type NamedStore,
   type OpenOptions,
+  type SalvageMode,
   type Snapshot,
   type StoreOperation,
   type StoreRecord,
@@ -48,7 +49,7 @@ function targetOf(path: string): string {
   return target;
 }
 
-function view(path: string, salvage: boolean): Records | undefined {
+function view(path: string, salvage: SalvageMode): Records | undefined {
   return openRecords(targetOf(path), 'r', (fd) => new FileReader(fd, salvage));
 }
 
@@ -76,7 +77,7 @@ abstract class FileTables {
   readonly name: string;
   onlost: ((error: DiskError) => void) | undefined;
   protected readonly path: string;
-  protected readonly salvage: boolean;
+  protected readonly salvage: SalvageMode;
 
   /** @param name - The disk's full name. */
   constructor(name: string, path: string, { salvage = false }: OpenOptions = {}) {
@@ -243,12 +244,18 @@ export class FileStore extends FileTables implements NamedStore {
   }
 
   #openFile(path: string, sizes: CompactionSizes): void {
+    // An owner verifies only recent commits.
+    if (this.salvage === 'consistent') {
+      this.#salvaged = view(path, this.salvage);
+      if (this.#salvaged?.damage !== undefined) return;
+      this.#closeSalvaged();
+    }
     try {
       this.#file = new OwnedFile(this.#host, path, this.#owner, sizes, (error) =>
         this.#lose(error),
       );
     } catch (error) {
-      if (!this.salvage || !(error instanceof DamagedFile)) throw error;
+      if (this.salvage !== true || !(error instanceof DamagedFile)) throw error;
       this.#salvaged = view(path, true);
     }
   }

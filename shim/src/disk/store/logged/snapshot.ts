@@ -30,7 +30,7 @@ export class LoggedSnapshot implements Snapshot {
     place: LogPlace,
     { salvage = false }: OpenOptions = {},
   ) {
-    this.#salvage = salvage;
+    this.#salvage = salvage !== false;
     this.#host = host;
     this.#take = take;
     this.#place = place;

@@ -204,7 +204,7 @@ export class LoggedStore implements NamedStore {
     const { mark, backlog } = found;
     this.#pending = new Changes(backlog.operations);
     if (backlog.damage !== undefined) {
-      if (this.#options.salvage !== true) throw damagedLog(this.name, backlog.damage);
+      if ((this.#options.salvage ?? false) === false) throw damagedLog(this.name, backlog.damage);
       this.damage = backlog.damage;
       return true;
     }
