@@ -28,7 +28,8 @@ const source = `
 
 function compile(version: number): Bytes {
   const options = ['--target=wasm32', '-O1', `-gdwarf-${version}`, '-fdebug-compilation-dir=/src'];
-  const args = [...options, '-nostdlib', '-xc++', '-', '-o', '-'];
+  // clang would run a wasm-opt that it finds in PATH.
+  const args = [...options, '--no-wasm-opt', '-nostdlib', '-xc++', '-', '-o', '-'];
   return new Uint8Array(execFileSync(join(toolchain, 'llvm/bin/clang'), args, { input: source }));
 }
 
