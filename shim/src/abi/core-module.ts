@@ -58,15 +58,17 @@ export class CoreModule {
     });
   }
 
-  /** The index of the function that a function pointer refers to. */
-  functionInTable(pointer: number): number | undefined {
+  /** The index of the function that each function pointer refers to. */
+  table(): Map<number, number> {
     const I32_CONST = 0x41;
-    return this.#find(section.element, (reader) => {
+    const table = new Map<number, number>();
+    this.#find(section.element, (reader) => {
       if (reader.unsigned() !== 0 || reader.byte() !== I32_CONST) throw new RangeError('unknown');
-      const first = reader.unsigned();
+      let pointer = reader.unsigned();
       reader.byte();
-      return list(reader, () => reader.unsigned())[pointer - first];
+      list(reader, () => table.set(pointer++, reader.unsigned()));
     });
+    return table;
   }
 
   nameOf(index: number): string | undefined {

@@ -2,7 +2,7 @@
 import { unlessMalformed } from './component.ts';
 import { CoreModule } from './core-module.ts';
 import { originOf, ORIGINS_SECTION } from './dwarf/origins.ts';
-import { Symbolizer } from './dwarf/symbolizer.ts';
+import { Symbolizer, type SourceFrame } from './dwarf/symbolizer.ts';
 import type { WasmFrame } from './wasm-stack.ts';
 
 /** An instance of one of a program's core modules. */
@@ -28,6 +28,11 @@ function debugAddress(module: CoreModule, offset: number): number | undefined {
   return body && unlessMalformed(() => originOf(origins, body.position, offset - body.begin));
 }
 
+/** The table may have a check of the recursion's depth in a function's place. @returns that function */
+export function behindDepthCheck(index: number, name = ''): number {
+  return Number(/^backtab:depth_(\d+)$/.exec(name)?.[1] ?? index);
+}
+
 /** Answers `undefined` where the binary tells nothing. */
 export class TrapDetails {
   readonly #instances: readonly Located[];
@@ -39,14 +44,19 @@ export class TrapDetails {
     }));
   }
 
-  /** The lines of a frame with debug information: the functions inlined there, then its own. */
-  sourceLines(frame: WasmFrame): string | undefined {
+  /** The positions of a frame with debug information: the functions inlined there, then its own. */
+  sources(frame: WasmFrame): SourceFrame[] {
     const instance = this.#instanceOf(frame);
-    if (instance === undefined || frame.offset === undefined) return undefined;
+    if (instance === undefined || frame.offset === undefined) return [];
     const { module } = instance;
     instance.symbolizer ??= new Symbolizer((name) => module.customSection(`.debug_${name}`));
     const address = debugAddress(module, frame.offset);
-    const sources = address === undefined ? [] : instance.symbolizer.locate(address);
+    return address === undefined ? [] : instance.symbolizer.locate(address);
+  }
+
+  /** The same as lines of a report. */
+  sourceLines(frame: WasmFrame): string | undefined {
+    const sources = this.sources(frame);
     const lines = sources.map(({ name, file, line, column }, i) => {
       const position = [file, ...(line === 0 ? [] : column === 0 ? [line] : [line, column])];
       const isInlined = i < sources.length - 1;
@@ -78,11 +88,10 @@ export class TrapDetails {
     if (message.includes('out of bounds')) return 'an invalid function pointer was called';
     const pointer = Number(global.value) >>> 0;
     if (pointer === 0) return 'a null function pointer was called';
-    const callee = module.functionInTable(pointer);
+    const callee = module.table().get(pointer);
     if (callee === undefined) return undefined;
-    // The table may have a check of the recursion's depth in the function's place.
-    const checked = /^backtab:depth_(\d+)$/.exec(module.nameOf(callee) ?? '')?.[1];
-    const name = module.nameOf(Number(checked ?? callee)) ?? `function ${callee}`;
+    const name =
+      module.nameOf(behindDepthCheck(callee, module.nameOf(callee))) ?? `function ${callee}`;
     return `function signature mismatch: ${name} has the type ${module.typeOf(callee)}, but was called through a pointer as ${type}; declare both with the same parameters and result`;
   }
 

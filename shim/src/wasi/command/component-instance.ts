@@ -1,3 +1,4 @@
+import { attachBacktraces } from '../../abi/backtraces.ts';
 import { Representation, type CoreValue, type Side } from '../../abi/canonical.ts';
 import { coreType, makeComponentCall } from '../../abi/component-call.ts';
 import type { GuestResource, ResourceType } from '../../abi/component-types.ts';
@@ -118,6 +119,7 @@ export class ComponentInstance {
       const instantiated = await this.#core.instantiate(instance, this.#importsOf(instance));
       this.#bindThreads(instance, instantiated.exports);
       this.#guest(instance.component).chain.attach(instantiated.exports);
+      attachBacktraces(instantiated);
       this.#core.attachMemories();
       this.#host.instantiated(instantiated);
       const start = this.#core.startOf(instance);

@@ -3,6 +3,7 @@
  * copies between memories and catches traps. sdk/kernel/host/instances.h describes the functions.
  */
 import { resourceKinds } from '../../generated/lowers.ts';
+import { attachBacktraces } from '../../abi/backtraces.ts';
 import { DONE, type Guest, type WaitingCall } from '../../abi/guest.ts';
 import type { Threads } from '../../abi/threads.ts';
 import type { Lower } from '../../abi/trampolines.ts';
@@ -92,6 +93,7 @@ export class ProcessHost {
         const instance = compiled === undefined ? -1 : instances().create(compiled);
         if (instance < 0) return instance;
         guest.chain.attach(instances().program(instance).exports);
+        attachBacktraces(instances().program(instance));
         guest.scheduler?.attach(instances().program(instance).exports);
         return instance;
       }),

@@ -1,0 +1,93 @@
+/** Lets a program read its own call stack. sdk/rust/backtrace has the other end, and the formats. */
+import { CoreModule } from './core-module.ts';
+import { ModuleBuilder } from './module-builder.ts';
+import { behindDepthCheck, TrapDetails, type CoreInstance } from './trap-details.ts';
+import { getParams, op, valueType } from './wasm-encoder.ts';
+import { OWN_FRAME, wasmFrames } from './wasm-stack.ts';
+
+/** The stack of one instance. An address is an offset in its module. */
+class Backtraces {
+  readonly #module: CoreModule;
+  readonly #details: TrapDetails;
+  readonly #names: ReadonlyMap<number, string>;
+  /** Function pointers, by the function's index. */
+  readonly #pointers = new Map<number, number>();
+  /** By address. Some libraries capture a stack for each error. */
+  readonly #functions = new Map<number, number | undefined>();
+  readonly #symbols = new Map<number, Uint8Array>();
+
+  constructor(instance: CoreInstance) {
+    this.#module = new CoreModule(instance.bytes);
+    this.#details = new TrapDetails([instance]);
+    this.#names = new Map(this.#module.functionNames());
+    for (const [pointer, index] of this.#module.table())
+      this.#pointers.set(behindDepthCheck(index, this.#names.get(index)), pointer);
+  }
+
+  capture(capacity: number): number[][] {
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = Infinity;
+    const { stack = '' } = new Error();
+    Error.stackTraceLimit = stackTraceLimit;
+    // Frames of a shared kernel are in another module.
+    return wasmFrames(stack)
+      .filter(({ index, offset = 0 }) => this.#functionAt(offset) === index)
+      .slice(0, capacity)
+      .map(({ index, offset = 0 }) => [offset + 1, this.#pointers.get(index) ?? 0]);
+  }
+
+  symbolize(offset: number): Uint8Array {
+    const text = this.#symbols.get(offset) ?? new TextEncoder().encode(this.#describe(offset));
+    this.#symbols.set(offset, text);
+    return text;
+  }
+
+  #describe(offset: number): string {
+    const index = this.#functionAt(offset) ?? -1;
+    const name = this.#names.get(index) ?? '';
+    const sources = this.#details.sources({ name, index, offset });
+    // The linker's name is the one that Rust prints natively.
+    const own = { file: '', line: 0, column: 0, ...sources.pop(), name };
+    return [...sources, own]
+      .map((each) => [each.name, each.file, each.line || '', each.column || '', ''].join('\0'))
+      .join('');
+  }
+
+  #functionAt(offset: number): number | undefined {
+    if (!this.#functions.has(offset)) this.#functions.set(offset, this.#module.functionAt(offset));
+    return this.#functions.get(offset);
+  }
+}
+
+/** A table takes only functions of WebAssembly. */
+function toWasm(call: (...args: number[]) => number): unknown {
+  const params = Array.from({ length: call.length }, () => valueType.i32);
+  const signature = { params, results: [valueType.i32] };
+  const module = new ModuleBuilder();
+  const code = [...getParams(params), op.call, ...module.importFunction('call', signature)];
+  module.define({ ...signature, code, exportAs: 'call', frameName: OWN_FRAME });
+  return new WebAssembly.Instance(module.compile(), { '': { call } }).exports.call;
+}
+
+/** Takes a core instance before it runs. Only those of Rust ask for backtraces. */
+export function attachBacktraces(instance: CoreInstance): void {
+  const { memory, __indirect_function_table: table } = instance.exports;
+  if (!(memory instanceof WebAssembly.Memory && table instanceof WebAssembly.Table)) return;
+  let made: Backtraces | undefined;
+  const backtraces = (): Backtraces => (made ??= new Backtraces(instance));
+  const replace = (name: string, call: (...args: number[]) => number): void => {
+    const slot = instance.exports[name];
+    // cast: the export returns an index.
+    if (typeof slot === 'function') table.set((slot as () => number)(), toWasm(call));
+  };
+  replace('backtab:capture-stack', (address, capacity) => {
+    const frames = backtraces().capture(capacity);
+    new Uint32Array(memory.buffer, address >>> 0).set(frames.flat());
+    return frames.length;
+  });
+  replace('backtab:symbolize', (offset, address, capacity) => {
+    const text = backtraces().symbolize(offset);
+    if (text.length <= capacity) new Uint8Array(memory.buffer).set(text, address >>> 0);
+    return text.length;
+  });
+}
