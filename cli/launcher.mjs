@@ -38,6 +38,9 @@ const loadDoctor = () => load('doctor');
 /** @returns {Promise<typeof import('../builder/build-runner/listener.ts')>} */
 const loadListener = () => load('build-runner-listener');
 
+/** @returns {Promise<typeof import('./src/cargo/command.ts')>} */
+const loadCargo = () => load('cargo');
+
 /** A checkout has its toolchain inside. An installed package may be read-only. */
 async function toolchainDirectory() {
   if (env['BACKTAB_TOOLCHAIN']) return resolve(env['BACKTAB_TOOLCHAIN']);
@@ -163,6 +166,17 @@ async function port(args) {
 }
 
 /** @param {readonly string[]} words */
+async function cargo(words) {
+  const toolchain = await toolchainDirectory();
+  await requireToolchain(toolchain);
+  const { args, variables } = await (await loadCargo()).prepareCargo(root, toolchain, words);
+  await become('cargo', args, {
+    ...variables,
+    ...(process.platform === 'linux' && (await loadListener()).offerRunner(prefixOf(toolchain))),
+  });
+}
+
+/** @param {readonly string[]} words */
 async function runTool(words) {
   process.argv.splice(2, Infinity, ...words);
   await load('backtab');
@@ -202,6 +216,8 @@ async function dispatch(words) {
         ...(canRun && (await loadListener()).offerRunner(prefixOf(toolchain))),
       });
     }
+    case 'cargo':
+      return args.length === 0 || asksForHelp(args[0]) ? runTool(['help', command]) : cargo(args);
     case 'port':
       return args.length === 0 || args[0] === 'help' || args.some(asksForHelp)
         ? runTool(['help', command])

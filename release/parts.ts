@@ -77,14 +77,24 @@ export const upstreamParts = suites.flatMap(([folder, sample, ...names]) =>
 );
 
 function followed(page: string, more: Partial<NodePart>): NodePart {
-  return node('docs', 'tests/docs/follow', { long, env: { BACKTAB_PAGE: page }, ...more });
+  return node('docs', 'tests/docs/follow', {
+    long,
+    ...more,
+    env: { BACKTAB_PAGE: page, ...more.env },
+  });
 }
 
 /** With the server packages, which the applications use. */
 const galleryPorts = [
   ...new Set(globSync('ports/*/{cluster.json,stack.json,server.ts}').map(folderOf)),
 ].sort();
+const withRust = {
+  setup: ['rust'],
+  env: { PATH: [join(toolchain, 'rust/bin'), process.env['PATH']].join(delimiter) },
+};
 const pageSettings: Record<string, Partial<NodePart>> = {
+  'README.md': withRust,
+  'docs/guide/rust.md': { ...withRust, needs },
   'docs/guide/gallery.md': { releaseOnly, needs, ports: galleryPorts, package: 'gallery' },
   'docs/guide/porting.md': { ports: ['zlib'] },
   'docs/internals/contributing.md': { needs: ['typescript', 'native'], ofCheckout: true },

@@ -18,6 +18,7 @@
 #   libcxx-tests  libc++'s own tests of threads
 #   webkit        WPE WebKit from Debian sid, with all its libraries
 #   rust, go      these compilers, in .toolchain/rust/bin and .toolchain/go/bin; Rust with tokio and axum
+#   rust-conda    an older Rust from conda-forge
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
 #   actionlint    the checker of the hosted CI workflow
 #   uv            the installer of Python libraries that the docs use

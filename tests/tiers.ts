@@ -114,6 +114,15 @@ export const tiers: Record<string, Part[]> = {
     node('raftd-chromium', 'raft-wasm/jepsen', { long, env: { BACKTAB_TEST_BROWSER: 'chromium' } }),
     node('raftd-firefox', 'raft-wasm/jepsen', { long, env: firefox }),
     node('languages', 'examples/rust/*', { needs, setup: ['rust'] }),
+    ...withLong(
+      node('rust', 'tests/rust/*', {
+        needs,
+        setup: variants(1, ['rust', 'rust-conda']),
+        ports: variants(0, ['zlib']),
+        package: 'backtab',
+      }),
+      'tests/rust/abi',
+    ),
     node('languages', 'tests/languages/*', { long, needs, setup: ['rust', 'go'] }),
     node('http', 'tests/http/*', { long, needs, setup: ['rust', 'servers'] }),
     // Without windows no tab is in the background.

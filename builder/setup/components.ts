@@ -68,8 +68,8 @@ export const closures = {
   ),
   rust: closure(
     'rust',
-    'rustc cargo rust-llvm libstd-rust-dev-wasm32',
-    /^(rustc|rust-llvm|cargo|zlib1g|lib)/,
+    'rustc cargo rust-llvm rust-src libstd-rust-dev-wasm32',
+    /^(rustc|rust-llvm|rust-src|cargo|zlib1g|lib)/,
   ),
   crates: closure('crates', 'librust-axum-dev librust-tokio-dev librust-socket2-dev', /^librust-/),
 };
@@ -218,6 +218,8 @@ export const developmentComponents: Record<string, Component> = {
     },
     install: downloaded('rust', 'Rust and some crates (280 MB)', fetchRust),
   },
+  // The release before Debian's, as Rust's makers build it.
+  'rust-conda': { install: (steps) => fromConda(steps, 'rust-conda', 'rust=1.96 rust-src=1.96') },
   go: { install: (steps) => fromConda(steps, 'go', 'go-nocgo=1.26') },
   // The oldest that runs the tool.
   'node-20': { install: (steps) => fromConda(steps, 'node-20', 'nodejs=20.19') },

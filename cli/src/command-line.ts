@@ -8,6 +8,7 @@ import { runCommand, upCommand } from './command-line/run.ts';
 import type { Ended } from './command-line/shared-options.ts';
 import { checkHistoryCommand, simCommand } from './command-line/sim.ts';
 import {
+  cargoCommand,
   compilerCommand,
   doctorCommand,
   portCommand,
@@ -102,6 +103,7 @@ export function commandLine(ended: Ended): Command {
     .addCommand(diskCommand(ended))
     .addCommand(compilerCommand('c++'))
     .addCommand(compilerCommand('cc'))
+    .addCommand(cargoCommand())
     .commandsGroup('Porting commands:');
   for (const command of wrapperCommands()) program.addCommand(command);
   program

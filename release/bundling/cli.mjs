@@ -6,6 +6,7 @@
  *     sim-worker.mjs    the threads of the command `sim`
  *     toolchain.mjs     what cli/launcher.mjs needs for `setup`
  *     doctor.mjs        the same for `doctor`
+ *     cargo*.mjs        the same for `cargo`, and what its compiler calls
  *     ports.mjs         the command `port`
  *     build-runner*.mjs what runs the programs of a build under the wrappers
  *     NAME.mjs          the package's entries for other tools, which share their chunks with this one
@@ -100,6 +101,8 @@ if (!upToDate()) {
         host: 'cli/src/host/main.ts',
         'sim-worker': 'cli/src/sim/worker.ts',
         doctor: 'cli/src/doctor.ts',
+        cargo: 'cli/src/cargo/command.ts',
+        'cargo-adapt': 'builder/rust/adapt.ts',
         ports: 'builder/ports/main.ts',
         toolchain: 'builder/toolchain/index.ts',
         'build-runner': 'builder/build-runner/main.ts',

@@ -38,6 +38,30 @@ export function compilerCommand(name: 'c++' | 'cc'): Command {
     .option('--no-component', 'link only the core module, which "backtab run" cannot run');
 }
 
+export function cargoCommand(): Command {
+  return launcherCommand('cargo', {
+    summary: 'build, run and test a Rust project',
+    description:
+      'Runs your cargo for a Linux target with threads, processes and sockets. Programs are written ' +
+      'to target/wasm32-backtab-linux-musl. The first use of a compiler builds its standard library.',
+    examples: [
+      ['Build a program', 'backtab cargo build --release'],
+      ['Run a server in a tab', 'backtab cargo run --disk data --publish 8080:80'],
+      ['Run the tests', 'backtab cargo test'],
+      ['Search them for races', 'backtab cargo test --sim --seeds 1000'],
+    ],
+    notes: [
+      "Programs run in Node.js, with this machine's files and environment. With options of " +
+        '"backtab run", that command runs them instead, on a disk of their own.',
+      '"backtab cargo help" shows the help of cargo itself.',
+    ],
+    manual: 'guide/rust.md',
+  })
+    .usage('<command> [cargo options] [run or sim options] [-- args...]')
+    .argument('[args...]')
+    .option('--sim', 'run programs with "backtab sim", and take its options');
+}
+
 const prefixNote =
   'Libraries are found in the prefix and installed into it. The prefix is prefix/ in the ' +
   "toolchain's directory, or BACKTAB_PREFIX. This machine's own headers and libraries are never used.";

@@ -20,6 +20,7 @@ export const examples: Steps = {
   'examples/kv/README.md': { './backtab run': servesTheRest(kvReady, /^OK$/m) },
   'ports/leveldb/README.md': { './backtab run': prints(/^found 100$[^]*^readseq +:/m) },
   'examples/rust/README.md': {
+    './backtab cargo': servesTheRest(/listening/, /^milk$/m),
     './backtab run --disk diary': prints(/^entries: 1$[^]*^entries: 2$/m),
     './backtab run --profile build/talk --name': (shell, text) => shell.start(text, /listening/),
     './backtab run --profile build/talk \\': prints(/^HELLO$/m),

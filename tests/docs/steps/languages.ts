@@ -3,6 +3,9 @@ import { prints, type Steps } from './common.ts';
 import { runWithJco } from './http-handlers.ts';
 
 export const languages: Steps = {
+  'docs/guide/rust.md': {
+    'cd counter': prints(/^4 threads have run$[^]*ok\. 1 passed[^]*^4 threads have run$/m),
+  },
   'docs/guide/languages.md': {
     './backtab cc': prints(/^hello from C$/m),
     './backtab c++': prints(/^hello from a thread$/m),

@@ -5,6 +5,7 @@ export const start: Steps = {
   'README.md': {
     // Other tests run the first example and the demo, and this one is among the tests.
     'make first': () => Promise.resolve(),
+    './backtab cargo': servesTheRest(/listening/, hello),
     './backtab up': servesTheRest(undefined, hello),
   },
   'docs/guide/processes.md': { './backtab cc': prints(/^total: 6$/m) },

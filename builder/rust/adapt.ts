@@ -1,0 +1,21 @@
+/**
+ * What sdk/rust/bin/rustc.sh calls for a crate whose source must differ. It prints the file to compile.
+ *
+ *     adapt COMPILERS_AS_JSON SYSROOT CRATE FILE RUSTC_ARGUMENT…
+ */
+import { basename, dirname, join } from 'node:path';
+import { ToolError, toolStatus } from '../errors.ts';
+import { adaptedCrate } from './adapted-crates.ts';
+import type { Compilers } from './compiler.ts';
+
+const [json = '', sysroot = '', name = '', file = '', ...args] = process.argv.slice(2);
+try {
+  // cast: written by tools.ts.
+  const compilers = JSON.parse(json) as Compilers;
+  const source = await adaptedCrate(compilers, sysroot, name, dirname(file), args);
+  console.log(join(source, basename(file)));
+} catch (error) {
+  if (!(error instanceof ToolError)) throw error;
+  console.error(`backtab: ${error.message}`);
+  process.exitCode = toolStatus.failure;
+}

@@ -1,0 +1,67 @@
+/** Copies of the two crates whose source must differ for backtab. The user's files never change. */
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { digest, digestOfPath } from '../digest.ts';
+import { filesBelow } from '../ports/files.ts';
+import { openStore } from '../store.ts';
+import type { Compilers } from './compiler.ts';
+import { repairLibc } from './libc.ts';
+
+/** Increase it when this folder's code makes something else of the same inputs. */
+const REVISION = '1';
+
+/** A digest of what adapted crates depend on, apart from their source. */
+export function adaptationKey({ root, toolchain }: Compilers): string {
+  return digest(
+    REVISION,
+    ...['libc', 'backtrace'].map((name) => digestOfPath(join(root, 'sdk/rust', name))),
+    ...['versions', 'sysroot/include/bits', 'runtime/include'].map((name) =>
+      digestOfPath(join(toolchain, name)),
+    ),
+  );
+}
+
+/** Copies files without their modes, since a package manager may have made them read-only. */
+export function copySource(from: string, to: string): void {
+  for (const name of filesBelow(from)) {
+    fs.mkdirSync(join(to, name, '..'), { recursive: true });
+    fs.writeFileSync(join(to, name), fs.readFileSync(join(from, name)));
+  }
+}
+
+/** Makes a copy of the crate backtrace ask the host. */
+export function adaptBacktrace(root: string, source: string): void {
+  const files = { 'backtrace/libunwind.rs': 'capture.rs', 'symbolize/gimli.rs': 'symbolize.rs' };
+  for (const [theirs, ours] of Object.entries(files)) {
+    fs.copyFileSync(join(root, 'sdk/rust/backtrace', ours), join(source, theirs));
+  }
+}
+
+/**
+ * @param name - `libc` or `backtrace`
+ * @param source - the crate's folder `src`
+ * @param args - rustc's for this crate
+ * @returns the folder to compile in its place
+ */
+export async function adaptedCrate(
+  compilers: Compilers,
+  sysroot: string,
+  name: string,
+  source: string,
+  args: readonly string[],
+): Promise<string> {
+  // Features change no layout.
+  const options = args
+    .map((word, index) => (args[index - 1] === '--cfg' ? `--cfg=${word}` : word))
+    .filter((word) => /^--(edition=|cfg=(libc|musl|linux)\w+$)/.test(word));
+  const key = digest(adaptationKey(compilers), digestOfPath(source), ...options);
+  const entry = await openStore().entry('rust', `${name}-${key}`, async (draft) => {
+    const copy = join(draft, 'src');
+    copySource(source, copy);
+    if (name === 'libc') await repairLibc(compilers, sysroot, copy, options);
+    else adaptBacktrace(compilers.root, copy);
+    // cargo compiles a crate again if its files are newer than the start of its last compilation.
+    for (const file of filesBelow(copy)) fs.utimesSync(join(copy, file), 1, 1);
+  });
+  return join(entry, 'src');
+}

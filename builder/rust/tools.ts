@@ -1,0 +1,119 @@
+/** The compilers and the linker that cargo calls, and the environment that names them. */
+import { spawnSync } from 'node:child_process';
+import * as fs from 'node:fs';
+import { dirname, join } from 'node:path';
+import { digest } from '../digest.ts';
+import { ToolError } from '../errors.ts';
+import { linkerKey } from '../ports/keys.ts';
+import { compile, linuxAbi, TARGET, type Compilers } from './compiler.ts';
+import { rustSysroot } from './sysroot.ts';
+
+/** A word for the shell. */
+export const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
+
+/** Has the build wrappers generate their files (sdk/cross/environment.sh). @returns their folder */
+function crossDirectory(root: string): string {
+  const args = [join(root, 'backtab'), 'env', 'printenv', 'CMAKE_TOOLCHAIN_FILE'];
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  if (status !== 0) throw new ToolError(stderr.trim().replace(/^backtab: /, ''));
+  return dirname(stdout.trim());
+}
+
+/**
+ * Writes the scripts into a folder that is named after their text. cargo compiles everything again when
+ * the linker's path changes, and so for another standard library.
+ */
+async function writeScripts(compilers: Compilers, cross: string): Promise<string> {
+  const { root, toolchain, rust } = compilers;
+  const sysroot = await rustSysroot(compilers);
+  const script = (body: string, variables: Record<string, string | string[]>): string =>
+    [
+      '#!/usr/bin/env bash',
+      ...Object.entries(variables).map(
+        ([name, value]) => `${name}=(${[value].flat().map(quote).join(' ')})`,
+      ),
+      fs.readFileSync(join(root, 'sdk/rust/bin', body), 'utf8'),
+    ].join('\n');
+  const ofRust = {
+    target: TARGET,
+    sysroot,
+    is_nightly: /nightly|dev/.test(rust.version) ? 'yes' : '',
+    linux_abi: linuxAbi,
+    adapt: ['node', join(root, 'build/cli/cargo-adapt.mjs'), JSON.stringify(compilers), sysroot],
+  };
+  const scripts = {
+    rustc: script('rustc.sh', { ...ofRust, tool: rust.rustc }),
+    rustdoc: script('rustc.sh', { ...ofRust, tool: process.env['RUSTDOC'] || 'rustdoc' }),
+    // rustc and the crate cc guess the syntax of a tool's options from its name.
+    'link-clang': script('link.sh', {
+      tool: join(toolchain, 'bin/backtab-c++'),
+      prefix: join(cross, '../..'),
+    }),
+    clang: script('cc.sh', { tool: join(cross, 'bin/backtab-cc') }),
+    'clang++': script('cc.sh', { tool: join(cross, 'bin/backtab-c++') }),
+    run: script('run.sh', { tool: join(root, 'backtab'), on_machine: join(cross, 'bin/run') }),
+  };
+  const directory = join(cross, `rust-${digest(...Object.values(scripts))}`);
+  if (fs.existsSync(directory)) return directory;
+  const draft = fs.mkdtempSync(directory);
+  try {
+    for (const [name, text] of Object.entries(scripts))
+      fs.writeFileSync(join(draft, name), text, { mode: 0o755 });
+    const files = [join(root, 'sdk/rust/backtrace/host.c'), '-o', join(draft, 'backtrace.o')];
+    await compile(join(toolchain, 'bin/backtab-cc'), ['-c', '-O2', ...files]);
+    fs.renameSync(draft, directory);
+  } catch (error) {
+    fs.rmSync(draft, { recursive: true });
+    // Another build may have been faster.
+    if (!fs.existsSync(directory)) throw error;
+  }
+  return directory;
+}
+
+/**
+ * The variables with which cargo builds for backtab. Those of build scripts name the target, so that what
+ * runs during the build is compiled as usual.
+ *
+ * @param runner - the command of backtab that runs programs, with its options; empty for the build runner
+ */
+export async function cargoEnvironment(
+  compilers: Compilers,
+  runner: readonly string[],
+): Promise<Record<string, string>> {
+  const { root, toolchain } = compilers;
+  const cross = crossDirectory(root);
+  const scripts = await writeScripts(compilers, cross);
+  const target = TARGET.replaceAll('-', '_');
+  const includes = [join(cross, '../../include'), join(toolchain, 'runtime/include')];
+  const forBuildScripts = {
+    CC: join(scripts, 'clang'),
+    CXX: join(scripts, 'clang++'),
+    CXXSTDLIB: 'c++',
+    AR: join(toolchain, 'bin/wasm32-unknown-linux-musl-ar'),
+    RANLIB: join(toolchain, 'bin/wasm32-unknown-linux-musl-ranlib'),
+    PKG_CONFIG: join(cross, 'bin/pkg-config'),
+    PKG_CONFIG_ALLOW_CROSS: '1',
+    CMAKE_TOOLCHAIN_FILE: join(cross, 'toolchain.cmake'),
+    // bindgen skips hidden functions, which is WebAssembly's default.
+    BINDGEN_EXTRA_CLANG_ARGS: [
+      ...['--target=wasm32-wasip2', '-U__wasi__', '-D__linux__', '-D__unix__'],
+      ...['-fvisibility=default', `--sysroot=${join(toolchain, 'sysroot')}`],
+      ...includes.map((directory) => `-isystem${directory}`),
+    ]
+      .map(quote)
+      .concat(process.env['BINDGEN_EXTRA_CLANG_ARGS'] ?? [])
+      .join(' '),
+  };
+  return {
+    ...Object.fromEntries(
+      Object.entries(forBuildScripts).map(([name, value]) => [`${name}_${target}`, value]),
+    ),
+    RUSTC: join(scripts, 'rustc'),
+    RUSTDOC: join(scripts, 'rustdoc'),
+    CARGO_BUILD_TARGET: TARGET,
+    [`CARGO_TARGET_${target.toUpperCase()}_LINKER`]: join(scripts, 'link-clang'),
+    [`CARGO_TARGET_${target.toUpperCase()}_RUNNER`]: join(scripts, 'run'),
+    BACKTAB_RUST_LINK: linkerKey(toolchain) + (runner[0] === 'sim' ? '-simulation' : ''),
+    BACKTAB_RUST_RUNNER: runner.map(quote).join(' '),
+  };
+}

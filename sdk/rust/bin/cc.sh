@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# The body of the C and C++ compilers of build scripts. builder/rust/tools.ts puts $tool before it.
+# shellcheck disable=SC2154
+
+# The crate cc guesses a triple, and assumes that WebAssembly has no exceptions.
+for word; do
+  shift
+  [[ $word == --target=* || $word == -fno-exceptions ]] || set -- "$@" "$word"
+done
+exec "$tool" "$@"

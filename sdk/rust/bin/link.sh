@@ -1,0 +1,30 @@
+# shellcheck shell=bash
+# The body of rustc's linker. builder/rust/tools.ts puts the variables before it.
+# shellcheck disable=SC2154
+
+# rustc moves a long command line into a file, with one escaped word on each line.
+words=("$@")
+if [[ $# == 1 && $1 == @* ]]; then
+  words=()
+  # shellcheck disable=SC2162
+  while IFS= read word; do words+=("$word"); done <"${1#@}"
+fi
+
+# The driver chooses the libraries and the exports. rustc says when to strip debug information.
+options=(-g) previous=''
+for word in "${words[@]}"; do
+  [ "$previous" != -o ] || dependencies=${word%.wasm}.d
+  case $previous,$word in
+    *,-nodefaultlibs | *,-lc | *,-lunwind | *,-Wl,--export* | -Wl,--export,* | *,-Wl,--no-demangle) ;;
+    *) options+=("$word") ;;
+  esac
+  previous=$word
+done
+[[ ${BACKTAB_RUST_LINK-} != *-simulation ]] || options+=(-fsimulation)
+
+# cargo links again when this variable changes, as it does with the kernel.
+[ ! -f "${dependencies-}" ] || echo "# env-dep:BACKTAB_RUST_LINK=${BACKTAB_RUST_LINK-}" >>"$dependencies"
+file=$(mktemp) || exit
+trap 'rm -f "$file"' EXIT
+printf '%s\n' "${options[@]}" "${0%/*}/backtrace.o" "-L$prefix/lib" | sed 's/["\\]/\\&/g; s/.*/"&"/' >"$file"
+"$tool" "@$file"

@@ -1,0 +1,19 @@
+//! A lost update, which only the simulator shows, and its fix.
+#![cfg(test)]
+use std::sync::atomic::{AtomicU32, Ordering::SeqCst};
+
+fn twice(add: fn(&AtomicU32) -> u32) {
+    let count = AtomicU32::new(0);
+    std::thread::scope(|scope| drop([(); 2].map(|()| scope.spawn(|| add(&count)))));
+    assert_eq!(count.into_inner(), 2, "an update was lost");
+}
+
+#[test]
+fn racy() {
+    twice(|count| count.swap(count.load(SeqCst) + 1, SeqCst));
+}
+
+#[test]
+fn correct() {
+    twice(|count| count.fetch_add(1, SeqCst));
+}
