@@ -63,7 +63,10 @@ function userOf(libc: string, folder: string): CargoProject {
     bin = [{ name = "user", path = "${join(import.meta.dirname, 'libc-user.rs')}" }]
     dependencies.libc = { path = "${libc}", features = ["extra_traits"] }`;
   writeFileSync(join(folder, 'Cargo.toml'), manifest);
-  return new CargoProject(folder, { RUSTFLAGS: '--cap-lints=warn' });
+  return new CargoProject(folder, {
+    RUSTFLAGS: '--cap-lints=warn',
+    CARGO_TARGET_DIR: join(folder, 'target'),
+  });
 }
 
 for (const release of ['bookworm', 'trixie', 'sid']) {
