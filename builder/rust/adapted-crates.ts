@@ -7,13 +7,11 @@ import { openStore } from '../store.ts';
 import type { Compilers } from './compiler.ts';
 import { repairLibc } from './libc.ts';
 
-/** Increase it when this folder's code makes something else of the same inputs. */
-const REVISION = '1';
-
 /** A digest of what adapted crates depend on, apart from their source. */
 export function adaptationKey({ root, toolchain }: Compilers): string {
   return digest(
-    REVISION,
+    // The package has this folder only for the key.
+    digestOfPath(join(root, 'builder/rust')),
     ...['libc', 'backtrace'].map((name) => digestOfPath(join(root, 'sdk/rust', name))),
     ...['versions', 'sysroot/include/bits', 'runtime/include'].map((name) =>
       digestOfPath(join(toolchain, name)),

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { toolchain } from '../../builder/checkout.ts';
 import { backtabCommand } from '../../release/installed.ts';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { variants } from '../support/settings.ts';
@@ -18,7 +19,7 @@ for (const [version, mark, message] of [
 ] as const) {
   test(`Rust ${version} with ${mark} gets a remedy`, (context) => {
     const home = temporaryDirectory(context);
-    const env = { ...process.env, RUSTC: join(home, 'rustc') };
+    const env = { ...process.env, BACKTAB_TOOLCHAIN: toolchain, RUSTC: join(home, 'rustc') };
     mkdirSync(join(home, mark), { recursive: true });
     const script = `#!/bin/sh\n[ $1 = -vV ] && echo release: ${version} || dirname "$0"`;
     writeFileSync(env.RUSTC, script, { mode: 0o755 });

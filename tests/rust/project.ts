@@ -2,10 +2,13 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
-import { root } from '../../builder/checkout.ts';
+import { root, toolchain } from '../../builder/checkout.ts';
 import { TARGET } from '../../builder/rust/compiler.ts';
 import { backtabCommand } from '../../release/installed.ts';
 import { useCompiler } from '../support/languages.ts';
+
+// An installed package would look for a toolchain of its own.
+process.env['BACKTAB_TOOLCHAIN'] = toolchain;
 
 /** A folder with a Cargo.toml. All projects share one target directory, and so their dependencies. */
 export class CargoProject {

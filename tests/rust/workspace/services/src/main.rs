@@ -2,6 +2,7 @@
 use rayon::prelude::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
+use tokio::signal::unix::{signal, SignalKind};
 
 #[tokio::main]
 async fn main() -> std::io::Result<()> {
@@ -17,6 +18,10 @@ async fn main() -> std::io::Result<()> {
 
     let mut child = tokio::process::Command::new(std::env::current_exe()?);
     assert_eq!(child.arg("child").status().await?.code(), Some(3));
+
+    let mut terminations = signal(SignalKind::terminate())?;
+    rustix::process::kill_process(rustix::process::getpid(), rustix::process::Signal::TERM)?;
+    assert_eq!(terminations.recv().await, Some(()));
 
     assert_eq!((1..=100).into_par_iter().sum::<u32>(), 5050);
     assert!(format!("{:?}", backtrace::Backtrace::new()).contains(&format!("main.rs:{}", line!())));
