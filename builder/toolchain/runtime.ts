@@ -1,7 +1,7 @@
 /** Builds the compiler driver, the kernel and the rest of the C library, through the store. */
 import * as fs from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { digest, digestOfPath } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { thisPlatform } from '../platform.ts';
@@ -12,7 +12,7 @@ import { encoderVersion, link } from './configuration.ts';
 import type { Llvm } from './llvm.ts';
 import { say, textOf, type Steps } from './steps.ts';
 import { environment, versionOf } from './sysroot.ts';
-import { hasCommand } from './system-packages.ts';
+import { hasCommand, requirePackageLists } from './system-packages.ts';
 
 /** The compiler for this machine. */
 export const nativeCompiler = thisPlatform().variable('CXX_FOR_BUILD') ?? 'c++';
@@ -54,6 +54,26 @@ function prepareObjects(steps: Steps, compilers: string): string {
   return objects;
 }
 
+/** Puts emscripten's port of LLVM's compiler-rt among the objects. */
+async function unpackCompilerRt(steps: Steps): Promise<void> {
+  const place = steps.path('objects/compiler-rt');
+  if (fs.existsSync(place)) return;
+  const unpacked = steps.scratch('emscripten/usr/share/emscripten/system/lib/compiler-rt');
+  // It is there if this run has built the sysroot.
+  if (!fs.existsSync(unpacked)) {
+    await steps.once(requirePackageLists);
+    await steps.fetchSid('emscripten', undefined, ['--wildcards', '*/system/lib/compiler-rt']);
+  }
+  fs.renameSync(unpacked, place);
+}
+
+/** Each part's folder in the toolchain, a file that shows its presence, and its makefile. */
+const parts = {
+  driver: ['bin', 'backtab-c++', 'setup/runtime.mk'],
+  runtime: ['runtime', 'libc.a', 'setup/runtime.mk'],
+  'compiler-rt': ['runtime/compiler-rt', 'include', 'compiler-rt/libraries.mk'],
+} as const;
+
 /**
  * Brings the toolchain's `bin/backtab-c++` and `runtime` up to date.
  *
@@ -66,15 +86,15 @@ export async function installRuntime(steps: Steps, llvm: Llvm, linkSteps: string
   const sysroot = textOf(steps.path('stamps/sysroot'));
   // The options of a make that runs set-up are not meant for this one.
   const env = { ...environment(llvm), CXX_FOR_BUILD, LINK: linkSteps, MAKEFLAGS: '' };
-  const make = ['make', '-s', `-j${availableParallelism()}`, '-f', 'sdk/setup/runtime.mk'];
 
   async function install(
-    part: 'driver' | 'runtime',
+    part: keyof typeof parts,
     title: string,
     tools: string,
     sources: string[],
   ): Promise<void> {
-    const [folder, sign] = part === 'driver' ? ['bin', 'backtab-c++'] : ['runtime', 'libc.a'];
+    const [folder, sign, makefile] = parts[part];
+    const make = ['make', '-s', `-j${availableParallelism()}`, '-f', `sdk/${makefile}`];
     const keyOf = (): string =>
       digest(tools, ...sources.map((path) => digestOfPath(join(sdk, path), NOT_COMPILED)));
     const [key, stamp] = [keyOf(), steps.path('stamps', part)];
@@ -82,6 +102,7 @@ export async function installRuntime(steps: Steps, llvm: Llvm, linkSteps: string
     const entry = await openStore().entry(`${part}s`, key, async (draft) => {
       say(`building ${title}`);
       const cwd = prepareObjects(steps, digest(native, sysroot, encoderVersion));
+      if (part === 'compiler-rt') await unpackCompilerRt(steps);
       // What fails here fails again below, where its errors are shown once.
       if (part === 'runtime' && !fs.existsSync(join(cwd, 'kernel.pch')))
         await steps.run('', [...make, 'first'], { cwd, env }).catch(String);
@@ -94,13 +115,13 @@ export async function installRuntime(steps: Steps, llvm: Llvm, linkSteps: string
         steps.remove('objects/begun');
         throw new ToolError(`the sources of ${title} changed during the build; try again`);
       }
-      copyFiles(join(cwd, 'out', folder), draft);
+      copyFiles(join(cwd, 'out', basename(folder)), draft);
     });
     steps.remove(`stamps/${part}`, 'components');
     const files = new Set(copyFiles(entry, steps.path(folder)));
     if (part === 'driver') fs.writeFileSync(steps.path('stamps/compiler'), compilerKey(sdk));
-    for (const file of part === 'runtime' ? filesBelow(steps.path(folder)) : [])
-      if (!files.has(file)) steps.remove(join(folder, file));
+    for (const file of part === 'driver' ? [] : filesBelow(steps.path(folder)))
+      if (!files.has(file) && !file.startsWith('compiler-rt/')) steps.remove(join(folder, file));
     fs.writeFileSync(stamp, key);
   }
 
@@ -118,6 +139,7 @@ export async function installRuntime(steps: Steps, llvm: Llvm, linkSteps: string
       'setup',
       'link/component-type.mjs',
     ]),
+    install('compiler-rt', 'the libraries for sanitizers and coverage', sysroot, ['compiler-rt']),
   ]);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
