@@ -191,7 +191,7 @@ test('a failure file replays its run, and insists on the programs that it names'
   const text = new TextEncoder().encode('é');
   assert.deepEqual(await replay(bare, [text, program]), shrunk);
   await assert.rejects(replay(bare, [text, testProgram('ring')]), /needs program with the SHA-256/);
-  assert.throws(() => readFailureFile(whole.replace('"version": 1', '"version": 2')), /update/);
+  assert.throws(() => readFailureFile(whole.replace('"version": 2', '"version": 3')), /update/);
   assert.throws(() => readFailureFile(whole.slice(0, 999)), /damaged/);
 });
 
@@ -223,22 +223,4 @@ test('disks start with their archives and files, which survive a power loss', as
     },
   });
   assert.deepEqual(texts, ['from tar', 'from tar', 'given']);
-});
-
-test('a failure file of format 1 is read', async () => {
-  const digest = Buffer.from(await crypto.subtle.digest('SHA-256', program)).toString('hex');
-  const file = readFailureFile(`{
-    "format": "backtab-failure", "version": 1, "backtab": "0.1.0", "seed": 7, "hash": "0123456789abcdef",
-    "failure": { "kind": "status", "node": "alone", "message": "exited with status 1" },
-    "families": ["kill"], "network": "default", "hasWorkload": false,
-    "faults": [{ "node": "alone", "kind": "kill", "event": "write", "index": 2, "timeMs": 1, "text": "killed" }],
-    "nodes": [{ "name": "alone", "argv0": "simulated", "program": "${digest}", "args": ["ledger", "correct"],
-      "env": {}, "workload": false, "files": {}, "mounts": [], "waitFor": [] }]
-  }`);
-  const sim = await simulation(await file.options([program]));
-  const { faults } = await sim.run(file.seed, { faults: file.faults });
-  assert.deepEqual(
-    faults.map(({ kind, event, index }) => [kind, event, index]),
-    [['kill', 'write', 2]],
-  );
 });

@@ -17,12 +17,12 @@ import { sha256, version } from './engine.ts';
 import { SimulationError } from './error.ts';
 import { readFamilies, type SimNodeOptions, type SimulationOptions } from './options.ts';
 import { failureKinds, type FailedRun, type Failure, type FaultPlace } from './result.ts';
+import { CURRENT_RULES } from './rules.ts';
 import type { Setup } from './setup.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
 const FORMAT = 'backtab-failure';
-const FORMAT_VERSION = 1;
 
 /** The digest of an empty file or a directory, which no one needs to supply. */
 const EMPTY_DIGEST = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
@@ -81,7 +81,7 @@ const readDocument = object({
 
 /** A failure file that has been read. */
 export interface FailureFile {
-  /** The version of backtab that wrote it. Another version can run the seed differently. */
+  /** The version of backtab that wrote it. An earlier version can run the seed differently. */
   readonly backtab: string;
   /** The seed to replay. */
   readonly seed: number;
@@ -146,7 +146,7 @@ export async function writeFailureFile(
     });
   }
   const document = {
-    ...{ format: FORMAT, version: FORMAT_VERSION, backtab: version, seed, hash },
+    ...{ format: FORMAT, version: setup.rules, backtab: version, seed, hash },
     failure: { kind, node, message },
     ...{ families: setup.families, timeLimitMs: setup.timeLimitMs },
     faults: faults.map((fault) => ({ ...fault, detail: undefined })),
@@ -206,7 +206,8 @@ export function readFailureFile(text: string): FailureFile {
       })),
     }));
     const { families, network, timeLimitMs } = document;
-    return { nodes, faults: families, network, ...(timeLimitMs && { timeLimitMs }) };
+    const rules = document.version < 2 ? 1 : 2;
+    return { nodes, faults: families, network, rules, ...(timeLimitMs && { timeLimitMs }) };
   };
   return { backtab, seed, faults, hash, failure, hasWorkload, missing, options };
 }
@@ -216,9 +217,9 @@ function parse(text: string): ReturnType<typeof readDocument> {
   try {
     const value = new JsonValue(JSON.parse(text));
     const given = new Map(value.entries()).get('version')?.raw;
-    if (typeof given === 'number' && given > FORMAT_VERSION) {
+    if (typeof given === 'number' && given > CURRENT_RULES) {
       throw new SimulationError(
-        `the failure file has format ${given}, and this backtab reads up to ${FORMAT_VERSION}; update backtab`,
+        `the failure file has format ${given}, and this backtab reads up to ${CURRENT_RULES}; update backtab`,
       );
     }
     return readDocument(value);

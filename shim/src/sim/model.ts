@@ -9,6 +9,7 @@ import type { DiskErrors } from './disk/errors.ts';
 import type { DiskImage } from './disk/index.ts';
 import type { FaultFamily } from './fault-families.ts';
 import type { Random } from './random.ts';
+import type { Rules } from './rules.ts';
 
 /** One kind of fault, and the events at which it can happen. */
 export interface FaultKind {
@@ -94,6 +95,8 @@ export interface Life {
 /** One run of one seed. */
 export interface SimRun {
   readonly seed: number;
+  /** What holds for all runs. A change of what a replay does must ask for its `rules`. */
+  readonly setup: { readonly rules: Rules };
   readonly nodes: readonly SimNode[];
   /** Whether it has one node, and no JavaScript workload. */
   readonly isAlone: boolean;

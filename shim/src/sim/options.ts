@@ -4,6 +4,7 @@ import type { placeKeys } from '../common/option-keys.ts';
 import { JsonValue, list, oneOf } from '../json.ts';
 import { SimulationError } from './error.ts';
 import { faultFamilies, type FaultFamily } from './fault-families.ts';
+import type { Rules } from './rules.ts';
 import type { World } from './workload.ts';
 
 /** The options of `spawn` that have a meaning in a simulation. */
@@ -79,6 +80,8 @@ export interface SimulationOptions {
   readonly watchdogMs?: number;
   /** The name of the network, which is part of host names such as `db.default.internal`. */
   readonly network?: string;
+  /** The version of the failure file that these options come from. @internal */
+  readonly rules?: Rules;
 }
 
 /** The families of faults that are on by default: what also happens on a healthy machine. @internal */

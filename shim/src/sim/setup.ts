@@ -21,6 +21,7 @@ import {
   type SimNodeOptions,
   type SimulationOptions,
 } from './options.ts';
+import { CURRENT_RULES, type Rules } from './rules.ts';
 import { Symbols } from './stacks.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
@@ -63,6 +64,7 @@ export interface NodeSetup {
 
 /** A simulation before any run. */
 export interface Setup {
+  readonly rules: Rules;
   readonly network: string;
   readonly families: readonly FaultFamily[];
   readonly timeLimitMs: number | undefined;
@@ -73,7 +75,10 @@ export interface Setup {
 }
 
 /** Validates the options, and reads and compiles what they name. */
-export async function createSetup(options: SimulationOptions): Promise<Setup> {
+export async function createSetup({
+  rules = CURRENT_RULES,
+  ...options
+}: SimulationOptions): Promise<Setup> {
   const { nodes, workload, timeLimitMs, network = DEFAULT_NETWORK } = options;
   const { watchdogMs = DEFAULT_WATCHDOG_MS } = options;
   const known = ['nodes', 'faults', 'workload', 'timeLimitMs', 'watchdogMs', 'network'];
@@ -126,7 +131,7 @@ export async function createSetup(options: SimulationOptions): Promise<Setup> {
     }
   }
   const compiler = new Compiler();
-  return { network, families, timeLimitMs, watchdogMs, workload, nodes: setups, compiler };
+  return { rules, network, families, timeLimitMs, watchdogMs, workload, nodes: setups, compiler };
 }
 
 /** The nodes' numbers: those of their `ip`, and otherwise the first free ones. */

@@ -46,7 +46,10 @@ class Machine {
     this.random = random;
     this.#node = {
       name: 'node',
-      run: { healAfter: (_: number, heal: () => void) => this.heals.push(heal) },
+      run: {
+        setup: { rules: 2 },
+        healAfter: (_: number, heal: () => void) => this.heals.push(heal),
+      },
       random: () => random,
       record: () => undefined,
       faultPoint: ({ kind }: { kind: string }) => ({

@@ -26,9 +26,8 @@ export function createSimDisk(node: SimNode, path: string, image: DiskImage): Si
       // So a program that restarts after a failed fsync reads what the device has.
       for (const file of fileSystem.changed) file.data.evict();
       // Unsynced stores survive a kill, and the kernel cannot see that the next life repeats them.
-      mapped = new WeakSet(
-        [...fileSystem.changed].filter((file) => mapped.has(file) && !file.data.isClean),
-      );
+      const earlier = node.run.setup.rules < 2 ? [] : [...fileSystem.changed];
+      mapped = new WeakSet(earlier.filter((file) => mapped.has(file) && !file.data.isClean));
       mounted = new MountedDisk({ life, fileSystem, faults, mapped });
       return Promise.resolve(mounted);
     },
