@@ -134,6 +134,12 @@ libdir = 'lib'
 default_library = 'static'
 b_staticpic = false
 END
+  generate meson-sim.ini <<END
+[binaries]
+c = ['$CC', '-fsimulation']
+cpp = ['$CXX', '-fsimulation']
+exe_wrapper = '$cross/bin/sim'
+END
 }
 
 generate_cmake_file() {
@@ -144,6 +150,7 @@ string(FIND "\$ENV{PATH}" "$cross/path:" backtab_position)
 if(backtab_position EQUAL -1)
   set(ENV{PATH} "$cross/path:\$ENV{PATH}")
 endif()
+set(backtab_runners "$cross/bin")
 include([==[$(dirname "$cross_sources")/cmake/backtab.cmake]==])
 set(CMAKE_C_COMPILER "$CC")
 set(CMAKE_CXX_COMPILER "$CXX")
@@ -151,9 +158,6 @@ set(CMAKE_ASM_COMPILER "$CC")
 set(CMAKE_INSTALL_PREFIX "$prefix" CACHE PATH "Where to install")
 set(CMAKE_INSTALL_LIBDIR lib CACHE STRING "Where to install libraries")
 set(PKG_CONFIG_EXECUTABLE "$PKG_CONFIG" CACHE FILEPATH "pkg-config")
-if(NOT BACKTAB_RUNTIME STREQUAL browser)
-  set(CMAKE_CROSSCOMPILING_EMULATOR "$cross/bin/run")
-endif()
 list(PREPEND CMAKE_FIND_ROOT_PATH "$prefix")
 list(APPEND CMAKE_PREFIX_PATH "$prefix")
 END

@@ -106,6 +106,13 @@ if [[ ( -z \$is_test || -n \${BACKTAB_RUNNER-} ) && \${BACKTAB_RUN_PROGRAMS-} !=
 fi
 exec $(printf %q "$BACKTAB_LAUNCHER") run --runtime "\${BACKTAB_RUNTIME:-auto}" "\$@"
 END
+  # The same with --sim.
+  generate bin/sim <<END
+#!/usr/bin/env bash
+# Checks and generators are not simulated.
+[[ -n \${CTEST_INTERACTIVE_DEBUG_MODE-}\${MESON_EXE_WRAPPER-} ]] || exec $cross/bin/run "\$@"
+exec $(printf %q "$BACKTAB_LAUNCHER") sim --test -- "\$@"
+END
   if [[ ${BACKTAB_RUN_PROGRAMS-} != 0 && ${BACKTAB_RUNTIME-} != browser ]]; then
     obstacle=$(find_obstacle || true)
     if [ -z "$obstacle" ]; then

@@ -48,8 +48,25 @@ wrap_configure() {
   exec "$script" ${options[@]+"${options[@]}"} "$@"
 }
 
+# replace_sim_option OPTION ARGUMENT… : sets $arguments, with OPTION for --sim. Fails if there is no --sim.
+replace_sim_option() {
+  local word status=1
+  arguments=()
+  for word in "${@:2}"; do
+    [ "$word" != --sim ] || word=$1 status=0
+    arguments+=("$word")
+  done
+  return $status
+}
+
 wrap_cmake() {
+  local arguments
   need_program cmake cmake
+  if [[ ${1-} != -[EP] ]] && replace_sim_option -DBACKTAB_SIM=ON "$@"; then
+    [[ " $* " != *' --build '* ]] ||
+      fail '--sim is chosen when a build is configured; run "backtab cmake --sim -S . -B DIRECTORY"'
+    set -- "${arguments[@]}"
+  fi
   # Unlike an option, this is accepted in all of CMake's modes, and reaches external projects.
   CMAKE_TOOLCHAIN_FILE=$cross/toolchain.cmake exec cmake "$@"
 }
@@ -59,13 +76,24 @@ wrap_env() {
 }
 
 wrap_meson() {
+  local arguments word
+  local too_late='--sim is chosen when a build directory is created; run "backtab meson setup --sim" with a new one'
   need_program meson meson
+  if [[ ${1-} =~ ^(configure|compile|test)$ ]] && replace_sim_option '' "$@"; then fail "$too_late"; fi
   case ${1-} in
     setup) shift ;;
     configure | compile | devenv | dist | env2mfile | help | init | install | introspect | rewrite | \
       subprojects | test | wrap | -v | --version) exec meson "$@" ;;
   esac
   need_program ninja ninja-build
+  if replace_sim_option "--cross-file=$cross/meson-sim.ini" "$@"; then
+    # Meson would silently keep the cross files that it has.
+    for word in . "$@"; do
+      word+=/meson-private/cmd_line.txt
+      [ ! -e "$word" ] || grep -q meson-sim.ini "$word" || fail "$too_late"
+    done
+    set -- "${arguments[@]}"
+  fi
   exec meson setup "--cross-file=$cross/meson.ini" "$@"
 }
 
