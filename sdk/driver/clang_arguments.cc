@@ -68,6 +68,7 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
   if (command.start_files) Append(list, {runtime + "crt1.o", runtime + "command_type.o"});
   if (command.cpp_library && command.default_libraries && (mode == Mode::kCpp || command.cpp)) {
     Append(list, {runtime + "terminate.o", "-lc++", "-lc++abi", "-lunwind"});
+    list.push_back("-Wl,--wrap=_Unwind_RaiseException,--wrap=_ZSt9terminatev");
   }
   if (!command.default_libraries && !command.names_libc) return;
   Append(list, {runtime + (command.exit_codes ? "exit.o" : "plain_exit.o"), runtime + "libc.a",

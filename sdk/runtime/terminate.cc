@@ -1,8 +1,28 @@
-// An exception that nothing catches would leave the program for the host, which cannot name it.
-// main and threads run inside this function, so it ends in std::terminate, which prints it.
+// What becomes of an exception that nothing catches.
+#include <cxxabi.h>
+#include <unwind.h>
+
 #include <exception>
 
-extern "C" void *backtab_run_terminating(void *(*run)(void *), void *argument) {
+namespace {
+
+// WebAssembly has unwound the stack before it is known that an exception is fatal, so the simulator
+// notes the place of each throw (shim/src/sim/evidence/throws.ts). The float gives the call a type
+// that hardly any function has, or the rewriter would have to assume that it can fork or recurse.
+using Observer = void (*)(float is_fatal, const void *object);
+
+// Reserves the place in the function table at which the simulator puts its own function.
+void Ignore(float /*is_fatal*/, const void * /*object*/) {}
+
+const volatile Observer observer = Ignore;
+
+}  // namespace
+
+extern "C" {
+
+// The exception would leave the program for the host, which cannot name it. main and threads run
+// inside this function, so it ends in std::terminate, which prints it.
+void *backtab_run_terminating(void *(*run)(void *), void *argument) {
   // Not noexcept: std::terminate knows the exception only inside a handler.
   try {
     return run(argument);
@@ -10,3 +30,21 @@ extern "C" void *backtab_run_terminating(void *(*run)(void *), void *argument) {
     std::terminate();
   }
 }
+
+__attribute__((export_name("backtab:throws"))) Observer backtab_throws() { return Ignore; }
+
+_Unwind_Reason_Code __real__Unwind_RaiseException(_Unwind_Exception *header);
+_Unwind_Reason_Code __wrap__Unwind_RaiseException(_Unwind_Exception *header) {
+  // The thrown object follows its header.
+  observer(0, header + 1);
+  return __real__Unwind_RaiseException(header);
+}
+
+// std::terminate
+[[noreturn]] void __real__ZSt9terminatev() noexcept;
+[[noreturn]] void __wrap__ZSt9terminatev() noexcept {
+  observer(1, abi::__cxa_current_primary_exception());
+  __real__ZSt9terminatev();
+}
+
+}  // extern "C"

@@ -34,6 +34,12 @@ long LimitWrite(IoVector& vector, int64_t offset) {
   return 0;
 }
 
+// Whether it is the file in the simulator's /dev/antithesis.
+bool IsAssertionFile(const Entry& entry) {
+  const Entry* const parent = entry.parent();
+  return parent != nullptr && parent->is_mount() && parent->name() == "antithesis";
+}
+
 class RegularFile final : public PathFile {
  public:
   RegularFile(Entry& entry, int flags, Inode* synced) : PathFile(entry, flags), synced_(synced) {}
@@ -96,6 +102,8 @@ class RegularFile final : public PathFile {
   long Sync(bool data_only) override { return SyncInode(synced_ ? *synced_ : inode(), data_only); }
 
   long Ioctl(uint32_t request, UserAddress argument) override {
+    // stdio buffers by lines where this succeeds, so no assertion waits in a buffer.
+    if (request == TIOCGWINSZ && IsAssertionFile(entry())) return User<uint64_t>(argument).Write(0);
     if (request != FIONREAD) return -ENOTTY;
     const int64_t size = inode().Size();
     RETURN_IF_ERROR(size);

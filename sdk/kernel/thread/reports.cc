@@ -8,7 +8,6 @@
 #include "process/process.h"
 
 namespace kernel {
-namespace {
 
 const Thread* FindHostThread(int number) {
   for (Process* const process : Processes()) {
@@ -18,8 +17,6 @@ const Thread* FindHostThread(int number) {
   }
   return nullptr;
 }
-
-}  // namespace
 
 void LinkThreadReports() {}
 

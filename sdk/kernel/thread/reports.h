@@ -5,6 +5,11 @@
 
 namespace kernel {
 
+struct Thread;
+
+// The thread that has this number for the host; null for those of the kernel.
+const Thread* FindHostThread(int number);
+
 // Calls that create threads call this, so that the linker keeps the host's entries.
 void LinkThreadReports();
 

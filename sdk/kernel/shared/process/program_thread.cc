@@ -11,6 +11,7 @@
 #include "system_call.h"
 #include "thread/interface.h"
 #include "thread/preemption.h"
+#include "thread/reports.h"
 #include "wait/threading.h"
 
 namespace kernel {
@@ -228,19 +229,24 @@ SYSTEM_CALL(clone_thread, (User<CloneArguments> address)) {
   return id;
 }
 
+// The signal that is ending a thread's process, or 0. The simulator reports crashes.
+HOST_EXPORT("backtab:thread-signal") int backtab_thread_signal(int number) {
+  const Thread* const thread = FindHostThread(number);
+  if (thread == nullptr) return 0;
+  const SharedProcess& process = Shared(thread->process);
+  const bool is_ending = process.state == SharedProcess::State::kEnding;
+  return is_ending && process.event.code == CLD_KILLED ? process.event.status : 0;
+}
+
 // How the host's messages name a thread; null for those of the kernel.
 HOST_EXPORT("backtab:thread-title") const char* backtab_thread_title(int number) {
   static constinit char title[80] = {};
-  for (Process* const process : Processes()) {
-    for (const Thread& thread : process->threads) {
-      if (thread.task.host_thread != number) continue;
-      String text;
-      AppendTitle(text, thread);
-      title[text.copy(title, sizeof title - 1)] = '\0';
-      return title;
-    }
-  }
-  return nullptr;
+  const Thread* const thread = FindHostThread(number);
+  if (thread == nullptr) return nullptr;
+  String text;
+  AppendTitle(text, *thread);
+  title[text.copy(title, sizeof title - 1)] = '\0';
+  return title;
 }
 
 }  // namespace kernel
