@@ -170,6 +170,8 @@ long ReadSignalSet(User<SignalSet> address, size_t size, SignalSet& set) {
 // musl makes this call four times in the life of each thread.
 extern "C" long __kernel_rt_sigprocmask(long how, long change, long old, long size, long, long) {
   if (CanTakeShortPath() && PendingSignals(CurrentThread()) == 0) {
+    if (is_traced)
+      return RunTraced(Handle<ChangeMask>, "rt_sigprocmask", how, change, old, size, 0, 0);
     const long arguments[] = {how, change, old, size};
     return Handle<ChangeMask>(arguments);
   }

@@ -244,6 +244,15 @@ bool WaitWithoutLock(Word word, int operation, uint32_t expected, uint32_t bits)
   return thread_hooks->sleep_without_lock(*current_task) && !waiter.linked();
 }
 
+long TryWithoutLock(long address, long operation, long value, long /*time*/, long /*second*/,
+                    long third) {
+  const long command = operation & ~(kPrivate | kFutexPurposeMask);
+  if (command == kWake) return WakeFutex(address, std::max(static_cast<int>(value), 1));
+  const uint32_t bits = command == kWait ? kAnyFutexBit : third;
+  return WaitWithoutLock(Word(address), static_cast<int>(operation), value, bits) ? 0
+                                                                                  : kLeftToDispatch;
+}
+
 long Succeed(const long*) { return 0; }
 
 }  // namespace
@@ -266,12 +275,14 @@ int WakeFutex(UserAddress address, int most, uint32_t bits) {
 extern "C" long __kernel_futex_time64(long address, long operation, long value, long time,
                                       long second, long third) {
   const long command = operation & ~(kPrivate | kFutexPurposeMask);
-  if (CanTakeShortPath() && address % sizeof(uint32_t) == 0) {
-    if (command == kWake) return WakeFutex(address, std::max(static_cast<int>(value), 1));
-    if ((command == kWait || command == kWaitForBits) && time == 0 &&
-        WaitWithoutLock(Word(address), static_cast<int>(operation), value,
-                        command == kWait ? kAnyFutexBit : third)) {
-      return current_task->interrupted ? Dispatch(0, 0, 0, 0, 0, 0, Succeed, nullptr) : 0;
+  const bool waits = (command == kWait || command == kWaitForBits) && time == 0;
+  if (CanTakeShortPath() && address % sizeof(uint32_t) == 0 && (waits || command == kWake)) {
+    const long result = is_traced ? RunTraced(Handle<TryWithoutLock>, "futex_time64", address,
+                                              operation, value, time, second, third)
+                                  : TryWithoutLock(address, operation, value, time, second, third);
+    if (result != kLeftToDispatch) {
+      return waits && current_task->interrupted ? Dispatch(0, 0, 0, 0, 0, 0, Succeed, nullptr)
+                                                : result;
     }
   }
   return Dispatch(address, operation, value, time, second, third, Handle<Futex>, "futex_time64");

@@ -1,5 +1,6 @@
 // A short path for the calls that make up creating and switching threads. It leaves out Dispatch
-// and the kernel lock, and so is only for work that makes no call to the host.
+// and the kernel lock, and so is only for work that makes no call to the host. A traced program
+// takes it too, or a trace would change a simulated run.
 
 #ifndef BACKTAB_KERNEL_THREAD_SHORT_PATH_H_
 #define BACKTAB_KERNEL_THREAD_SHORT_PATH_H_
@@ -15,7 +16,7 @@ namespace kernel {
 
 // Whether the program has threads, and Dispatch would have nothing to do around a call.
 inline bool CanTakeShortPath() {
-  return thread_hooks != nullptr && !locked && !is_traced && prompt_timers == 0 &&
+  return thread_hooks != nullptr && !locked && prompt_timers == 0 &&
          call_hooks.before_call == nullptr && !current_task->interrupted && !backtab_is_simulated;
 }
 

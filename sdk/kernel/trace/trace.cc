@@ -8,6 +8,7 @@ namespace {
 constinit TraceRecord trace_record{};
 
 void ReportCall(const TraceRecord& record) {
+  if (record.name == nullptr) return;
   trace_record = record;
   host::Now();
 }
@@ -21,6 +22,11 @@ long RunTraced(Handler handler, const char* name, const long* arguments) {
   const long result = handler(arguments);
   ReportCall({name, arguments, 1, result});
   return result;
+}
+
+long RunTraced(Handler handler, const char* name, long a, long b, long c, long d, long e, long f) {
+  const long arguments[] = {a, b, c, d, e, f};
+  return RunTraced(handler, name, arguments);
 }
 
 #ifdef __wasm__

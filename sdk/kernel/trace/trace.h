@@ -23,8 +23,14 @@ struct TraceRecord {
 
 extern constinit bool is_traced;
 
-// Runs a call and reports it. Needs the kernel lock.
+// The result of an attempt on the short path that leaves its call to Dispatch. A trace omits it.
+inline constexpr long kLeftToDispatch = -513;
+
+// Runs a call, and reports it if it has a name.
 long RunTraced(Handler handler, const char* name, const long* arguments);
+
+// The same for the short path, which then needs no frame for the arguments.
+long RunTraced(Handler handler, const char* name, long a, long b, long c, long d, long e, long f);
 
 }  // namespace kernel
 

@@ -114,6 +114,7 @@ export class Guest {
    */
   turnDueAtReading(): boolean {
     if (this.hasThreads || this.suspensions.host.isHoldingUp?.() !== true) return false;
+    if (this.suspensions.isReporting?.()) return false;
     this.#next = undefined;
     return true;
   }

@@ -22,6 +22,8 @@ export const ENDED = false;
 export class Suspensions {
   /** The host of the node in which the program runs. */
   readonly host: Host;
+  /** Whether the present call serves only a trace. It must not suspend, which would change the run. */
+  readonly isReporting: (() => boolean) | undefined;
   /** An i32 that is not 0 once the program has ended. */
   readonly over = new WebAssembly.Global({ value: 'i32', mutable: true }, 0);
   /** What resumes each waiting stack. A free slot is undefined. */
@@ -32,7 +34,8 @@ export class Suspensions {
   readonly #modules = new Map<string, WebAssembly.Module>();
   #isEnded = false;
 
-  constructor(host: Host) {
+  constructor(host: Host, isReporting?: () => boolean) {
+    this.isReporting = isReporting;
     this.host = host;
   }
 

@@ -160,7 +160,7 @@ class Tracer {
       } catch (error) {
         return failed(error);
       }
-      return value instanceof Promise ? value.then(succeeded, failed) : succeeded(value);
+      return value instanceof Promise ? thenPromptly(value, succeeded, failed) : succeeded(value);
     };
   }
 
@@ -278,6 +278,27 @@ class Tracer {
   ): string {
     return open + values.map((item, i) => this.#format(typeOf(i), item)).join(', ') + close;
   }
+}
+
+/**
+ * Like `promise.then`, but the result's own callbacks run no microtask later than the promise's. The
+ * order of microtasks is the schedule of threads.
+ */
+function thenPromptly(
+  promise: Promise<unknown>,
+  succeeded: (value: unknown) => unknown,
+  failed: (error: unknown) => never,
+): Promise<unknown> {
+  let results: [] | [unknown] = [];
+  const mapped = promise.then((value) => (results = [succeeded(value)])[0], failed);
+  const later = mapped.then.bind(mapped);
+  mapped.catch(() => undefined);
+  const then = (resolve?: (value: unknown) => unknown, reject?: (error: unknown) => unknown) =>
+    promise.then(
+      () => (resolve && results.length > 0 ? resolve(results[0]) : later(resolve, reject)),
+      reject,
+    );
+  return Object.assign(mapped, { then });
 }
 
 /** What a function returns and what it throws. */

@@ -104,7 +104,7 @@ class Run {
     this.#parts = parts;
     this.#host = host;
     const tracer = trace && new ProgramTracer(program, trace);
-    this.#suspensions = new Suspensions(host);
+    this.#suspensions = new Suspensions(host, tracer?.isReporting);
     this.#outside = outside;
     this.#extension = extension;
     this.#tracer = tracer;

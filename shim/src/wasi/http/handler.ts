@@ -55,7 +55,7 @@ export class Handler implements HandlerInstance {
     this.#service = service;
     this.#tracer = tracer;
     this.#runtime = service.createRuntime({
-      suspensions: new Suspensions(service.host),
+      suspensions: new Suspensions(service.host, tracer?.isReporting),
       world,
       lower: (guest, memory) =>
         new Map([

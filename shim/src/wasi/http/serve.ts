@@ -68,8 +68,7 @@ export async function serveWith(
   const service: Service = {
     ...{ host, parts, http, requestsPerInstance, report, createRuntime },
     instances: new Set(),
-    // The trace of system calls has state in the instance's memory.
-    snapshots: trace ? undefined : Snapshots.of(program),
+    snapshots: Snapshots.of(program),
     createTracer: trace && (() => new ProgramTracer(program, trace)),
   };
   const create = (): Promise<Handler> =>

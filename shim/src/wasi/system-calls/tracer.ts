@@ -16,6 +16,8 @@ const UNFINISHED_AFTER_MS = 100;
 
 /** What the kernel returns for a call that a signal has interrupted, and that may start again. */
 const RESTART = -512;
+/** The result of an attempt on a short path. The kernel reports the call again. */
+const LEFT_TO_DISPATCH = -513;
 const LARGEST_ERRNO = 4095;
 
 interface CallInFlight {
@@ -49,6 +51,11 @@ export class SystemCallTracer {
     this.#memories = memories;
     this.#record = record >>> 0;
     this.#trace = trace;
+  }
+
+  /** Whether the kernel is about to report a call. */
+  get hasRecord(): boolean {
+    return new DataView(this.#memories.kernel.buffer).getUint32(this.#record) !== 0;
   }
 
   /** Shows what the kernel has recorded; returns whether there was anything. */
@@ -103,6 +110,7 @@ export class SystemCallTracer {
     if (inFlight === undefined) return;
     this.#inFlight.delete(key);
     inFlight.cancelNotice?.();
+    if (call.result === LEFT_TO_DISPATCH) return;
     const shown = inFlight.shown.map((text) =>
       typeof text === 'string' ? text : call.format(text),
     );

@@ -59,6 +59,9 @@ export class ProgramTracer {
     };
   }
 
+  /** Whether the present reading of the clock is only the report of a system call. */
+  readonly isReporting = (): boolean => this.#kernels.some(({ hasRecord }) => hasRecord);
+
   /** Takes the exports of each core instance before it runs. */
   attach(exports: WebAssembly.Exports, processes?: ProcessHost): void {
     const { [TRACE_EXPORT]: start, 'backtab:trace-instance': instance, memory } = exports;
