@@ -58,6 +58,15 @@ export class CoreModule {
     });
   }
 
+  /** Each function's index, and the offsets of its body in the module. */
+  bodies(): { index: number; begin: number; end: number }[] {
+    const reader = new Reader(this.#sections.get(section.code) ?? nothing, 0);
+    return list(reader, () => reader.take(reader.unsigned())).map((body, position) => {
+      const begin = body.byteOffset - this.#bytes.byteOffset;
+      return { index: this.#imports.length + position, begin, end: begin + body.length };
+    });
+  }
+
   /** The index of the function that each function pointer refers to. */
   table(): Map<number, number> {
     const I32_CONST = 0x41;

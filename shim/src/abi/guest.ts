@@ -1,3 +1,4 @@
+import type { Debugger } from '../host/debugger.ts';
 import type { Scheduler, Stall } from '../host/scheduler.ts';
 import { type TimeSlice, timeSliceOf } from '../host/time-slice.ts';
 import { Trap, WitError } from './errors.ts';
@@ -65,6 +66,7 @@ export class Guest {
 
   /** Only a simulated node has one. */
   readonly scheduler: Scheduler | undefined;
+  readonly debugger: Debugger | undefined;
 
   /** The stacks of deep recursions. */
   readonly chain: StackChain;
@@ -91,6 +93,7 @@ export class Guest {
   constructor(handles: HandleTable, suspensions: Suspensions) {
     this.timeSlice = timeSliceOf(suspensions.host);
     this.scheduler = suspensions.host.scheduler;
+    this.debugger = suspensions.host.debugger;
     this.suspensions = suspensions;
     this.chain = new StackChain(suspensions);
     this.handles = handles;
@@ -104,7 +107,7 @@ export class Guest {
     const isStalled = this.scheduler && (this.#stall = this.scheduler.stallAtCall());
     if (!isStalled && !this.timeSlice.isOverAtCall()) return false;
     // A call is left behind where the engine did not let the stack wait.
-    this.#next = undefined;
+    this.#willWait(undefined);
     return true;
   }
 
@@ -115,14 +118,19 @@ export class Guest {
   turnDueAtReading(): boolean {
     if (this.hasThreads || this.suspensions.host.isHoldingUp?.() !== true) return false;
     if (this.suspensions.isReporting?.()) return false;
-    this.#next = undefined;
+    this.#willWait(undefined);
     return true;
   }
 
   /** Makes the call that a lower is in wait for what the host returned. */
   waitFor<Value>(returned: Promise<Value>, sink?: unknown): typeof WAIT {
-    this.#next = new WaitingCall(returned, sink);
+    this.#willWait(new WaitingCall(returned, sink));
     return WAIT;
+  }
+
+  #willWait(call: WaitingCall<unknown, unknown> | undefined): void {
+    this.debugger?.waits(this.chain.currentThread());
+    this.#next = call;
   }
 
   /**

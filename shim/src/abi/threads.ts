@@ -150,6 +150,7 @@ export class Threads {
     this.#newStack = undefined;
     this.#names = new ThreadNames(exports);
     this.#guest.scheduler?.watch(this);
+    this.#guest.debugger?.watch?.(this);
   }
 
   /**
@@ -233,6 +234,7 @@ export class Threads {
   }
 
   #suspend(thread: number): Promise<number> {
+    this.#guest.debugger?.waits(thread);
     const resumed = new Promise<number>((resolve) => {
       this.#resumptions[thread] = resolve;
     });
@@ -241,6 +243,7 @@ export class Threads {
   }
 
   #yield(thread: number): Promise<unknown> {
+    this.#guest.debugger?.waits(thread);
     const stall = this.#guest.scheduler?.stallAtYield(thread);
     if (stall) return this.#guest.suspensions.suspend((resume) => stall(() => resume(0)));
     // A thread that spins must not keep out one that has only yielded to the event loop.
@@ -308,6 +311,7 @@ export class Threads {
     const thread = this.#served[stack];
     if (thread !== undefined) {
       this.#free.push(thread);
+      this.#guest.debugger?.waits(thread);
       // The error refers to the instances on its stack.
       this.#caught.delete(thread);
       this.#catching.delete(thread);

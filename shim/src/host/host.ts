@@ -1,4 +1,5 @@
 import type { Clock } from './clock.ts';
+import type { Debugger } from './debugger.ts';
 import type { LockHolder } from './locks.ts';
 import type { Scheduler } from './scheduler.ts';
 
@@ -47,6 +48,8 @@ export interface Host extends Clock, Origin {
   scheduler?: Scheduler;
   /** Whether this node has run for so long that another one's task is late. Only in the simulator. */
   isHoldingUp?(): boolean;
+  /** Set for a node that is debugged, before its program is instantiated. */
+  debugger?: Debugger;
 
   /** Fills a buffer of any size with cryptographic random bytes, and returns it. */
   fillRandom(bytes: Uint8Array): Uint8Array;

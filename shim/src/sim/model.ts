@@ -128,6 +128,8 @@ export interface SimRun {
 export interface Model {
   /** Called for each life, before its disks are opened and its program is instantiated. */
   start?(life: Life): void;
+  /** Called at the moment of a failure, on the stack that has caused it if that still exists. */
+  fail?(): void;
   /** Called when the workloads have ended, before the run's result is decided. */
   finish?(): void;
 }

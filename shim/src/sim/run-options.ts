@@ -1,3 +1,4 @@
+import type { Model } from './model.ts';
 import type { FaultPlace, SimEvent } from './result.ts';
 
 /** Reads the files and directories at and below a path. A directory's path ends in `/`. */
@@ -14,6 +15,8 @@ export interface RunOptions {
   readonly onevent?: ((event: SimEvent) => void) | undefined;
   /** Adds events of the type `syscall`, as the option `trace` of `spawn` does. */
   readonly trace?: readonly string[] | undefined;
+  /** More hooks, which only watch. @internal */
+  readonly model?: Model | undefined;
   /** Ends the run after this step. */
   readonly stopAt?: number | undefined;
   /**

@@ -123,7 +123,7 @@ export class Run implements SimRun, ScheduleOwner {
     this.#isWorkloadPending = setup.workload !== undefined;
     const marked = this.nodes.filter(({ isWorkload }) => isWorkload);
     this.#awaited = marked.length > 0 || this.#isWorkloadPending ? marked : this.nodes;
-    this.models = models.map((create) => create(this));
+    this.models = models.map((create) => create(this)).concat(options.model ?? []);
   }
 
   /** Runs to the end. @throws SimulationError if a node cannot run */
@@ -245,6 +245,7 @@ export class Run implements SimRun, ScheduleOwner {
     this.#hash.text(kind);
     this.#failure = { kind, message, ...(node && { node }) };
     this.isOver = true;
+    for (const model of this.models) model.fail?.();
   }
 
   cover(message: string, held: boolean): void {

@@ -51,6 +51,7 @@ export class Watchdog {
   /** The run of the last heartbeat. */
   #watched: Watched | undefined;
   #cpuAtBeatMs = 0;
+  #suspensions = 0;
 
   private constructor() {
     // A test runner can put this module in a context of its own, with a copy of `process`.
@@ -82,6 +83,7 @@ export class Watchdog {
 
   /** Notes that a run advances. */
   beat(watched: Watched): void {
+    if (this.#suspensions > 0) return;
     if (watched === this.#watched && Atomics.load(this.#numbers, SILENT_MS) === 0) return;
     const cpuMs = this.#cpuMs();
     // A longer time between two heartbeats was the caller's.
@@ -90,6 +92,17 @@ export class Watchdog {
     this.#cpuAtBeatMs = cpuMs;
     Atomics.store(this.#numbers, SILENT_MS, 0);
     Atomics.store(this.#numbers, LIMIT_MS, Math.min(Math.ceil(watched.limitMs), LONGEST_LIMIT_MS));
+  }
+
+  /** Stops counting CPU time, until the result is called. */
+  suspend(): () => void {
+    this.#suspensions++;
+    const [beganMs, limitMs] = [this.#cpuMs(), Atomics.exchange(this.#numbers, LIMIT_MS, 0)];
+    return () => {
+      this.#cpuAtBeatMs += this.#cpuMs() - beganMs;
+      Atomics.store(this.#numbers, LIMIT_MS, limitMs);
+      this.#suspensions--;
+    };
   }
 
   /** Notes that a run has ended. */

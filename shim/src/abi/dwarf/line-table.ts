@@ -72,6 +72,13 @@ export class LineTable {
     return undefined;
   }
 
+  /** Where the rows begin. */
+  addresses(): number[] {
+    return Array.from(this.#rows(), ([row, endsSequence]) =>
+      endsSequence ? [] : row.address,
+    ).flat();
+  }
+
   /** A list of DWARF 4, whose indices begin at 1. */
   #plainList(ofFiles: boolean): File[] {
     const cursor = this.#cursor;

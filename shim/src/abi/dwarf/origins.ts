@@ -11,20 +11,36 @@ export const ORIGINS_SECTION = 'backtab:origins';
  * @param offset - that of the instruction in the function's body
  */
 export function originOf(section: Uint8Array, body: number, offset: number): number | undefined {
-  const cursor = new Cursor(section);
-  for (let i = 0; i < body && !cursor.atEnd(); i++) {
-    const size = cursor.unsigned();
+  return originIn(readOrigins(section)[body]?.() ?? [], offset);
+}
+
+/** From an offset in a body on, the code had the addresses from `origin` on. */
+export interface CodeOrigin {
+  readonly offset: number;
+  readonly origin: number;
+}
+
+/** Returns a reader for each function. */
+export function readOrigins(section: Uint8Array): (() => CodeOrigin[])[] {
+  const readers = [];
+  for (const cursor = new Cursor(section); !cursor.atEnd();) {
+    const [size, begin] = [cursor.unsigned(), cursor.offset];
+    readers.push(() => readPairs(new Cursor(section.subarray(begin, begin + size))));
     cursor.offset += size;
   }
-  if (cursor.atEnd()) return undefined;
-  const end = cursor.unsigned() + cursor.offset;
-  if (cursor.offset === end) return undefined;
-  let [from, origin] = [0, 0];
-  while (cursor.offset < end) {
-    const next = from + cursor.unsigned();
-    if (next > offset) break;
-    from = next;
-    origin += cursor.signed();
+  return readers;
+}
+
+/** The address of an offset in a function's body. */
+export function originIn(origins: readonly CodeOrigin[], offset: number): number | undefined {
+  const last = origins.findLast((each) => each.offset <= offset);
+  return last && last.origin + offset - last.offset;
+}
+
+function readPairs(cursor: Cursor): CodeOrigin[] {
+  const origins = [];
+  for (let offset = 0, origin = 0; !cursor.atEnd();) {
+    origins.push({ offset: (offset += cursor.unsigned()), origin: (origin += cursor.signed()) });
   }
-  return origin + offset - from;
+  return origins;
 }

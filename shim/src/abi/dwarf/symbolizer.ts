@@ -49,6 +49,13 @@ export class Symbolizer {
     return [];
   }
 
+  /** Where the rows of all line tables begin. */
+  rowAddresses(): number[] {
+    return this.#units.flatMap(
+      (unit) => unlessMalformed(() => new LineTable(unit).addresses()) ?? [],
+    );
+  }
+
   #locateIn(unit: Unit, address: number): SourceFrame[] | undefined {
     const lines = new LineTable(unit);
     let position: { file: number; line: number; column: number } | undefined = lines.find(address);

@@ -261,6 +261,7 @@ class Run {
     this.#instances.push(instance);
     this.#host.scheduler?.attach(instance.exports);
     this.#options.instantiated?.(instance);
+    this.#host.debugger?.attach(instance);
     this.#tracer?.attach(instance.exports, processes);
   }
 

@@ -66,6 +66,7 @@ export class Handler implements HandlerInstance {
       instantiated: (instance) => {
         this.#cores.push(instance);
         tracer?.attach(instance.exports);
+        service.host.debugger?.attach(instance);
       },
       accept: (exchange) => shown['backtab:http/server'].accept(exchange),
     });

@@ -92,6 +92,7 @@ export class ProcessHost {
         const compiled = this.#images.get(image);
         const instance = compiled === undefined ? -1 : instances().create(compiled);
         if (instance < 0) return instance;
+        guest.debugger?.attach(instances().program(instance));
         guest.chain.attach(instances().program(instance).exports);
         attachBacktraces(instances().program(instance));
         guest.scheduler?.attach(instances().program(instance).exports);
