@@ -278,6 +278,7 @@ export class Threads {
         const error = this.#guest.chain.originOf(thrown, trapped);
         if (this.#catching.delete(trapped)) {
           this.#caught.set(trapped, error);
+          host.observer?.unwound(error, trapped, this.nameOf(trapped) ?? '');
           this.#endedStacks.push(stack);
           this.#start(trapped);
         } else {

@@ -1,6 +1,7 @@
 import type { Clock } from './clock.ts';
 import type { Debugger } from './debugger.ts';
 import type { LockHolder } from './locks.ts';
+import type { Observer } from './observer.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** The rules of a time zone. Times are milliseconds since 1970, within the range of a `Date`. */
@@ -46,6 +47,8 @@ export interface Host extends Clock, Origin {
 
   /** Set by the simulator, before the node's program is instantiated. */
   scheduler?: Scheduler;
+  /** Likewise. */
+  observer?: Observer;
   /** Whether this node has run for so long that another one's task is late. Only in the simulator. */
   isHoldingUp?(): boolean;
   /** Set for a node that is debugged, before its program is instantiated. */

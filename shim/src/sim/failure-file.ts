@@ -15,6 +15,7 @@ import {
 } from '../json.ts';
 import { sha256, version } from './engine.ts';
 import { SimulationError } from './error.ts';
+import { readExpectation } from './expectation.ts';
 import { readFamilies, type SimNodeOptions, type SimulationOptions } from './options.ts';
 import { failureKinds, type FailedRun, type Failure, type FaultPlace } from './result.ts';
 import { CURRENT_RULES } from './rules.ts';
@@ -44,6 +45,7 @@ const sharedFields = { args, env, ip, domain, policy, httpPort, maxInstances, re
 const readNode = object({
   name: string,
   argv0: string,
+  cwd: nodeFields.cwd,
   program: digest,
   workload: boolean,
   waitFor: list(string),
@@ -75,6 +77,8 @@ const readDocument = object({
   ),
   network: string,
   hasWorkload: boolean,
+  failOnChildCrash: optional(boolean),
+  expectation: optional(readExpectation),
   nodes: list(readNode),
   contents: optional(dictionary(string), {}),
 });
@@ -136,7 +140,7 @@ export async function writeFailureFile(
       mounts.push({ path, readOnly, disk, archive });
     }
     nodes.push({
-      ...{ name, argv0: description.argv0, program: await add(each.binary) },
+      ...{ name, argv0: description.argv0, cwd: description.cwd, program: await add(each.binary) },
       ...Object.fromEntries(Object.entries(description).filter(([key]) => key in sharedFields)),
       ...{ workload: each.isWorkload, unpack, files, mounts },
       waitFor: each.waitFor.map(({ host, port }) => `${host}:${port}`),
@@ -149,6 +153,7 @@ export async function writeFailureFile(
     ...{ format: FORMAT, version: setup.rules, backtab: version, seed, hash },
     failure: { kind, node, message },
     ...{ families: setup.families, timeLimitMs: setup.timeLimitMs },
+    ...{ failOnChildCrash: setup.failOnChildCrash, expectation: setup.expectation },
     faults: faults.map((fault) => ({ ...fault, detail: undefined })),
     ...{ network: setup.network, hasWorkload: setup.workload !== undefined, nodes },
     ...(embed && { contents }),
@@ -205,9 +210,10 @@ export function readFailureFile(text: string): FailureFile {
         ...(archive && { archive: get(archive) }),
       })),
     }));
+    const { failOnChildCrash, expectation } = document;
     const { families, network, timeLimitMs } = document;
     const rules = document.version < 2 ? 1 : 2;
-    return { nodes, faults: families, network, rules, ...(timeLimitMs && { timeLimitMs }) };
+    return { nodes, faults: families, failOnChildCrash, expectation, network, rules, ...(timeLimitMs && { timeLimitMs }) };
   };
   return { backtab, seed, faults, hash, failure, hasWorkload, missing, options };
 }

@@ -36,7 +36,7 @@ export interface ScheduleOwner {
   readonly isHealed: boolean;
   has(family: FaultFamily): boolean;
   /** Returns what describes the fault. */
-  injected(place: FaultPlace): Injection['describe'];
+  injected(place: FaultPlace, family: FaultFamily): Injection['describe'];
 }
 
 /** Where the faults of a run come from: a list, or the seed and the pilot's counts. */
@@ -125,7 +125,7 @@ export class FaultSchedule {
       due.add(count + this.#random.pick([1, 1, 2, 3]));
     return {
       random: new Random(owner.seed, 'fault', node, kind, event, count),
-      describe: owner.injected({ node, kind, event, index: count }),
+      describe: owner.injected({ node, kind, event, index: count }, family),
     };
   }
 

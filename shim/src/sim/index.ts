@@ -10,6 +10,7 @@ export { faultFamilies, type FaultFamily } from './fault-families.ts';
 export type { SimMount, SimNodeOptions, SimulationOptions } from './options.ts';
 export type { ReadFiles, RunOptions } from './run-options.ts';
 export type {
+  ChildCrash,
   FailedRun,
   Failure,
   Fault,
@@ -37,7 +38,15 @@ export {
 } from './history/linearizability.ts';
 export { parseHistory } from './history/parse.ts';
 export { readFailureFile, type FailureFile } from './failure-file.ts';
-export { formatReport, formatSummary } from './report.ts';
+export { formatRemarks, formatReport, formatSummary } from './report.ts';
+export { formatJUnit, type JUnitOptions } from './junit.ts';
+export type { RepeatedCrash } from './remarks.ts';
+/** @internal */
+export { Remarks } from './remarks.ts';
+/** @internal */
+export { isSkipped, type Expectation } from './expectation.ts';
+/** @internal */
+export type { FileSource } from './disk/on-demand.ts';
 /** @internal */
 export { defaultFaults } from './options.ts';
 /** @internal */

@@ -7,6 +7,7 @@ import type { Host } from '../host/host.ts';
 import type { Mounted } from '../worker/mounts.ts';
 import type { DiskErrors } from './disk/errors.ts';
 import type { DiskImage } from './disk/index.ts';
+import type { OnDemand } from './disk/on-demand.ts';
 import type { FaultFamily } from './fault-families.ts';
 import type { Random } from './random.ts';
 import type { Rules } from './rules.ts';
@@ -90,6 +91,8 @@ export interface Life {
   crashPoint(event: string): boolean;
   /** The I/O errors that the program was given. A server that exits because of one is restarted. */
   readonly diskErrors: DiskErrors;
+  /** Present in a run that finds out which files a test needs. */
+  readonly onDemand?: OnDemand | undefined;
 }
 
 /** One run of one seed. */

@@ -11,14 +11,20 @@ import { Mounts, type Mounted } from '../worker/mounts.ts';
 import { startNode, type NodeParts, type RunningNode } from '../worker/run-node.ts';
 import { DiskErrors } from './disk/errors.ts';
 import { createSimDisk, openTemporaryDisk, type DiskImage } from './disk/index.ts';
+import { OnDemand } from './disk/on-demand.ts';
 import { formatDuration } from './duration.ts';
 import { SimulationError } from './error.ts';
+import { describeDeath, isUncaught } from './evidence/cause.ts';
+import { Evidence, type EndedStack } from './evidence/index.ts';
+import { Transcript } from './evidence/transcript.ts';
+import { whyUnmet } from './expectation.ts';
 import { Machine } from './machine.ts';
 import type { FaultPoint, Life, SimDisk } from './model.ts';
 import type { Random } from './random.ts';
-import type { ThreadStack } from './result.ts';
+import type { Failure, ThreadStack } from './result.ts';
 import type { Run } from './run.ts';
 import type { NodeSetup } from './setup.ts';
+import { FAULT_INDENT, formatFaultStacks, SOURCE_LINE, type Symbols } from './stacks.ts';
 
 /** The least time for which a node is down after each kind of crash, in milliseconds. */
 const leastDowntimeMs = { kill: 1, power: 50 } as const;
@@ -48,8 +54,7 @@ interface Current {
   mounts?: Mounts;
   /** A program can crash only while it runs. */
   state: 'starting' | 'running' | 'exited' | 'crashed';
-  /** The stacks that its end has unwound. */
-  readonly stacks: { readonly error: unknown; readonly thread: string | undefined }[];
+  readonly evidence: Evidence;
 }
 
 /** A machine that runs a program, and restarts it on the same disks after a crash. */
@@ -62,7 +67,11 @@ export class ProgramNode extends Machine {
   readonly #lifecycle: Lifecycle;
   readonly #disks = new Map<string, SimDisk>();
   readonly #crashPoints = new Map<string, readonly [FaultPoint, FaultPoint]>();
+  readonly #transcript: Transcript | undefined;
+  readonly #onDemand: OnDemand | undefined;
   #current: Current | undefined;
+  /** That of the last life, unless the node was down at the end of the run. */
+  #evidence: Evidence | undefined;
   /** How many nodes had exited before it. */
   #exitOrder = 0;
   #lives = 0;
@@ -71,10 +80,22 @@ export class ProgramNode extends Machine {
   constructor(run: Run, setup: NodeSetup) {
     super(run, setup.name, setup.number, setup.isWorkload);
     this.#setup = setup;
+    const { expectation, fileSource } = run.setup;
+    if (run.isObserved || expectation) this.#transcript = new Transcript();
+    this.#onDemand = fileSource && new OnDemand(fileSource);
     this.#lifecycle = new Lifecycle(run.clock, () => {
       this.#exit.resolve(undefined);
       run.nodeExited();
     });
+  }
+
+  get symbols(): Symbols {
+    return this.#setup.symbols;
+  }
+
+  /** All that it has printed, if the run is observed or has an expectation. */
+  get transcript(): string {
+    return this.#transcript?.text ?? '';
   }
 
   /** Whether its program has exited for good. */
@@ -229,7 +250,7 @@ export class ProgramNode extends Machine {
   async stop(): Promise<void> {
     const current = this.#current;
     if (current === undefined) return;
-    if (current.state === 'crashed') current.stacks.length = 0;
+    if (current.state !== 'crashed') this.#evidence = current.evidence;
     current.state = 'crashed';
     current.end.abort();
     current.running?.kill();
@@ -238,15 +259,45 @@ export class ProgramNode extends Machine {
 
   /** Adds a stack that the end of the current life is not going to unwind. */
   noteStack(error: Error, thread: string): void {
-    this.#current?.stacks.push({ error, thread });
+    this.#current?.evidence.noteStack({ error, thread });
   }
 
   /** Where the threads of the last life were at its end. */
   stacks(): ThreadStack[] {
-    return (this.#current?.stacks ?? []).flatMap(({ error, thread }) => {
+    const stacks = this.#resolve(this.#evidence?.stacks() ?? []);
+    // After the return from `main`, only the C library is left.
+    const isOwn = stacks.some(({ frames }) => SOURCE_LINE.test(frames));
+    return isOwn || !this.symbols.hasSourceLines ? stacks : [];
+  }
+
+  /** Returns what says, once the run is over, where the program is now. */
+  position(): () => string {
+    const [error, current] = [new Error('a fault'), this.#current];
+    return () => {
+      const running = this.#resolve([{ error, thread: undefined }]);
+      // A crash between two steps finds all threads waiting.
+      const waiting = (): ThreadStack[] => this.#resolve(current?.evidence.stacks() ?? []);
+      return formatFaultStacks(running.length > 0 ? running : waiting());
+    };
+  }
+
+  /** What its program has written to `stdout` and not flushed. */
+  unflushed(): string {
+    return this.#evidence?.unflushed() ?? '';
+  }
+
+  /** The exception that may explain its failure. */
+  exceptionOf({ kind, message, stacks }: Failure): Failure['exception'] {
+    const isCaught = !isUncaught(message) && !stacks[0]?.frames.includes('std::terminate');
+    if (isCaught && kind !== 'status') return undefined;
+    const frames = this.stackOf(this.#evidence?.throws.originOf(isCaught ? 'last' : 'fatal'));
+    return frames === '' ? undefined : { frames, isCaught };
+  }
+
+  #resolve(stacks: readonly EndedStack[]): ThreadStack[] {
+    return stacks.flatMap(({ error, thread }) => {
       const frames = this.stackOf(error);
-      if (frames === '' || thread === 'the kernel') return [];
-      return { node: this.name, ...(thread && { thread }), frames };
+      return frames === '' ? [] : { node: this.name, ...(thread && { thread }), frames };
     });
   }
 
@@ -278,10 +329,15 @@ export class ProgramNode extends Machine {
     this.#hasLostPower = false;
     this.run.lines.restart(this.name);
     this.record('start', this.#lives === 0 ? 'start' : 'restart');
-    const stacks: Current['stacks'] = [];
+    const evidence = new Evidence({
+      isObserved: this.run.isObserved,
+      output: () => this.output,
+      childCrashed: (name, cause, { error, thread }) =>
+        this.run.childCrashed(this, name, cause, () => `${this.stackOf(error)}\n    in ${thread}`),
+    });
     const host = this.createHost({
       onstep: () => this.crashPoint('step'),
-      onstackend: (error, thread) => stacks.push({ error, thread }),
+      onstackend: (error, thread) => evidence.noteStack({ error, thread }),
     });
     const end = new AbortController();
     const life: Life = {
@@ -294,8 +350,10 @@ export class ProgramNode extends Machine {
       stackOf: (error) => this.stackOf(error),
       crashPoint: (event) => this.#current !== current || this.crashPoint(event),
       diskErrors: new DiskErrors(() => this.run.now()),
+      onDemand: this.#onDemand,
     };
-    const current: Current = { life, end, stacks, state: 'starting' };
+    life.host.observer = evidence;
+    const current: Current = { life, end, evidence, state: 'starting' };
     this.#current = current;
     for (const model of this.run.models) model.start?.(life);
     current.running = startNode(host, () => this.#parts(current));
@@ -359,6 +417,7 @@ export class ProgramNode extends Machine {
       room: () => OUTPUT_ROOM,
       write: (bytes) => {
         if (life.signal.aborted) return;
+        if (!this.run.isOver) this.#transcript?.write(bytes);
         this.print(stream, bytes);
         life.crashPoint('output');
       },
@@ -370,7 +429,14 @@ export class ProgramNode extends Machine {
     current.state = 'exited';
     const status = outcome.reason === 'exit' ? outcome.status : undefined;
     this.record('exit', status === undefined ? 'trap' : `status ${status}`);
-    if (status === 0) {
+    const { expectation } = this.run.setup;
+    const isJudged = expectation !== undefined && status !== undefined && signal === undefined;
+    const unmet = isJudged ? whyUnmet(expectation, status, this.transcript) : undefined;
+    if (unmet !== undefined) {
+      this.run.failWith('status', this, unmet);
+      return;
+    }
+    if (status === 0 || isJudged) {
       this.#exitOrder = this.run.nodes.filter(({ hasExited }) => hasExited).length;
       this.#lifecycle.exited();
       return;
@@ -384,11 +450,13 @@ export class ProgramNode extends Machine {
       this.run.healAfter(ms, this.#hold());
     } else if (status !== undefined) {
       const cause = signal === undefined ? '' : ` (signal ${signal})`;
-      this.run.failWith('status', this, `exited with status ${status}${cause}`);
+      // A handler of SIGABRT that raises it again ends a process without a trap.
+      const abort = signal === SIGABRT ? `: it ${describeDeath(undefined, signal, this.output)}` : '';
+      this.run.failWith('status', this, `exited with status ${status}${cause}${abort}`);
     } else if (message.startsWith('deadlock')) {
       this.run.failWith('deadlock', this, message.trimEnd());
     } else {
-      this.run.failWith('trap', this, `trapped: ${message.trimEnd()}`);
+      this.run.failWith('trap', this, describeDeath(message.trimEnd(), signal ?? 0, this.output));
     }
   }
 }
@@ -397,5 +465,5 @@ export class ProgramNode extends Machine {
 function formatLosses(losses: readonly string[]): string {
   const more = losses.length - MOST_LOSSES;
   const lines = more > 1 ? [...losses.slice(0, MOST_LOSSES), `… and ${more} more losses`] : losses;
-  return lines.map((line) => `${' '.repeat(19)}${line}`).join('\n');
+  return lines.map((line) => FAULT_INDENT + line).join('\n');
 }

@@ -2,7 +2,9 @@
 import { nodeFieldsOf, readNode, type NodeDescription } from '../common/description.ts';
 import type { placeKeys } from '../common/option-keys.ts';
 import { JsonValue, list, oneOf } from '../json.ts';
+import type { FileSource } from './disk/on-demand.ts';
 import { SimulationError } from './error.ts';
+import type { Expectation } from './expectation.ts';
 import { faultFamilies, type FaultFamily } from './fault-families.ts';
 import type { Rules } from './rules.ts';
 import type { World } from './workload.ts';
@@ -80,6 +82,12 @@ export interface SimulationOptions {
   readonly watchdogMs?: number;
   /** The name of the network, which is part of host names such as `db.default.internal`. */
   readonly network?: string;
+  /** Whether a run fails when a child process crashes. By default, its result only lists that. */
+  readonly failOnChildCrash?: boolean | undefined;
+  /** What replaces the rule that a program must exit with status 0. @internal */
+  readonly expectation?: Expectation | undefined;
+  /** Where disks take the files that they lack from. @internal */
+  readonly fileSource?: FileSource | undefined;
   /** The version of the failure file that these options come from. @internal */
   readonly rules?: Rules;
 }

@@ -1,7 +1,9 @@
 /** The text that tells a person about a failure. */
 import { formatDuration } from './duration.ts';
-import type { Failure, Fault, RunResult } from './result.ts';
-import type { Finding } from './search.ts';
+import { excerpt } from './excerpt.ts';
+import type { FailedRun, Failure, Fault, RunResult } from './result.ts';
+import type { Finding, SearchResult } from './search.ts';
+import { SOURCE_LINE } from './stacks.ts';
 
 /** The most faults that a report lists. */
 const MOST_FAULTS = 40;
@@ -9,7 +11,8 @@ const MOST_FAULTS = 40;
 /** The lines of output that a report shows, of the node that failed and of each other one. */
 const outputLines = { failed: 12, other: 4 };
 
-const SOURCE_LINE = /:\d+(, inlined)?\)$/m;
+/** The most ways of crashing that a summary lists. */
+const MOST_CRASHES = 10;
 
 /** A count with its noun. @internal */
 export function counted(count: number, noun: string): string {
@@ -26,15 +29,15 @@ export function formatSummary({ seed, failure, timeMs, steps, faults, hash }: Ru
 /** Describes a failure: what happened, the faults that cause it, the stacks, and the last output. */
 export function formatReport({ original, shrunk, isReplayable }: Finding): string {
   const { failure, faults } = shrunk;
-  const subject = failure.node === undefined ? '' : `${failure.node}${separatorOf(failure)}`;
   const total = original.faults.length;
   const heading =
     faults.length === 0
       ? 'It needs no fault.'
       : `Faults${faults.length < total ? ` (shrunk from ${total} to ${faults.length})` : ''}:`;
   const sections = [
-    `Seed ${shrunk.seed} failed at ${formatDuration(shrunk.timeMs)}: ${subject}${failure.message}`,
+    formatHeadline(shrunk),
     [heading, ...faultLines(faults)].join('\n'),
+    ...exceptionSections(failure),
     ...stackSections(failure),
     ...outputSections(failure),
   ];
@@ -46,6 +49,35 @@ export function formatReport({ original, shrunk, isReplayable }: Finding): strin
     );
   }
   return sections.join('\n\n');
+}
+
+/** What has failed, and when. */
+export function formatHeadline({ seed, timeMs, failure }: FailedRun): string {
+  const subject = failure.node === undefined ? '' : `${failure.node}${separatorOf(failure)}`;
+  return `Seed ${seed} failed at ${formatDuration(timeMs)}: ${subject}${failure.message}`;
+}
+
+/** The lines that qualify a search's verdict: crashed children, unreached assertions and what was not tested. */
+export function formatRemarks({ runs, childCrashes, uncovered, untested }: SearchResult): string[] {
+  const list = (heading: string, items: readonly string[]): string[] =>
+    items.length === 0 ? [] : [heading, ...items.map((item) => `    ${item}`)];
+  const crashes = childCrashes.map(
+    ({ node, process, cause, seed, runs: count }) =>
+      `${process} on ${node} ${cause} (seed ${seed}${count > 1 ? ` and ${count - 1} more` : ''})`,
+  );
+  if (crashes.length > MOST_CRASHES) crashes.splice(MOST_CRASHES, Infinity, '…');
+  const where = runs === 1 ? 'this run' : `any of ${runs} seeds`;
+  return [
+    ...list('These child processes crashed:', crashes),
+    ...list(`These assertions never held in ${where}:`, uncovered),
+    ...list('Not tested:', untested),
+  ];
+}
+
+function exceptionSections({ exception }: Failure): string[] {
+  if (exception === undefined) return [];
+  const subject = exception.isCaught ? 'The last exception, which was caught,' : 'The exception';
+  return [`${subject} was thrown here:\n${exception.frames}`];
 }
 
 function separatorOf({ kind }: Failure): string {
@@ -74,13 +106,20 @@ function stackSections({ stacks }: Failure): string[] {
   return hasNoLines ? [...sections, 'For source lines, compile and link with -g.'] : sections;
 }
 
-function outputSections({ output, node }: Failure): string[] {
-  return Object.entries(output)
-    .filter(([, text]) => text.trim() !== '')
-    .sort(([a], [b]) => Number(a === node) - Number(b === node))
-    .map(([name, text]) => {
+function outputSections({ output, unflushed = {}, node }: Failure): string[] {
+  const names = Object.keys({ ...output, ...unflushed });
+  return names
+    .sort((a, b) => Number(a === node) - Number(b === node))
+    .flatMap((name) => {
       const most = name === node ? outputLines.failed : outputLines.other;
-      const lines = text.trimEnd().split('\n').slice(-most);
-      return [`Last output of ${name}:`, ...lines.map((line) => `    ${line}`)].join('\n');
+      const section = (heading: string, texts: Failure['output']): string[] => {
+        const text = new Map(Object.entries(texts)).get(name) ?? '';
+        if (text.trim() === '') return [];
+        return [[heading, ...excerpt(text, most).map((line) => `    ${line}`)].join('\n')];
+      };
+      return [
+        ...section(`Last output of ${name}:`, output),
+        ...section(`Output that ${name} had not flushed:`, unflushed),
+      ];
     });
 }

@@ -54,6 +54,25 @@ export interface Failure {
   readonly stacks: readonly ThreadStack[];
   /** The last output of the same nodes, by name. */
   readonly output: Readonly<Record<string, string>>;
+  /** What C and C++ programs have written to `stdout` and not flushed, by node. */
+  readonly unflushed?: Readonly<Record<string, string>>;
+  /** The C++ exception that has ended the program, or else the last one before it exited. */
+  readonly exception?: {
+    /** The stack of its `throw`. */
+    readonly frames: string;
+    /** Whether the program has handled it. */
+    readonly isCaught: boolean;
+  };
+}
+
+/** A child process that has trapped, or has died of a signal such as SIGABRT or SIGSEGV. */
+export interface ChildCrash {
+  /** The node's name. */
+  readonly node: string;
+  /** The process's name. */
+  readonly process: string;
+  /** What happened, such as `died of SIGSEGV`. */
+  readonly cause: string;
 }
 
 /** The result of one run. */
@@ -72,6 +91,10 @@ export interface RunResult {
   readonly failure?: Failure;
   /** For the message of each `sometimes` or `reachable` assertion, whether it held in this run. */
   readonly coverage: readonly (readonly [message: string, held: boolean])[];
+  /** The child processes that have crashed. */
+  readonly childCrashes: readonly ChildCrash[];
+  /** What the run could not test, in words. */
+  readonly untested: readonly string[];
 }
 
 /** A run that has failed. */

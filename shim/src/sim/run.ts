@@ -16,10 +16,11 @@ import { SimNetwork } from './network/network.ts';
 import { ProgramNode } from './node.ts';
 import { OutputLines } from './output-lines.ts';
 import { Random } from './random.ts';
-import type { Failure, Fault, FaultPlace, RunResult, SimEvent } from './result.ts';
+import type { ChildCrash, Failure, Fault, FaultPlace, RunResult, SimEvent } from './result.ts';
 import type { ReadFiles, RunOptions } from './run-options.ts';
 import { FIRST_DAY_MS, WORKLOAD_NODE, type Setup } from './setup.ts';
 import { splitTrap } from './stacks.ts';
+import { untestedIn } from './untested.ts';
 import { startWorkload, type RunningWorkload } from './workload.ts';
 
 const DAY_MS = 86_400_000;
@@ -32,6 +33,9 @@ const PILOT_OVERTIME = 400_000;
 
 /** The frames that engines record. Programs with processes print them, so it is the same everywhere. */
 const STACK_FRAMES = 100;
+
+/** The model of `threads` gives its faults their own positions. */
+const familiesWithStacks: readonly FaultFamily[] = ['kill', 'power', 'disk'];
 
 /** What a run takes from its simulation. */
 export interface RunContext {
@@ -75,6 +79,10 @@ export class Run implements SimRun, ScheduleOwner {
   #hash = new Hash();
   readonly #streams = new Map<string, Random>();
   readonly #faults: Fault[] = [];
+  readonly #injectedFamilies = new Set<FaultFamily>();
+  /** What adds the stacks to each fault. Those of a kill are known only once they are unwound. */
+  readonly #faultStacks: (() => void)[] = [];
+  readonly #childCrashes: ChildCrash[] = [];
   readonly #coverage = new Map<string, boolean>();
   /** What ends each lasting fault. */
   readonly #cures = new Set<() => void>();
@@ -140,6 +148,7 @@ export class Run implements SimRun, ScheduleOwner {
       }
       await this.#stopNodes();
       if (this.#error !== undefined) throw this.#error;
+      for (const add of this.#faultStacks) add();
       return { ...result, ...(this.#failure && { failure: this.#describe(this.#failure) }) };
     } finally {
       this.isOver = true;
@@ -202,15 +211,34 @@ export class Run implements SimRun, ScheduleOwner {
     return packages && { packages, clock, write };
   }
 
-  injected(place: FaultPlace): Injection['describe'] {
+  injected(place: FaultPlace, family: FaultFamily): Injection['describe'] {
     if (this.isOver) return () => undefined;
-    const fault = { ...place, timeMs: this.loop.now, text: place.kind };
+    const fault: Fault = { ...place, timeMs: this.loop.now, text: place.kind };
     this.#faults.push(fault);
+    this.#injectedFamilies.add(family);
+    if (this.isObserved && familiesWithStacks.includes(family)) this.#locate(fault);
     return (text, detail) => {
       Object.assign(fault, { text }, this.isObserved && detail && { detail: detail() });
       const node = this.network.machines.find(({ name }) => name === place.node);
       node?.record('fault', text);
     };
+  }
+
+  #locate(fault: Fault): void {
+    const position = this.nodes.find(({ name }) => name === fault.node)?.position();
+    this.#faultStacks.push(() => {
+      const detail = [fault.detail, position?.()].filter(Boolean).join('\n');
+      if (detail !== '') Object.assign(fault, { detail });
+    });
+  }
+
+  /** @param stack - returns the lines that end the report of a trap */
+  childCrashed(node: SimNode, process: string, cause: string, stack: () => string): void {
+    if (this.isOver) return;
+    this.#childCrashes.push({ node: node.name, process, cause: cause.replace(/\n.*/s, '') });
+    if (this.setup.failOnChildCrash !== true) return;
+    const message = `has a child process, ${process}, that ${cause}`;
+    this.failWith('trap', node, this.isObserved ? `${message}\n${stack()}` : message);
   }
 
   healAfter(ms: number, heal: () => void): void {
@@ -386,6 +414,8 @@ export class Run implements SimRun, ScheduleOwner {
       steps: this.loop.steps,
       faults: this.#faults,
       coverage: [...this.#coverage],
+      childCrashes: this.#childCrashes,
+      untested: untestedIn(this, this.#injectedFamilies),
     };
   }
 
@@ -396,13 +426,20 @@ export class Run implements SimRun, ScheduleOwner {
     if (node !== undefined && (failure.kind === 'trap' || failure.kind === 'deadlock')) {
       const { message: cause, ...trapped } = splitTrap(message);
       const others = stacks.filter(({ thread }) => thread !== trapped.thread);
-      if (trapped.frames !== '') stacks = [{ node: node.name, ...trapped }, ...others];
+      // The frames of a deadlock are those of whichever thread was the last to wait, even the kernel's.
+      if (trapped.frames !== '' && failure.kind === 'trap') stacks = [{ node: node.name, ...trapped }, ...others];
       message = cause;
     }
     // A client's failure is often explained by what a server has printed.
     const printing = this.network.machines.filter(({ output }) => output !== '');
     const output = Object.fromEntries(printing.map((each) => [each.name, each.output]));
-    return { kind: failure.kind, message, ...(node && { node: node.name }), stacks, output };
+    const described = { kind: failure.kind, message, ...(node && { node: node.name }), stacks, output };
+    if (!this.isObserved) return described;
+    for (const { name, transcript } of this.nodes) if (transcript) output[name] = transcript;
+    const buffers = this.nodes.map((each) => [each.name, each.unflushed()] as const);
+    const unflushed = Object.fromEntries(buffers.filter(([, text]) => text !== ''));
+    const exception = node && involved[0]?.exceptionOf(described);
+    return { ...described, unflushed, ...(exception && { exception }) };
   }
 
   /** Lets the caller read the disks. No step runs meanwhile. */

@@ -1,4 +1,6 @@
 /** The search for a failing seed. It runs seeds wherever it is told to. */
+import { realHost } from './engine.ts';
+import { Remarks, type RepeatedCrash } from './remarks.ts';
 import { hasFailed, type FailedRun, type FaultPlace, type RunResult } from './result.ts';
 import { shrink } from './shrink.ts';
 
@@ -40,6 +42,11 @@ export interface SearchProgress {
 export interface SearchOptions {
   /** How many seeds to run, from 1, or the first and the last one. The default is 100. */
   readonly seeds?: number | readonly [first: number, last: number] | undefined;
+  /**
+   * The real time after which no further seed starts, in milliseconds. Without `seeds`, it is the only limit.
+   * Shrinking a failure takes up to a minute more.
+   */
+  readonly timeBudgetMs?: number | undefined;
   /** Whether to run all seeds, also after one has failed. */
   readonly keepGoing?: boolean | undefined;
   /** Called after each run. */
@@ -62,6 +69,10 @@ export interface SearchResult {
   readonly finding?: Finding;
   /** The messages of the `sometimes` and `reachable` assertions that held in no run. */
   readonly uncovered: readonly string[];
+  /** The ways in which child processes have crashed. */
+  readonly childCrashes: readonly RepeatedCrash[];
+  /** What no run could test, in words, such as a family of faults that never applied. */
+  readonly untested: readonly string[];
 }
 
 /** @throws TypeError unless the value is a seed */
@@ -79,11 +90,17 @@ export function checkSeed(seed: unknown): void {
 export async function search(
   run: Runner,
   concurrency: number,
-  { seeds = 100, keepGoing = false, onprogress, signal }: SearchOptions,
+  { timeBudgetMs = Infinity, seeds = timeBudgetMs === Infinity ? 100 : Number.MAX_SAFE_INTEGER, keepGoing = false, onprogress, signal }: SearchOptions,
 ): Promise<SearchResult> {
   const [first, last] = typeof seeds === 'number' ? [1, seeds] : seeds;
   for (const seed of [first, last]) checkSeed(seed);
   if (last < first) throw new TypeError(`there are no seeds from ${first} to ${last}`);
+  if (typeof timeBudgetMs !== 'number' || !(timeBudgetMs > 0)) {
+    throw new TypeError(`timeBudgetMs is a positive number, and ${timeBudgetMs} is none`);
+  }
+  const clock = realHost();
+  const deadline = clock.now() + timeBudgetMs;
+  const remarks = new Remarks();
   const failedSeeds: number[] = [];
   const coverage = new Map<string, boolean>();
   const faultCounts: Record<string, number> = {};
@@ -97,8 +114,10 @@ export async function search(
   const work = async (): Promise<void> => {
     while (next <= last && (keepGoing || lowest === undefined)) {
       signal?.throwIfAborted();
+      if (next > first && clock.now() >= deadline) return;
       const result = await run({ seed: next++, isQuick: true });
       done++;
+      remarks.add(result);
       timeMs += result.timeMs;
       for (const { kind } of result.faults) faultCounts[kind] = (faultCounts[kind] ?? 0) + 1;
       for (const [message, held] of result.coverage) {
@@ -120,6 +139,7 @@ export async function search(
   };
   return {
     ...{ runs: done, timeMs, faultCounts },
+    ...remarks.sum(),
     failedSeeds: failedSeeds.sort((a, b) => a - b),
     uncovered: [...coverage].flatMap(([message, held]) => (held ? [] : message)).sort(),
     ...(lowest && { finding: await investigate(counted, lowest) }),

@@ -5,7 +5,7 @@ import { piecesOf, type Source } from '../disk/archive/source.ts';
 import type { ReadOnlyTree } from '../disk/commit/read-only.ts';
 import { DiskError, MemoryStore, openDisk, openReadOnlyDisk } from '../disk/index.ts';
 import { importTar } from '../disk/tar/import-tar.ts';
-import { JsonValue, list, oneOf } from '../json.ts';
+import { boolean, JsonValue, list, oneOf, optional } from '../json.ts';
 import { parseHost } from '../net/address.ts';
 import { loadProgram, ProgramError, type Program } from '../wasi/program.ts';
 import { Mounts } from '../worker/mounts.ts';
@@ -63,7 +63,7 @@ export interface NodeSetup {
 }
 
 /** A simulation before any run. */
-export interface Setup {
+export interface Setup extends Pick<SimulationOptions, 'failOnChildCrash' | 'expectation' | 'fileSource'> {
   readonly rules: Rules;
   readonly network: string;
   readonly families: readonly FaultFamily[];
@@ -77,15 +77,18 @@ export interface Setup {
 /** Validates the options, and reads and compiles what they name. */
 export async function createSetup({
   rules = CURRENT_RULES,
+  expectation,
+  fileSource,
   ...options
 }: SimulationOptions): Promise<Setup> {
   const { nodes, workload, timeLimitMs, network = DEFAULT_NETWORK } = options;
   const { watchdogMs = DEFAULT_WATCHDOG_MS } = options;
-  const known = ['nodes', 'faults', 'workload', 'timeLimitMs', 'watchdogMs', 'network'];
+  const known = ['nodes', 'faults', 'workload', 'timeLimitMs', 'watchdogMs', 'network', 'failOnChildCrash'];
   for (const [key, value] of new JsonValue(options).entries()) {
     if (!known.includes(key)) throw value.error(`unknown option (known: ${known.join(', ')})`);
   }
   checkName('network', network);
+  const failOnChildCrash = optional(boolean)(new JsonValue(options.failOnChildCrash, ['failOnChildCrash']));
   const families = readFamilies(new JsonValue(options.faults ?? defaultFaults, ['faults']));
   if (timeLimitMs !== undefined && !(timeLimitMs > 0 && Number.isFinite(timeLimitMs))) {
     throw new JsonValue(timeLimitMs, ['timeLimitMs']).wrong('a positive number');
@@ -131,7 +134,7 @@ export async function createSetup({
     }
   }
   const compiler = new Compiler();
-  return { rules, network, families, timeLimitMs, watchdogMs, workload, nodes: setups, compiler };
+  return { rules, network, families, timeLimitMs, watchdogMs, workload, nodes: setups, ...{ failOnChildCrash, expectation, fileSource }, compiler };
 }
 
 /** The nodes' numbers: those of their `ip`, and otherwise the first free ones. */

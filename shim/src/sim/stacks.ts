@@ -1,14 +1,25 @@
+import { CoreModule } from '../abi/core-module.ts';
 import { TrapDetails } from '../abi/trap-details.ts';
 import { formatFrame, wasmFrames, type WasmFrame } from '../abi/wasm-stack.ts';
 import type { Program } from '../wasi/program.ts';
+import type { ThreadStack } from './result.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
 /** The most frames of one thread in a report. */
 const MOST_FRAMES = 24;
 
+/** The most frames of one thread below a fault, and the most threads. */
+const belowFault = { frames: 8, threads: 4 };
+
+/** Puts lines below the text of their fault in a report. */
+export const FAULT_INDENT = ' '.repeat(19);
+
+/** A frame with a file and a line. The C library has none. */
+export const SOURCE_LINE = /:\d+(, inlined)?\)$/m;
+
 const NAMELESS_FRAME = /^ {4}at (wasm-function|wasi:)/;
-const KERNEL_FRAME = /^ {4}at (backtab[:_]|__kernel_|__syscall|([^(]* )?kernel::)/;
+const KERNEL_FRAME = /^ {4}at (backtab[:_]|__kernel_|__syscall|__wrap__Unwind_|__cxa_throw|([^(]* )?kernel::)/;
 const START_FRAME =
   /^ {4}at (__main_void|start|CallEntry|backtab_(run_terminating|begin_thread)) \(wasm-/;
 
@@ -36,6 +47,16 @@ export class Symbols {
     this.#sourceLines.clear();
   }
 
+  /** Whether a program has a function of this name. */
+  defines(name: string): boolean {
+    return this.#modules.some((bytes) => new CoreModule(bytes).functionNamed(name) !== undefined);
+  }
+
+  /** Whether a program was linked with `-g`. */
+  get hasSourceLines(): boolean {
+    return this.#modules.some((bytes) => new CoreModule(bytes).customSection('.debug_line').length);
+  }
+
   /** One line for each function of a program, the innermost first. */
   stackOf(error: unknown): string {
     const frames = error instanceof Error ? wasmFrames(error.stack ?? '') : [];
@@ -54,6 +75,21 @@ export class Symbols {
     this.#sourceLines.set(plain, lines);
     return lines;
   }
+}
+
+/** The stacks below a fault, from the call of the C library on. */
+export function formatFaultStacks(stacks: readonly Omit<ThreadStack, 'node'>[]): string {
+  const groups = [...Map.groupBy(stacks, ({ frames }) => frames)].filter(([frames]) => frames);
+  const lines = groups.slice(0, belowFault.threads).flatMap(([frames, threads]) => {
+    const all = frames.split('\n').map((line) => line.trimStart());
+    const start = Math.max(0, all.findIndex((line) => SOURCE_LINE.test(line)) - 1);
+    const shown = all.slice(start, start + belowFault.frames);
+    if (stacks.length === 1) return shown;
+    const names = threads.map(({ thread }) => thread ?? 'the main thread').join(', ');
+    return [`${names}:`, ...shown.map((line) => `  ${line}`)];
+  });
+  if (groups.length > belowFault.threads) lines.push('…');
+  return lines.map((line) => FAULT_INDENT + line).join('\n');
 }
 
 /** Takes the report of a trap apart. */

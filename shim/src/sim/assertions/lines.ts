@@ -4,6 +4,15 @@ import type { Assertion } from './assertion.ts';
 /** The longest line, in characters. */
 const LONGEST_LINE = 1 << 20;
 
+/** A string, or a number that JSON lacks, as C, C++ and Python print it. */
+const LAX_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"?|[-+]?\b(?:nan|inf(?:inity)?)\b/gi;
+
+/** Makes such a number a string. The SDK for C++ also leaves control characters in strings as they are. */
+function repair(token: string): string {
+  if (!token.startsWith('"')) return `"${token}"`;
+  return token.replace(/[^ -\uFFFF]/g, (control) => JSON.stringify(control).slice(1, -1));
+}
+
 /** What a {@link LineReader} finds. */
 export interface LineListener {
   assertion(assertion: Assertion): void;
@@ -39,7 +48,7 @@ export class LineReader {
   #read(line: string): boolean {
     let value: unknown;
     try {
-      value = JSON.parse(line);
+      value = JSON.parse(line.replace(LAX_TOKEN, repair));
     } catch {
       return false;
     }

@@ -99,6 +99,21 @@ export class MountedDisk extends Disk {
 
   // ---- the tree ------------------------------------------------------------------------------
 
+  override lookup(directory: DirectoryInode, name: string): Inode | undefined {
+    this.#provide(directory, name);
+    return super.lookup(directory, name);
+  }
+
+  override entries(directory: DirectoryInode): ReadonlyMap<string, Inode> {
+    this.#provide(directory);
+    return super.entries(directory);
+  }
+
+  #provide(directory: DirectoryInode, name?: string): void {
+    const { life, fileSystem } = this.#parts;
+    life.onDemand?.provide(this, directory, fileSystem.pathOf(this.#nodeOf(directory)), name);
+  }
+
   override createFile(directory: DirectoryInode, name: string, mode?: number): FileInode {
     return this.#created('create', directory, name, super.createFile(directory, name, mode));
   }

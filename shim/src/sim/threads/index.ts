@@ -41,6 +41,12 @@ export function threadsModel(run: SimRun): Model {
   };
 }
 
+/** Whether a node's threads have run together in the pilot, and reported no access to memory. */
+export function hasOnlyLibraryPoints(node: SimNode): boolean {
+  const sites = [...profileOf(node).visits.keys()];
+  return sites.length > 0 && sites.every((site) => kindOf(site) >= pointKind.lock);
+}
+
 function profileOf(node: SimNode): Profile {
   return node.run.learned(`points of ${node.name}`, () => new Profile());
 }

@@ -259,6 +259,7 @@ class Run {
 
   #instantiated(instance: CoreInstance, processes?: ProcessHost): void {
     this.#instances.push(instance);
+    this.#host.observer?.attach(instance.exports);
     this.#host.scheduler?.attach(instance.exports);
     this.#options.instantiated?.(instance);
     this.#host.debugger?.attach(instance);

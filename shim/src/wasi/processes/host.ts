@@ -95,6 +95,7 @@ export class ProcessHost {
         guest.debugger?.attach(instances().program(instance));
         guest.chain.attach(instances().program(instance).exports);
         attachBacktraces(instances().program(instance));
+        this.#run.host.observer?.attach(instances().program(instance).exports);
         guest.scheduler?.attach(instances().program(instance).exports);
         return instance;
       }),
@@ -120,7 +121,9 @@ export class ProcessHost {
       }),
       'signal-of-trap': query(guest, 0, () => signalOf(this.#run.threads()?.caught)),
       'describe-trap': waiting(guest, 3, async (instance, address, capacity) => {
-        const { message, stack } = await this.#report(guest, instance, undefined);
+        const report = this.#report(guest, instance, undefined);
+        this.#run.host.observer?.childTrapped(this.#run.threads()?.current ?? 0, report);
+        const { message, stack } = await report;
         const text = new TextEncoder().encode(stack === '' ? message : `${message}\n${stack}`);
         instances().kernelBytes.set(text.subarray(0, capacity), address >>> 0);
         return Math.min(text.length, capacity);

@@ -1,0 +1,40 @@
+/** Says why a process has died. To the engine, `abort` and fatal signals are all `unreachable`. */
+import { signalNames, signalNumbers } from '../../common/signals.ts';
+
+/** What libraries print just before they abort, and what that means. */
+const lastWords: readonly (readonly [RegExp, string])[] = [
+  [/Assertion failed: (.*)/g, 'failed an assertion'],
+  [/terminating due to uncaught exception of type (.*)/g, 'did not catch an exception'],
+  [/panicked at (.*:\n.*)/g, 'panicked'],
+];
+
+/** Other threads can print this many lines between those words and the end. */
+const LAST_LINES = 8;
+
+/** Whether a cause is an exception that has reached `std::terminate`. */
+export const isUncaught = (cause: string): boolean => cause.includes('did not catch an exception');
+
+/**
+ * Returns a predicate, such as `failed an assertion: count == 2 (pool.c: main: 9)`.
+ *
+ * @param trap - the report of its trap, if it had one. All but the first line are kept.
+ * @param output - what its node has printed last
+ */
+export function describeDeath(trap: string | undefined, signal: number, output: string): string {
+  const [reason = '', ...rest] = (trap ?? 'unreachable').split('\n');
+  const name = signalNames.find((each) => signalNumbers[each] === signal);
+  const isOwnTrap = trap !== undefined && (name === undefined || name === 'SIGILL');
+  if (isOwnTrap || !reason.startsWith('unreachable')) return `trapped: ${trap}`;
+  return [name === 'SIGABRT' ? describeAbort(output) : `died of ${name}`, ...rest].join('\n');
+}
+
+function describeAbort(output: string): string {
+  const end = output.trimEnd().split('\n').slice(-LAST_LINES).join('\n');
+  // The words before the report of another process's trap were that one's.
+  const own = end.replace(/^.*\) trapped: /s, '');
+  const found = lastWords.flatMap(([pattern, meaning]) =>
+    Array.from(own.matchAll(pattern), ({ index, 1: words = '' }) => ({ index, meaning, words })),
+  );
+  const last = found.sort((a, b) => a.index - b.index).at(-1);
+  return last ? `${last.meaning}: ${last.words.replace('\n', ' ')}` : 'aborted';
+}

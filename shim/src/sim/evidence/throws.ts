@@ -1,0 +1,49 @@
+/** Where C++ exceptions were thrown. sdk/runtime/terminate.cc is the other end. */
+import { ModuleBuilder } from '../../abi/module-builder.ts';
+import { getParams, op, valueType } from '../../abi/wasm-encoder.ts';
+import { OWN_FRAME } from '../../abi/wasm-stack.ts';
+
+/** How many throws are kept for one address. All but the first throw of an object are rethrows. */
+const THROWS_PER_OBJECT = 16;
+
+const RETHROW = /__cxa_rethrow/;
+
+/** The stacks of the latest throws of the objects at one address, the oldest first. */
+type History = readonly Error[];
+
+/** The throws of one life of a node. */
+export class Throws {
+  /** Of the exception with which `std::terminate` was called. */
+  #fatal: History = [];
+  #last: History = [];
+
+  attach({ 'backtab:throws': slot, __indirect_function_table: table }: WebAssembly.Exports): void {
+    if (typeof slot !== 'function' || !(table instanceof WebAssembly.Table)) return;
+    const histories = new Map<number, History>();
+    const note = (isFatal: number, object: number): void => {
+      const history = histories.get(object) ?? [];
+      if (isFatal) this.#fatal = history;
+      else histories.set(object, (this.#last = [...history, new Error()].slice(-THROWS_PER_OBJECT)));
+    };
+    const { exports } = new WebAssembly.Instance((adapter ??= compileAdapter()), { '': { note } });
+    // cast: the export returns an index in the table.
+    table.set((slot as () => number)(), exports.note);
+  }
+
+  /** An error with the stack at which the fatal exception, or the last one, was first thrown. */
+  originOf(which: 'fatal' | 'last'): Error | undefined {
+    const history = which === 'fatal' ? this.#fatal : this.#last;
+    return history.findLast(({ stack = '' }) => !RETHROW.test(stack)) ?? history[0];
+  }
+}
+
+let adapter: WebAssembly.Module | undefined;
+
+/** A table takes no function of JavaScript. */
+function compileAdapter(): WebAssembly.Module {
+  const params = [valueType.f32, valueType.i32];
+  const module = new ModuleBuilder();
+  const code = [...getParams(params), op.call, ...module.importFunction('note', { params })];
+  module.define({ params, code, exportAs: 'note', frameName: OWN_FRAME });
+  return module.compile();
+}
