@@ -3,6 +3,7 @@ import { CommanderError } from 'commander';
 import { hideCredentials } from '../../shim/src/nodejs/description.ts';
 import { commandLine, completeArguments } from './command-line.ts';
 import { report } from './commands/report.ts';
+import { withTestOptions } from './sim/suite/options.ts';
 import { ToolError, toolStatus } from '../../builder/errors.ts';
 
 // Readers may go before the tool has written everything (`backtab run … | head`): the write that
@@ -33,7 +34,8 @@ if (visible.some((word, index) => word !== process.argv[index + 2])) {
 let status = 0;
 try {
   const program = commandLine((ended) => (status = ended));
-  await program.parseAsync(completeArguments(program, process.argv.slice(2)), { from: 'user' });
+  const words = withTestOptions(process.argv.slice(2), process.env);
+  await program.parseAsync(completeArguments(program, words), { from: 'user' });
 } catch (error) {
   status = failed(error);
 }

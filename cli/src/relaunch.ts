@@ -23,6 +23,8 @@ export async function relaunch(node: string): Promise<never> {
   onEndingSignal((signal) => child.send(signal, () => undefined));
   // cast: the arguments of the event.
   const [status, signal] = (await once(child, 'exit')) as [number, null] | [null, NodeJS.Signals];
+  // CTest tells a signal from a status.
+  if (signal === 'SIGKILL') process.kill(process.pid, signal);
   process.exit(status ?? 128 + constants.signals[signal]);
 }
 

@@ -9,10 +9,12 @@ namespace {
 // WebAssembly has unwound the stack before it is known that an exception is fatal, so the simulator
 // notes the place of each throw (shim/src/sim/evidence/throws.ts). The float gives the call a type
 // that hardly any function has, or the rewriter would have to assume that it can fork or recurse.
-using Observer = void (*)(float is_fatal, const void *object);
+//
+// `depth` is the number of exceptions in flight, and is negated for std::terminate.
+using Observer = void (*)(float depth, const void *object);
 
 // Reserves the place in the function table at which the simulator puts its own function.
-void Ignore(float /*is_fatal*/, const void * /*object*/) {}
+void Ignore(float /*depth*/, const void * /*object*/) {}
 
 const volatile Observer observer = Ignore;
 
@@ -36,14 +38,14 @@ __attribute__((export_name("backtab:throws"))) Observer backtab_throws() { retur
 _Unwind_Reason_Code __real__Unwind_RaiseException(_Unwind_Exception *header);
 _Unwind_Reason_Code __wrap__Unwind_RaiseException(_Unwind_Exception *header) {
   // The thrown object follows its header.
-  observer(0, header + 1);
+  observer(static_cast<float>(std::uncaught_exceptions()), header + 1);
   return __real__Unwind_RaiseException(header);
 }
 
 // std::terminate
 [[noreturn]] void __real__ZSt9terminatev() noexcept;
 [[noreturn]] void __wrap__ZSt9terminatev() noexcept {
-  observer(1, abi::__cxa_current_primary_exception());
+  observer(static_cast<float>(-std::uncaught_exceptions()), abi::__cxa_current_primary_exception());
   __real__ZSt9terminatev();
 }
 

@@ -36,7 +36,7 @@ test('every option of run and sim is known', () => {
   const all = commandLine(() => undefined)
     .commands.filter((command) => ['run', 'sim'].includes(command.name()))
     .flatMap(({ options }) => options)
-    .filter(({ long = '', hidden }) => !hidden && !/^--(profile|jobs|keep-going)$/.test(long))
+    .filter(({ long = '', hidden }) => !hidden && !/^--(profile|jobs|keep-going|test)$/.test(long))
     .map(({ long = '', required }) => (required && long !== '--trace' ? `${long}=` : long));
   assert.deepEqual(runnerOptions.toSorted(), [...new Set(all)].sort());
 });

@@ -2,7 +2,7 @@
 import { Option, type Command } from 'commander';
 import { faultFamilies, type FaultFamily } from '../../../shim/src/sim/index.ts';
 import { checkHistory } from '../commands/check-history.ts';
-import { sim, type SimOptions } from '../commands/sim.ts';
+import { failConditions, sim, type FailCondition, type SimOptions } from '../commands/sim.ts';
 import { ToolError } from '../../../builder/errors.ts';
 import {
   parseArchive,
@@ -60,6 +60,15 @@ function parseFamilies(value: string, earlier: readonly FaultFamily[] = []): Fau
   );
 }
 
+function parseConditions(value: string, earlier: readonly FailCondition[] = []): FailCondition[] {
+  const given = value.split(',').map((word) => {
+    const condition = failConditions.find((each) => each === word.trim());
+    if (condition !== undefined) return condition;
+    throw new ToolError(`--fail-on ${value}: expected a list of ${failConditions.join(', ')}`);
+  });
+  return [...earlier, ...given];
+}
+
 export function simCommand(ended: Ended): Command {
   const command = new DocumentedCommand('sim', {
     summary: 'search for bugs under crashes, partitions and races, and replay them',
@@ -105,6 +114,7 @@ export function simCommand(ended: Ended): Command {
       parsed('--seed <seed>', 'run one seed, and show its output', parseSeed).conflicts([
         'seeds',
         'keepGoing',
+        'timeBudget',
       ]),
     )
     .addOption(
@@ -136,6 +146,33 @@ export function simCommand(ended: Ended): Command {
       repeatable('--archive <guest=file|url>', 'mount an image or tar archive read-only', (value) =>
         parseArchive(value),
       ),
+    )
+    .optionsGroup('Options for test suites and CI:')
+    .addOption(
+      parsed(
+        '--time-budget <seconds>',
+        'start no seed after this much real time; without --seeds, search until then',
+        parseSeconds,
+      ),
+    )
+    .addOption(
+      new Option(
+        '--fail-on <list>',
+        'also fail on child-crash, unreached (assertions) or untested (faults and races)',
+      ).argParser(parseConditions),
+    )
+    .option('--junit <file>', 'write a JUnit report')
+    .option('--json <file>', 'write a JSON report')
+    .addOption(
+      repeatable(
+        '--out <guest=host>',
+        'copy a file or directory out of the failed or replayed run',
+        (value, name) => parsePathPair(name, value),
+      ),
+    )
+    .option(
+      '--test',
+      "run a test of CTest or Meson, with this machine's files, and with its own output and status",
     )
     .optionsGroup('Advanced options:')
     .option('--keep-going', 'run all seeds, also after one has failed')

@@ -92,6 +92,10 @@ const wrappers: Record<string, Omit<HelpPage, 'manual'> & { usage: string; help:
     examples: [
       ['Configure a project', 'backtab cmake -S . -B build -DCMAKE_BUILD_TYPE=Release'],
       ['Build it', 'backtab cmake --build build'],
+      [
+        'Configure it so that ctest searches each test for races',
+        'backtab cmake --sim -S . -B sim',
+      ],
     ],
     usage: '[cmake options]',
     help: '-help',
@@ -103,6 +107,7 @@ const wrappers: Record<string, Omit<HelpPage, 'manual'> & { usage: string; help:
     examples: [
       ['Configure a project', 'backtab meson setup build'],
       ['Build it', 'backtab meson compile -C build'],
+      ['Configure it so that its tests are searched for races', 'backtab meson setup --sim sim'],
     ],
     usage: '<command> [meson options]',
     help: 'help',

@@ -6,10 +6,12 @@ import {
   counted,
   defaultFaults,
   formatDuration,
+  formatRemarks,
   formatReport,
   formatSummary,
   hasFailed,
   investigate,
+  Remarks,
   search,
   type FailureFile,
   type FaultFamily,
@@ -17,13 +19,17 @@ import {
   type Finding,
   type RunResult,
   type SearchProgress,
+  type SearchResult,
   type SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
 import { version } from '../build-info.ts';
 import { Progress } from '../client/progress.ts';
-import { fileProblem, ToolError } from '../../../builder/errors.ts';
+import { fileProblem, messageOf, ToolError } from '../../../builder/errors.ts';
+import type { PathPair } from '../options.ts';
 import { LiveOutput } from '../sim/live-output.ts';
 import { Pool } from '../sim/pool.ts';
+import { copyOut, writeReports } from '../sim/result-files.ts';
+import { SuiteTest } from '../sim/suite/suite-test.ts';
 import { readTarget, type ProgramOptions } from '../sim/target.ts';
 import { catchSignals } from './interruption.ts';
 import { printLines } from './print.ts';
@@ -37,6 +43,15 @@ const progressEveryMs = { terminal: 100, log: 2000 };
 /** The most failed seeds that the summary names. */
 const MOST_SEEDS_NAMED = 20;
 
+/** The share of a test's timeout in which seeds start. The rest is for shrinking and for a loaded machine. */
+const SHARE_OF_TIMEOUT = 1 / 3;
+
+/** What `--fail-on` takes. */
+export const failConditions = ['child-crash', 'unreached', 'untested'] as const;
+
+/** One of {@link failConditions}. */
+export type FailCondition = (typeof failConditions)[number];
+
 /** The options of `backtab sim`. */
 export interface SimOptions extends ProgramOptions {
   seed?: number;
@@ -49,6 +64,12 @@ export interface SimOptions extends ProgramOptions {
   /** False for `--no-save`. */
   save?: string | false;
   trace?: string[];
+  timeBudget?: number;
+  failOn?: readonly FailCondition[];
+  junit?: string;
+  json?: string;
+  out: PathPair[];
+  test?: boolean;
 }
 
 /** Runs the command. Resolves to the tool's exit status. */
@@ -73,15 +94,27 @@ export async function sim(
     ...(faults && { faults }),
     ...(timeLimit && { timeLimitMs: timeLimit }),
     ...(watchdog && { watchdogMs: watchdog }),
+    ...(options.failOn?.includes('child-crash') && { failOnChildCrash: true }),
   };
-  const command = new SimCommand(path, args, options, simulation);
+  if (options.test && (!target.isProgram || process.platform === 'win32')) {
+    throw new ToolError('--test needs a single program, and Linux or macOS; leave it out');
+  }
+  const test = options.test ? new SuiteTest(path, args) : undefined;
+  const command = new SimCommand(path, args, options, simulation, test);
   try {
-    const running = failure
-      ? command.replayFile(failure)
-      : seed === undefined
-        ? command.search()
-        : command.replaySeed(seed);
+    const running = test
+      ? command.runTest(test)
+      : failure
+        ? command.replayFile(failure)
+        : seed === undefined
+          ? command.search()
+          : command.replaySeed(seed);
     return await Promise.race([running, interrupted]);
+  } catch (error) {
+    if (test === undefined) throw error;
+    // The usual status would pass a test that is expected to fail.
+    report(messageOf(error));
+    return test.fail();
   } finally {
     command.close();
   }
@@ -92,7 +125,11 @@ class SimCommand {
   readonly #args: readonly string[];
   readonly #options: SimOptions;
   readonly #simulation: SimulationOptions;
-  readonly #pool: Pool;
+  readonly #test: SuiteTest | undefined;
+  /** The path of a failure file, without its ending. */
+  readonly #stem: string;
+  #pool: Pool;
+  #failureFile: string | undefined;
   readonly #progress = new Progress(process.stderr);
   readonly #began = performance.now();
   #shownAt = this.#began;
@@ -102,34 +139,123 @@ class SimCommand {
     args: readonly string[],
     options: SimOptions,
     simulation: SimulationOptions,
+    test: SuiteTest | undefined,
   ) {
     this.#path = path;
     this.#args = args;
     this.#options = options;
     this.#simulation = simulation;
-    this.#pool = new Pool(simulation);
+    this.#test = test;
+    this.#stem = test?.stem ?? basename(path).replace(/\.[^.]*$/, '');
+    this.#pool = new Pool(test?.describe(simulation) ?? simulation);
   }
 
   async search(): Promise<number> {
-    const { seeds = DEFAULT_SEEDS, keepGoing, jobs = availableParallelism() } = this.#options;
-    const [first, last] = seeds;
+    const { jobs = availableParallelism(), timeBudget } = this.#options;
+    const [first, last] = this.#seeds();
     const threads = Math.min(jobs, last - first + 1);
     await this.#pool.prepare(threads);
     const families = this.#simulation.faults ?? defaultFaults;
     const hint = this.#options.faults ? '' : ' (--faults adds more)';
+    const range = last < Number.MAX_SAFE_INTEGER ? `${first} to ${last}` : `from ${first}`;
+    const time = timeBudget ? ` for up to ${formatDuration(timeBudget)}` : '';
     process.stderr.write(
-      `Searching seeds ${first} to ${last} on ${counted(threads, 'thread')}; faults: ${families.join(', ') || 'none'}${hint}\n`,
+      `Searching seeds ${range}${time} on ${counted(threads, 'thread')}; faults: ${families.join(', ') || 'none'}${hint}\n`,
     );
-    if (this.#options.faults?.join() === 'network' && this.#simulation.nodes.length === 1) {
-      report('a single program has no network faults, as loopback has none; use a cluster file');
+    const result = await this.#search(threads, timeBudget);
+    if (result.finding !== undefined) await this.#report(result.finding);
+    return await this.#conclude(result, result.finding?.shrunk, this.#summarize(result));
+  }
+
+  /** The runner gets the output and status of the failed run, or else of the one without faults. */
+  async runTest(test: SuiteTest): Promise<number> {
+    const { seed, trace, jobs = 1, timeBudget } = this.#options;
+    const plain = seed === undefined ? { seed: this.#seeds()[0], faults: [] } : { seed };
+    await this.#addFiles(test, plain);
+    for (;;) {
+      let run = await test.record(this.#pool, { ...plain, isQuick: false }, trace);
+      const timeoutMs = test.definition.timeoutMs || Infinity;
+      const leftMs = Math.max(1, timeoutMs * SHARE_OF_TIMEOUT - performance.now());
+      const result =
+        seed === undefined && test.needsSearch(run)
+          ? await this.#search(jobs, timeBudget ?? leftMs)
+          : asSearch(run.result, await this.#investigate(run.result));
+      const { finding } = result;
+      if (finding !== undefined && !hasFailed(run.result)) {
+        const failed = { seed: finding.shrunk.seed, faults: finding.shrunk.faults };
+        // It may have failed for lack of a file that the first run did not open.
+        if (await this.#addFiles(test, failed)) continue;
+        run = await test.record(this.#pool, { ...failed, isQuick: false });
+      }
+      await test.present(run);
+      if (finding !== undefined) await this.#report(finding);
+      const status = await this.#conclude(result, finding?.shrunk, this.#summarize(result));
+      return status === 0 ? (run.status ?? 0) : test.fail(run);
     }
+  }
+
+  async replaySeed(seed: number): Promise<number> {
+    const result = await this.#show(seed);
+    const finding = await this.#investigate(result);
+    if (finding !== undefined) await this.#report(finding);
+    return await this.#conclude(asSearch(result, finding), finding?.shrunk ?? result, [
+      formatSummary(result),
+    ]);
+  }
+
+  async replayFile(file: FailureFile): Promise<number> {
+    const result = await this.#show(file.seed, file.faults);
+    const finding = hasFailed(result)
+      ? { original: result, shrunk: result, isReplayable: true }
+      : undefined;
+    if (finding !== undefined) await printLines([...formatReport(finding).split('\n'), '']);
+    if (result.hash !== file.hash) {
+      report(
+        `the replay differs from the saved run, whose hash is ${file.hash}; it was saved by backtab ${file.backtab}, this is ${version}, and a seed belongs to one build`,
+      );
+    }
+    return await this.#conclude(asSearch(result, finding), result, [formatSummary(result)]);
+  }
+
+  close(): void {
+    this.#progress.clear();
+    this.#pool.close();
+  }
+
+  #seeds(): readonly [first: number, last: number] {
+    const { seeds, timeBudget } = this.#options;
+    return seeds ?? (timeBudget ? [1, Number.MAX_SAFE_INTEGER] : DEFAULT_SEEDS);
+  }
+
+  async #search(threads: number, timeBudgetMs: number | undefined): Promise<SearchResult> {
     const result = await search((request) => this.#pool.run(request), threads, {
-      ...{ seeds, keepGoing },
-      onprogress: (progress) => this.#showProgress(progress),
+      ...{ seeds: this.#seeds(), keepGoing: this.#options.keepGoing, timeBudgetMs },
+      onprogress: this.#test ? undefined : (progress) => this.#showProgress(progress),
     });
     this.#progress.clear();
-    const { runs, failedSeeds, finding, uncovered, faultCounts } = result;
-    if (finding !== undefined) await this.#report(finding);
+    return result;
+  }
+
+  async #investigate(result: RunResult): Promise<Finding | undefined> {
+    if (!hasFailed(result)) return undefined;
+    this.#progress.show('Replaying and shrinking');
+    const finding = await investigate((request) => this.#pool.run(request), result);
+    this.#progress.clear();
+    return finding;
+  }
+
+  /** Gives all later runs the files that this one looks for. Returns whether there were any. */
+  async #addFiles(
+    test: SuiteTest,
+    run: { seed: number; faults?: readonly FaultPlace[] },
+  ): Promise<boolean> {
+    if (!(await test.findFiles(this.#pool, { ...run, isQuick: true }))) return false;
+    this.#pool.close();
+    this.#pool = new Pool(test.describe(this.#simulation));
+    return true;
+  }
+
+  #summarize({ runs, failedSeeds, finding, faultCounts, timeMs }: SearchResult): string[] {
     const named = failedSeeds.slice(0, MOST_SEEDS_NAMED).join(', ');
     const more = failedSeeds.length > MOST_SEEDS_NAMED ? ', …' : '';
     const verdict = finding
@@ -137,47 +263,63 @@ class SimCommand {
       : `${counted(runs, 'seed')} passed`;
     const injected = Object.entries(faultCounts).map(([kind, count]) => `${count} ${kind}`);
     const real = formatDuration(performance.now() - this.#began);
-    await printLines([
-      ...(finding && !keepGoing
-        ? []
-        : uncoveredLines(uncovered, `any of ${counted(runs, 'seed')}`)),
+    return [
       `Faults injected: ${injected.join(', ') || 'none'}`,
-      `${verdict} in ${real}, with ${formatDuration(result.timeMs)} of virtual time`,
-    ]);
-    return finding ? 1 : 0;
+      `${verdict} in ${real}, with ${formatDuration(timeMs)} of virtual time`,
+    ];
   }
 
-  async replaySeed(seed: number): Promise<number> {
-    const result = await this.#show(seed);
-    if (hasFailed(result)) {
-      this.#progress.show('Replaying and shrinking');
-      const finding = await investigate((request) => this.#pool.run(request), result);
-      this.#progress.clear();
-      await this.#report(finding);
+  /**
+   * Prints the last lines, writes the reports, and returns the exit status.
+   *
+   * @param run - the one whose files `--out` copies
+   */
+  async #conclude(
+    whole: SearchResult,
+    run: RunResult | undefined,
+    summary: readonly string[],
+  ): Promise<number> {
+    const { keepGoing, failOn = [], out, seed } = this.#options;
+    // A search that has stopped at a failure could have reached more.
+    const isCut = whole.finding !== undefined && !keepGoing && seed === undefined;
+    const result = isCut ? { ...whole, uncovered: [], untested: [] } : whole;
+    const { uncovered: unreached, untested, childCrashes } = result;
+    const met = failOn.find(
+      (each) => each !== 'child-crash' && { unreached, untested }[each].length > 0,
+    );
+    const failure = met && `Failed because of --fail-on ${met}`;
+    const hasPassed = result.finding === undefined && failure === undefined;
+    const hint = '--fail-on child-crash makes such a crash a failure, and shows its stack.';
+    const lines = [
+      ...formatRemarks(result),
+      ...(hasPassed && childCrashes.length > 0 ? [hint] : []),
+    ];
+    if (!hasPassed || this.#test?.isOutputRead !== true) {
+      await this.#print([...lines, ...summary, ...(failure ? [failure] : [])]);
     }
-    const unheld = result.coverage.flatMap(([message, held]) => (held ? [] : message));
-    await printLines([...uncoveredLines(unheld, 'this run'), formatSummary(result)]);
-    return hasFailed(result) ? 1 : 0;
-  }
-
-  async replayFile(file: FailureFile): Promise<number> {
-    const result = await this.#show(file.seed, file.faults);
-    if (hasFailed(result)) {
-      const finding = { original: result, shrunk: result, isReplayable: true };
-      await printLines([...formatReport(finding).split('\n'), '']);
-    }
-    if (result.hash !== file.hash) {
-      report(
-        `the replay differs from the saved run, whose hash is ${file.hash}; it was saved by backtab ${file.backtab}, this is ${version}, and a seed belongs to one build`,
+    writeReports(this.#options, {
+      ...{ name: basename(this.#stem), result, failure, failureFile: this.#failureFile },
+      durationMs: performance.now() - this.#began,
+    });
+    if (run !== undefined && out.length > 0) {
+      const request = { seed: run.seed, faults: run.faults, isQuick: true };
+      copyOut(
+        out,
+        (
+          await this.#pool.inspect(
+            request,
+            out.map(({ guest }) => guest),
+          )
+        ).files,
       );
     }
-    await printLines([formatSummary(result)]);
-    return hasFailed(result) ? 1 : 0;
+    return hasPassed ? 0 : 1;
   }
 
-  close(): void {
-    this.#progress.clear();
-    this.#pool.close();
+  /** The standard output of a test is its own. */
+  async #print(lines: readonly string[]): Promise<void> {
+    if (this.#test === undefined) await printLines(lines);
+    else await new Promise((written) => process.stderr.write(`${lines.join('\n')}\n`, written));
   }
 
   /** Runs one seed with its output. */
@@ -199,7 +341,7 @@ class SimCommand {
     const rate = ((1000 * done) / (now - this.#began)).toFixed(1);
     const line =
       shrinkingRuns === undefined
-        ? `${done} of ${total} seeds, ${failed} failed, ${rate} a second`
+        ? `${done}${total < Number.MAX_SAFE_INTEGER ? ` of ${total}` : ''} seeds, ${failed} failed, ${rate} a second`
         : `Replaying and shrinking: ${counted(shrinkingRuns, 'run')}`;
     if (isTTY) this.#progress.show(line);
     else process.stderr.write(`${line}\n`);
@@ -207,12 +349,12 @@ class SimCommand {
 
   async #report(finding: Finding): Promise<void> {
     const { seed } = finding.original;
-    const saved = await this.#save(finding);
-    await printLines([
+    const saved = (this.#failureFile = await this.#save(finding));
+    await this.#print([
       ...formatReport(finding).split('\n'),
       '',
-      'Replay the seed:',
-      `    ${this.#replayCommand(seed)}`,
+      // Only its runner can start a test in the same way.
+      ...(this.#test ? [] : ['Replay the seed:', `    ${this.#replayCommand(seed)}`]),
       ...(saved === undefined
         ? []
         : [
@@ -225,8 +367,7 @@ class SimCommand {
 
   /** Returns the path of the failure's file, if it was written. */
   async #save({ shrunk }: Finding): Promise<string | undefined> {
-    const stem = basename(this.#path).replace(/\.[^.]*$/, '');
-    const { save: path = `${stem}.seed-${shrunk.seed}.json` } = this.#options;
+    const { save: path = `${this.#stem}.seed-${shrunk.seed}.json` } = this.#options;
     if (path === false) return undefined;
     const text = await this.#pool.save(shrunk);
     try {
@@ -247,6 +388,7 @@ class SimCommand {
       ...(faults ? ['--faults', faults.join(',') || 'none'] : []),
       ...(timeLimit ? ['--time-limit', String(timeLimit / 1000)] : []),
       ...(watchdog ? ['--watchdog', String(watchdog / 1000)] : []),
+      ...(this.#simulation.failOnChildCrash ? ['--fail-on', 'child-crash'] : []),
       ...env.flatMap((pair) => ['--env', pair.join('=')]),
       ...file.flatMap(({ guest, host }) => ['--file', `${guest}=${host}`]),
       ...dir.flatMap(({ guest, host }) => ['--dir', `${guest}=${host}`]),
@@ -257,9 +399,16 @@ class SimCommand {
   }
 }
 
-function uncoveredLines(messages: readonly string[], where: string): string[] {
-  if (messages.length === 0) return [];
-  return [`These assertions never held in ${where}:`, ...messages.map((text) => `    ${text}`)];
+/** One run as a search of one seed. Most seeds leave some faults out, so that is not worth a remark. */
+function asSearch(run: RunResult, finding: Finding | undefined): SearchResult {
+  const kinds = [...Map.groupBy(run.faults, ({ kind }) => kind)];
+  return {
+    ...{ runs: 1, timeMs: run.timeMs, failedSeeds: finding ? [run.seed] : [] },
+    ...(finding && { finding }),
+    ...{ ...new Remarks().add(run).sum(), untested: [] },
+    faultCounts: Object.fromEntries(kinds.map(([kind, { length }]) => [kind, length])),
+    uncovered: run.coverage.flatMap(([message, held]) => (held ? [] : message)),
+  };
 }
 
 /** A word as a POSIX shell reads it. */

@@ -9,7 +9,7 @@ import type {
   SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
 import { ToolError } from '../../../builder/errors.ts';
-import type { FromWorker, ToWorker } from './messages.ts';
+import type { FromWorker, Inspection, ToWorker } from './messages.ts';
 
 /** How a run is shown while it happens. */
 export interface Observer {
@@ -47,10 +47,26 @@ export class Pool {
 
   /** Runs a seed. @throws ToolError if the simulation cannot run */
   async run(request: RunRequest, observer?: Observer): Promise<RunResult> {
-    const message = { request, isShown: observer !== undefined, trace: observer?.trace };
+    return (await this.inspect(request, [], observer)).result;
+  }
+
+  /** Runs a seed, and reads these files and directories of each node at its end. */
+  async inspect(
+    request: RunRequest,
+    paths: readonly string[],
+    observer?: Observer,
+  ): Promise<Inspection> {
+    const message = { request, paths, isShown: observer !== undefined, trace: observer?.trace };
     const answer = await this.#ask({ type: 'run', ...message }, observer);
     if (answer.type !== 'result') throw new Error(`a worker answered a run with ${answer.type}`);
-    return answer.result;
+    return answer;
+  }
+
+  /** The files of this machine that a run looks for and lacks. */
+  async findFiles(request: RunRequest): Promise<ReadonlyMap<string, Uint8Array>> {
+    const answer = await this.#ask({ type: 'find-files', request });
+    if (answer.type !== 'found') throw new Error(`a worker answered with ${answer.type}`);
+    return answer.files;
   }
 
   /** Returns the text of a failure's file. */

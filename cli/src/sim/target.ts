@@ -30,6 +30,7 @@ export interface ProgramOptions {
 /** What to simulate. */
 export interface Target {
   readonly options: SimulationOptions;
+  readonly isProgram?: true;
   /** Present if the argument was a failure file. */
   readonly failure?: FailureFile;
 }
@@ -41,7 +42,8 @@ export async function readTarget(
   program: ProgramOptions,
 ): Promise<Target> {
   const bytes = readBytes(path);
-  if (bytes[0] === 0 && bytes[1] === 0x61) return { options: ofProgram(path, args, program) };
+  if (bytes[0] === 0 && bytes[1] === 0x61)
+    return { options: ofProgram(path, args, program), isProgram: true };
   if (/\.(c|cc|cpp|cxx|rs|go)$/.test(path)) {
     throw new ToolError(
       `${path} is source code; compile it to WebAssembly, and simulate the result`,

@@ -3,30 +3,55 @@ import { parentPort, workerData } from 'node:worker_threads';
 import {
   simulation,
   SimulationError,
+  type ReadFiles,
+  type RunRequest,
   type SimEvent,
   type SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
 import type { FromWorker, ToWorker } from './messages.ts';
+import { HostFiles } from './suite/host-files.ts';
 
 const shownEvents = ['stdout', 'stderr', 'fault', 'syscall'];
 
 const post = (message: FromWorker): void => parentPort?.postMessage(message);
 // cast: pool.ts starts this worker.
-const ready = simulation(workerData as SimulationOptions);
+const options = workerData as SimulationOptions;
+const ready = simulation(options);
 // The first request reports it.
 ready.catch(() => undefined);
 
-function onevent(event: SimEvent): void {
-  if (shownEvents.includes(event.type)) post({ type: 'event', event });
+async function findFiles({ seed, ...request }: RunRequest): Promise<FromWorker> {
+  const fileSource = new HostFiles();
+  await (await simulation({ ...options, fileSource })).run(seed, request);
+  if (fileSource.problem !== undefined) throw new SimulationError(fileSource.problem);
+  return { type: 'found', files: fileSource.copied };
 }
 
 async function answer(message: ToWorker): Promise<FromWorker> {
   const sim = await ready;
   if (message.type === 'prepare') return { type: 'prepared' };
   if (message.type === 'save') return { type: 'saved', text: await sim.failureFile(message.run) };
-  const { request, isShown, trace } = message;
-  const result = await sim.run(request.seed, { ...request, trace, ...(isShown && { onevent }) });
-  return { type: 'result', result };
+  if (message.type === 'find-files') return await findFiles(message.request);
+  const { request, isShown, trace, paths } = message;
+  let status: number | undefined;
+  const onevent = (event: SimEvent): void => {
+    if (shownEvents.includes(event.type)) post({ type: 'event', event });
+    if (event.type === 'exit') status = /\d+/.exec(event.text)?.map(Number)[0];
+  };
+  const files = new Map<string, Map<string, Uint8Array>>();
+  const onstop = async (read: ReadFiles): Promise<void> => {
+    for (const { name = '' } of options.nodes) {
+      const found = await Promise.all(paths.map((path) => read(name, path)));
+      files.set(name, new Map(found.flatMap((entries) => entries ?? [])));
+    }
+  };
+  const result = await sim.run(request.seed, {
+    ...request,
+    trace,
+    ...(isShown && { onevent }),
+    ...(paths.length > 0 && { onstop }),
+  });
+  return { type: 'result', result, status, files };
 }
 
 parentPort?.on('message', (message: ToWorker) => {

@@ -22,7 +22,8 @@ export function wasmFrames(stack: string): WasmFrame[] {
   return stack.split('\n').flatMap((line) => {
     const place = /wasm-function\[(\d+)\](?::(0x[0-9a-f]+))?/.exec(line);
     const name = functionName(line);
-    if (place === null || /(^|\.)(backtab(:|_stack_)\w+|__wrap__ZSt9terminatev)$/.test(name)) return [];
+    if (place === null || /(^|\.)(backtab(:|_stack_)\w+|__wrap__ZSt9terminatev)$/.test(name))
+      return [];
     const [, index, offset] = place;
     return [{ name, index: Number(index), offset: offset ? Number(offset) : undefined }];
   });

@@ -213,7 +213,15 @@ export function readFailureFile(text: string): FailureFile {
     const { failOnChildCrash, expectation } = document;
     const { families, network, timeLimitMs } = document;
     const rules = document.version < 2 ? 1 : 2;
-    return { nodes, faults: families, failOnChildCrash, expectation, network, rules, ...(timeLimitMs && { timeLimitMs }) };
+    return {
+      nodes,
+      faults: families,
+      failOnChildCrash,
+      expectation,
+      network,
+      rules,
+      ...(timeLimitMs && { timeLimitMs }),
+    };
   };
   return { backtab, seed, faults, hash, failure, hasWorkload, missing, options };
 }

@@ -45,7 +45,9 @@ export function formatJUnit(result: SearchResult, options: JUnitOptions): string
     `<testsuites ${totals}>`,
     `  <testsuite ${totals}>`,
     `    <testcase ${attributes({ name, classname: 'backtab.sim', time })}>`,
-    ...(message ? [`      <failure ${attributes({ message, type })}>${text(detail)}</failure>`] : []),
+    ...(message
+      ? [`      <failure ${attributes({ message, type })}>${text(detail)}</failure>`]
+      : []),
     `      <system-out>${text(summary.join('\n'))}</system-out>`,
     '    </testcase>',
     '  </testsuite>',

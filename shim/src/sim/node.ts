@@ -24,7 +24,7 @@ import type { Random } from './random.ts';
 import type { Failure, ThreadStack } from './result.ts';
 import type { Run } from './run.ts';
 import type { NodeSetup } from './setup.ts';
-import { FAULT_INDENT, formatFaultStacks, SOURCE_LINE, type Symbols } from './stacks.ts';
+import { FAULT_INDENT, formatFaultStacks, hasNames, SOURCE_LINE, type Symbols } from './stacks.ts';
 
 /** The least time for which a node is down after each kind of crash, in milliseconds. */
 const leastDowntimeMs = { kill: 1, power: 50 } as const;
@@ -295,10 +295,13 @@ export class ProgramNode extends Machine {
   }
 
   #resolve(stacks: readonly EndedStack[]): ThreadStack[] {
-    return stacks.flatMap(({ error, thread }) => {
+    const all = stacks.flatMap(({ error, thread }) => {
       const frames = this.stackOf(error);
       return frames === '' ? [] : { node: this.name, ...(thread && { thread }), frames };
     });
+    // A thread that is starting or ending has only the frames of a shared kernel, which have no names.
+    const named = all.filter(({ frames }) => hasNames(frames));
+    return named.length > 0 || this.symbols.hasSourceLines ? named : all;
   }
 
   /** The frames of the node's programs in an error's stack. */
@@ -331,6 +334,7 @@ export class ProgramNode extends Machine {
     this.record('start', this.#lives === 0 ? 'start' : 'restart');
     const evidence = new Evidence({
       isObserved: this.run.isObserved,
+      isOver: () => this.run.isOver,
       output: () => this.output,
       childCrashed: (name, cause, { error, thread }) =>
         this.run.childCrashed(this, name, cause, () => `${this.stackOf(error)}\n    in ${thread}`),
@@ -451,7 +455,8 @@ export class ProgramNode extends Machine {
     } else if (status !== undefined) {
       const cause = signal === undefined ? '' : ` (signal ${signal})`;
       // A handler of SIGABRT that raises it again ends a process without a trap.
-      const abort = signal === SIGABRT ? `: it ${describeDeath(undefined, signal, this.output)}` : '';
+      const abort =
+        signal === SIGABRT ? `: it ${describeDeath(undefined, signal, this.output)}` : '';
       this.run.failWith('status', this, `exited with status ${status}${cause}${abort}`);
     } else if (message.startsWith('deadlock')) {
       this.run.failWith('deadlock', this, message.trimEnd());

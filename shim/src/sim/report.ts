@@ -96,13 +96,14 @@ function faultLines(faults: readonly Fault[]): string[] {
 }
 
 /** Threads with the same stack share a section. */
-function stackSections({ stacks }: Failure): string[] {
+function stackSections({ stacks, exception }: Failure): string[] {
   const groups = Map.groupBy(stacks, ({ node, frames }) => `${node}\n${frames}`);
   const sections = [...groups.values()].map((group) => {
     const threads = group.map(({ thread }) => thread ?? 'the main thread').join(', ');
     return `Stack of ${threads} on ${group[0]?.node}:\n${group[0]?.frames}`;
   });
-  const hasNoLines = stacks.length > 0 && !stacks.some(({ frames }) => SOURCE_LINE.test(frames));
+  const all = exception ? [exception, ...stacks] : stacks;
+  const hasNoLines = all.length > 0 && !all.some(({ frames }) => SOURCE_LINE.test(frames));
   return hasNoLines ? [...sections, 'For source lines, compile and link with -g.'] : sections;
 }
 

@@ -427,13 +427,20 @@ export class Run implements SimRun, ScheduleOwner {
       const { message: cause, ...trapped } = splitTrap(message);
       const others = stacks.filter(({ thread }) => thread !== trapped.thread);
       // The frames of a deadlock are those of whichever thread was the last to wait, even the kernel's.
-      if (trapped.frames !== '' && failure.kind === 'trap') stacks = [{ node: node.name, ...trapped }, ...others];
+      if (trapped.frames !== '' && failure.kind === 'trap')
+        stacks = [{ node: node.name, ...trapped }, ...others];
       message = cause;
     }
     // A client's failure is often explained by what a server has printed.
     const printing = this.network.machines.filter(({ output }) => output !== '');
     const output = Object.fromEntries(printing.map((each) => [each.name, each.output]));
-    const described = { kind: failure.kind, message, ...(node && { node: node.name }), stacks, output };
+    const described = {
+      kind: failure.kind,
+      message,
+      ...(node && { node: node.name }),
+      stacks,
+      output,
+    };
     if (!this.isObserved) return described;
     for (const { name, transcript } of this.nodes) if (transcript) output[name] = transcript;
     const buffers = this.nodes.map((each) => [each.name, each.unflushed()] as const);

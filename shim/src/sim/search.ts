@@ -90,7 +90,13 @@ export function checkSeed(seed: unknown): void {
 export async function search(
   run: Runner,
   concurrency: number,
-  { timeBudgetMs = Infinity, seeds = timeBudgetMs === Infinity ? 100 : Number.MAX_SAFE_INTEGER, keepGoing = false, onprogress, signal }: SearchOptions,
+  {
+    timeBudgetMs = Infinity,
+    seeds = timeBudgetMs === Infinity ? 100 : Number.MAX_SAFE_INTEGER,
+    keepGoing = false,
+    onprogress,
+    signal,
+  }: SearchOptions,
 ): Promise<SearchResult> {
   const [first, last] = typeof seeds === 'number' ? [1, seeds] : seeds;
   for (const seed of [first, last]) checkSeed(seed);

@@ -63,7 +63,10 @@ export interface NodeSetup {
 }
 
 /** A simulation before any run. */
-export interface Setup extends Pick<SimulationOptions, 'failOnChildCrash' | 'expectation' | 'fileSource'> {
+export interface Setup extends Pick<
+  SimulationOptions,
+  'failOnChildCrash' | 'expectation' | 'fileSource'
+> {
   readonly rules: Rules;
   readonly network: string;
   readonly families: readonly FaultFamily[];
@@ -83,12 +86,22 @@ export async function createSetup({
 }: SimulationOptions): Promise<Setup> {
   const { nodes, workload, timeLimitMs, network = DEFAULT_NETWORK } = options;
   const { watchdogMs = DEFAULT_WATCHDOG_MS } = options;
-  const known = ['nodes', 'faults', 'workload', 'timeLimitMs', 'watchdogMs', 'network', 'failOnChildCrash'];
+  const known = [
+    'nodes',
+    'faults',
+    'workload',
+    'timeLimitMs',
+    'watchdogMs',
+    'network',
+    'failOnChildCrash',
+  ];
   for (const [key, value] of new JsonValue(options).entries()) {
     if (!known.includes(key)) throw value.error(`unknown option (known: ${known.join(', ')})`);
   }
   checkName('network', network);
-  const failOnChildCrash = optional(boolean)(new JsonValue(options.failOnChildCrash, ['failOnChildCrash']));
+  const failOnChildCrash = optional(boolean)(
+    new JsonValue(options.failOnChildCrash, ['failOnChildCrash']),
+  );
   const families = readFamilies(new JsonValue(options.faults ?? defaultFaults, ['faults']));
   if (timeLimitMs !== undefined && !(timeLimitMs > 0 && Number.isFinite(timeLimitMs))) {
     throw new JsonValue(timeLimitMs, ['timeLimitMs']).wrong('a positive number');
@@ -134,7 +147,17 @@ export async function createSetup({
     }
   }
   const compiler = new Compiler();
-  return { rules, network, families, timeLimitMs, watchdogMs, workload, nodes: setups, ...{ failOnChildCrash, expectation, fileSource }, compiler };
+  return {
+    rules,
+    network,
+    families,
+    timeLimitMs,
+    watchdogMs,
+    workload,
+    nodes: setups,
+    ...{ failOnChildCrash, expectation, fileSource },
+    compiler,
+  };
 }
 
 /** The nodes' numbers: those of their `ip`, and otherwise the first free ones. */

@@ -19,7 +19,8 @@ export const FAULT_INDENT = ' '.repeat(19);
 export const SOURCE_LINE = /:\d+(, inlined)?\)$/m;
 
 const NAMELESS_FRAME = /^ {4}at (wasm-function|wasi:)/;
-const KERNEL_FRAME = /^ {4}at (backtab[:_]|__kernel_|__syscall|__wrap__Unwind_|__cxa_throw|([^(]* )?kernel::)/;
+const KERNEL_FRAME =
+  /^ {4}at (backtab[:_]|__kernel_|__syscall|__wrap__Unwind_|__cxa_throw|([^(]* )?kernel::)/;
 const START_FRAME =
   /^ {4}at (__main_void|start|CallEntry|backtab_(run_terminating|begin_thread)) \(wasm-/;
 
@@ -62,10 +63,7 @@ export class Symbols {
     const frames = error instanceof Error ? wasmFrames(error.stack ?? '') : [];
     const text = frames.map((frame) => this.#linesOf(frame)).join('\n');
     const lines = text === '' ? [] : ownLines(text.split('\n'));
-    // Without names, the kernel's frames cannot be told from the program's.
-    if (lines.every((line) => NAMELESS_FRAME.test(line))) return shortened(lines);
-    const start = lines.findIndex((line) => !NAMELESS_FRAME.test(line) && !KERNEL_FRAME.test(line));
-    return start === -1 ? '' : shortened(lines.slice(start));
+    return shortened(aboveKernel(lines));
   }
 
   #linesOf(frame: WasmFrame): string {
@@ -75,6 +73,11 @@ export class Symbols {
     this.#sourceLines.set(plain, lines);
     return lines;
   }
+}
+
+/** Whether any frame of a stack has a name. */
+export function hasNames(frames: string): boolean {
+  return frames.split('\n').some((line) => !NAMELESS_FRAME.test(line));
 }
 
 /** The stacks below a fault, from the call of the C library on. */
@@ -98,7 +101,9 @@ export function splitTrap(report: string): { message: string; frames: string; th
   const thread = /^ {4}in (.*)$/.exec(lines.at(-1) ?? '')?.[1];
   if (thread !== undefined) lines.pop();
   const first = lines.findIndex((line) => line.startsWith('    at '));
-  const frames = first === -1 ? '' : shortened(ownLines(lines.splice(first)));
+  const own = first === -1 ? [] : ownLines(lines.splice(first));
+  // Any other trap in the kernel needs its frames.
+  const frames = shortened(own[0]?.includes('TakeDefaultAction') ? aboveKernel(own) : own);
   return { message: lines.join('\n').trimEnd(), frames, ...(thread && { thread }) };
 }
 
@@ -107,6 +112,14 @@ function ownLines(lines: readonly string[]): string[] {
   const plain = lines.map((line) => line.replace(/^( {4}at )\S*?\.wasm\./, '$1'));
   const end = plain.findIndex((line) => START_FRAME.test(line));
   return end === -1 ? plain : plain.slice(0, end);
+}
+
+/** Leaves out the frames of a system call. */
+function aboveKernel(lines: readonly string[]): readonly string[] {
+  // Without names, the kernel's frames cannot be told from the program's.
+  if (lines.every((line) => NAMELESS_FRAME.test(line))) return lines;
+  const start = lines.findIndex((line) => !NAMELESS_FRAME.test(line) && !KERNEL_FRAME.test(line));
+  return start === -1 ? [] : lines.slice(start);
 }
 
 function shortened(lines: readonly string[]): string {

@@ -1,10 +1,16 @@
 /** Says why a process has died. To the engine, `abort` and fatal signals are all `unreachable`. */
-import { signalNames, signalNumbers } from '../../common/signals.ts';
+
+/** The signals that mean a defect, by number. Servers end their children with the others. */
+export const crashSignals: Readonly<Partial<Record<number, string>>> = {
+  ...{ 4: 'SIGILL', 5: 'SIGTRAP', 6: 'SIGABRT', 7: 'SIGBUS' },
+  ...{ 8: 'SIGFPE', 11: 'SIGSEGV', 31: 'SIGSYS' },
+};
 
 /** What libraries print just before they abort, and what that means. */
 const lastWords: readonly (readonly [RegExp, string])[] = [
   [/Assertion failed: (.*)/g, 'failed an assertion'],
   [/terminating due to uncaught exception of type (.*)/g, 'did not catch an exception'],
+  [/abi: terminating$/gm, 'called std::terminate'],
   [/panicked at (.*:\n.*)/g, 'panicked'],
 ];
 
@@ -12,7 +18,8 @@ const lastWords: readonly (readonly [RegExp, string])[] = [
 const LAST_LINES = 8;
 
 /** Whether a cause is an exception that has reached `std::terminate`. */
-export const isUncaught = (cause: string): boolean => cause.includes('did not catch an exception');
+export const isUncaught = (cause: string): boolean =>
+  /did not catch an exception|called std::terminate/.test(cause);
 
 /**
  * Returns a predicate, such as `failed an assertion: count == 2 (pool.c: main: 9)`.
@@ -22,8 +29,8 @@ export const isUncaught = (cause: string): boolean => cause.includes('did not ca
  */
 export function describeDeath(trap: string | undefined, signal: number, output: string): string {
   const [reason = '', ...rest] = (trap ?? 'unreachable').split('\n');
-  const name = signalNames.find((each) => signalNumbers[each] === signal);
-  const isOwnTrap = trap !== undefined && (name === undefined || name === 'SIGILL');
+  const name = crashSignals[signal] ?? `signal ${signal}`;
+  const isOwnTrap = trap !== undefined && (signal === 0 || name === 'SIGILL');
   if (isOwnTrap || !reason.startsWith('unreachable')) return `trapped: ${trap}`;
   return [name === 'SIGABRT' ? describeAbort(output) : `died of ${name}`, ...rest].join('\n');
 }
@@ -36,5 +43,7 @@ function describeAbort(output: string): string {
     Array.from(own.matchAll(pattern), ({ index, 1: words = '' }) => ({ index, meaning, words })),
   );
   const last = found.sort((a, b) => a.index - b.index).at(-1);
-  return last ? `${last.meaning}: ${last.words.replace('\n', ' ')}` : 'aborted';
+  return last
+    ? [last.meaning, last.words.replace('\n', ' ')].filter(Boolean).join(': ')
+    : 'aborted';
 }

@@ -1,7 +1,6 @@
 /** What a report can say of one life of a node beyond its events. Collecting it never changes the run. */
-import { signalNumbers } from '../../common/signals.ts';
 import type { Observer } from '../../host/observer.ts';
-import { describeDeath } from './cause.ts';
+import { crashSignals, describeDeath } from './cause.ts';
 import { stdoutReader } from './stdio.ts';
 import { Throws } from './throws.ts';
 
@@ -9,13 +8,6 @@ const FIRST_PROCESS = 42;
 
 /** A shared kernel has no more instances at once, so older ones are likely to have been dropped. */
 const MOST_INSTANCES = 16;
-
-/** The signals that mean a defect. Servers end their children with the others. */
-const crashSignals = new Set<number>(
-  (['SIGILL', 'SIGTRAP', 'SIGABRT', 'SIGBUS', 'SIGFPE', 'SIGSEGV', 'SIGSYS'] as const).map(
-    (name) => signalNumbers[name],
-  ),
-);
 
 /** The stack of a thread that has ended. */
 export interface EndedStack {
@@ -27,6 +19,8 @@ export interface EndedStack {
 export interface Witness {
   /** Whether anyone will read more than the verdict. */
   readonly isObserved: boolean;
+  /** Whether the run's result is decided. */
+  isOver(): boolean;
   /** The end of what the node has printed. */
   output(): string;
   /** @param cause - such as `died of SIGSEGV` */
@@ -47,6 +41,8 @@ export class Evidence implements Observer {
   /** By thread: the last stack that a child has lost. */
   readonly #ofChildren = new Map<number, EndedStack>();
   readonly #crashed = new Set<number>();
+  /** Set if a child's crash has ended the run. The other processes go on until they wait. */
+  #unflushedAtCrash: string[] | undefined;
   #hasProcesses = false;
   /** Kernels of earlier releases do not tell. */
   #signalOf: (thread: number) => number = () => 0;
@@ -68,13 +64,18 @@ export class Evidence implements Observer {
 
   unwound(error: unknown, thread: number, title: string): void {
     const stack = { error, thread: title };
+    if (this.#witness.isOver()) {
+      // A failed assertion stops its thread in this way.
+      if (this.#unflushedAtCrash === undefined) this.noteStack(stack);
+      return;
+    }
     if (processOf(stack).id === FIRST_PROCESS) {
       this.#first.set(title, stack);
-      this.#unflushedAtExit = this.#buffers.map((read) => read());
+      this.#unflushedAtExit = this.#readBuffers();
       return;
     }
     this.#ofChildren.set(thread, stack);
-    if (crashSignals.has(this.#signalOf(thread))) this.#noteCrash(thread)?.(undefined);
+    if (this.#signalOf(thread) in crashSignals) this.#noteCrash(thread)?.(undefined);
   }
 
   childTrapped(thread: number, report: Promise<{ readonly message: string }>): void {
@@ -98,7 +99,7 @@ export class Evidence implements Observer {
   /** What the processes have written to `stdout` and not flushed. */
   unflushed(): string {
     const atExit = this.#stacks.length > 0 ? [] : this.#unflushedAtExit;
-    const texts = [...new Set([...atExit, ...this.#buffers.map((read) => read())])];
+    const texts = [...new Set(this.#unflushedAtCrash ?? [...atExit, ...this.#readBuffers()])];
     // A child inherits its parent's buffer.
     return texts
       .filter((text) => !texts.some((other) => other !== text && other.startsWith(text)))
@@ -114,7 +115,16 @@ export class Evidence implements Observer {
     if (this.#crashed.has(id)) return undefined;
     this.#crashed.add(id);
     const [signal, output] = [this.#signalOf(thread), this.#witness.output()];
-    return (trap) => this.#witness.childCrashed(name, describeDeath(trap, signal, output), stack);
+    const unflushed = this.#readBuffers();
+    return (trap) => {
+      if (this.#witness.isOver()) return;
+      this.#witness.childCrashed(name, describeDeath(trap, signal, output), stack);
+      if (this.#witness.isOver()) this.#unflushedAtCrash = unflushed;
+    };
+  }
+
+  #readBuffers(): string[] {
+    return this.#buffers.map((read) => read());
   }
 }
 

@@ -20,10 +20,17 @@ export class Throws {
   attach({ 'backtab:throws': slot, __indirect_function_table: table }: WebAssembly.Exports): void {
     if (typeof slot !== 'function' || !(table instanceof WebAssembly.Table)) return;
     const histories = new Map<number, History>();
-    const note = (isFatal: number, object: number): void => {
+    const inFlight = new Map<number, History>();
+    const note = (depth: number, object: number): void => {
       const history = histories.get(object) ?? [];
-      if (isFatal) this.#fatal = history;
-      else histories.set(object, (this.#last = [...history, new Error()].slice(-THROWS_PER_OBJECT)));
+      if (depth > 0) {
+        this.#last = [...history, new Error()].slice(-THROWS_PER_OBJECT);
+        histories.set(object, this.#last);
+        inFlight.set(depth, this.#last);
+      } else {
+        // An exception that leaves a `noexcept` function is never caught, so its object is unknown.
+        this.#fatal = inFlight.get(-depth) ?? history;
+      }
     };
     const { exports } = new WebAssembly.Instance((adapter ??= compileAdapter()), { '': { note } });
     // cast: the export returns an index in the table.

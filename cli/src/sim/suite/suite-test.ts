@@ -1,0 +1,139 @@
+/** `backtab sim --test`: a program as its runner, such as CTest, means it to run and be judged. */
+import { readFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import {
+  hasFailed,
+  isSkipped,
+  type RunRequest,
+  type RunResult,
+  type SimEvent,
+  type SimulationOptions,
+} from '../../../../shim/src/sim/index.ts';
+import type { Pool } from '../pool.ts';
+import { buildDirectoryOf, findDefinition, type Definition } from './definition.ts';
+import { writeBack, type Files } from './host-files.ts';
+
+/** The arguments with which CMake's modules ask GoogleTest, Catch2 and doctest for their tests. */
+const LISTING = /^--(gtest_list_tests|list-(tests|test-cases|test-names-only|reporters))$/;
+
+/** Variables that describe this machine, or that Meson draws at random. */
+const NOT_PASSED = /^(_|HOSTNAME|LD_PRELOAD|MALLOC_PERTURB_|PWD)$/;
+
+/** A run with all that a runner sees of it. */
+export interface RecordedRun {
+  readonly result: RunResult;
+  readonly events: readonly SimEvent[];
+  /** Undefined unless the program has exited. */
+  readonly status: number | undefined;
+  /** What it has left in the build directory. */
+  readonly files: Files;
+}
+
+/** One test. */
+export class SuiteTest {
+  readonly definition: Definition;
+  /** The path of its failure files, without their ending. */
+  readonly stem: string;
+  readonly #program: string;
+  readonly #args: readonly string[];
+  readonly #build: string | undefined;
+  readonly #isListing: boolean;
+  readonly #files = new Map<string, Uint8Array>();
+
+  constructor(program: string, args: readonly string[]) {
+    this.#program = resolve(program);
+    this.#args = args;
+    this.#build = buildDirectoryOf(dirname(this.#program)) ?? buildDirectoryOf(process.cwd());
+    this.#isListing = args.some((word) => LISTING.test(word));
+    // CTest itself may be waiting for the list.
+    this.definition = findDefinition(this.#isListing ? undefined : this.#build, [program, ...args]);
+    const { name = basename(program, '.wasm') } = this.definition;
+    this.stem = join(dirname(this.#program), name.replace(/[^\p{L}\p{N}.-]+/gu, '_').slice(-70));
+  }
+
+  /** Whether a remark in its output could change the runner's verdict. */
+  get isOutputRead(): boolean {
+    const { pass, fail } = this.definition.expectation;
+    return this.#isListing || pass.length + fail.length > 0;
+  }
+
+  /** Gives the program the test's surroundings, with the files that it is known to need. */
+  describe({ nodes, ...options }: SimulationOptions): SimulationOptions {
+    const files = Object.fromEntries([...this.#files].sort(([a], [b]) => (a < b ? -1 : 1)));
+    return {
+      ...options,
+      expectation: this.definition.expectation,
+      nodes: nodes.map((node) => ({
+        ...{ ...node, argv0: this.#program, cwd: process.cwd() },
+        env: { ...this.#environment(), ...node.env },
+        files: { [join(process.cwd(), '/')]: '', ...files, ...node.files },
+      })),
+    };
+  }
+
+  /** Returns whether a run looks for files of this machine that were not known. */
+  async findFiles(pool: Pool, request: RunRequest): Promise<boolean> {
+    const { size } = this.#files;
+    for (const [path, bytes] of await pool.findFiles(request)) this.#files.set(path, bytes);
+    return this.#files.size > size;
+  }
+
+  async record(pool: Pool, request: RunRequest, trace?: readonly string[]): Promise<RecordedRun> {
+    const events: SimEvent[] = [];
+    const paths = this.#build === undefined ? [] : [this.#build];
+    const observer = { onevent: (event: SimEvent) => events.push(event), trace };
+    const { result, status, files } = await pool.inspect(request, paths, observer);
+    return { result, status, events, files: [...files.values()][0] ?? new Map() };
+  }
+
+  /** Whether further seeds could change the verdict after this run without faults. */
+  needsSearch({ result, status = 0, events }: RecordedRun): boolean {
+    const output = Buffer.concat(events.flatMap(({ bytes }) => bytes ?? [])).toString();
+    const isIdle = this.#isListing || isSkipped(this.definition.expectation, status, output);
+    return !isIdle && !hasFailed(result);
+  }
+
+  /** Gives the runner a run's output and files. */
+  async present({ result, events, files }: RecordedRun): Promise<void> {
+    for (const { type, bytes, text } of events.filter((each) => each.type !== 'fault')) {
+      const stream = type === 'stdout' ? process.stdout : process.stderr;
+      await new Promise((written) => stream.write(bytes ?? `${text}\n`, written));
+    }
+    if (this.#build === undefined) return;
+    if (result.faults.length === 0) return writeBack(this.#build, this.#files, files);
+    // Faults may have damaged the files, but the runner needs those of --gtest_output.
+    const reports = this.#args.flatMap((word) => /^--gtest_output=\w+:(.+)/s.exec(word)?.[1] ?? []);
+    const wanted = [...files].filter(([path]) =>
+      reports.some((it) => path.startsWith(resolve(it))),
+    );
+    writeBack(this.#build, new Map(), new Map(wanted));
+  }
+
+  /**
+   * Returns the exit status that makes the runner fail the test. If the runner goes by the output, only a
+   * signal does that, and this function does not return.
+   */
+  fail(run?: RecordedRun): number {
+    const { pass, willFail, skipStatus } = this.definition.expectation;
+    // A crash that needs no fault is what such a test expects.
+    const isExpected = run?.result.faults.length === 0 && run.result.failure?.kind !== 'status';
+    if (willFail && isExpected && hasFailed(run.result)) return 1;
+    if (willFail ? this.isOutputRead : pass.length > 0) process.kill(process.pid, 'SIGKILL');
+    if (willFail) return 0;
+    return [run?.status, 1].find((status) => status && status !== skipStatus) ?? 2;
+  }
+
+  /**
+   * A failure file has the environment, and a seed depends on it. So the program gets only the variables
+   * that the test sets or that it names, and not all secrets and job numbers of a CI service.
+   */
+  #environment(): Record<string, string> {
+    const texts = [readFileSync(this.#program), Buffer.from(this.#args.join(' '))];
+    const isWanted = (name: string): boolean =>
+      this.definition.variables.includes(name) ||
+      name.startsWith('GTEST_') ||
+      (!NOT_PASSED.test(name) && texts.some((text) => text.includes(name)));
+    const names = Object.keys(process.env).filter(isWanted).sort();
+    return Object.fromEntries(names.map((name) => [name, process.env[name] ?? '']));
+  }
+}

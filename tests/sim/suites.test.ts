@@ -1,0 +1,84 @@
+/** The suites of CTest and Meson in suite/ run under the simulator with `--sim`. */
+import assert from 'node:assert/strict';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { root, run, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
+import { longOnly } from '../support/settings.ts';
+
+const backtab = join(root, 'backtab');
+
+function project(t: TestContext) {
+  const directory = temporaryDirectory(t);
+  const cwd = join(directory, 'my project');
+  cpSync(join(import.meta.dirname, 'suite'), cwd, { recursive: true });
+  const prefix = join(directory, 'prefix');
+  return {
+    cwd,
+    env: { BACKTAB_PREFIX: prefix, BACKTAB_SIM_OPTIONS: '--seeds "30"', DEPLOY_TOKEN: 'hunter-2' },
+  };
+}
+
+/** @param line - finds the name and the verdict of each test */
+function checkVerdicts(output: string, line: RegExp, count: number): void {
+  const results = [...output.matchAll(line)];
+  assert.equal(results.length, count, output);
+  for (const [, name = '', verdict = ''] of results) {
+    const kind = /Passed|^OK|^EXPECTEDFAIL/.test(verdict)
+      ? 'Passes'
+      : /skip/i.test(verdict)
+        ? 'Skips'
+        : 'Fails';
+    assert.ok(name.startsWith(kind), `${name}: ${verdict}\n${output}`);
+  }
+  assert.doesNotMatch(output, /^backtab: /m);
+}
+
+async function ctest(
+  options: ReturnType<typeof project>,
+  defines: string[],
+  tests: string,
+  count: number,
+): Promise<string> {
+  await runOk(backtab, ['cmake', '--sim', '-S.', '-Bout', ...defines], options);
+  await runOk('cmake', ['--build', 'out'], options);
+  const args = ['--test-dir', 'out', '--output-on-failure', '-R', tests];
+  const { stdout } = await run('ctest', args, options);
+  checkVerdicts(stdout, /Test +#\d+: (\S+) \.+(.*)/g, count);
+  return stdout;
+}
+
+test('CTest finds a race, and gives a test its files', async (t) => {
+  await ctest(project(t), [], 'Fails.Required|Passes.Variable', 2);
+});
+
+test('the properties of CTest hold in each seed, also with GoogleTest', longOnly, async (t) => {
+  const options = project(t);
+  const libraries = ['gtest_main', 'gtest'].map((name) => join(root, `build/wasm/lib${name}.a`));
+  const output = await ctest(options, [`-DGTEST_LIBRARIES=${libraries.join(';')}`], '.', 22);
+  assert.match(output, /Last output of google:\n(.+\n)* +Which is: 1\n/);
+  assert.ok(existsSync(join(options.cwd, 'data/fruit.txt')));
+  assert.ok(!existsSync(join(options.cwd, 'out/made.txt')));
+  const [, file = ''] = /backtab sim '(.*Fails\.Required.*)'/.exec(output) ?? [];
+  assert.ok(!readFileSync(file, 'utf8').includes(options.env.DEPLOY_TOKEN));
+  const replay = await run(backtab, ['sim', file]);
+  assert.match(replay.stdout, /did not print what the test requires/);
+  assert.doesNotMatch(replay.stderr, /differs/);
+});
+
+test('Meson runs its tests in the simulator', longOnly, async (t) => {
+  const options = project(t);
+  await runOk(backtab, ['meson', 'setup', '--sim', 'out'], options);
+  const { stdout } = await run('meson', ['test', '-C', 'out', '--print-errorlogs'], options);
+  checkVerdicts(stdout.split('Summary of Failures')[0] ?? '', /^\d\/6 (\S+) +(\S+)/gm, 6);
+});
+
+test("the user's emulator has precedence", longOnly, async (t) => {
+  const options = project(t);
+  await runOk(
+    backtab,
+    ['cmake', '-S.', '-Bout', '-DCMAKE_CROSSCOMPILING_EMULATOR=env;A=1'],
+    options,
+  );
+  assert.match(readFileSync(join(options.cwd, 'out/CTestTestfile.cmake'), 'utf8'), /"env" "A=1"/);
+});
