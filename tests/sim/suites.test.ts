@@ -54,8 +54,7 @@ test('CTest finds a race, and gives a test its files', async (t) => {
 
 test('the properties of CTest hold in each seed, also with GoogleTest', longOnly, async (t) => {
   const options = project(t);
-  const libraries = ['gtest_main', 'gtest'].map((name) => join(root, `build/wasm/lib${name}.a`));
-  const output = await ctest(options, [`-DGTEST_LIBRARIES=${libraries.join(';')}`], '.', 22);
+  const output = await ctest(options, ['-DGOOGLETEST=/usr/src/googletest/googletest'], '.', 22);
   assert.match(output, /Last output of google:\n(.+\n)* +Which is: 1\n/);
   assert.ok(existsSync(join(options.cwd, 'data/fruit.txt')));
   assert.ok(!existsSync(join(options.cwd, 'out/made.txt')));
