@@ -340,13 +340,14 @@ int HoldLeases(const char*) {
   return 0;
 }
 
-// An acceptor of Paxos for each slot.
+// An acceptor of Paxos for each slot. Bug: does not store its promises.
 int Acceptor(const char*) {
   struct {
     int promised, accepted;
     int64_t value;
   } slots[kRounds] = {};
   Load("/state", &slots);
+  for (auto& slot : slots) slot.promised = has_bug ? slot.accepted : slot.promised;
   return Serve([&](Message& message) {
     auto& slot = slots[message.slot];
     if (message.version < slot.promised) return;

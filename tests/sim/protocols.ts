@@ -27,7 +27,8 @@ export function nodesOf(bug: PlantedBug, hasBug: boolean): SimNodeOptions[] {
   });
 }
 
-const three = (role: string): string[] => ['a', 'b', 'c'].map((name) => `${name} ${role}`);
+const three = (role: string, mark = ''): string[] =>
+  ['a', 'b', 'c'].map((name) => `${mark}${name} ${role}`);
 
 export const protocolBugs: readonly PlantedBug[] = [
   {
@@ -95,6 +96,13 @@ export const protocolBugs: readonly PlantedBug[] = [
     name: 'Paxos counts a repeated vote',
     faults: ['network'],
     nodes: [...three('acceptor'), '!client1 propose 1', '!client2 propose 2'],
+    output: 'two values were chosen',
+    isRare: true,
+  },
+  {
+    name: 'Paxos forgets its promises',
+    faults: ['network', 'kill'],
+    nodes: [...three('acceptor', '!'), 'client1 propose 1', 'client2 propose 2'],
     output: 'two values were chosen',
     isRare: true,
   },

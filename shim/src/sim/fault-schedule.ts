@@ -3,6 +3,7 @@
  * of faults on ("swarm testing", Groce et al., 2012), and picks how many there are and where.
  */
 import type { FaultFamily } from './fault-families.ts';
+import { CHANGE_OF_PEER, planStorm } from './fault-storm.ts';
 import type { FaultKind, FaultPoint, Injection } from './model.ts';
 import { Random } from './random.ts';
 import type { FaultPlace } from './result.ts';
@@ -96,7 +97,11 @@ export class FaultSchedule {
       return;
     }
     const usable = source.census.filter(({ family }) => owner.has(family));
-    this.#kinds = [...Map.groupBy(usable, ({ kind }) => kind).values()];
+    const storm = planStorm(owner.seed, usable);
+    for (const [at, index] of storm) this.#dueAt(keyOf(at.node, at)).add(index);
+    if (storm.length > 0) return;
+    const ordinary = usable.filter(({ event }) => event !== CHANGE_OF_PEER);
+    this.#kinds = [...Map.groupBy(ordinary, ({ kind }) => kind).values()];
     this.#followUpChance = this.#random.pick([0, 0.3, 0.6]);
     this.#burstChance = this.#random.pick([0, 0.4, 0.7]);
     if (this.#kinds.length > 0) this.#plan();

@@ -18,6 +18,7 @@ import { describeDeath, isUncaught } from './evidence/cause.ts';
 import { Evidence, type EndedStack } from './evidence/index.ts';
 import { Transcript } from './evidence/transcript.ts';
 import { whyUnmet } from './expectation.ts';
+import { CHANGE_OF_PEER } from './fault-storm.ts';
 import { Machine } from './machine.ts';
 import type { FaultPoint, Life, SimDisk } from './model.ts';
 import type { Random } from './random.ts';
@@ -211,7 +212,8 @@ export class ProgramNode extends Machine {
     const kind = fault === power ? 'power' : 'kill';
     // A quick restart meets the messages that were meant for the last life.
     const least = leastDowntimeMs[kind];
-    const ms = fault.random.chance(0.3) ? least : this.run.faultTimes.pick(fault.random, least);
+    const isQuick = event === CHANGE_OF_PEER || fault.random.chance(0.3);
+    const ms = isQuick ? least : this.run.faultTimes.pick(fault.random, least);
     const what = kind === 'kill' ? 'killed' : 'power loss';
     const text = `${what}, and restarted after ${formatDuration(ms)}`;
     const describe = (losses: readonly string[]): void =>

@@ -1,12 +1,16 @@
 /** The family `network`: what can happen to a message, and to the links when one is sent. */
 import { formatDuration } from '../duration.ts';
+import { CHANGE_OF_PEER } from '../fault-storm.ts';
 import type { Machine } from '../machine.ts';
 import type { FaultPoint, Injection } from '../model.ts';
-import type { Random } from '../random.ts';
-import type { Link } from './link.ts';
+import { Random } from '../random.ts';
+import type { Congestion, Link } from './link.ts';
 
 /** The most that congestion adds at random to a message's latency, in milliseconds. */
 const LONGEST_JITTER_MS = 1000;
+
+/** The range of a storm's latency, in milliseconds: above a restart, and below most timeouts. */
+const stormDelayMs = [4, 64] as const;
 
 /** A part of a segment. */
 export interface Piece {
@@ -40,6 +44,9 @@ export class SenderFaults {
   readonly #loss: FaultPoint;
   readonly #duplicate: FaultPoint;
   readonly #reorder: FaultPoint;
+  readonly #storm: FaultPoint;
+  /** The link of the last segment or datagram. */
+  #lastLink: Link | undefined;
 
   constructor(topology: Topology, sender: Machine) {
     const point = (kind: string, event: string, most: number): FaultPoint =>
@@ -53,6 +60,7 @@ export class SenderFaults {
     this.#loss = point('loss', 'datagram', 32);
     this.#duplicate = point('duplicate', 'datagram', 32);
     this.#reorder = point('reorder', 'datagram', 32);
+    this.#storm = point('congestion', CHANGE_OF_PEER, 1);
   }
 
   /** Counts a handshake, a segment or a datagram, before it leaves. */
@@ -63,8 +71,17 @@ export class SenderFaults {
     if (congestion) this.#congest(congestion, link);
   }
 
+  /** Offers a crash after a segment or a datagram has left. */
+  sent(link: Link): void {
+    link.from.crashPoint?.('send');
+    if (link !== this.#lastLink) link.from.crashPoint?.(CHANGE_OF_PEER);
+    this.#lastLink = link;
+  }
+
   /** Decides about a segment of so many bytes. */
-  segment({ to }: Link, length: number): SegmentFate {
+  segment(link: Link, length: number): SegmentFate {
+    const { to } = link;
+    this.#offerStorm(link);
     const [delay, reset] = [this.#delay.next(), this.#reset.next()];
     const delayMs = delay ? to.run.faultTimes.pick(delay.random, 1) : 0;
     delay?.describe(`${length} bytes to ${to.name} are delayed by ${formatDuration(delayMs)}`);
@@ -86,7 +103,9 @@ export class SenderFaults {
   }
 
   /** Decides about a datagram. Returns the delay of each copy that arrives. */
-  datagram({ to }: Link): number[] {
+  datagram(link: Link): number[] {
+    const { to } = link;
+    this.#offerStorm(link);
     const [loss, twin, late] = [this.#loss.next(), this.#duplicate.next(), this.#reorder.next()];
     const delayOf = (fault: Injection, what: string): number => {
       const { random } = fault;
@@ -128,15 +147,40 @@ export class SenderFaults {
       ['its messages', [link.from], machines],
       ['the messages of all nodes', machines, machines],
     ] as const);
-    const range = `${formatDuration(delayMs)} to ${formatDuration(delayMs + jitterMs)}`;
-    fault.describe(`${what} take ${range} longer for ${formatDuration(ms)}`);
-    const ends = senders.flatMap((from) =>
-      receivers.map((to) => this.#topology.link(from, to).congest({ delayMs, jitterMs })),
-    );
-    run.healAfter(ms, () => {
-      for (const end of ends) end();
-    });
+    const links = senders.flatMap((from) => receivers.map((to) => this.#topology.link(from, to)));
+    fault.describe(`${what} ${describeCongestion({ delayMs, jitterMs }, ms)}`);
+    run.healAfter(ms, congestAll(links, { delayMs, jitterMs }));
   }
+
+  #offerStorm(link: Link): void {
+    const fault = link === this.#lastLink ? undefined : this.#storm.next();
+    if (fault === undefined) return;
+    const { from } = link;
+    // All servers get the same, or the fastest would finish their round before the others are back.
+    const random = new Random(from.run.seed, 'latency of a storm');
+    const delayMs = random.scale(...stormDelayMs);
+    const congestion = { delayMs, jitterMs: delayMs * random.pick([1 / 16, 1]) };
+    const ms = delayMs * random.scale(8, 64);
+    const links = this.#topology.machines.flatMap((other) => [
+      this.#topology.link(from, other),
+      ...(other === from ? [] : [this.#topology.link(other, from)]),
+    ]);
+    fault.describe(`messages to and from it ${describeCongestion(congestion, ms)}`);
+    from.run.healAfter(ms, congestAll(links, congestion));
+  }
+}
+
+/** Slows links down. Returns what ends that. */
+function congestAll(links: readonly Link[], congestion: Congestion): () => void {
+  const ends = links.map((link) => link.congest(congestion));
+  return () => {
+    for (const end of ends) end();
+  };
+}
+
+function describeCongestion({ delayMs, jitterMs }: Congestion, ms: number): string {
+  const range = `${formatDuration(delayMs)} to ${formatDuration(delayMs + jitterMs)}`;
+  return `take ${range} longer for ${formatDuration(ms)}`;
 }
 
 /** Cuts the links from some machines to others, and perhaps those back. Returns what ends the cuts. */

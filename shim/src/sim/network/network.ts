@@ -192,7 +192,7 @@ export class SimNetwork implements Topology {
         }
       });
     }
-    if (payload !== undefined) sender.crashPoint?.('send');
+    if (payload !== undefined) from.faults.sent(link);
   }
 
   /** Returns the client's end. */
@@ -238,7 +238,7 @@ export class SimNetwork implements Topology {
       start = stop;
     }
     if (isReset) this.#break(end);
-    sender.crashPoint?.('send');
+    end.port.faults.sent(link);
   }
 
   /** Resets a connection in the middle, as a firewall does. What is in flight still arrives. */
