@@ -16,9 +16,11 @@ async function simulate(source: string, flags: string, ...args: string[]): Promi
 }
 
 const threadRaces =
-  'counter shared-work overdraft lost-wake-up lock-order aba publication reference-count stolen-wake-up peterson rare-path sleep long-sleep spurious-wake-up';
+  'counter shared-work unjoined quick-exit use-after-exit crowd overdraft lost-wake-up lock-order aba publication reference-count stolen-wake-up peterson rare-path sleep long-sleep spurious-wake-up';
 /** These need two stalls in the right places, as 2 % of the seeds have. 300 would miss in one build of 200. */
 const rare = new Set(['aba', 'peterson']);
+/** A tenth of the seeds find these, and without the stall before an exit a few in 1,000 would. */
+const atExit = new Set(['unjoined', 'quick-exit', 'use-after-exit']);
 const libraryRaces = 'singleton string cache pool philosophers';
 const processRaces = 'counter spin-lock lock-file file-counter early-signal';
 
@@ -30,17 +32,22 @@ const programs = variants(2, [
   ['threads.c', UNOPTIMIZED, threadRaces, 'spinning library'],
   ['processes.c', UNOPTIMIZED, processRaces, ''],
   ['library.cc', UNOPTIMIZED, libraryRaces, 'library'],
-  ['threads.c', '-O2', 'lock-order lost-wake-up reference-count sleep spurious-wake-up', 'library'],
+  [
+    'threads.c',
+    '-O2',
+    'lock-order lost-wake-up reference-count sleep spurious-wake-up use-after-exit',
+    'library',
+  ],
   ['processes.c', '-O2', 'lock-file file-counter early-signal', ''],
 ] as const);
 
 for (const [source, flags, buggy, correct] of programs) {
   void suite(`${source} ${flags}`, () => {
-    for (const name of variants(2, buggy.split(' '))) {
+    for (const name of variants(3, buggy.split(' '))) {
       test(`${name} is found`, async () => {
         const sim = await simulate(source, flags, name, 'buggy');
         assert.equal((await sim.run(1, { faults: [] })).failure, undefined);
-        const seeds = rare.has(name) ? 1000 : 300;
+        const seeds = rare.has(name) ? 1000 : atExit.has(name) ? 100 : 300;
         let failure;
         for (let seed = 1; seed <= seeds && failure === undefined; seed++) {
           ({ failure } = await sim.run(seed, { isQuick: true }));
@@ -48,7 +55,7 @@ for (const [source, flags, buggy, correct] of programs) {
         assert.match(failure?.kind ?? `none in ${seeds} seeds`, /trap|deadlock/);
       });
     }
-    for (const name of variants(2, `${buggy} ${correct}`.trim().split(' '))) {
+    for (const name of variants(3, `${buggy} ${correct}`.trim().split(' '))) {
       test(`the correct ${name} passes`, async () => {
         const { faultCounts } = await (
           await simulate(source, flags, name)

@@ -34,6 +34,7 @@ enum LockEvent {
   kMutexReleased,
   kConditionWait,
   kSpuriousWakeUp,  // happens if the thread yields
+  kExit,            // is about to lock the streams for good, and to end other threads
 };
 
 #ifdef __cplusplus

@@ -6,6 +6,10 @@
 
 static _Noreturn void Exit(int status);
 #define exit Exit
+// The last moment at which another thread can still print, as a failed assertion does.
+#define __stdio_exit()                                  \
+  if (libc.threads_minus_1) TellSimulator(kExit, NULL); \
+  __stdio_exit()
 #include <src/exit/exit.c>  // NOLINT(bugprone-suspicious-include)
 #undef exit
 

@@ -415,6 +415,82 @@ static void Library(void) {
   assert(plain == 24 && left_half == 24 && sum == 12 && last.low == 24 && shared == 3);
 }
 
+static void Detach(Body *body) {
+  pthread_t thread;
+  pthread_create(&thread, NULL, body, NULL);
+  pthread_detach(thread);
+}
+
+static void *TakeLastSeat(void *) {
+  if (!is_buggy) pthread_mutex_lock(&mutex);
+  if (shared == 0) {
+    const int taken = ++shared;
+    assert(taken == 1);
+  }
+  if (!is_buggy) pthread_mutex_unlock(&mutex);
+  return NULL;
+}
+
+// Without a stall, the process ends before either thread has begun.
+static void Unjoined(void) {
+  Detach(TakeLastSeat);
+  Detach(TakeLastSeat);
+}
+
+static void UnjoinedAtQuickExit(void) {
+  Unjoined();
+  _exit(0);
+}
+
+static FILE *log_file;
+
+static void *UseLog(void *) {
+  for (;; usleep(5000)) {
+    pthread_mutex_lock(&mutex);
+    if (is_buggy) assert(log_file);
+    if (log_file) fflush(log_file);
+    pthread_mutex_unlock(&mutex);
+  }
+}
+
+static void CloseLog(void) {
+  pthread_mutex_lock(&mutex);
+  log_file = NULL;
+  pthread_mutex_unlock(&mutex);
+}
+
+// A thread that never ends wakes up after the exit handlers.
+static void UseAfterExit(void) {
+  log_file = stdout;
+  atexit(CloseLog);
+  Detach(UseLog);
+  usleep(1000);
+}
+
+static atomic_int entries;
+
+static void *Announce(void *) {
+  if (!is_buggy) entries++;
+  shared = 1;
+  if (is_buggy) entries++;
+  return NULL;
+}
+
+static void *FollowAnnouncement(void *) {
+  if (shared) assert(entries > 0);
+  return NULL;
+}
+
+// The race shows only if none of the writers gets ahead.
+static void Crowd(void) {
+  enum { kWriters = 150 };
+  pthread_t threads[kWriters + 1];
+  for (int i = 0; i <= kWriters; ++i) {
+    pthread_create(&threads[i], NULL, i < kWriters ? Announce : FollowAnnouncement, NULL);
+  }
+  for (int i = 0; i <= kWriters; ++i) pthread_join(threads[i], NULL);
+}
+
 static void *WatchClock(void *) {
   struct timespec start, now;
   clock_gettime(CLOCK_MONOTONIC, &start);
@@ -448,6 +524,10 @@ int main(int argc, char **argv) {
                {"sleep", ShortSleep},
                {"long-sleep", LongSleep},
                {"spurious-wake-up", SpuriousWakeUp},
+               {"unjoined", Unjoined},
+               {"quick-exit", UnjoinedAtQuickExit},
+               {"use-after-exit", UseAfterExit},
+               {"crowd", Crowd},
                {"spinning", Spinning},
                {"timeout", Timeout},
                {"busy-wait", BusyWait},

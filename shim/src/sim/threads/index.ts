@@ -1,6 +1,7 @@
 /** The model of the fault `threads` (docs/internals/scheduling.md). */
 import type { ScheduledThreads, Scheduler, Stall } from '../../host/scheduler.ts';
 import type { FaultPoint, Injection, Life, Model, SimNode, SimRun } from '../model.ts';
+import { EXIT_STALL_CHANCE, exitLimits, Exits, pickExitLimits } from './exits.ts';
 import {
   compileAdapter,
   describeSite,
@@ -68,7 +69,7 @@ class Choices {
   constructor(node: SimNode) {
     this.#node = node;
     this.profile = profileOf(node);
-    this.strategy = new Strategy(node.random('threads'), this.profile, node.run.isAlone);
+    this.strategy = new Strategy(node, this.profile);
   }
 
   /**
@@ -103,6 +104,7 @@ class LifeScheduler implements Scheduler {
   readonly #choices: Choices;
   readonly #budget: TimeBudget;
   readonly #stalls: Stalls;
+  readonly #exits: Exits | undefined;
   readonly #calls: FaultPoint;
   readonly #pauses: boolean;
   /** By thread. */
@@ -122,6 +124,7 @@ class LifeScheduler implements Scheduler {
     this.#choices = choices;
     this.#budget = budget;
     this.#stalls = new Stalls(life);
+    this.#exits = this.#run.setup.rules < 2 ? undefined : new Exits();
     this.#calls = life.node.faultPoint({
       family: 'threads',
       kind: 'pause',
@@ -143,6 +146,7 @@ class LifeScheduler implements Scheduler {
 
   created(thread: number): void {
     this.#held[thread] = this.#released[thread] = undefined;
+    this.#choices.strategy.groups?.noteBirth(thread);
     if (this.#run.isPilot) this.#choices.profile.noteBirth(thread, this.#threads?.current ?? 0);
   }
 
@@ -211,16 +215,29 @@ class LifeScheduler implements Scheduler {
   ): Request | undefined {
     const { site, address, thread } = visit;
     const { profile, strategy } = this.#choices;
+    if (this.#exits?.note(site, threads, exports)) return this.#stallAtExit(threads);
     if (this.#run.isPilot) {
       return profile.note(visit, () => systemCallAt(site, exports)) ? 'hand-over' : undefined;
     }
+    strategy.groups?.note(thread, site);
     const visits = this.#choices.visitsOf(thread, site, address);
     if (visits === null) return undefined;
-    const injection = visits.point.next(strategy.stallsAt(site, ++visits.count));
+    const injection = visits.point.next(strategy.stallsAt(visit, ++visits.count));
     const hasEndedStall = this.#stalls.countPoint();
     if (injection === undefined) return hasEndedStall ? 'hand-over' : undefined;
-    const limits = strategy.limitsOf(site, injection.random);
+    const limits = strategy.limitsOf(visit, injection.random);
     return this.#inject(injection, nameOf(threads), describeSite(site, exports), limits, address);
+  }
+
+  #stallAtExit(threads: ScheduledThreads): Stall | undefined {
+    if (this.#run.isPilot) return this.#stalls.create(nameOf(threads), 0, exitLimits);
+    const { node } = this.#life;
+    const event = `exit of thread ${threads.current}`;
+    const point = node.faultPoint({ family: 'threads', kind: 'stall', event });
+    const injection = point.next(node.random('exits').chance(EXIT_STALL_CHANCE));
+    if (injection === undefined) return undefined;
+    const limits = pickExitLimits(injection.random);
+    return this.#inject(injection, nameOf(threads), 'before the process exits', limits);
   }
 
   #wakesSpuriously(threads: ScheduledThreads): boolean {

@@ -12,13 +12,15 @@ const KIND_BITS = 3;
 
 const pollSite = (number: number): number => (number << KIND_BITS) | pointKind.poll;
 
-/** The sites at which the C library reports on mutexes and condition variables. */
+/** The sites at which the C library reports on mutexes, condition variables and exits. */
 export const librarySite = {
   mutexTaken: pollSite(1),
   mutexReleased: pollSite(2),
   conditionWait: pollSite(3),
   /** A yield here ends the wait without a signal. */
   spuriousWakeUp: pollSite(4),
+  /** `exit` has run the destructors, and the process has other threads. */
+  exit: pollSite(5),
 } as const;
 
 /** The site of a lock is its address, a multiple of 4. This bit marks a thread that holds a mutex already. */
@@ -29,6 +31,12 @@ export const RETAKEN_LOCK = 2 << KIND_BITS;
 
 /** One of {@link pointKind}. */
 export const kindOf = (site: number): number => site & ((1 << KIND_BITS) - 1);
+
+/** 32 bits that look random, for a choice that must be the same at each visit to a site. */
+export function hashOf(site: number, salt: number): number {
+  const mixed = Math.imul(site ^ salt, 0x9e3779b1);
+  return Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b) >>> 0;
+}
 
 /** Takes a site and the address that it accesses, and returns 1 to make the thread yield. */
 export type PointListener = (site: number, address: number) => 0 | 1;

@@ -33,7 +33,7 @@ export class TimeBudget {
   }
 }
 
-interface StallInProgress extends Pick<StallLimits, 'canEndFirst' | 'redraw'> {
+interface StallInProgress extends Pick<StallLimits, 'canEndFirst' | 'endsLast' | 'redraw'> {
   /** What its thread is about to access. */
   readonly address: number;
   /** Undefined if the stall has a timer. */
@@ -54,7 +54,7 @@ export class Stalls {
 
   /** @param subject - such as `thread 2` */
   create(subject: string, address: number, limits: StallLimits): Stall {
-    const { ms, points, yields, priority, canEndFirst, redraw } = limits;
+    const { ms, points, yields, priority, canEndFirst, endsLast = false, redraw } = limits;
     const { host, node } = this.#life;
     return (resume) => {
       const end = (): void => {
@@ -68,7 +68,7 @@ export class Stalls {
       };
       const stall = {
         priority: ms > 0 ? undefined : priority,
-        ...{ address, canEndFirst, redraw },
+        ...{ address, canEndFirst, endsLast, redraw },
         pointsLeft: points,
         yieldsLeft: yields,
         end,
@@ -95,9 +95,10 @@ export class Stalls {
 
   /** In most seeds the latest stall ends only if it is alone. Otherwise it would have had no effect. */
   #endOne(): void {
-    const waiting = [...this.#inProgress].filter(({ priority }) => priority !== undefined);
+    const untimed = [...this.#inProgress].filter(({ priority }) => priority !== undefined);
+    const waiting = untimed.filter(({ endsLast }) => !endsLast);
     if (waiting.length > 1 && waiting.at(-1)?.canEndFirst === false) waiting.pop();
-    waiting.sort((a, b) => (b.priority ?? 0) - (a.priority ?? 0))[0]?.end();
+    (waiting.sort((a, b) => (b.priority ?? 0) - (a.priority ?? 0))[0] ?? untimed[0])?.end();
   }
 }
 

@@ -2,9 +2,11 @@
  * Where the threads of one node stall in one seed, and for how long. No one setting finds all races,
  * so the seed chooses each of them.
  */
+import type { SimNode } from '../model.ts';
 import type { Random } from '../random.ts';
-import { librarySite } from './points.ts';
-import type { Profile, SiteClass } from './profile.ts';
+import { Groups } from './groups.ts';
+import { hashOf, librarySite } from './points.ts';
+import type { Profile, SiteClass, Visit } from './profile.ts';
 
 /** The most stalls that a seed aims at. */
 const MOST_EXPECTED = 200;
@@ -57,6 +59,8 @@ export interface StallLimits {
   readonly priority: number;
   /** Whether it can end before any other thread has run. Low priorities then last for many stalls of others. */
   readonly canEndFirst: boolean;
+  /** Whether it waits for all other stalls that have no timer. */
+  readonly endsLast?: boolean;
   /** Gives it a new priority when a stall of another thread at the same address ends. */
   readonly redraw?: (() => number) | undefined;
 }
@@ -88,7 +92,11 @@ function everywhere(random: Random, totalWeight: number): Placement {
   return (weight) => random.chance(probability * weight);
 }
 
-/** Most races with a sleep need a stall that is somewhat longer than it. */
+/**
+ * Most races with a sleep need a stall that is somewhat longer than it.
+ *
+ * @param isAlone - whether no other node exists, so that the profile's sleeps are the program's own
+ */
 function rangeOfStalls(
   random: Random,
   sleepsMs: readonly number[],
@@ -105,10 +113,18 @@ function rangeOfStalls(
   return [most / 4, most];
 }
 
+/** The share of seeds that stall groups. It grows with the number of threads that reach one site. */
+function shareOfGroups(profile: Profile): number {
+  const most = [...profile.visits.values()].reduce((count, { size }) => Math.max(count, size), 0);
+  return Math.min(1 / 2, (most - 2) / 16);
+}
+
 /** The choices of one seed. */
 export class Strategy {
   /** Varies the hashes of sites. */
   readonly salt: number;
+  /** If present, it places and orders the stalls. */
+  readonly groups: Groups | undefined;
   readonly #profile: Profile;
   /** The share of the sites of each class that can stall. */
   readonly #shares = new Map<SiteClass, number>();
@@ -129,8 +145,8 @@ export class Strategy {
   #stallsLeft = MOST_STALLS;
   #wakeUpsLeft = MOST_WAKE_UPS;
 
-  /** @param isAlone - whether no other node exists, so that the profile's sleeps are the program's own */
-  constructor(random: Random, profile: Profile, isAlone: boolean) {
+  constructor(node: SimNode, profile: Profile) {
+    const random = node.random('threads');
     this.#profile = profile;
     this.#random = random;
     this.salt = random.uint32() | 0;
@@ -159,7 +175,7 @@ export class Strategy {
     const { sleepsMs } = profile;
     const sleeps = sleepsMs.length > 0;
     this.#timedShare = random.pick(sleeps ? [0, 1 / 8, 1 / 2, 1, 1] : [0, 0, 0, 0, 1 / 4, 1]);
-    this.#rangeMs = rangeOfStalls(random, sleepsMs, isAlone);
+    this.#rangeMs = rangeOfStalls(random, sleepsMs, node.run.isAlone);
     this.#yields = random.pick([2, 4, 8, 16, 16, 128]);
     this.#waitChance = random.pick([0, 1 / 4, 1, 1]);
     // Most seeds have none, since one can make up for a wake-up that the program has lost.
@@ -167,22 +183,26 @@ export class Strategy {
     // Stalls in turn let the signal come before the waiter has the mutex again.
     const waits = profile.visits.has(librarySite.conditionWait);
     if (waits && this.#wakeUpChance > 0 && random.chance(1 / 2)) this.#stallsLeft = 0;
+    const grouping = node.random('groups');
+    if (node.run.setup.rules >= 2 && grouping.chance(shareOfGroups(profile))) {
+      const eligible = [...profile.visits.keys()].filter((site) => this.isEligible(site));
+      this.groups = new Groups(grouping, eligible.length);
+    }
   }
 
   /** Whether threads can stall at a site in this seed. */
   isEligible(site: number, address?: number): boolean {
     if (site === librarySite.conditionWait) return true;
     const share = this.#shares.get(this.#profile.classOf(site, address)) ?? 0;
-    const mixed = Math.imul(site ^ this.salt, 0x9e3779b1);
-    return Math.imul(mixed ^ (mixed >>> 15), 0x85ebca6b) >>> 0 < share * 0x1_0000_0000;
+    return hashOf(site, this.salt) < share * 0x1_0000_0000;
   }
 
   /** Whether a thread stalls at its visit number `visit`, from 1, to an eligible site. */
-  stallsAt(site: number, visit: number): boolean {
+  stallsAt({ thread, site }: Visit, visit: number): boolean {
     const isWanted =
       site === librarySite.conditionWait
         ? this.#random.chance(this.#waitChance * Math.min(1, FRESH_WAITS / visit))
-        : this.#placement(this.#weightOf(visit));
+        : (this.groups?.stallsAt(thread, site) ?? this.#placement(this.#weightOf(visit)));
     return isWanted && this.#stallsLeft-- > 0;
   }
 
@@ -192,7 +212,7 @@ export class Strategy {
   }
 
   /** @param random - the stall's own, so that it is the same whichever others are left out */
-  limitsOf(site: number, random: Random): StallLimits {
+  limitsOf({ thread, site }: Visit, random: Random): StallLimits {
     const limits = {
       ms: 0,
       points: Infinity,
@@ -203,6 +223,9 @@ export class Strategy {
     // The thread that signals should get there first.
     if (site === librarySite.conditionWait && random.chance(3 / 4)) {
       return { ...limits, priority: -1 };
+    }
+    if (this.groups) {
+      return { ...limits, priority: this.groups.priorityOf(thread, site), canEndFirst: true };
     }
     if (random.chance(this.#timedShare)) {
       return { ...limits, ms: random.scale(...this.#rangeMs) };
