@@ -1,7 +1,7 @@
 /** Chooses the lines of a node's output that a report shows. */
 
 /** The first line of a failed expectation. */
-const FAILURE = new RegExp(
+const failureStart = new RegExp(
   [
     // GoogleTest, Catch2, doctest, Boost.Test, Unity and Check
     String.raw`(:\d+|unknown file): ?(Failure$|FAILED:|(FATAL )?ERROR:|FAIL\b|[FE]:)`,
@@ -34,7 +34,7 @@ export function excerpt(output: string, lastLines: number): string[] {
   const shown: string[] = [];
   let [until, failures] = [0, 0];
   for (const [index, line] of lines.entries()) {
-    if (index >= until && failures < MOST_FAILURES && FAILURE.test(line)) {
+    if (index >= until && failures < MOST_FAILURES && failureStart.test(line)) {
       const following = lines.slice(index + 1, index + linesPerFailure.most);
       const end = following.findIndex((each) => END.test(each));
       until = index + (end === -1 ? linesPerFailure.usual : end + 2);

@@ -167,7 +167,7 @@ function askCTest(build: string): CTestTest[] {
  * Translates a regular expression of CMake. There, braces are ordinary, a backslash makes any character
  * ordinary, and in brackets it is ordinary itself.
  */
-export function toPattern(expression: string): string {
+function toPattern(expression: string): string {
   const escape = (text: string): string => text.replace(/[\\\]]/g, String.raw`\$&`);
   return expression.replace(/\[\^?\]?[^\]]*\]|\\.|[{}]/gs, (token) => {
     if (token.startsWith('[')) return `[${escape(token.slice(1, -1))}]`;

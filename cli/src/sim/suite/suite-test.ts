@@ -100,7 +100,10 @@ export class SuiteTest {
       await new Promise((written) => stream.write(bytes ?? `${text}\n`, written));
     }
     if (this.#build === undefined) return;
-    if (result.faults.length === 0) return writeBack(this.#build, this.#files, files);
+    if (result.faults.length === 0) {
+      writeBack(this.#build, this.#files, files);
+      return;
+    }
     // Faults may have damaged the files, but the runner needs those of --gtest_output.
     const reports = this.#args.flatMap((word) => /^--gtest_output=\w+:(.+)/s.exec(word)?.[1] ?? []);
     const wanted = [...files].filter(([path]) =>

@@ -1,4 +1,5 @@
 /** Where C++ exceptions were thrown. sdk/runtime/terminate.cc is the other end. */
+import { generatedModule } from '../../abi/generated-modules.ts';
 import { ModuleBuilder } from '../../abi/module-builder.ts';
 import { getParams, op, valueType } from '../../abi/wasm-encoder.ts';
 import { OWN_FRAME } from '../../abi/wasm-stack.ts';
@@ -32,7 +33,8 @@ export class Throws {
         this.#fatal = inFlight.get(-depth) ?? history;
       }
     };
-    const { exports } = new WebAssembly.Instance((adapter ??= compileAdapter()), { '': { note } });
+    const adapter = generatedModule('throws', encodeAdapter);
+    const { exports } = new WebAssembly.Instance(adapter, { '': { note } });
     // cast: the export returns an index in the table.
     table.set((slot as () => number)(), exports.note);
   }
@@ -44,13 +46,11 @@ export class Throws {
   }
 }
 
-let adapter: WebAssembly.Module | undefined;
-
 /** A table takes no function of JavaScript. */
-function compileAdapter(): WebAssembly.Module {
+function encodeAdapter(): Uint8Array<ArrayBuffer> {
   const params = [valueType.f32, valueType.i32];
   const module = new ModuleBuilder();
   const code = [...getParams(params), op.call, ...module.importFunction('note', { params })];
   module.define({ params, code, exportAs: 'note', frameName: OWN_FRAME });
-  return module.compile();
+  return module.encode();
 }
