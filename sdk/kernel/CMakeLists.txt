@@ -10,7 +10,8 @@ list(FILTER shared_memory EXCLUDE REGEX "^testing/user_range")
 # The tests' heap is malloc, so that AddressSanitizer sees each block.
 list(FILTER sources EXCLUDE REGEX "_test\\.cc$|^(gate|host|shared|testing)/|^base/heap\\.cc$")
 
-add_library(kernel STATIC EXCLUDE_FROM_ALL ${sources} gate/preemption.cc gate/switch_points.cc)
+add_library(kernel STATIC EXCLUDE_FROM_ALL ${sources} gate/preemption.cc gate/switch_points.cc
+  host/simulator.cc)
 target_include_directories(kernel PUBLIC .)
 target_compile_options(kernel PUBLIC -fno-exceptions -fno-rtti -O0 PRIVATE -ffunction-sections)
 # Without the brackets CMake would write an absolute path, and ccache would miss in other checkouts.

@@ -303,6 +303,68 @@ void MissingMsync() {
   });
 }
 
+// Values go far into a file, and `commit` writes their count at its start. The bug takes a sync of
+// that count for one of the file.
+void KeepTable(void (*commit)(int table, uint32_t count)) {
+  const auto place = [](uint32_t number) { return 4096 + number * kValueSize; };
+  const File table("table");
+  Promise promise;
+  uint32_t count = promise.Get();
+  Require(count == 0 || ReadAll(table).find(Value(count)) == place(count),
+          "the table has what was promised");
+  while (++count <= kRounds) {
+    (buggy ? WriteAll : WriteDurably)(table, Value(count), place(count));
+    commit(table, count);
+    promise.Set(count);
+  }
+}
+
+template <int kOpenFlags, int kWriteFlags>
+void SyncedHeader() {
+  KeepTable([](int, uint32_t count) {
+    const iovec header = {&count, sizeof count};
+    pwritev2(File("table", O_WRONLY | kOpenFlags), &header, 1, 0, kWriteFlags);
+  });
+}
+
+// Both the mapping and the range begin at an offset. The bug's range ends a page too early.
+void MsyncOfOtherPage() {
+  constexpr size_t kPage = 4096;
+  const File table("table");
+  Promise promise;
+  char* const map = Map(table, 4 * kPage);
+  munmap(map, kPage);
+  Require(static_cast<uint32_t>(map[3 * kPage]) >= promise.Get(),
+          "the table has what was promised");
+  for (uint32_t count = promise.Get() + 1; count <= kRounds; ++count) {
+    map[3 * kPage] = static_cast<char>(count);
+    while (msync(map + 2 * kPage, buggy ? kPage : kPage + 1, MS_SYNC) != 0) usleep(1000);
+    promise.Set(count);
+  }
+}
+
+// The twin's flag covers the place to which O_APPEND has moved the write.
+void SyncFileRange() {
+  const auto append = [](int log, const std::string& value, size_t offset) {
+    const iovec part = {const_cast<char*>(value.data()), value.size()};
+    Require(ftruncate(log, static_cast<off_t>(offset)) == 0, "ftruncate works");
+    pwritev2(log, &part, 1, 0, buggy ? 0 : RWF_DSYNC);
+    sync_file_range(log, 0, 0, SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER);
+  };
+  KeepLog(append, O_APPEND);
+}
+
+// A kill can end a write at the boundary of a page, and nowhere else.
+void CutRecord() {
+  const size_t record_size = buggy ? 1000 : 2048;
+  const File log("log", O_RDWR | O_CREAT | O_APPEND);
+  const size_t size = ReadAll(log).size();
+  Require(size % record_size == 0, "the log has whole records");
+  for (size_t count = size / record_size; count < kRounds; count += 3) {
+    WriteAll(log, std::string(3 * record_size, 'x'), 0);
+  }
+}
+
 // Stores survive a kill without any call, in the order in which they were made.
 void HeaderBeforeData() {
   constexpr size_t kSlotSize = 4096;
@@ -326,7 +388,7 @@ void HeaderBeforeData() {
   }
 }
 
-// A kill does not come between the buffers of one call.
+// Within a page, a kill does not come between the buffers of one call.
 void SplitRecord() {
   const File log("log", O_RDWR | O_CREAT | O_APPEND);
   const size_t size = ReadAll(log).size();
@@ -390,6 +452,12 @@ constexpr struct {
     {"sync-of-root-only", SyncOfRootOnly},
     {"missing-msync", MissingMsync},
     {"header-before-data", HeaderBeforeData},
+    {"dsync-of-header", SyncedHeader<O_DSYNC, 0>},
+    {"sync-of-header", SyncedHeader<O_SYNC, 0>},
+    {"write-flag-of-header", SyncedHeader<0, RWF_DSYNC>},
+    {"msync-of-other-page", MsyncOfOtherPage},
+    {"sync-file-range", SyncFileRange},
+    {"cut-record", CutRecord},
     {"split-record", SplitRecord},
     {"late-group-commit", LateGroupCommit},
 };

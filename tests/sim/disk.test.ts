@@ -16,6 +16,12 @@ const pairs: [string, FaultFamily, RegExp, FaultFamily[]?][] = [
   ['missing-directory-sync', 'power', /the value is as new as promised/],
   ['overwrite-in-place', 'kill', /the value is whole/],
   ['retried-sync', 'disk', /the log has what was promised/],
+  ['dsync-of-header', 'power', /the table has what was promised/],
+  ['msync-of-other-page', 'power', /the table has what was promised/],
+  ['cut-record', 'kill', /the log has whole records/, ['kill']],
+  ['sync-of-header', 'power', /the table has what was promised/],
+  ['write-flag-of-header', 'power', /the table has what was promised/],
+  ['sync-file-range', 'power', /the log has what was promised/, ['kill', 'power']],
   ['unsynced-creation', 'power', /a promised segment exists/],
   ['early-removal', 'power', /a snapshot exists/],
   ['missing-checksum', 'power', /a committed record is whole/],
@@ -33,7 +39,7 @@ const pairs: [string, FaultFamily, RegExp, FaultFamily[]?][] = [
 const simulate = (faults: FaultFamily[], ...args: string[]) =>
   simulation({ nodes: [{ name: 'store', program, args }], faults });
 
-for (const [name, family, violated, tolerated = all] of variants(4, pairs)) {
+for (const [name, family, violated, tolerated = all] of variants(7, pairs)) {
   test(`${family} exposes ${name}`, async () => {
     const { finding } = await (await simulate([family], name, 'buggy')).search({ seeds: 300 });
     assert(finding?.isReplayable);

@@ -25,10 +25,10 @@ test('options of run choose that command, which gets only the variables of Rust'
   );
 });
 
-test('the simulator has several workers, unless the user says otherwise', () => {
+test('--sim chooses the simulator, whose --faults takes a value', () => {
   assert.equal(
     divide('test name --faults all --sim', { RAYON_NUM_THREADS: '2' }),
-    'test name | sim --env=TOKIO_WORKER_THREADS=4 --env=RAYON_NUM_THREADS=2 --faults=all',
+    'test name | sim --env=RAYON_NUM_THREADS=2 --faults=all',
   );
 });
 

@@ -9,16 +9,13 @@ export const runnerOptions =
   dir= disk= domain= durability= env= faults faults= file= gateway= headful http-port= ip=
   max-instances= mount= name= network= no-persist no-save out= password-file= persist policy= publish=
   requests-per-instance= runtime= save= seed= seeds= storage= time-limit= timeout= tmp= token-file=
-  fail-on= json= junit= time-budget= trace watchdog=`
+  fail-on= json= junit= processors= time-budget= trace watchdog=`
     .split(/\s+/)
     .map((name) => `--${name}`);
 
 /** The options of `cargo run` whose value is the next word. */
 const cargoOptionWithValue =
   /^(-[qrv]*[pjFZ]|--(bin|example|package|features|profile|jobs|target(-dir)?|\w+-path|message-format|color|config))$/;
-
-/** Programs see one processor, which would leave the simulator nothing to interleave. */
-const workers = { TOKIO_WORKER_THREADS: '4', RAYON_NUM_THREADS: '4' };
 
 /** The variables that configure Rust's own libraries, which reach a program also on a disk of its own. */
 const forwarded = /^(RUST_(LOG|(LIB_)?BACKTRACE|MIN_STACK|TEST_\w+)|TOKIO_\w+|RAYON_\w+)$/;
@@ -53,7 +50,7 @@ export function divideArguments(
     }
   }
   if (!isSimulated && options.length === 0) return { args, runner: [] };
-  const variables = Object.entries({ ...(isSimulated && workers), ...env })
+  const variables = Object.entries(env)
     .filter(([name]) => forwarded.test(name))
     .map((variable) => `--env=${variable.join('=')}`);
   return { args, runner: [isSimulated ? 'sim' : 'run', ...variables, ...options] };

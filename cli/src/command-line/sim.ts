@@ -1,6 +1,6 @@
 /** The commands `sim` and `check-history`. */
 import { Option, type Command } from 'commander';
-import { faultFamilies, type FaultFamily } from '../../../shim/src/sim/index.ts';
+import { faultFamilies, MOST_PROCESSORS, type FaultFamily } from '../../../shim/src/sim/index.ts';
 import { checkHistory } from '../commands/check-history.ts';
 import { failConditions, sim, type FailCondition, type SimOptions } from '../commands/sim.ts';
 import { ToolError } from '../../../builder/errors.ts';
@@ -45,6 +45,11 @@ function parseSeeds(option: string, value: string): [first: number, last: number
 function parseJobs(option: string, value: string): number {
   if (/^[1-9]\d*$/.test(value) && Number(value) <= MOST_JOBS) return Number(value);
   throw new ToolError(`${option} ${value}: expected a number of threads from 1 to ${MOST_JOBS}`);
+}
+
+function parseProcessors(option: string, value: string): number {
+  if (/^[1-9]\d*$/.test(value) && Number(value) <= MOST_PROCESSORS) return Number(value);
+  throw new ToolError(`${option} ${value}: expected a number from 1 to ${MOST_PROCESSORS}`);
 }
 
 function parseFamilies(value: string, earlier: readonly FaultFamily[] = []): FaultFamily[] {
@@ -177,6 +182,13 @@ export function simCommand(ended: Ended): Command {
     .optionsGroup('Advanced options:')
     .option('--keep-going', 'run all seeds, also after one has failed')
     .addOption(parsed('--jobs <count>', 'use this many threads (default: all cores)', parseJobs))
+    .addOption(
+      parsed(
+        '--processors <count>',
+        'show programs this many processors (default: 4)',
+        parseProcessors,
+      ),
+    )
     .addOption(
       parsed(
         '--time-limit <seconds>',

@@ -59,6 +59,7 @@ export interface SimOptions extends ProgramOptions {
   faults?: readonly FaultFamily[];
   keepGoing?: boolean;
   jobs?: number;
+  processors?: number;
   timeLimit?: number;
   watchdog?: number;
   /** False for `--no-save`. */
@@ -86,12 +87,16 @@ export async function sim(
       `${path} has its own seed, faults and time limit; remove --seed, --seeds, --faults and --time-limit`,
     );
   }
+  if (failure !== undefined && options.processors !== undefined) {
+    throw new ToolError(`${path} has its own number of processors; remove --processors`);
+  }
   if (options.trace && (seed ?? failure) === undefined) {
     throw new ToolError('--trace shows one run; add --seed');
   }
   const simulation = {
     ...target.options,
     ...(faults && { faults }),
+    ...(options.processors && { processors: options.processors }),
     ...(timeLimit && { timeLimitMs: timeLimit }),
     ...(watchdog && { watchdogMs: watchdog }),
     ...(options.failOn?.includes('child-crash') && { failOnChildCrash: true }),
@@ -382,13 +387,14 @@ class SimCommand {
   }
 
   #replayCommand(seed: number): string {
-    const { faults, timeLimit, watchdog, env, file, dir, archive } = this.#options;
+    const { faults, timeLimit, watchdog, processors, env, file, dir, archive } = this.#options;
     const words = [
       ...['backtab', 'sim', this.#path, '--seed', String(seed)],
       ...(faults ? ['--faults', faults.join(',') || 'none'] : []),
       ...(timeLimit ? ['--time-limit', String(timeLimit / 1000)] : []),
       ...(watchdog ? ['--watchdog', String(watchdog / 1000)] : []),
       ...(this.#simulation.failOnChildCrash ? ['--fail-on', 'child-crash'] : []),
+      ...(processors ? ['--processors', String(processors)] : []),
       ...env.flatMap((pair) => ['--env', pair.join('=')]),
       ...file.flatMap(({ guest, host }) => ['--file', `${guest}=${host}`]),
       ...dir.flatMap(({ guest, host }) => ['--dir', `${guest}=${host}`]),

@@ -21,6 +21,7 @@ long File::Stat(Status& status) {
 }
 
 long File::Sync(bool) { return -EINVAL; }
+long File::SyncLastWrite(bool) { return 0; }
 
 long File::Ioctl(uint32_t, UserAddress) { return -ENOTTY; }
 

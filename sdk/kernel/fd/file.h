@@ -85,6 +85,10 @@ class File : public RefCounted {
   // fsync and fdatasync; by default EINVAL.
   virtual long Sync(bool data_only);
 
+  // The same for the bytes of a write, if the caller has held the kernel lock since it returned. By
+  // default it does nothing.
+  virtual long SyncLastWrite(bool data_only);
+
   // The requests of ioctl but FIONBIO, FIOASYNC, FIOCLEX and FIONCLEX; by default ENOTTY.
   virtual long Ioctl(uint32_t request, UserAddress argument);
 

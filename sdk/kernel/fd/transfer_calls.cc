@@ -98,11 +98,11 @@ SYSTEM_CALL(pwritev2, (int descriptor, Segments segments, size_t count, uint32_t
                        int flags)) {
   if (Join(low, high) < kAtPosition) return -EINVAL;
   if ((flags & ~(kHighPriority | kDataSync | kSync)) != 0) return -EOPNOTSUPP;
+  const Ref<File> file = GetFile(descriptor);
   const long written = Transfer<Direction::kWrite>(descriptor, segments, count, Join(low, high));
   if (written <= 0 || (flags & (kDataSync | kSync)) == 0) return written;
-  const long synced = Sync(descriptor, (flags & kSync) == 0);
-  // Pipes and sockets ignore these flags.
-  return synced < 0 && synced != -EINVAL ? synced : written;
+  RETURN_IF_ERROR(file->SyncLastWrite((flags & kSync) == 0));
+  return written;
 }
 
 SYSTEM_CALL(_llseek,

@@ -9,6 +9,7 @@
 #include "fs/regular_file.h"
 #include "fs/remembered_modes.h"
 #include "fs/utf8.h"
+#include "host/simulator.h"
 #include "system_call.h"
 #include "wait/scheduler.h"
 #include "wait/thread_hooks.h"
@@ -187,9 +188,10 @@ class HostInode final : public Inode {
     return writer_ == kNoFile ? -EINVAL : host::ResizeFile(writer_, size);
   }
 
-  long Sync(bool data_only) override {
+  long Sync(bool data_only, FileRange range) override {
     RETURN_IF_ERROR(EnsureOpen());
     const FileHandle file = handle();
+    if (IsSimulated()) host::AnnounceSync(range.begin, range.end);
     const Unlocked unlocked;
     return host::SyncFile(file, data_only);
   }

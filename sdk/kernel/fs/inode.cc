@@ -66,7 +66,7 @@ int64_t Inode::Size() {
 }
 
 long Inode::Resize(int64_t) { return -EINVAL; }
-long Inode::Sync(bool) { return 0; }
+long Inode::Sync(bool, FileRange) { return 0; }
 void Inode::MarkStores(bool) {}
 int* Inode::seals() { return nullptr; }
 

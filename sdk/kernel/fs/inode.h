@@ -36,6 +36,12 @@ inline constexpr uint64_t kSyntheticDevice = 0xf1;
 // The largest size of a file, as on ext4.
 inline constexpr int64_t kLargestFile = (int64_t{1} << 44) - 4096;
 
+// Offsets in a file. The default is all of it.
+struct FileRange {
+  int64_t begin = 0;
+  int64_t end = INT64_MAX;
+};
+
 struct DirectoryEntry {
   String name;
   uint32_t type;  // S_IFREG and so on
@@ -105,8 +111,8 @@ class Inode : public RefCounted {
   virtual long Append(ConstBytes from);
   virtual int64_t Size();
   virtual long Resize(int64_t size);
-  // Releases the kernel lock. Also for directories.
-  virtual long Sync(bool data_only);
+  // Releases the kernel lock. Also for directories. Only a simulated disk stops at the range.
+  virtual long Sync(bool data_only, FileRange range);
   // Encloses the writes, to any files, that stand for stores to shared mappings. Simulated disks
   // apply them together, and never fail them.
   virtual void MarkStores(bool begins);

@@ -101,6 +101,10 @@ class RegularFile final : public PathFile {
 
   long Sync(bool data_only) override { return SyncInode(synced_ ? *synced_ : inode(), data_only); }
 
+  long SyncLastWrite(bool data_only) override {
+    return SyncInode(synced_ ? *synced_ : inode(), data_only, last_write_);
+  }
+
   long Ioctl(uint32_t request, UserAddress argument) override {
     // stdio buffers by lines where this succeeds, so no assertion waits in a buffer.
     if (request == TIOCGWINSZ && IsAssertionFile(entry())) return User<uint64_t>(argument).Write(0);
@@ -147,6 +151,7 @@ class RegularFile final : public PathFile {
       RETURN_IF_ERROR(mapping_hooks.after_write(inode(), start, vector.done()));
     }
     ReportChange(entry(), IN_MODIFY);
+    last_write_ = {start, position};
     return vector.DoneOr(0);
   }
 
@@ -167,13 +172,16 @@ class RegularFile final : public PathFile {
 
   long FinishWrite(long count) {
     // O_SYNC includes the bit of O_DSYNC.
-    if (count > 0 && (flags() & O_DSYNC) != 0) RETURN_IF_ERROR(Sync((flags() & O_SYNC) != O_SYNC));
+    if (count > 0 && (flags() & O_DSYNC) != 0) {
+      RETURN_IF_ERROR(SyncLastWrite((flags() & O_SYNC) != O_SYNC));
+    }
     return count;
   }
 
   const Ref<Inode> synced_;
   Mutex position_mutex_;
   int64_t position_ = 0;
+  FileRange last_write_;
 };
 
 }  // namespace
@@ -193,9 +201,9 @@ long ResizeFile(Entry& entry, int64_t size) {
   return mapping_hooks.after_resize != nullptr ? mapping_hooks.after_resize(inode, size) : 0;
 }
 
-long SyncInode(Inode& inode, bool data_only) {
+long SyncInode(Inode& inode, bool data_only, FileRange range) {
   if (mapping_hooks.before_sync != nullptr) RETURN_IF_ERROR(mapping_hooks.before_sync(&inode));
-  return inode.Sync(data_only);
+  return inode.Sync(data_only, range);
 }
 
 }  // namespace kernel

@@ -18,7 +18,7 @@ Ref<File> NewRegularFile(Entry& entry, int flags, Inode* synced = nullptr);
 long ResizeFile(Entry& entry, int64_t size);
 
 // fsync for a regular file or a directory.
-long SyncInode(Inode& inode, bool data_only);
+long SyncInode(Inode& inode, bool data_only, FileRange range = {});
 
 }  // namespace kernel
 

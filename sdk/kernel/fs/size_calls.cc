@@ -23,7 +23,7 @@ Entry* RegularEntry(File& file) {
 long SyncDisks() {
   long result = mapping_hooks.before_sync != nullptr ? mapping_hooks.before_sync(nullptr) : 0;
   for (const Ref<Entry>& disk : Disks()) {
-    if (const long synced = disk->inode().Sync(false); synced < 0) result = synced;
+    if (const long synced = disk->inode().Sync(false, {}); synced < 0) result = synced;
   }
   return result;
 }
@@ -112,6 +112,8 @@ SYSTEM_CALL(sync_file_range, (int descriptor, uint32_t offset_low, uint32_t offs
   }
   const PathFile* const opened = PathFile::From(file.get());
   if (opened == nullptr || opened->inode().type() == S_IFCHR) return -ESPIPE;
+  // Linux writes no metadata and leaves the data in the device's cache, so it promises nothing.
+  if (opened->inode().IsSimulated()) return 0;
   // The host starts writing back by itself.
   return (flags & kWriteAndWait) == kWriteAndWait ? file->Sync(true) : 0;
 }

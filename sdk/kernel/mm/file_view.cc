@@ -139,10 +139,11 @@ long FileView::Flush(UserAddress begin, UserAddress end) {
   return Store(begin - pages_.start, std::min(end - pages_.start, backed_));
 }
 
-long FileView::Sync() {
+long FileView::Sync(UserAddress begin, UserAddress end) {
   // This view may be destroyed meanwhile.
   const Ref<Inode> inode = source_.inode;
-  return inode->Sync(true);
+  const int64_t offset = source_.offset + static_cast<int64_t>(begin - pages_.start);
+  return inode->Sync(true, {offset, offset + static_cast<int64_t>(end - begin)});
 }
 
 long FileView::Reload(UserAddress begin, UserAddress end) {

@@ -84,7 +84,7 @@ class FileView final : public Backing,
   void GrantWriting(Inode& inode) override;
   long AllowWrites() override;
   long Flush(UserAddress begin, UserAddress end) override;
-  long Sync() override;
+  long Sync(UserAddress begin, UserAddress end) override;
   long Reload(UserAddress begin, UserAddress end) override;
   UserAddress BackedEnd() const override;
 

@@ -48,8 +48,9 @@ class Backing : public RefCounted {
   // Writes a shared mapping's stores to the file.
   virtual long Flush(UserAddress begin, UserAddress end) = 0;
 
-  // Makes the file durable. Releases the kernel lock, so the region may be gone afterwards.
-  virtual long Sync() = 0;
+  // Makes these pages durable; they may go on in the backings that continue this one. Releases the
+  // kernel lock, so the region may be gone afterwards.
+  virtual long Sync(UserAddress begin, UserAddress end) = 0;
 
   // Replaces a private mapping's stores by the file's contents.
   virtual long Reload(UserAddress begin, UserAddress end) = 0;

@@ -186,13 +186,14 @@ SYSTEM_CALL(msync, (UserAddress address, size_t size, int flags)) {
   RETURN_IF_ERROR(CheckRange(address, size));
   const UserAddress end = address + size;
   if (size > 0) RETURN_IF_ERROR(FlushRegions(address, end));
-  // The table may change during each Sync, which covers the whole file.
+  // The table may change during each Sync.
   while (syncs && address < end) {
     const std::span<Region> regions = RegionsIn(address, end);
     if (regions.empty()) break;
     const Region& region = regions.front();
+    const UserAddress begin = std::max(address, region.begin);
     address = IsOneMapping(region.begin, end) ? end : region.end;
-    if (region.shared && region.backing) RETURN_IF_ERROR(region.backing->Sync());
+    if (region.shared && region.backing) RETURN_IF_ERROR(region.backing->Sync(begin, address));
   }
   return 0;
 }

@@ -3,6 +3,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
+#include "host/simulator.h"
 #include "system_call.h"
 
 namespace kernel {
@@ -152,6 +153,9 @@ long InetSocket::ApplyToHost(int level, int name, int value) {
       return host_.SetOption(Option::kKeepAliveInterval, number);
     case OptionKey(IPPROTO_TCP, TCP_KEEPCNT):
       return host_.SetOption(Option::kKeepAliveCount, number);
+    case OptionKey(IPPROTO_TCP, TCP_USER_TIMEOUT):
+      if (!host::AnnounceUserTimeout(number)) return 0;
+      return host_.SetOption(Option::kKeepAlive, options_.IsOn(SOL_SOCKET, SO_KEEPALIVE));
     case OptionKey(IPPROTO_IP, IP_TTL):
     case OptionKey(IPPROTO_IPV6, IPV6_UNICAST_HOPS):
       // WASI has no hop limit of 0.

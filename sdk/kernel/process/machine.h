@@ -1,4 +1,4 @@
-// The machine that a program sees: one processor and 4 GiB of memory.
+// The machine that a program sees, with 4 GiB of memory.
 
 #ifndef BACKTAB_KERNEL_PROCESS_MACHINE_H_
 #define BACKTAB_KERNEL_PROCESS_MACHINE_H_

@@ -11,7 +11,7 @@ constexpr char kStatus[] =
     "NStgid:\t$p\nNSpid:\t$t\nNSpgid:\t$j\nNSsid:\t$J\n"
     "$?VmPeak:\t$K\n$?VmSize:\t$V\n$?VmHWM:\t$K\n$?VmRSS:\t$R\n$?VmData:\t$R\n$?VmSwap:\t0 kB\n"
     "Threads:\t$T\nSigPnd:\t$1\nShdPnd:\t$2\nSigBlk:\t$3\nSigIgn:\t$4\nSigCgt:\t$5\n"
-    "CapEff:\t0000000000000000\nNoNewPrivs:\t$N\nCpus_allowed:\t1\nCpus_allowed_list:\t0\n";
+    "CapEff:\t0000000000000000\nNoNewPrivs:\t$N\nCpus_allowed:\t$x\nCpus_allowed_list:\t$X\n";
 
 constexpr GeneratedFile kFiles[] = {
     {"dev/fd", ">/proc/self/fd"},
@@ -58,15 +58,15 @@ constexpr GeneratedFile kFiles[] = {
     {"/proc/#/status", kStatus},
     {"/proc/#/task/@/", ""},
     {"/proc/cpuinfo",
-     "processor\t: 0\nmodel name\t: WebAssembly\nphysical id\t: 0\nsiblings\t: 1\n"
-     "core id\t\t: 0\ncpu cores\t: 1\n\n"},
+     "$[processor\t: $#\nmodel name\t: WebAssembly\nphysical id\t: 0\nsiblings\t: $P\n"
+     "core id\t\t: $#\ncpu cores\t: $P\n\n$]"},
     {"/proc/loadavg", "$L $L $L $w\n"},
     {"/proc/meminfo",
      "MemTotal: $A\nMemFree: $F\nMemAvailable: $F\nBuffers: 0 kB\nCached: 0 kB\n"
      "SwapTotal: 0 kB\nSwapFree: 0 kB\n"},
     {"/proc/mounts", ">self/mounts"},
     {"/proc/self", ">$p"},
-    {"/proc/stat", "cpu  $C 0 0 $i 0 0 0 0 0 0\ncpu0 $C 0 0 $i 0 0 0 0 0 0\nbtime $B\n"},
+    {"/proc/stat", "cpu  $c 0 0 $y 0 0 0 0 0 0\n$[cpu$# $C 0 0 $i 0 0 0 0 0 0\n$]btime $B\n"},
     {"/proc/sys/fs/file-max", "1048576\n"},
     {"/proc/sys/fs/nr_open", "1048576\n"},
     {"/proc/sys/kernel/hostname", "$h\n"},
@@ -81,10 +81,10 @@ constexpr GeneratedFile kFiles[] = {
     {"/proc/uptime", "$U $I\n"},
     {"/proc/version", "Linux version " KERNEL_RELEASE " " KERNEL_VERSION "\n"},
 
-    {"/sys/devices/system/cpu/cpu0/online", "1\n"},
-    {"/sys/devices/system/cpu/online", "0\n"},
-    {"/sys/devices/system/cpu/possible", "0\n"},
-    {"/sys/devices/system/cpu/present", "0\n"},
+    {"/sys/devices/system/cpu/%/online", "1\n"},
+    {"/sys/devices/system/cpu/online", "$O\n"},
+    {"/sys/devices/system/cpu/possible", "$O\n"},
+    {"/sys/devices/system/cpu/present", "$O\n"},
 };
 
 }  // namespace

@@ -14,6 +14,8 @@ namespace kernel {
 inline constexpr char kProcessComponent = '#';
 inline constexpr char kThreadComponent = '@';
 inline constexpr char kDescriptorComponent = '*';
+// This number follows "cpu".
+inline constexpr char kProcessorComponent = '%';
 
 // The component that stands for the program's name.
 inline constexpr std::string_view kProgramComponent = "&";

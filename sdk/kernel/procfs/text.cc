@@ -16,6 +16,7 @@
 #include "process/machine.h"
 #include "process/placement.h"
 #include "process/process.h"
+#include "process/processors.h"
 #include "procfs/job.h"
 #include "signal/pending.h"
 
@@ -177,6 +178,12 @@ uint64_t NumberOf(char variable, const Thread& thread) {
       return MeasureMemory().total - MeasureMemory().mapped;
     case 't':
       return thread.id;
+    case 'P':
+      return host::ProcessorCount();
+    case 'c':
+      return (host::Now() - IdleTime()) / kTick * host::ProcessorCount();
+    case 'y':
+      return IdleTime() / kTick * host::ProcessorCount();
     case 'C':
       return (host::Now() - IdleTime()) / kTick;
     case 'i':
@@ -238,6 +245,7 @@ void AppendStatNumbers(String& text, const Thread& thread, bool is_task) {
   fields[34] = signals(Signals().handled);
   fields[35] = is_alone && StateName(thread)[0] != 'R';
   fields[38] = thread.id == process.id ? job.exit_signal : -1;
+  fields[39] = ProcessorOf(thread);
   fields[41] = thread.policy;
   fields[48] = address(process.arguments_address, 0);
   fields[49] = fields[50] =
@@ -264,6 +272,30 @@ void AppendThreadCounts(String& text) {
   AppendNumber(text, LastThreadId());
 }
 
+void AppendProcessorMask(String& text, uint64_t set) {
+  const int digits = (host::ProcessorCount() + 3) / 4;
+  if (digits > 8) {
+    AppendNumber(text, set >> 32, 16, digits - 8);
+    Append(text, ",");
+  }
+  AppendNumber(text, set & UINT32_MAX, 16, std::min(digits, 8));
+}
+
+// Such as "0-2,5".
+void AppendProcessorList(String& text, uint64_t set) {
+  while (set != 0) {
+    const int first = std::countr_zero(set);
+    const int last = first + std::countr_one(set >> first) - 1;
+    AppendNumber(text, first);
+    if (last > first) {
+      Append(text, "-");
+      AppendNumber(text, last);
+    }
+    set &= ~uint64_t{1} << last;
+    if (set != 0) Append(text, ",");
+  }
+}
+
 void AppendVariable(String& text, char variable, const Thread& thread, Subject subject) {
   static constinit Uuid boot_id = {};
   Uuid new_id = {};
@@ -278,6 +310,11 @@ void AppendVariable(String& text, char variable, const Thread& thread, Subject s
       return AppendSignals(text, IgnoredSignals());
     case '5':
       return AppendSignals(text, Signals().handled);
+    case 'x':
+      return AppendProcessorMask(text, AffinityOf(thread));
+    case 'X':
+    case 'O':
+      return AppendProcessorList(text, variable == 'X' ? AffinityOf(thread) : AllProcessors());
     case 'u':
       return AppendNumber(text, CreationMask(), 8, 4);
     case 'w':
@@ -365,6 +402,8 @@ void Expand(String& text, const char* pattern, Subject subject) {
   const Thread* const thread = subject.Find();
   if (thread == nullptr) return;
   const ActingAs owner(thread->process);
+  const char* repeated = pattern;
+  int processor = 0;
   for (bool drops = false; *pattern != '\0'; ++pattern) {
     if (drops) {
       drops = *pattern != '\n';
@@ -372,6 +411,12 @@ void Expand(String& text, const char* pattern, Subject subject) {
       Append(text, {pattern, 1});
     } else if (*++pattern == '?') {
       drops = IsZombie(*thread);
+    } else if (*pattern == '[') {
+      repeated = pattern;
+    } else if (*pattern == '#') {
+      AppendNumber(text, processor);
+    } else if (*pattern == ']') {
+      if (++processor < host::ProcessorCount()) pattern = repeated;
     } else {
       AppendVariable(text, *pattern, *thread, subject);
     }

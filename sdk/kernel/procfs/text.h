@@ -12,7 +12,10 @@
 //                   d disks for mountinfo               w running and all threads, and the last id
 //                   C busy and i idle ticks             U uptime and I idle time in seconds
 //                   B boot time       L load            g a new UUID    G the boot's UUID
+//   its processors  P count           O list            c busy and y idle ticks of all
+//                   x mask and X list of those that the thread may use
 //
+// What lies between `$[` and `$]` is repeated for each processor, whose number is `$#`.
 // For a zombie, `$?` drops the rest of its line.
 
 #ifndef BACKTAB_KERNEL_PROCFS_TEXT_H_

@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "fs/synthetic.h"
+#include "host/simulator.h"
 #include "process/process.h"
 #include "process/standard_streams.h"
 #include "process/terminal.h"
@@ -161,6 +162,7 @@ class Directory final : public SyntheticInode {
         if (number < 0) {
           entry.name.append(NameOf(component));
         } else {
+          if (component[0] == kProcessorComponent) kernel::Append(entry.name, "cpu");
           AppendNumber(entry.name, number);
         }
         entries.push_back(std::move(entry));
@@ -177,6 +179,8 @@ class Directory final : public SyntheticInode {
         }
       } else if (component[0] == kProcessComponent) {
         for (const Process* const listed : Processes()) add(listed->id);
+      } else if (component[0] == kProcessorComponent) {
+        for (int number = 0; number < host::ProcessorCount(); ++number) add(number);
       } else {
         add(-1);
       }
@@ -218,6 +222,12 @@ class Directory final : public SyntheticInode {
       case kDescriptorComponent:
         subject.descriptor = number;
         return FileOf(subject) != nullptr;
+      case kProcessorComponent: {
+        if (name.size() <= 3 || !name.starts_with("cpu")) return false;
+        name.remove_prefix(3);
+        const int processor = ParseNumber(name);
+        return processor >= 0 && processor < host::ProcessorCount();
+      }
       default:
         return name == NameOf(component);
     }

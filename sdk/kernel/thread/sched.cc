@@ -1,11 +1,13 @@
-// Scheduling policies and processors. There is one processor, and as for any ordinary user of
-// Linux, the real-time policies are not permitted.
+// Scheduling policies and processors. As for any ordinary user of Linux, the real-time policies are
+// not permitted.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
 #include "base/time.h"
 #include "base/user_memory.h"
+#include "process/processors.h"
 #include "system_call.h"
 #include "thread/preemption.h"
 #include "thread/thread.h"
@@ -80,26 +82,32 @@ SYSTEM_CALL(sched_rr_get_interval_time64, (int id, User<Timespec> interval)) {
   return interval.Write(ToTimespec(kTimeSlice));
 }
 
-SYSTEM_CALL(sched_getaffinity, (int id, size_t size, User<uint32_t> processors)) {
-  if (size == 0 || size % sizeof(uint32_t) != 0) return -EINVAL;
-  if (FindThread(id) == nullptr) return -ESRCH;
-  RETURN_IF_ERROR(processors.Write(1));
-  return sizeof(uint32_t);
+SYSTEM_CALL(sched_getaffinity, (int id, size_t size, UserAddress processors)) {
+  const size_t needed = host::ProcessorCount() > 32 ? 8 : 4;
+  if (size < needed || size % sizeof(uint32_t) != 0) return -EINVAL;
+  const Thread* const thread = FindThread(id);
+  if (thread == nullptr) return -ESRCH;
+  const uint64_t set = AffinityOf(*thread);
+  RETURN_IF_ERROR(CopyOut(processors, &set, needed));
+  return static_cast<long>(needed);
 }
 
-SYSTEM_CALL(sched_setaffinity, (int id, size_t size, User<uint8_t> processors)) {
-  uint8_t first = 0;
-  if (size > 0) RETURN_IF_ERROR(processors.Read(first));
-  if (FindThread(id) == nullptr) return -ESRCH;
-  return (first & 1) != 0 ? 0 : -EINVAL;
+SYSTEM_CALL(sched_setaffinity, (int id, size_t size, UserAddress processors)) {
+  uint64_t set = 0;
+  if (size > 0) RETURN_IF_ERROR(CopyIn(&set, processors, std::min(size, sizeof set)));
+  Thread* const thread = FindThread(id);
+  if (thread == nullptr) return -ESRCH;
+  if ((set & AllProcessors()) == 0) return -EINVAL;
+  thread->excluded_processors = ~set;
+  return 0;
 }
 
 SYSTEM_CALL(getcpu, (User<uint32_t> processor, User<uint32_t> node)) {
-  if (processor) RETURN_IF_ERROR(processor.Write(0));
+  if (processor) RETURN_IF_ERROR(processor.Write(ProcessorOf(CurrentThread())));
   return node ? node.Write(0) : 0;
 }
 
-// With one processor, every thread sees memory in the same order already.
+// Threads take turns, so they all see memory in the same order already.
 SYSTEM_CALL(membarrier, (uint32_t command, uint32_t flags)) {
   constexpr uint32_t kCommands = 0x7f;
   if (flags != 0) return -EINVAL;

@@ -33,6 +33,7 @@ bool IsIdInUse(int id) {
 void CopySettings(Thread& to, const Thread& from) {
   if (from.named) SetThreadName(to, from.name);
   to.policy = from.policy;
+  to.excluded_processors = from.excluded_processors;
   to.niceness = from.niceness;
   to.signals.mask = from.signals.mask;
 }

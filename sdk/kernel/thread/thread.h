@@ -49,6 +49,8 @@ struct Thread : ListNode<Thread> {
   uint8_t niceness = 0;
   // What its process gets when the thread that is its parent ends; see PR_SET_PDEATHSIG.
   uint8_t death_signal = 0;
+  // Use AffinityOf.
+  uint64_t excluded_processors = 0;
   // On the monotonic clock. With the id, it tells the thread from any other that has ever been.
   Nanoseconds started = 0;
   // The word that is cleared, and woken as a futex, when the thread exits.

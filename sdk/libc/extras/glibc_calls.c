@@ -56,18 +56,3 @@ weak time_t timelocal(struct tm *time) { return mktime(time); }
 weak int timespec_getres(struct timespec *resolution, int base) {
   return base == TIME_UTC && clock_getres(CLOCK_REALTIME, resolution) == 0 ? base : 0;
 }
-
-// There is one processor, so a valid set changes nothing. glibc refuses others in pthread_create.
-weak int pthread_attr_setaffinity_np(pthread_attr_t *attributes, size_t size,
-                                     const cpu_set_t *set) {
-  (void)attributes;
-  return set == NULL || size == 0 || CPU_ISSET_S(0, size, set) ? 0 : EINVAL;
-}
-
-weak int pthread_attr_getaffinity_np(const pthread_attr_t *attributes, size_t size,
-                                     cpu_set_t *set) {
-  (void)attributes;
-  CPU_ZERO_S(size, set);
-  CPU_SET_S(0, size, set);
-  return 0;
-}

@@ -10,6 +10,7 @@
 #include <sys/mman.h>
 
 #include "../jump/jump.h"
+#include "affinity.h"
 #include "cooperation.h"
 #include "lock.h"
 #include "stdio_impl.h"
@@ -33,13 +34,13 @@ _Thread_local jmp_buf *__thread_start;
 static void *MapStack(size_t size);
 static void UnmapStack(void *stack, size_t size);
 static int StartThread(int (*function)(void *), void *stack, int flags, void *argument, int *id,
-                       void *thread_pointer, volatile int *exit_word);
+                       void *thread_pointer, volatile int *exit_word, struct Affinity affinity);
 static void Release(void *result);
 
 #define __mmap(address, size, protection, flags, descriptor, offset) MapStack(size)
 #define __mprotect(address, size, protection) 0
 #define __munmap UnmapStack
-#define __clone StartThread
+#define __clone(...) StartThread(__VA_ARGS__, AFFINITY_IN(attr))
 #define __pthread_exit Release
 #define __pthread_tsd_run_dtors() (DestroyThreadLocals(), __pthread_tsd_run_dtors())
 #define _Noreturn
@@ -94,10 +95,12 @@ struct Entry {
   int (*function)(void *);
   void *argument;
   char *stack_low;
+  struct Affinity affinity;
 };
 
 static void *CallEntry(void *argument) {
   const struct Entry *const entry = argument;
+  if (!IsInherited(&entry->affinity)) __set_own_affinity(&entry->affinity);
   entry->function(entry->argument);
   return NULL;
 }
@@ -128,7 +131,7 @@ static void BeginThread(void *entry) {
 }
 
 static int StartThread(int (*function)(void *), void *stack, int flags, void *argument, int *id,
-                       void *thread_pointer, volatile int *exit_word) {
+                       void *thread_pointer, volatile int *exit_word, struct Affinity affinity) {
   (void)flags;
   const pthread_t thread = (pthread_t)thread_pointer - 1;
   struct Entry *const entry = (struct Entry *)(((uintptr_t)stack - sizeof *entry) & -16UL);
@@ -141,7 +144,7 @@ static int StartThread(int (*function)(void *), void *stack, int flags, void *ar
     thread->map_base -= kReserve;
     thread->map_size += kReserve;
   }
-  *entry = (struct Entry){function, argument, low};
+  *entry = (struct Entry){function, argument, low, affinity};
   const struct CloneArguments arguments = {.function = BeginThread,
                                            .argument = entry,
                                            .stack_low = (uintptr_t)low,

@@ -27,6 +27,14 @@ export interface Origin {
   machine(): Promise<{ readonly id: string; readonly secret: string | undefined }>;
 }
 
+/** The simulator's end of what a node's kernel tells it beyond WASI. */
+export interface KernelLink {
+  /** Takes the exports of an instance that may have a kernel, before any of its code runs. */
+  attach(exports: WebAssembly.Exports): void;
+  /** The TCP_USER_TIMEOUT that the kernel has announced for its current call, in milliseconds. */
+  takeUserTimeout(): number | undefined;
+}
+
 /**
  * Everything that makes two runs of a node differ: time, the order of tasks, and randomness. Each node
  * has its own host, and passes it to its parts.
@@ -53,6 +61,8 @@ export interface Host extends Clock, Origin {
   isHoldingUp?(): boolean;
   /** Set for a node that is debugged, before its program is instantiated. */
   debugger?: Debugger;
+  /** Only in the simulator. */
+  kernelLink?: KernelLink;
 
   /** Fills a buffer of any size with cryptographic random bytes, and returns it. */
   fillRandom(bytes: Uint8Array): Uint8Array;

@@ -16,7 +16,12 @@ import {
 import { sha256, version } from './engine.ts';
 import { SimulationError } from './error.ts';
 import { readExpectation } from './expectation.ts';
-import { readFamilies, type SimNodeOptions, type SimulationOptions } from './options.ts';
+import {
+  readFamilies,
+  readProcessors,
+  type SimNodeOptions,
+  type SimulationOptions,
+} from './options.ts';
 import { failureKinds, type FailedRun, type Failure, type FaultPlace } from './result.ts';
 import { CURRENT_RULES } from './rules.ts';
 import type { Setup } from './setup.ts';
@@ -75,6 +80,7 @@ const readDocument = object({
       ...{ timeMs: optional(duration), text: optional(string) },
     }),
   ),
+  processors: optional(readProcessors, 1),
   network: string,
   hasWorkload: boolean,
   failOnChildCrash: optional(boolean),
@@ -155,6 +161,7 @@ export async function writeFailureFile(
     ...{ families: setup.families, timeLimitMs: setup.timeLimitMs },
     ...{ failOnChildCrash: setup.failOnChildCrash, expectation: setup.expectation },
     faults: faults.map((fault) => ({ ...fault, detail: undefined })),
+    ...(setup.rules >= 2 && { processors: setup.processors }),
     ...{ network: setup.network, hasWorkload: setup.workload !== undefined, nodes },
     ...(embed && { contents }),
   };
@@ -211,7 +218,7 @@ export function readFailureFile(text: string): FailureFile {
       })),
     }));
     const { failOnChildCrash, expectation } = document;
-    const { families, network, timeLimitMs } = document;
+    const { families, network, processors, timeLimitMs } = document;
     const rules = document.version < 2 ? 1 : 2;
     return {
       nodes,
@@ -220,6 +227,7 @@ export function readFailureFile(text: string): FailureFile {
       expectation,
       network,
       rules,
+      processors,
       ...(timeLimitMs && { timeLimitMs }),
     };
   };

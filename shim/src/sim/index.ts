@@ -48,7 +48,7 @@ export { isSkipped, type Expectation } from './expectation.ts';
 /** @internal */
 export type { FileSource } from './disk/on-demand.ts';
 /** @internal */
-export { defaultFaults } from './options.ts';
+export { defaultFaults, MOST_PROCESSORS } from './options.ts';
 /** @internal */
 export { isFailureFile } from './failure-file.ts';
 /** @internal */

@@ -99,7 +99,7 @@ export interface Life {
 export interface SimRun {
   readonly seed: number;
   /** What holds for all runs. A change of what a replay does must ask for its `rules`. */
-  readonly setup: { readonly rules: Rules };
+  readonly setup: { readonly rules: Rules; readonly processors: number };
   readonly nodes: readonly SimNode[];
   /** Whether it has one node, and no JavaScript workload. */
   readonly isAlone: boolean;

@@ -233,7 +233,7 @@ export class ProgramNode extends Machine {
     const wasUp = current?.state === 'starting' || current?.state === 'running';
     if (current !== undefined) current.state = 'crashed';
     const losses = [...this.#disks.values()].flatMap((disk) => disk.crash(kind, random));
-    describe?.(losses);
+    describe?.(kind === 'power' ? [...losses, ...this.run.network.halfOpenWithout(this)] : losses);
     for (const loss of losses) this.record('disk', loss);
     if (kind === 'power') {
       this.#hasLostPower = true;

@@ -1,7 +1,7 @@
 /** The description of a simulation, and what in it cannot be deterministic. */
 import { nodeFieldsOf, readNode, type NodeDescription } from '../common/description.ts';
 import type { placeKeys } from '../common/option-keys.ts';
-import { JsonValue, list, oneOf } from '../json.ts';
+import { integer, JsonValue, list, oneOf } from '../json.ts';
 import type { FileSource } from './disk/on-demand.ts';
 import { SimulationError } from './error.ts';
 import type { Expectation } from './expectation.ts';
@@ -88,12 +88,24 @@ export interface SimulationOptions {
   readonly expectation?: Expectation | undefined;
   /** Where disks take the files that they lack from. @internal */
   readonly fileSource?: FileSource | undefined;
+  /** The number of processors that each program sees, from 1 to 64. The default is 4. */
+  readonly processors?: number;
   /** The version of the failure file that these options come from. @internal */
   readonly rules?: Rules;
 }
 
 /** The families of faults that are on by default: what also happens on a healthy machine. @internal */
 export const defaultFaults: readonly FaultFamily[] = ['threads'];
+
+/** The kernel has a set of processors in 64 bits. @internal */
+export const MOST_PROCESSORS = 64;
+
+/** Reads the option `processors`. @internal */
+export function readProcessors(value: JsonValue): number {
+  const count = value.raw === undefined ? 4 : integer(value);
+  if (count >= 1 && count <= MOST_PROCESSORS) return count;
+  throw value.wrong(`a number from 1 to ${MOST_PROCESSORS}`);
+}
 
 /** Reads a list of families, and returns them in their usual order. */
 export function readFamilies(value: JsonValue): FaultFamily[] {

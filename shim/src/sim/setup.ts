@@ -18,6 +18,7 @@ import {
   defaultFaults,
   describeNode,
   readFamilies,
+  readProcessors,
   type SimNodeOptions,
   type SimulationOptions,
 } from './options.ts';
@@ -68,6 +69,7 @@ export interface Setup extends Pick<
   'failOnChildCrash' | 'expectation' | 'fileSource'
 > {
   readonly rules: Rules;
+  readonly processors: number;
   readonly network: string;
   readonly families: readonly FaultFamily[];
   readonly timeLimitMs: number | undefined;
@@ -94,6 +96,7 @@ export async function createSetup({
     'watchdogMs',
     'network',
     'failOnChildCrash',
+    'processors',
   ];
   for (const [key, value] of new JsonValue(options).entries()) {
     if (!known.includes(key)) throw value.error(`unknown option (known: ${known.join(', ')})`);
@@ -102,6 +105,7 @@ export async function createSetup({
   const failOnChildCrash = optional(boolean)(
     new JsonValue(options.failOnChildCrash, ['failOnChildCrash']),
   );
+  const processors = readProcessors(new JsonValue(options.processors, ['processors']));
   const families = readFamilies(new JsonValue(options.faults ?? defaultFaults, ['faults']));
   if (timeLimitMs !== undefined && !(timeLimitMs > 0 && Number.isFinite(timeLimitMs))) {
     throw new JsonValue(timeLimitMs, ['timeLimitMs']).wrong('a positive number');
@@ -149,6 +153,7 @@ export async function createSetup({
   const compiler = new Compiler();
   return {
     rules,
+    processors,
     network,
     families,
     timeLimitMs,

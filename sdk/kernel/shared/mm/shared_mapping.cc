@@ -214,7 +214,10 @@ long SharedMapping::Flush(UserAddress begin, UserAddress end) {
   return 0;
 }
 
-long SharedMapping::Sync() { return parts_.front()->view ? parts_.front()->view->Sync() : 0; }
+long SharedMapping::Sync(UserAddress begin, UserAddress end) {
+  const Part& first = *parts_.front();
+  return first.view ? first.view->Sync(first.OffsetOf(begin), first.OffsetOf(end)) : 0;
+}
 
 // Only private mappings are reloaded.
 long SharedMapping::Reload(UserAddress /*begin*/, UserAddress /*end*/) { return 0; }

@@ -56,6 +56,8 @@ export type NewTime = 'keep' | 'now' | { readonly seconds: number; readonly nano
 
 /** What an fsync covers. */
 export interface Syncable {
+  /** What a synchronous write covers, if that is less. */
+  readonly afterWrite?: Syncable;
   /** Makes it durable. Returns undefined if it already is. */
   sync(): Promise<void> | undefined;
 }

@@ -1,3 +1,5 @@
+import type { Connection } from '../tcp/connection.ts';
+
 /**
  * What moves frames between nodes. A carrier delivers each frame posted on a channel to every
  * other open channel object of the same name, never to the one it was posted on, at most once, in
@@ -12,6 +14,8 @@ export interface Carrier {
    * Otherwise the directory is asked too.
    */
   answersFor?(host: number): boolean;
+  /** Takes each connection to another node as it is established, and may take over its timers. */
+  established?(token: string, connection: Connection): void;
   /**
    * Opens the channel `name`.
    *

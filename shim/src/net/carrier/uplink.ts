@@ -29,7 +29,7 @@ export class Uplink {
   readonly directory: Directory;
   readonly peers: Peers;
   readonly connections: ConnectionChannels;
-  readonly #carrier: Carrier;
+  readonly carrier: Carrier;
   readonly #inbound: Channel;
   readonly #unwatch: () => void;
   /** Channels open to other nodes, by host number. */
@@ -48,7 +48,7 @@ export class Uplink {
     this.directory = directory;
     this.peers = new Peers(directory);
     this.connections = new ConnectionChannels(host, carrier, directory, this.peers, counters);
-    this.#carrier = carrier;
+    this.carrier = carrier;
     const name = nodeChannel(directory.network, directory.node.host);
     this.#inbound = carrier.open(name, (message) => {
       const frame = decodeControlFrame(message);
@@ -78,7 +78,7 @@ export class Uplink {
 
   /** Whether the carrier answers a handshake to this address when no node does. */
   isAnsweredFor(address: IpAddress): boolean {
-    return this.#carrier.answersFor?.(hostNumber(address) ?? 0) === true;
+    return this.carrier.answersFor?.(hostNumber(address) ?? 0) === true;
   }
 
   /**
@@ -92,7 +92,7 @@ export class Uplink {
     if (outbound === undefined) {
       const name = nodeChannel(this.directory.network, host);
       // What others send to that node arrives here too and is not ours to look at.
-      const channel = this.#carrier.open(name, () => undefined);
+      const channel = this.carrier.open(name, () => undefined);
       this.#outbound.set(host, (outbound = { channel, idleTicks: 0 }));
     }
     outbound.idleTicks = 0;

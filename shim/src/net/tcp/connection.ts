@@ -71,6 +71,8 @@ export class Connection {
   readonly lost: Readiness;
   /** Whether the connection has failed in any way. */
   readonly failed: Readiness;
+  /** Replaces the timers of {@link tick} until the program closes the connection. */
+  ontick: (() => void) | undefined;
 
   readonly #owner: ConnectionOwner;
   readonly #options: TcpOptions;
@@ -424,6 +426,10 @@ export class Connection {
    */
   tick(): void {
     if (this.#ended) return;
+    if (this.ontick && !this.#closed) {
+      this.ontick();
+      return;
+    }
     if (this.#closed && this.#finAcknowledged && ++this.#orphaned >= ORPHAN_TICKS) {
       this.reset('ETIMEDOUT');
       return;

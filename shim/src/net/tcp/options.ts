@@ -11,6 +11,8 @@ export interface TcpOptions {
   keepAliveInterval: number;
   /** How many probes go unanswered before the connection is given up. */
   keepAliveCount: number;
+  /** TCP_USER_TIMEOUT, or 0. Only the simulator sets it. */
+  userTimeoutMs?: number;
   /** Kept and reported; no router lies between nodes that could count it down. */
   hopLimit: number;
   /** What a peer may have sent that the program has not read. */

@@ -1,3 +1,4 @@
+import type { Host } from '../../host/host.ts';
 import {
   type Family,
   formatSocketAddress,
@@ -28,6 +29,7 @@ export type TcpState =
 
 /** What a socket asks of the stack it belongs to. */
 export interface TcpSocketHost {
+  readonly host: Host;
   /** @throws NetError EADDRINUSE, EADDRNOTAVAIL */
   bind(socket: TcpSocket, address: SocketAddress, families?: readonly Family[]): Binding<TcpSocket>;
   release(binding: Binding<TcpSocket>): void;
@@ -208,6 +210,13 @@ export class TcpSocket {
       }
       this.connectFailed(error);
     }
+  }
+
+  /** SO_KEEPALIVE. In the simulator, TCP_USER_TIMEOUT comes with it, because WASI has no call for that. */
+  setKeepAlive(isOn: boolean): void {
+    this.options.keepAlive = isOn;
+    const ms = this.#host.host.kernelLink?.takeUserTimeout();
+    if (ms !== undefined) this.options.userTimeoutMs = ms;
   }
 
   /** Ends whatever the socket does and frees its port; see Connection.close for a connection. */

@@ -257,7 +257,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     }
     if (!isHere) this.#access.checkConnect(remote);
     const local = this.#sourceAddress(socket, remote.address);
-    const handshake = new Handshake(this.host);
+    const handshake = new Handshake(this.host, socket.options.userTimeoutMs);
     const failed = (error: NetError): void => {
       handshake.end();
       socket.connectFailed(error);
@@ -386,6 +386,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     this.#connections.set(connection, { peer: syn.node, token: syn.token });
     this.clients.add(connection);
     uplink.peers.add(syn.node, connection);
+    uplink.carrier.established?.(syn.token, connection);
     answer();
     listener.admit(connection);
   }
@@ -491,6 +492,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
         this.#connections.set(connection, { peer: frame.node, token });
         this.clients.noteOutgoing();
         uplink.peers.add(frame.node, connection);
+        uplink.carrier.established?.(token, connection);
         socket.established(connection);
       } else if (frame?.type === 'reset') {
         failed(
@@ -551,10 +553,12 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
 /** The repetition of a handshake until it ends. */
 class Handshake {
   readonly #clock: Clock;
+  readonly #timeoutMs: number;
   #ended = false;
   #cancelPause: () => void = () => undefined;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, userTimeoutMs = 0) {
+    this.#timeoutMs = Math.min(userTimeoutMs || Infinity, HANDSHAKE_TIMEOUT_MS);
     this.#clock = clock;
   }
 
@@ -564,7 +568,7 @@ class Handshake {
 
   /** Attempts now and again; fails with what an attempt throws, or when it takes too long. */
   run(failed: (error: NetError) => void, attempt: () => void): void {
-    const deadline = this.#clock.now() + HANDSHAKE_TIMEOUT_MS;
+    const deadline = this.#clock.now() + this.#timeoutMs;
     const again = (attempts: number): void => {
       try {
         if (this.#clock.now() >= deadline) {

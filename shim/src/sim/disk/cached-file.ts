@@ -1,22 +1,27 @@
 import type { Random } from '../random.ts';
-import { forEachUnit, writesByUnit, type Change } from './change.ts';
-import { PAGE_SIZE, pageEnd, type Contents } from './contents.ts';
+import { forEachUnit, partOf, writesByUnit, type Change, type Write } from './change.ts';
+import { PAGE_SIZE, pageEnd, type Contents, type PageRange } from './contents.ts';
 import { tearFile } from './torn-file.ts';
 
 /** Beyond these, the older half of a file's changes is written back, which bounds the memory. */
 const MAX_CHANGES = 1 << 14;
 const MAX_CHANGED_BYTES = 32 << 20;
 
+/** A change with the count of those before it. A sync of other pages can raise its size. */
+type Numbered<Kind extends Change> = Kind & { readonly number: number; size: number };
+
 /** A regular file: what the page cache shows, what the device has, and the changes between them. */
 export class CachedFile {
   /** The number of write-backs that have failed. */
   errors = 0;
+  /** The pages of the latest write. */
+  lastWrite: PageRange | undefined;
   #cached: Contents;
   #stored: Contents;
-  #changes: Change[] = [];
+  #changes: Numbered<Change>[] = [];
   #changedBytes = 0;
-  /** The number of changes that have left the list. */
-  #finished = 0;
+  /** The number of changes so far. */
+  #count = 0;
   /** Pages that count as clean although their write-back has failed. */
   readonly #forgotten = new Set<number>();
 
@@ -42,7 +47,7 @@ export class CachedFile {
 
   /** Stands for the changes so far: an fsync does not cover what is written while it waits. */
   get mark(): number {
-    return this.#finished + this.#changes.length;
+    return this.#count;
   }
 
   /** Keeps `bytes`, which must not change afterwards. */
@@ -51,6 +56,7 @@ export class CachedFile {
     if (this.#forgotten.size !== 0) forEachUnit(write, PAGE_SIZE, (page) => this.#dirtyAgain(page));
     this.#cached.write(offset, bytes);
     this.#add(write);
+    this.lastWrite = { begin: offset - (offset % PAGE_SIZE), end: pageEnd(offset + bytes.length) };
   }
 
   resize(size: number): void {
@@ -64,19 +70,39 @@ export class CachedFile {
     this.#add({ size });
   }
 
-  /** Makes the changes before a {@link mark} durable, apart from those of the pages that fail. */
-  writeBack(mark: number, failing?: ReadonlySet<number>): void {
-    const done = this.#changes.splice(0, mark - this.#finished);
-    this.#finished += done.length;
-    for (const change of done) {
-      this.#changedBytes -= change.bytes?.length ?? 0;
-      this.#stored.resize(change.size);
-      if (change.bytes === undefined) continue;
+  /**
+   * Makes the changes before a {@link mark} durable, apart from those of the pages that fail.
+   *
+   * @param range - limits it to these pages, the size that they need, and truncations
+   */
+  writeBack(mark: number, range?: PageRange, failing?: ReadonlySet<number>): void {
+    const { begin = 0, end = Infinity } = range ?? {};
+    let kept: Numbered<Write>[] = [];
+    for (const change of this.#changes.splice(0, this.#countBefore(mark))) {
+      const { size } = change;
+      if (change.bytes === undefined) {
+        this.#stored.resize(size);
+        kept = kept.flatMap((write) => partOf({ ...write, size }, 0, size));
+        continue;
+      }
+      this.#changedBytes -= change.bytes.length;
+      this.#stored.resize(Math.max(this.#stored.size, Math.min(size, end)));
+      if (change.offset >= end || change.offset + change.bytes.length <= begin) {
+        kept.push(change);
+        continue;
+      }
+      kept.push(...partOf(change, 0, begin), ...partOf(change, end, Infinity));
       forEachUnit(change, PAGE_SIZE, (page, offset, part) => {
+        if (offset < begin || offset >= end) return;
         if (failing?.has(page) === true) this.#forgotten.add(page);
         else this.#stored.write(offset, part);
       });
     }
+    for (const write of kept) {
+      write.size = Math.max(write.size, this.#stored.size);
+      this.#changedBytes += write.bytes.length;
+    }
+    this.#changes.unshift(...kept);
   }
 
   /**
@@ -85,8 +111,8 @@ export class CachedFile {
    *
    * @returns the number of those pages
    */
-  failWriteBack(mark: number, random: Random): number {
-    const covered = Math.max(0, mark - this.#finished);
+  failWriteBack(mark: number, range: PageRange | undefined, random: Random): number {
+    const covered = this.#countBefore(mark);
     const later = this.#changes.slice(covered);
     // A page that has been cut off or written since then is not forgotten.
     const end = later.reduce(
@@ -95,11 +121,14 @@ export class CachedFile {
     );
     const pages = [...writesByUnit(this.#changes, PAGE_SIZE)]
       .filter(([page, writes]) => page * PAGE_SIZE < end && writes.every((at) => at < covered))
-      .map(([page]) => page);
+      .map(([page]) => page)
+      .filter(
+        (page) => !range || (page * PAGE_SIZE >= range.begin && page * PAGE_SIZE < range.end),
+      );
     const failing = new Set(
       pages.length === 0 || random.chance(0.5) ? pages : [random.pick(pages)],
     );
-    this.writeBack(mark, failing);
+    this.writeBack(mark, range, failing);
     return failing.size;
   }
 
@@ -126,7 +155,6 @@ export class CachedFile {
     }
     if (this.#forgotten.size !== 0) losses.push('loses what a failed fsync has forgotten');
     this.#cached = this.#stored.copy();
-    this.#finished += this.#changes.length;
     this.#changes = [];
     this.#changedBytes = 0;
     this.#forgotten.clear();
@@ -143,11 +171,15 @@ export class CachedFile {
     });
   }
 
+  #countBefore(mark: number): number {
+    return this.#changes.findLastIndex(({ number }) => number < mark) + 1;
+  }
+
   #add(change: Change): void {
-    const count = this.#changes.push(change);
+    const count = this.#changes.push({ number: this.#count++, ...change });
     this.#changedBytes += change.bytes?.length ?? 0;
     if (count > MAX_CHANGES || this.#changedBytes > MAX_CHANGED_BYTES) {
-      this.writeBack(this.#finished + (count >> 1));
+      this.writeBack(this.#changes[count >> 1]?.number ?? 0);
     }
   }
 }

@@ -13,6 +13,16 @@ export interface Resize {
   readonly size: number;
 }
 
+/** The part of a write between two offsets, in a list that is empty if there is none. */
+export function partOf<Kind extends Write>(write: Kind, begin: number, end: number): Kind[] {
+  const offset = Math.max(begin, write.offset);
+  const stop = Math.min(end, write.offset + write.bytes.length);
+  if (stop <= offset) return [];
+  return [
+    { ...write, offset, bytes: write.bytes.subarray(offset - write.offset, stop - write.offset) },
+  ];
+}
+
 /** Calls back with each part of a write that lies in one unit, such as a sector, and its index. */
 export function forEachUnit(
   { offset, bytes }: Write,

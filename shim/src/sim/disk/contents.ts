@@ -6,6 +6,12 @@ export function pageEnd(offset: number): number {
   return Math.ceil(offset / PAGE_SIZE) * PAGE_SIZE;
 }
 
+/** Whole pages of a file, by their offsets. */
+export interface PageRange {
+  readonly begin: number;
+  readonly end: number;
+}
+
 /** The bytes of a file, in sparse pages that copies share until one of them changes. */
 export class Contents {
   #size = 0;

@@ -347,3 +347,12 @@ test('a program that never syncs has its oldest changes written back', async () 
   await m.crash('power');
   assert.equal((await readFile(m.disk, 'log'))[8000], 'x'.charCodeAt(0));
 });
+
+test("a write with WASI's flag for syncing leaves other pages unsynced", async () => {
+  const work = async (machine: Machine): Promise<void> => {
+    await machine.write('a', 'y', 4096);
+    await (await machine.open('a', W | dataIntegritySync)).write(Buffer.from('z'), 0);
+  };
+  const found = await outcomes({ '/a': 'x'.repeat(4097) }, work, 20);
+  assert.deepEqual(found, ['a=z,4095x,y', 'a=z,4096x']);
+});

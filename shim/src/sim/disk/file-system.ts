@@ -1,4 +1,5 @@
 import type { Random } from '../random.ts';
+import type { PageRange } from './contents.ts';
 import { DiskImage, durableCopy } from './image.ts';
 import { Names } from './names.ts';
 import { buildTree, type FileNode, type InodeTree } from './node.ts';
@@ -65,8 +66,8 @@ export class FileSystem {
   }
 
   /** Makes a file's changes before a mark durable. */
-  writeBack(file: FileNode, mark: number): void {
-    file.data.writeBack(mark);
+  writeBack(file: FileNode, mark: number, range?: PageRange): void {
+    file.data.writeBack(mark, range);
     if (file.data.isClean) this.changed.delete(file);
   }
 

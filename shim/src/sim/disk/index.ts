@@ -32,8 +32,8 @@ export function createSimDisk(node: SimNode, path: string, image: DiskImage): Si
       return Promise.resolve(mounted);
     },
     crash(kind, random) {
-      void mounted?.close();
-      return kind === 'power' ? fileSystem.losePower(random) : [];
+      const cut = mounted?.interrupt(random) ?? [];
+      return kind === 'power' ? [...cut, ...fileSystem.losePower(random)] : cut;
     },
     view(host) {
       const { root, nodes } = fileSystem.currentTree();

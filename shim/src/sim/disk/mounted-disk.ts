@@ -5,6 +5,8 @@ import type { SimulationHooks } from '../../disk/tree/disk.ts';
 import { MAX_FILE_SIZE, tooLarge } from '../../disk/tree/file-data.ts';
 import type { SymlinkInode } from '../../disk/tree/inode.ts';
 import { perHost } from '../../host/per-host.ts';
+import type { Random } from '../random.ts';
+import { PAGE_SIZE, pageEnd } from './contents.ts';
 import type { Binding } from './names.ts';
 import { FileNode } from './node.ts';
 import { OpenFile, syncFileSystem, type MountParts } from './syncs.ts';
@@ -24,6 +26,8 @@ export class MountedDisk extends Disk {
   };
   readonly #parts: MountParts;
   readonly #nodes: WeakMap<Inode, FileNode>;
+  /** Applies a part of the write that is in progress, and says so. */
+  #cutWrite: ((random: Random) => string) | undefined;
 
   constructor(parts: MountParts) {
     const { life, fileSystem } = parts;
@@ -53,12 +57,24 @@ export class MountedDisk extends Disk {
     if (pending === undefined)
       faults.checkWrite(life, { path, fileSize: file.size, offset, length });
     const copy = bytes.slice();
-    const apply = (): void => {
-      node.data.write(offset, copy);
+    const apply = (part = copy): void => {
+      node.data.write(offset, part);
       this.#dataChanged(file, node);
-      life.node.record('write', `${path}: ${length} bytes at ${offset}`, copy);
+      life.node.record('write', `${path}: ${part.length} bytes at ${offset}`, part);
     };
     if (pending === undefined) {
+      // Linux looks for a fatal signal before each page.
+      const first = pageEnd(offset + 1) - offset;
+      if (first < length) {
+        this.#cutWrite = (random) => {
+          const count = first + PAGE_SIZE * random.below(Math.ceil((length - first) / PAGE_SIZE));
+          apply(copy.subarray(0, count));
+          return `cuts a write to ${path} after ${count} of ${length} bytes`;
+        };
+        life.crashPoint('middle of a write');
+        this.#cutWrite = undefined;
+        if (this.closed !== undefined) return;
+      }
       apply();
       // Each kind of event gets its share of the crashes, however rare it is.
       const canTear = (offset % SECTOR_SIZE) + length > SECTOR_SIZE;
@@ -224,6 +240,13 @@ export class MountedDisk extends Disk {
 
   override sync(): Promise<void> {
     return syncFileSystem(this.#parts);
+  }
+
+  /** Closes it at a crash. Returns what that does to a write in progress, in words. */
+  interrupt(random: Random): string[] {
+    const cut = this.#cutWrite?.(random);
+    void this.close();
+    return cut === undefined ? [] : [cut];
   }
 
   /** An exit syncs nothing. */

@@ -1,5 +1,7 @@
 import { DiskError, type Syncable } from '../../disk/index.ts';
+import { takeSyncRange } from '../kernel-requests.ts';
 import type { Life } from '../model.ts';
+import type { PageRange } from './contents.ts';
 import type { DiskFaults, SyncFailure } from './faults.ts';
 import type { FileSystem } from './file-system.ts';
 import type { FileNode } from './node.ts';
@@ -15,12 +17,17 @@ export interface MountParts {
 
 /** `sync` and `syncfs`. They do not fail, because `sync` could not report it. */
 export function syncFileSystem(parts: MountParts): Promise<void> {
-  const { fileSystem } = parts;
+  const { fileSystem, life } = parts;
+  takeSyncRange(life.host);
   return runSync(parts, `all of ${fileSystem.pathOf(fileSystem.root)}`, fileSystem.beginSync());
 }
 
 /** `fsync` through one open file description. */
 export class OpenFile implements Syncable {
+  readonly afterWrite: Syncable = {
+    sync: () =>
+      this.#sync(this.#parts.life.node.run.setup.rules < 2 ? undefined : this.#node.data.lastWrite),
+  };
   readonly #parts: MountParts;
   readonly #node: FileNode;
   /** As on Linux, each description that is open when a write-back fails is told once. */
@@ -33,6 +40,10 @@ export class OpenFile implements Syncable {
   }
 
   sync(): Promise<void> {
+    return this.#sync(takeSyncRange(this.#parts.life.host));
+  }
+
+  #sync(range: PageRange | undefined): Promise<void> {
     const { life, fileSystem, faults } = this.#parts;
     const node = this.#node;
     const path = fileSystem.pathOf(node);
@@ -41,10 +52,11 @@ export class OpenFile implements Syncable {
     const isDirectory = node.inode.type === 'directory';
     const { mark } = isDirectory ? fileSystem.names : node.data;
     const reported = this.#reportedErrors;
-    return runSync(this.#parts, path, () => {
-      if (failure !== undefined) this.#fail(mark, failure);
+    const what = range ? `${path} from ${range.begin} to ${range.end}` : path;
+    return runSync(this.#parts, what, () => {
+      if (failure !== undefined) this.#fail(mark, range, failure);
       else if (isDirectory) fileSystem.names.writeBack(mark, node);
-      else fileSystem.writeBack(node, mark);
+      else fileSystem.writeBack(node, mark, range);
       if (failure === undefined && node.data.errors === reported) return;
       this.#reportedErrors = node.data.errors;
       life.diskErrors.failed('sync', path);
@@ -52,13 +64,13 @@ export class OpenFile implements Syncable {
     });
   }
 
-  #fail(mark: number, { random }: SyncFailure): void {
+  #fail(mark: number, range: PageRange | undefined, { random }: SyncFailure): void {
     const { life, fileSystem, mapped } = this.#parts;
     const node = this.#node;
     // The kernel finds stores by comparing, so it would miss those that repeat the forgotten bytes.
     if (node.inode.type !== 'file' || mapped.has(node)) return;
     node.data.errors++;
-    const pages = node.data.failWriteBack(mark, random);
+    const pages = node.data.failWriteBack(mark, range, random);
     if (pages === 0) return;
     const isEvicted = random.chance(0.5);
     if (isEvicted) node.data.evict();

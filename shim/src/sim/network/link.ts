@@ -48,6 +48,10 @@ export class Link {
     this.#latencyMs = this.#random.scale(...latencyMs);
   }
 
+  get isCut(): boolean {
+    return this.#cuts > 0;
+  }
+
   /** Cuts the link. Returns what ends this cut. */
   cut(): () => void {
     this.#cuts++;

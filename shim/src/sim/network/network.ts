@@ -16,8 +16,9 @@ import type { Machine } from '../machine.ts';
 import { SimDirectory } from './directory.ts';
 import { SenderFaults, type Topology } from './faults.ts';
 import { Flow, Link } from './link.ts';
+import { TcpTimers, type Path } from './tcp-timers.ts';
 
-/** The longest time after a reboot until an idle peer learns that its connection is gone, in milliseconds. */
+/** The longest time after a reboot until a peer without Linux's timers gets a reset, in milliseconds. */
 const LONGEST_HALF_OPEN_MS = 30_000;
 
 type Receive = (message: unknown) => void;
@@ -30,7 +31,7 @@ interface Port {
   /** The open channels of its current life, by name. */
   channels: Map<string, Receive>;
   hasPower: boolean;
-  /** The ends that it had when it lost power. */
+  /** The ends that it had when it lost power, and whose peers are going to be told. */
   lost: End[];
 }
 
@@ -46,6 +47,9 @@ class End extends Flow {
   isBroken = false;
   /** Whether it has sent the end of its stream, or a reset. */
   hasEnded = false;
+  /** Whether a power loss or a timeout has taken it, perhaps unknown to its peer. */
+  isGone = false;
+  timers: TcpTimers | undefined;
 
   constructor(port: Port, side: Side, channel: string, label: string) {
     super();
@@ -99,6 +103,12 @@ export class SimNetwork implements Topology {
     }
     return {
       answersFor: (host) => this.machines.some(({ number }) => number === host),
+      established: (token, connection) => {
+        const end = this.#endAt(port, connectionChannel(this.#name, token));
+        if (end === undefined || port.channels !== channels || !isLikeLinux(port)) return;
+        end.isGone = false;
+        end.timers = new TcpTimers(machine.run, connection, this.#pathOf(end));
+      },
       open: (name, receive): Channel => {
         // Without trunks, each connection has its own delays and can overtake another.
         if (isTrunk(name)) return { post: () => undefined, close: () => undefined };
@@ -111,6 +121,7 @@ export class SimNetwork implements Topology {
             if (!channels.delete(name) || port.channels !== channels) return;
             // A program that ends with unsent data leaves its peer waiting for it.
             const end = this.#endAt(port, name);
+            end?.timers?.stop();
             if (end?.hasEnded === false) this.#carry(end, encodeReset(end.side, false));
           },
         };
@@ -121,10 +132,21 @@ export class SimNetwork implements Topology {
   /** Takes a machine off the network without a word to its peers. */
   powerOff(machine: Machine): void {
     const port = this.#portOf(machine);
-    port.lost.push(...this.#endsAt(port));
+    for (const end of this.#endsAt(port)) {
+      end.timers?.stop();
+      if (isLikeLinux(end.peer.port)) end.isGone = true;
+      else port.lost.push(end);
+    }
     port.channels = new Map();
     port.hasPower = false;
     for (const link of port.links.values()) link.dropHeld();
+  }
+
+  /** The connections that a power loss of a machine would leave half-open, in words. */
+  halfOpenWithout(machine: Machine): string[] {
+    return this.#endsAt(this.#portOf(machine))
+      .filter(({ hasEnded, peer }) => !hasEnded && peer.timers && isOpen(peer))
+      .map(({ peer }) => `leaves ${peer.label} half-open on ${peer.port.machine.name}`);
   }
 
   /** Resets the connections of a machine: all of them, or those to one other. */
@@ -183,6 +205,8 @@ export class SimNetwork implements Topology {
     for (const delayMs of delays) {
       link.sendPacket(delayMs, () => {
         if (to.channels.has(channel) && receiver.crashPoint?.('receive') === true) return;
+        // A late copy of a handshake must not revive one end of an established connection.
+        if (server?.isGone === true && server.peer.timers) return;
         const receive = to.channels.get(channel);
         if (receive !== undefined) {
           receiver.record('receive', text, undefined, sender.name);
@@ -257,6 +281,7 @@ export class SimNetwork implements Topology {
     delayMs = 0,
   ): void {
     const link = this.link(end.port.machine, end.peer.port.machine);
+    if (needsAck(segment)) end.timers?.sent();
     link.sendReliably(end, delayMs, () => this.#arrive(end, frame, segment));
   }
 
@@ -276,9 +301,62 @@ export class SimNetwork implements Topology {
           sender,
         );
       }
+      end.timers?.heard();
+      if (needsAck(segment)) this.#acknowledge(from);
       receive(frame);
-    } else if (end.port.hasPower && segment?.type !== 'reset' && segment?.type !== 'ack') {
+    } else if (!end.port.hasPower) {
+      from.timers?.check();
+    } else if (segment?.type !== 'reset' && (segment?.type !== 'ack' || end.isGone)) {
       this.#carry(end, encodeReset(end.side, false));
     }
   }
+
+  /** A kernel acknowledges at once. Only timers can tell, so it takes no step unless the way is cut. */
+  #acknowledge({ timers, port, peer }: End): void {
+    if (timers === undefined) return;
+    const back = this.link(peer.port.machine, port.machine);
+    if (back.isCut) back.sendReliably(new Flow(), 0, () => timers.acknowledged());
+    else timers.acknowledged();
+  }
+
+  #pathOf(end: End): Path {
+    const { peer } = end;
+    const out = this.link(end.port.machine, peer.port.machine);
+    const back = this.link(out.to, out.from);
+    return {
+      isDead: () => !isOpen(peer) || out.isCut || back.isCut,
+      probe: () =>
+        out.sendPacket(0, () => {
+          if (isOpen(peer)) {
+            peer.timers?.heard();
+            back.sendPacket(0, () => end.timers?.heard());
+          } else if (peer.port.hasPower) {
+            this.#carry(peer, encodeReset(peer.side, false));
+          }
+        }),
+      giveUp: (sendsReset) => {
+        out.from.record('message', `${end.label}: timed out`, undefined, out.to.name);
+        end.held.length = 0;
+        end.isGone = true;
+        end.hasEnded = isLikeLinux(peer.port) && (!sendsReset || out.isCut);
+      },
+    };
+  }
+}
+
+/**
+ * Whether a machine's connections have Linux's timers, and can stay half-open. A JavaScript workload is
+ * not under test, so it need not guard each read against that.
+ */
+function isLikeLinux({ machine }: Port): boolean {
+  const { setup, nodes } = machine.run;
+  return setup.rules >= 2 && nodes.some((node) => node === machine);
+}
+
+function isOpen({ port, channel }: End): boolean {
+  return port.channels.has(channel);
+}
+
+function needsAck(segment: ConnectionFrame | undefined): boolean {
+  return segment?.type === 'data' || segment?.type === 'fin' || segment?.type === 'accept';
 }

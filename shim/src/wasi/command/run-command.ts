@@ -258,6 +258,7 @@ class Run {
   }
 
   #instantiated(instance: CoreInstance, processes?: ProcessHost): void {
+    this.#host.kernelLink?.attach(instance.exports);
     this.#instances.push(instance);
     this.#host.observer?.attach(instance.exports);
     this.#host.scheduler?.attach(instance.exports);

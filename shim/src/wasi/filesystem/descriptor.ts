@@ -340,7 +340,7 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
 
   /** What is synced after each write, as with O_SYNC. */
   get #afterWrite(): Syncable | undefined {
-    return (this.#flags & SYNC_FLAGS) === 0 ? undefined : this.#own;
+    return (this.#flags & SYNC_FLAGS) === 0 ? undefined : (this.#own.afterWrite ?? this.#own);
   }
 
   /** The file, if it may be read. */

@@ -144,7 +144,7 @@ export class WasiTcpSocket implements WitTcpSocket {
   }
 
   setKeepAliveEnabled(value: boolean): void {
-    this.#socket.options.keepAlive = value;
+    this.#socket.setKeepAlive(value);
   }
 
   keepAliveIdleTime(): bigint {
