@@ -71,6 +71,8 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
     list.push_back("-Wl,--wrap=_Unwind_RaiseException,--wrap=_ZSt9terminatev");
   }
   if (!command.default_libraries && !command.names_libc) return;
+  // Only instrumented objects take anything from it.
+  list.push_back(runtime + "compiler-rt/libprofile.a");
   Append(list, {runtime + (command.exit_codes ? "exit.o" : "plain_exit.o"), runtime + "libc.a",
                 runtime + "libkernel.a", runtime + "libprocesses.a", runtime + "libmissing.a",
                 runtime + "libwasi.a", configuration.builtins});
@@ -101,7 +103,8 @@ std::vector<std::string> ClangArguments(Mode mode, const Configuration& configur
   }
 
   // clang would run wasm-opt after the link if it found one; it must not depend on that.
-  Append(list, {"-fuse-ld=lld", "-nostartfiles", "-nodefaultlibs", "--no-wasm-opt"});
+  Append(list,
+         {"-fuse-ld=lld", "-nostartfiles", "-nodefaultlibs", "-noprofilelib", "--no-wasm-opt"});
   if (command.action == Action::kPartialLink) {
     AppendArguments(configuration, command, list);
     Append(list, {"-o", command.output});

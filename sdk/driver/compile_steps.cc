@@ -9,6 +9,7 @@
 
 #include "../rewrite/call_records.h"
 #include "common_symbols.h"
+#include "coverage.h"
 #include "ir_text.h"
 #include "large_functions.h"
 #include "object_file.h"
@@ -134,7 +135,8 @@ int CompileWithEdits(const Job& job, bool is_large, bool has_scanner, const std:
   const std::string path = directory + "/module.ll";
   const Job front_end = WithIrOutput(WithOptions(job, {"-disable-llvm-passes"}), path);
   if (const int status = run(front_end, ""); status != 0) return status;
-  const std::string original = ReadFile(path).value_or("");
+  std::string original = ReadFile(path).value_or("");
+  if (std::ranges::count(job, kFlagForEachRegion) > 0) original = WithCountersForFlags(original);
   const ModuleCalls calls = FindCalls(original);
   std::string module = WithoutCommonSymbols(WithThunks(original, calls));
   // Link-time optimization would undo these edits, or inline more cleanups.
@@ -249,6 +251,10 @@ int RunInSteps(const Job& job, const PassSwitches& switches, const std::string& 
   const bool has_scanner = is_large && MayBeHugeScanner(ReadFile(job.back()).value_or(""));
   if (!attempt.is_c && !language.starts_with("c++"))
     return GenerateObject(job, is_large, directory, run);
+  if (CountsEachRegion(job, switches)) {
+    return CompileWithEdits(WithOptions(job, {"-mllvm", kFlagForEachRegion}), is_large, has_scanner,
+                            directory, run);
+  }
   // A pipe allows no second attempt.
   if (switches.compiles_in_steps || has_scanner || std::ranges::count(job, "-fcommon") > 0 ||
       !IsFile(attempt.source) || IsStream(attempt.object)) {

@@ -25,6 +25,7 @@
 #include "compile_steps.h"
 #include "component.h"
 #include "configuration.h"
+#include "coverage.h"
 #include "earlier_objects.h"
 #include "failing_calls.h"
 #include "jobs.h"
@@ -65,6 +66,7 @@ class Driver {
     if (program_.ends_with("-strip")) return Strip(arguments);
     const CommandLine command = ParseCommandLine(mode_, ExpandResponseFiles(arguments, ReadFile));
     switches_ = command.passes;
+    if (CountsEachRegion(command.arguments, switches_)) switches_.compiles_in_steps = true;
     if (command.warns_of_narrow_long) added_warnings_ = NarrowLongWarnings(command.arguments);
     switch (command.action) {
       case Action::kRefuse:
@@ -241,6 +243,12 @@ class Driver {
     if (status != 0 || command.action == Action::kPartialLink) return status;
 
     const std::string link_map = ReadFile(map).value_or("");
+    // llvm-cov cannot read a component.
+    const std::string mapping = command.output + ".cov";
+    if (link_map.find("__llvm_covmap") != std::string::npos && !mapping.starts_with("/dev/") &&
+        !WriteFile(mapping, ReadFile(core).value_or(""))) {
+      return Fail("cannot write " + mapping);
+    }
     status = Complete(core, link_map, command.passes);
     if (status != 0) return status;
     if (IsLinkedWithStubs(link_map)) {

@@ -5,6 +5,10 @@
 
 #include "gate/switch_points.h"
 
+// The counters of coverage, if the program has any.
+extern const char kCountersBegin[] __asm__("__start___llvm_prf_cnts") __attribute__((weak));
+extern const char kCountersEnd[] __asm__("__stop___llvm_prf_cnts") __attribute__((weak));
+
 namespace kernel::gate {
 namespace {
 
@@ -46,6 +50,11 @@ bool IsReported(uint32_t site) {
 }  // namespace
 
 extern "C" [[gnu::used]] void backtab_point_at_access(uintptr_t address, uint32_t site) {
+  // A stall there would lose counts, and the search would take them for races.
+  if (address < reinterpret_cast<uintptr_t>(kCountersEnd) &&
+      address >= reinterpret_cast<uintptr_t>(kCountersBegin)) {
+    return;
+  }
   // The calls of this function hide from the rewriter which loops only poll.
   if (site % (1 << kPointKindBits) != kPointAtWrite) {
     if (--reads_left <= 0) {

@@ -49,6 +49,10 @@ void DropInstance(InstanceId instance);
 // Where the instance's memory has its ImageLayout (gate/interface.h).
 uintptr_t LayoutAddress(InstanceId instance);
 
+// Where it has the addresses and sizes of two ranges of coverage counters, or 0 unless the
+// simulator collects them.
+uintptr_t CountersAddress(InstanceId instance);
+
 // The size of the instance's memory in units of kMemoryUnit, which only grows. The program may also
 // grow it by itself.
 size_t InstanceUnits(InstanceId instance);

@@ -12,6 +12,7 @@ HOST_IMPORT("drop-image") void host_drop_image(int32_t image);
 HOST_IMPORT("instantiate") int32_t host_instantiate(int32_t image);
 HOST_IMPORT("drop-instance") void host_drop_instance(int32_t instance);
 HOST_IMPORT("layout-address") uintptr_t host_layout_address(int32_t instance);
+HOST_IMPORT("counters-address") uintptr_t host_counters_address(int32_t instance);
 HOST_IMPORT("entry-index") uintptr_t host_entry_index(int32_t instance);
 HOST_IMPORT("memory-units") size_t host_memory_units(int32_t instance);
 HOST_IMPORT("grow-memory") uint32_t host_grow_memory(int32_t instance, size_t units);
@@ -43,6 +44,7 @@ void DropImage(ImageId image) { host_drop_image(image); }
 InstanceId Instantiate(ImageId image) { return host_instantiate(image); }
 void DropInstance(InstanceId instance) { host_drop_instance(instance); }
 uintptr_t LayoutAddress(InstanceId instance) { return host_layout_address(instance); }
+uintptr_t CountersAddress(InstanceId instance) { return host_counters_address(instance); }
 size_t InstanceUnits(InstanceId instance) { return host_memory_units(instance); }
 
 bool GrowInstance(InstanceId instance, size_t units) {

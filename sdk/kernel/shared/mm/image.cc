@@ -70,6 +70,18 @@ uintptr_t FindCardTable(const Instance& instance, uintptr_t heap_begin) {
   return signature == kCardTableSignature ? heap_begin - kCardTableSize : 0;
 }
 
+// Counters that belong to no process are never copied, swapped or reset. They add up what all
+// processes of an instance have run, however those have ended.
+void LeaveCountersToInstance(const Instance& instance, Segment& initial) {
+  uint32_t ranges[2][2];
+  const uintptr_t address = host::CountersAddress(instance.id());
+  if (address == 0 || address > instance.size() - sizeof ranges) return;
+  CopyToKernel(ranges, instance, address, sizeof ranges);
+  for (const auto [begin, size] : ranges) {
+    if (size > 0) initial.Discard({begin, begin + size});
+  }
+}
+
 }  // namespace
 
 Image::~Image() {
@@ -143,6 +155,7 @@ bool Image::TakeSnapshot(Instance& instance) {
   initial->Commit({0, WholePages(layout_.heap_begin)}, Contents::kZeros);
   initial->Discard(constants);
   initial->Discard(stack);
+  LeaveCountersToInstance(instance, *initial);
   card_table_ = FindCardTable(instance, layout_.heap_begin);
   if (has_write_barriers()) initial->Discard({card_table_, layout_.heap_begin});
   // Most of a large program's static data is zero, which needs no copy.

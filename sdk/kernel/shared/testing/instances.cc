@@ -86,6 +86,7 @@ void DropInstance(InstanceId instance) {
 }
 
 uintptr_t LayoutAddress(InstanceId /*instance*/) { return fake::kConstants + 64; }
+uintptr_t CountersAddress(InstanceId /*instance*/) { return 0; }
 
 size_t InstanceUnits(InstanceId instance) { return records.at(instance).size / kMemoryUnit; }
 

@@ -101,6 +101,11 @@ export class ProcessHost {
       }),
       'drop-instance': action(guest, 1, (instance) => instances().drop(instance)),
       'layout-address': query(guest, 1, (instance) => instances().program(instance).layout | 0),
+      'counters-address': query(guest, 1, (instance) => {
+        const { 'backtab:counters': counters } = instances().program(instance).exports;
+        // cast: the export returns an address.
+        return typeof counters === 'function' ? (counters as () => number)() : 0;
+      }),
       'entry-index': query(guest, 1, (instance) => instances().entryIndex(instance)),
       'memory-units': query(guest, 1, (instance) => instances().units(instance)),
       'grow-memory': query(guest, 2, (instance, units) =>
