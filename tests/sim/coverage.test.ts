@@ -15,7 +15,11 @@ const source = join(import.meta.dirname, 'races/covered.c');
 function project(flags: string) {
   const cwd = mkdtempSync(join(scratch, 'coverage-'));
   const run = (command: string, args: string[], more = {}) =>
-    execFileSync(command, args, { cwd, env: { ...process.env, ...more }, stdio: 'pipe' }).toString();
+    execFileSync(command, args, {
+      cwd,
+      env: { ...process.env, ...more },
+      stdio: 'pipe',
+    }).toString();
   const options = `${flags} -fprofile-instr-generate -fcoverage-mapping`.split(' ');
   run(driverFor(source), [...options, '-c', source]);
   run(driverFor(source), [...options, 'covered.o', '-o', 'a.wasm']);
@@ -59,7 +63,13 @@ test('ordinary runs write their profiles as on Linux', longOnly, () => {
   for (const pattern of ['p', 'm']) {
     const env = `LLVM_PROFILE_FILE=/out/${pattern}/%${pattern}.profraw`;
     for (let i = 0; i < 2; i++) backtab(`run --runtime node --bind /out=. --env ${env} a.wasm`);
-    assert.deepEqual(counts(`${pattern}/*`), { start: 2, thread: 400, folded: 4, exec: 0, error: 0 });
+    assert.deepEqual(counts(`${pattern}/*`), {
+      start: 2,
+      thread: 400,
+      folded: 4,
+      exec: 0,
+      error: 0,
+    });
   }
   assert.match(backtab('sim a.wasm --seeds 2 --faults kill'), /Coverage.*-fsimulation/);
 });

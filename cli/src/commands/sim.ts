@@ -28,6 +28,7 @@ import { fileProblem, messageOf, ToolError } from '../../../builder/errors.ts';
 import type { PathPair } from '../options.ts';
 import { LiveOutput } from '../sim/live-output.ts';
 import { Pool } from '../sim/pool.ts';
+import { saveCoverage } from '../sim/profile-file.ts';
 import { copyOut, writeReports } from '../sim/result-files.ts';
 import { SuiteTest } from '../sim/suite/suite-test.ts';
 import { readTarget, type ProgramOptions } from '../sim/target.ts';
@@ -298,6 +299,7 @@ class SimCommand {
     const lines = [
       ...formatRemarks(result),
       ...(hasPassed && childCrashes.length > 0 ? [hint] : []),
+      ...saveCoverage(result.codeCoverage),
     ];
     if (!hasPassed || this.#test?.isOutputRead !== true) {
       await this.#print([...lines, ...summary, ...(failure ? [failure] : [])]);

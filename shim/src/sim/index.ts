@@ -40,6 +40,7 @@ export { parseHistory } from './history/parse.ts';
 export { readFailureFile, type FailureFile } from './failure-file.ts';
 export { formatRemarks, formatReport, formatSummary } from './report.ts';
 export { formatJUnit, type JUnitOptions } from './junit.ts';
+export type { CodeCoverage } from './profiles.ts';
 export type { RepeatedCrash } from './remarks.ts';
 /** @internal */
 export { Remarks } from './remarks.ts';

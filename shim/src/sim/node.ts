@@ -337,6 +337,7 @@ export class ProgramNode extends Machine {
     const evidence = new Evidence({
       isObserved: this.run.isObserved,
       isOver: () => this.run.isOver,
+      instantiated: (exports) => this.run.profiles.watch(exports, end.signal),
       output: () => this.output,
       childCrashed: (name, cause, { error, thread }) =>
         this.run.childCrashed(this, name, cause, () => `${this.stackOf(error)}\n    in ${thread}`),

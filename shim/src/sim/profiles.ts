@@ -17,7 +17,7 @@ export interface ProgramProfile {
 const field = { counters: 0, bitmap: 2, countsEachRegion: 4, partCount: 5, parts: 6 };
 
 /** Takes an instance before it runs. Returns what reads its profile later, if it has one. */
-export function watchProfile(exports: WebAssembly.Exports): (() => ProgramProfile) | undefined {
+function watchProfile(exports: WebAssembly.Exports): (() => ProgramProfile) | undefined {
   const { 'backtab:collect-profile': collect, memory } = exports;
   if (typeof collect !== 'function' || !(memory instanceof WebAssembly.Memory)) return undefined;
   // cast: the export returns an address.
@@ -72,6 +72,30 @@ export function addProfile(list: ProgramProfile[], profile: ProgramProfile): voi
   for (const [i, byte] of partOf(profile, sum.bitmap).entries()) bits[i] = (bits[i] ?? 0) | byte;
 }
 
+/** The profiles of one run. */
+export class RunProfiles {
+  readonly #sums: ProgramProfile[] = [];
+  readonly #running = new Set<() => ProgramProfile>();
+
+  /** Takes an instance before it runs, and the signal of its node's exit or crash. */
+  watch(exports: WebAssembly.Exports, end: AbortSignal): void {
+    const read = watchProfile(exports);
+    if (read === undefined) return;
+    this.#running.add(read);
+    end.addEventListener('abort', () => this.#take(read));
+  }
+
+  /** Returns the sums, which include the instances that still run. */
+  finish(): ProgramProfile[] {
+    for (const read of this.#running) this.#take(read);
+    return this.#sums;
+  }
+
+  #take(read: () => ProgramProfile): void {
+    if (this.#running.delete(read)) addProfile(this.#sums, read());
+  }
+}
+
 /** What the programs that were compiled with `-fprofile-instr-generate` have run. */
 export interface CodeCoverage {
   /** The contents of a `.profraw` file, for `llvm-profdata merge`. */
@@ -80,8 +104,8 @@ export interface CodeCoverage {
   readonly countsEachRegion: boolean;
 }
 
-/** Returns undefined if no program has a profile. @internal */
-export function codeCoverageOf(list: readonly ProgramProfile[] = []): CodeCoverage | undefined {
+/** Returns undefined if no program has a profile. */
+export function codeCoverageOf(list: readonly ProgramProfile[]): CodeCoverage | undefined {
   if (list.length === 0) return undefined;
   return {
     profile: concatenate(list.flatMap(({ parts }) => parts)),

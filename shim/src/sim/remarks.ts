@@ -1,3 +1,4 @@
+import { addProfile, codeCoverageOf, type CodeCoverage, type ProgramProfile } from './profiles.ts';
 import type { ChildCrash, RunResult } from './result.ts';
 
 /** A way in which child processes have crashed in a search. */
@@ -11,9 +12,11 @@ export interface RepeatedCrash extends ChildCrash {
 /** Sums up what runs have noted without failing. @internal */
 export class Remarks {
   readonly #crashes = new Map<string, RepeatedCrash>();
+  readonly #profiles: ProgramProfile[] = [];
   #untested: readonly string[] | undefined;
 
-  add({ seed, childCrashes, untested }: RunResult): this {
+  add({ seed, childCrashes, untested, profiles = [] }: RunResult): this {
+    for (const profile of profiles) addProfile(this.#profiles, profile);
     this.#untested = untested.filter((text) => this.#untested?.includes(text) ?? true);
     for (const [key, crash] of new Map(childCrashes.map((each) => [keyOf(each), each]))) {
       const known = this.#crashes.get(key);
@@ -23,9 +26,14 @@ export class Remarks {
     return this;
   }
 
-  sum(): { childCrashes: RepeatedCrash[]; untested: readonly string[] } {
+  sum(): {
+    childCrashes: RepeatedCrash[];
+    untested: readonly string[];
+    codeCoverage?: CodeCoverage;
+  } {
+    const codeCoverage = codeCoverageOf(this.#profiles);
     const childCrashes = [...this.#crashes.values()].sort((a, b) => a.seed - b.seed);
-    return { childCrashes, untested: this.#untested ?? [] };
+    return { childCrashes, untested: this.#untested ?? [], ...(codeCoverage && { codeCoverage }) };
   }
 }
 

@@ -1,4 +1,5 @@
 /** What a run produces. All of it can be cloned, and all but events can be serialized as JSON. */
+import type { ProgramProfile } from './profiles.ts';
 
 /** The place of a fault: the nth event of some kind on a node. */
 export interface FaultPlace {
@@ -95,6 +96,8 @@ export interface RunResult {
   readonly childCrashes: readonly ChildCrash[];
   /** What the run could not test, in words. */
   readonly untested: readonly string[];
+  /** @internal */
+  readonly profiles?: readonly ProgramProfile[];
 }
 
 /** A run that has failed. */

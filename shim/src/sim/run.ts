@@ -20,6 +20,7 @@ import type { ChildCrash, Failure, Fault, FaultPlace, RunResult, SimEvent } from
 import type { ReadFiles, RunOptions } from './run-options.ts';
 import { FIRST_DAY_MS, WORKLOAD_NODE, type Setup } from './setup.ts';
 import { splitTrap } from './stacks.ts';
+import { RunProfiles } from './profiles.ts';
 import { untestedIn } from './untested.ts';
 import { startWorkload, type RunningWorkload } from './workload.ts';
 
@@ -82,6 +83,7 @@ export class Run implements SimRun, ScheduleOwner {
   readonly #injectedFamilies = new Set<FaultFamily>();
   /** What adds the stacks to each fault. Those of a kill are known only once they are unwound. */
   readonly #faultStacks: (() => void)[] = [];
+  readonly profiles = new RunProfiles();
   readonly #childCrashes: ChildCrash[] = [];
   readonly #coverage = new Map<string, boolean>();
   /** What ends each lasting fault. */
@@ -407,6 +409,7 @@ export class Run implements SimRun, ScheduleOwner {
   }
 
   #result(): RunResult {
+    const profiles = this.profiles.finish();
     return {
       seed: this.seed,
       hash: this.#hash.toString(),
@@ -414,6 +417,7 @@ export class Run implements SimRun, ScheduleOwner {
       steps: this.loop.steps,
       faults: this.#faults,
       coverage: [...this.#coverage],
+      ...(profiles.length > 0 && { profiles }),
       childCrashes: this.#childCrashes,
       untested: untestedIn(this, this.#injectedFamilies),
     };

@@ -1,5 +1,6 @@
 /** The search for a failing seed. It runs seeds wherever it is told to. */
 import { realHost } from './engine.ts';
+import type { CodeCoverage } from './profiles.ts';
 import { Remarks, type RepeatedCrash } from './remarks.ts';
 import { hasFailed, type FailedRun, type FaultPlace, type RunResult } from './result.ts';
 import { shrink } from './shrink.ts';
@@ -73,6 +74,8 @@ export interface SearchResult {
   readonly childCrashes: readonly RepeatedCrash[];
   /** What no run could test, in words, such as a family of faults that never applied. */
   readonly untested: readonly string[];
+  /** The sum over all seeds. Absent unless a program counts its coverage. */
+  readonly codeCoverage?: CodeCoverage;
 }
 
 /** @throws TypeError unless the value is a seed */

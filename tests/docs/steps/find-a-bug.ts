@@ -1,4 +1,4 @@
-/** The steps of the guide that finds a race, replays it and fixes it. */
+/** The steps of the simulator's guides. */
 import { prints, type Step, type Steps } from './common.ts';
 
 const fails =
@@ -18,5 +18,8 @@ export const findABug: Steps = {
     ),
     './backtab sim overdraft.json': fails(RegExp(`\\] writev\\(1,[^]*${overdraft.source}`)),
     'git apply': prints(/^(?![^]*never held)[^]*^300 seeds passed/m),
+  },
+  'docs/guide/coverage.md': {
+    './backtab cc': prints(/\| +[1-9]\d\d\| +int file[^]*\| +0\| +perror/),
   },
 };

@@ -21,6 +21,8 @@ export interface Witness {
   readonly isObserved: boolean;
   /** Whether the run's result is decided. */
   isOver(): boolean;
+  /** Called with the exports of each instance, before any of its code runs. */
+  instantiated(exports: WebAssembly.Exports): void;
   /** The end of what the node has printed. */
   output(): string;
   /** @param cause - such as `died of SIGSEGV` */
@@ -52,6 +54,7 @@ export class Evidence implements Observer {
   }
 
   attach(exports: WebAssembly.Exports): void {
+    this.#witness.instantiated(exports);
     const signalOf = exports['backtab:thread-signal'];
     // cast: sdk/kernel/shared/process/program_thread.cc defines it.
     if (typeof signalOf === 'function') this.#signalOf = signalOf as (thread: number) => number;
