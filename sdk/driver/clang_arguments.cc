@@ -73,6 +73,7 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
   if (!command.default_libraries && !command.names_libc) return;
   // Only instrumented objects take anything from it.
   list.push_back(runtime + "compiler-rt/libprofile.a");
+  if (command.passes.simulation) list.push_back(runtime + "libsimulation.a");
   Append(list, {runtime + (command.exit_codes ? "exit.o" : "plain_exit.o"), runtime + "libc.a",
                 runtime + "libkernel.a", runtime + "libprocesses.a", runtime + "libmissing.a",
                 runtime + "libwasi.a", configuration.builtins});
@@ -80,6 +81,7 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
   list.push_back("-Wl,--undefined=cabi_realloc");
   if (command.passes.simulation) {
     list.push_back(std::string("-Wl,--undefined=").append(kAccessPointFunction));
+    list.push_back(std::string("-Wl,--undefined=").append(kWriteCheckFunction));
   }
   // A process starts in crt1.o, and its kernel is a component.
   if (command.processes != Processes::kNever && command.start_files && command.component) {

@@ -6,33 +6,31 @@
 #include <vector>
 
 #include "../kernel/gate/switch_points.h"
-#include "atomic_access.h"
-#include "module_editor.h"
+#include "memory_access.h"
+#include "memory_checks.h"
 #include "module_writer.h"
 
 namespace backtab {
 namespace {
 
-class AccessInstrumenter : ModuleEditor {
+class AccessInstrumenter : CheckPlanner {
  public:
-  AccessInstrumenter(std::string_view module, const AccessPoints& points)
-      : ModuleEditor(module), points_(points) {}
+  AccessInstrumenter(std::string_view module, const Symbols& symbols, const AccessPoints& points)
+      : CheckPlanner(module, symbols), points_(points) {}
 
   std::optional<std::string> Run() {
-    if (!Open() || !ReadFunctions()) return std::nullopt;
+    if (!Open()) return std::nullopt;
+    PrepareRuntime();
+    if (!ReadFunctions()) return std::nullopt;
     return Write();
   }
 
  private:
-  struct Access {
-    std::uint32_t kind;
-    std::string operands;  // their types; the address comes first
-    std::uint64_t offset = 0;
-  };
-
   void ReadFunction(std::size_t /*place*/, std::size_t end) override {
     const std::size_t begin = position_;
-    if (!points_.allowed.contains(function_)) return Skip(end - begin);
+    has_points_ = points_.allowed.contains(function_);
+    is_checked_ = points_.checked.contains(function_);
+    BeginFunction(points_.library.contains(function_));
     const std::uint64_t groups = Number();
     const std::size_t after_count = std::exchange(position_, begin);
     first_local_ = SignatureOf(function_).parameters.size() + ReadLocals();
@@ -48,86 +46,94 @@ class AccessInstrumenter : ModuleEditor {
   }
 
   void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
-    const std::optional<Access> access = ReadAccess(opcode);
-    position_ = place + 1;
-    Operands(opcode);
-    if (access && understood_) InsertPoint(place, *access);
-  }
-
-  std::optional<Access> ReadAccess(std::uint8_t opcode) {
-    constexpr std::uint64_t kMemoryCopy = 10;
-    constexpr std::uint64_t kMemoryFill = 11;
-    if (opcode >= kFirstLoadOpcode && opcode < kFirstStoreOpcode) {
-      return Access{kPointAtRead, {kI32}, ReadOffset()};
-    }
-    if (opcode >= kFirstStoreOpcode && opcode <= kLastStoreOpcode) {
-      return Access{kPointAtWrite, {kI32, TypeOfAccess(opcode)}, ReadOffset()};
-    }
-    if (opcode == kAtomicPrefix) return ReadAtomicAccess();
-    if (opcode == kVectorPrefix) return ReadVectorAccess();
-    if (opcode == kBulkPrefix) {
-      const std::uint64_t bulk = Number();
-      if (bulk == kMemoryCopy || bulk == kMemoryFill)
-        return Access{kPointAtWrite, {kI32, kI32, kI32}};
+    if (!is_checked_) return ReadUnchecked(place, opcode);
+    place_ = static_cast<std::uint32_t>(place);
+    if (const std::optional<MemoryAccess> access = MemoryAccessAt(module_, place)) {
+      WriteBeforeAccess(*access);
     } else if (opcode == kCall || opcode == kReturnCall) {
-      const std::uint64_t callee = Number();
-      if (points_.library.contains(callee)) {
-        return Access{kPointAtLibraryCall, SignatureOf(callee).parameters};
-      }
+      WriteBeforeCall(Number());
+    } else if (opcode == kCallIndirect || opcode == kReturnCallIndirect) {
+      WriteCall(check_callee_);
     }
-    return std::nullopt;
+    const std::string after = Follow(place, opcode);
+    if (!understood_ || (code_.empty() && after.empty())) return;
+    NoteOrigin();
+    code_.append(module_, place, position_ - place).append(after);
+    Splice(place, position_, std::exchange(code_, {}), std::exchange(origins_, {}));
   }
 
-  std::optional<Access> ReadAtomicAccess() {
-    const AtomicAccess atomic = {Byte(), 0};
-    if (!AtomicAccess::IsOne(atomic.opcode)) return std::nullopt;
-    if (atomic.loads()) return Access{kPointAtRead, {kI32}, ReadOffset()};
-    return Access{kPointAtAtomic, SignatureOfFunction(atomic).parameters, ReadOffset()};
+  void WriteBeforeAccess(const MemoryAccess& access) {
+    const std::optional<std::uint64_t> check = CheckOf(access);
+    if (!has_points_ && !check) return;
+    SaveOperands(access.operands);
+    if (has_points_) {
+      const std::uint32_t of_change =
+          access.kind == MemoryAccess::kAtomic ? kPointAtAtomic : kPointAtWrite;
+      PushOperand(0, access.offset);
+      WritePoint(access.only_reads() ? std::uint32_t{kPointAtRead} : of_change);
+    }
+    if (access.kind == MemoryAccess::kCopy) WriteCheck(check_read_, 1, access);
+    if (check) WriteCheck(*check, 0, access);
+    RestoreOperands(access.operands);
   }
 
-  std::optional<Access> ReadVectorAccess() {
-    const std::uint64_t opcode = Number();
-    const bool has_lane = opcode >= 84 && opcode <= 91;
-    const bool stores = opcode == 11 || (has_lane && opcode >= 88);
-    if (opcode > 11 && (opcode < 84 || opcode > 93)) return std::nullopt;
-    const std::string operands = has_lane || stores ? std::string{kI32, kV128} : std::string{kI32};
-    return Access{stores ? kPointAtWrite : kPointAtRead, operands, ReadOffset()};
+  void WriteBeforeCall(std::uint64_t callee) {
+    if (const std::optional<MemoryAccess> access = AccessOfCall(callee))
+      return WriteBeforeAccess(*access);
+    if (!has_points_ || !points_.library.contains(callee)) return;
+    const std::string operands = SignatureOf(callee).parameters;
+    if (!operands.starts_with(kI32)) {
+      AppendConstant(code_, 0);
+      return WritePoint(kPointAtLibraryCall);
+    }
+    SaveOperands(operands);
+    PushOperand(0);
+    WritePoint(kPointAtLibraryCall);
+    RestoreOperands(operands);
   }
 
-  // Programs have one memory, so only the alignment precedes it.
-  std::uint64_t ReadOffset() {
-    Number();
-    return Number();
+  void WritePoint(std::uint32_t kind) {
+    AppendConstant(code_, static_cast<std::int32_t>(sites_++ << kPointKindBits | kind));
+    WriteCall(points_.function);
   }
 
-  // The instruction from `place` on was just read. The operands above its address wait in locals.
-  void InsertPoint(std::size_t place, const Access& access) {
-    std::string code;
-    std::string reload;
-    if (access.operands.starts_with(kI32)) {
-      for (std::size_t i = access.operands.size() - 1; i > 0; --i) {
-        AppendInstruction(code, kLocalSet, LocalFor(i, access.operands[i]));
-      }
-      for (std::size_t i = 1; i < access.operands.size(); ++i) {
-        AppendInstruction(reload, kLocalGet, LocalFor(i, access.operands[i]));
-      }
-      AppendInstruction(code, kLocalTee, LocalFor(0, kI32));
-      AppendInstruction(code, kLocalGet, LocalFor(0, kI32));
-      if (access.offset != 0) {
-        AppendConstant(code, static_cast<std::int32_t>(access.offset));
-        AppendBytes(code, {kI32Add});
-      }
+  void WriteCheck(std::uint64_t check, std::size_t operand, const MemoryAccess& access) {
+    PushOperand(operand, access.offset);
+    if (access.size == 0) {
+      PushOperand(access.operands.size() - 1);
     } else {
-      AppendConstant(code, 0);
+      AppendConstant(code_, access.size);
     }
-    AppendConstant(code, static_cast<std::int32_t>(sites_++ << kPointKindBits | access.kind));
-    // Stack traces show the line of the instruction for the point, too.
-    const auto origin = static_cast<std::uint32_t>(place);
-    std::vector<CodeOrigin> origins = {{static_cast<std::uint32_t>(code.size()), origin}};
-    AppendInstruction(code, kCall, points_.function);
-    code += reload;
-    origins.push_back({static_cast<std::uint32_t>(code.size()), origin});
-    Splice(place, position_, code.append(module_, place, position_ - place), std::move(origins));
+    WriteCall(check);
+  }
+
+  void WriteCall(std::uint64_t function) {
+    NoteOrigin();
+    AppendInstruction(code_, kCall, function);
+  }
+
+  // Stack traces show the line of the instruction for the calls before it, too.
+  void NoteOrigin() { origins_.push_back({static_cast<std::uint32_t>(code_.size()), place_}); }
+
+  // The first operand also stays on the stack.
+  void SaveOperands(const std::string& types) {
+    for (std::size_t i = types.size() - 1; i > 0; --i) {
+      AppendInstruction(code_, kLocalSet, LocalFor(i, types[i]));
+    }
+    AppendInstruction(code_, kLocalTee, LocalFor(0, kI32));
+  }
+
+  void RestoreOperands(const std::string& types) {
+    for (std::size_t i = 1; i < types.size(); ++i) {
+      AppendInstruction(code_, kLocalGet, LocalFor(i, types[i]));
+    }
+  }
+
+  void PushOperand(std::size_t operand, std::uint64_t offset = 0) {
+    AppendInstruction(code_, kLocalGet, LocalFor(operand, kI32));
+    if (offset == 0) return;
+    AppendConstant(code_, static_cast<std::int32_t>(offset));
+    AppendBytes(code_, {kI32Add});
   }
 
   std::uint64_t LocalFor(std::size_t operand, char type) {
@@ -140,15 +146,23 @@ class AccessInstrumenter : ModuleEditor {
 
   const AccessPoints& points_;
   std::uint32_t sites_ = 0;
-  // The locals that the present function gets, by the position and the type of their operand.
+  // The present instruction, and what replaces it.
+  std::uint32_t place_ = 0;
+  std::string code_;
+  std::vector<CodeOrigin> origins_;
+  // The present function.
+  bool has_points_ = false;
+  bool is_checked_ = false;
+  // The locals that it gets, by the position and the type of their operand.
   std::uint64_t first_local_ = 0;
   std::vector<std::pair<std::size_t, char>> locals_;
 };
 
 }  // namespace
 
-std::optional<std::string> WithAccessPoints(std::string_view module, const AccessPoints& points) {
-  return AccessInstrumenter(module, points).Run();
+std::optional<std::string> WithAccessPoints(std::string_view module, const Symbols& symbols,
+                                            const AccessPoints& points) {
+  return AccessInstrumenter(module, symbols, points).Run();
 }
 
 }  // namespace backtab

@@ -19,7 +19,8 @@ constexpr const char* kBarriers[] = {
     // No base is below these.
     "__run_action", "backtab_begin_thread",
     // These call signal handlers, and nearly every function calls one of them.
-    "__kernel_move_stack", "backtab_stack_overflow", "abort", "__assert_fail"};
+    "__kernel_move_stack", "backtab_stack_overflow", "backtab_raise_fault", "backtab_heap_error",
+    "abort", "__assert_fail"};
 
 // These are barriers for the same reason, unless the program can switch contexts in a handler. That
 // is how libraries of user-level threads preempt them.

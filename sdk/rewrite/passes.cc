@@ -14,6 +14,7 @@
 #include "fork_scope.h"
 #include "function_casts.h"
 #include "loops.h"
+#include "memory_checks.h"
 #include "mismatched_calls.h"
 #include "preemption.h"
 #include "recursion.h"
@@ -36,16 +37,20 @@ namespace {
 AccessPoints ChooseAccessPoints(std::uint64_t point, const Symbols& symbols,
                                 const std::set<std::uint64_t>& interruptible,
                                 const std::vector<std::string>& libraries) {
-  AccessPoints points = {point, {}, {}};
+  AccessPoints points = {point, {}, {}, {}};
   for (const auto& [function, origin] : symbols.functions()) {
     const std::string_view file = origin.file;
     const bool is_own = std::ranges::none_of(
         libraries, [file](const std::string& library) { return file.starts_with(library); });
     const bool is_libcxx = file.find("/libc++.a(") != std::string_view::npos &&
                            file.find("(thread.") == std::string_view::npos;
+    if ((is_own || IsCheckedLibraryCode(origin)) && interruptible.contains(function)) {
+      points.checked.insert(function);
+    }
     if (is_own || is_libcxx) {
       if (interruptible.contains(function)) points.allowed.insert(function);
-    } else if (file.find("/libc.a(") != std::string_view::npos) {
+    } else if (file.find("/libc.a(") != std::string_view::npos ||
+               file.find("/libsimulation.a(") != std::string_view::npos) {
       points.library.insert(function);
     }
   }
@@ -137,7 +142,9 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   const std::optional<std::uint64_t> preempt_now = symbols.FindFunction("__kernel_preempt_now");
   const std::optional<std::uint64_t> poll = symbols.FindFunction("__kernel_preempt");
   std::set<std::uint64_t> interruptible;
-  if (has_threads || preempt_now) interruptible = InterruptibleFunctions(module, symbols);
+  if (has_threads || preempt_now || options.switches.simulation) {
+    interruptible = InterruptibleFunctions(module, symbols);
+  }
 
   const std::set<std::uint64_t> checked = has_threads ? interruptible : std::set<std::uint64_t>();
   PreemptionPoints at_atomics;
@@ -150,13 +157,13 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
       return std::nullopt;
     }
   }
-  // A program without preemption points has no other thread or process to switch to.
   const std::optional<std::uint64_t> point = symbols.FindFunction(kAccessPointFunction);
-  const bool has_access_points = options.switches.simulation && preempt_now && point;
+  const bool has_access_points = options.switches.simulation && point;
   if (has_access_points) {
-    const AccessPoints points =
-        ChooseAccessPoints(*point, symbols, interruptible, options.libraries);
-    if (!apply(WithAccessPoints(module, points))) {
+    AccessPoints points = ChooseAccessPoints(*point, symbols, interruptible, options.libraries);
+    // A program without preemption points has no other thread or process to switch to.
+    if (!preempt_now) points.allowed.clear();
+    if (!apply(WithAccessPoints(module, symbols, points))) {
       problem =
           "cannot apply -fsimulation to a module with unknown instructions or imports other than "
           "functions; remove the -m or -Wl, option that causes them";

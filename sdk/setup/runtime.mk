@@ -58,7 +58,7 @@ endif
 $(shell mkdir -p libc kernel $(out)/gate $(out)/shared)
 
 runtime: headers.copied $(addprefix $(out)/,libc.a libkernel.a libmissing.a libwasi.a \
-    gate/libkernel.a shared/libkernel.a libprocesses.a processes_type.o \
+    gate/libkernel.a shared/libkernel.a libprocesses.a libsimulation.a processes_type.o \
     crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc)
 
 # ---- The compiler driver ----
@@ -175,6 +175,12 @@ headers.copied: $(headers) headers.list
 # ---- Single objects ----
 $(out)/%.o: sdk/runtime/%.c $(rules)
 	$(clang) $(libc_flags) -c $< -o $@
+
+# An archive, so that the allocator of a program or of a sanitizer takes precedence.
+checked_heap.o: sdk/runtime/checked_heap.c $(wildcard sdk/libc/malloc/*) sdk/kernel/gate/memory_checks.h $(rules)
+	$(clang) $(libc_flags) -c $< -o $@
+$(out)/libsimulation.a: checked_heap.o
+	$(archive)
 
 $(out)/terminate.o: sdk/runtime/terminate.cc $(rules)
 	$(clang) $(cpp_flags) -O2 -fwasm-exceptions -c $< -o $@

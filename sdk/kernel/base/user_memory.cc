@@ -4,6 +4,8 @@
 
 #include <cstring>
 
+#include "mm/protection.h"
+
 namespace kernel {
 namespace {
 
@@ -26,19 +28,19 @@ void Copy(uint8_t* to, const uint8_t* from, size_t size) {
 const size_t kLargestWindow = SIZE_MAX;
 
 long CopyIn(void* to, UserAddress from, size_t size) {
-  if (!IsUserRange(from, size)) return -EFAULT;
+  if (!IsUserRange(from, size) || !IsAccessible(from, size, PROT_READ)) return -EFAULT;
   Copy(static_cast<uint8_t*>(to), PointerTo(from), size);
   return 0;
 }
 
 long CopyOut(UserAddress to, const void* from, size_t size) {
-  if (!IsUserRange(to, size)) return -EFAULT;
+  if (!IsUserRange(to, size) || !IsAccessible(to, size, PROT_WRITE)) return -EFAULT;
   Copy(PointerTo(to), static_cast<const uint8_t*>(from), size);
   return 0;
 }
 
 long ZeroUser(UserAddress to, size_t size) {
-  if (!IsUserRange(to, size)) return -EFAULT;
+  if (!IsUserRange(to, size) || !IsAccessible(to, size, PROT_WRITE)) return -EFAULT;
   if (size > 0) std::memset(PointerTo(to), 0, size);
   return 0;
 }

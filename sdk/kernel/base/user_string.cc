@@ -3,6 +3,7 @@
 
 #include "base/user_memory.h"
 #include "mm/pages.h"
+#include "mm/protection.h"
 
 namespace kernel {
 
@@ -11,7 +12,7 @@ long CopyStringIn(String& to, UserAddress from, size_t limit) {
   // Page by page, since the string may end just before the memory does.
   while (to.size() < limit) {
     const size_t size = std::min(limit - to.size(), kPageSize - from % kPageSize);
-    if (!IsUserRange(from, size)) return -EFAULT;
+    if (!IsUserRange(from, size) || !IsAccessible(from, size, PROT_READ)) return -EFAULT;
     uint8_t* const window = OpenWindow(from, size, WindowUse::kRead);
     if (window == nullptr) return -ENOMEM;
     const auto* const end = static_cast<const uint8_t*>(std::memchr(window, 0, size));

@@ -7,6 +7,7 @@
 
 #include "fd/table.h"
 #include "host/clock.h"
+#include "mm/protection.h"
 #include "signal/send.h"
 #include "system_call.h"
 
@@ -191,6 +192,7 @@ long Wait(int descriptor, User<epoll_event> events, int most, Nanoseconds durati
   RETURN_IF_ERROR(SetMaskForCall(mask, mask_size));
   if (most <= 0 || static_cast<size_t>(most) > INT_MAX / sizeof(epoll_event)) return -EINVAL;
   if (!IsUserRange(events.address(), most * sizeof(epoll_event))) return -EFAULT;
+  if (!IsAccessible(events.address(), sizeof(epoll_event), PROT_WRITE)) return -EFAULT;
   const Ref<File> file = GetFile(descriptor);
   if (!file) return -EBADF;
   if (file->kind() != File::Kind::kEpoll) return -EINVAL;

@@ -3,6 +3,7 @@
 #include <climits>
 #include <cstring>
 
+#include "mm/protection.h"
 #include "system_call.h"
 
 namespace kernel {
@@ -14,6 +15,16 @@ uint8_t* KernelPointer(UserAddress address) {
   return reinterpret_cast<uint8_t*>(address);  // NOLINT(performance-no-int-to-ptr)
 }
 
+size_t UsableBytes(IoVector::Segment segment, WindowUse use) {
+  return AccessibleBytes(segment.address, segment.size,
+                         use == WindowUse::kFill ? PROT_WRITE : PROT_READ);
+}
+
+// Linux looks only at the part of a buffer that it has data for.
+long ResultIfCut(size_t usable, WindowUse use) {
+  return use == WindowUse::kFill && usable > 0 ? 0 : -EFAULT;
+}
+
 }  // namespace
 
 IoVector::IoVector(Bytes kernel_buffer)
@@ -21,15 +32,15 @@ IoVector::IoVector(Bytes kernel_buffer)
       current_{reinterpret_cast<UserAddress>(kernel_buffer.data()), kernel_buffer.size()},
       remaining_(kernel_buffer.size()) {}
 
-long IoVector::Import(UserAddress address, size_t size) {
+long IoVector::Import(UserAddress address, size_t size, WindowUse use) {
   if (size > LONG_MAX) return -EINVAL;
   if (!IsUserRange(address, size)) return -EFAULT;
   current_ = {address, size};
-  remaining_ = size;
-  return 0;
+  remaining_ = UsableBytes(current_, use);
+  return remaining_ == size ? 0 : ResultIfCut(remaining_, use);
 }
 
-long IoVector::Import(User<Segment> segments, size_t count) {
+long IoVector::Import(User<Segment> segments, size_t count, WindowUse use) {
   if (count > kMostSegments) return -EINVAL;
   for (size_t i = 0; i < count; ++i) {
     Segment segment{};
@@ -48,7 +59,9 @@ long IoVector::Import(User<Segment> segments, size_t count) {
       }
       segments_.push_back(segment);
     }
-    remaining_ += segment.size;
+    const size_t usable = UsableBytes(segment, use);
+    remaining_ += usable;
+    if (usable < segment.size) return ResultIfCut(remaining_, use);
   }
   return 0;
 }

@@ -25,9 +25,9 @@ class IoVector {
   IoVector(const IoVector&) = delete;
   IoVector& operator=(const IoVector&) = delete;
 
-  // These return 0, -EFAULT or -EINVAL.
-  long Import(UserAddress address, size_t size);
-  long Import(User<Segment> segments, size_t count);
+  // These return 0, -EFAULT or -EINVAL. A vector to fill ends before its first protected page.
+  long Import(UserAddress address, size_t size, WindowUse use = WindowUse::kRead);
+  long Import(User<Segment> segments, size_t count, WindowUse use = WindowUse::kRead);
 
   // The bytes after the cursor, and before it.
   size_t remaining() const { return remaining_; }

@@ -26,7 +26,8 @@ long Transfer(int descriptor, Address address, size_t size, int64_t offset) {
   const Ref<File> file = GetFile(descriptor);
   if (!file) return -EBADF;
   IoVector vector;
-  const long error = vector.Import(address, size);
+  const long error = vector.Import(
+      address, size, kDirection == Direction::kRead ? WindowUse::kFill : WindowUse::kRead);
   if (!(kDirection == Direction::kRead ? file->readable() : file->writable())) {
     const bool seekable = offset == kAtPosition || file->Seek(0, SEEK_CUR) != -ESPIPE;
     return seekable ? -EBADF : -ESPIPE;

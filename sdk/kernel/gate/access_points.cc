@@ -3,11 +3,15 @@
 
 #include <cstddef>
 
+#include "gate/forward.h"
+#include "gate/memory_checks.h"
 #include "gate/switch_points.h"
 
 // The counters of coverage, if the program has any.
 extern const char kCountersBegin[] __asm__("__start___llvm_prf_cnts") __attribute__((weak));
 extern const char kCountersEnd[] __asm__("__stop___llvm_prf_cnts") __attribute__((weak));
+
+DECLARE_CALL(write_back_stores);
 
 namespace kernel::gate {
 namespace {
@@ -47,6 +51,12 @@ bool IsReported(uint32_t site) {
   return true;
 }
 
+// Lets the node crash between a store to a mapped file and the next one.
+[[gnu::noinline]] void OfferCrash(uint32_t site) {
+  has_stored_to_disk = false;
+  __kernel_write_back_stores(static_cast<long>(site), 0, 0, 0, 0, 0);
+}
+
 }  // namespace
 
 extern "C" [[gnu::used]] void backtab_point_at_access(uintptr_t address, uint32_t site) {
@@ -55,6 +65,7 @@ extern "C" [[gnu::used]] void backtab_point_at_access(uintptr_t address, uint32_
       address >= reinterpret_cast<uintptr_t>(kCountersBegin)) {
     return;
   }
+  if (has_stored_to_disk) OfferCrash(site);
   // The calls of this function hide from the rewriter which loops only poll.
   if (site % (1 << kPointKindBits) != kPointAtWrite) {
     if (--reads_left <= 0) {

@@ -64,7 +64,8 @@ SYSTEM_CALL(vmsplice,
   const Ref<File> file = GetFile(descriptor);
   if (!file) return -EBADF;
   IoVector vector;
-  RETURN_IF_ERROR(vector.Import(segments, count));
+  RETURN_IF_ERROR(
+      vector.Import(segments, count, file->writable() ? WindowUse::kRead : WindowUse::kFill));
   if (vector.remaining() == 0) return 0;
   PipeEnd* const end = AsPipeEnd(*file);
   if (end == nullptr) return -EBADF;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "mm/pages.h"
+#include "mm/protection.h"
 #include "mm/sparse.h"
 #include "mm/write_back.h"
 #include "system_call.h"
@@ -172,6 +173,7 @@ long FileView::ShowSize() {
   const size_t backed = PlaceOf(file_->size, size_);
   const size_t committed = WholePages(backed_);
   if (backed < backed_) {
+    ForgetRights();
     pages_.Zero(backed, committed - backed);
     if (tracks_stores()) ZeroSparsely(clean_.subspan(backed, backed_ - backed));
   } else if (backed > backed_) {

@@ -1,8 +1,8 @@
 // The process's table of memory mappings: disjoint regions of whole pages, which own their pages.
 // The program's data, its main stack and its malloc are not in it (see mm/heap_pages.h).
 //
-// Protection is recorded but cannot be enforced. The table is a sorted array, so adding or removing
-// a region invalidates all spans of it.
+// Only some programs enforce protection (mm/protection.h). The table is a sorted array, so adding
+// or removing a region invalidates all spans of it.
 
 #ifndef BACKTAB_KERNEL_MM_MAPPINGS_H_
 #define BACKTAB_KERNEL_MM_MAPPINGS_H_

@@ -8,6 +8,7 @@
 #include "mm/mappings.h"
 #include "mm/page_handle.h"
 #include "mm/pages.h"
+#include "mm/protection.h"
 #include "mm/sparse.h"
 #include "process/limits.h"
 #include "system_call.h"
@@ -138,6 +139,7 @@ SYSTEM_CALL(mprotect, (UserAddress address, size_t size, int protection)) {
     if (result == 0) result = Protect(region, protection & kAccess, address, end);
   }
   MergeRegions(address, mapped_end);
+  NoteProtection(address, mapped_end, protection & kAccess);
   return result == 0 && mapped_end < end ? -ENOMEM : result;
 }
 

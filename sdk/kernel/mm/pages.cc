@@ -5,6 +5,7 @@
 #include "host/memory.h"
 #include "mm/mappings.h"
 #include "mm/page_allocator.h"
+#include "mm/protection.h"
 #include "mm/sparse.h"
 
 namespace kernel {
@@ -23,7 +24,10 @@ void CommitPages(uintptr_t address, size_t size, Contents contents) {
   page_allocator::Commit(address, size, contents);
 }
 
-void ReleasePages(uintptr_t address, size_t size) { page_allocator::Release(address, size); }
+void ReleasePages(uintptr_t address, size_t size) {
+  NoteProtection(address, address + size);
+  page_allocator::Release(address, size);
+}
 
 void ZeroPages(uintptr_t address, size_t size) { ZeroSparsely({PointerTo(address), size}); }
 
@@ -48,6 +52,11 @@ size_t ProgramMemorySize() { return host::MemorySize(); }
 RelocatingArray<Region>& RegionTable() {
   static constinit RelocatingArray<Region> regions;
   return regions;
+}
+
+Protection& CurrentProtection() {
+  static constinit Protection protection;
+  return protection;
 }
 
 }  // namespace kernel

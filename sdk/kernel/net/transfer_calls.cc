@@ -29,17 +29,18 @@ struct BatchEntry {
   unsigned size;
 };
 
-long ImportHeader(User<MessageHeader> from, MessageHeader& header, IoVector& vector) {
+long ImportHeader(User<MessageHeader> from, MessageHeader& header, IoVector& vector,
+                  WindowUse use) {
   RETURN_IF_ERROR(from.Read(header));
   if (header.name != 0 && header.name_size < 0) return -EINVAL;
   if (header.segment_count > kMostSegments) return -EMSGSIZE;
-  return vector.Import(header.segments, header.segment_count);
+  return vector.Import(header.segments, header.segment_count, use);
 }
 
 long SendMessage(Socket& socket, User<MessageHeader> from, int flags, bool* partial = nullptr) {
   MessageHeader header;
   IoVector vector;
-  RETURN_IF_ERROR(ImportHeader(from, header, vector));
+  RETURN_IF_ERROR(ImportHeader(from, header, vector, WindowUse::kRead));
   OutgoingMessage message;
   message.flags = flags;
   SocketAddress destination;
@@ -63,7 +64,7 @@ long SendMessage(Socket& socket, User<MessageHeader> from, int flags, bool* part
 long ReceiveMessage(Socket& socket, User<MessageHeader> at, int flags) {
   MessageHeader header;
   IoVector vector;
-  RETURN_IF_ERROR(ImportHeader(at, header, vector));
+  RETURN_IF_ERROR(ImportHeader(at, header, vector, WindowUse::kFill));
   SocketAddress source;
   IncomingMessage message{.flags = flags,
                           .result_flags = flags & MSG_CMSG_CLOEXEC,
@@ -110,7 +111,7 @@ SYSTEM_CALL(recvfrom, (int descriptor, UserAddress buffer, size_t size, int flag
   IoVector vector;
   SocketAddress source;
   RETURN_IF_ERROR(GetSocket(descriptor, socket));
-  RETURN_IF_ERROR(vector.Import(buffer, size));
+  RETURN_IF_ERROR(vector.Import(buffer, size, WindowUse::kFill));
   IncomingMessage message{.flags = flags, .source = address != 0 ? &source : nullptr};
   const long result = socket->Receive(vector, message);
   if (result >= 0 && address != 0) RETURN_IF_ERROR(source.CopyToUser(address, address_size));

@@ -66,7 +66,7 @@ SYSTEM_CALL(getrandom, (UserAddress to, size_t size, unsigned flags)) {
     return -EINVAL;
   }
   IoVector vector;
-  RETURN_IF_ERROR(vector.Import(to, std::min<size_t>(size, INT_MAX)));
+  RETURN_IF_ERROR(vector.Import(to, std::min<size_t>(size, INT_MAX), WindowUse::kFill));
   long result = 0;
   while (result >= 0 && vector.remaining() > 0) {
     result = vector.Fill([](Bytes bytes) {

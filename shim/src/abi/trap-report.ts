@@ -1,12 +1,16 @@
 /** What the user is told about a trap. */
 import type { Host } from '../host/host.ts';
 import { Trap } from './errors.ts';
+import { takeFault } from './fault.ts';
 import { describeTrapCause } from './guest.ts';
 import type { CoreInstance } from './trap-details.ts';
 import { formatFrame, wasmFrames } from './wasm-stack.ts';
 
 /** The function that traps when a stack in memory is used up (sdk/kernel/gate/stack_check.h). */
 const OVERFLOW_FRAME = 'backtab_stack_overflow';
+
+/** The functions that find and report a memory error. */
+const FAULT_FRAME = /kernel::gate::|backtab_(check_|raise_fault|heap_error)/;
 
 /** How a program trapped. */
 export interface Failure {
@@ -28,7 +32,9 @@ export async function reportTrap(
 ): Promise<{ message: string; stack: string }> {
   const all = error instanceof Error ? wasmFrames(error.stack ?? '') : [];
   const end = all.findIndex(({ index }) => index === base);
-  const frames = end === -1 ? all : all.slice(0, end);
+  const fault = instances.map(({ exports }) => takeFault(exports)).find(Boolean);
+  const start = fault === undefined ? 0 : all.findIndex(({ name }) => !FAULT_FRAME.test(name));
+  const frames = all.slice(start, end === -1 ? undefined : end);
   // Loaded only now. A page that has gone offline gets the report without details.
   const loaded = await host.external(import('./trap-details.ts')).catch(() => undefined);
   const details = loaded && new loaded.TrapDetails(instances);
@@ -41,7 +47,7 @@ export async function reportTrap(
     cause === undefined && error instanceof WebAssembly.RuntimeError && innermost !== undefined
       ? details?.explainCall(innermost, error.message)
       : undefined;
-  return { message: ofCall ?? describe(error, cause), stack: lines.join('\n') };
+  return { message: fault ?? ofCall ?? describe(error, cause), stack: lines.join('\n') };
 }
 
 function describe(error: unknown, cause: unknown): string {

@@ -1,3 +1,4 @@
+import { isFault } from '../abi/fault.ts';
 import { openReadOnlyDisk } from '../disk/index.ts';
 import type { WorkerOutcome } from '../common/protocol.ts';
 import { waitForListener } from '../net/directory/wait-for-listener.ts';
@@ -450,7 +451,8 @@ export class ProgramNode extends Machine {
     }
     const message = 'message' in outcome ? outcome.message : '';
     const { explainExit, explainAbort } = current.life.diskErrors;
-    const isExplained = status === undefined ? signal === SIGABRT && explainAbort : explainExit;
+    const hasAborted = signal === SIGABRT && !isFault(message);
+    const isExplained = status === undefined ? hasAborted && explainAbort : explainExit;
     if (isExplained && !this.run.endsWith(this)) {
       // As a supervisor does with a server that gives up on a failing disk.
       const ms = this.run.faultTimes.pick(this.random('supervisor'), leastDowntimeMs.kill);

@@ -111,6 +111,7 @@ bool AddressSpace::InheritFrom(AddressSpace& parent) {
   });
   reserved_bytes_ = parent.reserved_bytes_;
   fork_advice_ = parent.fork_advice_;
+  protection_ = parent.protection_;
 
   bool copied = true;
   parent.fork_advice_.ForEach(kAllAddresses, [&](RangeMap::Run run) {

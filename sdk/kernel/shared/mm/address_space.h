@@ -15,6 +15,7 @@
 #include "base/user_memory.h"
 #include "mm/mappings.h"
 #include "mm/pages.h"
+#include "mm/protection.h"
 #include "shared/mm/image.h"
 #include "shared/mm/segment.h"
 #include "shared/mm/stack.h"
@@ -70,6 +71,7 @@ class AddressSpace final : public RefCounted {
   size_t static_size() const { return WholePages(image_->layout().heap_begin); }
   size_t memory_size() const { return residence_.instance->size(); }
   RelocatingArray<Region>& regions() { return regions_; }
+  Protection& protection() { return protection_; }
   RangeMap& fork_advice() { return fork_advice_; }
   Segment& private_segment() const { return *private_.segment; }
   Residence& residence() { return residence_; }
@@ -104,6 +106,7 @@ class AddressSpace final : public RefCounted {
   Range kept_;
   RangeMap fork_advice_;
   RelocatingArray<Region> regions_;
+  Protection protection_;
 };
 
 // The calling thread's.

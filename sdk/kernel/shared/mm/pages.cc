@@ -27,6 +27,7 @@ void CommitPages(uintptr_t address, size_t size, Contents contents) {
 }
 
 void ReleasePages(uintptr_t address, size_t size) {
+  NoteProtection(address, address + size);
   CurrentAddressSpace().Unreserve(RangeAt(address, size));
 }
 
@@ -64,5 +65,7 @@ size_t StaticBytes() { return CurrentAddressSpace().static_size(); }
 size_t ProgramMemorySize() { return CurrentAddressSpace().memory_size(); }
 
 RelocatingArray<Region>& RegionTable() { return CurrentAddressSpace().regions(); }
+
+Protection& CurrentProtection() { return CurrentAddressSpace().protection(); }
 
 }  // namespace kernel

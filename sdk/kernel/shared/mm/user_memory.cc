@@ -3,6 +3,7 @@
 
 #include "base/user_memory.h"
 
+#include "mm/protection.h"
 #include "shared/mm/address_space.h"
 
 namespace kernel {
@@ -15,14 +16,19 @@ bool IsUserRange(UserAddress address, size_t size) {
 }
 
 long CopyIn(void* to, UserAddress from, size_t size) {
+  if (!IsAccessible(from, size, PROT_READ)) return -EFAULT;
   return CurrentAddressSpace().Read(to, from, size);
 }
 
 long CopyOut(UserAddress to, const void* from, size_t size) {
+  if (!IsAccessible(to, size, PROT_WRITE)) return -EFAULT;
   return CurrentAddressSpace().Write(to, from, size);
 }
 
-long ZeroUser(UserAddress to, size_t size) { return CurrentAddressSpace().Zero(to, size); }
+long ZeroUser(UserAddress to, size_t size) {
+  if (!IsAccessible(to, size, PROT_WRITE)) return -EFAULT;
+  return CurrentAddressSpace().Zero(to, size);
+}
 
 uint8_t* OpenWindow(UserAddress address, size_t size, WindowUse use) {
   auto* const block = static_cast<uint8_t*>(TryAllocate(size + kCacheLine));

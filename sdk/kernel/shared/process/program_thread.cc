@@ -50,6 +50,12 @@ void AppendTitle(String& text, const Thread& thread) {
   text += ")";
 }
 
+// The host looks for the trap's cause in the process's memory.
+host::InstanceId TrappedInstance() {
+  Self().memory->Activate();
+  return Self().memory->instance();
+}
+
 // A shell prints no more than the signal, and a stack is all that there is of a core dump.
 void ReportTrap() {
   String text;
@@ -57,7 +63,7 @@ void ReportTrap() {
   text += " trapped: ";
   {
     const Unlocked unlocked;
-    text += host::DescribeTrap(Self().memory->instance());
+    text += host::DescribeTrap(TrappedInstance());
   }
   text += "\n";
   const Ref<File> file = GetFile(2);
@@ -140,8 +146,12 @@ bool ProgramThread::PrepareToRun() {
   if (task_.stopped) WaitWhileStopped();
   if (task_.killed) return false;
   if (Self().memory->Activate()) {
-    // Otherwise the rest of another process's slice could be shorter than the switch was.
-    if (std::exchange(last_process, ProcessId()) != ProcessId()) RestartTimeSlice();
+    if (std::exchange(last_process, ProcessId()) != ProcessId()) {
+      // Otherwise the rest of another process's slice could be shorter than the switch was.
+      RestartTimeSlice();
+      // The other process may have truncated a mapped file.
+      ForgetRights();
+    }
     place_ = Place::kProgram;
     return true;
   }
@@ -175,7 +185,7 @@ void ProgramThread::HandleTrap() {
   // The other threads must not run on while the report is made.
   EndProcess({CLD_KILLED, number});
   if (ProcessId() == kFirstProcessId) {
-    host::KeepTrap(Self().memory->instance());
+    host::KeepTrap(TrappedInstance());
     NoteTrapOfFirstProcess();
   } else {
     ReportTrap();
