@@ -13,6 +13,7 @@
 #include "ir_text.h"
 #include "large_functions.h"
 #include "object_file.h"
+#include "setjmp_accesses.h"
 #include "setjmp_cleanups.h"
 #include "single_entry_loops.h"
 #include "system.h"
@@ -130,8 +131,8 @@ Job WithIrOutput(const Job& job, const std::string& path) {
   return result;
 }
 
-int CompileWithEdits(const Job& job, bool is_large, bool has_scanner, const std::string& directory,
-                     const JobRunner& run) {
+int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large, bool has_scanner,
+                     const std::string& directory, const JobRunner& run) {
   const std::string path = directory + "/module.ll";
   const Job front_end = WithIrOutput(WithOptions(job, {"-disable-llvm-passes"}), path);
   if (const int status = run(front_end, ""); status != 0) return status;
@@ -147,11 +148,14 @@ int CompileWithEdits(const Job& job, bool is_large, bool has_scanner, const std:
   module += CustomSectionInIr(CallRecords::kSection,
                               calls.variadic_records + (has_lto ? "" : calls.unit_records), 0);
   if (!WriteFile(path, module)) return CannotWrite(path);
-  if (HasSetjmpAndCleanups(module)) {
+  const bool has_cleanups = HasSetjmpAndCleanups(module);
+  const bool probes = switches.simulation && HasSetjmpAndHandlers(module);
+  if (has_cleanups || probes) {
     const std::string inlined = directory + "/inlined.ll";
     if (const int status = run(WithIrOutput(rest, inlined), ""); status != 0) return status;
-    if (!WriteFile(path, WithJumpsPastCleanups(ReadFile(inlined).value_or(""))))
-      return CannotWrite(path);
+    module = ReadFile(inlined).value_or("");
+    if (has_cleanups) module = WithJumpsPastCleanups(module);
+    if (!WriteFile(path, probes ? WithProbedAccesses(module) : module)) return CannotWrite(path);
     rest = WithOptions(rest, {"-disable-llvm-passes"});
   }
   return GenerateObject(rest, is_large, directory, run);
@@ -234,9 +238,11 @@ Job CommandOfAttempt(const Attempt& attempt, Job command, const std::string& dir
   return command;
 }
 
-bool FinishAttempt(const Attempt& attempt, const std::string& directory) {
+bool FinishAttempt(const Attempt& attempt, const PassSwitches& switches,
+                   const std::string& directory) {
   const std::string module = TakeDump(DumpDirectory(directory));
-  if (!IsFile(attempt.object) || CompleteObject(attempt, module)) return true;
+  const bool probes = switches.simulation && HasSetjmpAndHandlers(module);
+  if (!IsFile(attempt.object) || (!probes && CompleteObject(attempt, module))) return true;
   Remove(attempt.object);
   return false;
 }
@@ -258,12 +264,13 @@ int RunInSteps(const Job& job, const PassSwitches& switches, const std::string& 
   // A pipe allows no second attempt.
   if (switches.compiles_in_steps || has_scanner || std::ranges::count(job, "-fcommon") > 0 ||
       !IsFile(attempt.source) || IsStream(attempt.object)) {
-    return CompileWithEdits(job, is_large, has_scanner, directory, run);
+    return CompileWithEdits(job, switches, is_large, has_scanner, directory, run);
   }
   const int status =
       GenerateObject(CommandOfAttempt(attempt, job, directory), is_large, directory, run);
-  if (FinishAttempt(attempt, directory) || status != 0) return status;
-  return CompileWithEdits(WithOptions(job, {"-w"}), is_large, has_scanner, directory, run);
+  if (FinishAttempt(attempt, switches, directory) || status != 0) return status;
+  return CompileWithEdits(WithOptions(job, {"-w"}), switches, is_large, has_scanner, directory,
+                          run);
 }
 
 }  // namespace backtab

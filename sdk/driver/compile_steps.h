@@ -41,7 +41,8 @@ std::optional<Attempt> AttemptWithoutJobs(const std::vector<std::string>& argume
 Job CommandOfAttempt(const Attempt& attempt, Job command, const std::string& directory);
 
 // Adds the records of calls to the object. If steps are needed, removes it and returns false.
-bool FinishAttempt(const Attempt& attempt, const std::string& directory);
+bool FinishAttempt(const Attempt& attempt, const PassSwitches& switches,
+                   const std::string& directory);
 
 // Runs one of clang's jobs, in steps if it needs that. `directory` is for temporary files.
 int RunInSteps(const Job& job, const PassSwitches& switches, const std::string& directory,

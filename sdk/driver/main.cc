@@ -159,7 +159,8 @@ class Driver {
           AttemptWithoutJobs(command.arguments, mode_ == Mode::kCpp);
       if (attempt && !is_single_process && !switches_.compiles_in_steps) {
         const int status = RunCompiler(CommandOfAttempt(*attempt, clang, temporary_));
-        if (status != 0 || FinishAttempt(*attempt, temporary_)) return Started(clang[0], status);
+        if (status != 0 || FinishAttempt(*attempt, switches_, temporary_))
+          return Started(clang[0], status);
         switches_.compiles_in_steps = true;
         clang.emplace_back("-w");
       }

@@ -36,7 +36,12 @@ class AccessInstrumenter : CheckPlanner {
     first_local_ = SignatureOf(function_).parameters.size() + ReadLocals();
     const std::size_t after_locals = position_;
     locals_.clear();
+    frame_points_.clear();
     ReadInstructions(end);
+    // No other thread can see these accesses, which are most of those in unoptimized code.
+    if (IsFramePrivate()) {
+      for (const std::size_t place : frame_points_) Revert(place);
+    }
     if (locals_.empty()) return;
     std::string declaration;
     AppendNumber(declaration, groups + locals_.size());
@@ -65,6 +70,7 @@ class AccessInstrumenter : CheckPlanner {
   void WriteBeforeAccess(const MemoryAccess& access) {
     const std::optional<std::uint64_t> check = CheckOf(access);
     if (!has_points_ && !check) return;
+    if (NoteUseOfFrame(access) && !check) frame_points_.push_back(place_);
     SaveOperands(access.operands);
     if (has_points_) {
       const std::uint32_t of_change =
@@ -153,6 +159,7 @@ class AccessInstrumenter : CheckPlanner {
   // The present function.
   bool has_points_ = false;
   bool is_checked_ = false;
+  std::vector<std::size_t> frame_points_;  // their places
   // The locals that it gets, by the position and the type of their operand.
   std::uint64_t first_local_ = 0;
   std::vector<std::pair<std::size_t, char>> locals_;

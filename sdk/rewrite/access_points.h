@@ -3,7 +3,8 @@
 // - A point, at which the simulator can switch threads (sdk/kernel/gate/switch_points.h). It gets
 //   the address and the number of its site. A point also comes before each call of the C library,
 //   whose first argument counts as the address. The C library itself gets no points: its locks and
-//   its allocator rely on not being interrupted.
+//   its allocator rely on not being interrupted. Nor does a frame whose address stays in its
+//   function.
 // - A check of the address (memory_checks.h). It comes second, because other threads may free or
 //   unmap the memory at the point.
 

@@ -79,7 +79,19 @@ void CheckPlanner::ReadUnchecked(std::size_t place, std::uint8_t opcode) {
 void CheckPlanner::BeginFunction(bool is_of_c_library) {
   first_opcodes_.clear();
   frame_.reset();
+  frame_pointers_ = 0;
   may_speculate_ = !is_of_c_library;
+}
+
+bool CheckPlanner::IsInFrame(std::size_t operands_above) const {
+  const Operand operand = OperandBelow(operands_above).value_or(Operand{});
+  return operand.kind == Operand::kLocal && operand.local == frame_;
+}
+
+bool CheckPlanner::NoteUseOfFrame(const MemoryAccess& access) {
+  if (access.size == 0 || !IsInFrame(access.operands.size() - 1)) return false;
+  --frame_pointers_;
+  return true;
 }
 
 bool CheckPlanner::IsAlwaysValid(const MemoryAccess& access) const {
@@ -122,19 +134,26 @@ void CheckPlanner::FollowFrame(std::uint8_t opcode, std::uint64_t operand) {
     may_speculate_ &= opcode == kLocalTee;
   } else if (assigns && operand == frame_) {
     frame_.reset();
+    // Other paths may still read the old value.
+    ++frame_pointers_;
   }
+  if ((opcode == kLocalGet || opcode == kLocalTee) && operand == frame_) ++frame_pointers_;
+  if (opcode == kGlobalGet && operand != stack_pointer_) opcode = kNop;
   if (first_opcodes_.size() <= prologue.size()) first_opcodes_ += static_cast<char>(opcode);
 }
 
 std::string CheckPlanner::Follow(std::size_t place, std::uint8_t opcode) {
   const bool moves = opcode >= kLocalGet && opcode <= kLocalTee;
   position_ = place + 1;
-  const std::uint64_t operand = moves || opcode == kGlobalSet || opcode == kCall ? Number() : 0;
+  const std::uint64_t operand =
+      moves || opcode == kGlobalGet || opcode == kGlobalSet || opcode == kCall ? Number() : 0;
   position_ = place + 1;
+  const bool moves_stack = (opcode == kGlobalSet && operand == stack_pointer_) ||
+                           (opcode == kCall && operand == move_stack_);
+  if (moves_stack && IsInFrame(0)) --frame_pointers_;
   OperandTracker::ReadInstruction(place, opcode);
   FollowFrame(opcode, operand);
-  const bool allocates = has_subtracted_ && ((opcode == kGlobalSet && operand == stack_pointer_) ||
-                                             (opcode == kCall && operand == move_stack_));
+  const bool allocates = has_subtracted_ && moves_stack;
   has_subtracted_ &= moves || opcode == kI32Constant || opcode == kI32And;
   has_subtracted_ |= opcode == kI32Subtract;
   previous_ = opcode;

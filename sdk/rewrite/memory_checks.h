@@ -31,6 +31,12 @@ class CheckPlanner : public OperandTracker {
   // The function that checks the address of the next instruction, unless that cannot fault.
   std::optional<std::uint64_t> CheckOf(const MemoryAccess& access) const;
 
+  // Whether the next instruction accesses the function's frame. Ask once for each access.
+  bool NoteUseOfFrame(const MemoryAccess& access);
+
+  // At the end of a function: whether it has passed on no address in its frame.
+  bool IsFramePrivate() const { return frame_pointers_ == 0; }
+
   // What a call does to memory, if it stands for a bulk instruction.
   std::optional<MemoryAccess> AccessOfCall(std::uint64_t callee) const;
 
@@ -49,6 +55,7 @@ class CheckPlanner : public OperandTracker {
  private:
   std::uint64_t Require(const Symbols& symbols, std::string_view name);
   std::string_view SymbolOf(std::uint64_t function) const;
+  bool IsInFrame(std::size_t operands_above) const;
   bool IsAlwaysValid(const MemoryAccess& access) const;
   void FollowFrame(std::uint8_t opcode, std::uint64_t operand);
 
@@ -65,6 +72,8 @@ class CheckPlanner : public OperandTracker {
   std::string first_opcodes_;
   std::uint8_t previous_ = kNop;
   std::optional<std::uint64_t> frame_;  // the local that points to it
+  // The reads of that local, less those that accesses and the stack pointer have consumed.
+  int frame_pointers_ = 0;
   bool may_speculate_ = true;
   bool has_subtracted_ = false;  // with only moves and rounding since
 };

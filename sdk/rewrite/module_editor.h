@@ -77,6 +77,8 @@ class ModuleEditor : protected ModuleReader {
               std::vector<CodeOrigin> origins = {});
   // Replaces what was just read, from `place` on.
   void Replace(std::size_t place, std::string bytes) { Splice(place, position_, std::move(bytes)); }
+  // Takes back the edit that begins there, if any.
+  void Revert(std::size_t begin) { edits_.erase(begin); }
   bool edited() const { return !edits_.empty(); }
 
   // These return the index of what they add. Stack traces show a function as "backtab:NAME"; its

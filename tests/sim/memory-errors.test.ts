@@ -1,0 +1,76 @@
+/** With `-fsimulation`, what ends a program on Linux ends it here, and nothing else does. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { constants } from 'node:os';
+import { suite, test } from 'node:test';
+import { simulation, type Simulation } from '../../shim/src/sim/index.ts';
+import { variants } from '../support/settings.ts';
+import { buildRace } from './races/build.ts';
+
+const SOURCE = 'memory-errors.c';
+const signals = new Map(Object.entries(constants.signals));
+
+const errors = readFileSync(new URL(`races/${SOURCE}`, import.meta.url), 'utf8')
+  .split('\n')
+  .flatMap((text, i) => {
+    const [, name, report = '', signal = ''] =
+      /Is\("(.*?)"\).*\/\/ ((SIG\w+): .*)/.exec(text) ?? [];
+    return name === undefined ? [] : [{ name, report, signal, line: i + 1 }];
+  });
+assert(errors.length > 0);
+
+for (const [flags, place] of variants(2, [
+  ['-O0 -DCONCURRENT=0', 'main'],
+  ['-O2 -DCONCURRENT=1', 'child'],
+  ['-O2 -DCONCURRENT=1', 'thread'],
+  ['-O2 -DCONCURRENT=0', 'main'],
+  ['-O0 -DCONCURRENT=1 -fno-processes', 'thread'],
+] as const)) {
+  const build = (): Promise<Uint8Array<ArrayBuffer>> =>
+    buildRace(SOURCE, `-gline-tables-only -msimd128 -fsimulation ${flags}`);
+  const simulate = async (name: string, faults: ('kill' | 'power')[] = []): Promise<Simulation> =>
+    await simulation({ nodes: [{ program: await build(), args: [name, place] }], faults });
+
+  void suite(`${flags}, in ${place}`, () => {
+    for (const { name, report, signal, line } of errors) {
+      test(`${name} is reported with its line`, async () => {
+        const { failure } = await (await simulate(name)).run(1, { faults: [] });
+        const text = JSON.stringify(failure ?? 'no failure');
+        assert.match(text, RegExp(`${report}.*at MakeError \\(\\S*${SOURCE}:${line}:`));
+        if (place === 'child') assert.match(text, RegExp(`status ${signals.get(signal)}\\b`));
+      });
+    }
+
+    for (const [name, behavior] of [
+      ['handlers', 'a handler gets the address, and can return or jump'],
+      ['buffers', 'system calls fail with EFAULT'],
+      ['correct', 'correct code passes'],
+    ] as const) {
+      test(behavior, async () => {
+        assert.equal((await (await simulate(name)).run(1, { faults: [] })).failure, undefined);
+      });
+    }
+
+    for (const fault of variants(1, ['kill', 'power'] as const)) {
+      test(`${fault} falls between two stores to a mapped file, and keeps their order`, async () => {
+        const { finding } = await (await simulate('paired-stores', [fault])).search({ seeds: 100 });
+        assert.match(JSON.stringify(finding?.shrunk.failure ?? 'no failure'), /words\[1\] == /);
+        await (await simulate('ordered-stores', [fault])).check({ seeds: 20 });
+      });
+    }
+
+    if (place !== 'main') return;
+    test('a disk error does not excuse a double free in a server', async () => {
+      const program = await build();
+      const sim = await simulation({
+        nodes: [
+          { name: 'server', program, args: ['disk-error', place] },
+          { name: 'client', program, args: ['sleep', place], workload: true },
+        ],
+        faults: ['disk'],
+      });
+      const { finding } = await sim.search({ seeds: 50 });
+      assert.match(finding?.shrunk.failure.message ?? 'no failure', /double free/);
+    });
+  });
+}
