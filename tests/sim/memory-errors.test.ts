@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { suite, test } from 'node:test';
-import { simulation, type Simulation } from '../../shim/src/sim/index.ts';
+import { simulation, type FaultFamily, type Simulation } from '../../shim/src/sim/index.ts';
 import { variants } from '../support/settings.ts';
 import { buildRace } from './races/build.ts';
 
@@ -28,7 +28,7 @@ for (const [flags, place] of variants(2, [
 ] as const)) {
   const build = (): Promise<Uint8Array<ArrayBuffer>> =>
     buildRace(SOURCE, `-gline-tables-only -msimd128 -fsimulation ${flags}`);
-  const simulate = async (name: string, faults: ('kill' | 'power')[] = []): Promise<Simulation> =>
+  const simulate = async (name: string, faults: FaultFamily[] = []): Promise<Simulation> =>
     await simulation({ nodes: [{ program: await build(), args: [name, place] }], faults });
 
   void suite(`${flags}, in ${place}`, () => {
@@ -59,7 +59,16 @@ for (const [flags, place] of variants(2, [
       });
     }
 
-    if (place !== 'main') return;
+    if (place !== 'main') {
+      test('a frame that another thread can see keeps its points', async () => {
+        const { finding } = await (
+          await simulate('frame-race', ['threads'])
+        ).search({ seeds: 300 });
+        assert.match(JSON.stringify(finding?.shrunk.failure ?? 'no failure'), /counter == 2/);
+      });
+      return;
+    }
+
     test('a disk error does not excuse a double free in a server', async () => {
       const program = await build();
       const sim = await simulation({

@@ -221,6 +221,23 @@ static void FreeTwiceAfterDiskError(void) {
   pause();
 }
 
+#if CONCURRENT
+static void *Increment(void *counter) {
+  __atomic_fetch_add((int *)counter, 1, __ATOMIC_SEQ_CST);
+  return NULL;
+}
+
+// The update is lost only if this thread stalls between two accesses to its own frame.
+[[gnu::noinline]] static void RaceInFrame(void) {
+  volatile int counter = 0;
+  pthread_t thread;
+  pthread_create(&thread, NULL, Increment, (void *)&counter);
+  ++counter;
+  pthread_join(thread, NULL);
+  assert(counter == 2);
+}
+#endif
+
 static void *Run(void *) {
   MakeError();
   if (Is("handlers")) UseHandlers();
@@ -236,6 +253,7 @@ int main(int, char **arguments) {
   name = arguments[1];
   if (strcmp(arguments[2], "main") == 0) return Run(NULL) != NULL;
 #if CONCURRENT
+  if (Is("frame-race")) RaceInFrame();
   if (strcmp(arguments[2], "thread") == 0) {
     pthread_t thread;
     pthread_create(&thread, NULL, Run, NULL);
