@@ -4,6 +4,7 @@
 
 #include "host/random.h"
 #include "system_call.h"
+#include "thread/thread.h"
 #include "wait/scheduler.h"
 
 namespace kernel {
