@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { root, run, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
+import { drivers, root, run, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
 import { longOnly } from '../support/settings.ts';
 
 const backtab = join(root, 'backtab');
@@ -34,27 +34,29 @@ function checkVerdicts(output: string, line: RegExp, count: number): void {
   assert.doesNotMatch(output, /^backtab: /m);
 }
 
-async function ctest(
-  options: ReturnType<typeof project>,
-  defines: string[],
-  tests: string,
-  count: number,
-): Promise<string> {
-  await runOk(backtab, ['cmake', '--sim', '-S.', '-Bout', ...defines], options);
-  await runOk('cmake', ['--build', 'out'], options);
-  const args = ['--test-dir', 'out', '--output-on-failure', '-R', tests];
-  const { stdout } = await run('ctest', args, options);
-  checkVerdicts(stdout, /Test +#\d+: (\S+) \.+(.*)/g, count);
-  return stdout;
-}
-
-test('CTest finds a race, and gives a test its files', async (t) => {
-  await ctest(project(t), [], 'Fails.Required|Passes.Variable', 2);
+test("--test gives a program this machine's files, and leaves it its output", async (t) => {
+  const { cwd } = project(t);
+  await runOk(drivers.cc, ['unit.c', '-o', 'unit.wasm'], { cwd });
+  const env = { FRUIT: 'data/fruit.txt', BACKTAB_SIM_OPTIONS: '--seeds 2' };
+  const { stdout, stderr } = await runOk(backtab, ['sim', '--test', 'unit.wasm', 'variable'], {
+    cwd,
+    env,
+  });
+  assert.equal(stdout, '');
+  assert.match(stderr, /^2 seeds passed/m);
 });
 
 test('the properties of CTest hold in each seed, also with GoogleTest', longOnly, async (t) => {
   const options = project(t);
-  const output = await ctest(options, ['-DGOOGLETEST=/usr/src/googletest/googletest'], '.', 22);
+  const googletest = '-DGOOGLETEST=/usr/src/googletest/googletest';
+  await runOk(backtab, ['cmake', '--sim', '-S.', '-Bout', googletest], options);
+  await runOk('cmake', ['--build', 'out'], options);
+  const { stdout: output } = await run(
+    'ctest',
+    ['--test-dir', 'out', '--output-on-failure'],
+    options,
+  );
+  checkVerdicts(output, /Test +#\d+: (\S+) \.+(.*)/g, 22);
   assert.match(output, /Last output of google:\n(.+\n)* +Which is: 1\n/);
   assert.ok(existsSync(join(options.cwd, 'data/fruit.txt')));
   assert.ok(!existsSync(join(options.cwd, 'out/made.txt')));
