@@ -16,6 +16,8 @@ const failureStart = new RegExp(
 /** A line that is the last one of such a message, or already follows it. */
 const END = /^(\[ +(FAILED|OK|RUN) +\]|ok\b|SUMMARY: |note: run with|[-=]{20})/;
 
+const ABORTING = /==ABORTING$/;
+
 /** The sequences that color a terminal's text. */
 // oxlint-disable-next-line no-control-regex
 const COLOR = /\u001b\[[\d;]*m/g;
@@ -23,7 +25,7 @@ const COLOR = /\u001b\[[\d;]*m/g;
 const MOST_FAILURES = 10;
 
 /** The lines of one failure, if its end is recognized within so many, and otherwise. */
-const linesPerFailure = { most: 300, usual: 8 };
+const linesPerFailure = { most: 600, usual: 8 };
 
 /** In characters. */
 const LONGEST_LINE = 2000;
@@ -36,7 +38,9 @@ export function excerpt(output: string, lastLines: number): string[] {
   for (const [index, line] of lines.entries()) {
     if (index >= until && failures < MOST_FAILURES && failureStart.test(line)) {
       const following = lines.slice(index + 1, index + linesPerFailure.most);
-      const end = following.findIndex((each) => END.test(each));
+      // AddressSanitizer goes on after its summary.
+      const aborts = line.includes('==ERROR: ') && following.some((each) => ABORTING.test(each));
+      const end = following.findIndex((each) => (aborts ? ABORTING : END).test(each));
       until = index + (end === -1 ? linesPerFailure.usual : end + 2);
       failures++;
     }
