@@ -30,7 +30,9 @@ function project(flags: string) {
       llvm('llvm-profdata', 'merge', ...globSync(pattern, { cwd }), '-o', 'all');
       const text = llvm('llvm-cov', 'show', 'a.wasm.cov', '-instr-profile=all');
       const marked = text.matchAll(/\| *([\d.k]+)\|.* {2}\/\/ (\w+)$/gm);
-      return Object.fromEntries(marked.map(([, count, mark]) => [mark, Number(count)]));
+      return Object.fromEntries(
+        Array.from(marked, ([, count, mark = '']) => [mark, Number(count)]),
+      );
     },
   };
 }
