@@ -122,6 +122,7 @@ test("a cluster's timeline has its messages and writes, and a crashed node keeps
 });
 
 test('files of format 1 are replayed with their hashes', async () => {
+  await open();
   for (const [name, [text]] of Object.entries(savedFailures)) {
     await choose(`${name}.json`, text);
     await partShows('verdict', `the hash is ${readFailureFile(text).hash} again`);

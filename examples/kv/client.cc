@@ -1,6 +1,8 @@
 #include "client.h"
 
 #include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -60,6 +62,16 @@ std::string FormatRaw(const redis::Reply& reply) {
   return formatted;
 }
 
+// A server that has lost power says nothing. These probes notice it within a minute, and unlike a
+// timeout they let a blocking command wait.
+void KeepAlive(int socket) {
+  const int on = 1;
+  const int seconds = 6;
+  setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+  setsockopt(socket, IPPROTO_TCP, TCP_KEEPIDLE, &seconds, sizeof seconds);
+  setsockopt(socket, IPPROTO_TCP, TCP_KEEPINTVL, &seconds, sizeof seconds);
+}
+
 }  // namespace
 
 Connection::Connection(std::string host, std::string port)
@@ -86,6 +98,7 @@ Status Connection::Connect() {
   }
   freeaddrinfo(addresses);
   if (!connected()) return Status::Error(what + std::strerror(error));
+  KeepAlive(socket_.get());
   input_ = redis::ReplyParser();
   return Status::Ok();
 }

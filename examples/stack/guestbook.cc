@@ -1,6 +1,7 @@
 // A guestbook on port 8080 that keeps its entries in the Redis at REDIS_HOST and REDIS_PORT.
 #include <netinet/in.h>
 #include <sys/socket.h>
+#include <sys/time.h>
 
 #include <csignal>
 #include <cstdio>
@@ -108,6 +109,9 @@ int main() {
   for (;;) {
     const int socket = accept(listener, nullptr, nullptr);
     if (socket < 0) continue;
+    // A client that loses power must not block all others.
+    const timeval timeout = {10, 0};
+    setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
     http::Connection client(socket);
     Serve(client, store);
   }

@@ -1,6 +1,7 @@
 // visitor HOST PORT: asks a web server for its first page until it answers with status 200.
 #include <netdb.h>
 #include <sys/socket.h>
+#include <sys/time.h>
 #include <unistd.h>
 
 #include <cstdio>
@@ -25,6 +26,9 @@ bool Visit(const char* host, const char* port) {
   addrinfo* found = nullptr;
   if (getaddrinfo(host, port, &wanted, &found) != 0) return false;
   const int server = socket(AF_INET, SOCK_STREAM, 0);
+  // A server that loses power would never answer, nor close the connection.
+  const timeval timeout = {30, 0};
+  setsockopt(server, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
   const bool ok = connect(server, found->ai_addr, found->ai_addrlen) == 0 && Answers(server);
   close(server);
   freeaddrinfo(found);

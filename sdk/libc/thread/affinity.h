@@ -13,6 +13,6 @@ static inline int IsInherited(const struct Affinity *set) {
 }
 
 // Returns an errno. Only programs that set such an attribute link it.
-weak int __set_own_affinity(const struct Affinity *set);
+__attribute__((__weak__)) int __set_own_affinity(const struct Affinity *set);
 
 #endif  // BACKTAB_LIBC_THREAD_AFFINITY_H_
