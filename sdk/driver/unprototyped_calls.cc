@@ -88,6 +88,7 @@ ModuleCalls FindCalls(std::string_view module) {
       declared[name] = has_dots;
     } else if (line.starts_with("define internal ")) {
       unit.locals.push_back(name);
+      if (has_dots) unit.variadic_locals.push_back(name);
     } else if (line.starts_with("define ")) {
       unit.globals.push_back(name);
       if (has_dots)

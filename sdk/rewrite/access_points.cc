@@ -26,6 +26,9 @@ class AccessInstrumenter : CheckPlanner {
   }
 
  private:
+  // In place of an operand: the address of the variable arguments, as the function got it.
+  static constexpr std::size_t kArguments = SIZE_MAX;
+
   void ReadFunction(std::size_t /*place*/, std::size_t end) override {
     const std::size_t begin = position_;
     has_points_ = points_.allowed.contains(function_);
@@ -37,17 +40,24 @@ class AccessInstrumenter : CheckPlanner {
     const std::size_t after_locals = position_;
     locals_.clear();
     frame_points_.clear();
+    const std::string parameters = SignatureOf(function_).parameters;
+    is_variadic_ = points_.variadic.contains(function_) && parameters.ends_with(kI32);
     ReadInstructions(end);
     // No other thread can see these accesses, which are most of those in unoptimized code.
     if (IsFramePrivate()) {
       for (const std::size_t place : frame_points_) Revert(place);
     }
     if (locals_.empty()) return;
+    std::string entry;
+    if (is_variadic_) {
+      AppendInstruction(entry, kLocalGet, parameters.size() - 1);
+      AppendInstruction(entry, kLocalSet, LocalFor(kArguments, kI32));
+    }
     std::string declaration;
     AppendNumber(declaration, groups + locals_.size());
     declaration.append(module_, after_count, after_locals - after_count);
     for (const auto& [operand, type] : locals_) declaration += {1, type};
-    Splice(begin, after_locals, declaration);
+    Splice(begin, after_locals, declaration + entry);
   }
 
   void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
@@ -65,6 +75,14 @@ class AccessInstrumenter : CheckPlanner {
     NoteOrigin();
     code_.append(module_, place, position_ - place).append(after);
     Splice(place, position_, std::exchange(code_, {}), std::exchange(origins_, {}));
+  }
+
+  // A call without variable arguments passes null as their address. Functions such as fcntl read
+  // one anyway, which is harmless on Linux. In such a call, loads are checked with the size 0.
+  void ZeroSizeWithoutArguments() {
+    AppendConstant(code_, 0);
+    AppendInstruction(code_, kLocalGet, LocalFor(kArguments, kI32));
+    AppendBytes(code_, {kSelect});
   }
 
   void WriteBeforeAccess(const MemoryAccess& access) {
@@ -110,6 +128,7 @@ class AccessInstrumenter : CheckPlanner {
     } else {
       AppendConstant(code_, access.size);
     }
+    if (is_variadic_ && access.kind == MemoryAccess::kLoad) ZeroSizeWithoutArguments();
     WriteCall(check);
   }
 
@@ -159,6 +178,7 @@ class AccessInstrumenter : CheckPlanner {
   // The present function.
   bool has_points_ = false;
   bool is_checked_ = false;
+  bool is_variadic_ = false;
   std::vector<std::size_t> frame_points_;  // their places
   // The locals that it gets, by the position and the type of their operand.
   std::uint64_t first_local_ = 0;

@@ -30,6 +30,7 @@ struct AccessPoints {
   std::set<std::uint64_t> allowed;  // the functions that get points
   std::set<std::uint64_t> checked;  // those, and the others that get checks
   std::set<std::uint64_t> library;  // the functions of the C library
+  std::set<std::uint64_t> variadic;
 };
 
 // Returns nothing for a module that is not understood. Code moves.

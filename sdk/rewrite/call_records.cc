@@ -35,6 +35,15 @@ std::size_t FixedParametersInLibrary(std::string_view function) {
   return 0;
 }
 
+// A mangled name has "z" for "...", unless that is the end of a name behind its length.
+bool EndsWithEllipsis(std::string_view symbol) {
+  if (!symbol.starts_with("_Z") || !symbol.ends_with('z')) return false;
+  for (std::size_t length = 1; length < symbol.size(); ++length) {
+    if (symbol.substr(0, symbol.size() - length).ends_with(std::to_string(length))) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 std::string CallRecords::OfVariadicFunction(std::string_view name, std::size_t parameters) {
@@ -45,6 +54,9 @@ std::string CallRecords::OfUnit(const Unit& unit) {
   std::string lines = "unit\n";
   for (const std::string_view name : unit.globals) lines.append("global ").append(name) += '\n';
   for (const std::string_view name : unit.locals) lines.append("local ").append(name) += '\n';
+  for (const std::string_view name : unit.variadic_locals) {
+    lines.append("variadic-local ").append(name) += '\n';
+  }
   for (const auto& [name, convention] : unit.calls) {
     if (convention == Convention::kUnknown) continue;
     lines += convention == Convention::kFixed ? "fixed-call " : "variadic-call ";
@@ -82,6 +94,8 @@ void CallRecords::ReadSection(const Section& section) {
       globals_.insert(name);
     } else if (kind == "local") {
       units_.back().locals.push_back(name);
+    } else if (kind == "variadic-local") {
+      units_.back().variadic_locals.push_back(name);
     } else {
       units_.back().calls[name] = kind == "fixed-call" ? Convention::kFixed : Convention::kVariadic;
     }
@@ -98,6 +112,21 @@ Convention CallRecords::ConventionOf(const Origin& function,
   const std::size_t variadic = variadic_.count(function.symbol);
   if (variadic == 0) return all > 0 ? Convention::kFixed : Convention::kUnknown;
   return variadic >= all ? Convention::kVariadic : Convention::kUnknown;
+}
+
+std::set<std::uint64_t> CallRecords::VariadicFunctions(
+    const Symbols& symbols, const std::vector<std::string>& libraries) const {
+  std::set<std::string_view> names;
+  for (const Unit& unit : units_)
+    names.insert(unit.variadic_locals.begin(), unit.variadic_locals.end());
+  std::set<std::uint64_t> functions;
+  for (const auto& [function, origin] : symbols.functions()) {
+    if (names.contains(origin.symbol) || EndsWithEllipsis(origin.symbol) ||
+        ConventionOf(origin, libraries) == Convention::kVariadic) {
+      functions.insert(function);
+    }
+  }
+  return functions;
 }
 
 std::string CallRecords::FindProblem(const Symbols& symbols,

@@ -5,9 +5,10 @@
 // (driver/unprototyped_calls.h), and the linker joins those. Each line is one of these:
 //
 //   variadic NAME FIXED-PARAMETERS   a definition
-//   unit                             begins the lines of one source, of the next four kinds
+//   unit                             begins the lines of one source, of the next five kinds
 //   global NAME                      any definition that other files can call
 //   local NAME                       any other definition
+//   variadic-local NAME              says more about such a one
 //   fixed-call NAME                  the source calls this function of another file
 //   variadic-call NAME
 //   call NAME MOST-ARGUMENTS SOURCE  from earlier releases: a call with no prototype and no thunk
@@ -47,6 +48,7 @@ class CallRecords : ModuleReader {
   struct Unit {
     std::vector<std::string_view> globals;
     std::vector<std::string_view> locals;
+    std::vector<std::string_view> variadic_locals;
     std::map<std::string_view, Convention> calls;
   };
 
@@ -60,6 +62,9 @@ class CallRecords : ModuleReader {
   // files are below `libraries`, has no records.
   std::string FindProblem(const Symbols& symbols, const std::vector<std::string>& libraries) const;
   Convention ConventionOf(const Origin& function, const std::vector<std::string>& libraries) const;
+  // The variadic functions, also local ones and those of C++, and any others with their names.
+  std::set<std::uint64_t> VariadicFunctions(const Symbols& symbols,
+                                            const std::vector<std::string>& libraries) const;
   bool HasCallOf(std::string_view name) const { return calls_.contains(name); }
   const std::vector<Unit>& units() const { return units_; }
   const std::map<std::string_view, std::size_t>& common_symbols() const { return common_; }

@@ -37,7 +37,7 @@ namespace {
 AccessPoints ChooseAccessPoints(std::uint64_t point, const Symbols& symbols,
                                 const std::set<std::uint64_t>& interruptible,
                                 const std::vector<std::string>& libraries) {
-  AccessPoints points = {point, {}, {}, {}};
+  AccessPoints points = {point, {}, {}, {}, {}};
   for (const auto& [function, origin] : symbols.functions()) {
     const std::string_view file = origin.file;
     const bool is_own = std::ranges::none_of(
@@ -120,6 +120,10 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   problem = CallRecords(module).FindProblem(symbols, options.libraries);
   if (!problem.empty()) return std::nullopt;
   const bool wants_write_barriers = WantsWriteBarriers(module, symbols, options.switches);
+  std::set<std::uint64_t> variadic;
+  if (options.switches.simulation) {
+    variadic = CallRecords(module).VariadicFunctions(symbols, options.libraries);
+  }
   // First, since the other passes have to see the calls that these add.
   std::string note;
   if (apply(WithMismatchedCalls(module, symbols, options.libraries, note)))
@@ -161,6 +165,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   const bool has_access_points = options.switches.simulation && point;
   if (has_access_points) {
     AccessPoints points = ChooseAccessPoints(*point, symbols, interruptible, options.libraries);
+    points.variadic = std::move(variadic);
     // A program without preemption points has no other thread or process to switch to.
     if (!preempt_now) points.allowed.clear();
     if (!apply(WithAccessPoints(module, symbols, points))) {

@@ -9,13 +9,16 @@
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
+#include <stdarg.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -85,6 +88,14 @@ static void *Moved(void) {
   return block;
 }
 
+// Like many wrappers of open, it fetches an argument that may be missing.
+static void ReadWithOption(const volatile char *place, ...) {
+  va_list list;
+  va_start(list, place);
+  sink = va_arg(list, int) + *place;
+  va_end(list);
+}
+
 // clang-format off
 static void MakeError(void) {
   char buffer[256];
@@ -97,6 +108,7 @@ static void MakeError(void) {
   if (Is("null-mutex")) pthread_mutex_lock(Hide(NULL));  // SIGSEGV: read through a null pointer
   if (Is("null-atomic")) atomic_fetch_add((atomic_int *)Hide(NULL), 1);  // SIGSEGV: write through a null pointer
   if (Is("null-vector")) *(Vector *)Hide(buffer) = *(Vector *)Hide(NULL);  // SIGSEGV: read through a null pointer
+  if (Is("null-variadic")) ReadWithOption(At(NULL), 1);  // SIGSEGV: read through a null pointer
   if (Is("null-call")) ((void (*)(void))Hide(NULL))();  // SIGSEGV: a null function pointer was called
   if (Is("literal")) *At("text") = 1;  // SIGSEGV: write to a constant
   if (Is("table")) *At(kTable) = 1;  // SIGSEGV: write to a constant
@@ -192,6 +204,8 @@ static void BeCorrect(void) {
   char *const pages = MapFile(kBoth);
   assert(ftruncate(file, kPage + 1) == 0);
   At(pages)[2 * kPage - 1] = 1;
+  assert(fcntl(file, F_GETFD) == 0 && ioctl(file, FIOCLEX) == 0 && prctl(PR_GET_DUMPABLE) == 1);
+  ReadWithOption("");
   if (gettid() == getpid()) UseMostOfStack();
   // More blocks than the quarantine holds, with the contents of freed ones.
   for (size_t size = 4; size < 1500; ++size) {
