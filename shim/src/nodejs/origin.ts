@@ -60,11 +60,23 @@ function checkVersion(): void {
   if (problem !== undefined) throw new Error(problem);
 }
 
+/** `--cpu-prof` and its like, without which a profile would leave out the programs. */
+function profilerOptions(): string[] {
+  const inherited = process.env['NODE_OPTIONS']?.match(/("[^"]*"|\S)+/g) ?? [];
+  const words = [...inherited.map((word) => word.replaceAll('"', '')), ...process.execArgv];
+  // With `--cpu-prof-name`, the threads would overwrite each other's files.
+  return words.flatMap((word, index) => {
+    if (/^--cpu-prof-(dir|interval)$/.test(word)) return words.slice(index, index + 2);
+    return /^--cpu-prof($|-(dir|interval)=)/.test(word) ? word : [];
+  });
+}
+
 function startThread(script: URL, options: WorkerOptions): Worker {
   return new Worker(script, {
     ...options,
     // The options and preloads of the user's process are not meant for a node. Deno rejects this one.
-    execArgv: runtimeName === 'deno' ? [] : ['--disable-warning=ExperimentalWarning'],
+    execArgv:
+      runtimeName === 'deno' ? [] : ['--disable-warning=ExperimentalWarning', ...profilerOptions()],
     env: { ...process.env, NODE_OPTIONS: '' },
     ...(runtimeName === 'node' && { resourceLimits }),
   });
