@@ -4,6 +4,7 @@
  *     backtab.mjs       the tool, for Node 20
  *     host.mjs          the process that owns a profile's browser
  *     sim-worker.mjs    the threads of the command `sim`
+ *     debug-worker.mjs  the thread of `sim --debug`
  *     toolchain.mjs     what cli/launcher.mjs needs for `setup`
  *     doctor.mjs        the same for `doctor`
  *     cargo*.mjs        the same for `cargo`, and what its compiler calls
@@ -100,6 +101,7 @@ if (!upToDate()) {
         backtab: 'cli/src/main.ts',
         host: 'cli/src/host/main.ts',
         'sim-worker': 'cli/src/sim/worker.ts',
+        'debug-worker': 'cli/src/debug/worker.ts',
         doctor: 'cli/src/doctor.ts',
         cargo: 'cli/src/cargo/command.ts',
         'cargo-adapt': 'builder/rust/adapt.ts',

@@ -20,7 +20,7 @@ const observers: Record<string, RunOptions> = {
   '--trace=PACKAGES': { onevent, trace: ['io', 'filesystem', 'clocks', 'sockets'] },
   'the Replay page': {
     ...{ onevent, trace: [] },
-    onstop: async (read) => void (await read('server', '/')),
+    onstop: (read) => read('server', '/').then(onevent),
   },
 };
 

@@ -179,6 +179,16 @@ export function simCommand(ended: Ended): Command {
       '--test',
       "run a test of CTest or Meson, with this machine's files, and with its own output and status",
     )
+    .optionsGroup('Options for debugging:')
+    .addOption(new Option('--debug', 'replay one seed or a failure file in LLDB').conflicts('test'))
+    .addOption(
+      new Option('--debug-node <name>', 'debug this node (default: the one that fails)').implies({
+        debug: true,
+      }),
+    )
+    .addOption(
+      new Option('--debug-wait', 'wait for an LLDB that you start').implies({ debug: true }),
+    )
     .optionsGroup('Advanced options:')
     .option('--keep-going', 'run all seeds, also after one has failed')
     .addOption(parsed('--jobs <count>', 'use this many threads (default: all cores)', parseJobs))

@@ -26,6 +26,7 @@ import { version } from '../build-info.ts';
 import { Progress } from '../client/progress.ts';
 import { fileProblem, messageOf, ToolError } from '../../../builder/errors.ts';
 import type { PathPair } from '../options.ts';
+import { debug, type DebugOptions } from '../debug/session.ts';
 import { LiveOutput } from '../sim/live-output.ts';
 import { Pool } from '../sim/pool.ts';
 import { saveCoverage } from '../sim/profile-file.ts';
@@ -54,7 +55,7 @@ export const failConditions = ['child-crash', 'unreached', 'untested'] as const;
 export type FailCondition = (typeof failConditions)[number];
 
 /** The options of `backtab sim`. */
-export interface SimOptions extends ProgramOptions {
+export interface SimOptions extends DebugOptions, ProgramOptions {
   seed?: number;
   seeds?: readonly [first: number, last: number];
   faults?: readonly FaultFamily[];
@@ -80,7 +81,6 @@ export async function sim(
   args: readonly string[],
   options: SimOptions,
 ): Promise<number> {
-  const interrupted = catchSignals();
   const { failure, ...target } = await readTarget(path, args, options);
   const { seed, seeds, faults, timeLimit, watchdog } = options;
   if (failure !== undefined && (seed ?? seeds ?? faults ?? timeLimit) !== undefined) {
@@ -102,6 +102,8 @@ export async function sim(
     ...(watchdog && { watchdogMs: watchdog }),
     ...(options.failOn?.includes('child-crash') && { failOnChildCrash: true }),
   };
+  if (options.debug) return await debug(simulation, failure ?? { seed }, options);
+  const interrupted = catchSignals();
   if (options.test && (!target.isProgram || process.platform === 'win32')) {
     throw new ToolError('--test needs a single program, and Linux or macOS; leave it out');
   }

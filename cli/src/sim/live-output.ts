@@ -1,5 +1,8 @@
 import { formatDuration, type SimEvent } from '../../../shim/src/sim/index.ts';
 
+/** The types of the events that are shown. */
+export const shownEvents = ['stdout', 'stderr', 'fault', 'syscall'];
+
 const NEWLINE = 10;
 
 /** Shows the output and the faults of a run while it happens. */

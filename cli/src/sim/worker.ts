@@ -8,10 +8,9 @@ import {
   type SimEvent,
   type SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
+import { shownEvents } from './live-output.ts';
 import type { FromWorker, ToWorker } from './messages.ts';
 import { HostFiles } from './suite/host-files.ts';
-
-const shownEvents = ['stdout', 'stderr', 'fault', 'syscall'];
 
 const post = (message: FromWorker): void => parentPort?.postMessage(message);
 // cast: pool.ts starts this worker.

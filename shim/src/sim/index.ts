@@ -60,3 +60,5 @@ export { formatDuration } from './duration.ts';
 export { hasFailed } from './result.ts';
 /** @internal */
 export { investigate, search, type Runner, type RunRequest } from './search.ts';
+/** @internal */
+export * from './for-debugger.ts';

@@ -19,6 +19,10 @@ export const findABug: Steps = {
     './backtab sim overdraft.json': fails(RegExp(`\\] writev\\(1,[^]*${overdraft.source}`)),
     'git apply': prints(/^(?![^]*never held)[^]*^300 seeds passed/m),
   },
+  'docs/guide/debugging.md': {
+    './backtab cc -g': fails(/wanted=3\) at stock\.c:7[^]*count = -1/),
+    './backtab cc -O2': prints(/^ordinary\/.*\.cpuprofile\nsimulated\/.*\.cpuprofile$/m),
+  },
   'docs/guide/coverage.md': {
     './backtab cc': prints(/\| +[1-9]\d\d\| +int file[^]*\| +0\| +perror/),
   },
