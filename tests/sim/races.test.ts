@@ -16,7 +16,7 @@ async function simulate(source: string, flags: string, ...args: string[]): Promi
 }
 
 const threadRaces =
-  'counter shared-work unjoined quick-exit use-after-exit crowd overdraft lost-wake-up lock-order aba publication reference-count stolen-wake-up peterson rare-path sleep long-sleep spurious-wake-up';
+  'counter shared-work unjoined quick-exit use-after-exit crowd early-flag overdraft lost-wake-up lock-order aba publication reference-count stolen-wake-up peterson rare-path sleep long-sleep spurious-wake-up';
 /** These need two stalls in the right places, as 2 % of the seeds have. 300 would miss in one build of 200. */
 const rare = new Set(['aba', 'peterson']);
 /** A tenth of the seeds find these, and without the stall before an exit a few in 1,000 would. */

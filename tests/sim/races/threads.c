@@ -467,6 +467,27 @@ static void UseAfterExit(void) {
   usleep(1000);
 }
 
+static volatile int table_size;
+
+static void *PrepareTable(void *) {
+  if (shared) return NULL;
+  pthread_mutex_lock(&mutex);
+  if (is_buggy) shared = 1;
+  if (table_size == 0) table_size = 8;
+  if (!is_buggy) shared = 1;
+  pthread_mutex_unlock(&mutex);
+  return NULL;
+}
+
+static void *UseTable(void *) {
+  PrepareTable(NULL);
+  assert(table_size == 8);
+  return NULL;
+}
+
+// Without a stall, only the first thread touches the table.
+static void EarlyFlag(void) { RUN(UseTable, PrepareTable); }
+
 static atomic_int entries;
 
 static void *Announce(void *) {
@@ -527,6 +548,7 @@ int main(int argc, char **argv) {
                {"unjoined", Unjoined},
                {"quick-exit", UnjoinedAtQuickExit},
                {"use-after-exit", UseAfterExit},
+               {"early-flag", EarlyFlag},
                {"crowd", Crowd},
                {"spinning", Spinning},
                {"timeout", Timeout},

@@ -49,7 +49,7 @@ export function hasOnlyLibraryPoints(node: SimNode): boolean {
 }
 
 function profileOf(node: SimNode): Profile {
-  return node.run.learned(`points of ${node.name}`, () => new Profile());
+  return node.run.learned(`points of ${node.name}`, () => new Profile(node.run.setup.rules));
 }
 
 /** The visits of one thread to one site. */

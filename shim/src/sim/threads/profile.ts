@@ -1,3 +1,4 @@
+import type { Rules } from '../rules.ts';
 import { kindOf, librarySite, NESTED_LOCK, pointKind, RETAKEN_LOCK } from './points.ts';
 
 /** How many words of memory are remembered. Sites that reach only further ones count as private. */
@@ -26,13 +27,22 @@ const takingWork = new Set<number>([pointKind.atomic, pointKind.lock, pointKind.
  * Why a switch at a site could matter:
  *
  * - `race`: it touches a word that threads share and write without a common mutex. Atomics are such words.
+ * - `published`: it follows a racing write, which can lead other threads to memory that looks private.
  * - `lock`, `nested`: it takes a shared lock, the latter while the thread holds a mutex.
  * - `retaken`: it takes a shared mutex again, with no other lock or `call` since it has released it.
  * - `call`: it is a system call on files, sockets, signals or the like.
  * - `other`: its word has a mutex, its call is routine, or the site is unknown.
  * - `private`: its memory is used by one thread, or written by none.
  */
-export type SiteClass = 'race' | 'lock' | 'nested' | 'retaken' | 'call' | 'other' | 'private';
+export type SiteClass =
+  | 'race'
+  | 'published'
+  | 'lock'
+  | 'nested'
+  | 'retaken'
+  | 'call'
+  | 'other'
+  | 'private';
 
 /** A thread at a point. */
 export interface Visit {
@@ -81,9 +91,19 @@ export class Profile {
   readonly #routineCalls = new Set<number>();
   /** By the number of a thread. */
   readonly #births = new Map<number, Birth>();
+  /** By the site of an access: the write that came right before a thread's first visit to it. */
+  readonly #precedingWrites: Map<number, number> | undefined;
+  /** The same by the word, for an inlined copy of the code that this run has not reached. */
+  readonly #writesBeforeWords = new Map<number, number>();
+  /** By thread: its last site, if that may have written. */
+  readonly #lastWrites: (number | undefined)[] = [];
   #hasAccesses = false;
   #visitCount = 0;
   #lastMs = Infinity;
+
+  constructor(rules: Rules) {
+    this.#precedingWrites = rules < 2 ? undefined : new Map();
+  }
 
   /** Notes the time of a point. */
   noteTime(nowMs: number): void {
@@ -111,6 +131,7 @@ export class Profile {
     const visits = this.visits.get(site) ?? new Map<number, number>();
     const count = (visits.get(thread) ?? 0) + 1;
     this.visits.set(site, visits.set(thread, count));
+    this.#noteOrder(visit, count);
     this.#hasAccesses ||= kind < pointKind.lock;
     if (kind === pointKind.libraryCall && address >>> 0 < LOWEST_OBJECT)
       this.#conflicting.add(site);
@@ -135,12 +156,32 @@ export class Profile {
     // Without -fsimulation, polls are all that is seen of atomics.
     if (kind === pointKind.poll) return this.#hasAccesses ? 'other' : 'race';
     if (this.#racing.has(site)) return 'race';
+    if (this.#isRacingSite(this.#precedingWrites?.get(site))) return 'published';
     const isKnown = this.visits.has(site);
     if (isKnown && !this.#conflicting.has(site)) return 'private';
     if (kind === pointKind.lock && (site & NESTED_LOCK) !== 0) return 'nested';
     if (kind === pointKind.lock) return (site & RETAKEN_LOCK) === 0 ? 'lock' : 'retaken';
     const word = isKnown ? undefined : this.#words.get(address >>> 2);
-    return word !== undefined && isRacing(word) ? 'race' : 'other';
+    if (word === undefined) return 'other';
+    if (isRacing(word)) return 'race';
+    return this.#isRacingSite(this.#writesBeforeWords.get(address >>> 2)) ? 'published' : 'other';
+  }
+
+  #isRacingSite(site: number | undefined): boolean {
+    return site !== undefined && this.#racing.has(site);
+  }
+
+  #noteOrder({ site, address, thread }: Visit, count: number): void {
+    const kind = kindOf(site);
+    // An atomic operation also reports a poll.
+    if (kind === pointKind.poll || this.#precedingWrites === undefined) return;
+    const write = this.#lastWrites[thread];
+    if (write !== undefined && count === 1 && kind < pointKind.lock) {
+      this.#precedingWrites.set(site, write);
+      this.#writesBeforeWords.set(address >>> 2, write);
+    }
+    this.#lastWrites[thread] =
+      kind === pointKind.write || kind === pointKind.atomic ? site : undefined;
   }
 
   /** Locks and calls of the C library count as writes to their object. */

@@ -29,7 +29,15 @@ export const LONGEST_STALL_MS = 250;
 /** No stall tries to outlast a sleep that is longer than this. */
 const LONGEST_SLEEP_MS = 10_000;
 
-const allClasses: readonly SiteClass[] = ['other', 'race', 'lock', 'nested', 'retaken', 'call'];
+const allClasses: readonly SiteClass[] = [
+  'other',
+  'race',
+  'published',
+  'lock',
+  'nested',
+  'retaken',
+  'call',
+];
 
 /** The classes of sites at which a seed can stall. Each list needs a site of its first class. */
 const focuses: readonly (readonly SiteClass[])[] = [
@@ -39,6 +47,8 @@ const focuses: readonly (readonly SiteClass[])[] = [
   ['race', 'lock', 'nested', 'retaken'],
   ['lock', 'nested', 'retaken', 'race'],
   ['lock', 'nested', 'retaken'],
+  ['published', 'race'],
+  ['published', 'race'],
   ['retaken'],
   ['nested'],
   ['nested'],
@@ -212,7 +222,7 @@ export class Strategy {
   }
 
   /** @param random - the stall's own, so that it is the same whichever others are left out */
-  limitsOf({ thread, site }: Visit, random: Random): StallLimits {
+  limitsOf({ thread, site, address }: Visit, random: Random): StallLimits {
     const limits = {
       ms: 0,
       points: Infinity,
@@ -220,8 +230,10 @@ export class Strategy {
       priority: random.fraction(),
       canEndFirst: this.#canEndFirst,
     };
-    // The thread that signals should get there first.
-    if (site === librarySite.conditionWait && random.chance(3 / 4)) {
+    // The thread that signals, or that reads what was published, should get there first.
+    const waits =
+      site === librarySite.conditionWait || this.#profile.classOf(site, address) === 'published';
+    if (waits && random.chance(3 / 4)) {
       return { ...limits, priority: -1 };
     }
     if (this.groups) {
