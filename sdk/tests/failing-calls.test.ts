@@ -21,8 +21,6 @@ function named(stderr: string): string[] {
 
 /** Arguments with which a function gets as far as its system call. The default is zeros. */
 const calls: Readonly<Record<string, string>> = {
-  adjtimex: '(long)buffer',
-  clock_adjtime: '0, (long)buffer',
   clone: '(long)main, (long)(buffer + 128), 0',
   execl: 'text, text, 0',
   execle: 'text, text, 0, 0',

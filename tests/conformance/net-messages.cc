@@ -1,5 +1,8 @@
 // UDP's control messages, batches of messages, and datagrams that are sent in parts.
+#include <linux/net_tstamp.h>
 #include <sys/time.h>
+#include <sys/timex.h>
+#include <time.h>
 
 #include "support/messages.h"
 
@@ -80,6 +83,22 @@ void Timestamps() {
   const timeval stamp = message.Find<timeval>(SOL_SOCKET, SCM_TIMESTAMP).at(0);
   Print("in between", timercmp(&stamp, &before, <) || timercmp(&stamp, &after, >) ? "no" : "yes");
   Print("hop limit", message.Find<int>(IPPROTO_IP, IP_TTL).at(0));
+
+  Section("SO_TIMESTAMPING and adjtimex, as time servers use them");
+  const int flags = SOF_TIMESTAMPING_SOFTWARE | SOF_TIMESTAMPING_RX_SOFTWARE;
+  TRY(SetOption(self, SOL_SOCKET, SO_TIMESTAMPING, flags));
+  TRY(SetOption(self, SOL_SOCKET, SO_TIMESTAMPING, -1));
+  SendTo(self, "x", LocalOf(self));
+  Message stamped(64, 256);
+  Print("received", stamped.Receive(self));
+  timex state{};
+  TRY(clock_adjtime(CLOCK_MONOTONIC, &state));
+  TRY(adjtimex(&state));
+  Print("tolerance", state.tolerance);
+  for (const timespec& time : stamped.Find<timespec>(SOL_SOCKET, SCM_TIMESTAMPING)) {
+    Print("in between",
+          after.tv_sec <= time.tv_sec && time.tv_sec <= state.time.tv_sec ? "yes" : "no");
+  }
 }
 
 void Batches() {

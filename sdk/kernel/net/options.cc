@@ -1,6 +1,7 @@
 // setsockopt and getsockopt. A table says which integer options exist and what values they take.
 // The sockets look up those that have an effect here; the rest are tuning hints, and only stored.
 
+#include <linux/net_tstamp.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -24,6 +25,10 @@ constexpr int kSmallestSendBuffer = 4608;
 // The size of Linux's struct tcp_info, and of the name of a congestion control.
 constexpr size_t kTcpInfoSize = 232;
 constexpr char kCongestionControl[16] = "cubic";
+
+// The flags of SO_TIMESTAMPING that need no error queue.
+constexpr int kReceiveTimestamps = SOF_TIMESTAMPING_RX_SOFTWARE | SOF_TIMESTAMPING_SOFTWARE |
+                                   SOF_TIMESTAMPING_RX_HARDWARE | SOF_TIMESTAMPING_RAW_HARDWARE;
 
 enum Kind : uint8_t {
   kFlag,       // any value but 0 is 1
@@ -62,6 +67,7 @@ constexpr Definition kDefinitions[] = {
     {SOL_SOCKET, SO_SNDBUF, kBuffer, 0, kSmallestSendBuffer},
     {SOL_SOCKET, SO_SNDBUFFORCE, kPrivileged},
     {SOL_SOCKET, SO_TIMESTAMP, kFlag},
+    {SOL_SOCKET, SO_TIMESTAMPING, kAny},
     {SOL_SOCKET, SO_TIMESTAMPNS, kFlag},
     {IPPROTO_TCP, TCP_CORK, kFlag},
     {IPPROTO_TCP, TCP_DEFER_ACCEPT, kAny},
@@ -142,6 +148,9 @@ long Normalize(const Definition& option, int& value) {
     case kAny:
       if (key == OptionKey(SOL_SOCKET, SO_RCVLOWAT) && value <= 0) value = value < 0 ? INT_MAX : 1;
       if (key == OptionKey(IPPROTO_IP, IP_TOS)) value &= UINT8_MAX;
+      if (key == OptionKey(SOL_SOCKET, SO_TIMESTAMPING) && (value & ~kReceiveTimestamps) != 0) {
+        return -EINVAL;
+      }
       return 0;
     case kOrInitial:
       if (value == -1) value = option.initial;
@@ -255,6 +264,9 @@ SYSTEM_CALL(setsockopt, (int descriptor, int level, int name, UserAddress value,
       return -EPERM;
     case OptionKey(IPPROTO_TCP, TCP_CONGESTION):
       return SetCongestionControl(value, size);
+    case OptionKey(SOL_SOCKET, SO_TIMESTAMPING):
+      if (socket->protocol() != IPPROTO_UDP) return -ENOPROTOOPT;
+      [[fallthrough]];
     default:
       return SetInteger(*socket, level, name, value, size);
   }

@@ -1,5 +1,6 @@
 #include "net/socket.h"
 
+#include <linux/net_tstamp.h>
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
@@ -117,10 +118,15 @@ size_t Socket::ReceiveTarget(size_t size, int flags) const {
 
 void Socket::PutTimestamp(IncomingMessage& message) const {
   const bool precise = options_.IsOn(SOL_SOCKET, SO_TIMESTAMPNS);
-  if (!precise && !options_.IsOn(SOL_SOCKET, SO_TIMESTAMP)) return;
+  const bool single = precise || options_.IsOn(SOL_SOCKET, SO_TIMESTAMP);
+  const bool triple = (options_.Get(SOL_SOCKET, SO_TIMESTAMPING) & SOF_TIMESTAMPING_SOFTWARE) != 0;
+  if (!single && !triple) return;
   Timespec now = ToTimespec(host::WallClock());
+  // The other two are the hardware's.
+  const Timespec times[] = {now, {}, {}};
   if (!precise) now.nanoseconds /= 1000;
-  message.PutControl(SOL_SOCKET, precise ? SO_TIMESTAMPNS : SO_TIMESTAMP, now);
+  if (single) message.PutControl(SOL_SOCKET, precise ? SO_TIMESTAMPNS : SO_TIMESTAMP, now);
+  if (triple) message.PutControl(SOL_SOCKET, SO_TIMESTAMPING, times);
 }
 
 long Socket::BrokenPipe(int flags) {
