@@ -16,9 +16,9 @@ async function simulate(source: string, flags: string, ...args: string[]): Promi
 }
 
 const threadRaces =
-  'counter shared-work unjoined quick-exit use-after-exit crowd early-flag overdraft lost-wake-up lock-order aba publication reference-count stolen-wake-up peterson rare-path sleep long-sleep spurious-wake-up';
-/** These need two stalls in the right places, as 2 % of the seeds have. 300 would miss in one build of 200. */
-const rare = new Set(['aba', 'peterson']);
+  'counter shared-work unjoined quick-exit use-after-exit crowd early-flag stale-check overdraft lost-wake-up lock-order aba publication reference-count stolen-wake-up peterson rare-path sleep long-sleep spurious-wake-up';
+/** Only 1 to 3 % of the seeds find these, so 300 would miss in some builds. */
+const rare = new Set(['aba', 'peterson', 'early-flag', 'stale-check']);
 /** A tenth of the seeds find these, and without the stall before an exit a few in 1,000 would. */
 const atExit = new Set(['unjoined', 'quick-exit', 'use-after-exit']);
 const libraryRaces = 'singleton string cache pool philosophers';

@@ -488,6 +488,27 @@ static void *UseTable(void *) {
 // Without a stall, only the first thread touches the table.
 static void EarlyFlag(void) { RUN(UseTable, PrepareTable); }
 
+static volatile bool is_closed;
+static volatile int connections = 1;
+
+static void *CloseOnce(void *) {
+  if (!is_buggy) pthread_mutex_lock(&mutex);
+  if (!is_closed) {
+    // A second thread that comes this far leaves, unless the first has finished.
+    if (shared++ == 0) {
+      assert(connections == 1);
+      connections = 0;
+      is_closed = true;
+    }
+    shared--;
+  }
+  if (!is_buggy) pthread_mutex_unlock(&mutex);
+  return NULL;
+}
+
+// Without a stall, only the first thread passes the check.
+static void StaleCheck(void) { RUN(CloseOnce, CloseOnce); }
+
 static atomic_int entries;
 
 static void *Announce(void *) {
@@ -549,6 +570,7 @@ int main(int argc, char **argv) {
                {"quick-exit", UnjoinedAtQuickExit},
                {"use-after-exit", UseAfterExit},
                {"early-flag", EarlyFlag},
+               {"stale-check", StaleCheck},
                {"crowd", Crowd},
                {"spinning", Spinning},
                {"timeout", Timeout},

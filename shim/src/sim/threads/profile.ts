@@ -28,6 +28,7 @@ const takingWork = new Set<number>([pointKind.atomic, pointKind.lock, pointKind.
  *
  * - `race`: it touches a word that threads share and write without a common mutex. Atomics are such words.
  * - `published`: it follows a racing write, which can lead other threads to memory that looks private.
+ * - `checked`: it follows a racing read, which may have kept the other threads from getting here.
  * - `lock`, `nested`: it takes a shared lock, the latter while the thread holds a mutex.
  * - `retaken`: it takes a shared mutex again, with no other lock or `call` since it has released it.
  * - `call`: it is a system call on files, sockets, signals or the like.
@@ -37,6 +38,7 @@ const takingWork = new Set<number>([pointKind.atomic, pointKind.lock, pointKind.
 export type SiteClass =
   | 'race'
   | 'published'
+  | 'checked'
   | 'lock'
   | 'nested'
   | 'retaken'
@@ -91,18 +93,18 @@ export class Profile {
   readonly #routineCalls = new Set<number>();
   /** By the number of a thread. */
   readonly #births = new Map<number, Birth>();
-  /** By the site of an access: the write that came right before a thread's first visit to it. */
-  readonly #precedingWrites: Map<number, number> | undefined;
+  /** By the site of an access: the site that came right before a thread's first visit to it. */
+  readonly #beforeSites: Map<number, number> | undefined;
   /** The same by the word, for an inlined copy of the code that this run has not reached. */
-  readonly #writesBeforeWords = new Map<number, number>();
-  /** By thread: its last site, if that may have written. */
-  readonly #lastWrites: (number | undefined)[] = [];
+  readonly #beforeWords = new Map<number, number>();
+  /** By thread: its last site. */
+  readonly #lastSites: (number | undefined)[] = [];
   #hasAccesses = false;
   #visitCount = 0;
   #lastMs = Infinity;
 
   constructor(rules: Rules) {
-    this.#precedingWrites = rules < 2 ? undefined : new Map();
+    this.#beforeSites = rules < 2 ? undefined : new Map();
   }
 
   /** Notes the time of a point. */
@@ -156,7 +158,8 @@ export class Profile {
     // Without -fsimulation, polls are all that is seen of atomics.
     if (kind === pointKind.poll) return this.#hasAccesses ? 'other' : 'race';
     if (this.#racing.has(site)) return 'race';
-    if (this.#isRacingSite(this.#precedingWrites?.get(site))) return 'published';
+    const following = this.#classAfter(this.#beforeSites?.get(site));
+    if (following !== undefined) return following;
     const isKnown = this.visits.has(site);
     if (isKnown && !this.#conflicting.has(site)) return 'private';
     if (kind === pointKind.lock && (site & NESTED_LOCK) !== 0) return 'nested';
@@ -164,24 +167,25 @@ export class Profile {
     const word = isKnown ? undefined : this.#words.get(address >>> 2);
     if (word === undefined) return 'other';
     if (isRacing(word)) return 'race';
-    return this.#isRacingSite(this.#writesBeforeWords.get(address >>> 2)) ? 'published' : 'other';
+    return this.#classAfter(this.#beforeWords.get(address >>> 2)) ?? 'other';
   }
 
-  #isRacingSite(site: number | undefined): boolean {
-    return site !== undefined && this.#racing.has(site);
+  #classAfter(site: number | undefined): SiteClass | undefined {
+    if (site === undefined || !this.#racing.has(site)) return undefined;
+    if (kindOf(site) === pointKind.libraryCall) return undefined;
+    return kindOf(site) === pointKind.read ? 'checked' : 'published';
   }
 
   #noteOrder({ site, address, thread }: Visit, count: number): void {
     const kind = kindOf(site);
     // An atomic operation also reports a poll.
-    if (kind === pointKind.poll || this.#precedingWrites === undefined) return;
-    const write = this.#lastWrites[thread];
-    if (write !== undefined && count === 1 && kind < pointKind.lock) {
-      this.#precedingWrites.set(site, write);
-      this.#writesBeforeWords.set(address >>> 2, write);
+    if (kind === pointKind.poll || this.#beforeSites === undefined) return;
+    const last = this.#lastSites[thread];
+    if (last !== undefined && count === 1 && kind < pointKind.lock) {
+      this.#beforeSites.set(site, last);
+      this.#beforeWords.set(address >>> 2, last);
     }
-    this.#lastWrites[thread] =
-      kind === pointKind.write || kind === pointKind.atomic ? site : undefined;
+    this.#lastSites[thread] = site;
   }
 
   /** Locks and calls of the C library count as writes to their object. */
