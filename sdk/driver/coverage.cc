@@ -18,6 +18,17 @@ constexpr std::string_view kSetFlag = "@llvm.instrprof.cover(";
 
 using Counters = std::set<std::uint64_t>;
 
+// "ptr NAME", "i64 HASH", "i32 COUNT" and "i32 INDEX", or nothing unless the line sets a flag.
+std::vector<std::string_view> FlagOperands(std::string_view line) {
+  const std::size_t at = line.find(kSetFlag);
+  if (at == std::string_view::npos || !line.starts_with("  call ")) return {};
+  return SplitOperands(line.substr(at + kSetFlag.size()));
+}
+
+std::uint64_t FlagIndex(const std::vector<std::string_view>& operands) {
+  return std::strtoull(std::string(operands[3].substr(4)).c_str(), nullptr, 10);
+}
+
 // The counters that the code of each function uses, by its hash, in the order of their mappings.
 std::map<std::string_view, std::deque<Counters>> UsedCounters(std::string_view module) {
   std::vector<std::string_view> names;
@@ -25,13 +36,11 @@ std::map<std::string_view, std::deque<Counters>> UsedCounters(std::string_view m
   while (!module.empty()) {
     const std::string_view line = TakeTextLine(module);
     if (line.starts_with('@')) names.push_back(line.substr(0, line.find(" = ")));
-    const std::size_t at = line.find(kSetFlag);
-    if (at == std::string_view::npos || !line.starts_with("  call ")) continue;
-    // They are "ptr NAME", "i64 HASH", "i32 COUNT" and "i32 INDEX".
-    const std::vector<std::string_view> operands = SplitOperands(line.substr(at + kSetFlag.size()));
+    const std::vector<std::string_view> operands = FlagOperands(line);
+    if (operands.empty()) continue;
     auto& [hash, counters] = by_name[operands[0].substr(4)];
     hash = operands[1];
-    counters.insert(std::strtoull(std::string(operands[3].substr(4)).c_str(), nullptr, 10));
+    counters.insert(FlagIndex(operands));
   }
   std::map<std::string_view, std::deque<Counters>> by_hash;
   for (const std::string_view name : names) {
@@ -103,10 +112,16 @@ bool CountsEachRegion(const Job& job, const PassSwitches& switches) {
 std::string WithCountersForFlags(std::string_view module) {
   auto used = UsedCounters(module);
   std::string result;
+  Counters in_function;
   while (!module.empty()) {
     const std::string_view original = TakeTextLine(module);
     // It would tell the library that counters are bytes.
     if (original.starts_with("@__llvm_profile_raw_version ")) continue;
+    // clang sets some flags twice: before and after the `if` of an `else if`, and the function's
+    // own again in `a ?: b`.
+    if (original.starts_with("define ")) in_function.clear();
+    const std::vector<std::string_view> flag = FlagOperands(original);
+    if (!flag.empty() && !in_function.insert(FlagIndex(flag)).second) continue;
     std::string line(original);
     const auto replace = [&](std::string_view from, std::string_view to) {
       for (std::size_t at = 0; (at = line.find(from, at)) != std::string::npos; at += to.size())

@@ -14,9 +14,8 @@ static int Save(int file) {
 }
 
 static void *Work(void *unused) {
-  for (volatile int i = 0; i < 100; i = i + 1) {
-    getuid();  // thread
-  }
+  for (volatile int i = 0; i < 100; i = i + 1)
+    if (i >= 0) getuid();  // thread
   if (sizeof unused == 3) return NULL;
   return unused;  // folded
 }
