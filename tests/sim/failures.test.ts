@@ -22,7 +22,7 @@ async function failed(nodes: SimNodeOptions[], timeLimitMs = 300_000): Promise<F
 
 for (const [command, kind, message] of [
   ['exit', 'status', /^exited with status 1$/],
-  ['abort', 'trap', /^aborted$/],
+  ['abort', 'trap', /^trapped: unreachable.*$/],
   ['accept', 'deadlock', /^deadlock: every node waits/],
   ['poll', 'time-limit', /within 300 s of virtual time$/],
 ] as const) {

@@ -15,7 +15,7 @@ import { createSimDisk, openTemporaryDisk, type DiskImage } from './disk/index.t
 import { OnDemand } from './disk/on-demand.ts';
 import { formatDuration } from './duration.ts';
 import { SimulationError } from './error.ts';
-import { describeDeath, isUncaught } from './evidence/cause.ts';
+import { causeOfDeath, isUncaught } from './evidence/cause.ts';
 import { Evidence, type EndedStack } from './evidence/index.ts';
 import { Transcript } from './evidence/transcript.ts';
 import { whyUnmet } from './expectation.ts';
@@ -290,8 +290,8 @@ export class ProgramNode extends Machine {
   }
 
   /** The exception that may explain its failure. */
-  exceptionOf({ kind, message, stacks }: Failure): Failure['exception'] {
-    const isCaught = !isUncaught(message) && !stacks[0]?.frames.includes('std::terminate');
+  exceptionOf({ kind, message, cause = message, stacks }: Failure): Failure['exception'] {
+    const isCaught = !isUncaught(cause) && !stacks[0]?.frames.includes('std::terminate');
     if (isCaught && kind !== 'status') return undefined;
     const frames = this.stackOf(this.#evidence?.throws.originOf(isCaught ? 'last' : 'fatal'));
     return frames === '' ? undefined : { frames, isCaught };
@@ -458,15 +458,15 @@ export class ProgramNode extends Machine {
       const ms = this.run.faultTimes.pick(this.random('supervisor'), leastDowntimeMs.kill);
       this.run.healAfter(ms, this.#hold());
     } else if (status !== undefined) {
-      const cause = signal === undefined ? '' : ` (signal ${signal})`;
+      const suffix = signal === undefined ? '' : ` (signal ${signal})`;
       // A handler of SIGABRT that raises it again ends a process without a trap.
-      const abort =
-        signal === SIGABRT ? `: it ${describeDeath(undefined, signal, this.output)}` : '';
-      this.run.failWith('status', this, `exited with status ${status}${cause}${abort}`);
+      const cause = signal === SIGABRT ? causeOfDeath(undefined, signal, this.output) : undefined;
+      this.run.failWith('status', this, `exited with status ${status}${suffix}`, cause);
     } else if (message.startsWith('deadlock')) {
       this.run.failWith('deadlock', this, message.trimEnd());
     } else {
-      this.run.failWith('trap', this, describeDeath(message.trimEnd(), signal ?? 0, this.output));
+      const cause = causeOfDeath(message, signal ?? 0, this.output);
+      this.run.failWith('trap', this, `trapped: ${message.trimEnd()}`, cause);
     }
   }
 }

@@ -54,7 +54,8 @@ export function formatReport({ original, shrunk, isReplayable }: Finding): strin
 /** What has failed, and when. */
 export function formatHeadline({ seed, timeMs, failure }: FailedRun): string {
   const subject = failure.node === undefined ? '' : `${failure.node}${separatorOf(failure)}`;
-  return `Seed ${seed} failed at ${formatDuration(timeMs)}: ${subject}${failure.message}`;
+  const message = failure.message.replace(/.*/, (line) => failure.cause ?? line);
+  return `Seed ${seed} failed at ${formatDuration(timeMs)}: ${subject}${message}`;
 }
 
 /** The lines that qualify a search's verdict: crashed children, unreached assertions and what was not tested. */

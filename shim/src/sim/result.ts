@@ -51,6 +51,8 @@ export interface Failure {
   readonly node?: string;
   /** What happened, in words. */
   readonly message: string;
+  /** Why the program has aborted or died of a signal, such as `failed an assertion: …`. */
+  readonly cause?: string;
   /** The threads of the node that failed, or of all nodes. */
   readonly stacks: readonly ThreadStack[];
   /** The last output of the same nodes, by name. */

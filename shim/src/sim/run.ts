@@ -38,6 +38,8 @@ const STACK_FRAMES = 100;
 /** The model of `threads` gives its faults their own positions. */
 const familiesWithStacks: readonly FaultFamily[] = ['kill', 'power', 'disk'];
 
+type Verdict = Pick<Failure, 'kind' | 'message' | 'cause'> & { readonly node?: SimNode };
+
 /** What a run takes from its simulation. */
 export interface RunContext {
   readonly setup: Setup;
@@ -102,7 +104,7 @@ export class Run implements SimRun, ScheduleOwner {
   #cpuAtIdleMs = 0;
   /** When the last timer is due that was set when the nodes had fallen silent. */
   #lastChanceMs = 0;
-  #failure: (Pick<Failure, 'kind' | 'message'> & { readonly node?: SimNode }) | undefined;
+  #failure: Verdict | undefined;
   #error: Error | undefined;
 
   constructor(seed: number, context: RunContext, options: RunOptions) {
@@ -269,11 +271,16 @@ export class Run implements SimRun, ScheduleOwner {
   }
 
   /** Ends the run with a failure, unless it has ended. */
-  failWith(kind: Failure['kind'], node: SimNode | undefined, message: string): void {
+  failWith(
+    kind: Failure['kind'],
+    node: SimNode | undefined,
+    message: string,
+    cause?: string,
+  ): void {
     if (this.isOver) return;
     // The message of a trap depends on the engine.
     this.#hash.text(kind);
-    this.#failure = { kind, message, ...(node && { node }) };
+    this.#failure = { kind, message, ...(cause && { cause }), ...(node && { node }) };
     this.isOver = true;
     for (const model of this.models) model.fail?.();
   }
@@ -423,7 +430,7 @@ export class Run implements SimRun, ScheduleOwner {
     };
   }
 
-  #describe({ node, ...failure }: Pick<Failure, 'kind' | 'message'> & { node?: SimNode }): Failure {
+  #describe({ node, ...failure }: Verdict): Failure {
     const involved = this.nodes.filter((each) => node === undefined || each === node);
     let stacks = this.isObserved ? involved.flatMap((each) => each.stacks()) : [];
     let { message } = failure;
@@ -439,7 +446,7 @@ export class Run implements SimRun, ScheduleOwner {
     const printing = this.network.machines.filter(({ output }) => output !== '');
     const output = Object.fromEntries(printing.map((each) => [each.name, each.output]));
     const described = {
-      kind: failure.kind,
+      ...failure,
       message,
       ...(node && { node: node.name }),
       stacks,

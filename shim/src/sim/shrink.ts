@@ -100,8 +100,8 @@ class Shrinker {
 }
 
 /** What makes two failures the same. Numbers in a message may be the values that an assertion saw. */
-function signatureOf({ kind, node, message }: Failure): string {
-  const [line = ''] = message.split('\n');
+function signatureOf({ kind, node, message, cause = message }: Failure): string {
+  const [line = ''] = cause.split('\n');
   if (kind === 'time-limit' || kind === 'deadlock') return kind;
   return `${kind} ${node} ${kind === 'status' ? line : line.replace(/\d+/g, '0')}`;
 }

@@ -137,7 +137,8 @@ export const raftdScenarios: Scenario[] = [
       ? []
       : {
           ...{ name: `planted-${name}`, targets: ['raftd-planted'], seeds: 2000 },
-          finds: /not linearizable|two leaders|trapped|exited with status 1|does not recover/,
+          finds:
+            /not linearizable|two leaders|trapped|aborted|failed an assertion|did not catch|exited with status 1|does not recover/,
           options: () => cluster(variants[variant], index + 1),
         },
   ),

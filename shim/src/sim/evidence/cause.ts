@@ -22,17 +22,20 @@ export const isUncaught = (cause: string): boolean =>
   /did not catch an exception|called std::terminate/.test(cause);
 
 /**
- * Returns a predicate, such as `failed an assertion: count == 2 (pool.c: main: 9)`.
+ * Returns a predicate, such as `failed an assertion: count == 2 (pool.c: main: 9)`, unless the trap says it.
  *
- * @param trap - the report of its trap, if it had one. All but the first line are kept.
+ * @param trap - the report of its trap, if it had one
  * @param output - what its node has printed last
  */
-export function describeDeath(trap: string | undefined, signal: number, output: string): string {
-  const [reason = '', ...rest] = (trap ?? 'unreachable').split('\n');
+export function causeOfDeath(
+  trap: string | undefined,
+  signal: number,
+  output: string,
+): string | undefined {
   const name = crashSignals[signal] ?? `signal ${signal}`;
   const isOwnTrap = trap !== undefined && (signal === 0 || name === 'SIGILL');
-  if (isOwnTrap || !reason.startsWith('unreachable')) return `trapped: ${trap}`;
-  return [name === 'SIGABRT' ? describeAbort(output) : `died of ${name}`, ...rest].join('\n');
+  if (isOwnTrap || trap?.startsWith('unreachable') === false) return undefined;
+  return name === 'SIGABRT' ? describeAbort(output) : `died of ${name}`;
 }
 
 function describeAbort(output: string): string {

@@ -1,6 +1,6 @@
 /** What a report can say of one life of a node beyond its events. Collecting it never changes the run. */
 import type { Observer } from '../../host/observer.ts';
-import { crashSignals, describeDeath } from './cause.ts';
+import { causeOfDeath, crashSignals } from './cause.ts';
 import { stdoutReader } from './stdio.ts';
 import { Throws } from './throws.ts';
 
@@ -121,7 +121,8 @@ export class Evidence implements Observer {
     const unflushed = this.#readBuffers();
     return (trap) => {
       if (this.#witness.isOver()) return;
-      this.#witness.childCrashed(name, describeDeath(trap, signal, output), stack);
+      const cause = causeOfDeath(trap, signal, output) ?? `trapped: ${trap}`;
+      this.#witness.childCrashed(name, cause, stack);
       if (this.#witness.isOver()) this.#unflushedAtCrash = unflushed;
     };
   }
