@@ -7,6 +7,7 @@ import { resolve } from 'node:path';
 import { signalNames } from '../../shim/src/nodejs/description.ts';
 import { spawn, type Node } from '../../shim/src/nodejs/index.ts';
 import { messageOf, ToolError, toolStatus } from '../errors.ts';
+import { isSimulatedTest } from './build-directory.ts';
 import { encodeFrame, numberIn, readFrames, type Frame } from './frames.ts';
 import { workerDirectory } from '../worker-files.ts';
 
@@ -105,13 +106,19 @@ class Job {
     const variables = this.#texts('e').map((text) => text.split(/=(.*)/s, 2));
     const isMerged = stderr === '=';
     const program = resolve(cwd, ...this.#texts('p'));
+    const env = Object.fromEntries(variables.map(([name = '', value = '']) => [name, value]));
+    if (isSimulatedTest(program, env)) {
+      throw new ToolError(
+        'this test of a build with --sim would run outside the simulator; put "backtab sim --test --" before the program, or exclude the test',
+      );
+    }
     // Programs that do not ask for their directory would take relative paths from the machine's root.
     const knowsDirectory = readFileSync(program).includes('initial-cwd');
     return spawn({
       program,
       argv0,
       args,
-      env: Object.fromEntries(variables.map(([name = '', value = '']) => [name, value])),
+      env,
       mounts: knowsDirectory ? { '/': { directory: '/' } } : {},
       terminal: {
         stdin: stdin === 't',

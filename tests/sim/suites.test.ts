@@ -1,8 +1,9 @@
 /** The suites of CTest and Meson in suite/ run under the simulator with `--sim`. */
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { toolchain } from '../../builder/checkout.ts';
 import { drivers, root, run, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
 import { longOnly } from '../support/settings.ts';
 
@@ -31,7 +32,8 @@ function checkVerdicts(output: string, line: RegExp, count: number): void {
         : 'Fails';
     assert.ok(name.startsWith(kind), `${name}: ${verdict}\n${output}`);
   }
-  assert.doesNotMatch(output, /^backtab: /m);
+  assert.doesNotMatch(output, /^backtab: (?!.*outside the simulator)/m);
+  assert.match(output, /outside the simulator/);
 }
 
 test("--test gives a program this machine's files, and leaves it its output", async (t) => {
@@ -52,11 +54,11 @@ test('the properties of CTest hold in each seed, also with GoogleTest', longOnly
   await runOk(backtab, ['cmake', '--sim', '-S.', '-Bout', googletest], options);
   await runOk('cmake', ['--build', 'out'], options);
   const { stdout: output } = await run(
-    'ctest',
-    ['--test-dir', 'out', '--output-on-failure'],
+    backtab,
+    ['env', 'ctest', '--test-dir', 'out', '--output-on-failure'],
     options,
   );
-  checkVerdicts(output, /Test +#\d+: (\S+) \.+(.*)/g, 22);
+  checkVerdicts(output, /Test +#\d+: (\S+) \.+(.*)/g, 25);
   assert.match(output, /Last output of google:\n(.+\n)* +Which is: 1\n/);
   assert.ok(existsSync(join(options.cwd, 'data/fruit.txt')));
   assert.ok(!existsSync(join(options.cwd, 'out/made.txt')));
@@ -70,9 +72,46 @@ test('the properties of CTest hold in each seed, also with GoogleTest', longOnly
 test('Meson runs its tests in the simulator', longOnly, async (t) => {
   const options = project(t);
   await runOk(backtab, ['meson', 'setup', '--sim', 'out'], options);
-  const { stdout } = await run('meson', ['test', '-C', 'out', '--print-errorlogs'], options);
-  checkVerdicts(stdout.split('Summary of Failures')[0] ?? '', /^\d\/6 (\S+) +(\S+)/gm, 6);
+  const { stdout } = await run(
+    backtab,
+    ['meson', 'test', '-C', 'out', '--print-errorlogs'],
+    options,
+  );
+  checkVerdicts(stdout.split('Summary of Failures')[0] ?? '', /^\d\/7 (\S+) +(\S+)/gm, 7);
 });
+
+test(
+  'the toolchain file simulates a subdirectory behind a link, with reports and coverage',
+  longOnly,
+  async (t) => {
+    const { cwd } = project(t);
+    const link = join(cwd, '../link');
+    symlinkSync(cwd, link);
+    const out = join(link, 'out');
+    const file = `-DCMAKE_TOOLCHAIN_FILE=${join(root, 'sdk/cmake/backtab.cmake')}`;
+    await runOk(
+      'cmake',
+      [file, '-DBACKTAB_SIM=ON', '-DBACKTAB_RUNTIME=node', '-Snested', `-B${out}`],
+      { cwd },
+    );
+    await runOk('cmake', ['--build', out]);
+    const env = {
+      BACKTAB_SIM_OPTIONS: `--seeds 3 --junit ${out}/junit/`,
+      LLVM_PROFILE_FILE: `${out}/profiles/%p.profraw`,
+    };
+    const asInDashboards = ['--interactive-debug-mode', '0', '--output-on-failure'];
+    await runOk('ctest', asInDashboards, { env, cwd: join(out, 'tests') });
+    const reports = readdirSync(join(out, 'junit')).map((name) =>
+      readFileSync(join(out, 'junit', name), 'utf8'),
+    );
+    assert.equal(reports.filter((text) => /name="a &#6[02]; b".*Seeds: 3/s.test(text)).length, 2);
+    const llvm = (tool: string, ...args: string[]) =>
+      runOk(join(toolchain, 'llvm/bin', tool), args, { cwd: out });
+    await llvm('llvm-profdata', 'merge', 'profiles', '-o', 'all');
+    const { stdout } = await llvm('llvm-cov', 'show', 'tests/unit.wasm.cov', '-instr-profile=all');
+    assert.match(stdout, / 6\|int main/);
+  },
+);
 
 test("the user's emulator has precedence", longOnly, async (t) => {
   const options = project(t);

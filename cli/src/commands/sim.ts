@@ -307,7 +307,8 @@ class SimCommand {
       await this.#print([...lines, ...summary, ...(failure ? [failure] : [])]);
     }
     writeReports(this.#options, {
-      ...{ name: basename(this.#stem), result, failure, failureFile: this.#failureFile },
+      ...{ name: this.#test?.name ?? this.#stem, fileName: basename(this.#stem) },
+      ...{ result, failure, failureFile: this.#failureFile },
       durationMs: performance.now() - this.#began,
     });
     if (run !== undefined && out.length > 0) {

@@ -13,6 +13,8 @@ const JSON_VERSION = 1;
 /** A search with what the command knows of it. */
 export interface Conclusion {
   readonly name: string;
+  /** The name of a report in a directory, without its ending. */
+  readonly fileName: string;
   readonly result: SearchResult;
   readonly durationMs: number;
   /** Why the command fails although no seed has. */
@@ -23,7 +25,7 @@ export interface Conclusion {
 /** Writes the reports that the options ask for. */
 export function writeReports(paths: { junit?: string; json?: string }, all: Conclusion): void {
   const write = (given: string, ending: string, text: string): void => {
-    const path = /[\\/]$/.test(given) ? join(given, all.name + ending) : given;
+    const path = /[\\/]$/.test(given) ? join(given, all.fileName + ending) : given;
     try {
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, text);

@@ -3,6 +3,7 @@ unit = executable('unit', 'unit.c', dependencies: dependency('threads'))
 data = meson.current_source_dir() / 'data'
 test('Fails.Status', unit, args: 'race', timeout: 0)
 test('Fails.Tap', unit, args: 'tap', protocol: 'tap', timeout: 0)
+test('Fails.Script', find_program('sh'), args: ['-c', '"./$0" race', unit], timeout: 0)
 test('Passes.Path', unit, args: ['read', files('data/fruit.txt')], timeout: 0)
 test('Passes.Variable', unit, args: 'variable', workdir: data, env: ['FRUIT=fruit.txt'], timeout: 0)
 test('Passes.ShouldFail', unit, args: ['say', '1'], should_fail: true, timeout: 0)

@@ -3,15 +3,17 @@ import { execFileSync } from 'node:child_process';
 import {
   existsSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   realpathSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Expectation } from '../../../../shim/src/sim/index.ts';
+import { CMAKE_CACHE, MESON_TESTS } from '../../../../builder/build-runner/build-directory.ts';
 import { messageOf, ToolError } from '../../../../builder/errors.ts';
 
 /** A test of a suite. */
@@ -36,14 +38,7 @@ const byStatus: Expectation = { pass: [], fail: [], skip: [], skipStatus: 77, wi
 
 const TAP_FAILURE = String.raw`(^|\n)(not ok\b(?![^\n]*#\s*[Tt][Oo][Dd][Oo])|Bail out!)`;
 
-const CMAKE_CACHE = 'CMakeCache.txt';
-const MESON_TESTS = 'meson-info/intro-tests.json';
-
-/** The build directory of CMake or Meson in which a path lies. */
-export function buildDirectoryOf(path: string): string | undefined {
-  if ([CMAKE_CACHE, MESON_TESTS].some((file) => existsSync(join(path, file)))) return path;
-  return dirname(path) === path ? undefined : buildDirectoryOf(dirname(path));
-}
+const TEST_FILE = 'CTestTestfile.cmake';
 
 /** @param command - the program and its arguments, as the runner has given them */
 export function findDefinition(build: string | undefined, command: readonly string[]): Definition {
@@ -117,9 +112,11 @@ interface CTestTest {
   properties?: { name: string; value: string[] | string | number | boolean }[];
 }
 
-function cmakeTests(build: string, command: readonly string[]): Candidate[] {
-  const isRun = (test: CTestTest): boolean =>
-    isDeepStrictEqual(test.command?.slice(-command.length), command);
+function cmakeTests(build: string, [program = '', ...args]: readonly string[]): Candidate[] {
+  const isRun = ({ command = [] }: CTestTest): boolean => {
+    const [file = '', ...own] = command.slice(-1 - args.length);
+    return isDeepStrictEqual(own, args) && isSameFile(file, program);
+  };
   return askCTest(build)
     .filter(isRun)
     .map(({ name, properties = [] }) => {
@@ -144,6 +141,14 @@ function cmakeTests(build: string, command: readonly string[]): Candidate[] {
     });
 }
 
+/** A project may call `enable_testing` only in a subdirectory. */
+function testDirectories(directory: string): string[] {
+  if (existsSync(join(directory, TEST_FILE))) return [directory];
+  return readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && entry.name !== 'CMakeFiles')
+    .flatMap(({ name }) => testDirectories(join(directory, name)));
+}
+
 function askCTest(build: string): CTestTest[] {
   const cache = readFileSync(join(build, CMAKE_CACHE), 'utf8');
   const ctest = /^CMAKE_CTEST_COMMAND:\w+=(.*)$/m.exec(cache)?.[1] ?? 'ctest';
@@ -152,7 +157,8 @@ function askCTest(build: string): CTestTest[] {
   // In the build directory, it would overwrite the log of the CTest that is running.
   const cwd = mkdtempSync(join(tmpdir(), 'backtab-ctest-'));
   try {
-    writeFileSync(join(cwd, 'CTestTestfile.cmake'), `subdirs([==[${build}]==])\n`);
+    const lines = testDirectories(build).map((path) => `subdirs([==[${path}]==])\n`);
+    writeFileSync(join(cwd, TEST_FILE), lines.join(''));
     const text = execFileSync(ctest, args, { cwd, encoding: 'utf8', maxBuffer: Infinity });
     // cast: CTest documents this format.
     return (JSON.parse(text) as { tests: CTestTest[] }).tests;

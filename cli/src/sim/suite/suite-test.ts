@@ -1,5 +1,6 @@
 /** `backtab sim --test`: a program as its runner, such as CTest, means it to run and be judged. */
-import { readFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import {
   hasFailed,
@@ -9,8 +10,9 @@ import {
   type SimEvent,
   type SimulationOptions,
 } from '../../../../shim/src/sim/index.ts';
+import { buildDirectoryOf } from '../../../../builder/build-runner/build-directory.ts';
 import type { Pool } from '../pool.ts';
-import { buildDirectoryOf, findDefinition, type Definition } from './definition.ts';
+import { findDefinition, type Definition } from './definition.ts';
 import { writeBack, type Files } from './host-files.ts';
 
 /** The arguments with which CMake's modules ask GoogleTest, Catch2 and doctest for their tests. */
@@ -32,23 +34,29 @@ export interface RecordedRun {
 /** One test. */
 export class SuiteTest {
   readonly definition: Definition;
+  readonly name: string;
   /** The path of its failure files, without their ending. */
   readonly stem: string;
   readonly #program: string;
   readonly #args: readonly string[];
-  readonly #build: string | undefined;
+  /** The paths of the build directory. Arguments can have links that the working directory lacks. */
+  readonly #builds: readonly string[];
   readonly #isListing: boolean;
   readonly #files = new Map<string, Uint8Array>();
 
   constructor(program: string, args: readonly string[]) {
     this.#program = resolve(program);
     this.#args = args;
-    this.#build = buildDirectoryOf(dirname(this.#program)) ?? buildDirectoryOf(process.cwd());
+    const build = buildDirectoryOf(dirname(this.#program)) ?? buildDirectoryOf(process.cwd());
+    this.#builds = build === undefined ? [] : [...new Set([build, realpathSync(build)])];
     this.#isListing = args.some((word) => LISTING.test(word));
     // CTest itself may be waiting for the list.
-    this.definition = findDefinition(this.#isListing ? undefined : this.#build, [program, ...args]);
-    const { name = basename(program, '.wasm') } = this.definition;
-    this.stem = join(dirname(this.#program), name.replace(/[^\p{L}\p{N}.-]+/gu, '_').slice(-70));
+    this.definition = findDefinition(this.#isListing ? undefined : build, [program, ...args]);
+    this.name = this.definition.name ?? [basename(program, '.wasm'), ...args].join(' ');
+    const plain = this.name.replace(/[^\p{L}\p{N}._-]+/gu, '_').slice(-70);
+    // The reports of `a < b` and `a > b` must not overwrite each other.
+    const mark = plain === this.name ? '' : `-${hash('sha256', this.name).slice(0, 6)}`;
+    this.stem = join(dirname(this.#program), plain + mark);
   }
 
   /** Whether a remark in its output could change the runner's verdict. */
@@ -80,9 +88,8 @@ export class SuiteTest {
 
   async record(pool: Pool, request: RunRequest, trace?: readonly string[]): Promise<RecordedRun> {
     const events: SimEvent[] = [];
-    const paths = this.#build === undefined ? [] : [this.#build];
     const observer = { onevent: (event: SimEvent) => events.push(event), trace };
-    const { result, status, files } = await pool.inspect(request, paths, observer);
+    const { result, status, files } = await pool.inspect(request, this.#builds, observer);
     return { result, status, events, files: [...files.values()][0] ?? new Map() };
   }
 
@@ -99,9 +106,8 @@ export class SuiteTest {
       const stream = type === 'stdout' ? process.stdout : process.stderr;
       await new Promise((written) => stream.write(bytes ?? `${text}\n`, written));
     }
-    if (this.#build === undefined) return;
     if (result.faults.length === 0) {
-      writeBack(this.#build, this.#files, files);
+      for (const build of this.#builds) writeBack(build, this.#files, files);
       return;
     }
     // Faults may have damaged the files, but the runner needs those of --gtest_output.
@@ -109,7 +115,7 @@ export class SuiteTest {
     const wanted = [...files].filter(([path]) =>
       reports.some((it) => path.startsWith(resolve(it))),
     );
-    writeBack(this.#build, new Map(), new Map(wanted));
+    for (const build of this.#builds) writeBack(build, new Map(), new Map(wanted));
   }
 
   /**

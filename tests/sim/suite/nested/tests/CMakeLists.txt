@@ -1,0 +1,5 @@
+enable_testing()
+add_executable(unit ../../unit.c)
+target_compile_options(unit PRIVATE -fprofile-instr-generate -fcoverage-mapping)
+add_test(NAME "a < b" COMMAND unit write made.txt)
+add_test("a > b" unit read made.txt)
