@@ -34,6 +34,8 @@ interface Step {
 
 /** One node of one run. */
 export class Debuggee implements Model {
+  /** Whether the next pause is in a loop that never yields. */
+  isStuck = false;
   readonly #parts: DebuggeeParts;
   readonly #threads: NodeThreads;
   /** The entries of `_Exit`, if the node is going to fail by its status. */
@@ -85,10 +87,13 @@ export class Debuggee implements Model {
 
   #inspect(show: (views: View[]) => void): void {
     this.#parts.engine.inspect((stack) => {
-      const thread = this.#threads.running(stack);
-      // A thread that finds a deadlock has begun to wait, and has no number.
-      unwatched(() => show(thread?.id ? [this.#atSource(thread)] : this.#threads.atRest()));
+      unwatched(() => show(this.#viewsOf(this.#threads.running(stack))));
     });
+  }
+
+  #viewsOf(running: Thread | undefined): View[] {
+    // A thread that finds a deadlock has begun to wait, and has no number.
+    return running?.id ? [this.#atSource(running)] : this.#threads.atRest();
   }
 
   /** Returns whether to pause again at the next instruction. */
@@ -96,6 +101,10 @@ export class Debuggee implements Model {
     const isTrap = /^R(untime|ange)Error$/.test(thrown?.className ?? '');
     if (thrown && !isTrap && !this.#step && !this.#expectsThrow) return false;
     const [top, thread] = [frames[0], this.#threads.running(frames)];
+    if (this.isStuck && !this.#hasShownFailure) {
+      for (const view of this.#viewsOf(thread)) this.#showFailure(view);
+      return false;
+    }
     const frame = thread?.frames[0];
     if (top === undefined || thread === undefined || frame === undefined) return false;
     const isInProgram = top.script === frame.code.script;

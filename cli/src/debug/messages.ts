@@ -35,6 +35,7 @@ export interface WorkerData extends DebugRequest {
 export type FromWorker =
   | { readonly type: 'ready'; readonly node: string; readonly result: RunResult }
   | { readonly type: 'packet'; readonly packet: string }
+  | { readonly type: 'pause' }
   | { readonly type: 'resume'; readonly how: Continuation }
   | { readonly type: 'event'; readonly event: SimEvent }
   | { readonly type: 'result'; readonly result: RunResult }

@@ -39,6 +39,10 @@ export class Resumer {
     await this.#ask('setSkipAllPauses', { skip: true });
   }
 
+  async pause(): Promise<void> {
+    await this.#ask('pause');
+  }
+
   async resume({ breakpoints, action, renews }: Continuation): Promise<void> {
     // A position can have only one.
     const last = new Map(breakpoints.map((each) => [`${each.script} ${each.offset}`, each]));

@@ -103,12 +103,15 @@ class Session {
   }
 
   #take(message: FromWorker): void {
-    if (this.#socket?.destroyed && message.type !== 'resume') return;
+    if (this.#socket?.destroyed && !['pause', 'resume'].includes(message.type)) return;
     switch (message.type) {
       case 'error':
         this.ended.reject(
           message.isExpected ? new ToolError(messageOf(message.error)) : message.error,
         );
+        break;
+      case 'pause':
+        this.#resumer.pause().catch(this.ended.reject);
         break;
       case 'resume':
         this.#resumer.resume(message.how).catch(this.ended.reject);

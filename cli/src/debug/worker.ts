@@ -74,6 +74,16 @@ function createStub(node: string, modules: readonly CodeMap[]): RemoteStub {
   );
 }
 
+/** The watchdog runs within a message to the inspector, and a pause there could miss its resumption. */
+function pauseWhenStuck(debuggee: Debuggee): void {
+  const watchdog = Watchdog.get();
+  if (watchdog === undefined) return;
+  watchdog.onreprieve = () => {
+    debuggee.isStuck = true;
+    post({ type: 'pause' });
+  };
+}
+
 async function debug(): Promise<void> {
   let debuggee: Debuggee | undefined = undefined;
   const sim = await simulation(request.simulation, {
@@ -93,8 +103,6 @@ async function debug(): Promise<void> {
   post({ type: 'ready', node, result: expected });
   await new Promise((resolve) => parentPort?.once('message', resolve));
   const { failure } = expected;
-  // Unoptimized code would look like an endless loop.
-  if (failure?.kind !== 'watchdog') Watchdog.get()?.suspend();
   debuggee = new Debuggee({
     engine,
     modules,
@@ -103,6 +111,9 @@ async function debug(): Promise<void> {
     failure,
     serve: (stop) => stub.serve(stop),
   });
+  // Unoptimized code would look like an endless loop.
+  if (failure?.kind !== 'watchdog') Watchdog.get()?.suspend();
+  else pauseWhenStuck(debuggee);
   const result = await sim.run(seed, {
     ...{ faults, trace, model: debuggee, isQuick: true },
     onevent(event) {

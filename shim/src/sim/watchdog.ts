@@ -46,6 +46,8 @@ setInterval(() => {
 /** The watchdog of all simulations in one thread. */
 export class Watchdog {
   static #shared: Watchdog | undefined;
+  /** Called once in place of ending a loop, which then gets its time again. */
+  onreprieve: (() => void) | undefined;
   readonly #process: NodeJS.Process;
   readonly #numbers = new Int32Array(new SharedArrayBuffer(8));
   /** The run of the last heartbeat. */
@@ -119,6 +121,13 @@ export class Watchdog {
     const error = new Error('the watchdog');
     // JavaScript is the caller's own code.
     if (wasmFrames(error.stack ?? '').length === 0) return;
+    if (this.onreprieve) {
+      this.onreprieve();
+      this.onreprieve = undefined;
+      this.#cpuAtBeatMs = this.#cpuMs();
+      Atomics.store(this.#numbers, SILENT_MS, 0);
+      return;
+    }
     this.release(watched);
     watched.onstuck(error);
     this.#leaveAsyncContexts(error);
