@@ -110,6 +110,7 @@ export const tiers: Record<string, Part[]> = {
         setup: ['rust'],
       },
     ),
+    node('sanitizers', 'tests/sanitizers/*', { seconds: 10 }),
     node('kill', 'tests/kill/*'),
     node('raftd-chromium', 'raft-wasm/jepsen', { long, env: { BACKTAB_TEST_BROWSER: 'chromium' } }),
     node('raftd-firefox', 'raft-wasm/jepsen', { long, env: firefox }),

@@ -38,6 +38,13 @@ void AppendCompileOptions(const Configuration& configuration, const CommandLine&
        {configuration.sysroot, configuration.runtime, configuration.prefix}) {
     list.push_back("-fmacro-prefix-map=" + directory + "/=");
   }
+  if (command.sanitizers.address) {
+    Append(list, {"-mllvm", "-asan-force-dynamic-shadow"});
+    // Functions with more accesses call their checks. Branches would make LLVM's back end take
+    // minutes for large ones, and with -fsimulation each load of the shadow would get a point.
+    const std::string most = command.passes.simulation ? "0" : "400";
+    Append(list, {"-mllvm", "-asan-instrumentation-with-call-threshold=" + most});
+  }
   if (!command.exceptions) {
     list.push_back("-fno-exceptions");
   } else if (command.cpp) {
@@ -52,6 +59,7 @@ void AppendArguments(const Configuration& configuration, const CommandLine& comm
   if (command.standard_headers) {
     Append(list, {"-isystem", configuration.prefix + "/include", "-isystem",
                   configuration.runtime + "/include"});
+    Append(list, {"-idirafter", configuration.runtime + "/compiler-rt/include"});
   }
   Append(list, {"-L" + configuration.prefix + "/lib", "-L" + configuration.runtime,
                 "-L" + configuration.sysroot + "/lib"});
@@ -66,6 +74,12 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
   Append(list, {"-x", "none"});
   const std::string runtime = configuration.runtime + "/";
   if (command.start_files) Append(list, {runtime + "crt1.o", runtime + "command_type.o"});
+  if (command.sanitizers.address) {
+    Append(list,
+           {"-Wl,--whole-archive", runtime + "compiler-rt/libasan.a", "-Wl,--no-whole-archive"});
+  } else if (command.sanitizers.others) {
+    list.push_back(runtime + "compiler-rt/libubsan.a");
+  }
   if (command.cpp_library && command.default_libraries && (mode == Mode::kCpp || command.cpp)) {
     Append(list, {runtime + "terminate.o", "-lc++", "-lc++abi", "-lunwind"});
     list.push_back("-Wl,--wrap=_Unwind_RaiseException,--wrap=_ZSt9terminatev");

@@ -166,6 +166,9 @@ class Parser {
 
   CommandLine Parse() {
     while (position_ < input_.size()) ParseArgument();
+    result_.sanitizers = FindSanitizers(result_.arguments);
+    if (!result_.sanitizers.refusal.empty()) Refuse(result_.sanitizers.refusal);
+    if (result_.sanitizers.address) result_.passes.compiles_in_steps = true;
     if (result_.action != Action::kRefuse) {
       if (print_target_) {
         result_.action = Action::kPrintTarget;

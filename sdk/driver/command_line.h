@@ -13,6 +13,7 @@
 
 #include "../rewrite/passes.h"
 #include "placement.h"
+#include "sanitizers.h"
 
 namespace backtab {
 
@@ -64,6 +65,7 @@ struct CommandLine {
   bool warns_of_narrow_long = true;
   Processes processes = Processes::kIfUsed;
   PassSwitches passes;
+  Sanitizers sanitizers;
 };
 
 // `arguments` excludes the program's name and has response files already expanded.

@@ -13,6 +13,7 @@
 #include "ir_text.h"
 #include "large_functions.h"
 #include "object_file.h"
+#include "sanitizers.h"
 #include "setjmp_accesses.h"
 #include "setjmp_cleanups.h"
 #include "single_entry_loops.h"
@@ -144,16 +145,20 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
   const bool calls_setjmp = module.find("@setjmp(") != std::string::npos;
   Job rest = WithIrInput(module != original || calls_setjmp ? WithoutLto(job) : job, path);
   const bool has_lto = std::ranges::any_of(rest, IsOptionOfLto);
+  const bool has_asan = FindSanitizers(job).address;
+  if (has_asan) module = WithoutRedzonesInSections(module);
   if (has_scanner) module = WithUnoptimizedScanners(module);
   module += CustomSectionInIr(CallRecords::kSection,
                               calls.variadic_records + (has_lto ? "" : calls.unit_records), 0);
   if (!WriteFile(path, module)) return CannotWrite(path);
   const bool has_cleanups = HasSetjmpAndCleanups(module);
   const bool probes = switches.simulation && HasSetjmpAndHandlers(module);
-  if (has_cleanups || probes) {
+  const bool keeps_frames = has_asan && module.find(" cleanupret ") != std::string::npos;
+  if (has_cleanups || probes || keeps_frames) {
     const std::string inlined = directory + "/inlined.ll";
     if (const int status = run(WithIrOutput(rest, inlined), ""); status != 0) return status;
     module = ReadFile(inlined).value_or("");
+    if (keeps_frames) module = WithFramesKeptForHandlers(module);
     if (has_cleanups) module = WithJumpsPastCleanups(module);
     if (!WriteFile(path, probes ? WithProbedAccesses(module) : module)) return CannotWrite(path);
     rest = WithOptions(rest, {"-disable-llvm-passes"});
@@ -258,8 +263,8 @@ int RunInSteps(const Job& job, const PassSwitches& switches, const std::string& 
   if (!attempt.is_c && !language.starts_with("c++"))
     return GenerateObject(job, is_large, directory, run);
   if (CountsEachRegion(job, switches)) {
-    return CompileWithEdits(WithOptions(job, {"-mllvm", kFlagForEachRegion}), is_large, has_scanner,
-                            directory, run);
+    return CompileWithEdits(WithOptions(job, {"-mllvm", kFlagForEachRegion}), switches, is_large,
+                            has_scanner, directory, run);
   }
   // A pipe allows no second attempt.
   if (switches.compiles_in_steps || has_scanner || std::ranges::count(job, "-fcommon") > 0 ||

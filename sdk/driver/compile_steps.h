@@ -3,6 +3,7 @@
 //
 //   common_symbols.h      C that is compiled with -fcommon
 //   large_functions.h     generated scanners and other very large functions
+//   sanitizers.h          all that is compiled with AddressSanitizer
 //   setjmp_cleanups.h     C++ that calls setjmp
 //   unprototyped_calls.h  C that calls functions without a prototype
 //

@@ -16,6 +16,10 @@ struct Origin {
   std::string_view symbol;
 
   bool is_of_kernel() const { return file.find("/libkernel.a(") != std::string_view::npos; }
+  bool is_of_sanitizer() const {
+    return file.find("/compiler-rt/libasan.a(") != std::string_view::npos ||
+           file.find("/compiler-rt/libubsan.a(") != std::string_view::npos;
+  }
 };
 
 // Functions in their order in the module, by their place in the code section.

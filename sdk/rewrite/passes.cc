@@ -7,12 +7,14 @@
 #include "access_points.h"
 #include "atomics.h"
 #include "branch_hints.h"
+#include "call_chain.h"
 #include "call_records.h"
 #include "continuations.h"
 #include "dynamic_calls.h"
 #include "exceptions.h"
 #include "fork_scope.h"
 #include "function_casts.h"
+#include "library_checks.h"
 #include "loops.h"
 #include "memory_checks.h"
 #include "mismatched_calls.h"
@@ -51,6 +53,11 @@ AccessPoints ChooseAccessPoints(std::uint64_t point, const Symbols& symbols,
       if (interruptible.contains(function)) points.allowed.insert(function);
     } else if (file.find("/libc.a(") != std::string_view::npos ||
                file.find("/libsimulation.a(") != std::string_view::npos) {
+      points.library.insert(function);
+    }
+    // AddressSanitizer replaces malloc, memcpy and their relatives.
+    if (origin.is_of_sanitizer() &&
+        (!origin.symbol.starts_with("__") || origin.symbol.starts_with("__asan_mem"))) {
       points.library.insert(function);
     }
   }
@@ -176,6 +183,13 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
     }
     for (const std::uint64_t function : points.allowed) at_atomics.allowed.erase(function);
   }
+  const bool has_sanitizer = symbols.FindFunction(kCallRingFunction).has_value();
+  if (has_sanitizer && !apply(WithLibraryChecks(module, symbols))) {
+    problem =
+        "cannot apply -fsanitize to a module with unknown instructions or imports other than "
+        "functions; remove the -m or -Wl, option that causes them";
+    return std::nullopt;
+  }
   apply(WithoutAtomics(module, at_atomics));
   apply(WithSkippedCleanups(module, symbols));
 
@@ -207,6 +221,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
         "recursion, preemption points or calls of cast function pointers; remove the -m or -Wl, "
         "option that causes them";
   }
+  if (has_sanitizer) apply(WithCallChain(module, symbols));
   std::optional<std::uint32_t> card_table;
   if (wants_write_barriers) apply(WithWriteBarriers(module, symbols, card_table));
   // The passes above look for prologues, which this one hides. --plain-exit is for old hosts,
@@ -228,6 +243,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
   }
   apply(WithShortNames(module));
   if (rare.preempt || rare.reentering) apply(WithBranchHints(module, rare));
+  if (has_sanitizer) apply(WithCallSites(module));
   if (problem.empty()) problem = note;
   return module;
 }

@@ -22,7 +22,7 @@ class InterruptibleFinder : ModuleEditor {
     for (const auto& [index, origin] : symbols_.functions()) {
       if (origin.is_of_kernel()) {
         pending.push_back(index);
-      } else {
+      } else if (!origin.is_of_sanitizer()) {
         outside.insert(index);
       }
     }

@@ -26,8 +26,8 @@ const CLANG_TIDY = `${toolchain}/llvm/bin/clang-tidy`;
 /** Runs a tool, prints its findings, and resolves to whether there were none. */
 type Job = () => Promise<boolean>;
 
-/** Folders whose C and C++ files may need the headers of a port that is not built. */
-const USES_PORTS = /^(ports|tests\/package\/minimal)\//;
+/** Folders whose C and C++ files may need the headers of something that was not built here. */
+const USES_PORTS = /^(ports|sdk\/compiler-rt\/sanitizers|tests\/package\/minimal)\//;
 
 function targetFlags(): string[] {
   const lines = readFileSync('sdk/setup/target.flags', 'utf8').split('\n');
@@ -72,6 +72,19 @@ function wasmFlags(file: string): string[] {
 
 /** The flags that a file is compiled with, as far as they matter for reading it. */
 function compilerFlags(file: string): string[] {
+  if (file.startsWith('sdk/compiler-rt/sanitizers/')) {
+    const folders = ['sanitizers/empty', 'compiler-rt/lib'].map(
+      (path) => `-isystem${toolchain}/objects/${path}`,
+    );
+    return [
+      ...targetFlags(),
+      '-xc++',
+      '-std=c++20',
+      ...folders,
+      '-include',
+      `${dirname(file)}/port.h`,
+    ];
+  }
   if (file.startsWith('sdk/tests/libc/')) return targetFlags();
   if (file === 'sdk/tests/programs/wasi_libc.c') {
     return [...targetFlags(), '-D_GNU_SOURCE', `-isystem${toolchain}/runtime/include`];
@@ -114,7 +127,7 @@ function isKernelHeader(file: string): boolean {
 function tidyArguments(file: string): [own: string[], flags: string[]] {
   const off: string[] = [];
   // System calls and closures pass addresses as integers.
-  if (/^(sdk\/(libc|kernel|tests\/libc)|ports\/libffi)\//.test(file)) {
+  if (/^(sdk\/(libc|kernel|compiler-rt|tests\/libc)|ports\/libffi)\//.test(file)) {
     off.push('-performance-no-int-to-ptr');
   }
   // dlmalloc computes an offset from a null pointer.

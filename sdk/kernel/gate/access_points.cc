@@ -13,6 +13,10 @@ extern const char kCountersEnd[] __asm__("__stop___llvm_prf_cnts") __attribute__
 
 DECLARE_CALL(write_back_stores);
 
+// In programs with AddressSanitizer: yields, and then checks the address again.
+extern "C" [[gnu::weak]] void __asan_yield_at_access(void (*yield)(), uintptr_t address,
+                                                     bool is_write);
+
 namespace kernel::gate {
 namespace {
 
@@ -57,6 +61,12 @@ bool IsReported(uint32_t site) {
   __kernel_write_back_stores(static_cast<long>(site), 0, 0, 0, 0, 0);
 }
 
+[[gnu::always_inline]] inline void YieldAt(uintptr_t address, uint32_t site) {
+  const uint32_t kind = site % (1 << kPointKindBits);
+  if (__asan_yield_at_access == nullptr || kind == kPointAtLibraryCall) return YieldFromProgram();
+  __asan_yield_at_access(YieldFromProgram, address, kind != kPointAtRead);
+}
+
 }  // namespace
 
 extern "C" [[gnu::used]] void backtab_point_at_access(uintptr_t address, uint32_t site) {
@@ -70,13 +80,16 @@ extern "C" [[gnu::used]] void backtab_point_at_access(uintptr_t address, uint32_
   if (site % (1 << kPointKindBits) != kPointAtWrite) {
     if (--reads_left <= 0) {
       reads_left = kReadsPerTurn;
-      YieldFromProgram();
+      YieldAt(address, site);
+      // After a switch, the sanitizer no longer knows the caller.
+      if (__asan_yield_at_access != nullptr) return;
     }
   } else if (address != last_written && !IsOnOwnStack(address)) {
     last_written = address;
     reads_left = kReadsPerTurn;
   }
-  if (backtab_is_simulated && IsReported(site) && ShouldYield(site, address)) YieldFromProgram();
+  if (backtab_is_simulated && IsReported(site) && ShouldYield(site, address))
+    YieldAt(address, site);
 }
 
 }  // namespace kernel::gate

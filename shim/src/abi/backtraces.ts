@@ -43,6 +43,9 @@ class Backtraces {
   }
 
   #describe(offset: number): string {
+    // AddressSanitizer knows the owner of a stack variable by a function pointer, which it negates.
+    for (const [index, pointer] of offset < 0 ? this.#pointers : [])
+      if (pointer === -offset) return `${this.#names.get(index) ?? ''}\0\0\0\0`;
     const index = this.#functionAt(offset) ?? -1;
     const name = this.#names.get(index) ?? '';
     const sources = this.#details.sources({ name, index, offset });
@@ -69,23 +72,31 @@ function toWasm(call: (...args: number[]) => number): unknown {
   return new WebAssembly.Instance(module.compile(), { '': { call } }).exports.call;
 }
 
-/** Takes a core instance before it runs. Only those of Rust ask for backtraces. */
+/** Puts a function into an instance's table, if it has an export of that name to tell where. */
+export function replaceSlot(
+  exports: WebAssembly.Exports,
+  name: string,
+  call: (...args: number[]) => number,
+): void {
+  const { [name]: slot, __indirect_function_table: table } = exports;
+  if (typeof slot !== 'function' || !(table instanceof WebAssembly.Table)) return;
+  // cast: the export returns an index.
+  table.set((slot as () => number)(), toWasm(call));
+}
+
+/** Takes a core instance before it runs. Only Rust and the sanitizers ask for backtraces. */
 export function attachBacktraces(instance: CoreInstance): void {
-  const { memory, __indirect_function_table: table } = instance.exports;
-  if (!(memory instanceof WebAssembly.Memory && table instanceof WebAssembly.Table)) return;
+  const { exports } = instance;
+  const { memory } = exports;
+  if (!(memory instanceof WebAssembly.Memory)) return;
   let made: Backtraces | undefined;
   const backtraces = (): Backtraces => (made ??= new Backtraces(instance));
-  const replace = (name: string, call: (...args: number[]) => number): void => {
-    const slot = instance.exports[name];
-    // cast: the export returns an index.
-    if (typeof slot === 'function') table.set((slot as () => number)(), toWasm(call));
-  };
-  replace('backtab:capture-stack', (address, capacity) => {
+  replaceSlot(exports, 'backtab:capture-stack', (address, capacity) => {
     const frames = backtraces().capture(capacity);
     new Uint32Array(memory.buffer, address >>> 0).set(frames.flat());
     return frames.length;
   });
-  replace('backtab:symbolize', (offset, address, capacity) => {
+  replaceSlot(exports, 'backtab:symbolize', (offset, address, capacity) => {
     const text = backtraces().symbolize(offset);
     if (text.length <= capacity) new Uint8Array(memory.buffer).set(text, address >>> 0);
     return text.length;

@@ -25,6 +25,7 @@ import type { FaultPoint, Life, SimDisk } from './model.ts';
 import type { Random } from './random.ts';
 import type { Failure, ThreadStack } from './result.ts';
 import type { Run } from './run.ts';
+import { listenToSanitizers } from './sanitizers.ts';
 import type { NodeSetup } from './setup.ts';
 import { FAULT_INDENT, formatFaultStacks, hasNames, SOURCE_LINE, type Symbols } from './stacks.ts';
 
@@ -338,7 +339,15 @@ export class ProgramNode extends Machine {
     const evidence = new Evidence({
       isObserved: this.run.isObserved,
       isOver: () => this.run.isOver,
-      instantiated: (exports) => this.run.profiles.watch(exports, end.signal),
+      instantiated: (exports) => {
+        this.run.profiles.watch(exports, end.signal);
+        listenToSanitizers(exports, {
+          print: (bytes) => this.print('stderr', bytes),
+          fail: (message) => {
+            if (!end.signal.aborted) this.run.failWith('trap', this, message);
+          },
+        });
+      },
       output: () => this.output,
       childCrashed: (name, cause, { error, thread }) =>
         this.run.childCrashed(this, name, cause, () => `${this.stackOf(error)}\n    in ${thread}`),

@@ -2,6 +2,7 @@ import { embeddedScenarios } from './embedded.ts';
 import { postgresScenarios } from './postgres.ts';
 import { raftdScenarios } from './raftd.ts';
 import { redisScenarios } from './redis.ts';
+import { sanitized } from './sanitized.ts';
 import type { Scenario } from './scenario.ts';
 
 /** All scenarios, the quickest first. */
@@ -10,4 +11,5 @@ export const scenarios: readonly Scenario[] = [
   ...redisScenarios,
   ...postgresScenarios,
   ...raftdScenarios,
+  ...sanitized([...embeddedScenarios, ...redisScenarios, ...raftdScenarios]),
 ];

@@ -1,0 +1,34 @@
+// What -fsanitize needs beyond clang (docs/internals/sanitizers.md).
+
+#ifndef BACKTAB_SDK_DRIVER_SANITIZERS_H_
+#define BACKTAB_SDK_DRIVER_SANITIZERS_H_
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace backtab {
+
+struct Sanitizers {
+  bool address = false;
+  // Whether any other check is on. The linker finds out whether it needs a runtime.
+  bool others = false;
+  // One sentence, if one of them is not supported.
+  std::string refusal;
+};
+
+// Reads -fsanitize and -fno-sanitize among clang's arguments.
+Sanitizers FindSanitizers(const std::vector<std::string>& arguments);
+
+// Takes a module of LLVM's IR, and exempts the variables in named sections from AddressSanitizer.
+// Programs read such a section as an array, and LLVM knows that only of ELF.
+std::string WithoutRedzonesInSections(std::string_view module);
+
+// Takes a module that AddressSanitizer has instrumented. LLVM ends a function's frame after each
+// cleanup for an exception, even if a handler or another cleanup of that function follows. This
+// keeps such frames, whose variables would otherwise count as used after a return.
+std::string WithFramesKeptForHandlers(std::string_view module);
+
+}  // namespace backtab
+
+#endif  // BACKTAB_SDK_DRIVER_SANITIZERS_H_
