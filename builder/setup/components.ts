@@ -71,7 +71,12 @@ export const closures = {
     'rustc cargo rust-llvm rust-src libstd-rust-dev-wasm32',
     /^(rustc|rust-llvm|rust-src|cargo|zlib1g|lib)/,
   ),
-  crates: closure('crates', 'librust-axum-dev librust-tokio-dev librust-socket2-dev', /^librust-/),
+  crates: closure(
+    'crates',
+    `librust-axum-dev librust-tokio-dev librust-socket2-dev librust-tokio-postgres-dev
+    librust-tokio-test-dev librust-tempfile-dev librust-nix-dev`,
+    /^librust-/,
+  ),
 };
 
 async function fetchClosure(steps: Steps, part: string, request: DebianRequest): Promise<void> {
