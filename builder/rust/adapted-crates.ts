@@ -1,4 +1,4 @@
-/** Copies of the two crates whose source must differ for backtab. The user's files never change. */
+/** Copies of the crates whose source must differ for backtab. The user's files never change. */
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { digest, digestOfPath } from '../digest.ts';
@@ -6,6 +6,7 @@ import { filesBelow } from '../ports/files.ts';
 import { openStore } from '../store.ts';
 import type { Compilers } from './compiler.ts';
 import { repairLibc } from './libc.ts';
+import { repairLinuxRawSys } from './linux-raw-sys.ts';
 
 /** A digest of what adapted crates depend on, apart from their source. */
 export function adaptationKey({ root, toolchain }: Compilers): string {
@@ -36,7 +37,7 @@ export function adaptBacktrace(root: string, source: string): void {
 }
 
 /**
- * @param name - `libc` or `backtrace`
+ * @param name - `libc`, `linux_raw_sys` or `backtrace`
  * @param source - the crate's folder `src`
  * @param args - rustc's for this crate
  * @returns the folder to compile in its place
@@ -48,15 +49,18 @@ export async function adaptedCrate(
   source: string,
   args: readonly string[],
 ): Promise<string> {
-  // Features change no layout.
+  // Features change no layout, but they select the modules of linux-raw-sys.
+  const relevant = name === 'linux_raw_sys' ? /^--cfg=feature=/ : /^--cfg=(libc|musl|linux)\w+$/;
   const options = args
     .map((word, index) => (args[index - 1] === '--cfg' ? `--cfg=${word}` : word))
-    .filter((word) => /^--(edition=|cfg=(libc|musl|linux)\w+$)/.test(word));
+    .filter((word) => word.startsWith('--edition=') || relevant.test(word));
   const key = digest(adaptationKey(compilers), digestOfPath(source), ...options);
   const entry = await openStore().entry('rust', `${name}-${key}`, async (draft) => {
     const copy = join(draft, 'src');
     copySource(source, copy);
-    if (name === 'libc') await repairLibc(compilers, sysroot, copy, options);
+    const crate = { compilers, sysroot, source: copy, options };
+    if (name === 'libc') await repairLibc(crate);
+    else if (name === 'linux_raw_sys') await repairLinuxRawSys(crate);
     else adaptBacktrace(compilers.root, copy);
     // cargo compiles a crate again if its files are newer than the start of its last compilation.
     for (const file of filesBelow(copy)) fs.utimesSync(join(copy, file), 1, 1);

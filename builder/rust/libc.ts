@@ -1,29 +1,15 @@
-/** Makes any version of the crate libc agree with the C library, or refuses it. */
+/** Makes any version of the crate libc agree with the headers, or refuses it. */
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { ToolError } from '../errors.ts';
 import { filesBelow } from '../ports/files.ts';
-import { differs, MeasuredCrate, type Measurement } from './abi.ts';
-import { CompileError, type Compilers } from './compiler.ts';
+import { kernelHeaders, libraryHeaders } from './headers.ts';
+import { edit, hide, repairValues, type CrateCopy } from './repair.ts';
 
 /** The newest version that was tested. */
-const TESTED = '0.2.186';
+const TESTED = '0.2.189';
 
-/** The C library's headers. Those of the kernel conflict with them, and grow with each release. */
-export function libcHeaders(toolchain: string): string[] {
-  const wanted = /^(?!stdnoreturn|tgmath|complex|stropts)((arpa|net\w*|sys)\/)?[\w-]+\.h$/;
-  const forOtherProcessors = /^sys\/(io|cachectl|soundcard|kd|vt)\.h$/;
-  return filesBelow(join(toolchain, 'sysroot/include')).filter(
-    (name) => wanted.test(name) && !forOtherProcessors.test(name),
-  );
-}
-
-function edit(source: string, change: (text: string) => string): void {
-  for (const name of filesBelow(source)) {
-    const file = join(source, name);
-    fs.writeFileSync(file, change(fs.readFileSync(file, 'utf8')));
-  }
-}
+/** From this number on, system calls are the same on all processors. */
+const FIRST_COMMON_CALL = 424;
 
 function replaceTypes(root: string, source: string): void {
   const definition = /pub (?:type (\w+) =[^;]*;|struct (\w+) \{[^}]*\})/g;
@@ -34,7 +20,10 @@ function replaceTypes(root: string, source: string): void {
   edit(source, (text) =>
     text
       .replace(definition, (old) => byHead.get(headOf(old)) ?? old)
-      .replace(/align\(8\)(?=[^{}]*pub struct pthread_(mutex|rwlock|barrier)_t)/g, 'align(4)')
+      .replace(
+        /align\(8\)(?=[^{}]*pub struct (pthread_(mutex|rwlock|barrier)_t|canxl_frame))/g,
+        'align(4)',
+      )
       .replace(/(pub struct siginfo_t \{[^}]*_align: \[)u64/, '$1usize')
       // musl no longer has a second name for each function on large files.
       .replace(/pub fn (\w+)64(_r)?\(/g, '#[link_name = "$1$2"] $&'),
@@ -56,51 +45,33 @@ function addMissingItems(root: string, source: string): void {
   fs.appendFileSync(join(source, 'lib.rs'), ['', ...missing, added].join('\n'));
 }
 
-function replaceConstants(source: string, wrong: readonly Measurement[]): void {
-  const values = new Map(wrong.map(({ name, c }) => [name, c]));
-  edit(source, (text) =>
-    text.replace(/(pub const (\w+):[^=;]*=)[^;]*;/g, (old, head: string, name: string) =>
-      values.has(name) ? `${head} ${values.get(name)}i64 as _;` : old,
-    ),
-  );
-}
-
 /**
  * Repairs a copy of the crate.
  *
- * @param source - the copy's folder `src`
- * @param options - rustc's for this crate: its edition and configuration
- * @throws ToolError if a difference remains
+ * @throws ToolError if it cannot be matched to the C library
  */
-export async function repairLibc(
-  compilers: Compilers,
-  sysroot: string,
-  source: string,
-  options: readonly string[],
-): Promise<void> {
-  const scratch = fs.mkdtempSync(`${source}-`);
-  const crate = new MeasuredCrate(compilers, sysroot, scratch);
-  const headers = libcHeaders(compilers.toolchain);
-  const differences = async (): Promise<Measurement[]> => {
-    const expanded = await crate.load([join(source, 'lib.rs'), ...options]);
-    const all = await crate.measure(expanded, headers);
-    // It grows with Linux, and programs pass its size.
-    return all.filter(differs).filter(({ name }) => name !== 'size of tcp_info');
-  };
-  const refusal = (cause: string): ToolError =>
-    new ToolError(
-      `this version of the crate libc does not fit backtab's C library (${cause}); run cargo update libc --precise ${TESTED}`,
-    );
-  try {
-    replaceTypes(compilers.root, source);
-    addMissingItems(compilers.root, source);
-    replaceConstants(source, await differences());
-    const wrong = await differences();
-    const causes = wrong.slice(0, 9).map(({ name, rust, c }) => `${name}: ${rust} instead of ${c}`);
-    if (causes.length > 0) throw refusal(causes.join(', '));
-  } catch (error) {
-    if (!(error instanceof CompileError)) throw error;
-    throw refusal(/error\S*: (.*)/.exec(error.message)?.[1] ?? 'it does not compile');
-  }
-  fs.rmSync(scratch, { recursive: true });
+export async function repairLibc(copy: CrateCopy): Promise<void> {
+  const { compilers, source } = copy;
+  const library = libraryHeaders(compilers);
+  await repairValues(copy, {
+    name: 'libc',
+    remedy: `cargo update libc --precise ${TESTED}`,
+    folder: 'unix/linux_like/linux/musl/b32/riscv32',
+    // Functions take these types, so a program can use one without its name.
+    essential: library,
+    async prepare(crate) {
+      replaceTypes(compilers.root, source);
+      addMissingItems(compilers.root, source);
+      const text = await crate.expanded();
+      // Where both have a type, the C library translates its own to the kernel's.
+      const all = await crate.expectations({ '': text }, [library, kernelHeaders(compilers)]);
+      // A call that the headers lack, such as lseek, has the number of one with other arguments.
+      const known = new Set(all.map(({ item }) => item));
+      const foreign = Array.from(text.matchAll(/pub const (SYS_\w+):[^=]*=\s*(\d+);/g))
+        .filter(([, name = '', number]) => !known.has(name) && Number(number) < FIRST_COMMON_CALL)
+        .map(([, name = '']) => name);
+      hide(source, foreign);
+      return all;
+    },
+  });
 }

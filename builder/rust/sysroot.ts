@@ -111,7 +111,7 @@ function unsupported({ version }: Rust, cause: string): ToolError {
 }
 
 /** Copies std, which includes the crate backtrace and others by relative paths. @returns its folder */
-function adaptedStd({ root, rust }: Compilers, directory: string): string {
+export function adaptedStd({ root, rust }: Compilers, directory: string): string {
   fs.mkdirSync(directory, { recursive: true });
   for (const name of fs.readdirSync(rust.library)) {
     const place = name === 'std' || name === 'backtrace' ? copySource : fs.symlinkSync;

@@ -1,13 +1,14 @@
 /** The crates that describe Linux's ABI, in the versions of three Debian releases, against the headers. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { root, toolchain } from '../../builder/checkout.ts';
-import { differs, MeasuredCrate, type Measurement } from '../../builder/rust/abi.ts';
+import { differs, MeasuredCrate, type Measurement, type Modules } from '../../builder/rust/abi.ts';
 import { adaptedCrate } from '../../builder/rust/adapted-crates.ts';
 import { findRust } from '../../builder/rust/compiler.ts';
-import { libcHeaders } from '../../builder/rust/libc.ts';
+import { kernelHeaders, libraryHeaders } from '../../builder/rust/headers.ts';
+import { enabledModules } from '../../builder/rust/linux-raw-sys.ts';
 import { rustSysroot } from '../../builder/rust/sysroot.ts';
 import { fetchInto } from '../../builder/toolchain/debian.ts';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
@@ -18,36 +19,30 @@ useCompiler('rust');
 const compilers = { root, toolchain, rust: findRust() };
 const sysroot = await rustSysroot(compilers);
 
-const kernelHeaders = `types time ioctl socket aio_abi auxvec btrfs btrfs_tree can can/j1939 can/raw
-  capability cn_proc connector dccp elf errno errqueue eventfd eventpoll fadvise falloc fanotify fcntl
-  filter fs fscrypt futex genetlink if if_addr if_alg if_arp if_ether if_link if_packet if_tun if_xdp
-  in in6 inotify input io_uring ip ipv6 kexec keyctl landlock limits loop magic membarrier memfd
-  mempolicy mman module mount net net_tstamp netfilter netfilter/nf_tables netfilter/nfnetlink
-  netfilter/nfnetlink_log netfilter/nfnetlink_queue netfilter_ipv4 netfilter_ipv6 netlink nsfs openat2
-  pidfd poll prctl ptp_clock ptrace quota random reboot resource rtnetlink sched seccomp securebits
-  signal sockios stat sysinfo tcp termios timerfd tls uinput un unistd userfaultfd utsname
-  vm_sockets wait wireless xattr ../asm/socket ../asm/stat ../asm/statfs`
-  .split(/\s+/)
-  .map((name) => `linux/${name}.h`);
-const kernelOnly = [
-  ...['-nostdlibinc', '-isystem', join(toolchain, 'sysroot/include')],
-  ...['-include', join(import.meta.dirname, 'without_libc.h')],
-];
+const [library, kernel] = [libraryHeaders(compilers), kernelHeaders(compilers)];
 
-/** The items that may differ: the first column of abi.md. */
-const explained = readFileSync(join(import.meta.dirname, 'abi.md'), 'utf8')
-  .match(/^\| `[^|]*/gm)
-  ?.flatMap((cell) => cell.match(/[\w*.]+/g) ?? [])
-  .map((name) => new RegExp(`^(\\w+ of )?${name.replace('.', '\\.').replaceAll('*', '\\w*')}$`));
+/** Whether the first column of a table in abi.md has an item. */
+function isListed(table: 'Harmless' | 'Hidden', name: string): boolean {
+  const sections = readFileSync(join(import.meta.dirname, 'abi.md'), 'utf8').split('## ');
+  const cells = sections.find((text) => text.startsWith(table))?.match(/^\| `[^|]*/gm) ?? [];
+  return cells
+    .flatMap((cell) => cell.match(/[\w*.]+/g) ?? [])
+    .map((item) => item.replace('.', '\\.').replaceAll('*', '\\w*'))
+    .some((item) => new RegExp(`^((size|offset) of )?${item}$`).test(name));
+}
 
-function assertEqual(context: TestContext, crate: string, all: readonly Measurement[]): void {
+function assertEqual(context: TestContext, modules: Modules, all: readonly Measurement[]): void {
   const different = all.filter(differs);
-  context.diagnostic(`${basename(crate)}: ${all.length} values, ${different.length} in abi.md`);
-  assert.ok(all.length > 2000);
+  const names = different.map(({ name }) => name).join(', ');
+  context.diagnostic(`${all.length} values; ${different.length} differ: ${names}`);
+  assert.ok(all.length > 5000);
   const wrong = different
-    .filter(({ name }) => !explained?.some((pattern) => pattern.test(name)))
-    .map(({ name, c, rust }) => `${name}: C ${c}, Rust ${rust}`);
-  assert.ok(wrong.length === 0, [...new Set(wrong)].join('; '));
+    .filter(({ name }) => !isListed('Harmless', name))
+    .map(({ name, expected, actual }) => `${name}: C ${expected}, Rust ${actual}`);
+  const hidden = Object.values(modules)
+    .flatMap((text) => text.match(/\b\w+(?=_is_wrong_for_backtab)/g) ?? [])
+    .filter((name) => !isListed('Hidden', name));
+  assert.deepEqual([...new Set([...wrong, ...hidden])], []);
 }
 
 /** Unpacks Debian's package of a crate. @returns the crate's folder */
@@ -80,33 +75,26 @@ for (const release of ['bookworm', 'trixie', 'sid']) {
     const command = /--crate-name libc .*/.exec(log)?.[0] ?? '';
     const options = (command.match(/--edition=\d+|--cfg \w+/g) ?? []).join(' ').split(' ');
     const source = await adaptedCrate(compilers, sysroot, 'libc', join(folder, 'src'), options);
-    const crate = new MeasuredCrate(compilers, sysroot, scratch);
-    const expanded = await crate.load([join(source, 'lib.rs'), ...options]);
-    const ofLibrary = await crate.measure(expanded, libcHeaders(toolchain));
-    // Where both have a type, the C library translates its own to the kernel's.
-    const itemOf = ({ name }: Measurement): string => name.replace(/^.* |\..*/g, '');
-    const known = new Set(ofLibrary.map(itemOf));
-    const ofKernel = await crate.measure(expanded, kernelHeaders, kernelOnly);
-    const all = [...ofLibrary, ...ofKernel.filter((each) => !known.has(itemOf(each)))];
-    assertEqual(context, folder, all);
+    const args = [join(source, 'lib.rs'), ...options];
+    const crate = new MeasuredCrate(compilers, sysroot, scratch, args);
+    const modules = { '': await crate.expanded() };
+    const expected = await crate.expectations(modules, [library, kernel]);
+    assertEqual(context, modules, await crate.measure(expected));
   });
 
   test(`linux-raw-sys of ${release} agrees with the headers`, async (context) => {
     const scratch = temporaryDirectory(context);
     const folder = await fetchCrate('linux-raw-sys', release, scratch);
-    const modules = readdirSync(join(folder, 'src/riscv32')).map((file) => basename(file, '.rs'));
-    const features = ['no_std', ...modules].map((name) => `--cfg=feature="${name}"`);
-    const crate = new MeasuredCrate(compilers, sysroot, scratch);
-    await crate.load([join(folder, 'src/lib.rs'), '--edition=2021', ...features]);
-    const sources = modules.map(
-      (name) =>
-        [`${name}::`, readFileSync(join(folder, `src/riscv32/${name}.rs`), 'utf8')] as const,
-    );
-    assertEqual(
-      context,
-      folder,
-      await crate.measure(Object.fromEntries(sources), kernelHeaders, kernelOnly),
-    );
+    const names = readdirSync(join(folder, 'src/riscv32')).map((file) => basename(file, '.rs'));
+    const features = ['no_std', ...names].map((name) => `--cfg=feature="${name}"`);
+    const options = ['--edition=2021', ...features];
+    const original = join(folder, 'src');
+    const source = await adaptedCrate(compilers, sysroot, 'linux_raw_sys', original, options);
+    const args = [join(source, 'lib.rs'), ...options];
+    const crate = new MeasuredCrate(compilers, sysroot, scratch, args);
+    const modules = enabledModules(source, options);
+    const expected = await crate.expectations(modules, [kernel, library]);
+    assertEqual(context, modules, await crate.measure(expected));
   });
 }
 
@@ -119,4 +107,31 @@ test('a libc with a wrong layout is refused', async (context) => {
     userOf(folder, scratch).cargo('build', 101),
     /^backtab: .*linger\.l_linger: 2 instead of 4\); run cargo update libc --precise 0\.2\.\d+$/m,
   );
+});
+
+test('a libc without the definitions for 32-bit RISC-V is refused', async (context) => {
+  const scratch = temporaryDirectory(context);
+  const folder = await fetchCrate('libc', 'bookworm', scratch);
+  rmSync(join(folder, 'src/unix/linux_like'), { recursive: true });
+  assert.match(userOf(folder, scratch).cargo('build', 101), /^backtab: .*; run cargo update libc/m);
+});
+
+test('a wrong type of the kernel is an error only where it is used', async (context) => {
+  const scratch = temporaryDirectory(context);
+  const folder = await fetchCrate('linux-raw-sys', 'trixie', scratch);
+  const file = join(folder, 'src/riscv32/net.rs');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/l_linger: .*/, 'l_linger: i16,'));
+  const manifest = `package = { name = "user", edition = "2021" }
+    lib.path = "lib.rs"
+    [dependencies]
+    linux-raw-sys = { path = "${folder}", default-features = false, features = ["no_std", "net"] }`;
+  writeFileSync(join(scratch, 'Cargo.toml'), manifest);
+  const project = new CargoProject(scratch, { CARGO_TARGET_DIR: join(scratch, 'target') });
+  const check = (type: string, size: number, status: number): string => {
+    const text = `const _: [(); ${size}] = [(); size_of::<linux_raw_sys::net::${type}>()];`;
+    writeFileSync(join(scratch, 'lib.rs'), text);
+    return project.cargo('check', status);
+  };
+  check('sockaddr', 16, 0);
+  assert.match(check('linger', 8, 101), /cannot find type `linger`/);
 });

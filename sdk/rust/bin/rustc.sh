@@ -19,9 +19,10 @@ for word; do
   case ${CARGO_CRATE_NAME-},$word in
     # rustdoc can run tests only for a target that is given as a file.
     *,"$target" | *,"--target=$target") word=${word%"$target"}$sysroot/$target.json ;;
-    libc,*src/lib.rs | backtrace,*src/lib.rs)
+    libc,*src/lib.rs | backtrace,*src/lib.rs | linux_raw_sys,*src/lib.rs)
       # A project may have a crate of its own by such a name.
-      if [[ -e ${word%/*}/unix/mod.rs || -e ${word%/*}/symbolize/gimli.rs ]]; then
+      if [[ -e ${word%/*}/unix/mod.rs || -e ${word%/*}/symbolize/gimli.rs ||
+        $CARGO_CRATE_NAME == linux_raw_sys || ${CARGO_PKG_REPOSITORY-} == */rust-lang/libc ]]; then
         word=$("${adapt[@]}" "$CARGO_CRATE_NAME" "$word" "$@") || exit
       fi
       ;;

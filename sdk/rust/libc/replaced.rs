@@ -52,3 +52,12 @@ pub struct ipc_perm {
 pub struct max_align_t {
     priv_: [u128; 2],
 }
+
+// With a time_t of 64 bits, it has no timeval.
+pub struct input_event {
+    pub input_event_sec: u32,
+    pub input_event_usec: u32,
+    pub type_: u16,
+    pub code: u16,
+    pub value: i32,
+}
