@@ -173,5 +173,10 @@ export const packageParts: Part[] = [
     ports: ['redis', 'zlib'],
     setup: ['actionlint'],
   }),
+  node('rust', 'tests/package/release-rust', {
+    ...sdk,
+    releaseOnly,
+    setup: ['rust', 'rust-oldest'],
+  }),
   node('minimal', 'tests/package/minimal', { ...sdk, releaseOnly, setup: ['conda'] }),
 ];

@@ -19,6 +19,7 @@
 #   webkit        WPE WebKit from Debian sid, with all its libraries
 #   rust, go      these compilers, in .toolchain/rust/bin and .toolchain/go/bin; Rust with tokio and axum
 #   rust-conda    an older Rust from conda-forge
+#   rust-oldest   the oldest Rust that backtab cargo supports, and Node.js, from conda-forge
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
 #   actionlint    the checker of the hosted CI workflow
 #   uv            the installer of Python libraries that the docs use

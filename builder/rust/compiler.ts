@@ -1,5 +1,5 @@
 /** Finds the user's Rust, and runs it for backtab's target. */
-import { execFile } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { ToolError } from '../errors.ts';
@@ -40,7 +40,16 @@ export interface Compilers {
  */
 export function findRust(): Rust {
   const rustc = process.env['RUSTC'] || 'rustc';
-  const identity = outputOf([rustc, '-vV']) ?? '';
+  // rustup would otherwise download a missing toolchain, with nothing on the screen.
+  const env = { ...process.env, RUSTUP_AUTO_INSTALL: '0' };
+  const asked = spawnSync(rustc, ['-vV'], { env, encoding: 'utf8', windowsHide: true });
+  const [, missing] = /toolchain '(.*?)'.* is not install/.exec(asked.stderr) ?? [];
+  if (missing !== undefined) {
+    throw new ToolError(
+      `the Rust toolchain ${missing} is not installed; run rustup toolchain install ${missing} --component rust-src`,
+    );
+  }
+  const identity = asked.status === 0 ? asked.stdout.trim() : '';
   const [, version, minor] = /^release: (1\.(\d+)\S*)/m.exec(identity) ?? [];
   const wanted = `1.${supportedRust.oldest} or newer`;
   if (version === undefined) {
@@ -52,7 +61,7 @@ export function findRust(): Rust {
   const isConda = existsSync(join(home, 'conda-meta'));
   const isRustup = existsSync(join(home, 'lib/rustlib/multirust-config.toml'));
   const remedy = (conda: string, rustup: string, other: string): string =>
-    isConda ? `run conda install -c conda-forge ${conda}` : isRustup ? rustup : other;
+    isConda ? `run conda install -p "${home}" -c conda-forge ${conda}` : isRustup ? rustup : other;
   if (Number(minor) < supportedRust.oldest) {
     const update = remedy(
       `"rust>=1.${supportedRust.oldest}" rust-src`,
@@ -63,9 +72,10 @@ export function findRust(): Rust {
   }
   const library = join(home, 'lib/rustlib/src/rust/library');
   if (!existsSync(join(library, 'std/src/lib.rs'))) {
+    const chosen = process.env['RUSTUP_TOOLCHAIN'];
     const install = remedy(
       `rust-src=${version}`,
-      'run rustup component add rust-src',
+      `run rustup component add rust-src${chosen ? ` --toolchain ${chosen}` : ''}`,
       "install your system's package rust-src",
     );
     throw new ToolError(`Rust ${version} lacks the source of its standard library; ${install}`);

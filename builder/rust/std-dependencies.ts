@@ -5,7 +5,15 @@ import { outputOf } from '../executables.ts';
 import { download, unpack } from '../toolchain/debian.ts';
 import type { Rust } from './compiler.ts';
 
-const names = ['cfg-if', 'getopts', 'hashbrown', 'libc', 'rustc-demangle', 'rustc-literal-escaper'];
+/** The versions with which every supported Rust is tested. */
+const tested = {
+  'cfg-if': '1.0.4',
+  getopts: '0.2.24',
+  hashbrown: '0.17.1',
+  libc: '0.2.185',
+  'rustc-demangle': '0.1.27',
+  'rustc-literal-escaper': '0.0.7',
+};
 
 /** Each crate's folder, by its name. */
 type Folders = Map<string, string>;
@@ -21,7 +29,7 @@ function vendored(library: string): Folders {
 async function fromDebian(scratch: string): Promise<Folders> {
   console.error('backtab: cargo cannot get the dependencies of std, so they come from Debian');
   const { path } = await download({ name: 'rust-src', release: 'sid', isBinary: true });
-  const folders = names.map((name) => `./usr/src/*/library/vendor/${name}-[0-9]*`);
+  const folders = Object.keys(tested).map((name) => `./usr/src/*/library/vendor/${name}-[0-9]*`);
   await unpack(path, scratch, ['--strip-components=5', '--wildcards', ...folders]);
   return vendored(scratch);
 }
@@ -29,11 +37,14 @@ async function fromDebian(scratch: string): Promise<Folders> {
 /** Asks the registry that the user has configured. */
 function fromCargo(library: string, scratch: string): Folders | undefined {
   const lock = fs.readFileSync(join(library, 'Cargo.lock'), 'utf8');
-  const versionOf = (name: string): string =>
-    new RegExp(`name = "${name}"\\s+version = "(.*)"`).exec(lock)?.[1] ?? '';
+  const versionOf = (name: string, oldest: string): string => {
+    const locked = new RegExp(`name = "${name}"\\s+version = "(.*)"`).exec(lock)?.[1] ?? '';
+    return locked.localeCompare(oldest, 'en', { numeric: true }) > 0 ? locked : oldest;
+  };
   const manifest = join(scratch, 'Cargo.toml');
-  const lines = names.map(
-    (name) => `${name} = { version = "=${versionOf(name)}", default-features = false }`,
+  const lines = Object.entries(tested).map(
+    ([name, oldest]) =>
+      `${name} = { version = "=${versionOf(name, oldest)}", default-features = false }`,
   );
   const head = ['package.name = "sources"', 'lib.path = "none"', '[workspace]', '[dependencies]'];
   fs.writeFileSync(manifest, [...head, ...lines].join('\n'));
@@ -45,7 +56,7 @@ function fromCargo(library: string, scratch: string): Folders | undefined {
   return new Map(found.packages.map((each) => [each.name, dirname(each.manifest_path)]));
 }
 
-/** Prefers the versions that Rust was released with. A machine without a registry gets Debian's. */
+/** A machine without a registry gets Debian's. */
 export async function stdDependencies({ library }: Rust, scratch: string): Promise<Folders> {
   if (fs.existsSync(join(library, 'vendor'))) return vendored(library);
   return fromCargo(library, scratch) ?? (await fromDebian(scratch));

@@ -41,6 +41,8 @@ async function writeScripts(compilers: Compilers, cross: string): Promise<string
     linux_abi: linuxAbi,
     adapt: ['node', join(root, 'build/cli/cargo-adapt.mjs'), JSON.stringify(compilers), sysroot],
   };
+  const cc = script('cc.sh', { tool: join(cross, 'bin/backtab-cc') });
+  const cxx = script('cc.sh', { tool: join(cross, 'bin/backtab-c++') });
   const scripts = {
     rustc: script('rustc.sh', { ...ofRust, tool: rust.rustc }),
     rustdoc: script('rustc.sh', { ...ofRust, tool: process.env['RUSTDOC'] || 'rustdoc' }),
@@ -49,8 +51,12 @@ async function writeScripts(compilers: Compilers, cross: string): Promise<string
       tool: join(toolchain, 'bin/backtab-c++'),
       prefix: join(cross, '../..'),
     }),
-    clang: script('cc.sh', { tool: join(cross, 'bin/backtab-cc') }),
-    'clang++': script('cc.sh', { tool: join(cross, 'bin/backtab-c++') }),
+    clang: cc,
+    'clang++': cxx,
+    // sdk/cmake/Platform knows the compilers by these names.
+    'backtab-cc': cc,
+    'backtab-c++': cxx,
+    'toolchain.cmake': fs.readFileSync(join(root, 'sdk/rust/bin/toolchain.cmake'), 'utf8'),
     run: script('run.sh', { tool: join(root, 'backtab'), on_machine: join(cross, 'bin/run') }),
   };
   const directory = join(cross, `rust-${digest(...Object.values(scripts))}`);
@@ -93,7 +99,7 @@ export async function cargoEnvironment(
     RANLIB: join(toolchain, 'bin/wasm32-unknown-linux-musl-ranlib'),
     PKG_CONFIG: join(cross, 'bin/pkg-config'),
     PKG_CONFIG_ALLOW_CROSS: '1',
-    CMAKE_TOOLCHAIN_FILE: join(cross, 'toolchain.cmake'),
+    CMAKE_TOOLCHAIN_FILE: join(scripts, 'toolchain.cmake'),
     // bindgen skips hidden functions, which is WebAssembly's default.
     BINDGEN_EXTRA_CLANG_ARGS: [
       ...['--target=wasm32-wasip2', '-U__wasi__', '-D__linux__', '-D__unix__'],
@@ -113,6 +119,8 @@ export async function cargoEnvironment(
     CARGO_BUILD_TARGET: TARGET,
     [`CARGO_TARGET_${target.toUpperCase()}_LINKER`]: join(scripts, 'link-clang'),
     [`CARGO_TARGET_${target.toUpperCase()}_RUNNER`]: join(scripts, 'run'),
+    // The copy of OpenSSL in the crate openssl-src builds only for the targets that it lists.
+    [`${target.toUpperCase()}_OPENSSL_NO_VENDOR`]: '1',
     BACKTAB_RUST_LINK: linkerKey(toolchain) + (runner[0] === 'sim' ? '-simulation' : ''),
     BACKTAB_RUST_RUNNER: runner.map(quote).join(' '),
   };

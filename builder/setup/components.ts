@@ -225,6 +225,9 @@ export const developmentComponents: Record<string, Component> = {
   },
   // The release before Debian's, as Rust's makers build it.
   'rust-conda': { install: (steps) => fromConda(steps, 'rust-conda', 'rust=1.96 rust-src=1.96') },
+  'rust-oldest': {
+    install: (steps) => fromConda(steps, 'rust-oldest', 'rust=1.95 rust-src=1.95 nodejs=24'),
+  },
   go: { install: (steps) => fromConda(steps, 'go', 'go-nocgo=1.26') },
   // The oldest that runs the tool.
   'node-20': { install: (steps) => fromConda(steps, 'node-20', 'nodejs=20.19') },

@@ -1,0 +1,3 @@
+#include <zlib.h>
+
+unsigned long Checksum(const unsigned char* data, unsigned size) { return adler32(1, data, size); }
