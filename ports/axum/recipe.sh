@@ -1,0 +1,2 @@
+about='a Rust application on axum and tokio-postgres, with PostgreSQL'
+package=
