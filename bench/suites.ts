@@ -12,6 +12,7 @@ export const pageSuites: Readonly<Record<string, string>> = {
   bulk: 'bulk/main.ts',
   threads: 'threads/main.ts',
   compute: 'compute/main.ts',
+  rust: 'rust/main.ts',
   python: 'python/main.ts',
   applications: 'applications/main.ts',
   disk: 'disk/main.ts',
