@@ -71,7 +71,12 @@ export const closures = {
     'rustc cargo rust-llvm rust-src libstd-rust-dev-wasm32',
     /^(rustc|rust-llvm|rust-src|cargo|zlib1g|lib)/,
   ),
-  crates: closure('crates', 'librust-axum-dev librust-tokio-dev librust-socket2-dev', /^librust-/),
+  crates: closure(
+    'crates',
+    `librust-axum-dev librust-tokio-dev librust-socket2-dev librust-tokio-postgres-dev
+    librust-tokio-test-dev librust-tempfile-dev librust-nix-dev`,
+    /^librust-/,
+  ),
 };
 
 async function fetchClosure(steps: Steps, part: string, request: DebianRequest): Promise<void> {
@@ -220,6 +225,9 @@ export const developmentComponents: Record<string, Component> = {
   },
   // The release before Debian's, as Rust's makers build it.
   'rust-conda': { install: (steps) => fromConda(steps, 'rust-conda', 'rust=1.96 rust-src=1.96') },
+  'rust-oldest': {
+    install: (steps) => fromConda(steps, 'rust-oldest', 'rust=1.95 rust-src=1.95 nodejs=24'),
+  },
   go: { install: (steps) => fromConda(steps, 'go', 'go-nocgo=1.26') },
   // The oldest that runs the tool.
   'node-20': { install: (steps) => fromConda(steps, 'node-20', 'nodejs=20.19') },
