@@ -1,7 +1,8 @@
 // Prints what a program sees of the simulator's processors and of its TCP timers.
 //
 //   simulated-machine processors
-//   simulated-machine server           accepts connections on port 7, and never reads
+//   simulated-machine server [close]   accepts connections on port 7, and never reads
+//   simulated-machine restless         for ever makes connections with keep-alive, and ends them
 //   simulated-machine client ACTION [KEEPALIVE USER_TIMEOUT KEEPIDLE KEEPINTVL KEEPCNT]
 //       sends a byte, and then does this until the connection fails:
 //       read    waits for an answer
@@ -67,6 +68,9 @@ void Processors() {
   pthread_attr_setaffinity_np(&attributes, sizeof set, &set);
   pthread_t thread{};
   pthread_create(&thread, &attributes, PrintPlace, nullptr);
+  const bool is_placed =
+      pthread_getaffinity_np(thread, sizeof set, &set) != 0 || CPU_COUNT(&set) == 1;
+  if (!is_placed) puts("the new thread is not yet on its processor");
   pthread_join(thread, nullptr);
   PrintLast("/proc/self/status", "Cpus_allowed:");
 }
@@ -80,11 +84,13 @@ const addrinfo& Address(const char* host) {
   return *found;
 }
 
-void Server() {
+void Server(bool closes) {
   const int fd = socket(AF_INET, SOCK_STREAM, 0);
   const addrinfo& address = Address(nullptr);
   if (bind(fd, address.ai_addr, address.ai_addrlen) != 0 || listen(fd, 4) != 0) abort();
-  while (accept(fd, nullptr, nullptr) >= 0) continue;
+  for (int client = 0; (client = accept(fd, nullptr, nullptr)) >= 0;) {
+    if (closes) close(client);
+  }
 }
 
 void Client(std::string_view action, std::span<char*> values) {
@@ -109,11 +115,23 @@ void Client(std::string_view action, std::span<char*> values) {
   printf("%s at %.1f\n", error == ETIMEDOUT ? "timeout" : other, taken.count());
 }
 
+void Restless() {
+  const addrinfo& address = Address("server");
+  for (const int on = 1;;) {
+    const int fd = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+    if (connect(fd, address.ai_addr, address.ai_addrlen) == 0) shutdown(fd, SHUT_WR);
+    sleep(30);
+    close(fd);
+  }
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   const std::string_view command = argc > 1 ? argv[1] : "";
   if (command == "processors") Processors();
-  if (command == "server") Server();
+  if (command == "server") Server(argc > 2);
+  if (command == "restless") Restless();
   if (command == "client" && argc > 2) Client(argv[2], {argv + 3, argv + argc});
 }

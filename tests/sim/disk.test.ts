@@ -54,11 +54,27 @@ for (const [name, family, violated, tolerated = all] of variants(7, pairs)) {
 }
 
 test('twins pass when an fsync fails on what a killed process left unsynced', async () => {
-  for (const [name, seed] of [
-    ['missing-checksum', 107],
-    ['missing-msync', 124],
+  const at = (kind: string, event: string, index: number) => ({
+    node: 'store',
+    kind,
+    event,
+    index,
+  });
+  for (const [name, ...faults] of [
+    [
+      'missing-checksum',
+      at('kill', 'sync', 20),
+      at('sync-error', 'sync', 22),
+      at('kill', 'write', 10),
+    ],
+    ['missing-msync', at('kill', 'sync', 2), at('sync-error', 'sync', 4), at('kill', 'sync', 7)],
   ] as const) {
-    await (await simulate(all, name, 'correct')).check({ seeds: [seed, seed] });
+    const run = await (await simulate(all, name, 'correct')).run(107, { faults });
+    assert.equal(run.failure, undefined);
+    assert.match(
+      run.faults.map(({ text }) => text).join(),
+      /^killed.*fsync of \/log fails.*killed/,
+    );
   }
 });
 

@@ -59,6 +59,11 @@ const mishaps = {
   'a long partition': (world) =>
     world.sleep(100_000).then(world.faults.partition(['server'], ['client'])),
   'lost answers': ({ faults }) => faults.partition(['server'], ['client'], { oneWay: true }),
+  'a lost reset': (world) => {
+    const heal = world.faults.partition(['server'], ['client'], { oneWay: true });
+    world.faults.reset('server');
+    return world.sleep(5000).then(world.faults.powerOff('server')).then(heal);
+  },
 } satisfies Record<string, (world: World) => unknown>;
 
 const cases: [keyof typeof mishaps, client: string, expected: string][] = [
@@ -71,6 +76,7 @@ const cases: [keyof typeof mishaps, client: string, expected: string][] = [
   ['a power loss', 'read 1 40000 10 5 3', 'timeout at 40.0'],
   ['a power loss', 'read 1', 'timeout at 7875.0'],
   ['a reboot', 'read 1', 'reset at 7200.0'],
+  ['a lost reset', 'write', 'reset at 5.6'],
   ['a reboot', 'fill', 'reset at 7.2'],
   ['a long partition', 'write', 'deadlock'],
   ['a long partition', 'write 0 3000', 'timeout at 4.0'],
@@ -105,6 +111,18 @@ test('TCP_USER_TIMEOUT also limits a handshake', async () => {
     await outcome({ nodes: [server, client('read 0 2500')], workload }),
     /^timeout at 2/,
   );
+});
+
+test('ever new connections with keep-alive do not put the time limit off for ever', async () => {
+  const sim = await simulation({
+    nodes: [
+      { ...server, args: ['server', 'close'] },
+      { name: 'client', program, args: ['restless'] },
+    ],
+    faults: [],
+    workload: (world) => world.sleep(world.seed === 0 ? 1 : 1_000_000),
+  });
+  assert.equal((await sim.run(1)).failure?.kind, 'time-limit');
 });
 
 test('a JavaScript workload without a timeout still learns of a reboot', async () => {

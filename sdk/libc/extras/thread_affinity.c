@@ -7,8 +7,10 @@
 #include "../thread/affinity.h"
 #include "syscall.h"
 
-int __set_own_affinity(const struct Affinity *set) {
-  return -__syscall(SYS_sched_setaffinity, 0, sizeof *set, set);
+int __swap_affinity(struct Affinity *set) {
+  const struct Affinity wanted = *set;
+  __syscall(SYS_sched_getaffinity, 0, sizeof *set, set);
+  return -__syscall(SYS_sched_setaffinity, 0, sizeof wanted, &wanted);
 }
 
 // glibc refuses a set without an existing processor only in pthread_create.
@@ -17,11 +19,10 @@ weak int pthread_attr_setaffinity_np(pthread_attr_t *attributes, size_t size,
   struct Affinity wanted = {0};
   if (set != NULL && size != 0) {
     memcpy(&wanted, set, size < sizeof wanted ? size : sizeof wanted);
-    struct Affinity own = {0};
-    __syscall(SYS_sched_getaffinity, 0, sizeof own, &own);
-    const int error = __set_own_affinity(&wanted);
+    struct Affinity tried = wanted;
+    const int error = __swap_affinity(&tried);
     if (error != 0) return error;
-    __set_own_affinity(&own);
+    __swap_affinity(&tried);
   }
   AFFINITY_IN(*attributes) = wanted;
   return 0;

@@ -12,7 +12,8 @@ static inline int IsInherited(const struct Affinity *set) {
   return (set->words[0] | set->words[1]) == 0;
 }
 
-// Returns an errno. Only programs that set such an attribute link it.
-__attribute__((__weak__)) int __set_own_affinity(const struct Affinity *set);
+// Exchanges the set with the calling thread's, and returns an errno. Only programs that set such an
+// attribute link it.
+__attribute__((__weak__)) int __swap_affinity(struct Affinity *set);
 
 #endif  // BACKTAB_LIBC_THREAD_AFFINITY_H_

@@ -95,12 +95,10 @@ struct Entry {
   int (*function)(void *);
   void *argument;
   char *stack_low;
-  struct Affinity affinity;
 };
 
 static void *CallEntry(void *argument) {
   const struct Entry *const entry = argument;
-  if (!IsInherited(&entry->affinity)) __set_own_affinity(&entry->affinity);
   entry->function(entry->argument);
   return NULL;
 }
@@ -144,7 +142,7 @@ static int StartThread(int (*function)(void *), void *stack, int flags, void *ar
     thread->map_base -= kReserve;
     thread->map_size += kReserve;
   }
-  *entry = (struct Entry){function, argument, low, affinity};
+  *entry = (struct Entry){function, argument, low};
   const struct CloneArguments arguments = {.function = BeginThread,
                                            .argument = entry,
                                            .stack_low = (uintptr_t)low,
@@ -152,7 +150,12 @@ static int StartThread(int (*function)(void *), void *stack, int flags, void *ar
                                            .thread_pointer = (uintptr_t)thread_pointer,
                                            .id_word = (uintptr_t)id,
                                            .exit_word = (uintptr_t)exit_word};
-  return __kernel_clone_thread((long)&arguments, 0, 0, 0, 0, 0);
+  // The thread inherits its processors, so that it has them whichever of the two runs first.
+  const bool is_placed = !IsInherited(&affinity);
+  if (is_placed) __swap_affinity(&affinity);
+  const int result = __kernel_clone_thread((long)&arguments, 0, 0, 0, 0, 0);
+  if (is_placed) __swap_affinity(&affinity);
+  return result;
 }
 
 _Noreturn void __pthread_exit(void *result) {

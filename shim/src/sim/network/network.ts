@@ -236,8 +236,12 @@ export class SimNetwork implements Topology {
   }
 
   #postSegment(end: End, frame: ArrayBuffer): void {
-    if (end.isBroken) return;
     const segment = decodeConnectionFrame(frame, end.side);
+    if (end.isBroken) {
+      // If a power loss takes the reset, only a retransmission finds out.
+      if (needsAck(segment)) end.timers?.sent();
+      return;
+    }
     const [sender, receiver] = [end.port.machine, end.peer.port.machine];
     if (segment?.type !== 'data') {
       if (segment?.type === 'fin' || segment?.type === 'reset') {

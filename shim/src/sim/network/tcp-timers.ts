@@ -34,6 +34,8 @@ export class TcpTimers {
   readonly #run: Run;
   readonly #connection: Connection;
   readonly #path: Path;
+  /** False if it began after the healing, or a program that keeps reconnecting would never be late. */
+  readonly #extendsLimit: boolean;
   /** When each segment was sent that is not acknowledged. */
   readonly #unacknowledged: number[] = [];
   /** Since when the peer's window has taken nothing of the data that waits. */
@@ -49,6 +51,7 @@ export class TcpTimers {
     this.#run = run;
     this.#connection = connection;
     this.#path = path;
+    this.#extendsLimit = run.setup.timeLimitMs === undefined && !run.isHealed;
     this.#heardMs = run.now();
     connection.ontick = () => this.check();
   }
@@ -95,7 +98,7 @@ export class TcpTimers {
     // A program that waits for one of these timeouts is neither deadlocked nor late.
     const isDead = this.#path.isDead();
     if (isDead || (since !== undefined && options.userTimeoutMs)) loop.read();
-    if (isDead && this.#run.setup.timeLimitMs === undefined) {
+    if (isDead && this.#extendsLimit) {
       this.#run.extendLimit(Math.max(0, now + RECOVERY_MS - loop.limitMs));
     }
   }
