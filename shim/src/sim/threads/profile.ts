@@ -96,7 +96,7 @@ export class Profile {
   /** By the site of an access: the site that came right before a thread's first visit to it. */
   readonly #beforeSites: Map<number, number> | undefined;
   /** The same by the word, for an inlined copy of the code that this run has not reached. */
-  readonly #beforeWords = new Map<number, number>();
+  readonly #beforeWords = new Map<number, number[]>();
   /** By thread: its last site. */
   readonly #lastSites: (number | undefined)[] = [];
   #hasAccesses = false;
@@ -167,7 +167,8 @@ export class Profile {
     const word = isKnown ? undefined : this.#words.get(address >>> 2);
     if (word === undefined) return 'other';
     if (isRacing(word)) return 'race';
-    return this.#classAfter(this.#beforeWords.get(address >>> 2)) ?? 'other';
+    const racing = this.#beforeWords.get(address >>> 2)?.find((each) => this.#racing.has(each));
+    return this.#classAfter(racing) ?? 'other';
   }
 
   #classAfter(site: number | undefined): SiteClass | undefined {
@@ -183,7 +184,8 @@ export class Profile {
     const last = this.#lastSites[thread];
     if (last !== undefined && count === 1 && kind < pointKind.lock) {
       this.#beforeSites.set(site, last);
-      this.#beforeWords.set(address >>> 2, last);
+      const before = this.#beforeWords.get(address >>> 2) ?? [];
+      if (before.length < SITES_PER_WORD) this.#beforeWords.set(address >>> 2, [...before, last]);
     }
     this.#lastSites[thread] = site;
   }
