@@ -164,6 +164,10 @@ export const packageParts: Part[] = [
     ...{ releaseOnly, ports: ['redis'] },
     needs: ['typescript', 'previous-release'],
   }),
+  node('upgrade', 'tests/sim/format-1/*', {
+    ...{ releaseOnly, ofCheckout: true },
+    needs: ['typescript', 'previous-release'],
+  }),
   node('dist', 'tests/package/release', sdk),
   node('dist', 'tests/package/release-twice', { ...sdk, ofCheckout: true }),
   node('dist', 'tests/package/release-source', { long, needs, ofCheckout: true }),

@@ -1,10 +1,10 @@
-/** `node release/previous.ts` builds packages and a program of the previous release, once, into the store. */
+/** `node release/previous.ts` builds what the tests need of earlier releases, once, into the store. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { root } from '../builder/checkout.ts';
-import { digest } from '../builder/digest.ts';
+import { digest, digestOfPath } from '../builder/digest.ts';
 import { ToolError } from '../builder/errors.ts';
 import { openStore } from '../builder/store.ts';
 
@@ -25,28 +25,46 @@ node_modules/.bin/node --input-type=module -e "
   await stageServers(staged, servers);
   for (const name of ['backtab', 'redis']) pack(staged + name, process.env.OUT);"`;
 
-const entry = ['previous-release', digest(COMMIT, BUILD)] as const;
-
-function build(directory: string): void {
-  const archive = spawnSync('git', ['archive', COMMIT], { cwd: root, maxBuffer: Infinity });
-  if (archive.status !== 0)
-    throw new ToolError(`this clone lacks the release ${COMMIT}; run git fetch --unshallow`);
-  const cwd = mkdtempSync(join(tmpdir(), 'backtab-previous-'));
-  try {
-    execFileSync('tar', ['-x'], { cwd, input: archive.stdout });
-    // It needs a toolchain of its own.
-    const env = { ...process.env, OUT: directory, BACKTAB_TOOLCHAIN: '', MAKEFLAGS: '' };
-    execFileSync('bash', ['-ec', BUILD], { cwd, env, stdio: 'inherit' });
-  } finally {
-    rmSync(cwd, { recursive: true });
+/** @param inputs - digests of the files that the script takes from `$CHECKOUT` */
+function madeBy(commit: string, script: string, ...inputs: string[]) {
+  const entry = ['previous-release', digest(commit, script, ...inputs)] as const;
+  function build(OUT: string): void {
+    const archive = spawnSync('git', ['archive', commit], { cwd: root, maxBuffer: Infinity });
+    if (archive.status !== 0)
+      throw new ToolError(`this clone lacks the release ${commit}; run git fetch --unshallow`);
+    const cwd = mkdtempSync(join(tmpdir(), 'backtab-previous-'));
+    try {
+      execFileSync('tar', ['-x'], { cwd, input: archive.stdout });
+      // It needs a toolchain of its own.
+      const env = { ...process.env, OUT, CHECKOUT: root, BACKTAB_TOOLCHAIN: '', MAKEFLAGS: '' };
+      execFileSync('bash', ['-ec', script], { cwd, env, stdio: 'inherit' });
+    } finally {
+      rmSync(cwd, { recursive: true });
+    }
   }
+  return {
+    make: () => openStore().entry(...entry, build),
+    directory(): string {
+      const directory = openStore().find(...entry);
+      if (directory !== undefined) return directory;
+      throw new ToolError(`the release ${commit} is not built; run make previous-release`);
+    },
+  };
 }
+
+const packages = madeBy(COMMIT, BUILD);
+const failures = madeBy(
+  'c3fd997',
+  `make typescript
+  cp -R "$CHECKOUT/tests/sim/format-1" tests/sim
+  node_modules/.bin/node tests/sim/format-1/write.ts >"$OUT/failures.json"`,
+  digestOfPath(join(root, 'tests/sim/format-1'), /\.test\.ts$/),
+);
 
 /** The directory with hello.wasm and the tarballs of `backtab` and Redis. */
-export function previousRelease(): string {
-  const directory = openStore().find(...entry);
-  if (directory !== undefined) return directory;
-  throw new ToolError(`the release ${COMMIT} is not built; run make previous-release`);
-}
+export const previousRelease = (): string => packages.directory();
 
-if (import.meta.main) await openStore().entry(...entry, build);
+/** The path of the failure files of version 1 that tests/sim/format-1/write.ts has printed. */
+export const firstFailureFiles = (): string => join(failures.directory(), 'failures.json');
+
+if (import.meta.main) for (const each of [packages, failures]) await each.make();

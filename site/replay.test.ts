@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { openTab } from '../cli/src/host/browser.ts';
-import { readFailureFile, simulation, type FailedRun } from '../shim/src/sim/index.ts';
-import { savedFailures } from '../tests/sim/format-1/files.ts';
+import { simulation, type FailedRun } from '../shim/src/sim/index.ts';
 import { buildRace } from '../tests/sim/races/build.ts';
 import { counting } from '../tests/sim/subjects.ts';
 import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
@@ -119,14 +118,6 @@ test("a cluster's timeline has its messages and writes, and a crashed node keeps
   await partShows('state', 'running at the end of step');
   await partShows('unsynced', 'change /counter');
   await shows(page, '[name="file"]', '/counter (8');
-});
-
-test('files of format 1 are replayed with their hashes', async () => {
-  await open();
-  for (const [name, [text]] of Object.entries(savedFailures)) {
-    await choose(`${name}.json`, text);
-    await partShows('verdict', `the hash is ${readFailureFile(text).hash} again`);
-  }
 });
 
 test('another run, a cut link and another file are each named as such', async () => {
