@@ -123,6 +123,14 @@ export const tiers: Record<string, Part[]> = {
       }),
       'tests/rust/abi',
     ),
+    node('rust-upstream', 'tests/rust/upstream/*', {
+      releaseOnly: true,
+      needs,
+      setup: ['rust'],
+      ports: ['shell'],
+      package: 'backtab',
+      seconds: 700,
+    }),
     node('languages', 'tests/languages/*', { long, needs, setup: ['rust', 'go'] }),
     node('http', 'tests/http/*', { long, needs, setup: ['rust', 'servers'] }),
     // Without windows no tab is in the background.
