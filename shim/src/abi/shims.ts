@@ -31,6 +31,8 @@ export class Shims {
   /** What a definition is in the end, whether or not it exists already when it is imported. */
   follow(definition: CoreDefinition): CoreDefinition {
     if (definition.kind !== 'export') return definition;
+    const target = this.#behind.get(definition.instance)?.get(definition.name);
+    if (target?.kind !== 'export') return target ?? definition;
     const passed = new Set<CoreDefinition>();
     let current: CoreDefinition = definition;
     // A slot may lead back to itself.

@@ -11,7 +11,7 @@ const SLOTS = 256;
  * again and again, and a string that has been a key of a `Map` need not be hashed again.
  */
 export class ShortStrings {
-  readonly #recent: string[] = Array.from({ length: SLOTS }, () => '');
+  readonly #recent = Array<string>(SLOTS).fill('');
 
   /** Returns undefined if the string is long, is not ASCII, or does not lie within `bytes`. */
   load(bytes: Uint8Array, start: number, length: number): string | undefined {

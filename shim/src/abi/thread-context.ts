@@ -7,6 +7,7 @@
  * The globals exist only after the program has been given its imports. So the functions that it
  * imports are made twice: as forwarders that call through a table, then as what fills the table.
  */
+import { generatedModule } from './generated-modules.ts';
 import { ModuleBuilder, type Definition, type Signature } from './module-builder.ts';
 import {
   EMPTY_BLOCK,
@@ -165,12 +166,23 @@ export class ThreadContext {
   }
 }
 
+/** All that generated code depends on. */
+const shapeOf = (functions: readonly SuspendingFunction[]): string =>
+  JSON.stringify(functions.map((own) => ({ ...own, suspending: undefined })));
+
 /** Functions of the same types that call through a table; and the one that needs no program for it. */
 function makeForwarders(
   functions: readonly SuspendingFunction[],
   table: WebAssembly.Table,
   current: WebAssembly.Global,
 ): Map<string, WebAssembly.ExportValue> {
+  const key = `forwarders ${shapeOf(functions)}`;
+  const module = generatedModule(key, () => encodeForwarders(functions));
+  const { exports } = new WebAssembly.Instance(module, { '': { current, table } });
+  return new Map(Object.entries(exports));
+}
+
+function encodeForwarders(functions: readonly SuspendingFunction[]): Uint8Array<ArrayBuffer> {
   const module = new ModuleBuilder();
   module.importGlobals('current');
   module.importTables('table');
@@ -180,8 +192,7 @@ function makeForwarders(
     module.define({ params, results, code, exportAs: name });
   }
   module.define({ results: [i32], code: get(global.current), exportAs: THREAD_INDEX });
-  const { exports } = new WebAssembly.Instance(module.compile(), { '': { current, table } });
-  return new Map(Object.entries(exports));
+  return module.encode();
 }
 
 /** What the module that {@link makeContext} makes shares with the rest. */
@@ -248,26 +259,33 @@ function makeContext(
     ended: starter.ended,
     pause: starter.pause,
   };
+  if (errno !== undefined) importObject.memory = errno.memory;
+  for (const [index, own] of functions.entries()) importObject[`call ${index}`] = own.suspending;
+  const key = `context ${errno?.address} ${shapeOf(functions)}`;
+  const module = generatedModule(key, () => encodeContext(functions, errno?.address));
+  return new WebAssembly.Instance(module, { '': importObject });
+}
+
+function encodeContext(
+  functions: readonly SuspendingFunction[],
+  errno: number | undefined,
+): Uint8Array<ArrayBuffer> {
   const module = new ModuleBuilder();
   module.importGlobals(...Object.keys(global));
   module.importTables('forwarding', 'table');
   for (const key of Object.keys(fixed))
     module.importFunction(key, { params: [i32], results: [i32] });
-  if (errno !== undefined) {
-    importObject.memory = errno.memory;
-    module.importMemory('memory');
-  }
+  if (errno !== undefined) module.importMemory('memory');
   const saving = functions.map((own, index) => {
-    const { params, results, getsThread = false, suspending } = own;
-    importObject[`call ${index}`] = suspending;
+    const { params, results, getsThread = false } = own;
     const given = getsThread ? [i32, ...params] : params;
     const callee = module.importFunction(`call ${index}`, { params: given, results });
-    return savingFunction(own, callee, errno?.address);
+    return savingFunction(own, callee, errno);
   });
   const behindForwarders = saving.map((own) => module.define(own));
   module.add(section.element, [0x00, ...i32Const(0), op.end, ...vector(behindForwarders)]);
   const clearErrno =
-    errno === undefined ? [] : [...i32Const(errno.address), ...i32Const(0), op.i32Store, 2, 0];
+    errno === undefined ? [] : [...i32Const(errno), ...i32Const(0), op.i32Store, 2, 0];
   const unlessRunning = [...get(global.current), op.i32Eqz, op.if, EMPTY_BLOCK, ...toMain, op.end];
   const entrances = {
     enter: [...unlessRunning, ...i32Const(MAIN), ...set(global.current)],
@@ -277,7 +295,7 @@ function makeContext(
   for (const [exportAs, code] of Object.entries(entrances)) module.define({ exportAs, code });
   const code = runCode(clearErrno, module.type({ params: [i32] }));
   module.define({ params: [i32, i32], code, exportAs: 'run', frameName: OWN_FRAME });
-  return new WebAssembly.Instance(module.compile(), { '': importObject });
+  return module.encode();
 }
 
 const emptyTable = { element: 'anyfunc', initial: 0 } as const;

@@ -9,11 +9,14 @@ const MEMORY_COPY = 10;
 
 const copier = { params: [valueType.i32, valueType.i32, valueType.i32] };
 
+let copiersModule: WebAssembly.Module | undefined;
+let entryModule: WebAssembly.Module | undefined;
+
 /** A function for each instance and direction. The kernel's memory is instance 0. */
 export class DirectCopies {
   /** For instance n, the copy into it is at 2n, and the copy out of it at 2n + 1. */
   readonly #table = new WebAssembly.Table({ element: 'anyfunc', initial: 2 });
-  readonly #copiers = compileCopiers();
+  readonly #copiers = (copiersModule ??= compileCopiers());
   readonly #limit: number;
 
   /** @param limit - the size in bytes from which copies are left to the host */
@@ -26,7 +29,8 @@ export class DirectCopies {
     if (this.#copiers === undefined) return host;
     const limit = new WebAssembly.Global({ value: 'i32', mutable: true }, this.#limit);
     const imports = { '': { limit, table: this.#table, host } };
-    return new WebAssembly.Instance(compileEntry(), imports).exports['copy'] ?? host;
+    entryModule ??= compileEntry();
+    return new WebAssembly.Instance(entryModule, imports).exports['copy'] ?? host;
   }
 
   add(instance: number, program: WebAssembly.Memory, kernel: WebAssembly.Memory): void {

@@ -44,10 +44,11 @@ export interface TappedNode {
   report(caught: number): void;
 }
 
+let tapModule: WebAssembly.Module | undefined;
+
 /** Sits between the programs and their kernel, and sees the calls about signals. */
 export class SignalTap {
   readonly #node: TappedNode;
-  #module: WebAssembly.Module | undefined;
   #mainThread: number | undefined;
   /** By thread, for those that have been looked up. */
   readonly #isOfFirstProcess = new Map<number, boolean>();
@@ -68,9 +69,9 @@ export class SignalTap {
 
   /** Returns the entry for the instance that has this memory. Other calls stay in WebAssembly. */
   wrap(kernel: WebAssembly.ExportValue, memory: () => Uint8Array): WebAssembly.ExportValue {
-    this.#module ??= compileTap();
+    tapModule ??= compileTap();
     const note = (call: number, a: number, b: number): void => this.#note(memory(), call, a, b);
-    const { exports } = new WebAssembly.Instance(this.#module, { '': { kernel, note } });
+    const { exports } = new WebAssembly.Instance(tapModule, { '': { kernel, note } });
     return exports['call'] ?? kernel;
   }
 
