@@ -10,14 +10,33 @@ import { buildRace } from './races/build.ts';
 const SOURCE = 'memory-errors.c';
 const signals = new Map(Object.entries(constants.signals));
 
-const errors = readFileSync(new URL(`races/${SOURCE}`, import.meta.url), 'utf8')
-  .split('\n')
-  .flatMap((text, i) => {
-    const [, name, report = '', signal = ''] =
-      /Is\("(.*?)"\).*\/\/ ((SIG\w+): .*)/.exec(text) ?? [];
-    return name === undefined ? [] : [{ name, report, signal, line: i + 1 }];
-  });
-assert(errors.length > 0);
+/** The errors that the comments of a program mark. */
+function errorsIn(
+  source: string,
+): { name: string; report: string; signal: string; line: number }[] {
+  const errors = readFileSync(new URL(`races/${source}`, import.meta.url), 'utf8')
+    .split('\n')
+    .flatMap((text, i) => {
+      const [, name, report = '', signal = ''] =
+        /Is\("(.*?)"\).*\/\/ ((SIG\w+): .*)/.exec(text) ?? [];
+      return name === undefined ? [] : [{ name, report, signal, line: i + 1 }];
+    });
+  assert(errors.length > 0);
+  return errors;
+}
+
+test('errors with delete are reported with their lines', async () => {
+  const source = 'delete-errors.cc';
+  const program = await buildRace(source, '-gline-tables-only -fsimulation -O0');
+  const run = async (name: string): Promise<string> => {
+    const sim = await simulation({ nodes: [{ program, args: [name] }], faults: [] });
+    return JSON.stringify((await sim.run(1)).failure ?? null);
+  };
+  for (const { name, report, line } of errorsIn(source)) {
+    assert.match(await run(name), RegExp(`${report}.*${source}:${line}:`));
+  }
+  assert.equal(await run('correct'), 'null');
+});
 
 for (const [flags, place] of variants(2, [
   ['-O0 -DCONCURRENT=0', 'main'],
@@ -32,7 +51,7 @@ for (const [flags, place] of variants(2, [
     await simulation({ nodes: [{ program: await build(), args: [name, place] }], faults });
 
   void suite(`${flags}, in ${place}`, () => {
-    for (const { name, report, signal, line } of errors) {
+    for (const { name, report, signal, line } of errorsIn(SOURCE)) {
       test(`${name} is reported with its line`, async () => {
         const { failure } = await (await simulate(name)).run(1, { faults: [] });
         const text = JSON.stringify(failure ?? 'no failure');
@@ -44,6 +63,7 @@ for (const [flags, place] of variants(2, [
     for (const [name, behavior] of [
       ['handlers', 'a handler gets the address, and can return or jump'],
       ['buffers', 'system calls fail with EFAULT'],
+      ['allowed-null', 'libc takes a null pointer where glibc does'],
       ['correct', 'correct code passes'],
     ] as const) {
       test(behavior, async () => {

@@ -2,10 +2,13 @@
 // main, thread or child. With CONCURRENT=0, the program has neither threads nor processes.
 // A comment marks the line of each error, with its case and its report.
 #define _GNU_SOURCE
+#include <arpa/inet.h>
 #include <assert.h>
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <malloc.h>
+#include <netdb.h>
 #include <pthread.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -19,6 +22,7 @@
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/time.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -217,6 +221,17 @@ static void BeCorrect(void) {
   }
 }
 
+static void PassNull(void) {
+  freeaddrinfo(NULL);
+  assert(closedir(Hide(NULL)) == -1 && errno == EINVAL);
+  assert(inet_aton("10.0.0.1", NULL) && !inet_aton("x", NULL));
+#if CONCURRENT
+  alarm(100);
+  assert(setitimer(ITIMER_REAL, NULL, NULL) == 0 && alarm(0) == 0);
+  assert(pthread_join(0, NULL) == ESRCH && pthread_detach(0) == ESRCH);
+#endif
+}
+
 static void StoreTwice(bool is_ordered) {
   volatile int *const words = Hide(MapFile(kBoth));
   // The later store has the lower address.
@@ -256,6 +271,7 @@ static void *Run(void *) {
   MakeError();
   if (Is("handlers")) UseHandlers();
   if (Is("buffers")) PassBadBuffers();
+  if (Is("allowed-null")) PassNull();
   if (Is("correct")) BeCorrect();
   if (Is("paired-stores") || Is("ordered-stores")) StoreTwice(Is("ordered-stores"));
   if (Is("disk-error")) FreeTwiceAfterDiskError();
