@@ -11,6 +11,7 @@ import {
   Application,
   Converter,
   ReflectionKind,
+  TypeScript,
   type ContainerReflection,
   type TypeDocOptions,
 } from 'typedoc';
@@ -83,6 +84,22 @@ application.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflectio
   if (!reflection.kindOf(ReflectionKind.Module)) return;
   const file = context.getSymbolFromReflection(reflection)?.declarations?.[0]?.getSourceFile();
   reflection.name = specifiers.get(relative('.', file?.fileName ?? '.')) ?? reflection.name;
+});
+// TypeDoc sees `@internal` on a declaration, but not on the statement that exports it again.
+application.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
+  for (const module of context.project.children ?? []) {
+    const [symbol, checker] = [
+      context.getSymbolFromReflection(module),
+      context.programs[0]?.getTypeChecker(),
+    ];
+    for (const { name, declarations = [] } of (symbol && checker?.getExportsOfModule(symbol)) ??
+      []) {
+      const statement = declarations.find(TypeScript.isExportSpecifier)?.parent.parent;
+      const child = module.getChildByName(name);
+      if (child && statement?.getFullText().includes('@internal'))
+        context.project.removeReflection(child);
+    }
+  }
 });
 const project = await application.convert();
 if (project !== undefined) {
