@@ -40,7 +40,7 @@ void* volatile escaped;
 void Exceptions() {
   const std::string kept = "exception";
   try {
-    const std::string destroyed(100, 'x');
+    [[maybe_unused]] const std::string destroyed(100, 'x');
     Nest([] { std::exit(std::stoi("none")); });
   } catch (...) {
     Sweep(kept.c_str());

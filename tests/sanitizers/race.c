@@ -26,7 +26,7 @@ static void *Drop(void *unused) {
 int main(int argc, char **argv) {
   shared = malloc(sizeof *shared);
   pthread_t user, dropper;
-  pthread_create(&user, NULL, Use, argc > 1 ? argv : NULL);
+  pthread_create(&user, NULL, Use, argc > 1 ? argv[1] : NULL);
   pthread_create(&dropper, NULL, Drop, NULL);
   pthread_join(user, NULL);
   pthread_join(dropper, NULL);

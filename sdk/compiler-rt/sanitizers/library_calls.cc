@@ -51,8 +51,8 @@ void ReadsString(const char* text) {
 }
 
 void ReadsStrings(const char* const* list) {
-  for (; IsMemory(list, sizeof *list); ++list) {
-    Reads(list, sizeof *list);
+  for (; IsMemory(static_cast<const void*>(list), sizeof *list); ++list) {
+    Reads(static_cast<const void*>(list), sizeof *list);
     if (*list == nullptr) return;
     ReadsString(*list);
   }
