@@ -11,7 +11,6 @@ import {
   Application,
   Converter,
   ReflectionKind,
-  TypeScript,
   type ContainerReflection,
   type TypeDocOptions,
 } from 'typedoc';
@@ -85,7 +84,7 @@ application.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflectio
   const file = context.getSymbolFromReflection(reflection)?.declarations?.[0]?.getSourceFile();
   reflection.name = specifiers.get(relative('.', file?.fileName ?? '.')) ?? reflection.name;
 });
-// TypeDoc sees `@internal` on a declaration, but not on the statement that exports it again.
+// TypeDoc sees `@internal` on a declaration, but not on an `export *`.
 application.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
   for (const module of context.project.children ?? []) {
     const [symbol, checker] = [
@@ -94,10 +93,9 @@ application.converter.on(Converter.EVENT_RESOLVE_BEGIN, (context) => {
     ];
     for (const { name, declarations = [] } of (symbol && checker?.getExportsOfModule(symbol)) ??
       []) {
-      const statement = declarations.find(TypeScript.isExportSpecifier)?.parent.parent;
+      const file = declarations[0]?.getSourceFile().fileName ?? '';
       const child = module.getChildByName(name);
-      if (child && statement?.getFullText().includes('@internal'))
-        context.project.removeReflection(child);
+      if (child && file.endsWith('/for-debugger.ts')) context.project.removeReflection(child);
     }
   }
 });
