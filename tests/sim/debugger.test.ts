@@ -104,6 +104,31 @@ test('a child that crashes has its own memory', longOnly, async () => {
   ]);
 });
 
+test('the run goes on after a stack overflow', longOnly, async () => {
+  converse([await build(PLAIN, 'overflow.c'), ...CALM], 1, [
+    ['continue', at('endless', 'overflow.c')],
+    ['continue', 'exited with status = 1'],
+  ]);
+});
+
+test('the temporary directory can have any name', longOnly, async () => {
+  const TMPDIR = join(scratch, 'O\'Neill "é" `a` $b & c');
+  mkdirSync(TMPDIR);
+  converse([await build(PLAIN), 'divide', ...CALM], 1, [['continue', at('divide')]], { TMPDIR });
+});
+
+test('a replay that differs and an LLDB that fails are reported', longOnly, async () => {
+  const [saved, BACKTAB_LLDB] = [join(scratch, 'changed.json'), join(scratch, 'broken-lldb')];
+  const { out } = await start(['sim', await build(PLAIN), 'exit', ...CALM, '--save', saved]).result;
+  writeFileSync(saved, readFileSync(saved, 'utf8').replace(hashIn(out), '0'.repeat(16)));
+  writeFileSync(BACKTAB_LLDB, '#!/bin/sh\necho lldb version 22\n', { mode: 0o755 });
+  const run = start(['sim', '--debug', saved], { BACKTAB_LLDB });
+  run.process.stdin?.end();
+  const { status, err } = await run.result;
+  assert.match(err, /differs from the saved run[^]*ended before it connected/);
+  assert.equal(status, 125);
+});
+
 test('a deadlock stops once in each process', longOnly, async () => {
   converse([await build(REWRITTEN), 'pass', 'deadlock', ...CALM], 1, [
     ['continue', 'process 42', at('wait')],
@@ -216,7 +241,8 @@ test('what cannot be debugged is refused with a remedy', longOnly, async () => {
     [[program], /add --seed/],
     [[program, ...SEED, '--debug-node', 'other'], /no node named "other"/],
     [[await build('-O0'), ...SEED], /with -g/],
-    [[program, ...SEED], /needs LLDB 22/, { BACKTAB_LLDB: '/bin/true' }],
+    [[program, ...SEED], /needs LLDB 22.*true is not/, { BACKTAB_LLDB: '/bin/true' }],
+    [[program, ...SEED, '--json', 'report.json'], /cannot be used with/],
   ] as const) {
     const { status, err } = await start(['sim', '--debug', ...args, 'pass'], env).result;
     assert.match(err, message);

@@ -180,7 +180,14 @@ export function simCommand(ended: Ended): Command {
       "run a test of CTest or Meson, with this machine's files, and with its own output and status",
     )
     .optionsGroup('Options for debugging:')
-    .addOption(new Option('--debug', 'replay one seed or a failure file in LLDB').conflicts('test'))
+    .addOption(
+      new Option('--debug', 'replay one seed or a failure file in LLDB').conflicts([
+        'test',
+        'junit',
+        'json',
+        'out',
+      ]),
+    )
     .addOption(
       new Option('--debug-node <name>', 'debug this node (default: the one that fails)').implies({
         debug: true,

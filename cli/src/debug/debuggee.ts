@@ -1,7 +1,7 @@
 /** Decides where a node stops: at breakpoints, after steps, at traps, and when the run fails. */
 import { Watchdog, type Failure, type Life, type Model } from '../../../shim/src/sim/index.ts';
 import type { CodeMap } from './code-map.ts';
-import type { Engine, Pause, Position } from './engine.ts';
+import { isTrap, type Engine, type Pause, type Position } from './engine.ts';
 import { fromSource, lasting, NodeThreads, type View } from './node-threads.ts';
 import {
   heightOf,
@@ -98,8 +98,7 @@ export class Debuggee implements Model {
 
   /** Returns whether to pause again at the next instruction. */
   #paused({ frames, thrown }: Pause): boolean {
-    const isTrap = /^R(untime|ange)Error$/.test(thrown?.className ?? '');
-    if (thrown && !isTrap && !this.#step && !this.#expectsThrow) return false;
+    if (thrown && !isTrap(thrown) && !this.#step && !this.#expectsThrow) return false;
     const [top, thread] = [frames[0], this.#threads.running(frames)];
     if (this.isStuck && !this.#hasShownFailure) {
       for (const view of this.#viewsOf(thread)) this.#showFailure(view);
@@ -108,7 +107,7 @@ export class Debuggee implements Model {
     const frame = thread?.frames[0];
     if (top === undefined || thread === undefined || frame === undefined) return false;
     const isInProgram = top.script === frame.code.script;
-    if (isTrap) {
+    if (isTrap(thrown)) {
       this.#trapped(thread, isInProgram, thrown?.description ?? '');
       return false;
     }

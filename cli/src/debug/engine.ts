@@ -55,6 +55,7 @@ export class Engine {
   readonly #session = new Session();
   /** The modules' scripts by their URLs. */
   readonly #scripts = new Map<string, string>();
+  #pausesAtExceptions = false;
 
   /** From now on, V8 runs all WebAssembly unoptimized. */
   constructor(resume: (how: Continuation) => void, fail: (error: unknown) => void) {
@@ -73,6 +74,7 @@ export class Engine {
           ...this.wakeUps.map((each) => ({ ...each, condition: `globalThis['${IS_STALE}']()` })),
           ...this.breakpoints.map(({ script, offset }) => ({ script, offset })),
         ];
+        if (isTrap(thrown) && params.callFrames.some(isBaseOfStack)) this.#skipUnwinding();
         resume({ action, breakpoints, renews });
       } catch (error) {
         // Node.js would make a warning of it.
@@ -84,7 +86,8 @@ export class Engine {
 
   /** That includes traps. */
   pauseAtExceptions(): void {
-    this.#ask('setPauseOnExceptions', { state: 'all' });
+    if (!this.#pausesAtExceptions) this.#ask('setPauseOnExceptions', { state: 'all' });
+    this.#pausesAtExceptions = true;
   }
 
   /** The script and the bytes of each module that has been compiled. */
@@ -139,6 +142,13 @@ export class Engine {
     );
   }
 
+  /** A trap in a deep recursion repeats on each of its stacks, and pausing on all would take minutes. */
+  #skipUnwinding(): void {
+    this.#ask('setPauseOnExceptions', { state: 'none' });
+    this.#pausesAtExceptions = false;
+    process.nextTick(() => this.pauseAtExceptions());
+  }
+
   #frameOf({
     location: { scriptId, columnNumber = 0 },
     callFrameId,
@@ -173,6 +183,16 @@ export class Engine {
     if (answer instanceof Error) throw answer;
     return answer;
   }
+}
+
+/** Whether what is thrown is a trap, which no program can catch. */
+export function isTrap(thrown: Pause['thrown']): boolean {
+  return /^R(untime|ange)Error$/.test(thrown?.className ?? '');
+}
+
+/** See shim/src/abi/stack-chain.ts. */
+function isBaseOfStack({ functionName }: Debugger.CallFrame): boolean {
+  return functionName.endsWith('backtab:stack');
 }
 
 /** A position in the inspector's protocol. */

@@ -20,8 +20,9 @@ export function findLldb(): string {
     return Number(version?.[1]) >= OLDEST_LLDB;
   });
   if (found !== undefined) return found;
+  const cause = chosen ? `, which BACKTAB_LLDB=${chosen} is not` : '';
   throw new ToolError(
-    `--debug needs LLDB ${OLDEST_LLDB} or newer; install it (on Debian: apt-get install lldb-${OLDEST_LLDB}), or set BACKTAB_LLDB to its path`,
+    `--debug needs LLDB ${OLDEST_LLDB} or newer${cause}; install it (on Debian: apt-get install lldb-${OLDEST_LLDB}), or set BACKTAB_LLDB to its path`,
   );
 }
 

@@ -99,6 +99,8 @@ export class NodeThreads {
     const [number, lastWaits = []] = [this.#waits++, this.#survey.lastWaits[id]];
     const isConcurrent = life.threads?.isConcurrent ?? false;
     life.waiting.delete(id);
+    // A thread that has trapped is unwound by now.
+    this.#engine.pauseAtExceptions();
     let frames = programFrames(this.#modules, this.#engine.backtrace());
     // A kernel has threads of its own.
     if (frames.every(({ body }) => /^(backtab_|([^(]* )?kernel::)/.test(body.name))) return;

@@ -44,7 +44,11 @@ export interface DebugOptions {
 /** Resolves to the tool's exit status when the debugger has gone. */
 export async function debug(
   simulation: DebugRequest['simulation'],
-  { seed, faults }: Pick<DebugRequest, 'faults'> & { readonly seed: number | undefined },
+  {
+    seed,
+    faults,
+    hash,
+  }: Pick<DebugRequest, 'faults'> & { readonly seed: number | undefined; readonly hash?: string },
   { debugNode: node, debugWait, trace }: DebugOptions,
 ): Promise<number> {
   if (seed === undefined)
@@ -52,6 +56,7 @@ export async function debug(
   const session = new Session(
     { simulation, seed, faults, trace, node },
     debugWait ? undefined : findLldb(),
+    hash,
   );
   try {
     return await session.ended.promise;
@@ -63,6 +68,7 @@ export async function debug(
 class Session {
   readonly ended = Promise.withResolvers<number>();
   readonly #lldb: string | undefined;
+  readonly #savedHash: string | undefined;
   readonly #directory = mkdtempSync(join(tmpdir(), 'backtab-debug-'));
   readonly #shared = new Int32Array(new SharedArrayBuffer(8));
   readonly #worker: Worker;
@@ -73,7 +79,8 @@ class Session {
   #socket: Socket | undefined;
   #expected: RunResult | undefined;
 
-  constructor(request: DebugRequest, lldb: string | undefined) {
+  constructor(request: DebugRequest, lldb: string | undefined, savedHash: string | undefined) {
+    this.#savedHash = savedHash;
     this.#lldb = lldb;
     this.#output = new LiveOutput(request.simulation.nodes.length > 1);
     enableFeatures();
@@ -118,6 +125,8 @@ class Session {
         break;
       case 'ready':
         this.#expected = message.result;
+        if (this.#savedHash !== undefined && this.#savedHash !== message.result.hash)
+          report(`the replay differs from the saved run, whose hash is ${this.#savedHash}`);
         this.#serve(message.node).catch(this.ended.reject);
         break;
       case 'event':
@@ -158,7 +167,12 @@ class Session {
     }
     const goal = this.#expected?.failure ? 'failure' : 'end';
     report(`debugging ${node}; "continue" runs to a breakpoint, or to the ${goal}`);
-    const args = ['--source-quietly', '--source', commands];
+    // The option --source fails on a path with an apostrophe.
+    const args = [
+      '--source-quietly',
+      '--one-line',
+      `command source -s true ${JSON.stringify(commands)}`,
+    ];
     if (!isatty(0)) {
       // LLDB waits for the program to stop only between the commands of a file.
       const script = join(this.#directory, 'input.lldb');
@@ -170,7 +184,11 @@ class Session {
     }
     this.#child = spawn(this.#lldb, args, { stdio: 'inherit' })
       .on('error', this.ended.reject)
-      .on('exit', end);
+      .on('exit', (_, signal) => {
+        if (this.#socket && signal === null) return end();
+        const how = signal ? `was ended by ${signal}` : 'ended before it connected';
+        this.ended.reject(new ToolError(`${this.#lldb} ${how}; BACKTAB_LLDB selects another LLDB`));
+      });
   }
 
   #forward(packet: string): void {

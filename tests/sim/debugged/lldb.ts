@@ -30,10 +30,11 @@ export function converse(
   args: readonly string[],
   status: number,
   dialog: readonly Exchange[],
+  env = {},
 ): string {
   const input = dialog.map(([command]) => `${command}\n`).join('');
   const result = spawnSync(node, [tool, 'sim', '--debug', ...args], {
-    ...{ input, timeout: 60_000, env: { ...process.env, HOME: scratch } },
+    ...{ input, timeout: 60_000, env: { ...process.env, HOME: scratch, ...env } },
     encoding: 'utf8',
     killSignal: 'SIGKILL',
   });
