@@ -1,8 +1,8 @@
 title=Zstandard
 about='Zstandard compression'
-release=bookworm
+release=trixie
 package=libzstd
-debian_patches='after=kfreebsd'
+debian_patches=cve
 license='(BSD-3-Clause OR GPL-2.0-only)'
 license_files='LICENSE COPYING'
 prebuilt=yes
