@@ -10,7 +10,7 @@ static void *Use(void *is_correct) {
   pthread_mutex_lock(&lock);
   int *const block = shared;
   if (!is_correct) pthread_mutex_unlock(&lock);
-  if (block) *block = 1;
+  if (block) block[2] = 1;
   if (is_correct) pthread_mutex_unlock(&lock);
   return NULL;
 }
@@ -24,7 +24,7 @@ static void *Drop(void *unused) {
 }
 
 int main(int argc, char **argv) {
-  shared = malloc(sizeof *shared);
+  shared = calloc(4, sizeof *shared);
   pthread_t user, dropper;
   pthread_create(&user, NULL, Use, argc > 1 ? argv[1] : NULL);
   pthread_create(&dropper, NULL, Drop, NULL);

@@ -99,6 +99,9 @@ export class Profile {
   readonly #beforeWords = new Map<number, number[]>();
   /** By thread: its last site. */
   readonly #lastSites: (number | undefined)[] = [];
+  /** By thread: whether its last point was a call of the C library on a lock. */
+  readonly #wasAtLock: boolean[] = [];
+  readonly #afterUnlock = new Set<number>();
   #hasAccesses = false;
   #visitCount = 0;
   #lastMs = Infinity;
@@ -171,6 +174,12 @@ export class Profile {
     return this.#classAfter(racing) ?? 'other';
   }
 
+  /** Whether a site may be the first after the release of a lock. Any that the profile lacks may. */
+  mayFollowUnlock(site: number): boolean {
+    if (this.visits.has(site)) return this.#afterUnlock.has(site);
+    return kindOf(site) < pointKind.lock;
+  }
+
   #classAfter(site: number | undefined): SiteClass | undefined {
     if (site === undefined || !this.#racing.has(site)) return undefined;
     if (kindOf(site) === pointKind.libraryCall) return undefined;
@@ -188,6 +197,11 @@ export class Profile {
       if (before.length < SITES_PER_WORD) this.#beforeWords.set(address >>> 2, [...before, last]);
     }
     this.#lastSites[thread] = site;
+    // A call that takes the lock reports that next. One that releases it may wake a thread.
+    if (kind > pointKind.lock) return;
+    if (this.#wasAtLock[thread] && kind < pointKind.lock) this.#afterUnlock.add(site);
+    this.#wasAtLock[thread] =
+      kind === pointKind.libraryCall && this.#words.get(address >>> 2)?.isLock === true;
   }
 
   /** Locks and calls of the C library count as writes to their object. */

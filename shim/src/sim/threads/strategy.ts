@@ -29,6 +29,12 @@ export const LONGEST_STALL_MS = 250;
 /** No stall tries to outlast a sleep that is longer than this. */
 const LONGEST_SLEEP_MS = 10_000;
 
+/**
+ * The share of seeds that can also stall right after an unlock. Another thread may then free what this one
+ * has looked up. The profile sees no race there, since `free` names only the first word of a block.
+ */
+const AFTER_UNLOCK_SHARE = 1 / 4;
+
 const allClasses: readonly SiteClass[] = [
   'other',
   'race',
@@ -142,6 +148,7 @@ export class Strategy {
   readonly #shares = new Map<SiteClass, number>();
   /** After this many visits of a thread to a site, the nth visit weighs this much divided by n. */
   readonly #freshVisits: number;
+  readonly #stallsAfterUnlock: boolean;
   readonly #placement: Placement;
   readonly #timedShare: number;
   readonly #briefShare: number;
@@ -174,6 +181,8 @@ export class Strategy {
     if (focus === allClasses && random.chance(1 / 2)) {
       this.#shares.set('private', random.scale(1 / 32, 1));
     }
+    this.#stallsAfterUnlock =
+      node.run.setup.rules >= 2 && node.random('unlocks').chance(AFTER_UNLOCK_SHARE);
     const place = random.pick([sparse, dense, everywhere, everywhere]);
     // A short run can afford stalls at all its visits.
     const isEven =
@@ -205,6 +214,7 @@ export class Strategy {
   /** Whether threads can stall at a site in this seed. */
   isEligible(site: number, address?: number): boolean {
     if (site === librarySite.conditionWait) return true;
+    if (this.#stallsAfterUnlock && this.#profile.mayFollowUnlock(site)) return true;
     const share = this.#shares.get(this.#profile.classOf(site, address)) ?? 0;
     return hashOf(site, this.salt) < share * 0x1_0000_0000;
   }
