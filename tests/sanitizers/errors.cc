@@ -6,9 +6,12 @@
 #include <sanitizer/asan_interface.h>
 #include <setjmp.h>
 #include <signal.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
@@ -48,6 +51,14 @@ char* Freed() {
 [[gnu::noinline]] int Descend(int depth) {
   if (depth == 0) return *Freed();  // deep: heap-use-after-free
   return sink = Descend(depth - 1);
+}
+
+// No error on Linux, where wrappers of open do this.
+[[gnu::noinline]] void ReadMode(int flags, ...) {
+  va_list rest;
+  va_start(rest, flags);
+  sink = va_arg(rest, int);
+  va_end(rest);
 }
 
 void* Work(void*) {
@@ -94,6 +105,8 @@ int main(int, char** argv) {
   if IS("path") unlink(Freed());  // path: heap-use-after-free
   if IS("stat") stat("/", (struct stat*)Freed());  // stat: heap-use-after-free
   if IS("clock") clock_gettime(0, (timespec*)Block(8));  // clock: heap-buffer-overflow
+  if IS("limit") getrlimit(RLIMIT_NOFILE, (rlimit*)Block(8));  // limit: heap-buffer-overflow
+  if IS("ioctl") { int ends[2]; pipe(ends); ioctl(*ends, FIONREAD, Block(2)); }  // ioctl: heap-buffer-overflow
   if IS("vector") { std::vector<char> list(9); list.pop_back(); sink = Hide(list.data())[8]; }  // vector: container-overflow
   if IS("poison") { ASAN_POISON_MEMORY_REGION(Block(16), 16); sink = *escaped; }  // poison: use-after-poison
   if IS("thread") { pthread_t thread; pthread_create(&thread, 0, Work, 0); pthread_join(thread, 0); }
@@ -104,6 +117,7 @@ int main(int, char** argv) {
 #ifdef FORKS
   if IS("child") { Freed(); if (fork() == 0) _exit(*escaped); wait(0); }  // in the child
 #endif
+  if IS("va_arg") ReadMode(0);
   if IS("leak") Block(77), Hide(0);
   if IS("overflow") sink = __INT_MAX__ + one;  // undefined
 }

@@ -32,6 +32,7 @@ for (const flags of isLong() ? builds : builds.slice(0, 1)) {
       runProgram(program, { args: [name], env: { ASAN_OPTIONS: options } });
     assert.ok(cases.length > 30);
     for (const { name, kind } of cases) {
+      if (name === 'null' && flags.includes('-fsimulation')) continue;
       await t.test(name, async () => {
         const { outcome, stderr } = await start(name);
         assertReport(stderr, `${name}:`, kind);
@@ -50,6 +51,8 @@ for (const flags of isLong() ? builds : builds.slice(0, 1)) {
       assert.match(report, new RegExp(`^Seed .*after-free at .*${placeOf('printf:')}`));
       assert.match(await search({ program, args: ['overflow'] }), /signed integer overflow/);
       if (!flags.includes('FORKS')) return;
+      assert.match(await search({ program, args: ['null'] }), /read through a null pointer/);
+      assert.equal(await search({ program, args: ['va_arg'] }), '');
       assertReport(
         await search({ program, args: ['child'] }),
         'in the child',

@@ -3,8 +3,11 @@
 
 #include <poll.h>
 #include <sys/epoll.h>
+#include <sys/ioctl.h>
+#include <sys/resource.h>
 #include <sys/select.h>
 #include <sys/socket.h>
+#include <sys/times.h>
 #include <sys/uio.h>
 #include <sys/utsname.h>
 #include <time.h>
@@ -217,11 +220,24 @@ WRITES_OBJECT(pipe2, int[2])
 WRITES_OBJECT(socketpair, int[2], int, int, int)
 WRITES_OBJECT(clock_gettime64, timespec, int)
 WRITES_OBJECT(uname, utsname)
+WRITES_OBJECT(times, tms)
+WRITES_OBJECT(prlimit64, rlimit, int, int, int)
 
 AFTER(__kernel_getrandom, sptr result, void* buffer) { Wrote(buffer, result); }
 AFTER(__kernel_getcwd, sptr result, void* buffer) { Wrote(buffer, result); }
 AFTER(__kernel_readlinkat, sptr result, int, int, void* buffer) { Wrote(buffer, result); }
 BEFORE(__kernel_setsockopt, int, int, int, const void* value, sptr size) { Reads(value, size); }
+
+AFTER(__kernel_ioctl, sptr result, int, int request, void* value) {
+  if (result < 0) return;
+  if (request == FIONBIO) Reads(value, sizeof(int));
+  if (request == FIONREAD || request == TIOCOUTQ) Wrote(value, sizeof(int));
+  if (request == TIOCGWINSZ) Wrote(value, sizeof(winsize));
+}
+
+// The size of a System V message leaves out its type.
+BEFORE(__kernel_msgsnd, int, const long* type, sptr size) { Reads(type + 1, size); }
+AFTER(__kernel_msgrcv, sptr result, int, long* type) { Wrote(type + 1, result); }
 
 BEFORE(__kernel_symlinkat, const char* target, int, const char* path) {
   ReadsString(target);
@@ -277,6 +293,19 @@ AFTER(__kernel_recvmsg, sptr result, int, const msghdr* message) {
   WroteAddress(result, message->msg_name, &message->msg_namelen);
   Wrote(message->msg_control, static_cast<sptr>(message->msg_controllen));
   CheckVector(message->msg_iov, message->msg_iovlen, result, true);
+}
+
+BEFORE(__kernel_sendmmsg, int, const mmsghdr* messages, uptr count) {
+  for (uptr i = 0; i < Min<uptr>(count, UIO_MAXIOV); ++i)
+    __asan_before___kernel_sendmsg(0, &messages[i].msg_hdr);
+}
+
+AFTER(__kernel_recvmmsg_time64, sptr result, int, const mmsghdr* messages) {
+  Wrote(messages, result * sptr{sizeof *messages});
+  for (sptr i = 0; i < result; ++i) {
+    const auto& [message, size] = messages[i];
+    CheckVector(message.msg_iov, message.msg_iovlen, static_cast<sptr>(size), true);
+  }
 }
 
 }  // namespace __asan

@@ -8,6 +8,8 @@
 
 extern "C" {
 #include "../../libc/malloc/heap_pages.h"
+// Only programs that are linked with -fsimulation have it.
+[[gnu::weak]] void backtab_point_at_access(__sanitizer::uptr address, __sanitizer::u32 site);
 }
 
 namespace __asan {
@@ -54,7 +56,8 @@ void InitializeShadowMemory() {
     Die();
   }
   Cover(1, Max(kLowShadowBeg, early_end));
-  FastPoisonShadow(0, kLowMemBeg, kAsanInternalHeapMagic);
+  // The null checks of -fsimulation run signal handlers, and allow va_arg without arguments.
+  if (backtab_point_at_access == nullptr) FastPoisonShadow(0, kLowMemBeg, kAsanInternalHeapMagic);
 }
 
 AFTER(__kernel_heap_map, uptr result, uptr size) { Cover(result, size); }
