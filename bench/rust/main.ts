@@ -1,5 +1,6 @@
 /** The suite `rust`: programs of `backtab cargo` in Node.js, beside the same ones on one core of Linux. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { choosePort } from '../../cli/src/host/profile.ts';
 import { backtabCommand } from '../../release/installed.ts';
@@ -18,8 +19,11 @@ const project = new CargoProject('bench/rust');
 const [compute, web] = [project.release('compute'), project.release('web')];
 project.nativeCargo('build --release');
 
+// A container may lack core 0.
+const core =
+  /Cpus_allowed_list:\s*(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0';
 const onLinux = (name: string, ...args: string[]): Running =>
-  new Running('taskset', ['--cpu-list', '0', join(project.target, 'release', name), ...args], '');
+  new Running('taskset', ['--cpu-list', core, join(project.target, 'release', name), ...args], '');
 const inNode = (...args: string[]): Running =>
   new Running(backtabCommand, ['run', '--runtime=node', ...args], '');
 
