@@ -26,7 +26,7 @@ function project(flags: string) {
   const llvm = (tool: string, ...args: string[]) => run(join(toolchain, 'llvm/bin', tool), args);
   return {
     backtab: (words: string, env = {}) => run(backtabCommand, words.split(' '), env),
-    counts(pattern = 'default.profraw') {
+    counts: (pattern = 'default.profraw') => {
       llvm('llvm-profdata', 'merge', ...globSync(pattern, { cwd }), '-o', 'all');
       const text = llvm('llvm-cov', 'show', 'a.wasm.cov', '-instr-profile=all');
       const marked = text.matchAll(/\| *([\d.k]+)\|.* {2}\/\/ (\w+)$/gm);
