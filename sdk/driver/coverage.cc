@@ -53,6 +53,7 @@ std::map<std::string_view, std::deque<Counters>> UsedCounters(std::string_view m
 std::string BytesOfIrString(std::string_view text) {
   std::string bytes;
   for (std::size_t i = 0; i < text.size(); ++i) {
+    // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): `||` orders its operands.
     if (text[i] != '\\' || text[++i] == '\\') {
       bytes += text[i];
     } else {

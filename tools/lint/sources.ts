@@ -27,7 +27,7 @@ const CLANG_TIDY = `${toolchain}/llvm/bin/clang-tidy`;
 type Job = () => Promise<boolean>;
 
 /** Folders whose C and C++ files may need the headers of something that was not built here. */
-const USES_PORTS = /^(ports|sdk\/compiler-rt\/sanitizers|tests\/package\/minimal)\//;
+const USES_PORTS = /^(ports|sdk\/compiler-rt|tests\/package\/minimal)\//;
 
 function targetFlags(): string[] {
   const lines = readFileSync('sdk/setup/target.flags', 'utf8').split('\n');
@@ -85,12 +85,16 @@ function compilerFlags(file: string): string[] {
       `${dirname(file)}/port.h`,
     ];
   }
+  if (file.startsWith('sdk/compiler-rt/profile/')) {
+    const llvm = `-isystem${toolchain}/objects/compiler-rt`;
+    return [...targetFlags(), `${llvm}/include`, `${llvm}/lib/profile`];
+  }
   if (file.startsWith('sdk/tests/libc/')) return targetFlags();
   if (file === 'sdk/tests/programs/wasi_libc.c') {
     return [...targetFlags(), '-D_GNU_SOURCE', `-isystem${toolchain}/runtime/include`];
   }
   if (
-    /^sdk\/(libc\/|runtime\/|kernel\/host\/|kernel\/shared\/entry)/.test(file) &&
+    /^sdk\/(libc\/|runtime\/|kernel\/(host\/|gate\/memory_checks|shared\/entry))/.test(file) &&
     !file.endsWith('_test.cc')
   ) {
     return wasmFlags(file);
@@ -131,7 +135,8 @@ function tidyArguments(file: string): [own: string[], flags: string[]] {
     off.push('-performance-no-int-to-ptr');
   }
   // dlmalloc computes an offset from a null pointer.
-  if (file === 'sdk/libc/malloc/allocator.c') off.push('-clang-analyzer-core.NullPointerArithm');
+  if (['sdk/libc/malloc/allocator.c', 'sdk/runtime/checked_heap.c'].includes(file))
+    off.push('-clang-analyzer-core.NullPointerArithm');
   // Unit tests run under the sanitizers, and GoogleTest's macros are most of the paths to analyze.
   if (file.endsWith('_test.cc')) off.push('-clang-analyzer-*');
   return [

@@ -185,7 +185,10 @@ class Session {
     this.#child = spawn(this.#lldb, args, { stdio: 'inherit' })
       .on('error', this.ended.reject)
       .on('exit', (_, signal) => {
-        if (this.#socket && signal === null) return end();
+        if (this.#socket && signal === null) {
+          end();
+          return;
+        }
         const how = signal ? `was ended by ${signal}` : 'ended before it connected';
         this.ended.reject(new ToolError(`${this.#lldb} ${how}; BACKTAB_LLDB selects another LLDB`));
       });

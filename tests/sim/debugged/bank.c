@@ -60,9 +60,10 @@ NOINLINE void Fail(const char* how, struct Account* account) {
     if (*how == 'a') Deposit(account, 100, 0);  // overdraw
     pthread_join(thread, NULL);                 // join
   }
-  if (strcmp(how, "exit") == 0) exit(3);                              // exit
-  if (strcmp(how, "signal") == 0) raise(SIGTERM);                     // signal
-  if (strcmp(how, "divide") == 0) deposits /= is_done;                // divide
+  if (strcmp(how, "exit") == 0) exit(3);                // exit
+  if (strcmp(how, "signal") == 0) raise(SIGTERM);       // signal
+  if (strcmp(how, "divide") == 0) deposits /= is_done;  // divide
+  // NOLINTNEXTLINE(clang-analyzer-core.NullDereference)
   if (strcmp(how, "null") == 0) account->next->next->rate = 1;        // null
   while (strcmp(how, "sleep") == 0 && deposits++ < 50000) usleep(1);  // sleep
   if (strcmp(how, "spin") == 0) {

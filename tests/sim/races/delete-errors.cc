@@ -39,6 +39,7 @@ int main(int, char** arguments) {
   if (Is("array-twice")) delete[] DeletedArray();  // SIGABRT: double free
   if (Is("aligned-twice")) delete Deleted<Aligned>();  // SIGABRT: double free
   if (Is("local")) delete &local;  // SIGABRT: free of an invalid pointer
+  // NOLINTNEXTLINE(bugprone-pointer-arithmetic-on-polymorphic-object)
   if (Is("without-brackets")) delete &array[0];  // SIGABRT: free of an invalid pointer
   if (Is("virtual-call")) Deleted<Base>()->Use();  // SIGSEGV: read after free
   if (Is("member")) Deleted<Base>()->value = 1;  // SIGSEGV: write after free

@@ -1,6 +1,7 @@
 // Memory errors, and correct code that resembles them. The arguments name a case and where it runs:
 // main, thread or child. With CONCURRENT=0, the program has neither threads nor processes.
 // A comment marks the line of each error, with its case and its report.
+// NOLINTBEGIN(clang-analyzer-unix.Malloc,bugprone-signed-char-misuse,bugprone-misplaced-pointer-*)
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <assert.h>
@@ -295,3 +296,4 @@ int main(int, char **arguments) {
   return WTERMSIG(status);
 #endif
 }
+// NOLINTEND(clang-analyzer-unix.Malloc,bugprone-signed-char-misuse,bugprone-misplaced-pointer-*)

@@ -9,7 +9,9 @@ const MEMORY_COPY = 10;
 
 const copier = { params: [valueType.i32, valueType.i32, valueType.i32] };
 
+// oxlint-disable-next-line eslint-js/no-restricted-syntax -- compiled code, which has no state
 let copiersModule: WebAssembly.Module | undefined;
+// oxlint-disable-next-line eslint-js/no-restricted-syntax -- compiled code, which has no state
 let entryModule: WebAssembly.Module | undefined;
 
 /** A function for each instance and direction. The kernel's memory is instance 0. */

@@ -44,6 +44,7 @@ export interface TappedNode {
   report(caught: number): void;
 }
 
+// oxlint-disable-next-line eslint-js/no-restricted-syntax -- compiled code, which has no state
 let tapModule: WebAssembly.Module | undefined;
 
 /** Sits between the programs and their kernel, and sees the calls about signals. */
