@@ -1,7 +1,7 @@
 /** Collects and merges the counters of coverage. sdk/compiler-rt/profile/runtime.c is the other end. */
 import { concatenate } from '../concatenate.ts';
 
-/** The raw profile of one program, in LLVM's format. @internal */
+/** The raw profile of one program, in LLVM's format. */
 export interface ProgramProfile {
   /** The parts of the file, in order. */
   readonly parts: readonly Uint8Array<ArrayBuffer>[];
