@@ -65,6 +65,17 @@ test("programs are the same as the checkout's", async () => {
   assert.deepEqual([status, /no such file/.test(stderr)], [1, true]);
 });
 
+test('a search has the sanitizers and coverage', async () => {
+  const source = '#include <stdlib.h>\nint main(void) { char *p = malloc(1); return p[1]; }\n';
+  writeFileSync(join(cwd, 'b.c'), source);
+  const flags = '-fsanitize=address,undefined -fprofile-instr-generate -fcoverage-mapping';
+  await project.run('backtab', 'cc', '-g', '-fsimulation', ...flags.split(' '), 'b.c', '-ob.wasm');
+  const { status, stdout } = await backtab('sim', 'b.wasm');
+  assert.equal(status, 1);
+  assert.match(stdout, /heap-buffer-overflow at .*b\.c:2[^]*^Coverage: default\.profraw$/m);
+  assert.ok(existsSync(join(cwd, 'b.wasm.cov')));
+});
+
 test('a prebuilt port is found by pkg-config under the build wrappers, and can be removed', async () => {
   assert.equal((await backtab('port', 'add', 'zlib')).stderr, '');
   assert.match((await backtab('port', 'list')).stdout, /^redis +no +no [^]*^zlib +yes +yes /m);
