@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "../rewrite/collectors.h"
+#include "../rewrite/go_module.h"
 #include "../rewrite/link_map.h"
 #include "../rewrite/mismatched_calls.h"
 #include "../rewrite/module_check.h"
@@ -64,6 +65,7 @@ class Driver {
   int Main(const std::vector<std::string>& arguments) {
     if (!Configure()) return 1;
     if (program_.ends_with("-strip")) return Strip(arguments);
+    if (arguments.size() > 1 && arguments[0] == "--finish-go") return FinishGo(arguments);
     const CommandLine command = ParseCommandLine(mode_, ExpandResponseFiles(arguments, ReadFile));
     switches_ = command.passes;
     if (CountsEachRegion(command.arguments, switches_)) switches_.compiles_in_steps = true;
@@ -263,6 +265,17 @@ class Driver {
       PrintError(program_ + ": note: " + FailingCallNote(function) + "\n");
     }
     return 0;
+  }
+
+  // --finish-go FILE [OPTION]...: the step after Go's linker, in place.
+  int FinishGo(const std::vector<std::string>& arguments) {
+    for (const std::string& argument : arguments) ParsePassSwitch(argument, switches_);
+    const std::string& path = arguments[1];
+    std::string problem;
+    const auto module = FinishGoModule(ReadFile(path).value_or(""), switches_, problem);
+    if (!module) return Fail(problem);
+    if (!MakeTemporary() || !WriteFile(path, *module)) return Fail("cannot write " + path);
+    return AddSharedKernel(path, path);
   }
 
   // Makes the component of a program with processes. Its kernel is linked once for all of them.

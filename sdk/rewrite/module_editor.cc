@@ -169,11 +169,11 @@ std::uint64_t ModuleEditor::AddFunction(std::string_view name, const Signature& 
 std::uint64_t ModuleEditor::AddCopy(std::uint64_t original, std::string_view body,
                                     std::vector<CodeOrigin> origins) {
   copies_.push_back({function_types_.size(), original, std::move(origins)});
-  return AddNamed(NameOf(original), function_types_.at(original), body);
+  return AddNamed(FunctionNames().at(original), function_types_.at(original), body);
 }
 
-std::string_view ModuleEditor::NameOf(std::uint64_t function) {
-  std::string_view found;
+std::vector<std::string_view> ModuleEditor::FunctionNames() {
+  std::vector<std::string_view> found(function_types_.size());
   for (const Section& section : sections_) {
     position_ = section.begin;
     if (section.id != kCustom || Text() != "name") continue;
@@ -181,9 +181,9 @@ std::string_view ModuleEditor::NameOf(std::uint64_t function) {
     if (position_ >= section.end) break;
     Number();
     List([&] {
-      const bool is_wanted = Number() == function;
+      const std::uint64_t function = Number();
       const std::string_view name = Text();
-      if (is_wanted) found = name;
+      if (function < found.size()) found[function] = name;
     });
   }
   return found;

@@ -35,7 +35,7 @@ class ModuleEditor : protected ModuleReader {
   void AppendBlockType(std::string& code, const Signature& signature);
 
  protected:
-  enum ExportKind : std::uint8_t { kTableExport = 1, kGlobalExport = 3 };
+  enum ExportKind : std::uint8_t { kFunctionExport = 0, kTableExport = 1, kGlobalExport = 3 };
 
   struct Global {
     std::size_t mutability;  // where that byte is; the initial value follows it
@@ -70,6 +70,8 @@ class ModuleEditor : protected ModuleReader {
   // The type index of each function, imports included.
   const std::vector<std::uint64_t>& function_types() const { return function_types_; }
   Signature SignatureOf(std::uint64_t function);
+  // By index, from the name section. Those that it lacks are empty.
+  std::vector<std::string_view> FunctionNames();
 
   // Replaces the bytes from `begin` to `end`, which lie within one function or one other section.
   // `origins` say where in the module parts of the new bytes come from.
@@ -121,7 +123,6 @@ class ModuleEditor : protected ModuleReader {
   void ReadSection(const Section& section) final;
   void ReadIndexSpace(std::uint8_t id);
   std::uint64_t AddNamed(std::string_view name, std::uint64_t type, std::string_view body);
-  std::string_view NameOf(std::uint64_t function);
   std::string Edited(std::size_t begin, std::size_t end) const;
   std::vector<CodeOrigin> Moves(std::size_t begin, std::size_t end) const;
   bool RecordOrigins();

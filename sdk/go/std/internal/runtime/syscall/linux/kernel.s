@@ -1,0 +1,7 @@
+#include "textflag.h"
+
+TEXT ·enterKernel(SB), NOSPLIT, $0-64
+	UNDEF
+
+TEXT ·Syscall6(SB), NOSPLIT, $0-80
+	JMP runtime·linuxCall(SB)
