@@ -146,7 +146,7 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
   Job rest = WithIrInput(module != original || calls_setjmp ? WithoutLto(job) : job, path);
   const bool has_lto = std::ranges::any_of(rest, IsOptionOfLto);
   const bool has_asan = FindSanitizers(job).address;
-  if (has_asan) module = WithoutRedzonesInSections(module);
+  if (has_asan) module = WithUncheckedVariableArguments(WithoutRedzonesInSections(module));
   if (has_scanner) module = WithUnoptimizedScanners(module);
   module += CustomSectionInIr(CallRecords::kSection,
                               calls.variadic_records + (has_lto ? "" : calls.unit_records), 0);

@@ -59,6 +59,23 @@ std::string WithoutRedzonesInSections(std::string_view module) {
   return result;
 }
 
+// clang keeps the names of values for AddressSanitizer.
+std::string WithUncheckedVariableArguments(std::string_view module) {
+  constexpr std::string_view kLoad = " = load ";
+  std::string result;
+  while (!module.empty()) {
+    std::string line(TakeTextLine(module));
+    const std::size_t load = line.starts_with("  %") ? line.find(kLoad) : line.npos;
+    if (line.find(", ptr %argp.cur", load) != line.npos) {
+      // The optimizer would drop the exemption when it merges or moves the load.
+      if (line.find(" load volatile ") == line.npos) line.insert(load + kLoad.size(), "volatile ");
+      line += ", !nosanitize !{}";
+    }
+    result.append(line).append("\n");
+  }
+  return result;
+}
+
 // The end of a frame stores a mark in it, and then tests whether it is on the fake stack.
 std::string WithFramesKeptForHandlers(std::string_view module) {
   constexpr std::string_view kMark = "  store i32 1172321806,";

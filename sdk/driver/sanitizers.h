@@ -24,6 +24,11 @@ Sanitizers FindSanitizers(const std::vector<std::string>& arguments);
 // Programs read such a section as an array, and LLVM knows that only of ELF.
 std::string WithoutRedzonesInSections(std::string_view module);
 
+// Takes the front end's IR, and exempts the loads of va_arg. Wrappers of open or syscall read more
+// arguments than they got. On Linux those are saved registers; here they are whatever follows the
+// caller's buffer, which is null if it is empty.
+std::string WithUncheckedVariableArguments(std::string_view module);
+
 // Takes a module that AddressSanitizer has instrumented. LLVM ends a function's frame after each
 // cleanup for an exception, even if a handler or another cleanup of that function follows. This
 // keeps such frames, whose variables would otherwise count as used after a return.

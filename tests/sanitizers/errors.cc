@@ -53,13 +53,17 @@ char* Freed() {
   return sink = Descend(depth - 1);
 }
 
-// No error on Linux, where wrappers of open do this.
-[[gnu::noinline]] void ReadMode(int flags, ...) {
+// No error on Linux, where wrappers of open and syscall read more arguments than they got.
+[[gnu::noinline]] void ReadArguments(int count, ...) {
   va_list rest;
-  va_start(rest, flags);
-  sink = va_arg(rest, int);
+  va_start(rest, count);
+  if (count == 1) sink = *va_arg(rest, char*);  // argument: heap-use-after-free
+  for (int i = 0; i < count; i += 2) sink = va_arg(rest, int), sink = va_arg(rest, long long);
   va_end(rest);
 }
+
+// The redzones of main follow this small frame.
+[[gnu::noinline]] void OmitArguments() { ReadArguments(6, 0), ReadArguments(6); }
 
 void* Work(void*) {
   sink = *Freed();  // thread: heap-use-after-free
@@ -117,7 +121,8 @@ int main(int, char** argv) {
 #ifdef FORKS
   if IS("child") { Freed(); if (fork() == 0) _exit(*escaped); wait(0); }  // in the child
 #endif
-  if IS("va_arg") ReadMode(0);
+  if IS("va_arg") OmitArguments();
+  if IS("argument") ReadArguments(1, Freed());
   if IS("leak") Block(77), Hide(0);
   if IS("overflow") sink = __INT_MAX__ + one;  // undefined
 }
