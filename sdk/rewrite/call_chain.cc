@@ -66,10 +66,23 @@ class CallChainWriter : ModuleEditor {
   // The main thread, other threads, contexts and signal handlers.
   static bool BeginsStack(const Origin& origin) {
     return origin.file.ends_with("/crt1.o") ||
+           origin.file.find("/libc.a(start.main_") != std::string::npos ||
+           origin.symbol == "__wasm_call_ctors" || origin.symbol == "backtab_run_terminating" ||
            (origin.file.ends_with("(thread.pthread_create.o)") &&
             origin.symbol != "__pthread_create" && origin.symbol != "StartThread") ||
            origin.file.ends_with("(context.call_entry.o)") ||
            origin.file.ends_with("(gate.signals.o)");
+  }
+
+  // These pass on the call that they got, so that traces do not show them.
+  static bool IsHook(const Origin& origin) {
+    return origin.is_of_sanitizer() &&
+           (origin.file.ends_with("(library_calls.o)") || origin.file.ends_with("(stacks.o)"));
+  }
+
+  bool CallsSanitizer(const Call& call) const {
+    const auto origin = call.callee ? origins_.find(*call.callee) : origins_.end();
+    return origin != origins_.end() && origin->second.is_of_sanitizer();
   }
 
   void ReadFunction(std::size_t /*place*/, std::size_t end) override {
@@ -106,13 +119,12 @@ class CallChainWriter : ModuleEditor {
   }
 
   bool IsRare(const Call& call) const {
-    const auto origin = call.callee ? origins_.find(*call.callee) : origins_.end();
-    if (origin == origins_.end() || !origin->second.is_of_sanitizer()) return false;
+    if (!CallsSanitizer(call)) return false;
     constexpr const char* kSigns[] = {"_report_",        "Report",          "__ubsan_",
                                       "_return_address", "_library_access", "__asan_load",
-                                      "__asan_store"};
+                                      "__asan_store",    "CheckFailed"};
     return std::ranges::any_of(kSigns, [&](const char* sign) {
-      return origin->second.symbol.find(sign) != std::string::npos;
+      return origins_.at(*call.callee).symbol.find(sign) != std::string::npos;
     });
   }
 
@@ -131,14 +143,28 @@ class CallChainWriter : ModuleEditor {
       start += FirstDepth();
     } else {
       AppendInstruction(start, kGlobalGet, call_);
-      if (!is_lazy) {
+      if (!is_lazy && !IsHook(origin)) {
         AppendInstruction(start, kLocalSet, function.local);
         start += Enter(function.local);
       }
     }
     AppendInstruction(start, kLocalSet, function.local);
     Splice(function.begin, function.end, start);
-    for (const Call& call : function.calls) RewriteCall(call, function.local, is_lazy);
+    for (const Call& call : function.calls) {
+      // The code that begins a stack is in a trace only as its sole frame.
+      if (IsHook(origin) || (BeginsStack(origin) && !CallsSanitizer(call))) {
+        HideCall(call, function.local);
+      } else {
+        RewriteCall(call, function.local, is_lazy);
+      }
+    }
+  }
+
+  void HideCall(const Call& call, std::uint64_t local) {
+    std::string code;
+    AppendInstruction(code, kLocalGet, local);
+    AppendInstruction(code, kGlobalSet, call_);
+    Splice(call.begin, call.end, code.append(module_, call.begin, call.end - call.begin));
   }
 
   void RewriteCall(const Call& call, std::uint64_t local, bool is_lazy) {

@@ -17,12 +17,16 @@ export const cases = lines.flatMap((line) => {
 export const placeOf = (comment: string): string =>
   `errors\\.cc:${lines.findIndex((line) => line.includes(`  // ${comment}`)) + 1}\\b`;
 
+const INTERNAL_FRAME =
+  /#\d+ .*\b(Run\b|start\b|__main_|backtab_|kernel::|__asan(::|_before|_after))/;
+
 /** Checks the stacks of the access, the free and the allocation. */
 export function assertReport(report: string, comment: string, kind: string): void {
   const stack = (heading: string, place: string): void =>
     assert.match(report, new RegExp(`${heading}(.+\n)+.*#.*${placeOf(place)}`));
   assert.match(report, new RegExp(`AddressSanitizer: ${kind}`));
   stack('AddressSanitizer: ', comment);
+  assert.doesNotMatch(report, INTERNAL_FRAME);
   if (/^(heap|double)-/.test(kind)) stack('allocated by', 'allocation');
   if (/(after|double)-free/.test(kind)) stack('freed by', 'release');
 }

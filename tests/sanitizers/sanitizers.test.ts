@@ -40,6 +40,11 @@ for (const flags of isLong() ? builds : builds.slice(0, 1)) {
         if (name === 'stack') assert.match(stderr, /in frame\n.* in main[^]*'local' \(line/);
       });
     }
+    await t.test('va_arg may read past the last argument', async () => {
+      const { outcome, stderr } = await start('va_arg', 'detect_stack_use_after_return=0');
+      assert.equal(stderr, '');
+      assert.deepEqual(outcome, { kind: 'exit', status: 0 });
+    });
     await t.test('ASAN_OPTIONS', async () => {
       assert.deepEqual((await start('heap', 'exitcode=7')).outcome, { kind: 'exit', status: 7 });
       assert.equal((await start('leak')).stderr, '');
@@ -124,6 +129,7 @@ test('a CMake project uses AddressSanitizer in a shared library', longOnly, asyn
   await runOk(backtab, ['cmake', '--build', 'out'], { cwd });
   const { stderr } = await runProgram(join(cwd, 'out/main.wasm'));
   assert.match(stderr, /global-buffer-overflow .*table\.c:1/);
+  assert.match(stderr, /#1 \w+ in main .*main\.c:1:\d+\n\n/);
 });
 
 test('other sanitizers are refused in one sentence', async () => {

@@ -25,7 +25,9 @@ namespace {
   return *reinterpret_cast<u8*>(MEM_TO_SHADOW(address));
 }
 
-[[gnu::noinline]] void ReportAccess(uptr pc, uptr address, uptr size, bool is_write) {
+[[gnu::noinline]] void ReportAccess(uptr address, uptr size, bool is_write) {
+  // The call chain omits this file, so this is the site at which it was entered.
+  const uptr pc = StackTrace::GetCurrentPc();
   const uptr bp = GET_CURRENT_FRAME();
   if (HaveStackTraceBasedSuppressions()) {
     GET_STACK_TRACE_FATAL(pc, bp);
@@ -43,7 +45,7 @@ bool IsMemory(const void* buffer, uptr size) {
 void CheckBuffer(const void* buffer, sptr size, bool is_write) {
   if (size <= 0 || !IsMemory(buffer, size)) return;
   const uptr bad = __asan_region_is_poisoned(reinterpret_cast<uptr>(buffer), size);
-  if (bad != 0) ReportAccess(GET_CALLER_PC(), bad, size, is_write);
+  if (bad != 0) ReportAccess(bad, size, is_write);
 }
 
 void Reads(const void* buffer, sptr size) { CheckBuffer(buffer, size, false); }
@@ -96,8 +98,7 @@ void WroteAddress(sptr result, const void* address, const socklen_t* length) {
 
 [[gnu::always_inline]] inline void CheckAccess(uptr address, uptr size, bool is_write) {
   if (QuickCheckForUnpoisonedRegion(address, size)) return;
-  if (const uptr bad = FindBadByte(address, size))
-    ReportAccess(GET_CALLER_PC(), bad, size, is_write);
+  if (const uptr bad = FindBadByte(address, size)) ReportAccess(bad, size, is_write);
 }
 
 }  // namespace

@@ -67,7 +67,10 @@ class HostSymbolizer final : public SymbolizerTool {
         frame = frame->next = SymbolizedStack::New(site);
         frame->info.FillModuleInfo(inner.module, inner.module_offset, inner.module_arch);
       }
-      frame->info.function = CopyUnlessEmpty(TakeField(rest));
+      const char* const name = TakeField(rest);
+      // LLVM renames a main without parameters.
+      const bool is_main = internal_strcmp(name, "__original_main") == 0;
+      frame->info.function = CopyUnlessEmpty(is_main ? "main" : name);
       frame->info.file = CopyUnlessEmpty(TakeField(rest));
       frame->info.line = static_cast<int>(internal_atoll(TakeField(rest)));
       frame->info.column = static_cast<int>(internal_atoll(TakeField(rest)));
