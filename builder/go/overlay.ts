@@ -40,6 +40,8 @@ const edits: readonly (readonly [file: string, pattern: RegExp, replacement: str
   ['runtime/asm_wasm.s', /(?<=·mcall\(SB\), )/, 'TOPFRAME|'],
   // The kernel chooses the heap's addresses.
   ['runtime/malloc.go', /isSbrkPlatform/g, 'true'],
+  // The kernel knows the names of nodes.
+  ['net/dnsclient_unix.go', /r\.exchange\(/, 'r.ask('],
 ];
 
 /** The files that the go command selects for Linux on a processor. */
