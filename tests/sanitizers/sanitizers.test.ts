@@ -64,10 +64,13 @@ for (const flags of isLong() ? builds : builds.slice(0, 1)) {
         'heap-use-after-free',
       );
     });
-    await t.test('in a tab', longOnly, async () => {
-      const { stderr } = await run(backtab, ['run', '--runtime', 'browser', program, 'thread']);
-      assertReport(stderr, 'thread:', 'heap-use-after-free');
-    });
+    for (const browser of ['chromium', 'firefox']) {
+      await t.test(`in a tab of ${browser}`, longOnly, async () => {
+        const options = ['--runtime', 'browser', '--browser', browser];
+        const { stderr } = await run(backtab, ['run', ...options, program, 'thread']);
+        assertReport(stderr, 'thread:', 'heap-use-after-free');
+      });
+    }
   });
 }
 
