@@ -38,8 +38,11 @@ const loadDoctor = () => load('doctor');
 /** @returns {Promise<typeof import('../builder/build-runner/listener.ts')>} */
 const loadListener = () => load('build-runner-listener');
 
-/** @returns {Promise<typeof import('./src/cargo/command.ts')>} */
-const loadCargo = () => load('cargo');
+/**
+ * @param {'cargo' | 'go'} name
+ * @returns {Promise<typeof import('./src/cargo/command.ts') | typeof import('./src/go/command.ts')>}
+ */
+const loadLanguage = (name) => load(name);
 
 /** A checkout has its toolchain inside. An installed package may be read-only. */
 async function toolchainDirectory() {
@@ -165,12 +168,17 @@ async function port(args) {
   await become(node, [script, ...args], crossVariables(toolchain));
 }
 
-/** @param {readonly string[]} words */
-async function cargo(words) {
+/**
+ * @param {'cargo' | 'go'} name
+ * @param {readonly string[]} words
+ */
+async function buildWith(name, words) {
   const toolchain = await toolchainDirectory();
   await requireToolchain(toolchain);
-  const { args, variables } = await (await loadCargo()).prepareCargo(root, toolchain, words);
-  await become('cargo', args, {
+  const { program, args, variables } = await (
+    await loadLanguage(name)
+  ).prepare(root, toolchain, words);
+  await become(program, args, {
     ...variables,
     ...(process.platform === 'linux' && (await loadListener()).offerRunner(prefixOf(toolchain))),
   });
@@ -217,7 +225,10 @@ async function dispatch(words) {
       });
     }
     case 'cargo':
-      return args.length === 0 || asksForHelp(args[0]) ? runTool(['help', command]) : cargo(args);
+    case 'go':
+      return args.length === 0 || asksForHelp(args[0])
+        ? runTool(['help', command])
+        : buildWith(command, args);
     case 'port':
       return args.length === 0 || args[0] === 'help' || args.some(asksForHelp)
         ? runTool(['help', command])

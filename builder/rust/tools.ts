@@ -1,23 +1,11 @@
 /** The compilers and the linker that cargo calls, and the environment that names them. */
-import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
+import { crossDirectory, quote, runnerCommand } from '../cross.ts';
 import { digest } from '../digest.ts';
-import { ToolError } from '../errors.ts';
 import { linkerKey } from '../ports/keys.ts';
 import { compile, linuxAbi, TARGET, type Compilers } from './compiler.ts';
 import { rustSysroot } from './sysroot.ts';
-
-/** A word for the shell. */
-export const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
-
-/** Has the build wrappers generate their files (sdk/cross/environment.sh). @returns their folder */
-function crossDirectory(root: string): string {
-  const args = [join(root, 'backtab'), 'env', 'printenv', 'CMAKE_TOOLCHAIN_FILE'];
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-  if (status !== 0) throw new ToolError(stderr.trim().replace(/^backtab: /, ''));
-  return dirname(stdout.trim());
-}
 
 /**
  * Writes the scripts into a folder that is named after their text. cargo compiles everything again when
@@ -57,7 +45,7 @@ async function writeScripts(compilers: Compilers, cross: string): Promise<string
     'backtab-cc': cc,
     'backtab-c++': cxx,
     'toolchain.cmake': fs.readFileSync(join(root, 'sdk/rust/bin/toolchain.cmake'), 'utf8'),
-    run: script('run.sh', { tool: join(root, 'backtab'), on_machine: join(cross, 'bin/run') }),
+    run: script('run.sh', {}),
   };
   const directory = join(cross, `rust-${digest(...Object.values(scripts))}`);
   if (fs.existsSync(directory)) return directory;
@@ -122,6 +110,6 @@ export async function cargoEnvironment(
     // The copy of OpenSSL in the crate openssl-src builds only for the targets that it lists.
     [`${target.toUpperCase()}_OPENSSL_NO_VENDOR`]: '1',
     BACKTAB_RUST_LINK: linkerKey(toolchain) + (runner[0] === 'sim' ? '-simulation' : ''),
-    BACKTAB_RUST_RUNNER: runner.map(quote).join(' '),
+    BACKTAB_RUST_RUNNER: runnerCommand(root, runner, cross).map(quote).join(' '),
   };
 }

@@ -71,6 +71,7 @@ export const closures = {
     'rustc cargo rust-llvm rust-src libstd-rust-dev-wasm32',
     /^(rustc|rust-llvm|rust-src|cargo|zlib1g|lib)/,
   ),
+  go: closure('go', 'golang-1.27-go', /^golang-1/),
   crates: closure(
     'crates',
     `librust-axum-dev librust-tokio-dev librust-socket2-dev librust-tokio-postgres-dev
@@ -94,7 +95,6 @@ async function fetchClosure(steps: Steps, part: string, request: DebianRequest):
 async function fromConda(steps: Steps, part: string, packages: string): Promise<void> {
   if (fs.existsSync(steps.path('stamps', part))) return;
   const installer = ['micromamba', 'mamba', 'conda'].find(hasCommand);
-  if (installer === undefined && part === 'go' && hasCommand('go')) return;
   if (!installer) throw new ToolError('micromamba is missing; install it and try again');
   say(`installing from conda-forge: ${packages}`);
   steps.remove(part);
@@ -164,6 +164,15 @@ source.debian.directory = "${home}/${crates}"
   fs.writeFileSync(join(cwd, 'home/config.toml'), sources);
 }
 
+/** Its programs are static, so they run on any release. */
+async function fetchGo(steps: Steps): Promise<void> {
+  await fetchClosure(steps, 'go', closures.go);
+  link(
+    fs.globSync('usr/lib/go-*/bin', { cwd: steps.scratch('go') }).join(),
+    steps.scratch('go/bin'),
+  );
+}
+
 const buildTools =
   'bzip2 zstd openssl meson ninja-build=ninja pkgconf=pkg-config tcl=tclsh autoconf';
 const galleryTools = 'automake libtool=libtoolize libzmq3-dev=/usr/include/zmq.h';
@@ -228,7 +237,8 @@ export const developmentComponents: Record<string, Component> = {
   'rust-oldest': {
     install: (steps) => fromConda(steps, 'rust-oldest', 'rust=1.95 rust-src=1.95 nodejs=24'),
   },
-  go: { install: (steps) => fromConda(steps, 'go', 'go-nocgo=1.26') },
+  go: { install: downloaded('go', 'Go (50 MB)', fetchGo) },
+  'go-oldest': { install: (steps) => fromConda(steps, 'go-oldest', 'go-nocgo=1.26') },
   // The oldest that runs the tool.
   'node-20': { install: (steps) => fromConda(steps, 'node-20', 'nodejs=20.19') },
   // An early one, which has JSPI only behind a flag.

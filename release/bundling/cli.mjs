@@ -8,6 +8,7 @@
  *     toolchain.mjs     what cli/launcher.mjs needs for `setup`
  *     doctor.mjs        the same for `doctor`
  *     cargo*.mjs        the same for `cargo`, and what its compiler calls
+ *     go.mjs            the same for `go`
  *     ports.mjs         the command `port`
  *     build-runner*.mjs what runs the programs of a build under the wrappers
  *     NAME.mjs          the package's entries for other tools, which share their chunks with this one
@@ -105,6 +106,7 @@ if (!upToDate()) {
         doctor: 'cli/src/doctor.ts',
         cargo: 'cli/src/cargo/command.ts',
         'cargo-adapt': 'builder/rust/adapt.ts',
+        go: 'cli/src/go/command.ts',
         ports: 'builder/ports/main.ts',
         toolchain: 'builder/toolchain/index.ts',
         'build-runner': 'builder/build-runner/main.ts',

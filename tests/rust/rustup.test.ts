@@ -5,7 +5,7 @@ import { globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { toolchain } from '../../builder/checkout.ts';
-import { quote } from '../../builder/rust/tools.ts';
+import { quote } from '../../builder/cross.ts';
 import { fetchInto } from '../../builder/toolchain/debian.ts';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { longOnly } from '../support/settings.ts';

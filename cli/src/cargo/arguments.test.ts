@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandLine } from '../command-line.ts';
-import { divideArguments, runnerOptions } from './arguments.ts';
+import { runnerOptions } from '../runner-options.ts';
+import { divideArguments } from './arguments.ts';
 
 function divide(words: string, env = {}): string {
   const { args, runner } = divideArguments(words.split(' '), env);

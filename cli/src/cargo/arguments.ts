@@ -1,17 +1,5 @@
 /** Divides the words of `backtab cargo` between cargo and the command that runs the programs. */
-
-/**
- * The options of `run` and `sim` that cargo lacks, with `=` if they take a value. A test compares them with
- * those commands, which only the main entry of the bundle may import: they find their workers beside it.
- */
-export const runnerOptions =
-  `archive= argv0= bind= browser= cache= carrier= connect= credentials= cwd=
-  dir= disk= domain= durability= env= faults faults= file= gateway= headful http-port= ip=
-  max-instances= mount= name= network= no-persist no-save out= password-file= persist policy= publish=
-  requests-per-instance= runtime= save= seed= seeds= storage= time-limit= timeout= tmp= token-file=
-  debug debug-node= debug-wait fail-on= json= junit= processors= time-budget= trace watchdog=`
-    .split(/\s+/)
-    .map((name) => `--${name}`);
+import { runnerOf, takeRunnerOption } from '../runner-options.ts';
 
 /** The options of `cargo run` whose value is the next word. */
 const cargoOptionWithValue =
@@ -30,28 +18,21 @@ export function divideArguments(
   const options: string[] = [];
   let [command, isSimulated] = ['', false];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    const name = word.replace(/=.*/s, '');
-    const takesValue = runnerOptions.includes(`${name}=`);
+    const option =
+      /^(r|run|t|test|bench)$/.test(command) &&
+      takeRunnerOption(word, rest, words.includes('--sim'));
     const isOperand = !/^[-+]/.test(word);
     if (word === '--sim') {
       isSimulated = true;
     } else if (word === '--' || (isOperand && /^r(un)?$/.test(command))) {
       // The program's arguments need no `--` in `cargo run`.
       args.push(word, ...rest.splice(0));
-    } else if (
-      /^(r|run|t|test|bench)$/.test(command) &&
-      (takesValue || runnerOptions.includes(name))
-    ) {
-      const isFlag = !takesValue || (name === '--faults' && !words.includes('--sim'));
-      options.push(isFlag || word !== name ? word : `${word}=${rest.shift() ?? ''}`);
+    } else if (option) {
+      options.push(option);
     } else {
       if (isOperand) command ||= word;
       args.push(word, ...rest.splice(0, cargoOptionWithValue.test(word) ? 1 : 0));
     }
   }
-  if (!isSimulated && options.length === 0) return { args, runner: [] };
-  const variables = Object.entries(env)
-    .filter(([name]) => forwarded.test(name))
-    .map((variable) => `--env=${variable.join('=')}`);
-  return { args, runner: [isSimulated ? 'sim' : 'run', ...variables, ...options] };
+  return { args, runner: runnerOf(isSimulated, options, env, forwarded) };
 }

@@ -5,14 +5,18 @@ import { requireBash } from '../../../builder/toolchain/scripts.ts';
 import { divideArguments } from './arguments.ts';
 
 /** Builds what the user's cargo needs, and returns what to run it with. */
-export async function prepareCargo(
+export async function prepare(
   root: string,
   toolchain: string,
   words: readonly string[],
-): Promise<{ args: string[]; variables: Record<string, string> }> {
+): Promise<{ program: string; args: string[]; variables: Record<string, string> }> {
   requireBash('cargo');
   const { args, runner } = divideArguments(words, process.env);
   // rustup's way to choose a compiler.
   if (args[0]?.startsWith('+')) process.env['RUSTUP_TOOLCHAIN'] = args[0].slice(1);
-  return { args, variables: await cargoEnvironment({ root, toolchain, rust: findRust() }, runner) };
+  return {
+    program: 'cargo',
+    args,
+    variables: await cargoEnvironment({ root, toolchain, rust: findRust() }, runner),
+  };
 }

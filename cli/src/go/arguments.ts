@@ -1,0 +1,49 @@
+/** Divides the words of `backtab go` between the go command and the command that runs the programs. */
+import { flagOf, type Flag, type GoCommand } from '../../../builder/go/flags.ts';
+import { runnerOf, takeRunnerOption } from '../runner-options.ts';
+
+/** The flags of the go command whose value may be the next word. */
+const withValue =
+  /^([Cfop]|\w+flags|(build|cover)mode|compiler|coverpkg|installsuffix|mod(file)?|overlay|pgo|pkgdir|tags|(tool)?exec|vet(tool)?|debug-.+|(test\.)?((bench|fuzz)(\w*time)?|\w+profile\w*|count|cpu|list|outputdir|parallel|run|shuffle|skip|timeout|trace))$/;
+
+/** The variables that configure Go's runtime. */
+const forwarded = /^GO(DEBUG|GC|MAXPROCS|MEMLIMIT|TRACEBACK)$/;
+
+export function divideArguments(words: readonly string[], env: NodeJS.ProcessEnv): GoCommand {
+  const rest = [...words];
+  const flags: Flag[] = [];
+  const packages: string[] = [];
+  const options: string[] = [];
+  const others: string[] = [];
+  const hasSim = words.some((word) => /^--sim(=|$)/.test(word));
+  let [verb, isSimulated] = ['', false];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [name, value] = flagOf(word);
+    // Go also accepts its own flags with two dashes.
+    const isOfGo = verb === 'test' && !hasSim && /^(json|timeout|trace)$/.test(name);
+    const option = /^(run|test)$/.test(verb) && !isOfGo && takeRunnerOption(word, rest, hasSim);
+    if (option) {
+      options.push(option);
+    } else if (/^--sim(=|$)/.test(word)) {
+      isSimulated = true;
+      rest.unshift(...(value?.match(/\S+/g) ?? []));
+    } else if (verb === 'test' && /^(--|--?args)$/.test(word)) {
+      others.push(word, ...rest.splice(0));
+    } else if (word.startsWith('-')) {
+      // After the packages, a flag may be the test's own, and must stay before its value.
+      if (withValue.test(name)) flags.push([name, value ?? rest.shift()]);
+      else if (packages.length > 0 && !/^(race|[am]san|trimpath|fsimulation)$/.test(name))
+        others.push(word);
+      else if (word !== '--') flags.push([name, value]);
+    } else if (!verb) {
+      verb = word;
+    } else if (verb === 'run') {
+      packages.push(word);
+      while (word.endsWith('.go') && rest[0]?.endsWith('.go')) packages.push(...rest.splice(0, 1));
+      others.push(...rest.splice(0));
+    } else {
+      (others.length > 0 ? others : packages).push(word);
+    }
+  }
+  return { verb, flags, packages, others, runner: runnerOf(isSimulated, options, env, forwarded) };
+}

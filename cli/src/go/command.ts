@@ -1,0 +1,20 @@
+/** What cli/launcher.mjs needs for `backtab go`. */
+import { findGo } from '../../../builder/go/installation.ts';
+import { goInvocation, type Invocation } from '../../../builder/go/invocation.ts';
+import { requireBash } from '../../../builder/toolchain/scripts.ts';
+import { divideArguments } from './arguments.ts';
+
+/** Builds what the user's go command needs, and returns what to run it with. */
+export async function prepare(
+  root: string,
+  toolchain: string,
+  words: readonly string[],
+): Promise<Invocation> {
+  requireBash('go');
+  const command = divideArguments(words, process.env);
+  if (!/^(build|install|list|run|test|vet)$/.test(command.verb))
+    return { program: findGo().command, args: [...words], variables: {} };
+  // The directory's go.mod may choose another version of Go.
+  process.chdir(new Map(command.flags).get('C') ?? '.');
+  return await goInvocation(root, toolchain, findGo(), command);
+}
