@@ -13,6 +13,7 @@ export const pageSuites: Readonly<Record<string, string>> = {
   threads: 'threads/main.ts',
   compute: 'compute/main.ts',
   rust: 'rust/main.ts',
+  go: 'go/main.ts',
   python: 'python/main.ts',
   applications: 'applications/main.ts',
   disk: 'disk/main.ts',

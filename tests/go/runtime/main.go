@@ -117,6 +117,7 @@ func main() {
 		checks()
 	case "idle":
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGTERM)
+		fmt.Print("idle")
 		time.Sleep(must(time.ParseDuration(os.Args[2])))
 	case "deadlock":
 		select {}
