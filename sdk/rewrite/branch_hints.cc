@@ -33,6 +33,7 @@ class HintWriter : ModuleReader {
  private:
   static constexpr std::string_view kName = "metadata.code.branch_hint";
   static constexpr std::uint8_t kNotTaken = 0;
+  static constexpr std::uint8_t kTaken = 1;
 
   // An `if` whose first instruction is a call.
   struct GuardedCall {
@@ -66,16 +67,41 @@ class HintWriter : ModuleReader {
 
   void ReadFunction(std::size_t place, std::size_t end) override {
     body_ = position_;
+    is_fast_path_ = rare_.fast_paths.contains(function_);
+    exits_.assign(1, {});
+    ways_here_.clear();
     ModuleReader::ReadFunction(place, end);
   }
 
   void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
+    if (is_fast_path_) return ReadFastPath(place - body_, opcode);
     const std::size_t guard = std::exchange(last_if_, opcode == kIf ? place : 0);
     if (opcode == kI32Constant && guard != 0) return ReadGuardedConstant(guard);
     if (opcode != kCall) return Operands(opcode);
     const std::uint64_t callee = Number();
     if (callee == rare_.preempt) rare_functions_.insert(function_);
     if (guard != 0) guarded_.push_back({function_, guard - body_, callee});
+  }
+
+  void ReadFastPath(std::size_t offset, std::uint8_t opcode) {
+    if (opcode == kBranchIf) {
+      const std::uint64_t depth = Number();
+      if (depth < exits_.size()) exits_[exits_.size() - 1 - depth].push_back(offset);
+      ways_here_ = {{offset, kTaken}};
+      return;
+    }
+    Operands(opcode);
+    if (opcode == kBlock || opcode == kLoop || opcode == kIf || opcode == kTryTable) {
+      exits_.emplace_back();
+    } else if (opcode == kEnd && !exits_.empty()) {
+      for (const std::size_t branch : exits_.back()) ways_here_[branch] = kNotTaken;
+      exits_.pop_back();
+    } else if (opcode == kBranch || opcode == kReturn) {
+      ways_here_.clear();
+    } else if (opcode == kCall && !ways_here_.empty()) {
+      hints_[function_].merge(ways_here_);
+      has_added_ = true;
+    }
   }
 
   void ReadGuardedConstant(std::size_t guard) {
@@ -113,6 +139,10 @@ class HintWriter : ModuleReader {
   std::set<std::uint64_t> rare_functions_;
   std::size_t body_ = 0;
   std::size_t last_if_ = 0;  // the previous instruction, if it was one
+  bool is_fast_path_ = false;
+  std::vector<std::vector<std::size_t>> exits_;  // by open block: the offset of each br_if to it
+  // Each br_if that leads straight to the present instruction, with the hint that avoids that.
+  std::map<std::uint64_t, std::uint8_t> ways_here_;
 };
 
 }  // namespace

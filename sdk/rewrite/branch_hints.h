@@ -1,12 +1,13 @@
-// Tells the engine that preemption points and re-entries are rare. Without the hint, V8 keeps fewer
-// values in registers in each loop that has one, which costs an interpreter about a tenth of its
-// speed.
+// Tells the engine that preemption points, re-entries and slow paths are rare. Without the hint, V8
+// keeps fewer values in registers in each loop that has one, which costs an interpreter about a
+// tenth of its speed.
 
 #ifndef BACKTAB_SDK_REWRITE_BRANCH_HINTS_H_
 #define BACKTAB_SDK_REWRITE_BRANCH_HINTS_H_
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -17,10 +18,12 @@ struct RarePaths {
   std::optional<std::uint64_t> preempt;
   // or by setting this global to a constant (reentry.h).
   std::optional<std::uint64_t> reentering = std::nullopt;
+  // The calls in these functions are rare, too.
+  std::set<std::uint64_t> fast_paths = {};
 };
 
-// Adds a hint to each rare `if`, and keeps other hints. Hints refer to offsets, so no later pass
-// may move code. Returns nothing for a module that has no such `if` or is not understood.
+// Adds a hint to each rare branch, and keeps other hints. Hints refer to offsets, so no later pass
+// may move code. Returns nothing for a module that has no such branch or is not understood.
 std::optional<std::string> WithBranchHints(std::string_view module, const RarePaths& rare);
 
 }  // namespace backtab

@@ -38,6 +38,18 @@ TEST(BranchHints, MarkTheBranchesThatSetTheFlagOfReentry) {
   EXPECT_FALSE(WithBranchHints(module, {std::nullopt, 4}));
 }
 
+TEST(BranchHints, LeadAwayFromTheCallOfAFastPath) {
+  std::string module = EmptyModule();
+  AppendSection(module, 1, {1, 0x60, 0, 0});
+  AppendSection(module, 3, {1, 0});
+  // The first br_if goes to the call, and the second one past it.
+  AppendSection(module, 10,
+                Bodies({{0, 0x02, 0x40, 0x41, 0, 0x0d, 0, 0x41, 0, 0x0d, 1, 0x0b, 0x10, 0, 0x0b}}));
+  const std::string hinted =
+      WithBranchHints(module, {std::nullopt, std::nullopt, {0}}).value_or("");
+  EXPECT_NE(hinted.find(std::string{1, 0, 2, 5, 1, 0, 9, 1, 1}), std::string::npos);
+}
+
 TEST(BranchHints, AreMergedInOrder) {
   EXPECT_EQ(WithBranchHints(WithHints({1, 1, 1, 10, 1, 1}), {0}),
             WithHints({1, 1, 2, 3, 1, 0, 10, 1, 1}));

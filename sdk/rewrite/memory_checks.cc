@@ -8,6 +8,18 @@
 
 namespace backtab {
 
+constexpr std::string_view kLoadCheckFunction = "backtab_check_load";
+constexpr std::string_view kReadCheckFunction = "backtab_check_read";
+
+std::set<std::uint64_t> FunctionsAtAccesses(const Symbols& symbols) {
+  std::set<std::uint64_t> functions;
+  for (const std::string_view name :
+       {kAccessPointFunction, kLoadCheckFunction, kReadCheckFunction, kWriteCheckFunction}) {
+    if (const auto function = symbols.FindFunction(name)) functions.insert(*function);
+  }
+  return functions;
+}
+
 bool IsCheckedLibraryCode(const Origin& origin) {
   const auto is_in = [&origin](std::string_view part) {
     return origin.file.find(part) != std::string_view::npos;
@@ -19,8 +31,8 @@ bool IsCheckedLibraryCode(const Origin& origin) {
 
 CheckPlanner::CheckPlanner(std::string_view module, const Symbols& symbols)
     : OperandTracker(module),
-      check_load_(Require(symbols, "backtab_check_load")),
-      check_read_(Require(symbols, "backtab_check_read")),
+      check_load_(Require(symbols, kLoadCheckFunction)),
+      check_read_(Require(symbols, kReadCheckFunction)),
       check_write_(Require(symbols, kWriteCheckFunction)),
       check_callee_(Require(symbols, "backtab_check_callee")),
       symbols_(symbols),

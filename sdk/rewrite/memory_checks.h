@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -19,6 +20,9 @@ namespace backtab {
 
 // Whether a function of the toolchain's libraries gets checks.
 bool IsCheckedLibraryCode(const Origin& origin);
+
+// The functions of the point and the checks, which call others only in their slow paths.
+std::set<std::uint64_t> FunctionsAtAccesses(const Symbols& symbols);
 
 class CheckPlanner : public OperandTracker {
  protected:

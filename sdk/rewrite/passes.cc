@@ -242,7 +242,8 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
     return std::nullopt;
   }
   apply(WithShortNames(module));
-  if (rare.preempt || rare.reentering) apply(WithBranchHints(module, rare));
+  if (has_access_points) rare.fast_paths = FunctionsAtAccesses(symbols);
+  if (rare.preempt || rare.reentering || has_access_points) apply(WithBranchHints(module, rare));
   if (has_sanitizer) apply(WithCallSites(module));
   if (problem.empty()) problem = note;
   return module;
