@@ -16,6 +16,7 @@ import {
 } from './points.ts';
 import { positionIn } from './position.ts';
 import { Profile, type Visit } from './profile.ts';
+import type { Role } from './stale-reads.ts';
 import { describeLimits, Stalls, TimeBudget } from './stalls.ts';
 import { LONGEST_STALL_MS, Strategy, type StallLimits } from './strategy.ts';
 
@@ -179,6 +180,7 @@ class LifeScheduler implements Scheduler {
       const others = held.filter((mutex) => mutex !== address);
       this.#held[thread] = reported === librarySite.mutexTaken ? [...others, address] : others;
       this.#released[thread] = reported === librarySite.mutexTaken ? undefined : address;
+      if (this.#held[thread].length === 0) this.#choices.strategy.staleReads?.noteUnlock(thread);
       return 0;
     }
     if (!threads.isConcurrent) {
@@ -220,6 +222,8 @@ class LifeScheduler implements Scheduler {
       return profile.note(visit, () => systemCallAt(site, exports)) ? 'hand-over' : undefined;
     }
     strategy.groups?.note(thread, site);
+    const role = strategy.staleReads?.note(visit);
+    if (role !== undefined) return this.#stallAs(role, threads, describeSite(site, exports));
     const visits = this.#choices.visitsOf(thread, site, address);
     if (visits === null) return undefined;
     const injection = visits.point.next(strategy.stallsAt(visit, ++visits.count));
@@ -227,6 +231,16 @@ class LifeScheduler implements Scheduler {
     if (injection === undefined) return hasEndedStall ? 'hand-over' : undefined;
     const limits = strategy.limitsOf(visit, injection.random);
     return this.#inject(injection, nameOf(threads), describeSite(site, exports), limits, address);
+  }
+
+  #stallAs(role: Role, threads: ScheduledThreads, place: string): Stall | undefined {
+    const event = `thread ${threads.current} as a ${role}`;
+    const injection = this.#life.node
+      .faultPoint({ family: 'threads', kind: 'stall', event })
+      .next(true);
+    if (injection === undefined) return undefined;
+    const limits = this.#choices.strategy.limitsOfRole(role, injection.random);
+    return this.#inject(injection, nameOf(threads), place, limits);
   }
 
   #stallAtExit(threads: ScheduledThreads): Stall | undefined {

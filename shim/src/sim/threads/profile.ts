@@ -55,6 +55,20 @@ export interface Visit {
   readonly held: readonly number[];
 }
 
+/** Whether a thread that holds no mutex is about to take a lock. */
+export const beginsSection = ({ site, held }: Visit): boolean =>
+  kindOf(site) === pointKind.lock && held.length === 0;
+
+/** A write to a word that another thread uses too. */
+export interface SharedWrite {
+  readonly site: number;
+  /** The address divided by 4. */
+  readonly word: number;
+  readonly thread: number;
+  /** How many critical sections the thread had begun. */
+  readonly section: number;
+}
+
 /** Stands for one thread. Its number would not, since a later thread can get the same. */
 interface Birth {
   readonly parent?: Birth;
@@ -75,6 +89,8 @@ interface Word {
   /** The mutexes that were held at each access. */
   guards: readonly number[];
   sites: number[];
+  /** The last write, until it is known to be shared. */
+  write: SharedWrite | undefined;
 }
 
 const isConflicting = ({ owner, isWritten }: Word): boolean => owner === undefined && isWritten;
@@ -87,6 +103,10 @@ export class Profile {
   readonly visits = new Map<number, Map<number, number>>();
   /** The times in which no thread reached a point, in milliseconds. */
   readonly sleepsMs: number[] = [];
+  /** By site and word. */
+  readonly sharedWrites = new Map<number, Map<number, SharedWrite>>();
+  /** By thread: the critical sections that it has begun. */
+  readonly #sections: (number | undefined)[] = [];
   readonly #words = new Map<number, Word>();
   readonly #conflicting = new Set<number>();
   readonly #racing = new Set<number>();
@@ -137,6 +157,7 @@ export class Profile {
     const count = (visits.get(thread) ?? 0) + 1;
     this.visits.set(site, visits.set(thread, count));
     this.#noteOrder(visit, count);
+    if (beginsSection(visit)) this.#sections[thread] = (this.#sections[thread] ?? 0) + 1;
     this.#hasAccesses ||= kind < pointKind.lock;
     if (kind === pointKind.libraryCall && address >>> 0 < LOWEST_OBJECT)
       this.#conflicting.add(site);
@@ -218,6 +239,21 @@ export class Profile {
     if (isConflicting(word)) for (const each of word.sites) this.#conflicting.add(each);
     if (isRacing(word)) for (const each of word.sites.splice(0)) this.#racing.add(each);
     if (word.sites.length > SITES_PER_WORD) word.sites.shift();
+    this.#noteWrite(visit, word);
+  }
+
+  #noteWrite({ site, address, thread }: Visit, word: Word): void {
+    const share = (): void => {
+      const { write, owner } = word;
+      if (write === undefined || owner !== undefined) return;
+      const ofSite = this.sharedWrites.get(write.site) ?? new Map<number, SharedWrite>();
+      if (!ofSite.has(write.word)) this.sharedWrites.set(write.site, ofSite.set(write.word, write));
+      word.write = undefined;
+    };
+    share();
+    if (kindOf(site) !== pointKind.write && kindOf(site) !== pointKind.atomic) return;
+    word.write = { site, word: address >>> 2, thread, section: this.#sections[thread] ?? 0 };
+    share();
   }
 
   /** What a thread did to a word before it created this one is no conflict, and is forgotten. */
@@ -229,7 +265,15 @@ export class Profile {
     } else if (!owner.parent || known.owner !== owner.parent || known.visit > owner.visit) {
       return known;
     }
-    const word = { owner, visit: 0, isWritten: false, isLock: false, guards: held, sites: [] };
+    const word = {
+      owner,
+      visit: 0,
+      isWritten: false,
+      isLock: false,
+      guards: held,
+      sites: [],
+      write: undefined,
+    };
     this.#words.set(address >>> 2, word);
     return word;
   }

@@ -7,6 +7,7 @@ import type { Random } from '../random.ts';
 import { Groups } from './groups.ts';
 import { hashOf, librarySite } from './points.ts';
 import type { Profile, SiteClass, Visit } from './profile.ts';
+import { StaleReads, type Role } from './stale-reads.ts';
 
 /** The most stalls that a seed aims at. */
 const MOST_EXPECTED = 200;
@@ -34,6 +35,9 @@ const LONGEST_SLEEP_MS = 10_000;
  * has looked up. The profile sees no race there, since `free` names only the first word of a block.
  */
 const AFTER_UNLOCK_SHARE = 1 / 4;
+
+/** The share of seeds that aim at one write. */
+const STALE_READ_SHARE = 1 / 4;
 
 const allClasses: readonly SiteClass[] = [
   'other',
@@ -137,12 +141,20 @@ function shareOfGroups(profile: Profile): number {
   return Math.min(1 / 2, (most - 2) / 16);
 }
 
+function pickStaleReads(node: SimNode, profile: Profile): StaleReads | undefined {
+  if (node.run.setup.rules < 2 || profile.sharedWrites.size === 0) return undefined;
+  const random = node.random('stale reads');
+  return random.chance(STALE_READ_SHARE) ? new StaleReads(random, profile) : undefined;
+}
+
 /** The choices of one seed. */
 export class Strategy {
   /** Varies the hashes of sites. */
   readonly salt: number;
   /** If present, it places and orders the stalls. */
   readonly groups: Groups | undefined;
+  /** If present, it adds stalls of its own. */
+  readonly staleReads: StaleReads | undefined;
   readonly #profile: Profile;
   /** The share of the sites of each class that can stall. */
   readonly #shares = new Map<SiteClass, number>();
@@ -209,6 +221,9 @@ export class Strategy {
       const eligible = [...profile.visits.keys()].filter((site) => this.isEligible(site));
       this.groups = new Groups(grouping, eligible.length);
     }
+    this.staleReads = pickStaleReads(node, profile);
+    // Other stalls mostly get in their way.
+    if (this.staleReads && random.chance(2 / 3)) this.#stallsLeft = 0;
   }
 
   /** Whether threads can stall at a site in this seed. */
@@ -257,6 +272,15 @@ export class Strategy {
     const redraw = this.#redraws ? (): number => random.fraction() : undefined;
     if (!random.chance(this.#briefShare)) return { ...limits, redraw };
     return { ...limits, points: Math.floor(random.scale(2, 64)) - 1 };
+  }
+
+  /** Only a stall with a timer waits for a thread that sleeps, and a reader's has to be the longer one. */
+  limitsOfRole(role: Role, random: Random): StallLimits {
+    const isTimed = this.#profile.sleepsMs.length > 0 && this.#timedShare > 0;
+    const [least, most] = isTimed ? this.#rangeMs : [0, 0];
+    const limits = { points: Infinity, yields: 128, canEndFirst: true };
+    if (role === 'reader') return { ...limits, ms: most, priority: -2 };
+    return { ...limits, ms: random.pick([0, least]), priority: -1 };
   }
 
   /** With one fresh visit, the later ones hardly count. */
