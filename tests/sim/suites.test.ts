@@ -46,6 +46,8 @@ test("--test gives a program this machine's files, and leaves it its output", as
   });
   assert.equal(stdout, '');
   assert.match(stderr, /^2 seeds passed/m);
+  await run(backtab, ['sim', '--test', '--junit', 'skip.xml', 'unit.wasm', 'say', '77'], { cwd });
+  assert.match(readFileSync(join(cwd, 'skip.xml'), 'utf8'), /skipped="1".*<skipped\/>/s);
 });
 
 test('the properties of CTest hold in each seed, also with GoogleTest', longOnly, async (t) => {

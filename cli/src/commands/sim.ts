@@ -197,7 +197,9 @@ class SimCommand {
       }
       await test.present(run);
       if (finding !== undefined) await this.#report(finding);
-      const status = await this.#conclude(result, finding?.shrunk, this.#summarize(result));
+      const isSkipped = finding === undefined && test.isSkipped(run);
+      const summary = isSkipped ? ['The test is skipped'] : this.#summarize(result);
+      const status = await this.#conclude(result, finding?.shrunk, summary, isSkipped);
       return status === 0 ? (run.status ?? 0) : test.fail(run);
     }
   }
@@ -286,6 +288,7 @@ class SimCommand {
     whole: SearchResult,
     run: RunResult | undefined,
     summary: readonly string[],
+    isSkipped = false,
   ): Promise<number> {
     const { keepGoing, failOn = [], out, seed } = this.#options;
     // A search that has stopped at a failure could have reached more.
@@ -308,7 +311,7 @@ class SimCommand {
     }
     writeReports(this.#options, {
       ...{ name: this.#test?.name ?? this.#stem, fileName: basename(this.#stem) },
-      ...{ result, failure, failureFile: this.#failureFile },
+      ...{ result, failure, isSkipped, failureFile: this.#failureFile },
       durationMs: performance.now() - this.#began,
     });
     if (run !== undefined && out.length > 0) {

@@ -19,6 +19,7 @@ export interface Conclusion {
   readonly durationMs: number;
   /** Why the command fails although no seed has. */
   readonly failure: string | undefined;
+  readonly isSkipped: boolean;
   readonly failureFile: string | undefined;
 }
 

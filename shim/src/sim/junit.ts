@@ -10,6 +10,8 @@ export interface JUnitOptions {
   readonly durationMs?: number | undefined;
   /** Why the test case fails although no seed has. */
   readonly failure?: string | undefined;
+  /** Whether the test has declined to run. */
+  readonly isSkipped?: boolean | undefined;
 }
 
 /** The characters that XML 1.0 cannot hold, not even as references. */
@@ -38,7 +40,15 @@ export function formatJUnit(result: SearchResult, options: JUnitOptions): string
   const message = finding ? formatHeadline(finding.shrunk).split('\n')[0] : options.failure;
   const type = finding?.shrunk.failure.kind ?? 'search';
   const detail = finding ? formatReport(finding) : remarks.join('\n');
-  const totals = attributes({ name, tests: 1, failures: message ? 1 : 0, errors: 0, time });
+  const skipped = options.isSkipped && !message ? 1 : 0;
+  const totals = attributes({
+    name,
+    tests: 1,
+    failures: message ? 1 : 0,
+    errors: 0,
+    skipped,
+    time,
+  });
   const summary = [`Seeds: ${runs}`, `Failed: ${failedSeeds.join(', ') || 'none'}`, ...remarks];
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
@@ -48,6 +58,7 @@ export function formatJUnit(result: SearchResult, options: JUnitOptions): string
     ...(message
       ? [`      <failure ${attributes({ message, type })}>${text(detail)}</failure>`]
       : []),
+    ...(skipped ? ['      <skipped/>'] : []),
     `      <system-out>${text(summary.join('\n'))}</system-out>`,
     '    </testcase>',
     '  </testsuite>',

@@ -94,10 +94,13 @@ export class SuiteTest {
   }
 
   /** Whether further seeds could change the verdict after this run without faults. */
-  needsSearch({ result, status = 0, events }: RecordedRun): boolean {
+  needsSearch(run: RecordedRun): boolean {
+    return !this.#isListing && !this.isSkipped(run) && !hasFailed(run.result);
+  }
+
+  isSkipped({ status = 0, events }: RecordedRun): boolean {
     const output = Buffer.concat(events.flatMap(({ bytes }) => bytes ?? [])).toString();
-    const isIdle = this.#isListing || isSkipped(this.definition.expectation, status, output);
-    return !isIdle && !hasFailed(result);
+    return isSkipped(this.definition.expectation, status, output);
   }
 
   /** Gives the runner a run's output and files. */
