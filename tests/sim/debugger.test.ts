@@ -111,6 +111,14 @@ test('the run goes on after a stack overflow', longOnly, async () => {
   ]);
 });
 
+test('the run goes on after a stack overflow in a child', longOnly, async () => {
+  converse([await build('-g -fsimulation -DFORKS', 'overflow.c'), ...CALM], 1, [
+    ['continue', at('endless', 'overflow.c')],
+    ['continue', at('parent', 'overflow.c')],
+    ['continue', 'exited with status = 1'],
+  ]);
+});
+
 test('the temporary directory can have any name', longOnly, async () => {
   const TMPDIR = join(scratch, 'O\'Neill "é" `a` $b & c');
   mkdirSync(TMPDIR);

@@ -125,12 +125,20 @@ export interface SimRun {
   fail(node: SimNode | undefined, message: string): void;
   /** Notes a `sometimes` or `reachable` assertion. A search reports those that held in no seed. */
   cover(message: string, held: boolean): void;
+  /** Notes what the run could not test. A search reports what all its runs have noted. */
+  noteUntested(text: string): void;
 }
 
 /** Hooks into a run. models.ts lists what creates them. */
 export interface Model {
   /** Called for each life, before its disks are opened and its program is instantiated. */
   start?(life: Life): void;
+  /** Called with the exports of each instance, before any of its code runs. */
+  instantiated?(life: Life, exports: WebAssembly.Exports): void;
+  /** Called when an exit or a signal ends a thread of a program with processes. */
+  unwound?(life: Life): void;
+  /** Called at the moment of a crash, and of an exit that is no failure. */
+  end?(life: Life): void;
   /** Called at the moment of a failure, on the stack that has caused it if that still exists. */
   fail?(): void;
   /** Called when the workloads have ended, before the run's result is decided. */

@@ -43,6 +43,9 @@ const MOST_LOSSES = 8;
 
 const SIGABRT = 6;
 
+/** The default reason of an abort would capture a stack each time. */
+const endOfLife = new DOMException('the node has ended', 'AbortError');
+
 const noInput: InputSource = { ...alwaysReady, take: () => undefined };
 
 /** The two kinds of crash. */
@@ -245,7 +248,8 @@ export class ProgramNode extends Machine {
       void current?.stack?.close('exit');
     }
     if (wasUp) this.record('exit', kind === 'kill' ? 'killed' : 'power loss');
-    current?.end.abort();
+    if (wasUp) this.#noteEnd(current.life);
+    current?.end.abort(endOfLife);
     current?.running?.kill();
     return this.#hold();
   }
@@ -256,7 +260,7 @@ export class ProgramNode extends Machine {
     if (current === undefined) return;
     if (current.state !== 'crashed') this.#evidence = current.evidence;
     current.state = 'crashed';
-    current.end.abort();
+    current.end.abort(endOfLife);
     current.running?.kill();
     await current.running?.ended;
   }
@@ -340,6 +344,7 @@ export class ProgramNode extends Machine {
       isObserved: this.run.isObserved,
       isOver: () => this.run.isOver,
       instantiated: (exports) => {
+        for (const model of this.run.models) model.instantiated?.(life, exports);
         this.run.profiles.watch(exports, end.signal);
         listenToSanitizers(exports, {
           print: (bytes) => this.print('stderr', bytes),
@@ -347,6 +352,9 @@ export class ProgramNode extends Machine {
             if (!end.signal.aborted) this.run.failWith('trap', this, message);
           },
         });
+      },
+      unwound: () => {
+        for (const model of this.run.models) model.unwound?.(life);
       },
       output: () => this.output,
       childCrashed: (name, cause, { error, thread }) =>
@@ -375,7 +383,7 @@ export class ProgramNode extends Machine {
     for (const model of this.run.models) model.start?.(life);
     current.running = startNode(host, () => this.#parts(current));
     void current.running.ended.then(({ outcome }) => {
-      end.abort();
+      end.abort(endOfLife);
       // After an exit, it is an injected error in the last write-back.
       if (outcome.reason !== 'error' || current.state === 'exited') return;
       this.run.abort(new SimulationError(`the node "${this.name}" cannot run: ${outcome.message}`));
@@ -441,6 +449,10 @@ export class ProgramNode extends Machine {
     };
   }
 
+  #noteEnd(life: Life): void {
+    for (const model of this.run.models) model.end?.(life);
+  }
+
   #ended(current: Current, outcome: WorkerOutcome, signal: number | undefined): void {
     if (current.state !== 'running') return;
     current.state = 'exited';
@@ -454,6 +466,7 @@ export class ProgramNode extends Machine {
       return;
     }
     if (status === 0 || isJudged) {
+      this.#noteEnd(current.life);
       this.#exitOrder = this.run.nodes.filter(({ hasExited }) => hasExited).length;
       this.#lifecycle.exited();
       return;
@@ -463,6 +476,7 @@ export class ProgramNode extends Machine {
     const hasAborted = signal === SIGABRT && !isFault(message);
     const isExplained = status === undefined ? hasAborted && explainAbort : explainExit;
     if (isExplained && !this.run.endsWith(this)) {
+      this.#noteEnd(current.life);
       // As a supervisor does with a server that gives up on a failing disk.
       const ms = this.run.faultTimes.pick(this.random('supervisor'), leastDowntimeMs.kill);
       this.run.healAfter(ms, this.#hold());

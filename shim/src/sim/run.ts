@@ -47,6 +47,8 @@ export interface RunContext {
   readonly timeLimitMs: number;
   /** The CPU time that may pass without a moment at which all nodes wait. */
   readonly livelockMs: number;
+  /** The readings of the clock without such a moment after which a program counts as spinning. */
+  readonly spinReadings: number;
   readonly isPilot: boolean;
   readonly learned: Map<string, unknown>;
   readonly heartbeat: (() => void) | undefined;
@@ -88,6 +90,7 @@ export class Run implements SimRun, ScheduleOwner {
   readonly profiles = new RunProfiles();
   readonly #childCrashes: ChildCrash[] = [];
   readonly #coverage = new Map<string, boolean>();
+  readonly #untested = new Set<string>();
   /** What ends each lasting fault. */
   readonly #cures = new Set<() => void>();
   /** The nodes whose exit ends the run. */
@@ -118,6 +121,8 @@ export class Run implements SimRun, ScheduleOwner {
     this.isObserved = options.isQuick !== true;
     const loop = (this.loop = new Loop(this.engine, context.heartbeat));
     loop.limitMs = context.timeLimitMs;
+    // In a cluster, a node may poll for as long as a fault of another one lasts.
+    if (this.isAlone && setup.rules >= 2) loop.spinReadings = context.spinReadings;
     this.clock = {
       now: () => loop.now,
       after: (ms, callback) => {
@@ -220,6 +225,8 @@ export class Run implements SimRun, ScheduleOwner {
     const fault: Fault = { ...place, timeMs: this.loop.now, text: place.kind };
     this.#faults.push(fault);
     this.#injectedFamilies.add(family);
+    // A recovery can compute far longer than the pilot.
+    if (family !== 'threads') this.loop.spinReadings = Infinity;
     if (this.isObserved && familiesWithStacks.includes(family)) this.#locate(fault);
     return (text, detail) => {
       Object.assign(fault, { text }, this.isObserved && detail && { detail: detail() });
@@ -287,6 +294,10 @@ export class Run implements SimRun, ScheduleOwner {
 
   cover(message: string, held: boolean): void {
     if (!this.isOver) this.#coverage.set(message, held || this.#coverage.get(message) === true);
+  }
+
+  noteUntested(text: string): void {
+    this.#untested.add(text);
   }
 
   /** Ends the run with an error of its description, or of backtab. */
@@ -426,7 +437,7 @@ export class Run implements SimRun, ScheduleOwner {
       coverage: [...this.#coverage],
       ...(profiles.length > 0 && { profiles }),
       childCrashes: this.#childCrashes,
-      untested: untestedIn(this, this.#injectedFamilies),
+      untested: [...untestedIn(this, this.#injectedFamilies), ...this.#untested],
     };
   }
 

@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdatomic.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,7 +22,7 @@ static struct Entry *table[kEntries];
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static pthread_rwlock_t rwlock = PTHREAD_RWLOCK_INITIALIZER;
 static atomic_int requests;
-static _Thread_local volatile int sink;
+static _Thread_local volatile long sink;
 
 static void *LookUp(void *) {
   for (int i = 0; i < kEntries; ++i) {
@@ -32,7 +33,7 @@ static void *LookUp(void *) {
     if (is_buggy) pthread_rwlock_unlock(&rwlock);
     if (entry) strcpy(copy, entry->text);
     if (!is_buggy) pthread_rwlock_unlock(&rwlock);
-    sink = copy[0];
+    sink = copy[0] != 0;
   }
   return NULL;
 }
@@ -94,7 +95,11 @@ static int *items, count = 1, capacity = 64;
 static void *Append(void *) {
   for (int i = 0; i < 100; ++i) {
     pthread_mutex_lock(&mutex);
-    if (++count > capacity) items = realloc(items, (capacity *= 2) * sizeof *items);
+    if (++count > capacity) {
+      int *const larger = realloc(items, (capacity *= 2) * sizeof *items);
+      if (!larger) abort();
+      items = larger;
+    }
     pthread_mutex_unlock(&mutex);
   }
   return NULL;

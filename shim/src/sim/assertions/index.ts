@@ -1,10 +1,13 @@
 /** Takes the assertions of programs, from a file that no fault can reach. */
 import { Trap } from '../../abi/errors.ts';
+import type { Descriptor } from '../../generated/filesystem.ts';
 import { openDevices } from '../../wasi/filesystem/devices.ts';
 import type { Volume } from '../../worker/mounts.ts';
-import type { Life, Model } from '../model.ts';
+import { MOST_INSTANCES } from '../evidence/index.ts';
+import type { Life, Model, SimRun } from '../model.ts';
 import { judge } from './assertion.ts';
-import { LineReader } from './lines.ts';
+import { unflushedStreams, type KnownPrograms } from './file-streams.ts';
+import { LineReader, type LineListener } from './lines.ts';
 
 const DIRECTORY = '/dev/antithesis';
 const FILE = 'sdk.jsonl';
@@ -13,30 +16,37 @@ const FILE = 'sdk.jsonl';
 const MOUNT_ID = 0xffff;
 
 /** Gives each node the file, and the variables that name it. */
-export function assertionsModel(): Model {
+export function assertionsModel(run: SimRun): Model {
+  const files = new Map<Life, AssertionFile>();
+  const end = (life: Life): void => {
+    if (files.get(life)?.readUnflushed()) {
+      run.noteUntested(
+        `assertions that ${life.node.name} may have left in a buffer: it ended with ${FILE} open; flush each line`,
+      );
+    }
+    files.delete(life);
+  };
   return {
     start(life) {
+      const file = new AssertionFile(life);
+      files.set(life, file);
       life.env['ANTITHESIS_OUTPUT_DIR'] = DIRECTORY;
       life.env['ANTITHESIS_SDK_LOCAL_OUTPUT'] = `${DIRECTORY}/${FILE}`;
-      life.mounts.push({ path: DIRECTORY, volume: outputDirectory(life) });
+      life.mounts.push({ path: DIRECTORY, volume: file.directory });
+    },
+    instantiated: (life, exports) => files.get(life)?.watch(exports),
+    unwound: (life) => files.get(life)?.readUnflushed(),
+    end,
+    finish() {
+      for (const life of files.keys()) end(life);
     },
   };
 }
 
-function outputDirectory({ node, host }: Life): Volume {
-  const reader = new LineReader({
-    assertion(assertion) {
-      const { hit, type, condition, message } = assertion;
-      const outcome = type === 'reachability' ? 'reached' : `${type}, is ${condition}`;
-      if (hit) node.record('assertion', `${message}: ${outcome}`);
-      // The trap stops the threads here, so that the report has their stacks at this moment.
-      if (!judge(node, assertion)) throw new Trap('an assertion has failed');
-    },
-    problem: (text) => node.run.fail(node, text),
-  });
-  const file = { name: FILE, fill: undefined, take: (bytes: Uint8Array) => reader.write(bytes) };
-  return {
-    openRoot: () => openDevices(host, MOUNT_ID, [file]),
+/** The file of one life. */
+class AssertionFile {
+  readonly directory: Volume = {
+    openRoot: () => this.#openRoot(),
     targetOf: () => undefined,
     write(path) {
       throw new Error(`${DIRECTORY}${path} belongs to the simulator; put the file elsewhere`);
@@ -44,4 +54,69 @@ function outputDirectory({ node, host }: Life): Volume {
     read: () => [],
     close: () => undefined,
   };
+  readonly #life: Life;
+  readonly #instances: WebAssembly.Exports[] = [];
+  /** Undefined until the file is opened. */
+  #reader: LineReader | undefined;
+  #descriptors = 0;
+
+  constructor(life: Life) {
+    this.#life = life;
+  }
+
+  watch(exports: WebAssembly.Exports): void {
+    if (this.#instances.push(exports) > MOST_INSTANCES) this.#instances.splice(2, 1);
+  }
+
+  /** Judges the lines in file streams. Returns whether a buffer of another kind is likely. */
+  readUnflushed(): boolean {
+    const [reader, { node }] = [this.#reader, this.#life];
+    if (reader === undefined || reader.isOfSdk || node.run.setup.rules < 2) return false;
+    // An exit closes the file under its streams.
+    const isOpen = this.#descriptors > 0;
+    if (!isOpen && reader.isLineByLine) return false;
+    const known = node.run.learned('file streams', (): KnownPrograms => new Map());
+    const streams = this.#instances.flatMap((exports) => unflushedStreams(exports, known));
+    // A kill can cut a line.
+    const listener: LineListener = {
+      assertion: (each) => judge(node, each),
+      problem: () => undefined,
+    };
+    for (const bytes of streams) reader.fork(listener).write(bytes);
+    return streams.length === 0 && isOpen && !reader.isLineByLine;
+  }
+
+  #openRoot(): Descriptor {
+    const take = (bytes: Uint8Array): void => this.#reader?.write(bytes);
+    return this.#counted(
+      openDevices(this.#life.host, MOUNT_ID, [{ name: FILE, fill: undefined, take }]),
+    );
+  }
+
+  /** Counts the open descriptors of the file, among this one and those that it opens. */
+  #counted(descriptor: Descriptor): Descriptor {
+    const openAt = descriptor.openAt.bind(descriptor);
+    const count = descriptor.getType() === 'directory' ? 0 : 1;
+    this.#descriptors += count;
+    if (count > 0) this.#reader ??= this.#createReader();
+    return Object.assign(descriptor, {
+      // cast: a device opens immediately.
+      openAt: (...args: Parameters<typeof openAt>) => this.#counted(openAt(...args) as Descriptor),
+      [Symbol.dispose]: () => (this.#descriptors -= count),
+    });
+  }
+
+  #createReader(): LineReader {
+    const { node } = this.#life;
+    return new LineReader({
+      assertion(assertion) {
+        const { hit, type, condition, message } = assertion;
+        const outcome = type === 'reachability' ? 'reached' : `${type}, is ${condition}`;
+        if (hit) node.record('assertion', `${message}: ${outcome}`);
+        // The trap stops the threads here, so that the report has their stacks at this moment.
+        if (!judge(node, assertion)) throw new Trap('an assertion has failed');
+      },
+      problem: (text) => node.run.fail(node, text),
+    });
+  }
 }

@@ -22,12 +22,23 @@ export interface LineListener {
 
 /** Takes the bytes of the file in any pieces. */
 export class LineReader {
+  /** Whether one of Antithesis's SDKs has announced itself. Their lines wait in no buffer. */
+  isOfSdk = false;
+  /** Whether the last write has completed a line, and had no other. */
+  isLineByLine = false;
   readonly #listener: LineListener;
   readonly #decoder = new TextDecoder();
   #rest = '';
 
   constructor(listener: LineListener) {
     this.#listener = listener;
+  }
+
+  /** A reader that continues the present line. */
+  fork(listener: LineListener): LineReader {
+    const reader = new LineReader(listener);
+    reader.#rest = this.#rest;
+    return reader;
   }
 
   write(bytes: Uint8Array): void {
@@ -41,6 +52,7 @@ export class LineReader {
     this.#rest += last;
     // A buffer of stdio can keep the newline until another process has written, or for ever.
     if (last.endsWith('}') && this.#read(this.#rest)) this.#rest = '';
+    this.isLineByLine = lines.length <= 1 && this.#rest === '';
     if (this.#rest.length > LONGEST_LINE) this.#refuse('is longer than 1 MiB', this.#rest);
   }
 
@@ -52,6 +64,7 @@ export class LineReader {
     } catch {
       return false;
     }
+    this.isOfSdk ||= 'antithesis_sdk' in fieldsOf(value);
     const fields = fieldsOf(value)['antithesis_assert'];
     if (fields === undefined) return true;
     const assertion = toAssertion(fieldsOf(fields));

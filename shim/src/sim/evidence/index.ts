@@ -7,7 +7,7 @@ import { Throws } from './throws.ts';
 const FIRST_PROCESS = 42;
 
 /** A shared kernel has no more instances at once, so older ones are likely to have been dropped. */
-const MOST_INSTANCES = 16;
+export const MOST_INSTANCES = 16;
 
 /** The stack of a thread that has ended. */
 export interface EndedStack {
@@ -23,6 +23,8 @@ export interface Witness {
   isOver(): boolean;
   /** Called with the exports of each instance, before any of its code runs. */
   instantiated(exports: WebAssembly.Exports): void;
+  /** Called when a process loses a thread, before its memory is freed. */
+  unwound(): void;
   /** The end of what the node has printed. */
   output(): string;
   /** @param cause - such as `died of SIGSEGV` */
@@ -67,6 +69,7 @@ export class Evidence implements Observer {
 
   unwound(error: unknown, thread: number, title: string): void {
     const stack = { error, thread: title };
+    this.#witness.unwound();
     if (this.#witness.isOver()) {
       // A failed assertion stops its thread in this way.
       if (this.#unflushedAtCrash === undefined) this.noteStack(stack);

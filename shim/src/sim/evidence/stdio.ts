@@ -4,13 +4,27 @@
  */
 
 /** The words of a `FILE`. */
-const file = { flags: 0, wend: 4, wpos: 5, wbase: 7, buf: 11, bufSize: 12, fd: 15 } as const;
+export const file = {
+  flags: 0,
+  wend: 4,
+  wpos: 5,
+  wbase: 7,
+  buf: 11,
+  bufSize: 12,
+  fd: 15,
+  lbf: 20,
+} as const;
 
 /** `F_PERM` and `F_NORD`, which only `stdout` and `stderr` have. */
 const STANDARD_OUTPUT_FLAGS = 5;
 
 /** The words of an `ImageLayout` (sdk/kernel/gate/interface.h). */
-const layout = { constantsEnd: 6, heapBegin: 7 } as const;
+export const layout = {
+  stackPointer: 2,
+  constantsBegin: 5,
+  constantsEnd: 6,
+  heapBegin: 7,
+} as const;
 
 /** Returns what reads an instance's unflushed output, unless it has no C library of ours. */
 export function stdoutReader(exports: WebAssembly.Exports): (() => string) | undefined {
