@@ -31,8 +31,6 @@ class GoFunction : ModuleReader {
   }
 
  private:
-  // Go leaves the start of the table empty.
-  static constexpr std::int32_t kFirstPlace = 0x1000;
   // In iterations of a loop. This also limits how deep a recursion gets between two points.
   static constexpr std::int32_t kCostOfCall = 16;
   static constexpr std::uint8_t kI32AtMost = 0x4d;
@@ -143,7 +141,7 @@ class GoFunction : ModuleReader {
     AppendInstruction(out_, kGlobalSet, points_->budget);
     AppendInstruction(out_, kGlobalGet, points_->budget);
     AppendBytes(out_, {kI32Constant, 0, kI32Less, kIf, kNoResult});
-    AppendConstant(out_, kFirstPlace + static_cast<std::int32_t>(index_));
+    AppendConstant(out_, kGoFirstPlace + static_cast<std::int32_t>(index_));
     AppendInstruction(out_, kGlobalSet, points_->budget);
     AppendInstruction(out_.append(arguments), kCall, callee);
     AppendBytes(out_, {kEnd});

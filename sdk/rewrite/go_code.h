@@ -15,6 +15,9 @@ namespace backtab {
 
 enum GoGlobal : std::uint8_t { kGoStackPointer, kGoClosure, kGoroutine, kGoResult0, kGoResult1 };
 
+// Go leaves the start of the table empty.
+inline constexpr std::int32_t kGoFirstPlace = 0x1000;
+
 // The most locals of a function that can hold pointers.
 inline constexpr std::uint8_t kGoRegisters = 16;
 

@@ -4,6 +4,7 @@
 
 #include "branch_hints.h"
 #include "go_code.h"
+#include "go_switches.h"
 #include "module_editor.h"
 #include "module_writer.h"
 
@@ -26,6 +27,8 @@ class GoModule : ModuleEditor {
     enter_kernel_ = Find("internal_runtime_syscall_linux.enterKernel");
     AddEntries();
     AddPoints();
+    AddSwitches();
+    AddSimulatorEntries();
     if (!problem_.empty() || !ReadFunctions()) {
       if (problem_.empty()) problem_ = "the output of Go's linker is damaged; build it again";
       return std::nullopt;
@@ -86,8 +89,8 @@ class GoModule : ModuleEditor {
   }
 
   static void Push(std::string& code, std::uint8_t local) {
-    AppendBytes(code, {kGlobalGet, kGoStackPointer, kI32Constant, kWord, kI32Subtract});
-    AppendBytes(code, {kGlobalSet, kGoStackPointer, kGlobalGet, kGoStackPointer, kLocalGet, local});
+    MoveStackPointer(code, kI32Subtract);
+    AppendBytes(code, {kGlobalGet, kGoStackPointer, kLocalGet, local});
     AppendAccess(code, kFirstStoreOpcode, kI64, 0);
   }
 
@@ -104,6 +107,77 @@ class GoModule : ModuleEditor {
     points_.in_loop = Add("point", {char{kI32} + std::string(kGoRegisters, kI64), ""}, code);
   }
 
+  static void MoveStackPointer(std::string& code, std::uint8_t operation) {
+    AppendBytes(code, {kGlobalGet, kGoStackPointer, kI32Constant, kWord, operation});
+    AppendBytes(code, {kGlobalSet, kGoStackPointer});
+  }
+
+  void AddSwitches() {
+    for (const std::string_view name : names_) stalls_.events.push_back(GoEventOf(name));
+    stalls_.enabled = AddGlobal(0);
+    std::string code = {0, kLocalGet, 0};
+    AppendBytes(code,
+                {kExtend, kGlobalSet, kGoResult1, kLocalGet, 1, kExtend, kGlobalSet, kGoResult0});
+    Push(code, 2);
+    CallGo(code, "runtime.switchPoint");
+    stalls_.point = Add("point", {{kI32, kI32, kI64}, ""}, code + char{kDrop});
+    // The call's return address is on the stack already, below its first argument.
+    code = {0, kGlobalGet, kGoStackPointer};
+    AppendAccess(code, kFirstLoadOpcode, kI32, kWord);
+    AppendBytes(code, {kLocalGet, 0, kGlobalGet, kGoStackPointer});
+    AppendAccess(code, kFirstLoadOpcode, kI64, 0);
+    MoveStackPointer(code, kI32Add);
+    AppendInstruction(code, kCall, stalls_.point);
+    MoveStackPointer(code, kI32Subtract);
+    stalls_.before_call = Add("point", {{kI32}, ""}, code);
+    if (switches_.simulation) stalls_.before_access = std::bind_front(&GoModule::AccessPoint, this);
+  }
+
+  std::uint64_t AccessPoint(const std::string& operands) {
+    std::uint64_t& function = access_points_[operands];
+    if (function != 0) return function;
+    std::string code(1, 0);
+    for (std::size_t i = 0; i < operands.size(); ++i) AppendInstruction(code, kLocalGet, i);
+    AppendInstruction(code, kGlobalGet, stalls_.enabled);
+    AppendBytes(code, {kI32IsZero, kBranchIf, 0, kLocalGet, 0});
+    AppendInstruction(code, kLocalGet, operands.size());
+    AppendBytes(code, {kI32Add});
+    for (const std::size_t i : {1U, 2U}) AppendInstruction(code, kLocalGet, operands.size() + i);
+    AppendInstruction(code, kCall, stalls_.point);
+    return function = Add("access", {operands + std::string{kI32, kI32, kI64}, operands}, code);
+  }
+
+  // For shim/src/sim/go. The first two return the slots of simulator.go.
+  void AddSimulatorEntries() {
+    std::string code;
+    const auto finish = [&](const std::string& name) {
+      const std::string body = '\0' + std::exchange(code, {});
+      AddExport("backtab:go-" + name, kFunctionExport, Add(name, {"", {kI32}}, body));
+    };
+    code = {kI32Constant, 2, kI32Constant, 1};
+    AppendInstruction(code, kGlobalSet, stalls_.enabled);
+    finish("points");
+    code = {kI32Constant, 3};
+    finish("frames");
+    CallGo(code, "runtime.processID");
+    finish("process");
+    // Looking must neither reach a preemption point nor bring one closer.
+    AppendInstruction(code, kGlobalGet, points_.budget);
+    AppendConstant(code, INT32_MAX);
+    AppendInstruction(code, kGlobalSet, points_.budget);
+    CallGo(code, "runtime.inspect");
+    AppendInstruction(code += kDrop, kGlobalSet, points_.budget);
+    AppendConstant(code, 0);
+    finish("inspect");
+  }
+
+  // Sets g.stackguard1, where simulator.go looks for the stack pointer of a thread in the kernel.
+  static void NoteStackPointer(std::string& code, std::uint8_t opcode, std::uint8_t operand) {
+    constexpr std::uint8_t kWrap = 0xa7;
+    AppendBytes(code, {kGlobalGet, kGoroutine, kWrap, opcode, operand, kExtend});
+    AppendAccess(code, kFirstStoreOpcode, kI64, std::size_t{3} * kWord);
+  }
+
   // Other threads and processes use the globals during the call.
   std::string KernelCall() {
     constexpr std::uint8_t kArguments = 7;
@@ -112,12 +186,14 @@ class GoModule : ModuleEditor {
       AppendBytes(code, {kLocalGet, 0});
       AppendAccess(code, kFirstLoadOpcode, kI32, i * kWord);
     }
+    NoteStackPointer(code, kLocalGet, 0);
     // The kernel is told of no stack, because Go's are part of the heap.
     AppendBytes(code, {kI32Constant, 0, kI32Constant, kKernelSlot});
     AppendInstruction(code, kCallIndirect, AddType({std::string(kArguments + 1, kI32), {kI64}}));
     AppendNumber(code, 0);
     AppendAccess(code, kFirstStoreOpcode, kI64, std::size_t{kArguments + 1} * kWord);
     AppendBytes(code, {kGlobalSet, kGoroutine, kLocalGet, 0, kI32Constant, kWord, kI32Add});
+    NoteStackPointer(code, kI32Constant, 0);
     AppendBytes(code, {kGlobalSet, kGoStackPointer, kI32Constant, 0, kEnd});
     return code;
   }
@@ -132,7 +208,7 @@ class GoModule : ModuleEditor {
     std::optional<std::string> body =
         RewriteGoFunction(module_.substr(begin, end - begin), function_, names_.size(),
                           has_points ? &points_ : nullptr);
-    if (body) return Replace(begin, std::move(*body));
+    if (body) return Replace(begin, WithGoSwitches(*body, function_, name, stalls_));
     problem_ =
         std::string(name) +
         " calls a function that has no code for WebAssembly; use a version of its package in "
@@ -145,6 +221,8 @@ class GoModule : ModuleEditor {
   std::vector<std::string_view> names_;
   std::uint64_t enter_kernel_ = 0;
   GoPoints points_{};
+  GoSwitches stalls_{};
+  std::map<std::string, std::uint64_t> access_points_;
 };
 
 }  // namespace

@@ -8,6 +8,8 @@ const failureStart = new RegExp(
     String.raw`\(\d+\): (fatal )?error`,
     // cmocka, TAP, Rust, assert, and the CHECK of glog and Abseil
     String.raw`^\[ +ERROR +\]|^not ok\b|panicked at |Assertion failed|Check failed`,
+    // Go
+    '^--- FAIL: |^panic: |^fatal error: ',
     // The sanitizers
     String.raw`==ERROR: |: runtime error: `,
   ].join('|'),

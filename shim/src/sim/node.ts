@@ -275,17 +275,23 @@ export class ProgramNode extends Machine {
     const stacks = this.#resolve(this.#evidence?.stacks() ?? []);
     // After the return from `main`, only the C library is left.
     const isOwn = stacks.some(({ frames }) => SOURCE_LINE.test(frames));
-    return isOwn || !this.symbols.hasSourceLines ? stacks : [];
+    const goroutines = this.#evidence?.go?.stacks() ?? [];
+    return [
+      ...(isOwn || !this.symbols.hasSourceLines ? stacks : []),
+      ...goroutines.map((stack) => ({ node: this.name, ...stack })),
+    ];
   }
 
   /** Returns what says, once the run is over, where the program is now. */
   position(): () => string {
     const [error, current] = [new Error('a fault'), this.#current];
+    const goroutines = current?.evidence.go?.position() ?? [];
     return () => {
-      const running = this.#resolve([{ error, thread: undefined }]);
+      const isInGo = error.stack?.includes('.enterKernel') === true;
+      const running = isInGo ? [] : this.#resolve([{ error, thread: undefined }]);
       // A crash between two steps finds all threads waiting.
       const waiting = (): ThreadStack[] => this.#resolve(current?.evidence.stacks() ?? []);
-      return formatFaultStacks(running.length > 0 ? running : waiting());
+      return formatFaultStacks(running.length > 0 ? running : [...goroutines, ...waiting()]);
     };
   }
 
@@ -443,6 +449,7 @@ export class ProgramNode extends Machine {
       write: (bytes) => {
         if (life.signal.aborted) return;
         if (!this.run.isOver) this.#transcript?.write(bytes);
+        this.#current?.evidence.go?.lastWords.write(bytes);
         this.print(stream, bytes);
         life.crashPoint('output');
       },
@@ -461,8 +468,9 @@ export class ProgramNode extends Machine {
     const { expectation } = this.run.setup;
     const isJudged = expectation !== undefined && status !== undefined && signal === undefined;
     const unmet = isJudged ? whyUnmet(expectation, status, this.transcript) : undefined;
+    const causeInGo = status ? current.evidence.go?.lastWords.causeOf(status) : undefined;
     if (unmet !== undefined) {
-      this.run.failWith('status', this, unmet);
+      this.run.failWith('status', this, unmet, causeInGo);
       return;
     }
     if (status === 0 || isJudged) {
@@ -484,7 +492,12 @@ export class ProgramNode extends Machine {
       const suffix = signal === undefined ? '' : ` (signal ${signal})`;
       // A handler of SIGABRT that raises it again ends a process without a trap.
       const cause = signal === SIGABRT ? causeOfDeath(undefined, signal, this.output) : undefined;
-      this.run.failWith('status', this, `exited with status ${status}${suffix}`, cause);
+      this.run.failWith(
+        'status',
+        this,
+        `exited with status ${status}${suffix}`,
+        causeInGo ?? cause,
+      );
     } else if (message.startsWith('deadlock')) {
       this.run.failWith('deadlock', this, message.trimEnd());
     } else {

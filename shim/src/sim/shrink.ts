@@ -103,5 +103,5 @@ class Shrinker {
 function signatureOf({ kind, node, message, cause = message }: Failure): string {
   const [line = ''] = cause.split('\n');
   if (kind === 'time-limit' || kind === 'deadlock') return kind;
-  return `${kind} ${node} ${kind === 'status' ? line : line.replace(/\d+/g, '0')}`;
+  return `${kind} ${node} ${kind === 'status' && cause === message ? line : line.replace(/\d+/g, '0')}`;
 }

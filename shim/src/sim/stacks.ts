@@ -122,7 +122,8 @@ function aboveKernel(lines: readonly string[]): readonly string[] {
   return start === -1 ? [] : lines.slice(start);
 }
 
-function shortened(lines: readonly string[]): string {
+/** Joins the innermost frames. */
+export function shortened(lines: readonly string[]): string {
   return [...lines.slice(0, MOST_FRAMES), ...(lines.length > MOST_FRAMES ? ['    …'] : [])].join(
     '\n',
   );

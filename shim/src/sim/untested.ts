@@ -1,7 +1,7 @@
 /** What a run was asked to test and could not. A search reports what all its runs agree on. */
 import type { FaultFamily } from './fault-families.ts';
 import type { Run } from './run.ts';
-import { hasOnlyLibraryPoints } from './threads/index.ts';
+import { hasGoroutines, hasOnlyLibraryPoints } from './threads/index.ts';
 
 /** What each family needs. */
 const requirements: Record<FaultFamily, string> = {
@@ -13,20 +13,25 @@ const requirements: Record<FaultFamily, string> = {
   clock: 'a node that reads the time of day',
 };
 
-/** The function that `-fsimulation` makes a program call (sdk/kernel/gate/access_points.cc). */
-const ACCESS_POINT = 'backtab_point_at_access';
+/** The functions that `-fsimulation` makes a program call, in C and in Go. */
+const accessPoints = ['backtab_point_at_access', 'backtab:access'];
 
 /** @param injected - the families of the run's faults */
 export function untestedIn(run: Run, injected: ReadonlySet<FaultFamily>): string[] {
   if (run.isPilot) return [];
   const unused = run.setup.families.filter((family) => !injected.has(family));
   const plain = run.learned('nodes without access points', () =>
-    run.nodes.filter((node) => hasOnlyLibraryPoints(node) && !node.symbols.defines(ACCESS_POINT)),
+    run.nodes.filter(
+      (node) =>
+        (hasGoroutines(node) || hasOnlyLibraryPoints(node)) &&
+        !accessPoints.some((name) => node.symbols.defines(name)),
+    ),
   );
   return [
-    ...plain.map(
-      ({ name }) =>
-        `races on memory in ${name}: its threads or processes switch only at system calls and locks; link it with -fsimulation`,
+    ...plain.map((node) =>
+      hasGoroutines(node)
+        ? `races on memory in ${node.name}: its goroutines switch only where they synchronize or make system calls; build it with -fsimulation`
+        : `races on memory in ${node.name}: its threads or processes switch only at system calls and locks; link it with -fsimulation`,
     ),
     ...unused.map(
       (family) => `the fault "${family}": none was injected; it needs ${requirements[family]}`,

@@ -21,6 +21,7 @@ TEXT _rt0_wasm_wasip1(SB), NOSPLIT, $0
 	// Keeps the linker from dropping them.
 	MOVD $·imageLayout(SB), RET0
 	MOVD $·stopInLoop(SB), RET0
+	MOVD $·switchPoint(SB), RET0
 	UNDEF
 
 // A struct ImageLayout of sdk/kernel/gate/interface.h, with an empty stack.

@@ -34,6 +34,7 @@ func atPoint(gp *g, pc, sp, kind uintptr) uintptr {
 		if linux.Kernel(linux.K_end_turn, 0, 0, 0, 0, 0, 0); linux.WantsDelivery {
 			deliverSignals(gp, pc, sp)
 		}
+		shareProcessor(gp)
 	}
 	// A varying budget does not always run out at the same one of a loop's points.
 	return pointBudget - uintptr(linux.Calls%32)

@@ -1,5 +1,6 @@
 /** What a report can say of one life of a node beyond its events. Collecting it never changes the run. */
 import type { Observer } from '../../host/observer.ts';
+import { GoEvidence } from '../go/evidence.ts';
 import { causeOfDeath, crashSignals } from './cause.ts';
 import { stdoutReader } from './stdio.ts';
 import { Throws } from './throws.ts';
@@ -34,6 +35,8 @@ export interface Witness {
 /** Watches the instances and processes of one life. */
 export class Evidence implements Observer {
   readonly throws = new Throws();
+  /** Set once a Go program has started. */
+  go: GoEvidence | undefined;
   readonly #witness: Witness;
   readonly #buffers: (() => string)[] = [];
   /** What was unflushed when the first process last lost a thread. Its memory is freed at its end. */
@@ -61,6 +64,11 @@ export class Evidence implements Observer {
     // cast: sdk/kernel/shared/process/program_thread.cc defines it.
     if (typeof signalOf === 'function') this.#signalOf = signalOf as (thread: number) => number;
     this.#hasProcesses ||= 'backtab:thread-title' in exports;
+    if ('backtab:go-inspect' in exports) {
+      this.go ??= new GoEvidence();
+      if (this.#witness.isObserved) this.go.attach(exports);
+      return;
+    }
     if (!this.#witness.isObserved || 'backtab:thread-title' in exports) return;
     this.throws.attach(exports);
     const reader = stdoutReader(exports);
@@ -70,12 +78,14 @@ export class Evidence implements Observer {
   unwound(error: unknown, thread: number, title: string): void {
     const stack = { error, thread: title };
     this.#witness.unwound();
+    const { id } = processOf(stack);
+    if (title.startsWith('process')) this.go?.noteEnd(id, id === FIRST_PROCESS);
     if (this.#witness.isOver()) {
       // A failed assertion stops its thread in this way.
       if (this.#unflushedAtCrash === undefined) this.noteStack(stack);
       return;
     }
-    if (processOf(stack).id === FIRST_PROCESS) {
+    if (id === FIRST_PROCESS) {
       this.#first.set(title, stack);
       this.#unflushedAtExit = this.#readBuffers();
       return;
@@ -99,7 +109,8 @@ export class Evidence implements Observer {
 
   /** Where the program's threads were at the end. */
   stacks(): readonly EndedStack[] {
-    return this.#stacks.length > 0 ? this.#stacks : [...this.#first.values()];
+    const all = this.#stacks.length > 0 ? this.#stacks : [...this.#first.values()];
+    return all.filter((stack) => this.go?.has(processOf(stack).id) !== true);
   }
 
   /** What the processes have written to `stdout` and not flushed. */

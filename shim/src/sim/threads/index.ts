@@ -1,5 +1,6 @@
 /** The model of the fault `threads` (docs/internals/scheduling.md). */
 import type { ScheduledThreads, Scheduler, Stall } from '../../host/scheduler.ts';
+import { listenToGoPoints, type GoPoint } from '../go/points.ts';
 import type { FaultPoint, Injection, Life, Model, SimNode, SimRun } from '../model.ts';
 import { EXIT_STALL_CHANCE, exitLimits, Exits, pickExitLimits } from './exits.ts';
 import {
@@ -14,7 +15,7 @@ import {
   systemCallAt,
   type PointListener,
 } from './points.ts';
-import { positionIn } from './position.ts';
+import { positionIn, positionOfGoroutine } from './position.ts';
 import { Profile, type Visit } from './profile.ts';
 import type { Role } from './stale-reads.ts';
 import { describeLimits, Stalls, TimeBudget } from './stalls.ts';
@@ -25,6 +26,9 @@ const POLLS_PER_TURN = 100;
 
 /** The share of seeds that also pause whole programs, if any program has threads to stall. */
 const PAUSING_SHARE = 1 / 3;
+
+/** Goroutines share this many numbers, as threads do over time, to bound what is counted for each. */
+const GOROUTINE_NUMBERS = 1024;
 
 /** Stalls threads and processes. */
 export function threadsModel(run: SimRun): Model {
@@ -48,6 +52,9 @@ export function hasOnlyLibraryPoints(node: SimNode): boolean {
   const sites = [...profileOf(node).visits.keys()];
   return sites.length > 0 && sites.every((site) => kindOf(site) >= pointKind.lock);
 }
+
+/** Whether a node has started a goroutine in the pilot. */
+export const hasGoroutines = (node: SimNode): boolean => profileOf(node).hasGoroutines;
 
 function profileOf(node: SimNode): Profile {
   return node.run.learned(`points of ${node.name}`, () => new Profile(node.run.setup.rules));
@@ -98,6 +105,21 @@ class Choices {
 /** What a point has asked a thread to yield for: its own stall, or only to let others run. */
 type Request = Stall | 'hand-over';
 
+/** The thread or goroutine at a point, in words. Only a stall or a new site needs them. */
+interface Subject {
+  name(): string;
+  place(site: number): string;
+  systemCall(site: number): string;
+  position(): string;
+}
+
+/** A thread of Go's runtime. */
+interface GoThread {
+  isInCall: boolean;
+  /** That of its goroutine, until the processor is handed over, which can yield too. */
+  request?: Request | undefined;
+}
+
 /** The scheduler of one life of a node. */
 class LifeScheduler implements Scheduler {
   readonly #life: Life;
@@ -114,6 +136,8 @@ class LifeScheduler implements Scheduler {
   readonly #held: (readonly number[] | undefined)[] = [];
   /** By thread: the mutex that it has released last, until its next lock or system call. */
   readonly #released: (number | undefined)[] = [];
+  /** By thread. Their goroutines take their place in the two lists above and in all choices. */
+  readonly #goThreads: (GoThread | undefined)[] = [];
   #threads: ScheduledThreads | undefined;
   #hasPoints = false;
   #polls = 0;
@@ -141,21 +165,36 @@ class LifeScheduler implements Scheduler {
   attach(exports: WebAssembly.Exports): void {
     const { salt } = this.#choices.strategy;
     const adapter = this.#run.learned('the adapter of points', compileAdapter);
-    const listener: PointListener = (site, address) => this.#atPoint(site, address, exports);
+    const subject: Subject = {
+      name: () => nameOf(this.#threads),
+      place: (site) => describeSite(site, exports),
+      systemCall: (site) => systemCallAt(site, exports),
+      position: () => positionIn(this.#life),
+    };
+    listenToGoPoints(exports, (point) => this.#atGoPoint(point, exports));
+    const listener: PointListener = (site, address) =>
+      this.#atPoint(site, address, exports, subject);
     if (listenToPoints(exports, adapter, salt, listener)) this.#hasPoints = true;
   }
 
   created(thread: number): void {
+    const parent = this.#threads?.current ?? 0;
+    this.#goThreads[thread] = undefined;
+    if (this.#goThreads[parent] === undefined) this.#noteBirth(thread, parent);
+  }
+
+  #noteBirth(thread: number, parent: number): void {
     this.#held[thread] = this.#released[thread] = undefined;
     this.#choices.strategy.groups?.noteBirth(thread);
-    if (this.#run.isPilot) this.#choices.profile.noteBirth(thread, this.#threads?.current ?? 0);
+    if (this.#run.isPilot) this.#choices.profile.noteBirth(thread, parent);
   }
 
   stallAtYield(thread: number): Stall | undefined {
     const request = this.#requests[thread];
     this.#requests[thread] = undefined;
     this.#run.mix(thread);
-    if (request === undefined) this.#stalls.countYield();
+    // Go's monitor and idle threads yield all the time, without waiting for any goroutine.
+    if (request === undefined && !this.#goThreads[thread]?.isInCall) this.#stalls.countYield();
     return request === 'hand-over' ? undefined : request;
   }
 
@@ -167,20 +206,32 @@ class LifeScheduler implements Scheduler {
     if (injection === undefined) return undefined;
     const ms = injection.random.scale(1, LONGEST_STALL_MS);
     const limits = { ms, points: Infinity, yields: Infinity, priority: 0, canEndFirst: false };
-    return this.#inject(injection, 'the program', 'in a system call', limits);
+    return this.#inject(
+      injection,
+      { name: () => 'the program', position: () => positionIn(this.#life) },
+      'in a system call',
+      limits,
+    );
   }
 
-  #atPoint(reported: number, address: number, exports: WebAssembly.Exports): 0 | 1 {
+  #atPoint(
+    reported: number,
+    address: number,
+    exports: WebAssembly.Exports,
+    subject: Subject,
+  ): 0 | 1 {
     const threads = this.#threads;
+    const goThread = this.#goThreads.length > 0 && this.#goThreads[threads?.current ?? 0];
+    if (goThread) {
+      goThread.isInCall = kindOf(reported) === pointKind.beforeSystemCall;
+      return 0;
+    }
     if (this.#run.isPilot) this.#choices.profile.noteTime(this.#run.now());
     if (threads === undefined) return 0;
     const thread = threads.current;
     const held = this.#held[thread] ?? [];
     if (reported === librarySite.mutexTaken || reported === librarySite.mutexReleased) {
-      const others = held.filter((mutex) => mutex !== address);
-      this.#held[thread] = reported === librarySite.mutexTaken ? [...others, address] : others;
-      this.#released[thread] = reported === librarySite.mutexTaken ? undefined : address;
-      if (this.#held[thread].length === 0) this.#choices.strategy.staleReads?.noteUnlock(thread);
+      this.#noteMutex(thread, address, reported === librarySite.mutexTaken);
       return 0;
     }
     if (!threads.isConcurrent) {
@@ -193,7 +244,9 @@ class LifeScheduler implements Scheduler {
     if (this.#requests[thread] !== undefined) return 1;
     const site = reported | this.#marksOf({ site: reported, address, thread, held });
     this.#run.mix(site ^ (thread << 24));
-    const request = this.#requestAt({ site, address, thread, held }, threads, exports);
+    const request = this.#exits?.note(site, threads, exports)
+      ? this.#stallAtExit(thread, subject)
+      : this.#requestAt({ site, address, thread, held }, subject);
     this.#requests[thread] = request;
     const isCall =
       kindOf(site) === pointKind.afterSystemCall && this.#released[thread] !== undefined;
@@ -203,6 +256,50 @@ class LifeScheduler implements Scheduler {
     return request !== undefined || endsTurn ? 1 : 0;
   }
 
+  #atGoPoint(point: GoPoint, exports: WebAssembly.Exports): boolean {
+    const { event, goroutine } = point;
+    const current = this.#threads?.current ?? 0;
+    const own = (this.#goThreads[current] ??= { isInCall: false });
+    const thread = goroutine % GOROUTINE_NUMBERS;
+    if (event.name === 'stall') this.#requests[current] = own.request;
+    if (event.name === 'yield') this.#stalls.countYield();
+    if (event.name === 'unlock') this.#noteMutex(thread, point.address, false);
+    if (event.name === 'go') this.#noteBirth(point.address % GOROUTINE_NUMBERS, thread);
+    if (this.#run.isPilot) {
+      this.#choices.profile.noteTime(this.#run.now());
+      this.#choices.profile.hasGoroutines ||= event.name === 'go';
+    }
+    const subject: Subject = {
+      name: () => `goroutine ${goroutine}`,
+      place: () => ('place' in event ? event.place : ''),
+      systemCall: () => '',
+      position: () => positionOfGoroutine(exports, goroutine),
+    };
+    own.request = event.name === 'exit' ? this.#stallAtExit(thread, subject) : undefined;
+    if ('kind' in event) {
+      // Channels and the like exist to be shared, so they all count as one word.
+      const address = event.name === 'access' || event.name === 'lock' ? point.address : 0;
+      const visit = {
+        site: point.site | event.kind,
+        address,
+        thread,
+        held: this.#held[thread] ?? [],
+      };
+      visit.site |= this.#marksOf(visit);
+      this.#run.mix(visit.site ^ (thread << 24));
+      own.request = this.#requestAt(visit, subject);
+      if (event.name === 'lock') this.#noteMutex(thread, address, true);
+    }
+    return own.request !== undefined;
+  }
+
+  #noteMutex(thread: number, address: number, isTaken: boolean): void {
+    const others = (this.#held[thread] ?? []).filter((mutex) => mutex !== address);
+    this.#held[thread] = isTaken ? [...others, address] : others;
+    this.#released[thread] = isTaken ? undefined : address;
+    if (this.#held[thread].length === 0) this.#choices.strategy.staleReads?.noteUnlock(thread);
+  }
+
   /** All places that take a lock report the same site, so its context tells them apart. */
   #marksOf({ site, address, thread, held }: Visit): number {
     if (kindOf(site) !== pointKind.lock) return 0;
@@ -210,48 +307,43 @@ class LifeScheduler implements Scheduler {
     return this.#released[thread] === address ? RETAKEN_LOCK : 0;
   }
 
-  #requestAt(
-    visit: Visit,
-    threads: ScheduledThreads,
-    exports: WebAssembly.Exports,
-  ): Request | undefined {
+  #requestAt(visit: Visit, subject: Subject): Request | undefined {
     const { site, address, thread } = visit;
     const { profile, strategy } = this.#choices;
-    if (this.#exits?.note(site, threads, exports)) return this.#stallAtExit(threads);
     if (this.#run.isPilot) {
-      return profile.note(visit, () => systemCallAt(site, exports)) ? 'hand-over' : undefined;
+      return profile.note(visit, () => subject.systemCall(site)) ? 'hand-over' : undefined;
     }
     strategy.groups?.note(thread, site);
     const role = strategy.staleReads?.note(visit);
-    if (role !== undefined) return this.#stallAs(role, threads, describeSite(site, exports));
+    if (role !== undefined) return this.#stallAs(role, visit, subject);
     const visits = this.#choices.visitsOf(thread, site, address);
     if (visits === null) return undefined;
     const injection = visits.point.next(strategy.stallsAt(visit, ++visits.count));
     const hasEndedStall = this.#stalls.countPoint();
     if (injection === undefined) return hasEndedStall ? 'hand-over' : undefined;
     const limits = strategy.limitsOf(visit, injection.random);
-    return this.#inject(injection, nameOf(threads), describeSite(site, exports), limits, address);
+    return this.#inject(injection, subject, subject.place(site), limits, address);
   }
 
-  #stallAs(role: Role, threads: ScheduledThreads, place: string): Stall | undefined {
-    const event = `thread ${threads.current} as a ${role}`;
+  #stallAs(role: Role, { thread, site }: Visit, subject: Subject): Stall | undefined {
+    const event = `thread ${thread} as a ${role}`;
     const injection = this.#life.node
       .faultPoint({ family: 'threads', kind: 'stall', event })
       .next(true);
     if (injection === undefined) return undefined;
     const limits = this.#choices.strategy.limitsOfRole(role, injection.random);
-    return this.#inject(injection, nameOf(threads), place, limits);
+    return this.#inject(injection, subject, subject.place(site), limits);
   }
 
-  #stallAtExit(threads: ScheduledThreads): Stall | undefined {
-    if (this.#run.isPilot) return this.#stalls.create(nameOf(threads), 0, exitLimits);
+  #stallAtExit(thread: number, subject: Subject): Stall | undefined {
+    if (this.#run.isPilot) return this.#stalls.create(subject.name(), 0, exitLimits);
     const { node } = this.#life;
-    const event = `exit of thread ${threads.current}`;
+    const event = `exit of thread ${thread}`;
     const point = node.faultPoint({ family: 'threads', kind: 'stall', event });
     const injection = point.next(node.random('exits').chance(EXIT_STALL_CHANCE));
     if (injection === undefined) return undefined;
     const limits = pickExitLimits(injection.random);
-    return this.#inject(injection, nameOf(threads), 'before the process exits', limits);
+    return this.#inject(injection, subject, 'before the process exits', limits);
   }
 
   #wakesSpuriously(threads: ScheduledThreads): boolean {
@@ -266,19 +358,20 @@ class LifeScheduler implements Scheduler {
 
   #inject(
     injection: Injection,
-    subject: string,
+    subject: Pick<Subject, 'name' | 'position'>,
     place: string,
     wanted: StallLimits,
     address = 0,
   ): Stall {
     const limits = { ...wanted, ms: this.#budget.take(wanted.ms) };
-    injection.describe(`${subject} stalls ${place}, ${describeLimits(limits)}`, () =>
-      positionIn(this.#life),
+    const name = subject.name();
+    injection.describe(`${name} stalls ${place}, ${describeLimits(limits)}`, () =>
+      subject.position(),
     );
-    return this.#stalls.create(subject, address, limits);
+    return this.#stalls.create(name, address, limits);
   }
 }
 
-function nameOf(threads: ScheduledThreads): string {
-  return threads.nameOf(threads.current) ?? 'the main thread';
+function nameOf(threads: ScheduledThreads | undefined): string {
+  return threads?.nameOf(threads.current) ?? 'the main thread';
 }

@@ -1,3 +1,4 @@
+import { fromLastCall, goroutinesIn } from '../go/goroutines.ts';
 import type { Life } from '../model.ts';
 
 /** The frames of the kernel and of the C++ library. */
@@ -18,6 +19,16 @@ export function positionIn(life: Life): string {
   const frames = life.stackOf(new Error('a stall')).split('\n');
   const own = frames.filter((line) => !NOT_THE_PROGRAMS.test(line));
   const located = own.filter((line) => HAS_SOURCE.test(line));
-  const shown = (located.length > 0 ? located : own).slice(0, SHOWN_FRAMES);
+  return formatPosition(located.length > 0 ? located : own);
+}
+
+/** The same for a goroutine. */
+export function positionOfGoroutine(exports: WebAssembly.Exports, goroutine: number): string {
+  const found = goroutinesIn(exports).find(({ id }) => id === goroutine);
+  return formatPosition(fromLastCall(found?.frames ?? []));
+}
+
+function formatPosition(frames: readonly string[]): string {
+  const shown = frames.slice(0, SHOWN_FRAMES);
   return shown.map((line) => INDENT + line.trimStart()).join('\n');
 }

@@ -107,6 +107,8 @@ export class Profile {
   readonly sharedWrites = new Map<number, Map<number, SharedWrite>>();
   /** By thread: the critical sections that it has begun. */
   readonly #sections: (number | undefined)[] = [];
+  /** Whether the program has run a `go` statement. */
+  hasGoroutines = false;
   readonly #words = new Map<number, Word>();
   readonly #conflicting = new Set<number>();
   readonly #racing = new Set<number>();

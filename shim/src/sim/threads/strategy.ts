@@ -23,6 +23,7 @@ const FRESH_WAITS = 8;
 
 /** With more sites than this, some seeds concentrate on a part of them. */
 const FEW_SITES = 24;
+const FEW_SITES_OF_GO = 4;
 
 /** The longest stall, in milliseconds, apart from one that outlasts a sleep of the program. */
 export const LONGEST_STALL_MS = 250;
@@ -184,10 +185,12 @@ export class Strategy {
     const sites = Map.groupBy(profile.visits.keys(), (site) => profile.classOf(site));
     const usable = focuses.filter(([first]) => first && sites.has(first));
     const focus = usable.length > 0 ? random.pick(usable) : allClasses;
+    // Nearly all of Go's sites are in one class, and a stall at each of them would undo the others.
+    const few = profile.hasGoroutines ? FEW_SITES_OF_GO : FEW_SITES;
     for (const each of focus) {
       const count = sites.get(each)?.length ?? 0;
-      const isPartial = count > FEW_SITES && random.chance(1 / 2);
-      this.#shares.set(each, isPartial ? random.scale(FEW_SITES / 4, count) / count : 1);
+      const isPartial = count > few && random.chance(1 / 2);
+      this.#shares.set(each, isPartial ? random.scale(few / 4, count) / count : 1);
     }
     // Another schedule can share what the profile has not.
     if (focus === allClasses && random.chance(1 / 2)) {
