@@ -133,6 +133,7 @@ static void StoreAll(void) {
   const int log = open("log", O_WRONLY | O_CREAT | O_APPEND, 0644);
   for (int i = 0; i < 5; ++i) {
     struct Entry *const entry = table[i];
+    // NOLINTNEXTLINE(clang-analyzer-unix.Malloc)
     if (!Store(log, entry)) printf("%d hits are lost\n", entry->hits);
   }
 }
