@@ -21,6 +21,7 @@
 #   rust-conda    an older Rust from conda-forge
 #   rust-oldest   the oldest Rust that backtab cargo supports, and Node.js, from conda-forge
 #   go-oldest     the oldest Go that backtab go supports, from conda-forge
+#   go-libraries  common libraries of Go, for the tests
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
 #   actionlint    the checker of the hosted CI workflow
 #   uv            the installer of Python libraries that the docs use

@@ -72,6 +72,12 @@ export const closures = {
     /^(rustc|rust-llvm|rust-src|cargo|zlib1g|lib)/,
   ),
   go: closure('go', 'golang-1.27-go', /^golang-1/),
+  goLibraries: closure(
+    'go-libraries',
+    `golang-golang-x-crypto-dev golang-github-klauspost-compress-dev golang-github-cespare-xxhash-dev
+    golang-google-protobuf-dev golang-github-mattn-go-sqlite3-dev`,
+    /^golang-.*-(x-(sys|crypto|net|text)|compress|xxhash|protobuf|sqlite3)-dev/,
+  ),
   crates: closure(
     'crates',
     `librust-axum-dev librust-tokio-dev librust-socket2-dev librust-tokio-postgres-dev
@@ -238,6 +244,11 @@ export const developmentComponents: Record<string, Component> = {
     install: (steps) => fromConda(steps, 'rust-oldest', 'rust=1.95 rust-src=1.95 nodejs=24'),
   },
   go: { install: downloaded('go', 'Go (50 MB)', fetchGo) },
+  'go-libraries': {
+    install: downloaded('go-libraries', 'some libraries of Go', (steps) =>
+      fetchClosure(steps, 'go-libraries', closures.goLibraries),
+    ),
+  },
   'go-oldest': { install: (steps) => fromConda(steps, 'go-oldest', 'go-nocgo=1.26') },
   // The oldest that runs the tool.
   'node-20': { install: (steps) => fromConda(steps, 'node-20', 'nodejs=20.19') },
