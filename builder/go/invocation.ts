@@ -1,6 +1,6 @@
 /** The flags and variables with which the go command builds for backtab, merged with the user's. */
 import * as fs from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { quote, runnerCommand } from '../cross.ts';
 import { digest, digestOfPath } from '../digest.ts';
 import { messageOf, ToolError } from '../errors.ts';
@@ -8,6 +8,7 @@ import { linkerKey } from '../ports/keys.ts';
 import { openStore } from '../store.ts';
 import { joinQuoted, splitQuoted, wordOf, type Flag, type GoCommand } from './flags.ts';
 import type { ConfiguredGo } from './installation.ts';
+import { adaptLibraries } from './libraries.ts';
 import { overlayOf } from './overlay.ts';
 
 export interface Invocation {
@@ -18,6 +19,9 @@ export interface Invocation {
 
 /** The tags with which libraries leave their assembly out. */
 const TAGS = ['purego', 'noasm'];
+
+/** The flags that decide how dependencies are found and compiled. */
+const OF_LIST = /^-(tags|overlay|toolexec|mod(file|cacherw)?|trimpath|gcflags(?!=-))(=|$)/;
 
 function refuseOtherModes(flags: Iterable<Flag>): void {
   const unsupported =
@@ -63,13 +67,13 @@ export async function goInvocation(
   refuseOtherModes(given);
   const GOROOT = await rootOutsideCache(go);
   const overlay = given.get('overlay');
-  const Replace = {
-    ...(overlay && usersOverlay(overlay)),
-    ...(await overlayOf({ ...go, root: GOROOT }, join(root, 'sdk/go/std'))),
-  };
+  const theirs = overlay ? usersOverlay(overlay) : {};
+  const port = await overlayOf({ ...go, root: GOROOT }, join(root, 'sdk/go/std'));
+  const clash = Object.keys(theirs).find((file) => resolve(file) in port);
+  if (clash) throw new ToolError(`backtab replaces ${clash} itself; remove it from ${overlay}`);
   const ours = new Map([
     ['tags', [...(given.get('tags')?.match(/[^\s,'"]+/g) ?? []), ...TAGS].join()],
-    ['overlay', await storedFile(JSON.stringify({ Replace }))],
+    ['overlay', await storedFile(JSON.stringify({ Replace: { ...theirs, ...port } }))],
     ['toolexec', joinQuoted(['bash', join(root, 'sdk/go/bin/toolexec')])],
   ]);
   if (/^(run|test)$/.test(verb) && (runner.length > 0 || !given.get('exec')))
@@ -86,6 +90,18 @@ export async function goInvocation(
     BACKTAB_GO_LINK_KEY: digest(linkerKey(toolchain), digestOfPath(join(root, 'sdk/go/bin'))),
     BACKTAB_GO_TOOLEXEC: splitQuoted(given.get('toolexec')).map(quote).join(' '),
   };
-  const args = [verb, ...[...ours, ...kept].map(wordOf), ...packages, ...others];
-  return { program: go.command, args, variables };
+  const words = [...ours, ...kept].map(wordOf);
+  const build = {
+    program: go.command,
+    flags: words.filter((word) => OF_LIST.test(word)),
+    variables,
+  };
+  const adapted = adaptLibraries(build, [`-test=${verb === 'test'}`, ...packages]);
+  const fallbacks = adapted.lines.join('\n');
+  variables.BACKTAB_GO_LINK_KEY += digest(fallbacks);
+  return {
+    program: go.command,
+    args: [verb, ...words, ...adapted.flags, ...packages, ...others],
+    variables: { ...variables, BACKTAB_GO_FALLBACKS: await storedFile(fallbacks) },
+  };
 }

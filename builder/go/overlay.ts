@@ -16,6 +16,8 @@ export interface Go {
   readonly command: string;
   readonly root: string;
   readonly version: string;
+  /** The settings that select other files of the standard library. */
+  readonly variant: string;
 }
 
 /** These are chosen as for RISC-V, without its assembly. All others are chosen as for WebAssembly. */
@@ -59,6 +61,8 @@ function selectedFiles(go: Go, GOARCH: string): string[] {
     CGO_ENABLED: '0',
     GOFLAGS: '-mod=',
     GOWORK: 'off',
+    GOROOT: go.root,
+    GOTOOLCHAIN: 'local',
   };
   const cwd = join(go.root, 'src');
   return execFileSync(go.command, args, { cwd, env, encoding: 'utf8' }).match(/\S+/g) ?? [];
@@ -122,7 +126,7 @@ function changedFiles(go: Go, additions: string): Map<string, string> {
  */
 export async function overlayOf(go: Go, additions: string): Promise<Record<string, string>> {
   const rules = [AS_ON_LINUX, ...edits.flat()].join();
-  const key = digest(go.root, go.version, rules, digestOfPath(additions));
+  const key = digest(go.root, go.version, go.variant, rules, digestOfPath(additions));
   const entry = await openStore().entry('go', key, (draft) => {
     for (const [file, text] of changedFiles(go, additions)) {
       fs.mkdirSync(dirname(join(draft, 'src', file)), { recursive: true });

@@ -75,7 +75,7 @@ export const closures = {
   goLibraries: closure(
     'go-libraries',
     `golang-golang-x-crypto-dev golang-github-klauspost-compress-dev golang-github-cespare-xxhash-dev
-    golang-google-protobuf-dev golang-github-mattn-go-sqlite3-dev`,
+    golang-golang-x-net-dev golang-google-protobuf-dev golang-github-mattn-go-sqlite3-dev`,
     /^golang-.*-(x-(sys|crypto|net|text)|compress|xxhash|protobuf|sqlite3)-dev/,
   ),
   crates: closure(

@@ -9,6 +9,7 @@ import type { Ended } from './command-line/shared-options.ts';
 import { checkHistoryCommand, simCommand } from './command-line/sim.ts';
 import {
   cargoCommand,
+  goCommand,
   compilerCommand,
   doctorCommand,
   portCommand,
@@ -76,7 +77,7 @@ export function commandLine(ended: Ended): Command {
   const program: Command = new DocumentedCommand('backtab', {
     summary: '',
     description:
-      'Runs C, C++ and Rust programs, compiled to WASI, in browser tabs, with persistent files and ' +
+      'Runs C, C++, Rust and Go programs, compiled to WASI, in browser tabs, with persistent files and ' +
       'TCP between tabs.',
     examples: [
       ['Compile a program', 'backtab c++ -O2 server.cc -o server.wasm'],
@@ -104,6 +105,7 @@ export function commandLine(ended: Ended): Command {
     .addCommand(compilerCommand('c++'))
     .addCommand(compilerCommand('cc'))
     .addCommand(cargoCommand())
+    .addCommand(goCommand())
     .commandsGroup('Porting commands:');
   for (const command of wrapperCommands()) program.addCommand(command);
   program

@@ -16,6 +16,7 @@ import { ToolError } from '../../builder/errors.ts';
 import { outputOf } from '../../builder/executables.ts';
 import { defaultBrowser } from './paths.ts';
 import { thisPlatform } from '../../builder/platform.ts';
+import { findGo } from '../../builder/go/installation.ts';
 import { findRust } from '../../builder/rust/compiler.ts';
 import { checkToolchain } from '../../builder/toolchain/prebuilt.ts';
 import { expectsSdk, findSdk, sdkIsMissing } from '../../builder/toolchain/sdk-package.ts';
@@ -107,11 +108,12 @@ export function doctor(root: string, toolchain: string): number {
   const node = finding('Node.js', checkNode);
   const compiler = finding('Compiler', () => checkCompiler(root, toolchain));
   const rust = finding('Rust', () => `${findRust().version}, for "backtab cargo"`);
+  const go = finding('Go', () => `${findGo().version}, for "backtab go"`);
   const browsers = browserNames.map((name) =>
     finding(browserTitle(name), () => checkBrowser(name)),
   );
   const runtimes = [...browsers, finding('Node runtime', () => checkNodeRuntime(root))];
-  for (const { subject, works, text } of [node, compiler, ...runtimes, rust]) {
+  for (const { subject, works, text } of [node, compiler, ...runtimes, rust, go]) {
     console.log(`${(works ? 'ok' : 'no').padEnd(4)}${subject.padEnd(14)}${text}`);
   }
   const compiles = node.works && compiler.works;

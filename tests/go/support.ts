@@ -1,9 +1,12 @@
 /** Runs `backtab go` with Debian's Go, or with the oldest supported one if BACKTAB_TEST_GO is `oldest`. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { basename, join, resolve } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import type { TestContext } from 'node:test';
 import { root, toolchain } from '../../builder/checkout.ts';
 import { backtabCommand } from '../../release/installed.ts';
+import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { useCompiler } from '../support/languages.ts';
 
 /** A string is split at its spaces. */
@@ -21,6 +24,15 @@ export class GoProject {
     this.folder = resolve(root, folder);
     const offline = { GOPROXY: 'off', GOSUMDB: 'off', GOTOOLCHAIN: 'local' };
     this.env = { ...process.env, BACKTAB_TOOLCHAIN: toolchain, ...offline, ...env };
+  }
+
+  /** Adds files, by their paths from the folder. */
+  write(files: Record<string, string>): this {
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(this.folder, name)), { recursive: true });
+      writeFileSync(join(this.folder, name), text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+    }
+    return this;
   }
 
   /** @returns its standard output, followed by its standard error */
@@ -50,4 +62,11 @@ export class GoProject {
     assert.equal(status, expected, `${args.join(' ')} ended with ${status}:\n${output}`);
     return output;
   }
+}
+
+/** A module `example` for one test, with a space in its path. Its GOPATH is `../go`. */
+export function scratchModule(context: TestContext, files: Record<string, string>): GoProject {
+  const home = join(temporaryDirectory(context), 'my home');
+  const project = new GoProject(join(home, 'example'), { GOPATH: join(home, 'go') });
+  return project.write({ 'go.mod': 'module example\ngo 1.26\n', ...files });
 }

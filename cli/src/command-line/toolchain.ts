@@ -38,6 +38,10 @@ export function compilerCommand(name: 'c++' | 'cc'): Command {
     .option('--no-component', 'link only the core module, which "backtab run" cannot run');
 }
 
+const runnerNote =
+  "Programs run in Node.js, with this machine's files and environment. With options of " +
+  '"backtab run", that command runs them instead, on a disk of their own.';
+
 export function cargoCommand(): Command {
   return launcherCommand('cargo', {
     summary: 'build, run and test a Rust project',
@@ -50,16 +54,30 @@ export function cargoCommand(): Command {
       ['Run the tests', 'backtab cargo test'],
       ['Search them for races', 'backtab cargo test --sim --seeds 1000'],
     ],
-    notes: [
-      "Programs run in Node.js, with this machine's files and environment. With options of " +
-        '"backtab run", that command runs them instead, on a disk of their own.',
-      '"backtab cargo help" shows the help of cargo itself.',
-    ],
+    notes: [runnerNote, '"backtab cargo help" shows the help of cargo itself.'],
     manual: 'guide/rust.md',
   })
     .usage('<command> [cargo options] [run or sim options] [-- args...]')
     .argument('[args...]')
     .option('--sim', 'run programs with "backtab sim", and take its options');
+}
+
+export function goCommand(): Command {
+  return launcherCommand('go', {
+    summary: 'build, run and test a Go module',
+    description: 'Runs your go command for a Linux target with sockets, processes and signals.',
+    examples: [
+      ['Build a program', 'backtab go build -o server.wasm .'],
+      ['Run a server in a tab', 'backtab go run --disk data --publish 8080:80 .'],
+      ['Run the tests', 'backtab go test ./...'],
+      ['Search them for races', 'backtab go test --sim --seeds 1000'],
+    ],
+    notes: [runnerNote, '"backtab go help" shows the help of Go itself.'],
+    manual: 'guide/go.md',
+  })
+    .usage('<command> [go flags] [run or sim options] [packages] [args...]')
+    .argument('[args...]')
+    .option('--sim', 'link for "backtab sim", run programs with it, and take its options');
 }
 
 const prefixNote =

@@ -45,5 +45,6 @@ export function divideArguments(words: readonly string[], env: NodeJS.ProcessEnv
       (others.length > 0 ? others : packages).push(word);
     }
   }
+  if (isSimulated && verb === 'test') options.push('--test');
   return { verb, flags, packages, others, runner: runnerOf(isSimulated, options, env, forwarded) };
 }

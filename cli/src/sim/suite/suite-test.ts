@@ -21,6 +21,9 @@ const LISTING = /^--(gtest_list_tests|list-(tests|test-cases|test-names-only|rep
 /** Variables that describe this machine, or that Meson draws at random. */
 const NOT_PASSED = /^(_|HOSTNAME|LD_PRELOAD|MALLOC_PERTURB_|PWD)$/;
 
+/** The directory in which `go test` links a test. Its name is random, and it is removed afterwards. */
+const GO_WORK = /^.*\/go-build\d+(?=\/b\d+\/)/;
+
 /** A run with all that a runner sees of it. */
 export interface RecordedRun {
   readonly result: RunResult;
@@ -38,6 +41,7 @@ export class SuiteTest {
   /** The path of its failure files, without their ending. */
   readonly stem: string;
   readonly #program: string;
+  readonly #argv0: string;
   readonly #args: readonly string[];
   /** The paths of the build directory. Arguments can have links that the working directory lacks. */
   readonly #builds: readonly string[];
@@ -47,16 +51,23 @@ export class SuiteTest {
   constructor(program: string, args: readonly string[]) {
     this.#program = resolve(program);
     this.#args = args;
-    const build = buildDirectoryOf(dirname(this.#program)) ?? buildDirectoryOf(process.cwd());
+    const work = GO_WORK.exec(this.#program)?.[0];
+    this.#argv0 = work ? resolve(basename(program)) : this.#program;
+    const build =
+      work ?? buildDirectoryOf(dirname(this.#program)) ?? buildDirectoryOf(process.cwd());
     this.#builds = build === undefined ? [] : [...new Set([build, realpathSync(build)])];
     this.#isListing = args.some((word) => LISTING.test(word));
     // CTest itself may be waiting for the list.
-    this.definition = findDefinition(this.#isListing ? undefined : build, [program, ...args]);
-    this.name = this.definition.name ?? [basename(program, '.wasm'), ...args].join(' ');
+    this.definition = findDefinition(this.#isListing || work ? undefined : build, [
+      program,
+      ...args,
+    ]);
+    this.name =
+      this.definition.name ?? [basename(program, '.wasm'), ...(work ? [] : args)].join(' ');
     const plain = this.name.replace(/[^\p{L}\p{N}._-]+/gu, '_').slice(-70);
     // The reports of `a < b` and `a > b` must not overwrite each other.
     const mark = plain === this.name ? '' : `-${hash('sha256', this.name).slice(0, 6)}`;
-    this.stem = join(dirname(this.#program), plain + mark);
+    this.stem = join(dirname(this.#argv0), plain + mark);
   }
 
   /** Whether a remark in its output could change the runner's verdict. */
@@ -72,7 +83,7 @@ export class SuiteTest {
       ...options,
       expectation: this.definition.expectation,
       nodes: nodes.map((node) => ({
-        ...{ ...node, argv0: this.#program, cwd: process.cwd() },
+        ...{ ...node, argv0: this.#argv0, cwd: process.cwd() },
         env: { ...this.#environment(), ...node.env },
         files: { [join(process.cwd(), '/')]: '', ...files, ...node.files },
       })),

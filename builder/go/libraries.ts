@@ -1,0 +1,122 @@
+/** Finds the packages of a build that have C or assembly, and their fallbacks in pure Go. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { digest } from '../digest.ts';
+import { ToolError } from '../errors.ts';
+
+/** A go command with all that decides which files it selects. */
+export interface Build {
+  readonly program: string;
+  readonly flags: readonly string[];
+  readonly variables: Record<string, string>;
+}
+
+const lists = ['GoFiles', 'CgoFiles', 'SFiles', 'IgnoredOtherFiles', 'Imports'] as const;
+
+/** What `go list` reports. */
+interface Package extends Partial<Record<(typeof lists)[number], string[]>> {
+  ImportPath: string;
+  Dir: string;
+  Standard?: true;
+  DepOnly?: true;
+}
+
+/** sdk/go/bin/toolexec has a substitute for these. */
+const SUBSTITUTED = /\/(unix\/asm_linux|cpu\/cpu)_riscv64\.s$/;
+
+/** The error message of a fallback that only fails. */
+const STUB =
+  /^(?!\s*\/\/).*".*(CGO_ENABLED|(requires?|needs?|without) cgo|cgo (is )?(required|disabled|not enabled))/im;
+
+const REMEDY = 'use a library in pure Go, or a build tag that leaves this one out';
+
+/** Errors are left for the build to report. */
+function list({ program, flags, variables }: Build, args: readonly string[], more = {}): string {
+  const options = { env: { ...process.env, ...variables, ...more }, maxBuffer: Infinity };
+  return String(spawnSync(program, ['list', '-e', ...flags, ...args], options).stdout);
+}
+
+function packagesOf(build: Build, args: readonly string[], more = {}): Package[] {
+  const text = list(
+    build,
+    [`-json=ImportPath,Dir,Standard,DepOnly,${lists.join()}`, ...args],
+    more,
+  );
+  // cast: `go help list` documents the fields.
+  const all = JSON.parse(`[${text.replaceAll('}\n{', '},{')}]`) as Package[];
+  return all.filter(({ Standard, ImportPath }) => !Standard && !ImportPath.includes(' '));
+}
+
+const without = (all: string[] = [], others: string[] = []): string[] =>
+  all.filter((each) => !others.includes(each));
+
+/** A file that only the user's overlay has counts as empty. */
+const has = ({ Dir }: Package, files: string[] = [], pattern: RegExp): boolean =>
+  files.some(
+    (name) => existsSync(join(Dir, name)) && pattern.test(readFileSync(join(Dir, name), 'latin1')),
+  );
+
+/** A program may never use the missing part, so only an empty package stops the build. */
+function checkCgo(withCgo: Package, pure: Package | undefined): void {
+  const { ImportPath, CgoFiles, GoFiles, DepOnly } = withCgo;
+  if (!CgoFiles || (!pure && DepOnly)) return;
+  const fallback = without(pure?.GoFiles, GoFiles);
+  if (fallback.length > 0 && !has(withCgo, fallback, STUB)) return;
+  const name = ImportPath.replace('command-line-arguments', CgoFiles.join(', '));
+  if (pure && !pure.GoFiles)
+    throw new ToolError(`${name} needs cgo, which Go lacks for WebAssembly; ${REMEDY}`);
+  console.error(
+    `backtab: warning: ${name} is built without the part that needs cgo, which Go lacks for WebAssembly; ${REMEDY}`,
+  );
+}
+
+/**
+ * Reports what cannot work, and plans to compile each package that has assembly for RISC-V from the files
+ * that it has for WebAssembly. An overlay could not do that in the module cache.
+ *
+ * @param targets - the arguments of `go list` that name the packages
+ * @returns more flags of the build, and the lines for sdk/go/bin/toolexec
+ */
+export function adaptLibraries(
+  build: Build,
+  targets: readonly string[],
+): { flags: string[]; lines: string[] } {
+  const packages = new Map(
+    packagesOf(build, ['-deps', ...targets]).map((it) => [it.ImportPath, it]),
+  );
+  for (const it of packagesOf(build, ['-deps', ...targets], { CGO_ENABLED: '1' }))
+    checkCgo(it, packages.get(it.ImportPath));
+  const [flags, lines]: [string[], string[]] = [[], []];
+  for (const [path, it] of packages) {
+    const assembly = it.SFiles?.filter((name) => !SUBSTITUTED.test(`${path}/${name}`));
+    const [portable = it] = has(it, assembly, /\bTEXT\b/)
+      ? packagesOf(build, [path], { GOARCH: 'wasm' })
+      : [];
+    if (portable.IgnoredOtherFiles?.some((name) => name.endsWith('.s')) && !portable.GoFiles)
+      throw new ToolError(`${path} has only assembly, and none for WebAssembly; ${REMEDY}`);
+    const dropped = without(it.SFiles, portable.SFiles);
+    if (dropped.length === 0) continue;
+    const added = without(portable.GoFiles, it.GoFiles).map((name) => join(it.Dir, name));
+    const format = '-f={{if .Export}}packagefile {{.ImportPath}}={{.Export}}{{end}}';
+    const objects = list(build, [
+      '-deps',
+      '-export',
+      format,
+      'unsafe',
+      ...without(portable.Imports, it.Imports),
+    ]);
+    lines.push(
+      ...[...dropped, ...without(it.GoFiles, portable.GoFiles)].map(
+        (name) => `drop ${path} ${name}`,
+      ),
+      ...added.map((file) => `add ${path} ${file}`),
+      objects,
+    );
+    // This puts what the go command does not see into the package's key in the build cache.
+    flags.push(
+      `-asmflags=${path}=-D=_${digest(objects, ...added.map((file) => readFileSync(file)))}`,
+    );
+  }
+  return { flags, lines };
+}
