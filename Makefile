@@ -250,7 +250,7 @@ lint: $(generated) | shim/dist/types/index.d.ts
 	@$(node) node_modules/oxfmt/bin/oxfmt --list-different || \
 	  { echo 'These files are not formatted; make format does it.' >&2; exit 1; }
 	@$(clang_format) --dry-run --Werror $(cpp_files)
-	@sdk/setup.sh llhttp mbedtls
+	@sdk/setup.sh llhttp mbedtls go
 	@$(node) tools/lint/sources.ts $(if $(CHANGED),--changed)
 
 format:

@@ -88,13 +88,18 @@ function followed(page: string, more: Partial<NodePart>): NodePart {
 const galleryPorts = [
   ...new Set(globSync('ports/*/{cluster.json,stack.json,server.ts}').map(folderOf)),
 ].sort();
-const withRust = {
-  setup: ['rust'],
-  env: { PATH: [join(toolchain, 'rust/bin'), process.env['PATH']].join(delimiter) },
-};
+const withCompilers = (...setup: string[]): Partial<NodePart> => ({
+  setup,
+  env: {
+    PATH: [...setup.map((name) => join(toolchain, name, 'bin')), process.env['PATH']].join(
+      delimiter,
+    ),
+  },
+});
 const pageSettings: Record<string, Partial<NodePart>> = {
-  'README.md': withRust,
-  'docs/guide/rust.md': { ...withRust, needs },
+  'README.md': withCompilers('rust', 'go'),
+  'docs/guide/rust.md': { ...withCompilers('rust'), needs },
+  'docs/guide/go.md': { ...withCompilers('go'), needs },
   'docs/guide/gallery.md': { releaseOnly, needs, ports: galleryPorts, package: 'gallery' },
   'docs/guide/porting.md': { ports: ['zlib'] },
   'docs/internals/contributing.md': { needs: ['typescript', 'native'], ofCheckout: true },
@@ -182,5 +187,6 @@ export const packageParts: Part[] = [
     releaseOnly,
     setup: ['rust', 'rust-oldest'],
   }),
+  node('go', 'tests/package/release-go', { ...sdk, releaseOnly, setup: ['go-oldest', 'node-24'] }),
   node('minimal', 'tests/package/minimal', { ...sdk, releaseOnly, setup: ['conda'] }),
 ];

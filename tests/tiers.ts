@@ -31,6 +31,7 @@ const page = node('page', 'tests/e2e/page', {
   needs: ['typescript', 'page-programs'],
   env: wholeChromium,
 });
+const goFirst = node('go', 'tests/go/{runtime,server}', { needs, setup: ['go'], seconds: 40 });
 /** The unit tests of `sanitized`, built by g++. */
 const native: Part = {
   name: 'native',
@@ -131,6 +132,14 @@ export const tiers: Record<string, Part[]> = {
       ports: ['shell'],
       package: 'backtab',
       seconds: 700,
+    }),
+    goFirst,
+    node('go', 'tests/go/*', { long, needs, setup: ['go', 'go-libraries'], except: goFirst.files }),
+    node('go-oldest', 'tests/go/{command,libraries,runtime}', {
+      releaseOnly: true,
+      needs,
+      setup: ['go-oldest', 'go-libraries'],
+      env: { BACKTAB_TEST_GO: 'oldest' },
     }),
     node('languages', 'tests/languages/*', { long, needs, setup: ['rust', 'go'] }),
     node('http', 'tests/http/*', { long, needs, setup: ['rust', 'servers'] }),

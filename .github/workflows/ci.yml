@@ -36,7 +36,9 @@ jobs:
       - uses: actions/cache/restore@v4
         id: store
         with:
-          path: ~/.cache/backtab/store
+          path: |
+            ~/.cache/backtab/store
+            ~/.cache/go-build
           key: store-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: store-
       - run: make test
@@ -44,7 +46,9 @@ jobs:
       - uses: actions/cache/save@v4
         if: ${{ !cancelled() }}
         with:
-          path: ~/.cache/backtab/store
+          path: |
+            ~/.cache/backtab/store
+            ~/.cache/go-build
           key: ${{ steps.store.outputs.cache-primary-key }}
       - uses: actions/upload-artifact@v4
         with:

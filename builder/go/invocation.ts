@@ -96,7 +96,9 @@ export async function goInvocation(
     flags: words.filter((word) => OF_LIST.test(word)),
     variables,
   };
-  const adapted = adaptLibraries(build, [`-test=${verb === 'test'}`, ...packages]);
+  // A listing is how the user finds out what imports a package that cannot be built.
+  const built = verb === 'list' && !given.has('export') ? ['unsafe'] : packages;
+  const adapted = adaptLibraries(build, [`-test=${verb === 'test'}`, ...built]);
   const fallbacks = adapted.lines.join('\n');
   variables.BACKTAB_GO_LINK_KEY += digest(fallbacks);
   return {

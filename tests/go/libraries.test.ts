@@ -82,7 +82,7 @@ test('a misspelled name is not blamed on assembly', (context) => {
 test('cgo gets a remedy, unless there is a fallback', (context) => {
   const project = scratchModule(context, { 'main.go': caller('example/lib'), 'lib/c.go': withC });
   assert.match(project.go('build', 125), /^backtab: example\/lib needs cgo.*; use .*\n$/);
-  assert.match(project.go('build lib/c.go', 125), /^backtab: c\.go needs cgo/);
+  assert.match(project.go('build lib/c.go', 1), / c\.go .* needs cgo/);
   assert.match(project.write({ 'lib/a.go': wrapper }).go('build', 1), /example\/lib .* needs cgo/);
   project.write({ 'lib/f.go': '//go:build !cgo\npackage lib\nfunc f() int { return 2 }' });
   assert.equal(project.go('run .'), '2\n');

@@ -1,23 +1,20 @@
 /** `backtab cargo` from the packages, for a new user without privileges, with the oldest supported Rust. */
 import assert from 'node:assert/strict';
-import { chmodSync, cpSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { toolchain } from '../../builder/checkout.ts';
 import { supportedRust, TARGET } from '../../builder/rust/compiler.ts';
 import { fetchInto } from '../../builder/toolchain/debian.ts';
 import { browserNames } from '../../cli/src/browsers.ts';
-import { tarballOf } from '../../release/servers/testing.ts';
 import { runOk } from '../../sdk/tests/support.ts';
 import { Visitor } from '../support/visitor.ts';
-import { Project } from './project.ts';
 import { serveCrates } from './rust/registry.ts';
+import { UnprivilegedProject } from './unprivileged.ts';
 
-const NOBODY = 65534;
-const isRoot = process.getuid?.() === 0;
-const project = new Project();
+const project = new UnprivilegedProject();
 const at = (path: string): string => join(project.directory, path);
-const [home, cwd] = [at('home'), at('home/my project')];
+const { home, cwd, backtab } = project;
 const crates = [
   'src/*/library/vendor/{cfg-if,getopts,hashbrown,libc,rustc-demangle,rustc-literal-escaper}',
   'share/cargo/registry/{cc,find-msvc-tools,shlex,zlib-rs}',
@@ -30,30 +27,17 @@ const registry = await serveCrates(
   globSync(`${served}/*`),
 );
 
-async function backtab(words: string): Promise<string> {
-  const user = ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'];
-  const env = ['-i', `HOME=${home}`, `PATH=${at('tools/bin')}:/usr/bin:/bin`];
-  const command = [...(isRoot ? user : []), at('node_modules/.bin/backtab'), ...words.split(' ')];
-  const { stdout, stderr } = await runOk('env', [...env, ...command], { cwd });
-  return stdout + stderr;
-}
-
 const server = { name: 'web', program: `target/${TARGET}/debug/web.wasm` };
 const client = { ...server, name: 'client', args: ['web:80'], waitFor: ['web:80'] };
 const backtrace = /0: web::answer\n.* at .*main\.rs:9:/;
 
 before(async () => {
-  await project.install(await tarballOf('backtab'), await tarballOf('sdk'));
-  // The user may be unable to read the checkout.
-  await runOk('cp', ['-a', `${toolchain}/rust-oldest/.`, at('tools')]);
   cpSync(join(import.meta.dirname, 'rust/web'), cwd, { recursive: true });
   mkdirSync(join(home, '.cargo'));
   writeFileSync(join(home, '.cargo/config.toml'), registry.configuration);
   writeFileSync(join(cwd, 'pair.json'), JSON.stringify({ nodes: [server, client] }));
   writeFileSync(join(cwd, 'site.json'), JSON.stringify({ open: 'web:80', nodes: [server] }));
-  chmodSync(project.directory, 0o755);
-  if (isRoot) await runOk('chown', ['-R', `${NOBODY}`, home]);
-  await backtab('setup');
+  await project.setUp('rust-oldest');
   await backtab('port add zlib');
 });
 after(() => {

@@ -1,5 +1,6 @@
 /**
- * Runs clang-tidy on C and C++ files, shellcheck on shell scripts and flake8 on Python, except those in exempt.txt.
+ * Runs clang-tidy on C and C++ files, shellcheck on shell scripts, flake8 on Python and gofmt on Go,
+ * except those in exempt.txt.
  *
  *     node tools/lint/sources.ts [FILE…]      by default, all files of the checkout
  *     node tools/lint/sources.ts --changed    those that differ from the upstream branch, or from HEAD
@@ -256,7 +257,9 @@ function shellcheckJobs(files: string[]): Job[] {
 /** Checks the files on all processors. */
 async function allPass(files: string[]): Promise<boolean> {
   const python = files.filter((file) => file.endsWith('.py'));
+  const go = files.filter((file) => file.endsWith('.go'));
   const queue = [
+    ...(go.length > 0 ? [() => succeeds(`${toolchain}/go/bin/gofmt`, ['-d', ...go])] : []),
     ...(python.length > 0 ? [() => succeeds('flake8', ['--extend-ignore=E501', ...python])] : []),
     ...clangTidyJobs(files),
     ...shellcheckJobs(files),

@@ -6,6 +6,9 @@ import { runnerOf, takeRunnerOption } from '../runner-options.ts';
 const withValue =
   /^([Cfop]|\w+flags|(build|cover)mode|compiler|coverpkg|installsuffix|mod(file)?|overlay|pgo|pkgdir|tags|(tool)?exec|vet(tool)?|debug-.+|(test\.)?((bench|fuzz)(\w*time)?|\w+profile\w*|count|cpu|list|outputdir|parallel|run|shuffle|skip|timeout|trace))$/;
 
+const withoutValue =
+  /^([acnvx]|[am]san|artifacts|benchmem|buildvcs|cover|failfast|fsimulation|fullpath|json|linkshared|modcacherw|race|short|trimpath|work)$/;
+
 /** The variables that configure Go's runtime. */
 const forwarded = /^GO(DEBUG|GC|MAXPROCS|MEMLIMIT|TRACEBACK)$/;
 
@@ -30,10 +33,9 @@ export function divideArguments(words: readonly string[], env: NodeJS.ProcessEnv
     } else if (verb === 'test' && /^(--|--?args)$/.test(word)) {
       others.push(word, ...rest.splice(0));
     } else if (word.startsWith('-')) {
-      // After the packages, a flag may be the test's own, and must stay before its value.
       if (withValue.test(name)) flags.push([name, value ?? rest.shift()]);
-      else if (packages.length > 0 && !/^(race|[am]san|trimpath|fsimulation)$/.test(name))
-        others.push(word);
+      // An unknown flag is the test's own, and must stay before its value.
+      else if (verb === 'test' && !withoutValue.test(name)) others.push(word);
       else if (word !== '--') flags.push([name, value]);
     } else if (!verb) {
       verb = word;

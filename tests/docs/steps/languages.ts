@@ -6,6 +6,9 @@ export const languages: Steps = {
   'docs/guide/rust.md': {
     'cd counter': prints(/^4 threads have run$[^]*ok\. 1 passed[^]*^4 threads have run$/m),
   },
+  'docs/guide/go.md': {
+    'cd echo': prints(/^hello over TCP$[^]*^ok\s+echo[^]*20 seeds[^]*^hello over TCP$/m),
+  },
   'docs/guide/languages.md': {
     './backtab cc': prints(/^hello from C$/m),
     './backtab c++': prints(/^hello from a thread$/m),
