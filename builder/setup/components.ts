@@ -74,9 +74,9 @@ export const closures = {
   go: closure('go', 'golang-1.27-go', /^golang-1/),
   goLibraries: closure(
     'go-libraries',
-    `golang-golang-x-crypto-dev golang-github-klauspost-compress-dev golang-github-cespare-xxhash-dev
+    `golang-golang-x-crypto-dev golang-github-klauspost-compress-dev golang-github-cespare-xxhash-v2-dev
     golang-golang-x-net-dev golang-google-protobuf-dev golang-github-mattn-go-sqlite3-dev`,
-    /^golang-.*-(x-(sys|crypto|net|text)|compress|xxhash|protobuf|sqlite3)-dev/,
+    /^golang-.*-(x-(sys|crypto|net|text)|compress|xxhash-v2|protobuf|sqlite3)-dev/,
   ),
   crates: closure(
     'crates',

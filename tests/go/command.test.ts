@@ -38,7 +38,11 @@ test("the user's flags apply, from the command line and from go env -w", (contex
   assert.match(read(project, 'wrapper.log'), /compile -o$[^]*link -o$/m);
 
   project.env['GOENV'] = join(project.folder, 'settings');
-  project.go(['env', '-w', 'GOFLAGS=-tags=a,b -overlay=overlay.json -ldflags=@response -trimpath']);
+  project.go([
+    'env',
+    '-w',
+    'GOFLAGS=-tags=a,b -overlay=overlay.json -ldflags=all=@response -trimpath',
+  ]);
   assert.equal(project.go('run .'), '2 embedded over\n');
   assert.match(project.go('build -tags a', 1), /undefined: tagged/);
 });

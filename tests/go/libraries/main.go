@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/cespare/xxhash"
+	"github.com/cespare/xxhash/v2"
 	"github.com/klauspost/compress/zstd"
 	"golang.org/x/crypto/chacha20poly1305"
 	"golang.org/x/net/ipv4"
