@@ -24,12 +24,16 @@ long ExceedSizeLimit() {
   return -EFBIG;
 }
 
+int64_t LargestSize(Inode& inode) {
+  return largest_size_hook != nullptr ? largest_size_hook(inode) : kLargestFile;
+}
+
 // Shortens a write to what RLIMIT_FSIZE and the largest file allow.
-long LimitWrite(IoVector& vector, int64_t offset) {
+long LimitWrite(IoVector& vector, int64_t offset, int64_t largest) {
   const uint64_t limit = SoftLimit(RLIMIT_FSIZE);
   if (static_cast<uint64_t>(offset) >= limit) return ExceedSizeLimit();
-  if (offset >= kLargestFile) return -EFBIG;
-  const uint64_t room = std::min<uint64_t>(limit, kLargestFile) - offset;
+  if (offset >= largest) return -EFBIG;
+  const uint64_t room = std::min<uint64_t>(limit, largest) - offset;
   if (room < vector.remaining()) vector.Truncate(static_cast<size_t>(room));
   return 0;
 }
@@ -124,7 +128,7 @@ class RegularFile final : public PathFile {
     const bool appends = (flags() & O_APPEND) != 0;
     const int64_t start = appends ? inode().Size() : position;
     RETURN_IF_ERROR(start);
-    RETURN_IF_ERROR(LimitWrite(vector, start));
+    RETURN_IF_ERROR(LimitWrite(vector, start, LargestSize(inode())));
     const bool may_be_mapped = mapping_hooks.before_access != nullptr;
     if (may_be_mapped) {
       RETURN_IF_ERROR(mapping_hooks.before_access(inode(), start, vector.remaining()));
@@ -195,7 +199,7 @@ long ResizeFile(Entry& entry, int64_t size) {
   if (static_cast<uint64_t>(size) > SoftLimit(RLIMIT_FSIZE) && size > inode.Size()) {
     return ExceedSizeLimit();
   }
-  if (size > kLargestFile) return -EFBIG;
+  if (size > LargestSize(inode)) return -EFBIG;
   RETURN_IF_ERROR(inode.Resize(size));
   ReportChange(entry, IN_MODIFY | kAttributeSet);
   return mapping_hooks.after_resize != nullptr ? mapping_hooks.after_resize(inode, size) : 0;

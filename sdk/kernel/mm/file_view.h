@@ -49,6 +49,7 @@ class MappedFile final : public RefCounted, public IntervalNode {
   long Flush(int64_t begin, int64_t end) const;
 
   int64_t size = 0;
+  int64_t largest_size = kLargestFile;
 
  private:
   const FileId id_;

@@ -22,6 +22,10 @@ var calls = [...]struct {
 	number    uint32
 	arguments string
 }{
+	5: {K_setxattr, "ppppi"}, 6: {K_lsetxattr, "ppppi"}, 7: {K_fsetxattr, "ipppi"},
+	8: {K_getxattr, "pppp"}, 9: {K_lgetxattr, "pppp"}, 10: {K_fgetxattr, "ippp"},
+	11: {K_listxattr, "ppp"}, 12: {K_llistxattr, "ppp"}, 13: {K_flistxattr, "ipp"},
+	14: {K_removexattr, "pp"}, 15: {K_lremovexattr, "pp"}, 16: {K_fremovexattr, "ip"},
 	17: {K_getcwd, "pp"}, 19: {K_eventfd2, "ii"}, 20: {K_epoll_create1, "i"}, 21: {K_epoll_ctl, "iiip"},
 	22: {K_epoll_pwait, "ipiipp"}, 23: {K_dup, "i"}, 24: {K_dup3, "iii"}, 25: {K_fcntl64, "*"},
 	26: {K_inotify_init1, "i"}, 27: {K_inotify_add_watch, "ipi"}, 28: {K_inotify_rm_watch, "ii"},
@@ -62,14 +66,14 @@ var calls = [...]struct {
 	202: {K_accept, "ipp"}, 203: {K_connect, "ipi"}, 204: {K_getsockname, "ipp"}, 205: {K_getpeername, "ipp"},
 	206: {K_sendto, "ipnipi"}, 207: {K_recvfrom, "ipnipp"}, 208: {K_setsockopt, "*"}, 209: {K_getsockopt, "*"},
 	210: {K_shutdown, "ii"}, 211: {K_sendmsg, "*"}, 212: {K_recvmsg, "*"}, 213: {K_readahead, "ion"},
-	215: {K_munmap, "pp"}, 216: {K_mremap, "pppip"}, 221: {K_execve, "pss"}, 222: {K_mmap2, "*"},
-	223: {K_fadvise64_64, "iooi"}, 224: {K_swapon, "pi"}, 225: {K_swapoff, "p"}, 226: {K_mprotect, "ppi"},
-	227: {K_msync, "ppi"}, 228: {K_mlock, "pp"}, 229: {K_munlock, "pp"}, 230: {K_mlockall, "i"},
-	231: {K_munlockall, ""}, 232: {K_mincore, "ppp"}, 233: {K_madvise, "ppi"}, 242: {K_accept4, "ippi"},
+	215: {K_munmap, "*"}, 216: {K_mremap, "pppip"}, 221: {K_execve, "pss"}, 222: {K_mmap2, "*"},
+	223: {K_fadvise64_64, "iooi"}, 224: {K_swapon, "pi"}, 225: {K_swapoff, "p"}, 226: {K_mprotect, "*"},
+	227: {K_msync, "*"}, 228: {K_mlock, "*"}, 229: {K_munlock, "*"}, 230: {K_mlockall, "i"},
+	231: {K_munlockall, ""}, 232: {K_mincore, "ppp"}, 233: {K_madvise, "*"}, 242: {K_accept4, "ippi"},
 	243: {K_recvmmsg_time64, "*"}, 260: {K_waitid, "*"}, 261: {K_prlimit64, "iipp"}, 266: {K_clock_adjtime64, "ip"},
 	267: {K_syncfs, "i"}, 268: {K_setns, "ii"}, 269: {K_sendmmsg, "*"}, 276: {K_renameat2, "ipipi"},
 	278: {K_getrandom, "pni"}, 279: {K_memfd_create, "pi"}, 281: {K_execveat, "ipssi"}, 283: {K_membarrier, "ii"},
-	284: {K_mlock2, "ppi"}, 285: {K_copy_file_range, "ipipni"}, 286: {K_preadv2, "ivpo_i"},
+	284: {K_mlock2, "*"}, 285: {K_copy_file_range, "ipipni"}, 286: {K_preadv2, "ivpo_i"},
 	287: {K_pwritev2, "ivpo_i"}, 291: {K_statx, "ipiip"}, 436: {K_close_range, "iii"}, 439: {K_faccessat2, "ipii"},
 	441: {K_epoll_pwait2, "ipitpp"}, 452: {K_fchmodat2, "ipii"}, ResolveName: {K_resolve_name, "pppp"},
 }

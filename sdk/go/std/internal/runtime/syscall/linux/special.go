@@ -48,9 +48,9 @@ func (t *translation) special(number, a, b, c, d, e, f uintptr) int {
 		}
 		return -t.errno
 	case K_mmap2:
-		t.require(f%pageSize == 0, eINVAL)
-		t.require(f/pageSize <= largestWord, eOVERFLOW)
-		return t.call("ppiiii", a, b, c, d, e, f/pageSize)
+		return t.mmap(a, b, c, d, e, f)
+	case K_munmap, K_mprotect, K_msync, K_madvise, K_mlock, K_mlock2, K_munlock:
+		return t.call("ppi", a, t.mappedPart(a, b), c)
 	case K_waitid:
 		return t.wait4(int(int32(a)), b, c, d)
 	case K_setsockopt, K_getsockopt:
