@@ -69,6 +69,7 @@ constexpr GeneratedFile kFiles[] = {
     {"/proc/stat", "cpu  $c 0 0 $y 0 0 0 0 0 0\n$[cpu$# $C 0 0 $i 0 0 0 0 0 0\n$]btime $B\n"},
     {"/proc/sys/fs/file-max", "1048576\n"},
     {"/proc/sys/fs/nr_open", "1048576\n"},
+    {"/proc/sys/fs/pipe-max-size", "1048576\n"},
     {"/proc/sys/kernel/hostname", "$h\n"},
     {"/proc/sys/kernel/osrelease", KERNEL_RELEASE "\n"},
     {"/proc/sys/kernel/ostype", "Linux\n"},

@@ -73,7 +73,7 @@ func children() {
 	command.Env = []string{"TZ=Asia/Kathmandu"}
 	output, err := command.CombinedOutput()
 	show("exec", string(output), err, command.ProcessState.UserTime()+command.ProcessState.SystemTime() > 0, exec.Command("/none").Run())
-	id := must(syscall.ForkExec(command.Path, []string{"", "stop"}, &syscall.ProcAttr{Sys: &syscall.SysProcAttr{Setpgid: true}}))
+	id := must(syscall.ForkExec(command.Path, []string{"", "stop"}, &syscall.ProcAttr{Sys: &syscall.SysProcAttr{Setpgid: true, PidFD: new(int)}}))
 	var info unix.Siginfo
 	check(unix.Waitid(unix.P_PID, id, &info, unix.WSTOPPED|unix.WNOWAIT, nil))
 	words := (*[7]int32)(unsafe.Pointer(&info))

@@ -20,15 +20,16 @@ export function outputOf(place: Place, root: string, name: string, ...options: s
     ...[backtabCommand, 'run', '--runtime=node', '--timeout=900', `--cwd=${cwd}`],
     ...['src', 'lib'].map((folder) => `--dir=${root}/${folder}=${root}/${folder}`),
     ...[`--env=GOROOT=${root}`, `--env=HOME=${root}`, '--env=PATH=/bin'],
-    // Some tests remove or link the program, and some look for it by its name.
-    ...[`--file=${program}=${program}`, `--bind=/bin=${gallery}/bin:ro`],
+    ...['/bin', '/usr/bin'].map((folder) => `--bind=${folder}=${gallery}/bin:ro`),
+    // Some tests read the program by its name.
+    `--file=${program}=${program}`,
   ];
   const args = [
     ...(place === 'native' ? isolatedUser : [...isolated, ...inBacktab]),
     ...[program, '-test.short', '-test.v', '-test.parallel=4', '-test.timeout=10m', ...options],
   ];
   const env = { PATH: process.env['PATH'], HOME: root, GOPROXY: 'off', GOTOOLCHAIN: 'local' };
-  const ran = spawnSync('env', args, { cwd, env, encoding: 'utf8', maxBuffer: 1 << 28 });
+  const ran = spawnSync('env', args, { cwd, env, stdio: ['ignore'], encoding: 'utf8', maxBuffer: 1 << 28 });
   return ran.stdout + ran.stderr;
 }
 

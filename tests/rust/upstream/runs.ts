@@ -3,23 +3,13 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { gallery } from '../../../builder/gallery.ts';
 import { backtabCommand } from '../../../release/installed.ts';
+import { isolated, isolatedUser } from '../../support/isolation.ts';
 import type { Place } from './builds.ts';
 
 const SECONDS = '900';
 
-/** A network with only the loopback interface, since some tests name public addresses. */
-const isolated = [
-  ...['unshare', '--map-root-user', '--net', '--pid', '--fork', '--kill-child'],
-  ...['--mount-proc', 'sh', '-c', 'ip link set lo up && "$@"; exit', '-'],
-];
-const asNobody = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'];
-
 const commands: Record<Place, string[]> = {
-  native: [
-    ...(process.getuid?.() === 0 ? asNobody : []),
-    ...isolated,
-    ...['unshare', '--map-user=1000', '--map-group=1000', 'timeout', SECONDS],
-  ],
+  native: [...isolatedUser, 'timeout', SECONDS],
   backtab: [
     ...isolated,
     ...[backtabCommand, 'run', '--runtime=node', `--timeout=${SECONDS}`],

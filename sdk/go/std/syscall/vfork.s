@@ -14,7 +14,12 @@ TEXT ·rawVforkSyscall(SB), NOSPLIT, $80-48
 		// The stack pointer and the thread pointer of a struct ProcessArguments.
 		MOVW $trap+0(FP), 72(SP)
 		MOVW g, 76(SP)
-		MOVD a1+8(FP), 0(SP)
+		// A kernel without pidfds ignores the request for one.
+		Get SP
+		I64Load a1+8(FP)
+		I64Const $~const_CLONE_PIDFD
+		I64And
+		I64Store $0
 		MOVD $64(SP), 8(SP)
 		MOVD $const_callCloneProcess, 48(SP)
 		CALLNORESUME internal∕runtime∕syscall∕linux·enterKernel(SB)

@@ -83,6 +83,7 @@ const signatures: Readonly<Record<string, Signature>> = {
   ioctl: ['int', 'ioctl', 'pointer'],
   kill: ['int', 'signal'],
   lgetxattr: ['path', 'path', 'pointer', 'size'],
+  limit_mapped_file: ['int', 'low', '_'],
   linkat: ['directory', 'path', 'directory', 'path', 'at'],
   listen: ['int', 'int'],
   lsetxattr: ['path', 'path', 'data', 'size', 'hex'],
