@@ -135,7 +135,14 @@ export const tiers: Record<string, Part[]> = {
     }),
     goFirst,
     node('go', 'tests/go/*', { long, needs, setup: ['go', 'go-libraries'], except: goFirst.files }),
-    node('go-oldest', 'tests/go/{command,libraries,runtime}', {
+    node('go-upstream', 'tests/go/upstream/*', {
+      releaseOnly: true,
+      needs,
+      setup: ['go'],
+      ports: ['shell'],
+      seconds: 500,
+    }),
+    node('go-oldest', 'tests/go/{calls,command,libraries,runtime}', {
       releaseOnly: true,
       needs,
       setup: ['go-oldest', 'go-libraries'],

@@ -29,7 +29,13 @@ export function outputOf(place: Place, root: string, name: string, ...options: s
     ...[program, '-test.short', '-test.v', '-test.parallel=4', '-test.timeout=10m', ...options],
   ];
   const env = { PATH: process.env['PATH'], HOME: root, GOPROXY: 'off', GOTOOLCHAIN: 'local' };
-  const ran = spawnSync('env', args, { cwd, env, stdio: ['ignore'], encoding: 'utf8', maxBuffer: 1 << 28 });
+  const ran = spawnSync('env', args, {
+    cwd,
+    env,
+    stdio: ['ignore'],
+    encoding: 'utf8',
+    maxBuffer: 1 << 28,
+  });
   return ran.stdout + ran.stderr;
 }
 
