@@ -45,6 +45,7 @@ class GoModule : ModuleEditor {
   static constexpr std::uint8_t kWord = 8;
   static constexpr std::uint8_t kI64Or = 0x84;
   static constexpr std::uint8_t kI64ShiftLeft = 0x86;
+  static constexpr std::uint8_t kWrap = 0xa7;
   static constexpr std::uint8_t kExtend = 0xad;
 
   std::uint64_t Find(std::string_view name) {
@@ -115,12 +116,20 @@ class GoModule : ModuleEditor {
   void AddSwitches() {
     for (const std::string_view name : names_) stalls_.events.push_back(GoEventOf(name));
     stalls_.enabled = AddGlobal(0);
-    std::string code = {0, kLocalGet, 0};
+    stalls_.caller = AddGlobal(0);
+    std::string caller;
+    AppendInstruction(caller, kGlobalGet, stalls_.caller);
+    std::string code = {0, kLocalGet, 1, kI32Constant, 0, kI32Less, kIf, kNoResult};
+    AppendBytes(code += caller, {kI32IsZero, kBranchIf, 1, kLocalGet, 1});
+    AppendBytes(code += caller, {kI32Add, kLocalSet, 1, kEnd});
+    // Other goroutines change it during a stall.
+    AppendBytes(code += caller, {kLocalGet, 0});
     AppendBytes(code,
                 {kExtend, kGlobalSet, kGoResult1, kLocalGet, 1, kExtend, kGlobalSet, kGoResult0});
     Push(code, 2);
     CallGo(code, "runtime.switchPoint");
-    stalls_.point = Add("point", {{kI32, kI32, kI64}, ""}, code + char{kDrop});
+    AppendInstruction(code += kDrop, kGlobalSet, stalls_.caller);
+    stalls_.point = Add("point", {{kI32, kI32, kI64}, ""}, code);
     // The call's return address is on the stack already, below its first argument.
     code = {0, kGlobalGet, kGoStackPointer};
     AppendAccess(code, kFirstLoadOpcode, kI32, kWord);
@@ -173,7 +182,6 @@ class GoModule : ModuleEditor {
 
   // Sets g.stackguard1, where simulator.go looks for the stack pointer of a thread in the kernel.
   static void NoteStackPointer(std::string& code, std::uint8_t opcode, std::uint8_t operand) {
-    constexpr std::uint8_t kWrap = 0xa7;
     AppendBytes(code, {kGlobalGet, kGoroutine, kWrap, opcode, operand, kExtend});
     AppendAccess(code, kFirstStoreOpcode, kI64, std::size_t{3} * kWord);
   }
@@ -181,17 +189,22 @@ class GoModule : ModuleEditor {
   // Other threads and processes use the globals during the call.
   std::string KernelCall() {
     constexpr std::uint8_t kArguments = 7;
+    constexpr std::uint8_t kResult3 = kGoResult0 + 3;
     std::string code = {0, kGlobalGet, kGoroutine, kGlobalGet, kGoStackPointer, kLocalTee, 0};
     for (std::size_t i = 1; i <= kArguments; ++i) {
       AppendBytes(code, {kLocalGet, 0});
       AppendAccess(code, kFirstLoadOpcode, kI32, i * kWord);
     }
     NoteStackPointer(code, kLocalGet, 0);
+    AppendBytes(code, {kI64Constant, 0, kGlobalSet, kGoroutine});
     // The kernel is told of no stack, because Go's are part of the heap.
     AppendBytes(code, {kI32Constant, 0, kI32Constant, kKernelSlot});
     AppendInstruction(code, kCallIndirect, AddType({std::string(kArguments + 1, kI32), {kI64}}));
     AppendNumber(code, 0);
     AppendAccess(code, kFirstStoreOpcode, kI64, std::size_t{kArguments + 1} * kWord);
+    // Only a thread that has trapped leaves its goroutine there. Its stack is wanted for a report.
+    AppendBytes(code, {kGlobalGet, kGoroutine, kWrap, kIf, kNoResult, kGlobalGet, kGoStackPointer});
+    AppendBytes(code, {kExtend, kGlobalSet, kResult3, kEnd});
     AppendBytes(code, {kGlobalSet, kGoroutine, kLocalGet, 0, kI32Constant, kWord, kI32Add});
     NoteStackPointer(code, kI32Constant, 0);
     AppendBytes(code, {kGlobalSet, kGoStackPointer, kI32Constant, 0, kEnd});

@@ -1,6 +1,8 @@
 #include "go_switches.h"
 
 #include <algorithm>
+#include <array>
+#include <ranges>
 #include <utility>
 
 #include "go_code.h"
@@ -17,14 +19,25 @@ bool StartsWithAny(std::string_view name, std::initializer_list<std::string_view
   return std::ranges::any_of(prefixes, [&](auto prefix) { return name.starts_with(prefix); });
 }
 
-// The standard packages that mostly work on data of their own, unlike bytes, slices or context.
+// Standard code that works on its caller's data.
+bool IsUtility(std::string_view name) {
+  return StartsWithAny(name, {"bufio.", "bytes.", "container_list.", "context.", "errors.", "maps.",
+                              "math.", "math_big.", "math_bits.", "path.", "slices.", "sort.",
+                              "strings.", "runtime.map", "internal_runtime_maps."});
+}
+
+// Standard code that works on data of its own. A module's name may begin like a standard package's.
 bool IsLibrary(std::string_view name) {
-  constexpr std::string_view kRoots =
-      " compress crypto encoding fmt hash html internal io iter log mime net os reflect regexp"
-      " runtime strconv sync syscall testing text time type unicode unique vendor weak ";
-  const std::string root(name.substr(0, name.find_first_of("._")));
-  return kRoots.find(' ' + root + ' ') != std::string_view::npos ||
-         name.find('.') == std::string_view::npos;
+  constexpr std::string_view kPrefixes =
+      "compress_flate. crypto_internal_ crypto_tls. crypto_x509. encoding_json flag. fmt. "
+      "internal_ io. iter. log. log_slog mime. net. net_http net_netip. net_textproto. net_url. "
+      "os. os_exec. os_signal. reflect. regexp. regexp_syntax. runtime. runtime_ strconv. sync. "
+      "sync_atomic. syscall. testing. time. type_. unicode unique. vendor_golang. weak.";
+  const auto matches = [&](auto prefix) {
+    return name.starts_with({prefix.begin(), prefix.end()});
+  };
+  return name.find('.') == std::string_view::npos ||
+         std::ranges::any_of(std::views::split(kPrefixes, ' '), matches);
 }
 
 class SwitchWriter : ModuleReader {
@@ -41,11 +54,13 @@ class SwitchWriter : ModuleReader {
 
  private:
   static constexpr std::uint8_t kWrap = 0xa7;
+  static constexpr int kEventBits = 5;
 
   void ReadSection(const Section& /*section*/) override {}
 
   void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
     if (has_accesses_ && !blocks_.empty()) ReadAccess(place, opcode);
+    if (opcode == kCall || opcode == kCallIndirect) WriteCaller(place);
     if (opcode == kCall) return ReadCall(place, Number());
     if (opcode == kBranchTable) {
       List([&] { blocks_.push_back(Number()); });
@@ -65,14 +80,13 @@ class SwitchWriter : ModuleReader {
     const auto event = callee < switches_.events.size() ? switches_.events[callee] : std::nullopt;
     if (!event || (event == kStart && name_ != "runtime.execute")) return;
     if (event >= kStart) return WritePoint(place, *event);
-    if (StartsWithAny(name_, {"runtime.", "internal_"})) return;
+    if (is_runtime_) return;
     follows_go_ = event == kGo;
     if (follows_go_) return;
     // A call of package sync is one step, but sync.Locker and sync.Cond reach mutexes through it.
-    const bool is_sync = StartsWithAny(name_, {"sync.", "sync_atomic."});
-    if (!is_library_ || event == kSystemCall || (is_sync && event >= kLock)) {
+    if (!is_library_ || event == kSystemCall || (is_sync_ && event >= kLock)) {
       WritePoint(place, *event);
-    } else if (!is_sync && event != kUnlock) {
+    } else if (!is_sync_ && event != kUnlock) {
       WritePoint(place, kInLibrary);
     }
   }
@@ -104,7 +118,16 @@ class SwitchWriter : ModuleReader {
   }
 
   void WriteSite(GoEvent event) {
-    AppendConstant(out_, ++switches_.sites << 5 | static_cast<int>(event));
+    const std::int32_t sign = is_for_caller_ && event != kUnlock && event != kGo ? INT32_MIN : 0;
+    AppendConstant(out_, sign | ++switches_.sites << kEventBits | static_cast<int>(event));
+  }
+
+  void WriteCaller(std::size_t place) {
+    if (!switches_.before_access || is_for_caller_ || is_runtime_) return;
+    CopyUpTo(place);
+    const std::uint64_t hash = ((index_ << 16) + place) * 0x9e37'79b9'7f4a'7c15U >> 38;
+    AppendConstant(out_, is_library_ ? 0 : static_cast<std::int32_t>((hash | 1) << kEventBits));
+    AppendInstruction(out_, kGlobalSet, switches_.caller);
   }
 
   // That which a call at the end of the present block would return to.
@@ -124,9 +147,10 @@ class SwitchWriter : ModuleReader {
   const std::string_view name_;
   GoSwitches& switches_;
   const bool is_library_ = IsLibrary(name_);
-  const bool has_accesses_ =
-      switches_.before_access &&
-      (!is_library_ || StartsWithAny(name_, {"runtime.map", "internal_runtime_maps."}));
+  const bool is_sync_ = StartsWithAny(name_, {"sync.", "sync_atomic."});
+  const bool is_runtime_ = StartsWithAny(name_, {"runtime.", "internal_"});
+  const bool has_accesses_ = switches_.before_access && (!is_library_ || IsUtility(name_));
+  const bool is_for_caller_ = switches_.before_access && (is_sync_ || IsUtility(name_));
   std::string out_;
   std::size_t copied_ = 0;
   // The basic block of each value of the program counter.

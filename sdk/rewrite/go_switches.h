@@ -43,6 +43,9 @@ struct GoSwitches {
   // Only with -fsimulation. The function for an access with such operands takes those, the offset,
   // a site and a program counter, and returns the operands.
   std::function<std::uint64_t(const std::string& operands)> before_access;
+  // A global, which is added to negative sites. Those are in code that all share, such as that of
+  // maps. It stands for the program's last call, or is 0 to skip them after one of the library.
+  std::uint64_t caller;
   std::int32_t sites;
 };
 

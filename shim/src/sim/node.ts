@@ -275,7 +275,7 @@ export class ProgramNode extends Machine {
     const stacks = this.#resolve(this.#evidence?.stacks() ?? []);
     // After the return from `main`, only the C library is left.
     const isOwn = stacks.some(({ frames }) => SOURCE_LINE.test(frames));
-    const goroutines = this.#evidence?.go?.stacks() ?? [];
+    const goroutines = this.#evidence?.goroutines() ?? [];
     return [
       ...(isOwn || !this.symbols.hasSourceLines ? stacks : []),
       ...goroutines.map((stack) => ({ node: this.name, ...stack })),

@@ -22,7 +22,7 @@ const NAMELESS_FRAME = /^ {4}at (wasm-function|wasi:)/;
 const KERNEL_FRAME =
   /^ {4}at (backtab[:_]|__kernel_|__syscall|__wrap__Unwind_|__cxa_throw|([^(]* )?kernel::)/;
 const START_FRAME =
-  /^ {4}at (__main_void|start|CallEntry|backtab_(run_terminating|begin_thread)) \(wasm-/;
+  /^ {4}at (__main_void|start|CallEntry|wasm_pc_f_loop|backtab_(run_terminating|begin_thread)) \(wasm-/;
 
 /** Turns the engine's stack traces into functions and source lines, for the programs of one node. */
 export class Symbols {

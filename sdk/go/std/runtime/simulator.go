@@ -15,8 +15,8 @@ const pointSlot, frameSlot = 2, 3
 func callSimulator(slot uintptr, record unsafe.Pointer) bool
 
 // Some values of GoEvent in sdk/rewrite/go_switches.h.
-const eventWrite, eventLock, eventGo, eventStart, eventThread, eventStall = 1, 8, 11, 12, 14, 15
-const eventBits = 5
+const eventWrite, eventLock, eventYield, eventGo, eventStart, eventThread = 1, 8, 10, 11, 12, 14
+const eventStall, eventBits = 15, 5
 
 var (
 	siteReports  [1 << 16]uint8 // by a hash of the site and the goroutine
@@ -32,10 +32,13 @@ func atSwitchPoint(site, address uintptr) {
 	if event < eventLock {
 		// Frequent visits are sampled as in sdk/kernel/gate/access_points.cc.
 		count := &siteReports[uint32(site*0x85eb+uintptr(gp.goid))*0x9e3779b1>>16]
-		if *count >= 64 && cheaprand()>>(31-(*count-64)/16) != 0 {
+		if *count < 64 || cheaprand()>>(31-(*count-64)/16) == 0 {
+			*count = min(*count, 254) + 1
+		} else if event > eventWrite && cheaprandn(1000) == 0 {
+			site = eventYield // It may be spinning until a stall ends.
+		} else {
 			return
 		}
-		*count = min(*count, 254) + 1
 	}
 	systemstack(func() { offerSwitch(gp, site, address) })
 }
@@ -118,10 +121,10 @@ type frameRecord struct {
 	state, function, file string
 }
 
-// listGoroutines takes the registers of the thread that ran last. It changes nothing.
+// listGoroutines takes the stack pointers of the last threads to run and to trap. It changes nothing.
 //
 //go:nowritebarrierrec
-func listGoroutines(last *g, lastSP uintptr) {
+func listGoroutines(lastSP, trappedSP uintptr) {
 	panicking.Add(1) // A wrong program counter is then no fatal error.
 	for _, gp := range allgs {
 		status := readgstatus(gp) &^ _Gscan
@@ -133,7 +136,7 @@ func listGoroutines(last *g, lastSP uintptr) {
 			record.state = gp.waitreason.String()
 		}
 		var pcs [64]uintptr
-		for _, pc := range pcs[:stackOf(gp, gp == last, lastSP, pcs[:])] {
+		for _, pc := range pcs[:stackOf(gp, lastSP, trappedSP, pcs[:])] {
 			inlined, frame := newInlineUnwinder(findfunc(pc-1), pc-1)
 			file, line := inlined.fileLine(frame)
 			record.function, record.file, record.line = inlined.srcFunc(frame).name(), file, uint64(line)
@@ -143,7 +146,7 @@ func listGoroutines(last *g, lastSP uintptr) {
 	panicking.Add(-1)
 }
 
-func stackOf(gp *g, isLast bool, sp uintptr, pcs []uintptr) int {
+func stackOf(gp *g, sp, trappedSP uintptr, pcs []uintptr) int {
 	walk := func(pc, sp uintptr, flags unwindFlags) int {
 		var frames unwinder
 		frames.initAt(pc, sp, 0, gp, flags|unwindSilentErrors)
@@ -159,7 +162,10 @@ func stackOf(gp *g, isLast bool, sp uintptr, pcs []uintptr) int {
 		}
 	}
 	// The engine has stopped it at an unknown place, so this looks for the first return address.
-	for ; isLast && sp < gp.stack.hi; sp += 8 {
+	if !isOnStack(gp, sp) {
+		sp = trappedSP
+	}
+	for ; readgstatus(gp) == _Grunning && isOnStack(gp, sp); sp += 8 {
 		n := walk(0, sp, 0)
 		if n == len(pcs) || n > 0 && findfunc(pcs[n-1]).funcID == abi.FuncID_goexit {
 			return n

@@ -40,8 +40,8 @@ TEXT ·inspect(SB), NOSPLIT, $0
 	MOVD $·inspectorG(SB), g
 	MOVD $·inspectorM(SB), g_m(g)
 	MOVD $·inspectorStack+8176(SB), SP
-	MOVD R0, 0(SP)
-	MOVD R1, 8(SP)
+	MOVD R1, 0(SP)
+	MOVD RET3, 8(SP)
 	CALLNORESUME ·listGoroutines(SB)
 	MOVD R0, g
 	MOVD R1, SP

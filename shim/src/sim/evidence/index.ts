@@ -1,6 +1,7 @@
 /** What a report can say of one life of a node beyond its events. Collecting it never changes the run. */
 import type { Observer } from '../../host/observer.ts';
 import { GoEvidence } from '../go/evidence.ts';
+import type { ThreadStack } from '../result.ts';
 import { causeOfDeath, crashSignals } from './cause.ts';
 import { stdoutReader } from './stdio.ts';
 import { Throws } from './throws.ts';
@@ -111,6 +112,11 @@ export class Evidence implements Observer {
   stacks(): readonly EndedStack[] {
     const all = this.#stacks.length > 0 ? this.#stacks : [...this.#first.values()];
     return all.filter((stack) => this.go?.has(processOf(stack).id) !== true);
+  }
+
+  /** The same for its goroutines. */
+  goroutines(): Omit<ThreadStack, 'node'>[] {
+    return this.go?.stacks(this.#first.size > 0) ?? [];
   }
 
   /** What the processes have written to `stdout` and not flushed. */

@@ -33,9 +33,13 @@ export class GoEvidence {
   }
 
   /** After an exit, only the goroutine that has caused it, unless the cause is a hang. */
-  stacks(): Stack[] {
+  stacks(hasExited: boolean): Stack[] {
     const isHang = /deadlock!|test timed out/.test(this.lastWords.causeOf(2) ?? '');
-    if (this.#atExit === undefined || isHang) return grouped(this.#atExit ?? this.#now());
+    const now = this.#now();
+    // `exec` looks like an end, too.
+    if (this.#atExit?.every(([ended]) => now.every(([id]) => id !== ended)) !== true)
+      return grouped(now);
+    if (isHang || !hasExited) return grouped(this.#atExit);
     const isCause = ({ state, frames }: Goroutine): boolean =>
       state === 'running' && !frames.at(-1)?.includes('_testmain.go');
     return grouped(this.#atExit.map(([process, all]) => [process, all.filter(isCause)]));
