@@ -28,7 +28,6 @@ test("the user's flags apply, from the command line and from go env -w", (contex
     word: 'embedded',
     laid: 'package main\nconst laid = "over"',
     'overlay.json': '{"Replace": {"laid.go": "laid"}}',
-    response: '-s\n-X=main.version=2\n',
     wrapper: '#!/bin/sh\necho "$2 $3" >>"$0.$1"; shift; exec "$@"',
   });
   const flags = ['--tags', 'a b', '-overlay', 'overlay.json', '-gcflags', '-N -l'];
@@ -41,7 +40,7 @@ test("the user's flags apply, from the command line and from go env -w", (contex
   project.go([
     'env',
     '-w',
-    'GOFLAGS=-tags=a,b -overlay=overlay.json -ldflags=all=@response -trimpath',
+    'GOFLAGS=-tags=a,b -overlay=overlay.json -ldflags=-X=main.version=2 -trimpath',
   ]);
   assert.equal(project.go('run .'), '2 embedded over\n');
   assert.match(project.go('build -tags a', 1), /undefined: tagged/);

@@ -18,6 +18,6 @@ for (const name of variants(1, browserNames)) {
     await server.printed(/listening/);
     const client = await browser.run({ program, args: ['http://web/'] });
     const { stdout, stderr, message } = await client.ended;
-    assert.equal(stdout + stderr + message, 'visit 1\n');
+    assert.equal(stdout + stderr + message, 'hello from web\n');
   });
 }

@@ -10,7 +10,7 @@ import { UnprivilegedProject } from './unprivileged.ts';
 const project = new UnprivilegedProject();
 const { cwd, backtab } = project;
 const server = { name: 'web', program: 'server/server' };
-const client = { ...server, name: 'client', args: ['http://web/'], waitFor: ['web:80'] };
+const client = { ...server, name: 'client', args: ['http://web/last'], waitFor: ['web:80'] };
 const files = {
   'pair.json': JSON.stringify({ nodes: [server, client] }),
   'site.json': JSON.stringify({ open: 'web:80', nodes: [server] }),
@@ -35,7 +35,7 @@ test('tests pass, also in the simulator', async () => {
 });
 
 test('a server and its client run in a cluster file', async () => {
-  assert.match(await backtab('up --runtime node pair.json'), /visit 1/);
+  assert.match(await backtab('up --runtime node pair.json'), /hello from web/);
 });
 
 test('a program of 50 MB links, and a C program executes it', async () => {
@@ -50,6 +50,6 @@ for (const browser of browserNames) {
     await backtab('bundle site.json site');
     await using visitor = await Visitor.start(browser, join(cwd, 'site'));
     const tab = await visitor.visit(/./);
-    assert.match(await tab.shows(/./), /visit \d/);
+    assert.match(await tab.shows(/./), /hello from web/);
   });
 }

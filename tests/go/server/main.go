@@ -1,7 +1,8 @@
-// A web server that counts its visits in a file. With a URL, it is the client.
+// A web server that stops after a request for /last. With a URL, it is the client.
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"log"
@@ -22,12 +23,15 @@ func main() {
 		must(io.Copy(os.Stdout, must(http.Get(os.Args[1])).Body))
 		return
 	}
-	visits := must(os.OpenFile("/visits", os.O_CREATE|os.O_WRONLY|os.O_APPEND|os.O_SYNC, 0o644))
-	http.HandleFunc("/", func(response http.ResponseWriter, _ *http.Request) {
-		must(visits.WriteString("."))
-		fmt.Fprintln(response, "visit", must(visits.Stat()).Size())
+	var server http.Server
+	stopped := make(chan error)
+	http.HandleFunc("/", func(response http.ResponseWriter, request *http.Request) {
+		fmt.Fprintln(response, "hello from", must(os.Hostname()))
+		if request.URL.Path == "/last" {
+			go func() { stopped <- server.Shutdown(context.Background()) }()
+		}
 	})
 	listener := must(net.Listen("tcp", ":80"))
 	fmt.Println("listening")
-	log.Fatal(http.Serve(listener, nil))
+	fmt.Println(server.Serve(listener), <-stopped)
 }
