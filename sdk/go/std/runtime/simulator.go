@@ -136,7 +136,11 @@ func listGoroutines(lastSP, trappedSP uintptr) {
 			record.state = gp.waitreason.String()
 		}
 		var pcs [64]uintptr
-		for _, pc := range pcs[:stackOf(gp, lastSP, trappedSP, pcs[:])] {
+		count := stackOf(gp, lastSP, trappedSP, pcs[:])
+		if count == 1 { // Before it has started, its go statement is all there is to show.
+			pcs[0] = gp.gopc
+		}
+		for _, pc := range pcs[:count] {
 			inlined, frame := newInlineUnwinder(findfunc(pc-1), pc-1)
 			file, line := inlined.fileLine(frame)
 			record.function, record.file, record.line = inlined.srcFunc(frame).name(), file, uint64(line)

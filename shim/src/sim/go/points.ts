@@ -20,7 +20,7 @@ const events = [
   { name: 'unlock' },
   { name: 'yield' },
   { name: 'go', kind: atomic, place: 'after a go statement' },
-  { name: 'call', kind: atomic, place: 'before it starts' },
+  { name: 'start', kind: atomic, place: 'before it starts' },
   { name: 'exit' },
   { name: 'thread' },
   { name: 'stall' },

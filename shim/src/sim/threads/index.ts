@@ -276,7 +276,9 @@ class LifeScheduler implements Scheduler {
       position: () => positionOfGoroutine(exports, goroutine),
     };
     own.request = event.name === 'exit' ? this.#stallAtExit(thread, subject) : undefined;
-    if ('kind' in event) {
+    // Libraries start many goroutines, whose stalls keep requests apart. Half of the seeds have none.
+    const skipsStarts = !this.#run.isPilot && this.#choices.strategy.salt < 0;
+    if ('kind' in event && !(skipsStarts && (event.name === 'go' || event.name === 'start'))) {
       // Channels and the like exist to be shared, so they all count as one word.
       const address = event.name === 'access' || event.name === 'lock' ? point.address : 0;
       const visit = {

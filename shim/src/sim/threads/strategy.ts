@@ -40,6 +40,9 @@ const AFTER_UNLOCK_SHARE = 1 / 4;
 /** The share of seeds that aim at one write. */
 const STALE_READ_SHARE = 1 / 4;
 
+/** The share of Go's sites whose stalls end last. Goroutines with a long way to one then meet there. */
+const GATHERING_SHARE = 1 / 5;
+
 const allClasses: readonly SiteClass[] = [
   'other',
   'race',
@@ -265,6 +268,9 @@ export class Strategy {
       site === librarySite.conditionWait || this.#profile.classOf(site, address) === 'published';
     if (waits && random.chance(3 / 4)) {
       return { ...limits, priority: -1 };
+    }
+    if (this.#profile.hasGoroutines && hashOf(~site, this.salt) < GATHERING_SHARE * 0x1_0000_0000) {
+      return { ...limits, priority: -1 - random.fraction() };
     }
     if (this.groups) {
       return { ...limits, priority: this.groups.priorityOf(thread, site), canEndFirst: true };
