@@ -30,6 +30,8 @@ const edits: readonly (readonly [file: string, pattern: RegExp, replacement: str
   ['runtime/proc.go', /GOARCH == "wasm"(?= \{\s*(return )?\/\/ no threads)/g, 'false'],
   ['runtime/proc.go', /(?<=haveSysmon = ).*/, 'true'],
   ['runtime/proc.go', /usleep\(delay\)/, 'sysmonPause()'],
+  ['runtime/proc.go', /func findRunnable\([^]*?\ntop:/, '$& pointInScheduler()'],
+  ['runtime/proc.go', /func goschedIfBusy\(\) \{/, '$& pointInScheduler()'],
   ['runtime/debug.go', /GOARCH == "wasm"/, 'false'],
   ['runtime/runtime2.go', /goarch\.IsWasm/, '0'],
   ['runtime/sys_wasm.s', /(?<=·)(?=exitThread|osyield)/g, 'unused_'],
@@ -41,7 +43,9 @@ const edits: readonly (readonly [file: string, pattern: RegExp, replacement: str
     /·systemstack\(SB\)[^]*?I64Eq/,
     '$&; Get g; I64Load m_gsignal(R1); I64Eq; I32Or',
   ],
-  ['runtime/asm_wasm.s', /(?<=·mcall\(SB\), )/, 'TOPFRAME|'],
+  ['runtime/asm_wasm.s', /(?<=·(mcall|morestack)\(SB\), )/g, 'TOPFRAME|'],
+  // A goroutine that only empties the engine's stack keeps its turn.
+  ['runtime/stack.go', /!canPreemptM\(thisg\.m\)/, '$& || !gp.preempt'],
   // The kernel chooses the heap's addresses.
   ['runtime/malloc.go', /isSbrkPlatform/g, 'true'],
   // The kernel knows the names of nodes.

@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace backtab {
 
@@ -27,12 +28,17 @@ struct GoPoints {
   std::uint64_t budget;
   std::uint64_t at_entry;  // without arguments
   std::uint64_t in_loop;   // with the next basic block and all registers
+  // For a stack check that fails, in a function with a closure and in one without.
+  std::uint64_t grow_with_closure;
+  std::uint64_t grow;
+  // Whether each of the module's functions gets points.
+  std::vector<bool> in_function;
 };
 
-// Returns the new body, without points if `points` is null. Returns nothing if it calls a function
-// that is not among the module's `functions`, or is not understood.
+// Returns the new body. Returns nothing if it calls a function that is not in the module, or is not
+// understood.
 std::optional<std::string> RewriteGoFunction(std::string_view body, std::uint64_t index,
-                                             std::uint64_t functions, const GoPoints* points);
+                                             const GoPoints& points);
 
 }  // namespace backtab
 

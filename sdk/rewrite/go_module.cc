@@ -96,6 +96,12 @@ class GoModule : ModuleEditor {
   }
 
   void AddPoints() {
+    for (const std::string_view name : names_) {
+      const bool is_runtime = name.starts_with("runtime.") || name.starts_with("internal_runtime_");
+      points_.in_function.push_back(!is_runtime && switches_.loops != PreemptedLoops::kNone);
+    }
+    points_.grow_with_closure = Find("runtime.morestack");
+    points_.grow = Find("runtime.morestack_noctxt");
     points_.budget = AddGlobal(0);
     points_.at_entry = Add("point", {}, Report(kAtEntry, 0));
     // No budget means that the goroutine must stop here. The collector then needs its registers.
@@ -215,12 +221,8 @@ class GoModule : ModuleEditor {
     const std::size_t begin = std::exchange(position_, end);
     if (function_ == enter_kernel_) return Replace(begin, KernelCall());
     const std::string_view name = function_ < names_.size() ? names_[function_] : "";
-    const bool has_points = !name.starts_with("runtime.") &&
-                            !name.starts_with("internal_runtime_") &&
-                            switches_.loops != PreemptedLoops::kNone;
-    std::optional<std::string> body =
-        RewriteGoFunction(module_.substr(begin, end - begin), function_, names_.size(),
-                          has_points ? &points_ : nullptr);
+    const std::optional<std::string> body =
+        RewriteGoFunction(module_.substr(begin, end - begin), function_, points_);
     if (body) return Replace(begin, WithGoSwitches(*body, function_, name, stalls_));
     problem_ =
         std::string(name) +

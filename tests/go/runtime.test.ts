@@ -23,7 +23,7 @@ for (const options of [inNode, ...(process.env['LONG'] === '1' ? others : [])]) 
     assert.equal(stderr, '');
     assert.match(
       stdout,
-      /^recursion: 300000 5000\nuser defined signal 1\n.*nil pointer dereference\n$/,
+      /^recursion: 100000 300000 5000\nuser defined signal 1\n.*nil pointer dereference\n$/,
     );
   });
 }
@@ -41,10 +41,11 @@ test('an idle program that expects a signal does not poll', async () => {
   assert.ok(pauses.length < 30, stderr);
 });
 
-test('a deadlock and fatal signals end a program as on Linux', async () => {
+test('a deadlock, an endless recursion and fatal signals end a program as on Linux', async () => {
   for (const [mode, expected, message] of [
     ['deadlock', 2, /all goroutines are asleep[^]*main\.go:\d+/],
     ['quit', 2, /^SIGQUIT: quit\n(?![^]*unexpected)[^]*main\.go:\d+/],
+    ['overflow', 2, /^(?![^]*unexpected)[^]*fatal error: stack overflow[^]*main\.go:\d+/],
     ['term', 143, /^$/],
   ] as const) {
     const { status, stderr } = await run(inNode, mode);

@@ -2,14 +2,20 @@
 package main
 
 import (
+	"bytes"
+	"compress/gzip"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"runtime"
+	"runtime/debug"
+	"runtime/pprof"
 	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
+	_ "unsafe"
 )
 
 func must[T any](value T, err error) T {
@@ -62,6 +68,65 @@ func loopWithoutCalls(stop *atomic.Bool) {
 	}
 }
 
+var (
+	cells  [2]cell
+	stores int
+	stored = &cells[0]
+)
+
+// If it could stop in front of the store, a collection could begin after the write barrier's check.
+func endsWithStore(stop *atomic.Bool) {
+	for i := 0; !stop.Load(); i++ {
+		stores = i
+		stored = &cells[i&1]
+	}
+}
+
+func watchStores(stop *atomic.Bool) {
+	for !stop.Load() {
+		if stored != &cells[stores&1] {
+			panic("stopped in a write barrier")
+		}
+	}
+}
+
+// Go marks the blocks on both sides of the loop's start as unsafe.
+func beginsWithStore(stop *atomic.Bool) {
+	for cells[0].next = nil; ; cells[0].next = nil {
+		if cells[1].next = nil; stop.Load() {
+			return
+		}
+	}
+}
+
+func largeCopies(stop *atomic.Bool) {
+	data := make([]byte, 32<<20)
+	for count := 0; !stop.Load(); count++ {
+		if copy(data, data[len(data)/2:]); count == 4000 {
+			panic("a copy counts as one iteration")
+		}
+	}
+}
+
+// With this name it has no preemption points, like the loops that wait for a sweeper.
+//
+//go:noinline
+//go:linkname waitInRuntime runtime.waitForOtherThread
+func waitInRuntime(done *atomic.Bool) {
+	for !done.Load() {
+		runtime.Gosched()
+	}
+}
+
+func waitForOtherThread() {
+	var done atomic.Bool
+	go func() {
+		syscall.Nanosleep(&syscall.Timespec{Nsec: 20e6}, nil)
+		done.Store(true)
+	}()
+	waitInRuntime(&done)
+}
+
 func callsWithoutLoop(stop *atomic.Bool, depth int) {
 	if depth > 0 && !stop.Load() {
 		callsWithoutLoop(stop, depth-1)
@@ -84,10 +149,66 @@ func largeFrames(depth int) int {
 	return largeFrames(depth-1) + frame[depth%500]
 }
 
+var levels int
+
+func withoutFrame() {
+	if levels--; levels > 0 {
+		withoutFrame()
+	}
+	levels++
+}
+
+func recurseWithoutFrames(depth int) int {
+	var closure func()
+	closure = func() {
+		if levels++; levels < depth {
+			closure()
+		} else {
+			withoutFrame()
+		}
+	}
+	closure()
+	return levels
+}
+
+// Beside a busy goroutine, each turn that a recursion gave away would cost it 10 ms.
+func recursionKeepsItsTurn() {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	var stop atomic.Bool
+	defer stop.Store(true)
+	turns, start := int64(0), time.Now()
+	go func() {
+		for ; !stop.Load(); turns++ {
+			runtime.Gosched()
+		}
+	}()
+	if recurse(300_000); turns > 10+time.Since(start).Milliseconds()/5 {
+		panic("the recursion yields")
+	}
+}
+
+// The samples must come from the busy thread. The profiler also reads /proc/self/maps.
+func profile() {
+	var packed bytes.Buffer
+	must(0, pprof.StartCPUProfile(&packed))
+	for start := time.Now(); time.Since(start) < 200*time.Millisecond; {
+		beside(loopWithoutCalls)
+	}
+	pprof.StopCPUProfile()
+	if !bytes.Contains(must(io.ReadAll(must(gzip.NewReader(&packed)))), []byte("loopWithoutCalls")) {
+		panic("no samples")
+	}
+}
+
 func checks() {
 	beside(loopWithoutCalls, loopWithoutCalls)
+	beside(endsWithStore, watchStores, beginsWithStore)
+	beside(largeCopies)
+	waitForOtherThread()
 	beside(func(stop *atomic.Bool) { callsWithoutLoop(stop, 100) })
-	fmt.Println("recursion:", recurse(300_000), largeFrames(5000))
+	fmt.Println("recursion:", recurseWithoutFrames(100_000), recurse(300_000), largeFrames(5000))
+	recursionKeepsItsTurn()
+	profile()
 
 	var ends [2]int
 	must(0, syscall.Pipe(ends[:]))
@@ -119,6 +240,9 @@ func main() {
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGTERM)
 		fmt.Print("idle")
 		time.Sleep(must(time.ParseDuration(os.Args[2])))
+	case "overflow":
+		debug.SetMaxStack(1 << 20)
+		recurseWithoutFrames(1 << 30)
 	case "deadlock":
 		select {}
 	case "quit", "term":

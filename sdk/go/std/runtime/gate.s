@@ -24,12 +24,14 @@ TEXT _rt0_wasm_wasip1(SB), NOSPLIT, $0
 	MOVD $·switchPoint(SB), RET0
 	UNDEF
 
-// A struct ImageLayout of sdk/kernel/gate/interface.h, with an empty stack.
+// A struct ImageLayout of sdk/kernel/gate/interface.h. Its stack is a page that Go leaves unused.
 GLOBL ·layoutWords(SB), NOPTR, $32
 
 TEXT ·imageLayout(SB), NOSPLIT, $0
 	MOVD $·layoutWords(SB), R0
 	MOVW $1, 0(R0)
+	MOVW $8192, 8(R0)
+	MOVW $4096, 16(R0)
 	MOVW $·rodata(SB), 20(R0)
 	MOVW $·epclntab(SB), 24(R0)
 	MOVW $·end(SB), 28(R0)

@@ -3,12 +3,18 @@
 
 package runtime
 
-import "internal/runtime/syscall/linux"
+import (
+	"internal/abi"
+	"internal/runtime/syscall/linux"
+)
 
 // The budget between two checks of the clock. It shrinks while checks come late.
 const leastBudget, mostBudget = 64, 32768
 
 var pointBudget uintptr = mostBudget
+
+// Results of is_turn_over.
+const turnGoesOn, checkOverdue = 0, 2
 
 // atPoint returns the next budget, or 0 to stop the goroutine in its loop.
 func atPoint(gp *g, pc, sp, kind uintptr) uintptr {
@@ -17,13 +23,14 @@ func atPoint(gp *g, pc, sp, kind uintptr) uintptr {
 	}
 	// Each goroutine that is stopped in a loop keeps a thread.
 	const mostThreads = 4096
-	if kind == trapInLoop && wantAsyncPreempt(gp) && debug.asyncpreemptoff == 0 && mcount() < mostThreads {
-		if isSafe, _ := isAsyncSafePoint(gp, pc, sp-preemptOnThreadStack, 0); isSafe {
-			return 0
-		}
+	if kind == trapInLoop && wantAsyncPreempt(gp) && debug.asyncpreemptoff == 0 && mcount() < mostThreads &&
+		canStopInLoop(gp, pc, sp-preemptOnThreadStack) {
+		return 0
 	}
-	limitRecursion(gp, gp.stack.hi-sp)
-	const turnGoesOn, checkOverdue = 0, 2
+	// The engine's stack is much smaller than a goroutine's can get, and newstack empties it.
+	if gp.stack.hi-sp > 8<<10 && gp.stackguard0 == gp.stack.lo+stackGuard {
+		gp.stackguard0 = stackPreempt
+	}
 	state := linux.Kernel(linux.K_is_turn_over, 0, 0, 0, 0, 0, 0)
 	if state == checkOverdue {
 		pointBudget = max(pointBudget/8, leastBudget)
@@ -40,18 +47,21 @@ func atPoint(gp *g, pc, sp, kind uintptr) uintptr {
 	return pointBudget - uintptr(linux.Calls%32)
 }
 
-// The engine's stack is much smaller than a goroutine's can get, and a preemption empties it.
-func limitRecursion(gp *g, depth uintptr) {
-	// A signal stack is never resumed, so its registers can hold the least depth since then.
-	last := &gp.m.gsignal.sched
-	if last.g.ptr() != gp {
-		last.g.set(gp)
-		last.lr = 0
+// The start of a loop is outside any write barrier, but may share its program counter with one. So
+// the compiler's table can only tell whether all the rest of the function is unsafe.
+func canStopInLoop(gp *g, pc, sp uintptr) bool {
+	isSafe, _ := isAsyncSafePoint(gp, pc, sp, 0)
+	f := findfunc(pc)
+	if f.npcdata == 0 || pcdatastart(f, abi.PCDATA_UnsafePoint) == 0 {
+		return isSafe
 	}
-	last.lr = min(last.lr, depth)
-	if depth-last.lr > 16<<10 && gp.stackguard0 == gp.stack.lo+stackGuard {
-		last.lr, gp.stackguard0 = depth, stackPreempt
+	table, end, value := f.datap.pctab[pcdatastart(f, abi.PCDATA_UnsafePoint):], f.entry(), int32(0)
+	for more := true; more && !isSafe; {
+		if table, more = step(table, &end, &value, end == f.entry()); end > pc {
+			isSafe, _ = isAsyncSafePoint(gp, end-1, sp, 0)
+		}
 	}
+	return isSafe
 }
 
 const preemptOnThreadStack = 32
@@ -68,6 +78,15 @@ func preemptOnThread() {
 // The next point finds the request without a signal.
 func preemptM(*m)               {}
 func doSigPreempt(*g, *sigctxt) {}
+
+var schedulerPoints uint8
+
+// The runtime has no points, and some of its loops wait for another thread by calling the scheduler.
+func pointInScheduler() {
+	if schedulerPoints++; schedulerPoints == 0 && linux.Kernel(linux.K_is_turn_over, 0, 0, 0, 0, 0, 0) != turnGoesOn {
+		kernel4(linux.K_end_turn, 0, 0, 0, 0)
+	}
+}
 
 var quietTurns uint32
 

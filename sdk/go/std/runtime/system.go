@@ -168,5 +168,17 @@ func setitimer(which int32, change, old *itimerval) {
 	linuxCall(number, uintptr(which), addressOf(change), addressOf(old), 0, 0, 0)
 }
 
-// The process's timer is enough, since one thread runs at a time.
-func setThreadCPUProfiler(rate int32) { getg().m.profilehz = rate }
+// The kernel's sigevent begins with a value of only 4 bytes, which the profiler does not use.
+//
+//go:nosplit
+func timer_create(clock int32, event *sigevent, timer *int32) int32 {
+	return kernel4(linux.K_timer_create, uintptr(clock), addressOf(event)+4, addressOf(timer), 0)
+}
+
+//go:nosplit
+func timer_settime(timer, flags int32, change, old *itimerspec) int32 {
+	return kernel4(linux.K_timer_settime64, uintptr(timer), uintptr(flags), addressOf(change), addressOf(old))
+}
+
+//go:nosplit
+func timer_delete(timer int32) int32 { return kernel4(linux.K_timer_delete, uintptr(timer), 0, 0, 0) }
