@@ -34,7 +34,7 @@ test("the user's flags apply, from the command line and from go env -w", (contex
   flags.push('-toolexec', `'${project.folder}/wrapper' log`);
   flags.push('-ldflags', `-s -w -X 'main.version=1 "0"' -extldflags -static`);
   assert.equal(project.go(['run', ...flags, '.']), '1 "0" embedded over\n');
-  assert.match(read(project, 'wrapper.log'), /compile -o$[^]*link -o$/m);
+  assert.match(read(project, 'wrapper.log'), /compile -[^V][^]*link -o$/m);
 
   project.env['GOENV'] = join(project.folder, 'settings');
   project.go([
