@@ -21,8 +21,8 @@ mkdirSync(project.folder, { recursive: true });
 /** Fills a folder that another user can reach, unlike the checkout. */
 function prepare(root: string): void {
   const goRoot = project.nativeGo('env GOROOT').trim();
-  for (const folder of ['src/os', 'src/net', 'src/sync', 'src/time', 'src/testdata', 'lib/time'])
-    cpSync(join(goRoot, folder), join(root, folder), { recursive: true });
+  for (const path of 'src/os src/net src/sync src/time src/testdata src/go.mod lib/time'.split(' '))
+    cpSync(join(goRoot, path), join(root, path), { recursive: true });
   project.nativeGo(['test', '-c', '-vet=off', `-o=${root}/bin/native/`, ...PACKAGES]);
   project.go(['test', '-c', '-vet=off', `-o=${root}/bin/backtab/`, ...PACKAGES]);
   execFileSync('chmod', ['-R', 'a+rwX', root]);
