@@ -5,7 +5,7 @@ import { backtabCommand } from '../../release/installed.ts';
 import { Running } from '../e2e/support/tool.ts';
 import { GoProject } from './support.ts';
 
-const program = new GoProject('tests/go/runtime').build('main.go');
+const program = new GoProject('tests/go/runtime').build('main.go', '-ldflags=-checklinkname=0');
 const run = (options: string, ...args: string[]) =>
   new Running(backtabCommand, ['run', '--timeout=100', ...options.split(' '), program, ...args], '')
     .finished;

@@ -15,7 +15,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
-	_ "unsafe"
+	"unsafe"
 )
 
 func must[T any](value T, err error) T {
@@ -54,16 +54,16 @@ var garbage *cell
 func ring() *cell {
 	first := &cell{value: 7}
 	first.next = &cell{first, 7}
-	return first
+	return &cell{next: first}
 }
 
-// Only a register points to the ring.
+// Only a register points to the ring. A call, even of stop.Load, would copy that to the frame.
 func loopWithoutCalls(stop *atomic.Bool) {
-	for at := ring(); !stop.Load(); {
-		for range 1 << 20 {
-			if at = at.next; at.value != 7 {
-				panic("collected")
-			}
+	handle := ring()
+	at := handle.next
+	for handle.next = nil; !*(*bool)(unsafe.Pointer(stop)); {
+		if at = at.next; at.value != 7 {
+			panic("collected")
 		}
 	}
 }
@@ -108,17 +108,21 @@ func largeCopies(stop *atomic.Bool) {
 	}
 }
 
-// With this name it has no preemption points, like the loops that wait for a sweeper.
+//go:linkname goschedIfBusy runtime.goschedIfBusy
+func goschedIfBusy()
+
+// With this name it has no preemption points, like the loop in which one sweeper waits for another.
 //
 //go:noinline
 //go:linkname waitInRuntime runtime.waitForOtherThread
 func waitInRuntime(done *atomic.Bool) {
 	for !done.Load() {
-		runtime.Gosched()
+		goschedIfBusy()
 	}
 }
 
 func waitForOtherThread() {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(4))
 	var done atomic.Bool
 	go func() {
 		syscall.Nanosleep(&syscall.Timespec{Nsec: 20e6}, nil)
