@@ -134,7 +134,7 @@ class GoModule : ModuleEditor {
                 {kExtend, kGlobalSet, kGoResult1, kLocalGet, 1, kExtend, kGlobalSet, kGoResult0});
     Push(code, 2);
     CallGo(code, "runtime.switchPoint");
-    AppendInstruction(code += kDrop, kGlobalSet, stalls_.caller);
+    AppendInstruction(code += char{kDrop}, kGlobalSet, stalls_.caller);
     stalls_.point = Add("point", {{kI32, kI32, kI64}, ""}, code);
     // The call's return address is on the stack already, below its first argument.
     code = {0, kGlobalGet, kGoStackPointer};
@@ -181,7 +181,7 @@ class GoModule : ModuleEditor {
     AppendConstant(code, INT32_MAX);
     AppendInstruction(code, kGlobalSet, points_.budget);
     CallGo(code, "runtime.inspect");
-    AppendInstruction(code += kDrop, kGlobalSet, points_.budget);
+    AppendInstruction(code += char{kDrop}, kGlobalSet, points_.budget);
     AppendConstant(code, 0);
     finish("inspect");
   }
