@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { root, type Running, type Tool } from '../tests/e2e/support/tool.ts';
 import { ports } from '../builder/gallery.ts';
+import { fetchInto } from '../builder/toolchain/debian.ts';
 import { numberSetting } from '../tests/support/settings.ts';
 
 /** Resolves to a folder with the source that a port is built from, as a path from the checkout's root. */
@@ -20,6 +21,13 @@ export async function sourceOf(name: string): Promise<string> {
   if (existsSync(target)) rmSync(draft, { recursive: true });
   else renameSync(draft, target);
   return folder;
+}
+
+/** Resolves to the path of a native program from a package of Debian 13, which must need no other. */
+export async function debianProgram(name: string, program = name): Promise<string> {
+  const folder = join(root, 'build/sources', name);
+  await fetchInto({ name, release: 'trixie', isBinary: true }, folder);
+  return join(folder, 'usr/bin', program);
 }
 
 /** What of a cluster file depends on where it lies and what else uses this machine. */

@@ -151,6 +151,10 @@ export const packageParts: Part[] = [
     ...{ long, needs, ports: ['sqlite'] },
     env: { BACKTAB_TEST_BROWSER: 'firefox' },
   }),
+  node('go-debian', 'tests/go/debian/*', {
+    ...{ releaseOnly, needs, setup: ['gallery'], package: 'backtab' },
+    ports: globSync('tests/go/debian/*/recipe.sh').map(dirname).sort(),
+  }),
   ...probes,
   ...upstreamParts,
   guide,

@@ -9,7 +9,7 @@ import { applyPatches } from '../toolchain/patches.ts';
 import { prefixPlaceholder } from '../toolchain/sdk-package.ts';
 import { hasCommand } from '../toolchain/system-packages.ts';
 import { copyFiles } from './files.ts';
-import { libraryKey, linkerKey, recipeKey } from './keys.ts';
+import { goKey, libraryKey, linkerKey, recipeKey } from './keys.ts';
 import { Recipes, withDependencies, type Recipe } from './recipe.ts';
 import { canRunPrograms, fixedVariables, runStep, type Step } from './steps.ts';
 import { inWorkspace, restoreTrees, saveTrees, workspaceParent } from './workspace.ts';
@@ -196,10 +196,11 @@ export class PortCache {
   async #programKeys(recipe: Recipe): Promise<Record<'built' | 'compiled' | 'linked', string>> {
     const built = await this.#builtKey(recipe);
     const compiled = `${recipe.name}-${digest(built, this.#recipeKey(recipe, true))}`;
+    const go = recipe.functions.has('go_build') ? [goKey(this.#root)] : [];
     return {
       built,
       compiled,
-      linked: `${recipe.name}-${digest(compiled, linkerKey(this.#toolchain))}`,
+      linked: `${recipe.name}-${digest(compiled, linkerKey(this.#toolchain), ...go)}`,
     };
   }
 

@@ -64,6 +64,12 @@ export function linkerKey(toolchain: string): string {
   );
 }
 
+/** What only Go programs depend on. The package has builder/go in a bundle. */
+export function goKey(root: string): string {
+  const folders = ['sdk/go', existsSync(join(root, 'builder/go')) ? 'builder/go' : 'build/cli'];
+  return digest(...folders.map((folder) => digestOfPath(join(root, folder))));
+}
+
 /** What is in a port's folder for other purposes than building it. */
 const NOT_AN_INPUT = /^(recipe\.sh|probe\.cc|(cluster|start)\.json)$|\.(ts|md)$/;
 

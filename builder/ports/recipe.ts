@@ -140,7 +140,8 @@ export class Recipes {
       pin: file === '' ? undefined : { file, sha256 },
     };
     const binaries = words('binaries').map((word) => {
-      if (!word.includes('=')) return { name: word, release: source.release, isBinary: true };
+      const [unpinned = '', release = source.release] = word.split('/');
+      if (!word.includes('=')) return { name: unpinned, release, isBinary: true };
       const [, name, file = '', sha256 = ''] = /^([^=]+)=(.+\.deb)=([\da-f]{64})$/.exec(word) ?? [];
       if (name === undefined)
         throw wrong(`write each of binaries as PACKAGE=ARCHIVE=SHA256, and not as "${word}"`);

@@ -181,7 +181,8 @@ async function fetchGo(steps: Steps): Promise<void> {
 
 const buildTools =
   'bzip2 zstd openssl meson ninja-build=ninja pkgconf=pkg-config tcl=tclsh autoconf';
-const galleryTools = 'automake libtool=libtoolize libzmq3-dev=/usr/include/zmq.h';
+const galleryTools =
+  'automake libtool=libtoolize libzmq3-dev=/usr/include/zmq.h openssh-client=ssh';
 const webServers = ['nginx', 'memcached'];
 const condaLlvm = `clang=${oldestLlvm} lld=${oldestLlvm} llvm-tools=${oldestLlvm}`;
 const minimal = `nodejs=20 ${condaLlvm} firefox gtk3 alsa-lib`;

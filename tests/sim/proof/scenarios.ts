@@ -1,4 +1,5 @@
 import { embeddedScenarios } from './embedded.ts';
+import { etcdScenarios } from './etcd.ts';
 import { postgresScenarios } from './postgres.ts';
 import { raftdScenarios } from './raftd.ts';
 import { redisScenarios } from './redis.ts';
@@ -10,6 +11,7 @@ export const scenarios: readonly Scenario[] = [
   ...embeddedScenarios,
   ...redisScenarios,
   ...postgresScenarios,
+  ...etcdScenarios,
   ...raftdScenarios,
   ...sanitized([...embeddedScenarios, ...redisScenarios, ...raftdScenarios]),
 ];

@@ -1,0 +1,5 @@
+. "$ports/shared/go.sh"
+release=trixie
+license_files=LICENSE
+
+programs() { go_build github.com/adnanh/webhook webhook.wasm=.; }
