@@ -35,18 +35,26 @@ function start(index: number, input = ''): Running {
   return tool.start([...flags, path, ...description.args], input);
 }
 
+const all = [0, 1, 2];
+let members = all.map((member) => start(member));
+
 const launch = (member: number, ...args: string[]): Running =>
   new Running(program, [`--endpoints=127.0.0.1:${ports[member]}`, ...args], '');
 
 /** Requests fail while a member starts, and during an election. */
-const etcdctl = (member: number, ...args: string[]): Promise<string> =>
-  firstAnswer(() => outputOf(launch(member, ...args).finished));
+async function etcdctl(member: number, ...args: string[]): Promise<string> {
+  const output = await firstAnswer(async () =>
+    members[member]?.child.exitCode === null ? outputOf(launch(member, ...args).finished) : null,
+  );
+  return output ?? assert.fail(`the member has ended: ${members[member]?.stderr}`);
+}
 
 const acknowledged: string[] = [];
 let writes = 0;
 
 /** Writes through all members at once, and kills right after an acknowledgement. */
 async function killWhileWriting(kill: () => unknown): Promise<void> {
+  await etcdctl(0, 'endpoint', 'health');
   const enough = acknowledged.length + 30;
   const write = async (member: number): Promise<void> => {
     while (acknowledged.length < enough) {
@@ -55,7 +63,7 @@ async function killWhileWriting(kill: () => unknown): Promise<void> {
       if (status === 0 && acknowledged.push(key) === enough) await kill();
     }
   };
-  await Promise.all([0, 1, 2].map(write));
+  await Promise.all(all.map(write));
 }
 
 async function assertNothingLost(member: number): Promise<void> {
@@ -65,9 +73,6 @@ async function assertNothingLost(member: number): Promise<void> {
 }
 
 test('a cluster of three tabs', async (t) => {
-  const all = [0, 1, 2];
-  let members = all.map((member) => start(member));
-
   await t.test('a write to one member reaches a reader and a watcher of the others', async () => {
     assert.equal(await etcdctl(0, 'put', 'greeting', 'Grüße'), 'OK');
     assert.equal(await etcdctl(1, 'get', 'greeting'), 'greeting\nGrüße');

@@ -19,8 +19,8 @@ const RECOVERY_MS = 60_000;
 
 const members = ['etcd1', 'etcd2', 'etcd3'];
 
-/** The leader sends a snapshot to a member that has missed more entries than this. */
-const TRANSFERS = '--experimental-snapshot-catchup-entries=10';
+/** Members restart from snapshots, and the leader sends one to a member that has missed a few entries. */
+const snapshots = ['--snapshot-count=20', '--experimental-snapshot-catchup-entries=10'];
 
 /** The worst that happens to a member. */
 type Crash = 'kill' | 'powerOff';
@@ -85,7 +85,7 @@ function cluster(more: string[] = [], crash: Crash = 'powerOff'): SimulationOpti
       .filter(({ name }) => members.includes(name))
       .map(({ name, description: { args, env } }) => ({
         ...{ name, program, env },
-        args: [...args, ...more, `--election-timeout=${ELECTION_MS}`, '--snapshot-count=20'],
+        args: [...args, ...more, `--election-timeout=${ELECTION_MS}`],
       })),
     faults: crash === 'kill' ? ['network', 'kill'] : ['network', 'kill', 'power'],
     workload: (world) => workload(world, crash),
@@ -118,10 +118,10 @@ export const etcdScenarios: Scenario[] = [
   },
   { name: 'etcd-first-start', finds: /has already been bootstrapped/, options: () => cluster() },
   {
-    name: 'etcd-transfer',
+    name: 'etcd-snapshots',
     finds: /wal: slice bounds out of range|failed to find database snapshot file/,
-    options: () => formed(cluster([TRANSFERS])),
+    options: () => formed(cluster(snapshots)),
   },
-  { name: 'etcd-transfer-kills', seeds: 20, options: () => formed(cluster([TRANSFERS], 'kill')) },
+  { name: 'etcd-snapshots-kills', seeds: 20, options: () => formed(cluster(snapshots, 'kill')) },
   { name: 'etcd', options: () => formed(cluster()) },
 ].map((scenario) => ({ ports: ['etcd'], seeds: 200, ...scenario }));
