@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backtabCommand } from '../../release/installed.ts';
 import { Running } from '../e2e/support/tool.ts';
+import { isLong } from '../support/settings.ts';
 import { GoProject } from './support.ts';
 
 const program = new GoProject('tests/go/runtime').build('main.go', '-ldflags=-checklinkname=0');
@@ -17,7 +18,7 @@ const others = [
   '--browser=firefox',
 ];
 
-for (const options of [inNode, ...(process.env['LONG'] === '1' ? others : [])]) {
+for (const options of [inNode, ...(isLong() ? others : [])]) {
   test(`no busy, blocked or deep goroutine stops the others, with ${options}`, async () => {
     const { stdout, stderr } = await run(options, 'checks');
     assert.equal(stderr, '');
