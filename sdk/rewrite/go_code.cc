@@ -101,7 +101,7 @@ class GoFunction : ModuleReader {
     AppendBytes(out_, {kLocalTee, 0});
     AppendInstruction(out_, kGlobalGet, points_.budget);
     AppendBytes(out_, {kLocalGet, 0, kI32Constant, kBytesPerIterationLog2, kI32ShiftRight});
-    AppendInstruction(out_ += kI32Subtract, kGlobalSet, points_.budget);
+    AppendInstruction(out_ += char{kI32Subtract}, kGlobalSet, points_.budget);
   }
 
   // Whether the first basic block, which comes next, lowers the stack pointer other than for a
