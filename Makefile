@@ -256,6 +256,7 @@ lint: $(generated) | shim/dist/types/index.d.ts
 format:
 	@$(node) node_modules/oxfmt/bin/oxfmt
 	@$(clang_format) -i $(cpp_files)
+	@sdk/setup.sh go && git ls-files -z '*.go' | xargs -0 "$${BACKTAB_TOOLCHAIN:-.toolchain}/go/bin/gofmt" -w
 
 clean:
 	@rm -rf build shim/dist shim/src/generated

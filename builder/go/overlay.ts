@@ -129,7 +129,7 @@ function changedFiles(go: Go, additions: string): Map<string, string> {
  * @param additions - the folder sdk/go/std
  */
 export async function overlayOf(go: Go, additions: string): Promise<Record<string, string>> {
-  const rules = [AS_ON_LINUX, ...edits.flat()].join();
+  const rules = [AS_ON_LINUX, selectedFiles, callNumbers, changedFiles, ...edits.flat()].join();
   const key = digest(go.root, go.version, go.variant, rules, digestOfPath(additions));
   const entry = await openStore().entry('go', key, (draft) => {
     for (const [file, text] of changedFiles(go, additions)) {

@@ -18,10 +18,11 @@ export function takeRunnerOption(
   word: string,
   rest: string[],
   isSimulated: boolean,
+  known: readonly string[] = runnerOptions,
 ): string | undefined {
   const name = word.replace(/=.*/s, '');
-  const takesValue = runnerOptions.includes(`${name}=`);
-  if (!takesValue && !runnerOptions.includes(name)) return undefined;
+  const takesValue = known.includes(`${name}=`);
+  if (!takesValue && !known.includes(name)) return undefined;
   const isFlag = !takesValue || (name === '--faults' && !isSimulated);
   return isFlag || word !== name ? word : `${word}=${rest.shift() ?? ''}`;
 }

@@ -23,8 +23,8 @@ for (const flags of variants(1, ['-O0', '-O2 -DFORKS', '-fsanitize=address'])) {
   void suite(flags, () => {
     for (const mode of ['wait', 'exit', 'first-life', 'close']) {
       test(`only a false assertion fails: ${mode}`, async () => {
-        // The 52nd line is cut by the end of the buffer.
-        for (const before of [0, 51, 200]) {
+        // A single line is flushed. The 52nd line is cut by the end of the buffer.
+        for (const before of [0, 1, 51, 200]) {
           assert.equal((await run(false, before, mode)).failure?.message, 'assertion failed: m');
         }
         const { failure, coverage, untested } = await run(true, 3, mode);

@@ -47,16 +47,6 @@ test('a loop that computes soon lets a stalled process go on', longOnly, async (
   assert(counts.length === 9 && Math.max(...counts) < 5e7, `iterations: ${counts.join()}`);
 });
 
-test('threads that spin after a stall soon reach the time limit', longOnly, async () => {
-  const sim = await simulation({
-    nodes: [{ program: await buildRace('spin-locks.c', '-O1 -fsimulation') }],
-  });
-  let run = await sim.run(1);
-  while (run.failure === undefined && run.seed < 100) run = await sim.run(run.seed + 1);
-  assert.equal(run.failure?.kind, 'time-limit');
-  assert(run.steps < 20_000, `${run.steps} steps`);
-});
-
 /** Makes a minute of CPU time pass in 0.6 s. */
 function speedUpCpuClock(t: TestContext): void {
   const read = process.threadCpuUsage.bind(process);
@@ -65,7 +55,7 @@ function speedUpCpuClock(t: TestContext): void {
 
 test('a livelock that a stall causes fails its run, which replays', longOnly, async (t) => {
   const program = await buildRace('busy-wait.c', '-O2');
-  const sim = await simulation({ nodes: [{ program, args: ['buggy'] }], timeLimitMs: 600_000 });
+  const sim = await simulation({ nodes: [{ program, args: ['buggy'] }] });
   await sim.run(1, { faults: [] });
   speedUpCpuClock(t);
   const { finding } = await sim.search({ seeds: 100 });

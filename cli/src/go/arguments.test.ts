@@ -8,6 +8,7 @@ for (const [words, expected] of Object.entries({
   'test -own 1 -run --sim -v': '-run=--sim -v||-own 1|',
   'test ./... --timeout 1s -tags a -args -tags b': '-timeout=1s -tags=a|./...|-args -tags b|',
   'test -json --json a --sim .': '-json|.||sim --json=a --test',
+  'test --sim --jobs 2 --keep-going': '|||sim --jobs=2 --keep-going --test',
   'build --sim -o a': '-o=a|||sim',
 })) {
   test(`go ${words} is divided into flags, packages, other words and a runner`, () => {

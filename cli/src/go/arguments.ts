@@ -1,6 +1,6 @@
 /** Divides the words of `backtab go` between the go command and the command that runs the programs. */
 import { flagOf, type Flag, type GoCommand } from '../../../builder/go/flags.ts';
-import { runnerOf, takeRunnerOption } from '../runner-options.ts';
+import { runnerOf, runnerOptions, takeRunnerOption } from '../runner-options.ts';
 
 /** The flags of the go command whose value may be the next word. */
 const withValue =
@@ -8,6 +8,9 @@ const withValue =
 
 const withoutValue =
   /^([acnvx]|[am]san|artifacts|benchmem|buildvcs|cover|failfast|fsimulation|fullpath|json|linkshared|modcacherw|race|short|trimpath|work)$/;
+
+/** Unlike cargo, Go has no use of its own for the last three. */
+const ours = [...runnerOptions, '--profile=', '--jobs=', '--keep-going'];
 
 /** The variables that configure Go's runtime. */
 const forwarded = /^GO(DEBUG|GC|MAXPROCS|MEMLIMIT|TRACEBACK)$/;
@@ -24,7 +27,8 @@ export function divideArguments(words: readonly string[], env: NodeJS.ProcessEnv
     const [name, value] = flagOf(word);
     // Go also accepts its own flags with two dashes.
     const isOfGo = verb === 'test' && !hasSim && /^(json|timeout|trace)$/.test(name);
-    const option = /^(run|test)$/.test(verb) && !isOfGo && takeRunnerOption(word, rest, hasSim);
+    const option =
+      /^(run|test)$/.test(verb) && !isOfGo && takeRunnerOption(word, rest, hasSim, ours);
     if (option) {
       options.push(option);
     } else if (/^--sim(=|$)/.test(word)) {

@@ -11,9 +11,6 @@ const STEADY_READINGS = 200_000;
 const SLOWDOWN_MS = READING_MS / 4000;
 const LONGEST_READING_MS = 1;
 
-/** A reading of a program that spins takes this share of the time since the last idle moment. */
-const SPINNING_SHARE = 1 / 2000;
-
 /** A step that has taken this many milliseconds and readings yields to a task that is due. */
 const QUANTUM_MS = 0.25;
 const QUANTUM_READINGS = 16;
@@ -51,8 +48,6 @@ export class Loop {
   current: Task | undefined;
   /** The time limit. Beyond it a reading is no heartbeat, because a loop of readings may never yield. */
   limitMs = Infinity;
-  /** After this many readings without an idle moment, time passes ever faster. */
-  spinReadings = Infinity;
   readonly #engine: Pick<Host, 'post'>;
   readonly #heartbeat: (() => void) | undefined;
   /** A binary heap. */
@@ -60,7 +55,6 @@ export class Loop {
   readonly #external: Promise<unknown>[] = [];
   #created = 0;
   #readingsAtIdle = 0;
-  #idleMs = 0;
   #readingsAtStep = 0;
   #stepBeganMs = 0;
 
@@ -73,11 +67,7 @@ export class Loop {
   /** Reads the clock, which advances it. */
   read(): number {
     if (++this.readings % WORK_PER_HEARTBEAT === 0 && this.now <= this.limitMs) this.#heartbeat?.();
-    const busy = this.readings - this.#readingsAtIdle;
-    if (busy > this.spinReadings && this.now <= this.limitMs) {
-      return (this.now += (this.now - this.#idleMs) * SPINNING_SHARE);
-    }
-    const excess = Math.max(0, busy - STEADY_READINGS);
+    const excess = Math.max(0, this.readings - this.#readingsAtIdle - STEADY_READINGS);
     return (this.now += Math.min(READING_MS + excess * SLOWDOWN_MS, LONGEST_READING_MS));
   }
 
@@ -154,7 +144,7 @@ export class Loop {
     const task = this.#pop();
     if (task === undefined) return;
     if (task.due > this.now) {
-      this.now = this.#idleMs = task.due;
+      this.now = task.due;
       this.#readingsAtIdle = this.readings;
     }
     this.steps++;

@@ -47,8 +47,6 @@ export interface RunContext {
   readonly timeLimitMs: number;
   /** The CPU time that may pass without a moment at which all nodes wait. */
   readonly livelockMs: number;
-  /** The readings of the clock without such a moment after which a program counts as spinning. */
-  readonly spinReadings: number;
   readonly isPilot: boolean;
   readonly learned: Map<string, unknown>;
   readonly heartbeat: (() => void) | undefined;
@@ -121,8 +119,6 @@ export class Run implements SimRun, ScheduleOwner {
     this.isObserved = options.isQuick !== true;
     const loop = (this.loop = new Loop(this.engine, context.heartbeat));
     loop.limitMs = context.timeLimitMs;
-    // In a cluster, a node may poll for as long as a fault of another one lasts.
-    if (this.isAlone && setup.rules >= 2) loop.spinReadings = context.spinReadings;
     this.clock = {
       now: () => loop.now,
       after: (ms, callback) => {
@@ -225,8 +221,6 @@ export class Run implements SimRun, ScheduleOwner {
     const fault: Fault = { ...place, timeMs: this.loop.now, text: place.kind };
     this.#faults.push(fault);
     this.#injectedFamilies.add(family);
-    // A recovery can compute far longer than the pilot.
-    if (family !== 'threads') this.loop.spinReadings = Infinity;
     if (this.isObserved && familiesWithStacks.includes(family)) this.#locate(fault);
     return (text, detail) => {
       Object.assign(fault, { text }, this.isObserved && detail && { detail: detail() });

@@ -25,9 +25,6 @@ const LIMIT_PER_PILOT = 10;
 /** The least CPU time that counts as a livelock, in milliseconds. */
 const LIVELOCK_MS = 60_000;
 
-/** The fewest readings of the clock that count as spinning. */
-const SPIN_READINGS = 100_000;
-
 /** The watchdog's patience once it has found a loop, in milliseconds. Replays need only confirm it. */
 const REPLAY_WATCHDOG_MS = 1500;
 
@@ -74,7 +71,6 @@ interface Pilot {
   readonly census: readonly EventCount[];
   readonly timeLimitMs: number;
   readonly livelockMs: number;
-  readonly spinReadings: number;
 }
 
 class Simulator implements Simulation {
@@ -126,11 +122,7 @@ class Simulator implements Simulation {
 
   async #runPilot(): Promise<Pilot> {
     const given = this.#setup.timeLimitMs;
-    const limits = {
-      timeLimitMs: given ?? USUAL_LIMIT_MS,
-      livelockMs: Infinity,
-      spinReadings: Infinity,
-    };
+    const limits = { timeLimitMs: given ?? USUAL_LIMIT_MS, livelockMs: Infinity };
     const context = { faults: { places: [] }, ...limits, isPilot: true };
     this.#learned.clear();
     const { run, result } = await this.#execute(0, context, { isQuick: true });
@@ -139,15 +131,12 @@ class Simulator implements Simulation {
     const needed = hasEnded ? Math.ceil(timeMs * LIMIT_PER_PILOT) : 0;
     const timeLimitMs = given ?? Math.max(USUAL_LIMIT_MS, needed);
     const livelockMs = Math.max(LIVELOCK_MS, this.#setup.watchdogMs, run.cpuMs * LIMIT_PER_PILOT);
-    const usual = hasEnded ? run.loop.readings * LIMIT_PER_PILOT : 0;
-    // A higher limit must buy a program that only computes more time.
-    const spinReadings = given === undefined ? Math.max(SPIN_READINGS, usual) : Infinity;
-    return { census: run.schedule.census(), timeLimitMs, livelockMs, spinReadings };
+    return { census: run.schedule.census(), timeLimitMs, livelockMs };
   }
 
   async #execute(
     seed: number,
-    context: Pick<RunContext, 'faults' | 'timeLimitMs' | 'livelockMs' | 'spinReadings' | 'isPilot'>,
+    context: Pick<RunContext, 'faults' | 'timeLimitMs' | 'livelockMs' | 'isPilot'>,
     options: RunOptions,
   ): Promise<{ run: Run; result: RunResult }> {
     const { watchdogMs } = this.#setup;

@@ -24,6 +24,7 @@ int main(int, char** argv) {
   std::ofstream stream(getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), std::ios::app);
   if (mode == "silent") pause();
   for (int i = std::stoi(argv[2]); i > 0; --i) Assert(stream, "true");
+  if (std::stoi(argv[2]) == 1) stream.flush();
   Assert(stream, argv[1]);
   if (mode == "exit") exit(0);
   if (mode == "close") stream.close();

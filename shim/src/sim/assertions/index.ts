@@ -72,9 +72,6 @@ class AssertionFile {
   readUnflushed(): boolean {
     const [reader, { node }] = [this.#reader, this.#life];
     if (reader === undefined || reader.isOfSdk || node.run.setup.rules < 2) return false;
-    // An exit closes the file under its streams.
-    const isOpen = this.#descriptors > 0;
-    if (!isOpen && reader.isLineByLine) return false;
     const known = node.run.learned('file streams', (): KnownPrograms => new Map());
     const streams = this.#instances.flatMap((exports) => unflushedStreams(exports, known));
     // A kill can cut a line.
@@ -83,7 +80,7 @@ class AssertionFile {
       problem: () => undefined,
     };
     for (const bytes of streams) reader.fork(listener).write(bytes);
-    return streams.length === 0 && isOpen && !reader.isLineByLine;
+    return streams.length === 0 && this.#descriptors > 0 && !reader.isLineByLine;
   }
 
   #openRoot(): Descriptor {

@@ -66,7 +66,7 @@ var calls = [...]struct {
 	202: {K_accept, "ipp"}, 203: {K_connect, "ipi"}, 204: {K_getsockname, "ipp"}, 205: {K_getpeername, "ipp"},
 	206: {K_sendto, "ipnipi"}, 207: {K_recvfrom, "ipnipp"}, 208: {K_setsockopt, "*"}, 209: {K_getsockopt, "*"},
 	210: {K_shutdown, "ii"}, 211: {K_sendmsg, "*"}, 212: {K_recvmsg, "*"}, 213: {K_readahead, "ion"},
-	215: {K_munmap, "*"}, 216: {K_mremap, "pppip"}, 221: {K_execve, "pss"}, 222: {K_mmap2, "*"},
+	215: {K_munmap, "*"}, 216: {K_mremap, "*"}, 221: {K_execve, "pss"}, 222: {K_mmap2, "*"},
 	223: {K_fadvise64_64, "iooi"}, 224: {K_swapon, "pi"}, 225: {K_swapoff, "p"}, 226: {K_mprotect, "*"},
 	227: {K_msync, "*"}, 228: {K_mlock, "*"}, 229: {K_munlock, "*"}, 230: {K_mlockall, "i"},
 	231: {K_munlockall, ""}, 232: {K_mincore, "ppp"}, 233: {K_madvise, "*"}, 242: {K_accept4, "ippi"},

@@ -36,12 +36,18 @@ func (t *translation) mmap(hint, length, protection, flags, file, offset uintptr
 	return -eNOMEM
 }
 
-// mappedPart cuts a range at the end of the window that it begins in. For munmap, it ends the window.
+// mappedPart cuts a range at the end of the window that it begins in. For munmap, it shrinks the window.
 func (t *translation) mappedPart(address, length uintptr) uintptr {
 	for i := range windows {
-		if w := &windows[i]; address-w.address < w.size && length >= w.address+w.size-address {
-			if length = w.address + w.size - address; t.number == K_munmap {
+		if w := &windows[i]; address-w.address < w.size && address%pageSize == 0 {
+			rest := w.address + w.size - address
+			length = (min(length, rest) + pageSize - 1) &^ (pageSize - 1)
+			if t.number == K_munmap && length == rest {
 				w.size -= length
+			} else if t.number == K_munmap && address == w.address {
+				w.address, w.size = address+length, w.size-length
+			} else {
+				t.require(t.number != K_munmap || length == 0, eNOMEM) // It cannot have a hole.
 			}
 			break
 		}

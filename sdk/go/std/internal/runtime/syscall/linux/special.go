@@ -12,7 +12,9 @@ func (t *translation) special(number, a, b, c, d, e, f uintptr) int {
 		} else if command == getOwner {
 			owner := at[struct{ kind, id int32 }](t.allocate(8))
 			result := t.call(kinds, a, getOwnerEx, addressOf(owner))
-			if owner.kind == group {
+			if owner.kind == group && owner.id == -Restart {
+				return -eOVERFLOW
+			} else if owner.kind == group {
 				return -int(owner.id)
 			}
 			return result + int(owner.id)
@@ -51,6 +53,9 @@ func (t *translation) special(number, a, b, c, d, e, f uintptr) int {
 		return t.mmap(a, b, c, d, e, f)
 	case K_munmap, K_mprotect, K_msync, K_madvise, K_mlock, K_mlock2, K_munlock:
 		return t.call("ppi", a, t.mappedPart(a, b), c)
+	case K_mremap: // a window can neither move nor change its size
+		t.require(t.mappedPart(a, largestWord) == largestWord, eNOMEM)
+		return t.call("pppip", a, b, c, d, e)
 	case K_waitid:
 		return t.wait4(int(int32(a)), b, c, d)
 	case K_setsockopt, K_getsockopt:
