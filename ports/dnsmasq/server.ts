@@ -4,6 +4,7 @@ import {
   read,
   type Recipe,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -13,7 +14,7 @@ import {
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
 
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of dnsmasq. It has no upstream servers by default, and its published port is UDP. */
 export interface DnsmasqOptions extends ServerOptions {

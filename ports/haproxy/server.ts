@@ -3,6 +3,7 @@ import {
   read,
   type Recipe,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -12,7 +13,7 @@ import {
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
 
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of HAProxy. */
 export interface HaproxyOptions extends ServerOptions {

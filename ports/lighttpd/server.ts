@@ -5,6 +5,7 @@ import {
   type Files,
   type Recipe,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -15,7 +16,7 @@ import {
 import { assets } from '../shared/assets.ts';
 import { mediaTypes, SITE, siteFiles } from '../shared/site.ts';
 
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of lighttpd. It has the modules `rewrite`, `redirect`, `access`, `indexfile` and `staticfile`. */
 export interface LighttpdOptions extends ServerOptions {
@@ -24,6 +25,9 @@ export interface LighttpdOptions extends ServerOptions {
   /** More lines of `lighttpd.conf`. */
   readonly config?: string;
 }
+
+/** By default lighttpd closes its connections and restarts when the clock jumps by half an hour. */
+const NO_RESTART = 'server.feature-flags += ("server.clock-jump-restart" => 0)';
 
 const launcher = defineServer<LighttpdOptions>({
   assets,
@@ -56,6 +60,7 @@ function recipe(options: LighttpdOptions): Recipe {
       'this lighttpd has no module for auth.require, and would serve everything to every client; use @backtab/nginx for passwords',
     );
   }
+  const hasJumpRule = texts.some((text) => /^[^#\n]*server\.clock-jump-restart/m.test(text));
   const { port = 80 } = options;
   const types = mediaTypes.map(([extension, type]) => `".${extension}" => "${type}"`).join(', ');
   const config = `server.document-root = "${SITE}"
@@ -65,12 +70,15 @@ server.compat-module-load = "disable"
 index-file.names = ("index.html")
 mimetype.assign = (${types})
 ${options.config ?? ''}
+${hasJumpRule ? '' : NO_RESTART}
 `;
   return {
     title: 'lighttpd',
     files: { '/etc/lighttpd.conf': config, ...siteFiles(options.site) },
     port,
     shutdown: 'SIGTERM',
+    // It reads the wall clock when the monotonic one shows a new second.
+    clock: { monotonicStepMs: () => 1000 },
     url: (authority) => `http://${authority}/`,
   };
 }

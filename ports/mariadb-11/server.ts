@@ -3,6 +3,7 @@ import {
   JsonValue,
   read,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -14,7 +15,7 @@ import { mariadb } from './launcher.ts';
 import { inSession } from './protocol.ts';
 import { runScript } from './script.ts';
 
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** SQL text, or the bytes or URL of a script or a dump, plain or compressed with gzip or zstd. */
 export type InitScript = string | Uint8Array | Blob | URL;

@@ -6,6 +6,7 @@ import {
   sleep,
   type Recipe,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -17,7 +18,7 @@ import {
 import { assets } from '../shared/assets.ts';
 import { dumpItems, loadItems } from './items.ts';
 
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of memcached. */
 export interface MemcachedOptions extends ServerOptions {
@@ -65,6 +66,8 @@ async function recipe(options: MemcachedOptions, storage: Storage): Promise<Reci
     // Only the graceful shutdown saves what a restart from a memory file needs.
     shutdown: hasMemoryFile ? 'SIGUSR1' : 'SIGTERM',
     url: (authority) => `memcached://${authority}`,
+    // It reads the wall clock only at its start, and then counts seconds on the monotonic one.
+    clock: { monotonicStepMs: (stepMs) => stepMs },
     async setUp({ connect }) {
       if (!storage.isRestored) return;
       // A memory file may have brought older items back.

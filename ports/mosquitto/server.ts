@@ -7,6 +7,7 @@ import {
   textOf,
   type Recipe,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -17,7 +18,7 @@ import {
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
 
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of Mosquitto. With a named disk, `stop()` saves retained messages and sessions. */
 export interface MosquittoOptions extends ServerOptions {

@@ -4,6 +4,7 @@ import {
   type Files,
   type Recipe,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -15,7 +16,7 @@ import { assets } from '../shared/assets.ts';
 import { mediaTypes, SITE, siteFiles } from '../shared/site.ts';
 import { fastcgiFiles } from './fastcgi.ts';
 
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The options of nginx. */
 export interface NginxOptions extends ServerOptions {

@@ -9,6 +9,7 @@ import {
   type RunOptions,
   type RunResult,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -21,7 +22,7 @@ import { assets } from '../shared/assets.ts';
 import { iniOf, settings, unsetIn, type Settings } from './ini.ts';
 
 export type { RunOptions, RunResult, Settings };
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /**
  * The options of PHP. `args` follow `code` or `script`, and without those they are the whole command line of `php`.
@@ -150,6 +151,8 @@ async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Rec
     },
     port,
     mayMisbind: true,
+    // `time()` returns a 32-bit integer.
+    clock: { latestMs: Date.UTC(2038, 0) },
     shutdown: 'SIGTERM',
     url: (authority) => `http://${authority}/`,
   };

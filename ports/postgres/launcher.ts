@@ -12,6 +12,7 @@ import {
 import { assets } from '../shared/assets.ts';
 import { readInit } from '../shared/scripts.ts';
 import { targetOf } from './clients.ts';
+import { CLOCK } from './clock.ts';
 import { FORMATS, timeZoneOf } from './defaults.ts';
 import { DATA, dataDirectoryOf, directoryIn, USUAL_DIRECTORY } from './directories.ts';
 import { load } from './init.ts';
@@ -110,6 +111,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
         if (!isNew || init === undefined) return;
         await load(init, targetOf(postgres, options, environmentOf(login, running.node.ip, port)));
       },
+      clock: CLOCK,
       isSlowToWarm: true,
       isPassive: true,
       save: (running) => save(running, login),

@@ -4,6 +4,7 @@ import {
   textOf,
   type Files,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -14,7 +15,7 @@ import {
 import { runClient, targetOf, type ClientName } from './clients.ts';
 import { postgres } from './launcher.ts';
 
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** SQL text, or the bytes or URL of a file: a script for psql or a dump of pg_dump, plain or gzipped. */
 export type InitScript = string | Uint8Array | Blob | URL;

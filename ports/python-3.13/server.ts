@@ -9,6 +9,7 @@ import {
   type RunOptions,
   type RunResult,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -22,7 +23,7 @@ import { COMPILE_ALL, imageOf } from './image.ts';
 import { isImage, readPackages, type PackageSource } from './packages.ts';
 
 export type { PackageSource, RunOptions, RunResult };
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /**
  * The options of Python. `args` follow `code`, `script` or `module`. Without one of those, they are the whole

@@ -1,6 +1,7 @@
 import {
   defineServer,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -10,7 +11,7 @@ import {
 } from 'backtab/server';
 import { redisKind } from './launcher.ts';
 
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The value of a directive. A boolean stands for `yes` or `no`, and an array for several arguments. */
 export type RedisValue = string | number | boolean | readonly (string | number)[];

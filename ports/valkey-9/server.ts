@@ -1,6 +1,7 @@
 import {
   defineServer,
   type Server,
+  type ServerClock,
   type ServerFaults,
   type ServerOptions,
   type SimNode,
@@ -11,7 +12,7 @@ import {
 import { redisKind } from '../redis/launcher.ts';
 import type { RedisOptions as ValkeyOptions, RedisValue as ValkeyValue } from '../redis/server.ts';
 
-export type { Server, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
+export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 export type { ValkeyOptions, ValkeyValue };
 
 const launcher = defineServer(redisKind('Valkey'));

@@ -59,6 +59,8 @@ export interface StartMessage {
 export interface ServerStart {
   /** The first contents of disks in memory, by mount point. */
   readonly frozen: Readonly<Record<string, FrozenDisk>>;
+  /** How far its wall clock is ahead of the system's. */
+  readonly clockOffsetMs: number;
   /** Its program, if the supervisor has compiled that. */
   readonly split?: SplitProgram | undefined;
 }

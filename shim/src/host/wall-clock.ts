@@ -13,8 +13,10 @@ const SET_BACK = 2000;
 
 type TimeSources = Pick<Host, 'systemTime' | 'now' | 'timeOrigin' | 'resolution'>;
 
-/** A clock that returns no microsecond twice, unless the system's clock is set back. */
+/** A clock that returns no microsecond twice, unless it or the system's clock is set back. */
 export class WallClock {
+  /** How far it is ahead of the system's clock. A test sets this for a server. */
+  offset = 0;
   readonly #sources: TimeSources;
   /** The time at which the monotonic clock was zero, as far as the system's clock has shown. */
   #origin: number;
@@ -37,8 +39,8 @@ export class WallClock {
   now(): number {
     for (;;) {
       const time = this.#read();
-      if (time > this.#last || this.#wasSetBack(time)) return (this.#last = time);
-      if (this.#last + 1 < time + this.resolution()) return ++this.#last;
+      if (time > this.#last || this.#wasSetBack(time)) return (this.#last = time) + this.offset;
+      if (this.#last + 1 < time + this.resolution()) return ++this.#last + this.offset;
     }
   }
 
@@ -48,7 +50,7 @@ export class WallClock {
    */
   coarse(): number {
     const time = this.#sources.systemTime() * 1000;
-    return time > this.#last || this.#wasSetBack(time) ? time : this.#last;
+    return (time > this.#last || this.#wasSetBack(time) ? time : this.#last) + this.offset;
   }
 
   #wasSetBack(time: number): boolean {

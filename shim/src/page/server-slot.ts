@@ -27,6 +27,7 @@ export class ServerSlot {
   readonly #addressLocks = new Set<string>();
   readonly #answers = new Map<number, PromiseWithResolvers<ServerAnswer>>();
   #nextId = 0;
+  #isReferenced = true;
   #pooled: PooledWorker | undefined;
   #node: Node | undefined;
   #prepared: { readonly program: URL; readonly split: SplitProgram | undefined } | undefined;
@@ -51,17 +52,28 @@ export class ServerSlot {
    * Starts the next node, after the last one has ended. A port that it publishes again keeps its listener.
    *
    * @param frozen - What the disks in memory start with, by mount point.
+   * @param clockOffsetMs - How far its wall clock is ahead of the system's.
    */
-  spawn(options: SpawnOptions, frozen: Readonly<Record<string, FrozenDisk>> = {}): Node {
+  spawn(
+    options: SpawnOptions,
+    frozen: Readonly<Record<string, FrozenDisk>> = {},
+    clockOffsetMs = 0,
+  ): Node {
     const { program } = options;
     const purpose = program instanceof URL ? program.href : '';
     const split = purpose === this.#prepared?.program.href ? this.#prepared.split : undefined;
     this.#node = spawnOn(options, {
       locks: this.#nodeLocks(),
       launch: (node, script, events) => this.#launch(node, script, events, purpose),
-      server: { frozen, split },
+      server: { frozen, split, clockOffsetMs },
     });
     return this.#node;
+  }
+
+  /** Chooses whether this node and the later ones keep a process of Node.js alive. */
+  setReferenced(isReferenced: boolean): void {
+    this.#isReferenced = isReferenced;
+    this.#pooled?.worker.setIdle?.(!isReferenced);
   }
 
   /**
@@ -70,11 +82,11 @@ export class ServerSlot {
    * @returns a function that ends the waiting. `expire` is called if that has not happened in time.
    */
   park(expire: () => void): Cancel {
-    this.#pooled?.worker.setIdle?.(true);
+    this.setReferenced(false);
     const cancel = platform.backgroundHost.after(IDLE_MS, expire);
     return () => {
       cancel();
-      this.#pooled?.worker.setIdle?.(false);
+      this.setReferenced(true);
     };
   }
 
@@ -124,6 +136,7 @@ export class ServerSlot {
   ): NodeWorker {
     const pooled = (this.#pooled ??= pool.take(launcher, node, script, purpose));
     pooled.isClean = false;
+    this.setReferenced(this.#isReferenced);
     const discard = (): Promise<unknown> | undefined => {
       if (this.#pooled !== pooled) return undefined;
       this.#pooled = undefined;

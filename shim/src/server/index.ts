@@ -6,9 +6,9 @@
  */
 export { defineServer, type Launcher } from './launcher.ts';
 export type { Assets } from './assets.ts';
-export type { Kind, Recipe, Running, Saved } from './recipe.ts';
+export type { ClockRules, Kind, Recipe, Running, Saved } from './recipe.ts';
 export type { Files, ServerOptions } from './options.ts';
-export type { Server, ServerFaults, Snapshot, SnapshotSource } from './server.ts';
+export type { Server, ServerClock, ServerFaults, Snapshot, SnapshotSource } from './server.ts';
 export type { ServerError, ServerErrorCode } from './errors.ts';
 export type { RunOptions, RunResult } from './run.ts';
 export type { SimNode, SimOptions } from './sim-node.ts';

@@ -118,6 +118,7 @@ export class Instance<Options extends ServerOptions> {
     const options = { ...this.#options, env: { ...this.#options.env, ...origin.env } };
     await supervisor.restart(async () => {
       await supervisor.crash(RESTORE_PATIENCE_MS);
+      supervisor.clockOffsetMs = 0;
       if (disk !== undefined)
         await frozenDisks.toNamed(snapshot.disk, { disk, network }, 'replace');
       await this.#start(

@@ -1,12 +1,14 @@
 /** What all servers' packages share: the object that `start` resolves to. */
 import { JsonValue } from '../json.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
+import { moveClock, readDuration, readTime } from './clock.ts';
 import { rethrowWithCode, withCode } from './errors.ts';
 import type { AnyInstance } from './instance.ts';
+import { keepAlive, withKeepAlive } from './keep-alive.ts';
 import type { ServerOptions } from './options.ts';
 import { between } from './read-options.ts';
 import type { Kind } from './recipe.ts';
-import type { Server, ServerFaults } from './server.ts';
+import type { Server, ServerClock, ServerFaults } from './server.ts';
 import { openSnapshot, snapshotOf } from './snapshot.ts';
 import { startOrTakeSpare } from './spare.ts';
 import { sleep } from './timers.ts';
@@ -34,13 +36,13 @@ export async function launch<Options extends ServerOptions>(
         throw withCode('ERR_SERVER_ENDED', new Error(`${recipe.title} has ended`));
       return work();
     });
-    turn = result.catch(() => undefined);
+    turn = keepAlive(result).catch(() => undefined);
     return result;
   };
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => {
     stopped ??= turn.then(() => supervisor.stop());
-    turn = stopped.catch(() => undefined);
+    turn = keepAlive(stopped).catch(() => undefined);
     return stopped;
   };
   return {
@@ -49,13 +51,13 @@ export async function launch<Options extends ServerOptions>(
     exited: supervisor.exited,
     async connect() {
       await inTurn(() => Promise.resolve());
-      return await supervisor.running.connect();
+      return withKeepAlive(await keepAlive(supervisor.running.connect()));
     },
     logs: () => supervisor.output.text,
     async snapshot() {
       if (!supervisor.isOver || !instance.hasRemains)
         return snapshotOf(await inTurn(() => instance.snapshot()));
-      await supervisor.exited;
+      await keepAlive(supervisor.exited);
       return snapshotOf(await instance.remains());
     },
     restore: (source) =>
@@ -63,11 +65,43 @@ export async function launch<Options extends ServerOptions>(
         instance.restore(await openSnapshot(kind.assets, source, ['snapshot'])),
       ).catch(rethrowWithCode),
     faults: faultsOf(instance, inTurn),
+    clock: clockOf(instance, inTurn),
+    ref() {
+      supervisor.slot.setReferenced(true);
+      return this;
+    },
+    unref() {
+      supervisor.slot.setReferenced(false);
+      return this;
+    },
     kill: (signal) => supervisor.kill(signal),
     stop,
     // Safari has no such symbol.
     ...('asyncDispose' in Symbol && { [Symbol.asyncDispose]: stop }),
   } as Server;
+}
+
+function clockOf(instance: AnyInstance, inTurn: InTurn): ServerClock {
+  const move = async (name: string, read: () => (nowMs: number) => number): Promise<void> => {
+    try {
+      const choose = read();
+      await inTurn(() => moveClock(instance.supervisor, instance.recipe, name, choose));
+    } catch (error) {
+      rethrowWithCode(error);
+    }
+  };
+  return {
+    set: (time) =>
+      move('time', () => {
+        const timeMs = readTime(time);
+        return () => timeMs;
+      }),
+    advance: (ms) =>
+      move('ms', () => {
+        const stepMs = readDuration(ms);
+        return (nowMs) => nowMs + stepMs;
+      }),
+  };
 }
 
 function faultsOf(instance: AnyInstance, inTurn: InTurn): ServerFaults {

@@ -59,6 +59,22 @@ export type Saved =
   /** Only a shutdown completes them, after which the server starts again. */
   | 'restart';
 
+/** What a server needs to follow `server.clock`. */
+export interface ClockRules {
+  /** The latest time that the program can handle, in milliseconds since 1970. */
+  readonly latestMs?: number;
+  /**
+   * Returns how far the monotonic clock moves when the wall clock moves by `stepMs`, which may be negative.
+   * It never goes back. By default it does not move, so that no idle connection times out.
+   */
+  monotonicStepMs?(stepMs: number): number;
+  /**
+   * The names of the program's functions that check a deadline of their own thread against the wall clock.
+   * When that is set back, they go by the old time until the thread reads the clock elsewhere.
+   */
+  readonly waits?: readonly string[];
+}
+
 /** How to run one server, beyond what its {@link Assets} say. */
 export interface Recipe {
   /** The server's name in messages. */
@@ -109,6 +125,8 @@ export interface Recipe {
   readonly isSlowToWarm?: boolean;
   /** Whether only TCP connections can change its data. A server that has had none then needs no restore. */
   readonly isPassive?: boolean;
+  /** How it follows `server.clock`, if the defaults do not suit it. */
+  readonly clock?: ClockRules;
   /** Has the server write what it holds in memory, for a snapshot. */
   save?(running: Running): Promise<Saved>;
 }

@@ -39,6 +39,25 @@ export interface ServerFaults {
   heal(): Promise<void>;
 }
 
+/**
+ * The time that a server sees. Each method resolves when the next statement on any connection sees the new
+ * time, and the clock keeps running from there. An invalid argument is a `TypeError`.
+ */
+export interface ServerClock {
+  /**
+   * Sets the clock, forward or back.
+   *
+   * @param time - A `Date`, milliseconds since 1970, or an ISO 8601 string, from 1970 to 2199.
+   */
+  set(time: Date | number | string): Promise<void>;
+  /**
+   * Moves the clock forward.
+   *
+   * @param ms - 0 or more milliseconds.
+   */
+  advance(ms: number): Promise<void>;
+}
+
 /** A server that is ready for clients. `await using` stops it. */
 export interface Server extends AsyncDisposable {
   /**
@@ -77,7 +96,7 @@ export interface Server extends AsyncDisposable {
   snapshot(): Promise<Snapshot>;
   /**
    * Replaces the server's data, also on its named `disk`, and resolves when it is ready again. It keeps its
-   * `url` and its options, and loses its faults. Open connections are reset, and new ones wait.
+   * `url` and its options, loses its faults, and has the real time again. Open connections are reset, and new ones wait.
    *
    * @throws Error with the code `EINVAL` if the snapshot is damaged or of another package. The server then
    *   goes on unchanged.
@@ -85,6 +104,16 @@ export interface Server extends AsyncDisposable {
   restore(snapshot: SnapshotSource): Promise<void>;
   /** Faults for testing its clients. They need no option. */
   readonly faults: ServerFaults;
+  /** Sets and advances the time that it sees. */
+  readonly clock: ServerClock;
+  /**
+   * Lets Node.js exit while the server runs, which ends it as `kill` does. A pending call of one of its
+   * methods still completes, and a client's open connection still keeps Node.js running. In a page it does
+   * nothing.
+   */
+  unref<Self>(this: Self): Self;
+  /** Undoes `unref`. */
+  ref<Self>(this: Self): Self;
   /** Sends a signal. Without one, the server crashes: only data that it has synced survives. */
   kill(signal?: SignalName): void;
   /**

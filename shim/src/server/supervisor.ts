@@ -48,6 +48,8 @@ export class Supervisor {
   published: PublishedPort | undefined;
   /** Whether the worker is kept for the next server. Otherwise no thread is left when the server has ended. */
   keepsWorker = false;
+  /** How far the program's wall clock is ahead of the system's. The next run keeps it. */
+  clockOffsetMs = 0;
   readonly #clock: Clock;
   readonly #lifecycle: Lifecycle;
   readonly #options: ServerOptions;
@@ -113,6 +115,7 @@ export class Supervisor {
     const node = this.slot.spawn(
       { ...spawnOptions, ...(ip !== undefined && { ip }) },
       storage.frozen,
+      this.clockOffsetMs,
     );
     this.#lifecycle.began();
     this.isDiskFull = false;

@@ -7,6 +7,7 @@ import { OUTSIDE_DURATION, POLL_SET_DURATION } from './extensions.ts';
 import { ReadinessPollable } from './io.ts';
 import type { Outside } from './outside.ts';
 import { PollSet } from './poll-set.ts';
+import type { SteppedClock } from './stepped-clock.ts';
 import { wallClockOf } from '../host/wall-clock.ts';
 
 const NANOSECONDS_PER_MILLISECOND = 1e6;
@@ -19,19 +20,25 @@ const NEVER = 2 ** 62;
  * browsers round it to between 5 µs and 1 ms.
  *
  * @param outside - signals for the program, which subscribes to them by a special duration
+ * @param stepped - the clocks of a server, in place of the host's
  */
-export function createClocks(host: Host, outside?: Outside): ClocksInterfaces {
+export function createClocks(
+  host: Host,
+  outside?: Outside,
+  stepped?: SteppedClock,
+): ClocksInterfaces {
+  const clock = stepped ?? host;
   const wallClock = wallClockOf(host);
   const zone = host.timeZone;
   return {
     'wasi:clocks/monotonic-clock': {
-      now: () => monotonicNow(host),
+      now: () => monotonicNow(clock),
       resolution: () => Math.max(1, Math.round(host.resolution() * NANOSECONDS_PER_MILLISECOND)),
-      subscribeInstant: (when) => new ReadinessPollable(timer(host, when)),
-      subscribeDuration: (when) => new ReadinessPollable(readinessAfter(host, when, outside)),
+      subscribeInstant: (when) => new ReadinessPollable(timer(clock, when)),
+      subscribeDuration: (when) => new ReadinessPollable(readinessAfter(clock, when, outside)),
     },
     'wasi:clocks/wall-clock': {
-      now: () => toDatetime(wallClock.now()),
+      now: () => toDatetime(stepped?.wallTime() ?? wallClock.now()),
       resolution: () => toDatetime(wallClock.resolution()),
     },
     'wasi:clocks/timezone': {

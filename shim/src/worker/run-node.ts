@@ -14,6 +14,7 @@ import type { Outside } from '../wasi/outside.ts';
 import type { Program } from '../wasi/program.ts';
 import { createRandom } from '../wasi/random.ts';
 import { createSockets } from '../wasi/sockets.ts';
+import type { SteppedClock } from '../wasi/stepped-clock.ts';
 import type { Trace } from '../wasi/trace.ts';
 import type { Mounts } from './mounts.ts';
 import type { NodeDescription } from '../common/description.ts';
@@ -34,6 +35,8 @@ export interface NodeParts {
   readonly cli: CliOptions;
   /** Signals for the program, and the state of its terminal. */
   readonly outside?: Outside;
+  /** The clocks of a server's program. */
+  readonly clock?: SteppedClock | undefined;
   /** Written before the program starts: absolute guest path → contents. */
   readonly files: Readonly<Record<string, Uint8Array>>;
   /** Read back when the program has ended: absolute guest paths of files and directories. */
@@ -150,7 +153,7 @@ async function runToEnd(host: Host, parts: NodeParts, signal: AbortSignal): Prom
   };
   const world = {
     ...createCli(parts.cli, parts.outside),
-    ...createClocks(host, parts.outside),
+    ...createClocks(host, parts.outside, parts.clock),
     ...createRandom(host),
     ...createFilesystem({ host, mounts: mounts.all }),
     ...createSockets(stack),

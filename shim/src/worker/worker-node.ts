@@ -11,6 +11,7 @@ import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
 import { joinProgram } from '../wasi/processes/split-program.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
+import { SteppedClock } from '../wasi/stepped-clock.ts';
 import { downloadProgram } from './download-program.ts';
 import { FaultyParts } from './faulty-parts.ts';
 import type { Mounts } from './mounts.ts';
@@ -92,6 +93,8 @@ export class WorkerNode {
   readonly #node: RunningNode;
   readonly #publisher: Publisher | undefined;
   readonly #host: Host;
+  /** Only a server's node has one. */
+  readonly #clock: SteppedClock | undefined;
   readonly #locks: RemoteLocks;
   readonly #ports = new RemotePorts(this.#post);
   readonly #outside: Outside;
@@ -109,6 +112,7 @@ export class WorkerNode {
     this.#serverPrograms = serverPrograms;
     this.#shell = shell;
     this.#host = shell.createHost();
+    this.#clock = start.server && new SteppedClock(this.#host, start.server.clockOffsetMs);
     this.#publisher = shell.createPublisher?.(start.server !== undefined);
     this.#layerUrls = start.layerUrls;
     this.#locks = new RemoteLocks(this.#post, this.#host.locks());
@@ -194,10 +198,10 @@ export class WorkerNode {
     locateLayers(host, this.#layerUrls);
     try {
       const { controlServer } = await loadLayer(host, 'server');
-      const [mounts, stack] = [this.#mounts, this.#stack];
-      if (mounts === undefined || stack === undefined) throw new Error('the node has not started');
+      const [mounts, stack, clock] = [this.#mounts, this.#stack, this.#clock];
+      if (!mounts || !stack || !clock) throw new Error('the node has not started');
       const answer = await controlServer(
-        { host, mounts, stack, hasEnded: this.#hasEnded },
+        { host, mounts, stack, clock, hasEnded: this.#hasEnded },
         request,
       );
       return { ...answer, isEnding: this.#isEnding };
@@ -275,6 +279,7 @@ export class WorkerNode {
         terminals: node.terminal,
       },
       outside: this.#outside,
+      clock: this.#clock,
       trace: trace && {
         packages: trace,
         clock: host,

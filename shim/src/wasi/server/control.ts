@@ -6,6 +6,7 @@ import type { Host } from '../../host/host.ts';
 import type { Stack } from '../../net/stack.ts';
 import type { Connection } from '../../net/tcp/connection.ts';
 import { DelayedWire } from '../../net/tcp/delayed-wire.ts';
+import type { ClockStep, SteppedClock } from '../stepped-clock.ts';
 
 /** What a server's package asks of its node. */
 export type ServerRequest =
@@ -13,6 +14,8 @@ export type ServerRequest =
   | { readonly type: 'freeze'; readonly files: Readonly<Record<string, Uint8Array>> }
   /** The answer has the number of TCP connections that the node has ever had with others. */
   | { readonly type: 'count-contacts' }
+  | { readonly type: 'read-system-time' }
+  | { readonly type: 'step-clock'; readonly step: ClockStep }
   | { readonly type: 'drop-connections' }
   | { readonly type: 'latency'; readonly ms: number }
   | { readonly type: 'fill-disk'; readonly isFull: boolean };
@@ -21,6 +24,7 @@ export type ServerRequest =
 export interface ServerAnswer {
   readonly frozen?: FrozenDisk | undefined;
   readonly contacts?: number;
+  readonly systemTimeMs?: number;
   /** Whether the program has exited, which the node reports only when it has released everything. */
   readonly isEnding?: boolean;
 }
@@ -39,6 +43,7 @@ export interface ServerNode {
     write(files: Readonly<Record<string, Uint8Array>>): Promise<void>;
   };
   readonly stack: Stack;
+  readonly clock: SteppedClock;
   readonly hasEnded: boolean;
 }
 
@@ -55,6 +60,13 @@ export async function controlServer(
       return { frozen: await freezeRoot(node, request.files) };
     case 'count-contacts':
       return { contacts: stack.clients.contacts };
+    case 'read-system-time':
+      return { systemTimeMs: node.host.systemTime() };
+    case 'step-clock':
+      node.clock.step(request.step);
+      // The threads that the step has woken run before those of the next request.
+      await node.host.nextTask();
+      break;
     case 'drop-connections':
       for (const connection of stack.clients.all()) connection.reset('ECONNRESET');
       break;

@@ -1,3 +1,3 @@
-/** The layer for the nodes of server packages: frozen disks, and the faults that a test asks for. */
+/** The layer for the nodes of server packages: frozen disks, and the faults and times that a test asks for. */
 export { CopyOnWriteStore } from '../../disk/frozen/store.ts';
 export { controlServer } from './control.ts';

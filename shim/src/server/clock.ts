@@ -1,0 +1,76 @@
+/** How a test changes the time that a server's program sees. */
+import { JsonValue } from '../json.ts';
+import type { ClockRules, Recipe } from './recipe.ts';
+import type { Supervisor } from './supervisor.ts';
+
+/** Microseconds since 1970 are exact in a number until 2255. */
+const LATEST_MS = Date.UTC(2200, 0) - 1;
+
+const ISO = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d(?::?\d\d)?)?)?$/i;
+
+/** Reads the argument of `clock.set`, and returns milliseconds since 1970. */
+export function readTime(time: unknown): number {
+  const value = new JsonValue(time, ['time']);
+  // Not instanceof: test runners and fake timers have their own Date.
+  if (Object.prototype.toString.call(time) === '[object Date]') {
+    if (Number.isNaN(Number(time))) throw value.error('the Date is invalid');
+    return Number(time);
+  }
+  const ms = typeof time === 'string' ? parseIso(time) : time;
+  if (typeof ms === 'number' && Number.isFinite(ms)) return ms;
+  throw value.wrong('a Date, milliseconds since 1970, or an ISO time such as 2020-01-31T12:00:00Z');
+}
+
+/** Reads the argument of `clock.advance`. */
+export function readDuration(ms: unknown): number {
+  if (typeof ms === 'number' && Number.isFinite(ms) && ms >= 0) return ms;
+  throw new JsonValue(ms, ['ms']).wrong('0 or more milliseconds (clock.set goes back)');
+}
+
+/** `Date.parse` guesses at other text, differently in each engine, and takes 30 February for a day of March. */
+function parseIso(text: string): number {
+  const [, day = '', time, zone = ''] = ISO.exec(text.toUpperCase()) ?? [];
+  const midnight = new Date(day);
+  if (Number.isNaN(Number(midnight)) || !midnight.toISOString().startsWith(day)) return NaN;
+  if (time === undefined) return Number(midnight);
+  const offset = zone.length < 3 ? zone : `${zone.slice(0, 3)}:${zone.slice(3).slice(-2) || '00'}`;
+  return Date.parse(`${day}T${time}${offset}`);
+}
+
+/**
+ * Resolves when the program sees another time.
+ *
+ * @param name - The argument that a TypeError is about.
+ * @param choose - Returns the new time, given the server's present one.
+ */
+export async function moveClock(
+  supervisor: Supervisor,
+  { title, clock: rules = {} }: Recipe,
+  name: string,
+  choose: (nowMs: number) => number,
+): Promise<void> {
+  const { slot } = supervisor;
+  // This thread's clock may be a fake one.
+  const reading = slot.request({ type: 'read-system-time' });
+  const { systemTimeMs = NaN } = await supervisor.inTime('setting the clock', reading);
+  const nowMs = systemTimeMs + supervisor.clockOffsetMs;
+  const timeMs = choose(nowMs);
+  checkRange(new JsonValue(timeMs, [name]), timeMs, title, rules);
+  supervisor.touch();
+  const step = {
+    offsetMs: timeMs - systemTimeMs,
+    monotonicStepMs: Math.max(0, rules.monotonicStepMs?.(timeMs - nowMs) ?? 0),
+    waits: rules.waits ?? [],
+  };
+  const stepping = slot
+    .request({ type: 'step-clock', step })
+    .then(() => (supervisor.clockOffsetMs = step.offsetMs));
+  await supervisor.inTime('setting the clock', stepping);
+}
+
+function checkRange(value: JsonValue, timeMs: number, title: string, rules: ClockRules): void {
+  const latestMs = rules.latestMs ?? LATEST_MS;
+  if (timeMs >= 0 && timeMs <= latestMs) return;
+  const range = `between 1970 and ${new Date(latestMs).toISOString()}`;
+  throw value.error(`the clock of ${title} must stay ${range}`);
+}
