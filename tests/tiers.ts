@@ -22,7 +22,7 @@ const shim = node('shim', 'shim/{src,generate}/**/*', {
 });
 const tools = node(
   'tools',
-  'tests/support/**/* {release,tools}/**/* bench/publish/* tests/package/{package,worker-size}',
+  'tests/support/**/* {release,tools}/**/* bench/publish/* tests/package/{package,types,worker-size}',
   { needs, ofCheckout },
 );
 /** Some of the tests of `chromium`, in the whole browser. */
@@ -154,7 +154,7 @@ export const tiers: Record<string, Part[]> = {
     node('background', 'tests/soak/*', { long, env: wholeChromium }),
   ],
   release: [
-    node('install', 'tests/package/!(minimal|package|release*|worker-size)', {
+    node('install', 'tests/package/!(minimal|package|release*|types|worker-size)', {
       ofCheckout,
       long,
       env: wholeChromium,

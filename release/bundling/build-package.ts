@@ -5,11 +5,13 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import type { Plugin } from 'esbuild';
+import manifest from '../../package.json' with { type: 'json' };
 import { bundle } from './bundle.ts';
 import './cli.mjs';
 import { externalLibrary } from './external-library.mjs';
 import { nodeModule, nodeScript, writeRequireEntry } from './node-bundle.ts';
 import { writeNotices } from './notices.mjs';
+import { pruneTypes } from './prune-types.ts';
 import { buildServiceWorker } from './service-worker.mjs';
 import { buildWorker } from './worker.mjs';
 
@@ -84,3 +86,9 @@ writeNotices([runtime, layers, ...nodeRuntime, ...worker, serviceWorker], 'shim/
 const tsc = ['node_modules/typescript/bin/tsc', '-p', 'shim'];
 const { status } = spawnSync(process.execPath, tsc, { stdio: 'inherit' });
 if (status !== 0) process.exit(status ?? 1);
+pruneTypes(
+  'shim/dist/types',
+  Object.values(manifest.exports).flatMap((entry) =>
+    typeof entry === 'string' ? [] : entry.types,
+  ),
+);

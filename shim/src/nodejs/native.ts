@@ -11,7 +11,7 @@ import { MemoryCarrier } from '../net/carrier/memory.ts';
 import { reachByNats } from '../net/carrier/nats/index.ts';
 import type { NatsOptions } from '../net/carrier/nats/options.ts';
 import { MemoryLocks } from '../host/locks.ts';
-import { Stack, type StackOptions } from '../net/stack.ts';
+import { Stack } from '../net/stack.ts';
 import {
   type ByteConnection,
   type ByteListener,
@@ -39,7 +39,9 @@ export interface NativeNode {
 }
 
 /** The identity of a process in its network. */
-export interface NativeNodeOptions extends Pick<StackOptions, 'log'> {
+export interface NativeNodeOptions {
+  /** Receives diagnostic messages of the network stack. By default they go to the console. */
+  readonly log?: ((message: string) => void) | undefined;
   /** The network to join. The default is `default`. */
   readonly network?: string | undefined;
   /** The node's name. By default it is derived from the address. */
