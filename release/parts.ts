@@ -160,7 +160,14 @@ export const packageParts: Part[] = [
   guide,
   node('docs', 'tests/docs/!(follow|packages|python-libraries)', { needs, ofCheckout: true }),
   node('docs', 'tests/docs/python-libraries', { releaseOnly, ofCheckout: true, setup: ['uv'] }),
-  node('databases', 'tests/databases/!(guide|publishing)', { ...databases, setup: ['python'] }),
+  node('databases', 'tests/databases/!(clock|guide|publishing)', {
+    ...databases,
+    setup: ['python'],
+  }),
+  node('clock', 'tests/databases/clock', {
+    ...{ releaseOnly, needs },
+    ports: ['valkey-9', 'memcached', 'nginx', 'lighttpd', 'haproxy'],
+  }),
   node('publishing', 'tests/databases/publishing', {
     ...{ releaseOnly, needs },
     ports: ['postgres-18', 'mariadb-11', 'redis', 'valkey-9', 'memcached', 'mosquitto'],

@@ -11,6 +11,7 @@ import {
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
 import { readInit } from '../shared/scripts.ts';
+import { CLOCK } from './clock.ts';
 import { checkVersion, DATA, dataDirectoryOf, hasData, USUAL_DIRECTORY } from './directories.ts';
 import { load } from './init.ts';
 import { environmentOf, loginOf, setUpScriptOf, urlOf } from './login.ts';
@@ -106,6 +107,7 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
       images: await zoneImagesOf(options, storage),
       port,
       shutdown: 'SIGTERM',
+      clock: CLOCK,
       dataDirectory: mounted ?? directory,
       url: (authority) => urlOf(login, authority),
       clientEnv: ({ host, port: published, url }) => ({

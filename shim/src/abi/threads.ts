@@ -7,7 +7,6 @@ import { microtask } from '../host/microtask.ts';
 import { Trap } from './errors.ts';
 import { DONE, type Guest } from './guest.ts';
 import type {} from './jspi.ts';
-import { runningThreadOf } from './running-thread.ts';
 import { MAIN, ThreadContext, type SuspendingFunction } from './thread-context.ts';
 import { ThreadNames, type Question } from './thread-names.ts';
 import { suspendingWait, type Lower } from './trampolines.ts';
@@ -87,7 +86,6 @@ export class Threads {
       { over: guest.suspensions.over, switching: guest.chain.switching },
     );
     guest.chain.currentThread = () => this.current;
-    runningThreadOf(guest.suspensions.host).current = guest.chain.currentThread;
     // These waits are not `guest.suspensions.suspend`, which would slow down every switch.
     guest.suspensions.onEnd(() => {
       for (const resume of [...this.#spare.splice(0), ...this.#resumptions.splice(0)]) resume?.(0);

@@ -60,7 +60,8 @@ export async function moveClock(
   const step = {
     offsetMs: timeMs - systemTimeMs,
     monotonicStepMs: Math.max(0, rules.monotonicStepMs?.(timeMs - nowMs) ?? 0),
-    waits: rules.waits ?? [],
+    waits: rules.waits,
+    timers: rules.timers,
   };
   const stepping = slot
     .request({ type: 'step-clock', step })

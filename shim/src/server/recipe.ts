@@ -69,10 +69,15 @@ export interface ClockRules {
    */
   monotonicStepMs?(stepMs: number): number;
   /**
-   * The names of the program's functions that check a deadline of their own thread against the wall clock.
-   * When that is set back, they go by the old time until the thread reads the clock elsewhere.
+   * The program's functions that check a deadline of their own thread, named as in a stack trace but without
+   * parameters. When the clock is set back, they go by the old time until the thread reads it elsewhere.
    */
   readonly waits?: readonly string[];
+  /**
+   * Its functions that use the wall clock only for intervals. They see no change of it. With any, each
+   * reading of a changed clock takes a stack trace.
+   */
+  readonly timers?: readonly string[];
 }
 
 /** How to run one server, beyond what its {@link Assets} say. */

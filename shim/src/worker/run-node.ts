@@ -169,7 +169,7 @@ async function runToEnd(host: Host, parts: NodeParts, signal: AbortSignal): Prom
 async function runProgram(
   program: Program,
   world: WorldParts,
-  parts: Pick<NodeParts, 'cli' | 'outside' | 'trace' | 'http' | 'direct'> & {
+  parts: Pick<NodeParts, 'cli' | 'outside' | 'trace' | 'http' | 'direct' | 'clock'> & {
     readonly stack: Stack;
     readonly signal: AbortSignal;
     readonly onstarted: () => void;
@@ -198,6 +198,7 @@ async function runProgram(
     trace,
     extension,
     extensionFor,
+    clock: parts.clock,
     outside,
     signal,
   });

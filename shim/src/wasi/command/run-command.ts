@@ -13,6 +13,7 @@ import { ComponentInstance } from './component-instance.ts';
 import { PROC_EXIT } from '../imports.ts';
 import { loadLayer } from '../layers.ts';
 import type { Outside } from '../outside.ts';
+import type { SteppedClock } from '../stepped-clock.ts';
 import { ProcessHost, signalOf } from '../processes/host.ts';
 import {
   ProgramError,
@@ -39,6 +40,8 @@ export type Outcome =
 
 /** What a command can be run with. */
 export interface RunOptions {
+  /** The clocks of a server, which are told which thread reads them. */
+  readonly clock?: SteppedClock | undefined;
   /** Shows each call; costs nothing when left out. */
   readonly trace?: Trace | undefined;
   readonly extension?: Extension | undefined;
@@ -99,7 +102,8 @@ class Run {
   readonly #tracer: ProgramTracer | undefined;
 
   constructor(host: Host, program: Program, parts: WorldParts, options: RunOptions) {
-    const { trace, extension, outside } = options;
+    const { trace, extension, outside, clock } = options;
+    if (clock) clock.reader = () => this.#component?.threads?.current ?? 0;
     this.#options = options;
     this.#parts = parts;
     this.#host = host;

@@ -7,6 +7,7 @@ import type { Stack } from '../../net/stack.ts';
 import type { Connection } from '../../net/tcp/connection.ts';
 import { DelayedWire } from '../../net/tcp/delayed-wire.ts';
 import type { ClockStep, SteppedClock } from '../stepped-clock.ts';
+import { keepDeadlines, type DeadlineFunctions } from './old-deadlines.ts';
 
 /** What a server's package asks of its node. */
 export type ServerRequest =
@@ -15,7 +16,7 @@ export type ServerRequest =
   /** The answer has the number of TCP connections that the node has ever had with others. */
   | { readonly type: 'count-contacts' }
   | { readonly type: 'read-system-time' }
-  | { readonly type: 'step-clock'; readonly step: ClockStep }
+  | { readonly type: 'step-clock'; readonly step: ClockStep & DeadlineFunctions }
   | { readonly type: 'drop-connections' }
   | { readonly type: 'latency'; readonly ms: number }
   | { readonly type: 'fill-disk'; readonly isFull: boolean };
@@ -63,6 +64,7 @@ export async function controlServer(
     case 'read-system-time':
       return { systemTimeMs: node.host.systemTime() };
     case 'step-clock':
+      node.clock.correction ??= keepDeadlines(node.clock, request.step);
       node.clock.step(request.step);
       // The threads that the step has woken run before those of the next request.
       await node.host.nextTask();
