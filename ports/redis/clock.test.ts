@@ -74,15 +74,14 @@ suite('the clock and unref', async () => {
 
   test('calls take effect in their order, and invalid ones not at all', async () => {
     const server = await start();
-    const { set, advance } = server.clock;
-    await Promise.all([set(new Date('2020-06-01')), advance(DAY_MS), advance(DAY_MS)]);
-    for (const call of [set('soon'), set(-1), set('2200-01-01'), advance(-1), advance(1e15)].map(
-      (each) => assert.rejects(each, { name: 'TypeError', code: 'ERR_INVALID_OPTION' }),
-    ))
-      await call;
+    const { clock } = server;
+    await Promise.all([clock.set('2020-06-01'), clock.advance(DAY_MS), clock.advance(DAY_MS)]);
+    const refusal = { name: 'TypeError', code: 'ERR_INVALID_OPTION' };
+    for (const time of ['soon', -1, '2200-01-01']) await assert.rejects(clock.set(time), refusal);
+    for (const ms of [-1, 1e15]) await assert.rejects(clock.advance(ms), refusal);
     assert.equal(await dayOf(server), '2020-06-03');
     await server.stop();
-    await assert.rejects(advance(1), { code: 'ERR_SERVER_ENDED' });
+    await assert.rejects(clock.advance(1), { code: 'ERR_SERVER_ENDED' });
   });
 
   test('an unreferenced server finishes its calls, lets the process exit, and keeps synced data', async () => {

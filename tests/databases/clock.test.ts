@@ -21,8 +21,7 @@ async function connect(server: Server) {
   const socket = await open(server);
   const send = async (request: string): Promise<string> => {
     socket.write(`${request}\r\n`);
-    const [answer] = await Promise.race([once(socket, 'data'), once(socket, 'end')]);
-    return String(answer).trim();
+    return String(await Promise.race([once(socket, 'data'), once(socket, 'end')])).trim();
   };
   return { send, [Symbol.dispose]: () => socket.destroy() };
 }

@@ -1,10 +1,13 @@
 /** How a test changes the time that a server's program sees. */
 import { JsonValue } from '../json.ts';
-import type { ClockRules, Recipe } from './recipe.ts';
+import type { Recipe } from './recipe.ts';
 import type { Supervisor } from './supervisor.ts';
 
 /** Microseconds since 1970 are exact in a number until 2255. */
 const LATEST_MS = Date.UTC(2200, 0) - 1;
+
+/** The monotonic clock must stay below the instants that never come, and memcached counts 136 years. */
+const LONGEST_UPTIME_MS = 100 * 365.25 * 86_400_000;
 
 const ISO = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d(?::?\d\d)?)?)?$/i;
 
@@ -51,27 +54,24 @@ export async function moveClock(
 ): Promise<void> {
   const { slot } = supervisor;
   // This thread's clock may be a fake one.
-  const reading = slot.request({ type: 'read-system-time' });
-  const { systemTimeMs = NaN } = await supervisor.inTime('setting the clock', reading);
-  const nowMs = systemTimeMs + supervisor.clockOffsetMs;
+  const reading = slot.request({ type: 'read-clocks' });
+  const { clocks } = await supervisor.inTime('setting the clock', reading);
+  if (clocks === undefined) throw new Error("the server's worker has not told its time");
+  const nowMs = clocks.systemMs + supervisor.clockOffsetMs;
   const timeMs = choose(nowMs);
-  checkRange(new JsonValue(timeMs, [name]), timeMs, title, rules);
+  const argument = new JsonValue(timeMs, [name]);
+  const { latestMs = LATEST_MS, waits, timers } = rules;
+  if (timeMs < 0 || timeMs > latestMs) {
+    const range = `between 1970 and ${new Date(latestMs).toISOString()}`;
+    throw argument.error(`the clock of ${title} must stay ${range}`);
+  }
+  const monotonicStepMs = Math.max(0, rules.monotonicStepMs?.(timeMs - nowMs) ?? 0);
+  if (clocks.monotonicMs + monotonicStepMs > LONGEST_UPTIME_MS)
+    throw argument.error(`${title} can go forward by only 100 years in all; restore it first`);
   supervisor.touch();
-  const step = {
-    offsetMs: timeMs - systemTimeMs,
-    monotonicStepMs: Math.max(0, rules.monotonicStepMs?.(timeMs - nowMs) ?? 0),
-    waits: rules.waits,
-    timers: rules.timers,
-  };
+  const offsetMs = timeMs - clocks.systemMs;
   const stepping = slot
-    .request({ type: 'step-clock', step })
-    .then(() => (supervisor.clockOffsetMs = step.offsetMs));
+    .request({ type: 'step-clock', step: { offsetMs, monotonicStepMs, waits, timers } })
+    .then(() => (supervisor.clockOffsetMs = offsetMs));
   await supervisor.inTime('setting the clock', stepping);
-}
-
-function checkRange(value: JsonValue, timeMs: number, title: string, rules: ClockRules): void {
-  const latestMs = rules.latestMs ?? LATEST_MS;
-  if (timeMs >= 0 && timeMs <= latestMs) return;
-  const range = `between 1970 and ${new Date(latestMs).toISOString()}`;
-  throw value.error(`the clock of ${title} must stay ${range}`);
 }

@@ -17,9 +17,12 @@ export function withKeepAlive(connection: TCPSocketOpenInfo): TCPSocketOpenInfo 
     type: 'bytes',
     async pull(controller) {
       const { done, value } = await keepAlive(reader.read());
-      if (!done) return controller.enqueue(value);
-      controller.close();
-      controller.byobRequest?.respond(0);
+      if (done) {
+        controller.close();
+        controller.byobRequest?.respond(0);
+      } else {
+        controller.enqueue(value);
+      }
     },
     cancel: (reason) => reader.cancel(reason),
   });

@@ -3,9 +3,6 @@ import type { Cancel, Clock } from '../host/clock.ts';
 import type { Host } from '../host/host.ts';
 import { wallClockOf, type WallClock } from '../host/wall-clock.ts';
 
-/** The monotonic clock must stay below the instants that never come, and memcached counts 136 years. */
-const LONGEST_LEAD_MS = 100 * 365.25 * 86_400_000;
-
 /** A change of a server's clocks. */
 export interface ClockStep {
   /** How far the wall clock is ahead of the system's from now on. */
@@ -63,8 +60,6 @@ export class SteppedClock implements Clock {
   }
 
   step({ offsetMs, monotonicStepMs }: ClockStep): void {
-    if (this.#leadMs + monotonicStepMs > LONGEST_LEAD_MS)
-      throw new Error("the server's clock has gone forward by 100 years in all; restore it first");
     this.#wall.offset = Math.round(offsetMs * 1000);
     this.#leadMs += monotonicStepMs;
     for (const fire of [...this.#timers]) if (this.#timers.has(fire)) fire();

@@ -15,7 +15,7 @@ export type ServerRequest =
   | { readonly type: 'freeze'; readonly files: Readonly<Record<string, Uint8Array>> }
   /** The answer has the number of TCP connections that the node has ever had with others. */
   | { readonly type: 'count-contacts' }
-  | { readonly type: 'read-system-time' }
+  | { readonly type: 'read-clocks' }
   | { readonly type: 'step-clock'; readonly step: ClockStep & DeadlineFunctions }
   | { readonly type: 'drop-connections' }
   | { readonly type: 'latency'; readonly ms: number }
@@ -25,7 +25,8 @@ export type ServerRequest =
 export interface ServerAnswer {
   readonly frozen?: FrozenDisk | undefined;
   readonly contacts?: number;
-  readonly systemTimeMs?: number;
+  /** The system's time, and the program's monotonic one. */
+  readonly clocks?: { readonly systemMs: number; readonly monotonicMs: number };
   /** Whether the program has exited, which the node reports only when it has released everything. */
   readonly isEnding?: boolean;
 }
@@ -61,8 +62,8 @@ export async function controlServer(
       return { frozen: await freezeRoot(node, request.files) };
     case 'count-contacts':
       return { contacts: stack.clients.contacts };
-    case 'read-system-time':
-      return { systemTimeMs: node.host.systemTime() };
+    case 'read-clocks':
+      return { clocks: { systemMs: node.host.systemTime(), monotonicMs: node.clock.now() } };
     case 'step-clock':
       node.clock.correction ??= keepDeadlines(node.clock, request.step);
       node.clock.step(request.step);

@@ -5,7 +5,7 @@
 import type { SteppedClock } from '../stepped-clock.ts';
 
 /** The system calls that read the wall clock again when their time is up, and wait on if it is early. */
-const KERNEL_WAITS = ['__kernel_futex_time64', '__kernel_clock_nanosleep_time64'];
+const kernelWaits = ['__kernel_futex_time64', '__kernel_clock_nanosleep_time64'];
 
 /** The frames of the shim, the kernel and the C library take up to 24 of these. */
 const FRAMES = 32;
@@ -22,7 +22,7 @@ export function keepDeadlines(
   { waits = [], timers = [] }: DeadlineFunctions,
 ): NonNullable<SteppedClock['correction']> {
   const first = clock.offset;
-  const isInWait = callerTest([...KERNEL_WAITS, ...waits]);
+  const isInWait = callerTest([...kernelWaits, ...waits]);
   const isInTimer = timers.length > 0 ? callerTest(timers) : undefined;
   /** The offset at each thread's last reading, from which its deadline stems. */
   const seen = new Map<number, number>();
