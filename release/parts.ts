@@ -39,7 +39,7 @@ const shortFiles = matching('ports/redis/!(redis|numbers)');
 const longFiles = matching('ports/{redis,leveldb,lmdb,libffi}/* ports/sqlite/{browser,programs}');
 
 /** What `make gallery TEST=1` runs. Each file is a part, so that it needs only its own ports. */
-export const portParts = matching('ports/*/*').map((file): NodePart => {
+export const portParts = matching('ports/!(shared)/*').map((file): NodePart => {
   if (longFiles.includes(file))
     return { ...portPart('gallery', file), long: !shortFiles.includes(file) };
   const setup = /^postgres(-client)?$/.test(folderOf(file)) ? ['postgres'] : ['gallery'];

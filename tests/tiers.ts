@@ -22,7 +22,7 @@ const shim = node('shim', 'shim/{src,generate}/**/*', {
 });
 const tools = node(
   'tools',
-  'tests/support/**/* {release,tools}/**/* bench/publish/* tests/package/{package,types,worker-size}',
+  'tests/support/**/* {release,tools}/**/* ports/shared/* bench/publish/* tests/package/{package,types,worker-size}',
   { needs, ofCheckout },
 );
 /** Some of the tests of `chromium`, in the whole browser. */

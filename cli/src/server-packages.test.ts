@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { longOnly } from '../../tests/support/settings.ts';
 import { parseServers, urlVariable } from './server-packages.ts';
@@ -32,6 +33,17 @@ test('a file is a string or bytes, and a repeated key makes a list', (t) => {
     return `init=@${directory}/a ${index}`;
   });
   assert.deepEqual(optionsOf(...words), { init: contents });
+});
+
+test("a folder is a URL, and so is a file for a database's init", (t) => {
+  const folder = temporaryDirectory(t);
+  const file = join(folder, 'a #1.sql');
+  writeFileSync(file, '');
+  const requests = parseServers(['db', `site=@${folder}`, 'postgres-18', `init=@${file}`]);
+  assert.deepEqual(
+    requests.flatMap(({ options }) => Object.values(options)),
+    [folder, file].map((path) => pathToFileURL(path)),
+  );
 });
 
 test('mistakes are named', () => {

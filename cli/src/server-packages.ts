@@ -1,6 +1,8 @@
 /** The server packages that a user names on the command line, and their options. */
 import { constants, isUtf8 } from 'node:buffer';
+import { statSync } from 'node:fs';
 import { basename, extname } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { userFiles } from '../../shim/src/server/index.ts';
 import { importServer } from '../../shim/src/stack/index.ts';
 import { fileError, messageOf, ToolError } from '../../builder/errors.ts';
@@ -32,6 +34,9 @@ export type StartServer = (options: object) => Promise<RunningServer | undefined
 /** `KEY=TEXT`, `KEY=@FILE` or `KEY:=JSON`, where KEY may be `OPTION.MEMBER`. */
 const OPTION = /^(\w+)(?:\.([^=]+?))?(:=|=@|=)(.*)$/s;
 
+/** The packages whose `init` needs to know where a file is, for its messages and for the files that it includes. */
+const DATABASE = /^(@backtab\/)?(postgres|mariadb)[^/]*$/;
+
 /**
  * Reads names of servers, each followed by its options.
  *
@@ -43,21 +48,21 @@ export function parseServers(words: readonly string[]): ServerRequest[] {
     const [, key, member, operator = '', text = ''] = OPTION.exec(word) ?? [];
     if (key === undefined) {
       if (word.startsWith('-')) throw new ToolError(`${word} must come before the first server`);
-      if (requests.some(({ name }) => name === word)) {
+      if (requests.some((each) => each.name === word)) {
         throw new ToolError(`the server ${word} is named twice; name it once`);
       }
       requests.push({ name: word, options: dictionary() });
       continue;
     }
-    const options = requests.at(-1)?.options;
+    const { name = '', options } = requests.at(-1) ?? {};
     if (options === undefined) throw new ToolError(`the option ${key} must follow its server`);
-    const value = valueOf(key, operator, text);
+    const value = valueOf(key, operator, text, key === 'init' && DATABASE.test(name));
     if (member === undefined) {
       add(options, key, value);
       continue;
     }
     const members = (options[key] ??= dictionary());
-    if (typeof members !== 'object' || Array.isArray(members) || ArrayBuffer.isView(members)) {
+    if (Object.prototype.toString.call(members) !== '[object Object]') {
       throw new ToolError(`the option ${key} is given both as a value and with members`);
     }
     // cast: it is an object that was made here, or parsed from JSON.
@@ -75,10 +80,13 @@ function add(options: Record<string, unknown>, key: string, value: unknown): voi
   options[key] = Object.hasOwn(options, key) ? [options[key], value].flat() : value;
 }
 
-function valueOf(key: string, operator: string, text: string): unknown {
+/** @param takesUrl - Whether a file is given as its URL, as a folder always is. */
+function valueOf(key: string, operator: string, text: string, takesUrl: boolean): unknown {
   if (operator === '=') return text;
   try {
     if (operator === ':=') return JSON.parse(text);
+    const status = statSync(text);
+    if (status.isDirectory() || (takesUrl && status.isFile())) return pathToFileURL(text);
     const content = userFiles.readFileOfAnySize(text);
     if (content.length > constants.MAX_STRING_LENGTH) return content;
     return isUtf8(content) && !content.includes(0) ? content.toString() : content;

@@ -1,14 +1,23 @@
 /** The commands that the client `mariadb` handles itself. Texts have one character for each byte. */
 
 /** What a command does to a script. `ignore` is for those that affect only the client's output. */
-type Action = 'charset' | 'clear' | 'delimiter' | 'ignore' | 'quit' | 'refuse' | 'send' | 'use';
+type Action =
+  | 'charset'
+  | 'clear'
+  | 'delimiter'
+  | 'ignore'
+  | 'quit'
+  | 'refuse'
+  | 'send'
+  | 'source'
+  | 'use';
 
 /** A command as a script has it. */
 export interface Command {
   readonly name: string;
   readonly action: Action;
   readonly takesArgument: boolean;
-  /** Its first argument without quotes, or `''`. */
+  /** Its first argument without quotes, or `''`. That of `source` is the rest of the line. */
   readonly argument: string;
   /** The length of the text up to the end of that argument. */
   readonly length: number;
@@ -25,7 +34,7 @@ const COMMANDS: readonly Entry[] = [
   ['clear', 'c', 'clear'],
   ['quit', 'q', 'quit'],
   ['exit', 'q', 'quit'],
-  ['source', '.', 'refuse', true],
+  ['source', '.', 'source', true],
   ['system', '!', 'refuse', true],
   ['connect', 'r', 'refuse', true],
   ['edit', 'e', 'refuse'],
@@ -63,6 +72,11 @@ export function commandOf(bytes: Uint8Array): Command | undefined {
   const text = charactersOf(bytes.subarray(0, LONGEST_COMMAND));
   const isShort = text.startsWith('\\');
   const start = isShort ? 2 : name.length;
+  if (action === 'source') {
+    const [line = ''] = text.slice(start).split('\n', 1);
+    const argument = line.replaceAll(/^[\0- ]+|[\0- ;]+$/g, '').replace(/^(['"])(.*)\1$/, '$2');
+    return { name, action, takesArgument, argument, length: start + line.length };
+  }
   const [all = '', quote = '', quoted, bare = ''] = ARGUMENT.exec(text.slice(start)) ?? [];
   if (!isShort && !takesArgument && all !== '') return undefined;
   const word = quoted?.replaceAll(quote + quote, quote) ?? bare;

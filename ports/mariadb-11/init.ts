@@ -1,8 +1,18 @@
-/** Loads the scripts and dumps of the option `init`. */
+/** Loads the scripts, dumps and folders of the option `init`. */
 import type { Running } from 'backtab/server';
-import { namedScripts, narrowed, readScript, type Script } from '../shared/scripts.ts';
-import { inSession, MariaDBError, type Login } from './protocol.ts';
+import { find } from '../shared/places.ts';
+import {
+  decoded,
+  failureOf,
+  reasonOf,
+  stepsOf,
+  type Script,
+  type Source,
+  type Step,
+} from '../shared/scripts.ts';
+import { inSession, MariaDBError, type Login, type Session } from './protocol.ts';
 import { runScript } from './script.ts';
+import { newClientState } from './statements.ts';
 
 /** The remedies for what commonly goes wrong with a file from elsewhere, by the error's number. */
 const HINTS: Readonly<Record<number, string>> = {
@@ -13,30 +23,56 @@ const HINTS: Readonly<Record<number, string>> = {
   4166: 'Give the data to the server with the option files, and leave out LOCAL.',
 };
 
-/** How files of zip, xz, bzip2 and 7-Zip begin. */
-const PACKED = /^(PK..[^ -~]\0|\xfd7zXZ|BZh\d1AY&SY|7z\xbc\xaf)/s;
+/** How deeply `source` may nest. A script has no conditions, so one that includes itself never ends. */
+const MAX_DEPTH = 32;
+
+/** An error that names its file. Its cause is the original one. */
+class ScriptError extends Error {}
 
 /** Loads each script in a session of its own. @throws Error at the first statement that fails. */
 export async function load(
-  init: Script | readonly Script[],
+  init: Source | readonly Source[],
   running: Running,
   login: Login,
 ): Promise<void> {
-  for (const [name, each] of namedScripts(init)) {
+  for (const step of await stepsOf('MariaDB', init)) {
     try {
-      const script = narrowed(await readScript(each));
-      if (PACKED.test(String.fromCharCode(...script.subarray(0, 10))))
-        throw new Error('it is compressed, but not with gzip or zstd; unpack it first');
-      await inSession(await running.connect(), login, async (session) => {
-        await runScript(session, script);
-        // Without autocommit, the end of the session would drop the rows.
-        await session.query('COMMIT');
-      });
-    } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      const hint = cause instanceof MariaDBError ? (HINTS[cause.errno] ?? []) : [];
-      const lines = [`MariaDB cannot load the option ${name}: ${reason}`, hint].flat();
-      throw new Error(lines.join('\n'), { cause });
+      if (step.kind === 'directory-dump')
+        throw new Error(`${step.root.name} is a dump of PostgreSQL; give one of mariadb-dump`);
+      await inSession(await running.connect(), login, (session) => runStep(step, session));
+    } catch (error) {
+      const cause = error instanceof ScriptError ? error.cause : error;
+      const hint = cause instanceof MariaDBError ? HINTS[cause.errno] : undefined;
+      throw Object.assign(failureOf('MariaDB', step, error, hint), { cause });
     }
   }
+}
+
+async function runStep({ scripts, root, option, kind }: Step, session: Session): Promise<void> {
+  const runFile = async (
+    { place, bytes }: Script,
+    client = newClientState(),
+    depth = 0,
+  ): Promise<void> => {
+    const include = async (path: string, line: number): Promise<void> => {
+      let script: Script;
+      try {
+        if (depth === MAX_DEPTH) throw new Error('the file includes itself; remove this command');
+        const found = await find(path, place, root);
+        script = { ...found, bytes: await decoded(found.bytes) };
+      } catch (cause) {
+        throw new Error(`line ${line}: source ${path}: ${reasonOf(cause)}`, { cause });
+      }
+      await runFile(script, client, depth + 1);
+    };
+    try {
+      await runScript(session, bytes, { client, include, joinsBodies: kind === 'migration' });
+    } catch (cause) {
+      if (cause instanceof ScriptError || place.name === option) throw cause;
+      throw new ScriptError(`${place.name}: ${reasonOf(cause)}`, { cause });
+    }
+  };
+  for (const script of scripts) await runFile(script);
+  // Without autocommit, the end of the session would drop the rows.
+  await session.query('COMMIT');
 }

@@ -12,9 +12,10 @@ import {
 import { assets } from '../shared/assets.ts';
 import { readInit } from '../shared/scripts.ts';
 import { CLOCK } from './clock.ts';
+import { warnOfDockerVariables } from '../shared/warnings.ts';
 import { checkVersion, DATA, dataDirectoryOf, hasData, USUAL_DIRECTORY } from './directories.ts';
 import { load } from './init.ts';
-import { environmentOf, loginOf, setUpScriptOf, urlOf } from './login.ts';
+import { dockerVariablesOf, environmentOf, loginOf, setUpScriptOf, urlOf } from './login.ts';
 import { inSession, MariaDBError, type Login } from './protocol.ts';
 import type { MariaDBOptions } from './server.ts';
 import { argumentsOf, isOn, settingOf } from './settings.ts';
@@ -81,6 +82,7 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
   async recipe(options, storage, origin) {
     const { init, port = Number(settingOf(options, 'port') ?? 3306) } = options;
     const login = loginOf(options);
+    warnOfDockerVariables('MariaDB', dockerVariablesOf(login), options, storage);
     const directory = await dataDirectoryOf(settingOf(options, 'datadir'), storage);
     const isNew = await prepare(directory, options, storage);
     const isSetUp = origin && JSON.stringify(login) === JSON.stringify(loginOf(origin));

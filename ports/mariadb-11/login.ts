@@ -1,4 +1,5 @@
 /** The user, password and database of the options, for the server and for its clients. */
+import type { DockerVariables } from '../shared/warnings.ts';
 import { hashOf, identifier, type Login } from './protocol.ts';
 
 /** The user that every data directory has. */
@@ -11,6 +12,18 @@ export interface FullLogin extends Login {
 
 export function loginOf({ user = ROOT, password, database = 'test' }: Partial<Login>): FullLogin {
   return { user, password, database };
+}
+
+/** What the Docker images have in place of the options. */
+export function dockerVariablesOf({ user, password, database }: FullLogin): DockerVariables {
+  return [
+    [/^(MARIADB|MYSQL)_((RANDOM_)?ROOT_)?PASSWORD(_HASH)?$/, 'password', password],
+    [/^(MARIADB|MYSQL)_USER$/, 'user', user],
+    [/^(MARIADB|MYSQL)_DATABASE$/, 'database', database],
+    [/^(MARIADB|MYSQL)_ROOT_HOST$/, 'init', '%'],
+    [/^(MARIADB|MYSQL)_(REPLICATION_\w+|MASTER_(HOST|PORT))$/, 'init'],
+    [/^(MARIADB|MYSQL)_(EXTRA_FLAGS|CHARACTER_SET|COLLATE)$/, 'settings'],
+  ];
 }
 
 /** @param authority - `HOST:PORT` */

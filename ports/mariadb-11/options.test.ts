@@ -90,7 +90,7 @@ test('a script that cannot be read, or that needs the client, fails with the cau
   const causes = new Map<string | Uint8Array, RegExp>([
     [gzipSync('DO 1;'.repeat(1000)).subarray(0, 30), /truncated or corrupt/],
     [Buffer.from('BZh91AY&SY'), /not with gzip/],
-    ['DO 1;\nsource more.sql', /line 2: the client's command source/],
+    ['DO 1;\nsource more.sql', /line 2: source more\.sql: .* cannot be read/],
     ['CREATE PROCEDURE p() BEGIN DO 1; END', /needs DELIMITER/],
   ]);
   for (const [init, cause] of causes) await assert.rejects(start({ init }), cause);

@@ -8,6 +8,14 @@ const [DUPLICATE_KEY, SYNTAX_ERROR] = [1062, 1064];
 /** The group is the table's database, if the statement names it. */
 const INSERTS_ZONE_NAME = /^INSERT\s+(?:INTO\s*)?([`"]?mysql[`"]?\s*\.\s*)?[`"]?time_zone_name\b/i;
 
+/** How a script is run. */
+export interface RunOptions extends ScriptOptions {
+  /** Runs the file of a `source` command. */
+  readonly include?: (path: string, line: number) => Promise<void>;
+  /** Whether a routine needs no `DELIMITER`, as for the migration tools that let the server split a file. */
+  readonly joinsBodies?: boolean;
+}
+
 /**
  * Resolves to the rows of the last statement that has a result.
  *
@@ -16,17 +24,38 @@ const INSERTS_ZONE_NAME = /^INSERT\s+(?:INTO\s*)?([`"]?mysql[`"]?\s*\.\s*)?[`"]?
 export async function runScript(
   session: Session,
   script: Uint8Array,
-  options?: ScriptOptions,
+  options: RunOptions = {},
 ): Promise<Row[]> {
   let rows: Row[] = [];
-  for (const { sql, offset } of statementsOf(script, session, options)) {
+  const statements = statementsOf(script, session, options);
+  /** Only the server knows where a body ends, and it runs nothing of a statement that it cannot parse. */
+  const runJoined = async (first: Uint8Array): Promise<Row[] | undefined> => {
+    for (let sql = first; ;) {
+      try {
+        return await run(session, sql);
+      } catch (error) {
+        const next = options.joinsBodies === true && isCutOff(error, sql) && statements.next();
+        if (next === false || next.done === true) throw error;
+        sql = binary.concatenate([sql, bytesOf(';\n'), next.value.sql]);
+      }
+    }
+  };
+  for (const { sql, offset, isSource = false } of statements) {
+    if (isSource) {
+      await options.include?.(textOf(sql), lineOf(script, offset));
+      continue;
+    }
     try {
-      rows = (await run(session, sql)) ?? rows;
+      rows = (await runJoined(sql)) ?? rows;
     } catch (error) {
       if (!(error instanceof MariaDBError)) throw error;
       const lines = [
         `error ${error.errno} at line ${lineOf(script, offset)}: ${error.message}`,
-        ...hintsFor(error, sql),
+        ...(isCutOff(error, sql) && /\bBEGIN\b/i.test(textOf(sql)) && options.joinsBodies !== true
+          ? [
+              'A statement that contains semicolons needs DELIMITER // before it, and // at its end.',
+            ]
+          : []),
       ];
       throw new MariaDBError(error.errno, lines.join('\n'));
     }
@@ -50,10 +79,8 @@ async function run(session: Session, sql: Uint8Array): Promise<Row[] | undefined
   }
 }
 
-/** The remedy for a syntax error that the way of running the script may have caused. */
-function hintsFor({ errno, message }: MariaDBError, sql: Uint8Array): string[] {
-  if (errno !== SYNTAX_ERROR) return [];
-  return message.includes("near ''") && /\bBEGIN\b/i.test(textOf(sql))
-    ? ['A statement that contains semicolons needs DELIMITER // before it, and // at its end.']
-    : [];
+/** Whether a statement has failed because it ends inside a compound statement. */
+function isCutOff(error: unknown, sql: Uint8Array): boolean {
+  if (!(error instanceof MariaDBError) || error.errno !== SYNTAX_ERROR) return false;
+  return error.message.includes("near ''") && /\b(BEGIN|THEN|LOOP|DO|REPEAT)\b/i.test(textOf(sql));
 }

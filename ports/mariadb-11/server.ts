@@ -2,6 +2,7 @@ import {
   bytesOf,
   JsonValue,
   read,
+  type Files,
   type Server,
   type ServerClock,
   type ServerFaults,
@@ -17,8 +18,11 @@ import { runScript } from './script.ts';
 
 export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
-/** SQL text, or the bytes or URL of a script or a dump, plain or compressed with gzip or zstd. */
-export type InitScript = string | Uint8Array | Blob | URL;
+/**
+ * SQL text, or the bytes or URL of a script or a dump, plain or compressed with gzip or zstd. A folder of
+ * migrations is a file URL, or its files by relative path.
+ */
+export type InitScript = string | Uint8Array | Blob | URL | Files;
 
 /** The options of MariaDB. */
 export interface MariaDBOptions extends ServerOptions {

@@ -8,13 +8,26 @@ export interface Statement {
   readonly sql: Uint8Array;
   /** Where it begins in the script. */
   readonly offset: number;
+  /** Whether it is the command `source`. `sql` is then the path. */
+  readonly isSource?: boolean;
 }
 
 /** How a script is read. */
 export interface ScriptOptions {
   /** Keeps what the client drops: the CR of CRLF, and comments in statements. */
   readonly isVerbatim?: boolean;
+  /** With this, `source` is allowed. */
+  readonly client?: ClientState;
 }
+
+/** What commands have set, which a script shares with those that it includes. */
+export interface ClientState {
+  delimiter: Uint8Array;
+  doubleByte?: RegExp | undefined;
+}
+
+/** The state of a client that has just started. */
+export const newClientState = (): ClientState => ({ delimiter: SEMICOLON });
 
 type Mode = Pick<Session, 'escapingQuotes'>;
 
@@ -67,9 +80,9 @@ const DOUBLE_BYTES = new Map([
 export function statementsOf(
   script: Uint8Array,
   mode: Mode,
-  { isVerbatim = false }: ScriptOptions = {},
+  options: ScriptOptions = {},
 ): Generator<Statement> {
-  return new Splitter(script, mode, isVerbatim).statements();
+  return new Splitter(script, mode, options).statements();
 }
 
 /** The number of the line that has an offset. */
@@ -82,15 +95,17 @@ class Splitter {
   readonly #mode: Mode;
   readonly #isVerbatim: boolean;
   readonly #keepsCR: boolean;
-  #delimiter = codesOf(';');
-  #doubleByte: RegExp | undefined;
+  readonly #client: ClientState;
+  readonly #allowsSource: boolean;
   #at = 0;
   /** Where the present statement begins. Its text is `#pieces`, and then the script from `#kept` to `#at`. */
   #start: number | undefined;
   #pieces: Uint8Array[] = [];
   #kept = 0;
 
-  constructor(script: Uint8Array, mode: Mode, isVerbatim: boolean) {
+  constructor(script: Uint8Array, mode: Mode, { isVerbatim = false, client }: ScriptOptions) {
+    this.#client = client ?? newClientState();
+    this.#allowsSource = client !== undefined;
     this.#script = script;
     this.#mode = mode;
     this.#isVerbatim = isVerbatim;
@@ -103,7 +118,7 @@ class Splitter {
     if (this.#has(BOM)) this.#at = BOM.length;
     while (this.#at < script.length) {
       const byte = script[this.#at] ?? 0;
-      if (this.#has(this.#delimiter)) yield* this.#finish(this.#delimiter.length);
+      if (this.#has(this.#client.delimiter)) yield* this.#finish(this.#client.delimiter.length);
       else if (byte === BACKSLASH && !this.#has(NULL)) yield* this.#shortCommand();
       else if (byte <= SPACE) this.#at++;
       else if (this.#skipComment(byte)) continue;
@@ -127,7 +142,7 @@ class Splitter {
     } else if (
       command === undefined ||
       (command.action === 'use' && command.argument === '') ||
-      [this.#delimiter, SEMICOLON, GO].some((ending) => this.#find(ending, at, end) < end)
+      [this.#client.delimiter, SEMICOLON, GO].some((ending) => this.#find(ending, at, end) < end)
     ) {
       this.#start = this.#kept = at;
     } else {
@@ -166,7 +181,8 @@ class Splitter {
     }
     // mariadb-binlog puts commands into comments.
     const end = this.#find(COMMENT_END, at, lineEnd);
-    const argumentEnd = this.#peek(2) === '\\d' ? end : this.#find(this.#delimiter, at + 2, end);
+    const argumentEnd =
+      this.#peek(2) === '\\d' ? end : this.#find(this.#client.delimiter, at + 2, end);
     const command = this.#commandBefore(argumentEnd);
     if (command === undefined)
       throw this.#error(
@@ -176,7 +192,12 @@ class Splitter {
     this.#omit(at + 2);
     yield* this.#run(command, at);
     if (command.takesArgument)
-      this.#omit(Math.min(end, this.#find(this.#delimiter, at + 2, end) + this.#delimiter.length));
+      this.#omit(
+        Math.min(
+          end,
+          this.#find(this.#client.delimiter, at + 2, end) + this.#client.delimiter.length,
+        ),
+      );
   }
 
   *#run({ name, action, argument }: Command, offset: number): Generator<Statement> {
@@ -185,7 +206,7 @@ class Splitter {
         yield { sql: codesOf(`USE ${identifier(argument)}`), offset };
         break;
       case 'charset':
-        this.#doubleByte = DOUBLE_BYTES.get(argument.toLowerCase());
+        this.#client.doubleByte = DOUBLE_BYTES.get(argument.toLowerCase());
         yield { sql: codesOf(`SET NAMES ${identifier(argument)}`), offset };
         break;
       case 'delimiter':
@@ -194,7 +215,7 @@ class Splitter {
             offset,
             'DELIMITER needs a space and a delimiter without a backslash, such as //',
           );
-        this.#delimiter = codesOf(argument);
+        this.#client.delimiter = codesOf(argument);
         break;
       case 'send':
         yield* this.#finish(0);
@@ -205,11 +226,15 @@ class Splitter {
       case 'quit':
         this.#omit(this.#script.length);
         break;
+      case 'source':
       case 'refuse':
-        throw this.#error(
-          offset,
-          `the client's command ${name} is not supported; give the option init only SQL, with several files in an array`,
-        );
+        if (action === 'refuse' || !this.#allowsSource)
+          throw this.#error(
+            offset,
+            `the client's command ${name} is not supported here; remove it`,
+          );
+        yield { sql: codesOf(argument), offset, isSource: true };
+        break;
       case 'ignore':
     }
   }
@@ -284,7 +309,7 @@ class Splitter {
   }
 
   #width(): number {
-    return this.#doubleByte?.test(this.#peek(2)) === true ? 2 : 1;
+    return this.#client.doubleByte?.test(this.#peek(2)) === true ? 2 : 1;
   }
 
   #peek(count: number): string {

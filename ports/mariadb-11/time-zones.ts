@@ -1,7 +1,13 @@
 /** What a start needs for named time zones, beyond the tables of a new data directory. */
-import { absolute, textOf, type ServerOptions, type Storage } from 'backtab/server';
+import {
+  absolute,
+  binary,
+  textOf,
+  userFiles,
+  type ServerOptions,
+  type Storage,
+} from 'backtab/server';
 import { assets } from '../shared/assets.ts';
-import { readScript } from '../shared/scripts.ts';
 
 const ZONEINFO = '/usr/share/zoneinfo';
 
@@ -18,7 +24,8 @@ function resource(name: string): URL {
 export async function missingZonesOf(directory: string, storage: Storage): Promise<string> {
   const names = (await storage.read(`${directory}/mysql/time_zone_name.MAD`)) ?? '';
   if (names.length > ONE_PAGE_TABLE || !textOf(names).includes('Etc/UTC')) return '';
-  return textOf(await readScript(resource('zone-tables.bin')));
+  const url = userFiles.locate(resource('zone-tables.bin'));
+  return textOf(await binary.decompress(await userFiles.readWhole(url, 'check the URL')));
 }
 
 /** The images for the variable `TZ`. Without its file, the C library knows only a zone's present rule. */

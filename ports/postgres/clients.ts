@@ -44,7 +44,8 @@ export async function runClient(
   {
     input = '',
     files = {},
-  }: { input?: string | Uint8Array | undefined; files?: Files | undefined } = {},
+    cwd = '/',
+  }: { input?: string | Uint8Array | undefined; files?: Files | undefined; cwd?: string } = {},
 ): Promise<Uint8Array<ArrayBuffer>> {
   const env = { PGCLIENTENCODING: 'UTF8', ...target.env };
   const contents = Object.entries(files).map(([path, data]) => [path, bytesOf(data)] as const);
@@ -53,6 +54,7 @@ export async function runClient(
     argv0: `/usr/bin/${name}`,
     args,
     env,
+    cwd,
     files: Object.fromEntries(contents),
   });
   const writer = node.stdin.getWriter();
@@ -64,9 +66,18 @@ export async function runClient(
     node.exited,
   ]);
   if (status === 0) return stdout;
-  const stderr = textOf(errors);
+  throw clientError(name, status, textOf(errors), message);
+}
+
+/** @param message - Why the node has ended, if the client did not exit by itself. */
+export function clientError(
+  name: ClientName,
+  status: number,
+  stderr: string,
+  message?: string,
+): Error {
   const why = message ?? stderr.trimEnd().split('\n').slice(-20).join('\n');
-  throw Object.assign(new Error(`${name} failed with status ${status}: ${why}`), {
+  return Object.assign(new Error(`${name} failed with status ${status}: ${why}`), {
     status,
     stderr,
   });

@@ -1,51 +1,147 @@
-/** Loads the scripts and dumps of the option `init`. */
-import { textOf } from 'backtab/server';
-import { namedScripts, narrowed, readScript, type Script } from '../shared/scripts.ts';
-import { runClient, type Target } from './clients.ts';
+/** Loads the scripts, dumps and folders of the option `init`. */
+import { textOf, type Files } from 'backtab/server';
+import { resolve } from '../shared/places.ts';
+import { failureOf, reasonOf, stepsOf, type Source, type Step } from '../shared/scripts.ts';
+import { clientError, runClient, type Target } from './clients.ts';
+import { adaptClusterDump } from './cluster-dump.ts';
+import type { Login } from './protocol.ts';
+import { canFollow, resetScriptsOf, SEPARATOR } from './sessions.ts';
+import { Stage, WORKING_DIRECTORY } from './staging.ts';
+
+const TITLE = 'PostgreSQL';
+
+/** The remedies for what commonly goes wrong with a file from elsewhere. */
+const HINTS: readonly (readonly [RegExp, string])[] = [
+  [
+    /role ".*" does not exist/,
+    'Dump with --no-owner --no-acl, or create the role with the option user or an earlier script.',
+  ],
+  [
+    /invalid byte sequence for encoding "UTF8"/,
+    "Save the file as UTF-8, or begin it with a line such as SET client_encoding = 'WIN1252';",
+  ],
+  [
+    /can only be used in transaction blocks/,
+    'Unlike a migration tool, init begins no transaction; put BEGIN and COMMIT into the file.',
+  ],
+  [/syntax error at or near "[:$]"/, 'The placeholders of a migration tool are not replaced.'],
+];
 
 /** Loads each script in turn. @throws Error at the first statement that fails. */
-export async function load(init: Script | readonly Script[], target: Target): Promise<void> {
-  for (const [name, each] of namedScripts(init)) {
-    try {
-      const bytes = await contentsOf(each);
-      const files = { [`/${name}`]: bytes };
-      if (isArchive(bytes)) {
-        // The roles of the machine that was dumped do not exist here.
-        const args = ['--exit-on-error', '--no-owner', '--no-acl', '--dbname=', name];
-        await runClient('pg_restore', args, target, { files });
-      } else {
-        const args = ['-Xq', '--set=ON_ERROR_STOP=1', '--output=/dev/null', `--file=${name}`];
-        await runClient('psql', args, target, { files });
-      }
-    } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
-      throw new Error(`PostgreSQL cannot load the option ${name}: ${reason}${hintFor(reason)}`, {
-        cause,
-      });
+export async function load(
+  init: Source | readonly Source[],
+  login: Login,
+  target: Target,
+): Promise<void> {
+  let waiting: Stage[] = [];
+  const flush = async (): Promise<void> => {
+    if (waiting.length > 0) await runScripts(waiting, target);
+    waiting = [];
+  };
+  for (const [index, step] of (await stepsOf(TITLE, init)).entries()) {
+    const fail = (cause: unknown): never => {
+      throw failureOf(TITLE, step, cause, hintFor(reasonOf(cause)));
+    };
+    const archive = archiveOf(step);
+    if (archive === undefined) {
+      const scripts = step.scripts.map(({ place, bytes }) => ({
+        place,
+        bytes: adaptClusterDump(bytes, login),
+      }));
+      const stage = await Stage.of({ ...step, scripts }, index).catch(fail);
+      if (!canFollow(waiting, stage)) await flush();
+      waiting.push(stage);
+    } else {
+      await flush();
+      await restore(archive, step, target).catch(fail);
     }
+  }
+  await flush();
+}
+
+/** The files of a dump in the custom, tar or directory format, as `/dump`. */
+function archiveOf({ kind, scripts }: Step): Files | undefined {
+  if (kind === 'directory-dump')
+    return Object.fromEntries(scripts.map(({ place, bytes }) => [`/dump/${place.name}`, bytes]));
+  const bytes = scripts[0]?.bytes ?? new Uint8Array();
+  const isArchive = /^(PGDMP|toc\.dat\0)/.test(textOf(bytes.subarray(0, 8)));
+  return isArchive && scripts.length === 1 ? { '/dump': bytes } : undefined;
+}
+
+async function restore(files: Files, { root, option }: Step, target: Target): Promise<void> {
+  // The roles of the machine that was dumped do not exist here.
+  const args = ['--exit-on-error', '--no-owner', '--no-acl', '--dbname=', 'dump'];
+  try {
+    await runClient('pg_restore', args, target, { files });
+  } catch (cause) {
+    throw root.name === option ? cause : new Error(`${root.name}: ${reasonOf(cause)}`, { cause });
   }
 }
 
-/** The remedies for what commonly goes wrong with a file from elsewhere. */
-function hintFor(reason: string): string {
-  if (/role ".*" does not exist/.test(reason))
-    return '\nDump with --no-owner --no-acl, or create the role with the option user or an earlier script.';
-  return reason.includes('invalid byte sequence for encoding "UTF8"')
-    ? "\nSave the file as UTF-8, or begin it with a line such as SET client_encoding = 'WIN1252';"
-    : '';
+/** Runs the stages in one psql. */
+async function runScripts(stages: readonly Stage[], target: Target): Promise<void> {
+  const { first, between } = resetScriptsOf(stages);
+  const files = Object.fromEntries<string | Uint8Array>([
+    ...[WORKING_DIRECTORY, ...stages.flatMap(({ directories }) => directories)].map(
+      (path) => [path, ''] as const,
+    ),
+    ...stages.flatMap((stage) =>
+      [...stage.files].map(([path, { bytes }]) => [path, bytes] as const),
+    ),
+    ['/.init/first', first],
+    ['/.init/between', between],
+  ]);
+  const paths = stages.flatMap(({ scripts }, index) => [
+    ...(stages.length === 1 ? [] : [index === 0 ? '/.init/first' : '/.init/between']),
+    ...scripts,
+  ]);
+  const args = ['-Xq', '--set=ON_ERROR_STOP=1', '--output=/dev/null'];
+  try {
+    await runClient('psql', [...args, ...paths.map((path) => `--file=${path}`)], target, {
+      files,
+      cwd: WORKING_DIRECTORY,
+    });
+  } catch (error) {
+    throw explain(error, stages);
+  }
 }
 
-async function contentsOf(source: Script): Promise<Uint8Array> {
-  const stored = await readScript(source);
-  if (isArchive(stored)) return stored;
-  const bytes = narrowed(stored);
-  // psql would drop the rest of each line.
-  if (bytes.includes(0))
-    throw new Error('it is neither SQL in a known encoding nor a dump of pg_dump');
-  return bytes;
+/** Turns a failure of psql into that of the stage that was running, with the user's names for its files. */
+function explain(error: unknown, stages: readonly Stage[]): unknown {
+  // cast: any member of an error can be asked for.
+  const { status = 0, stderr = '' } = Object(error) as { status?: number; stderr?: string };
+  const outputs = stderr.split(`${SEPARATOR}\n`);
+  const stage = stages[outputs.length - 1];
+  if (stage === undefined) return error;
+  const output = outputs.at(-1) ?? '';
+  const [, missing] = /error: (.*): No such file or directory\n$/.exec(output) ?? [];
+  const named = output
+    .replaceAll(/(?<=^psql:).+?(?=:\d+: )/gm, (path) => {
+      return stage.files.get(resolve(WORKING_DIRECTORY, path))?.place.name ?? path;
+    })
+    .replace(/(?<=error: )\/\.init\/[\d-]+(\/_)*\//, '');
+  // Otherwise the node has failed, and the message says why.
+  const isOfPsql = stderr !== '' && reasonOf(error).endsWith(stderr.trimEnd().slice(-20));
+  const cause = isOfPsql ? clientError('psql', status, named) : error;
+  const hint =
+    missing === undefined
+      ? (cleanHint(output, stage) ?? hintFor(named.slice(named.lastIndexOf('ERROR: ') + 1)))
+      : (stage.problems.get(resolve(WORKING_DIRECTORY, missing)) ??
+        'Files are read before the script runs, so write the path itself, or set it with \\set.');
+  return failureOf(TITLE, stage.step, cause, hint);
 }
 
-/** Whether it is in the custom or the tar format of pg_dump. */
-function isArchive(bytes: Uint8Array): boolean {
-  return /^(PGDMP|toc\.dat\0)/.test(textOf(bytes.subarray(0, 8)));
+/** The remedy for a dump whose first statements drop what a new database does not have. */
+function cleanHint(output: string, { texts }: Stage): string | undefined {
+  const [, line] = /:(\d+): ERROR: .* does not exist\n/.exec(output) ?? [];
+  const isDrop = (text: string): boolean =>
+    /^-- (PostgreSQL database|Dumped by pg_dump)/m.test(text.slice(0, 500)) &&
+    /^(DROP|ALTER .* DROP) /.test(text.split('\n', Number(line)).at(-1) ?? '');
+  return line !== undefined && texts.some(isDrop)
+    ? 'The dump drops objects that a new database lacks; add --if-exists to --clean, or dump without --clean.'
+    : undefined;
+}
+
+function hintFor(reason: string): string | undefined {
+  return HINTS.find(([cause]) => cause.test(reason))?.[1];
 }

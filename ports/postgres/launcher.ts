@@ -11,6 +11,7 @@ import {
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
 import { readInit } from '../shared/scripts.ts';
+import { warnOfDockerVariables, type DockerVariables } from '../shared/warnings.ts';
 import { targetOf } from './clients.ts';
 import { CLOCK } from './clock.ts';
 import { FORMATS, timeZoneOf } from './defaults.ts';
@@ -61,6 +62,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
   async recipe(options, storage, origin) {
     const { locale, init, port = Number(options.settings?.['port'] ?? 5432) } = options;
     const login = loginOf(options);
+    warnOfDockerVariables('PostgreSQL', dockerVariablesOf(login), options, storage);
     const directory = await dataDirectoryOf(options, storage);
     const sets = (setting: RegExp): boolean =>
       [...Object.keys(options.settings ?? {}), ...(options.args ?? [])].some((word) =>
@@ -109,7 +111,8 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       async setUp(running) {
         if (!isSetUp) await setUp(running, wanted);
         if (!isNew || init === undefined) return;
-        await load(init, targetOf(postgres, options, environmentOf(login, running.node.ip, port)));
+        const env = environmentOf(login, running.node.ip, port);
+        await load(init, login, targetOf(postgres, options, env));
       },
       clock: CLOCK,
       isSlowToWarm: true,
@@ -125,6 +128,17 @@ function loginOf({
   database = ADMIN.database,
 }: PostgresOptions): Login {
   return { user, password, database };
+}
+
+function dockerVariablesOf({ user, password, database }: Login): DockerVariables {
+  return [
+    [/^POSTGRES(QL)?_PASSWORD$/, 'password', password],
+    [/^POSTGRES(QL)?_USER(NAME)?$/, 'user', user],
+    [/^POSTGRES(QL)?_(DB|DATABASE)$/, 'database', database],
+    [/^POSTGRES_HOST_AUTH_METHOD$/, 'password', password === undefined ? 'trust' : 'scram-sha-256'],
+    [/^POSTGRES(QL)?_INITDB_ARGS$/, 'locale or settings'],
+    [/^POSTGRES(QL)?_INITDB_WAL_?DIR$/, 'disk or mounts'],
+  ];
 }
 
 function urlOf({ user, password, database }: Login, authority: string): string {

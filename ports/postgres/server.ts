@@ -17,8 +17,11 @@ import { postgres } from './launcher.ts';
 
 export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
-/** SQL text, or the bytes or URL of a file: a script for psql or a dump of pg_dump, plain or gzipped. */
-export type InitScript = string | Uint8Array | Blob | URL;
+/**
+ * SQL text, or the bytes or URL of a script for psql or a dump of pg_dump, plain or compressed. A folder of
+ * migrations, or a dump in the directory format, is a file URL or its files by relative path.
+ */
+export type InitScript = string | Uint8Array | Blob | URL | Files;
 
 /** The options of PostgreSQL. */
 export interface PostgresOptions extends ServerOptions {

@@ -12,6 +12,7 @@ import {
   type Storage,
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
+import { warnOfDockerVariables, type DockerVariables } from '../shared/warnings.ts';
 import { argumentsOf, valueOf, withIncluded, type Directive } from './directives.ts';
 import type { RedisOptions, RedisValue } from './server.ts';
 
@@ -56,6 +57,7 @@ async function recipeOf(
   const all = [...directivesOf(config), ...directives];
   const dataDirectory = absolute(valueOf('dir', all) ?? '/');
   const secret = valueOf('requirepass', directives) ?? '';
+  warnOfDockerVariables(title, dockerVariablesOf(secret, port), options, storage);
   // Without files to load, Redis answers as soon as it listens.
   const mayHaveData = hasRun || (options.disk ?? options.mounts ?? options.files) !== undefined;
   const probe = async (redis: Conversation): Promise<boolean> => {
@@ -93,6 +95,16 @@ async function recipeOf(
       return {};
     },
   };
+}
+
+function dockerVariablesOf(password: string, port: number): DockerVariables {
+  return [
+    [/^(REDIS|VALKEY)_PASSWORD$/, 'password', password],
+    [/^(REDIS|VALKEY)_PORT_NUMBER$/, 'port', port],
+    [/^(REDIS|VALKEY)_(ARGS|EXTRA_FLAGS)$/, 'config or args'],
+    [/^(REDIS|VALKEY)_(AOF_ENABLED|RDB_POLICY|DISABLE_COMMANDS|ACLFILE)$/, 'config'],
+    [/^(REDIS|VALKEY)_(REPLICATION_MODE|(MASTER|PRIMARY)_(HOST|PASSWORD))$/, 'config'],
+  ];
 }
 
 /** Whether the server may write to its directory without a command such as SAVE. */

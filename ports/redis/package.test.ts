@@ -33,6 +33,15 @@ suite('@backtab/redis', async () => {
     assert.deepEqual(readdirSync(project.directory), ['node_modules', 'package.json']);
   });
 
+  test("Docker's variables get a warning that names the option", async (t) => {
+    const warn = t.mock.method(console, 'warn', () => undefined);
+    const env = { REDIS_PASSWORD: 'secret', REDIS_PORT_NUMBER: '6379', REDIS_URL: 'redis://a' };
+    await using server = await start({ env });
+    const warnings = warn.mock.calls.map((call) => String(call.arguments));
+    assert.match(warnings.join(), /^backtab: Redis ignores REDIS_PASSWORD .* option password$/);
+    assert.deepEqual(server.logs().match(/^backtab: .*/gm), warnings);
+  });
+
   test('a second server on a host directory is refused before it writes', longOnly, async () => {
     const directory = mkdtempSync(join(project.directory, 'data'));
     const mounts = { '/data': { directory } };

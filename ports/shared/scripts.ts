@@ -1,44 +1,209 @@
-/** Reads the SQL scripts and dumps of a database's option `init`. */
-import { binary, bytesOf, read, userFiles, type Reader } from 'backtab/server';
+/** Reads the SQL scripts, dumps and folders of a database's option `init`. */
+import { binary, bytesOf, read, textOf, userFiles, type Files, type Reader } from 'backtab/server';
+import { editLines, searchable } from './lines.ts';
+import { hasVersion, isOnlyUp, migrationsOf } from './migrations.ts';
+import {
+  givenFolder,
+  localFolder,
+  placeOf,
+  unnamedPlace,
+  type Folder,
+  type Place,
+} from './places.ts';
+import { withoutDownSections } from './sections.ts';
+import { warnOnce } from './warnings.ts';
 
-/** SQL text, or the bytes or URL of a file. */
-export type Script = string | Uint8Array | Blob | URL;
+/** SQL text, the bytes or URL of a file, or the URL or files of a folder. */
+export type Source = string | Uint8Array | Blob | URL | Files;
 
-const script: Reader<unknown> = (value) => {
+/** A file that has been read. */
+export interface Script {
+  readonly place: Place;
+  /** They are decompressed, and not in UTF-16. */
+  readonly bytes: Uint8Array;
+}
+
+/** What runs in one session. */
+export interface Step {
+  /** The name of its part of the option, such as `init[2]`. */
+  readonly option: string;
+  /** The file or folder that this part names. */
+  readonly root: Place;
+  /** For `directory-dump`, `scripts` has the dump's files as they are. */
+  readonly kind: 'script' | 'migration' | 'directory-dump';
+  readonly scripts: readonly Script[];
+}
+
+const PATH_REMEDY =
+  'a string is SQL; give a file or folder as a URL, such as pathToFileURL(path), in a cluster file as {"$file": PATH} or {"$dir": PATH}, and on the command line as init=@PATH';
+
+/** Strings that cannot be SQL or a client's command. */
+const PATHS = [
+  /^(?!\s*(--|#|\\[a-z.]+\s|source\s))[^\n;'"]+\.(p?sql|dump|tar|gz|zst)$/i,
+  /^(\.{1,2}([/\\]|$)|~?\/(?!\*)|[a-z]:[/\\]|(file|https?):\/)[^\n]*$/i,
+  /^(?!--)[\w.@-]+\/[\w.@/-]*$|^(?!--)[\w.\\-]*migrations?$/i,
+];
+
+/** How files of zip, xz, bzip2 and 7-Zip begin. */
+const PACKED = /^(PK..[^ -~]\0|\xfd7zXZ|BZh\d1AY&SY|7z\xbc\xaf)/s;
+
+/** The last name in a line that includes a file. */
+const INCLUDE =
+  /^[ \t]*(?:\\ir?|\\include\w*|\\\.|source)[ \t]+(?:.*\/|['"])?([^'";\r\n]*sql)\b/gim;
+
+const isBlob = (value: object): value is Blob =>
+  'arrayBuffer' in value && typeof value.arrayBuffer === 'function';
+
+const source: Reader<unknown> = (value) => {
   const { raw } = value;
-  if (typeof raw === 'string' && /^(?!\s*--)[^\n;'"]+\.(sql|dump|tar|gz|zst)$/i.test(raw))
-    throw value.error(
-      'a string is SQL; give a file as a URL, such as pathToFileURL(path), or in a cluster file as {"$file": PATH}',
-    );
+  if (typeof raw === 'string' && PATHS.some((form) => form.test(raw)))
+    throw value.error(PATH_REMEDY);
   if (userFiles.isLocation(raw) || ArrayBuffer.isView(raw)) return raw;
-  if (typeof raw === 'object' && raw !== null && 'arrayBuffer' in raw) return raw;
-  throw value.wrong('SQL, or the bytes, Blob or URL of a script or dump');
+  if (typeof raw === 'object' && raw !== null && isBlob(raw)) return raw;
+  if (Object.prototype.toString.call(raw) === '[object Object]') return read.files(value);
+  throw value.wrong('SQL, the bytes, Blob or URL of a script or dump, or a folder');
 };
 
 /** Reads the option. */
 export const readInit: Reader<unknown> = (value) =>
-  (Array.isArray(value.raw) ? read.list(script) : script)(value);
+  (Array.isArray(value.raw) ? read.list(source) : source)(value);
 
-/** The scripts in order, each with its name in messages. */
-export function namedScripts(init: Script | readonly Script[]): [name: string, script: Script][] {
-  const scripts = [init].flat();
-  return scripts.map((each, index) => [scripts.length === 1 ? 'init' : `init[${index}]`, each]);
+/** The message of any error. */
+export const reasonOf = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);
+
+/**
+ * The error of a step.
+ *
+ * @param title - The server's name.
+ */
+export function failureOf(title: string, step: Step, cause: unknown, hint?: string): Error {
+  const [first] = step.scripts;
+  const isWord = first?.place.name === step.option && /^[\w.-]+$/.test(searchable(first.bytes));
+  const lines = [reasonOf(cause), isWord ? `Note that ${PATH_REMEDY}.` : (hint ?? [])].flat();
+  return new Error(`${title} cannot load the option ${step.option}: ${lines.join('\n')}`, {
+    cause,
+  });
 }
 
-async function bytesAt(source: Script): Promise<Uint8Array> {
-  if (typeof source === 'string') return bytesOf(source);
-  if (userFiles.isLocation(source))
-    return await userFiles.readWhole(userFiles.locate(source), 'check the URL');
-  if (!ArrayBuffer.isView(source)) return new Uint8Array(await source.arrayBuffer());
-  return new Uint8Array(source.buffer, source.byteOffset, source.byteLength);
+/**
+ * Reads all that the option names, apart from the files that scripts include.
+ *
+ * @param title - The server's name.
+ */
+export async function stepsOf(title: string, init: Source | readonly Source[]): Promise<Step[]> {
+  const sources = [init].flat();
+  const steps: Step[][] = [];
+  for (const [index, each] of sources.entries()) {
+    const option = sources.length === 1 ? 'init' : `init[${index}]`;
+    try {
+      const root = rootOf(each, option);
+      if ('paths' in root) steps.push(await stepsOfFolder(root, option));
+      else steps.push([{ option, root, kind: 'script', scripts: [await scriptAt(root, option)] }]);
+    } catch (cause) {
+      throw new Error(`${title} cannot load the option ${option}: ${reasonOf(cause)}`, { cause });
+    }
+  }
+  return steps.flat();
 }
 
-/** Resolves to a script's bytes, decompressed if they are in gzip or zstd. */
-export async function readScript(source: Script): Promise<Uint8Array> {
-  return await binary.decompress(await bytesAt(source));
+function rootOf(given: Source, option: string): Place | Folder {
+  const holding = (bytes: Uint8Array): Place => unnamedPlace(option, () => Promise.resolve(bytes));
+  if (typeof given === 'string') return holding(bytesOf(given));
+  if (ArrayBuffer.isView(given))
+    return holding(new Uint8Array(given.buffer, given.byteOffset, given.byteLength));
+  if (userFiles.isLocation(given)) {
+    const url = userFiles.locate(given);
+    if (userFiles.isDirectory(url)) return localFolder(url);
+    const isRemoteFolder = url.protocol !== 'file:' && url.pathname.endsWith('/');
+    const place = placeOf(url, isRemoteFolder ? REMOTE_FOLDER : 'check the URL');
+    return /^(data|blob):$/.test(url.protocol) ? { ...place, name: option } : place;
+  }
+  if (!isBlob(given)) return givenFolder(given, 'the folder');
+  const name = 'name' in given && typeof given.name === 'string' ? given.name : option;
+  return unnamedPlace(name, async () => new Uint8Array(await given.arrayBuffer()));
 }
 
-/** Converts SQL in UTF-16 to UTF-8, and leaves any other as it is. */
+const REMOTE_FOLDER =
+  "a web server does not list folders, so give a folder's files by path, as in { '1_users.sql': text }";
+
+async function stepsOfFolder(root: Folder, option: string): Promise<Step[]> {
+  const { paths } = root;
+  if (paths.includes('toc.dat')) {
+    const scripts = [];
+    for (const path of paths.filter((each) => !each.includes('/')))
+      scripts.push({ place: { ...root.at(path), name: path }, bytes: await root.at(path).read() });
+    return [{ option, root, kind: 'directory-dump', scripts }];
+  }
+  const sessions = await sessionsOf(root);
+  const scripts = new Map<string, Script>();
+  for (const path of new Set(sessions.flat())) scripts.set(path, await migrationAt(root, path));
+  const texts = new Map([...scripts].map(([path, { bytes }]) => [path, searchable(bytes)]));
+  const included = new Set(
+    [...texts.values()].flatMap((text) => Array.from(text.matchAll(INCLUDE), ([, name]) => name)),
+  );
+  // As a folder of Supabase or dbmate, whose other scripts are seeds and dumps.
+  const hasMore = paths.some((path) => /^migrations\/.*\.sql$/.test(path) && hasVersion(path));
+  if (hasMore && included.size === 0 && !sessions.flat().some(hasVersion)) {
+    throw new Error(
+      `${root.name} has both scripts and the folder migrations; name one of them, or give them in an array`,
+    );
+  }
+  // Atlas begins with its last checkpoint.
+  const first = sessions.findLastIndex(([path = '']) =>
+    /^-- atlas:checkpoint\b/m.test(texts.get(path) ?? ''),
+  );
+  return sessions
+    .slice(Math.max(first, 0))
+    .map((session) => session.filter((path) => hasVersion(path) || !included.has(path)))
+    .map((session) => session.flatMap((path) => scripts.get(path) ?? []))
+    .filter((session) => session.length > 0)
+    .map((session) => ({ option, root, kind: 'migration', scripts: session }));
+}
+
+async function sessionsOf(folder: Folder): Promise<string[][]> {
+  const journal = folder.paths.find((path) => /(^|\/)meta\/_journal\.json$/.test(path));
+  const order = journal && textOf(await folder.at(journal).read());
+  try {
+    const { sessions, skipped } = migrationsOf(folder.paths, order);
+    for (const path of skipped)
+      warnOnce(`the option init does not run ${folder.at(path).name}, because it loads only SQL`);
+    return sessions;
+  } catch (cause) {
+    throw new Error(`${folder.name} ${reasonOf(cause)}`, { cause });
+  }
+}
+
+async function migrationAt(folder: Folder, path: string): Promise<Script> {
+  const { place, bytes } = await scriptAt(folder.at(path));
+  if (!/^current[./]/.test(path))
+    return { place, bytes: isOnlyUp(path) ? bytes : withoutDownSections(bytes) };
+  // graphile-migrate's form of an include.
+  const command = `\\ir ${path.includes('/') ? '../' : ''}fixtures/`;
+  return { place, bytes: editLines(bytes, (line) => line.replace(/^--!\s*include\s+/, command)) };
+}
+
+/** @param option - The name that a message need not repeat. */
+async function scriptAt(place: Place, option?: string): Promise<Script> {
+  const stored = await place.read();
+  try {
+    return { place, bytes: await decoded(stored) };
+  } catch (cause) {
+    throw place.name === option ? cause : new Error(`${place.name}: ${reasonOf(cause)}`, { cause });
+  }
+}
+
+/** Decompresses a script or a dump if it is in gzip or zstd, and converts UTF-16. */
+export async function decoded(stored: Uint8Array): Promise<Uint8Array> {
+  const bytes = await binary.decompress(stored);
+  const start = String.fromCharCode(...bytes.subarray(0, 20));
+  if (PACKED.test(start))
+    throw new Error('it is compressed, but not with gzip or zstd; unpack it first');
+  if (/^\s*<(!doctype|html)/i.test(start)) throw new Error(`it is a web page; ${REMOTE_FOLDER}`);
+  return narrowed(bytes);
+}
+
+/** Converts text in UTF-16 to UTF-8, and leaves any other as it is. */
 export function narrowed(bytes: Uint8Array): Uint8Array {
   const encoding = wideEncodingOf(bytes);
   if (encoding === undefined) return bytes;

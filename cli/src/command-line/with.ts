@@ -13,8 +13,8 @@ export function withCommand(ended: Ended): Command {
     examples: [
       ['Run tests against PostgreSQL and Redis', 'backtab with postgres-18 redis -- pytest'],
       [
-        'Load a schema into the database "shop" first',
-        'backtab with postgres-18 database=shop init=@schema.sql -- go test ./...',
+        'Run the migrations in the database "shop" first',
+        'backtab with postgres-18 database=shop init=@migrations -- go test ./...',
       ],
     ],
     notes: [
@@ -22,6 +22,7 @@ export function withCommand(ended: Ended): Command {
         'its name:\n' +
         '  KEY=TEXT          a string\n' +
         '  KEY=@FILE         the contents of a file\n' +
+        '  KEY=@FOLDER       a folder, such as that of the migrations for "init"\n' +
         '  KEY:=JSON         a number, a boolean, a list or an object\n' +
         '  KEY.MEMBER=TEXT   one member of an object, also with =@ and :=',
       "The data is in memory, unless a server has the option disk=NAME. Each server's URL is also in " +

@@ -84,7 +84,7 @@ export class Storage {
     if (root !== undefined) this.fill('/', root);
   }
 
-  /** Tells the user about something that has happened to the stored files. @internal */
+  /** Adds a line for the user to the beginning of the server's output. */
   warn(message: string): void {
     this.warnings += `backtab: ${message}\n`;
   }

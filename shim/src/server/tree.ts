@@ -73,23 +73,41 @@ function directoryTree(url: URL): Tree {
         : "cannot be listed, as it is not a directory of this machine; give its files by name, as in { 'src/main': text }";
     throw Object.assign(new Error(`${nameOf(url)} ${problem}`), { code: 'ENOENT' });
   }
-  // Not an import, which bundlers for pages would try to resolve.
-  const fs = process.getBuiltinModule('node:fs');
   const tree: Tree = new Map();
   const held = new HeldFiles();
-  const visit = (folder: string, prefix: string, above: readonly string[]): void => {
-    const names = fs.readdirSync(folder).sort();
-    const real = fs.realpathSync(folder);
-    // A link may lead back up. A virtual environment has this machine's interpreter.
-    if (above.includes(real) || (prefix !== '' && names.includes('pyvenv.cfg'))) return;
-    if (names.length === 0 && prefix !== '') tree.set(prefix, entryOf(''));
-    for (const name of names.filter((each) => !UNWANTED.has(each))) {
-      const path = `${folder}/${name}`;
-      const status = fs.statSync(path, { throwIfNoEntry: false });
-      if (status?.isDirectory()) visit(path, `${prefix}${name}/`, [...above, real]);
-      else if (status?.isFile()) tree.set(prefix + name, entryOf(readKeepingLocks(path, held)));
-    }
-  };
-  visit(nameOf(url), '', []);
+  for (const [name, { path, isFile }] of walk(nameOf(url))) {
+    if (name.endsWith('/')) tree.set(name, entryOf(''));
+    else if (isFile) tree.set(name, entryOf(readKeepingLocks(path, held)));
+  }
   return tree;
+}
+
+/** The relative paths of the files below a directory of this machine, also of broken links. None is read. */
+export function pathsBelow(url: URL): string[] {
+  return Array.from(walk(nameOf(url)), ([name]) => name).filter((name) => !name.endsWith('/'));
+}
+
+/**
+ * Yields the relative path of all that is not a directory, and of each empty directory.
+ *
+ * @param above - The real paths of the directories that lead here.
+ */
+function* walk(
+  folder: string,
+  prefix = '',
+  above: readonly string[] = [],
+): Generator<[string, { path: string; isFile: boolean }]> {
+  // Not an import, which bundlers for pages would try to resolve.
+  const fs = process.getBuiltinModule('node:fs');
+  const names = fs.readdirSync(folder).sort();
+  const real = fs.realpathSync(folder);
+  // A link may lead back up. A virtual environment has this machine's interpreter.
+  if (above.includes(real) || (prefix !== '' && names.includes('pyvenv.cfg'))) return;
+  if (names.length === 0 && prefix !== '') yield [prefix, { path: folder, isFile: false }];
+  for (const name of names.filter((each) => !UNWANTED.has(each))) {
+    const path = `${folder}/${name}`;
+    const status = fs.statSync(path, { throwIfNoEntry: false });
+    if (status?.isDirectory()) yield* walk(path, `${prefix}${name}/`, [...above, real]);
+    else yield [prefix + name, { path, isFile: status?.isFile() ?? false }];
+  }
 }

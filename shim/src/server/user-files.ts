@@ -4,6 +4,7 @@ export {
   entryOf,
   isDirectory,
   isLocation,
+  pathsBelow,
   staysBelow,
   treeOf,
   type Entry,

@@ -1,0 +1,73 @@
+/** Finds the backslash commands of a script, as psql's lexer would. */
+
+/** A backslash command. */
+export interface Command {
+  readonly name: string;
+  /** The text of its arguments. */
+  readonly rest: string;
+}
+
+/** The start of a comment, a quoted text, data for COPY, or a command. */
+const OPENING =
+  /--|\/\*|["']|(?<![\w$])(?:e'|\$(?:[^\0-@[-^`{-\x7f][^\0-/:-@[-^`{-\x7f]*)?\$|copy\s[^;]{1,100000}?\sfrom\s+stdin\b)|\\[^;:]/gi;
+
+/** A command ends with its line, or at a backslash outside quotes. `\copy` always has the whole line. */
+const COMMAND =
+  /\\(?:(copy)\b(.*)|([^\s\\]*)((?:'(?:\\.|[^'\\\n])*'|"[^"\n]*"|[^\\\n])*)(?:\\\\)?)/iy;
+
+/** Yields the commands, also those in branches of `\if` that do not run. */
+export function* commandsOf(script: string): Generator<Command> {
+  if (!script.includes('\\')) return;
+  const opening = new RegExp(OPENING);
+  for (let match; (match = opening.exec(script)) !== null;) {
+    if (!match[0].startsWith('\\')) {
+      opening.lastIndex = endOf(match[0], script, opening.lastIndex);
+      continue;
+    }
+    COMMAND.lastIndex = match.index;
+    const [all = '\\', copy, line = '', name = 'copy', rest = line] = COMMAND.exec(script) ?? [];
+    const end = match.index + all.length;
+    const hasData = copy !== undefined && /\bfrom\s+stdin\b/i.test(line);
+    opening.lastIndex = hasData ? endOf('copy', script, end) : end;
+    yield { name, rest };
+  }
+}
+
+/** The end of what begins with `opening`, which is just before `from`. */
+function endOf(opening: string, script: string, from: number): number {
+  const search = (form: RegExp, isEnd: (found: string) => boolean): number => {
+    form.lastIndex = from;
+    for (let match; (match = form.exec(script)) !== null;)
+      if (isEnd(match[0])) return form.lastIndex;
+    return script.length;
+  };
+  let depth = 1;
+  if (opening === '/*')
+    return search(/\/\*|\*\//g, (found) => (depth += found === '/*' ? 1 : -1) === 0);
+  if (/^e/i.test(opening)) return search(/\\.|''?/gs, (found) => found === "'");
+  if (/^c/i.test(opening)) return search(/^\\\.$/gm, () => true);
+  const closing = opening === '--' ? '\n' : opening;
+  const at = script.indexOf(closing, from);
+  return at < 0 ? script.length : at + closing.length;
+}
+
+/** The arguments of a command other than `\copy`, with the values of the variables that are known. */
+export function argumentsOf({ rest }: Command, variables: ReadonlyMap<string, string>): string[] {
+  return (rest.match(/(?:'(?:\\.|[^'\\])*'|\S)+/g) ?? []).map((word) =>
+    word.replaceAll(
+      /'((?:''|\\.|[^'\\])*)'|:(\w+)/g,
+      (all, quoted: string | undefined, name: string) =>
+        quoted?.replaceAll(/['\\](.)/g, '$1') ?? variables.get(name) ?? all,
+    ),
+  );
+}
+
+/** The file that a `\copy` reads, if it reads one. */
+export function copiedFile({ rest }: Command): string | undefined {
+  const [, quoted, bare] =
+    /^(?:"[^"]*"|[^"(]|\((?:"[^"]*"|[^"()])*\))*?(?<![\w$])from(?![\w$])\s*(?:'((?:''|[^'])*)'|([^\s;]+))/i.exec(
+      rest,
+    ) ?? [];
+  const isFile = !/^(program|p?stdin|p?stdout)$/i.test(bare ?? '');
+  return isFile ? (quoted?.replaceAll("''", "'") ?? bare) : undefined;
+}
