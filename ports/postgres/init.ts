@@ -5,7 +5,7 @@ import { failureOf, reasonOf, stepsOf, type Source, type Step } from '../shared/
 import { clientError, runClient, type Target } from './clients.ts';
 import { adaptClusterDump } from './cluster-dump.ts';
 import type { Login } from './protocol.ts';
-import { canFollow, resetScriptsOf, SEPARATOR } from './sessions.ts';
+import { canFollow, planOf, SEPARATOR } from './sessions.ts';
 import { Stage, WORKING_DIRECTORY } from './staging.ts';
 
 const TITLE = 'PostgreSQL';
@@ -23,6 +23,10 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   [
     /can only be used in transaction blocks/,
     'Unlike a migration tool, init begins no transaction; put BEGIN and COMMIT into the file.',
+  ],
+  [
+    /relation "[\w.]*(_migrations|schema_history|db_version)" does not exist/,
+    'Unlike a migration tool, init keeps no table of migrations; create it in an earlier script.',
   ],
   [/syntax error at or near "[:$]"/, 'The placeholders of a migration tool are not replaced.'],
 ];
@@ -80,7 +84,7 @@ async function restore(files: Files, { root, option }: Step, target: Target): Pr
 
 /** Runs the stages in one psql. */
 async function runScripts(stages: readonly Stage[], target: Target): Promise<void> {
-  const { first, between } = resetScriptsOf(stages);
+  const plan = planOf(stages);
   const files = Object.fromEntries<string | Uint8Array>([
     ...[WORKING_DIRECTORY, ...stages.flatMap(({ directories }) => directories)].map(
       (path) => [path, ''] as const,
@@ -88,19 +92,11 @@ async function runScripts(stages: readonly Stage[], target: Target): Promise<voi
     ...stages.flatMap((stage) =>
       [...stage.files].map(([path, { bytes }]) => [path, bytes] as const),
     ),
-    ['/.init/first', first],
-    ['/.init/between', between],
+    ...Object.entries(plan.files),
   ]);
-  const paths = stages.flatMap(({ scripts }, index) => [
-    ...(stages.length === 1 ? [] : [index === 0 ? '/.init/first' : '/.init/between']),
-    ...scripts,
-  ]);
-  const args = ['-Xq', '--set=ON_ERROR_STOP=1', '--output=/dev/null'];
+  const args = ['-Xq', '--set=ON_ERROR_STOP=1', '--output=/dev/null', ...plan.args];
   try {
-    await runClient('psql', [...args, ...paths.map((path) => `--file=${path}`)], target, {
-      files,
-      cwd: WORKING_DIRECTORY,
-    });
+    await runClient('psql', args, target, { files, cwd: WORKING_DIRECTORY });
   } catch (error) {
     throw explain(error, stages);
   }

@@ -2,6 +2,7 @@
  * Gives each script a session as good as new, without the cost of a new psql and a new backend with empty caches.
  * Scripts share one psql, which resets the session between them, unless one leaves something that no reset undoes.
  */
+import type { Files } from 'backtab/server';
 import { SEARCHED_BYTES } from '../shared/lines.ts';
 import { literal } from './protocol.ts';
 import type { Command } from './psql-commands.ts';
@@ -18,7 +19,23 @@ const LASTING =
 /** The names of custom settings, which a reset leaves as `''` where a new session has none. */
 const CUSTOM_SETTING = /\b(?:(?:current_setting|set_config)\s*\(\s*'+|show\s+"?)(\w+(?:\.\w+)+)/gi;
 
-/** The line that psql prints on standard error after each session. */
+/** Strings, quoted names, and comments that contain no other. */
+const QUOTED = /'[^']*'|"[^"]*"|--.*|\/\*(?:(?!\/\*)[^])*?\*\//g;
+
+/** A statement that calls no function for its effect. A new column's default would be computed. */
+const DEFINITION =
+  /^\s*($|comment\s|(create(\s+unique)?|drop|alter(?![^]*\b(default|using)\b[^,]*\())\s+(table|index|type|schema|sequence)\s)/i;
+
+/**
+ * What the end of a session does, and then `DISCARD ALL`, which would need a round trip of its own. Without
+ * `BEGIN`, the server would log a warning.
+ */
+const RESET = `BEGIN; ROLLBACK; RESET ALL; CLOSE ALL; SET SESSION AUTHORIZATION DEFAULT; DEALLOCATE ALL; UNLISTEN *;
+  DISCARD PLANS; DISCARD TEMP; DISCARD SEQUENCES; SELECT pg_catalog.pg_advisory_unlock_all() AS backtab_unlocked`;
+
+const [FIRST_FILE, RESET_FILE] = ['/.init/first', '/.init/reset'];
+
+/** The line that psql prints on standard error between sessions. */
 export const SEPARATOR = 'backtab: next session';
 
 /** The variable that a command sets, unless psql may give it a meaning. */
@@ -57,34 +74,57 @@ export function canFollow(earlier: readonly Stage[], next: Stage): boolean {
   return isResettable(last) && paths.every((path) => earlier.every((each) => agrees(each, path)));
 }
 
+/** Whether a script only defines tables and the like. Most migrations do, and are faster than a reset. */
+function leavesNothing(text: string): boolean {
+  if (text.length > 1e6 || /\\|pg_temp/i.test(text)) return false;
+  const bare = text.replaceAll(QUOTED, (found) => (/^["']/.test(found) ? ' x ' : ' '));
+  if (/\$|\/\*|\b(select|values|execute)\b/i.test(bare)) return false;
+  return bare.split(';').every((statement) => DEFINITION.test(statement));
+}
+
 /**
- * The scripts for psql to run before the first of these stages, and between any two. A query tells whether a
- * new session would begin differently, as after `ALTER DATABASE … SET`, and only then does psql reconnect.
+ * The arguments with which one psql runs these stages, and the files that it needs for that. After a reset, a
+ * query tells whether a new session would begin differently, as after `ALTER DATABASE … SET`. Only then does
+ * psql reconnect.
  */
-export function resetScriptsOf(stages: readonly Stage[]): { first: string; between: string } {
+export function planOf(stages: readonly Stage[]): { args: string[]; files: Files } {
+  const mentions = (words: RegExp): boolean =>
+    stages.some(({ texts }) => texts.some((text) => words.test(text)));
+  const hasTriggers = mentions(/\bevent\s+trigger\b/i);
+  const needsReset = stages.map(
+    ({ texts }, index) => index + 1 < stages.length && (hasTriggers || !texts.every(leavesNothing)),
+  );
+  const args = stages.flatMap(({ scripts }, index) => [
+    ...(index === 0 ? [] : [`--command=\\warn ${SEPARATOR}`]),
+    ...[...scripts, ...(needsReset[index] ? [RESET_FILE] : [])].map((path) => `--file=${path}`),
+  ]);
+  if (!needsReset.includes(true)) return { args, files: {} };
+  const state = stateOf(stages);
+  const remember = `SELECT ${state} AS backtab_state \\gset`;
+  const differs = `${hasTriggers && mentions(/\son\s+login\s/i)} OR ${state} <> :'backtab_state'`;
+  const variables = stages.flatMap(({ commands }) =>
+    commands.flatMap((each) => variableOf(each) ?? []),
+  );
+  const reset = [
+    `${RESET.replaceAll(';', '\\;')}, ${differs} AS backtab_differs \\gset`,
+    ...['\\if :backtab_differs', '\\connect', remember, '\\endif'],
+    ...[...new Set(variables)].map((name) => `\\unset ${name}`),
+  ];
+  return {
+    args: [`--file=${FIRST_FILE}`, ...args],
+    files: { [FIRST_FILE]: remember, [RESET_FILE]: reset.join('\n') },
+  };
+}
+
+/** An expression that changes with what a new session would get, or with what a reset leaves behind. */
+function stateOf(stages: readonly Stage[]): string {
   const settings = stages
     .flatMap(({ texts }) => texts)
     .flatMap((text) => Array.from(text.matchAll(CUSTOM_SETTING), ([, name = '']) => name));
   const parts = [
-    'ARRAY(SELECT s FROM pg_catalog.pg_db_role_setting s)',
+    'ARRAY(SELECT s FROM pg_catalog.pg_db_role_setting s)::pg_catalog.text',
     ...[...new Set(settings)].map((name) => `pg_catalog.current_setting(${literal(name)}, true)`),
   ];
-  const state = `ARRAY[${parts.map((part) => `${part}::pg_catalog.text`).join()}]::pg_catalog.text`;
-  const hasTrigger = stages.some(({ texts }) => texts.some((text) => /\son\s+login\s/i.test(text)));
-  const first = `SELECT ${state} AS backtab_state \\gset\n`;
-  const variables = stages.flatMap(({ commands }) =>
-    commands.flatMap((each) => variableOf(each) ?? []),
-  );
-  const between = [
-    // As at the end of a session, but without the warning of ROLLBACK outside a transaction.
-    'BEGIN \\; ROLLBACK;',
-    'DISCARD ALL;',
-    ...[...new Set(variables)].map((name) => `\\unset ${name}`),
-    `\\warn ${SEPARATOR}`,
-    `SELECT ${hasTrigger} OR ${state} <> :'backtab_state' AS backtab_differs \\gset`,
-    '\\if :backtab_differs',
-    '\\connect',
-    `${first}\\endif\n`,
-  ];
-  return { first, between: between.join('\n') };
+  // The hash is the same in every client encoding.
+  return `pg_catalog.hashtextextended(ARRAY[${parts.join()}]::pg_catalog.text, 0)`;
 }

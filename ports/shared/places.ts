@@ -39,7 +39,7 @@ export function placeOf(url: URL, remedy = 'check the path'): Place {
 
 /** The place of contents that have no path. Their paths are from the working directory, or from the page. */
 export function unnamedPlace(name: string, read: Place['read']): Place {
-  return { name, isLocal: false, read, at: (path) => workingDirectory().at(path) };
+  return { name, isLocal: true, read, at: (path) => workingDirectory().at(path) };
 }
 
 const workingDirectory = (): Place => placeOf(userFiles.locate('./'));
