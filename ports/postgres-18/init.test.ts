@@ -11,6 +11,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { setDiskDirectory } from 'backtab/node';
 import type { Files } from 'backtab/server';
+import { up } from 'backtab/stack';
 import type * as Postgres from './server.ts';
 import { backtabCommand } from '../../release/installed.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
@@ -71,6 +72,17 @@ suite("PostgreSQL's init", async () => {
     }
   });
 
+  test('a cluster file takes a folder', async () => {
+    const log = `do $$ begin raise log 'has %', (${words}); end $$`;
+    const init = { $dir: fileURLToPath(folderOf({ ...migrations, '11.sql': log })) };
+    const file = join(project.directory, 'cluster.json');
+    const nodes = [{ name: 'db', server: 'postgres-18', options: { init } }];
+    writeFileSync(file, JSON.stringify({ nodes }));
+    const stack = await up(file);
+    await stack.stop();
+    assert.match(stack.logs('db'), /has éccü/);
+  });
+
   test('paths are absolute, from the working directory or beside the script, and none is written', async () => {
     const folder = folderOf({
       '1/up.sql': "create table t (word text);\n\\copy t from 'rows.csv'\n\\copy t to 'out.csv'",
@@ -80,7 +92,7 @@ suite("PostgreSQL's init", async () => {
     });
     writeFileSync(join(project.directory, 'own.csv'), 'c\n');
     const absolute = fileURLToPath(new URL('1/rows.csv', folder)).replaceAll("'", "''");
-    const sql = `\\copy t from own.csv\n\\copy t from '${absolute}'\n\\copy t to '${absolute}.out'`;
+    const sql = `\\copy t from own.csv\n\\i /dev/null\n\\copy t from '${absolute}'\n\\copy t to '${absolute}.out'`;
     const { stdout } = await run(
       '--input-type=module',
       '--eval',

@@ -132,7 +132,8 @@ suite('the options of PostgreSQL', async () => {
       /Save the file as UTF-8/,
     );
     await assert.rejects(start({ init: './my schéma.sql' }), /a string is SQL/);
-    await assert.rejects(start({ init: Buffer.from('PK\x03\x04\0\0') }), /neither SQL/);
+    await assert.rejects(start({ init: Buffer.from('PK\x03\x04\0\0') }), /not with gzip/);
+    await assert.rejects(start({ init: Buffer.from('ELF\0') }), /neither SQL/);
   });
 
   test('a disk gets init once, and nothing of one that fails', async () => {

@@ -132,7 +132,9 @@ function cleanHint(output: string, { texts }: Stage): string | undefined {
   const [, line] = /:(\d+): ERROR: .* does not exist\n/.exec(output) ?? [];
   const isDrop = (text: string): boolean =>
     /^-- (PostgreSQL database|Dumped by pg_dump)/m.test(text.slice(0, 500)) &&
-    /^(DROP|ALTER .* DROP) /.test(text.split('\n', Number(line)).at(-1) ?? '');
+    /^(DROP |ALTER .* DROP |SELECT pg_catalog\.lo_unlink)/.test(
+      text.split('\n', Number(line)).at(-1) ?? '',
+    );
   return line !== undefined && texts.some(isDrop)
     ? 'The dump drops objects that a new database lacks; add --if-exists to --clean, or dump without --clean.'
     : undefined;

@@ -120,6 +120,8 @@ export class Stage {
     convert: Convert,
     get: () => Promise<Script>,
   ): Promise<Script | undefined> {
+    // The node has its own, and this machine's may never end.
+    if (/^\/(dev(?!\/shm\/)|proc|sys)\//.test(target)) return undefined;
     try {
       const { place, bytes } = await get();
       return { place, bytes: await convert(bytes) };

@@ -1,17 +1,18 @@
 /** Edits scripts so that their lines keep their numbers, and the other lines their bytes. */
 import { binary, bytesOf } from 'backtab/server';
 
-const LF = 0x0a;
+const [LF, CR] = [0x0a, 0x0d];
 
-/** @param edit - Gets each line without its ending, and returns it or its replacement. */
+/** @param edit - Gets each line that is not empty, without its ending, and returns it or its replacement. */
 export function editLines(script: Uint8Array, edit: (line: string) => string): Uint8Array {
   const decoder = new TextDecoder();
   const pieces: Uint8Array[] = [];
   let kept = 0;
   for (let start = 0, end; start < script.length; start = end + 1) {
-    end = script.indexOf(LF, start);
-    if (end < 0) end = script.length;
-    const line = decoder.decode(script.subarray(start, end)).replace(/\r$/, '');
+    end = start;
+    while (end < script.length && script[end] !== LF && script[end] !== CR) end++;
+    if (end === start) continue;
+    const line = decoder.decode(script.subarray(start, end));
     const edited = edit(line);
     if (edited === line) continue;
     pieces.push(script.subarray(kept, start), bytesOf(edited));

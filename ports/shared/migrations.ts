@@ -15,6 +15,8 @@ const TEST = /[._](test|spec|d)\.\w+$/;
 /** The file of a migration that has a folder of its own. */
 const NESTED = /^(migration|up)\.sql(\.\w+)?$/i;
 const VERSION = /^(?:v|B(?=[\d._]+__))?(\d+(?:[._-]\d+(?![a-z\d]))*)/i;
+/** People leave out the time of day where their tool writes it. */
+const DATE = /^20\d\d[01]\d[0-3]\d(\d\d){0,2}(?!\d)/;
 const FLYWAY = /^([VB]\d+([._]\d+)*|R)__/;
 const CALLBACK = /^((?:before|after)[A-Z][A-Za-z]+|createSchema)(?:__|\.)/;
 
@@ -125,7 +127,13 @@ function nestedScripts(folder: string, paths: readonly string[], prefix: string)
 function isDown(name: string, names: ReadonlySet<string>): boolean {
   const lower = name.toLowerCase();
   const counterparts = ['$1up', '$1do', ''].map((word) => lower.replaceAll(DOWN_WORD, word));
-  return DOWN.test(name) || counterparts.some((each) => each !== lower && names.has(each));
+  if (DOWN.test(name) || counterparts.some((each) => each !== lower && names.has(each)))
+    return true;
+  if (!/(^|[_-])(down|undo|rollback|revert)([_-]\d[^/]*)?\.sql$/.test(lower)) return false;
+  const version = versionOf(lower.replace(/^[a-z]+[_-]/, ''));
+  const isPartner = (other: string): boolean =>
+    other !== lower && SQL.test(other) && !DOWN.test(other) && versionOf(other) === version;
+  return version !== undefined && !/[_-]up[._-]/.test(lower) && [...names].some(isPartner);
 }
 
 /** graphile-migrate has its history in one folder, and the migration that is being written beside that. */
@@ -142,7 +150,9 @@ const padded = (text: string): string =>
 
 function versionOf(name: string): string | undefined {
   // Diesel has written its times with dashes and without.
-  const plain = name.replace(/^(\d{4})-(\d\d)-(\d\d)-(?=\d{6})/, '$1$2$3');
+  const plain = name
+    .replace(/^(\d{4})-(\d\d)-(\d\d)-(?=\d{6})/, '$1$2$3')
+    .replace(DATE, (digits) => digits.padEnd(14, '0'));
   const version = VERSION.exec(plain)?.[1];
   return version && padded(version.replaceAll(/\D/g, '.').replace(/(\.0+)+$/, ''));
 }

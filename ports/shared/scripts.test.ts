@@ -45,6 +45,11 @@ const layouts: Record<string, [string, string]> = {
   'graphile-migrate': ['committed/000001.sql current.sql', 'afterReset.sql fixtures/a.sql'],
   yoyo: ['0001.a.sql 0002.b.sql post-apply.sql', '0001.a.rollback.sql'],
   'words for down': ['1_a_up.sql 2_b.sql 3_drop_down.sql', '1_a_down.sql 2_b-undo.sql down/1.sql'],
+  'down by number': [
+    '1_create.sql 2_drop_down.sql 3_a.sql',
+    '1_drop_down.sql 2_drop_down.down.sql rollback_3.sql',
+  ],
+  Supabase: ['20231231120000_a.sql 20240101_b.sql 20240101090000_c.sql', '.gitkeep'],
   Docker: ['2-a.sql 10-b.SQL a.sql.gz B.sql part2.sql part10.sql', 'rows.csv x.gz old/1.sql'],
   editors: ['1.sql 2.psql', '.#1.sql #1.sql# 1.sql~ 1.sql.orig ._1.sql .old/1.sql tool.psql'],
 };
@@ -104,6 +109,8 @@ test('down sections become empty lines, in any encoding', async () => {
     for (const data of [text, gzipSync(Buffer.from(text, 'utf16le'))])
       assert.deepEqual(await linesOf({ '1.sql': data }), ['', 'é', '', '', '', 'b']);
   }
+  const oldMac = '-- migrate:up\ra\r-- migrate:down\rb';
+  assert.deepEqual(await linesOf({ '1.sql': oldMac }), ['\ra\r\r']);
   const remarks = ['-- Up migration for users', '-- Down migration: see the other file', 'a'];
   assert.deepEqual(await linesOf({ '1.up.sql': remarks.join('\n') }), remarks);
   assert.deepEqual(await linesOf({ '1.sql': remarks.slice(1).join('\n') }), remarks.slice(1));
