@@ -117,11 +117,11 @@ function explain(error: unknown, stages: readonly Stage[]): unknown {
     })
     .replace(/(?<=error: )\/\.init\/[\d-]+(\/_)*\//, '');
   // Otherwise the node has failed, and the message says why.
-  const isOfPsql = stderr !== '' && reasonOf(error).endsWith(stderr.trimEnd().slice(-20));
+  const isOfPsql = reasonOf(error) === clientError('psql', status, stderr).message;
   const cause = isOfPsql ? clientError('psql', status, named) : error;
   const hint =
     missing === undefined
-      ? (cleanHint(output, stage) ?? hintFor(named.slice(named.lastIndexOf('ERROR: ') + 1)))
+      ? (cleanHint(output, stage) ?? hintFor(named.split('ERROR: ').at(-1) ?? ''))
       : (stage.problems.get(resolve(WORKING_DIRECTORY, missing)) ??
         'Files are read before the script runs, so write the path itself, or set it with \\set.');
   return failureOf(TITLE, stage.step, cause, hint);
