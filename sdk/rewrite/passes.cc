@@ -28,6 +28,7 @@
 #include "symbols.h"
 #include "threads.h"
 #include "visible_pointers.h"
+#include "wide_joins.h"
 #include "write_barriers.h"
 
 namespace backtab {
@@ -233,6 +234,7 @@ std::optional<std::string> RunPasses(std::string module, std::string_view link_m
       rare.reentering = reentry->flag;
     }
   }
+  apply(WithoutWideJoins(module, may_move_code));
   // This comes last, because the functions that the other passes add are on the stack, too.
   if (symbols.FindFunction("__with_continuation") &&
       !apply(WithContinuations(module, symbols, std::move(without_fork), card_table))) {
