@@ -51,7 +51,8 @@ export async function openMounts(
       const memory = frozen
         ? new (await loadLayer(parts.host, 'server')).CopyOnWriteStore(frozen)
         : new MemoryStore();
-      return { path, disk: await openDisk(parts.host, memory, { cacheSize }), readOnly, memory };
+      const options = { cacheSize, defersSyncs: true };
+      return { path, disk: await openDisk(parts.host, memory, options), readOnly, memory };
     }),
   );
   const mounts = new Mounts(opening.flatMap((each) => ('value' in each ? each.value : [])));

@@ -36,6 +36,8 @@ export interface CommitterOptions {
   readonly durability: Durability;
   /** Milliseconds from a change to its write-back, or undefined for none. */
   readonly writeBackMs: number | undefined;
+  /** See `DiskOptions`. */
+  readonly defersSyncs?: boolean | undefined;
   /** Called after every completed commit. */
   readonly oncommit: ((info: CommitInfo) => void) | undefined;
 }
@@ -107,6 +109,8 @@ export class Committer {
   #lastCutMs = -Infinity;
   #cancelCheckpoint: Cancel | undefined;
   #closed = false;
+  /** An fsync has returned since the last cut, and no commit has its changes yet. */
+  #hasDeferredSync = false;
 
   constructor(clock: Clock, parts: CommitterParts, options: CommitterOptions) {
     this.#clock = clock;
@@ -256,6 +260,18 @@ export class Committer {
     return this.#commitOrUseReserve(this.#options.durability);
   }
 
+  /** Takes the place of {@link sync} if the disk defers that, and returns whether it has. */
+  deferSync(): boolean {
+    if (this.#options.defersSyncs !== true || this.#full || this.failure !== undefined)
+      return false;
+    return (this.#hasDeferredSync = true);
+  }
+
+  /** Whether an fsync has returned that no commit has begun to fulfill. */
+  get owesSync(): boolean {
+    return this.#hasDeferredSync;
+  }
+
   /** Whether that many more bytes may become dirty before the next cut. */
   hasRoom(bytes: number): boolean {
     return this.dirtyBytes + bytes <= DIRTY_LIMIT;
@@ -373,6 +389,7 @@ export class Committer {
     // A timer that runs stays: setting one for each commit costs 20 µs, and too early does no harm.
     const cut = this.#journal.cut(this.#dirty, checkpoint, this.#full, this.#running?.cut);
     this.dirtyBytes = 0;
+    this.#hasDeferredSync = false;
     this.#lastCutMs = this.#clock.now();
     const done = this.#store
       .commit(cut.operations, durability, useReserve)

@@ -141,6 +141,7 @@ export function diskParts(
     {
       durability: options.durability ?? 'strict',
       writeBackMs: Number.isFinite(writeBackMs) ? writeBackMs : undefined,
+      defersSyncs: options.defersSyncs,
       oncommit: options.oncommit,
     },
   );

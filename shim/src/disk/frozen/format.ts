@@ -144,6 +144,7 @@ export class FrozenRecords {
   readonly #index: DataView;
   readonly #recordCount: number;
   readonly #pieceCount: number;
+  #borrowed = new Uint8Array(0);
 
   private constructor(disk: FrozenDisk, index: Uint8Array) {
     this.#disk = disk;
@@ -244,6 +245,32 @@ export class FrozenRecords {
       }),
     );
     return values;
+  }
+
+  /** Bytes `[from, to)` of a value, valid until the next call. Undefined if the disk is a Blob. */
+  borrow(record: number, from: number, to: number): Uint8Array | undefined {
+    const [disk, index] = [this.#disk, this.#index];
+    if (!ArrayBuffer.isView(disk)) return undefined;
+    const end = this.#pieceAt(this.#firstPiece(record + 1));
+    let [at, start] = [this.#pieceAt(this.#firstPiece(record)), 0];
+    const lengthAt = (piece: number): number => index.getUint32(piece + 8, true);
+    for (; at < end && start + lengthAt(at) <= from; at += PIECE_SIZE) start += lengthAt(at);
+    let done = 0;
+    for (; at < end && start + done < to; at += PIECE_SIZE) {
+      const [offset, length] = [index.getFloat64(at, true), lengthAt(at)];
+      if (done + length > this.#borrowed.length) {
+        const larger = new Uint8Array(2 * (done + length));
+        larger.set(this.#borrowed.subarray(0, done));
+        this.#borrowed = larger;
+      }
+      const size = pageSizeOf(length);
+      if (offset === ZEROS) this.#borrowed.fill(0, done, done + size);
+      else this.#borrowed.set(disk.subarray(offset, offset + size), done);
+      for (let i = size; i < length; i++)
+        this.#borrowed[done + i] = index.getUint8(at + 12 + i - size);
+      done += length;
+    }
+    return this.#borrowed.subarray(Math.min(from - start, done), Math.min(to - start, done));
   }
 
   #row(record: number): [table: number, first: number, second: number] {

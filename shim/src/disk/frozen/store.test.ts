@@ -19,7 +19,9 @@ function randomOperation(random: Random): StoreOperation {
   if (random.below(4) === 0)
     return { kind: 'delete', table, range: { from: keyAt(0), to: keyAt(random.below(3)) } };
   const size = random.pick([0, 3, 5, 16_388, 16_390, 40_000]);
-  return { kind: 'put', table, key: keyAt(0), value: new Uint8Array(size).fill(random.below(3)) };
+  const step = random.below(3);
+  const value = Uint8Array.from({ length: size }, (_, index) => (step * index) % 251);
+  return { kind: 'put', table, key: keyAt(0), value };
 }
 
 for (const seed of seeds(10)) {
@@ -39,9 +41,12 @@ for (const seed of seeds(10)) {
         const [seen, expected] = [contentsOf(copy), contentsOf(model)];
         await Promise.all([copy.commit(operations), model.commit(operations)]);
         assert.deepEqual(await seen, await expected);
-        const part = ['blocks', [random.below(4), random.below(6)], 2, 20_000] as const;
+        const from = random.pick([0, 2, 16_386, 16_388, 33_000, 50_000]);
+        const to = from + random.pick([0, 1, 16_389, 20_000]);
+        const part = ['blocks', [random.below(4), random.below(6)], from, to] as const;
         const borrowed = copy.borrow(...part);
-        if (borrowed !== undefined) assert.deepEqual(borrowed, model.borrow?.(...part));
+        if (borrowed !== undefined || base === frozen)
+          assert.deepEqual(borrowed, model.borrow?.(...part));
       }
       assert.deepEqual(await contentsOf(sibling), before);
       frozen = await freeze(copy);

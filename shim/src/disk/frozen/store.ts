@@ -56,13 +56,13 @@ export class CopyOnWriteStore implements Store {
     );
   }
 
-  /** Frozen records may be in a Blob, so only changed ones can be borrowed. */
   borrow(table: Table, key: Key, from: number, to: number): Uint8Array | null | undefined {
     const base = this.#base;
     if (base === undefined) return undefined;
     const changed = this.#changes.borrow(table, key, from, to);
     if (changed !== null) return changed;
-    return this.#visible(base, table, { from: key, to: key }).length === 0 ? null : undefined;
+    const [record] = this.#visible(base, table, { from: key, to: key });
+    return record === undefined ? null : base.borrow(record, from, to);
   }
 
   commit(operations: readonly StoreOperation[]): Promise<void> {

@@ -37,6 +37,11 @@ export interface DiskOptions {
    * for never.
    */
   readonly writeBackMs?: number | undefined;
+  /**
+   * For a store in memory, which only a kill of the program can separate from its disk. An fsync then only
+   * notes that {@link Disk.abandon} must write everything back.
+   */
+  readonly defersSyncs?: boolean | undefined;
   /** Bytes of journal from which on it is checkpointed in the background; 1 MiB unless told. */
   readonly journalLimit?: number | undefined;
   /** Blocks in an extent, if the disk is new or migrated; 32 by default. */
@@ -381,12 +386,12 @@ export class Disk extends FileData {
    * @throws DiskError ENOSPC (kept in memory, tried again by the next call), EIO (final).
    */
   sync(): Promise<void> | undefined {
-    return this.committer.sync();
+    return this.committer.deferSync() ? undefined : this.committer.sync();
   }
 
-  /** As {@link sync}, always as a Promise. */
+  /** As {@link sync}, always as a Promise, and never deferred. */
   async flush(): Promise<void> {
-    await this.sync();
+    await this.committer.sync();
   }
 
   /** Writes everything back, and empties the journal, which makes the next mount quick. Nothing else may use the disk. */
@@ -416,7 +421,7 @@ export class Disk extends FileData {
   /** Like {@link discard}, but leaves the store as a killed owner does. {@link close} waits for that. */
   abandon(): void {
     this.#isAbandoned = true;
-    void this.discard();
+    void (this.committer.owesSync ? this.close().catch(() => undefined) : this.discard());
   }
 
   async #close(): Promise<void> {
