@@ -16,6 +16,9 @@ const BASE_FRAME = 'backtab:stack';
 /** How many stacks the recursions of all threads can have; with 24,000 stacks a tab crashes. */
 const MOST_STACKS = 12_000;
 
+/** What the programs' tables had at first, since an instance can serve several nodes in turn. */
+const bases = new WeakMap<WebAssembly.Table, WebAssembly.ExportValue>();
+
 /**
  * Lets the functions of a program continue on a new stack, and suspends their own meanwhile.
  *
@@ -42,7 +45,8 @@ export class StackChain {
     if (typeof indexOfBase !== 'function' || !(table instanceof WebAssembly.Table)) return;
     // casts: the export returns an index, and the table has a function there.
     const index = (indexOfBase as () => number)();
-    const base = table.get(index) as WebAssembly.ExportValue;
+    const base = bases.get(table) ?? (table.get(index) as WebAssembly.ExportValue);
+    bases.set(table, base);
     // Made when it is first needed, because some engines compile code for it.
     let start: StackFunction | undefined;
     const suspend = new WebAssembly.Suspending((call: number) =>

@@ -15,6 +15,7 @@ import type { Host } from '../host/host.ts';
 import { explainImports, isPreview1 } from './imports.ts';
 import { loadLayer } from './layers.ts';
 import { embeddedProgram, PROCESS_INTERFACE } from './processes/image.ts';
+import type { Recycler } from './processes/recycler.ts';
 
 /** The program cannot run in backtab. The message says why. */
 export class ProgramError extends Error {
@@ -55,6 +56,8 @@ export interface CompiledModule {
 /** The program that a kernel for processes starts, with the whole file that has both. */
 export interface FirstProcess extends CompiledModule {
   readonly file: Uint8Array<ArrayBuffer>;
+  /** Set by a worker that runs the program again and again. */
+  recycler?: Recycler;
 }
 
 /** A component taken apart and compiled. */

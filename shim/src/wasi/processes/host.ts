@@ -174,6 +174,7 @@ export class ProcessHost {
 
   /** Describes the calling thread's trap, in a program's instance or with 0 in the kernel. */
   #report(guest: Guest, instance: number, thread: string | undefined): Promise<TrapReport> {
+    this.#first.recycler?.discard();
     const program = instance === 0 ? undefined : this.#attached().program(instance);
     const failure: Failure = {
       ...{ error: this.#run.threads()?.caught, cause: guest.trapCause, thread },

@@ -3,6 +3,7 @@ import { componentSections, readOutline } from '../../abi/component.ts';
 import { concatenate } from '../../concatenate.ts';
 import type { Host } from '../../host/host.ts';
 import type { CompiledModule } from '../program.ts';
+import type { Recycler } from './recycler.ts';
 
 /** The interface that only a kernel for processes imports; sdk/kernel/shared/host has its WIT. */
 export const PROCESS_INTERFACE = 'backtab:process/host';
@@ -23,6 +24,7 @@ type Bytes = Uint8Array<ArrayBuffer>;
 export interface Image extends CompiledModule {
   /** Makes the imports of an instance, if it calls any. */
   readonly imports?: (memory: () => Uint8Array) => WebAssembly.Imports;
+  readonly recycler?: Recycler;
 }
 
 /** The program that a kernel's component starts; undefined in other components. */

@@ -3,9 +3,9 @@ import type { CoreInstance } from '../../abi/trap-details.ts';
 import type { DirectCopies } from './direct-copies.ts';
 import { ENTER_EXPORT, type Image } from './image.ts';
 import type { SignalTap } from './signal-tap.ts';
+import { PAGE_SIZE, sparseZeroOf, type SparseZero } from './sparse-zero.ts';
 
 const MEMORY_UNIT = 65_536;
-const PAGE_SIZE = 4096;
 
 /** From this many bytes on, zeroing leaves alone the pages that may never have been touched. */
 const SPARSE_ZEROING = 1 << 18;
@@ -20,6 +20,7 @@ const KERNEL = 0;
 class Memory {
   readonly linear: WebAssembly.Memory;
   #bytes: Uint8Array<ArrayBuffer>;
+  #zeroPages: SparseZero | undefined;
 
   constructor(linear: WebAssembly.Memory) {
     this.linear = linear;
@@ -29,6 +30,10 @@ class Memory {
   get bytes(): Uint8Array<ArrayBuffer> {
     if (this.#bytes.length === 0) this.#bytes = new Uint8Array(this.linear.buffer);
     return this.#bytes;
+  }
+
+  get zeroPages(): SparseZero {
+    return (this.#zeroPages ??= sparseZeroOf(this.linear));
   }
 }
 
@@ -71,12 +76,13 @@ export class Instances {
   /** Returns the number of a new instance, or -1 if the engine has no memory for it. */
   create(image: Image): number {
     const { module, imports } = image;
+    const instantiate = (): WebAssembly.Exports =>
+      new WebAssembly.Instance(module, imports?.(() => memory.bytes) ?? dormantImports(module))
+        .exports;
+    const isFirst = this.#programs.length === 1;
     let exports: WebAssembly.Exports;
     try {
-      ({ exports } = new WebAssembly.Instance(
-        module,
-        imports?.(() => memory.bytes) ?? dormantImports(module),
-      ));
+      exports = (isFirst ? image.recycler?.take(instantiate) : undefined) ?? instantiate();
     } catch (error) {
       // Firefox has no class for it.
       if (error instanceof RangeError || /out of memory/i.test(String(error))) return -1;
@@ -173,13 +179,7 @@ export class Instances {
     const firstPage = Math.ceil(address / PAGE_SIZE) * PAGE_SIZE;
     const pagesEnd = end - (end % PAGE_SIZE);
     bytes.fill(0, address, firstPage).fill(0, pagesEnd, end);
-    const words = new Int32Array(bytes.buffer, firstPage, (pagesEnd - firstPage) / 4);
-    for (let page = 0; page < words.length; page += PAGE_SIZE / 4) {
-      const next = page + PAGE_SIZE / 4;
-      let word = page;
-      while (word < next && words[word] === 0) word++;
-      if (word < next) words.fill(0, word, next);
-    }
+    this.#memory(instance).zeroPages(firstPage, pagesEnd);
   }
 
   #memory(instance: number): Memory {

@@ -5,21 +5,16 @@
  *
  * One difference to a new instance remains: a memory that has grown stays that large, full of zeros.
  */
+import { imageOf, restoreImage, type MemoryImage } from '../../../abi/memory-image.ts';
 import type { ComponentProgram } from '../../program.ts';
 import { STATE } from './exported-state.ts';
-
-/** The unit in which memory is told from zeros, which are faster to write than a copy. */
-const PAGE_SIZE = 4096;
 
 /** How many bytes of zeros take as long to write as the rest of an instantiation. */
 const CHEAP_ZEROS = 4 * 1024 * 1024;
 
-/** The pages of a memory that are not all zeros, as runs by their address. */
-type Image = ReadonlyMap<number, Uint8Array>;
-
 /** The initial contents of a program's memories, which are the same in all of its instances. */
 export class Snapshots {
-  readonly #images: Image[] = [];
+  readonly #images: MemoryImage[] = [];
 
   /** Undefined if the instances of the program have state that cannot be restored. */
   static of({ instances, modules }: ComponentProgram): Snapshots | undefined {
@@ -53,34 +48,8 @@ export class Snapshots {
       const size = memories.reduce((sum, { memory }) => sum + memory.buffer.byteLength, 0);
       if (size > largest) return false;
       for (const [global, value] of globals) global.value = value;
-      for (const { memory, image } of memories) restore(new Uint8Array(memory.buffer), image);
+      for (const { memory, image } of memories) restoreImage(memory, image);
       return true;
     };
   }
-}
-
-function imageOf({ buffer }: WebAssembly.Memory): Image {
-  const image = new Map<number, Uint8Array>();
-  let start = 0;
-  for (let at = 0; at <= buffer.byteLength; at += PAGE_SIZE) {
-    if (at < buffer.byteLength && !isZero(new Int32Array(buffer, at, PAGE_SIZE / 4))) continue;
-    if (at > start) image.set(start, new Uint8Array(buffer.slice(start, at)));
-    start = at + PAGE_SIZE;
-  }
-  return image;
-}
-
-function isZero(words: Int32Array): boolean {
-  for (let index = 0; index < words.length; index++) if (words[index] !== 0) return false;
-  return true;
-}
-
-function restore(bytes: Uint8Array, image: Image): void {
-  let end = 0;
-  for (const [start, run] of image) {
-    bytes.fill(0, end, start);
-    bytes.set(run, start);
-    end = start + run.length;
-  }
-  bytes.fill(0, end);
 }
