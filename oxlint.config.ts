@@ -2,7 +2,17 @@ import { defineConfig, type OxlintOverride } from 'oxlint';
 import { hostRules } from './tools/lint/host-rules.ts';
 
 /** The places where the shim's code runs, and what they have in common. */
-const places = ['page', 'worker', 'service-worker', 'nodejs', 'sim', 'server', 'stack', 'common'];
+const places = [
+  'page',
+  'worker',
+  'service-worker',
+  'nodejs',
+  'sim',
+  'server',
+  'stack',
+  'test-runners',
+  'common',
+];
 
 /** The layers of the shim, places → wasi → abi, disk, net → host, and what each must not import. */
 const layers = {

@@ -123,7 +123,10 @@ const examples = Object.entries(packagePages).map(([page, ports]) =>
 );
 
 const databases = { long, needs, ports: ['postgres-18', 'redis'] };
-const guide = node('postgres', 'tests/databases/guide', databases);
+const guide = node('postgres', 'tests/databases/guide', {
+  ...databases,
+  ports: ['postgres-18', 'valkey-9'],
+});
 
 /** At least one file for each package. */
 const everyNodeFiles = matching(`ports/!(postgres)/package ports/postgres*/{contents,postgis}

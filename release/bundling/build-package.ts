@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import type { Plugin } from 'esbuild';
 import manifest from '../../package.json' with { type: 'json' };
-import { bundle } from './bundle.ts';
+import { bundle, forTool } from './bundle.ts';
 import './cli.mjs';
 import { externalLibrary } from './external-library.mjs';
 import { nodeModule, nodeScript, writeRequireEntry } from './node-bundle.ts';
@@ -48,6 +48,11 @@ const layers = await bundle({
   plugins: [externalLibrary({ 'index.ts': 'backtab' })],
 });
 const forNode = { sourcemap: true, outdir: 'shim/dist' };
+// An old Node.js gets as far as the message about its version.
+const forRunners = { outdir: 'shim/dist', target: forTool.target };
+const RUNNERS = 'shim/src/test-runners';
+const runnerFiles = (...names: string[]): Record<string, string> =>
+  Object.fromEntries(names.map((name) => [name, `${RUNNERS}/${name}.ts`]));
 const nodeRuntime = await Promise.all([
   ...[nodeModule, nodeScript].map((format) =>
     bundle({
@@ -66,6 +71,25 @@ const nodeRuntime = await Promise.all([
         externalLibrary({ 'index.ts': format === nodeScript ? './node.cjs' : './node.js' }),
       ],
     }),
+  ),
+  bundle({
+    ...forRunners,
+    ...nodeModule,
+    entryPoints: runnerFiles('vitest-setup'),
+    // Vitest leaves a package's JavaScript to Node.js, which would run it only once with `isolate: false`.
+    outExtension: { '.js': '.mts' },
+    external: ['node:*', 'vitest'],
+  }),
+  bundle({
+    ...forRunners,
+    ...nodeScript,
+    entryPoints: runnerFiles('jest-setup', 'jest-hooks', 'lease-thread'),
+    external: ['node:*', '@jest/globals'],
+    // Jest calls a set-up file's function only if that is the whole of its exports.
+    footer: { js: 'module.exports = module.exports.default ?? module.exports;' },
+  }),
+  ...[nodeModule, nodeScript].map((format) =>
+    bundle({ ...forRunners, ...format, entryPoints: { test: `${RUNNERS}/index.ts` } }),
   ),
   // The platform makes esbuild list the exports, so that an ES module can import them.
   bundle({ ...forNode, ...nodeScript, platform: 'node', entryPoints: { 'node-fetch': FETCH } }),

@@ -5,6 +5,7 @@
  *     host.mjs          the process that owns a profile's browser
  *     sim-worker.mjs    the threads of the command `sim`
  *     debug-worker.mjs  the thread of `sim --debug`
+ *     test-pool.mjs     the process that has the servers of `backtab/test`
  *     toolchain.mjs     what cli/launcher.mjs needs for `setup`
  *     doctor.mjs        the same for `doctor`
  *     cargo*.mjs        the same for `cargo`, and what its compiler calls
@@ -103,6 +104,7 @@ if (!upToDate()) {
         host: 'cli/src/host/main.ts',
         'sim-worker': 'cli/src/sim/worker.ts',
         'debug-worker': 'cli/src/debug/worker.ts',
+        'test-pool': 'cli/src/test-pool/main.ts',
         doctor: 'cli/src/doctor.ts',
         cargo: 'cli/src/cargo/command.ts',
         'cargo-adapt': 'builder/rust/adapt.ts',

@@ -15,7 +15,7 @@ after(() => project.remove());
 before(async () => {
   const { pg, jest, vitest } = { ...example.dependencies, ...example.devDependencies };
   const runners = [`vitest@${vitest}`, `jest@${jest}`, `jest-environment-jsdom@${jest}`];
-  const packed = Object.values(await copyTarballs(project));
+  const packed = Object.values(await copyTarballs(project, 'valkey-9'));
   await project.install(...packed, `pg@${pg}`, ...runners);
 });
 
@@ -29,7 +29,7 @@ const MIGRATE = `import { appendFileSync } from 'node:fs';
 
 /** Tests that fail unless each has a database of its own. */
 const isolated = (fakeTimers: string): string => `
-  const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL }).on('error', () => {});
+  const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
   afterAll(() => pool.end());
   for (const timers of ['real', 'fake', 'still fake']) test(timers, async () => {
     if (timers === 'fake') ${fakeTimers};
@@ -57,6 +57,7 @@ interface Step {
 /** By how a command begins. */
 const steps: Record<string, Step> = {
   'node first.mjs': { prints: /distance: 5/ },
+  'npx vitest run expiry': { prints: /Tests +1 passed/ },
   'npx vitest': {
     prints: /Tests +8 passed/,
     runner: [
@@ -116,9 +117,10 @@ suite('docs/guide/databases-in-tests.md', () => {
         const printed = await runOffline(directory, `${command} ${flags}`);
         assert.match(printed, prints);
         assert.doesNotMatch(printed, /Warning/);
-        if (flags) assert.equal(readFileSync(join(directory, 'migrations.log'), 'utf8'), 'ran\n');
+        if (command.startsWith('node --test'))
+          assert.equal(readFileSync(join(directory, 'migrations.log'), 'utf8'), 'ran\n');
       } finally {
-        for (const name of globSync('*.{test.*,log,snapshot}', { cwd: directory }))
+        for (const name of globSync('*.{test.*,log}', { cwd: directory }))
           rmSync(join(directory, name));
       }
     });

@@ -6,10 +6,13 @@ import type { Project } from '../package/project.ts';
 import { requireNamespaces } from '../support/requirements.ts';
 import { tarballOf } from '../../release/servers/testing.ts';
 
-/** Copies the tarballs of backtab, PostgreSQL 18 and Redis into a project, and resolves to them by name. */
-export async function copyTarballs({ directory }: Project): Promise<Record<string, string>> {
+/** Copies the tarballs of backtab, PostgreSQL 18 and a cache into a project, and resolves to them by name. */
+export async function copyTarballs(
+  { directory }: Project,
+  cache = 'redis',
+): Promise<Record<string, string>> {
   const files: Record<string, string> = {};
-  for (const name of ['backtab', '@backtab/postgres-18', '@backtab/redis']) {
+  for (const name of ['backtab', '@backtab/postgres-18', `@backtab/${cache}`]) {
     const tarball = await tarballOf(basename(name));
     files[name] = join(directory, basename(tarball));
     copyFileSync(tarball, files[name]);

@@ -11,14 +11,12 @@ import {
   ToolError,
   toolStatus,
 } from '../../../builder/errors.ts';
-import { mariadbOverrides } from '../native-clients/mariadb.ts';
-import { postgresOverrides } from '../native-clients/postgres.ts';
+import { commandEnvironment } from '../native-clients/environment.ts';
 import { onEndingSignal } from '../relaunch.ts';
 import { settleRuntime } from '../runtime.ts';
 import {
   loadServer,
   parseServers,
-  urlVariable,
   type RunningServer,
   type ServerRequest,
 } from '../server-packages.ts';
@@ -56,7 +54,7 @@ export async function runWith(words: readonly string[], options: WithOptions): P
   try {
     await startAll(requests, options, servers);
     const unwatch = watch(servers);
-    child = spawn(program, args, { stdio: 'inherit', env: environmentFor(servers) });
+    child = spawn(program, args, { stdio: 'inherit', env: commandEnvironment(servers) });
     status = await statusOf(child, program);
     child = undefined;
     unwatch();
@@ -108,21 +106,6 @@ function logAs(name: string): (text: string) => void {
   const writer = writable.getWriter();
   void readable.pipeTo(new WritableStream({ write: (lines) => void process.stderr.write(lines) }));
   return (text) => void writer.write(Buffer.from(text));
-}
-
-/** Where two servers set a variable, such as `DATABASE_URL`, the first one has it. */
-function environmentFor(servers: Servers): NodeJS.ProcessEnv {
-  const variables = Object.fromEntries([
-    ...[...servers.values()].reverse().flatMap(({ env = {} }) => Object.entries(env)),
-    ...[...servers].map(([name, { url }]) => [urlVariable(name), url] as const),
-  ]);
-  const { MYSQL_HOST: host, MYSQL_TCP_PORT: port } = variables;
-  return {
-    ...process.env,
-    ...('PGHOST' in variables && postgresOverrides()),
-    ...(host !== undefined && port !== undefined && mariadbOverrides(host, port)),
-    ...variables,
-  };
 }
 
 /** Reports each server that ends, since the command sees only refused connections. Returns what ends this. */

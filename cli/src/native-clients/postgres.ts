@@ -5,13 +5,12 @@ import { basename, dirname, join } from 'node:path';
 import { report } from '../commands/report.ts';
 import { orNone } from './or-none.ts';
 
-/** The variables to change, or to remove, so that `PGHOST` and `PGPORT` decide. */
+/** The variables to change, so that psql stays with `PGHOST` and `PGPORT`. */
 export function postgresOverrides(): NodeJS.ProcessEnv {
-  const removed = { PGHOSTADDR: undefined, PGSERVICE: undefined };
   const file = startupFiles().find(connects);
-  if (file === undefined) return removed;
+  if (file === undefined) return {};
   report(`${file} connects to another database, so the command's psql will not use it`);
-  return { ...removed, PSQLRC: devNull };
+  return { PSQLRC: devNull };
 }
 
 /** psql prefers a file that has its version as a suffix. */

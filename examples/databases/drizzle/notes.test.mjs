@@ -4,8 +4,6 @@ import { afterAll, expect, test } from 'vitest';
 import { notes } from './schema.mjs';
 
 const db = drizzle(process.env.DATABASE_URL);
-// A restore closes the pool's idle connections, as a restart of the server would.
-db.$client.on('error', () => {});
 afterAll(() => db.$client.end());
 
 test('finds the nearest note', async () => {

@@ -1,5 +1,3 @@
-module.exports = {
-  globalSetup: './global-setup.js',
-  setupFiles: ['./start.js'],
-  setupFilesAfterEnv: ['./hooks.js'],
-};
+const { forJest } = require('backtab/test');
+
+module.exports = forJest({ 'postgres-18': { migrate: 'node migrate.js', watch: 'accounts.js' } });

@@ -107,14 +107,19 @@ export class Instance<Options extends ServerOptions> {
     return saved === 'recover' ? await this.#recovered(contents).catch(() => contents) : contents;
   }
 
+  /** Resolves to whether the server is still an exact copy of the snapshot that it has last started from. */
+  async isUntouched(): Promise<boolean> {
+    if (this.#origin === undefined || this.recipe.isPassive !== true) return false;
+    return !this.supervisor.isOver && (await this.supervisor.isUntouched(RESTORE_PATIENCE_MS));
+  }
+
   async restore(snapshot: SnapshotContents): Promise<void> {
     const { supervisor } = this;
     const { disk, network } = this.#options;
     checkData(this.#plan);
     const origin = checkOptions(inheritedFrom(this.#kind, snapshot), this.#kind);
     // So it is before the first test of a file, and after each test that did not use the server.
-    const mayBeUnchanged = this.#origin === snapshot.disk && this.recipe.isPassive === true;
-    if (mayBeUnchanged && (await supervisor.isUntouched(RESTORE_PATIENCE_MS))) return;
+    if (this.#origin === snapshot.disk && (await this.isUntouched())) return;
     const options = { ...this.#options, env: { ...this.#options.env, ...origin.env } };
     await supervisor.restart(async () => {
       await supervisor.crash(RESTORE_PATIENCE_MS);

@@ -3,6 +3,7 @@ import { JsonValue } from '../json.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import { moveClock, readDuration, readTime } from './clock.ts';
 import { rethrowWithCode, withCode } from './errors.ts';
+import { handoverMember } from './handover.ts';
 import type { AnyInstance } from './instance.ts';
 import { keepAlive, withKeepAlive } from './keep-alive.ts';
 import type { ServerOptions } from './options.ts';
@@ -76,6 +77,7 @@ export async function launch<Options extends ServerOptions>(
     },
     kill: (signal) => supervisor.kill(signal),
     stop,
+    ...(recipe.isSlowToWarm && recipe.isPassive && handoverMember(instance)),
     // Safari has no such symbol.
     ...('asyncDispose' in Symbol && { [Symbol.asyncDispose]: stop }),
   } as Server;

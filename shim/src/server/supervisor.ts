@@ -17,14 +17,12 @@ import { codeOf, errorWithOutput } from '../common/errors.ts';
 import { within, type Clock } from '../host/clock.ts';
 import { Lifecycle, type Release } from '../stack/lifecycle.ts';
 import { withCode, type ServerErrorCode } from './errors.ts';
-import type { Files, ServerOptions } from './options.ts';
+import { DEFAULT_TIMEOUT_MS, type Files, type ServerOptions } from './options.ts';
 import { Output } from './output.ts';
 import { knock, untilReady } from './readiness.ts';
 import type { Recipe, Running } from './recipe.ts';
 import { fileBytesOf } from './spawn-options.ts';
 import { Storage } from './storage.ts';
-
-const DEFAULT_TIMEOUT_MS = 120_000;
 
 /** How long `stop` waits for a busy program before it gives up the warm worker, in milliseconds. */
 const STOP_PATIENCE_MS = 250;
@@ -253,6 +251,20 @@ export class Supervisor {
     return answer?.contacts !== undefined && answer.contacts === this.#ownContacts;
   }
 
+  /** Frees the published port, and leaves its connections open, unless the program is too busy to answer. */
+  async stopListening(patienceMs: number): Promise<void> {
+    const asking = this.slot.request({ type: 'stop-listening' }).catch(() => undefined);
+    if ((await within(this.#clock, patienceMs, asking)) !== undefined) return;
+    this.kill();
+    await this.exited;
+  }
+
+  /** Publishes the port of a server that has `publish: false`, also for its later runs. */
+  async listenAt(address: PublishedPort): Promise<void> {
+    this.published = address;
+    if (this.#run !== undefined) await this.#publish(this.#run.node, this.running.node.port);
+  }
+
   /** Notes that the current run may differ from a new one, although it has had no client. */
   touch(): void {
     this.#ownContacts = undefined;
@@ -317,7 +329,7 @@ export class Supervisor {
   /** Resolves to undefined if the server is to have no port on this machine, or is in a page. */
   async #publish(node: Node, port: number, udp?: boolean): Promise<PublishedPort | undefined> {
     const { publish: where = {} } = this.#options;
-    if (where === false) return undefined;
+    if (where === false && this.published === undefined) return undefined;
     const same = this.published && { host: this.published.host, hostPort: this.published.port };
     try {
       return await node.publish(port, { ...where, ...same, udp });

@@ -9,6 +9,7 @@ import { Stack } from '../net/stack.ts';
 import { loadLayer, locateLayers, type LayerUrls } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
+import { Recycler } from '../wasi/processes/recycler.ts';
 import { joinProgram } from '../wasi/processes/split-program.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import { SteppedClock } from '../wasi/stepped-clock.ts';
@@ -52,6 +53,8 @@ export interface Publisher {
   publish(publication: Publication, node: PublishedNode): Promise<PublishedMessage['result']>;
   /** Resolves when the clients have received what the node sent before its end, or have stalled. */
   drained(): Promise<void>;
+  /** Frees the TCP ports for another listener. Their connections go on. */
+  stopListening(): void;
   /** Closes the ports immediately, and resets the clients that do not have all their data. */
   close(): Promise<void>;
 }
@@ -201,7 +204,7 @@ export class WorkerNode {
       const [mounts, stack, clock] = [this.#mounts, this.#stack, this.#clock];
       if (!mounts || !stack || !clock) throw new Error('the node has not started');
       const answer = await controlServer(
-        { host, mounts, stack, clock, hasEnded: this.#hasEnded },
+        { host, mounts, stack, clock, publisher: this.#publisher, hasEnded: this.#hasEnded },
         request,
       );
       return { ...answer, isEnding: this.#isEnding };
@@ -311,8 +314,12 @@ export class WorkerNode {
     const [host, shell] = [this.#host, this.#shell];
     if (source.kind !== 'url') return await fetchProgram(host, source, shell, signal);
     const { url } = source;
+    const known = this.#serverPrograms.get(url);
+    // Not at the first start, which would pay for it although no other may follow.
+    if (known?.kind === 'component' && known.firstProcess)
+      known.firstProcess.recycler ??= new Recycler();
     const program =
-      this.#serverPrograms.get(url) ??
+      known ??
       (split && shell.readProgram
         ? await joinProgram(host, split, shell.readProgram.bind(undefined, url))
         : await fetchProgram(host, source, shell, signal));

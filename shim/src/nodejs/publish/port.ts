@@ -32,6 +32,8 @@ export interface ListeningPort {
   delivered(): Promise<void>;
   /** Resets the clients as `close` does. New connections wait for the next call of `serve`. */
   suspend(): void;
+  /** Frees a TCP port, and leaves its clients connected. */
+  stopListening?(): void;
   /** Stops listening, and resets the clients that do not have all their data. */
   close(): void;
 }
@@ -99,6 +101,7 @@ async function openTcpPort(host: string, port: number): Promise<ListeningPort> {
       clients.close();
     },
     delivered: () => clients.delivered(),
+    stopListening: () => void server.close(),
     close() {
       server.close();
       clients.close();

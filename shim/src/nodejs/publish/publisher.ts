@@ -78,6 +78,10 @@ export class ThreadPublisher implements Publisher {
     await Promise.all(this.#ports.map((port) => port.delivered()));
   }
 
+  stopListening(): void {
+    for (const port of this.#ports) port.stopListening?.();
+  }
+
   /** Closes the ports, and resets the clients that do not have all their data. */
   async close(): Promise<void> {
     this.#isClosed = true;

@@ -18,6 +18,8 @@ export type ServerRequest =
   | { readonly type: 'read-clocks' }
   | { readonly type: 'step-clock'; readonly step: ClockStep & DeadlineFunctions }
   | { readonly type: 'drop-connections' }
+  /** Closes the listeners of the published ports, but not their connections. */
+  | { readonly type: 'stop-listening' }
   | { readonly type: 'latency'; readonly ms: number }
   | { readonly type: 'fill-disk'; readonly isFull: boolean };
 
@@ -46,6 +48,7 @@ export interface ServerNode {
   };
   readonly stack: Stack;
   readonly clock: SteppedClock;
+  readonly publisher: { stopListening(): void } | undefined;
   readonly hasEnded: boolean;
 }
 
@@ -72,6 +75,9 @@ export async function controlServer(
       break;
     case 'drop-connections':
       for (const connection of stack.clients.all()) connection.reset('ECONNRESET');
+      break;
+    case 'stop-listening':
+      node.publisher?.stopListening();
       break;
     case 'latency': {
       const delay = (connection: Connection): void => {

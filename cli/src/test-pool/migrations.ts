@@ -1,0 +1,92 @@
+/** Applies the migrations to new servers, once for as long as their files do not change. */
+import { join } from 'node:path';
+import {
+  DEFAULT_TIMEOUT_MS,
+  messageOf,
+  type Configuration,
+  type ServerPlan,
+} from '../../../shim/src/test-runners/index.ts';
+import type { Server } from '../../../shim/src/server/index.ts';
+import { importServer } from '../../../shim/src/stack/index.ts';
+import { commandEnvironment } from '../native-clients/environment.ts';
+import { fingerprintOf, projectFingerprint } from './fingerprint.ts';
+import { runScript } from './script.ts';
+import { Template, type Start } from './template.ts';
+
+/** One application of the migrations, which may have failed. */
+interface Attempt {
+  readonly fingerprint: string;
+  readonly templates: Promise<Template[]>;
+}
+
+/** The migrated data of a configuration's servers. */
+export class Migrations {
+  readonly #configuration: Configuration;
+  #last: Promise<Attempt | undefined> = Promise.resolve(undefined);
+
+  constructor(configuration: Configuration) {
+    this.#configuration = configuration;
+  }
+
+  /** Resolves to a template for each server. */
+  async current(): Promise<Template[]> {
+    const attempt = this.#last.then((last) => this.#renew(last));
+    this.#last = attempt;
+    return await (
+      await attempt
+    ).templates;
+  }
+
+  async #renew(last: Attempt | undefined): Promise<Attempt> {
+    const { isWatching, root, servers } = this.#configuration;
+    const paths = servers.flatMap(({ inputs, watch }) => [inputs, (isWatching && watch) || []]);
+    const named = fingerprintOf(paths.flat());
+    const readsAny = isWatching && servers.some(({ migrate, watch }) => migrate && !watch);
+    const fingerprint = (): string => named + (readsAny ? projectFingerprint(root) : '');
+    const old = await last?.templates.catch(() => undefined);
+    // The files of one run share a failure too. In watch mode, the user may have removed its cause elsewhere.
+    if ((old !== undefined || !isWatching) && last?.fingerprint === fingerprint()) return last;
+    for (const template of old ?? []) template.retire();
+    const templates = migrate(this.#configuration);
+    await templates.catch(() => undefined);
+    // After the command, which may write into the project.
+    return { fingerprint: fingerprint(), templates };
+  }
+}
+
+async function migrate({ root, servers: plans }: Configuration): Promise<Template[]> {
+  const starting = plans.map(async (plan) => {
+    const { module } = await importServer(plan.name, join(root, 'package.json'));
+    // cast: the package checks the options, and has the members of all servers.
+    const start = module.start.bind(module) as unknown as Start;
+    return { plan, start, server: await named(plan, start(plan.options)) };
+  });
+  try {
+    const started = await Promise.all(starting);
+    const all = started.map(({ plan, server }): [string, Server] => [plan.name, server]);
+    for (const { plan, server } of started) {
+      // Its own server has the variables that two servers share.
+      const env = (): NodeJS.ProcessEnv =>
+        commandEnvironment(new Map([[plan.name, server], ...all]));
+      const timeoutMs = Number(plan.options['timeoutMs'] ?? DEFAULT_TIMEOUT_MS);
+      if (plan.migrate) await named(plan, runScript(plan.migrate, root, env(), timeoutMs));
+    }
+    return await Promise.all(
+      started.map(
+        async ({ plan, start, server }) =>
+          new Template(plan, start, await named(plan, server.snapshot())),
+      ),
+    );
+  } finally {
+    void Promise.allSettled(starting.map(async (each) => (await each).server.stop()));
+  }
+}
+
+/** Says which server an error is about. */
+async function named<T>({ name }: ServerPlan, work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (cause) {
+    throw Object.assign(new Error(`${name}: ${messageOf(cause)}`), cause);
+  }
+}

@@ -1,0 +1,107 @@
+import { handoverOf, type ServerDescription } from '../../../shim/src/test-runners/index.ts';
+import type { Server, Snapshot } from '../../../shim/src/server/index.ts';
+import type { Template } from './template.ts';
+
+/** The members that a test cannot use; see `TestServer`. */
+const LOCAL = /^(connect|snapshot|restore|kill|stop|ref|unref)$/;
+
+/** One published port, at which copies of a server follow each other. */
+export class Seat {
+  /** That of the first copy. The later ones take its port over, and do not know their address. */
+  readonly description: ServerDescription;
+  #template: Template;
+  /** What the file's tests begin with. */
+  #wanted: Snapshot;
+  #server: Server;
+  /** What the server has last started from. Undefined while a reset has not succeeded. */
+  #origin: Snapshot | undefined;
+  #turn: Promise<unknown> = Promise.resolve();
+
+  private constructor(template: Template, server: Server) {
+    const { host, port, url, env } = server;
+    const methods = [...methodsOf(server).keys(), 'keepData'];
+    this.description = { name: template.plan.name, host, port, url, env, methods };
+    this.#template = template;
+    this.#wanted = this.#origin = template.snapshot;
+    this.#server = server;
+  }
+
+  /** Starts the first copy. */
+  static async open(template: Template): Promise<Seat> {
+    const server = await template.copy({});
+    if (template.plan.fresh === 'test' && handoverOf(server)) template.refill();
+    return new Seat(template, server);
+  }
+
+  /** Resolves when the server has the template's data. */
+  beginFile(template: Template): Promise<void> {
+    return this.#inTurn(() => {
+      [this.#template, this.#wanted] = [template, template.snapshot];
+      return this.#reset();
+    });
+  }
+
+  async beginTest(): Promise<void> {
+    if (this.#template.plan.fresh === 'test') await this.#inTurn(() => this.#reset());
+  }
+
+  /** Calls one of the description's methods. */
+  async call(method: string, args: unknown[]): Promise<unknown> {
+    if (method === 'keepData') {
+      await this.#inTurn(async () => (this.#wanted = await this.#server.snapshot()));
+      return undefined;
+    }
+    // It takes no turn, because a test that has timed out may have left a call that never ends.
+    await this.#turn;
+    return await methodsOf(this.#server).get(method)?.(...args);
+  }
+
+  async #reset(): Promise<void> {
+    const [template, wanted, old] = [this.#template, this.#wanted, this.#server];
+    const handover = handoverOf(old);
+    if (this.#origin === wanted && (await handover?.isUntouched())) return;
+    this.#origin = undefined;
+    if (handover !== undefined && wanted === template.snapshot) {
+      const next = await template.takeSpare();
+      this.#server = next;
+      try {
+        // In this order, a client that connects again after its reset finds the new server.
+        await handover.stopListening();
+        await handoverOf(next)?.listenAt(this.description);
+      } finally {
+        // Its warm worker then starts the next spare.
+        await old.stop();
+        template.refill();
+      }
+    } else {
+      await old.restore(wanted).catch(async () => {
+        // A test has made the server exit. Any other cause fails this start too.
+        await old.stop();
+        this.#server = await template.copy({ hostPort: this.description.port }, wanted);
+      });
+    }
+    this.#origin = wanted;
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#turn.then(work);
+    this.#turn = result.catch(() => undefined);
+    return result;
+  }
+}
+
+/** The functions of a server, and of its members such as `faults`, by their dotted names. */
+function methodsOf(owner: object, prefix = ''): Map<string, (...args: unknown[]) => unknown> {
+  const members: [string, unknown][] = Object.entries(owner);
+  return new Map(
+    members.flatMap(([key, member]) => {
+      if (typeof member === 'function' && !LOCAL.test(prefix + key))
+        return [
+          [prefix + key, (...args: unknown[]): unknown => Reflect.apply(member, owner, args)],
+        ];
+      return prefix === '' && typeof member === 'object' && member
+        ? [...methodsOf(member, `${key}.`)]
+        : [];
+    }),
+  );
+}

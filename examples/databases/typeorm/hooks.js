@@ -1,2 +1,0 @@
-beforeEach(() => server.restore('migrated.snapshot'));
-afterAll(() => server.stop());

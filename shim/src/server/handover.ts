@@ -1,0 +1,37 @@
+/** Lets a copy that was started ahead replace a server at its published port, which is faster than a restore. */
+import type { PublishedPort } from '../index.ts';
+import type { AnyInstance } from './instance.ts';
+import type { Server } from './server.ts';
+
+/** A registered symbol, because the tool has its own copy of this module. */
+const HANDOVER = Symbol.for('backtab.handover.1');
+
+/** How long a busy program may take to answer, in milliseconds. */
+const PATIENCE_MS = 2000;
+
+/** The two sides of a handover. */
+export interface Handover {
+  /** Resolves to whether the server is still an exact copy of its snapshot. */
+  isUntouched(): Promise<boolean>;
+  /** Frees the published port, and leaves the connections open. */
+  stopListening(): Promise<void>;
+  /** Publishes a server that was started with `publish: false`. */
+  listenAt(port: PublishedPort): Promise<void>;
+}
+
+/** Returns the member that a server object gets. */
+export function handoverMember(instance: AnyInstance): object {
+  const { supervisor } = instance;
+  const handover: Handover = {
+    isUntouched: () => instance.isUntouched(),
+    stopListening: () => supervisor.stopListening(PATIENCE_MS),
+    listenAt: (port) => supervisor.listenAt(port),
+  };
+  return { [HANDOVER]: handover };
+}
+
+/** Undefined for a server whose restore is fast enough, and for the packages of release 0.1.0. */
+export function handoverOf(server: Server): Handover | undefined {
+  // cast: only `handoverMember` sets it.
+  return Reflect.get(server, HANDOVER) as Handover | undefined;
+}

@@ -1,0 +1,127 @@
+/** What the user names in a runner's configuration, and the form in which it reaches the pool. */
+import { resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { dictionary, JsonValue, list, oneOf, optional } from '../json.ts';
+import { runtimeProblem } from '../nodejs/engine.ts';
+
+/** How one server is prepared. Any other member is an option of its package's `start`. */
+export interface TestServerOptions {
+  /** A folder or a file of SQL, or several. They are loaded as by the option `init`, and after it. */
+  readonly migrations?: string | URL | readonly (string | URL)[];
+  /** A shell command that migrates the server, such as `prisma migrate deploy`. It runs after `migrations`. */
+  readonly migrate?: string;
+  /** The files and folders that `migrate` reads, for watch mode. The default is the whole project. */
+  readonly watch?: string | URL | readonly (string | URL)[];
+  /** Whether each test gets fresh data, which is the default, or only each file. */
+  readonly fresh?: 'test' | 'file';
+  readonly [option: string]: unknown;
+}
+
+/** The servers by the name of their package, such as `postgres-18` for `@backtab/postgres-18`. */
+export type TestServers = Readonly<Record<string, TestServerOptions>>;
+
+/** One server, with absolute paths. @internal */
+export interface ServerPlan {
+  readonly name: string;
+  readonly options: Readonly<Record<string, unknown>>;
+  readonly migrate?: string | undefined;
+  /** The files whose change outdates the data, apart from those of `migrate`. */
+  readonly inputs: readonly string[];
+  readonly watch?: readonly string[] | undefined;
+  readonly fresh: 'test' | 'file';
+}
+
+/** All that a pool needs. The test files that have equal ones share it. @internal */
+export interface Configuration {
+  /** The id of the runner's main process, with which the pool ends. */
+  readonly owner: number;
+  /** The project's directory. */
+  readonly root: string;
+  readonly isWatching: boolean;
+  readonly servers: readonly ServerPlan[];
+}
+
+/** Each copy has its own of these, or the pool's process cannot use them. */
+const refused: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(
+    ['disk', 'publish', 'network', 'name', 'ip'].map((key) => [
+      key,
+      'each test has a copy of its own, in memory and on a free port; leave this option out',
+    ]),
+  ),
+  log: 'the servers run in another process; read their output with server().logs()',
+};
+
+const hasTag = (value: unknown, tag: string): boolean =>
+  Object.prototype.toString.call(value) === `[object ${tag}]`;
+
+function text(expected: string, value: JsonValue): string {
+  if (typeof value.raw === 'string' && value.raw.trim() !== '') return value.raw;
+  throw value.wrong(expected);
+}
+
+/**
+ * Checks what the user wrote. The packages check their own options later.
+ *
+ * @throws TypeError that names the mistake, or Error if this Node.js is too old.
+ * @internal
+ */
+export function planServers(servers: TestServers, root: string): ServerPlan[] {
+  const problem = runtimeProblem();
+  if (problem !== undefined) throw new Error(problem);
+  const all = new JsonValue(servers, ['servers']);
+  const plans = all.entries().map(([name, value]): ServerPlan => {
+    const path = (each: JsonValue): string => {
+      // cast: it has a URL's tag.
+      if (hasTag(each.raw, 'URL')) return fileURLToPath((each.raw as URL).href);
+      return resolve(root, text('a path or a URL', each));
+    };
+    const paths = (each: JsonValue) => (Array.isArray(each.raw) ? list(path)(each) : [path(each)]);
+    const { migrations, migrate, watch, fresh, ...given } = dictionary(({ raw }) => raw)(value);
+    for (const [key, remedy] of Object.entries(refused))
+      if (given[key] !== undefined) throw value.below(key, given[key]).error(remedy);
+    const folders = optional(paths, [])(value.below('migrations', migrations));
+    const init = [given['init'] ?? [], folders.map((each) => pathToFileURL(each))].flat();
+    const options = { ...given, ...(folders.length > 0 && { init }) };
+    const inputs: string[] = [];
+    return {
+      name,
+      // cast: an object stays one.
+      options: encode(new JsonValue(options, value.path), inputs) as ServerPlan['options'],
+      migrate: optional((each) => text('a shell command', each))(value.below('migrate', migrate)),
+      inputs,
+      watch: optional(paths)(value.below('watch', watch)),
+      fresh: optional(oneOf('test', 'file'), 'test')(value.below('fresh', fresh)),
+    };
+  });
+  if (plans.length === 0) throw all.error("name a server, as in { 'postgres-18': {} }");
+  return plans;
+}
+
+/** Jest passes only JSON to its workers. @param inputs - Gets the paths of all files that are named. */
+function encode(value: JsonValue, inputs: string[]): unknown {
+  const { raw } = value;
+  if (hasTag(raw, 'URL')) {
+    // cast: it has a URL's tag.
+    const { href } = raw as URL;
+    if (href.startsWith('file:')) inputs.push(fileURLToPath(href));
+    return { $url: href };
+  }
+  if (ArrayBuffer.isView(raw))
+    return { $bytes: Buffer.from(raw.buffer, raw.byteOffset, raw.byteLength).toString('base64') };
+  if (Array.isArray(raw)) return raw.map((item, index) => encode(value.below(index, item), inputs));
+  if (hasTag(raw, 'Object'))
+    return Object.fromEntries(value.entries().map(([key, each]) => [key, encode(each, inputs)]));
+  if (raw === null || ['string', 'number', 'boolean', 'undefined'].includes(typeof raw)) return raw;
+  throw value.error('this cannot be sent to the process of the servers; give text, bytes or a URL');
+}
+
+/** Parses the JSON of a {@link Configuration}, whose options get their URLs and bytes back. @internal */
+export function parseConfiguration(json: string): Configuration {
+  const revive = (_: string, value: { $url?: string; $bytes?: string } | null): unknown => {
+    if (value?.$url !== undefined) return new URL(value.$url);
+    return value?.$bytes === undefined ? value : Buffer.from(value.$bytes, 'base64');
+  };
+  // cast: a runner's integration has written it.
+  return JSON.parse(json, revive) as Configuration;
+}

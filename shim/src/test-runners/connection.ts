@@ -1,0 +1,129 @@
+/** A test file's connection to the pool. It keeps the process alive only while a request is in flight. */
+import { spawn } from 'node:child_process';
+import { connect, type Socket } from 'node:net';
+import { fileURLToPath } from 'node:url';
+import { threadId } from 'node:worker_threads';
+import { codeOf } from '../common/errors.ts';
+import type { Configuration } from './configuration.ts';
+import {
+  addressOf,
+  INHERITED,
+  LISTENING,
+  onMessage,
+  send,
+  type Answer,
+  type Lease,
+  type Numbered,
+  type Request,
+} from './protocol.ts';
+import { quietly } from './quiet-resets.ts';
+
+/** Names this thread among all that run test files. */
+export const workerId = (): string => `${process.pid}/${threadId}`;
+
+/** Starts the pool of a configuration. Resolves when it listens, or has found that another one does. */
+function startPool(configuration: string): Promise<void> {
+  // cast: a runner's integration has written it.
+  const { owner, root } = JSON.parse(configuration) as Configuration;
+  const script = fileURLToPath(new URL('../../build/cli/test-pool.mjs', import.meta.url));
+  // It outlives the file that starts it, whose runner waits for all that hold that file's output.
+  const pool = spawn(process.execPath, [script, addressOf(configuration), String(owner)], {
+    ...{ cwd: root, detached: true, windowsHide: true },
+    stdio: ['ignore', 'ignore', 'pipe'],
+    // A command that migrates is no file of this run.
+    env: {
+      ...process.env,
+      NODE_TEST_CONTEXT: undefined,
+      WATCH_REPORT_DEPENDENCIES: undefined,
+      [INHERITED]: INHERITED,
+    },
+  });
+  let printed = '';
+  return new Promise((resolve, reject) => {
+    pool.stderr.on('data', (chunk: Buffer) => {
+      printed += chunk.toString();
+      if (!printed.includes(LISTENING)) return;
+      pool.stderr.destroy();
+      pool.unref();
+      resolve();
+    });
+    pool.on('error', reject).on('close', () => {
+      reject(new Error(`the process of the test servers could not start: ${printed.trim()}`));
+    });
+  });
+}
+
+function open(address: string): Promise<Socket> {
+  return new Promise((resolve, reject) => {
+    const socket = connect(address, () => resolve(socket)).on('error', reject);
+  });
+}
+
+/** The pool ends it when the same worker connects again. */
+export class Connection {
+  readonly #socket: Socket;
+  readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
+  #nextId = 0;
+
+  private constructor(socket: Socket) {
+    this.#socket = socket;
+    onMessage(socket, (answer: Numbered<Answer>) => {
+      const pending = this.#pending.get(answer.id);
+      this.#pending.delete(answer.id);
+      if (this.#pending.size === 0) socket.unref();
+      if ('value' in answer) return pending?.resolve(answer.value);
+      const { name, ...members } = answer.error;
+      const Kind = name === 'TypeError' ? TypeError : Error;
+      pending?.reject(Object.assign(new Kind(members.message), members));
+    });
+    socket.on('close', () => {
+      for (const { reject } of this.#pending.values()) reject(ended());
+    });
+  }
+
+  /** Starts the pool if necessary. */
+  static async open(configuration: string, worker = workerId()): Promise<Connection> {
+    const address = addressOf(configuration);
+    const socket = await open(address).catch(async (error: unknown) => {
+      if (!['ENOENT', 'ECONNREFUSED'].includes(String(codeOf(error)))) throw error;
+      await startPool(configuration);
+      return await open(address);
+    });
+    const connection = new Connection(socket);
+    await connection.request({ type: 'join', configuration, worker });
+    return connection;
+  }
+
+  /** Resolves when the pool has servers with fresh data for this file. */
+  async lease(): Promise<Lease> {
+    // cast: the answer to this request.
+    return (await this.request({ type: 'lease' })) as Lease;
+  }
+
+  request(request: Request): Promise<unknown> {
+    return request.type === 'call' ? this.#ask(request) : quietly(this.#ask(request));
+  }
+
+  async #ask(request: Request): Promise<unknown> {
+    if (this.#socket.destroyed) throw ended();
+    const id = this.#nextId++;
+    send(this.#socket, { ...request, id });
+    const answer = Promise.withResolvers<unknown>();
+    this.#pending.set(id, answer);
+    this.#socket.ref();
+    const value = await answer.promise;
+    // A driver's pool has to see that its connections were reset, before the test takes one of them.
+    for (let turn = 0; turn < 2; turn++) await new Promise<void>((done) => void setImmediate(done));
+    return value;
+  }
+
+  /** Keeps the thread alive until the pool ends this connection. */
+  hold(): void {
+    this.#socket.ref();
+  }
+}
+
+function ended(): Error {
+  const message = 'the process of the test servers has ended; it may have run out of memory';
+  return Object.assign(new Error(message), { code: 'ERR_SERVER_ENDED' });
+}

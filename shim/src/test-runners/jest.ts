@@ -1,0 +1,53 @@
+import { dirname, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import * as util from 'node:util';
+import { planServers, type Configuration, type TestServers } from './configuration.ts';
+import { CONFIGURATION_KEY } from './test-file.ts';
+
+/** What is used of Jest's configuration. */
+interface JestConfig {
+  readonly rootDir?: string;
+  readonly watch?: boolean;
+  readonly watchAll?: boolean;
+  readonly projects?: unknown;
+  readonly globals?: object;
+  readonly setupFiles?: readonly string[];
+  readonly setupFilesAfterEnv?: readonly string[];
+}
+
+/**
+ * Adds servers to a configuration of Jest, or to one of its `projects`.
+ *
+ * @param servers - Their paths are relative to `rootDir`, or else to the file that calls this function.
+ * @param config - The rest of the configuration, whose own set-up files stay.
+ */
+export function forJest<Config extends object>(servers: TestServers, config?: Config): Config {
+  if (config !== undefined && (typeof config !== 'object' || 'then' in config))
+    throw new TypeError('the configuration must be an object; call and await it first');
+  const given: JestConfig = config ?? {};
+  if (given.projects !== undefined)
+    throw new TypeError(
+      'Jest ignores set-up files beside "projects"; call forJest in each project',
+    );
+  const root = resolve(directoryOfCaller(), given.rootDir ?? '.');
+  const isWatching =
+    [given.watch, given.watchAll].includes(true) ||
+    process.argv.some((word) => /^--watch(-?all)?(=true)?$/i.test(word));
+  const plans = planServers(servers, root);
+  const configuration: Configuration = { owner: process.pid, root, isWatching, servers: plans };
+  const own = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+  // cast: these are members of every configuration.
+  return {
+    ...given,
+    globals: { ...given.globals, [CONFIGURATION_KEY]: JSON.stringify(configuration) },
+    setupFiles: [own('./jest-setup.cjs'), ...(given.setupFiles ?? [])],
+    setupFilesAfterEnv: [own('./jest-hooks.cjs'), ...(given.setupFilesAfterEnv ?? [])],
+  } as Config;
+}
+
+/** Jest does not tell a configuration where it is, and may be started in any folder below it. */
+function directoryOfCaller(): string {
+  // Before Node.js 22 there is no such function, and `planServers` refuses the version.
+  const file = 'getCallSites' in util ? util.getCallSites(3)[2]?.scriptName : undefined;
+  return file ? dirname(file.startsWith('file:') ? fileURLToPath(file) : file) : '.';
+}

@@ -1,0 +1,103 @@
+/** The messages between a test file and the pool, which are always of the same release. */
+import { createHash } from 'node:crypto';
+import { lstatSync, mkdirSync } from 'node:fs';
+import type { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+
+/** What a test file knows of one server. */
+export interface ServerDescription {
+  readonly name: string;
+  readonly host: string;
+  readonly port: number;
+  readonly url: string;
+  readonly env: Readonly<Record<string, string>>;
+  /** What can be called, such as `psql` and `faults.crash`. */
+  readonly methods: readonly string[];
+}
+
+/** The servers of a test file. */
+export interface Lease {
+  readonly servers: readonly ServerDescription[];
+  /** The variables to set, or to remove. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+/** A request of a test file. */
+export type Request =
+  /** The first one. A worker keeps its ports from file to file, since its modules may. */
+  | { readonly type: 'join'; readonly configuration: string; readonly worker: string }
+  /** The file is about to be imported. The answer is a {@link Lease}. */
+  | { readonly type: 'lease' }
+  /** A test is about to begin. */
+  | { readonly type: 'reset' }
+  | {
+      readonly type: 'call';
+      readonly name: string;
+      readonly method: string;
+      readonly args: unknown[];
+    };
+
+/** The answer to a request. An error has its own members, such as `code`, and its message. */
+export type Answer =
+  | { readonly value: unknown }
+  | { readonly error: { readonly message: string; readonly name?: string } };
+
+/** An answer has the id of its request. */
+export type Numbered<Message> = Message & { readonly id: number };
+
+/** What the pool prints when it can be reached. */
+export const LISTENING = 'backtab: listening\n';
+
+/** This variable tells `forNodeTest` whose servers a process has inherited. In the pool, it has its own name as the value. */
+export const INHERITED = 'BACKTAB_TEST_SERVERS';
+
+/** The longest path of a socket on macOS, in bytes. */
+const MAX_SOCKET_PATH = 103;
+
+/** Where the pool of a configuration listens. Only this user can reach it. */
+export function addressOf(configuration: string): string {
+  const name = createHash('sha256').update(configuration).digest('hex').slice(0, 20);
+  const user = process.getuid?.();
+  if (user === undefined) return String.raw`\\.\pipe\backtab-tests-${name}`;
+  const below = `backtab-tests-${user}`;
+  const fits = Buffer.byteLength(join(tmpdir(), below, name)) <= MAX_SOCKET_PATH;
+  const directory = join(fits ? tmpdir() : '/tmp', below);
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  const { uid, mode } = lstatSync(directory);
+  if (uid !== user || (mode & 0o077) !== 0)
+    throw new Error(`${directory} is open to other users; remove it, or set TMPDIR`);
+  return join(directory, name);
+}
+
+const HEADER_BYTES = 4;
+
+/** Writes a message. */
+export function send(socket: Socket, message: Numbered<Request | Answer>): void {
+  const body = serialize(message);
+  const header = Buffer.alloc(HEADER_BYTES);
+  header.writeUInt32LE(body.length);
+  socket.write(Buffer.concat([header, body]));
+}
+
+/** Calls `receive` with each message. */
+export function onMessage(socket: Socket, receive: (message: never) => void): void {
+  let chunks: Buffer[] = [];
+  let [buffered, wanted] = [0, HEADER_BYTES];
+  let isHeader = true;
+  socket.on('data', (chunk: Buffer) => {
+    chunks.push(chunk);
+    buffered += chunk.length;
+    while (buffered >= wanted) {
+      const all = Buffer.concat(chunks);
+      const part = all.subarray(0, wanted);
+      chunks = [all.subarray(wanted)];
+      buffered -= wanted;
+      wanted = isHeader ? part.readUInt32LE() : HEADER_BYTES;
+      isHeader = !isHeader;
+      // cast: the other end has called `send`.
+      if (isHeader) receive(deserialize(part) as never);
+    }
+  });
+}

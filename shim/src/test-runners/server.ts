@@ -1,0 +1,42 @@
+import type { Server } from '../server/server.ts';
+import { currentFile } from './test-file.ts';
+
+/** The members of a server that only its own process has, or that would break the next test. */
+type LocalKey =
+  | ('node' | 'exited' | 'connect' | 'logs' | 'snapshot' | 'restore')
+  | ('kill' | 'stop' | 'ref' | 'unref' | typeof Symbol.asyncDispose);
+
+/** A server of the present test: its address, `faults`, `clock`, and its package's own methods, such as `psql`. */
+export type TestServer<Package extends Server = Server> = Omit<Package, LocalKey> & {
+  /** Resolves to the last 65,536 characters that the server has printed. */
+  logs(): Promise<string>;
+  /** Makes the present data that with which the file's remaining tests begin. Call it at the end of `beforeAll`. */
+  keepData(): Promise<void>;
+};
+
+/**
+ * Returns a server of the present test file. The result stays valid for all its tests.
+ *
+ * @typeParam Package - The type of the package's server, such as `PostgresServer`.
+ * @param name - As in the configuration. The default is the first server there.
+ */
+export function server<Package extends Server = Server>(name?: string): TestServer<Package> {
+  const file = currentFile();
+  const { servers } = file.lease;
+  const found = servers.find((each) => name === undefined || each.name === name);
+  if (found === undefined) {
+    const names = servers.map((each) => each.name).join(', ');
+    throw new TypeError(`there is no server "${name}"; the configuration has ${names}`);
+  }
+  const { methods, host, port, url, env } = found;
+  const result = { host, port, url, env };
+  for (const method of methods) {
+    const call = (...args: unknown[]) =>
+      file.request({ type: 'call', name: found.name, method, args });
+    const [first = '', second] = method.split('.');
+    const group: unknown = Reflect.get(result, first);
+    Reflect.set(result, first, second ? Object.assign({ [second]: call }, group) : call);
+  }
+  // cast: the pool has listed the methods of the package's server.
+  return result as unknown as TestServer<Package>;
+}

@@ -1,0 +1,61 @@
+/** The servers of the test file that is running. */
+import type { Connection } from './connection.ts';
+import type { Lease, Request } from './protocol.ts';
+import { coverPort } from './quiet-resets.ts';
+
+/** How long a runner is to wait for a reset, in milliseconds. The servers' own `timeoutMs` ends it. */
+export const RESET_TIMEOUT_MS = 3_600_000;
+
+/** The name under which a runner passes the configuration to its workers. */
+export const CONFIGURATION_KEY = 'backtab:servers';
+
+/** A runner's set-up files and the tests each load their own copy of this module. */
+const CURRENT = Symbol.for('backtab.test-file');
+
+/** One test file's use of the pool. */
+export class TestFile {
+  readonly lease: Lease;
+  readonly #connection: Connection | Promise<Connection>;
+  #running = 0;
+  #reset: Promise<unknown> = Promise.resolve();
+
+  /** Sets the servers' variables, and becomes the result of {@link currentFile}. */
+  constructor(lease: Lease, connection: Connection | Promise<Connection>) {
+    this.lease = lease;
+    this.#connection = connection;
+    for (const [name, value] of Object.entries(lease.env)) {
+      if (value === undefined) Reflect.deleteProperty(process.env, name);
+      else process.env[name] = value;
+    }
+    // A client of Redis that throws has not begun to reconnect, and would hang.
+    for (const { env, port } of lease.servers) if ('DATABASE_URL' in env) coverPort(port);
+    Reflect.set(globalThis, CURRENT, this);
+  }
+
+  async request(request: Request): Promise<unknown> {
+    return await (await this.#connection).request(request);
+  }
+
+  /**
+   * Resolves when the servers are fresh. Tests that overlap share them, since a reset would break the first.
+   *
+   * @param onEnd - Has its argument called when the test has ended, however it ends.
+   */
+  async beginTest(onEnd: (ended: () => void) => void): Promise<void> {
+    if (this.#running++ === 0) this.#reset = this.request({ type: 'reset' });
+    onEnd(() => {
+      this.#running--;
+    });
+    await this.#reset;
+  }
+}
+
+/** @throws Error if no integration is set up. */
+export function currentFile(): TestFile {
+  // cast: only the constructor sets it.
+  const file = Reflect.get(globalThis, CURRENT) as TestFile | undefined;
+  if (file !== undefined) return file;
+  throw new Error(
+    'this test file has no servers; name them with forVitest, forJest or forNodeTest of backtab/test',
+  );
+}

@@ -1,0 +1,57 @@
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { planServers, type Configuration, type TestServers } from './configuration.ts';
+import { CONFIGURATION_KEY } from './test-file.ts';
+
+/** A plugin for Vitest 3.1 or newer. Outside of Vitest, it does nothing. */
+export interface VitestPlugin {
+  /** The plugin's name. */
+  readonly name: string;
+}
+
+/** What is used of the argument of the hook `configureVitest`. */
+interface Context {
+  readonly vitest: {
+    readonly config: { readonly watch: boolean; forceRerunTriggers: string[] };
+    readonly vite: { readonly watcher: { add(paths: readonly string[]): unknown } };
+  };
+  readonly project: {
+    readonly config: {
+      readonly root: string;
+      setupFiles: string[];
+      sequence: { setupFiles: string };
+    };
+    provide(key: string, value: string): void;
+  };
+}
+
+/**
+ * Makes the entry for `plugins` in the configuration of Vitest.
+ *
+ * @param servers - Their paths are relative to the project's root.
+ */
+export function forVitest(servers: TestServers): VitestPlugin {
+  const configureVitest = ({ vitest, project }: Context): void => {
+    const { config } = project;
+    const root = resolve(config.root);
+    const plans = planServers(servers, root);
+    const isWatching = vitest.config.watch;
+    const configuration: Configuration = { owner: process.pid, root, isWatching, servers: plans };
+    const json = JSON.stringify(configuration);
+    project.provide(CONFIGURATION_KEY, json);
+    // The user's own set-up files may import the application, which reads the variables.
+    const setup = fileURLToPath(new URL('./vitest-setup.mts', import.meta.url));
+    config.setupFiles = [slashed(setup), ...config.setupFiles];
+    config.sequence.setupFiles = 'list';
+    if (!isWatching) return;
+    const watched = plans.flatMap(({ inputs, watch = [] }) => [...inputs, ...watch]);
+    vitest.vite.watcher.add(watched);
+    const literal = (path: string): string => slashed(path).replaceAll(/[!()*+?@[\]{|}]/g, '\\$&');
+    vitest.config.forceRerunTriggers.push(...watched.map((path) => `${literal(path)}{,/**}`));
+  };
+  const plugin = { name: 'backtab', configureVitest };
+  return plugin;
+}
+
+const slashed = (path: string): string =>
+  process.platform === 'win32' ? path.replaceAll('\\', '/') : path;
