@@ -5,22 +5,35 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ServerProject } from '../../release/servers/testing.ts';
+import { root } from '../../tests/e2e/support/tool.ts';
 import { isLong, numberSetting } from '../../tests/support/settings.ts';
 import { installTools, ports } from '../../builder/gallery.ts';
 import { installPeers } from '../support/build.ts';
 import { median, output, save, table } from '../support/report.ts';
 import { report } from '../support/rows.ts';
 import type { Figures } from './process.ts';
+import { measureSuite } from './suite.ts';
 
 const rounds = numberSetting('BACKTAB_ROUNDS', isLong() ? 3 : 2);
 
 const name = process.env['BACKTAB_SERVERS']?.match(/postgres\S*/)?.[0] ?? 'postgres-18';
 await installTools([ports.recipes.get(name)]);
 installPeers('databases');
+execFileSync('sdk/setup.sh', ['postgres'], { cwd: root, stdio: 'inherit' });
 const runs = { backtab: [] as Figures[], pglite: [] as Figures[] };
 {
   using project = new ServerProject();
   const entries = { backtab: join(await project.install(name), 'node.js'), pglite: '' };
+  const suite = await measureSuite(project, name);
+  for (const [baseline, value] of [
+    ['PGlite', suite.pglite],
+    ['Linux, PostgreSQL 15', suite.linux],
+  ] as const) {
+    report({
+      ...{ table: 'databases-in-tests', what: 'A Vitest suite of 300 tests', where: 'Node.js' },
+      ...{ unit: 's', value: suite.backtab, baseline: { name: baseline, value } },
+    });
+  }
   for (let round = 0; round < rounds; round++) {
     for (const engine of ['backtab', 'pglite'] as const) {
       const args = [

@@ -11,6 +11,11 @@ interface Headline {
 }
 
 const HEADLINES: readonly Headline[] = [
+  ...['PGlite', 'Linux'].map((baseline) => ({
+    title: 'PostgreSQL: a Vitest suite, with a fresh database for each test',
+    what: /^A Vitest suite/,
+    baseline,
+  })),
   {
     title: 'PostgreSQL: start, copy or reset',
     what: /^(Import|A start|A fresh copy|A reset)/,
