@@ -2,8 +2,8 @@ import type { ClockRules } from 'backtab/server';
 
 /** How MariaDB follows `server.clock`. */
 export const CLOCK: ClockRules = {
-  // A 32-bit build has no later timestamps, and refuses to start.
-  latestMs: Date.UTC(2038, 0, 19),
+  // Later, `NOW()` of a 32-bit build stands still, and the server refuses to start.
+  latestMs: Date.UTC(2038, 0, 19) - 1,
   timers: [
     // The queue of `max_statement_time` and of InnoDB's periodic tasks.
     'thr_timer_settime',
