@@ -1,6 +1,6 @@
 /**
- * Gives each test of Vitest, Jest or node:test fresh servers, with your migrations applied. See
- * [Databases in tests](../../../docs/guide/databases-in-tests.md).
+ * Gives each test of Vitest, Jest or node:test fresh servers, with your migrations applied. The guide
+ * "Databases in tests" has examples.
  *
  * @packageDocumentation
  */

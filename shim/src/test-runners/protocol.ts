@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 
-/** What a test file knows of one server. */
+/** What a test file knows of one server. @internal */
 export interface ServerDescription {
   readonly name: string;
   readonly host: string;
@@ -17,14 +17,14 @@ export interface ServerDescription {
   readonly methods: readonly string[];
 }
 
-/** The servers of a test file. */
+/** The servers of a test file. @internal */
 export interface Lease {
   readonly servers: readonly ServerDescription[];
   /** The variables to set, or to remove. */
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
-/** A request of a test file. */
+/** A request of a test file. @internal */
 export type Request =
   /** The first one. A worker keeps its ports from file to file, since its modules may. */
   | { readonly type: 'join'; readonly configuration: string; readonly worker: string }
@@ -39,12 +39,12 @@ export type Request =
       readonly args: unknown[];
     };
 
-/** The answer to a request. An error has its own members, such as `code`, and its message. */
+/** The answer to a request. An error has its own members, such as `code`, and its message. @internal */
 export type Answer =
   | { readonly value: unknown }
   | { readonly error: { readonly message: string; readonly name?: string } };
 
-/** An answer has the id of its request. */
+/** An answer has the id of its request. @internal */
 export type Numbered<Message> = Message & { readonly id: number };
 
 /** What the pool prints when it can be reached. */
