@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { run } from '../../sdk/tests/support.ts';
-import { forJest, server } from '../../shim/src/test-runners/index.ts';
+import { forJest, forVitest, server } from '../../shim/src/test-runners/index.ts';
 import { until } from '../testing.ts';
 
 const files = {
@@ -42,15 +42,15 @@ const files = {
     test('has a new one', async () => assert.equal(await ask('INCR count'), ':11'));`,
   'b.test.mjs': `import './servers.mjs';
     import assert from 'node:assert/strict';
-    import { before, test } from 'node:test';
+    import { before, describe, test } from 'node:test';
     import { server } from 'backtab/test';
     import { ask } from './client.mjs';
-    before(async () => {
-      await ask('INCRBY count 10');
-      await server('redis').keepData();
-    });
-    for (const round of [1, 2])
-      test('has the kept data, round ' + round, async () => assert.equal(await ask('INCR count'), ':21'));`,
+    test('leaves data behind', () => ask('INCRBY count 100'));
+    describe('after a seed', () => {
+      before(() => server('redis').seed(() => ask('INCRBY count 10')));
+      for (const round of [1, 2])
+        test('has its data, round ' + round, async () => assert.equal(await ask('INCR count'), ':21'));
+    });`,
   'c.test.mjs': `import './servers.mjs'; import './a.test.mjs';`,
 };
 
@@ -76,7 +76,7 @@ test('the files of a run share one migration, and each test begins with its resu
 
   const { status, stdout } = await runner({});
   assert.equal(status, 0, stdout);
-  assert.match(stdout, /^# pass 14$/m);
+  assert.match(stdout, /^# pass 15$/m);
   const [pool = '', ...others] = readFileSync(join(cwd, 'migrated.log'), 'utf8').trim().split('\n');
   assert.deepEqual(others, []);
   assert.match(pool, /^\d+$/);
@@ -98,5 +98,7 @@ test('a mistake in the configuration is named before anything starts', () => {
   ];
   for (const [servers, message] of mistakes) assert.throws(() => forJest({ ...servers }), message);
   assert.throws(() => forJest({ redis: {} }, { projects: [] }), /call forJest in each project/);
+  const { config } = forVitest({ redis: {} }) as { name: string; config: (user: object) => void };
+  assert.throws(() => config({ test: { projects: ['packages/*'] } }), /forVitest in each project/);
   assert.throws(server, /this test file has no servers/);
 });

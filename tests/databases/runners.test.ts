@@ -27,6 +27,8 @@ const BODY = `
   for (const round of [1, 2, 3]) test(NAME + round, async () => {
     const { rows } = await pool.query('INSERT INTO notes DEFAULT VALUES RETURNING *');
     if (rows[0].id !== 1) throw new Error('the database is not fresh');
+    const inherited = process.getBuiltinModule('child_process').execSync('printenv DATABASE_URL');
+    if (String(inherited).trim() !== process.env.DATABASE_URL) throw new Error('a command has another database');
     if ('later' in rows[0]) throw new Error('it has the later column');
   });`;
 
@@ -215,4 +217,20 @@ test('a test can leave its server in any state', { timeout: 600_000 }, async (t)
   const imports = `import { expect } from 'vitest'; import { server } from 'backtab/test';`;
   testFile('first', [imports, ...tests].join('\n'));
   assert.match(await run('vitest run first'), runner.passed(deeds.length));
+});
+
+test("Vitest's fixtures and `aroundEach` run after the reset", { timeout: 600_000 }, async (t) => {
+  const runner = runners['Vitest'] ?? assert.fail();
+  const { run, testFile } = prepare(t, runner);
+  testFile(
+    'first',
+    `import { aroundEach, expect } from 'vitest';
+    const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL, allowExitOnIdle: true });
+    const insert = () => pool.query('INSERT INTO notes DEFAULT VALUES');
+    const seeded = test.extend({ row: [async ({}, use) => use(await insert()), { auto: true }] });
+    aroundEach(async (runTest) => { await insert(); await runTest(); });
+    for (const round of [1, 2])
+      seeded('has both rows ' + round, async () => expect((await pool.query('TABLE notes')).rowCount).toBe(2));`,
+  );
+  assert.match(await run('vitest run first'), runner.passed(2));
 });

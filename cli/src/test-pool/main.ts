@@ -18,13 +18,20 @@ import {
 } from '../../../shim/src/test-runners/index.ts';
 import { Pool, type Tenant } from './pool.ts';
 
-const OWNER_CHECK_MS = 100;
+const CHECK_MS = 100;
+
+/** How long the pool waits for a test file. In watch mode, its configuration may have been replaced. */
+const IDLE_MS = 300_000;
 
 const [address = '', owner = ''] = process.argv.slice(2);
 let pool: Pool | undefined;
+const server = createServer(serve);
+let connections = 0;
+let lastUseMs = performance.now();
 
 function serve(socket: Socket): void {
   let tenant: Tenant | undefined;
+  connections++;
   const carryOut = async (request: Request): Promise<unknown> => {
     if (request.type === 'join') {
       pool ??= new Pool(parseConfiguration(request.configuration));
@@ -32,7 +39,8 @@ function serve(socket: Socket): void {
       return undefined;
     }
     if (request.type === 'lease') return await tenant?.begin();
-    if (request.type === 'reset') return await tenant?.reset();
+    if (request.type === 'reset') return await tenant?.reset(request.name);
+    if (request.type === 'keep') return await tenant?.keep(request.name);
     return await tenant?.call(request.name, request.method, request.args);
   };
   onMessage(socket, ({ id, ...request }: Numbered<Request>) => {
@@ -40,7 +48,13 @@ function serve(socket: Socket): void {
       .then((value) => send(socket, { id, value }))
       .catch((error: unknown) => send(socket, { id, ...failure(error) }));
   });
-  socket.on('error', () => undefined).on('close', () => tenant?.leave());
+  socket
+    .on('error', () => undefined)
+    .on('close', () => {
+      connections--;
+      lastUseMs = performance.now();
+      tenant?.leave();
+    });
 }
 
 function failure(error: unknown): Answer {
@@ -52,7 +66,7 @@ function failure(error: unknown): Answer {
 /** Resolves to false if another pool has the address, which happens when several files begin together. */
 async function listen(): Promise<boolean> {
   try {
-    await once(createServer(serve).listen(address), 'listening');
+    await once(server.listen(address), 'listening');
     return true;
   } catch (error) {
     if (codeOf(error) !== 'EADDRINUSE') throw error;
@@ -67,6 +81,14 @@ async function listen(): Promise<boolean> {
   }
 }
 
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
 const isFirst = await listen();
 // The file that reads it goes away.
 process.stderr.on('error', () => undefined);
@@ -75,10 +97,8 @@ if (isFirst && process.platform !== 'win32')
   process.on('exit', () => rmSync(address, { force: true }));
 process.on('SIGTERM', () => process.exit());
 setInterval(() => {
-  try {
-    process.kill(Number(owner), 0);
-  } catch {
-    // This process leads a group, which has what a command has left running.
-    process.kill(process.platform === 'win32' ? process.pid : 0);
-  }
-}, OWNER_CHECK_MS);
+  if (isRunning(Number(owner)) && (connections > 0 || performance.now() - lastUseMs < IDLE_MS))
+    return;
+  // This process leads a group, which has what a command has left running.
+  process.kill(process.platform === 'win32' ? process.pid : 0);
+}, CHECK_MS);

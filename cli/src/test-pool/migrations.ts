@@ -16,6 +16,8 @@ import { Template, type Start } from './template.ts';
 /** One application of the migrations, which may have failed. */
 interface Attempt {
   readonly fingerprint: string;
+  /** Whether files changed while it ran. */
+  readonly sawChange: boolean;
   readonly templates: Promise<Template[]>;
 }
 
@@ -43,14 +45,20 @@ export class Migrations {
     const named = fingerprintOf(paths.flat());
     const readsAny = isWatching && servers.some(({ migrate, watch }) => migrate && !watch);
     const fingerprint = (): string => named + (readsAny ? projectFingerprint(root) : '');
+    const before = fingerprint();
     const old = await last?.templates.catch(() => undefined);
     // The files of one run share a failure too. In watch mode, the user may have removed its cause elsewhere.
-    if ((old !== undefined || !isWatching) && last?.fingerprint === fingerprint()) return last;
+    if ((old !== undefined || !isWatching) && last?.fingerprint === before) return last;
     for (const template of old ?? []) template.retire();
     const templates = migrate(this.#configuration);
     await templates.catch(() => undefined);
-    // After the command, which may write into the project.
-    return { fingerprint: fingerprint(), templates };
+    const after = fingerprint();
+    // Once, that may be the user's edit. Twice in a row, the command itself writes into the project.
+    return {
+      fingerprint: last?.sawChange ? after : before,
+      sawChange: after !== before,
+      templates,
+    };
   }
 }
 

@@ -21,7 +21,9 @@ interface Place {
 export interface Tenant {
   /** Resolves when all servers have the data of the migrations. */
   begin(): Promise<Lease>;
-  reset(): Promise<void>;
+  /** @param name - By default, all servers. */
+  reset(name?: string): Promise<void>;
+  keep(name: string): Promise<void>;
   call(name: string, method: string, args: unknown[]): Promise<unknown>;
   leave(): void;
 }
@@ -53,9 +55,11 @@ export class Pool {
         const servers = await Promise.all(templates.map((each) => beginFile(seats, each)));
         return { servers, env: variablesOf(new Map(servers.map((each) => [each.name, each]))) };
       },
-      async reset() {
-        await Promise.all([...seats.values()].map(async (seat) => (await seat).beginTest()));
+      async reset(name) {
+        const chosen = [...seats].filter(([each]) => each === (name ?? each));
+        await Promise.all(chosen.map(async ([, seat]) => (await seat).beginTest()));
       },
+      keep: async (name) => await (await seats.get(name))?.keep(),
       call: async (name, method, args) => await (await seats.get(name))?.call(method, args),
       leave() {
         if (place.evict === evict) place.evict = undefined;

@@ -19,7 +19,7 @@ export class Seat {
 
   private constructor(template: Template, server: Server) {
     const { host, port, url, env } = server;
-    const methods = [...methodsOf(server).keys(), 'keepData'];
+    const methods = [...methodsOf(server).keys()];
     this.description = { name: template.plan.name, host, port, url, env, methods };
     this.#template = template;
     this.#wanted = this.#origin = template.snapshot;
@@ -45,12 +45,13 @@ export class Seat {
     if (this.#template.plan.fresh === 'test') await this.#inTurn(() => this.#reset());
   }
 
+  /** Makes the present data that of the file's later tests. */
+  async keep(): Promise<void> {
+    await this.#inTurn(async () => (this.#wanted = await this.#server.snapshot()));
+  }
+
   /** Calls one of the description's methods. */
   async call(method: string, args: unknown[]): Promise<unknown> {
-    if (method === 'keepData') {
-      await this.#inTurn(async () => (this.#wanted = await this.#server.snapshot()));
-      return undefined;
-    }
     // It takes no turn, because a test that has timed out may have left a call that never ends.
     await this.#turn;
     return await methodsOf(this.#server).get(method)?.(...args);

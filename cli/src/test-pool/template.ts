@@ -5,7 +5,7 @@ import type { ServerPlan } from '../../../shim/src/test-runners/index.ts';
 export type Start = (options: object) => Promise<Server>;
 
 /** How many copies wait or start ahead. A start takes longer than a short test, so one would be late. */
-const SPARES = Number(process.env['SPARES'] ?? 2);
+const SPARES = 2;
 
 /** A migrated server, of which tests get copies. */
 export class Template {

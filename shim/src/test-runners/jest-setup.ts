@@ -1,9 +1,12 @@
 /** The first of `setupFiles` that `forJest` adds. Jest awaits what such a file exports. */
 import { Connection } from './connection.ts';
-import { CONFIGURATION_KEY, TestFile } from './test-file.ts';
+import { CONFIGURATION_KEY, OWNER_VARIABLE, TestFile } from './test-file.ts';
 
 export default async function setUp(): Promise<void> {
-  const configuration = String(Reflect.get(globalThis, CONFIGURATION_KEY));
+  // cast: `forJest` has written it.
+  const given = JSON.parse(String(Reflect.get(globalThis, CONFIGURATION_KEY))) as object;
+  const owner = Number(process.env[OWNER_VARIABLE] ?? process.pid);
+  const configuration = JSON.stringify({ ...given, owner });
   const connection = await Connection.open(configuration);
   new TestFile(await connection.lease(), connection);
 }

@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as util from 'node:util';
 import { planServers, type Configuration, type TestServers } from './configuration.ts';
-import { CONFIGURATION_KEY } from './test-file.ts';
+import { CONFIGURATION_KEY, OWNER_VARIABLE } from './test-file.ts';
 
 /** What is used of Jest's configuration. */
 interface JestConfig {
@@ -34,7 +34,9 @@ export function forJest<Config extends object>(servers: TestServers, config?: Co
     [given.watch, given.watchAll].includes(true) ||
     process.argv.some((word) => /^--watch(-?all)?(=true)?$/i.test(word));
   const plans = planServers(servers, root);
-  const configuration: Configuration = { owner: process.pid, root, isWatching, servers: plans };
+  const configuration: Omit<Configuration, 'owner'> = { root, isWatching, servers: plans };
+  // Jest would key its cache of transformed files by it, if it were in the configuration.
+  process.env[OWNER_VARIABLE] = String(process.pid);
   const own = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
   // cast: these are members of every configuration.
   return {

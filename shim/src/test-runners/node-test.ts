@@ -43,11 +43,11 @@ export function forNodeTest(servers: TestServers): void {
   opening.catch(() => undefined);
   const file = new TestFile(lease, opening);
   // Unlike `afterEach`, the signal also reports a test that skips itself.
-  process
-    .getBuiltinModule('node:test')
-    .beforeEach(({ signal }) =>
-      file.beginTest((ended) => signal.addEventListener('abort', ended, { once: true })),
-    );
+  process.getBuiltinModule('node:test').beforeEach(async ({ signal }) => {
+    if (signal.aborted) return;
+    signal.addEventListener('abort', file.endTest, { once: true });
+    await file.beginTest();
+  });
 }
 
 /** A thread takes the lease in this one's name, and holds it until this one has connected. */

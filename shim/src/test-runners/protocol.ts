@@ -30,8 +30,10 @@ export type Request =
   | { readonly type: 'join'; readonly configuration: string; readonly worker: string }
   /** The file is about to be imported. The answer is a {@link Lease}. */
   | { readonly type: 'lease' }
-  /** A test is about to begin. */
-  | { readonly type: 'reset' }
+  /** A test or a seed is about to begin. By default it is for all servers. */
+  | { readonly type: 'reset'; readonly name?: string }
+  /** The file's later resets are to lead to the present data. */
+  | { readonly type: 'keep'; readonly name: string }
   | {
       readonly type: 'call';
       readonly name: string;

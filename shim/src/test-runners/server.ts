@@ -10,8 +10,11 @@ type LocalKey =
 export type TestServer<Package extends Server = Server> = Omit<Package, LocalKey> & {
   /** Resolves to the last 65,536 characters that the server has printed. */
   logs(): Promise<string>;
-  /** Makes the present data that with which the file's remaining tests begin. Call it at the end of `beforeAll`. */
-  keepData(): Promise<void>;
+  /**
+   * Calls a function on fresh data, and makes the result that with which the file's remaining tests begin. Call
+   * it in `beforeAll`.
+   */
+  seed(write: () => unknown): Promise<void>;
 };
 
 /**
@@ -29,7 +32,14 @@ export function server<Package extends Server = Server>(name?: string): TestServ
     throw new TypeError(`there is no server "${name}"; the configuration has ${names}`);
   }
   const { methods, host, port, url, env } = found;
-  const result = { host, port, url, env };
+  const seed = async (write: () => unknown): Promise<void> => {
+    if (typeof write !== 'function')
+      throw new TypeError('seed takes the function that writes the data');
+    await file.request({ type: 'reset', name: found.name });
+    await write();
+    await file.request({ type: 'keep', name: found.name });
+  };
+  const result = { host, port, url, env, seed };
   for (const method of methods) {
     const call = (...args: unknown[]) =>
       file.request({ type: 'call', name: found.name, method, args });

@@ -1,4 +1,5 @@
 /** The servers of the test file that is running. */
+import { mainRealm } from '../nodejs/globals.ts';
 import type { Connection } from './connection.ts';
 import type { Lease, Request } from './protocol.ts';
 import { coverPort } from './quiet-resets.ts';
@@ -8,6 +9,9 @@ export const RESET_TIMEOUT_MS = 3_600_000;
 
 /** The name under which a runner passes the configuration to its workers. */
 export const CONFIGURATION_KEY = 'backtab:servers';
+
+/** The variable that tells Jest's workers the id of its main process. */
+export const OWNER_VARIABLE = 'BACKTAB_TEST_OWNER';
 
 /** A runner's set-up files and the tests each load their own copy of this module. */
 const CURRENT = Symbol.for('backtab.test-file');
@@ -23,9 +27,12 @@ export class TestFile {
   constructor(lease: Lease, connection: Connection | Promise<Connection>) {
     this.lease = lease;
     this.#connection = connection;
-    for (const [name, value] of Object.entries(lease.env)) {
-      if (value === undefined) Reflect.deleteProperty(process.env, name);
-      else process.env[name] = value;
+    // Jest gives a test a copy of the variables, and the commands that it runs the real ones.
+    for (const { env } of [process, mainRealm.process]) {
+      for (const [name, value] of Object.entries(lease.env)) {
+        if (value === undefined) Reflect.deleteProperty(env, name);
+        else env[name] = value;
+      }
     }
     // A client of Redis that throws has not begun to reconnect, and would hang.
     for (const { env, port } of lease.servers) if ('DATABASE_URL' in env) coverPort(port);
@@ -36,18 +43,16 @@ export class TestFile {
     return await (await this.#connection).request(request);
   }
 
-  /**
-   * Resolves when the servers are fresh. Tests that overlap share them, since a reset would break the first.
-   *
-   * @param onEnd - Has its argument called when the test has ended, however it ends.
-   */
-  async beginTest(onEnd: (ended: () => void) => void): Promise<void> {
+  /** Resolves when the servers are fresh. Tests that overlap share them, since a reset would break the first. */
+  async beginTest(): Promise<void> {
     if (this.#running++ === 0) this.#reset = this.request({ type: 'reset' });
-    onEnd(() => {
-      this.#running--;
-    });
     await this.#reset;
   }
+
+  /** Must follow each {@link beginTest}, however that or the test ends. */
+  readonly endTest = (): void => {
+    this.#running--;
+  };
 }
 
 /** @throws Error if no integration is set up. */

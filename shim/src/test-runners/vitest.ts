@@ -49,8 +49,16 @@ export function forVitest(servers: TestServers): VitestPlugin {
     const literal = (path: string): string => slashed(path).replaceAll(/[!()*+?@[\]{|}]/g, '\\$&');
     vitest.config.forceRerunTriggers.push(...watched.map((path) => `${literal(path)}{,/**}`));
   };
-  const plugin = { name: 'backtab', configureVitest };
+  const plugin = { name: 'backtab', config: refuseProjectFiles, configureVitest };
   return plugin;
+}
+
+/** Their tests would get no servers, and might use the user's own database. */
+function refuseProjectFiles({ test }: { test?: { projects?: readonly unknown[] } }): void {
+  if (!test?.projects?.some((project) => typeof project === 'string')) return;
+  throw new TypeError(
+    'a project with a configuration of its own does not inherit plugins; call forVitest in each project',
+  );
 }
 
 const slashed = (path: string): string =>
