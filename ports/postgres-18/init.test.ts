@@ -155,6 +155,23 @@ suite("PostgreSQL's init", async () => {
     );
   });
 
+  test('a function sees the types and settings that it would in a new session', async () => {
+    const init = [
+      // As after a dump, the next script has another psql.
+      `\\restrict key
+      create type mood as enum ('a');
+      create table t (n int, word text default coalesce(current_setting('app.actor', true), 'nobody'))`,
+      "set app.actor = 'somebody'",
+      'insert into t values (1)',
+      `create function f() returns text language plpgsql as
+      $$ declare n t.n%type := 1.5; m mood := 'a'; begin return n || m::text; end $$`,
+      "alter table t alter n type numeric; drop type mood; create type mood as enum ('a', 'b')",
+      'insert into t values (2, f())',
+    ];
+    await using server = await start({ init });
+    assert.equal(query(server, 'select word from t order by n'), 'nobody\n1.5a');
+  });
+
   test('scripts share a backend until a new one would begin differently', async () => {
     const note = "insert into public.t values (pg_backend_pid(), current_setting('work_mem'))";
     const init = [

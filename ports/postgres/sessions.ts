@@ -17,7 +17,15 @@ const LASTING =
   /\b(load\s+'|setseed\b|set\s+seed\b|dblink_connect|temp_buffers|alter\s+system\b|standard_conforming_strings\W+(to\W+)?(off|false))/i;
 
 /** The names of custom settings, which a reset leaves as `''` where a new session has none. */
-const CUSTOM_SETTING = /\b(?:(?:current_setting|set_config)\s*\(\s*'+|show\s+"?)(\w+(?:\.\w+)+)/gi;
+const CUSTOM_SETTING =
+  /\b(?:(?:current_setting|set_config)\s*\(\s*'+|(?:show|(?:re)?set(?:\s+(?:local|session))?)\s+"?)(\w+(?:\.\w+)+)/gi;
+
+/**
+ * Whether the backend may have compiled a function of the user's that has variables. PL/pgSQL keeps their types,
+ * also after `DISCARD ALL`. Its settings exist once it is loaded.
+ */
+const HAS_COMPILED = `pg_catalog.current_setting('plpgsql.variable_conflict', true) IS NOT NULL
+  AND EXISTS (SELECT FROM pg_catalog.pg_proc WHERE oid >= 16384 AND prosrc ILIKE '%declare%')`;
 
 /** Strings, quoted names, and comments that contain no other. */
 const QUOTED = /'[^']*'|"[^"]*"|--.*|\/\*(?:(?!\/\*)[^])*?\*\//g;
@@ -101,7 +109,8 @@ export function planOf(stages: readonly Stage[]): { args: string[]; files: Files
   if (!needsReset.includes(true)) return { args, files: {} };
   const state = stateOf(stages);
   const remember = `SELECT ${state} AS backtab_state \\gset`;
-  const differs = `${hasTriggers && mentions(/\son\s+login\s/i)} OR ${state} <> :'backtab_state'`;
+  const hasLoginTrigger = hasTriggers && mentions(/\son\s+login\s/i);
+  const differs = `${hasLoginTrigger} OR ${HAS_COMPILED} OR ${state} <> :'backtab_state'`;
   const variables = stages.flatMap(({ commands }) =>
     commands.flatMap((each) => variableOf(each) ?? []),
   );
