@@ -46,7 +46,7 @@ export const isOnlyUp = (path: string): boolean =>
  */
 export function migrationsOf(all: readonly string[], journal = ''): Migrations {
   const paths = all.filter((path) => !/(^|\/)\./.test(path) && !DOWN_FOLDER.test(path));
-  const found = graphileScripts(paths) ?? ordered(scriptsOf(paths), journal);
+  const found = graphileScripts(paths) ?? ordered(withCallbacks(scriptsOf(paths), paths), journal);
   const skipped = paths.filter((path) => /^[^/]+\.sh$/.test(path));
   if (skipped[0] !== undefined && !found.some(hasVersion)) throw codeError(skipped[0]);
   if (found.length > 0) return { sessions: withFlywayRules(found), skipped };
@@ -81,6 +81,11 @@ function split(paths: readonly string[]): [files: string[], folders: [string, st
 /** The folder's own scripts, or else those of the only folder below it that has migrations. */
 function scriptsOf(paths: readonly string[], prefix = ''): string[] {
   const own = ownScripts(paths, prefix);
+  // This folder was chosen for its migrations, and has only a seed or a dump itself.
+  if (prefix !== '' && own[0] !== undefined && !own.some(hasVersion))
+    throw new Error(
+      `has ${own[0]} beside a folder of migrations; name one, or give them in an array`,
+    );
   if (own.length > 0) return own;
   const candidates = split(paths)[1].filter(([, below]) =>
     below.some((path) => SQL.test(path) && hasVersion(path)),
@@ -121,6 +126,13 @@ function nestedScripts(folder: string, paths: readonly string[], prefix: string)
   const code = paths.find((path) => CODE.test(path));
   if (scripts.length === 0 && code !== undefined) throw codeError(prefix + code);
   return scripts;
+}
+
+/** Flyway also finds its callbacks in all folders. */
+function withCallbacks(scripts: readonly string[], paths: readonly string[]): readonly string[] {
+  if (!scripts.some((path) => FLYWAY.test(baseOf(path)))) return scripts;
+  const callbacks = paths.filter((path) => CALLBACK.test(baseOf(path)) && SQL.test(path));
+  return [...new Set([...scripts, ...callbacks])];
 }
 
 /** @param names - Those of its folder, in lower case. */

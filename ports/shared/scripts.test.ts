@@ -40,6 +40,7 @@ const layouts: Record<string, [string, string]> = {
     'beforeMigrate.sql beforeEachMigrate.sql+V1__a.sql beforeEachMigrate.sql+R__a.sql afterMigrate__x.sql',
     'afterUndo.sql',
   ],
+  'callbacks in a folder': ['sql/V1__a.sql hooks/afterMigrate.sql', 'hooks/notes.sql'],
   postgrator: ['001.do.sql 002.do.rollback.sql', '001.undo.sql 002.undo.rollback.sql'],
   Hasura: ['default/1_a/up.sql default/2_b/up.sql', 'default/1_a/down.sql'],
   'graphile-migrate': ['committed/000001.sql current.sql', 'afterReset.sql fixtures/a.sql'],
@@ -71,6 +72,34 @@ test('contents decide on checkpoints, equal numbers and files that are included'
   assert.equal(await order(main), 'c.sql main.psql');
 });
 
+test('only the very file that a script includes is left out', async () => {
+  const orderWith = (text: string): Promise<string> =>
+    order({ ...folderOf('views.sql parts/views.sql'), '1.sql': text });
+  for (const text of [
+    '\\ir parts/views.sql',
+    '\\ir ../shared/views.sql',
+    '\\i db/parts/views.sql',
+    '/* Usage:\n\\i views.sql\n*/',
+    'create table t (\n  source text -- see db/views.sql\n)',
+  ])
+    assert.equal(await orderWith(text), '1.sql views.sql', text);
+  for (const text of [
+    '\\ir ./views.sql',
+    '\\i /docker-entrypoint-initdb.d/views.sql',
+    "-- db/*\nselect '/*';\nsource db/views.sql;\n/* */",
+  ])
+    assert.equal(await orderWith(text), '1.sql', text);
+});
+
+test('a script that includes all migrations runs in their place', async () => {
+  const numbered = folderOf('1.sql 2.sql');
+  assert.equal(await order({ ...numbered, 'all.sql': '\\ir 1.sql\n\\ir 2.sql' }), 'all.sql');
+  assert.equal(
+    await order({ ...numbered, '3.sql': '\\ir 1.sql\n\\ir 2.sql' }),
+    '1.sql 2.sql 3.sql',
+  );
+});
+
 test('a folder that cannot be loaded whole is refused with the cause', async () => {
   for (const [paths, message] of [
     ['README.md', /has no SQL migration; name the folder/],
@@ -84,6 +113,8 @@ test('a folder that cannot be loaded whole is refused with the cause', async () 
     ['a/1.sql b/1.sql', /in several folders, such as a\/ and b\//],
     ['mysql/V1__a.sql pg/V1__a.sql', /the same version/],
     ['seed.sql migrations/1.sql', /both scripts and the folder migrations/],
+    ['db/seed.sql db/migrations/1.sql', /has db\/seed.sql beside a folder of migrations/],
+    ['db/current.sql db/committed/1.sql', /has db\/current.sql beside a folder of migrations/],
   ] as const)
     await assert.rejects(order(folderOf(paths)), message);
 });
@@ -109,6 +140,8 @@ test('down sections become empty lines, in any encoding', async () => {
     for (const data of [text, gzipSync(Buffer.from(text, 'utf16le'))])
       assert.deepEqual(await linesOf({ '1.sql': data }), ['', 'é', '', '', '', 'b']);
   }
+  for (const down of ['-- migrate:down', '-- +goose Down'])
+    assert.deepEqual(await linesOf({ '1.sql': `a\n${down}\ndrop` }), ['a', '', '']);
   const oldMac = '-- migrate:up\ra\r-- migrate:down\rb';
   assert.deepEqual(await linesOf({ '1.sql': oldMac }), ['\ra\r\r']);
   const remarks = ['-- Up migration for users', '-- Down migration: see the other file', 'a'];

@@ -6,6 +6,7 @@ import {
   givenFolder,
   localFolder,
   placeOf,
+  resolve,
   unnamedPlace,
   type Folder,
   type Place,
@@ -47,9 +48,9 @@ const PATHS = [
 /** How files of zip, xz, bzip2 and 7-Zip begin. */
 const PACKED = /^(PK..[^ -~]\0|\xfd7zXZ|BZh\d1AY&SY|7z\xbc\xaf)/s;
 
-/** The last name in a line that includes a file. */
+/** A line that includes a file, with its path, or else a comment, in which such a line does nothing. */
 const INCLUDE =
-  /^[ \t]*(?:\\ir?|\\include\w*|\\\.|source)[ \t]+(?:.*\/|['"])?([^'";\r\n]*sql)\b/gim;
+  /^[ \t]*(?:\\ir?|\\include\w*|\\\.|source)[ \t]+['"]?((?:(?!\s--)[^'";\r\n])*sql)\b|^[ \t]*\/\*[^]*?\*\//gim;
 
 const isBlob = (value: object): value is Blob =>
   'arrayBuffer' in value && typeof value.arrayBuffer === 'function';
@@ -139,9 +140,7 @@ async function stepsOfFolder(root: Folder, option: string): Promise<Step[]> {
   const scripts = new Map<string, Script>();
   for (const path of new Set(sessions.flat())) scripts.set(path, await migrationAt(root, path));
   const texts = new Map([...scripts].map(([path, { bytes }]) => [path, searchable(bytes)]));
-  const included = new Set(
-    [...texts.values()].flatMap((text) => Array.from(text.matchAll(INCLUDE), ([, name]) => name)),
-  );
+  const included = new Set([...texts].flatMap(([path, text]) => includedBy(path, text, paths)));
   // As a folder of Supabase or dbmate, whose other scripts are seeds and dumps.
   const hasMore = paths.some((path) => /^migrations\/.*\.sql$/.test(path) && hasVersion(path));
   if (hasMore && included.size === 0 && !sessions.flat().some(hasVersion)) {
@@ -153,12 +152,29 @@ async function stepsOfFolder(root: Folder, option: string): Promise<Step[]> {
   const first = sessions.findLastIndex(([path = '']) =>
     /^-- atlas:checkpoint\b/m.test(texts.get(path) ?? ''),
   );
+  // A migration may run an earlier one again, but a script that includes them all is meant to run alone.
+  const hasDriver = sessions.flat().every((path) => !hasVersion(path) || included.has(path));
+  const runs = (path: string): boolean => !included.has(path) || (hasVersion(path) && !hasDriver);
   return sessions
     .slice(Math.max(first, 0))
-    .map((session) => session.filter((path) => hasVersion(path) || !included.has(path)))
+    .map((session) => session.filter(runs))
     .map((session) => session.flatMap((path) => scripts.get(path) ?? []))
     .filter((session) => session.length > 0)
     .map((session) => ({ option, root, kind: 'migration', scripts: session }));
+}
+
+/** The files of a folder that one of its scripts includes. */
+function includedBy(script: string, text: string, paths: readonly string[]): string[] {
+  return [...text.matchAll(INCLUDE)].flatMap(([line, path]) => {
+    if (path === undefined) return [];
+    const beside = resolve(script, path);
+    const isRelative = /^\s*\\(ir|include_relative)\s+'?[^\s/:']/.test(line);
+    if (isRelative || paths.includes(beside)) return [beside];
+    // The path may lead here from any working directory, so its longest end decides.
+    const names = path.split('/');
+    const ends = names.map((_, index) => names.slice(index).join('/'));
+    return [ends.find((end) => paths.includes(end)) ?? path];
+  });
 }
 
 async function sessionsOf(folder: Folder): Promise<string[][]> {
