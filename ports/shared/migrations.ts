@@ -26,7 +26,7 @@ const DOWN =
 const DOWN_FOLDER = /(^|\/)(down|undo|rollback|revert)s?\//i;
 
 /** In any other name this may be an ordinary word, as in `3_add_drop_down.sql`. */
-const DOWN_WORD = /([._-])(down|undo|rollback|revert)(?=[._-])/gi;
+const DOWN_WORD = /(^|[._-])(down|undo|rollback|revert)(?=[._-])/gi;
 
 const baseOf = (path: string): string => path.replace(/.*\//s, '');
 const isNumbered = (name: string): boolean => VERSION.test(name);

@@ -46,6 +46,7 @@ const layouts: Record<string, [string, string]> = {
   'graphile-migrate': ['committed/000001.sql current.sql', 'afterReset.sql fixtures/a.sql'],
   yoyo: ['0001.a.sql 0002.b.sql post-apply.sql', '0001.a.rollback.sql'],
   'words for down': ['1_a_up.sql 2_b.sql 3_drop_down.sql', '1_a_down.sql 2_b-undo.sql down/1.sql'],
+  'down in front': ['up_1.sql up_2.sql', 'down_1.sql down_2.sql'],
   'down by number': [
     '1_create.sql 2_drop_down.sql 3_a.sql',
     '1_drop_down.sql 2_drop_down.down.sql rollback_3.sql',

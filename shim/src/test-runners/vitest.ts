@@ -21,6 +21,7 @@ interface Context {
       setupFiles: string[];
       sequence: { setupFiles: string };
     };
+    readonly vite: { readonly config: { readonly server: { readonly fs: { allow: string[] } } } };
     provide(key: string, value: string): void;
   };
 }
@@ -42,6 +43,8 @@ export function forVitest(servers: TestServers): VitestPlugin {
     // The user's own set-up files may import the application, which reads the variables.
     const setup = fileURLToPath(new URL('./vitest-setup.mts', import.meta.url));
     config.setupFiles = [slashed(setup), ...config.setupFiles];
+    // With jsdom, Vite serves no file outside the root unless it is told to.
+    project.vite.config.server.fs.allow.push(slashed(setup));
     config.sequence.setupFiles = 'list';
     if (!isWatching) return;
     const watched = plans.flatMap(({ inputs, watch = [] }) => [...inputs, ...watch]);
