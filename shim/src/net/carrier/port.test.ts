@@ -7,30 +7,27 @@ import { PortCarrier } from './port.ts';
 
 /** Two ends of a channel over a base, with what the second has received, as sizes. */
 function ends(base: Carrier) {
-  const granted: ((port: MessagePort) => void)[] = [];
-  const broker = {
-    request: (_channel: string, grant: (port: MessagePort) => void) => {
-      granted.push(grant);
+  const { port1, port2 } = new MessageChannel();
+  const { promise: granting, resolve } = Promise.withResolvers<undefined>();
+  const open = (port: MessagePort, receive: (message: unknown) => void) => {
+    const request = (_channel: string, granted: (port: MessagePort) => void) => {
+      void granting.then(() => granted(port));
       return () => undefined;
-    },
+    };
+    return new PortCarrier(base, { request }, () => true).open('channel', receive);
   };
-  const carrier = new PortCarrier(base, broker, () => true);
   const received: number[] = [];
-  const sender = carrier.open('channel', () => undefined);
-  const receiver = carrier.open('channel', (message) => {
+  const sender = open(port1, () => undefined);
+  const receiver = open(port2, (message) => {
     assert(message instanceof ArrayBuffer);
     received.push(message.byteLength);
   });
-  const { port1, port2 } = new MessageChannel();
   return {
     sender,
     receiver,
     received,
     port: port2,
-    grant: () => {
-      granted[0]?.(port1);
-      granted[1]?.(port2);
-    },
+    grant: () => resolve(undefined),
     close: () => {
       sender.close();
       receiver.close();
@@ -97,4 +94,22 @@ test('a port that is there before the other end hears the channel loses nothing'
   while (received.length < 2) await settled();
   assert.deepEqual(received, [1, 2]);
   close();
+});
+
+test('an end asks for a port only when its channel carries a frame', async () => {
+  const asked: string[] = [];
+  const request = (channel: string) => {
+    asked.push(channel);
+    return () => undefined;
+  };
+  const carrier = new PortCarrier(new MemoryCarrier(testHost), { request }, () => true);
+  const { promise: arrived, resolve } = Promise.withResolvers();
+  const [idle, sender, receiver] = ['idle', 'used', 'used'].map((name) =>
+    carrier.open(name, resolve),
+  );
+  sender?.post(new ArrayBuffer(1));
+  sender?.post(new ArrayBuffer(2));
+  await arrived;
+  assert.deepEqual(asked, ['used', 'used']);
+  for (const channel of [idle, sender, receiver]) channel?.close();
 });

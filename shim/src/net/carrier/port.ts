@@ -13,7 +13,8 @@ export interface PortBroker {
 
 /**
  * Frames over a base carrier until the broker has a port for both ends of a channel, and over that
- * port from then on: there they are moved, not copied.
+ * port from then on: there they are moved, not copied. An end asks for the port with the first frame that
+ * it sends or receives, because most connections use a trunk and never their own channel.
  *
  * Each end says on the base, by an empty frame, that its next frames come by the port. What comes by
  * the port before that waits, so the order stays as it was posted. An end says so only once something
@@ -43,7 +44,9 @@ export class PortCarrier implements Carrier {
 class PortChannel implements Channel {
   readonly #base: Channel;
   readonly #receive: (message: unknown) => void;
-  readonly #withdraw: () => void;
+  readonly #request: () => () => void;
+  /** Undefined until a port is asked for. */
+  #withdraw: (() => void) | undefined;
   /** By which frames are sent, once the other end is known to hear the base. */
   #port: MessagePort | undefined;
   /** The port before that. */
@@ -64,21 +67,26 @@ class PortChannel implements Channel {
     this.#receive = receive;
     this.#base = base.open(name, (message) => {
       this.#isHeard = true;
+      this.#withdraw ??= this.#request();
       this.#switch();
       if (isEmpty(message)) this.#baseEnded();
       else receive(message);
     });
-    this.#withdraw = broker.request(name, (port) => this.#take(port));
+    this.#request = () => broker.request(name, (port) => this.#take(port));
   }
 
   post(frame: ArrayBuffer): void {
-    if (this.#port === undefined) this.#base.post(frame);
-    else this.#port.postMessage(frame, [frame]);
+    if (this.#port !== undefined) {
+      this.#port.postMessage(frame, [frame]);
+      return;
+    }
+    this.#base.post(frame);
+    if (this.#open) this.#withdraw ??= this.#request();
   }
 
   close(): void {
     this.#open = false;
-    this.#withdraw();
+    this.#withdraw?.();
     this.#base.close();
     this.#port?.close();
     this.#granted?.close();
