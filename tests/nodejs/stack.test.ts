@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
+import { MessagePort, Worker } from 'node:worker_threads';
 import { listDisks, network, openDisk, spawn } from 'backtab';
 import { setDiskDirectory } from 'backtab/node';
 import { up, type Stack, type UpOptions } from 'backtab/stack';
@@ -56,6 +57,28 @@ test('nodes start in the order of waitFor and after, whatever their order in the
   assert.equal(stack.logs('read'), '${kv.url}\n');
   assert.throws(() => stack.server('kv'), /"kv" is not a server package/);
   assert.throws(() => stack.kill('db'), /no node "db" \(known: read, write, kv\)/);
+});
+
+test('nodes get direct ports unless they name a carrier, and other nodes reach them', async (t) => {
+  const { mock } = t.mock.method(Worker.prototype, 'postMessage');
+  const ports = () =>
+    mock.calls.filter(({ arguments: [, moved] }) => moved?.[0] instanceof MessagePort).length;
+  const program = wasmProgram('peer');
+  const server = { name: 'server', program, args: ['serve', '7', '3'] };
+  const holder = { name: 'holder', program, args: ['hold', 'server', '7'], waitFor: ['server:7'] };
+  const call = { program, args: ['call', 'server', '7', '100000'] };
+  const answer = 'sent 100000, back 100000\n';
+
+  const named = { ...call, name: 'named', carrier: 'broadcastchannel', waitFor: ['server:7'] };
+  await using first = await up(cluster('named', [server, named]));
+  await until(() => first.logs('named') === answer);
+  const outsider = spawn({ ...call, network: 'named' });
+  assert.equal(String(await buffer(outsider.stdout)), answer);
+  assert.equal(ports(), 0);
+
+  await using second = await up(cluster('direct', [server, holder]));
+  await until(() => ports() >= 2);
+  assert.equal(second.state('holder'), 'running');
 });
 
 test('a node that fails stops the start, and leaves nothing running', async () => {

@@ -1,7 +1,7 @@
 import { hideCredentials, namedDisksOf } from '../../../shim/src/nodejs/description.ts';
 import type { ListeningPort } from '../../../shim/src/nodejs/gateway.ts';
 import {
-  expandDescription,
+  descriptionFor,
   noticeOf,
   pack,
   runOnce,
@@ -180,10 +180,9 @@ class ClusterRun implements Driver<NodePlan> {
     );
   }
 
-  async #launch(node: NodePlan, { ip, expand, signal }: Launch): Promise<Run> {
+  async #launch(node: NodePlan, launch: Launch): Promise<Run> {
     const page = await this.#page(node.tab ? node.name : this.#firstTitle);
-    const given = { ...expandDescription(node, expand), ...(ip && { ip }) };
-    const description = await this.#session.complete(given);
+    const description = await this.#session.complete(descriptionFor(node, launch));
     const prefix = `${node.name} | `;
     const attachments: Uint8Array[] = [];
     let parts: NodeParts;
@@ -196,14 +195,14 @@ class ClusterRun implements Driver<NodePlan> {
         trace: (line) => process.stderr.write(`${prefix}${line}\n`),
       };
     } else {
-      const start = serverStartOf(node, description, expand);
+      const start = serverStartOf(node, description, launch.expand);
       const { file = '' } = this.#loaded.packages.get(node.server.package) ?? {};
       parts = {
         program: Buffer.from(pack(start, (bytes) => attachments.push(bytes) - 1)),
         server: await this.#session.moduleUrl(file),
       };
     }
-    signal.throwIfAborted();
+    launch.signal.throwIfAborted();
     const trace = this.#trace ?? description.trace;
     const remote = page.start(
       { ...description, ...(trace && { trace }) },

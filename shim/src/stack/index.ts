@@ -56,6 +56,7 @@ export { asPackage, importServer, load, type FoundPackage } from './packages.ts'
 export { pack, unpack } from './packing.ts';
 /** @internal */
 export {
+  descriptionFor,
   expandDescription,
   loadPlan,
   serverError,

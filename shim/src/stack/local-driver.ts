@@ -5,7 +5,7 @@ import { codeOf } from '../common/errors.ts';
 import type { Endpoint } from './forms.ts';
 import { runOnce } from './once.ts';
 import type { FoundPackage, RunningServer } from './packages.ts';
-import { expandDescription, type NodePlan } from './plan.ts';
+import { descriptionFor, type NodePlan } from './plan.ts';
 import { spawnSeeded } from './seed.ts';
 import { failureOf, serverStartOf, spawnServer } from './server-node.ts';
 import {
@@ -71,8 +71,8 @@ export class LocalDriver implements Driver<NodePlan> {
     );
   }
 
-  async #launch(node: NodePlan, { ip, expand }: Launch): Promise<Run> {
-    const description = { ...expandDescription(node, expand), ...(ip && { ip }) };
+  async #launch(node: NodePlan, launch: Launch): Promise<Run> {
+    const description = descriptionFor(node, launch);
     if (node.server === undefined) return await this.#program(node, node.program, description);
     const { workerUrl } = this.#options;
     const { module } = this.#packages.get(node.server.package) ?? {};
@@ -80,7 +80,7 @@ export class LocalDriver implements Driver<NodePlan> {
     // Clients on this machine keep their URL when the server restarts.
     const last = this.servers.get(node.name);
     const publish = last && last.host !== node.name && { host: last.host, hostPort: last.port };
-    const run = spawnServer(module, serverStartOf(node, description, expand), {
+    const run = spawnServer(module, serverStartOf(node, description, launch.expand), {
       ...(workerUrl && { workerUrl }),
       ...(publish && { publish }),
     });

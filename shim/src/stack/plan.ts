@@ -20,6 +20,7 @@ import { GitIgnores } from './git-ignores.ts';
 import type { FoundPackage } from './packages.ts';
 import { finishOptions, mapOptions, type ServerOptions } from './server-options.ts';
 import { builtin, hasFileSystem, type Source } from './sources.ts';
+import type { Launch } from './supervisor.ts';
 import { decodeText, isUtf8Text } from './text.ts';
 import { expander, type Expand } from './variables.ts';
 import { warningsOf } from './warnings.ts';
@@ -139,6 +140,16 @@ export function expandDescription(
 ): NodeSettings['description'] {
   const env = Object.entries(description.env).map(([key, text]) => [key, expand(text)] as const);
   return { ...description, args: description.args.map(expand), env: Object.fromEntries(env) };
+}
+
+/** Returns the description for one run of a node, outside the simulator. @internal */
+export function descriptionFor(
+  node: NodeSettings,
+  { ip, expand }: Launch,
+): NodeSettings['description'] {
+  const description = expandDescription(node, expand);
+  // Nodes that have not chosen `auto` too still reach it through BroadcastChannel.
+  return { ...description, carrier: description.carrier ?? 'auto', ...(ip && { ip }) };
 }
 
 /** Places an error of a package at the option that it is about, or else at the node's `server`. @internal */
