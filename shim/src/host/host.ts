@@ -52,6 +52,8 @@ export interface Host extends Clock, Origin {
   post(callback: () => void): void;
   /** Resolves in a later task, a separate one for each caller. Due timers get their turn too. */
   nextTask(): Promise<void>;
+  /** Whether each message of a channel is a task. Node.js delivers up to a thousand in one. */
+  readonly hasTaskPerMessage?: boolean;
 
   /** Set by the simulator, before the node's program is instantiated. */
   scheduler?: Scheduler;

@@ -49,6 +49,7 @@ export class RealHost implements Host {
   readonly timeOrigin = clock.timeOrigin;
   readonly systemTime = systemTime;
   readonly timeZone = localZone;
+  readonly hasTaskPerMessage = immediately === undefined;
   readonly #origin: Origin;
   readonly #isBackground: boolean;
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();

@@ -68,6 +68,11 @@ export class TimeSlice {
     return this.#host.nextTask().then(this.#renew);
   }
 
+  /** Where a message shows that the event loop has had a turn, no task needs to be posted for that. */
+  messageArrived(): void {
+    if (this.#host.hasTaskPerMessage === true) this.#renew();
+  }
+
   readonly #renew = (): void => {
     this.#calls = 0;
     this.#lastTurn = this.#host.now();

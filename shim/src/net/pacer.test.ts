@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTask } from 'node:timers/promises';
 import { testHost } from '../host/testing/hosts.ts';
 import { Batcher, splitBatch } from './outside/batches.ts';
+import { Pacer } from './pacer.ts';
 
 /** A batcher, and the packets of each message that it has sent. */
 function batcher() {
@@ -43,8 +44,40 @@ test('with many clients, packets wait for the tasks that are queued', async () =
   messages.length = 0;
   setImmediate(() => add(10));
   add(9);
+  await Promise.resolve();
   await nextTask();
   assert.deepEqual(messages, [[9, 10]]);
+});
+
+test('frames leave in two groups of the active connections, without a task', async () => {
+  const tasks: (() => void)[] = [];
+  let messages: number[] = [];
+  let waiting = 0;
+  const pacer = new Pacer({ post: (task) => tasks.push(task) }, () => {
+    if (waiting > 0) messages.push(waiting);
+    waiting = 0;
+  });
+  const connections = Array.from({ length: 40 }, () => ({}));
+  /** Runs turns with a frame of so many connections each, and returns what the last one has cost. */
+  const turns = async (count: number, active: number) => {
+    let posted = 0;
+    for (let turn = 0; turn < count; turn++) {
+      messages = [];
+      for (const connection of connections.slice(0, active)) {
+        waiting++;
+        pacer.count(connection);
+      }
+      await Promise.resolve();
+      posted = tasks.length;
+      tasks.pop()?.();
+    }
+    return { messages, posted };
+  };
+  assert.deepEqual(await turns(20, 40), { messages: [20, 20], posted: 0 });
+  // The rest of a group still leaves.
+  assert.deepEqual(await turns(1, 23), { messages: [20, 3], posted: 1 });
+  assert.deepEqual(await turns(60, 20), { messages: [10, 10], posted: 0 });
+  assert.deepEqual(await turns(110, 10), { messages: [10], posted: 1 });
 });
 
 test('a batch whose lengths do not add up is refused', () => {

@@ -112,6 +112,22 @@ suite('Trunks', { timeout }, () => {
       }
     }));
 
+  test('carry the frames of many busy connections in two messages', () =>
+    limited(async () => {
+      const carrier = new CountingCarrier(true);
+      const network = memoryNetwork(carrier);
+      try {
+        const host = new ManualHost();
+        const [server, client] = [await network.node({ host }), await network.node({ host })];
+        const pairs = await connectPairs(client, server, 50);
+        for (let round = 0; round < 12; round++) await talk(carrier, pairs);
+        // Two in each direction.
+        assert.equal(await talk(carrier, pairs), 4);
+      } finally {
+        await network.close();
+      }
+    }));
+
   test('take over the connections that were there before', () =>
     limited(async () => {
       const carrier = new CountingCarrier(true);

@@ -1,4 +1,5 @@
 import type { Host } from '../../host/host.ts';
+import { timeSliceOf } from '../../host/time-slice.ts';
 import type { Carrier, Channel } from '../carrier/carrier.ts';
 import type { Counters } from '../counters.ts';
 import { connectionChannel, type Directory, trunkChannel } from '../directory/directory.ts';
@@ -141,7 +142,7 @@ export class ConnectionChannel implements Channel {
     return this.#trunk.headroom + BUNDLE_HEADER;
   }
 
-  /** Lets bytes leave with other frames at the end of this turn; false if they are to be posted. */
+  /** Lets bytes leave with other frames by the end of this turn; false if they are to be posted. */
   collectData(side: Side, offset: number, bytes: Uint8Array): boolean {
     return this.#trunk?.collectData(this.#token, side, offset, bytes) === true;
   }
@@ -201,7 +202,11 @@ export class Trunk implements Dependent {
     this.#node = node;
     this.#route = route;
     this.#owner = owner;
-    this.#channel = carrier.open(name, (message) => this.#receive(message));
+    const timeSlice = timeSliceOf(host);
+    this.#channel = carrier.open(name, (message) => {
+      timeSlice.messageArrived();
+      this.#receive(message);
+    });
     this.#channel.post(encodeTrunk(route, this.headroom));
   }
 
@@ -216,14 +221,16 @@ export class Trunk implements Dependent {
   }
 
   /**
-   * Takes a frame if it may be one of several: those leave together at the end of the turn.
+   * Takes a frame if it may be one of several: those leave together, by the end of the turn.
    *
    * @param token - of the connection
    */
   collect(token: Uint8Array, frame: Uint8Array): boolean {
     const bundle = this.#reserve(token, frame.length);
-    bundle?.bytes.set(frame, this.#length - frame.length);
-    return bundle !== undefined;
+    if (bundle === undefined) return false;
+    bundle.bytes.set(frame, this.#length - frame.length);
+    this.#pacer.count(token);
+    return true;
   }
 
   /** The same for a DATA frame of these bytes. */
@@ -233,6 +240,7 @@ export class Trunk implements Dependent {
     const at = this.#length - bytes.length;
     putDataHeader(bundle.view, at - DATA_HEADER, side, offset);
     bundle.bytes.set(bytes, at);
+    this.#pacer.count(token);
     return true;
   }
 
@@ -259,7 +267,6 @@ export class Trunk implements Dependent {
   /** Makes room for a frame at the end of the bundle. */
   #reserve(token: Uint8Array, length: number): Bundle | undefined {
     if (this.#closed || this.#pacer.isAlone || length > MAX_COLLECTED) return undefined;
-    this.#pacer.count();
     if (this.#length + BUNDLE_HEADER + length > MAX_BUNDLE) this.#flush();
     if (this.#bundle === undefined) {
       const bytes = new Uint8Array(MAX_BUNDLE);
