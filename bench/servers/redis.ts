@@ -82,13 +82,13 @@ export async function measureRedis(): Promise<Row[]> {
     const { plain, auto, floor } = await inTabs(browser);
     const where = browserTitle(browser);
     const fromTab = { ...common, where, client: 'another tab', value: plain };
+    const byAuto = { ...fromTab, client: "another tab, with `carrier: 'auto'`", value: auto };
+    const baseline = { name: `Floor in ${where}: a bare channel plus Redis alone`, value: floor };
     rows.push(
       fromTab,
-      {
-        ...fromTab,
-        baseline: { name: `Floor in ${where}: a bare channel plus Redis alone`, value: floor },
-      },
-      { ...fromTab, client: "another tab, with `carrier: 'auto'`", value: auto },
+      { ...fromTab, baseline },
+      byAuto,
+      { ...byAuto, baseline },
       { ...common, where, client: byPort, value: await inTabByPort(browser) },
     );
   }
