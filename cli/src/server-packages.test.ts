@@ -5,7 +5,8 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { longOnly } from '../../tests/support/settings.ts';
-import { parseServers, urlVariable } from './server-packages.ts';
+import { parseServers } from './server-packages.ts';
+import { urlVariable } from './native-clients/environment.ts';
 
 const optionsOf = (...words: string[]): unknown =>
   structuredClone(parseServers(['db', ...words])[0]?.options);

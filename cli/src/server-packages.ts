@@ -1,7 +1,6 @@
 /** The server packages that a user names on the command line, and their options. */
 import { constants, isUtf8 } from 'node:buffer';
 import { statSync } from 'node:fs';
-import { basename, extname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { userFiles } from '../../shim/src/server/index.ts';
 import { importServer } from '../../shim/src/stack/index.ts';
@@ -131,10 +130,4 @@ export function shareRuntime(): void {
       return { url: new URL(file, import.meta.url).href, format: 'module', shortCircuit: true };
     },
   });
-}
-
-/** The variable that holds a server's URL whatever other servers run, such as `POSTGRES_18_URL`. */
-export function urlVariable(name: string): string {
-  const stem = basename(name, /^[./]/.test(name) ? extname(name) : '');
-  return `${stem.toUpperCase().replaceAll(/\W/g, '_')}_URL`;
 }

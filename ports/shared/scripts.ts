@@ -140,7 +140,7 @@ async function stepsOfFolder(root: Folder, option: string): Promise<Step[]> {
   const scripts = new Map<string, Script>();
   for (const path of new Set(sessions.flat())) scripts.set(path, await migrationAt(root, path));
   const texts = new Map([...scripts].map(([path, { bytes }]) => [path, searchable(bytes)]));
-  const included = new Set([...texts].flatMap(([path, text]) => includedBy(path, text, paths)));
+  const included = includedFiles(texts, paths);
   // As a folder of Supabase or dbmate, whose other scripts are seeds and dumps.
   const hasMore = paths.some((path) => /^migrations\/.*\.sql$/.test(path) && hasVersion(path));
   if (hasMore && included.size === 0 && !sessions.flat().some(hasVersion)) {
@@ -161,6 +161,15 @@ async function stepsOfFolder(root: Folder, option: string): Promise<Step[]> {
     .map((session) => session.flatMap((path) => scripts.get(path) ?? []))
     .filter((session) => session.length > 0)
     .map((session) => ({ option, root, kind: 'migration', scripts: session }));
+}
+
+/** The files that run through includes. Scripts that only include each other are not among them. */
+function includedFiles(texts: ReadonlyMap<string, string>, paths: readonly string[]): Set<string> {
+  const includes = new Map([...texts].map(([path, text]) => [path, includedBy(path, text, paths)]));
+  const named = new Set([...includes.values()].flat());
+  const included = new Set([...includes].flatMap(([path, each]) => (named.has(path) ? [] : each)));
+  for (const path of included) for (const each of includes.get(path) ?? []) included.add(each);
+  return included;
 }
 
 /** The files of a folder that one of its scripts includes. */

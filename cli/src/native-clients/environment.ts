@@ -1,5 +1,6 @@
 /** The variables that lead this machine's clients to running servers. */
-import { urlVariable, type RunningServer } from '../server-packages.ts';
+import { basename, extname } from 'node:path';
+import type { RunningServer } from '../server-packages.ts';
 import { mariadbOverrides } from './mariadb.ts';
 import { postgresOverrides } from './postgres.ts';
 
@@ -28,4 +29,10 @@ export function commandEnvironment(servers: Servers): NodeJS.ProcessEnv {
     ...(host !== undefined && port !== undefined && mariadbOverrides(host, port)),
     ...variables,
   };
+}
+
+/** The variable that holds a server's URL whatever other servers run, such as `POSTGRES_18_URL`. */
+export function urlVariable(name: string): string {
+  const stem = basename(name, /^[./]/.test(name) ? extname(name) : '');
+  return `${stem.toUpperCase().replaceAll(/\W/g, '_')}_URL`;
 }
