@@ -89,7 +89,7 @@ const nodeRuntime = await Promise.all([
     footer: { js: 'module.exports = module.exports.default ?? module.exports;' },
   }),
   ...[nodeModule, nodeScript].map((format) =>
-    bundle({ ...forRunners, ...format, entryPoints: { test: `${RUNNERS}/index.ts` } }),
+    bundle({ ...forRunners, ...format, entryPoints: { 'test-node': `${RUNNERS}/index.ts` } }),
   ),
   // The platform makes esbuild list the exports, so that an ES module can import them.
   bundle({ ...forNode, ...nodeScript, platform: 'node', entryPoints: { 'node-fetch': FETCH } }),

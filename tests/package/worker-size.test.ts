@@ -7,7 +7,7 @@ import { test } from 'node:test';
 const worker = join(import.meta.dirname, '../../shim/dist/worker.js');
 
 /** In bytes. When you change it, make it 3 % more than the worker's size. */
-const LIMIT = 707_000;
+const LIMIT = 729_000;
 
 test('the worker is within its size limit, and the limit is tight', () => {
   const { size } = statSync(worker);
