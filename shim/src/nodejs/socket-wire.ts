@@ -5,6 +5,7 @@ import { perHost } from '../host/per-host.ts';
 import type { Outbox } from '../net/carrier/outbox.ts';
 import type { Stack } from '../net/stack.ts';
 import type { Connection, Wire } from '../net/tcp/connection.ts';
+import { BusyPoll } from './busy-poll.ts';
 import { runtimeName } from './runtime-name.ts';
 import { resetSocket, writeDirectly } from './sockets.ts';
 
@@ -99,12 +100,14 @@ class Delivery {
 }
 
 const deliveryOf = perHost((host) => new Delivery(host));
+const pollOf = perHost((host) => new BusyPoll(host));
 
 /** A socket as the far end of a node's connection. Half-close, resets and backpressure pass through. */
 export class SocketWire implements Wire {
   readonly immediate = false;
   readonly #socket: Socket;
   readonly #delivery: Delivery;
+  readonly #poll: BusyPoll;
   #connection: Connection | undefined;
   #received = 0;
   #receiveLimit = 0;
@@ -119,6 +122,7 @@ export class SocketWire implements Wire {
 
   constructor(host: Host, socket: Socket) {
     this.#delivery = deliveryOf(host);
+    this.#poll = pollOf(host);
     this.#socket = socket;
     const endBy = (end: 'fin' | 'reset') => (): void => {
       this.#end = end;
@@ -139,6 +143,7 @@ export class SocketWire implements Wire {
   /** Takes bytes of the peer, which the caller keeps. */
   receive(bytes: Uint8Array): void {
     this.#undelivered.push(new Uint8Array(bytes));
+    this.#poll.noteRequest();
     this.#read += bytes.length;
     if (this.#read > this.#receiveLimit) this.#socket.pause();
     this.#delivery.add(this);
@@ -172,6 +177,7 @@ export class SocketWire implements Wire {
   data(_offset: number, bytes: Uint8Array): void {
     const taken = this.#isReportDue(bytes.length) ? 0 : writeDirectly(this.#socket, bytes);
     this.#sent += taken;
+    this.#poll.noteAnswer();
     if (taken < bytes.length) this.#write(Buffer.from(bytes.subarray(taken)));
   }
 
