@@ -3,7 +3,9 @@
  * instance is half of a restart: the engine fills its table, prepares each function at its first call, faults
  * its memory in, and later collects all that.
  *
- * The kernel already runs one process after another in an instance, so its globals need no reset.
+ * The kernel already runs one process after another in an instance, so most globals need no reset. The stack
+ * pointer and the thread pointer do, because the program reports them as its layout. Only a program with
+ * threads exports those.
  */
 import { imageOf, restoreImage, type MemoryImage } from '../../abi/memory-image.ts';
 import { sparseZeroOf } from './sparse-zero.ts';
@@ -21,13 +23,16 @@ export class Recycler {
     if (this.#kept?.reset() === true) return this.#kept.exports;
     this.#kept = undefined;
     const exports = instantiate();
-    const { memory } = exports;
-    if (!(memory instanceof WebAssembly.Memory)) return exports;
+    const { memory, __stack_pointer: stack, __tls_base: thread } = exports;
+    const isExported = stack instanceof WebAssembly.Global && thread instanceof WebAssembly.Global;
+    if (!isExported || !(memory instanceof WebAssembly.Memory)) return exports;
+    const first: unknown[] = [stack.value, thread.value];
     const image = (this.#image ??= imageOf(memory));
     const zero = sparseZeroOf(memory);
     const reset = (): boolean => {
       if (memory.buffer.byteLength > LARGEST_MEMORY) return false;
       restoreImage(memory, image, zero);
+      [stack.value, thread.value] = first;
       return true;
     };
     this.#kept = { exports, reset };
