@@ -42,10 +42,18 @@ const files = {
     test('has a new one', async () => assert.equal(await ask('INCR count'), ':11'));`,
   'b.test.mjs': `import './servers.mjs';
     import assert from 'node:assert/strict';
+    import { once } from 'node:events';
+    import { connect } from 'node:net';
     import { before, describe, test } from 'node:test';
     import { server } from 'backtab/test';
     import { ask } from './client.mjs';
-    test('leaves data behind', () => ask('INCRBY count 100'));
+    let closed;
+    test('leaves data and a connection behind', async () => {
+      const socket = connect(server().port, server().host);
+      closed = once(socket.resume(), 'close');
+      await ask('INCRBY count 100');
+    });
+    test('which closes without an error', async () => assert.deepEqual(await closed, [false]));
     describe('after a seed', () => {
       before(() => server('redis').seed(() => ask('INCRBY count 10')));
       for (const round of [1, 2])
@@ -76,7 +84,7 @@ test('the files of a run share one migration, and each test begins with its resu
 
   const { status, stdout } = await runner({});
   assert.equal(status, 0, stdout);
-  assert.match(stdout, /^# pass 15$/m);
+  assert.match(stdout, /^# pass 16$/m);
   const [pool = '', ...others] = readFileSync(join(cwd, 'migrated.log'), 'utf8').trim().split('\n');
   assert.deepEqual(others, []);
   assert.match(pool, /^\d+$/);
@@ -93,6 +101,7 @@ test('a mistake in the configuration is named before anything starts', () => {
     [{ redis: { disk: 'mine' } }, /servers\.redis\.disk: each test has a copy of its own/],
     [{ redis: { migrate: () => 0 } }, /servers\.redis\.migrate: expected a shell command/],
     [{ redis: { migrations: [7] } }, /servers\.redis\.migrations\[0\]: expected a path or a URL/],
+    [{ redis: { migrations: '/nowhere' } }, /migrations: \/nowhere does not exist/],
     [{ redis: { fresh: 'suite' } }, /servers\.redis\.fresh: expected/],
     [{ redis: { config: { x: new Blob() } } }, /servers\.redis\.config\.x: this cannot be sent/],
   ];

@@ -1,4 +1,5 @@
 /** What the user names in a runner's configuration, and the form in which it reaches the pool. */
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { dictionary, JsonValue, list, oneOf, optional } from '../json.ts';
@@ -81,6 +82,11 @@ export function planServers(servers: TestServers, root: string): ServerPlan[] {
     for (const [key, remedy] of Object.entries(refused))
       if (given[key] !== undefined) throw value.below(key, given[key]).error(remedy);
     const folders = optional(paths, [])(value.below('migrations', migrations));
+    const missing = folders.find((each) => !existsSync(each));
+    if (missing !== undefined)
+      throw value
+        .below('migrations', migrations)
+        .error(`${missing} does not exist; check the path`);
     const init = [given['init'] ?? [], folders.map((each) => pathToFileURL(each))].flat();
     const options = { ...given, ...(folders.length > 0 && { init }) };
     const inputs: string[] = [];

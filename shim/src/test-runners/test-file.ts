@@ -2,7 +2,7 @@
 import { mainRealm } from '../nodejs/globals.ts';
 import type { Connection } from './connection.ts';
 import type { Lease, Request } from './protocol.ts';
-import { coverPort } from './quiet-resets.ts';
+import { cover } from './quiet-resets.ts';
 
 /** How long a runner is to wait for a reset, in milliseconds. The servers' own `timeoutMs` ends it. */
 export const RESET_TIMEOUT_MS = 3_600_000;
@@ -34,8 +34,7 @@ export class TestFile {
         else env[name] = value;
       }
     }
-    // A client of Redis that throws has not begun to reconnect, and would hang.
-    for (const { env, port } of lease.servers) if ('DATABASE_URL' in env) coverPort(port);
+    lease.servers.forEach(cover);
     Reflect.set(globalThis, CURRENT, this);
   }
 
