@@ -112,6 +112,7 @@ for (const browser of browserNames) {
     tab = await visitor.visit(FIRST_PAGE);
     await readsLater(tab);
     assert.deepEqual(filesIn(visitor.requests), []);
+    assert.ok(![...first, ...visitor.requests].some((path) => path.startsWith('/runtime/')));
     assert.ok(tab.bytes < 50_000, `${tab.bytes} bytes`);
     await tab.page.close();
 
@@ -196,6 +197,31 @@ for (const browser of browserNames) {
       const files = filesIn(visitor.requests);
       assert.deepEqual(files, [...new Set(files)]);
       await tab.page.close();
+    }
+  });
+
+  test(`the site works under a policy without eval and blob: scripts in ${browser}`, async () => {
+    put('page', 'the page');
+    const nodes = [{ ...web, archive: [], file: ['/www/index.html=page'] }];
+    await bundle('policy', { edit: ['page'], nodes });
+    const common =
+      "default-src 'self'; style-src 'unsafe-inline'; script-src 'self' 'unsafe-inline'";
+    for (const [paths, policy] of [
+      [/^/, `${common} 'wasm-unsafe-eval'; connect-src 'self' blob:`],
+      [/^/, `${common} 'wasm-unsafe-eval' blob:; connect-src 'self' blob:; worker-src 'self'`],
+      // Workers from the host have their own policy, which is none.
+      [/^\/$/, `${common} blob:; connect-src 'self' blob:`],
+    ] as const) {
+      await using visitor = await Visitor.start(browser, at('policy'));
+      visitor.intercept = ({ url = '' }, response) => {
+        if (paths.test(url)) response.setHeader('content-security-policy', policy);
+        return false;
+      };
+      const tab = await visitor.visit(/the page/);
+      await tab.edit('page', () => 'edited');
+      await tab.shows(/edited/);
+      await visitor.killBrowser();
+      await visitor.visit(/edited/);
     }
   });
 

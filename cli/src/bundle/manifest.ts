@@ -56,8 +56,15 @@ export interface Manifest {
 export interface Scripts {
   /** The file that has them, one after the other. */
   readonly part: Part;
-  /** Each one's size in bytes, and its names in the import map. */
-  readonly list: readonly (readonly [size: number, ...specifiers: string[]])[];
+  /** Each one's size in bytes, its {@link Script.plain}, and its names in the import map. */
+  readonly list: readonly (readonly [size: number, plain: string, ...specifiers: string[]])[];
+}
+
+/** A module that the page imports by its URL. */
+export interface Script {
+  readonly reference: Reference;
+  /** The path of an uncompressed copy, for a host whose Content-Security-Policy refuses scripts from the cache. */
+  readonly plain: string;
 }
 
 /** The part of the description that grows with the number of files. */
@@ -67,10 +74,9 @@ export interface Contents {
   readonly pieces: readonly Piece[];
   /** What the page downloads when it is needed. */
   readonly deferred: readonly Part[];
-  /** The number of the download of each server package's module. */
-  readonly packages: Readonly<Record<string, number>>;
-  /** The name of the deferred file with the editor's script. */
-  readonly editor?: string;
+  /** The module of each server package. */
+  readonly packages: Readonly<Record<string, Script>>;
+  readonly editor?: Script;
   readonly editable: readonly Editable[];
   /** The named disks that the setup jobs have left, each with the number of its download, a frozen disk. */
   readonly disks: Readonly<Record<string, number>>;

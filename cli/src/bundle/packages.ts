@@ -4,14 +4,14 @@ import { dirname, extname, join } from 'node:path';
 import { PAGE_ENTRY } from '../server-packages.ts';
 import type { Inputs, Use } from './inputs.ts';
 import { addPackageLicenses } from './licenses.ts';
-import { SITE_MODULE } from './manifest.ts';
+import { SITE_MODULE, type Script } from './manifest.ts';
 import type { SiteFiles } from './site-files.ts';
 
 /** How a package refers to each of its files. */
 export const ASSET =
   /new URL\(\s*["'`]\.\/((?:[\w-]+\/)*[^"'`/]+)["'`],\s*import\.meta\.url,?\s*\)/g;
 
-/** The files that the runtime reads for a package. The package may `fetch` others itself, so they need a real URL. */
+/** The files that `backtab/server` reads for a package. The package may `fetch` others itself, so they need a real URL. */
 const USES: Readonly<Record<string, Use>> = {
   '.img': 'mounted',
   '.snapshot': 'optional',
@@ -53,9 +53,10 @@ export async function readPackage(
   const [server] = assets
     .filter((each) => each.endsWith('.wasm'))
     .sort((a, b) => sizeOf(b) - sizeOf(a));
+  const usesRuntime = code.includes('backtab/server');
   for (const asset of assets) {
     const path = join(directory, asset);
-    const use = asset === server ? 'needed' : (USES[extname(asset)] ?? 'needed');
+    const use = asset === server || !usesRuntime ? 'needed' : (USES[extname(asset)] ?? 'needed');
     // Only the package knows whether a file with such a name is an archive.
     const content = await inputs.add(path, use).catch(() => inputs.add(path, 'needed'));
     site.assets.push({ owner: name, name: asset, content });
@@ -68,8 +69,9 @@ export async function readPackage(
   };
 }
 
-/** Adds a package's module and files to the site, and returns the number of the module's download. */
-export function addPackage(site: SiteFiles, inputs: Inputs, found: PagePackage): number {
+/** Adds a package's module and files to the site, and returns the module. */
+export function addPackage(site: SiteFiles, inputs: Inputs, found: PagePackage): Script {
   const code = found.linked((path) => `downloadedUrl(${JSON.stringify(inputs.addTo(site, path))})`);
-  return site.addDownload(Buffer.from(`import { downloadedUrl } from "${SITE_MODULE}";\n${code}`));
+  const bytes = Buffer.from(`import { downloadedUrl } from "${SITE_MODULE}";\n${code}`);
+  return { reference: site.addDownload(bytes), plain: site.addPlain(bytes) };
 }

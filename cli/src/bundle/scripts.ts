@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { ToolError } from '../../../builder/errors.ts';
 import type { Plan } from '../../../shim/src/stack/index.ts';
 import { addOwnLicenses } from './licenses.ts';
-import { SCRIPTS, SITE_MODULE, type Scripts } from './manifest.ts';
+import { SCRIPTS, SITE_MODULE, type Script, type Scripts } from './manifest.ts';
 import { ASSET } from './packages.ts';
 import type { SiteFiles } from './site-files.ts';
 
@@ -48,7 +48,11 @@ export function addScripts(site: SiteFiles, plan: Plan): Scripts {
   }));
   return {
     part: site.addPart(Buffer.concat(scripts.map(({ bytes }) => bytes))),
-    list: scripts.map(({ bytes, specifiers }) => [bytes.length, ...specifiers]),
+    list: scripts.map(({ bytes, specifiers }) => [
+      bytes.length,
+      site.addPlain(bytes),
+      ...specifiers,
+    ]),
   };
 }
 
@@ -61,15 +65,18 @@ function throughImportMap(code: string): string {
 
 /** Adds the service worker, and returns the bytes that a first visit downloads of it. */
 export function addServiceWorker(site: SiteFiles): number {
-  const part = site.addPart(Buffer.from(read(library, 'service-worker.js')));
-  const loader = `const CODE = ${JSON.stringify(part)};\n${read(page, 'service-worker.js')}`;
+  const bytes = Buffer.from(read(library, 'service-worker.js'));
+  const part = site.addPart(bytes);
+  const code = JSON.stringify({ ...part, plain: site.addPlain(bytes) });
+  const loader = `const CODE = ${code};\n${read(page, 'service-worker.js')}`;
   // Its place decides the URLs of the nodes, which stay the same from one version to the next.
   site.all.set('service-worker.js', loader);
   return loader.length + part.size;
 }
 
-/** Adds the editor, which few visitors open. Returns the name of its file. */
-export function addEditor(site: SiteFiles): string {
+/** Adds the editor, which few visitors open. */
+export function addEditor(site: SiteFiles): Script {
   site.all.set('licenses/editor.txt', read(page, 'LICENSES.txt'));
-  return site.addDeferred(Buffer.from(read(page, 'editor.js')));
+  const bytes = Buffer.from(read(page, 'editor.js'));
+  return { reference: site.addDeferred(bytes), plain: site.addPlain(bytes) };
 }

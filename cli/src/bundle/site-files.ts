@@ -51,6 +51,13 @@ export class SiteFiles {
     return { url, size: compressed.length, sha256 };
   }
 
+  /** Adds a script as it is, and returns its path. */
+  addPlain(script: Uint8Array): string {
+    const path = `runtime/${digestOf(script).slice(0, 20)}.js`;
+    this.all.set(path, script);
+    return path;
+  }
+
   /** Adds a file that the page downloads before it starts, and returns its number. */
   addDownload(content: Uint8Array): number {
     return this.#addParts(this.#partsOf(content));

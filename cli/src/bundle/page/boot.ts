@@ -1,6 +1,7 @@
 /** The script inside index.html. It takes the page's other scripts from the cache or the host, and runs them. */
 import { SITE_MODULE, type Scripts } from '../manifest.ts';
 import { Downloads } from './downloads.ts';
+import { allowsCachedScripts } from './policy.ts';
 import { upgradeOr } from './version.ts';
 
 async function boot(): Promise<void> {
@@ -14,12 +15,13 @@ async function boot(): Promise<void> {
     document.querySelector('#scripts')?.textContent ?? '',
   ) as Scripts;
   const downloads = new Downloads(new URL('.', document.baseURI), 'scripts');
-  const file = await downloads.get(part);
+  const [file, isAllowed] = await Promise.all([downloads.get(part), allowsCachedScripts()]);
   void downloads.keepOnly([part]);
   const imports: Record<string, string> = {};
   let end = 0;
-  for (const [size, ...specifiers] of list) {
-    const url = URL.createObjectURL(file.slice(end, (end += size), 'text/javascript'));
+  for (const [size, plain, ...specifiers] of list) {
+    const script = file.slice(end, (end += size), 'text/javascript');
+    const url = isAllowed ? URL.createObjectURL(script) : `./${plain}`;
     for (const specifier of specifiers) imports[specifier] = url;
   }
   const map = document.createElement('script');
@@ -27,7 +29,7 @@ async function boot(): Promise<void> {
   map.text = JSON.stringify({ imports });
   document.head.append(map);
   await import(imports[SITE_MODULE] ?? '').catch((cause: unknown) => {
-    const remedy = 'update your browser, or ask the host to allow scripts with blob: URLs';
+    const remedy = 'reload it, or update your browser';
     throw new Error(`This page could not load its scripts (${String(cause)}); ${remedy}.`);
   });
 }

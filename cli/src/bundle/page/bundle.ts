@@ -17,6 +17,7 @@ import {
   type Editable,
   type Manifest,
   type Reference,
+  type Script,
 } from '../manifest.ts';
 import { Compiler, keepsCode } from './compiler.ts';
 import { Downloads } from './downloads.ts';
@@ -49,14 +50,17 @@ async function fileOf(key: string): Promise<Blob> {
   return file;
 }
 
-async function importFile(key: string): Promise<unknown> {
-  const script = new Blob([await fileOf(key)], { type: 'text/javascript' });
+/** Takes a module from where this one has come. */
+async function importScript({ reference, plain }: Script): Promise<unknown> {
+  if (!import.meta.url.startsWith('blob:')) return await load(new URL(plain, home).href);
+  const script = new Blob([await fileOf(String(reference))], { type: 'text/javascript' });
   return await load(URL.createObjectURL(script));
 }
 
 /** Resolves to the module editor.ts. */
-export function importEditor(): Promise<unknown> {
-  return importFile(contents.editor ?? 'editor.js');
+export async function importEditor(): Promise<unknown> {
+  if (contents.editor === undefined) throw new Error('the site has no editor');
+  return await importScript(contents.editor);
 }
 
 /** A file that visitors can edit. */
@@ -94,8 +98,8 @@ export async function loadBundle(
   contents = JSON.parse((await downloaded[manifest.contents]?.text()) ?? '') as Contents;
   void deferred.keepOnly(contents.deferred);
   const importing = Object.entries(contents.packages).map(
-    async ([name, number]) =>
-      [name, { module: asPackage(await importFile(String(number)), name) }] as const,
+    async ([name, script]) =>
+      [name, { module: asPackage(await importScript(script), name) }] as const,
   );
   const [pieces, packages, suffix] = await Promise.all([
     piecesOf(contents),

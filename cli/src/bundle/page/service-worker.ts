@@ -2,12 +2,13 @@
  * The file service-worker.js of a bundle. Browsers download that again at each visit, together with all that it
  * imports, to look for a new version. So it is only a loader, which evaluates the library's worker from the cache.
  */
-import type { Part } from '../manifest.ts';
+import type { Part, Script } from '../manifest.ts';
 import { answerCompiler } from './compiler-answers.ts';
 import { Downloads } from './downloads.ts';
 
 /** The library's service-worker.js. `backtab bundle` puts this in front of the script. */
-declare const CODE: Part;
+declare const CODE: Part & Pick<Script, 'plain'>;
+declare function importScripts(url: string): void;
 
 interface WorkerEvent extends Event {
   readonly request: Request;
@@ -72,3 +73,11 @@ listen('activate', (event) => event.waitUntil(downloads.keepOnly([CODE])));
 worker.addEventListener = (type, listener) => {
   if (listeners.get(type)?.push(listener) === undefined) listen(type, listener);
 };
+
+try {
+  // oxlint-disable-next-line no-eval -- only an attempt shows whether the host's Content-Security-Policy allows it
+  (0, eval)('');
+} catch {
+  importScripts(CODE.plain);
+  isLoaded = true;
+}
