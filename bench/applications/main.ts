@@ -29,6 +29,9 @@ const FIRST_PAGE = /^(?![^]*(Bad Gateway|Unavailable))[^]{100}/;
 /** A browser that has just started is busy with itself for this long. */
 const SETTLE_MS = 3000;
 
+/** A visitor looks at the first page for this long. The browser stores its compiled code meanwhile. */
+const STAY_MS = 5000;
+
 /** A page that has added nothing to its caches for this long has stored its downloads. */
 const STORED_MS = 1500;
 
@@ -66,7 +69,7 @@ async function untilStored({ page }: BundleTab): Promise<void> {
 
 async function visits(browser: BrowserName, site: string): Promise<Visits> {
   await using visitor = await Visitor.start(browser, site);
-  const visit = async (): Promise<Visit> => {
+  const visit = async (isLast: boolean): Promise<Visit> => {
     await visitor.startBrowser();
     await delay(SETTLE_MS);
     const tab = await visitor.visit(FIRST_PAGE);
@@ -74,11 +77,11 @@ async function visits(browser: BrowserName, site: string): Promise<Visits> {
       async (page) => (await page.fetch(page.location.href)).status,
     );
     if (status !== 200) throw new Error(`the first page of ${site} has the status ${status}`);
-    await untilStored(tab);
+    if (!isLast) await Promise.all([untilStored(tab), delay(STAY_MS)]);
     await visitor.killBrowser();
     return { seconds: tab.ms / 1000, megabytes: tab.bytes / 1e6 };
   };
-  return [await visit(), await visit()];
+  return [await visit(false), await visit(true)];
 }
 
 function chosen<Name extends string>(all: readonly Name[]): readonly Name[] {

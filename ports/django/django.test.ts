@@ -1,6 +1,8 @@
 /** The application as a visitor uses it, from its bundle on a host without special headers. */
 import assert from 'node:assert/strict';
+import { globSync, statSync } from 'node:fs';
 import { after, before, suite, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { browserNames } from '../../cli/src/browsers.ts';
 import { Visitor, type BundleTab } from '../../tests/support/visitor.ts';
 import { root } from '../../builder/checkout.ts';
@@ -43,6 +45,21 @@ for (const browser of browserNames) {
         (await (await caches.open('backtab/checkpoints')).keys()).length;
       assert.equal(await tab.page.evaluate(count), 2);
     });
+
+    if (browser === 'chromium') {
+      test(
+        'the browser stores the code of Python, PostgreSQL and Redis',
+        { timeout: 180_000 },
+        async (t) => {
+          // That is where an entry of Cache Storage has its code.
+          const stored = (): string[] =>
+            globSync(`${visitor.profile}/**/CacheStorage/**/*_1`).filter(
+              (path) => (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 1e6,
+            );
+          while (stored().length < 3) await delay(200, undefined, { signal: t.signal });
+        },
+      );
+    }
 
     test('the admin site signs in, and has its styles', async () => {
       await tab.go('/admin/postcards/postcard/');
@@ -93,8 +110,12 @@ for (const browser of browserNames) {
       await painted();
     });
 
-    test('Reset undoes the postcards and the edit', async () => {
+    test('Reset undoes the postcards and the edit, and deletes the checkpoints', async () => {
+      await tab.page.evaluate(async () =>
+        (await caches.open('backtab/checkpoints')).put('marker', new Response('')),
+      );
       await tab.reset();
+      assert.equal(await tab.page.evaluate(async () => !(await caches.match('marker'))), true);
       assert.doesNotMatch(await tab.shows(/Postcards from a tab/), /Grüße/);
       assert.equal(await tab.page.$('#problem:not([hidden])'), null);
     });

@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { gallery } from '../../builder/gallery.ts';
 import { backtabCommand } from '../../release/installed.ts';
 import type { PythonOptions, RunOptions } from './server.ts';
 import { checkpoints as cache, project, python } from './testing.ts';
@@ -199,6 +200,18 @@ test('a change of what the imports have read discards the checkpoint', async (t)
     });
   }
   assert.equal(stored().length, 16);
+});
+
+test('another interpreter does not restore a checkpoint', async () => {
+  const interpreter = readFileSync(join(gallery, 'python-3.13/python.wasm'));
+  const linked = /(?<![\da-f])[\da-f]{32}(?![\da-f])/g;
+  const run = preloading('value = 1');
+  await run();
+  assert.equal((await run({ interpreter })).outcome, 'restored');
+  // One of these is the digest that the link has written.
+  for (const { index } of interpreter.toString('latin1').matchAll(linked))
+    interpreter.write('0123', index);
+  assert.equal((await run({ interpreter })).outcome, NEW);
 });
 
 test("the application's data and a long command line do no harm", async () => {

@@ -238,6 +238,11 @@ export class Visitor implements AsyncDisposable {
     return this.#sockets.reduce((sum, each) => sum + each.bytesWritten, 0);
   }
 
+  /** The directory of the browser's profile. */
+  get profile(): string {
+    return this.#browser.profile;
+  }
+
   /** Starts the browser, which a visit would otherwise do. */
   async startBrowser(): Promise<void> {
     await this.#browser.open();

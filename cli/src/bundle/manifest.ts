@@ -17,6 +17,9 @@ export const SCRIPTS = 'backtab/scripts/';
 /** The script of the worker that compiles modules. Only the service worker has it, so it is in the scope of that. */
 export const COMPILER_PATH = 'node/compiler.js';
 
+/** The export of a server's module that makes Chromium store the module's optimized code. */
+export const BALLAST = 'backtab:ballast';
+
 /**
  * Where nodes find a file. A number is that of a download, which they read directly. A string is what they ask the
  * page for: the name of a deferred file, or the number of a download that is the index of a large archive.

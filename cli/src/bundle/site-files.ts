@@ -1,8 +1,8 @@
 /** The files of a bundle, until they are written. */
 import { createHash } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
-import { mainModuleOf } from '../../../shim/src/nodejs/description.ts';
-import { nameOf, type Part, type Piece } from './manifest.ts';
+import { mainModuleOf, withBallast } from '../../../shim/src/nodejs/description.ts';
+import { BALLAST, nameOf, type Part, type Piece } from './manifest.ts';
 
 /** The largest file that Cloudflare Pages accepts, in bytes. */
 export const MAX_FILE_SIZE = 25 << 20;
@@ -64,13 +64,15 @@ export class SiteFiles {
   }
 
   /** As {@link addDownload}, for a file that may be the program of a server. */
-  addProgram(content: Uint8Array<ArrayBuffer>): number {
-    const place = mainModuleOf(content);
-    if (!place || place.end - place.start < LARGE_MODULE) return this.addDownload(content);
+  addProgram(given: Uint8Array<ArrayBuffer>): number {
+    const found = mainModuleOf(given);
+    if (!found || found.end - found.start < LARGE_MODULE) return this.addDownload(given);
+    const content = withBallast(given, found, BALLAST);
+    const place = mainModuleOf(content) ?? found;
     const module = { ...this.addPart(content.subarray(place.start, place.end)), module: place };
     if (module.size > MAX_FILE_SIZE) {
       this.all.delete(module.url);
-      return this.addDownload(content);
+      return this.addDownload(given);
     }
     const [before, after] = [content.subarray(0, place.start), content.subarray(place.end)];
     return this.#addParts([...this.#partsOf(before), module, ...this.#partsOf(after)]);

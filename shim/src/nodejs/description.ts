@@ -65,4 +65,5 @@ export type { Block, BlockIndex } from '../disk/archive/blocks.ts';
 /** @internal */
 export { decodeSnapshot } from '../server/snapshot-file.ts';
 /** @internal */
+export { withBallast } from '../abi/ballast.ts';
 export { mainModuleOf, type ModulePlace } from '../wasi/processes/image.ts';

@@ -132,7 +132,7 @@ export interface Recipe {
   readonly isSlowToWarm?: boolean;
   /** Whether only TCP connections can change its data. A server that has had none then needs no restore. */
   readonly isPassive?: boolean;
-  /** Whether the program gets `/dev/checkpoints`, a cache for its memory that outlasts the node. */
+  /** Whether the program gets `/dev/checkpoints`, a cache for its memory that survives the node. */
   readonly keepsCheckpoints?: boolean;
   /** How it follows `server.clock`, if the defaults do not suit it. */
   readonly clock?: ClockRules;

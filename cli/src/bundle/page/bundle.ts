@@ -79,8 +79,8 @@ export interface Bundle {
   readonly disks: ReadonlyMap<string, Blob>;
   /** A digest of those jobs. */
   readonly setup: string;
-  /** Lets the browser keep the compiled code of servers, once the site's service worker is active. */
-  readonly keepCode: (activated: Promise<unknown>) => void;
+  /** Lets the browser keep the compiled code of servers, once the service worker is active and the site has loaded. */
+  readonly keepCode: (activated: Promise<unknown>, loaded: Promise<unknown>) => void;
 }
 
 /** @param onprogress - As for {@link Downloads.all}. */
@@ -132,23 +132,26 @@ export async function loadBundle(
       ]),
     ),
     setup: contents.setup,
-    keepCode(activated) {
-      if (keepsCode)
-        precompileWith(
-          new Compiler(home, () => downloads.stored().then(() => activated)),
-          manifest,
-        );
+    keepCode(activated, loaded) {
+      const ready = (): Promise<unknown> => downloads.stored().then(() => activated);
+      if (keepsCode) precompileWith(new Compiler(home, ready, loaded), manifest, downloads);
     },
   };
 }
 
-function precompileWith(compiler: Compiler, { parts, downloads }: Manifest): void {
+function precompileWith(
+  compiler: Compiler,
+  { parts, downloads }: Manifest,
+  cache: Downloads,
+): void {
   ServerSlot.usePrecompiler(({ href }) => {
     const number = urls.indexOf(href);
     const part = downloads[number]?.map((each) => parts[each]).find((each) => each?.module);
     const [file, place] = [downloaded[number], part?.module];
     if (!part || !file || !place) return undefined;
-    return compiler.compile(part.url).then((module) => module && { file, place, module });
+    return compiler
+      .compile(part.url, cache.isNew(part))
+      .then((module) => module && { file, place, module });
   });
 }
 

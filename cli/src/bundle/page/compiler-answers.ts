@@ -2,15 +2,18 @@
  * The service worker's part of compiler.ts. It serves the script of the compiling worker, which makes that worker
  * one of its clients, and answers that worker's requests from the cache.
  */
-import { COMPILER_PATH } from '../manifest.ts';
+import { BALLAST, COMPILER_PATH } from '../manifest.ts';
 import { Downloads } from './downloads.ts';
 
 const home = new URL('.', location.href);
 const script = new URL(COMPILER_PATH, home).href;
 
-/** Each message has a module's URL, and a port for the result. */
-const CODE = `onmessage = async ({ data, ports: [port] }) =>
-  port.postMessage(await WebAssembly.compileStreaming(fetch(data)).catch(() => undefined));`;
+/** A message has a module's URL and a port for the result, or a module whose ballast is to be optimized. */
+const CODE = `const stubs = new Proxy({}, { get: () => new Proxy({}, { get: () => () => {} }) });
+onmessage = async ({ data, ports: [port] }) => {
+  if (port) port.postMessage(await WebAssembly.compileStreaming(fetch(data)).catch(() => undefined));
+  else WebAssembly.instantiate(data, stubs).then(({ exports }) => exports['${BALLAST}'](100)).catch(() => {});
+};`;
 
 /** Returns undefined for the requests of others. */
 export function answerCompiler({ url, referrer }: Request): Promise<Response> | undefined {

@@ -12,6 +12,7 @@ export class Downloads {
   /** The files that are in flight, or that the cache has not taken. */
   readonly #unstored = new Map<string, Promise<Blob>>();
   readonly #writes = new Set<Promise<void>>();
+  readonly #arrived = new Set<string>();
   #room: Promise<{ bytes: number }> | undefined;
 
   /**
@@ -55,6 +56,11 @@ export class Downloads {
     return files;
   }
 
+  /** Whether a file has come from the host, and not from the cache. */
+  isNew({ url }: Part): boolean {
+    return this.#arrived.has(url);
+  }
+
   /** Resolves when the cache has taken or refused the files that have arrived. */
   async stored(): Promise<void> {
     await Promise.all(this.#writes);
@@ -94,6 +100,7 @@ export class Downloads {
       const file = known ?? (await download(this.#home, part, onbytes));
       if (known) this.#unstored.delete(part.url);
       else {
+        this.#arrived.add(part.url);
         const writing = this.#store(part, file).then(() => void this.#writes.delete(writing));
         this.#writes.add(writing);
       }

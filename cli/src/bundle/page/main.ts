@@ -4,7 +4,7 @@ import { setHomePage, type Plan } from '../../../../shim/src/stack/index.ts';
 import { home, loadBundle } from './bundle.ts';
 import { withRetries } from './retries.ts';
 import { DOWNLOAD_SHARE, fail, Session } from './session.ts';
-import { setFirstPath, showProgress, showSite } from './stage.ts';
+import { setFirstPath, showProgress, showSite, siteLoaded } from './stage.ts';
 import { arrange, say } from './view.ts';
 
 export { downloadedUrl } from './bundle.ts';
@@ -70,7 +70,7 @@ async function main(): Promise<void> {
   const site = siteUrl(plan);
   // Its users report a failure.
   site.catch(() => undefined);
-  if (plan.open) bundle.keepCode(site);
+  if (plan.open) bundle.keepCode(site, siteLoaded());
   await takeTurn(plan, site);
   await new Session(bundle, site).start();
 }
