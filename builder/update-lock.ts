@@ -1,35 +1,31 @@
 /**
  * `make lock`: puts Debian's current files into sources.lock.json, for all downloads or the named ones.
  *
- *     node builder/update-lock.ts [RELEASE/source|binary/PACKAGE…]
+ *     node builder/update-lock.ts [RELEASE/source|binary|closure/PACKAGE…]
  */
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { root } from './checkout.ts';
 import { ToolError } from './errors.ts';
-import { Recipes } from './ports/recipe.ts';
+import { downloadsOf, Recipes } from './ports/recipe.ts';
 import { closures } from './setup/components.ts';
 import { currentFiles, lock, lockName, type DebianRequest } from './toolchain/debian.ts';
 import { say } from './toolchain/steps.ts';
 
+const ofPorts = new Recipes(root).all().flatMap(downloadsOf);
+
 function requestOf(entry: string): DebianRequest {
-  const closure = Object.values(closures).find((each) => lockName(each) === entry);
-  if (closure !== undefined) return closure;
+  const known = [...Object.values(closures), ...ofPorts].find((each) => lockName(each) === entry);
+  if (known?.closure !== undefined) return known;
   const [, release = '', kind, name] = /^(\w+)\/(source|binary)\/([^/]+)$/.exec(entry) ?? [];
   if (name === undefined) throw new ToolError('name a download as in bookworm/source/redis');
   return { name, release, isBinary: kind === 'binary' };
 }
 
-function allEntries(): string[] {
-  const ofPorts = new Recipes(root)
-    .all()
-    .flatMap(({ source, binaries }) => (source ? [source, ...binaries] : binaries));
-  return [...Object.keys(lock), ...ofPorts.map(lockName)];
-}
-
 const named = process.argv.slice(2);
+const all = [...Object.keys(lock), ...ofPorts.map(lockName)];
 const updated = { ...lock };
-for (const entry of new Set(named.length > 0 ? named : allEntries())) {
+for (const entry of new Set(named.length > 0 ? named : all)) {
   try {
     const files = await currentFiles(requestOf(entry));
     if (

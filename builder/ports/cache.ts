@@ -4,13 +4,14 @@ import { dirname, join } from 'node:path';
 import { digest } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { openStore } from '../store.ts';
+import { debianRust, installDebianRust } from '../toolchain/closures.ts';
 import { download, downloadAll, unpack, type DebianFile } from '../toolchain/debian.ts';
 import { applyPatches } from '../toolchain/patches.ts';
 import { prefixPlaceholder } from '../toolchain/sdk-package.ts';
 import { hasCommand } from '../toolchain/system-packages.ts';
 import { copyFiles } from './files.ts';
-import { goKey, libraryKey, linkerKey, recipeKey } from './keys.ts';
-import { Recipes, withDependencies, type Recipe } from './recipe.ts';
+import { goKey, libraryKey, linkerKey, recipeKey, rustKey } from './keys.ts';
+import { downloadsOf, Recipes, withDependencies, type Recipe } from './recipe.ts';
 import { canRunPrograms, fixedVariables, runStep, type Step } from './steps.ts';
 import { inWorkspace, restoreTrees, saveTrees, workspaceParent } from './workspace.ts';
 
@@ -69,11 +70,10 @@ export class PortCache {
     return source && (await download(source));
   }
 
-  /** Downloads a port's source, Debian's changes to it, and its binary packages. */
-  async sourceFiles({ source, binaries }: Recipe): Promise<DebianFile[]> {
+  /** Downloads a port's source, Debian's changes to it, its binary packages and its crates. */
+  async sourceFiles(recipe: Recipe): Promise<DebianFile[]> {
     const files = [];
-    for (const each of source ? [source, ...binaries] : binaries)
-      files.push(...(await downloadAll(each)));
+    for (const each of downloadsOf(recipe)) files.push(...(await downloadAll(each)));
     return files;
   }
 
@@ -101,6 +101,8 @@ export class PortCache {
       const files = await this.sourceFiles(each);
       parts.push(each.name, ...each.patches, ...files.map(({ sha256 }) => sha256));
     }
+    if (recipe.functions.has('pyo3_object')) parts.push(rustKey(this.#root));
+    if (recipe.crates) parts.push(...(await downloadAll(debianRust)).map(({ sha256 }) => sha256));
     // The key of the toolchain covers the SDK package.
     for (const each of recipe.depends)
       parts.push(this.#prebuilt(each) ? each.name : await this.key(each));
@@ -228,7 +230,10 @@ export class PortCache {
     const libraries: string[] = [];
     for (const each of withDependencies(recipe.depends)) libraries.push(await this.library(each));
     const work = this.#work(recipe);
-    await inWorkspace(work, this.#toolchain, () => use(work, libraries));
+    await inWorkspace(work, this.#toolchain, async () => {
+      if (recipe.crates) await installDebianRust(recipe.crates, join(work, 'toolchain/rust'));
+      await use(work, libraries);
+    });
   }
 
   async #build(recipe: Recipe, work: string, libraries: readonly string[]): Promise<void> {

@@ -70,6 +70,11 @@ export function goKey(root: string): string {
   return digest(...folders.map((folder) => digestOfPath(join(root, folder))));
 }
 
+/** What only Rust code depends on, apart from its compiler. */
+export function rustKey(root: string): string {
+  return digest(...['sdk/rust', 'builder/rust'].map((folder) => digestOfPath(join(root, folder))));
+}
+
 /** What is in a port's folder for other purposes than building it. */
 const NOT_AN_INPUT = /^(recipe\.sh|probe\.cc|(cluster|start)\.json)$|\.(ts|md)$/;
 

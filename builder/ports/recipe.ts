@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { ToolError } from '../errors.ts';
+import { closure } from '../toolchain/closures.ts';
 import type { DebianRequest } from '../toolchain/debian.ts';
 import { requireBash } from '../toolchain/scripts.ts';
 
@@ -27,6 +28,8 @@ export interface Recipe {
   readonly sources: readonly Recipe[];
   /** The binary packages of Debian whose files it uses. */
   readonly binaries: readonly DebianRequest[];
+  /** Debian's crates, if Debian's Rust builds it. */
+  readonly crates: DebianRequest | undefined;
   /** The names of the ports whose programs go with its own. */
   readonly companions: readonly string[];
   /** Each as the program and its Debian package. */
@@ -147,6 +150,9 @@ export class Recipes {
         throw wrong(`write each of binaries as PACKAGE=ARCHIVE=SHA256, and not as "${word}"`);
       return { name, release: source.release, isBinary: true, pin: { file, sha256 } };
     });
+    const crates = words('debian_crates')
+      .map((each) => `librust-${each.replaceAll('_', '-')}-dev`)
+      .join(' ');
     const patches = words('debian_patches');
     if (!patches.every((word) => /^(all|cve|(after|except)=.+)$/.test(word)))
       throw wrong('debian_patches takes the words all, cve, after=PATCH and except=PATCH');
@@ -163,6 +169,7 @@ export class Recipes {
       depends: words('depends').map((each) => this.get(each, folder)),
       sources: words('sources').map((each) => this.get(each, folder)),
       binaries,
+      crates: crates ? closure(`${name}-crates`, crates, /^librust-/, source.release) : undefined,
       companions: words('companions'),
       tools: words('tools').map((each) => each.split('=')),
       isPrebuilt: text('prebuilt') === 'yes',
@@ -172,6 +179,11 @@ export class Recipes {
       variables: ofKind('declared').map(([, declaration]) => declaration),
     };
   }
+}
+
+/** The downloads with the code that a port is made of. */
+export function downloadsOf({ source, binaries, crates }: Recipe): DebianRequest[] {
+  return [source, ...binaries, crates].filter((each) => each !== undefined);
 }
 
 /** These ports, each after all that it depends on. */

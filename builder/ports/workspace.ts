@@ -1,7 +1,7 @@
 /**
  * The directory in which a port is built. It is removed after a success.
  *
- *     toolchain/                    a view of the toolchain, without the user's libraries
+ *     toolchain/                    a view of the toolchain, without the user's libraries, and with Rust if needed
  *     source/, sources/, native/    the trees of the build
  *     prefix/                       the libraries that it depends on
  *     library/                      what it installs, with a placeholder for the prefix
@@ -58,7 +58,7 @@ export function workspaceParent(root: string): string {
 function makeView(toolchain: string, view: string): void {
   for (const path of [join(view, 'bin'), join(view, 'prefix'), join(toolchain, 'components')])
     fs.mkdirSync(path, { recursive: true });
-  for (const part of ['sysroot', 'components', 'driver', 'stamps'])
+  for (const part of ['sysroot', 'components', 'driver', 'stamps', 'versions'])
     fs.symlinkSync(join(toolchain, part), join(view, part));
   // With their own times, unchanged headers would make a stored tree compile again.
   for (const file of copyFiles(join(toolchain, 'runtime'), join(view, 'runtime')))

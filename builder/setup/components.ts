@@ -1,14 +1,19 @@
 /** The components for working on backtab itself. The help in sdk/setup.sh describes them. */
 import * as fs from 'node:fs';
-import { machine } from 'node:os';
 import { join } from 'node:path';
 import { digest } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
-import { openStore } from '../store.ts';
 import { link } from '../toolchain/configuration.ts';
 import { runTool } from '../toolchain/apt.ts';
-import { downloadAll, lock, unpack, type DebianRequest } from '../toolchain/debian.ts';
+import {
+  closure,
+  CRATES,
+  debianRust,
+  installDebianRust,
+  unpackClosure,
+} from '../toolchain/closures.ts';
+import { lock } from '../toolchain/debian.ts';
 import { debianLlvm } from '../toolchain/from-source.ts';
 import { oldestLlvm } from '../toolchain/llvm.ts';
 import type { Component } from '../toolchain/setup.ts';
@@ -54,10 +59,6 @@ async function librariesOf(steps: Steps, packages: () => string[]): Promise<stri
   return dependencies(packages(), /^lib(?!llvm)/).filter(lacks);
 }
 
-function closure(name: string, packages: string, pattern = /./): DebianRequest {
-  return { name, release: 'sid', closure: { packages, pattern } };
-}
-
 /** The programs that run with sid's libraries. */
 export const closures = {
   // WebKit draws with OpenGL even without a display. Its package does not name all that it links.
@@ -66,11 +67,7 @@ export const closures = {
     `libwpewebkit-2.0-1 libwpebackend-fdo-1.0-1 libwayland-cursor0 libwayland-egl1
     libwayland-server0 libegl-mesa0 libgl1-mesa-dri libgles2 fonts-dejavu-core`,
   ),
-  rust: closure(
-    'rust',
-    'rustc cargo rust-llvm rust-src libstd-rust-dev-wasm32',
-    /^(rustc|rust-llvm|rust-src|cargo|zlib1g|lib)/,
-  ),
+  rust: debianRust,
   go: closure('go', 'golang-1.27-go', /^golang-1/),
   goLibraries: closure(
     'go-libraries',
@@ -85,17 +82,6 @@ export const closures = {
     /^librust-/,
   ),
 };
-
-async function fetchClosure(steps: Steps, part: string, request: DebianRequest): Promise<void> {
-  const files = await downloadAll(request);
-  const key = digest(...files.map(({ sha256 }) => sha256));
-  const entry = await openStore().entry('closures', key, async (draft) => {
-    for (const { path } of files) await unpack(path, draft);
-  });
-  // No later step changes a file in place, so hard links do, within one file system.
-  const copy = ['--archive', '--remove-destination', `${entry}/.`, steps.scratch(part)];
-  await runTool('cp', ['--link', ...copy]).catch(() => runTool('cp', copy));
-}
 
 /** Creates an environment in place, since its files name their directory. */
 async function fromConda(steps: Steps, part: string, packages: string): Promise<void> {
@@ -133,7 +119,7 @@ async function fetchLibcxxTests(steps: Steps): Promise<void> {
 
 /** A root directory with Safari's engine. Only sid's has JSPI, and it needs sid's libraries. */
 async function fetchWebkit(steps: Steps): Promise<void> {
-  await fetchClosure(steps, 'webkit', closures.webkit);
+  await unpackClosure(closures.webkit, steps.scratch('webkit'));
   for (const name of ['dev', 'proc', 'profile', 'sys', 'tmp'])
     fs.mkdirSync(steps.scratch('webkit', name), { recursive: true });
   for (const name of ['lib', 'lib64']) link(`usr/${name}`, steps.scratch('webkit', name));
@@ -141,38 +127,23 @@ async function fetchWebkit(steps: Steps): Promise<void> {
 
 /** Only sid has a Rust and crates that are new enough for tokio on WASI. */
 async function fetchRust(steps: Steps): Promise<void> {
-  const [cwd, home] = [steps.scratch('rust'), steps.path('rust')];
-  for (const each of [closures.rust, closures.crates]) await fetchClosure(steps, 'rust', each);
+  const cwd = steps.scratch('rust');
+  const llvm = `/usr/lib/llvm-${await debianLlvm(steps)}/bin`;
+  const wrap = await installDebianRust(closures.crates, cwd, steps.path('rust'), [llvm]);
   // Debian takes tokio back to a socket2 that has no networking on WASI.
-  const [crates, patch] = ['usr/share/cargo/registry', 'debian/patches/socket2-0.5.patch'];
-  for (const file of fs.globSync(`${crates}/tokio-1*/${patch}`, { cwd })) {
+  const patch = 'debian/patches/socket2-0.5.patch';
+  for (const file of fs.globSync(`${CRATES}/tokio-1*/${patch}`, { cwd })) {
     await runTool('patch', ['-Rp1', '-i', patch], join(cwd, file.replace(patch, '')));
   }
-  const libraries = `${home}/usr/lib/${machine()}-linux-gnu`;
-  const path = `${home}/bin:/usr/lib/llvm-${await debianLlvm(steps)}/bin:$PATH`;
-  // Each program runs with the libraries of its release.
-  const wrap = (file: string, program: string): void => {
-    const script = `#!/bin/sh
-export PATH="${path}" CARGO_HOME="${home}/home"
-exec "${libraries}"/ld-linux*.so.? --library-path "${libraries}" "${home}/${program}" "$@"
-`;
-    fs.writeFileSync(join(cwd, file), script, { mode: 0o755 });
-  };
-  for (const name of ['bin', 'home']) fs.mkdirSync(join(cwd, name));
-  for (const name of ['cargo', 'rustc', 'rustdoc']) wrap(`bin/${name}`, `usr/bin/${name}`);
   for (const linker of fs.globSync('usr/lib/rustlib/*/bin/wasm-component-ld', { cwd })) {
     fs.renameSync(join(cwd, linker), join(cwd, `${linker}.real`));
     wrap(linker, `${linker}.real`);
   }
-  const sources = `source.crates-io.replace-with = "debian"
-source.debian.directory = "${home}/${crates}"
-`;
-  fs.writeFileSync(join(cwd, 'home/config.toml'), sources);
 }
 
 /** Its programs are static, so they run on any release. */
 async function fetchGo(steps: Steps): Promise<void> {
-  await fetchClosure(steps, 'go', closures.go);
+  await unpackClosure(closures.go, steps.scratch('go'));
   link(
     fs.globSync('usr/lib/go-*/bin', { cwd: steps.scratch('go') }).join(),
     steps.scratch('go/bin'),
@@ -247,7 +218,7 @@ export const developmentComponents: Record<string, Component> = {
   go: { install: downloaded('go', 'Go (50 MB)', fetchGo) },
   'go-libraries': {
     install: downloaded('go-libraries', 'some libraries of Go', (steps) =>
-      fetchClosure(steps, 'go-libraries', closures.goLibraries),
+      unpackClosure(closures.goLibraries, steps.scratch('go-libraries')),
     ),
   },
   'go-oldest': { install: (steps) => fromConda(steps, 'go-oldest', 'go-nocgo=1.26') },
