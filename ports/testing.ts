@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { root, type Running, type Tool } from '../tests/e2e/support/tool.ts';
 import { ports } from '../builder/gallery.ts';
-import { fetchInto } from '../builder/toolchain/debian.ts';
+import { download, fetchInto } from '../builder/toolchain/debian.ts';
 import { numberSetting } from '../tests/support/settings.ts';
 
 /** Resolves to a folder with the source that a port is built from, as a path from the checkout's root. */
@@ -28,6 +28,19 @@ export async function debianProgram(name: string, program = name): Promise<strin
   const folder = join(root, 'build/sources', name);
   await fetchInto({ name, release: 'trixie', isBinary: true }, folder);
   return join(folder, 'usr/bin', program);
+}
+
+/** Resolves to the directories of pure-Python libraries from Debian, each named as `NAME` or `NAME/RELEASE`. */
+export async function debianPythonLibraries(names: string): Promise<string[]> {
+  const directories = [];
+  for (const word of names.match(/\S+/g) ?? []) {
+    const [name, release = 'trixie'] = word.split('/');
+    const request = { name: `python3-${name}`, release, isBinary: true };
+    const folder = join(root, 'build/sources', (await download(request)).file);
+    await fetchInto(request, folder);
+    directories.push(join(folder, 'usr/lib/python3/dist-packages'));
+  }
+  return directories;
 }
 
 /** What of a cluster file depends on where it lies and what else uses this machine. */

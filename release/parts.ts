@@ -18,15 +18,19 @@ const matching = (files: string): string[] => globSync(testFiles(files)).sort();
 
 /** The ports that test files use beside that of their folder and its companions. */
 const otherPorts: Record<string, string[]> = {
+  'ports/greenlet/greenlet.test.ts': ['python-3.13-full', 'postgres-18'],
   'ports/mariadb-11/time-zones.test.ts': ['tzdata'],
   'ports/nginx/nginx.test.ts': ['shell'],
   'ports/php-8.4/fpm.test.ts': ['nginx', 'postgres-18', 'mariadb-11'],
   'ports/php-8.4/upstream.ts': ['postgres-18', 'mariadb-11'],
   'ports/postgres/package.test.ts': ['postgres-18'],
   'ports/postgres-18/stack.test.ts': ['postgres-client'],
-  // Both link the interpreter's library, which only a dependent port puts into the store.
+  // These link the interpreter's library, which only a dependent port puts into the store.
   'ports/python-3.13/docs.test.ts': ['python-3.13-testing'],
   'ports/python-3.13/library.test.ts': ['postgres-18'],
+  'ports/python-3.13/rust.test.ts': ['python-3.13-testing'],
+  'ports/python-3.13-full/package.test.ts': ['postgres-18'],
+  'ports/python-3.13-full/page.test.ts': ['postgres-18'],
   'ports/python-3.13-testing/upstream.ts': ['python-3.13-testing'],
 };
 
@@ -65,6 +69,7 @@ const suites = [
   ['mariadb-11', 30, 'mariadb-11'],
   ['php-8.4', 40, 'php-8.4'],
   ['python-3.13-testing', 25, 'python-3.13'],
+  ['python-3.13-full', 200, 'python-3.13-full'],
 ] as const;
 
 /** What `make upstream-tests` runs whole. */

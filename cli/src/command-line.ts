@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { version } from './build-info.ts';
 import { bundleCommand } from './command-line/bundle.ts';
+import { checkCommand } from './command-line/check.ts';
 import { diskCommand, imageCommand } from './command-line/disk.ts';
 import { DocumentedCommand } from './command-line/help.ts';
 import { faultsCommand, gatewayCommand, joinCommand, psCommand } from './command-line/network.ts';
@@ -98,6 +99,7 @@ export function commandLine(ended: Ended): Command {
     .addCommand(withCommand(ended))
     .addCommand(runCommand(ended, credentials))
     .addCommand(upCommand(ended, credentials))
+    .addCommand(checkCommand(ended))
     .addCommand(bundleCommand(ended))
     .addCommand(simCommand(ended))
     .addCommand(psCommand(ended))

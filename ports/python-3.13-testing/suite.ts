@@ -121,6 +121,22 @@ export async function resultsOf(
   }
 }
 
+/** The tests that have one of these verdicts. */
+export function idsOf(results: ReadonlyMap<string, Result>, ...verdicts: string[]): string[] {
+  return [...results].flatMap(([id, { verdict }]) => (verdicts.includes(verdict) ? id : []));
+}
+
+/** The tests in the first column of a README's tables, if that begins with `test_`. A star stands for any text. */
+export function exceptionsIn(readme: string): RegExp[] {
+  return Array.from(readFileSync(readme, 'utf8').matchAll(/^\| (`test_.*?) \|/gm)).flatMap(
+    ([, cell = '']) =>
+      Array.from(
+        cell.matchAll(/`(.*?)`/g),
+        ([, name = '']) => new RegExp(`\\b${name.replaceAll('.', '\\.').replaceAll('*', '.*')}\\b`),
+      ),
+  );
+}
+
 function record(results: Map<string, Result>, id: string, event: string, cause: string): void {
   const known = results.get(id)?.verdict;
   // A failure of a subtest, or of another test with the same id, stands.

@@ -3,24 +3,16 @@
  * tests that fail.
  */
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
 import { ServerProject } from '../../release/servers/testing.ts';
 import { root } from '../../release/dist/files.ts';
 import type * as python from '../python-3.13/server.ts';
 import { chosenPrograms, sampleOf, sourceOf } from '../testing.ts';
-import { inNode, natively, optionsFor, resultsOf } from './suite.ts';
+import { exceptionsIn, idsOf, inNode, natively, optionsFor, resultsOf } from './suite.ts';
 
-/** The tests in the first column of the README's tables. A star stands for any text. */
-const exceptions = Array.from(
-  readFileSync(join(import.meta.dirname, 'README.md'), 'utf8').matchAll(/^\| (`test_.*?) \|/gm),
-).flatMap(([, cell = '']) =>
-  Array.from(
-    cell.matchAll(/`(.*?)`/g),
-    ([, name = '']) => new RegExp(`\\b${name.replaceAll('.', '\\.').replaceAll('*', '.*')}\\b`),
-  ),
-);
+const exceptions = exceptionsIn(join(import.meta.dirname, 'README.md'));
 
 for (const port of chosenPrograms('python-3.13')) {
   const directory = join(root, 'build/upstream-tests', port);
@@ -41,8 +33,6 @@ for (const port of chosenPrograms('python-3.13')) {
         const { results, output } = await resultsOf(inNode(module, tests), name);
         const log = join(directory, `${name}.log`);
         writeFileSync(log, output);
-        const idsOf = (all: typeof results, ...verdicts: string[]): string[] =>
-          [...all].flatMap(([id, { verdict }]) => (verdicts.includes(verdict) ? id : []));
         const passed = idsOf(results, 'pass');
         let missing = idsOf(results, 'fail', 'crash');
         if (reference !== undefined) {

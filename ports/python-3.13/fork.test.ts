@@ -43,3 +43,32 @@ for prepare in int, tracemalloc.start:
 print("done")`;
   assert.equal(await printed(code), 'done\n');
 });
+
+test('fork and subprocess fail in callbacks of SQLite and OpenSSL, which then continue', async () => {
+  const code = `
+import contextlib, errno, os, sqlite3, ssl, subprocess
+seen = set()
+def fork(*_):
+    for start in os.fork, lambda: subprocess.run("true"):
+        try: start()
+        except OSError as error: seen.add(errno.errorcode[error.errno])
+        else: seen.add("started")
+    return 0
+class Sum:
+    step = inverse = value = finalize = fork
+db = sqlite3.connect(":memory:")
+db.create_function("f", 1, fork)
+db.create_window_function("s", 1, Sum)
+db.create_collation("c", fork)
+db.set_authorizer(fork)
+db.set_trace_callback(fork)
+db.set_progress_handler(fork, 5)
+print(*db.execute("SELECT f(1), s(1) OVER (ROWS 1 PRECEDING), column1 FROM (VALUES ('a'), ('b'), ('c')) ORDER BY 3 COLLATE c"), *seen)
+seen.clear()
+context = ssl.create_default_context()
+context._msg_callback = fork
+with contextlib.suppress(ssl.SSLWantReadError):
+    context.wrap_bio(ssl.MemoryBIO(), ssl.MemoryBIO(), server_hostname="a").do_handshake()
+print(*seen, subprocess.getoutput("echo works"))`;
+  assert.equal(await printed(code), "(0, 0, 'a') (0, 0, 'b') (0, 0, 'c') EAGAIN\nEAGAIN works\n");
+});

@@ -17,16 +17,20 @@ python_extension() {
 # link_python OPTION… : links $out/python.wasm. The options name further libraries.
 link_python() {
   local library=$prefix/lib/libpython3.13.a preload=$ports/python-3.13/preload exports wrapped offset
-  compile -Os -fno-exceptions -Wno-c23-extensions -isystem "$prefix/include/python3.13" -shared "$preload"/*.cc -o preload.so
+  compile -Os -fno-exceptions -Wno-c23-extensions -isystem "$prefix/include/python3.13" -shared "$preload"/*.cc \
+    "$ports/python-3.13/extensions.cc" -o preload.so
   mapfile -t wrapped < <(sed -En 's/^(CHECKED|REFUSED)\((\w+),.*/__kernel_\2/p' "$preload/watched_calls.def")
-  wrapped+=(Py_BytesMain PyTime_{Time,Monotonic,PerfCounter} RAND_bytes {get,set,unset}env)
+  wrapped+=(Py_BytesMain PyTime_{Time,Monotonic,PerfCounter} EVP_RAND_generate {get,set,unset}env _PyImport_FindSharedFuncptr)
   # ctypes finds Python's API, and the functions of the C library that Python itself or most examples call.
   mapfile -t exports < <("$NM" -uj "$library" 2>/dev/null | grep -x '[a-z][a-z0-9_]*' | grep -vE '^(ffi|lzma|mpd|sqlite3)_' | sort -u)
   exports+=('Py*' '_PyImport_Frozen*' abs atof atoi atol bsearch labs printf puts qsort rand srand sscanf strcat strcpy strdup time to{low,upp}er)
   # Nearly all functions allocate memory. That runs no Python code unless it fails, and so it need not fork.
   local barriers=({m,c,re}alloc free Py{Object_,Mem_,Mem_Raw}{Malloc,Calloc,Realloc,Free} _PyObject_{Malloc,Free}
     _Py_NewReference {,_}PyErr_NoMemory _PyErr_BadInternalCall _Py_FatalError{Func,Format})
-  # OpenSSL, SQLite and libpq never fork. Python shares little memory, so write barriers would only slow it.
+  # OpenSSL, SQLite and libpq are not rewritten for fork, so it has to fail in the callbacks that they run.
+  barriers+=({func,step,final,inverse,value,destructor,authorizer,progress,trace,collation}_callback
+    {_password,_servername,_PySSL_msg,psk_client,psk_server}_callback)
+  # Python shares little memory, so write barriers would only slow it.
   # Its compiler allows 10,000 levels of an expression, and takes 1.6 KB of the stack for each.
   "$CXX" -O2 "$prefix/lib/python3.13/python.o" preload.so "${wrapped[@]/#/-Wl,--wrap=}" "$library" "${python_modules[@]}" "$@" \
     "-Wl,--dlopen=psycopg2/_psycopg.cpython-313.so=$prefix/lib/python3.13/psycopg2.so" \

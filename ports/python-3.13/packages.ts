@@ -1,5 +1,6 @@
 /** The option `packages`: wheels, directories that pip has filled, and images. */
 import { textOf, userFiles, type Files } from 'backtab/server';
+import { warnOfReplaced } from './built-in.ts';
 import { launchers, notAWheel, refusal, wheelTree, withOurInterpreter } from './wheel.ts';
 
 /**
@@ -15,7 +16,7 @@ export interface Packages {
   readonly images: readonly URL[];
 }
 
-const EXTENSION_MODULE = /\.(cpython-\d+t?-[\w-]+\.so|abi3\.so|cp\d+t?-\w+\.pyd)$/;
+const EXTENSION_MODULE = /\.(cpython-\d+t?-[\w-]+\.so|abi3(-[\w-]+)?\.so|cp\d+t?-\w+\.pyd)$/;
 const SHARED_LIBRARY = /\.(so(\.\d+)*|dylib|dll|pyd)$/;
 
 /** The empty file that stands for an extension that a recipe has linked in. */
@@ -31,8 +32,10 @@ export async function readPackages(sources: readonly PackageSource[]): Promise<P
   const trees = await Promise.all(
     sources.flatMap((source, index) => (isImage(source) ? [] : readOne(source, index))),
   );
+  const paths = trees.flatMap((tree) => [...tree.keys()]);
+  if (paths.some((path) => EXTENSION_MODULE.test(path))) await warnOfReplaced(paths);
   return {
-    tree: new Map(trees.flatMap((tree) => [...tree])),
+    tree: new Map(trees.flatMap((tree) => [...withoutCompiledCode(tree)])),
     images: sources.filter(isImage).map(userFiles.locate),
   };
 }
@@ -46,7 +49,7 @@ async function readOne(source: PackageSource, index: number): Promise<userFiles.
   return await wheelTree(await userFiles.readWhole(url, remedy), userFiles.nameOf(url));
 }
 
-/** Replaces what pip has installed for its own machine, and installs the wheels at the top. */
+/** Replaces the scripts that pip has installed for its own machine, and installs the wheels at the top. */
 async function portable(installed: userFiles.Tree): Promise<userFiles.Tree> {
   checkTop([...installed.keys()].filter((path) => !path.includes('/')));
   const tree: userFiles.Tree = new Map();
@@ -58,15 +61,20 @@ async function portable(installed: userFiles.Tree): Promise<userFiles.Tree> {
     }
     if (/^[^/]+\.whl$/.test(path)) {
       for (const each of await wheelTree(await entry.read(), path)) tree.set(...each);
-    } else if (EXTENSION_MODULE.test(path)) {
-      // Many packages have the same module in Python, or do without it after an ImportError.
-      const source = path.replace(EXTENSION_MODULE, '.py');
-      if (!installed.has(source)) tree.set(source, userFiles.entryOf(MISSING_EXTENSION));
-    } else if (LINKED_MODULE.test(path) || !SHARED_LIBRARY.test(path)) {
-      tree.set(path, path.startsWith('bin/') ? withOurInterpreter(entry) : entry);
-    }
+    } else tree.set(path, path.startsWith('bin/') ? withOurInterpreter(entry) : entry);
   }
   return tree;
+}
+
+/** Yields the files without those that are compiled for another machine. */
+function* withoutCompiledCode(tree: userFiles.Tree): Generator<[string, userFiles.Entry]> {
+  for (const [path, entry] of tree) {
+    if (EXTENSION_MODULE.test(path)) {
+      // Many packages have the same module in Python, or do without it after an ImportError.
+      const source = path.replace(EXTENSION_MODULE, '.py');
+      if (!tree.has(source)) yield [source, userFiles.entryOf(MISSING_EXTENSION)];
+    } else if (LINKED_MODULE.test(path) || !SHARED_LIBRARY.test(path)) yield [path, entry];
+  }
 }
 
 /** @throws Error if the files at the top of a directory show that it would not give the intended libraries. */
@@ -85,9 +93,10 @@ function checkTop(names: readonly string[]): void {
   }
 }
 
+/** cli/src/check/installed.ts recognizes it in images by its first words. */
 const MISSING_EXTENSION = `raise ImportError(
     f"{__name__} is compiled for another machine, so it cannot be loaded; "
-    "use a pure-Python package, or link the extension into the interpreter with a recipe",
+    '"npx backtab check" says whether a package has it built in, or else link it into the interpreter with a recipe',
     name=__name__,
 )
 `;

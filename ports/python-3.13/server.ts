@@ -40,7 +40,7 @@ export interface PythonOptions extends ServerOptions {
   readonly port?: number;
   /** The files of `/app`, the working directory, by relative path. In Node.js it can be a directory's path. */
   readonly app?: Files | string | URL;
-  /** The libraries to install in `/packages`. They must be pure Python, and include their dependencies. */
+  /** The libraries to install in `/packages`. They must be pure Python or built in, and include their dependencies. */
   readonly packages?: PackageSource | readonly PackageSource[];
   /**
    * Modules to import before the program runs. Python's memory is then saved, and a later start restores it in

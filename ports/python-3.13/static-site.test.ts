@@ -5,10 +5,10 @@ import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { browserNames } from '../../cli/src/browsers.ts';
-import { fetchInto } from '../../builder/toolchain/debian.ts';
 import { blockOf, blocksOf } from '../../tests/docs/blocks.ts';
 import { Visitor } from '../../tests/support/visitor.ts';
 import { root } from '../../release/dist/files.ts';
+import { debianPythonLibraries } from '../testing.ts';
 import { project } from './testing.ts';
 import { backtabCommand } from '../../release/installed.ts';
 
@@ -22,11 +22,8 @@ symlinkSync(join(project.directory, 'node_modules'), join(demo, 'node_modules'))
 for (const { file, text } of blocksOf(page)) if (file) writeFileSync(join(notes, file), text);
 
 const libraries = 'blinker click flask gunicorn itsdangerous jinja2 markupsafe packaging werkzeug';
-for (const name of libraries.split(' ').map((each) => `python3-${each}`)) {
-  const files = join(project.directory, name);
-  await fetchInto({ name, release: 'trixie', isBinary: true }, files);
-  cpSync(join(files, 'usr/lib/python3/dist-packages'), join(demo, 'vendor'), { recursive: true });
-}
+for (const directory of await debianPythonLibraries(libraries))
+  cpSync(directory, join(demo, 'vendor'), { recursive: true });
 const commands: Record<string, string> = {
   '@backtab/python-3.13': 'node_modules/@backtab/python-3.13/command.js',
   backtab: backtabCommand,

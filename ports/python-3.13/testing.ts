@@ -1,26 +1,16 @@
 /** What the tests of Python's package share. */
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { after } from 'node:test';
-import { ServerProject } from '../../release/servers/testing.ts';
 import type * as module from './server.ts';
+import { outputOf, project, type Program } from '../python-3.13-testing/project.ts';
 
-/** A project that has the package. */
-export const project = new ServerProject();
-after(() => project[Symbol.dispose]());
-
-/** The directory of the tests' checkpoints. */
-export const checkpoints = join(project.directory, 'checkpoints');
-process.env['BACKTAB_CHECKPOINTS'] = checkpoints;
+export { checkpoints, project } from '../python-3.13-testing/project.ts';
 
 /** The package. */
 export const python = await project.load<typeof module>('python-3.13');
 
 /** Resolves to what a program prints, and fails with its errors unless it succeeds. */
-export async function printed(options: Parameters<typeof python.run>[0]): Promise<string> {
-  const { status, message = '', stdout, stderr } = await python.run(options);
-  assert.equal(status, 0, stderr + message);
-  return stdout;
+export async function printed(program: Program): Promise<string> {
+  return outputOf(await python.run(program));
 }
 
 /** A wheel's files beside its metadata, and the headers of its files `WHEEL` and `METADATA`. */

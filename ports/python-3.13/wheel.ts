@@ -1,5 +1,6 @@
 /** Lays out a wheel as `pip install --target` does. */
 import { binary, bytesOf, textOf, userFiles } from 'backtab/server';
+import { supportOf } from './built-in.ts';
 import { readZip } from './zip.ts';
 
 const VERSION = [3, 13, 5];
@@ -22,7 +23,7 @@ export function refusal(message: string, cause?: unknown): Error {
  * Returns the files that a wheel installs.
  *
  * @param name - What messages call it, until its own name is known.
- * @throws Error with the code `EINVAL` unless it is a whole wheel of pure Python for this version.
+ * @throws Error with the code `EINVAL` unless it is a whole wheel for this version, of pure Python or of a built-in library.
  */
 export async function wheelTree(bytes: Uint8Array, name: string): Promise<userFiles.Tree> {
   const members = membersOf(bytes, name);
@@ -31,7 +32,7 @@ export async function wheelTree(bytes: Uint8Array, name: string): Promise<userFi
   const stem = folder.replace('.dist-info/WHEEL', '');
   const textIn = async (file: string): Promise<string> =>
     textOf((await members.get(`${stem}.dist-info/${file}`)?.read()) ?? '');
-  checkCompatibility(stem, await textIn('WHEEL'), await textIn('METADATA'));
+  await checkCompatibility(stem, await textIn('WHEEL'), await textIn('METADATA'));
   const tree: userFiles.Tree = new Map();
   for (const [path, entry] of members) {
     if (!userFiles.staysBelow(path))
@@ -99,7 +100,7 @@ function fields(text: string, key: string): string[] {
   return Array.from(matches, ([, value = '']) => value.trim());
 }
 
-function checkCompatibility(stem: string, wheel: string, metadata: string): void {
+async function checkCompatibility(stem: string, wheel: string, metadata: string): Promise<void> {
   const [format = '1.0'] = fields(wheel, 'Wheel-Version');
   if (Number.parseInt(format, 10) > 1) {
     throw refusal(
@@ -114,8 +115,10 @@ function checkCompatibility(stem: string, wheel: string, metadata: string): void
     );
   if (!tags.some((each) => COMPATIBLE.test(each))) {
     if (tag.endsWith('-none-any')) throw otherVersion(tag);
-    const remedy = stem.startsWith('psycopg2')
-      ? 'leave it out, since psycopg2 is built in'
+    const { isBuiltIn, elsewhere } = await supportOf(stem);
+    if (isBuiltIn) return;
+    const remedy = elsewhere
+      ? `use ${elsewhere}, which has it`
       : 'use a wheel that ends in none-any.whl, or link its extension into the interpreter with a recipe';
     throw refusal(
       `the wheel ${stem} has compiled code for ${tag}, which cannot be loaded; ${remedy}`,

@@ -89,6 +89,22 @@ export async function noticesOf(recipe: Recipe): Promise<string> {
   }
 }
 
+/** The notices that ports/shared/python-rust.sh has collected. Many crates are in several ports. */
+async function crateNotices(recipes: readonly Recipe[]): Promise<Set<string>> {
+  const sections = new Set<string>();
+  for (const recipe of recipes.filter(({ crates }) => crates !== undefined)) {
+    const folder = join(await ports.library(recipe), 'share/notices');
+    for (const name of readdirSync(folder).sort()) {
+      const text = readText(folder, name);
+      sections.add(section(`Rust: ${name}`, text));
+      // Debian's notices refer to these files for the full texts.
+      for (const [path] of text.matchAll(/\/usr\/share\/common-licenses\/[\w.-]*\w/g))
+        sections.add(section(path, readText(path)));
+    }
+  }
+  return sections;
+}
+
 async function readmeOf(server: Recipe, upstreams: readonly Recipe[]): Promise<string> {
   const { name, title, example, folder } = server;
   const own = existsSync(join(folder, 'package.md')) ? `${readText(folder, 'package.md')}\n` : '';
@@ -98,9 +114,11 @@ async function readmeOf(server: Recipe, upstreams: readonly Recipe[]): Promise<s
   const sources = sourceNotice(server, upstreams)
     ? ' `SOURCE.txt` names the archive with the source of the copyleft programs, which you must offer if you distribute them.'
     : '';
+  const patches = upstreams.flatMap((each) => globSync('*.patch', { cwd: each.folder }));
+  const ours = patches.length === 0 ? 'none of ours' : `backtab's \`${patches.join('`, `')}\``;
   return `# @backtab/${name}
 
-${title}, compiled to WebAssembly with Debian's security patches and none of ours. It runs in a web page, and in Node.js 24 or newer without Docker.
+${title}, compiled to WebAssembly with Debian's security patches and ${ours}. It runs in a web page, and in Node.js 24 or newer without Docker.
 
 \`\`\`js
 import { start } from '@backtab/${name}';
@@ -133,9 +151,10 @@ export async function stageNotices(
   const runtime = readdirSync(licenses)
     .sort()
     .map((file) => section(`C library and runtime: ${file}`, readText(licenses, file)));
+  const ofPorts = await Promise.all(upstreams.map(noticesOf));
   writeFileSync(
     join(directory, 'THIRD-PARTY-NOTICES.txt'),
-    [...(await Promise.all(upstreams.map(noticesOf))), ...runtime].join(''),
+    [...ofPorts, ...(await crateNotices(upstreams)), ...runtime].join(''),
   );
   writeFileSync(join(directory, 'README.md'), await readmeOf(server, upstreams));
   copyFileSync(join(toolchain, 'versions'), join(directory, 'toolchain.txt'));

@@ -208,7 +208,8 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
     manifest.license,
     'MIT',
     ...upstreams.flatMap(({ license }) => license.split(' AND ')),
-  ];
+    // AND binds more tightly than OR.
+  ].map((term) => term.replace(/^[^(]* OR .*/, '($&)'));
   const description = {
     name: `@backtab/${name}`,
     ...versionFields('server'),

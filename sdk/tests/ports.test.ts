@@ -16,6 +16,8 @@ import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { longOnly } from '../../tests/support/settings.ts';
 import { ports } from '../../builder/gallery.ts';
+import { suites } from '../../ports/python-3.13-full/suites.ts';
+import { downloadsOf } from '../../builder/ports/recipe.ts';
 import { lock, lockName } from '../../builder/toolchain/debian.ts';
 import { root, run, runOk, runProgram, temporaryDirectory } from './support.ts';
 
@@ -193,15 +195,19 @@ test('SIGTERM ends the build too', async (t) => {
 
 test('every port is in the lock, takes security patches, names its license, and has a probe or a cluster file', () => {
   const all = ports.recipes.all();
+  const inPython = ports.recipes
+    .get('python-3.13-full')
+    .depends.flatMap((each) => [each, ...each.depends]);
   for (const recipe of all) {
     const { name, folder, about, source, license, licenseFiles } = recipe;
     assert.ok(about && (!source || (license && licenseFiles.length > 0)), name);
-    for (const each of source ? [source, ...recipe.binaries] : [])
+    for (const each of source ? downloadsOf(recipe) : [])
       assert.ok(!each.pin && lockName(each) in lock, name);
     assert.ok(!source || source.isBinary || recipe.patches.length > 0, name);
-    const isPart = all.some(
-      (other) => other.companions.includes(name) || other.sources.includes(recipe),
-    );
+    const isPart =
+      inPython.includes(recipe) ||
+      name in suites ||
+      all.some((other) => other.companions.includes(name) || other.sources.includes(recipe));
     assert.ok(
       isPart ||
         globSync('{probe.cc,cluster.json,upstream.ts,*.test.ts}', { cwd: folder }).length > 0,

@@ -20,6 +20,7 @@ function joinedSource(file: string): string {
 test('every message on the troubleshooting page is in the sources', () => {
   const files = globSync([
     'cli/launcher.mjs',
+    'ports/python-3.13/*.{py,ts}',
     '{builder,shim/src,cli/src,sdk,raft-wasm}/**/*.{ts,mjs,sh,c,cc,h}',
   ]);
   const sources = files.filter((file) => !/[./_]test(s|ing)?[./]/.test(file)).map(joinedSource);

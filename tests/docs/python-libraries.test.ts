@@ -25,7 +25,9 @@ for (const page of ['docs/guide/static-site.md', 'docs/reference/python.md']) {
     const project = mkdtempSync(join(tmpdir(), 'backtab-libraries-'));
     t.after(() => rmSync(project, { recursive: true }));
     const cwd = join(project, 'demo');
-    mkdirSync(cwd);
+    const installed = join(cwd, 'node_modules/@backtab/python-3.13');
+    mkdirSync(installed, { recursive: true });
+    writeFileSync(join(installed, 'constraints.txt'), 'psycopg2==2.9.10');
     for (const each of [project, cwd])
       writeFileSync(join(each, 'requirements.txt'), 'web\ngunicorn');
     execFileSync('python3', ['-c', WRITE_WHEELS], { cwd });

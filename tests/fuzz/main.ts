@@ -79,7 +79,7 @@ async function fuzz(name: string, speed: number): Promise<boolean> {
 }
 
 /** The same for the parsers in TypeScript. These do not learn from coverage, so a seed gives them fewer inputs. */
-const parserInputsPerSecond = { tar: 20, image: 50, program: 150, dwarf: 100 };
+const parserInputsPerSecond = { tar: 20, image: 50, program: 150, dwarf: 100, projects: 100 };
 
 /** Runs one of their fuzzers, which prints its own report. */
 async function fuzzParser(name: string, speed: number): Promise<boolean> {

@@ -64,6 +64,9 @@ export async function bundle(
   const serviceWorkerSize = addServiceWorker(site);
   const packages = await readPackages(site, inputs, loaded);
   await readArchives(inputs, loaded);
+  // Before the setup jobs, which such a library may be about to fail. Other commands need not load the parsers.
+  const { libraryWarnings } = await import('../bundle/python-libraries.ts');
+  for (const warning of await libraryWarnings(loaded)) report(warning);
   const prepared = await runSetup(loaded);
   const { isWorthRecording } = inputs;
   const unrecorded = isWorthRecording

@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <openssl/evp.h>
 #include <sys/random.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -14,6 +15,7 @@
 #include <ctime>
 #include <optional>
 #include <span>
+#include <utility>
 
 #include "buffer.h"
 #include "checkpoints.h"
@@ -24,7 +26,7 @@ extern "C" {
 char* __real_getenv(const char* name);
 int __real_setenv(const char* name, const char* value, int overwrites);
 int __real_unsetenv(const char* name);
-int __real_RAND_bytes(unsigned char* bytes, int size);
+decltype(EVP_RAND_generate) __real_EVP_RAND_generate;
 }
 
 namespace preload {
@@ -155,10 +157,21 @@ bool IsLibraryFile(std::string_view file, std::string_view name) {
   return file.starts_with(kLibrary) && file.substr(kLibrary.size()) == name;
 }
 
+// Like the hashes of strings, those of Rust's tables may stay the same. Its standard library asks
+// for insecure bytes. The crate ahash may probe with an empty call, and takes 64 bytes for
+// pydantic's first schema, before any value can be validated.
+bool SeedsRustHashes(Call call, std::string_view function) {
+  static constinit bool has_ahash_seed = false;
+  if (call[1] == 0 || (call[2] & GRND_INSECURE) != 0) return true;
+  return call[1] == 64 && function.find("/pydantic/") != function.npos &&
+         !std::exchange(has_ahash_seed, true);
+}
+
 // Outside of Python's code it is the seed of hashes. imports.py renews the other secrets.
 Answer ReadRandom(Call call) {
   const std::string_view function = CurrentFunction().file;
-  if (function.empty() || IsLibraryFile(function, "ssl.py")) return {};
+  if (function.empty() || IsLibraryFile(function, "ssl.py") || SeedsRustHashes(call, function))
+    return {};
   const std::string_view module = CurrentStatement().file;
   if (IsLibraryFile(module, "random.py")) return {};
   // billiard is Celery's copy of multiprocessing.
@@ -309,10 +322,13 @@ int __wrap_unsetenv(const char* name) {
   return __real_unsetenv(name);
 }
 
-int __wrap_RAND_bytes(unsigned char* bytes, int size) {
+// All of OpenSSL's random values come from here, also the keys that `cryptography` makes.
+int __wrap_EVP_RAND_generate(EVP_RAND_CTX* generator, unsigned char* bytes, size_t size,
+                             unsigned strength, int reseeds, const unsigned char* input,
+                             size_t input_size) {
   if (is_watching && !IsLibraryFile(CurrentFunction().file, "ssl.py"))
     Refuse("makes a random value");
-  return __real_RAND_bytes(bytes, size);
+  return __real_EVP_RAND_generate(generator, bytes, size, strength, reseeds, input, input_size);
 }
 
 #define PYTHON_CLOCK(name)                        \

@@ -1,0 +1,31 @@
+/** What the files of a Python project declare. */
+import type { Finding } from './findings.ts';
+import type { Demand } from './requirement.ts';
+
+/** The readers of `requirements.txt` and `pyproject.toml` fill it, and follow each other's references. */
+export class PythonProject {
+  /** That of the built-in Python, for markers. */
+  readonly version: string;
+  readonly demands: Demand[] = [];
+  /** They limit the version of a library without asking for it. */
+  readonly constraints: Demand[] = [];
+  /** They replace all other ranges for a library. */
+  readonly overrides: Demand[] = [];
+  /** What could not be followed. */
+  readonly gaps: Finding[] = [];
+  readonly #seen = new Set<string>();
+
+  constructor(version: string) {
+    this.version = version;
+  }
+
+  /** Whether these words are new. It ends cycles of files, groups and extras. */
+  isNew(...key: readonly string[]): boolean {
+    const { size } = this.#seen;
+    return this.#seen.add(JSON.stringify(key)).size > size;
+  }
+
+  addGap(name: string, detail: string): void {
+    this.gaps.push({ status: 'unknown', name, detail });
+  }
+}

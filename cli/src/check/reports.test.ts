@@ -1,0 +1,315 @@
+/** What the check finds in projects and in installed libraries. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { zipSync } from 'fflate';
+import { linesOf, verdictOf } from './findings.ts';
+import {
+  installed,
+  plain,
+  reportsFor,
+  samples,
+  statusesFor,
+  type Files,
+  type Settings,
+} from './testing.ts';
+
+const textFor = async (files: Files, settings?: Settings): Promise<string> =>
+  (await reportsFor(files, settings)).flatMap(linesOf).join('\n');
+const listing = (text: string): Files => ({ 'requirements.txt': text });
+
+test('a requirements file gives the same result in each encoding and with each line ending', async () => {
+  const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, 'utf16le');
+  const crlf = (text: string): string => text.replaceAll('\n', '\r\n');
+  const forms = [
+    String,
+    crlf,
+    (text: string) => `\uFEFF${text}`,
+    (text: string) => utf16(crlf(text)),
+    (text: string) => utf16(text).swap16(),
+  ];
+  for (const form of forms) {
+    const files = Object.fromEntries(
+      Object.entries(samples.pip).map(([name, text]) => [name, form(text)]),
+    );
+    assert.deepEqual(await statusesFor(files), {
+      ...{ pillow: 'conflict', 'rpds-py': 'built in', 'py-yaml-ok': 'unchecked', six: 'unchecked' },
+      ...{ lxml: 'missing', tool: 'missing', orjson: 'missing', 'requirements.txt:16': 'unknown' },
+    });
+  }
+  assert.match(await textFor(samples.pip), /pillow 11\.1\.0 +pins\.txt:1 needs pillow <11; allow /);
+});
+
+test('uv.lock gives the indirect dependencies, unless it is out of date', async () => {
+  const main = {
+    both: 'optional',
+    native: 'missing',
+    source: 'unknown',
+    pillow: 'replaced',
+    stale: 'unchecked',
+    'pydantic-core': 'conflict',
+  };
+  assert.deepEqual(await statusesFor(samples.uv), main);
+  const parts = { extras: ['ALL'], groups: ['dev.tools'] };
+  assert.deepEqual(await statusesFor(samples.uv, parts), {
+    ...main,
+    numpy: 'missing',
+    orjson: 'missing',
+  });
+  assert.match(
+    await textFor(samples.uv),
+    /\(for web\[fast\]\)[^]*Not included: --extra all, --extra plot/,
+  );
+});
+
+test('a workspace of uv is checked from its root and from a member', async () => {
+  const member = '[[package]]\nname = "shop"\nsource = { editable = "apps/shop" }\n';
+  const files = {
+    'pyproject.toml': 'tool.uv.workspace.members = ["apps/*"]',
+    'uv.lock': `${samples.uv['uv.lock']}\n${member}`,
+    'apps/shop/pyproject.toml': samples.uv['pyproject.toml'],
+  };
+  for (const path of ['.', 'apps/shop'])
+    assert.deepEqual(await statusesFor(files, { path }), await statusesFor(samples.uv));
+});
+
+test("Poetry's tables and its lock file", async () => {
+  const main = { Python: 'conflict', pillow: 'built in', 'rpds-py': 'conflict', native: 'missing' };
+  assert.deepEqual(await statusesFor(samples.poetry), main);
+  const parts = { extras: ['plot'], groups: ['dev'] };
+  assert.deepEqual(await statusesFor(samples.poetry, parts), {
+    ...main,
+    numpy: 'missing',
+    orjson: 'missing',
+  });
+});
+
+test('what only a build knows is unknown, unless it comes from a file', async () => {
+  const head = '[project]\nname = "a"\ndynamic = ["dependencies"]\n';
+  assert.deepEqual(await statusesFor({ 'pyproject.toml': head }), { 'pyproject.toml': 'unknown' });
+  const rust = { 'pyproject.toml': 'project.name = "a"\nbuild-system.requires = ["maturin"]' };
+  assert.deepEqual(await statusesFor(rust), { 'pyproject.toml': 'unknown' });
+  const files = {
+    'pyproject.toml': `${head}[tool.setuptools.dynamic]\ndependencies.file = "a.in"`,
+    'a.in': 'numpy',
+  };
+  assert.deepEqual(await statusesFor(files), { numpy: 'missing' });
+});
+
+test('without a lock file, only well-known dependencies are found, and the rest is undecided', async () => {
+  assert.match(
+    await textFor(listing('FastAPI'), { python: plain }),
+    /missing +pydantic-core .*\(for pydantic\); use @backtab\/python-3\.13-full,/,
+  );
+  for (const [text, status] of [
+    ['fastapi', 'built in'],
+    ['fastapi\npydantic>=2.7,<2.12', 'conflict'],
+    ['pydantic\npydantic_core==2.23.4', 'conflict'],
+    ['fastapi\npydantic<2', undefined],
+    ['fastapi==0.95.2', undefined],
+  ] as const)
+    assert.equal((await statusesFor(listing(text)))['pydantic-core'], status, text);
+  const verdicts = async (text: string): Promise<string[]> =>
+    (await reportsFor(listing(text))).map(verdictOf);
+  assert.deepEqual(await verdicts('pillow'), ['fits']);
+  assert.deepEqual(await verdicts(''), ['undecided']);
+  assert.deepEqual(await verdicts('pillow\nunheard-of'), ['undecided']);
+});
+
+test('a compiled library is no problem if its user does without it', async () => {
+  for (const [text, name, status] of [
+    ['uvicorn[standard]', 'uvloop', 'optional'],
+    ['uvicorn\nuvloop', 'uvloop', 'unknown'],
+    ['uvloop', 'uvloop', 'missing'],
+    ['sqlalchemy[asyncio]', 'greenlet', 'missing'],
+    ['django\npsycopg[binary]', 'psycopg', 'optional'],
+    ['psycopg[binary]', 'psycopg', 'missing'],
+    ['psycopg2-binary==2.9.9', 'psycopg2-binary', 'replaced'],
+    ['psycopg2-binary<2.9', 'psycopg2-binary', 'conflict'],
+  ] as const)
+    assert.equal((await statusesFor(listing(text), { python: plain }))[name], status, text);
+});
+
+test('composer.json and its lock file', async () => {
+  const main = {
+    ...{
+      php: 'conflict',
+      'php-64bit': 'missing',
+      'ext-pdo': 'built in',
+      'ext-intl': 'missing',
+      'ext-mbstring': 'optional',
+    },
+    ...{ 'lib-pcre': 'built in', 'lib-gd-libpng': 'unknown', 'a/stale': 'unchecked' },
+  };
+  assert.deepEqual(await statusesFor(samples.composer), main);
+  assert.deepEqual(await statusesFor(samples.composer, { groups: ['dev'] }), {
+    ...main,
+    'ext-xdebug': 'missing',
+    'ext-gd': 'conflict',
+  });
+  assert.match(
+    await textFor(samples.composer),
+    /a\/web needs 8\.1 - 8\.3[^]*whatever config\.platform says.*use @backtab\/php-8\.4-full/,
+  );
+  const alone = {
+    require: { 'ext-ctype': '*', 'symfony/polyfill-ctype': '*' },
+    config: { platform: { php: '8.5.0' } },
+  };
+  assert.deepEqual(await statusesFor({ 'composer.json': JSON.stringify(alone) }), {
+    ...{
+      'ext-ctype': 'unknown',
+      'symfony/polyfill-ctype': 'unchecked',
+      'config.platform.php': 'unknown',
+    },
+  });
+});
+
+test('installed libraries are judged by their modules and their metadata', async () => {
+  const so = (stem: string): Files => ({ [`${stem}.cpython-313-x86_64-linux-gnu.so`]: '' });
+  const guarded = 'try:\n from ._c import x\nexcept ImportError:\n x = 1';
+  const files = {
+    ...installed('needs_it', '1', { 'needs/__init__.py': 'from ._c import x', ...so('needs/_c') }),
+    ...installed('guarded', '1', { 'guarded/__init__.py': guarded, ...so('guarded/_c') }),
+    ...installed('mypyc', '1', { 'both.py': '', ...so('both'), ...so('81d2__mypyc') }),
+    ...installed('PyYAML', '6', so('yaml/_yaml')),
+    ...installed('linked', '1', { ...so('linked/_c'), 'linked/_c.cpython-313.so': '' }),
+    ...installed('for_ctypes', '1', { 'for_ctypes/liba.so': '' }),
+    ...installed('pillow', '12.0.0', so('PIL/_imaging')),
+    ...installed('pydantic', '2.9.2', {}, [
+      'pydantic-core==2.23.4',
+      'absent',
+      'numpy; extra == "a"',
+      'in valid',
+    ]),
+    ...{ 'nameless/__init__.py': '', ...so('nameless/_c') },
+  };
+  assert.deepEqual(await statusesFor(files), {
+    ...{
+      'needs-it': 'missing',
+      guarded: 'optional',
+      mypyc: 'optional',
+      pyyaml: 'optional',
+      linked: 'optional',
+    },
+    ...{
+      'for-ctypes': 'missing',
+      pillow: 'replaced',
+      'pydantic-core': 'conflict',
+      absent: 'unknown',
+      nameless: 'missing',
+    },
+  });
+  assert.match(await textFor(files), /needs\._c will not load/);
+  const wheel = (library: Files): Uint8Array =>
+    zipSync(
+      Object.fromEntries(Object.entries(library).map(([path, text]) => [path, Buffer.from(text)])),
+    );
+  const wheels = {
+    'a.whl': wheel(installed('PyYAML', '6', so('yaml/_yaml'))),
+    'b.whl': wheel(installed('pillow', '11.1.0', so('PIL/_imaging'))),
+  };
+  assert.deepEqual(await statusesFor(wheels), { pyyaml: 'missing', pillow: 'built in' });
+});
+
+test('a project does not pass because its libraries were overlooked', async () => {
+  const project = (rest: string): Files => ({ 'pyproject.toml': `[project]\nname = "a"\n${rest}` });
+  const lock = (name: string, rest: string): Files => ({
+    'uv.lock': `${samples.uv['uv.lock']}\n[[package]]\nname = "${name}"\n${rest}`,
+  });
+  const cases: [Files, Record<string, string>][] = [
+    [project('dependencies = []'), {}],
+    [{ ...project(''), 'requirements/base.txt': 'numpy' }, { 'pyproject.toml': 'unknown' }],
+    [
+      {
+        ...project('dependencies = []\n[tool.uv.workspace]\nmembers = ["b"]'),
+        'b/pyproject.toml': 'project.dependencies = ["numpy"]',
+      },
+      { numpy: 'missing' },
+    ],
+    [
+      {
+        ...project('dependencies = ["b"]'),
+        ...lock('b', 'source.editable = "b"'),
+        'b/pyproject.toml': 'build-system.requires = ["maturin"]',
+      },
+      { b: 'unknown' },
+    ],
+    [
+      {
+        ...project('dependencies = ["pure[empty,added]"]'),
+        ...lock('a', 'metadata.requires-dist = [{ name = "pure", extras = ["empty"] }]'),
+      },
+      { 'pure[added]': 'unchecked' },
+    ],
+    [
+      project(
+        'dependencies = ["pillow>=10"]\n[tool.uv.sources]\npillow.git = "https://example.com/fork"',
+      ),
+      { pillow: 'conflict' },
+    ],
+    [listing('pillow @ file:///pillow-11.1.0.tar.gz'), { pillow: 'built in' }],
+    [listing('pillow  # C:\\\nnumpy'), { pillow: 'built in', numpy: 'missing' }],
+    [{ 'pyproject.toml': 'tool.poetry.group.main.dependencies.numpy = "*"' }, { numpy: 'missing' }],
+    [
+      { 'composer.json': '{"require": {"ext-a": "*"}, "provide": {"ext-a": "*"}}' },
+      { 'ext-a': 'unknown' },
+    ],
+    [{ ...installed('a', '1'), 'b-1.0.tar.gz': '' }, { 'b-1.0.tar.gz': 'missing' }],
+    [{ 'a.whl': zipSync({}) }, { libraries: 'unknown' }],
+  ];
+  for (const [files, statuses] of cases) assert.deepEqual(await statusesFor(files), statuses);
+  const both = { ...project(''), ...listing('pillow') };
+  assert.deepEqual(await statusesFor(both), { pillow: 'built in' });
+  assert.match(await textFor(both, { path: 'pyproject.toml' }), /seem to be in requirements\.txt/);
+});
+
+test('an installed extra may exclude the built-in version', async () => {
+  for (const [other, status] of [
+    ['pillow', 'unknown'],
+    ['absent', 'replaced'],
+  ]) {
+    const needs = ['pillow>=12', other].map((each) => `${each}; extra == "pil"`);
+    const files = {
+      ...installed('pillow', '12.0.0'),
+      'a-1.dist-info/METADATA': ['Provides-Extra: pil', ...needs].join('\nRequires-Dist: '),
+    };
+    assert.deepEqual(await statusesFor(files), { pillow: status });
+  }
+});
+
+test('what cannot be read is refused with its place', async () => {
+  const cases: [Files, RegExp, string?][] = [
+    [listing('a\n\npip install b'), /^requirements\.txt:3: "pip install b" is not a requirement; /],
+    [listing('a=1.0'), /^requirements\.txt:1: "=1\.0" is not a range of versions; /],
+    [listing('-r none.txt'), /:1: it includes "none\.txt", which does not exist; /],
+    [listing('--requirment a'), /:1: pip has no option --requirment /],
+    [
+      { 'requirements.txt': Uint8Array.of(35, 0xe9) },
+      /:1: there is a character that is not UTF-8; /,
+    ],
+    [{ 'pyproject.toml': '[project]\nname =' }, /^pyproject\.toml:2: /],
+    [
+      { 'pyproject.toml': 'project.dependencies = "a"' },
+      /: project\.dependencies: expected a list$/,
+    ],
+    [
+      { 'pyproject.toml': '[tool.black]', 'app/requirements.txt': '' },
+      /name the file, such as app\/requirements\.txt$/,
+    ],
+    [
+      { 'composer.json': '{"require": {"php": "latest"}}' },
+      /: require\.php: "latest" is not a range/,
+    ],
+    [{ 'composer.json': '{,}' }, /^composer\.json: it is not JSON/],
+    [{ 'cluster.json': '{"nodes": []}' }, /is not a file of Composer; /, 'cluster.json'],
+    [{ 'pyvenv.cfg': '' }, /is a virtual environment; /],
+    [
+      { 'pyproject.toml': 'project.dependencies = [{ include-group = "a" }]' },
+      /includes the group a, which does not exist; /,
+    ],
+    [{ Pipfile: '' }, /with "pipenv requirements"/],
+    [{ 'a.whl': 'PK' }, /^a\.whl is not a wheel/],
+    [{}, /^none\.txt: there is no such file$/, 'none.txt'],
+  ];
+  for (const [files, message, path = '.'] of cases)
+    await assert.rejects(reportsFor(files, { path }), { name: 'ToolError', message });
+});

@@ -1,0 +1,185 @@
+/** Decides what a path is, and checks it. */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { fileError, ToolError } from '../../../builder/errors.ts';
+import type { BuiltIn, Language } from './built-in.ts';
+import { checkComposer } from './composer.ts';
+import { readJson, readToml } from './documents.ts';
+import { archiveTree, directoryTree, fileOf, type FileTree } from './file-trees.ts';
+import { some, type Report } from './findings.ts';
+import { checkInstalled, hasLibraries } from './installed.ts';
+import { normalized } from './markers.ts';
+import { declaresLibraries, localProjects, Pyproject, type Parts } from './pyproject.ts';
+import { findLock, lockNames, readLock } from './python-locks.ts';
+import { PythonProject } from './python-project.ts';
+import { checkPython } from './python.ts';
+import { PYTHON } from './requirement.ts';
+import { addRequirements } from './requirements-file.ts';
+
+/** What the user has chosen. */
+export interface Choices extends Parts {
+  readonly builtInFor: (language: Language, directory: string) => BuiltIn;
+}
+
+const MANIFEST = /^(requirements\.txt|pyproject\.toml|composer\.json)$/i;
+
+/** Files that are not read, each with the command that makes a requirements file of it. */
+const otherFormats = new Map(
+  Object.entries({
+    Pipfile: 'pipenv requirements',
+    'Pipfile.lock': 'pipenv requirements',
+    'pdm.lock': 'pdm export',
+    'setup.py': 'uv pip compile setup.py',
+    'setup.cfg': 'uv pip compile setup.cfg',
+    'environment.yml': 'pip list --format=freeze',
+  }),
+);
+
+/** Resolves to a report for a file, or for each such file of a project's folder. @throws ToolError */
+export async function reportsOf(path: string, choices: Choices): Promise<Report[]> {
+  const installed = await installedAt(path).catch((error: unknown) => {
+    throw fileError(path, error);
+  });
+  if (installed === undefined) {
+    const files = statSync(path).isDirectory() ? filesOfProject(path) : [manifestOf(path)];
+    return files.map((file) =>
+      /\.json$/i.test(file) ? phpReport(file, choices) : pythonReport(file, choices, files),
+    );
+  }
+  const builtIn = choices.builtInFor('Python', dirname(path));
+  return [
+    {
+      ...checkInstalled([{ files: installed }], builtIn),
+      files: [path],
+      builtIn,
+      skipped: [],
+      included: [],
+    },
+  ];
+}
+
+async function installedAt(path: string): Promise<FileTree | undefined> {
+  if (statSync(path).isDirectory()) {
+    const names = readdirSync(path);
+    const isProject = names.some((name) => MANIFEST.test(name));
+    if (!isProject && names.includes('pyvenv.cfg'))
+      throw new ToolError(`${path} is a virtual environment; name its directory site-packages`);
+    const isInstalled =
+      names.some((name) => name.endsWith('.dist-info')) || (!isProject && hasLibraries(names));
+    return isInstalled ? directoryTree(path) : undefined;
+  }
+  if (path.endsWith('.whl')) return new Map([[basename(path), fileOf(readFileSync(path))]]);
+  return path.endsWith('.img') ? await archiveTree(readFileSync(path)) : undefined;
+}
+
+function filesOfProject(directory: string): string[] {
+  const names = readdirSync(directory).sort();
+  const files = names
+    .filter((name) => MANIFEST.test(name))
+    .map((name) => join(directory, name))
+    .filter((file) => !/\.toml$/i.test(file) || declaresLibraries(readToml(file)));
+  if (files.length > 0) return files;
+  const below = names.flatMap((name) => {
+    const path = join(directory, name);
+    if (/requirements.*\.(txt|in)$/.test(name)) return path;
+    if (name.startsWith('.') || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
+      return [];
+    const inside =
+      name === 'requirements'
+        ? readdirSync(path)
+        : ['requirements.txt', 'pyproject.toml', 'composer.json'];
+    return inside.map((each) => join(path, each)).filter(existsSync);
+  });
+  const other = names.find((name) => otherFormats.has(name));
+  if (other !== undefined) throw otherFormat(join(directory, other));
+  throw new ToolError(
+    `${directory} has no requirements.txt, composer.json, or pyproject.toml with dependencies; name the file${below.length > 0 ? `, such as ${some(below)}` : ''}`,
+  );
+}
+
+function otherFormat(path: string): ToolError {
+  const command = otherFormats.get(basename(path));
+  return new ToolError(
+    `${path} cannot be checked; write a requirements file with "${command}", and check that`,
+  );
+}
+
+/** A lock file stands for the file that it was made from. */
+function manifestOf(path: string): string {
+  const name = basename(path);
+  if (otherFormats.has(name)) throw otherFormat(path);
+  if (name === 'composer.lock') return join(dirname(path), 'composer.json');
+  return lockNames.includes(name) ? join(dirname(path), 'pyproject.toml') : path;
+}
+
+function phpReport(file: string, { groups, builtInFor }: Choices): Report {
+  const root = readJson(file);
+  // Composer can be given a file of another name.
+  if (!MANIFEST.test(basename(file)) && !root.at('require').exists)
+    throw new ToolError(
+      `${file} is not a file of Composer; name a requirements.txt, pyproject.toml or composer.json`,
+    );
+  const locks = [file.replace(/\.json$/i, '.lock')].filter(existsSync);
+  const builtIn = builtInFor('PHP', dirname(file));
+  const withDev = groups.includes('dev');
+  const hasDev = root.at('require-dev').entries().length > 0;
+  return {
+    ...checkComposer(root, locks.map(readJson)[0], withDev, builtIn),
+    files: [file, ...locks],
+    builtIn,
+    skipped: hasDev && !withDev ? ['--group dev'] : [],
+    included: hasDev && withDev ? ['--group dev'] : [],
+  };
+}
+
+/** @param checked - All files of its folder that get a report. */
+function pythonReport(file: string, choices: Choices, checked: readonly string[]): Report {
+  const builtIn = choices.builtInFor('Python', dirname(file));
+  const project = new PythonProject(builtIn.version);
+  let parts: string[] = [];
+  if (/\.toml$/i.test(file)) {
+    const document = readToml(file);
+    const pyproject = new Pyproject(project, document);
+    parts = optionsOf(pyproject.parts);
+    if (!declaresLibraries(document) && pyproject.parts.groups.length === 0)
+      throw new ToolError(
+        `${file} has neither [project] nor [tool.poetry]; name the file that lists the libraries`,
+      );
+    pyproject.add({
+      extras: choices.extras.map(normalized),
+      groups: choices.groups.map(normalized),
+    });
+    const isEmpty =
+      project.gaps.length === 0 && project.demands.every(({ name }) => name === PYTHON);
+    const others = readdirSync(dirname(file)).filter(
+      (name) => otherFormats.has(name) || /requirements/i.test(name),
+    );
+    const isCovered = checked.some((each) => /\.txt$/i.test(each));
+    if ((isEmpty || !declaresLibraries(document)) && others.length > 0 && !isCovered)
+      project.addGap(
+        file,
+        `the libraries seem to be in ${some(others)}; check that, or the directory that uv installs them into`,
+      );
+  } else {
+    addRequirements(project, file, localProjects(project));
+    if (project.demands.length + project.gaps.length === 0)
+      project.addGap(file, 'it lists no libraries for Linux; check that it is the right file');
+  }
+  const lock = findLock(file);
+  const chosen = optionsOf(choices);
+  return {
+    ...checkPython(project, lock === undefined ? [] : readLock(lock, builtIn.version), builtIn),
+    files: lock === undefined ? [file] : [file, lock],
+    builtIn,
+    skipped: parts.filter((each) => !chosen.includes(each)),
+    included: parts.filter((each) => chosen.includes(each)),
+  };
+}
+
+/** The options of the command that choose these parts. */
+export function optionsOf({ extras, groups }: Parts): string[] {
+  return [
+    ...extras.map((name) => `--extra ${normalized(name)}`),
+    ...groups.map((name) => `--group ${normalized(name)}`),
+  ];
+}

@@ -1,0 +1,137 @@
+/**
+ * Facts about popular Python libraries that no file of a project has. They say nothing of what is built in. A
+ * library that is not here, and in no lock file, is reported as not checked.
+ */
+
+const words = (text: string): string[] => text.trim().split(/\s+/);
+
+/** They do not work without their compiled code. */
+export const compiled = new Set(
+  words(`
+  apsw argon2-cffi-bindings asyncmy asyncpg bcrypt bitarray blake3 brotli brotlicffi cffi ciso8601
+  cmarkgfm confluent-kafka contourpy cryptography curl-cffi cx-oracle duckdb faiss-cpu fastar fiona gdal gevent
+  granian greenlet grpcio h5py hiredis httptools jiter jq kiwisolver levenshtein libsass lightgbm llvmlite lmdb
+  lupa lxml lz4 mariadb matplotlib mmh3 msgspec mysqlclient netifaces nh3 numba numpy onnxruntime opencv-python
+  opencv-python-headless oracledb orjson pandas pi-heif pikepdf pillow pillow-heif polars psutil psycopg-binary
+  psycopg-c psycopg2 psycopg2-binary pyarrow pycairo pycares pycryptodome pycryptodomex pycurl pydantic-core pygit2
+  pyicu pylibmc pymssql pymupdf pynacl pyodbc pypdfium2 pyproj python-ldap pyzmq rasterio regex rignore rpds-py
+  safetensors scikit-image scikit-learn scipy sentencepiece shapely spacy statsmodels tensorflow tiktoken
+  tokenizers torch ujson uvloop uwsgi watchfiles xgboost xmlsec xxhash zopfli zstandard`),
+);
+
+/** Their compiled code only makes them faster. */
+export const accelerated = new Set(
+  words(`
+  aiohttp black charset-normalizer coverage cython dulwich falcon fonttools frozenlist immutables lazy-object-proxy
+  markupsafe maxminddb msgpack multidict peewee pendulum propcache protobuf pymongo pyrsistent pyyaml rapidfuzz
+  rcssmin rjsmin ruamel-yaml-clib setproctitle simplejson sqlalchemy thrift tomli tornado websockets wrapt yarl
+  zope-interface`),
+);
+
+/** They are pure Python, and load this C library of the system. */
+export const loaders = new Map(
+  Object.entries({
+    cairocffi: 'cairo',
+    psycopg: 'libpq',
+    'python-magic': 'libmagic',
+    pyvips: 'libvips',
+    pyzbar: 'zbar',
+    wand: 'ImageMagick',
+    weasyprint: 'Pango',
+  }),
+);
+
+/** Libraries that install compiled ones. The key is a requirement for the releases that do. */
+export const dependencies = Object.entries({
+  anthropic: 'jiter pydantic',
+  'argon2-cffi>=21.2': 'argon2-cffi-bindings',
+  asyncssh: 'cryptography',
+  authlib: 'cryptography',
+  autobahn: 'cryptography',
+  cairosvg: 'cairocffi pillow',
+  'channels[daphne]': 'daphne',
+  daphne: 'autobahn',
+  dateparser: 'regex',
+  'django[argon2]': 'argon2-cffi',
+  'django[bcrypt]': 'bcrypt',
+  'django-allauth[mfa]': 'fido2',
+  'django-allauth[socialaccount]': 'cryptography',
+  'django-auth-ldap': 'python-ldap',
+  'django-ninja>=1': 'pydantic',
+  'django-oauth-toolkit': 'cryptography',
+  'django-oscar': 'pillow',
+  'drf-spectacular': 'jsonschema',
+  'easy-thumbnails': 'pillow',
+  eventlet: 'greenlet',
+  'fastapi>=0.100': 'pydantic',
+  'fastapi[all]': 'uvicorn[standard]',
+  'fastapi[standard]': 'uvicorn[standard]',
+  fido2: 'cryptography',
+  'flask-bcrypt': 'bcrypt',
+  'flask-restx': 'jsonschema',
+  'flask-sqlalchemy': 'sqlalchemy',
+  fpdf2: 'pillow',
+  gevent: 'greenlet',
+  'gunicorn[gevent]': 'gevent',
+  'jsonschema>=4.18': 'rpds-py',
+  litestar: 'msgspec',
+  'lxml-html-clean': 'lxml',
+  nltk: 'regex',
+  'openai>=1.40': 'jiter pydantic',
+  paramiko: 'bcrypt cryptography pynacl',
+  'passlib[argon2]': 'argon2-cffi',
+  'passlib[bcrypt]': 'bcrypt',
+  'psycopg[binary]': 'psycopg-binary',
+  'psycopg[c]': 'psycopg-c',
+  'pwdlib[argon2]': 'argon2-cffi',
+  'pwdlib[bcrypt]': 'bcrypt',
+  'pydantic>=2': 'pydantic-core',
+  'pydantic-settings': 'pydantic>=2',
+  'pyjwt[crypto]': 'cryptography',
+  pyopenssl: 'cryptography',
+  'python-docx': 'lxml',
+  'python-jose[cryptography]': 'cryptography',
+  'python-pptx': 'lxml pillow',
+  'qrcode[pil]': 'pillow',
+  referencing: 'rpds-py',
+  reportlab: 'pillow',
+  seaborn: 'matplotlib pandas',
+  'social-auth-app-django': 'cryptography',
+  'sqlalchemy[asyncio]': 'greenlet',
+  'sqlmodel>=0.0.14': 'pydantic',
+  'uvicorn[standard]': 'httptools uvloop watchfiles',
+  wagtail: 'pillow',
+  webauthn: 'cryptography',
+}).map(([library, needed]) => [library, words(needed)] as const);
+
+/** Compiled libraries, each with those that install it and still work if it does not load. */
+export const dispensable = new Map(
+  Object.entries({
+    brotli: 'aiohttp[speedups] fonttools[woff] httpx[brotli] urllib3[brotli] whitenoise[brotli]',
+    fastar: 'fastapi[standard] fastapi-cloud-cli',
+    greenlet: 'sqlalchemy',
+    hiredis: 'django-redis[hiredis] redis[hiredis]',
+    httptools: 'uvicorn[standard]',
+    rignore: 'fastapi-cloud-cli',
+    uvloop: 'uvicorn[standard]',
+    watchfiles: 'uvicorn[standard]',
+  }).map(([name, users]) => [name, words(users)]),
+);
+
+/** The libraries of top-level modules with another name, for those that come without metadata. */
+export const owners = new Map(
+  Object.entries({ _cffi_backend: 'cffi', PIL: 'pillow', rpds: 'rpds-py', yaml: 'pyyaml' }),
+);
+
+/** What does the job of a compiled library here. */
+export const substitutes = new Map(
+  Object.entries({
+    granian: 'uvicorn',
+    mariadb: 'PyMySQL',
+    mysqlclient: 'PyMySQL',
+    uwsgi: 'gunicorn',
+  }),
+);
+
+/** The releases of pydantic that each release of its core belongs to. */
+export const pydanticByCore = new Map([['2.46.5', ['2.13.5']]]);

@@ -1,0 +1,1 @@
+export * from '../python-3.13/server.ts';
