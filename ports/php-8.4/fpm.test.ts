@@ -124,18 +124,18 @@ for (const [name, dsn, user, native] of [
     `(new mysqli('db', 'root', '', 'test'))->query($sql)->fetch_row()`,
   ],
 ] as const) {
-  test(`both drivers for ${name} work, and large integers are strings`, async () => {
+  test(`both drivers for ${name} work, with integers of 64 bits`, async () => {
     const { start } = await project.load<typeof Php>(name);
     const options = { network: dsn, name: 'db', database: 'test' };
     await using db = await start(options);
     const code = `
       $db = new PDO('${dsn}:host=db;dbname=test', '${user}', '', [PDO::ATTR_EMULATE_PREPARES => false]);
       $db->exec('CREATE TABLE t (name text, n bigint)');
-      $db->prepare('INSERT INTO t VALUES (?, ?)')->execute(['Zoë', '9007199254740993']);
+      $db->prepare('INSERT INTO t VALUES (?, ?)')->execute(['Zoë', 9007199254740993]);
       $sql = 'SELECT * FROM t';
       echo json_encode([$db->query($sql)->fetch(PDO::FETCH_NUM), ${native}]);`;
     const { stdout } = await php.run({ network: db.node.network, code });
-    const row = ['Zoë', '9007199254740993'];
-    assert.deepEqual(JSON.parse(stdout), [row, row]);
+    // The simple queries of pgsql and mysqli return all values as strings.
+    assert.equal(stdout, '[["Zo\\u00eb",9007199254740993],["Zo\\u00eb","9007199254740993"]]');
   });
 }

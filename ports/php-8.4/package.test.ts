@@ -33,7 +33,7 @@ test('a script gets its files, arguments, variables and input, and returns its r
   assert.equal(new TextDecoder().decode(result.outputs['/app/out']), '/app');
   assert.equal(await printed('echo $argv[1];', { args: ['-v'] }), '-v');
   assert.match((await run({ args: ['-v'] })).stdout, /^PHP 8\.4\.[^]*OPcache/);
-  assert.equal((await run({ stdin: '<?= PHP_INT_SIZE ?>' })).stdout, '4');
+  assert.equal((await run({ stdin: '<?= PHP_INT_SIZE ?>' })).stdout, '8');
   assert.partialDeepStrictEqual(await run('throw new Exception("no");'), { status: 255 });
 });
 

@@ -12,7 +12,8 @@ depends='libjpeg-turbo libpng libpq libxml2 libzip oniguruma openssl sqlite zlib
 companions=shell
 example="{ app: { 'index.php': '<?php phpinfo();' } }"
 
-build() {
+configure_php() {
+  patch -p1 --fuzz=0 --no-backup-if-mismatch -i "$ports/php-8.4/int64.patch"
   # Its test of the stack's direction compares two empty frames, which have one address. Without that
   # answer, PHP does not turn endless recursion into an Error. FPM cannot read the memory of its workers.
   configure --prefix=/usr --sysconfdir=/etc --localstatedir=/var EXTENSION_DIR=/usr/lib/php \
@@ -21,7 +22,14 @@ build() {
     --enable-{bcmath,calendar,exif,gd,mbstring,pcntl,sockets} \
     --with-{jpeg,mysqli,openssl,pdo-mysql,pdo-pgsql,pgsql,zip,zlib} \
     "PKG_CONFIG=$PKG_CONFIG --static" PHP_UNAME=Linux PHP_BUILD_SYSTEM=Linux \
-    php_cv_have_stack_limit=yes php_cv_func_ptrace=no php_cv_file_proc_mem=
+    php_cv_have_stack_limit=yes php_cv_func_ptrace=no php_cv_file_proc_mem= "$@"
+}
+
+build() {
+  configure_php
+  make -f "$port/program.mk" objects
+  # For php-8.4-full.
+  find . -name '*.lo' | sort | tar -cf "$stage/lib/php-objects.tar" -T -
 }
 
 programs() {

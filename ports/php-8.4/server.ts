@@ -151,8 +151,6 @@ async function commandRecipe(options: PhpOptions, storage: Storage): Promise<Rec
     },
     port,
     mayMisbind: true,
-    // `time()` returns a 32-bit integer.
-    clock: { latestMs: Date.UTC(2038, 0, 19) - 1 },
     shutdown: 'SIGTERM',
     url: (authority) => `http://${authority}/`,
   };

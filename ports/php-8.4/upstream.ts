@@ -15,11 +15,20 @@ import { chosenPrograms, sampleOf, sourceOf } from '../testing.ts';
 const OTHERS = `bcmath,calendar,ctype,date,dom,exif,fileinfo,filter,gd,hash,iconv,json,libxml,mbstring,opcache,openssl,\
 pcntl,pcre,phar,posix,random,reflection,session,simplexml,sockets,spl,tokenizer,xml,xmlreader,xmlwriter,zip,zlib`;
 
-/** Of the tests in these folders, one in `every` runs. */
+/** How a test skips itself without 64-bit integers. */
+const NEEDS_64_BITS = /PHP_INT_SIZE *(!==? *8|===? *4|< *8|<= *4)/;
+
+/** Of the tests in these folders whose text is `matching`, one in `every` runs. */
 const groups = [
   { name: 'Zend', folders: 'Zend', every: 25 },
   { name: 'standard', folders: 'ext/standard', every: 20 },
   { name: 'other extensions', folders: `ext/{${OTHERS}}`, every: 30 },
+  {
+    name: '64 bits',
+    folders: `{.,Zend,ext/{standard,${OTHERS}}}`,
+    every: 1,
+    matching: NEEDS_64_BITS,
+  },
   { name: 'SQLite', folders: 'ext/{pdo_sqlite,sqlite3}', every: 8 },
   { name: 'PostgreSQL', folders: 'ext/{pdo_pgsql,pgsql}', every: 8, server: 'postgres-18' },
   { name: 'MariaDB', folders: 'ext/{mysqli,pdo_mysql}', every: 8, server: 'mariadb-11' },
@@ -51,9 +60,9 @@ for (const port of chosenPrograms('php-8.4')) {
     const source = join(root, await sourceOf(port));
     const below = (glob: string): string[] =>
       globSync(glob, { cwd: source }).filter((path) => statSync(join(source, path)).isFile());
-    const helpers = below('{Zend,ext/*,sapi/cli}/tests/**/{!(*.phpt),common.phpt}');
+    const helpers = below('{.,Zend,ext/*,sapi/cli}/tests/**/{!(*.phpt),common.phpt}');
 
-    for (const { name, folders, every, server } of groups) {
+    for (const { name, folders, every, server, matching } of groups) {
       test(name, async (t) => {
         const network = `php-tests-${process.pid}`;
         const database = server && (await project.load<typeof Php>(server));
@@ -61,7 +70,9 @@ for (const port of chosenPrograms('php-8.4')) {
         const running = database ? await database.start(options) : undefined;
         t.after(() => running?.stop());
         // common.phpt stands for the tests of another folder.
-        const all = below(`${folders}/tests/**/!(common).phpt`);
+        const all = below(`${folders}/tests/**/!(common).phpt`).filter(
+          (path) => matching?.test(readFileSync(join(source, path), 'latin1')) ?? true,
+        );
         const chosen = sampleOf(all.filter((path) => isChosen(path, every)).sort());
         const paths = ['run-tests.php', ...helpers, ...chosen];
         const { stdout, stderr, outputs } = await run({
