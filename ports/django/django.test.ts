@@ -48,15 +48,15 @@ for (const browser of browserNames) {
 
     if (browser === 'chromium') {
       test(
-        'the browser stores the code of Python, PostgreSQL and Redis',
+        'the browser stores the code of Python and PostgreSQL',
         { timeout: 180_000 },
         async (t) => {
-          // That is where an entry of Cache Storage has its code.
+          // That is where an entry of Cache Storage has its code. The ballast alone has 1.2 MB.
           const stored = (): string[] =>
             globSync(`${visitor.profile}/**/CacheStorage/**/*_1`).filter(
-              (path) => (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 1e6,
+              (path) => (statSync(path, { throwIfNoEntry: false })?.size ?? 0) > 1.5e6,
             );
-          while (stored().length < 3) await delay(200, undefined, { signal: t.signal });
+          while (stored().length < 2) await delay(200, undefined, { signal: t.signal });
         },
       );
     }

@@ -3,7 +3,7 @@
  * function that has no effect and compiles to a megabyte, so calling it makes V8 store all that it has optimized.
  */
 import { concatenate } from '../concatenate.ts';
-import { componentSections, readOutline } from './component.ts';
+import { componentSections, readOutline, unlessMalformed } from './component.ts';
 import { EMPTY_BLOCK, i32Const, name, op, section, unsigned, valueType } from './wasm-encoder.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
@@ -12,11 +12,11 @@ const HEADER_SIZE = 8;
 const FUNCTION_TYPE = 0x60;
 const FUNCTION_EXPORT = 0x00;
 
-/** f32.convert_i32_s and i32.trunc_f32_s. No processor has a short instruction with the latter's checks. */
+/** f32.convert_i32_s and i32.trunc_f32_s. The range checks make their machine code long: 38 bytes on x86-64. */
 const conversions = [0xb2, 0xa8];
 const REPETITIONS = 30_000;
 
-/** Its parameter counts the turns of its loop, by which it becomes hot. */
+/** The parameter is the number of loop iterations, which make the function hot. */
 function body(): number[] {
   const code = [
     ...[0, op.loop, EMPTY_BLOCK, op.localGet, 0],
@@ -63,7 +63,9 @@ export function withBallast(
   { start, end }: { readonly start: number; readonly end: number },
   exportName: string,
 ): Bytes {
-  const module = moduleWithBallast(component.subarray(start, end), exportName);
+  const module = unlessMalformed(() =>
+    moduleWithBallast(component.subarray(start, end), exportName),
+  );
   if (module === undefined) return component;
   const parts = [component.subarray(0, HEADER_SIZE)];
   for (const { id, contents } of componentSections(component)) {

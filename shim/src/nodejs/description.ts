@@ -66,4 +66,5 @@ export type { Block, BlockIndex } from '../disk/archive/blocks.ts';
 export { decodeSnapshot } from '../server/snapshot-file.ts';
 /** @internal */
 export { withBallast } from '../abi/ballast.ts';
+/** @internal */
 export { mainModuleOf, type ModulePlace } from '../wasi/processes/image.ts';

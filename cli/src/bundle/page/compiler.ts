@@ -3,15 +3,15 @@
  * response that `compileStreaming` has got from `fetch`. A bundle's files are compressed on the host, so the
  * response comes from the cache, through the service worker.
  */
-import { COMPILER_PATH } from '../manifest.ts';
+import { BALLAST, COMPILER_PATH } from '../manifest.ts';
 
 /** Other browsers would gain nothing, and read the module once more. */
 export const keepsCode = 'userAgentData' in navigator;
 
-/** How long after the site's first page the engine has optimized what that needed, in milliseconds. */
+/** The time that V8 gets to finish optimizing after the first page, in milliseconds. */
 const SETTLE_MS = 1500;
 
-/** The modules of this page. They stay optimized when a node restarts. */
+/** The modules of this page. Once it has them, they stay optimized when a node restarts. */
 export class Compiler {
   readonly #home: URL;
   readonly #ready: () => Promise<unknown>;
@@ -35,8 +35,8 @@ export class Compiler {
   /**
    * Resolves to undefined if the node is to compile a file of the site itself, as after any failure.
    *
-   * @param isNew - Whether this visit has downloaded it. Chromium stores code only once for each compilation,
-   *   and would do that too early. V8 takes a later compilation of the same bytes for the node's module.
+   * @param isNew - Whether this visit has downloaded it. It is then streamed only after the first page, because
+   *   Chromium stores only a compilation's first offer. V8 reuses the node's module, which has the same bytes.
    */
   compile(path: string, isNew: boolean): Promise<WebAssembly.Module | undefined> {
     let module = this.#modules.get(path);
@@ -48,13 +48,14 @@ export class Compiler {
     return module;
   }
 
-  /** Makes the browser store the code that it has optimized, unless it has stored the ballast's before. */
+  /** Runs the ballast, so that Chromium stores the optimized code. It has no effect if the cache includes the ballast. */
   async #store(path: string): Promise<void> {
     await this.#loaded;
     await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
     const module = (await this.#modules.get(path)) ?? (await this.#ask(path));
     this.#modules.set(path, Promise.resolve(module));
-    this.#worker?.postMessage(module);
+    if (module && WebAssembly.Module.exports(module).some(({ name }) => name === BALLAST))
+      this.#worker?.postMessage(module);
   }
 
   async #ask(path: string): Promise<WebAssembly.Module | undefined> {

@@ -70,8 +70,8 @@ async function main(): Promise<void> {
   const site = siteUrl(plan);
   // Its users report a failure.
   site.catch(() => undefined);
-  if (plan.open) bundle.keepCode(site, siteLoaded());
   await takeTurn(plan, site);
+  if (plan.open) bundle.keepCode(site, siteLoaded());
   await new Session(bundle, site).start();
 }
 
