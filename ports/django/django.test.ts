@@ -115,8 +115,8 @@ for (const browser of browserNames) {
         (await caches.open('backtab/checkpoints')).put('marker', new Response('')),
       );
       await tab.reset();
-      assert.equal(await tab.page.evaluate(async () => !(await caches.match('marker'))), true);
       assert.doesNotMatch(await tab.shows(/Postcards from a tab/), /Grüße/);
+      assert.equal(await tab.page.evaluate(async () => !(await caches.match('marker'))), true);
       assert.equal(await tab.page.$('#problem:not([hidden])'), null);
     });
   });
