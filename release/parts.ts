@@ -67,9 +67,9 @@ const suites = [
   ['redis', 6, 'redis', 'valkey-9'],
   ['postgres', 8, 'postgres', 'postgres-17', 'postgres-18'],
   ['mariadb-11', 30, 'mariadb-11'],
-  ['php-8.4', 40, 'php-8.4'],
+  ['php-8.4', 40, 'php-8.4', 'php-8.4-full'],
   ['python-3.13-testing', 25, 'python-3.13'],
-  ['python-3.13-full', 200, 'python-3.13-full'],
+  ['python-3.13-full', 25, 'python-3.13-full'],
 ] as const;
 
 /** What `make upstream-tests` runs whole. */

@@ -12,6 +12,8 @@ depends='libjpeg-turbo libpng libpq libxml2 libzip oniguruma openssl sqlite zlib
 companions=shell
 example="{ app: { 'index.php': '<?php phpinfo();' } }"
 
+# php-8.4-full passes further options.
+# shellcheck disable=SC2120
 configure_php() {
   patch -p1 --fuzz=0 --no-backup-if-mismatch -i "$ports/php-8.4/int64.patch"
   # Its test of the stack's direction compares two empty frames, which have one address. Without that

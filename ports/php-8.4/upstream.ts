@@ -19,7 +19,7 @@ pcntl,pcre,phar,posix,random,reflection,session,simplexml,sockets,spl,tokenizer,
 const NEEDS_64_BITS = /PHP_INT_SIZE *(!==? *8|===? *4|< *8|<= *4)/;
 
 /** Of the tests in these folders whose text is `matching`, one in `every` runs. */
-const groups = [
+const plainGroups = [
   { name: 'Zend', folders: 'Zend', every: 25 },
   { name: 'standard', folders: 'ext/standard', every: 20 },
   { name: 'other extensions', folders: `ext/{${OTHERS}}`, every: 30 },
@@ -33,6 +33,15 @@ const groups = [
   { name: 'PostgreSQL', folders: 'ext/{pdo_pgsql,pgsql}', every: 8, server: 'postgres-18' },
   { name: 'MariaDB', folders: 'ext/{mysqli,pdo_mysql}', every: 8, server: 'mariadb-11' },
 ];
+
+const fullGroups: typeof plainGroups = Object.entries({
+  curl: 4,
+  gd: 10,
+  gmp: 1,
+  intl: 8,
+  sodium: 2,
+  xsl: 2,
+}).map(([name, every]) => ({ name, folders: `ext/${name}`, every }));
 
 const env = {
   MYSQL_TEST_HOST: 'db',
@@ -52,7 +61,7 @@ function listedFailures(): string[] {
   return Array.from(page.matchAll(/`([^`]+\.phpt)`/g), ([, path = '']) => path);
 }
 
-for (const port of chosenPrograms('php-8.4')) {
+for (const port of chosenPrograms('php-8.4', 'php-8.4-full')) {
   suite(port, async () => {
     const project = new ServerProject();
     after(() => project[Symbol.dispose]());
@@ -62,6 +71,7 @@ for (const port of chosenPrograms('php-8.4')) {
       globSync(glob, { cwd: source }).filter((path) => statSync(join(source, path)).isFile());
     const helpers = below('{.,Zend,ext/*,sapi/cli}/tests/**/{!(*.phpt),common.phpt}');
 
+    const groups = port === 'php-8.4' ? plainGroups : fullGroups;
     for (const { name, folders, every, server, matching } of groups) {
       test(name, async (t) => {
         const network = `php-tests-${process.pid}`;

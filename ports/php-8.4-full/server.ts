@@ -1,0 +1,1 @@
+export * from '../php-8.4/server.ts';
