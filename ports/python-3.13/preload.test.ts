@@ -211,7 +211,7 @@ test('another interpreter does not restore a checkpoint', async () => {
   // One of these is the digest that the link has written.
   for (const { index } of interpreter.toString('latin1').matchAll(linked))
     interpreter.write('0123', index);
-  assert.equal((await run({ interpreter })).outcome, NEW);
+  assert.equal((await run({ interpreter })).outcome, 'not restored: the interpreter has changed');
 });
 
 test("the application's data and a long command line do no harm", async () => {
