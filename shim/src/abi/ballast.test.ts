@@ -21,7 +21,9 @@ test('a module with ballast keeps its functions, and its component the other sec
   const imports = { host: { f: () => assert.fail() } };
   const { instance } = await WebAssembly.instantiate(result.subarray(start, end), imports);
   const { seven, ballast } = instance.exports as Record<string, (turns?: number) => unknown>;
-  assert.deepEqual([seven?.(), ballast?.(3)], [7, undefined]);
+  assert.equal(seven?.(), 7);
+  assert.ok(ballast);
+  assert.equal(ballast(3), undefined);
 });
 
 test('a module that stubs cannot instantiate gets no ballast', async () => {
