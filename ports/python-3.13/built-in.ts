@@ -21,7 +21,7 @@ export interface Support {
 
 let list: Promise<BuiltIn> | undefined;
 
-/** Only libraries with compiled code need the file. A site that was put together for an earlier release lacks it. */
+/** A site that was put together for an earlier release lacks the file. */
 function builtIn(): Promise<BuiltIn> {
   const url = assets.resources['built-in.json'] ?? '';
   return (list ??= userFiles
@@ -49,9 +49,11 @@ export async function supportOf(stem: string): Promise<Support> {
 
 /** Warns of each library in these paths that a built-in one of another version takes precedence over, unless the constraints lead to that. */
 export async function warnOfReplaced(paths: Iterable<string>): Promise<void> {
-  const { libraries = {}, wider = {} } = await builtIn();
   for (const path of paths) {
-    const [name, version] = parse(/^([^/]+)\.dist-info\/METADATA$/.exec(path)?.[1] ?? '');
+    const stem = /^([^/]+)\.dist-info\/METADATA$/.exec(path)?.[1];
+    if (stem === undefined) continue;
+    const [name, version] = parse(stem);
+    const { libraries = {}, wider = {} } = await builtIn();
     if (
       !Object.hasOwn(libraries, name) ||
       Object.hasOwn(wider, name) ||

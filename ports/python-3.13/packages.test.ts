@@ -29,6 +29,7 @@ const wheels = await wheelsOf({
       'windows-1.0.data/scripts/tool': '#!python\r\nimport lib.part\r\nprint(lib.part.x)\r\n',
     },
   },
+  data: { files: { 'data/a.dll': 'MZ', 'data/b.so': 'ELF', 'data/c.abi3.so': 'ELF' } },
   future: { ...none, format: '2.0' },
   bzip: { ...none, method: 12 },
   fast: { ...none, tag: 'cp313-cp313-manylinux_2_17_x86_64' },
@@ -59,6 +60,12 @@ test('a wheel is installed with its scripts, data and metadata, from bytes, a pa
 test('a wheel may have ZIP64 fields, and the separators and line ends of Windows', async () => {
   const code = 'import subprocess; subprocess.run("tool", check=True)';
   assert.equal(await printed({ code, packages: wheels.windows }), 'crlf\n');
+});
+
+test('a pure wheel keeps its shared libraries, which it may read as data', async () => {
+  const code = 'import os; print(*sorted(os.listdir("/packages/data")))';
+  for (const packages of [wheels.data, { 'data.whl': wheels.data }])
+    assert.equal(await printed({ code, packages }), 'a.dll b.so c.abi3.so\n');
 });
 
 test('what cannot be installed is refused with its cause and remedy', async () => {

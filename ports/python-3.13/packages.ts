@@ -1,6 +1,7 @@
 /** The option `packages`: wheels, directories that pip has filled, and images. */
 import { textOf, userFiles, type Files } from 'backtab/server';
 import { warnOfReplaced } from './built-in.ts';
+import { withoutCompiledCode } from './compiled-code.ts';
 import { launchers, notAWheel, refusal, wheelTree, withOurInterpreter } from './wheel.ts';
 
 /**
@@ -16,12 +17,6 @@ export interface Packages {
   readonly images: readonly URL[];
 }
 
-const EXTENSION_MODULE = /\.(cpython-\d+t?-[\w-]+\.so|abi3(-[\w-]+)?\.so|cp\d+t?-\w+\.pyd)$/;
-const SHARED_LIBRARY = /\.(so(\.\d+)*|dylib|dll|pyd)$/;
-
-/** The empty file that stands for an extension that a recipe has linked in. */
-const LINKED_MODULE = /\.cpython-313\.so$/;
-
 /** Whether a source is mounted, and not copied. */
 export function isImage(source: PackageSource): source is string | URL {
   return userFiles.isLocation(source) && userFiles.locate(source).pathname.endsWith('.img');
@@ -32,10 +27,9 @@ export async function readPackages(sources: readonly PackageSource[]): Promise<P
   const trees = await Promise.all(
     sources.flatMap((source, index) => (isImage(source) ? [] : readOne(source, index))),
   );
-  const paths = trees.flatMap((tree) => [...tree.keys()]);
-  if (paths.some((path) => EXTENSION_MODULE.test(path))) await warnOfReplaced(paths);
+  await warnOfReplaced(trees.flatMap((tree) => [...tree.keys()]));
   return {
-    tree: new Map(trees.flatMap((tree) => [...withoutCompiledCode(tree)])),
+    tree: new Map(trees.flatMap((tree) => [...tree])),
     images: sources.filter(isImage).map(userFiles.locate),
   };
 }
@@ -49,11 +43,11 @@ async function readOne(source: PackageSource, index: number): Promise<userFiles.
   return await wheelTree(await userFiles.readWhole(url, remedy), userFiles.nameOf(url));
 }
 
-/** Replaces the scripts that pip has installed for its own machine, and installs the wheels at the top. */
+/** Replaces what pip has installed for its own machine, and installs the wheels at the top. */
 async function portable(installed: userFiles.Tree): Promise<userFiles.Tree> {
   checkTop([...installed.keys()].filter((path) => !path.includes('/')));
   const tree: userFiles.Tree = new Map();
-  for (const [path, entry] of installed) {
+  for (const [path, entry] of withoutCompiledCode(installed)) {
     if (/^[^/]+\.(dist|egg)-info\/entry_points\.txt$/.test(path)) {
       // On Windows, pip makes programs of them.
       for (const [command, script] of launchers(textOf(await entry.read())))
@@ -64,17 +58,6 @@ async function portable(installed: userFiles.Tree): Promise<userFiles.Tree> {
     } else tree.set(path, path.startsWith('bin/') ? withOurInterpreter(entry) : entry);
   }
   return tree;
-}
-
-/** Yields the files without those that are compiled for another machine. */
-function* withoutCompiledCode(tree: userFiles.Tree): Generator<[string, userFiles.Entry]> {
-  for (const [path, entry] of tree) {
-    if (EXTENSION_MODULE.test(path)) {
-      // Many packages have the same module in Python, or do without it after an ImportError.
-      const source = path.replace(EXTENSION_MODULE, '.py');
-      if (!tree.has(source)) yield [source, userFiles.entryOf(MISSING_EXTENSION)];
-    } else if (LINKED_MODULE.test(path) || !SHARED_LIBRARY.test(path)) yield [path, entry];
-  }
 }
 
 /** @throws Error if the files at the top of a directory show that it would not give the intended libraries. */
@@ -92,11 +75,3 @@ function checkTop(names: readonly string[]): void {
     wheels.set(project, name);
   }
 }
-
-/** cli/src/check/installed.ts recognizes it in images by its first words. */
-const MISSING_EXTENSION = `raise ImportError(
-    f"{__name__} is compiled for another machine, so it cannot be loaded; "
-    '"npx backtab check" says whether a package has it built in, or else link it into the interpreter with a recipe',
-    name=__name__,
-)
-`;

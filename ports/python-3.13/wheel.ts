@@ -1,6 +1,7 @@
 /** Lays out a wheel as `pip install --target` does. */
 import { binary, bytesOf, textOf, userFiles } from 'backtab/server';
 import { supportOf } from './built-in.ts';
+import { withoutCompiledCode } from './compiled-code.ts';
 import { readZip } from './zip.ts';
 
 const VERSION = [3, 13, 5];
@@ -32,7 +33,7 @@ export async function wheelTree(bytes: Uint8Array, name: string): Promise<userFi
   const stem = folder.replace('.dist-info/WHEEL', '');
   const textIn = async (file: string): Promise<string> =>
     textOf((await members.get(`${stem}.dist-info/${file}`)?.read()) ?? '');
-  await checkCompatibility(stem, await textIn('WHEEL'), await textIn('METADATA'));
+  const isPure = await checkCompatibility(stem, await textIn('WHEEL'), await textIn('METADATA'));
   const tree: userFiles.Tree = new Map();
   for (const [path, entry] of members) {
     if (!userFiles.staysBelow(path))
@@ -44,7 +45,8 @@ export async function wheelTree(bytes: Uint8Array, name: string): Promise<userFi
   }
   for (const [command, script] of launchers(await textIn('entry_points.txt')))
     tree.set(`bin/${command}`, userFiles.entryOf(script));
-  return tree;
+  // A pure wheel runs on any machine, so its shared libraries are data.
+  return isPure ? tree : withoutCompiledCode(tree);
 }
 
 /** A script whose first line names any Python, with the node's in its place. */
@@ -100,7 +102,8 @@ function fields(text: string, key: string): string[] {
   return Array.from(matches, ([, value = '']) => value.trim());
 }
 
-async function checkCompatibility(stem: string, wheel: string, metadata: string): Promise<void> {
+/** Resolves to whether the wheel is of pure Python. */
+async function checkCompatibility(stem: string, wheel: string, metadata: string): Promise<boolean> {
   const [format = '1.0'] = fields(wheel, 'Wheel-Version');
   if (Number.parseInt(format, 10) > 1) {
     throw refusal(
@@ -116,7 +119,7 @@ async function checkCompatibility(stem: string, wheel: string, metadata: string)
   if (!tags.some((each) => COMPATIBLE.test(each))) {
     if (tag.endsWith('-none-any')) throw otherVersion(tag);
     const { isBuiltIn, elsewhere } = await supportOf(stem);
-    if (isBuiltIn) return;
+    if (isBuiltIn) return false;
     const remedy = elsewhere
       ? `use ${elsewhere}, which has it`
       : 'use a wheel that ends in none-any.whl, or link its extension into the interpreter with a recipe';
@@ -126,6 +129,7 @@ async function checkCompatibility(stem: string, wheel: string, metadata: string)
   }
   const [required = ''] = fields(metadata, 'Requires-Python');
   if (!required.split(',').every(isSatisfied)) throw otherVersion(`Python ${required}`);
+  return true;
 }
 
 /** Compares this version with a clause such as `>=3.9`. Like pip, it ignores one that it cannot read. */
