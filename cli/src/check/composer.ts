@@ -64,12 +64,10 @@ export function checkComposer(
     }
     if (version !== undefined) {
       const needs = some(unmet.map(({ by, range }) => `${by} needs ${range.text}`));
-      return {
-        status: 'conflict',
-        name,
-        version,
-        detail: `${needs}; use releases that allow this version`,
-      };
+      const remedy = unmet.some(({ by }) => by === root.file)
+        ? 'allow this version if the code runs on it, or use a release that does'
+        : 'run "composer update" for releases that allow this version';
+      return { status: 'conflict', name, version, detail: `${needs}; ${remedy}` };
     }
     const users = some(demands.map(({ by }) => by));
     const possible = name.replace('ext-', 'symfony/polyfill-');
@@ -116,6 +114,10 @@ export function checkComposer(
         version,
         detail: `${by} conflicts with ${range.text}; use another release of it`,
       });
+  }
+  if (findings.length + unchecked.length + locked.length === 0) {
+    const detail = 'it requires nothing; add the extensions that the code uses to "require"';
+    findings.push({ status: 'unknown', name: root.file, detail });
   }
   const php = pretended.get('php');
   if (

@@ -15,7 +15,7 @@ const EXTENSION_MODULE = /\.(cpython-\d+t?-[\w-]+\.so|abi3(-[\w-]+)?\.so|cp\d+t?
 const SHARED_LIBRARY = /\.(so(\.\d+)*|dylib|dll|pyd)$/;
 const METADATA = /^([^/]+\.(?:dist-info(?=\/METADATA)|egg-info(?=\/PKG-INFO)))\/[^/]+$/;
 
-/** What the package puts into an image in place of an extension; see ports/python-3.13/packages.ts. */
+/** What the package puts into an image in place of an extension; see ports/python-3.13/compiled-code.ts. */
 const STUB = /^raise ImportError\(\s+f"\{__name__\} is compiled for another machine/;
 const LONGEST_STUB = 1000;
 
@@ -40,6 +40,7 @@ export function checkInstalled(roots: readonly Root[], builtIn: BuiltIn): Outcom
     const wheels = [...files].filter(([path]) => before === undefined && /^[^/]+\.whl$/.test(path));
     ofFiles.push(
       ...(before === undefined ? sourceArchives(files) : hiddenBy(before, files, builtIn)),
+      ...editables(files),
     );
     return [
       ...releasesIn(files, builtIn),
@@ -67,6 +68,18 @@ function sourceArchives(files: FileTree): Finding[] {
       name,
       detail:
         'it is not a wheel, so Python will not start; install the libraries into a directory, and give that',
+    }));
+}
+
+/** Such a library is only a link to a folder of the user's machine. */
+function editables(files: FileTree): Finding[] {
+  return [...files.keys()]
+    .filter((path) => /^[^/]+\.dist-info\/direct_url\.json$/.test(path))
+    .filter((path) => /"editable":\s*true/.test(textOf(files, path)))
+    .map((path) => ({
+      status: 'unknown',
+      name: normalized(path.replace(/-.*/, '')),
+      detail: 'it is editable, so its code is not here; install it without -e, unless it is in app',
     }));
 }
 

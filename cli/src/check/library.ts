@@ -26,3 +26,14 @@ export function codeOfWheels(files: readonly string[]): Code {
   if (pure.length === 0) return wheels.length === 0 ? 'unknown' : 'compiled';
   return pure.length === wheels.length ? 'pure' : 'optional';
 }
+
+/** Groups releases or demands by their library. */
+export function byName<T extends { readonly name: string }>(items: readonly T[]): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    const group = groups.get(item.name) ?? [];
+    groups.set(item.name, group);
+    group.push(item);
+  }
+  return groups;
+}

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readToml, type Value } from './documents.ts';
 import { holds, normalized, type Environment } from './markers.ts';
-import type { PythonProject } from './python-project.ts';
+import { partName, type PythonProject } from './python-project.ts';
 import { allows, poetryRange, pythonRange } from './ranges.ts';
 import { parseRequirement, pythonDemand, type Demand, type Requirement } from './requirement.ts';
 import { addRequirements, beside, type AddLocal } from './requirements-file.ts';
@@ -15,6 +15,18 @@ const COMPILERS = /^(cffi|cython|maturin|meson|nanobind|pybind11|scikit.build|se
 export interface Parts {
   readonly extras: readonly string[];
   readonly groups: readonly string[];
+}
+
+/** An extra or a group. Several tables can have one of the same name. */
+interface Part {
+  readonly name: string;
+  readonly add: () => void;
+}
+
+function partsOf(entries: readonly [string, Value][], add: (value: Value) => void): Part[] {
+  return entries
+    .filter(([, value]) => value.exists)
+    .map(([name, value]) => ({ name: normalized(name), add: () => add(value) }));
 }
 
 /** Whether a file lists a project's libraries, and does not only configure tools. */
@@ -77,6 +89,8 @@ export class Pyproject {
   readonly #poetry: Value;
   readonly #uv: Value;
   readonly #name: string;
+  /** Poetry's projects have markers such as `extra == "gpu"` in their own dependencies. */
+  readonly #environment: { version: string; extras: string[] };
 
   constructor(project: PythonProject, document: Value) {
     this.#project = project;
@@ -84,25 +98,26 @@ export class Pyproject {
     this.#poetry = document.at('tool', 'poetry');
     this.#uv = document.at('tool', 'uv');
     this.#name = normalized(document.at('project', 'name').text());
+    this.#environment = { version: project.version, extras: [] };
   }
 
   /** All parts that it has. */
   get parts(): Parts {
-    const namesOf = (entries: [string, Value][]): string[] => [
-      ...new Set(entries.map(([name]) => name)),
-    ];
+    const namesOf = (parts: Part[]): string[] => [...new Set(parts.map(({ name }) => name))];
     return { extras: namesOf(this.#extras()), groups: namesOf(this.#groups()) };
   }
 
   /** Adds the main dependencies, and those of these parts. */
   add({ extras, groups }: Parts): void {
-    if (this.#isNew('main')) this.#addMain();
+    this.#environment.extras.push(...extras);
+    if (this.#isNew('project')) this.#addMain();
     for (const extra of extras) this.#addExtra(extra);
     for (const group of groups) this.#addGroup(group);
   }
 
-  #isNew(...key: string[]): boolean {
-    return this.#project.isNew(realpathSync(this.#document.file), ...key);
+  #isNew(kind: 'project' | 'extra' | 'group', part = ''): boolean {
+    this.#project.chosen.add(partName(kind, this.#name, part));
+    return this.#project.isNew(realpathSync(this.#document.file), kind, part);
   }
 
   #addMain(): void {
@@ -176,71 +191,61 @@ export class Pyproject {
     return listed('members').filter((each) => !excluded.includes(each));
   }
 
-  #extras(): [string, Value][] {
+  #extras(): Part[] {
+    const dynamic = this.#document.at('tool', 'setuptools', 'dynamic', 'optional-dependencies');
     return [
-      this.#document.at('project', 'optional-dependencies'),
-      this.#poetry.at('extras'),
-      this.#document.at('tool', 'setuptools', 'dynamic', 'optional-dependencies'),
-    ].flatMap((table) =>
-      table.entries().map(([name, value]): [string, Value] => [normalized(name), value]),
-    );
+      ...partsOf(this.#document.at('project', 'optional-dependencies').entries(), (list) =>
+        this.#addList(list),
+      ),
+      // Poetry's extras have only names. The versions and markers are with its other dependencies.
+      ...partsOf(this.#poetry.at('extras').entries(), (names) =>
+        this.#addTable(this.#poetry.at('dependencies'), names.texts().map(normalized)),
+      ),
+      ...partsOf(dynamic.entries(), (table) => this.#addFiles(table.at('file'))),
+    ];
   }
 
   #addExtra(extra: string): void {
     if (!this.#isNew('extra', extra)) return;
-    for (const [name, value] of this.#extras()) {
-      if (name !== extra) continue;
-      if (!Array.isArray(value.raw)) this.#addFiles(value.at('file'));
-      // Poetry's extras have only names. The versions and markers are with its other dependencies.
-      else if (
-        this.#poetry
-          .at('extras')
-          .entries()
-          .some(([, each]) => each.raw === value.raw)
-      )
-        this.#addTable(this.#poetry.at('dependencies'), value.texts().map(normalized));
-      else this.#addList(value);
-    }
+    this.#environment.extras.push(extra);
+    for (const { name, add } of this.#extras()) if (name === extra) add();
   }
 
-  #groups(): [string, Value][] {
-    const groups: [string, Value][] = [
-      ...this.#document.at('dependency-groups').entries(),
-      ...this.#document.at('tool', 'pdm', 'dev-dependencies').entries(),
-      ...this.#poetry
-        .at('group')
-        .entries()
-        .filter(([name]) => name !== 'main')
-        .map(([name, group]): [string, Value] => [name, group.at('dependencies')]),
-      ['dev', this.#poetry.at('dev-dependencies')],
-      ['dev', this.#uv.at('dev-dependencies')],
+  #groups(): Part[] {
+    const addList = (list: Value): void => this.#addList(list);
+    const addTable = (table: Value): void => this.#addTable(table);
+    const ofPoetry = partsOf(this.#poetry.at('group').entries(), (group) => {
+      addTable(group.at('dependencies'));
+      for (const name of group.at('include-groups').list()) this.#include(name);
+    });
+    return [
+      ...partsOf(this.#document.at('dependency-groups').entries(), addList),
+      ...partsOf(this.#document.at('tool', 'pdm', 'dev-dependencies').entries(), addList),
+      ...ofPoetry.filter(({ name }) => name !== 'main'),
+      ...partsOf([['dev', this.#poetry.at('dev-dependencies')]], addTable),
+      ...partsOf([['dev', this.#uv.at('dev-dependencies')]], addList),
     ];
-    return groups
-      .filter(([, value]) => value.exists)
-      .map(([name, value]) => [normalized(name), value]);
   }
 
   #addGroup(group: string): void {
     if (!this.#isNew('group', group)) return;
-    for (const [name, value] of this.#groups()) {
-      if (name !== group) continue;
-      if (Array.isArray(value.raw)) this.#addList(value);
-      else this.#addTable(value);
-    }
+    for (const { name, add } of this.#groups()) if (name === group) add();
+  }
+
+  #include(name: Value): void {
+    const group = normalized(name.text());
+    if (group !== 'main' && !this.parts.groups.includes(group))
+      throw name.error(`it includes the group ${group}, which does not exist; correct the name`);
+    this.#addGroup(group);
   }
 
   #addList(list: Value, into: Demand[] = this.#project.demands): void {
     for (const item of list.list()) {
       if (typeof item.raw === 'object' && item.at('include-group').exists) {
-        const group = normalized(item.at('include-group').text());
-        if (!this.parts.groups.includes(group))
-          throw item.error(
-            `it includes the group ${group}, which does not exist; correct the name`,
-          );
-        this.#addGroup(group);
+        this.#include(item.at('include-group'));
         continue;
       }
-      const requirement = item.parsed((text) => parseRequirement(text, this.#project));
+      const requirement = item.parsed((text) => parseRequirement(text, this.#environment));
       if (requirement === undefined) continue;
       if (requirement.name === this.#name)
         for (const extra of requirement.extras) this.#addExtra(extra);
@@ -256,7 +261,7 @@ export class Pyproject {
   #addTable(table: Value, optional?: readonly string[]): void {
     for (const [name, value] of table.entries()) {
       if (name === 'python') continue;
-      for (const each of poetryRequirements(name, value, this.#project))
+      for (const each of poetryRequirements(name, value, this.#environment))
         if (optional?.includes(each.name) ?? !each.isOptional)
           this.#addRequirement(each, this.#project.demands);
     }

@@ -2,6 +2,11 @@
 import type { Finding } from './findings.ts';
 import type { Demand } from './requirement.ts';
 
+/** The name of a project, or of one of its extras or groups, in the markers of `uv.lock`. */
+export function partName(kind: 'project' | 'extra' | 'group', project: string, part = ''): string {
+  return [kind, project.length, project, part].filter(Boolean).join('-');
+}
+
 /** The readers of `requirements.txt` and `pyproject.toml` fill it, and follow each other's references. */
 export class PythonProject {
   /** That of the built-in Python, for markers. */
@@ -13,6 +18,8 @@ export class PythonProject {
   readonly overrides: Demand[] = [];
   /** What could not be followed. */
   readonly gaps: Finding[] = [];
+  /** The {@link partName} of all that was added. */
+  readonly chosen = new Set<string>();
   readonly #seen = new Set<string>();
 
   constructor(version: string) {

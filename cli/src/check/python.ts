@@ -2,7 +2,7 @@
 import { join, relative } from 'node:path';
 import type { BuiltIn } from './built-in.ts';
 import { fullRemedy, some, type Finding, type Outcome } from './findings.ts';
-import { codeOfWheels, type Code, type Release } from './library.ts';
+import { byName, codeOfWheels, type Code, type Release } from './library.ts';
 import type { PythonProject } from './python-project.ts';
 import { allows, anyVersion, overlap, pythonRange } from './ranges.ts';
 import { parseRequirement, PYTHON, type Demand } from './requirement.ts';
@@ -95,16 +95,6 @@ function collect(
     else if (!isInstalled) queue.push(...wellKnownNeeds(demand, limitsOf(name), project));
   }
   return all;
-}
-
-function byName<T extends { readonly name: string }>(items: readonly T[]): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(item.name) ?? [];
-    groups.set(item.name, group);
-    group.push(item);
-  }
-  return groups;
 }
 
 function wellKnownNeeds(

@@ -4,11 +4,14 @@ import { test } from 'node:test';
 import { zipSync } from 'fflate';
 import { linesOf, verdictOf } from './findings.ts';
 import {
+  BINARY,
   installed,
   plain,
+  PURE,
   reportsFor,
   samples,
   statusesFor,
+  uvPackage,
   type Files,
   type Settings,
 } from './testing.ts';
@@ -70,6 +73,61 @@ test('a workspace of uv is checked from its root and from a member', async () =>
   };
   for (const path of ['.', 'apps/shop'])
     assert.deepEqual(await statusesFor(files, { path }), await statusesFor(samples.uv));
+});
+
+test('uv.lock has the releases of the chosen parts, if parts exclude each other', async () => {
+  const engine = (version: string, marker: string): string =>
+    `{ name = "engine", version = "${version}", marker = "${marker}" }`;
+  const [fast, old] = ['extra-7-my-shop-fast', 'group-7-my-shop-old'];
+  const files = {
+    'pyproject.toml': `project = { name = "My_Shop", dependencies = ["web"], optional-dependencies.fast = [] }
+dependency-groups.old = []`,
+    'uv.lock': [
+      'version = 1',
+      'conflicts = [[{ package = "my-shop", extra = "fast" }, { package = "my-shop", group = "old" }]]',
+      '[[package]]\nname = "my-shop"\nsource.virtual = "."\ndependencies = [{ name = "web" }]',
+      uvPackage('engine', '1', []),
+      uvPackage('engine', '2', [BINARY]),
+      uvPackage('engine', '3', [BINARY, PURE]),
+      uvPackage('web', '1', [PURE]),
+      `dependencies = [${engine('1', `extra == '${old}'`)}, ${engine('2', `extra == '${fast}'`)},`,
+      `${engine('3', `extra != '${old}' and extra != '${fast}'`)}]`,
+    ].join('\n'),
+  };
+  assert.deepEqual(await statusesFor(files), { engine: 'optional' });
+  assert.deepEqual(await statusesFor(files, { extras: ['fast'] }), { engine: 'missing' });
+  assert.deepEqual(await statusesFor(files, { groups: ['old'] }), { engine: 'unknown' });
+  await assert.rejects(reportsFor(files, { extras: ['fast'], groups: ['old'] }), {
+    message: /the extra fast and the group old exclude each other; /,
+  });
+});
+
+test("Poetry's groups and extras can include others", async () => {
+  const files = {
+    'pyproject.toml': `[tool.poetry]
+dependencies.web = { version = "*", extras = ["all", "added", "elsewhere"] }
+dependencies.torch = { version = "*", markers = "extra == 'gpu'" }
+extras.gpu = ["torch"]
+group.dev.include-groups = ["Unit_Tests", "main"]
+group.unit-tests = { include-groups = ["dev"], dependencies.numpy = "*" }`,
+    'poetry.lock': `[[package]]
+name = "web"
+version = "1"
+files = [{ file = "web-1-${PURE}.whl" }]
+dependencies.orjson = { version = "*", optional = true, markers = 'extra == "fast"' }
+extras = { all = ["web[fast]"], fast = ["orjson (>=3)"], added = ["a"], elsewhere = ["a ; os_name == 'nt'"] }
+[[package]]
+name = "web"
+version = "2"
+python-versions = ">=3.14"`,
+  };
+  const main = { orjson: 'missing', 'web[added]': 'unchecked' };
+  assert.deepEqual(await statusesFor(files), main);
+  assert.deepEqual(await statusesFor(files, { extras: ['gpu'], groups: ['dev'] }), {
+    ...main,
+    numpy: 'missing',
+    torch: 'missing',
+  });
 });
 
 test("Poetry's tables and its lock file", async () => {
@@ -217,6 +275,25 @@ test('a project does not pass because its libraries were overlooked', async () =
   });
   const cases: [Files, Record<string, string>][] = [
     [project('dependencies = []'), {}],
+    [project('dependancies = ["numpy"]'), { 'pyproject.toml': 'unknown' }],
+    [{ 'composer.json': '{"requires": {"ext-a": "*"}}' }, { 'composer.json': 'unknown' }],
+    [
+      { ...installed('a', '1'), 'a-1.dist-info/direct_url.json': '{"dir_info":{"editable":true}}' },
+      { a: 'unknown' },
+    ],
+    [
+      {
+        ...project('dependencies = ["b[c]"]'),
+        ...lock(
+          'b',
+          `source.editable = "b"
+optional-dependencies.c = [{ name = "pillow" }]
+metadata.requires-dist = [{ name = "pillow", marker = "extra == 'c'", specifier = ">=12" }]`,
+        ),
+        'b/pyproject.toml': 'project.requires-python = ">=3.14"',
+      },
+      { pillow: 'conflict', Python: 'conflict' },
+    ],
     [{ ...project(''), 'requirements/base.txt': 'numpy' }, { 'pyproject.toml': 'unknown' }],
     [
       {

@@ -154,12 +154,16 @@ function pythonReport(file: string, choices: Choices, checked: readonly string[]
     const others = readdirSync(dirname(file)).filter(
       (name) => otherFormats.has(name) || /requirements/i.test(name),
     );
+    const lists = [document.at('project'), document.at('tool', 'poetry')];
     const isCovered = checked.some((each) => /\.txt$/i.test(each));
     if ((isEmpty || !declaresLibraries(document)) && others.length > 0 && !isCovered)
       project.addGap(
         file,
         `the libraries seem to be in ${some(others)}; check that, or the directory that uv installs them into`,
       );
+    // The key may be misspelled, or in the wrong table.
+    else if (isEmpty && !isCovered && !lists.some((list) => list.at('dependencies').exists))
+      project.addGap(file, '[project] has no "dependencies"; add them, or an empty list');
   } else {
     addRequirements(project, file, localProjects(project));
     if (project.demands.length + project.gaps.length === 0)
@@ -168,7 +172,7 @@ function pythonReport(file: string, choices: Choices, checked: readonly string[]
   const lock = findLock(file);
   const chosen = optionsOf(choices);
   return {
-    ...checkPython(project, lock === undefined ? [] : readLock(lock, builtIn.version), builtIn),
+    ...checkPython(project, lock === undefined ? [] : readLock(lock, project), builtIn),
     files: lock === undefined ? [file] : [file, lock],
     builtIn,
     skipped: parts.filter((each) => !chosen.includes(each)),

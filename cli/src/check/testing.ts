@@ -119,14 +119,17 @@ export function installed(
   };
 }
 
-const uvPackage = (name: string, version: string, tags: string[], rest = ''): string => `
+/** An entry of `uv.lock`, with a wheel for each tag. */
+export const uvPackage = (name: string, version: string, tags: string[], rest = ''): string => `
 [[package]]
 name = "${name}"
 version = "${version}"
 source = { registry = "https://example.com/simple" }
 wheels = [${tags.map((tag) => `{ url = "https://example.com/a-${version}-${tag}.whl" }`).join()}]
 ${rest}`;
-const [PURE, BINARY] = ['py3-none-any', 'cp313-cp313-manylinux_2_17_x86_64'];
+
+/** Tags of wheels. */
+export const [PURE, BINARY] = ['py3-none-any', 'cp313-cp313-manylinux_2_17_x86_64'];
 
 /** A project of each kind that uses most of its format. The fuzzer starts from them too. */
 export const samples = {
