@@ -158,6 +158,74 @@ test('the extensions do their work', async () => {
   assert.deepEqual(output.split('\n'), Object.keys(cases));
 });
 
+/** Checks what each PHP expression gives: its bytes as Latin-1, or `false`. */
+async function assertBytes(cases: Record<string, string | false>): Promise<void> {
+  const expressions = Object.keys(cases);
+  const code = `
+    function filtered($filter, $text) {
+      stream_filter_append($file = fopen('php://output', 'w'), "convert.iconv.$filter");
+      ob_start();
+      foreach (str_split($text, 3) as $part) fwrite($file, $part);
+      fclose($file);
+      return ob_get_clean();
+    }
+    $all = @[${expressions.join(',')}];
+    echo json_encode(array_map(fn ($x) => $x === false ? $x : mb_convert_encoding($x, 'UTF-8', 'latin1'), $all));`;
+  const results = JSON.parse(await printed(code)) as unknown[];
+  assert.deepEqual(Object.fromEntries(expressions.map((each, i) => [each, results[i]])), cases);
+}
+
+test('iconv fails for a missing character, or drops or replaces it as its suffixes say', async () => {
+  const text = `'“Łódź” – 5 €… ﬁß*日'`;
+  await assertBytes({
+    [`iconv('UTF-8', 'ISO-8859-1', ${text})`]: false,
+    [`iconv('UTF-8', 'ISO-8859-1//IGNORE', ${text})`]: 'ód  5  ß*',
+    [`iconv('UTF-8', 'ASCII//TRANSLIT', ${text})`]: '"Lodz" - 5 EUR... fiss*?',
+    [`iconv('UTF-8', 'windows-1252//translit', ${text})`]: '\x93Lódz\x94 \x96 5 \x80\x85 fiß*?',
+    "iconv('UTF-8', 'ASCII//IGNORE//TRANSLIT', \"e\\u{301}\\xff日\")": 'e?',
+    "iconv('UTF-8', 'ASCII//TRANSLIT//IGNORE', \"é\\xff日\")": 'e?',
+    "iconv('UTF-8', 'ASCII//TRANSLIT', \"é\\xff\")": false,
+    "iconv('UTF-8//IGNORE', 'latin1//', 'é*')": 'é*',
+    "iconv('UTF-8', 'UTF-8//IGNORE', \"a\\xe2\\x82b\\xff\")": 'ab',
+    "iconv('UTF-8', 'UTF-8//IGNORE', \"a\\xe2\\x82\")": false,
+    "iconv('SJIS', 'UTF-8//IGNORE', \"a\\x87\\x40b\")": 'ab',
+    "iconv('UTF-8', 'UCS-2', '😀')": false,
+    // The missing character is in a block that ends within a character, or that fills the output.
+    "iconv('UTF-8', 'latin1', 'ř.' . str_repeat('é', 999))": false,
+    "iconv('UTF-8', 'ASCII//TRANSLIT', str_repeat('*½', 999))": '* 1/2 '.repeat(999),
+    "filtered('UTF-8.latin1//TRANSLIT', 'é€')": 'éEUR',
+    "iconv('UTF-8', 'GBK', '中')": false,
+    "iconv('UTF-8', 'GBK//IGNORE', '中')": false,
+    'iconv_substr("\\xd6\\xd0a", 0, 1, \'GBK\')': false,
+  });
+});
+
+test('iconv keeps byte orders and shift states, and reads all of GB18030', async () => {
+  const japanese = '\x1b$BF|K\\\x1b(Ba\x1b$BF|\x1b(B';
+  await assertBytes({
+    "iconv('UTF-8', 'UTF-16', 'ab')": '\xff\xfea\0b\0',
+    "filtered('UTF-8.UTF-32', 'ab')": '\xff\xfe\0\0a\0\0\0b\0\0\0',
+    "iconv('UTF-16', 'latin1', \"a\\0\")": 'a',
+    'filtered(\'UTF-16.latin1//TRANSLIT\', "\\xfe\\xff\\0a\\x20\\xac")': 'aEUR',
+    "iconv('UTF-8', 'ISO-2022-JP', '日本a日')": japanese,
+    "filtered('UTF-8.ISO-2022-JP', '日本a日')": japanese,
+    [`iconv('ISO-2022-JP', 'ASCII//TRANSLIT', '${japanese}')`]: '??a?',
+    [`filtered('ISO-2022-JP.SJIS', '${japanese}')`]: '\x93\xfa\x96{a\x93\xfa',
+    "json_encode(iconv('GB18030', 'UTF-8', hex2bin('d6d09439fc368431a4378137a330')))": String.raw`"\u4e2d\ud83d\ude00\ufffd\u2603"`,
+    "json_encode(iconv_strlen(hex2bin('d6d09439fc36'), 'GB18030'))": '2',
+  });
+});
+
+test('DOM writes character references for what an encoding lacks', async () => {
+  const code = `
+    foreach (['windows-1252' => "\\x80", 'GBK' => "\\xd6\\xd0"] as $name => $bytes) {
+      $document = new DOMDocument;
+      $document->loadXML("<?xml version='1.0' encoding='$name'?><a>$bytes*&#x1f600;</a>");
+      echo addcslashes(explode("\\n", $document->saveXML())[1], "\\x80..\\xff");
+    }`;
+  assert.equal(await printed(code), '<a>\\200*&#128512;</a><a>&#20013;*&#128512;</a>');
+});
+
 test("PHP's own web server answers on the option port", async () => {
   const app = { 'index.php': '<?= PHP_SAPI ?>' };
   await using server = await start({ app, args: ['-S', '0.0.0.0:8000'], port: 8000 });

@@ -36,6 +36,8 @@ build() {
 
 programs() {
   compile -fno-exceptions -c "$port/main.cc" -o dispatch.o
-  make -f "$port/program.mk" php.wasm
+  # shellcheck source=../iconv/link.sh
+  . "$ports/iconv/link.sh"
+  make -f "$port/program.mk" "ZEND_EXTRA_LIBS=${iconv_wrapper[*]}" php.wasm
   finish php.wasm
 }

@@ -29,6 +29,7 @@ const plainGroups = [
     every: 1,
     matching: NEEDS_64_BITS,
   },
+  { name: 'iconv', folders: 'ext/iconv', every: 1 },
   { name: 'SQLite', folders: 'ext/{pdo_sqlite,sqlite3}', every: 8 },
   { name: 'PostgreSQL', folders: 'ext/{pdo_pgsql,pgsql}', every: 8, server: 'postgres-18' },
   { name: 'MariaDB', folders: 'ext/{mysqli,pdo_mysql}', every: 8, server: 'mariadb-11' },
