@@ -67,6 +67,7 @@ test("Composer's constraints, where they differ from npm's", () =>
       '>= 8.1, < 8.5',
       '>=8.4.0-RC1',
       '^8.0@dev',
+      '^8.1.2+build',
       '<>8.3',
       '8.4.x-dev',
     ],

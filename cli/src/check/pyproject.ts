@@ -64,12 +64,15 @@ export function poetryRequirements(
   return value.oneOrMore().flatMap((each) => {
     const base = { name: normalized(name), extras: [], isOptional: false };
     if (typeof each.raw === 'string') return { ...base, range: each.parsed(poetryRange) };
+    // Here `3.13` stands for all its releases.
     const python = each
       .at('python')
-      .parsed((text) => poetryRange(text.replace(/^\d+\.\d+$/, '$&.*')));
+      .parsed((text) =>
+        poetryRange(text.replaceAll(/(?<=^|\|)[\s=]*(\d+\.\d+)\s*(?=$|\|)/g, '$1.*')),
+      );
     const applies =
       allows(python, environment.version) &&
-      ['', 'linux'].includes(each.at('platform').text()) &&
+      includesLinux(each.at('platform').text()) &&
       each.at('markers').parsed((marker) => holds(marker, environment));
     if (!applies) return [];
     return {
@@ -80,6 +83,15 @@ export function poetryRequirements(
       isOptional: each.at('optional').raw === true,
     };
   });
+}
+
+/** Reads Poetry's `platform`, such as `linux || darwin` or `!=win32`. */
+function includesLinux(platforms: string): boolean {
+  const isTrue = (clause: string): boolean => /^(=*linux|\*?|!=(?!linux$).*)$/.test(clause);
+  return platforms
+    .replaceAll(/\s/g, '')
+    .split(/\|+/)
+    .some((each) => each.split(',').every(isTrue));
 }
 
 /** One file. Its methods throw a ToolError with the key of what is wrong. */
@@ -142,7 +154,6 @@ export class Pyproject {
     // It is Poetry's name for the main dependencies.
     this.#addTable(this.#poetry.at('group', 'main', 'dependencies'));
     this.#addList(this.#uv.at('constraint-dependencies'), project.constraints);
-    this.#addList(this.#uv.at('override-dependencies'), project.overrides);
     const isDynamic = document.at('project', 'dynamic').texts().includes('dependencies');
     if (isDynamic && !this.#poetry.at('dependencies').exists) {
       this.#addFiles(
@@ -151,6 +162,23 @@ export class Pyproject {
       );
     } else if (listed.list().length === 0)
       for (const member of this.#members()) localProjects(project)(member, []);
+  }
+
+  /** Adds uv's overrides and exclusions, which count only in the project that is installed. */
+  addOverrides(): void {
+    const { overrides, excluded } = this.#project;
+    // A table limits an entry to one library's dependencies. Only the lock file shows its effect.
+    const listed = (key: string): Value[] =>
+      this.#uv
+        .at(key)
+        .list()
+        .filter(({ raw }) => typeof raw !== 'object');
+    const nameOf = (item: Value): string => normalized(/[\w.-]+/.exec(item.text())?.[0] ?? '');
+    const items = listed('override-dependencies');
+    for (const item of items) this.#addItem(item, overrides);
+    // An override whose marker is false removes the library.
+    const removed = items.filter((item) => !overrides.some(({ name }) => name === nameOf(item)));
+    for (const item of [...removed, ...listed('exclude-dependencies')]) excluded.add(nameOf(item));
   }
 
   /** Adds the requirements files that a build would read. */
@@ -241,20 +269,18 @@ export class Pyproject {
 
   #addList(list: Value, into: Demand[] = this.#project.demands): void {
     for (const item of list.list()) {
-      if (typeof item.raw === 'object' && item.at('include-group').exists) {
+      if (typeof item.raw === 'object' && item.at('include-group').exists)
         this.#include(item.at('include-group'));
-        continue;
-      }
-      const requirement = item.parsed((text) => parseRequirement(text, this.#environment));
-      if (requirement === undefined) continue;
-      if (requirement.name === this.#name)
-        for (const extra of requirement.extras) this.#addExtra(extra);
-      else
-        this.#addRequirement(
-          { ...requirement, location: requirement.location ?? this.#sourceOf(requirement.name) },
-          into,
-        );
+      else this.#addItem(item, into);
     }
+  }
+
+  #addItem(item: Value, into: Demand[]): void {
+    const requirement = item.parsed((text) => parseRequirement(text, this.#environment));
+    if (requirement === undefined) return;
+    const { name, extras, location = this.#sourceOf(name) } = requirement;
+    if (name === this.#name) for (const extra of extras) this.#addExtra(extra);
+    else this.#addRequirement({ ...requirement, location }, into);
   }
 
   /** @param optional - The optional dependencies to add, in place of all that are not optional. */

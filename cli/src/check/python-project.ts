@@ -16,6 +16,8 @@ export class PythonProject {
   readonly constraints: Demand[] = [];
   /** They replace all other ranges for a library. */
   readonly overrides: Demand[] = [];
+  /** The libraries that uv does not install, even if one needs them. */
+  readonly excluded = new Set<string>();
   /** What could not be followed. */
   readonly gaps: Finding[] = [];
   /** The {@link partName} of all that was added. */

@@ -42,8 +42,9 @@ export function checkPython(
   for (const needed of all.values()) {
     const finding = judge.findingOf(needed);
     if (finding !== undefined) findings.push(finding);
+    // The dependencies of a library that never loads do not matter.
     const isOpen =
-      finding === undefined || finding.status === 'optional' || builtIn.supported.has(needed.name);
+      finding === undefined || (finding.status === 'optional' && !compiled.has(needed.name));
     if (isOpen && !isInstalled && needed.release === undefined && needed.name !== PYTHON)
       unchecked.push(needed.name);
   }
@@ -84,6 +85,7 @@ function collect(
   const queue = [...project.demands];
   for (const demand of queue) {
     const { name } = demand;
+    if (project.excluded.has(name)) continue;
     const needed = all.get(name) ?? begin(demand);
     all.set(name, needed);
     needed.demands.push(overrides.has(name) ? { ...demand, range: anyVersion } : demand);

@@ -63,7 +63,7 @@ export function composerRange(text: string): Range {
     if (given.startsWith('dev-')) return '<0';
     const version =
       given
-        .replace(/@(stable|rc|beta|alpha|dev)$/i, '')
+        .replace(/\+.*|@(stable|rc|beta|alpha|dev)$/i, '')
         .replace(
           /(?<=[\dx*])[._-]?(stable|beta|b|rc|alpha|a|patch|pl|p|dev)([.-]?\d+)*(-dev)?$/i,
           '',

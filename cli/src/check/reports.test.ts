@@ -141,6 +141,16 @@ test("Poetry's tables and its lock file", async () => {
   });
 });
 
+test('the libraries that uv leaves out are no problem', async () => {
+  const text = `project.dependencies = ["numpy", "scipy", "pillow>=12"]
+[tool.uv]
+exclude-dependencies = ["NumPy", { package.name = "a", dependencies = ["pillow"] }]
+override-dependencies = ["scipy; os_name == 'nt'", "pillow<1; os_name == 'nt'", "pillow<12"]`;
+  assert.deepEqual(await statusesFor({ 'pyproject.toml': text }), { pillow: 'built in' });
+  const nested = { ...listing('./a'), 'a/pyproject.toml': text };
+  assert.equal((await statusesFor(nested))['numpy'], 'missing');
+});
+
 test('what only a build knows is unknown, unless it comes from a file', async () => {
   const head = '[project]\nname = "a"\ndynamic = ["dependencies"]\n';
   assert.deepEqual(await statusesFor({ 'pyproject.toml': head }), { 'pyproject.toml': 'unknown' });
@@ -168,7 +178,7 @@ test('without a lock file, only well-known dependencies are found, and the rest 
     assert.equal((await statusesFor(listing(text)))['pydantic-core'], status, text);
   const verdicts = async (text: string): Promise<string[]> =>
     (await reportsFor(listing(text))).map(verdictOf);
-  assert.deepEqual(await verdicts('pillow'), ['fits']);
+  assert.deepEqual(await verdicts('pillow\npsycopg'), ['fits']);
   assert.deepEqual(await verdicts(''), ['undecided']);
   assert.deepEqual(await verdicts('pillow\nunheard-of'), ['undecided']);
 });
@@ -325,6 +335,15 @@ metadata.requires-dist = [{ name = "pillow", marker = "extra == 'c'", specifier 
     ],
     [listing('pillow @ file:///pillow-11.1.0.tar.gz'), { pillow: 'built in' }],
     [listing('pillow  # C:\\\nnumpy'), { pillow: 'built in', numpy: 'missing' }],
+    [
+      {
+        'pyproject.toml': `[tool.poetry.dependencies]
+numpy = { platform = "darwin || linux", python = "3.12 || 3.13" }
+scipy = { platform = "!=win32, != darwin" }
+torch = { platform = "!=linux" }`,
+      },
+      { numpy: 'missing', scipy: 'missing' },
+    ],
     [{ 'pyproject.toml': 'tool.poetry.group.main.dependencies.numpy = "*"' }, { numpy: 'missing' }],
     [
       { 'composer.json': '{"require": {"ext-a": "*"}, "provide": {"ext-a": "*"}}' },

@@ -149,6 +149,7 @@ function pythonReport(file: string, choices: Choices, checked: readonly string[]
       extras: choices.extras.map(normalized),
       groups: choices.groups.map(normalized),
     });
+    pyproject.addOverrides();
     const isEmpty =
       project.gaps.length === 0 && project.demands.every(({ name }) => name === PYTHON);
     const others = readdirSync(dirname(file)).filter(

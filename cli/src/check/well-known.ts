@@ -8,15 +8,17 @@ const words = (text: string): string[] => text.trim().split(/\s+/);
 /** They do not work without their compiled code. */
 export const compiled = new Set(
   words(`
-  apsw argon2-cffi-bindings asyncmy asyncpg bcrypt bitarray blake3 brotli brotlicffi cffi ciso8601
-  cmarkgfm confluent-kafka contourpy cryptography curl-cffi cx-oracle duckdb faiss-cpu fastar fiona gdal gevent
-  granian greenlet grpcio h5py hiredis httptools jiter jq kiwisolver levenshtein libsass lightgbm llvmlite lmdb
-  lupa lxml lz4 mariadb matplotlib mmh3 msgspec mysqlclient netifaces nh3 numba numpy onnxruntime opencv-python
-  opencv-python-headless oracledb orjson pandas pi-heif pikepdf pillow pillow-heif polars psutil psycopg-binary
-  psycopg-c psycopg2 psycopg2-binary pyarrow pycairo pycares pycryptodome pycryptodomex pycurl pydantic-core pygit2
-  pyicu pylibmc pymssql pymupdf pynacl pyodbc pypdfium2 pyproj python-ldap pyzmq rasterio regex rignore rpds-py
-  safetensors scikit-image scikit-learn scipy sentencepiece shapely spacy statsmodels tensorflow tiktoken
-  tokenizers torch ujson uvloop uwsgi watchfiles xgboost xmlsec xxhash zopfli zstandard`),
+  apsw argon2-cffi-bindings asyncmy asyncpg av bcrypt bitarray blake3 brotli brotlicffi cffi ciso8601 cmarkgfm
+  confluent-kafka contourpy cramjam cryptography curl-cffi cx-oracle duckdb faiss-cpu fastar fiona gdal gensim
+  gevent granian greenlet grpcio grpcio-tools h5py hiredis httptools jaxlib jiter jq kiwisolver levenshtein libsass
+  lightgbm llvmlite lmdb lupa lxml lz4 mariadb matplotlib mmh3 msgspec mysqlclient netifaces nh3 numba numexpr numpy
+  onnxruntime opencv-contrib-python opencv-python opencv-python-headless oracledb orjson ormsgpack pandas pi-heif
+  pikepdf pillow pillow-avif-plugin pillow-heif pillow-simd polars psutil psycopg-binary psycopg-c psycopg2
+  psycopg2-binary pyarrow pyaudio pycairo pycares pycryptodome pycryptodomex pycurl pydantic-core pygame pygit2
+  pyicu pylibmc pymssql pymupdf pynacl pyodbc pypdfium2 pyproj python-ldap python-rapidjson pywin32 pywinpty pyzmq
+  rasterio regex rignore rpds-py safetensors scikit-image scikit-learn scipy selectolax sentencepiece shapely spacy
+  statsmodels tensorflow tiktoken tokenizers torch torchvision ujson uuid-utils uvloop uwsgi watchfiles xgboost
+  xmlsec xxhash zopfli zstandard`),
 );
 
 /** Their compiled code only makes them faster. */
