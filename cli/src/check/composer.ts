@@ -17,6 +17,7 @@ interface Link {
 /**
  * Judges the project's platform packages, and those of the packages in its lock file.
  *
+ * @param lock - `composer.lock`, or the `installed.json` of the folder `vendor`.
  * @param withDev - Whether `require-dev` counts.
  * @throws ToolError
  */
@@ -26,9 +27,7 @@ export function checkComposer(
   withDev: boolean,
   builtIn: BuiltIn,
 ): Outcome {
-  const locked = ['packages', ...(withDev ? ['packages-dev'] : [])].flatMap(
-    (key) => lock?.at(key).list() ?? [],
-  );
+  const locked = lock === undefined ? [] : packagesOf(lock, withDev);
   const linksOf = (...keys: string[]): Link[] =>
     [root, ...locked].flatMap((each) =>
       keys.flatMap((key) => platformLinks(each, key, each === root)),
@@ -128,6 +127,15 @@ export function checkComposer(
     findings.push({ status: 'unknown', name: 'config.platform.php', detail });
   }
   return { findings, unchecked };
+}
+
+function packagesOf(lock: Value, withDev: boolean): Value[] {
+  // The `installed.json` of Composer 1 is only a list.
+  if (Array.isArray(lock.raw)) return lock.list();
+  const packages = lock.at('packages').list();
+  if (withDev) return [...packages, ...lock.at('packages-dev').list()];
+  const ofDev = lock.at('dev-package-names').texts();
+  return packages.filter((each) => !ofDev.includes(each.at('name').text()));
 }
 
 function platformLinks(description: Value, key: string, isRoot: boolean): Link[] {

@@ -231,6 +231,25 @@ test('composer.json and its lock file', async () => {
   });
 });
 
+test('without composer.lock, the installed packages count', async () => {
+  const packages = ['a', 'b'].map((name) => ({
+    name: `x/${name}`,
+    require: { [`ext-${name}`]: '*' },
+  }));
+  const statuses = (list: object, groups: string[] = []): Promise<object> =>
+    statusesFor(
+      {
+        'composer.json': '{"require": {"x/a": "*"}, "config": {"vendor-dir": "lib"}}',
+        'lib/composer/installed.json': JSON.stringify(list),
+      },
+      { groups },
+    );
+  const current = { packages, 'dev-package-names': ['x/b'] };
+  assert.deepEqual(await statuses(current), { 'ext-a': 'missing' });
+  for (const all of [await statuses(current, ['dev']), await statuses(packages)])
+    assert.deepEqual(all, { 'ext-a': 'missing', 'ext-b': 'missing' });
+});
+
 test('installed libraries are judged by their modules and their metadata', async () => {
   const so = (stem: string): Files => ({ [`${stem}.cpython-313-x86_64-linux-gnu.so`]: '' });
   const guarded = 'try:\n from ._c import x\nexcept ImportError:\n x = 1';

@@ -14,7 +14,7 @@ import { findLock, lockNames, readLock } from './python-locks.ts';
 import { PythonProject } from './python-project.ts';
 import { checkPython } from './python.ts';
 import { PYTHON } from './requirement.ts';
-import { addRequirements } from './requirements-file.ts';
+import { addRequirements, beside } from './requirements-file.ts';
 
 /** What the user has chosen. */
 export interface Choices extends Parts {
@@ -119,7 +119,14 @@ function phpReport(file: string, { groups, builtInFor }: Choices): Report {
     throw new ToolError(
       `${file} is not a file of Composer; name a requirements.txt, pyproject.toml or composer.json`,
     );
-  const locks = [file.replace(/\.json$/i, '.lock')].filter(existsSync);
+  // The archives of many applications have their libraries, and no lock file.
+  const vendor = root.at('config', 'vendor-dir').text() || 'vendor';
+  const locks = [
+    file.replace(/\.json$/i, '.lock'),
+    beside(file, `${vendor}/composer/installed.json`),
+  ]
+    .filter(existsSync)
+    .slice(0, 1);
   const builtIn = builtInFor('PHP', dirname(file));
   const withDev = groups.includes('dev');
   const hasDev = root.at('require-dev').entries().length > 0;
