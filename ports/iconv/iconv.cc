@@ -104,9 +104,9 @@ struct Encoding {
   explicit Encoding(const char* text) : name(text), stateless(name) {
     if (name.StartsWith("utf16", "ucs2")) unit = 2;
     if (name.StartsWith("utf32", "ucs4", "wchart")) unit = 4;
-    if (name == "utf16") stateless = Name("utf16le");
-    if (name == "utf32") stateless = Name("utf32le");
-    if (name == "ucs2") stateless = Name("ucs2le");
+    if (name == "utf16") stateless = Name("utf16be");
+    if (name == "utf32") stateless = Name("utf32be");
+    if (name == "ucs2") stateless = Name("ucs2be");
     if (name == "ucs4") stateless = Name("ucs4be");
     has_open_byte_order = unit > 1 && name != stateless.text();
     if (has_shifts) stateless = Name("eucjp");
@@ -191,7 +191,7 @@ class Converter {
     }
     while (in.left > 0) {
       const char* checked_end = in.next;
-      if (!from_.has_shifts && !to_.has_shifts && !owes_mark_) {
+      if (!from_.has_shifts && !to_.has_shifts) {
         const Buffer in_before = in, out_before = out;
         const size_t size = replacement_ ? std::min(in.left, kBlock) : in.left;
         Buffer block{in.next, size};
@@ -228,7 +228,6 @@ class Converter {
   void Restart() {
     from_.shift = to_.shift = kAscii;
     expects_mark_ = from_.has_open_byte_order;
-    owes_mark_ = to_.name == "utf16" || to_.name == "utf32";
   }
 
   // Without a mark, the order stays as it was.
@@ -320,8 +319,6 @@ class Converter {
 
   // Writes all of a short text, or none of it.
   int Write(std::wstring_view text, Buffer& out) {
-    if (owes_mark_ && !out.Append({"\xff\xfe\0\0", to_.unit})) return E2BIG;
-    owes_mark_ = false;
     char bytes[64];
     Buffer draft{bytes, sizeof bytes};
     Shift shift = to_.shift;
@@ -368,7 +365,6 @@ class Converter {
   // A byte of what musl writes for a character that the target lacks. 0 if it lacks none.
   char replacement_ = 0;
   bool expects_mark_ = false;
-  bool owes_mark_ = false;
   iconv_t direct_ = nullptr;
   iconv_t decoder_ = nullptr;
   iconv_t encoder_ = nullptr;

@@ -203,10 +203,11 @@ test('iconv fails for a missing character, or drops or replaces it as its suffix
 test('iconv keeps byte orders and shift states, and reads all of GB18030', async () => {
   const japanese = '\x1b$BF|K\\\x1b(Ba\x1b$BF|\x1b(B';
   await assertBytes({
-    "iconv('UTF-8', 'UTF-16', 'ab')": '\xff\xfea\0b\0',
-    "filtered('UTF-8.UTF-32', 'ab')": '\xff\xfe\0\0a\0\0\0b\0\0\0',
-    "iconv('UTF-16', 'latin1', \"a\\0\")": 'a',
-    'filtered(\'UTF-16.latin1//TRANSLIT\', "\\xfe\\xff\\0a\\x20\\xac")': 'aEUR',
+    "iconv('UTF-8', 'UTF-16', 'ab')": '\0a\0b',
+    "filtered('UTF-8.UTF-32', 'ab')": '\0\0\0a\0\0\0b',
+    "iconv('UTF-16', 'latin1', \"\\0a\")": 'a',
+    "iconv('UTF-8', 'UCS-2', 'a')": '\0a',
+    'filtered(\'UTF-16.latin1//TRANSLIT\', "\\xff\\xfea\\0\\xac\\x20")': 'aEUR',
     "iconv('UTF-8', 'ISO-2022-JP', '日本a日')": japanese,
     "filtered('UTF-8.ISO-2022-JP', '日本a日')": japanese,
     [`iconv('ISO-2022-JP', 'ASCII//TRANSLIT', '${japanese}')`]: '??a?',
