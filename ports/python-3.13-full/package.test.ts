@@ -57,6 +57,18 @@ $2a$05$CCCCCCCCCCCCCCCCCCCCC.E5YPO9kmyuRGyh0XouQYb4YMJKvyOeW
   );
 });
 
+test('argon2-cffi has its usual parallelism, and takes another', async () => {
+  const packages = await debianPythonLibraries('argon2/sid');
+  const code = `
+import argon2
+print(argon2.PasswordHasher().parallelism)
+print(argon2.PasswordHasher(1, 1024, 4, hash_len=16).hash("a", salt=b"saltsalt"))`;
+  assert.equal(
+    await printed({ packages, code }),
+    '4\n$argon2id$v=19$m=1024,t=1,p=4$c2FsdHNhbHQ$zkThqepUPYUbbBv163NABw\n',
+  );
+});
+
 test('SQLite has FTS5, and the standard library its tables', async () => {
   const code = `
 import sqlite3, unicodedata

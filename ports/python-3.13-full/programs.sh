@@ -12,9 +12,9 @@ mkdir -p "$library"
 cp -r "$prefix/lib/python3.13/site-packages" "$library"
 # Python looks for the file before it calls dlopen.
 find "$library" -name '*.so' -exec truncate -s 0 {} +
-cp "$ports/python-3.13-full/find_library.py" "$library"/site-packages/_backtab_find_library.py
+cp "$ports/python-3.13-full/overrides.py" "$library"/site-packages/_backtab_overrides.py
 # By its name, it is read before the .pth files of the user's packages.
-echo 'import _backtab_find_library' >"$library"/site-packages/_backtab_find_library.pth
+echo 'import _backtab_overrides' >"$library"/site-packages/_backtab_overrides.pth
 # pydantic-core imports it. The user's libraries may need a newer one, so this .pth file is read after theirs.
 cp -r "$unpacked/typing-extensions/usr/lib/python3/dist-packages" "$library"/fallback
 echo ../fallback >"$library"/site-packages/backtab_fallback.pth

@@ -57,7 +57,7 @@ export async function pythonResources(image: string): Promise<Resources> {
   const tops = installed.map(
     (path) => /^[^/.]*/.exec(path.slice(SITE_PACKAGES.length).replace(/^[^/]*-.*/, ''))?.[0] ?? '',
   );
-  const findsLibpq = tops.includes('_backtab_find_library');
+  const findsLibpq = tops.includes('_backtab_overrides');
   const wider = Object.fromEntries(
     versions.flatMap(([name, version]) => {
       const range = widerRange(name, version);
