@@ -11,10 +11,15 @@ import { browserSetting } from '../tests/support/settings.ts';
 export async function pageOf(t: TestContext, project: { directory: string }): Promise<Page> {
   const files = await PageServer.start({ directory: project.directory });
   t.after(() => files.stop());
+  return await pageAt(t, files.origin);
+}
+
+/** As {@link pageOf}, for a project that a {@link PageServer} already serves. */
+export async function pageAt(t: TestContext, origin: string): Promise<Page> {
   const fresh = await startFreshBrowser(browserSetting());
   t.after(() => fresh.close());
   const page = await fresh.browser.newPage();
-  await page.goto(files.origin);
+  await page.goto(origin);
   const imports = { backtab: '/node_modules/backtab/shim/dist/index.js' };
   await page.addScriptTag({ type: 'importmap', content: JSON.stringify({ imports }) });
   return page;

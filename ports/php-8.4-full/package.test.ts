@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type * as Php from './server.ts';
 import { ServerProject } from '../../release/servers/testing.ts';
-import { pageOf } from '../package-in-page.ts';
 
 const project = new ServerProject();
 after(() => project[Symbol.dispose]());
@@ -52,13 +51,4 @@ test('curl reaches another node by its name, and a fiber is suspended below it',
     $fiber->resume(1);
     echo $fiber->getReturn();`;
   assert.equal((await run({ network: web.node.network, code })).stdout, 'b1');
-});
-
-test('@backtab/php-8.4-full reads its locales in a page', async (t) => {
-  const page = await pageOf(t, project);
-  const stdout = await page.evaluate(async (entry) => {
-    const php = (await import(entry)) as typeof Php;
-    return (await php.run(`echo Locale::getDisplayLanguage('sv', 'de');`)).stdout;
-  }, '/node_modules/@backtab/php-8.4-full/index.js');
-  assert.equal(stdout, 'Schwedisch');
 });

@@ -7,6 +7,8 @@ import type { PackageStart } from '../../release/servers/stage.ts';
 import { makeImage } from '../../shim/src/nodejs/index.ts';
 import { packageStart as plainStart } from '../php-8.4/package.ts';
 
+const ICU = '/usr/share/icu';
+
 /** The start of `@backtab/php-8.4-full`. */
 export async function packageStart(start: Start): Promise<PackageStart> {
   const plain = await plainStart(start);
@@ -14,5 +16,5 @@ export async function packageStart(start: Start): Promise<PackageStart> {
   const icu = await cachedFile([tar], 'image', async () =>
     (await makeImage(new Uint8Array(readFileSync(tar)))).bytes(),
   );
-  return { ...plain, images: { ...plain.images, '/usr/share/icu': icu } };
+  return { ...plain, images: { ...plain.images, [ICU]: icu }, lazy: [ICU] };
 }

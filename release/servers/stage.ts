@@ -68,6 +68,8 @@ export interface PackageStart extends Start {
   readonly disks?: Readonly<Record<string, string>>;
   /** The paths of images, by mount point. */
   readonly images?: Readonly<Record<string, string>>;
+  /** The mount points of images of which programs read little. A bundle does not download those whole. */
+  readonly lazy?: readonly string[];
   /** The paths of files that only some starts need, by their names in the package. */
   readonly resources?: Readonly<Record<string, string>>;
   /** Whether pages download the program with gzip, whatever their web server does. The package then has it twice. */
@@ -130,7 +132,7 @@ function stageStart(
   const mounted = members(
     Object.entries(images).map(([key, path]) => [
       key,
-      copy(readFileSync(path), `${basename(key)}.img`),
+      copy(readFileSync(path), basename(key) + (start.lazy?.includes(key) ? '.lazy.img' : '.img')),
     ]),
   );
   const resources = members(

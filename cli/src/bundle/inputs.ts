@@ -15,8 +15,11 @@ const SMALL_FILE = 256 << 10;
 /** The stack is not started only to save fewer bytes than this, before compression. */
 const WORTH_RECORDING = 1 << 20;
 
-/** How nodes use a file: they mount it, or read it whole at each start, or perhaps not at all. */
-export type Use = 'mounted' | 'needed' | 'optional';
+/**
+ * How nodes use a file: they mount it, or read it whole at each start, or perhaps not at all. They read so little of a
+ * `lazy` archive that it counts as large at any size.
+ */
+export type Use = 'mounted' | 'lazy' | 'needed' | 'optional';
 
 interface Input {
   readonly path: string;
@@ -37,7 +40,7 @@ export class Inputs {
     if (known) return known.content;
     const content = readFileSync(path);
     const { length } = content;
-    const isLarge = use === 'mounted' && length > SMALL_ARCHIVE;
+    const isLarge = use === 'lazy' || (use === 'mounted' && length > SMALL_ARCHIVE);
     const archive = isLarge ? await LargeArchive.open(content) : undefined;
     const isUnread = use === 'optional' && length >= SMALL_FILE && length <= PART_SIZE;
     this.#all.push({ path, content, archive, isUnread });

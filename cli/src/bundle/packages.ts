@@ -1,6 +1,6 @@
 /** The server packages of a bundle. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { dirname, extname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { PAGE_ENTRY } from '../server-packages.ts';
 import type { Inputs, Use } from './inputs.ts';
 import { addPackageLicenses } from './licenses.ts';
@@ -12,11 +12,12 @@ export const ASSET =
   /new URL\(\s*["'`]\.\/((?:[\w-]+\/)*[^"'`/]+)["'`],\s*import\.meta\.url,?\s*\)/g;
 
 /** The files that `backtab/server` reads for a package. The package may `fetch` others itself, so they need a real URL. */
-const USES: Readonly<Record<string, Use>> = {
-  '.img': 'mounted',
-  '.snapshot': 'optional',
-  '.wasm': 'optional',
-};
+const USES: readonly (readonly [ending: string, use: Use])[] = [
+  ['.lazy.img', 'lazy'],
+  ['.img', 'mounted'],
+  ['.snapshot', 'optional'],
+  ['.wasm', 'optional'],
+];
 
 /** A package's module for pages. */
 export interface PagePackage {
@@ -56,7 +57,8 @@ export async function readPackage(
   const usesRuntime = code.includes('backtab/server');
   for (const asset of assets) {
     const path = join(directory, asset);
-    const use = asset === server || !usesRuntime ? 'needed' : (USES[extname(asset)] ?? 'needed');
+    const [, named = 'needed'] = USES.find(([ending]) => asset.endsWith(ending)) ?? [];
+    const use = asset === server || !usesRuntime ? 'needed' : named;
     // Only the package knows whether a file with such a name is an archive.
     const content = await inputs.add(path, use).catch(() => inputs.add(path, 'needed'));
     site.assets.push({ owner: name, name: asset, content });
