@@ -5,10 +5,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { backtabCommand } from '../../release/installed.ts';
-import { startFreshBrowser } from '../../tests/support/browser.ts';
 import { PageServer } from '../../tests/support/page-server.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
 import { Visitor } from '../../tests/support/visitor.ts';
+import { pageAt } from '../package-in-page.ts';
 import { debianPythonLibraries } from '../testing.ts';
 import type * as module from './server.ts';
 import { FASTAPI, project, python } from './testing.ts';
@@ -16,12 +16,7 @@ import { FASTAPI, project, python } from './testing.ts';
 test('a page runs code after a download of at most 14 MB', async (t) => {
   const files = await PageServer.start({ directory: project.directory });
   t.after(() => files.stop());
-  const fresh = await startFreshBrowser(browserSetting());
-  t.after(() => fresh.close());
-  const page = await fresh.browser.newPage();
-  await page.goto(files.origin);
-  const imports = { backtab: '/node_modules/backtab/shim/dist/index.js' };
-  await page.addScriptTag({ type: 'importmap', content: JSON.stringify({ imports }) });
+  const page = await pageAt(t, files.origin);
   const stdout = await page.evaluate(async (url) => {
     // cast: the package is the bundle of that source.
     const { run } = (await import(url)) as typeof module;
