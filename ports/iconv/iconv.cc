@@ -114,6 +114,14 @@ struct Encoding {
     if (name == "gb18030") stateless = Name("gbk");
   }
 
+  // Whether no character of an East Asian encoding begins with this byte.
+  bool IsStray(uint8_t byte) const {
+    if (name.StartsWith("shiftjis", "sjis", "cp932")) return byte == 0xa0 || byte > 0xfc;
+    if (name == "eucjp" && byte >= 0x80 && byte <= 0xa0) return byte != 0x8e && byte != 0x8f;
+    return byte == 0xff &&
+           name.StartsWith("euc", "gb", "big", "ks", "cp936", "cp949", "cp950", "windows936");
+  }
+
   Name name;
   Name stateless;
   size_t unit = 1;
@@ -264,6 +272,8 @@ class Converter {
         in[1] <= '9') {
       return DecodeLongGb18030(in);
     }
+    // musl would take the next byte with it.
+    if (from_.IsStray(in[0])) return {.size = 1, .error = EILSEQ};
     Decoded decoded{.error = EINVAL};
     while (decoded.error == EINVAL && decoded.size + from_.unit <= in.left)
       decoded = Decode(decoder_, {in.next, decoded.size + from_.unit});
@@ -347,8 +357,9 @@ class Converter {
       bytes[0] = code == L'¥' ? '\\' : '~';
     } else if (code >= 0x80) {
       Buffer euc{bytes, sizeof bytes};
-      if (!Encode(code, euc) || bytes[0] == '\x8e') return false;
-      needed = kKanji;
+      if (!Encode(code, euc)) return false;
+      needed = bytes[0] == '\x8e' ? kKatakana : kKanji;
+      if (needed == kKatakana) bytes[0] = bytes[1];
       for (char& byte : bytes) byte &= 0x7f;
     } else if (shift == kRoman && code > ' ' && code != '\\' && code != '~') {
       needed = kRoman;

@@ -189,6 +189,8 @@ test('iconv fails for a missing character, or drops or replaces it as its suffix
     "iconv('UTF-8', 'UTF-8//IGNORE', \"a\\xe2\\x82b\\xff\")": 'ab',
     "iconv('UTF-8', 'UTF-8//IGNORE', \"a\\xe2\\x82\")": false,
     "iconv('SJIS', 'UTF-8//IGNORE', \"a\\x87\\x40b\")": 'ab',
+    "iconv('SJIS', 'UTF-8//IGNORE', \"a\\xa0A\\xfdB\\xff\")": 'aAB',
+    "iconv('EUC-JP', 'SJIS//IGNORE', \"\\xa0\\xa4\\xa2\")": '\x82\xa0',
     "iconv('UTF-8', 'UCS-2', '😀')": false,
     // The missing character is in a block that ends within a character, or that fills the output.
     "iconv('UTF-8', 'latin1', 'ř.' . str_repeat('é', 999))": false,
@@ -209,6 +211,7 @@ test('iconv keeps byte orders and shift states, and reads all of GB18030', async
     "iconv('UTF-8', 'UCS-2', 'a')": '\0a',
     'filtered(\'UTF-16.latin1//TRANSLIT\', "\\xff\\xfea\\0\\xac\\x20")': 'aEUR',
     "iconv('UTF-8', 'ISO-2022-JP', '日本a日')": japanese,
+    "iconv('UTF-8', 'ISO-2022-JP', 'ｱa')": '\x1b(I1\x1b(Ba',
     "filtered('UTF-8.ISO-2022-JP', '日本a日')": japanese,
     [`iconv('ISO-2022-JP', 'ASCII//TRANSLIT', '${japanese}')`]: '??a?',
     [`filtered('ISO-2022-JP.SJIS', '${japanese}')`]: '\x93\xfa\x96{a\x93\xfa',
