@@ -130,7 +130,7 @@ export function checkComposer(
 }
 
 function packagesOf(lock: Value, withDev: boolean): Value[] {
-  // The `installed.json` of Composer 1 is only a list.
+  // The `installed.json` of Composer 1 is only a list, which does not say what is for development.
   if (Array.isArray(lock.raw)) return lock.list();
   const packages = lock.at('packages').list();
   if (withDev) return [...packages, ...lock.at('packages-dev').list()];

@@ -148,11 +148,7 @@ export class Pyproject {
         file,
         'its build seems to compile an extension; check the directory that uv installs it into',
       );
-    const listed = document.at('project', 'dependencies');
-    this.#addList(listed);
-    this.#addTable(this.#poetry.at('dependencies'));
-    // It is Poetry's name for the main dependencies.
-    this.#addTable(this.#poetry.at('group', 'main', 'dependencies'));
+    this.#addDependencies();
     this.#addList(this.#uv.at('constraint-dependencies'), project.constraints);
     const isDynamic = document.at('project', 'dynamic').texts().includes('dependencies');
     if (isDynamic && !this.#poetry.at('dependencies').exists) {
@@ -160,11 +156,18 @@ export class Pyproject {
         document.at('tool', 'setuptools', 'dynamic', 'dependencies', 'file'),
         document.at('tool', 'hatch', 'metadata', 'hooks', 'requirements_txt', 'files'),
       );
-    } else if (listed.list().length === 0)
+    } else if (document.at('project', 'dependencies').list().length === 0)
       for (const member of this.#members()) localProjects(project)(member, []);
   }
 
-  /** Adds uv's overrides and exclusions, which count only in the project that is installed. */
+  #addDependencies(): void {
+    this.#addList(this.#document.at('project', 'dependencies'));
+    this.#addTable(this.#poetry.at('dependencies'));
+    // It is Poetry's name for the main dependencies.
+    this.#addTable(this.#poetry.at('group', 'main', 'dependencies'));
+  }
+
+  /** Adds uv's overrides and exclusions, which count only in the installed project, or in the root of its workspace. */
   addOverrides(): void {
     const { overrides, excluded } = this.#project;
     // A table limits an entry to one library's dependencies. Only the lock file shows its effect.
@@ -236,6 +239,8 @@ export class Pyproject {
   #addExtra(extra: string): void {
     if (!this.#isNew('extra', extra)) return;
     this.#environment.extras.push(extra);
+    // Their markers can test for it.
+    this.#addDependencies();
     for (const { name, add } of this.#extras()) if (name === extra) add();
   }
 

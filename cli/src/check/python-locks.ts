@@ -69,23 +69,28 @@ function preferring(entries: readonly Value[], preferred: readonly Value[]): Val
 
 /** If parts of a project exclude each other, the markers of `uv.lock` test for them as if they were extras. */
 function chosenParts(lock: Value, project: PythonProject): string[] {
-  const chosen = [
+  const wanted = new Set([
     ...project.chosen,
     ...project.demands.flatMap(({ name, extras }) => [
       partName('project', name),
       ...extras.map((extra) => partName('extra', name, extra)),
     ]),
-  ];
+  ]);
+  // Each marker compares all of these, so only the dependencies that can conflict are added.
+  const chosen = new Set(project.chosen);
   for (const conflict of lock.at('conflicts').list()) {
     const together = conflict.list().flatMap((item) => {
       const kind = (['extra', 'group'] as const).find((key) => item.at(key).exists) ?? 'project';
       const [owner, part] = [item.at('package').text(), item.at(kind).text()];
-      return chosen.includes(partName(kind, owner, part)) ? `the ${kind} ${part || owner}` : [];
+      const name = partName(kind, owner, part);
+      if (!wanted.has(name)) return [];
+      chosen.add(name);
+      return `the ${kind} ${part || owner}`;
     });
     if (together.length > 1)
       throw conflict.error(`${together.join(' and ')} exclude each other; check one at a time`);
   }
-  return chosen;
+  return [...chosen];
 }
 
 /** The entries that uv would install. A library can have several, and then each dependency names its version. */

@@ -151,6 +151,25 @@ override-dependencies = ["scipy; os_name == 'nt'", "pillow<1; os_name == 'nt'", 
   assert.equal((await statusesFor(nested))['numpy'], 'missing');
 });
 
+test("a workspace's exclusions are those of its root", async () => {
+  const excluding = (name: string): string => `tool.uv.exclude-dependencies = ["${name}"]`;
+  const files = {
+    'pyproject.toml': `tool.uv.workspace.members = ["m"]\n${excluding('scipy')}`,
+    'm/pyproject.toml': `project = { name = "m", dependencies = ["numpy", "scipy"] }\n${excluding('numpy')}`,
+    'uv.lock': 'version = 1\n[[package]]\nname = "m"\nsource.editable = "m"',
+  };
+  assert.deepEqual(await statusesFor(files, { path: 'm' }), { numpy: 'missing' });
+});
+
+test('a marker sees an extra that another one includes', async () => {
+  const files = {
+    'pyproject.toml': `[project]\nname = "a"\ndependencies = ["numpy; extra == 'gpu'"]
+optional-dependencies = { gpu = [], all = ["a[gpu]"] }`,
+  };
+  assert.deepEqual(await statusesFor(files), {});
+  assert.deepEqual(await statusesFor(files, { extras: ['all'] }), { numpy: 'missing' });
+});
+
 test('what only a build knows is unknown, unless it comes from a file', async () => {
   const head = '[project]\nname = "a"\ndynamic = ["dependencies"]\n';
   assert.deepEqual(await statusesFor({ 'pyproject.toml': head }), { 'pyproject.toml': 'unknown' });

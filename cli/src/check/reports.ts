@@ -143,6 +143,7 @@ function phpReport(file: string, { groups, builtInFor }: Choices): Report {
 function pythonReport(file: string, choices: Choices, checked: readonly string[]): Report {
   const builtIn = choices.builtInFor('Python', dirname(file));
   const project = new PythonProject(builtIn.version);
+  const lock = findLock(file);
   let parts: string[] = [];
   if (/\.toml$/i.test(file)) {
     const document = readToml(file);
@@ -156,13 +157,17 @@ function pythonReport(file: string, choices: Choices, checked: readonly string[]
       extras: choices.extras.map(normalized),
       groups: choices.groups.map(normalized),
     });
-    pyproject.addOverrides();
+    const root = join(dirname(lock ?? file), 'pyproject.toml');
+    const isMember = dirname(root) !== dirname(file) && existsSync(root);
+    (isMember ? new Pyproject(project, readToml(root)) : pyproject).addOverrides();
     const isEmpty =
       project.gaps.length === 0 && project.demands.every(({ name }) => name === PYTHON);
     const others = readdirSync(dirname(file)).filter(
       (name) => otherFormats.has(name) || /requirements/i.test(name),
     );
-    const lists = [document.at('project'), document.at('tool', 'poetry')];
+    const hasList =
+      document.at('project', 'dynamic').texts().includes('dependencies') ||
+      [['project'], ['tool', 'poetry']].some((keys) => document.at(...keys, 'dependencies').exists);
     const isCovered = checked.some((each) => /\.txt$/i.test(each));
     if ((isEmpty || !declaresLibraries(document)) && others.length > 0 && !isCovered)
       project.addGap(
@@ -170,14 +175,13 @@ function pythonReport(file: string, choices: Choices, checked: readonly string[]
         `the libraries seem to be in ${some(others)}; check that, or the directory that uv installs them into`,
       );
     // The key may be misspelled, or in the wrong table.
-    else if (isEmpty && !isCovered && !lists.some((list) => list.at('dependencies').exists))
+    else if (isEmpty && !isCovered && !hasList)
       project.addGap(file, '[project] has no "dependencies"; add them, or an empty list');
   } else {
     addRequirements(project, file, localProjects(project));
     if (project.demands.length + project.gaps.length === 0)
       project.addGap(file, 'it lists no libraries for Linux; check that it is the right file');
   }
-  const lock = findLock(file);
   const chosen = optionsOf(choices);
   return {
     ...checkPython(project, lock === undefined ? [] : readLock(lock, project), builtIn),
