@@ -93,12 +93,15 @@ function followed(page: string, more: Partial<NodePart>): NodePart {
 const galleryPorts = [
   ...new Set(globSync('ports/*/{cluster.json,stack.json,server.ts}').map(folderOf)),
 ].sort();
+
+/** A part's own PATH replaces that of the installation, whose command takes its Node.js from there. */
+const inheritedPath = process.env['BACKTAB_RELEASE']
+  ? [dirname(process.execPath), process.env['PATH']]
+  : [process.env['PATH']];
 const withCompilers = (...setup: string[]): Partial<NodePart> => ({
   setup,
   env: {
-    PATH: [...setup.map((name) => join(toolchain, name, 'bin')), process.env['PATH']].join(
-      delimiter,
-    ),
+    PATH: [...setup.map((name) => join(toolchain, name, 'bin')), ...inheritedPath].join(delimiter),
   },
 });
 const pageSettings: Record<string, Partial<NodePart>> = {
