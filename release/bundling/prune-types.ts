@@ -4,7 +4,7 @@
  *
  * It reads what tsc writes, where each top-level statement begins a line, and an import is one line.
  */
-import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
 /** Stands for all exports of a module. */
@@ -32,7 +32,10 @@ const DECLARATION =
 
 /** Prunes the files below a directory, given those that the package exports. */
 export function pruneTypes(directory: string, entries: readonly string[]): void {
-  const files = globSync(join(directory, '**/*.d.ts'));
+  // An install from git runs this on the user's Node.js, and version 20 has no `globSync`.
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.d.ts'))
+    .map((name) => join(directory, name));
   const texts = new Map(files.map((file) => [file, readFileSync(file, 'utf8')]));
   const modules = new Map<string, readonly Statement[]>();
   const kept = new Set<Statement>();
