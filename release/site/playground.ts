@@ -79,8 +79,8 @@ async function toolchainFiles(clang: string): Promise<Files> {
   const files: Files = new Map();
   for (const directory of ['sysroot/include', 'sysroot/lib', 'sysroot/share/licenses', 'runtime']) {
     for (const [path, data] of filesIn(join(toolchain, directory))) {
-      // None of the playground's options needs these.
-      if (path.startsWith('compiler-rt/')) continue;
+      // The playground has no sanitizers, but every link names the library for coverage.
+      if (path.startsWith('compiler-rt/') && path !== 'compiler-rt/libprofile.a') continue;
       files.set(`${TOOLCHAIN}/${directory}/${path}`, data);
     }
   }
