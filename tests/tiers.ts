@@ -36,7 +36,6 @@ const goFirst = node('go', 'tests/go/{runtime,server}', { needs, setup: ['go'], 
 const native: Part = {
   name: 'native',
   kind: 'ctest',
-  long,
   needs: ['unit-tests'],
   directory: 'build/native',
   // All but those of the part `seeds`.

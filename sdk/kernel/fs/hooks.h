@@ -27,7 +27,8 @@ struct MappingHooks {
 extern constinit MappingHooks mapping_hooks;
 
 // The size to which a regular file may grow (shared/mm/file_limit.cc).
-inline constinit int64_t (*largest_size_hook)(Inode& inode) = nullptr;
+using LargestSizeHook = int64_t (*)(Inode& inode);
+inline constinit LargestSizeHook largest_size_hook = nullptr;
 
 // Gets inotify's events (IN_MODIFY and so on) with the name that they happened to.
 // IN_DELETE, IN_MOVED_FROM and IN_MOVED_TO get an entry that has the respective name.
