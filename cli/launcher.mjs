@@ -91,7 +91,7 @@ function inheritedDescriptors(args) {
  * @param {string} program
  * @param {readonly string[]} args
  * @param {Record<string, string>} variables
- * @returns {Promise<never>} rejects if the program cannot be started
+ * @returns {Promise<void>} resolves when the program has ended, and rejects if it cannot be started
  */
 function become(program, args, variables = {}) {
   const stdio = inheritedDescriptors(args);
@@ -101,15 +101,16 @@ function become(program, args, variables = {}) {
     const isShared = (signal === 'SIGINT' || signal === 'SIGQUIT') && isatty(2);
     process.on(signal, () => isShared || child.kill(signal));
   }
-  child.on('exit', (status, signal) => {
-    if (signal === null) process.exit(status);
-    // A shell stops its script only for a child that has died of the signal.
-    if (signal === 'SIGINT') {
-      process.on('exit', () => process.removeAllListeners(signal).kill(process.pid, signal));
-    }
-    process.exit(128 + constants.signals[signal]);
-  });
-  return new Promise((_, reject) => {
+  return new Promise((ended, reject) => {
+    child.on('exit', (status, signal) => {
+      // A shell stops its script only for a child that has died of the signal.
+      if (signal === 'SIGINT') {
+        process.on('exit', () => process.removeAllListeners(signal).kill(process.pid, signal));
+      }
+      // process.exit can deadlock with a compiler thread of V8 (nodejs/node#64274).
+      process.exitCode = signal === null ? status : 128 + constants.signals[signal];
+      ended();
+    });
     child.on('error', ({ message }) => reject(new ToolError(`cannot run ${program}: ${message}`)));
   });
 }
@@ -134,7 +135,7 @@ const crossVariables = (toolchain) => ({
 
 /** @param {readonly string[]} components */
 async function setUp(components) {
-  if (isCheckout) await become('bash', [join(root, 'sdk/setup.sh'), ...components]);
+  if (isCheckout) return become('bash', [join(root, 'sdk/setup.sh'), ...components]);
   await (await loadToolchain()).setUpInstalled(root, await toolchainDirectory(), components);
 }
 
@@ -150,7 +151,7 @@ async function compile(command, given) {
   const search = env['BACKTAB_PREFIX'] ? ['-isystem', `${prefix}/include`, `-L${prefix}/lib`] : [];
   const args = [...given, ...search];
   if (!existsSync(join(toolchain, 'stamps/sdk'))) {
-    await become(join(toolchain, 'bin', `backtab-${command}`), args);
+    return become(join(toolchain, 'bin', `backtab-${command}`), args);
   }
   // The driver of the SDK package is WebAssembly, and runs in this process.
   const driver = await import(pathToFileURL(join(toolchain, 'driver/driver.mjs')).href);

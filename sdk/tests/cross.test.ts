@@ -451,3 +451,14 @@ test('what is missing is named, with the remedy', async (t) => {
     assert.match(stderr, message);
   }
 });
+
+test("a wrapper ends with its command's status while V8's threads wait for a collection", async (t) => {
+  const { cwd, env } = project(t, {});
+  // With these, most calls of process.exit never return.
+  const stress = ['--stress-concurrent-allocation', '--max-old-space-size=32'];
+  const command = [process.execPath, ...stress, launcher, 'env', 'sh', '-c', 'exit 3'];
+  for (let round = 0; round < 8; round++) {
+    const { status, stderr } = await run('timeout', ['-s', 'KILL', '60', ...command], { cwd, env });
+    assert.equal(status, 3, stderr);
+  }
+});
