@@ -114,9 +114,7 @@ export class Memory implements Hooks {
   async #settingsOf({ part, file }: Job): Promise<string> {
     const node = (part.kind === 'node' && part.node) || process.execPath;
     const variables = Object.entries({ ...process.env, ...part.env })
-      .filter(([name, value]) =>
-        part.env?.[name] === undefined ? value && SETTING.test(name) : name !== 'PATH',
-      )
+      .filter(([name, value]) => part.env?.[name] !== undefined || (value && SETTING.test(name)))
       .map((pair) => pair.join('='));
     return JSON.stringify([
       file ?? part,

@@ -3,7 +3,7 @@
  * `ports` is the one that it is about.
  */
 import { globSync } from 'node:fs';
-import { basename, delimiter, dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { toolchain } from '../builder/checkout.ts';
 import { blocksOf } from '../tests/docs/blocks.ts';
 import { followedPages, packagePages } from '../tests/docs/pages.ts';
@@ -94,15 +94,9 @@ const galleryPorts = [
   ...new Set(globSync('ports/*/{cluster.json,stack.json,server.ts}').map(folderOf)),
 ].sort();
 
-/** A part's own PATH replaces that of the installation, whose command takes its Node.js from there. */
-const inheritedPath = process.env['BACKTAB_RELEASE']
-  ? [dirname(process.execPath), process.env['PATH']]
-  : [process.env['PATH']];
 const withCompilers = (...setup: string[]): Partial<NodePart> => ({
   setup,
-  env: {
-    PATH: [...setup.map((name) => join(toolchain, name, 'bin')), ...inheritedPath].join(delimiter),
-  },
+  path: setup.map((name) => join(toolchain, name, 'bin')),
 });
 const pageSettings: Record<string, Partial<NodePart>> = {
   'README.md': withCompilers('rust', 'go'),
@@ -146,11 +140,10 @@ const otherNodes = ['24', '26']
   .flatMap((major) => {
     const name = `node-${major}`;
     const bin = join(toolchain, name, 'bin');
-    const env = { PATH: [bin, process.env['PATH']].join(delimiter) };
     const parts = everyNodeFiles.map((file) => portPart(name, file));
     return [...parts, guide, node(name, 'tests/nodejs/{api,tool}')].map((part) => ({
       ...part,
-      ...{ name, releaseOnly, env, setup: [name], node: join(bin, 'node') },
+      ...{ name, releaseOnly, path: [bin], setup: [name], node: join(bin, 'node') },
     }));
   });
 

@@ -1,6 +1,6 @@
 /** Runs one job, and prints its failures when they happen. */
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { readCTestResults } from './ctest.ts';
 import { causeOf, execute, say, scratchFile, type Execution, type Times } from './execute.ts';
 import type { CTestPart, Job, MakePart, NodePart, Part } from './part.ts';
@@ -25,7 +25,13 @@ function executeTests(part: Part, command: string[], env?: NodeJS.ProcessEnv): P
   // tini reaps orphans, such as those of a killed browser. So their CPU time counts, and they do not stay
   // as zombies in a container without an init process.
   return execute(['tini', '-s', '-g', '--', ...command], {
-    env: { BACKTAB_NO_BUILD: '1', BACKTAB_PORTS: part.ports?.join(' ') ?? '', ...part.env, ...env },
+    env: {
+      BACKTAB_NO_BUILD: '1',
+      BACKTAB_PORTS: part.ports?.join(' ') ?? '',
+      PATH: [...(part.path ?? []), process.env['PATH']].join(delimiter),
+      ...part.env,
+      ...env,
+    },
     timeoutMinutes: 2 * timeoutMinutes(part),
     ...(part.kind !== 'ctest' && { name: part.name }),
   });

@@ -30,6 +30,8 @@ interface Settings {
   /** Whether it scans, packs or builds the checkout. `make release` gives it no installed packages. */
   ofCheckout?: boolean;
   env?: Record<string, string>;
+  /** Directories that come first in the `PATH` of its jobs. */
+  path?: readonly string[];
   /** The slots that each job takes (default: 1). A job that mostly waits takes a fraction. */
   cores?: number;
   /** Whether nothing may run beside its jobs, because they measure the machine or build what others use. */

@@ -64,6 +64,14 @@ SKIPPED some: planned: no reason given
     });
   });
 
+  test("a part's directories come before the PATH that the runner has when the job starts", async (t) => {
+    const source = `test('path', () => assert.match(process.env.PATH, /^\\/own:\\/late:./));`;
+    const part = { ...nodePart(t, 'some', source), path: ['/own'] };
+    const hooks = "{ recall() { process.env.PATH = '/late:' + process.env.PATH; } }";
+    const { summary } = await runIn(temporaryDirectory(t), [part], hooks);
+    assert.equal(summary, '1 passed, 0 failed, 0 skipped\n');
+  });
+
   test('a part that skips everything fails, although another passes', async (t) => {
     const idle = nodePart(t, 'idle', "test('only', { skip: 'why' }, () => {});");
     const { status, summary } = await runParts(t, nodePart(t, 'fine', passing), idle);
