@@ -5,6 +5,7 @@ import { randomId } from '../../../host/random.ts';
 import { testHost } from '../../../host/testing/hosts.ts';
 import { formatAddress, wildcards } from '../../address.ts';
 import { MemoryLocks } from '../../../host/locks.ts';
+import { NetError } from '../../errors.ts';
 import { untilReady } from '../../readiness.ts';
 import { Stack } from '../../stack.ts';
 import { permissionsFor } from '../../testing/nats-permissions.ts';
@@ -272,16 +273,26 @@ suite('a network across machines', { timeout, concurrency: 4 }, () => {
       machines.mend('b');
       await untilReady(other.connection.readable);
       assert.throws(() => other.connection.available(), netError('ETIMEDOUT'));
-      // Its address is taken again by and by.
-      const isBack = (): Promise<boolean> =>
-        near.resolve('far').then(
-          () => true,
-          () => false,
-        );
-      while (!(await isBack())) await turns(10);
-      const again = await connected(near, at('10.0.0.2', 7000));
+      // The leases on its name, its address and its port come back one by one, in any order.
+      const onceBack = async <Result>(attempt: () => Promise<Result>): Promise<Result> => {
+        for (;;) {
+          try {
+            return await attempt();
+          } catch (error) {
+            assert(error instanceof NetError);
+            assert.match(error.code, /^(ENOTFOUND|EHOSTUNREACH|ECONNREFUSED)$/);
+            await turns(10);
+          }
+        }
+      };
+      await onceBack(() => near.resolve('far'));
+      const again = await onceBack(() => connected(near, at('10.0.0.2', 7000)));
       await sendAll(again, bytesOf('again'));
-      assert.equal(textOf(await receiveExactly(await accepted(listener), 5)), 'again');
+      // The listener may also have taken attempts that the client gave up.
+      let taken = await accepted(listener);
+      while (taken.socket.remote?.port !== again.socket.local?.port)
+        taken = await accepted(listener);
+      assert.equal(textOf(await receiveExactly(taken, 5)), 'again');
     }),
   );
 
