@@ -1,5 +1,6 @@
 /** The files of Python and PHP projects, with a few changes. `backtab check` reports on them, or refuses them. */
 import assert from 'node:assert/strict';
+import { tmpdir } from 'node:os';
 import { linesOf } from '../../../cli/src/check/findings.ts';
 import { installed, reportsFor, samples, type Files } from '../../../cli/src/check/testing.ts';
 import type { Fuzzer } from './main.ts';
@@ -22,6 +23,10 @@ const words = [
   ...['', ' ', '\n', '\0', '9'.repeat(400)],
 ];
 
+/** Reports name the project's temporary directory, whose random letters can spell `NaN`. */
+const withoutDirectory = (text: string): string =>
+  text.replaceAll(tmpdir(), '').replaceAll(/backtab-check-\w+/g, '');
+
 export const fuzz: Fuzzer = async (random) => {
   const files = { ...random.pick(projects) };
   const name = random.pick(Object.keys(files));
@@ -40,7 +45,8 @@ export const fuzz: Fuzzer = async (random) => {
   files[name] = random.below(8) === 0 ? mutateBytes(random, Buffer.from(text)) : text;
   try {
     const reports = await reportsFor(files, { extras: ['all', 'plot'], groups: ['dev', 'lint'] });
-    assert.doesNotMatch(reports.flatMap(linesOf).join(), /undefined|NaN|\[object/);
+    const printed = withoutDirectory(reports.flatMap(linesOf).join());
+    assert.doesNotMatch(printed, /undefined|NaN|\[object/);
     return true;
   } catch (error) {
     if (error instanceof Error && error.name === 'ToolError') return false;
