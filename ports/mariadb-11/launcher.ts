@@ -10,6 +10,7 @@ import {
   type Storage,
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
+import { readScheme } from '../shared/scheme.ts';
 import { readInit } from '../shared/scripts.ts';
 import { CLOCK } from './clock.ts';
 import { warnOfDockerVariables } from '../shared/warnings.ts';
@@ -58,6 +59,7 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
   assets,
   options: {
     database: read.optional((value) => name(64)(value) && fitsDirectory(value)),
+    scheme: readScheme('mysql+pymysql'),
     user: read.optional(name(128)),
     password: read.optional((value) => {
       // The message must not quote it.
@@ -111,7 +113,7 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
       shutdown: 'SIGTERM',
       clock: CLOCK,
       dataDirectory: mounted ?? directory,
-      url: (authority) => urlOf(login, authority),
+      url: (authority) => urlOf(login, authority, options.scheme),
       clientEnv: ({ host, port: published, url }) => ({
         DATABASE_URL: url,
         ...environmentOf(login, host, published),
@@ -128,6 +130,7 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
       isSlowToWarm: true,
       // Events and replication change data without a client.
       isPassive: !hasConfig && !sets('event_scheduler') && !sets('server_id'),
+      changes: { count: (running) => countWrites(running, login) },
       save: (running) => save(running, login),
     };
   },
@@ -161,6 +164,16 @@ async function loaded(options: MariaDBOptions): Promise<FrozenDisk> {
   const given = { user, password, database, init, files, env, timeoutMs, workerUrl, log };
   const args = [...argumentsOf(options.settings), ...(options.args ?? []), `--datadir=${DATA}`];
   return await mariadb.prepareDisk({ ...given, port: options.port, args });
+}
+
+const COUNT_WRITES = `SELECT SUM(variable_value) AS writes FROM information_schema.global_status
+  WHERE variable_name RLIKE '^COM_(INSERT|UPDATE|DELETE|REPLACE|LOAD|TRUNCATE|CREATE|ALTER|DROP|RENAME|GRANT|REVOKE)'`;
+
+async function countWrites(running: Running, login: Login): Promise<number[]> {
+  const rows = await inSession(await running.connect(), login, (session) =>
+    session.query(COUNT_WRITES),
+  );
+  return [Number(rows?.[0]?.['writes'])];
 }
 
 /** Tables that a crash can damage. The server's own log tables are in `mysql`. */

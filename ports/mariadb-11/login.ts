@@ -27,9 +27,13 @@ export function dockerVariablesOf({ user, password, database }: FullLogin): Dock
 }
 
 /** @param authority - `HOST:PORT` */
-export function urlOf({ user, password, database }: FullLogin, authority: string): string {
+export function urlOf(
+  { user, password, database }: FullLogin,
+  authority: string,
+  scheme = 'mysql',
+): string {
   const credentials = [user, password ?? []].flat().map(encodeURIComponent).join(':');
-  return `mysql://${credentials}@${authority}/${encodeURIComponent(database)}`;
+  return `${scheme}://${credentials}@${authority}/${encodeURIComponent(database)}`;
 }
 
 /** The client `mariadb` reads the first four, and prefers `MARIADB_HOST`. */

@@ -28,6 +28,8 @@ export type InitScript = string | Uint8Array | Blob | URL | Files;
 export interface MariaDBOptions extends ServerOptions {
   /** The database in `url`, which is created if it does not exist. The default is `test`. */
   readonly database?: string;
+  /** The scheme of `url`, such as `mysql+pymysql`. The default is `mysql`. */
+  readonly scheme?: string;
   /** The user in `url`, who is created with all privileges. The default is `root`, which always exists. */
   readonly user?: string;
   /** The password of that user and of `root`. In a new data directory, they have none by default. */

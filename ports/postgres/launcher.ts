@@ -11,8 +11,10 @@ import {
   type Storage,
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
+import { readScheme } from '../shared/scheme.ts';
 import { readInit } from '../shared/scripts.ts';
 import { warnOfDockerVariables, type DockerVariables } from '../shared/warnings.ts';
+import { changesOf } from './changes.ts';
 import { targetOf } from './clients.ts';
 import { CLOCK } from './clock.ts';
 import { FORMATS, timeZoneOf } from './defaults.ts';
@@ -21,6 +23,7 @@ import { load } from './init.ts';
 import { inSession, inUserSession, type Login } from './protocol.ts';
 import type { PostgresOptions } from './server.ts';
 import { ADMIN, HBA_FILE, hbaFileOf, setUp } from './setup.ts';
+import { ClientUrl } from './url.ts';
 
 /** The longest name, in bytes. PostgreSQL would truncate a longer one. */
 const MAX_NAME = 63;
@@ -46,6 +49,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       if (typeof value.raw !== 'string' || !isText(value.raw))
         throw value.error('expected a string that is not empty, without NUL');
     }),
+    scheme: readScheme('postgresql'),
     locale: read.optional(
       read.stringOf('a locale such as de_DE.UTF-8', (text) => /^[\w.@-]+$/.test(text)),
     ),
@@ -89,6 +93,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
     };
     const args = Object.entries(settings).flatMap(([key, value]) => ['-c', `${key}=${value}`]);
     const mounted = storage.isRestored ? storage.defaultDirectory(USUAL_DIRECTORY) : undefined;
+    const clientUrl = new ClientUrl(login, options.scheme);
     return {
       title: 'PostgreSQL',
       args,
@@ -98,7 +103,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       // The fast shutdown, which does not wait for clients.
       shutdown: 'SIGINT',
       dataDirectory: directoryIn([...args, ...(options.args ?? [])]) ?? mounted ?? directory,
-      url: (authority) => urlOf(login, authority),
+      url: (authority) => clientUrl.at(authority),
       clientEnv: ({ host, port: published, url }) => ({
         DATABASE_URL: url,
         ...environmentOf(login, host, published),
@@ -110,6 +115,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       probe: async (connection) =>
         (await inSession(connection, ADMIN))?.sqlState !== CANNOT_CONNECT_NOW,
       async setUp(running) {
+        await clientUrl.adaptTo(running);
         if (!isSetUp) await setUp(running, wanted);
         if (!isNew || init === undefined) return;
         const env = environmentOf(login, running.node.ip, port);
@@ -118,6 +124,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       clock: CLOCK,
       isSlowToWarm: true,
       isPassive: true,
+      changes: changesOf(login),
       save: (running) => save(running, login),
     };
   },
@@ -140,11 +147,6 @@ function dockerVariablesOf({ user, password, database }: Login): DockerVariables
     [/^POSTGRES(QL)?_INITDB_ARGS$/, 'locale or settings'],
     [/^POSTGRES(QL)?_INITDB_WAL_?DIR$/, 'disk or mounts'],
   ];
-}
-
-function urlOf({ user, password, database }: Login, authority: string): string {
-  const credentials = [user, password ?? []].flat().map(encodeURIComponent).join(':');
-  return `postgres://${credentials}@${authority}/${encodeURIComponent(database)}`;
 }
 
 function environmentOf(login: Login, host: string, port: number): Record<string, string> {

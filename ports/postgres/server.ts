@@ -31,6 +31,8 @@ export interface PostgresOptions extends ServerOptions {
   readonly user?: string;
   /** The user's password. With it, the server asks every client for one. By default it asks none. */
   readonly password?: string;
+  /** The scheme of `url`, such as `postgresql+psycopg`. It also adds `sslmode=disable`, unless the server has TLS. */
+  readonly scheme?: string;
   /** The locale of new databases, as for `initdb --locale`, such as `de_DE.UTF-8` or `C`. */
   readonly locale?: string;
   /** What is loaded into `database`, in order, when the data directory is new. An error fails the start. */

@@ -5,6 +5,7 @@ import {
   converse,
   read,
   sleep,
+  textOf,
   type Conversation,
   type Files,
   type Kind,
@@ -76,6 +77,12 @@ async function recipeOf(
     if (answer !== '+OK')
       throw new Error(`${title} cannot take a snapshot; it answered SAVE with "${answer}"`);
   };
+  const countWrites = async (redis: Conversation): Promise<number[]> => {
+    if (secret !== '') await ask(redis, 'AUTH', secret);
+    const length = Number((await ask(redis, 'INFO', 'persistence')).slice(1));
+    const report = textOf(await redis.receive(length));
+    return [Number(/changes_since_last_save:(\d+)/.exec(report)?.[1])];
+  };
   const isRestored = storage.isRestored && storage.isOnRootDisk(dataDirectory);
   return {
     title,
@@ -90,6 +97,7 @@ async function recipeOf(
     clientEnv: ({ url }) => ({ REDIS_URL: url }),
     probe: mayHaveData || password ? (connection) => converse(connection, probe) : undefined,
     isPassive: true,
+    changes: { count: async ({ connect }) => await converse(await connect(), countWrites) },
     async save({ connect }) {
       await converse(await connect(), save);
       return {};

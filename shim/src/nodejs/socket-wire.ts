@@ -6,6 +6,7 @@ import type { Outbox } from '../net/carrier/outbox.ts';
 import type { Stack } from '../net/stack.ts';
 import type { Connection, Wire } from '../net/tcp/connection.ts';
 import { BusyPoll } from './busy-poll.ts';
+import type { Tap } from './publish/tap.ts';
 import { runtimeName } from './runtime-name.ts';
 import { resetSocket, writeDirectly } from './sockets.ts';
 
@@ -20,9 +21,9 @@ const readBuffer = new Uint8Array(256 * 1024);
  *
  * @returns the socket that takes its place
  */
-export function joinSocket(accepted: Socket, stack: Stack, port: number): Socket {
+export function joinSocket(accepted: Socket, stack: Stack, port: number, tap?: Tap): Socket {
   const socket = withReadCallback(accepted, (bytes) => wire.receive(bytes));
-  const wire = new SocketWire(stack.host, socket);
+  const wire = new SocketWire(stack.host, socket, tap);
   deliveryOf(stack.host).noteAccepted();
   const withdraw = stack.call(port, {
     wire,
@@ -108,6 +109,7 @@ export class SocketWire implements Wire {
   readonly #socket: Socket;
   readonly #delivery: Delivery;
   readonly #poll: BusyPoll;
+  readonly #tap: Tap | undefined;
   #connection: Connection | undefined;
   #received = 0;
   #receiveLimit = 0;
@@ -120,7 +122,8 @@ export class SocketWire implements Wire {
   /** The value of `#sent` at the last write that reports its completion. */
   #sentAtReport = 0;
 
-  constructor(host: Host, socket: Socket) {
+  constructor(host: Host, socket: Socket, tap?: Tap) {
+    this.#tap = tap;
     this.#delivery = deliveryOf(host);
     this.#poll = pollOf(host);
     this.#socket = socket;
@@ -134,6 +137,10 @@ export class SocketWire implements Wire {
     });
   }
 
+  get isOpen(): boolean {
+    return this.#socket.readable;
+  }
+
   start(connection: Connection, window: number): void {
     this.#connection = connection;
     this.#receiveLimit = window;
@@ -143,6 +150,7 @@ export class SocketWire implements Wire {
   /** Takes bytes of the peer, which the caller keeps. */
   receive(bytes: Uint8Array): void {
     this.#undelivered.push(new Uint8Array(bytes));
+    this.#tap?.note(this, bytes);
     this.#poll.noteRequest();
     this.#read += bytes.length;
     if (this.#read > this.#receiveLimit) this.#socket.pause();
@@ -154,6 +162,7 @@ export class SocketWire implements Wire {
     const connection = this.#connection;
     if (connection === undefined) return;
     const queue = this.#undelivered;
+    if (queue.length > 0 && this.#tap?.holds(this)) return;
     while (this.#received < this.#receiveLimit) {
       let bytes = queue.shift();
       if (bytes === undefined) break;

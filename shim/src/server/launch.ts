@@ -6,6 +6,7 @@ import { rethrowWithCode, withCode } from './errors.ts';
 import { handoverMember } from './handover.ts';
 import type { AnyInstance } from './instance.ts';
 import { keepAlive, withKeepAlive } from './keep-alive.ts';
+import { observerMember } from './observer.ts';
 import type { ServerOptions } from './options.ts';
 import { between } from './read-options.ts';
 import type { Kind } from './recipe.ts';
@@ -78,6 +79,7 @@ export async function launch<Options extends ServerOptions>(
     kill: (signal) => supervisor.kill(signal),
     stop,
     ...(recipe.isSlowToWarm && recipe.isPassive && handoverMember(instance)),
+    ...observerMember(instance),
     // Safari has no such symbol.
     ...('asyncDispose' in Symbol && { [Symbol.asyncDispose]: stop }),
   } as Server;

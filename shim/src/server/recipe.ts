@@ -82,6 +82,14 @@ export interface ClockRules {
   readonly timers?: readonly string[];
 }
 
+/** How `backtab/test` notices that a reset discards what clients did outside a test. */
+export interface ChangeRules {
+  /** Resolves to numbers, of which at least one grows with each write. */
+  count(running: Running): Promise<readonly number[]>;
+  /** Finds a request, read as Latin-1, with which a client subscribes for as long as it is connected. */
+  readonly subscription?: RegExp;
+}
+
 /** How to run one server, beyond what its {@link Assets} say. */
 export interface Recipe {
   /** The server's name in messages. */
@@ -136,6 +144,8 @@ export interface Recipe {
   readonly keepsCheckpoints?: boolean;
   /** How it follows `server.clock`, if the defaults do not suit it. */
   readonly clock?: ClockRules;
+  /** With these, `backtab/test` warns when it discards writes. */
+  readonly changes?: ChangeRules;
   /** Has the server write what it holds in memory, for a snapshot. */
   save?(running: Running): Promise<Saved>;
 }

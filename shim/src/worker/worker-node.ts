@@ -10,7 +10,7 @@ import { loadLayer, locateLayers, type LayerUrls } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
 import { joinProgram } from '../wasi/processes/split-program.ts';
-import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
+import type { ClientTap, ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import { SteppedClock } from '../wasi/stepped-clock.ts';
 import { downloadProgram } from './download-program.ts';
 import { FaultyParts } from './faulty-parts.ts';
@@ -52,6 +52,7 @@ export interface PublishedNode {
 
 /** Forwards ports of this machine to a node. */
 export interface Publisher {
+  readonly tap: ClientTap;
   publish(publication: Publication, node: PublishedNode): Promise<PublishedMessage['result']>;
   /** Resolves when the clients have received what the node sent before its end, or have stalled. */
   drained(): Promise<void>;

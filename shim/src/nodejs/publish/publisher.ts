@@ -12,6 +12,7 @@ import { joinSocket } from '../socket-wire.ts';
 import { errorCode } from '../sockets.ts';
 import { openPort, type ListeningPort } from './port.ts';
 import type { UnfinishedClients } from './reset-on-kill.ts';
+import { Tap } from './tap.ts';
 import type { OpenFlow } from './udp-flows.ts';
 
 /** The ports that listen between two nodes of a thread, by their numbers. */
@@ -22,6 +23,7 @@ export type KeptPorts = Map<number, ListeningPort>;
  * the node answers while the thread that started it is blocked.
  */
 export class ThreadPublisher implements Publisher {
+  readonly tap = new Tap();
   /** A second member of the network, for traffic that has to cross it: UDP, and TCP under faults. */
   #relay: Promise<Stack> | undefined;
   readonly #ports: ListeningPort[] = [];
@@ -85,6 +87,7 @@ export class ThreadPublisher implements Publisher {
   /** Closes the ports, and resets the clients that do not have all their data. */
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.tap.release();
     for (const port of this.#ports.splice(0)) {
       if (this.#kept === undefined) port.close();
       else port.suspend();
@@ -100,7 +103,7 @@ export class ThreadPublisher implements Publisher {
     const stack = node.stack();
     if (stack === undefined) return undefined;
     // Faults are made in the network, which a joined socket bypasses.
-    const joined = node.hasFaults ? undefined : joinSocket(socket, stack, port);
+    const joined = node.hasFaults ? undefined : joinSocket(socket, stack, port, this.tap);
     this.#unfinished.add(joined ?? socket);
     // The stack waits for the clients before the worker asks for `drained`.
     if (!this.#watchesExit) void stack.exiting.then(() => this.drained());

@@ -20,6 +20,9 @@ export type ServerRequest =
   | { readonly type: 'drop-connections' }
   /** Closes the listeners of the published ports, but not their connections. */
   | { readonly type: 'stop-listening' }
+  /** These call the methods of {@link ClientTap}. */
+  | { readonly type: 'arm-tap'; readonly pattern: RegExp | undefined }
+  | { readonly type: 'await-tap' | 'release-tap' | 'disarm-tap' }
   | { readonly type: 'latency'; readonly ms: number }
   | { readonly type: 'fill-disk'; readonly isFull: boolean };
 
@@ -27,10 +30,24 @@ export type ServerRequest =
 export interface ServerAnswer {
   readonly frozen?: FrozenDisk | undefined;
   readonly contacts?: number;
+  /** The result of the tap's method. */
+  readonly isTripped?: boolean | undefined;
   /** The system's time, and the program's monotonic one. */
   readonly clocks?: { readonly systemMs: number; readonly monotonicMs: number };
   /** Whether the program has exited, which the node reports only when it has released everything. */
   readonly isEnding?: boolean;
+}
+
+/** Notices the requests that arrive at a node's published ports, before the program does. */
+export interface ClientTap {
+  /** Holds all requests back from now on, and searches them for a pattern. */
+  arm(pattern: RegExp | undefined): void;
+  /** Resolves to true when a request has arrived, or to false at the release. */
+  firstRequest(): Promise<boolean>;
+  /** Lets requests pass again. */
+  release(): void;
+  /** Also ends the search. Returns whether a client that has sent the pattern is still connected. */
+  disarm(): boolean;
 }
 
 /** The parts of a node that has started. */
@@ -48,7 +65,7 @@ export interface ServerNode {
   };
   readonly stack: Stack;
   readonly clock: SteppedClock;
-  readonly publisher: { stopListening(): void } | undefined;
+  readonly publisher: { readonly tap: ClientTap; stopListening(): void } | undefined;
   readonly hasEnded: boolean;
 }
 
@@ -79,6 +96,16 @@ export async function controlServer(
     case 'stop-listening':
       node.publisher?.stopListening();
       break;
+    case 'arm-tap':
+      node.publisher?.tap.arm(request.pattern);
+      break;
+    case 'await-tap':
+      return { isTripped: await node.publisher?.tap.firstRequest() };
+    case 'release-tap':
+      node.publisher?.tap.release();
+      break;
+    case 'disarm-tap':
+      return { isTripped: node.publisher?.tap.disarm() };
     case 'latency': {
       const delay = (connection: Connection): void => {
         const wire =
