@@ -157,7 +157,7 @@ const galleryTools =
 const webServers = ['nginx', 'memcached'];
 const condaLlvm = `clang=${oldestLlvm} lld=${oldestLlvm} llvm-tools=${oldestLlvm}`;
 const minimal = `nodejs=20 ${condaLlvm} firefox gtk3 alsa-lib`;
-const pythonModules = ['django', 'psycopg2', 'pytest', 'redis'].map(
+const pythonModules = ['django', 'psycopg2', 'pytest', 'redis', 'sqlalchemy'].map(
   (name) => `python3-${name}=/usr/lib/python3/dist-packages/${name}`,
 );
 const goCode = '/usr/share/gocode/src/github.com';

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { longOnly } from '../../tests/support/settings.ts';
 import { parseServers } from './server-packages.ts';
-import { urlVariable } from './native-clients/environment.ts';
+import { urlVariable } from '../../shim/src/test-runners/variables/variables.ts';
 
 const optionsOf = (...words: string[]): unknown =>
   structuredClone(parseServers(['db', ...words])[0]?.options);

@@ -85,6 +85,7 @@ test('the files of a run share one migration, and each test begins with its resu
   const { status, stdout } = await runner({});
   assert.equal(status, 0, stdout);
   assert.match(stdout, /^# pass 16$/m);
+  assert.doesNotMatch(stdout, /backtab: /);
   const [pool = '', ...others] = readFileSync(join(cwd, 'migrated.log'), 'utf8').trim().split('\n');
   assert.deepEqual(others, []);
   assert.match(pool, /^\d+$/);
@@ -99,7 +100,12 @@ test('a mistake in the configuration is named before anything starts', () => {
   const mistakes: [object, RegExp][] = [
     [{}, /servers: name a server/],
     [{ redis: { disk: 'mine' } }, /servers\.redis\.disk: each test has a copy of its own/],
-    [{ redis: { migrate: () => 0 } }, /servers\.redis\.migrate: expected a shell command/],
+    [{ redis: { migrate: 7 } }, /servers\.redis\.migrate: expected a shell command or a function/],
+    [
+      { redis: { variables: { A: 'port' } } },
+      /servers\.redis\.variables\.A: expected false, or text with/,
+    ],
+    [{ redis: { variables: { A: '{prot}' } } }, /variables\.A: expected .*\{port\}/],
     [{ redis: { migrations: [7] } }, /servers\.redis\.migrations\[0\]: expected a path or a URL/],
     [{ redis: { migrations: '/nowhere' } }, /migrations: \/nowhere does not exist/],
     [{ redis: { fresh: 'suite' } }, /servers\.redis\.fresh: expected/],

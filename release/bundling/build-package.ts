@@ -52,7 +52,7 @@ const forNode = { sourcemap: true, outdir: 'shim/dist' };
 const forRunners = { outdir: 'shim/dist', target: forTool.target };
 const RUNNERS = 'shim/src/test-runners';
 const runnerFiles = (...names: string[]): Record<string, string> =>
-  Object.fromEntries(names.map((name) => [name, `${RUNNERS}/${name}.ts`]));
+  Object.fromEntries(names.map((name) => [name.replace(/.*\//, ''), `${RUNNERS}/${name}.ts`]));
 const nodeRuntime = await Promise.all([
   ...[nodeModule, nodeScript].map((format) =>
     bundle({
@@ -87,6 +87,18 @@ const nodeRuntime = await Promise.all([
     external: ['node:*', '@jest/globals'],
     // Jest calls a set-up file's function only if that is the whole of its exports.
     footer: { js: 'module.exports = module.exports.default ?? module.exports;' },
+  }),
+  bundle({
+    ...forRunners,
+    ...nodeModule,
+    entryPoints: runnerFiles('guard/vitest-guard', 'migrate-process'),
+  }),
+  // They run outside a test's realm, and have to start quickly.
+  bundle({
+    ...forRunners,
+    ...nodeScript,
+    inject: [],
+    entryPoints: runnerFiles('test-child', 'guard/dead-end-thread'),
   }),
   ...[nodeModule, nodeScript].map((format) =>
     bundle({ ...forRunners, ...format, entryPoints: { 'test-node': `${RUNNERS}/index.ts` } }),

@@ -5,7 +5,7 @@
  *     host.mjs          the process that owns a profile's browser
  *     sim-worker.mjs    the threads of the command `sim`
  *     debug-worker.mjs  the thread of `sim --debug`
- *     test-pool.mjs     the process that has the servers of `backtab/test`
+ *     test-pool*.mjs    the process that has the servers of `backtab/test`, and its thread
  *     toolchain.mjs     what cli/launcher.mjs needs for `setup`
  *     doctor.mjs        the same for `doctor`
  *     cargo*.mjs        the same for `cargo`, and what its compiler calls
@@ -105,6 +105,7 @@ if (!upToDate()) {
         'sim-worker': 'cli/src/sim/worker.ts',
         'debug-worker': 'cli/src/debug/worker.ts',
         'test-pool': 'cli/src/test-pool/main.ts',
+        'test-pool-watchdog': 'cli/src/test-pool/watchdog.ts',
         doctor: 'cli/src/doctor.ts',
         cargo: 'cli/src/cargo/command.ts',
         'cargo-adapt': 'builder/rust/adapt.ts',

@@ -76,7 +76,7 @@ const steps: Record<string, Step> = {
     prints: /pass 6/,
     runner: ['--test-concurrency=2', { 'a.test.mjs': nodeFile, 'b.test.mjs': nodeFile }],
   },
-  'npx backtab with': { prints: /^postgres:\S+\/shop redis:\S+$/m },
+  'npx backtab with': { prints: /^postgresql:\S+\/shop\?sslmode=disable redis:\S+$/m },
   'node retry.mjs': { prints: /cents: 500[^]*cents: 500/ },
 };
 
@@ -116,7 +116,7 @@ suite('docs/guide/databases-in-tests.md', () => {
       try {
         const printed = await runOffline(directory, `${command} ${flags}`);
         assert.match(printed, prints);
-        assert.doesNotMatch(printed, /Warning/);
+        assert.doesNotMatch(printed, /Warning|backtab: /);
         if (command.startsWith('node --test'))
           assert.equal(readFileSync(join(directory, 'migrations.log'), 'utf8'), 'ran\n');
       } finally {

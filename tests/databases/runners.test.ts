@@ -1,14 +1,13 @@
 /** `backtab/test` with PostgreSQL, in the ways in which people run Vitest, Jest and node:test. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, suite, test, type TestContext } from 'node:test';
 import example from '../../examples/databases/package.json' with { type: 'json' };
 import { until } from '../../ports/testing.ts';
 import { Project } from '../package/project.ts';
 import { copyTarballs, write } from './project.ts';
+import { shellIn } from './shell.ts';
 
 const project = new Project();
 after(() => project.remove());
@@ -96,49 +95,14 @@ const runners: Record<string, Runner> = {
   },
 };
 
-/** The ids of the processes that run in a directory. */
-function processesIn(directory: string): string[] {
-  return readdirSync('/proc').filter((pid) => {
-    try {
-      return /^\d/.test(pid) && readlinkSync(`/proc/${pid}/cwd`) === directory;
-    } catch {
-      return false;
-    }
-  });
-}
-
-let projects = 0;
-
 /** A new project with two test files. */
 function prepare(t: TestContext, { files, imports, extension }: Runner) {
-  const cwd = join(project.directory, `project-${projects++}`);
+  const { cwd, start, run, nothingIsLeft } = shellIn(t, project.directory, files);
   const testFile = (name: string, text = BODY): void =>
     write(cwd, `${name}.test.${extension}`, `${imports} const NAME = '${name}'; ${text}`);
-  for (const [name, text] of Object.entries({ ...files, 'package.json': '{}' }))
-    write(cwd, name, text);
   write(cwd, 'db/1_notes.sql', 'CREATE TABLE notes (id serial)');
   testFile('first');
   testFile('second');
-  const bins = [dirname(process.execPath), join(project.directory, 'node_modules/.bin')];
-  const PATH = [...bins, process.env['PATH']].join(':');
-  const env = { PATH, NO_COLOR: '1' };
-  const start = (command: string) => {
-    const child = spawn('bash', ['-c', `exec 2>&1; ${command}`], { cwd, env, detached: true });
-    const kill = (): void => {
-      if (child.exitCode === null && child.signalCode === null) process.kill(-Number(child.pid), 9);
-    };
-    t.after(kill);
-    const result = { printed: '', kill, closed: once(child, 'close') };
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (result.printed += text));
-    return result;
-  };
-  const nothingIsLeft = () => until(() => processesIn(cwd).length === 0);
-  const run = async (command: string, status = 0): Promise<string> => {
-    const running = start(command);
-    assert.deepEqual(await running.closed, [status, null], running.printed);
-    await nothingIsLeft();
-    return running.printed;
-  };
   const migrations = () => readFileSync(join(cwd, 'migrated.log'), 'utf8').split('\n').length - 1;
   return { cwd, testFile, start, run, nothingIsLeft, migrations };
 }
@@ -150,7 +114,7 @@ for (const [name, runner] of Object.entries(runners)) {
         const { run, migrations } = prepare(t, runner);
         const printed = await run(command);
         assert.match(printed, runner.passed(6));
-        assert.doesNotMatch(printed, /Warning|open handle|did not exit/);
+        assert.doesNotMatch(printed, /Warning|discarded|overlap|open handle|did not exit/);
         assert.equal(migrations(), 1);
       });
     }

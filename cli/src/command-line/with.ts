@@ -11,10 +11,13 @@ export function withCommand(ended: Ended): Command {
       'Starts servers from the packages of your project, runs a command with variables such as ' +
       'DATABASE_URL, PGHOST and REDIS_URL, stops the servers, and exits with the status of the command.',
     examples: [
-      ['Run tests against PostgreSQL and Redis', 'backtab with postgres-18 redis -- pytest'],
+      [
+        'Run tests against PostgreSQL and Redis',
+        'backtab with postgres-18 scheme=postgresql redis -- pytest',
+      ],
       [
         'Run the migrations in the database "shop" first',
-        'backtab with postgres-18 database=shop init=@migrations -- go test ./...',
+        'backtab with postgres-18 scheme=postgres database=shop init=@migrations -- go test ./...',
       ],
     ],
     notes: [
@@ -26,7 +29,7 @@ export function withCommand(ended: Ended): Command {
         '  KEY:=JSON         a number, a boolean, a list or an object\n' +
         '  KEY.MEMBER=TEXT   one member of an object, also with =@ and :=',
       "The data is in memory, unless a server has the option disk=NAME. Each server's URL is also in " +
-        'a variable of its own, such as POSTGRES_18_URL.',
+        'a variable of its own, such as POSTGRES_18_URL. variables.DB_PORT={port} sets another one.',
     ],
     manual: 'reference/cli.md#with',
   })

@@ -1,7 +1,9 @@
 /** `backtab with`: runs a command of this machine while server packages run on threads of the tool. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { constants } from 'node:os';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { constants, tmpdir } from 'node:os';
+import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
 import { LinePrefixer } from '../client/line-prefixer.ts';
 import {
@@ -11,7 +13,12 @@ import {
   ToolError,
   toolStatus,
 } from '../../../builder/errors.ts';
-import { commandEnvironment } from '../native-clients/environment.ts';
+import {
+  readSettings,
+  readTemplates,
+  type Templates,
+} from '../../../shim/src/test-runners/index.ts';
+import { clientVariables } from '../native-clients/environment.ts';
 import { onEndingSignal } from '../relaunch.ts';
 import { settleRuntime } from '../runtime.ts';
 import {
@@ -30,6 +37,9 @@ export interface WithOptions {
 /** By name, in the order of the command line. */
 type Servers = Map<string, RunningServer>;
 
+/** The option `variables` is the tool's, and not the package's. */
+type Request = ServerRequest & { readonly variables: Templates | undefined };
+
 /** How many lines of its output are shown when a server ends early. */
 const LAST_LINES = 20;
 
@@ -45,7 +55,7 @@ export async function runWith(words: readonly string[], options: WithOptions): P
     throw new ToolError('expected servers, "--" and a command, as in "backtab with redis -- make"');
   }
   await settleRuntime({ runtime: 'node' });
-  const requests = parseServers(words.slice(0, separator));
+  const requests = parseServers(words.slice(0, separator)).map(splitVariables);
   let child: ChildProcess | undefined;
   forwardSignals(() => child);
 
@@ -54,7 +64,7 @@ export async function runWith(words: readonly string[], options: WithOptions): P
   try {
     await startAll(requests, options, servers);
     const unwatch = watch(servers);
-    child = spawn(program, args, { stdio: 'inherit', env: commandEnvironment(servers) });
+    child = spawn(program, args, { stdio: 'inherit', env: environmentOf(servers, requests) });
     status = await statusOf(child, program);
     child = undefined;
     unwatch();
@@ -62,6 +72,30 @@ export async function runWith(words: readonly string[], options: WithOptions): P
     if (!(await stopAll(servers))) status ||= toolStatus.failure;
   }
   return status;
+}
+
+function splitVariables({ name, options: { variables, ...options } }: ServerRequest): Request {
+  try {
+    return { name, options, variables: readTemplates(variables, [name]) };
+  } catch (error) {
+    throw new ToolError(messageOf(error));
+  }
+}
+
+function environmentOf(servers: Servers, requests: readonly Request[]): NodeJS.ProcessEnv {
+  const targets = [...servers].map(([name, { url, env }], index) => ({
+    name,
+    url,
+    env,
+    variables: requests[index]?.variables,
+  }));
+  const directory = (): string => {
+    const path = mkdtempSync(resolve(tmpdir(), 'backtab-with-'));
+    process.once('exit', () => rmSync(path, { recursive: true, force: true }));
+    return path;
+  };
+  const settings = readSettings(process.env, process.cwd());
+  return { ...process.env, ...clientVariables(targets, settings, { directory, warn: report }) };
 }
 
 /** Signals go to the command while it runs, and end the tool with its servers before and after that. */

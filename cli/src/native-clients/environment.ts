@@ -1,38 +1,41 @@
-/** The variables that lead this machine's clients to running servers. */
-import { basename, extname } from 'node:path';
-import type { RunningServer } from '../server-packages.ts';
+/** The variables that lead this machine's clients to running servers, and keep them from the user's own. */
+import {
+  describeSettings,
+  variablesOf,
+  type Setting,
+  type Target,
+} from '../../../shim/src/test-runners/index.ts';
 import { mariadbOverrides } from './mariadb.ts';
 import { postgresOverrides } from './postgres.ts';
 
-/** By name. Where two set a variable, such as `DATABASE_URL`, the first one has it. */
-type Servers = ReadonlyMap<string, Pick<RunningServer, 'url' | 'env'>>;
-
-/** The variables to set, and as undefined those that would take precedence over them. */
-export function variablesOf(servers: Servers): NodeJS.ProcessEnv {
-  const variables = Object.fromEntries([
-    ...[...servers.values()].reverse().flatMap(({ env = {} }) => Object.entries(env)),
-    ...[...servers].map(([name, { url }]) => [urlVariable(name), url] as const),
-  ]);
-  return {
-    ...('PGHOST' in variables && { PGHOSTADDR: undefined, PGSERVICE: undefined }),
-    ...variables,
-  };
+/** What the caller provides. */
+interface Context {
+  /** Returns a private directory, which must last as long as the clients. */
+  readonly directory: () => string;
+  /** Warnings of the same topic say the same. */
+  readonly warn: (message: string, topic?: string) => void;
 }
 
-/** The whole environment of a command, which also keeps its clients from the user's option files. */
-export function commandEnvironment(servers: Servers): NodeJS.ProcessEnv {
-  const variables = variablesOf(servers);
+/** Returns the variables to set, and as undefined those to remove. */
+export function clientVariables(
+  targets: readonly Target[],
+  settings: readonly Setting[],
+  { directory, warn }: Context,
+): NodeJS.ProcessEnv {
+  const { variables, redirected } = variablesOf(targets, settings);
+  if (redirected.length > 0) {
+    const remedy = 'to keep a variable, set it to false in the option variables';
+    warn(
+      `the test server replaces the one named by ${describeSettings(redirected)}; ${remedy}`,
+      'redirected',
+    );
+  }
   const { MYSQL_HOST: host, MYSQL_TCP_PORT: port } = variables;
   return {
-    ...process.env,
-    ...('PGHOST' in variables && postgresOverrides()),
-    ...(host !== undefined && port !== undefined && mariadbOverrides(host, port)),
+    ...('PGHOST' in variables && postgresOverrides(warn)),
+    ...(host !== undefined &&
+      port !== undefined &&
+      mariadbOverrides(host, port, directory(), warn)),
     ...variables,
   };
-}
-
-/** The variable that holds a server's URL whatever other servers run, such as `POSTGRES_18_URL`. */
-export function urlVariable(name: string): string {
-  const stem = basename(name, /^[./]/.test(name) ? extname(name) : '');
-  return `${stem.toUpperCase().replaceAll(/\W/g, '_')}_URL`;
 }

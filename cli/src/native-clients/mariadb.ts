@@ -5,10 +5,9 @@
  * the last one wins. A `MARIADB_HOME` of ours therefore overrides all but `~/.my.cnf`. Only another `HOME` hides
  * that file, which the rest of the command must not get.
  */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
-import { report } from '../commands/report.ts';
 import { redirectionsIn, type Redirection } from './option-files.ts';
 
 const TOOLS = ['admin', 'binlog', 'check', 'dump', 'import', 'show', 'slap', 'test'];
@@ -18,10 +17,14 @@ const CLIENTS = [
   ...TOOLS.flatMap((tool) => [`mariadb-${tool}`, `mysql${tool}`]),
 ];
 
-/** The variables that lead clients to `host` and `port`. Their files last as long as this process. */
-export function mariadbOverrides(host: string, port: string): NodeJS.ProcessEnv {
-  const directory = mkdtempSync(resolve(tmpdir(), 'backtab-with-'));
-  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+/** The variables that lead clients to `host` and `port`. Their files are below `parent`. */
+export function mariadbOverrides(
+  host: string,
+  port: string,
+  parent: string,
+  warn: (message: string) => void,
+): NodeJS.ProcessEnv {
+  const directory = mkdtempSync(join(parent, 'my'));
   const socket = join(directory, 'use-tcp-with-backtab');
   const inherited = process.env['MARIADB_HOME'] ?? process.env['MYSQL_HOME'];
   const options = [
@@ -45,7 +48,7 @@ export function mariadbOverrides(host: string, port: string): NodeJS.ProcessEnv 
     MYSQL_TEST_LOGIN_FILE: join(directory, 'no-login-paths'),
   };
   if (redirections.length === 0) return variables;
-  report(`${personal} names another server, so the command's MariaDB clients will not use it`);
+  warn(`${personal} names another server, so MariaDB's clients will not use it`);
   const home = join(directory, 'clients');
   mkdirSync(home);
   writeOptions(home, options);

@@ -2,14 +2,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { devNull, homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { report } from '../commands/report.ts';
 import { orNone } from './or-none.ts';
 
 /** The variables to change, so that psql stays with `PGHOST` and `PGPORT`. */
-export function postgresOverrides(): NodeJS.ProcessEnv {
+export function postgresOverrides(warn: (message: string) => void): NodeJS.ProcessEnv {
   const file = startupFiles().find(connects);
   if (file === undefined) return {};
-  report(`${file} connects to another database, so the command's psql will not use it`);
+  warn(`${file} connects to another database, so psql will not use it`);
   return { PSQLRC: devNull };
 }
 

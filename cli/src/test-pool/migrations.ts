@@ -1,16 +1,13 @@
 /** Applies the migrations to new servers, once for as long as their files do not change. */
 import { join } from 'node:path';
 import {
-  DEFAULT_TIMEOUT_MS,
   messageOf,
   type Configuration,
   type ServerPlan,
 } from '../../../shim/src/test-runners/index.ts';
-import type { Server } from '../../../shim/src/server/index.ts';
 import { importServer } from '../../../shim/src/stack/index.ts';
-import { commandEnvironment } from '../native-clients/environment.ts';
 import { fingerprintOf, projectFingerprint } from './fingerprint.ts';
-import { runScript } from './script.ts';
+import { runMigrate } from './migrate-step.ts';
 import { Template, type Start } from './template.ts';
 
 /** One application of the migrations, which may have failed. */
@@ -24,9 +21,12 @@ interface Attempt {
 /** The migrated data of a configuration's servers. */
 export class Migrations {
   readonly #configuration: Configuration;
+  readonly #directory: string;
   #last: Promise<Attempt | undefined> = Promise.resolve(undefined);
 
-  constructor(configuration: Configuration) {
+  /** @param directory - The pool's own. */
+  constructor(configuration: Configuration, directory: string) {
+    this.#directory = directory;
     this.#configuration = configuration;
   }
 
@@ -50,7 +50,7 @@ export class Migrations {
     // The files of one run share a failure too. In watch mode, the user may have removed its cause elsewhere.
     if ((old !== undefined || !isWatching) && last?.fingerprint === before) return last;
     for (const template of old ?? []) template.retire();
-    const templates = migrate(this.#configuration);
+    const templates = migrate(this.#configuration, this.#directory);
     await templates.catch(() => undefined);
     const after = fingerprint();
     // Once, that may be the user's edit. Twice in a row, the command itself writes into the project.
@@ -62,7 +62,10 @@ export class Migrations {
   }
 }
 
-async function migrate({ root, servers: plans }: Configuration): Promise<Template[]> {
+async function migrate(
+  { root, servers: plans }: Configuration,
+  directory: string,
+): Promise<Template[]> {
   const starting = plans.map(async (plan) => {
     const { module } = await importServer(plan.name, join(root, 'package.json'));
     // cast: the package checks the options, and has the members of all servers.
@@ -71,14 +74,7 @@ async function migrate({ root, servers: plans }: Configuration): Promise<Templat
   });
   try {
     const started = await Promise.all(starting);
-    const all = started.map(({ plan, server }): [string, Server] => [plan.name, server]);
-    for (const { plan, server } of started) {
-      // Its own server has the variables that two servers share.
-      const env = (): NodeJS.ProcessEnv =>
-        commandEnvironment(new Map([[plan.name, server], ...all]));
-      const timeoutMs = Number(plan.options['timeoutMs'] ?? DEFAULT_TIMEOUT_MS);
-      if (plan.migrate) await named(plan, runScript(plan.migrate, root, env(), timeoutMs));
-    }
+    for (const each of started) await named(each.plan, runMigrate(each, started, root, directory));
     return await Promise.all(
       started.map(
         async ({ plan, start, server }) =>

@@ -1,10 +1,10 @@
 /** Lends each worker of a test runner one copy of every server. */
-import type {
-  Configuration,
-  Lease,
-  ServerDescription,
+import {
+  readSettings,
+  type Configuration,
+  type Lease,
 } from '../../../shim/src/test-runners/index.ts';
-import { variablesOf } from '../native-clients/environment.ts';
+import { variablesFor } from './environment.ts';
 import { Migrations } from './migrations.ts';
 import { Seat } from './seat.ts';
 import type { Template } from './template.ts';
@@ -21,8 +21,10 @@ interface Place {
 export interface Tenant {
   /** Resolves when all servers have the data of the migrations. */
   begin(): Promise<Lease>;
-  /** @param name - By default, all servers. */
-  reset(name?: string): Promise<void>;
+  /** @param name - The server of a seed. A test has all. */
+  reset(name?: string, test?: string): Promise<void>;
+  endTest(): Promise<void>;
+  noteOverlap(test: string): Promise<void>;
   keep(name: string): Promise<void>;
   call(name: string, method: string, args: unknown[]): Promise<unknown>;
   leave(): void;
@@ -30,11 +32,16 @@ export interface Tenant {
 
 /** The servers of one configuration. */
 export class Pool {
+  readonly #configuration: Configuration;
+  readonly #directory: string;
   readonly #migrations: Migrations;
   readonly #places: Place[] = [];
 
-  constructor(configuration: Configuration) {
-    this.#migrations = new Migrations(configuration);
+  /** @param directory - For temporary files. */
+  constructor(configuration: Configuration, directory: string) {
+    this.#configuration = configuration;
+    this.#directory = directory;
+    this.#migrations = new Migrations(configuration, directory);
   }
 
   /**
@@ -49,21 +56,42 @@ export class Pool {
     place.evict?.();
     Object.assign(place, { worker, evict });
     const { seats } = place;
+    const forEach = async (work: (seat: Seat) => Promise<void>, name?: string): Promise<void> => {
+      const chosen = [...seats].filter(([each]) => each === (name ?? each));
+      await Promise.all(chosen.map(async ([, seat]) => work(await seat)));
+    };
     return {
-      begin: async () => {
-        const templates = await this.#migrations.current();
-        const servers = await Promise.all(templates.map((each) => beginFile(seats, each)));
-        return { servers, env: variablesOf(new Map(servers.map((each) => [each.name, each]))) };
-      },
-      async reset(name) {
-        const chosen = [...seats].filter(([each]) => each === (name ?? each));
-        await Promise.all(chosen.map(async ([, seat]) => (await seat).beginTest()));
-      },
+      begin: () => this.#lease(seats),
+      reset: (name, test) =>
+        forEach((seat) => (name === undefined ? seat.beginTest(test) : seat.beginSeed()), name),
+      endTest: () => forEach((seat) => seat.endTest()),
+      noteOverlap: (test) => forEach((seat) => seat.noteOverlap(test)),
       keep: async (name) => await (await seats.get(name))?.keep(),
       call: async (name, method, args) => await (await seats.get(name))?.call(method, args),
       leave() {
         if (place.evict === evict) place.evict = undefined;
       },
+    };
+  }
+
+  async #lease(seats: Place['seats']): Promise<Lease> {
+    const { root, servers: plans } = this.#configuration;
+    const templates = await this.#migrations.current();
+    const taken = await Promise.all(
+      templates.map((each) => beginFile(seats, each, this.#directory)),
+    );
+    const servers = taken.map(({ description }) => description);
+    const targets = servers.map((each, index) => ({ ...each, variables: plans[index]?.variables }));
+    const quiet = taken
+      .filter(({ description: { env } }) => 'DATABASE_URL' in env || 'REDIS_URL' in env)
+      .map(({ description: { env, port }, counter }) => ({
+        port,
+        counter,
+        isRedis: 'REDIS_URL' in env,
+      }));
+    return {
+      servers,
+      env: variablesFor(targets, readSettings(process.env, root), this.#directory, quiet),
     };
   }
 
@@ -74,11 +102,16 @@ export class Pool {
   }
 }
 
-async function beginFile(seats: Place['seats'], template: Template): Promise<ServerDescription> {
+async function beginFile(
+  seats: Place['seats'],
+  template: Template,
+  directory: string,
+): Promise<Seat> {
   const { name } = template.plan;
-  const opening = seats.get(name)?.catch(() => Seat.open(template)) ?? Seat.open(template);
+  const open = (): Promise<Seat> => Seat.open(template, directory);
+  const opening = seats.get(name)?.catch(open) ?? open();
   seats.set(name, opening);
   const seat = await opening;
   await seat.beginFile(template);
-  return seat.description;
+  return seat;
 }

@@ -4,13 +4,35 @@ import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { dictionary, JsonValue, list, oneOf, optional } from '../json.ts';
 import { runtimeProblem } from '../nodejs/engine.ts';
+import type { Origin } from './migrate-function.ts';
+import { readTemplates, type Templates } from './variables/variables.ts';
+
+/** The server that a function in `migrate` gets. */
+export interface MigratedServer {
+  /** The address for clients. */
+  readonly host: string;
+  /** The port for clients. */
+  readonly port: number;
+  /** The URL for clients. */
+  readonly url: string;
+  /** Its variables, which are also in `process.env`. */
+  readonly env: Readonly<Record<string, string>>;
+}
 
 /** How one server is prepared. Any other member is an option of its package's `start`. */
 export interface TestServerOptions {
   /** A folder or a file of SQL, or several. They are loaded as by the option `init`, and after it. */
   readonly migrations?: string | URL | readonly (string | URL)[];
-  /** A shell command that migrates the server, such as `prisma migrate deploy`. It runs after `migrations`. */
-  readonly migrate?: string;
+  /**
+   * Migrates the server after `migrations`: a shell command, such as `prisma migrate deploy`, or a function. That
+   * is called in a process of its own, which loads the configuration again with the servers' variables.
+   */
+  readonly migrate?: string | ((server: MigratedServer) => unknown);
+  /**
+   * More variables to set, such as `{ DB_PORT: '{port}' }`. A value can contain `{url}`, `{host}`, `{port}`,
+   * `{user}`, `{password}` and `{database}`. `false` leaves a variable as it is.
+   */
+  readonly variables?: Readonly<Record<string, string | false>>;
   /** The files and folders that `migrate` reads, for watch mode. The default is the whole project. */
   readonly watch?: string | URL | readonly (string | URL)[];
   /** Whether each test gets fresh data, which is the default, or only each file. */
@@ -25,7 +47,9 @@ export type TestServers = Readonly<Record<string, TestServerOptions>>;
 export interface ServerPlan {
   readonly name: string;
   readonly options: Readonly<Record<string, unknown>>;
-  readonly migrate?: string | undefined;
+  /** A function's `source` makes a pool of each version of it. */
+  readonly migrate?: string | (Origin & { readonly source: string }) | undefined;
+  readonly variables?: Templates | undefined;
   /** The files whose change outdates the data, apart from those of `migrate`. */
   readonly inputs: readonly string[];
   readonly watch?: readonly string[] | undefined;
@@ -67,7 +91,7 @@ function text(expected: string, value: JsonValue): string {
  * @throws TypeError that names the mistake, or Error if this Node.js is too old.
  * @internal
  */
-export function planServers(servers: TestServers, root: string): ServerPlan[] {
+export function planServers(servers: TestServers, root: string, origin: Origin): ServerPlan[] {
   const problem = runtimeProblem();
   if (problem !== undefined) throw new Error(problem);
   const all = new JsonValue(servers, ['servers']);
@@ -78,7 +102,9 @@ export function planServers(servers: TestServers, root: string): ServerPlan[] {
       return resolve(root, text('a path or a URL', each));
     };
     const paths = (each: JsonValue) => (Array.isArray(each.raw) ? list(path)(each) : [path(each)]);
-    const { migrations, migrate, watch, fresh, ...given } = dictionary(({ raw }) => raw)(value);
+    const { migrations, migrate, variables, watch, fresh, ...given } = dictionary(({ raw }) => raw)(
+      value,
+    );
     for (const [key, remedy] of Object.entries(refused))
       if (given[key] !== undefined) throw value.below(key, given[key]).error(remedy);
     const folders = optional(paths, [])(value.below('migrations', migrations));
@@ -94,7 +120,13 @@ export function planServers(servers: TestServers, root: string): ServerPlan[] {
       name,
       // cast: an object stays one.
       options: encode(new JsonValue(options, value.path), inputs) as ServerPlan['options'],
-      migrate: optional((each) => text('a shell command', each))(value.below('migrate', migrate)),
+      migrate:
+        typeof migrate === 'function'
+          ? { ...origin, source: String(migrate) }
+          : optional((each) => text('a shell command or a function', each))(
+              value.below('migrate', migrate),
+            ),
+      variables: readTemplates(variables, value.path),
       inputs,
       watch: optional(paths)(value.below('watch', watch)),
       fresh: optional(oneOf('test', 'file'), 'test')(value.below('fresh', fresh)),

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { threadId } from 'node:worker_threads';
 import { codeOf } from '../common/errors.ts';
 import type { Configuration } from './configuration.ts';
+import { replacedIn } from './guard/guard.ts';
 import {
   addressOf,
   INHERITED,
@@ -16,10 +17,14 @@ import {
   type Numbered,
   type Request,
 } from './protocol.ts';
-import { quietly } from './quiet-resets.ts';
 
 /** Names this thread among all that run test files. */
 export const workerId = (): string => `${process.pid}/${threadId}`;
+
+/** Prints a warning of the pool. Projects silence `console`, or fail a test that uses it. */
+export function print(notice: string): void {
+  process.stderr.write(`backtab: ${notice}\n`);
+}
 
 /** Starts the pool of a configuration. Resolves when it listens, or has found that another one does. */
 function startPool(configuration: string): Promise<void> {
@@ -33,6 +38,7 @@ function startPool(configuration: string): Promise<void> {
     // A command that migrates is no file of this run.
     env: {
       ...process.env,
+      ...replacedIn(process.env),
       NODE_TEST_CONTEXT: undefined,
       WATCH_REPORT_DEPENDENCIES: undefined,
       [INHERITED]: INHERITED,
@@ -65,9 +71,10 @@ export class Connection {
   readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
   #nextId = 0;
 
-  private constructor(socket: Socket) {
+  private constructor(socket: Socket, warn: typeof print) {
     this.#socket = socket;
     onMessage(socket, (answer: Numbered<Answer>) => {
+      answer.notices.forEach(warn);
       const pending = this.#pending.get(answer.id);
       this.#pending.delete(answer.id);
       if (this.#pending.size === 0) socket.unref();
@@ -82,14 +89,14 @@ export class Connection {
   }
 
   /** Starts the pool if necessary. */
-  static async open(configuration: string, worker = workerId()): Promise<Connection> {
+  static async open(configuration: string, worker = workerId(), warn = print): Promise<Connection> {
     const address = addressOf(configuration);
     const socket = await open(address).catch(async (error: unknown) => {
       if (!['ENOENT', 'ECONNREFUSED'].includes(String(codeOf(error)))) throw error;
       await startPool(configuration);
       return await open(address);
     });
-    const connection = new Connection(socket);
+    const connection = new Connection(socket, warn);
     await connection.request({ type: 'join', configuration, worker });
     return connection;
   }
@@ -100,11 +107,7 @@ export class Connection {
     return (await this.request({ type: 'lease' })) as Lease;
   }
 
-  request(request: Request): Promise<unknown> {
-    return request.type === 'call' ? this.#ask(request) : quietly(this.#ask(request));
-  }
-
-  async #ask(request: Request): Promise<unknown> {
+  async request(request: Request): Promise<unknown> {
     if (this.#socket.destroyed) throw ended();
     const id = this.#nextId++;
     send(this.#socket, { ...request, id });

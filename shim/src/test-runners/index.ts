@@ -4,7 +4,7 @@
  *
  * @packageDocumentation
  */
-export type { TestServerOptions, TestServers } from './configuration.ts';
+export type { MigratedServer, TestServerOptions, TestServers } from './configuration.ts';
 export { forJest } from './jest.ts';
 export { forNodeTest } from './node-test.ts';
 export { server, type TestServer } from './server.ts';
@@ -22,4 +22,20 @@ export { parseConfiguration, type Configuration, type ServerPlan } from './confi
 /** @internal */
 export { LISTENING, onMessage, send } from './protocol.ts';
 /** @internal */
-export type { Answer, Lease, Numbered, Request, ServerDescription } from './protocol.ts';
+export type { Lease, Numbered, Outcome, Request, ServerDescription } from './protocol.ts';
+/** @internal */
+export { observerOf, type Watch } from '../server/observer.ts';
+/** @internal */
+export { authorityOf, RULES_VARIABLE, type SocketRules } from './socket-rules.ts';
+/** @internal */
+export { portOf } from './variables/families.ts';
+/** @internal */
+export { describeSettings, readSettings, type Setting } from './variables/settings.ts';
+/** @internal */
+export {
+  readTemplates,
+  rivalsOf,
+  variablesOf,
+  type Target,
+  type Templates,
+} from './variables/variables.ts';

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import * as util from 'node:util';
 import { planServers, type Configuration, type TestServers } from './configuration.ts';
+import { guardJest, jestConfigModule, setupFile } from './guard/jest-guard.ts';
+import { callingFiles, originOf } from './migrate-function.ts';
 import { CONFIGURATION_KEY, OWNER_VARIABLE } from './test-file.ts';
 
 /** What is used of Jest's configuration. */
@@ -29,27 +29,26 @@ export function forJest<Config extends object>(servers: TestServers, config?: Co
     throw new TypeError(
       'Jest ignores set-up files beside "projects"; call forJest in each project',
     );
-  const root = resolve(directoryOfCaller(), given.rootDir ?? '.');
+  // Jest does not tell a configuration where it is, and may be started in any folder below it.
+  const files = callingFiles();
+  const root = resolve(dirname(files[0] ?? '.'), given.rootDir ?? '.');
   const isWatching =
     [given.watch, given.watchAll].includes(true) ||
     process.argv.some((word) => /^--watch(-?all)?(=true)?$/i.test(word));
-  const plans = planServers(servers, root);
+  const origin = originOf(servers, files.at(-1) ?? '', {
+    runner: 'jest',
+    module: jestConfigModule(),
+  });
+  const plans = planServers(servers, root, origin);
+  guardJest(plans);
   const configuration: Omit<Configuration, 'owner'> = { root, isWatching, servers: plans };
   // Jest would key its cache of transformed files by it, if it were in the configuration.
   process.env[OWNER_VARIABLE] = String(process.pid);
-  const own = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
   // cast: these are members of every configuration.
   return {
     ...given,
     globals: { ...given.globals, [CONFIGURATION_KEY]: JSON.stringify(configuration) },
-    setupFiles: [own('./jest-setup.cjs'), ...(given.setupFiles ?? [])],
-    setupFilesAfterEnv: [own('./jest-hooks.cjs'), ...(given.setupFilesAfterEnv ?? [])],
+    setupFiles: [setupFile('setup'), ...(given.setupFiles ?? [])],
+    setupFilesAfterEnv: [setupFile('hooks'), ...(given.setupFilesAfterEnv ?? [])],
   } as Config;
-}
-
-/** Jest does not tell a configuration where it is, and may be started in any folder below it. */
-function directoryOfCaller(): string {
-  // Before Node.js 22 there is no such function, and `planServers` refuses the version.
-  const file = 'getCallSites' in util ? util.getCallSites(3)[2]?.scriptName : undefined;
-  return file ? dirname(file.startsWith('file:') ? fileURLToPath(file) : file) : '.';
 }

@@ -6,14 +6,16 @@ import type { LeaseData } from './node-test.ts';
 // cast: node-test.ts starts this thread.
 const { configuration, worker, port, done } = workerData as LeaseData;
 
+const notices: string[] = [];
+
 function finish(result: unknown): void {
-  port.postMessage(result);
+  port.postMessage({ result, notices });
   Atomics.store(done, 0, 1);
   Atomics.notify(done, 0);
 }
 
 async function lease(): Promise<void> {
-  const connection = await Connection.open(configuration, worker);
+  const connection = await Connection.open(configuration, worker, (each) => notices.push(each));
   finish(await connection.lease());
   connection.hold();
 }

@@ -5,7 +5,9 @@ import {
   type MessagePort,
 } from 'node:worker_threads';
 import { planServers, type Configuration, type TestServers } from './configuration.ts';
-import { Connection, workerId } from './connection.ts';
+import { Connection, print, workerId } from './connection.ts';
+import { guardEarlyImports } from './guard/node-guard.ts';
+import { callingFiles, originOf } from './migrate-function.ts';
 import { addressOf, INHERITED, type Lease } from './protocol.ts';
 import { TestFile } from './test-file.ts';
 
@@ -27,10 +29,25 @@ export interface LeaseData {
 export function forNodeTest(servers: TestServers): void {
   const { env } = process;
   const root = process.cwd();
-  const plans = planServers(servers, root);
+  const caller = callingFiles().at(-1) ?? '';
+  const plans = planServers(
+    servers,
+    root,
+    originOf(servers, caller, { runner: 'node', execArgv: loaderOptions() }),
+  );
+  const hasFunction = plans.some(({ migrate }) => typeof migrate === 'object');
+  // The process of such a function would run that file's tests.
+  if (caller === process.argv[1] && hasFunction)
+    throw new TypeError(
+      'a function in migrate cannot be in a test file; call forNodeTest in a module that the file imports first',
+    );
   // A process or thread that a test starts inherits `--import`, and must use that test's servers.
   const context = env['NODE_TEST_CONTEXT'];
-  const mark = addressOf(JSON.stringify([plans, context]));
+  const mark = addressOf(
+    JSON.stringify([plans, context], (key, value: unknown) =>
+      key === 'execArgv' ? undefined : value,
+    ),
+  );
   if (env[INHERITED] === mark || env[INHERITED] === INHERITED) return;
   const owner = context === undefined ? process.pid : process.ppid;
   const isWatching = env['WATCH_REPORT_DEPENDENCIES'] !== undefined;
@@ -41,12 +58,33 @@ export function forNodeTest(servers: TestServers): void {
   const opening = Connection.open(configuration);
   // The first test reports it.
   opening.catch(() => undefined);
+  const before = { ...env };
   const file = new TestFile(lease, opening);
-  // Unlike `afterEach`, the signal also reports a test that skips itself.
-  process.getBuiltinModule('node:test').beforeEach(async ({ signal }) => {
+  // A function invites an import of the application's client at the top of its file.
+  guardEarlyImports(before, hasFunction);
+  const { beforeEach, afterEach } = process.getBuiltinModule('node:test');
+  const endings = new WeakMap<AbortSignal, () => Promise<void>>();
+  beforeEach(async ({ signal, fullName }) => {
     if (signal.aborted) return;
-    signal.addEventListener('abort', file.endTest, { once: true });
-    await file.beginTest();
+    let ending: Promise<void> | undefined;
+    const end = (): Promise<void> => (ending ??= file.endTest(fullName));
+    endings.set(signal, end);
+    // Unlike the hooks, the signal also reports a test that skips itself.
+    signal.addEventListener('abort', () => void end(), { once: true });
+    await file.beginTest(fullName);
+  });
+  // The next `before` has to wait for the end, which follows the test's own hooks.
+  afterEach((context) => {
+    if ('after' in context) context.after(endings.get(context.signal));
+  });
+}
+
+/** Node's options without those that run tests, watch files or open a debugger, and without their values. */
+function loaderOptions(): string[] {
+  let isKept = true;
+  return process.execArgv.filter((word) => {
+    if (word.startsWith('-')) isKept = !/^--(experimental-)?(test|watch|inspect)/.test(word);
+    return isKept;
   });
 }
 
@@ -63,8 +101,13 @@ function leaseBlocking(configuration: string): Lease {
     env: { ...process.env, [INHERITED]: INHERITED },
   }).unref();
   Atomics.wait(done, 0, 0);
+  const posted: unknown = receiveMessageOnPort(port1)?.message;
   // cast: what the thread posts.
-  const result = receiveMessageOnPort(port1)?.message as Lease | Error;
+  const { result, notices } = posted as {
+    result: Lease | Error;
+    notices: string[];
+  };
+  notices.forEach(print);
   if ('servers' in result) return result;
   throw result;
 }

@@ -30,8 +30,12 @@ export type Request =
   | { readonly type: 'join'; readonly configuration: string; readonly worker: string }
   /** The file is about to be imported. The answer is a {@link Lease}. */
   | { readonly type: 'lease' }
-  /** A test or a seed is about to begin. By default it is for all servers. */
-  | { readonly type: 'reset'; readonly name?: string }
+  /** A test is about to begin, or a seed of the server `name`. */
+  | { readonly type: 'reset'; readonly name?: string; readonly test?: string | undefined }
+  /** No test is running any more. */
+  | { readonly type: 'end' }
+  /** This test has shared the servers with another one since the last reset. */
+  | { readonly type: 'overlap'; readonly test: string }
   /** The file's later resets are to lead to the present data. */
   | { readonly type: 'keep'; readonly name: string }
   | {
@@ -41,10 +45,13 @@ export type Request =
       readonly args: unknown[];
     };
 
-/** The answer to a request. An error has its own members, such as `code`, and its message. @internal */
-export type Answer =
+/** The result of a request. An error has its own members, such as `code`, and its message. @internal */
+export type Outcome =
   | { readonly value: unknown }
   | { readonly error: { readonly message: string; readonly name?: string } };
+
+/** An outcome, with the warnings that the file is to print. */
+export type Answer = Outcome & { readonly notices: readonly string[] };
 
 /** An answer has the id of its request. @internal */
 export type Numbered<Message> = Message & { readonly id: number };

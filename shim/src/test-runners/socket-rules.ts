@@ -1,65 +1,99 @@
-/** Keeps the drivers from reporting a reset between two tests, which closes their connections. */
-import { subscribe } from 'node:diagnostics_channel';
-import type { Socket } from 'node:net';
-import { mainRealm } from '../nodejs/globals.ts';
-import type { ServerDescription } from './protocol.ts';
+/**
+ * Changes what drivers see of their sockets, in a test file and in the Node.js processes that it starts. A reset
+ * between two tests is not reported as a failure, and a connection to the user's own server fails.
+ */
+import { statSync } from 'node:fs';
+import { Socket } from 'node:net';
+
+/** The variable with which a project opts out of the guards. */
+export const GUARD_SWITCH = 'BACKTAB_TEST_GUARD';
+
+/** The variable that has the {@link SocketRules}, as JSON. */
+export const RULES_VARIABLE = 'BACKTAB_TEST_SOCKETS';
+
+/** What the pool tells each process. @internal */
+export interface SocketRules {
+  /** The file `counter` of a server grows by one byte before each reset, and by another after it. */
+  readonly servers: readonly { port: number; isRedis: boolean; counter: string }[];
+  /** What the user's files have in variables that we have set. A loader may write that over ours. */
+  readonly displaced: readonly { name: string; file: string; authority: string; port: number }[];
+}
 
 /** Jest loads this module anew for each file, whose connections may stay open until the next file's reset. */
-const STATE = Symbol.for('backtab.quiet-resets');
-
-/** Passes an event of a socket on to its listeners during a reset. */
-type Filter = (emit: Socket['emit'], event: string, args: unknown[]) => boolean;
+const STATE = Symbol.for('backtab.socket-rules');
 
 interface State {
-  /** By the port of a server. */
-  readonly filters: Map<number | undefined, Filter>;
-  /** How many resets are in flight. At other times, such as during a fault, events pass as they are. */
-  resets: number;
+  rules: SocketRules;
+  env: NodeJS.ProcessEnv;
+  refusals?: ReadonlyMap<number | undefined, string>;
 }
 
-/** A `pg.Pool` without a listener for `error` discards the connection, and then throws an uncaught exception. */
-const catching: Filter = (emit, event, args) => {
-  try {
-    return emit(event, ...args);
-  } catch (error) {
-    if (['error', 'end', 'close'].includes(event)) return true;
-    throw error;
-  }
-};
+type Emit = (event: string, ...args: unknown[]) => boolean;
 
-/** ioredis prints each error. A client of Redis that throws has not begun to reconnect, so nothing is caught. */
-const asOrderlyClose: Filter = (emit, event, args) =>
-  event === 'error' || emit(event, ...(event === 'close' ? [false] : args));
+/** The host and port of a URL, as they are written. */
+export const authorityOf = (url = ''): string | undefined =>
+  /\/\/(?:[^/]*@)?([^/?]+)/.exec(url)?.[1];
 
-function watchSockets(): State {
-  const state: State = { filters: new Map(), resets: 0 };
-  subscribe('net.client.socket', (message) => {
-    // cast: what Node.js publishes there.
-    const { socket } = message as { socket: Socket };
-    socket.once('connect', () => {
-      const filter = state.filters.get(socket.remotePort);
-      if (filter === undefined) return;
-      const emit = socket.emit.bind(socket);
-      socket.emit = (event: string, ...args: unknown[]): boolean =>
-        state.resets > 0 ? filter(emit, event, args) : emit(event, ...args);
-    });
-  });
-  Reflect.set(mainRealm, STATE, state);
-  return state;
+/** Applies the rules in `env` to the connections that this thread makes from now on. */
+export function applySocketRules(env: NodeJS.ProcessEnv): void {
+  const json = env[RULES_VARIABLE];
+  if (json === undefined) return;
+  // cast: the pool has written it.
+  const state: State = { rules: JSON.parse(json) as SocketRules, env };
+  const earlier: unknown = Reflect.get(Socket, STATE);
+  if (earlier) return void Object.assign(earlier, state);
+  Reflect.set(Socket, STATE, state);
+  // No diagnostics channel reports a socket that TLS puts on top of another.
+  const own: unknown = Object.getOwnPropertyDescriptor(Socket.prototype, 'emit')?.value;
+  Socket.prototype.emit = function (this: Socket, event: string, ...args: unknown[]): boolean {
+    if (event === ('encrypted' in this ? 'secureConnect' : 'connect') && !admit(this, state))
+      return true;
+    // cast: the method that this one hides.
+    const emit = (own ??
+      (Object.getPrototypeOf(Socket.prototype) as { emit: unknown }).emit) as Emit;
+    return emit.call(this, event, ...args);
+  };
 }
 
-// cast: only `watchSockets` sets it.
-const stateOf = (): State => (Reflect.get(mainRealm, STATE) as State | undefined) ?? watchSockets();
-
-/** Covers the connections that this thread makes to a server from now on. */
-export function cover({ env, port }: ServerDescription): void {
-  if ('DATABASE_URL' in env) stateOf().filters.set(port, catching);
-  if ('REDIS_URL' in env) stateOf().filters.set(port, asOrderlyClose);
+/** Adds to the applied rules that connections to these ports fail, each with its message. */
+export function refusePorts(refusals: State['refusals']): void {
+  Object.assign(Reflect.get(Socket, STATE), { refusals });
 }
 
-/** Filters the events of those connections until the work is done. */
-export async function quietly<T>(work: Promise<T>): Promise<T> {
-  const state = stateOf();
-  state.resets++;
-  return await work.finally(() => state.resets--);
+/** Is called before a socket has sent anything. Returns false if it has destroyed it. */
+function admit(socket: Socket, state: State): boolean {
+  const server = state.rules.servers.find(({ port }) => port === socket.remotePort);
+  if (server !== undefined) hideResets(socket, server);
+  const refusal = server ? undefined : refusalOf(socket, state);
+  if (refusal !== undefined) socket.destroy(new Error(refusal));
+  return refusal === undefined;
+}
+
+function refusalOf({ remotePort }: Socket, { rules, env, refusals }: State): string | undefined {
+  if (env[GUARD_SWITCH] === 'off') return undefined;
+  const own = rules.displaced.find(
+    ({ name, authority, port }) => port === remotePort && authorityOf(env[name]) === authority,
+  );
+  if (own === undefined) return refusals?.get(remotePort);
+  const cause = `${own.name} was changed from the test server to the one in ${own.file}`;
+  return `backtab: ${cause}; load that file without overriding, or set ${GUARD_SWITCH}=off`;
+}
+
+function hideResets(socket: Socket, { isRedis, counter }: SocketRules['servers'][number]): void {
+  const count = (): number => statSync(counter, { throwIfNoEntry: false })?.size ?? NaN;
+  const first = count();
+  const emit: Emit = socket.emit.bind(socket);
+  socket.emit = (event: string, ...args: unknown[]): boolean => {
+    if (event !== 'error' && event !== 'end' && event !== 'close') return emit(event, ...args);
+    // The effects of a fault pass as they are.
+    if (first % 2 === 0 && count() === first) return emit(event, ...args);
+    // ioredis prints each error. A client of Redis that throws has not begun to reconnect, so nothing is caught.
+    if (isRedis) return event === 'error' || emit(event, ...(event === 'close' ? [false] : args));
+    try {
+      return emit(event, ...args);
+    } catch {
+      // A `pg.Pool` without a listener for `error` discards the connection, and then throws.
+      return true;
+    }
+  };
 }

@@ -1,8 +1,10 @@
 /** The servers of the test file that is running. */
 import { mainRealm } from '../nodejs/globals.ts';
 import type { Connection } from './connection.ts';
+import { isOwnModule, replacedIn } from './guard/guard.ts';
 import type { Lease, Request } from './protocol.ts';
-import { cover } from './quiet-resets.ts';
+import { applySocketRules } from './socket-rules.ts';
+import { assign } from './variables/variables.ts';
 
 /** How long a runner is to wait for a reset, in milliseconds. The servers' own `timeoutMs` ends it. */
 export const RESET_TIMEOUT_MS = 3_600_000;
@@ -20,7 +22,8 @@ const CURRENT = Symbol.for('backtab.test-file');
 export class TestFile {
   readonly lease: Lease;
   readonly #connection: Connection | Promise<Connection>;
-  #running = 0;
+  readonly #running: string[] = [];
+  #overlapping: string | undefined;
   #reset: Promise<unknown> = Promise.resolve();
 
   /** Sets the servers' variables, and becomes the result of {@link currentFile}. */
@@ -29,12 +32,11 @@ export class TestFile {
     this.#connection = connection;
     // Jest gives a test a copy of the variables, and the commands that it runs the real ones.
     for (const { env } of [process, mainRealm.process]) {
-      for (const [name, value] of Object.entries(lease.env)) {
-        if (value === undefined) Reflect.deleteProperty(env, name);
-        else env[name] = value;
-      }
+      // The guard had to assume that such a server sets all variables.
+      if (lease.servers.some(isOwnModule)) assign(env, replacedIn(env));
+      assign(env, lease.env);
     }
-    lease.servers.forEach(cover);
+    applySocketRules(process.env);
     Reflect.set(globalThis, CURRENT, this);
   }
 
@@ -42,16 +44,29 @@ export class TestFile {
     return await (await this.#connection).request(request);
   }
 
-  /** Resolves when the servers are fresh. Tests that overlap share them, since a reset would break the first. */
-  async beginTest(): Promise<void> {
-    if (this.#running++ === 0) this.#reset = this.request({ type: 'reset' });
+  /**
+   * Resolves when the servers are fresh. Tests that overlap share them, since a reset would break the first.
+   *
+   * @param test - Its name. That of a subtest begins with its parent's and ` > `.
+   */
+  async beginTest(test: string): Promise<void> {
+    if (this.#running.some((other) => !test.startsWith(`${other} > `))) this.#overlapping ??= test;
+    if (this.#running.push(test) === 1) this.#reset = this.request({ type: 'reset', test });
     await this.#reset;
   }
 
-  /** Must follow each {@link beginTest}, however that or the test ends. */
-  readonly endTest = (): void => {
-    this.#running--;
-  };
+  /** Must follow each {@link beginTest} once, however that or the test ends. It never fails. */
+  async endTest(test: string): Promise<void> {
+    this.#running.splice(this.#running.indexOf(test), 1);
+    if (this.#running.length > 0) return;
+    const overlapping = this.#overlapping;
+    this.#overlapping = undefined;
+    // Both are sent now, so that they precede the next test's reset.
+    await Promise.allSettled([
+      ...(overlapping === undefined ? [] : [this.request({ type: 'overlap', test: overlapping })]),
+      this.request({ type: 'end' }),
+    ]);
+  }
 }
 
 /** @throws Error if no integration is set up. */
@@ -60,6 +75,6 @@ export function currentFile(): TestFile {
   const file = Reflect.get(globalThis, CURRENT) as TestFile | undefined;
   if (file !== undefined) return file;
   throw new Error(
-    'this test file has no servers; name them with forVitest, forJest or forNodeTest of backtab/test',
+    'this test file has no servers; name them with forVitest, forJest or forNodeTest of backtab/test, in Vitest 3.1 or Jest 29 or newer',
   );
 }

@@ -8,13 +8,16 @@ const file = new TestFile(await connection.lease(), connection);
 
 if (vitest.TestRunner === undefined) {
   // Vitest reads the names of fixtures from this pattern.
-  vitest.beforeEach(({ onTestFinished }) => {
-    onTestFinished(file.endTest);
-    return file.beginTest();
+  vitest.beforeEach(({ onTestFinished, task }) => {
+    onTestFinished(() => file.endTest(task.name), RESET_TIMEOUT_MS);
+    return file.beginTest(task.name);
   }, RESET_TIMEOUT_MS);
 } else {
-  const around = (runTest: () => Promise<void>): Promise<void> =>
-    file.beginTest().then(runTest).finally(file.endTest);
+  const around = (runTest: () => Promise<void>, { task }: vitest.TestContext): Promise<void> =>
+    file
+      .beginTest(task.name)
+      .then(runTest)
+      .finally(() => file.endTest(task.name));
   // The function `aroundEach` would run the user's automatic fixtures first, and the reset would undo them.
   const timeout = { [Symbol.for('VITEST_AROUND_TIMEOUT')]: RESET_TIMEOUT_MS };
   vitest.TestRunner.getCurrentSuite().on('aroundEach', Object.assign(around, timeout));

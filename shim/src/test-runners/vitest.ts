@@ -1,7 +1,21 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { mainRealm } from '../nodejs/globals.ts';
 import { planServers, type Configuration, type TestServers } from './configuration.ts';
+import { guardedOf } from './guard/guard.ts';
+import { originOf } from './migrate-function.ts';
 import { CONFIGURATION_KEY } from './test-file.ts';
+
+/** The member of a project's `env` that tells the guard its servers. */
+export const GUARDED_KEY = 'BACKTAB_TEST_GUARDED';
+
+const SHELL = Symbol.for('backtab.shell');
+
+/** The variables as they were at the first call, which precedes every `globalSetup`. */
+export function shellOfRun(): NodeJS.ProcessEnv {
+  // cast: only this function sets it.
+  return ((mainRealm as { [SHELL]?: NodeJS.ProcessEnv })[SHELL] ??= { ...process.env });
+}
 
 /** A plugin for Vitest 3.1 or newer. Outside of Vitest, it does nothing. */
 export interface VitestPlugin {
@@ -9,13 +23,28 @@ export interface VitestPlugin {
   readonly name: string;
 }
 
+/** What is used of the argument of the hook `config`. */
+interface UserConfig {
+  readonly test?: { readonly projects?: readonly unknown[] };
+}
+
 /** What is used of the argument of the hook `configureVitest`. */
 interface Context {
   readonly vitest: {
-    readonly config: { readonly watch: boolean; forceRerunTriggers: string[] };
-    readonly vite: { readonly watcher: { add(paths: readonly string[]): unknown } };
+    readonly distPath: string;
+    readonly config: {
+      readonly root: string;
+      readonly watch: boolean;
+      globalSetup: string[];
+      forceRerunTriggers: string[];
+    };
+    readonly vite: {
+      readonly config: { readonly configFile?: string; readonly mode: string };
+      readonly watcher: { add(paths: readonly string[]): unknown };
+    };
   };
   readonly project: {
+    readonly name: string;
     readonly config: {
       readonly root: string;
       setupFiles: string[];
@@ -32,10 +61,27 @@ interface Context {
  * @param servers - Their paths are relative to the project's root.
  */
 export function forVitest(servers: TestServers): VitestPlugin {
+  const guard = slashed(fileURLToPath(new URL('./vitest-guard.js', import.meta.url)));
+  // Every version calls this hook, also for a root whose projects do not inherit plugins.
+  const config = (user: UserConfig): object => {
+    refuseProjectFiles(user);
+    shellOfRun();
+    return {
+      test: { globalSetup: [guard], env: { [GUARDED_KEY]: JSON.stringify(guardedOf(servers)) } },
+    };
+  };
   const configureVitest = ({ vitest, project }: Context): void => {
     const { config } = project;
     const root = resolve(config.root);
-    const plans = planServers(servers, root);
+    // The root may lack this plugin, and have other projects.
+    if (!vitest.config.globalSetup.includes(guard)) vitest.config.globalSetup.push(guard);
+    const { configFile, mode } = vitest.vite.config;
+    const origin = originOf(servers, project.name, {
+      runner: 'vitest',
+      module: resolve(vitest.distPath, 'node.js'),
+      options: { root: vitest.config.root, config: configFile, mode },
+    });
+    const plans = planServers(servers, root, origin);
     const isWatching = vitest.config.watch;
     const configuration: Configuration = { owner: process.pid, root, isWatching, servers: plans };
     const json = JSON.stringify(configuration);
@@ -52,12 +98,12 @@ export function forVitest(servers: TestServers): VitestPlugin {
     const literal = (path: string): string => slashed(path).replaceAll(/[!()*+?@[\]{|}]/g, '\\$&');
     vitest.config.forceRerunTriggers.push(...watched.map((path) => `${literal(path)}{,/**}`));
   };
-  const plugin = { name: 'backtab', config: refuseProjectFiles, configureVitest };
+  const plugin = { name: 'backtab', config, configureVitest };
   return plugin;
 }
 
 /** Their tests would get no servers, and might use the user's own database. */
-function refuseProjectFiles({ test }: { test?: { projects?: readonly unknown[] } }): void {
+function refuseProjectFiles({ test }: UserConfig): void {
   if (!test?.projects?.some((project) => typeof project === 'string')) return;
   throw new TypeError(
     'a project with a configuration of its own does not inherit plugins; call forVitest in each project',

@@ -1,0 +1,47 @@
+/** The variables of test files and of `migrate`. */
+import { fileURLToPath } from 'node:url';
+import {
+  authorityOf,
+  portOf,
+  RULES_VARIABLE,
+  type Setting,
+  type SocketRules,
+  type Target,
+} from '../../../shim/src/test-runners/index.ts';
+import { clientVariables } from '../native-clients/environment.ts';
+import { notify } from './notices.ts';
+
+/** The path of a script in the runtime's build. */
+export const runtimeScript = (name: string): string =>
+  fileURLToPath(new URL(`../../shim/dist/${name}`, import.meta.url));
+
+/**
+ * Returns the variables to set or remove.
+ *
+ * @param directory - The pool's own, for the files that they name.
+ * @param servers - Those whose resets drivers are not to report.
+ */
+export function variablesFor(
+  targets: readonly Target[],
+  settings: readonly Setting[],
+  directory: string,
+  servers: SocketRules['servers'] = [],
+): NodeJS.ProcessEnv {
+  const variables = clientVariables(targets, settings, {
+    directory: () => directory,
+    warn: notify,
+  });
+  const displaced = settings.flatMap(({ name, value, file }) => {
+    const [authority, port] = [authorityOf(value), portOf(name, value)];
+    return file && authority && port && variables[name] ? [{ name, file, authority, port }] : [];
+  });
+  const rules: SocketRules = { servers, displaced };
+  const { NODE_OPTIONS: options = '' } = process.env;
+  const preload = `--require ${JSON.stringify(runtimeScript('test-child.cjs'))}`;
+  const needsPreload = servers.length + displaced.length > 0;
+  return {
+    ...(needsPreload && { NODE_OPTIONS: `${options.replace(preload, '')} ${preload}`.trim() }),
+    ...variables,
+    [RULES_VARIABLE]: JSON.stringify(rules),
+  };
+}

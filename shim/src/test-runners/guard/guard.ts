@@ -1,0 +1,116 @@
+/**
+ * Fails closed. A runner's main process gives its workers variables that lead to a dead end, and only a lease
+ * replaces them. A test whose set-up did not run therefore reaches no database.
+ */
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import type { TestServers } from '../configuration.ts';
+import { GUARD_SWITCH } from '../socket-rules.ts';
+import { families, partsOf, type Family } from '../variables/families.ts';
+import { readSettings } from '../variables/settings.ts';
+import { NO_SERVICE, readTemplates, variablesOf, type Target } from '../variables/variables.ts';
+
+/** Those of the dead end, by protocol. */
+export type Ports = Readonly<Record<Family['scheme'] | 'http', number>>;
+
+/** What the guard needs of a server. */
+export type Guarded = Pick<Target, 'name' | 'variables'>;
+
+/** This variable has the values that the guard has replaced, as JSON. */
+export const REPLACED = 'BACKTAB_TEST_REPLACED';
+
+/** @throws TypeError for a mistake in the option `variables`. */
+export function guardedOf(servers: TestServers): Guarded[] {
+  return Object.entries(servers).map(([name, options]) => ({
+    name,
+    variables: readTemplates(Reflect.get(Object(options), 'variables'), ['servers', name]),
+  }));
+}
+
+/** Whether a server is the user's own module, which may set the variables of any family. */
+export const isOwnModule = ({ name }: Guarded): boolean => /^(?!@backtab\/).*\//.test(name);
+
+/** Whether a project has opted out. */
+export const isGuardOff = (env: object): boolean => Reflect.get(env, GUARD_SWITCH) === 'off';
+
+/** The values that the guarded variables had. */
+export function replacedIn(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  // cast: `Guard` has written it.
+  const entries = JSON.parse(env[REPLACED] ?? '[]') as [string, string | null][];
+  return Object.fromEntries(entries.map(([name, value]) => [name, value ?? undefined]));
+}
+
+/** The dead end of a run. It does not keep the process alive. */
+export class Guard {
+  readonly #thread: Worker;
+  readonly #ports: Ports;
+
+  private constructor(thread: Worker, ports: Ports) {
+    this.#thread = thread;
+    this.#ports = ports;
+  }
+
+  /** @param member - The member of a project's configuration that takes the switch. */
+  static async start(remedy: string, member: string): Promise<Guard> {
+    const workerData = `this test has no test server; ${remedy}, or keep your own database with ${member}: { ${GUARD_SWITCH}: 'off' }`;
+    const script = new URL('./dead-end-thread.cjs', import.meta.url);
+    const thread = new Worker(script, { workerData, execArgv: [], env: {} });
+    // cast: what the thread posts.
+    const [ports] = (await once(thread, 'message')) as [Ports];
+    // Without the thread, the ports refuse connections.
+    thread.on('error', () => undefined).unref();
+    return new Guard(thread, ports);
+  }
+
+  /** The variables for the workers of the project in `root`, which would otherwise have `env`. */
+  variables(
+    servers: readonly Guarded[],
+    env: NodeJS.ProcessEnv,
+    root: string,
+  ): Record<string, string> {
+    const settings = readSettings(env, root);
+    const { variables } = variablesOf(
+      servers.flatMap((each) => this.#targetsOf(each)),
+      settings,
+    );
+    // Vitest cannot remove a variable.
+    const entries = Object.entries(variables)
+      .filter(([name, value]) => (value ?? env[name]) !== undefined)
+      .map(([name, value]) => [name, value ?? (name === 'PGSERVICE' ? NO_SERVICE : '')] as const);
+    const replaced = JSON.stringify(entries.map(([name]) => [name, env[name]]));
+    return { ...Object.fromEntries(entries), [REPLACED]: replaced };
+  }
+
+  readonly stop = async (): Promise<void> => {
+    await this.#thread.terminate();
+  };
+
+  #targetsOf(server: Guarded): Target[] {
+    const own = families.filter(
+      ({ packages }) => isOwnModule(server) || packages.test(server.name),
+    );
+    if (own.length === 0) return [{ ...server, url: `http://127.0.0.1:${this.#ports.http}` }];
+    return own.map(({ scheme, variables }) => {
+      const place = `127.0.0.1:${this.#ports[scheme]}`;
+      const url = `${scheme}://${scheme === 'redis' ? place : `backtab@${place}/no_test_server`}`;
+      const entries = Object.entries(variables).map(
+        ([name, part]) => [name, partsOf(url)[part]] as const,
+      );
+      return { ...server, url, env: Object.fromEntries(entries) };
+    });
+  }
+}
+
+/**
+ * Whether a project has given a guarded variable a value of its own, as one that starts a container does. A
+ * value from the shell or from `.env` is not its own.
+ */
+export function choosesOwnServer(
+  guarded: object,
+  env: NodeJS.ProcessEnv,
+  shell: NodeJS.ProcessEnv,
+  root: string,
+): boolean {
+  const ambient = new Set(readSettings(shell, root).map(({ value }) => value));
+  return Object.keys(guarded).some((name) => env[name] && !ambient.has(env[name]));
+}

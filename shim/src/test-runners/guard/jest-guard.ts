@@ -1,0 +1,116 @@
+/**
+ * The command line or a later member can replace anything in Jest's configuration, and Jest has no hook between
+ * `globalSetup` and the tests. This therefore wraps `runTests` of jest-runner, which other runners extend.
+ */
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import type { Configuration } from '../configuration.ts';
+import { CONFIGURATION_KEY } from '../test-file.ts';
+import { assign } from '../variables/variables.ts';
+import { choosesOwnServer, Guard, isGuardOff, type Guarded } from './guard.ts';
+
+/** What is used of a project's configuration. */
+interface Project {
+  readonly rootDir: string;
+  readonly globals: Readonly<Record<string, unknown>>;
+  readonly setupFiles: string[];
+  readonly setupFilesAfterEnv: string[];
+}
+
+interface Test {
+  readonly context: { readonly config: Project };
+}
+
+interface Runner {
+  runTests: (this: Runner, tests: Test[], ...rest: unknown[]) => Promise<void>;
+  /** The servers of all calls of `forJest`, which may be of several copies of this module. */
+  [SERVERS]?: Guarded[];
+}
+
+const SERVERS = Symbol.for('backtab.guarded');
+
+/** The path of one of the set-up files. */
+export const setupFile = (name: 'setup' | 'hooks'): string =>
+  fileURLToPath(new URL(`./jest-${name}.cjs`, import.meta.url));
+
+/** The main file of the jest-config that is reading the configuration. Undefined outside of Jest. */
+export function jestConfigModule(): string | undefined {
+  const loaded = Object.keys(createRequire(import.meta.url).cache);
+  return loaded.find((path) => /[\\/]jest-config[\\/]build[\\/]index\.js$/.test(path));
+}
+
+/** Guards the variables of these servers while Jest runs test files. */
+export function guardJest(servers: readonly Guarded[]): void {
+  const parent = jestConfigModule();
+  if (parent === undefined) return;
+  // cast: the class that custom runners extend.
+  const { prototype } = (createRequire(parent)('jest-runner') as { default: { prototype: Runner } })
+    .default;
+  if (prototype[SERVERS] !== undefined) return void prototype[SERVERS].push(...servers);
+  const all = (prototype[SERVERS] = [...servers]);
+  const [{ runTests }, shell] = [prototype, { ...process.env }];
+  prototype.runTests = async function (tests, ...rest) {
+    const guard = await Guard.start(
+      'use Jest 29 or newer with forJest around each project that needs one',
+      'globals',
+    );
+    const before = { ...process.env };
+    // Workers get the variables of this process, so projects that need different ones run in turn.
+    const groups = new Map<string, Test[]>([['{}', []]]);
+    for (const [project, files] of Map.groupBy(tests, ({ context }) => context.config)) {
+      const named = serversOf(project);
+      if (named !== undefined) restoreSetupFiles(project);
+      const variables = guard.variables(named ?? all, before, project.rootDir);
+      const isOpen =
+        isGuardOff({ ...before, ...project.globals }) ||
+        (named === undefined && choosesOwnServer(variables, before, shell, project.rootDir));
+      const key = JSON.stringify(isOpen ? {} : variables);
+      groups.set(key, [...(groups.get(key) ?? []), ...files]);
+    }
+    try {
+      for (const [key, files] of groups) {
+        const members = new Set(files);
+        const run = () =>
+          runTests.call(
+            this,
+            tests.filter((test) => members.has(test)),
+            ...rest,
+          );
+        // cast: see above.
+        if (files.length > 0) await withVariables(JSON.parse(key) as NodeJS.ProcessEnv, run);
+      }
+    } finally {
+      await guard.stop();
+    }
+  };
+}
+
+function serversOf({ globals }: Project): readonly Guarded[] | undefined {
+  const json = globals[CONFIGURATION_KEY];
+  // cast: `forJest` has written it.
+  return typeof json === 'string' ? (JSON.parse(json) as Configuration).servers : undefined;
+}
+
+/** An option such as `--setupFiles` replaces the list that had ours. */
+function restoreSetupFiles({ setupFiles, setupFilesAfterEnv }: Project): void {
+  for (const [files, own] of [
+    [setupFiles, setupFile('setup')],
+    [setupFilesAfterEnv, setupFile('hooks')],
+  ] as const)
+    if (!files.includes(own)) files.unshift(own);
+}
+
+async function withVariables(
+  variables: NodeJS.ProcessEnv,
+  work: () => Promise<void>,
+): Promise<void> {
+  const before = { ...process.env };
+  assign(process.env, variables);
+  try {
+    await work();
+  } finally {
+    // What a lease in this process has set stays, since a `globalTeardown` may empty that database.
+    for (const [name, value] of Object.entries(variables))
+      if (process.env[name] === value) assign(process.env, { [name]: before[name] });
+  }
+}

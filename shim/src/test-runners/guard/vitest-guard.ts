@@ -1,0 +1,42 @@
+/** The last `globalSetup` of a configuration that has `forVitest`. Unlike a plugin's hook, it reaches all projects. */
+import { GUARDED_KEY, shellOfRun } from '../vitest.ts';
+import { choosesOwnServer, Guard, isGuardOff, REPLACED, type Guarded } from './guard.ts';
+
+/** What is used of a project. */
+interface Project {
+  readonly config: { readonly root: string; env?: NodeJS.ProcessEnv };
+  /** Vitest has it since 3.0. Before, all workers get the `env` of the root. */
+  readonly vitest?: Project & { readonly projects: readonly Project[] };
+}
+
+function serversOf({ config }: Project): Guarded[] {
+  // cast: `forVitest` has written it.
+  return JSON.parse(config.env?.[GUARDED_KEY] ?? '[]') as Guarded[];
+}
+
+export default async function setUp(own: Project): Promise<(() => Promise<void>) | undefined> {
+  const root = own.vitest ?? own;
+  const all = own.vitest?.projects ?? [own];
+  // That of the root runs last, when the others have set their variables.
+  const projects = (own.config === root.config ? all : [own]).filter(
+    ({ config }) => !config.env?.[REPLACED],
+  );
+  if (projects.length === 0) return undefined;
+  const remedy =
+    'use Vitest 3.1 or newer with forVitest in the plugins of each project that needs one';
+  const guard = await Guard.start(remedy, 'env');
+  for (const project of projects) {
+    const { config } = project;
+    const env = { ...process.env, ...root.config.env, ...config.env };
+    if (isGuardOff(env)) continue;
+    const named = [project, root].flatMap(serversOf);
+    const variables = guard.variables(
+      named.length > 0 ? named : all.flatMap(serversOf),
+      env,
+      config.root,
+    );
+    if (named.length === 0 && choosesOwnServer(variables, env, shellOfRun(), config.root)) continue;
+    config.env = { ...config.env, ...variables };
+  }
+  return guard.stop;
+}

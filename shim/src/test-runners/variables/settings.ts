@@ -1,0 +1,84 @@
+/** The user's own variables, from the environment and from the files that tools load into it. */
+import { existsSync, readdirSync, readFileSync, statSync, type Dirent } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { encodingOf } from '../../stack/text.ts';
+
+/** One value of a variable. Several files may each have one. @internal */
+export interface Setting {
+  readonly name: string;
+  readonly value: string;
+  /** Undefined for the environment. */
+  readonly file?: string;
+}
+
+/** `.env`, `.env.test.local` or `test.env`, but no template. */
+const ENV_FILE = /^(?!.*\b(example|sample|template|dist)\b)(\.env([.-].*)?|.+\.env)$/;
+
+/** Loaders differ in what they accept, and a line that any of them reads must be found. */
+const ASSIGNMENT =
+  /^[ \t]*(?:export[ \t]+)?(\w+)[ \t]*[=:][ \t]*(?:(["'`])(.*?)\2|(.*?)(?:[ \t]#|$))/gm;
+
+/**
+ * Reads the environment, and the files in `root` and above it, as far as its repository reaches.
+ *
+ * @param depth - How many levels of folders below `root` are searched too.
+ * @internal
+ */
+export function readSettings(env: NodeJS.ProcessEnv, root: string, depth = 0): Setting[] {
+  const files = [...filesIn(root, depth), ...filesIn(join(root, 'prisma'), 0)];
+  for (let at = root; !existsSync(join(at, '.git')) && dirname(at) !== at; at = dirname(at))
+    files.push(...filesIn(dirname(at), 0));
+  const all: Setting[] = [
+    ...Object.entries(env).map(([name, value = '']) => ({ name, value })),
+    ...[...new Set(files)].flatMap((path) => settingsIn(path, relative(root, path))),
+  ];
+  const expand = (whole: string, name: string, fallback?: string): string =>
+    all.find((each) => each.name === name && !each.value.startsWith('$'))?.value ??
+    fallback ??
+    whole;
+  return all
+    .map((each) => ({
+      ...each,
+      value: each.value.replace(/^\$\{?(\w+)(?::?-([^}]*))?\}?/, expand),
+    }))
+    .filter(({ value }) => value !== '');
+}
+
+/** Names variables with their files, and without their values, which hold passwords. @internal */
+export function describeSettings(settings: readonly Setting[]): string {
+  return [...new Set(settings.map(({ name, file }) => (file ? `${name} in ${file}` : name)))].join(
+    ', ',
+  );
+}
+
+function filesIn(directory: string, depth: number): string[] {
+  let entries: Dirent[];
+  try {
+    entries = readdirSync(directory, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+  return entries.flatMap((entry) => {
+    const path = join(directory, entry.name);
+    if (!entry.isDirectory()) return ENV_FILE.test(entry.name) ? [path] : [];
+    return depth > 0 && !/^(\.|node_modules$)/.test(entry.name) ? filesIn(path, depth - 1) : [];
+  });
+}
+
+function settingsIn(path: string, file: string): Setting[] {
+  let bytes;
+  try {
+    // Password managers put a pipe there, and reading it would block.
+    if (!statSync(path).isFile()) return [];
+    bytes = readFileSync(path);
+  } catch {
+    // The user's tools cannot read it either.
+    return [];
+  }
+  const lines = new TextDecoder(encodingOf(bytes)).decode(bytes).matchAll(ASSIGNMENT);
+  return Array.from(lines, ([, name = '', , quoted, bare = '']) => ({
+    name,
+    file,
+    value: (quoted ?? bare).trim(),
+  }));
+}
