@@ -69,7 +69,7 @@ export function warningOf({ status, name, detail }: Finding): string {
 
 const ways = {
   Python:
-    'They may be compiled, or depend on libraries that are. To know, check the directory that uv installs them into, or keep a current uv.lock or poetry.lock beside the file.',
+    'They may be compiled, or depend on libraries that are. To know, check the directory that uv installs them into, or keep a current uv.lock, poetry.lock or pylock.toml beside the file.',
   PHP: 'They may need other extensions, or another version of PHP. To know, run "composer update --no-install", which writes composer.lock.',
 };
 

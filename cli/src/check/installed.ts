@@ -8,7 +8,7 @@ import { normalized } from './markers.ts';
 import { PythonProject } from './python-project.ts';
 import { checkPython } from './python.ts';
 import { anyVersion, pythonRange } from './ranges.ts';
-import { parseRequirement, pythonDemand, type Demand } from './requirement.ts';
+import { leniently, parseRequirement, pythonDemand, type Demand } from './requirement.ts';
 import { owners } from './well-known.ts';
 
 const EXTENSION_MODULE = /\.(cpython-\d+t?-[\w-]+\.so|abi3(-[\w-]+)?\.so|cp\d+t?-\w+\.pyd)$/;
@@ -201,15 +201,4 @@ function demandsOf(
     ),
     ...['', ...extras].flatMap(required),
   ];
-}
-
-/** Like pip, it passes over metadata that cannot be read, which the user could not correct. */
-function leniently<T>(parse: () => T | undefined): T[] {
-  try {
-    const value = parse();
-    return value === undefined ? [] : [value];
-  } catch (error) {
-    if (error instanceof SyntaxError) return [];
-    throw error;
-  }
 }

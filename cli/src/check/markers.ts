@@ -7,6 +7,8 @@ export interface Environment {
   readonly version: string;
   /** The normalized extras of the library that has the requirement. */
   readonly extras?: readonly string[];
+  /** The normalized dependency groups. Only `pylock.toml` has them, and can test for the members of both lists. */
+  readonly groups?: readonly string[];
 }
 
 /** Longer markers are refused, in characters. Lock files have some with thousands. */
@@ -19,7 +21,7 @@ export function normalized(name: string): string {
 }
 
 /** Whether a marker is true. An empty one is. @throws SyntaxError */
-export function holds(marker: string, { version, extras = [] }: Environment): boolean {
+export function holds(marker: string, { version, extras = [], groups }: Environment): boolean {
   if (marker.trim() === '') return true;
   const fail = (): never => {
     throw new SyntaxError(
@@ -43,6 +45,13 @@ export function holds(marker: string, { version, extras = [] }: Environment): bo
       return takes(')') ? result : fail();
     }
     const [left, operator, right] = [take(), takes('not') ? `not ${take()}` : take(), take()];
+    if (groups !== undefined && /^(extras|dependency_groups)$/.test(right)) {
+      if (!/^(not )?in$/.test(operator)) fail();
+      const members = right === 'extras' ? extras : groups;
+      return (
+        valuesOf(left).some((each) => members.includes(normalized(each))) === (operator === 'in')
+      );
+    }
     const spelled = left === 'extra' || right === 'extra' ? normalized : String;
     const results = valuesOf(left).flatMap((a) =>
       valuesOf(right).map((b) => compare(spelled(a), operator, spelled(b)) ?? fail()),

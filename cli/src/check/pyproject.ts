@@ -23,10 +23,18 @@ interface Part {
   readonly add: () => void;
 }
 
-function partsOf(entries: readonly [string, Value][], add: (value: Value) => void): Part[] {
+function partsOf(
+  entries: readonly [string, Value][],
+  add: (value: Value, name: string) => void,
+): Part[] {
   return entries
     .filter(([, value]) => value.exists)
-    .map(([name, value]) => ({ name: normalized(name), add: () => add(value) }));
+    .map(([name, value]) => ({ name: normalized(name), add: () => add(value, normalized(name)) }));
+}
+
+/** The members of a table that have this normalized name. */
+function named(table: Value, name: string): Value[] {
+  return table.entries().flatMap(([key, value]) => (normalized(key) === name ? value : []));
 }
 
 /** Whether a file lists a project's libraries, and does not only configure tools. */
@@ -55,14 +63,20 @@ export function localProjects(project: PythonProject): AddLocal {
   };
 }
 
+interface PoetryRequirement extends Requirement {
+  readonly isOptional: boolean;
+  /** Whether its marker asks for an extra. */
+  readonly isOfExtra: boolean;
+}
+
 /** Reads the value of a dependency of Poetry, which has a requirement for each case that applies. */
 export function poetryRequirements(
   name: string,
   value: Value,
   environment: Environment,
-): (Requirement & { readonly isOptional: boolean })[] {
+): PoetryRequirement[] {
   return value.oneOrMore().flatMap((each) => {
-    const base = { name: normalized(name), extras: [], isOptional: false };
+    const base = { name: normalized(name), extras: [], isOptional: false, isOfExtra: false };
     if (typeof each.raw === 'string') return { ...base, range: each.parsed(poetryRange) };
     // Here `3.13` stands for all its releases.
     const python = each
@@ -81,6 +95,7 @@ export function poetryRequirements(
       range: each.at('version').parsed(poetryRange),
       location: ['path', 'git', 'url'].map((key) => each.at(key).text()).find(Boolean),
       isOptional: each.at('optional').raw === true,
+      isOfExtra: /extra\s*==/.test(each.at('markers').text()),
     };
   });
 }
@@ -149,7 +164,8 @@ export class Pyproject {
         'its build seems to compile an extension; check the directory that uv installs it into',
       );
     this.#addDependencies();
-    this.#addList(this.#uv.at('constraint-dependencies'), project.constraints);
+    for (const item of this.#uv.at('constraint-dependencies').list())
+      this.#addItem(item, project.constraints);
     const isDynamic = document.at('project', 'dynamic').texts().includes('dependencies');
     if (isDynamic && !this.#poetry.at('dependencies').exists) {
       this.#addFiles(
@@ -161,10 +177,34 @@ export class Pyproject {
   }
 
   #addDependencies(): void {
-    this.#addList(this.#document.at('project', 'dependencies'));
-    this.#addTable(this.#poetry.at('dependencies'));
-    // It is Poetry's name for the main dependencies.
-    this.#addTable(this.#poetry.at('group', 'main', 'dependencies'));
+    const list = this.#document.at('project', 'dependencies');
+    const tables = this.#tablesOf('main');
+    this.#addList(list, tables);
+    const dynamic = this.#document.at('project', 'dynamic').texts();
+    const isMixed = this.#hasStandardLists;
+    if (isMixed && !dynamic.some((key) => key.endsWith('dependencies'))) return;
+    // Poetry then supplies what is dynamic: the extras if the main list is there, and otherwise that list.
+    const isWanted = ({ isOptional, isOfExtra }: PoetryRequirement): boolean =>
+      isMixed && list.list().length > 0 ? isOfExtra : !isOptional && !(isMixed && isOfExtra);
+    for (const table of tables) this.#addTable(table, isWanted);
+  }
+
+  /** Whether `[project]` names a library. Since its version 2, Poetry's own table then only adds details. */
+  get #hasStandardLists(): boolean {
+    const project = this.#document.at('project');
+    const extras = project
+      .at('optional-dependencies')
+      .entries()
+      .map(([, list]) => list);
+    return [project.at('dependencies'), ...extras].some((list) => list.list().length > 0);
+  }
+
+  /** Poetry's tables for a group. It calls the main dependencies, with all extras, `main`. */
+  #tablesOf(group: string): Value[] {
+    const tables = named(this.#poetry.at('group'), group).map((each) => each.at('dependencies'));
+    if (group === 'main') tables.unshift(this.#poetry.at('dependencies'));
+    if (group === 'dev') tables.push(this.#poetry.at('dev-dependencies'));
+    return tables;
   }
 
   /** Adds uv's overrides and exclusions, which count only in the installed project, or in the root of its workspace. */
@@ -226,12 +266,15 @@ export class Pyproject {
     const dynamic = this.#document.at('tool', 'setuptools', 'dynamic', 'optional-dependencies');
     return [
       ...partsOf(this.#document.at('project', 'optional-dependencies').entries(), (list) =>
-        this.#addList(list),
+        this.#addList(list, this.#tablesOf('main')),
       ),
       // Poetry's extras have only names. The versions and markers are with its other dependencies.
-      ...partsOf(this.#poetry.at('extras').entries(), (names) =>
-        this.#addTable(this.#poetry.at('dependencies'), names.texts().map(normalized)),
-      ),
+      ...partsOf(this.#poetry.at('extras').entries(), (names) => {
+        if (!this.#hasStandardLists)
+          this.#addTable(this.#poetry.at('dependencies'), ({ name }) =>
+            names.texts().map(normalized).includes(name),
+          );
+      }),
       ...partsOf(dynamic.entries(), (table) => this.#addFiles(table.at('file'))),
     ];
   }
@@ -246,13 +289,18 @@ export class Pyproject {
 
   #groups(): Part[] {
     const addList = (list: Value): void => this.#addList(list);
-    const addTable = (table: Value): void => this.#addTable(table);
-    const ofPoetry = partsOf(this.#poetry.at('group').entries(), (group) => {
-      addTable(group.at('dependencies'));
+    const standard = this.#document.at('dependency-groups');
+    // Beside a standard group with libraries, Poetry's table only adds details too.
+    const addTable = (table: Value, group: string): void => {
+      const items = named(standard, group).flatMap((list) => list.list());
+      if (!items.some(({ raw }) => typeof raw === 'string')) this.#addTable(table);
+    };
+    const ofPoetry = partsOf(this.#poetry.at('group').entries(), (group, own) => {
+      addTable(group.at('dependencies'), own);
       for (const name of group.at('include-groups').list()) this.#include(name);
     });
     return [
-      ...partsOf(this.#document.at('dependency-groups').entries(), addList),
+      ...partsOf(standard.entries(), (list, name) => this.#addList(list, this.#tablesOf(name))),
       ...partsOf(this.#document.at('tool', 'pdm', 'dev-dependencies').entries(), addList),
       ...ofPoetry.filter(({ name }) => name !== 'main'),
       ...partsOf([['dev', this.#poetry.at('dev-dependencies')]], addTable),
@@ -272,38 +320,48 @@ export class Pyproject {
     this.#addGroup(group);
   }
 
-  #addList(list: Value, into: Demand[] = this.#project.demands): void {
+  /** @param tables - Those of Poetry that may have details of the list's libraries. */
+  #addList(list: Value, tables: readonly Value[] = []): void {
     for (const item of list.list()) {
       if (typeof item.raw === 'object' && item.at('include-group').exists)
         this.#include(item.at('include-group'));
-      else this.#addItem(item, into);
+      else this.#addItem(item, this.#project.demands, tables);
     }
   }
 
-  #addItem(item: Value, into: Demand[]): void {
+  #addItem(item: Value, into: Demand[], tables: readonly Value[] = []): void {
     const requirement = item.parsed((text) => parseRequirement(text, this.#environment));
     if (requirement === undefined) return;
     const { name, extras, location = this.#sourceOf(name) } = requirement;
-    if (name === this.#name) for (const extra of extras) this.#addExtra(extra);
-    else this.#addRequirement({ ...requirement, location }, into);
+    if (name === this.#name) {
+      for (const extra of extras) this.#addExtra(extra);
+      return;
+    }
+    const cases = tables
+      .flatMap((table) => named(table, name))
+      .flatMap((value) => value.oneOrMore());
+    const details = cases.flatMap((each) => poetryRequirements(name, each, this.#environment));
+    // Poetry installs it only in these cases, unless they all contradict its own marker or extra.
+    const mayContradict = (each: Value): boolean =>
+      item.text().includes(';') || /extra\s*!=/.test(each.at('markers').text());
+    if (details.length === 0 && !cases.every(mayContradict)) return;
+    const source = location ?? details.map((each) => each.location).find(Boolean);
+    for (const { range } of [requirement, ...details])
+      this.#addRequirement({ name, extras, range, location: source }, into);
   }
 
-  /** @param optional - The optional dependencies to add, in place of all that are not optional. */
-  #addTable(table: Value, optional?: readonly string[]): void {
+  #addTable(table: Value, isWanted = (each: PoetryRequirement) => !each.isOptional): void {
     for (const [name, value] of table.entries()) {
       if (name === 'python') continue;
       for (const each of poetryRequirements(name, value, this.#environment))
-        if (optional?.includes(each.name) ?? !each.isOptional)
-          this.#addRequirement(each, this.#project.demands);
+        if (isWanted(each)) this.#addRequirement(each, this.#project.demands);
     }
   }
 
   /** Where uv gets a library from, if that is a path or a URL. */
   #sourceOf(library: string): string | undefined {
-    return this.#uv
-      .at('sources')
-      .entries()
-      .flatMap(([name, value]) => (normalized(name) === library ? value.oneOrMore() : []))
+    return named(this.#uv.at('sources'), library)
+      .flatMap((value) => value.oneOrMore())
       .flatMap((source) => ['path', 'git', 'url'].map((key) => source.at(key).text()))
       .find(Boolean);
   }

@@ -6,8 +6,8 @@ import { byName, codeOfWheels, type Code, type Release } from './library.ts';
 import { holds, normalized, type Environment } from './markers.ts';
 import { poetryRequirements, seemsCompiled } from './pyproject.ts';
 import { partName, type PythonProject } from './python-project.ts';
-import { allows, anyVersion, poetryRange, pythonRange } from './ranges.ts';
-import { extrasOf, pythonDemand, splitMarker, type Demand } from './requirement.ts';
+import { allows, anyVersion, poetryRange, pythonRange, type Range } from './ranges.ts';
+import { extrasOf, leniently, pythonDemand, splitMarker, type Demand } from './requirement.ts';
 import { beside } from './requirements-file.ts';
 
 /** The names of the lock files. The first that exists counts. */
@@ -35,8 +35,7 @@ export function readLock(path: string, project: PythonProject): Release[] {
   const entries = lock.at('package').list();
   const { version } = project;
   if (!path.endsWith('uv.lock')) {
-    const runs = (entry: Value): boolean =>
-      allows(entry.at('python-versions').parsed(poetryRange), version);
+    const runs = (entry: Value): boolean => allows(pythonOf(entry), version);
     return preferring(entries, entries.filter(runs)).map((each) =>
       poetryRelease(each, lock, version),
     );
@@ -60,6 +59,12 @@ export function readLock(path: string, project: PythonProject): Release[] {
 const nameOf = (entry: Value): string => normalized(entry.at('name').text());
 const isTrue = (marker: Value, environment: Environment): boolean =>
   marker.parsed((text) => holds(text, environment));
+
+/** The versions of Python that a release of `poetry.lock` declares. */
+function pythonOf(entry: Value): Range {
+  const { raw } = entry.at('python-versions');
+  return leniently(() => poetryRange(typeof raw === 'string' ? raw : ''))[0] ?? anyVersion;
+}
 
 /** Leaves out the other releases of the libraries that have a preferred one. */
 function preferring(entries: readonly Value[], preferred: readonly Value[]): Value[] {
@@ -94,7 +99,7 @@ function chosenParts(lock: Value, project: PythonProject): string[] {
 }
 
 /** The entries that uv would install. A library can have several, and then each dependency names its version. */
-function reached(entries: readonly Value[], environment: Required<Environment>): Value[] {
+function reached(entries: readonly Value[], environment: Environment): Value[] {
   const named = byName(entries.map((entry) => ({ name: nameOf(entry), entry })));
   const found = new Set<Value>();
   const followed = new Set<unknown>();
@@ -111,7 +116,7 @@ function reached(entries: readonly Value[], environment: Required<Environment>):
       entry
         .at(key)
         .entries()
-        .filter(([part]) => environment.extras.includes(partName(kind, nameOf(entry), part)))
+        .filter(([part]) => environment.extras?.includes(partName(kind, nameOf(entry), part)))
         .map(([, list]) => list);
     add(entry, [
       ...listsOf('extra', 'optional-dependencies'),
@@ -253,7 +258,7 @@ function poetryRelease(entry: Value, lock: Value, version: string): Release {
     code: codeOfWheels(files.flatMap((list) => list.list().map((each) => each.at('file').text()))),
     hasRanges: true,
     needs: (extras) => [
-      pythonDemand(entry.at('python-versions').parsed(poetryRange), name),
+      pythonDemand(pythonOf(entry), name),
       ...demandsOf(name, []).filter(({ isOptional }) => !isOptional),
       ...extras.flatMap(demandsOfExtra),
     ],

@@ -9,6 +9,7 @@ import { archiveTree, directoryTree, fileOf, type FileTree } from './file-trees.
 import { some, type Report } from './findings.ts';
 import { checkInstalled, hasLibraries } from './installed.ts';
 import { normalized } from './markers.ts';
+import { addPylock, isPylock } from './pylock.ts';
 import { declaresLibraries, localProjects, Pyproject, type Parts } from './pyproject.ts';
 import { findLock, lockNames, readLock } from './python-locks.ts';
 import { PythonProject } from './python-project.ts';
@@ -61,7 +62,7 @@ export async function reportsOf(path: string, choices: Choices): Promise<Report[
 async function installedAt(path: string): Promise<FileTree | undefined> {
   if (statSync(path).isDirectory()) {
     const names = readdirSync(path);
-    const isProject = names.some((name) => MANIFEST.test(name));
+    const isProject = names.some((name) => MANIFEST.test(name) || isPylock(name));
     if (!isProject && names.includes('pyvenv.cfg'))
       throw new ToolError(`${path} is a virtual environment; name its directory site-packages`);
     const isInstalled =
@@ -78,6 +79,8 @@ function filesOfProject(directory: string): string[] {
     .filter((name) => MANIFEST.test(name))
     .map((name) => join(directory, name))
     .filter((file) => !/\.toml$/i.test(file) || declaresLibraries(readToml(file)));
+  if (files.every((file) => /\.json$/i.test(file)))
+    files.push(...names.filter(isPylock).map((name) => join(directory, name)));
   if (files.length > 0) return files;
   const below = names.flatMap((name) => {
     const path = join(directory, name);
@@ -112,6 +115,12 @@ function manifestOf(path: string): string {
   return lockNames.includes(name) ? join(dirname(path), 'pyproject.toml') : path;
 }
 
+/** All its libraries count, so it says nothing about a file such as `docs-requirements.txt`. */
+function pylockOf(file: string): string | undefined {
+  const path = join(dirname(file), 'pylock.toml');
+  return MANIFEST.test(basename(file)) && existsSync(path) ? path : undefined;
+}
+
 function phpReport(file: string, { groups, builtInFor }: Choices): Report {
   const root = readJson(file);
   // Composer can be given a file of another name.
@@ -143,9 +152,9 @@ function phpReport(file: string, { groups, builtInFor }: Choices): Report {
 function pythonReport(file: string, choices: Choices, checked: readonly string[]): Report {
   const builtIn = choices.builtInFor('Python', dirname(file));
   const project = new PythonProject(builtIn.version);
-  const lock = findLock(file);
+  const lock = isPylock(file) ? file : (findLock(file) ?? pylockOf(file));
   let parts: string[] = [];
-  if (/\.toml$/i.test(file)) {
+  if (/\.toml$/i.test(file) && file !== lock) {
     const document = readToml(file);
     const pyproject = new Pyproject(project, document);
     parts = optionsOf(pyproject.parts);
@@ -177,15 +186,19 @@ function pythonReport(file: string, choices: Choices, checked: readonly string[]
     // The key may be misspelled, or in the wrong table.
     else if (isEmpty && !isCovered && !hasList)
       project.addGap(file, '[project] has no "dependencies"; add them, or an empty list');
-  } else {
+  } else if (file !== lock) {
     addRequirements(project, file, localProjects(project));
     if (project.demands.length + project.gaps.length === 0)
       project.addGap(file, 'it lists no libraries for Linux; check that it is the right file');
   }
+  const pylock =
+    lock !== undefined && isPylock(lock) ? addPylock(project, lock, choices) : undefined;
+  if (pylock !== undefined) parts = [...new Set([...parts, ...optionsOf(pylock.parts)])];
+  const releases = pylock?.releases ?? (lock === undefined ? [] : readLock(lock, project));
   const chosen = optionsOf(choices);
   return {
-    ...checkPython(project, lock === undefined ? [] : readLock(lock, project), builtIn),
-    files: lock === undefined ? [file] : [file, lock],
+    ...checkPython(project, releases, builtIn),
+    files: [...new Set([file, lock ?? file])],
     builtIn,
     skipped: parts.filter((each) => !chosen.includes(each)),
     included: parts.filter((each) => chosen.includes(each)),

@@ -60,3 +60,14 @@ export function extrasOf(text: string): string[] {
 export function pythonDemand(range: Range, by: string): Demand {
   return { name: PYTHON, extras: [], range, by };
 }
+
+/** Like pip, it passes over metadata that cannot be read, which the user could not correct. */
+export function leniently<T>(parse: () => T | undefined): T[] {
+  try {
+    const value = parse();
+    return value === undefined ? [] : [value];
+  } catch (error) {
+    if (error instanceof SyntaxError) return [];
+    throw error;
+  }
+}

@@ -4,6 +4,7 @@ import { dirname, isAbsolute, join } from 'node:path';
 import { ToolError } from '../../../builder/errors.ts';
 import { readTextFile } from '../text-file.ts';
 import { holds, normalized } from './markers.ts';
+import { splitOptions } from './pip-options.ts';
 import type { PythonProject } from './python-project.ts';
 import { anyVersion, pythonRange } from './ranges.ts';
 import { extrasOf, parseRequirement, splitMarker, type Demand } from './requirement.ts';
@@ -11,10 +12,6 @@ import { extrasOf, parseRequirement, splitMarker, type Demand } from './requirem
 /** Adds the project in a directory, and returns whether it has a `pyproject.toml` that says what it needs. */
 export type AddLocal = (directory: string, extras: readonly string[]) => boolean;
 
-/** The options that only say where and how to get libraries. */
-const IGNORED =
-  /^(-[if]|--(index-url|pypi-url|extra-index-url|no-index|find-links|no-binary|only-binary|prefer-binary|(no-)?require-hashes|pre|all-releases|only-final|trusted-host|use-feature)(?![\w-]))/;
-const REFERENCE = /^(?:-([rce])|--(r)equirements?\b|--(c)onstraints?\b|--(e)ditable\b)[\s=]*(.*)$/;
 const URL_START = /^[a-z][a-z\d+.-]+:/i;
 const ARCHIVE = /\.(whl|zip|tgz|tar(\.\w+)?)$/i;
 
@@ -42,9 +39,15 @@ export function addRequirements(
         throw new SyntaxError(
           `the line has more than ${LONGEST} characters; give a requirements file`,
         );
-      const [, r, ...rest] = REFERENCE.exec(line) ?? [];
-      const [kind, target] = [r ?? rest[0] ?? rest[1] ?? rest[2], unquoted(rest[3] ?? line)];
-      if (kind === 'r' || kind === 'c') {
+      // The other options only say where and how to get libraries.
+      const [requirement, options] = splitOptions(line);
+      const wanted = requirement === '' ? options.get('editable') : requirement;
+      const target = options.get('requirement') ?? options.get('constraint');
+      if (wanted !== undefined) {
+        const demand = demandOf(project, wanted, path, by, addLocal);
+        if (demand !== undefined) into.push(demand);
+      } else if (target !== undefined) {
+        const list = options.has('requirement') ? into : project.constraints;
         const file = beside(path, target);
         if (/^https?:/i.test(target))
           project.addGap(
@@ -53,14 +56,8 @@ export function addRequirements(
           );
         else if (target === '' || !existsSync(file))
           throw new SyntaxError(`it includes "${file}", which does not exist; correct the path`);
-        else addRequirements(project, file, addLocal, kind === 'c' ? project.constraints : into);
-      } else if (kind === 'e' || !line.startsWith('-')) {
-        const demand = demandOf(project, target, path, by, addLocal);
-        if (demand !== undefined) into.push(demand);
-      } else if (!IGNORED.test(line))
-        throw new SyntaxError(
-          `pip has no option ${line.split(/[\s=]/, 1)[0]} for such files; remove it`,
-        );
+        else addRequirements(project, file, addLocal, list);
+      }
     } catch (error) {
       throw error instanceof SyntaxError ? new ToolError(`${by}: ${error.message}`) : error;
     }
@@ -90,10 +87,6 @@ function* logicalLines(text: string): Generator<[number, string]> {
   }
 }
 
-function unquoted(text: string): string {
-  return text.replace(/^(["'])(.*)\1$/, '$2');
-}
-
 /** The path of a file that another one names, also with the separator of Windows. */
 export function beside(file: string, target: string): string {
   const path = target.replace(/^file:(\/\/)?/, '').replaceAll('\\', '/');
@@ -102,12 +95,11 @@ export function beside(file: string, target: string): string {
 
 function demandOf(
   project: PythonProject,
-  line: string,
+  text: string,
   file: string,
   by: string,
   addLocal: AddLocal,
 ): Demand | undefined {
-  const text = line.replace(/\s(--(hash|config-settings|(global|install)-option)\b|-C)[^]*/, '');
   const [value, marker] = splitMarker(text, URL_START.test(text));
   const [, location = '', extras = ''] = /^([^]*?)(?:\[([\w\s,.-]*)\])?$/.exec(value) ?? [];
   const isNamed = /^[\w.-]+\s*(\[[^\]]*\]\s*)?@/.test(text) && !text.startsWith('git@');

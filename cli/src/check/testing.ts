@@ -211,6 +211,29 @@ version = "1.0"
 native = [{ file = "native-1.0-${BINARY}.whl" }]
 `,
   },
+  pylock: {
+    'pylock.toml': `lock-version = "1.0"
+environments = ["sys_platform == 'win32'", "sys_platform == 'linux'"]
+requires-python = ">=3.12"
+extras = ["plot"]
+dependency-groups = ["dev"]
+default-groups = ["default"]
+packages = [
+  { name = "web", version = "1.0", wheels = [{ name = "web-1.0-${PURE}.whl", url = "https://example.com/1" }] },
+  { name = "native", marker = "'default' in dependency_groups", wheels = [{ path = "a-1-${BINARY}.whl" }] },
+  { name = "charts", marker = "'Plot' in extras", archive.url = "https://example.com/a-1-${BINARY}.whl?a" },
+  { name = "charts", marker = "'plot' not in extras", archive.path = "a-1-${PURE}.whl" },
+  { name = "source", marker = "'dev' in dependency_groups", requires-python = "<3.13", sdist.path = "a.tar.gz" },
+  { name = "numpy", marker = "sys_platform == 'win32'" },
+  { name = "pillow", vcs = { type = "git", url = "https://example.com/fork.git" } },
+  { name = "rpds-py", version = "0.25.0" },
+  { name = "pydantic", version = "2.9.2", wheels = [{ path = "a-1-${PURE}.whl" }] },
+  { name = "pydantic-core", version = "2.23.4" },
+  { name = "local", directory = { path = "libs", subdirectory = "local" } },
+]
+`,
+    'libs/local/pyproject.toml': '[project]\nname = "local"\n',
+  },
   composer: {
     'composer.json': JSON.stringify({
       require: {

@@ -28,7 +28,7 @@ export function checkCommand(ended: Ended): Command {
   })
     .argument(
       '[path...]',
-      "a project's folder, a requirements file, pyproject.toml or composer.json; or installed Python libraries, as a directory, a wheel or an image",
+      "a project's folder, a requirements file, pyproject.toml, pylock.toml or composer.json; or installed Python libraries, as a directory, a wheel or an image",
     )
     .option(
       '--server <name>',
