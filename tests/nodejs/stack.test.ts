@@ -12,7 +12,7 @@ import { up, type Stack, type UpOptions } from 'backtab/stack';
 import { until } from '../../ports/testing.ts';
 import { root, wasmProgram } from '../e2e/support/tool.ts';
 import { PageServer } from '../support/page-server.ts';
-import { scratchDirectory } from './support.ts';
+import { scratchDirectory, stalledUrl } from './support.ts';
 
 const scratch = scratchDirectory();
 setDiskDirectory(join(scratch, 'disks'));
@@ -205,6 +205,13 @@ test('a signal ends a start that would wait for ever', async () => {
   const log = () => controller.abort(new Error('enough'));
   await assert.rejects(up(file, { signal: controller.signal, log }), /enough/);
   assert.deepEqual(await network('aborted').inspect(), []);
+});
+
+test('a signal ends a start whose download has stalled', async () => {
+  const controller = new AbortController();
+  const { url, closed } = await stalledUrl(() => controller.abort(new Error('enough')));
+  await assert.rejects(up(url, { signal: controller.signal }), { message: 'enough' });
+  await closed;
 });
 
 test('what a file names is checked before anything starts, and reported with its line', async () => {

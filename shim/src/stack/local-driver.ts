@@ -2,6 +2,7 @@
 import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
 import { spawn, type Network, type Node } from '../index.ts';
 import { codeOf } from '../common/errors.ts';
+import { abortable } from '../host/abortable.ts';
 import type { Endpoint } from './forms.ts';
 import { localDisks, runUnlessDone } from './job-records.ts';
 import type { FoundPackage, RunningServer } from './packages.ts';
@@ -56,7 +57,7 @@ export class LocalDriver implements Driver<NodePlan> {
 
   async launch(original: NodePlan, launch: Launch): Promise<Run> {
     const delay = this.#options.beforeStart?.(original);
-    if (delay) await unlessAborted(delay, launch.signal);
+    if (delay) await abortable(delay, launch.signal);
     const node = this.replaced.get(original.name) ?? original;
     const disks = localDisks(node.description.network ?? DEFAULT_NETWORK);
     return await runUnlessDone(node, disks, () => this.#launch(node, launch));
@@ -138,14 +139,6 @@ export class LocalDriver implements Driver<NodePlan> {
   #tell(call: () => void): void {
     queueMicrotask(call);
   }
-}
-
-function unlessAborted(waiting: Promise<unknown>, signal: AbortSignal): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(new Error('the stack is shutting down'));
-    signal.addEventListener('abort', abort);
-    waiting.finally(() => signal.removeEventListener('abort', abort)).then(resolve, reject);
-  });
 }
 
 /** Opens a node's ports on this machine. If that fails, it kills the node, and resolves to the failure. */

@@ -13,7 +13,7 @@ export interface Source {
   /** What messages call a location. */
   nameOf(location: string): string;
   /** @throws Error whose message is only the cause. */
-  read(location: string): Promise<Bytes>;
+  read(location: string, signal?: AbortSignal): Promise<Bytes>;
   /**
    * Lists all below a directory: the location of each relative path, in a fixed order. The paths of
    * directories end in a slash.
@@ -115,8 +115,8 @@ const webSource: Source = {
   },
   urlOf: (url) => url,
   nameOf: nameOfUrl,
-  async read(url) {
-    const response = await fetchUrl(url);
+  async read(url, signal) {
+    const response = await fetchUrl(url, { signal: signal ?? null });
     if (!response.ok) throw new Error(`HTTP ${response.status}`);
     const body = await response.arrayBuffer().catch((error: unknown) => {
       throw new Error(reasonOf(error));
@@ -164,12 +164,12 @@ export function withFiles(
       const other = locate(replacement);
       return other.source.urlOf(other.location);
     },
-    async read(location) {
+    async read(location, signal) {
       const replacement = given.get(location);
-      if (replacement === undefined) return await source.read(location);
+      if (replacement === undefined) return await source.read(location, signal);
       if (ArrayBuffer.isView(replacement)) return new Uint8Array(replacement);
       const other = locate(replacement);
-      return await other.source.read(other.location);
+      return await other.source.read(other.location, signal);
     },
     async list(directory, isExcluded) {
       const prefix = source.urlOf(directory).replace(/\/?$/, '/');

@@ -1,5 +1,6 @@
 import { name } from '../common/description.ts';
 import { specifierOf } from '../common/package-name.ts';
+import { abortable } from '../host/abortable.ts';
 import { JsonValue, object, optional, type Reader } from '../json.ts';
 import { forgetLostWork, localDisks } from './job-records.ts';
 import type { RunOptions } from './local-driver.ts';
@@ -57,14 +58,16 @@ export async function up(file: string | URL, options: UpOptions = {}): Promise<S
   readOptions(new JsonValue(options, ['options']));
   const { servers = {}, files = {}, network, signal } = options;
   const { source, location } = locate(file);
-  const { plan, packages, warnings } = await loadPlan(location, {
-    source: withFiles(source, location, files),
+  const all = withFiles(source, location, files);
+  const loading = loadPlan(location, {
+    source: { ...all, read: (at) => all.read(at, signal) },
     async importServer(server) {
       const key = [server, specifierOf(server)].find((each) => Object.hasOwn(servers, each));
       if (key !== undefined) return { module: asPackage(servers[key], `servers.${key}`) };
       return await importServer(server, source === machineSource ? location : undefined);
     },
   });
+  const { plan, packages, warnings } = await abortable(loading, signal);
   for (const warning of warnings) console.warn(`backtab: ${warning}`);
   signal?.throwIfAborted();
   const placed = network === undefined ? plan : inNetwork(plan, network);

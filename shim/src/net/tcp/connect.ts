@@ -1,3 +1,4 @@
+import { abortable } from '../../host/abortable.ts';
 import type { Family } from '../address.ts';
 import { NetError } from '../errors.ts';
 import { untilReady } from '../readiness.ts';
@@ -54,23 +55,4 @@ export async function connectSocket(
     }
   }
   throw failure ?? new NetError('ENOTFOUND', `"${host}" has no ${family ?? 'IP'} address`);
-}
-
-/** Settles as the promise does, unless the signal is aborted first. */
-async function abortable<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  if (signal === undefined) return promise;
-  // Whatever becomes of the promise then is of no interest.
-  promise.catch(() => undefined);
-  signal.throwIfAborted();
-  let abort = (): void => undefined;
-  // Without Promise.withResolvers: `backtab join` runs this in Node.js 20.
-  const aborted = new Promise<void>((resolve) => (abort = resolve)).then((): never => {
-    throw signal.reason;
-  });
-  signal.addEventListener('abort', abort);
-  try {
-    return await Promise.race([aborted, promise]);
-  } finally {
-    signal.removeEventListener('abort', abort);
-  }
 }
