@@ -15,6 +15,8 @@ export type ClientName = 'psql' | 'pg_dump' | 'pg_restore';
 export interface Target extends Pick<ServerOptions, 'network' | 'carrier' | 'workerUrl'> {
   readonly spawn: Launcher<ServerOptions>['spawn'];
   readonly env: Readonly<Record<string, string>>;
+  /** Kills the client, which notices the end of its server only when it sends a query. */
+  readonly signal?: AbortSignal;
 }
 
 /** The target in the network of a server with these options. */
@@ -40,7 +42,7 @@ export function targetOf(
 export async function runClient(
   name: ClientName,
   args: readonly string[],
-  { spawn, ...target }: Target,
+  { spawn, signal, ...target }: Target,
   {
     input = '',
     files = {},
@@ -57,6 +59,9 @@ export async function runClient(
     cwd,
     files: Object.fromEntries(contents),
   });
+  const kill = (): void => node.kill();
+  if (signal?.aborted === true) kill();
+  signal?.addEventListener('abort', kill);
   const writer = node.stdin.getWriter();
   // A client need not read all of it.
   void Promise.allSettled([writer.write(bytesOf(input)), writer.close()]);
@@ -65,6 +70,7 @@ export async function runClient(
     binary.readAll(node.stderr),
     node.exited,
   ]);
+  signal?.removeEventListener('abort', kill);
   if (status === 0) return stdout;
   throw clientError(name, status, textOf(errors), message);
 }

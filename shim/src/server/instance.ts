@@ -2,12 +2,13 @@ import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { frozenDisks, type ServerSlot } from '../index.ts';
 import { DirectoryLocks } from './directory-locks.ts';
 import { heritageOf, inheritedFrom, repeatedFiles } from './inheritance.ts';
+import { Loading } from './loading.ts';
 import type { ServerOptions } from './options.ts';
-import { checkData, firstStart, lockData, planOf, type Plan } from './plan.ts';
+import { checkData, firstStart, lockData, planOf, type Earlier, type Plan } from './plan.ts';
 import { checkOptions } from './read-options.ts';
 import type { Kind, Recipe } from './recipe.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
-import { spawnOptionsOf, storageOf } from './spawn-options.ts';
+import { openSnapshot } from './snapshot.ts';
 import { Supervisor } from './supervisor.ts';
 import { realClock } from './timers.ts';
 
@@ -56,10 +57,12 @@ export class Instance<Options extends ServerOptions> {
   ): Promise<Instance<Options>> {
     const locks = new DirectoryLocks();
     try {
-      const { options, plan, slot, snapshot } = await firstStart(kind, given, locks, opening);
+      const { options, plan, slot, snapshot } = await new Loading(kind.assets, given).run(
+        (loading) => firstStart(kind, given, { locks, loading }, opening),
+      );
       const instance = new Instance(kind, options, plan, slot, locks);
       instance.supervisor.keepsWorker = snapshot !== undefined || plan.recipe.isSlowToWarm === true;
-      await instance.#start(options, plan);
+      await instance.#start(plan);
       if (options.disk === undefined && !('files' in given)) instance.#origin = snapshot?.disk;
       return instance;
     } catch (error) {
@@ -113,7 +116,12 @@ export class Instance<Options extends ServerOptions> {
     return !this.supervisor.isOver && (await this.supervisor.isUntouched(RESTORE_PATIENCE_MS));
   }
 
-  async restore(snapshot: SnapshotContents): Promise<void> {
+  /** @param source - What the user gave as a snapshot. */
+  async restore(source: unknown): Promise<void> {
+    const { assets } = this.#kind;
+    const snapshot = await new Loading(assets, this.#options).run(() =>
+      openSnapshot(assets, source, ['snapshot']),
+    );
     const { supervisor } = this;
     const { disk, network } = this.#options;
     checkData(this.#plan);
@@ -126,10 +134,7 @@ export class Instance<Options extends ServerOptions> {
       supervisor.clockOffsetMs = 0;
       if (disk !== undefined)
         await frozenDisks.toNamed(snapshot.disk, { disk, network }, 'replace');
-      await this.#start(
-        options,
-        await planOf(this.#kind, options, this.#locks, snapshot.disk, origin),
-      );
+      await this.#startOn(options, { root: snapshot.disk, origin, isRestored: true });
     });
     if (disk === undefined) this.#origin = snapshot.disk;
   }
@@ -164,19 +169,20 @@ export class Instance<Options extends ServerOptions> {
   /** @param root - What the last run has left on the root disk, unless that is stored. */
   async #startAgain(root: FrozenDisk | undefined): Promise<void> {
     const options = { ...this.#options, env: { ...this.#options.env, ...this.recipe.env } };
-    const storage = await storageOf(this.#kind.assets, options, root);
-    storage.locks = this.#locks;
-    await this.#start(options, {
-      storage,
-      recipe: await this.#kind.recipe(options, storage, options),
-    });
+    await this.#startOn(options, { root, origin: options, isRestored: false });
   }
 
-  async #start(options: Options, plan: Plan): Promise<void> {
+  async #startOn(options: Options, earlier: Earlier<Options>): Promise<void> {
+    const plan = await new Loading(this.#kind.assets, options).run((loading) =>
+      planOf(this.#kind, options, { locks: this.#locks, loading }, earlier),
+    );
+    await this.#start(plan);
+  }
+
+  async #start(plan: Plan): Promise<void> {
     this.#plan = plan;
     this.#origin = undefined;
-    const spawnOptions = await spawnOptionsOf(this.#kind.assets, plan.recipe, options);
-    await this.supervisor.start(plan.recipe, spawnOptions, plan.storage);
+    await this.supervisor.start(plan.recipe, plan.spawnOptions, plan.storage);
     // The program may have created the directory.
     await lockData(plan).catch(async (error: unknown) => {
       this.supervisor.kill();

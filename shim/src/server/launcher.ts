@@ -1,6 +1,7 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { ServerSlot, type Node, type SpawnOptions } from '../index.ts';
 import { specifierOf } from '../common/package-name.ts';
+import { withDownloads } from './downloads.ts';
 import { rethrowWithCode } from './errors.ts';
 import { diskOf } from './instance.ts';
 import { launch } from './launch.ts';
@@ -44,9 +45,10 @@ export function defineServer<Options extends ServerOptions>(
         rethrowWithCode(error);
       }
     },
-    simNode: (options = {}) => simNodeOf(kind, options).catch(rethrowWithCode),
+    simNode: (options = {}) => withDownloads(() => simNodeOf(kind, options)).catch(rethrowWithCode),
     run: (options) => runToEnd(kind, options).catch(rethrowWithCode),
-    spawn: (options) => spawnWithAssets(kind.assets, options).catch(rethrowWithCode),
+    spawn: (options) =>
+      withDownloads(() => spawnWithAssets(kind.assets, options)).catch(rethrowWithCode),
     prepareDisk: (options) => diskOf(kind, options).catch(rethrowWithCode),
   };
 }

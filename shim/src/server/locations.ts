@@ -3,6 +3,7 @@ import { fetchUrl, nameOfUrl, parseUrl, reasonOf } from '../urls.ts';
 import { codeOf } from '../common/errors.ts';
 import { isHeld, readKeepingLocks } from '../common/held-files.ts';
 import { readFileOfAnySize } from '../common/read-file.ts';
+import { download } from './downloads.ts';
 import { makeDirectory, replaceFile } from './replace-file.ts';
 
 /** Not an import, which bundlers for pages would try to resolve. */
@@ -43,7 +44,10 @@ export function nameOf(url: URL): string {
 export async function readWhole(url: URL, remedy: string): Promise<Uint8Array> {
   try {
     if (url.protocol === 'file:') return await readFile(nameOf(url));
-    return new Uint8Array(await successOf(await fetchUrl(url.href, {})).arrayBuffer());
+    return await download(async (signal) => {
+      const response = successOf(await fetchUrl(url.href, { signal }));
+      return new Uint8Array(await response.arrayBuffer());
+    });
   } catch (cause) {
     const verb = url.protocol === 'file:' ? 'read' : 'fetched';
     throw failure(`${nameOf(url)} cannot be ${verb}`, cause, remedy);

@@ -9,7 +9,6 @@ export class Output {
   #text = '';
   /** The number of characters that the latest node has printed. */
   #latest = 0;
-  #complete: Promise<unknown> = Promise.resolve();
   #onText: (() => void) | undefined;
 
   constructor(log: ((text: string) => void) | undefined) {
@@ -19,14 +18,11 @@ export class Output {
   /** Adds the output of the server's next node. Resolves when all of it has been read. */
   follow(node: Node): Promise<unknown> {
     this.#latest = 0;
-    return (this.#complete = Promise.allSettled([
-      this.#read(node.stdout),
-      this.#read(node.stderr),
-    ]));
+    return Promise.allSettled([this.#read(node.stdout), this.#read(node.stderr)]);
   }
 
-  /** Resolves to whether the latest node has printed a text before its end. */
-  waitFor(text: string): Promise<boolean> {
+  /** Resolves when the latest node has printed a text. It stays pending if the node ends without that. */
+  waitFor(text: string): Promise<true> {
     return new Promise((resolve) => {
       this.#onText = () => {
         if (!this.#text.includes(text, this.#text.length - this.#latest)) return;
@@ -34,7 +30,6 @@ export class Output {
         resolve(true);
       };
       this.#onText();
-      void this.#complete.then(() => resolve(false));
     });
   }
 

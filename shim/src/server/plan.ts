@@ -1,19 +1,42 @@
 /** Turns the user's options into what one start of the program is made of. */
 import type { FrozenDisk } from '../disk/frozen/format.ts';
-import { frozenDisks, type ServerSlot } from '../index.ts';
+import { frozenDisks, type ServerSlot, type SpawnOptions } from '../index.ts';
 import type { DirectoryLocks } from './directory-locks.ts';
 import { combine, inheritedFrom } from './inheritance.ts';
+import type { Loading } from './loading.ts';
 import type { ServerOptions } from './options.ts';
 import { checkOptions } from './read-options.ts';
 import type { Kind, Recipe } from './recipe.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
-import { preloadDisks, preparedSlot, programOf, storageOf } from './spawn-options.ts';
+import {
+  preloadDisks,
+  preparedSlot,
+  programOf,
+  spawnOptionsOf,
+  storageOf,
+} from './spawn-options.ts';
 import type { Storage } from './storage.ts';
 
 /** What one start of the program is made of. */
 export interface Plan {
   readonly recipe: Recipe;
   readonly storage: Storage;
+  readonly spawnOptions: SpawnOptions;
+}
+
+/** What limits the use of a server's files while a plan is made. */
+interface Guards {
+  /** The caller releases them, also after a failure. */
+  readonly locks: DirectoryLocks;
+  readonly loading: Loading;
+}
+
+/** The files that an earlier server or run has left. */
+export interface Earlier<Options> {
+  /** The root disk's contents, unless they are only stored. */
+  readonly root: FrozenDisk | undefined;
+  readonly origin: Options | undefined;
+  readonly isRestored: boolean;
 }
 
 /** All that the first start needs. */
@@ -28,13 +51,12 @@ export interface FirstStart<Options> {
 /**
  * Checks the options and prepares the disks, while the worker starts.
  *
- * @param locks - The caller releases them, also if this fails.
  * @param opening - What the option `from` names.
  */
 export async function firstStart<Options extends ServerOptions>(
   kind: Kind<Options>,
   given: object,
-  locks: DirectoryLocks,
+  guards: Guards,
   opening?: Promise<SnapshotContents> | SnapshotContents,
 ): Promise<FirstStart<Options>> {
   const slot = preparedSlot(programOf(kind, given), given);
@@ -49,25 +71,30 @@ export async function firstStart<Options extends ServerOptions>(
   // A disk that exists has newer data than the snapshot.
   const isCopy =
     snapshot !== undefined &&
-    (disk === undefined || (await frozenDisks.toNamed(snapshot.disk, { disk, network }, 'keep')));
-  const plan = await planOf(kind, options, locks, isCopy ? snapshot.disk : undefined, origin);
+    (disk === undefined ||
+      (await guards.loading.uninterrupted(() =>
+        frozenDisks.toNamed(snapshot.disk, { disk, network }, 'keep'),
+      )));
+  const earlier = isCopy ? { root: snapshot.disk, origin, isRestored: true } : undefined;
+  const plan = await planOf(kind, options, guards, earlier);
   if (isCopy) checkData(plan);
   await lockData(plan);
   return { options, plan, slot: await slot, snapshot };
 }
 
-/** @param snapshot - The root disk's contents, if they come from a snapshot. */
+/** Calls the recipe, and reads the package's files. */
 export async function planOf<Options extends ServerOptions>(
   kind: Kind<Options>,
   options: Options,
-  locks: DirectoryLocks,
-  snapshot: FrozenDisk | undefined,
-  origin: Options | undefined,
+  guards: Guards,
+  earlier: Earlier<Options> | undefined,
 ): Promise<Plan> {
-  const storage = await storageOf(kind.assets, options, snapshot);
-  storage.locks = locks;
-  storage.isRestored = snapshot !== undefined;
-  return { storage, recipe: await kind.recipe(options, storage, snapshot && origin) };
+  const storage = await storageOf(kind.assets, options, earlier?.root);
+  storage.locks = guards.locks;
+  storage.loading = guards.loading;
+  storage.isRestored = earlier?.isRestored === true;
+  const recipe = await kind.recipe(options, storage, earlier?.origin);
+  return { storage, recipe, spawnOptions: await spawnOptionsOf(kind.assets, recipe, options) };
 }
 
 /** Locks the data directory. Servers that name none, such as web servers, can share their files. */

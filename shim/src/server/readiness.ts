@@ -1,5 +1,6 @@
 /** Finds out when a server is ready for clients. */
-import { sleep, within, type Clock } from '../host/clock.ts';
+import { abortable } from '../host/abortable.ts';
+import { within, type Clock } from '../host/clock.ts';
 import type { Network, PublishedPort } from '../index.ts';
 import { codeOf } from '../common/errors.ts';
 import type { Output } from './output.ts';
@@ -30,9 +31,12 @@ export async function untilReady(
 ): Promise<void> {
   const { ended } = running;
   const printed = readyOutput === undefined ? undefined : output.waitFor(readyOutput);
-  // The server's own configuration may send its output elsewhere.
+  // Only what ends the probing may cut a pause short. A probe can fail without a turn of the event loop.
+  const announced = abortable(printed ?? new Promise<never>(() => undefined), ended);
+  announced.catch(() => undefined);
   const isAnnounced = async (ms: number): Promise<boolean> =>
-    (await (printed ? within(clock, ms, printed) : sleep(clock, ms))) === true;
+    (await within(clock, ms, announced)) === true;
+  // The server's own configuration may send its output elsewhere.
   if (printed !== undefined && (await isAnnounced(PATIENCE_MS))) return;
   const listening = sockets.waitForListener(running.node.ip, running.node.port, { signal: ended });
   if (mayMisbind === true) await refuseLoopback(title, running, sockets, listening, clock);

@@ -3,12 +3,12 @@ import type { ExitStatus, Node } from '../index.ts';
 import { JsonValue, list, string } from '../json.ts';
 import { DirectoryLocks } from './directory-locks.ts';
 import { withCode } from './errors.ts';
-import type { ServerOptions } from './options.ts';
+import { Loading } from './loading.ts';
+import { DEFAULT_TIMEOUT_MS, type ServerOptions } from './options.ts';
 import { firstStart } from './plan.ts';
 import { textOrBytes } from './read-options.ts';
 import type { Kind } from './recipe.ts';
 import { openSnapshot } from './snapshot.ts';
-import { spawnOptionsOf } from './spawn-options.ts';
 import { bytesOf } from './text.ts';
 import { realClock } from './timers.ts';
 
@@ -57,11 +57,15 @@ async function runWith<Options extends ServerOptions>(
   if (signal !== undefined && typeof signal.throwIfAborted !== 'function')
     throw value.below('signal', signal).wrong('an AbortSignal');
   const from: unknown = 'from' in others ? others.from : undefined;
-  const opening =
-    from === undefined ? undefined : openSnapshot(kind.assets, from, ['options', 'from']);
-  const { options, plan, slot } = await firstStart(kind, others, locks, opening);
+  // The option limits the program, and may be far shorter than loading it takes.
+  const limit = { timeoutMs: Math.max(others.timeoutMs ?? Infinity, DEFAULT_TIMEOUT_MS) };
+  const { options, plan, slot } = await new Loading(kind.assets, limit).run((loading) => {
+    const opening =
+      from === undefined ? undefined : openSnapshot(kind.assets, from, ['options', 'from']);
+    return firstStart(kind, others, { locks, loading }, opening);
+  }, signal);
   const { log, timeoutMs } = options;
-  const spawnOptions = { ...(await spawnOptionsOf(kind.assets, plan.recipe, options)), outputs };
+  const spawnOptions = { ...plan.spawnOptions, outputs };
   signal?.throwIfAborted();
   const node = slot.spawn(spawnOptions, plan.storage.frozen, 0, plan.recipe.keepsCheckpoints);
   const kill = (): void => node.kill();

@@ -4,6 +4,7 @@
  */
 import { JsonValue } from '../json.ts';
 import { Instance, type AnyInstance } from './instance.ts';
+import { Loading } from './loading.ts';
 import type { ServerOptions } from './options.ts';
 import type { Kind } from './recipe.ts';
 import { openSnapshot } from './snapshot.ts';
@@ -70,7 +71,9 @@ export async function startOrTakeSpare<Options extends ServerOptions>(
   const entries = new JsonValue(given, ['options']).entries();
   const from = entries.find(([name]) => name === 'from')?.[1].raw;
   if (from === undefined) return await Instance.start(kind, given);
-  const opening = openSnapshot(kind.assets, from, ['options', 'from']);
+  const opening = new Loading(kind.assets, given).run(() =>
+    openSnapshot(kind.assets, from, ['options', 'from']),
+  );
   const others = entries.filter(([name, { raw }]) => name !== 'from' && raw !== undefined);
   const isPlain = others.every(([name]) => name in kind.options || HARMLESS.includes(name));
   if (!isPlain) return await Instance.start(kind, given, opening);

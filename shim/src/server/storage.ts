@@ -3,6 +3,7 @@ import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { DEFAULT_NETWORK, frozenDisks, openDisk, type SpawnOptions } from '../index.ts';
 import { codeOf } from '../common/errors.ts';
 import type { DirectoryLocks } from './directory-locks.ts';
+import type { Loading } from './loading.ts';
 import { isUrl } from './locations.ts';
 import type { ServerOptions } from './options.ts';
 import { packagedDisk } from './snapshot.ts';
@@ -55,6 +56,8 @@ export class Storage {
   warnings = '';
   /** Those of the server that is to run on these files. @internal */
   locks: DirectoryLocks | undefined;
+  /** The time limit of that server's recipe. @internal */
+  loading: Loading | undefined;
   readonly #options: ServerOptions;
   /** What the disks in memory start with, by mount point. */
   readonly #frozen = new Map<string, FrozenDisk>();
@@ -222,16 +225,29 @@ export class Storage {
     const { directory, path: mountPoint } = this.#mountOf(path);
     // `spawn` explains what is wrong with any other value.
     if ((typeof directory === 'string' || isUrl(directory)) && this.isPersistent(path))
-      await this.locks?.take(directory, absolute(absolute(path).slice(mountPoint.length)), file);
+      await this.#uninterrupted(async () =>
+        this.locks?.take(directory, absolute(absolute(path).slice(mountPoint.length)), file),
+      );
   }
 
   /**
    * Copies a directory, which is all that a disk holds, to a path. A crash leaves all or nothing.
    *
-   * @param prepared - One of {@link Assets.disks}, or the result of {@link Launcher.prepareDisk}.
+   * @param prepared - One of {@link Assets.disks}, or the result of {@link Launcher.prepareDisk}. Pass that
+   *   promise without awaiting it, so that its server's time does not count toward this one's `timeoutMs`.
    */
-  async install(prepared: URL | FrozenDisk, from: string, to: string): Promise<void> {
-    const source = isUrl(prepared) ? await packagedDisk(prepared) : prepared;
+  async install(
+    prepared: URL | FrozenDisk | Promise<FrozenDisk>,
+    from: string,
+    to: string,
+  ): Promise<void> {
+    const source = Promise.resolve(isUrl(prepared) ? await packagedDisk(prepared) : prepared);
+    // A start that has timed out does not wait for it.
+    source.catch(() => undefined);
+    await this.#uninterrupted(async () => this.#install(await source, from, to));
+  }
+
+  async #install(source: FrozenDisk, from: string, to: string): Promise<void> {
     const { disk: name, directory, path: mountPoint } = this.#mountOf(to);
     const inside = absolute(to.slice(mountPoint.length));
     const files = filesOf(source);
@@ -267,7 +283,7 @@ export class Storage {
     if (frozen !== undefined) this.#frozen.set('/', await frozenDisks.pruned(frozen, removeAll));
     if (name === undefined) return;
     const disk = openDisk(name, { network });
-    await disk.prune(removeAll).finally(() => disk.close());
+    await this.#uninterrupted(() => disk.prune(removeAll)).finally(() => disk.close());
   }
 
   /** What the disks in memory start with, by mount point. @internal */
@@ -291,13 +307,19 @@ export class Storage {
         `a simulated server cannot convert its files into ${path}; use the option from`,
       );
     const inside = absolute(absolute(path).slice(mountPoint.length));
-    if (directory !== undefined) return use(storedDirectory(directory), inside);
-    const disk = openDisk(name, { network: this.#options.network ?? DEFAULT_NETWORK });
-    try {
-      return await use(disk, inside);
-    } finally {
-      await disk.close();
-    }
+    return await this.#uninterrupted(async () => {
+      if (directory !== undefined) return use(storedDirectory(directory), inside);
+      const disk = openDisk(name, { network: this.#options.network ?? DEFAULT_NETWORK });
+      try {
+        return await use(disk, inside);
+      } finally {
+        await disk.close();
+      }
+    });
+  }
+
+  #uninterrupted<T>(step: () => Promise<T>): Promise<T> {
+    return this.loading?.uninterrupted(step) ?? step();
   }
 
   async #ifStored<T>(

@@ -16,6 +16,7 @@ class ScriptedSlot extends ServerSlot {
   readonly addresses: (string | undefined)[] = [];
   readonly signals: string[] = [];
   hangs = false;
+  begin: () => void = () => assert.fail('nothing runs');
   exit: (status: number) => void = () => assert.fail('nothing runs');
 
   override spawn({ ip }: SpawnOptions): Node {
@@ -26,7 +27,8 @@ class ScriptedSlot extends ServerSlot {
       exited.resolve({ status, reason: status === 137 ? 'killed' : 'exit', outputs: {} });
       started.reject(new Error('it has ended'));
     };
-    if (!this.hangs) started.resolve({ name: 'job', ip: IP });
+    this.begin = () => started.resolve({ name: 'job', ip: IP });
+    if (!this.hangs) this.begin();
     const node: Partial<Node> = {
       ...{ started: started.promise, exited: exited.promise, stdin: new WritableStream() },
       ...{ stdout: new Blob(['last words']).stream(), stderr: new Blob().stream() },
@@ -60,6 +62,17 @@ test('a start may take two minutes', async () => {
   assert.equal(supervisor.isOver, false);
   await pass(1);
   assert.equal(supervisor.isOver, true);
+  await failed;
+});
+
+test('a start fails if its last step ends between the kill and the exit', async () => {
+  const { slot, start, pass } = supervised();
+  slot.hangs = true;
+  const failed = assert.rejects(start(), { code: 'ETIMEDOUT' });
+  const { exit } = slot;
+  slot.exit = slot.begin;
+  await pass(120_000);
+  exit(137);
   await failed;
 });
 

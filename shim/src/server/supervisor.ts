@@ -14,8 +14,10 @@ import {
   type TCPSocketOpenInfo,
 } from '../index.ts';
 import { codeOf, errorWithOutput } from '../common/errors.ts';
+import { abortable } from '../host/abortable.ts';
 import { within, type Clock } from '../host/clock.ts';
 import { Lifecycle, type Release } from '../stack/lifecycle.ts';
+import { withDownloads } from './downloads.ts';
 import { withCode, type ServerErrorCode } from './errors.ts';
 import { DEFAULT_TIMEOUT_MS, type Files, type ServerOptions } from './options.ts';
 import { Output } from './output.ts';
@@ -107,7 +109,7 @@ export class Supervisor {
    *   then left running. The error's `code` is the errno name, if there is one.
    */
   async start(recipe: Recipe, spawnOptions: SpawnOptions, storage: Storage): Promise<void> {
-    if (this.isOver) throw withCode('ERR_SERVER_ENDED', new Error(`${recipe.title} has ended`));
+    this.#refuseIfOver(recipe);
     if (storage.warnings !== '') this.output.add(storage.warnings);
     const ip = this.#running?.node.ip;
     const node = this.slot.spawn(
@@ -121,7 +123,10 @@ export class Supervisor {
     const run = this.#follow(node, recipe);
     const endStart = this.#lifecycle.deadline(run.node, this.#timeoutMs);
     try {
-      await this.#prepare(run);
+      // A probe or a set-up may wait for something that the end of the program does not end.
+      await withDownloads(() => abortable(this.#prepare(run), run.ended));
+      // The kill closes the last connection of the start before the run has ended.
+      if (!endStart()) throw new Error('the program was killed');
     } catch (error) {
       const hasTimedOut = !endStart();
       this.kill();
@@ -263,7 +268,8 @@ export class Supervisor {
   /** Publishes the port of a server that has `publish: false`, also for its later runs. */
   async listenAt(address: PublishedPort): Promise<void> {
     this.published = address;
-    if (this.#run !== undefined) await this.#publish(this.#run.node, this.running.node.port);
+    if (this.#run === undefined) return;
+    await this.inTime('publishing the port', this.#publish(this.#run.node, this.running.node.port));
   }
 
   /** Notes that the current run may differ from a new one, although it has had no client. */
@@ -279,6 +285,10 @@ export class Supervisor {
       late.reject(Object.assign(new Error(message), { code: 'ETIMEDOUT' })),
     );
     return await Promise.race([work, late.promise]).finally(cancel);
+  }
+
+  #refuseIfOver({ title }: Recipe): void {
+    if (this.isOver) throw withCode('ERR_SERVER_ENDED', new Error(`${title} has ended`));
   }
 
   #follow(node: Node, recipe: Recipe): Run {
@@ -307,6 +317,8 @@ export class Supervisor {
             'ENOTSUP',
             new Error(`${recipe.title} has no port; start it with the option port`),
           );
+        // Another node may have its address by now, and nothing would leave the network again.
+        this.#refuseIfOver(recipe);
         const connection = await open(this.#sockets, ip, port);
         contacts++;
         return connection;
