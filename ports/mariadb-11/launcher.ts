@@ -148,7 +148,7 @@ async function prepare(
   }
   // A disk must not keep a directory that was loaded in part, since the next start would accept it.
   const loadsFirst = storage.isPersistent(directory) && options.init !== undefined;
-  await storage.install(loadsFirst ? await loaded(options) : preparedDisk(), DATA, directory);
+  await storage.install(loadsFirst ? loaded(options) : preparedDisk(), DATA, directory);
   return !loadsFirst;
 }
 

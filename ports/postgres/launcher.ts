@@ -119,7 +119,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
         if (!isSetUp) await setUp(running, wanted);
         if (!isNew || init === undefined) return;
         const env = environmentOf(login, running.node.ip, port);
-        await load(init, login, targetOf(postgres, options, env));
+        await load(init, login, { ...targetOf(postgres, options, env), signal: running.ended });
       },
       clock: CLOCK,
       isSlowToWarm: true,
@@ -187,7 +187,7 @@ async function prepare(
     !isSimulated(options, storage) &&
     (storage.isPersistent(directory) || (hasOwnRules && init === undefined)) &&
     (init ?? locale ?? timeZoneOf(env?.['TZ'])) !== undefined;
-  await storage.install(loadsFirst ? await loaded(options) : preparedDisk(), DATA, directory);
+  await storage.install(loadsFirst ? loaded(options) : preparedDisk(), DATA, directory);
   return !loadsFirst;
 }
 

@@ -11,7 +11,7 @@ import type { ServerOptions } from './options.ts';
 import { between } from './read-options.ts';
 import type { Kind } from './recipe.ts';
 import type { Server, ServerClock, ServerFaults } from './server.ts';
-import { openSnapshot, snapshotOf } from './snapshot.ts';
+import { snapshotOf } from './snapshot.ts';
 import { startOrTakeSpare } from './spare.ts';
 import { sleep } from './timers.ts';
 
@@ -62,10 +62,7 @@ export async function launch<Options extends ServerOptions>(
       await keepAlive(supervisor.exited);
       return snapshotOf(await instance.remains());
     },
-    restore: (source) =>
-      inTurn(async () =>
-        instance.restore(await openSnapshot(kind.assets, source, ['snapshot'])),
-      ).catch(rethrowWithCode),
+    restore: (source) => inTurn(() => instance.restore(source)).catch(rethrowWithCode),
     faults: faultsOf(instance, inTurn),
     clock: clockOf(instance, inTurn),
     ref() {
