@@ -18,6 +18,8 @@ export interface Session {
   query(sql: string | Uint8Array): Promise<Row[] | undefined>;
   /** The quotes between which a backslash is an escape, which `sql_mode` decides. */
   readonly escapingQuotes: string;
+  /** How many warnings and notes the last statement has caused. */
+  readonly warningCount: number;
 }
 
 /** An error of the server. */
@@ -88,6 +90,7 @@ class Client implements Session {
   readonly #server: Conversation;
   #sequence = 0;
   #status = 0;
+  warningCount = 0;
 
   constructor(server: Conversation) {
     this.#server = server;
@@ -156,6 +159,7 @@ class Client implements Session {
     for (;;) {
       const payload = await this.#receive();
       if (payload[0] === END && payload.length < 9) {
+        this.warningCount = integerOf(payload.subarray(1, 3));
         this.#status = integerOf(payload.subarray(3, 5));
         return items;
       }
@@ -169,6 +173,7 @@ class Client implements Session {
     fields.integer();
     fields.integer();
     this.#status = integerOf(fields.take(2));
+    this.warningCount = integerOf(fields.take(2));
   }
 
   async #send(payload: Uint8Array): Promise<void> {

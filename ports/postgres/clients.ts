@@ -47,7 +47,13 @@ export async function runClient(
     input = '',
     files = {},
     cwd = '/',
-  }: { input?: string | Uint8Array | undefined; files?: Files | undefined; cwd?: string } = {},
+    onStderr,
+  }: {
+    input?: string | Uint8Array | undefined;
+    files?: Files | undefined;
+    cwd?: string;
+    onStderr?: (all: string) => void;
+  } = {},
 ): Promise<Uint8Array<ArrayBuffer>> {
   const env = { PGCLIENTENCODING: 'UTF8', ...target.env };
   const contents = Object.entries(files).map(([path, data]) => [path, bytesOf(data)] as const);
@@ -71,6 +77,7 @@ export async function runClient(
     node.exited,
   ]);
   signal?.removeEventListener('abort', kill);
+  onStderr?.(textOf(errors));
   if (status === 0) return stdout;
   throw clientError(name, status, textOf(errors), message);
 }
