@@ -1,5 +1,6 @@
 /** Loads the scripts, dumps and folders of the option `init`. */
 import type { Running } from 'backtab/server';
+import { searchable } from '../shared/lines.ts';
 import { find } from '../shared/places.ts';
 import {
   decoded,
@@ -10,9 +11,10 @@ import {
   type Source,
   type Step,
 } from '../shared/scripts.ts';
+import { serverWarnings, type ServerWarning } from '../shared/warnings.ts';
 import { inSession, MariaDBError, type Login, type Session } from './protocol.ts';
 import { runScript } from './script.ts';
-import { newClientState } from './statements.ts';
+import { lineOf, newClientState } from './statements.ts';
 
 /** The remedies for what commonly goes wrong with a file from elsewhere, by the error's number. */
 const HINTS: Readonly<Record<number, string>> = {
@@ -26,6 +28,13 @@ const HINTS: Readonly<Record<number, string>> = {
 /** How deeply `source` may nest. A script has no conditions, so one that includes itself never ends. */
 const MAX_DEPTH = 32;
 
+/** What MariaDB refuses in a transaction, and `source`, which may hide it. DDL merely commits. */
+const NEEDS_NO_TRANSACTION =
+  /\b(set\s+transaction|xa\s+(start|begin)|(sql_log_bin|binlog_\w+|gtid_\w+|skip_\w*replication|(tx|transaction)_isolation|\w*read_only)\s*:?=|(start|stop)\s+(slave|replica))|^[ \t]*(source[ \t].*\.sql|\\\.)/im;
+
+/** The functions whose results `SHOW WARNINGS` would change. */
+const COUNTS_ROWS = /\b(row_count|found_rows)\s*\(|=\s*row_count\b/i;
+
 /** An error that names its file. Its cause is the original one. */
 class ScriptError extends Error {}
 
@@ -34,12 +43,14 @@ export async function load(
   init: Source | readonly Source[],
   running: Running,
   login: Login,
+  skipUnnumbered?: boolean,
 ): Promise<void> {
-  for (const step of await stepsOf('MariaDB', init)) {
+  const warn = serverWarnings('MariaDB');
+  for (const step of await stepsOf('MariaDB', init, skipUnnumbered)) {
     try {
       if (step.kind === 'directory-dump')
         throw new Error(`${step.root.name} is a dump of PostgreSQL; give one of mariadb-dump`);
-      await inSession(await running.connect(), login, (session) => runStep(step, session));
+      await inSession(await running.connect(), login, (session) => runStep(step, session, warn));
     } catch (error) {
       const cause = error instanceof ScriptError ? error.cause : error;
       const hint = cause instanceof MariaDBError ? HINTS[cause.errno] : undefined;
@@ -48,7 +59,11 @@ export async function load(
   }
 }
 
-async function runStep({ scripts, root, option, kind }: Step, session: Session): Promise<void> {
+async function runStep(
+  { scripts, root, option, kind, transaction }: Step,
+  session: Session,
+  warn: ServerWarning,
+): Promise<void> {
   const runFile = async (
     { place, bytes }: Script,
     client = newClientState(),
@@ -66,12 +81,24 @@ async function runStep({ scripts, root, option, kind }: Step, session: Session):
       await runFile(script, client, depth + 1);
     };
     try {
-      await runScript(session, bytes, { client, include, joinsBodies: kind === 'migration' });
+      await runScript(session, bytes, {
+        client,
+        include,
+        joinsBodies: kind === 'migration',
+        warn: COUNTS_ROWS.test(searchable(bytes))
+          ? undefined
+          : (message, offset) => warn(message, () => `${place.name}:${lineOf(bytes, offset)}`),
+      });
     } catch (cause) {
       if (cause instanceof ScriptError || place.name === option) throw cause;
       throw new ScriptError(`${place.name}: ${reasonOf(cause)}`, { cause });
     }
   };
+  const begins =
+    transaction !== undefined &&
+    transaction.scope !== 'query' &&
+    !scripts.some(({ bytes }) => NEEDS_NO_TRANSACTION.test(searchable(bytes)));
+  if (begins) await session.query('START TRANSACTION');
   for (const script of scripts) await runFile(script);
   // Without autocommit, the end of the session would drop the rows.
   await session.query('COMMIT');

@@ -14,6 +14,8 @@ export interface RunOptions extends ScriptOptions {
   readonly include?: (path: string, line: number) => Promise<void>;
   /** Whether a routine needs no `DELIMITER`, as for the migration tools that let the server split a file. */
   readonly joinsBodies?: boolean;
+  /** Gets the server's warnings, without its notes, and where their statement begins. */
+  readonly warn?: ((message: string, offset: number) => void) | undefined;
 }
 
 /**
@@ -59,6 +61,9 @@ export async function runScript(
       ];
       throw new MariaDBError(error.errno, lines.join('\n'));
     }
+    if (options.warn === undefined || session.warningCount === 0) continue;
+    for (const row of (await session.query('SHOW WARNINGS')) ?? [])
+      if (textOf(row['Level'] ?? '') !== 'Note') options.warn(textOf(row['Message'] ?? ''), offset);
   }
   return rows;
 }

@@ -2,11 +2,21 @@
 import { textOf, type Files } from 'backtab/server';
 import { resolve } from '../shared/places.ts';
 import { failureOf, reasonOf, stepsOf, type Source, type Step } from '../shared/scripts.ts';
+import { serverWarnings, type ServerWarning } from '../shared/warnings.ts';
 import { clientError, runClient, type Target } from './clients.ts';
 import { adaptClusterDump } from './cluster-dump.ts';
 import type { Login } from './protocol.ts';
 import { canFollow, planOf, SEPARATOR } from './sessions.ts';
 import { Stage, WORKING_DIRECTORY } from './staging.ts';
+import {
+  fallbackOf,
+  filesOf,
+  joinTransactions,
+  PRINTED_SEQUENCES,
+  runOf,
+  warnOfFallback,
+  type Run,
+} from './transactions.ts';
 
 const TITLE = 'PostgreSQL';
 
@@ -22,7 +32,7 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /can only be used in transaction blocks/,
-    'Unlike a migration tool, init begins no transaction; put BEGIN and COMMIT into the file.',
+    'This file runs without a transaction; put BEGIN and COMMIT into it.',
   ],
   [
     /relation "[\w.]*(_migrations|schema_history|db_version)" does not exist/,
@@ -36,13 +46,36 @@ export async function load(
   init: Source | readonly Source[],
   login: Login,
   target: Target,
+  skipUnnumbered?: boolean,
 ): Promise<void> {
+  const steps = await stepsOf(TITLE, init, skipUnnumbered);
+  await loadSteps(joinTransactions(steps), {
+    login,
+    target,
+    warn: serverWarnings(TITLE),
+    mayDefer: false,
+  });
+}
+
+/** What the steps of one load share. */
+interface Loading {
+  readonly login: Login;
+  readonly target: Target;
+  readonly warn: ServerWarning;
+  /** Whether a step so far may have created a deferred constraint. */
+  mayDefer: boolean;
+}
+
+async function loadSteps(steps: readonly Step[], loading: Loading): Promise<void> {
   let waiting: Stage[] = [];
   const flush = async (): Promise<void> => {
-    if (waiting.length > 0) await runScripts(waiting, target);
+    await runScripts(
+      waiting.map((stage) => runOf(stage, loading.mayDefer)),
+      loading,
+    );
     waiting = [];
   };
-  for (const [index, step] of (await stepsOf(TITLE, init)).entries()) {
+  for (const [index, step] of steps.entries()) {
     const fail = (cause: unknown): never => {
       throw failureOf(TITLE, step, cause, hintFor(reasonOf(cause)));
     };
@@ -50,14 +83,16 @@ export async function load(
     if (archive === undefined) {
       const scripts = step.scripts.map(({ place, bytes }) => ({
         place,
-        bytes: adaptClusterDump(bytes, login),
+        bytes: adaptClusterDump(bytes, loading.login),
       }));
       const stage = await Stage.of({ ...step, scripts }, index).catch(fail);
       if (!canFollow(waiting, stage)) await flush();
       waiting.push(stage);
+      loading.mayDefer ||= stage.texts.some((text) => /\bdeferred\b/i.test(text));
     } else {
       await flush();
-      await restore(archive, step, target).catch(fail);
+      await restore(archive, step, loading.target).catch(fail);
+      loading.mayDefer = true;
     }
   }
   await flush();
@@ -82,9 +117,11 @@ async function restore(files: Files, { root, option }: Step, target: Target): Pr
   }
 }
 
-/** Runs the stages in one psql. */
-async function runScripts(stages: readonly Stage[], target: Target): Promise<void> {
-  const plan = planOf(stages);
+/** Runs the stages in one psql, or in more if a transaction fails. */
+async function runScripts(runs: readonly Run[], loading: Loading): Promise<void> {
+  if (runs.length === 0) return;
+  const stages = runs.map(({ stage }) => stage);
+  const plan = planOf(runs);
   const files = Object.fromEntries<string | Uint8Array>([
     ...[WORKING_DIRECTORY, ...stages.flatMap(({ directories }) => directories)].map(
       (path) => [path, ''] as const,
@@ -95,27 +132,53 @@ async function runScripts(stages: readonly Stage[], target: Target): Promise<voi
     ...Object.entries(plan.files),
   ]);
   const args = ['-Xq', '--set=ON_ERROR_STOP=1', '--output=/dev/null', ...plan.args];
+  let outputs: string[] = [];
+  const onStderr = (all: string): void => {
+    outputs = all.split(`${SEPARATOR}\n`);
+    for (const [index, run] of runs.entries())
+      passWarnings(outputs[index] ?? '', run, loading.warn);
+  };
   try {
-    await runClient('psql', args, target, { files, cwd: WORKING_DIRECTORY });
+    await runClient('psql', args, loading.target, { files, cwd: WORKING_DIRECTORY, onStderr });
   } catch (error) {
-    throw explain(error, stages);
+    const [output = '', failed] = [outputs.at(-1), runs[Math.max(outputs.length - 1, 0)]];
+    if (failed === undefined) throw error;
+    const [, cause] = /^psql:(.*: ERROR: .*)/m.exec(withNames(output, failed)) ?? [];
+    const fallback = cause === undefined ? [] : fallbackOf(failed, output, cause);
+    if (cause === undefined || fallback.length === 0) throw explain(error, output, failed);
+    await loadSteps(fallback, loading);
+    warnOfFallback(failed.stage.step, cause);
+    await runScripts(runs.slice(outputs.length), loading);
   }
 }
 
-/** Turns a failure of psql into that of the stage that was running, with the user's names for its files. */
-function explain(error: unknown, stages: readonly Stage[]): unknown {
-  // cast: any member of an error can be asked for.
-  const { status = 0, stderr = '' } = Object(error) as { status?: number; stderr?: string };
-  const outputs = stderr.split(`${SEPARATOR}\n`);
-  const stage = stages[outputs.length - 1];
-  if (stage === undefined) return error;
-  const output = outputs.at(-1) ?? '';
-  const [, missing] = /error: (.*): No such file or directory\n$/.exec(output) ?? [];
-  const named = output
+/** The output of a stage, with the user's names for its files. What `COMMIT` reports has no line. */
+function withNames(output: string, { stage }: Run): string {
+  return output
+    .replace(PRINTED_SEQUENCES, '')
     .replaceAll(/(?<=^psql:).+?(?=:\d+: )/gm, (path) => {
       return stage.files.get(resolve(WORKING_DIRECTORY, path))?.place.name ?? path;
     })
+    .replaceAll(/^(?=ERROR: |WARNING: )/gm, () => `psql:${filesOf(stage.step)}: `)
     .replace(/(?<=error: )\/\.init\/[\d-]+(\/_)*\//, '');
+}
+
+function passWarnings(output: string, run: Run, warn: ServerWarning): void {
+  const warnings = withNames(output, run).matchAll(/^psql:(.+?): WARNING: +(.*)/gm);
+  for (const [, where = '', message = ''] of warnings) {
+    // A file's own BEGIN and COMMIT meet those of its tool, or those of the reset.
+    const isOurs = run.after !== undefined || where.startsWith('/.init/');
+    if (!isOurs || !message.endsWith('transaction in progress')) warn(message, () => where);
+  }
+}
+
+/** Turns a failure of psql into that of the stage that was running. */
+function explain(error: unknown, output: string, run: Run): Error {
+  // cast: any member of an error can be asked for.
+  const { status = 0, stderr = '' } = Object(error) as { status?: number; stderr?: string };
+  const { stage } = run;
+  const [, missing] = /error: (.*): No such file or directory\n$/.exec(output) ?? [];
+  const named = withNames(output, run);
   // Otherwise the node has failed, and the message says why.
   const isOfPsql = reasonOf(error) === clientError('psql', status, stderr).message;
   const cause = isOfPsql ? clientError('psql', status, named) : error;

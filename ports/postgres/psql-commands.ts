@@ -1,4 +1,4 @@
-/** Finds the backslash commands of a script, as psql's lexer would. */
+/** Finds the backslash commands and the code of a script, as psql's lexer would. */
 
 /** A backslash command. */
 export interface Command {
@@ -31,6 +31,19 @@ export function* commandsOf(script: string): Generator<Command> {
     opening.lastIndex = hasData ? endOf('copy', script, end) : end;
     yield { name, rest };
   }
+}
+
+/** A script without comments and commands, with `_` for what is quoted, and with single spaces. */
+export function codeOf(script: string): string {
+  const opening = new RegExp(OPENING);
+  let [code, at] = ['', 0];
+  for (let match; (match = opening.exec(script)) !== null;) {
+    const found = match[0].startsWith('\\') ? '--' : match[0];
+    const replacement = /^c/i.test(found) ? 'copy;' : ' _ ';
+    code += script.slice(at, match.index) + (/^[-/]/.test(found) ? ' ' : replacement);
+    at = opening.lastIndex = endOf(found, script, opening.lastIndex);
+  }
+  return (code + script.slice(at)).replaceAll(/\s+/g, ' ');
 }
 
 /** The end of what begins with `opening`, which is just before `from`. */

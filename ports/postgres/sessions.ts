@@ -7,6 +7,7 @@ import { SEARCHED_BYTES } from '../shared/lines.ts';
 import { literal } from './protocol.ts';
 import type { Command } from './psql-commands.ts';
 import type { Stage } from './staging.ts';
+import type { Run } from './transactions.ts';
 
 /** The commands that change nothing in psql that a later script could notice. */
 const HARMLESS =
@@ -95,16 +96,20 @@ function leavesNothing(text: string): boolean {
  * query tells whether a new session would begin differently, as after `ALTER DATABASE … SET`. Only then does
  * psql reconnect.
  */
-export function planOf(stages: readonly Stage[]): { args: string[]; files: Files } {
+export function planOf(runs: readonly Run[]): { args: string[]; files: Files } {
+  const stages = runs.map(({ stage }) => stage);
   const mentions = (words: RegExp): boolean =>
     stages.some(({ texts }) => texts.some((text) => words.test(text)));
   const hasTriggers = mentions(/\bevent\s+trigger\b/i);
   const needsReset = stages.map(
     ({ texts }, index) => index + 1 < stages.length && (hasTriggers || !texts.every(leavesNothing)),
   );
-  const args = stages.flatMap(({ scripts }, index) => [
+  const args = runs.flatMap(({ stage, before = [], after = [] }, index) => [
     ...(index === 0 ? [] : [`--command=\\warn ${SEPARATOR}`]),
-    ...[...scripts, ...(needsReset[index] ? [RESET_FILE] : [])].map((path) => `--file=${path}`),
+    ...before.map((sql) => `--command=${sql}`),
+    ...stage.scripts.map((path) => `--file=${path}`),
+    ...after.map((sql) => `--command=${sql}`),
+    ...(needsReset[index] ? [`--file=${RESET_FILE}`] : []),
   ]);
   if (!needsReset.includes(true)) return { args, files: {} };
   const state = stateOf(stages);

@@ -1,7 +1,8 @@
 /** Edits scripts so that their lines keep their numbers, and the other lines their bytes. */
 import { binary, bytesOf } from 'backtab/server';
 
-const [LF, CR] = [0x0a, 0x0d];
+export const LF = 0x0a;
+const CR = 0x0d;
 
 /** @param edit - Gets each line that is not empty, without its ending, and returns it or its replacement. */
 export function editLines(script: Uint8Array, edit: (line: string) => string): Uint8Array {

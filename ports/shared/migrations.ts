@@ -1,14 +1,7 @@
-/** Tells from the names in a folder which files its migration tool would run, and in which order. */
+/** What the names in a folder say about its migrations, whichever tool has written them. */
+import { FolderError, RUN_THE_TOOL } from './listing.ts';
 
-/** The files to run. */
-export interface Migrations {
-  /** The paths in order, grouped by session. Only Flyway's callbacks share one with a migration. */
-  readonly sessions: string[][];
-  /** Shell scripts that Docker would run, but that look like the helpers of a project. */
-  readonly skipped: string[];
-}
-
-const SQL = /\.(p|pg|my)?sql(\.(gz|zst|xz|bz2))?$/i;
+export const SQL = /\.(p|pg|my)?sql(\.(gz|zst|xz|bz2))?$/i;
 const CODE = /\.([cm]?[jt]s|py|rb|go|php|exs|java|kt|cs|rs|pl|sh)$|^up\.yaml$/i;
 const TEST = /[._](test|spec|d)\.\w+$/;
 
@@ -18,6 +11,7 @@ const VERSION = /^(?:v|B(?=[\d._]+__))?(\d+(?:[._-]\d+(?![a-z\d]))*)/i;
 /** People leave out the time of day where their tool writes it. */
 const DATE = /^20\d\d[01]\d[0-3]\d(\d\d){0,2}(?!\d)/;
 const FLYWAY = /^([VB]\d+([._]\d+)*|R)__/;
+const UNDESCRIBED = /^V\d+([._]\d+)*\.sql/;
 const CALLBACK = /^((?:before|after)[A-Z][A-Za-z]+|createSchema)(?:__|\.)/;
 
 /** Names that can only be those of down migrations. */
@@ -29,7 +23,9 @@ const DOWN_FOLDER = /(^|\/)(down|undo|rollback|revert)s?\//i;
 const DOWN_WORD = /(^|[._-])(down|undo|rollback|revert)(?=[._-])/gi;
 
 const baseOf = (path: string): string => path.replace(/.*\//s, '');
-const isNumbered = (name: string): boolean => VERSION.test(name);
+
+/** Whether a name or path begins with a version. */
+export const isNumbered = (name: string): boolean => VERSION.test(name);
 
 /** Whether a path has a version, in its name or in that of a folder. */
 export const hasVersion = (path: string): boolean =>
@@ -39,30 +35,30 @@ export const hasVersion = (path: string): boolean =>
 export const isOnlyUp = (path: string): boolean =>
   [NESTED, FLYWAY, /\.up\.sql|^\d+\.do\./i].some((form) => form.test(baseOf(path)));
 
-/**
- * @param all - The relative paths of all files below the folder.
- * @param journal - The text of Drizzle's journal, which orders migrations of the same number.
- * @throws Error whose message continues a sentence about the folder.
- */
-export function migrationsOf(all: readonly string[], journal = ''): Migrations {
-  const paths = all.filter((path) => !/(^|\/)\./.test(path) && !DOWN_FOLDER.test(path));
-  const found = graphileScripts(paths) ?? ordered(withCallbacks(scriptsOf(paths), paths), journal);
-  const skipped = paths.filter((path) => /^[^/]+\.sh$/.test(path));
-  if (skipped[0] !== undefined && !found.some(hasVersion)) throw codeError(skipped[0]);
-  if (found.length > 0) return { sessions: withFlywayRules(found), skipped };
-  const code = paths.find((path) => CODE.test(baseOf(path)));
-  if (code !== undefined) throw codeError(code);
+/** Whether its path can only be that of a down migration. */
+export const isOnlyDown = (path: string): boolean =>
+  DOWN.test(baseOf(path)) || DOWN_FOLDER.test(path);
+
+/** Whether a script has the name of a migration or callback of Flyway. */
+export const isFlyways = (path: string): boolean =>
+  !isOnlyDown(path) && [FLYWAY, UNDESCRIBED, CALLBACK].some((form) => form.test(baseOf(path)));
+
+/** The error for a folder with these paths, which has nothing to run. */
+export function emptyError(all: readonly string[]): Error {
+  const code = all.find((path) => !/(^|\/)\./.test(path) && CODE.test(baseOf(path)));
+  if (code !== undefined) return codeError(code);
   const other = all.find((path) => SQL.test(path) && !baseOf(path).startsWith('.'));
-  throw new Error(
+  return new FolderError(
     other === undefined
       ? 'has no SQL migration; name the folder that has the .sql files'
       : `has no SQL migration to run; give files such as ${other} in an array, in their order`,
   );
 }
 
-function codeError(path: string): Error {
-  return new Error(
-    `has code such as ${path}, and only SQL can be loaded; run it against the server's url and take a snapshot, or give the SQL files in an array`,
+/** The error for a migration that is not SQL. */
+export function codeError(path: string): Error {
+  return new FolderError(
+    `has code such as ${path}, and only SQL can be loaded; give the SQL files in an array, or ${RUN_THE_TOOL}`,
   );
 }
 
@@ -78,25 +74,36 @@ function split(paths: readonly string[]): [files: string[], folders: [string, st
   return [files, below];
 }
 
-/** The folder's own scripts, or else those of the only folder below it that has migrations. */
-function scriptsOf(paths: readonly string[], prefix = ''): string[] {
+/**
+ * A folder's own scripts, in the order of their numbers.
+ *
+ * @param prefix - Its path from the folder that the option names.
+ */
+export function scriptsOf(all: readonly string[], prefix: string): string[] {
+  const paths = all.filter((path) => !DOWN_FOLDER.test(path));
   const own = ownScripts(paths, prefix);
   // This folder was chosen for its migrations, and has only a seed or a dump itself.
   if (prefix !== '' && own[0] !== undefined && !own.some(hasVersion))
-    throw new Error(
+    throw new FolderError(
       `has ${own[0]} beside a folder of migrations; name one, or give them in an array`,
     );
-  if (own.length > 0) return own;
+  const relative = own.map((path) => path.slice(prefix.length));
+  return ordered(withCallbacks(relative, paths));
+}
+
+/** The only folder directly below that has migrations. */
+export function innerFolder(all: readonly string[], prefix: string): string | undefined {
+  const paths = all.filter((path) => !DOWN_FOLDER.test(path));
   const candidates = split(paths)[1].filter(([, below]) =>
     below.some((path) => SQL.test(path) && hasVersion(path)),
   );
   const [first, second] = candidates;
   if (first !== undefined && second !== undefined) {
-    throw new Error(
+    throw new FolderError(
       `has migrations in several folders, such as ${prefix + first[0]} and ${prefix + second[0]}; name one, or give them in an array`,
     );
   }
-  return first === undefined ? [] : scriptsOf(first[1], prefix + first[0]);
+  return first?.[0];
 }
 
 function ownScripts(paths: readonly string[], prefix: string): string[] {
@@ -148,14 +155,6 @@ function isDown(name: string, names: ReadonlySet<string>): boolean {
   return version !== undefined && !/[_-]up[._-]/.test(lower) && [...names].some(isPartner);
 }
 
-/** graphile-migrate has its history in one folder, and the migration that is being written beside that. */
-function graphileScripts(paths: readonly string[]): string[] | undefined {
-  const matching = (form: RegExp): string[] => ordered(paths.filter((path) => form.test(path)));
-  const committed = matching(/^committed\/\d[^/]*\.sql$/);
-  if (committed.length === 0) return undefined;
-  return [...committed, ...matching(/^current(\/\d[^/]*)?\.sql$/)];
-}
-
 /** Makes numbers of any length sort as text. */
 const padded = (text: string): string =>
   text.replaceAll(/\d+/g, (digits) => digits.padStart(40, '0'));
@@ -170,13 +169,13 @@ function versionOf(name: string): string | undefined {
 }
 
 /** Versions come first, then other names, and then Flyway's repeatable migrations. */
-function ordered(paths: readonly string[], journal = ''): string[] {
+export function ordered(paths: readonly string[]): string[] {
   const keyOfName = (name: string): string => {
     if (name.startsWith('R__')) return `3${name.replace(SQL, '').replaceAll('_', ' ')}`;
     const stem = name.replace(SQL, '');
     const version = versionOf(name);
     if (version === undefined) return `2${padded(stem.toLowerCase())}`;
-    return `1${version} ${padded(`${journal.indexOf(`"${stem}"`) + 1} ${stem}`)}`;
+    return `1${version} ${padded(stem)}`;
   };
   const keyOf = (path: string): string =>
     (FLYWAY.test(baseOf(path)) ? [baseOf(path)] : path.split('/')).map(keyOfName).join('\0');
@@ -186,9 +185,17 @@ function ordered(paths: readonly string[], journal = ''): string[] {
     .map(({ path }) => path);
 }
 
+/** A script, and all that run in its session. Only Flyway's callbacks share one with a migration. */
+interface Group {
+  readonly main: string;
+  readonly paths: readonly string[];
+}
+
+const alone = (main: string): Group => ({ main, paths: [main] });
+
 /** Applies baselines and callbacks, if the scripts are Flyway's. */
-function withFlywayRules(scripts: readonly string[]): string[][] {
-  if (!scripts.some((path) => FLYWAY.test(baseOf(path)))) return scripts.map((path) => [path]);
+export function withFlywayRules(scripts: readonly string[]): Group[] {
+  if (!scripts.some((path) => FLYWAY.test(baseOf(path)))) return scripts.map(alone);
   const eventOf = (path: string): string | undefined => CALLBACK.exec(baseOf(path))?.[1];
   const on = (...events: string[]): string[] =>
     events.flatMap((event) => scripts.filter((path) => eventOf(path) === event));
@@ -197,7 +204,9 @@ function withFlywayRules(scripts: readonly string[]): string[][] {
   const flywayVersion = (path: string): string => versionOf(baseOf(path)) ?? '';
   for (const [first, second] of Map.groupBy(starting('V'), flywayVersion).values()) {
     if (second !== undefined)
-      throw new Error(`has ${first} and ${second} with the same version; keep only one of them`);
+      throw new FolderError(
+        `has ${first} and ${second} with the same version; keep only one of them`,
+      );
   }
   const [baselines, repeatable] = [starting('B'), starting('R')];
   const baseline = baselines.at(-1);
@@ -206,17 +215,16 @@ function withFlywayRules(scripts: readonly string[]): string[][] {
   );
   const left = new Set([...baselines.slice(0, -1), ...replaced, ...repeatable]);
   const versioned = scripts.filter((path) => !left.has(path) && eventOf(path) === undefined);
-  const callbacks = (...events: string[]): string[][] => on(...events).map((path) => [path]);
-  const wrapped = (path: string): string[] => [
-    ...on('beforeEachMigrate'),
-    path,
-    ...on('afterEachMigrate'),
-  ];
+  const callbacks = (...events: string[]): Group[] => on(...events).map(alone);
+  const wrapped = (main: string): Group => ({
+    main,
+    paths: [...on('beforeEachMigrate'), main, ...on('afterEachMigrate')],
+  });
   return [
     ...callbacks('beforeMigrate'),
     ...versioned.map(wrapped),
     ...callbacks('afterVersioned', 'beforeRepeatables'),
     ...repeatable.map(wrapped),
     ...callbacks('afterMigrateApplied', 'afterMigrate'),
-  ].map((session) => [...on('afterConnect'), ...session]);
+  ].map(({ main, paths }) => ({ main, paths: [...on('afterConnect'), ...paths] }));
 }

@@ -1,18 +1,17 @@
 /** Reads the SQL scripts, dumps and folders of a database's option `init`. */
-import { binary, bytesOf, read, textOf, userFiles, type Files, type Reader } from 'backtab/server';
-import { editLines, searchable } from './lines.ts';
-import { hasVersion, isOnlyUp, migrationsOf } from './migrations.ts';
+import { binary, bytesOf, read, userFiles, type Files, type Reader } from 'backtab/server';
+import type { Transaction } from './directives.ts';
+import { sessionsOf, type FolderOptions } from './folders.ts';
+import { searchable } from './lines.ts';
+import { FolderError } from './listing.ts';
 import {
   givenFolder,
   localFolder,
   placeOf,
-  resolve,
   unnamedPlace,
   type Folder,
   type Place,
 } from './places.ts';
-import { withoutDownSections } from './sections.ts';
-import { warnOnce } from './warnings.ts';
 
 /** SQL text, the bytes or URL of a file, or the URL or files of a folder. */
 export type Source = string | Uint8Array | Blob | URL | Files;
@@ -33,6 +32,7 @@ export interface Step {
   /** For `directory-dump`, `scripts` has the dump's files as they are. */
   readonly kind: 'script' | 'migration' | 'directory-dump';
   readonly scripts: readonly Script[];
+  readonly transaction?: Transaction | undefined;
 }
 
 const PATH_REMEDY =
@@ -47,10 +47,6 @@ const PATHS = [
 
 /** How files of zip, xz, bzip2 and 7-Zip begin. */
 const PACKED = /^(PK..[^ -~]\0|\xfd7zXZ|BZh\d1AY&SY|7z\xbc\xaf)/s;
-
-/** A line that includes a file, with its path, or else a comment, in which such a line does nothing. */
-const INCLUDE =
-  /^[ \t]*(?:\\ir?|\\include\w*|\\\.|source)[ \t]+['"]?((?:(?!\s--)[^'";\r\n])*sql)\b|^[ \t]*\/\*[^]*?\*\//gim;
 
 const isBlob = (value: object): value is Blob =>
   'arrayBuffer' in value && typeof value.arrayBuffer === 'function';
@@ -92,14 +88,18 @@ export function failureOf(title: string, step: Step, cause: unknown, hint?: stri
  *
  * @param title - The server's name.
  */
-export async function stepsOf(title: string, init: Source | readonly Source[]): Promise<Step[]> {
+export async function stepsOf(
+  title: string,
+  init: Source | readonly Source[],
+  skipUnnumbered = false,
+): Promise<Step[]> {
   const sources = [init].flat();
   const steps: Step[][] = [];
   for (const [index, each] of sources.entries()) {
     const option = sources.length === 1 ? 'init' : `init[${index}]`;
     try {
       const root = rootOf(each, option);
-      if ('paths' in root) steps.push(await stepsOfFolder(root, option));
+      if ('paths' in root) steps.push(await stepsOfFolder(root, option, { title, skipUnnumbered }));
       else steps.push([{ option, root, kind: 'script', scripts: [await scriptAt(root, option)] }]);
     } catch (cause) {
       throw new Error(`${title} cannot load the option ${option}: ${reasonOf(cause)}`, { cause });
@@ -128,7 +128,11 @@ function rootOf(given: Source, option: string): Place | Folder {
 const REMOTE_FOLDER =
   "a web server does not list folders, so give a folder's files by path, as in { '1_users.sql': text }";
 
-async function stepsOfFolder(root: Folder, option: string): Promise<Step[]> {
+async function stepsOfFolder(
+  root: Folder,
+  option: string,
+  options: Omit<FolderOptions, 'read'>,
+): Promise<Step[]> {
   const { paths } = root;
   if (paths.includes('toc.dat')) {
     const scripts = [];
@@ -136,76 +140,17 @@ async function stepsOfFolder(root: Folder, option: string): Promise<Step[]> {
       scripts.push({ place: { ...root.at(path), name: path }, bytes: await root.at(path).read() });
     return [{ option, root, kind: 'directory-dump', scripts }];
   }
-  const sessions = await sessionsOf(root);
-  const scripts = new Map<string, Script>();
-  for (const path of new Set(sessions.flat())) scripts.set(path, await migrationAt(root, path));
-  const texts = new Map([...scripts].map(([path, { bytes }]) => [path, searchable(bytes)]));
-  const included = includedFiles(texts, paths);
-  // As a folder of Supabase or dbmate, whose other scripts are seeds and dumps.
-  const hasMore = paths.some((path) => /^migrations\/.*\.sql$/.test(path) && hasVersion(path));
-  if (hasMore && included.size === 0 && !sessions.flat().some(hasVersion)) {
-    throw new Error(
-      `${root.name} has both scripts and the folder migrations; name one of them, or give them in an array`,
-    );
-  }
-  // Atlas begins with its last checkpoint.
-  const first = sessions.findLastIndex(([path = '']) =>
-    /^-- atlas:checkpoint\b/m.test(texts.get(path) ?? ''),
-  );
-  // A migration may run an earlier one again, but a script that includes them all is meant to run alone.
-  const hasDriver = sessions.flat().every((path) => !hasVersion(path) || included.has(path));
-  const runs = (path: string): boolean => !included.has(path) || (hasVersion(path) && !hasDriver);
-  return sessions
-    .slice(Math.max(first, 0))
-    .map((session) => session.filter(runs))
-    .map((session) => session.flatMap((path) => scripts.get(path) ?? []))
-    .filter((session) => session.length > 0)
-    .map((session) => ({ option, root, kind: 'migration', scripts: session }));
-}
-
-/** The files that run through includes. Scripts that only include each other are not among them. */
-function includedFiles(texts: ReadonlyMap<string, string>, paths: readonly string[]): Set<string> {
-  const includes = new Map([...texts].map(([path, text]) => [path, includedBy(path, text, paths)]));
-  const named = new Set([...includes.values()].flat());
-  const included = new Set([...includes].flatMap(([path, each]) => (named.has(path) ? [] : each)));
-  for (const path of included) for (const each of includes.get(path) ?? []) included.add(each);
-  return included;
-}
-
-/** The files of a folder that one of its scripts includes. */
-function includedBy(script: string, text: string, paths: readonly string[]): string[] {
-  return [...text.matchAll(INCLUDE)].flatMap(([line, path]) => {
-    if (path === undefined) return [];
-    const beside = resolve(script, path);
-    const isRelative = /^\s*\\(ir|include_relative)\s+'?[^\s/:']/.test(line);
-    if (isRelative || paths.includes(beside)) return [beside];
-    // The path may lead here from any working directory, so its longest end decides.
-    const names = path.split('/');
-    const ends = names.map((_, index) => names.slice(index).join('/'));
-    return [ends.find((end) => paths.includes(end)) ?? path];
-  });
-}
-
-async function sessionsOf(folder: Folder): Promise<string[][]> {
-  const journal = folder.paths.find((path) => /(^|\/)meta\/_journal\.json$/.test(path));
-  const order = journal && textOf(await folder.at(journal).read());
   try {
-    const { sessions, skipped } = migrationsOf(folder.paths, order);
-    for (const path of skipped)
-      warnOnce(`the option init does not run ${folder.at(path).name}, because it loads only SQL`);
-    return sessions;
+    const sessions = await sessionsOf(root, {
+      ...options,
+      read: async (place) => (await scriptAt(place)).bytes,
+    });
+    return sessions.map((session) => ({ ...session, option, root, kind: 'migration' }));
   } catch (cause) {
-    throw new Error(`${folder.name} ${reasonOf(cause)}`, { cause });
+    throw cause instanceof FolderError
+      ? new Error(`${root.name} ${cause.message}`, { cause })
+      : cause;
   }
-}
-
-async function migrationAt(folder: Folder, path: string): Promise<Script> {
-  const { place, bytes } = await scriptAt(folder.at(path));
-  if (!/^current[./]/.test(path))
-    return { place, bytes: isOnlyUp(path) ? bytes : withoutDownSections(bytes) };
-  // graphile-migrate's form of an include.
-  const command = `\\ir ${path.includes('/') ? '../' : ''}fixtures/`;
-  return { place, bytes: editLines(bytes, (line) => line.replace(/^--!\s*include\s+/, command)) };
 }
 
 /** @param option - The name that a message need not repeat. */

@@ -9,19 +9,22 @@ interface Markers {
   readonly isProse?: true;
 }
 
+export const NODE_PG_MIGRATE_UP = /^\s*--[\s-]*up\s+migration/i;
+export const TERN_DOWN = /^---- create above \/ drop below ----/m;
+
 const MARKERS: readonly Markers[] = [
   // dbmate
   { up: /^\s*--\s*migrate:up\b/, down: /^\s*--\s*migrate:down\b/ },
   // goose and sql-migrate
   { up: /^\s*--\s*\+(goose|migrate)\s+up\b/i, down: /^\s*--\s*\+(goose|migrate)\s+down\b/i },
   // node-pg-migrate
-  { up: /^\s*--[\s-]*up\s+migration/i, down: /^\s*--[\s-]*down\s+migration/i, isProse: true },
+  { up: NODE_PG_MIGRATE_UP, down: /^\s*--[\s-]*down\s+migration/i, isProse: true },
   // Atlas
   { up: /^-- migration\.sql --/, down: /^-- (down|checks\S*)\.sql --/, isProse: true },
   // Play
   { up: /^(#|--).*!Ups/, down: /^(#|--).*!Downs/ },
   // tern
-  { down: /^---- create above \/ drop below ----/ },
+  { down: TERN_DOWN },
   // MyBatis
   { down: /^--\s*\/\/\s*@UNDO/ },
   // Several small tools, and people

@@ -9,6 +9,24 @@ export function warnOnce(message: string): void {
   shown.add(message);
 }
 
+/** A dump can cause a warning for each of its objects. */
+const MAX_ALIKE = 5;
+
+/** Passes on a warning of the server. `where` gives the file and line, which may take time to find. */
+export type ServerWarning = (message: string, where: () => string) => void;
+
+/** Prints the warnings of one load, but only the first few that differ in nothing but names and numbers. */
+export function serverWarnings(title: string): ServerWarning {
+  const counts = new Map<string, number>();
+  return (message, where) => {
+    const kind = message.replaceAll(/(["'`]).*\1|\d+/g, '');
+    const count = (counts.get(kind) ?? 0) + 1;
+    counts.set(kind, count);
+    const note = count === MAX_ALIKE ? ' (further warnings of this kind are not shown)' : '';
+    if (count <= MAX_ALIKE) warnOnce(`${title} warns at ${where()}: ${message}${note}`);
+  };
+}
+
 /** Variables of Docker images, the option that replaces them, and the value that they would not change. */
 export type DockerVariables = readonly (readonly [
   names: RegExp,

@@ -1,0 +1,107 @@
+/** Applies a tool's directives to one migration. All lines keep their numbers. */
+import { binary } from 'backtab/server';
+import { editLines, LF, searchable } from './lines.ts';
+import { FolderError, RUN_THE_TOOL, type Listing } from './listing.ts';
+import { isOnlyUp } from './migrations.ts';
+import { withoutDownSections } from './sections.ts';
+import type { Tool } from './tools.ts';
+
+/** The transaction that a migration tool would begin. */
+export interface Transaction {
+  readonly tool: string;
+  readonly scope: NonNullable<Tool['transaction']>;
+  /** Whether the tool fails at a statement that allows no transaction. */
+  readonly isRequired: boolean;
+}
+
+/** A migration, or as much of it as has its own transaction. */
+export interface Part {
+  readonly bytes: Uint8Array;
+  readonly transaction?: Transaction | undefined;
+}
+
+const isSql = (line: string): boolean => !/^\s*(--|$)/.test(line);
+
+/** @param tool - The tool that runs this file, if any does. */
+export async function partsOf(
+  folder: Listing,
+  path: string,
+  script: Uint8Array,
+  tool: Tool | undefined,
+): Promise<Part[]> {
+  const up = (bytes: Uint8Array): Uint8Array =>
+    isOnlyUp(path) || (tool && !tool.hasDownSections) ? bytes : withoutDownSections(bytes);
+  if (tool === undefined) return [{ bytes: up(script) }];
+  const { name, transaction: scope } = tool;
+  const file = tool.settings?.(path) ?? '';
+  const settings = folder.paths.includes(file)
+    ? (await folder.text(file)).replaceAll(/^\s+/gm, '')
+    : '';
+  const text = await folder.text(path);
+  const [refused] = tool.refused?.exec(tool.settings ? settings : text) ?? [];
+  if (refused !== undefined)
+    throw new FolderError(`has ${path}, whose ${refused} only ${name} can apply; ${RUN_THE_TOOL}`);
+  const [doubtful] = tool.doubtful?.[0].exec(text) ?? [];
+  if (doubtful !== undefined) folder.warn(`has ${doubtful} in ${path}, ${tool.doubtful?.[1]}`);
+
+  const started = fromStart(script, tool, () =>
+    folder.warn(`has SQL before the up section of ${path}, which ${name} and init skip; move it`),
+  );
+  const transaction = scope && { tool: name, scope, isRequired: !tool.needsNoDirective };
+  return split(started, tool).map((part) => {
+    const isOff = tool.noTransaction?.test(tool.settings ? settings : searchable(part));
+    const bytes = withIncludes(withSemicolons(up(part), tool), path, tool);
+    return isOff === true ? { bytes } : { bytes, transaction };
+  });
+}
+
+function fromStart(script: Uint8Array, { start }: Tool, onSkipped: () => void): Uint8Array {
+  if (start === undefined) return script;
+  const lines = searchable(script).split(/[\r\n]+/);
+  const first = lines.findIndex((line) => start.test(line));
+  if (first <= 0) return script;
+  const before = lines.slice(0, first).join('\n');
+  if (before.replaceAll(/--.*|\/\*[^]*?\*\//g, '').trim() !== '') onSkipped();
+  let hasStarted = false;
+  return editLines(script, (line) => {
+    hasStarted ||= start.test(line);
+    return hasStarted ? line : '';
+  });
+}
+
+function split(script: Uint8Array, { part }: Tool): Uint8Array[] {
+  if (part === undefined) return [script];
+  const starts: { line: number; offset: number }[] = [];
+  let offset = 0;
+  for (const [line, text] of searchable(script).split('\n').entries()) {
+    if (part.test(text)) starts.push({ line, offset });
+    offset = script.indexOf(LF, offset) + 1;
+  }
+  starts[0] = { line: 0, offset: 0 };
+  return starts.map((start, index) =>
+    binary.concatenate([
+      new Uint8Array(start.line).fill(LF),
+      script.subarray(start.offset, starts[index + 1]?.offset),
+    ]),
+  );
+}
+
+/** Adds only those that are missing, since an empty statement costs a round trip. */
+function withSemicolons(script: Uint8Array, { statementEnd }: Tool): Uint8Array {
+  if (statementEnd === undefined) return script;
+  let isEnded = true;
+  return editLines(script, (line) => {
+    const pieces = line.split(statementEnd);
+    const [first = '', ...others] = pieces;
+    if (isSql(first)) isEnded = /;\s*$/.test(first);
+    if (others.length === 0 || (isEnded && !others.some(isSql))) return line;
+    isEnded = false;
+    return pieces.join(';');
+  });
+}
+
+function withIncludes(script: Uint8Array, path: string, { include }: Tool): Uint8Array {
+  if (include === undefined) return script;
+  const command = `\\ir ${path.includes('/') ? '../' : ''}fixtures/`;
+  return editLines(script, (line) => line.replace(include, command));
+}

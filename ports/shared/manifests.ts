@@ -1,0 +1,135 @@
+/** Reads the files in which Drizzle, Sqitch and Liquibase list their migrations. */
+import { FolderError, marked, RUN_THE_TOOL, uncompressed, type Listing } from './listing.ts';
+import { isNumbered, SQL } from './migrations.ts';
+import { resolve } from './places.ts';
+
+export const JOURNAL = 'meta/_journal.json';
+
+function missing(path: string, manifest: string): Error {
+  return new FolderError(`lacks ${path}, which ${manifest} lists; add it, or ${RUN_THE_TOOL}`);
+}
+
+/** The files of Drizzle's journal, in its order. */
+export async function journalFiles(folder: Listing): Promise<string[]> {
+  const names: string[] = [];
+  try {
+    JSON.parse(await folder.text(JOURNAL), (key, value) => {
+      if (key === 'tag') names.push(`${value}.sql`);
+    });
+  } catch (cause) {
+    throw new FolderError(`has a ${JOURNAL} that is not valid JSON; correct it`, { cause });
+  }
+  const paths = new Map(folder.paths.map((path) => [uncompressed(path), path]));
+  return names.map((name) => {
+    const path = folder.paths.includes(name) ? name : paths.get(name);
+    if (path === undefined) throw missing(name, JOURNAL);
+    return path;
+  });
+}
+
+/** Sqitch's plan, for a project or its folder `deploy`, and the way to the scripts. */
+export async function sqitchPlan(folder: Listing): Promise<{ text: string; prefix: string }> {
+  if (folder.paths.includes('sqitch.plan'))
+    return { text: await folder.text('sqitch.plan'), prefix: 'deploy/' };
+  const isDeploy = folder.path.endsWith('/deploy/');
+  return { text: isDeploy ? await folder.text('../sqitch.plan') : '', prefix: '' };
+}
+
+/** The scripts of Sqitch's plan, in its order. */
+export async function plannedFiles(folder: Listing): Promise<string[]> {
+  const { text, prefix } = await sqitchPlan(folder);
+  if (text === '') {
+    throw new FolderError(
+      `has scripts of Sqitch, such as ${folder.scripts[0]}, without their order; name the folder that has sqitch.plan, or ${RUN_THE_TOOL}`,
+    );
+  }
+  if (/^\s*-/m.test(text))
+    throw new FolderError(`has a sqitch.plan that reverts a change; ${RUN_THE_TOOL}`);
+  const names = Array.from(text.matchAll(/^[ \t+]*([^\s%#+][^\s[]*)/gm), ([, name = '']) => name);
+  const isTag = (name: string): boolean => name.startsWith('@');
+  return names.flatMap((name, index) => {
+    if (isTag(name)) return [];
+    // The earlier script of a reworked change is named after a tag between the two.
+    const next = names.indexOf(name, index + 1);
+    const tags = next < 0 ? [''] : names.slice(index, next).filter(isTag).toReversed();
+    const paths = tags.map((tag) => `${prefix}${name}${tag}.sql`);
+    const path = paths.find((each) => folder.paths.includes(each));
+    if (path === undefined) throw missing(paths[0] ?? name, 'sqitch.plan');
+    return [path];
+  });
+}
+
+const STRUCTURED = /\.(xml|ya?ml|json|groovy)$/i;
+
+/** Liquibase's changelogs that are not SQL. Beside scripts, a folder without a number is not searched. */
+export function changelogsOf(folder: Listing): Promise<string[]> {
+  const isSearched = (path: string): boolean =>
+    folder.scripts.length === 0 || !path.includes('/') || isNumbered(path);
+  const paths = folder.paths.filter((path) => STRUCTURED.test(path) && isSearched(path));
+  return marked(folder, paths, /<databaseChangeLog\b|\bdatabaseChangeLog["']?\s*[:{]/);
+}
+
+/** Comments, and what XML needs around the content. */
+const NO_CONTENT = /<!--[^]*?-->|<\?[^>]*>|<\/[^>]*>|<databaseChangeLog[^>]*>|(^|\s)#.*/g;
+
+/** The path of an `include` or an `includeAll`, in any of the formats. */
+const INCLUDED = /\b(file|path)["']?\s*[:=]\s*(?:"([^"]*)"|'([^']*)'|([^\s,}]+))/g;
+
+/** All other words of a changelog that only includes files. */
+const INCLUDE_WORDS =
+  /\b(databaseChangeLog|include(All)?|relativeToChangelogFile|errorIfMissing\w*|true|false)\b/g;
+
+async function includesOf(folder: Listing, changelog: string): Promise<string[]> {
+  const text = (await folder.text(changelog)).replaceAll(NO_CONTENT, ' ');
+  const [other] = /\w+/.exec(text.replaceAll(INCLUDED, '').replaceAll(INCLUDE_WORDS, '')) ?? [];
+  if (other !== undefined) {
+    throw new FolderError(
+      `has ${changelog}, whose ${other} only Liquibase can apply; ${RUN_THE_TOOL}`,
+    );
+  }
+  const paths = folder.paths.filter((path) => SQL.test(path) || STRUCTURED.test(path)).sort();
+  return [...text.matchAll(INCLUDED)].flatMap(([, key, ...forms]) => {
+    const named = forms.join('').replace(/^classpath\*?:/, '');
+    // Liquibase's search path is not known, so the longest end of the path decides.
+    const names = resolve('', named).split('/');
+    const ends = names.map((_, index) => names.slice(index).join('/'));
+    const found = [resolve(changelog, named), ...ends]
+      .map((end) =>
+        paths.filter((path) => (key === 'file' ? path === end : path.startsWith(end && `${end}/`))),
+      )
+      .find((each) => each.length > 0);
+    if (found === undefined) throw missing(named, changelog);
+    return found.filter((path) => path !== changelog);
+  });
+}
+
+/** The scripts that Liquibase's root changelog includes, in its order. */
+export async function changelogFiles(folder: Listing): Promise<readonly string[]> {
+  const changelogs = new Set(await changelogsOf(folder));
+  if (changelogs.size === 0) {
+    const { scripts } = folder;
+    if (scripts.length > 1) {
+      folder.warn(
+        `has scripts of Liquibase, such as ${scripts[0]}, without the changelog that chooses and orders them, so all run by number; name the folder that has it`,
+      );
+    }
+    return scripts;
+  }
+  const includes = new Map<string, string[]>();
+  for (const changelog of changelogs) {
+    const paths = await includesOf(folder, changelog);
+    includes.set(changelog, paths);
+    for (const path of paths) if (STRUCTURED.test(path)) changelogs.add(path);
+  }
+  const included = new Set([...includes.values()].flat());
+  const [root, second] = [...changelogs].filter((path) => !included.has(path));
+  if (root === undefined || second !== undefined)
+    throw new FolderError(`has no changelog that includes all others; ${RUN_THE_TOOL}`);
+  const visited = new Set<string>();
+  const visit = (path: string): string[] => {
+    if (visited.has(path)) return [];
+    visited.add(path);
+    return includes.get(path)?.flatMap(visit) ?? [path];
+  };
+  return visit(root);
+}
