@@ -67,9 +67,10 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
         throw value.error('expected a string that is not empty, without NUL');
     }),
     init: read.optional(readInit),
+    skipUnnumbered: read.optional(read.boolean),
     settings: read.optional(read.dictionary(read.scalar)),
   },
-  seeds: ['init'],
+  seeds: ['init', 'skipUnnumbered'],
   setUpKeys: ['init'],
 
   check(options) {
@@ -126,7 +127,10 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
           if (error instanceof MariaDBError) return true;
           throw error;
         }),
-      setUp: isNew && init !== undefined ? (running) => load(init, running, login) : undefined,
+      setUp:
+        isNew && init !== undefined
+          ? (running) => load(init, running, login, options.skipUnnumbered)
+          : undefined,
       isSlowToWarm: true,
       // Events and replication change data without a client.
       isPassive: !hasConfig && !sets('event_scheduler') && !sets('server_id'),
@@ -163,7 +167,12 @@ async function loaded(options: MariaDBOptions): Promise<FrozenDisk> {
   const { user, password, database, init, files, env, timeoutMs, workerUrl, log } = options;
   const given = { user, password, database, init, files, env, timeoutMs, workerUrl, log };
   const args = [...argumentsOf(options.settings), ...(options.args ?? []), `--datadir=${DATA}`];
-  return await mariadb.prepareDisk({ ...given, port: options.port, args });
+  return await mariadb.prepareDisk({
+    ...given,
+    skipUnnumbered: options.skipUnnumbered,
+    port: options.port,
+    args,
+  });
 }
 
 const COUNT_WRITES = `SELECT SUM(variable_value) AS writes FROM information_schema.global_status

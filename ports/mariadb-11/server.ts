@@ -36,6 +36,8 @@ export interface MariaDBOptions extends ServerOptions {
   readonly password?: string;
   /** What is loaded into `database`, in order, when the data directory is new. An error fails the start. */
   readonly init?: InitScript | readonly InitScript[];
+  /** Whether `init` skips the files without a number beside a folder's migrations. By default they run. */
+  readonly skipUnnumbered?: boolean;
   /** Settings of `my.cnf`, such as `{ max_connections: 20 }`. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
 }

@@ -54,9 +54,10 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       read.stringOf('a locale such as de_DE.UTF-8', (text) => /^[\w.@-]+$/.test(text)),
     ),
     init: read.optional(readInit),
+    skipUnnumbered: read.optional(read.boolean),
     settings: read.optional(read.dictionary(read.scalar)),
   },
-  seeds: ['init'],
+  seeds: ['init', 'skipUnnumbered'],
   setUpKeys: ['database', 'user', 'password', 'locale', 'init'],
 
   check({ from, init }) {
@@ -119,7 +120,8 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
         if (!isSetUp) await setUp(running, wanted);
         if (!isNew || init === undefined) return;
         const env = environmentOf(login, running.node.ip, port);
-        await load(init, login, { ...targetOf(postgres, options, env), signal: running.ended });
+        const target = { ...targetOf(postgres, options, env), signal: running.ended };
+        await load(init, login, target, options.skipUnnumbered);
       },
       clock: CLOCK,
       isSlowToWarm: true,
@@ -207,7 +209,14 @@ async function loaded(options: PostgresOptions): Promise<FrozenDisk> {
   const { user, database, locale, init, settings, files, timeoutMs, workerUrl, log } = options;
   const env = { TZ: options.env?.['TZ'] ?? '' };
   const given = { user, database, locale, env, timeoutMs, workerUrl, log };
-  if (init !== undefined) return await postgres.prepareDisk({ ...given, init, settings, files });
+  if (init !== undefined)
+    return await postgres.prepareDisk({
+      ...given,
+      init,
+      skipUnnumbered: options.skipUnnumbered,
+      settings,
+      files,
+    });
   // Other settings may name files in mounts, which this server lacks.
   const formats = Object.entries(settings ?? {}).filter(([key]) =>
     FORMATS.includes(key.toLowerCase()),
