@@ -164,9 +164,13 @@ export const packageParts: Part[] = [
   guide,
   node('docs', 'tests/docs/!(follow|packages|python-libraries)', { needs, ofCheckout: true }),
   node('docs', 'tests/docs/python-libraries', { releaseOnly, ofCheckout: true, setup: ['uv'] }),
-  node('databases', 'tests/databases/!(clock|guide|publishing)', {
+  node('databases', 'tests/databases/!(clock|guide|migration-tools|publishing)', {
     ...databases,
     setup: ['python'],
+  }),
+  node('migration-tools', 'tests/databases/migration-tools', {
+    ...{ releaseOnly, needs, setup: ['migration-tools'] },
+    ports: ['postgres-18', 'mariadb-11'],
   }),
   node('clock', 'tests/databases/clock', {
     ...{ releaseOnly, needs },

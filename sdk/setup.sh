@@ -23,6 +23,7 @@
 #   go-oldest     the oldest Go that backtab go supports, from conda-forge
 #   go-libraries  common libraries of Go, for the tests
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
+#   migration-tools  those of Debian, with which a test compares the option init
 #   actionlint    the checker of the hosted CI workflow
 #   uv            the installer of Python libraries that the docs use
 #   conda, newcomer   what `make minimal` and `make newcomer` need

@@ -194,6 +194,12 @@ export const developmentComponents: Record<string, Component> = {
     install: (steps) => unpacked('nginx')(steps).then(() => unpacked('memcached')(steps)),
   },
   python: { needs: () => absent(pythonModules.join(' ')) },
+  'migration-tools': {
+    needs: () =>
+      absent(`sql-migrate sqitch yoyo default-jre-headless=java postgresql-client=psql
+        libdbd-pg-perl=/var/lib/dpkg/info/libdbd-pg-perl.list
+        python3-psycopg2=/usr/lib/python3/dist-packages/psycopg2`),
+  },
   'etcd-server': { install: unpacked('etcd-server') },
   etcd: {
     needs: () =>

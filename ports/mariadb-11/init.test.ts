@@ -41,6 +41,34 @@ test('an error names its file and line', async () => {
     await assert.rejects(start({ init }), message);
 });
 
+test("a tool's migration has a transaction, unless it says otherwise or allows none", async () => {
+  const note = 'INSERT t VALUES (@@in_transaction);';
+  const folder = {
+    '1_a.sql': `-- +goose Up\n${note} SAVEPOINT a; ${note} ROLLBACK TO a;`,
+    '2_b.sql': `-- +goose Up\n-- +goose NO TRANSACTION\n${note}`,
+    '3_c.sql': `-- +goose Up\nSET sql_log_bin = 0; ${note}`,
+    '4_d.sql': `-- +goose Up\nSET TRANSACTION ISOLATION LEVEL SERIALIZABLE; ${note}`,
+    'wipe.sql': 'TRUNCATE t',
+  };
+  const init = ['CREATE TABLE t (n INT)', folder, { '1_a.up.sql': note }];
+  for (const options of [{}, { disk: 'transactions' }]) {
+    await using server = await start({ ...options, init, skipUnnumbered: true });
+    assert.equal(await valuesOf(server, 'SELECT * FROM t'), '1 0 0 0 0');
+  }
+});
+
+test("the server's warnings are shown without its notes, and change no result", async (t) => {
+  const warn = t.mock.method(console, 'warn', () => undefined);
+  const init = {
+    '1.sql': 'DROP TABLE IF EXISTS t; CREATE TABLE t (n TINYINT);\nINSERT IGNORE t VALUES (999)',
+    '2.sql': 'INSERT IGNORE t VALUES (999); INSERT t VALUES (ROW_COUNT())',
+  };
+  await using server = await start({ init });
+  assert.equal(await valuesOf(server, 'SELECT * FROM t'), '127 127 1');
+  assert.equal(warn.mock.callCount(), 1);
+  assert.match(String(warn.mock.calls[0]?.arguments), /MariaDB warns at 1\.sql:2: Out of range/);
+});
+
 test("Docker's variables get a warning that names the option", async (t) => {
   t.mock.method(console, 'warn', () => undefined);
   await using server = await start({ env: { MYSQL_ROOT_PASSWORD: 'a', MARIADB_DATABASE: 'test' } });
