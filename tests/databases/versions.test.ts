@@ -20,7 +20,13 @@ const project = new Project();
 let own: Postgres.PostgresServer;
 
 before(async () => {
-  await project.install(...Object.values(await copyTarballs(project)), `pg@${newest.pg}`);
+  await project.install(
+    ...Object.values(await copyTarballs(project)),
+    `pg@${newest.pg}`,
+    `ioredis@${newest.ioredis}`,
+    'redis@6.4.0',
+    'mysql2@3.27.0',
+  );
   const entry = join(project.directory, 'node_modules/@backtab/postgres-18/node.js');
   const { start } = (await import(pathToFileURL(entry).href)) as typeof Postgres;
   own = await start({ init: `${SCHEMA}; INSERT INTO users VALUES (7)` });
@@ -172,7 +178,22 @@ for (const version of ['2.1.9', '3.0.9', '3.1.0', '4.1.12', newest.vitest]) {
         assert.match(printed, /Tests +1 failed \| 1 passed/);
       });
     }
-    if (version < '3') return;
+    if (version < '3') {
+      test('the drivers of Redis and MySQL report the refusal too', async (t) => {
+        const text = `const { REDIS_URL: url, DATABASE_URL } = process.env;
+          for (const connect of [
+            () => new (require('ioredis'))(url).get('a'),
+            async () => (await require('redis').createClient({ url }).on('error', () => {}).connect()).get('a'),
+            () => require('mysql2/promise').createConnection(DATABASE_URL),
+          ]) test('is refused', () => expect(connect()).rejects.toThrow('has no test server'), 60_000);`;
+        await run(
+          t,
+          { ...vitestConfig(`{ redis: {}, 'mariadb-11': {} }`), 'a.test.js': text },
+          'vitest run',
+        );
+      });
+      return;
+    }
 
     test("a project that does not inherit the root's plugin is refused, unless it opts out", async (t) => {
       const list = `[only('deletes', { pool: 'threads', env: { DATABASE_URL: process.env.OWN } }), only('plain'),

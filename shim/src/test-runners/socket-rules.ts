@@ -8,7 +8,7 @@ import { Socket } from 'node:net';
 /** The variable with which a project opts out of the guards. */
 export const GUARD_SWITCH = 'BACKTAB_TEST_GUARD';
 
-/** The variable that has the {@link SocketRules}, as JSON. */
+/** The variable that has the {@link SocketRules}, as JSON. @internal */
 export const RULES_VARIABLE = 'BACKTAB_TEST_SOCKETS';
 
 /** What the pool tells each process. @internal */
@@ -30,7 +30,7 @@ interface State {
 
 type Emit = (event: string, ...args: unknown[]) => boolean;
 
-/** The host and port of a URL, as they are written. */
+/** The host and port of a URL, as they are written. @internal */
 export const authorityOf = (url = ''): string | undefined =>
   /\/\/(?:[^/]*@)?([^/?]+)/.exec(url)?.[1];
 

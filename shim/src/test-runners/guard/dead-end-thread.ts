@@ -13,6 +13,14 @@ const MESSAGE = `backtab: ${String(workerData)}`;
 /** The length of PostgreSQL's requests for encryption. */
 const ENCRYPTION_REQUEST_BYTES = 8;
 
+/** After an error in these, or a close, node-redis would connect again for ever. */
+const redisHandshake: Readonly<Record<string, string>> = {
+  HELLO: '%0',
+  AUTH: '+OK',
+  CLIENT: '+OK',
+  SELECT: '+OK',
+};
+
 const refusals: Record<keyof Ports, (socket: Socket) => unknown> = {
   postgres(socket) {
     const error = Buffer.from(`E....SFATAL\0VFATAL\0C28000\0M${MESSAGE}\0\0`);
@@ -27,13 +35,16 @@ const refusals: Record<keyof Ports, (socket: Socket) => unknown> = {
     error.writeUInt32LE(error.length - 4);
     socket.end(error);
   },
-  // After a close, clients would connect again and again, and not report the error.
-  redis: (socket) =>
-    socket.on('data', (commands) =>
-      socket.write(
-        `-ERR ${MESSAGE}\r\n`.repeat(String(commands).match(/^\*\d+\r\n\$/gm)?.length ?? 1),
-      ),
-    ),
+  redis(socket) {
+    socket.on('data', (bytes) => {
+      const commands = Array.from(
+        String(bytes).matchAll(/^\*\d+\r\n\$\d+\r\n(\w+)/gm),
+        ([, name]) => name,
+      );
+      for (const name of commands.length > 0 ? commands : ['inline'])
+        socket.write(`${redisHandshake[String(name).toUpperCase()] ?? `-ERR ${MESSAGE}`}\r\n`);
+    });
+  },
   http: (socket) => socket.end(`HTTP/1.0 503 Service Unavailable\r\n\r\n${MESSAGE}\n`),
 };
 
