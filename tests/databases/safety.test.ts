@@ -77,20 +77,31 @@ test('DIRECT_URL and named variables lead to the test server', async (t) => {
   );
 });
 
-test('a loader that overrides our variables reaches no database', async (t) => {
-  const load = `import fs from 'node:fs'; import util from 'node:util';
-    Object.assign(process.env, util.parseEnv(fs.readFileSync('.env', 'utf8')))`;
-  const files = {
-    '.env': `DATABASE_URL=${own.url}`,
-    'wipe.mjs': wipe('process.env.DATABASE_URL', load),
-  };
-  for (const options of ['', `migrate: 'node wipe.mjs'`]) {
-    const run = prepare(t, options, `test('wipes', () => import('./wipe.mjs'));`, files);
-    assert.match(
-      await run(TEST, 1),
-      /DATABASE_URL was changed from the test server to the one in \.env/,
-    );
+test('an address that is taken from .env behind our variables reaches no database', async (t) => {
+  const parse = `import fs from 'node:fs'; import util from 'node:util';
+    const file = util.parseEnv(fs.readFileSync('.env', 'utf8'))`;
+  const override = `${parse}; Object.assign(process.env, file)`;
+  for (const [options = '', settings, script] of [
+    ['', `DATABASE_URL=${own.url}\nREPORTS=${own.url}`, wipe('process.env.DATABASE_URL', override)],
+    ['', `P=${own.port}\nDATABASE_URL=postgres://localhost:$P`, wipe('{ port: file.P }', parse)],
+    [`migrate: 'node wipe.mjs'`, `PGPORT=${own.port}`, wipe('', override)],
+  ]) {
+    const run = prepare(t, options, `test('wipes', () => import('./wipe.mjs'));`, {
+      '.env': settings,
+      'wipe.mjs': script,
+    });
+    assert.match(await run(TEST, 1), /leads to your own server, that of \w+ in \.env;/);
   }
+});
+
+test('variables that are left alone keep working', async (t) => {
+  const tests = `test('reads', async () => {
+    execSync('node --permission -e 0');
+    const client = await new pg.Client(process.env.DIRECT_URL).connect();
+    assert.equal((await client.query('TABLE users').finally(() => client.end())).rowCount, 1);
+  });`;
+  const run = prepare(t, 'variables: { DIRECT_URL: false, NODE_OPTIONS: false }', tests);
+  await run(`DATABASE_URL=${own.url} DIRECT_URL=${own.url} ${TEST}`);
 });
 
 test("after Drizzle's own migrator, an application finds nothing to do at its start", async (t) => {

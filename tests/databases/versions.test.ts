@@ -25,6 +25,7 @@ before(async () => {
     `pg@${newest.pg}`,
     `ioredis@${newest.ioredis}`,
     'redis@6.4.0',
+    'jsdom@26.1.0',
     'mysql2@3.27.0',
   );
   const entry = join(project.directory, 'node_modules/@backtab/postgres-18/node.js');
@@ -54,7 +55,7 @@ const common: Files = {
     };`,
   'early.cjs': `exports.pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL });`,
   'global.cjs': `module.exports = () => {
-      if (process.env.DATABASE_URL !== process.env.OWN) throw new Error('globalSetup has other variables');
+      if (new URL(process.env.DATABASE_URL).port !== process.env.OWN_HINT) throw new Error('globalSetup has other variables');
     };`,
   'container.cjs': `module.exports = () => void (process.env.DATABASE_URL += '?application_name=container');`,
   'globals.mjs': `import { test, describe, before, after, beforeEach, afterEach } from 'node:test';
@@ -67,6 +68,11 @@ const deletes = {
   'deletes.test.js': testFile(`afterEach(() => pool.query('DELETE FROM users'));
     test('deletes', () => pool.query('DELETE FROM users'));`),
   'plain.test.js': `test('needs no database', () => {});`,
+};
+/** It has the address from elsewhere, as after a loader's `override`. */
+const strays = {
+  'strays.test.js': `test('is refused', () =>
+    expect(new (require('pg').Client)({ port: process.env.OWN_HINT }).connect()).rejects.toThrow('your own server'));`,
 };
 const keeps = { 'keeps.test.js': testFile(`test('keeps', expectOwn);`) };
 
@@ -84,7 +90,10 @@ function withRunner(name: string, define: (run: Run) => void): void {
       );
     });
     define((t, files, command, status) =>
-      shellIn(t, cwd, { ...common, ...files }, { ...own.env, OWN: own.url }).run(command, status));
+      shellIn(t, cwd, { ...common, ...files }, { ...own.env, OWN_HINT: String(own.port) }).run(
+        command,
+        status,
+      ));
   });
 }
 
@@ -196,16 +205,16 @@ for (const version of ['2.1.9', '3.0.9', '3.1.0', '4.1.12', newest.vitest]) {
     }
 
     test("a project that does not inherit the root's plugin is refused, unless it opts out", async (t) => {
-      const list = `[only('deletes', { pool: 'threads', env: { DATABASE_URL: process.env.OWN } }), only('plain'),
+      const list = `[only('deletes', { pool: 'threads', env: { DATABASE_URL: process.env.DATABASE_URL } }), only('plain'), only('strays'),
         only('keeps', { env: { BACKTAB_TEST_GUARD: 'off' } })]${version < '5' ? '' : '.map((each) => ({ ...each, extends: false }))'}`;
       const printed = await run(
         t,
-        { ...projects('plugins,', list), ...deletes, ...keeps },
+        { ...projects('plugins,', list), ...strays, ...deletes, ...keeps },
         'vitest run',
         1,
       );
       assert.match(printed, REFUSED);
-      assert.match(printed, /Tests +1 failed \| 2 passed/);
+      assert.match(printed, /Tests +1 failed \| 3 passed/);
     });
     if (version < '3.1') return;
 
@@ -217,6 +226,10 @@ for (const version of ['2.1.9', '3.0.9', '3.1.0', '4.1.12', newest.vitest]) {
       });
       assert.match(await run(t, beside(`only('deletes')`), 'vitest run', 1), REFUSED);
       await run(t, beside(`only('keeps', { globalSetup: './container.cjs' })`), 'vitest run');
+    });
+
+    test('a file with jsdom can start the servers', async (t) => {
+      await run(t, { ...vitestConfig(SERVERS), ...deletes }, 'vitest run --environment=jsdom');
     });
 
     supported(run, vitestConfig, 'vitest run', CONCURRENT);
@@ -258,11 +271,19 @@ for (const version of ['29.0.0', newest.jest]) {
     });
 
     test('a project without servers is refused, unless it opts out', async (t) => {
-      const config = jestFile(`{ projects: [forJest(${SERVERS}, only('plain')), only('deletes'),
+      const config =
+        jestFile(`{ projects: [forJest(${SERVERS}, only('plain')), only('deletes'), only('strays'),
         only('keeps', { globals: { BACKTAB_TEST_GUARD: 'off' } })] }`);
-      const printed = await run(t, { ...config, ...deletes, ...keeps }, 'jest -i', 1);
+      const printed = await run(t, { ...config, ...strays, ...deletes, ...keeps }, 'jest -i', 1);
       assert.match(printed, REFUSED);
-      assert.match(printed, /Tests: +1 failed, 2 passed/);
+      assert.match(printed, /Tests: +1 failed, 3 passed/);
+    });
+
+    test('a spy on the file system does not make a reset look like a fault', async (t) => {
+      const text = testFile(`const spy = jest.spyOn(require('fs'), 'statSync');
+        beforeAll(() => void spy.mockReturnValue({ size: 2 })); afterAll(() => spy.mockRestore());
+        for (const name of ['a', 'b']) test(name, () => pool.query('SELECT'));`);
+      await run(t, { ...jestConfig(SERVERS), 'a.test.js': text }, 'jest');
     });
 
     supported(run, jestConfig, 'jest', CONCURRENT);
@@ -288,8 +309,8 @@ for (const version of ['24.0.0', process.versions.node]) {
       for (const head of ['', `await db.pool.connect();`]) {
         const files = { ...nodeConfig(SERVERS, `import db from './db.cjs'; ${head}`), ...deletes };
         assert.match(
-          await run(t, files, `OWN= ${NODE_TEST} deletes.test.js`, 1),
-          /named before forNodeTest/,
+          await run(t, files, `${NODE_TEST} deletes.test.js`, 1),
+          /leads to your own server/,
         );
       }
     });

@@ -31,7 +31,7 @@ export class Advisor {
     this.#warn(
       'discard',
       `the reset before ${test === undefined ? 'a seed' : JSON.stringify(test)} discarded writes or a LISTEN ` +
-        "made outside any test, as in beforeAll; write inside server().seed(), listen in beforeEach, or set fresh: 'file'",
+        "made outside any test, as in beforeAll or afterAll; write inside server().seed(), listen in beforeEach, or set fresh: 'file'",
     );
   }
 

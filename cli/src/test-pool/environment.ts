@@ -1,8 +1,7 @@
 /** The variables of test files and of `migrate`. */
 import { fileURLToPath } from 'node:url';
 import {
-  authorityOf,
-  portOf,
+  ownServersOf,
   RULES_VARIABLE,
   type Setting,
   type SocketRules,
@@ -31,14 +30,12 @@ export function variablesFor(
     directory: () => directory,
     warn: notify,
   });
-  const displaced = settings.flatMap(({ name, value, file }) => {
-    const [authority, port] = [authorityOf(value), portOf(name, value)];
-    return file && authority && port && variables[name] ? [{ name, file, authority, port }] : [];
-  });
-  const rules: SocketRules = { servers, displaced };
+  const rules: SocketRules = { servers, own: ownServersOf(settings, variables) };
   const { NODE_OPTIONS: options = '' } = process.env;
   const preload = `--require ${JSON.stringify(runtimeScript('test-child.cjs'))}`;
-  const needsPreload = servers.length + displaced.length > 0;
+  const needsPreload =
+    servers.length + rules.own.length > 0 &&
+    targets.every((each) => each.variables?.['NODE_OPTIONS'] !== false);
   return {
     ...(needsPreload && { NODE_OPTIONS: `${options.replace(preload, '')} ${preload}`.trim() }),
     ...variables,

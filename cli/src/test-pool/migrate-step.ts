@@ -13,9 +13,6 @@ import { runtimeScript, variablesFor } from './environment.ts';
 import { notify } from './notices.ts';
 import { runScript, type Script } from './script.ts';
 
-/** A command may change into a package of a monorepo, and load the `.env` there. */
-const ENV_FILE_DEPTH = 2;
-
 /** A server that is being prepared. */
 interface Started {
   readonly plan: ServerPlan;
@@ -36,7 +33,7 @@ export async function runMigrate(
 ): Promise<void> {
   const script = scriptOf(own);
   if (script === undefined) return;
-  const settings = readSettings(process.env, root, ENV_FILE_DEPTH);
+  const settings = readSettings(process.env, root, true);
   // Its own server has the variables that two servers share.
   const variables = variablesFor([own, ...all].map(targetOf), settings, directory);
   const contacts = () =>

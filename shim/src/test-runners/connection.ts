@@ -30,7 +30,9 @@ export function print(notice: string): void {
 function startPool(configuration: string): Promise<void> {
   // cast: a runner's integration has written it.
   const { owner, root } = JSON.parse(configuration) as Configuration;
-  const script = fileURLToPath(new URL('../../build/cli/test-pool.mjs', import.meta.url));
+  // With jsdom, Vite would turn a literal path into the URL of an asset.
+  const path = '../../build/cli/test-pool.mjs';
+  const script = fileURLToPath(new URL(path, import.meta.url));
   // It outlives the file that starts it, whose runner waits for all that hold that file's output.
   const pool = spawn(process.execPath, [script, addressOf(configuration), String(owner)], {
     ...{ cwd: root, detached: true, windowsHide: true },

@@ -26,9 +26,9 @@ export type { Lease, Numbered, Outcome, Request, ServerDescription } from './pro
 /** @internal */
 export { observerOf, type Watch } from '../server/observer.ts';
 /** @internal */
-export { authorityOf, RULES_VARIABLE, type SocketRules } from './socket-rules.ts';
+export { RULES_VARIABLE, type SocketRules } from './socket-rules.ts';
 /** @internal */
-export { portOf } from './variables/families.ts';
+export { ownServersOf } from './variables/own-servers.ts';
 /** @internal */
 export { describeSettings, readSettings, type Setting } from './variables/settings.ts';
 /** @internal */

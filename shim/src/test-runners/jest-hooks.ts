@@ -45,7 +45,7 @@ if (root !== undefined) {
   afterEach(endTest, RESET_TIMEOUT_MS);
   afterAll(reportOverlap, RESET_TIMEOUT_MS);
   beforeAll(() => {
-    [concurrent] = concurrentIn(root);
+    [, concurrent] = concurrentIn(root);
     // What the file's own `afterEach` writes belongs to the test.
     root.hooks?.sort((one, other) => Number(one.fn === endTest) - Number(other.fn === endTest));
   });

@@ -48,7 +48,7 @@ export function forJest<Config extends object>(servers: TestServers, config?: Co
   return {
     ...given,
     globals: { ...given.globals, [CONFIGURATION_KEY]: JSON.stringify(configuration) },
-    setupFiles: [setupFile('setup'), ...(given.setupFiles ?? [])],
-    setupFilesAfterEnv: [setupFile('hooks'), ...(given.setupFilesAfterEnv ?? [])],
+    setupFiles: [setupFile('jest-setup'), ...(given.setupFiles ?? [])],
+    setupFilesAfterEnv: [setupFile('jest-hooks'), ...(given.setupFilesAfterEnv ?? [])],
   } as Config;
 }

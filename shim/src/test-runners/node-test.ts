@@ -6,9 +6,9 @@ import {
 } from 'node:worker_threads';
 import { planServers, type Configuration, type TestServers } from './configuration.ts';
 import { Connection, print, workerId } from './connection.ts';
-import { guardEarlyImports } from './guard/node-guard.ts';
 import { callingFiles, originOf } from './migrate-function.ts';
 import { addressOf, INHERITED, type Lease } from './protocol.ts';
+import { checkOpenSockets } from './socket-rules.ts';
 import { TestFile } from './test-file.ts';
 
 /** What the thread of lease-thread.ts gets. @internal */
@@ -58,10 +58,9 @@ export function forNodeTest(servers: TestServers): void {
   const opening = Connection.open(configuration);
   // The first test reports it.
   opening.catch(() => undefined);
-  const before = { ...env };
   const file = new TestFile(lease, opening);
-  // A function invites an import of the application's client at the top of its file.
-  guardEarlyImports(before, hasFunction);
+  // Unlike in the other runners, the user's modules may have run with the user's own variables.
+  checkOpenSockets();
   const { beforeEach, afterEach } = process.getBuiltinModule('node:test');
   const endings = new WeakMap<AbortSignal, () => Promise<void>>();
   beforeEach(async ({ signal, fullName }) => {

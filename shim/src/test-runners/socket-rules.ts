@@ -15,9 +15,24 @@ export const RULES_VARIABLE = 'BACKTAB_TEST_SOCKETS';
 export interface SocketRules {
   /** The file `counter` of a server grows by one byte before each reset, and by another after it. */
   readonly servers: readonly { port: number; isRedis: boolean; counter: string }[];
-  /** What the user's files have in variables that we have set. A loader may write that over ours. */
-  readonly displaced: readonly { name: string; file: string; authority: string; port: number }[];
+  readonly own: readonly OwnServer[];
 }
+
+/** A server that the variable `name` named, before it was replaced. @internal */
+export interface OwnServer {
+  readonly name: string;
+  /** The variable and its file, for messages. */
+  readonly source: string;
+  readonly host: string;
+  readonly port: number;
+  /** Undefined unless the value was a URL. */
+  readonly authority?: string;
+  /** Whether a URL that was left alone has it too. Tests may then use it, unless `name` is changed back. */
+  readonly isShared: boolean;
+}
+
+/** A test may spy on the module's function. */
+const stat = statSync;
 
 /** Jest loads this module anew for each file, whose connections may stay open until the next file's reset. */
 const STATE = Symbol.for('backtab.socket-rules');
@@ -25,14 +40,19 @@ const STATE = Symbol.for('backtab.socket-rules');
 interface State {
   rules: SocketRules;
   env: NodeJS.ProcessEnv;
-  refusals?: ReadonlyMap<number | undefined, string>;
 }
 
 type Emit = (event: string, ...args: unknown[]) => boolean;
 
-/** The host and port of a URL, as they are written. @internal */
+/** The host and port of a URL, as they are written. */
 export const authorityOf = (url = ''): string | undefined =>
   /\/\/(?:[^/]*@)?([^/?]+)/.exec(url)?.[1];
+
+/** Gives all names of this machine one spelling. */
+export function canonicalHost(host: string): string {
+  const bare = host.toLowerCase().replace(/^\[(.*)\]$/, '$1');
+  return ['', '127.0.0.1', '0.0.0.0', '::1'].includes(bare) ? 'localhost' : bare;
+}
 
 /** Applies the rules in `env` to the connections that this thread makes from now on. */
 export function applySocketRules(env: NodeJS.ProcessEnv): void {
@@ -43,11 +63,13 @@ export function applySocketRules(env: NodeJS.ProcessEnv): void {
   const earlier: unknown = Reflect.get(Socket, STATE);
   if (earlier) return void Object.assign(earlier, state);
   Reflect.set(Socket, STATE, state);
+  const hostNames = new WeakMap<Socket, string>();
   // No diagnostics channel reports a socket that TLS puts on top of another.
   const own: unknown = Object.getOwnPropertyDescriptor(Socket.prototype, 'emit')?.value;
   Socket.prototype.emit = function (this: Socket, event: string, ...args: unknown[]): boolean {
-    if (event === ('encrypted' in this ? 'secureConnect' : 'connect') && !admit(this, state))
-      return true;
+    if (event === 'lookup') hostNames.set(this, String(args[3]));
+    const isConnected = event === ('encrypted' in this ? 'secureConnect' : 'connect');
+    if (isConnected && !admit(this, state, hostNames.get(this))) return true;
     // cast: the method that this one hides.
     const emit = (own ??
       (Object.getPrototypeOf(Socket.prototype) as { emit: unknown }).emit) as Emit;
@@ -55,32 +77,52 @@ export function applySocketRules(env: NodeJS.ProcessEnv): void {
   };
 }
 
-/** Adds to the applied rules that connections to these ports fail, each with its message. */
-export function refusePorts(refusals: State['refusals']): void {
-  Object.assign(Reflect.get(Socket, STATE), { refusals });
+/** Lets this thread reach the user's own servers again. */
+export function allowOwnServers(): void {
+  Object.assign(Reflect.get(Socket, STATE) ?? {}, { env: { [GUARD_SWITCH]: 'off' } });
 }
 
 /** Is called before a socket has sent anything. Returns false if it has destroyed it. */
-function admit(socket: Socket, state: State): boolean {
+function admit(socket: Socket, state: State, hostName: string | undefined): boolean {
   const server = state.rules.servers.find(({ port }) => port === socket.remotePort);
   if (server !== undefined) hideResets(socket, server);
-  const refusal = server ? undefined : refusalOf(socket, state);
-  if (refusal !== undefined) socket.destroy(new Error(refusal));
+  const isHost = (host: string): boolean =>
+    [hostName, socket.remoteAddress].some((each) => each && canonicalHost(each) === host);
+  const refusal = server ? undefined : refusalOf(socket, state, isHost);
+  if (refusal !== undefined) socket.destroy(refusal);
   return refusal === undefined;
 }
 
-function refusalOf({ remotePort }: Socket, { rules, env, refusals }: State): string | undefined {
-  if (env[GUARD_SWITCH] === 'off') return undefined;
-  const own = rules.displaced.find(
-    ({ name, authority, port }) => port === remotePort && authorityOf(env[name]) === authority,
+/** @throws Error if a module has connected to one of the user's own servers before the rules were applied */
+export function checkOpenSockets(): void {
+  // cast: no public function has the open sockets.
+  const handles = (process as { _getActiveHandles?: () => unknown[] })._getActiveHandles?.() ?? [];
+  for (const socket of handles.filter((each) => each instanceof Socket)) {
+    // cast: `applySocketRules` has set it.
+    const refusal = refusalOf(socket, Reflect.get(Socket, STATE) as State, () => true);
+    if (refusal !== undefined) throw refusal;
+  }
+}
+
+function refusalOf(
+  { remotePort }: Socket,
+  { rules, env }: State,
+  isHost: (host: string) => boolean,
+): Error | undefined {
+  const own = rules.own
+    .filter(({ host, port }) => port === remotePort && isHost(host))
+    .find(
+      ({ name, isShared, authority = '' }) => !isShared || authorityOf(env[name]) === authority,
+    );
+  if (own === undefined || env[GUARD_SWITCH] === 'off') return undefined;
+  return new Error(
+    `backtab: this connection leads to your own server, that of ${own.source}; read the address from process.env ` +
+      `after backtab/test has set it, and let no loader override it, or set ${GUARD_SWITCH}=off`,
   );
-  if (own === undefined) return refusals?.get(remotePort);
-  const cause = `${own.name} was changed from the test server to the one in ${own.file}`;
-  return `backtab: ${cause}; load that file without overriding, or set ${GUARD_SWITCH}=off`;
 }
 
 function hideResets(socket: Socket, { isRedis, counter }: SocketRules['servers'][number]): void {
-  const count = (): number => statSync(counter, { throwIfNoEntry: false })?.size ?? NaN;
+  const count = (): number => stat(counter, { throwIfNoEntry: false })?.size ?? NaN;
   const first = count();
   const emit: Emit = socket.emit.bind(socket);
   socket.emit = (event: string, ...args: unknown[]): boolean => {

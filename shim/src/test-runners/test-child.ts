@@ -1,4 +1,4 @@
-/** `NODE_OPTIONS` loads this into each Node.js process that a test or `migrate` starts. */
+/** For code without a lease: the Node.js processes of a test or of `migrate`, and projects without servers. */
 import { applySocketRules } from './socket-rules.ts';
 
 applySocketRules(process.env);

@@ -23,6 +23,12 @@ export interface VitestPlugin {
   readonly name: string;
 }
 
+/** What {@link addSetupFile} uses of a project. */
+export interface WithSetupFiles {
+  readonly config: { setupFiles: string[] };
+  readonly vite?: { readonly config: { readonly server: { readonly fs: { allow: string[] } } } };
+}
+
 /** What is used of the argument of the hook `config`. */
 interface UserConfig {
   readonly test?: { readonly projects?: readonly unknown[] };
@@ -43,14 +49,12 @@ interface Context {
       readonly watcher: { add(paths: readonly string[]): unknown };
     };
   };
-  readonly project: {
+  readonly project: WithSetupFiles & {
     readonly name: string;
     readonly config: {
       readonly root: string;
-      setupFiles: string[];
       sequence: { setupFiles: string };
     };
-    readonly vite: { readonly config: { readonly server: { readonly fs: { allow: string[] } } } };
     provide(key: string, value: string): void;
   };
 }
@@ -61,7 +65,7 @@ interface Context {
  * @param servers - Their paths are relative to the project's root.
  */
 export function forVitest(servers: TestServers): VitestPlugin {
-  const guard = slashed(fileURLToPath(new URL('./vitest-guard.js', import.meta.url)));
+  const guard = ownFile('vitest-guard.js');
   // Every version calls this hook, also for a root whose projects do not inherit plugins.
   const config = (user: UserConfig): object => {
     refuseProjectFiles(user);
@@ -87,10 +91,7 @@ export function forVitest(servers: TestServers): VitestPlugin {
     const json = JSON.stringify(configuration);
     project.provide(CONFIGURATION_KEY, json);
     // The user's own set-up files may import the application, which reads the variables.
-    const setup = fileURLToPath(new URL('./vitest-setup.mts', import.meta.url));
-    config.setupFiles = [slashed(setup), ...config.setupFiles];
-    // With jsdom, Vite serves no file outside the root unless it is told to.
-    project.vite.config.server.fs.allow.push(slashed(setup));
+    addSetupFile(project, 'vitest-setup.mts');
     config.sequence.setupFiles = 'list';
     if (!isWatching) return;
     const watched = plans.flatMap(({ inputs, watch = [] }) => [...inputs, ...watch]);
@@ -101,6 +102,15 @@ export function forVitest(servers: TestServers): VitestPlugin {
   const plugin = { name: 'backtab', config, configureVitest };
   return plugin;
 }
+
+/** Makes a file of this package the first set-up file of a project. */
+export function addSetupFile({ config, vite }: WithSetupFiles, name: string): void {
+  config.setupFiles = [ownFile(name), ...config.setupFiles];
+  // With jsdom, Vite serves no file outside the root unless it is told to.
+  vite?.config.server.fs.allow.push(ownFile(name));
+}
+
+const ownFile = (name: string): string => slashed(fileURLToPath(new URL(name, import.meta.url)));
 
 /** Their tests would get no servers, and might use the user's own database. */
 function refuseProjectFiles({ test }: UserConfig): void {

@@ -5,8 +5,9 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { TestServers } from '../configuration.ts';
-import { GUARD_SWITCH } from '../socket-rules.ts';
+import { GUARD_SWITCH, RULES_VARIABLE, type SocketRules } from '../socket-rules.ts';
 import { families, partsOf, type Family } from '../variables/families.ts';
+import { ownServersOf } from '../variables/own-servers.ts';
 import { readSettings } from '../variables/settings.ts';
 import { NO_SERVICE, readTemplates, variablesOf, type Target } from '../variables/variables.ts';
 
@@ -62,23 +63,39 @@ export class Guard {
     return new Guard(thread, ports);
   }
 
-  /** The variables for the workers of the project in `root`, which would otherwise have `env`. */
+  /**
+   * The variables for the workers of the project in `root`, which would otherwise have `env`.
+   *
+   * @param shell - For a project that has not asked for these servers, the variables with which the runner began.
+   *   It keeps a server that it has chosen itself, as by starting a container, but none from the shell or `.env`.
+   */
   variables(
     servers: readonly Guarded[],
     env: NodeJS.ProcessEnv,
     root: string,
+    shell?: NodeJS.ProcessEnv,
   ): Record<string, string> {
     const settings = readSettings(env, root);
-    const { variables } = variablesOf(
-      servers.flatMap((each) => this.#targetsOf(each)),
-      settings,
-    );
+    const ambient = new Set(readSettings(shell ?? env, root).map(({ value }) => value));
+    const isChosen = (target: Target): boolean =>
+      Object.keys(variablesOf([target], settings).variables).some(
+        (name) => env[name] && !ambient.has(env[name]),
+      );
+    const targets = servers
+      .flatMap((each) => this.#targetsOf(each))
+      .filter((each) => !isChosen(each));
+    const { variables } = variablesOf(targets, settings);
+    const rules: SocketRules = { servers: [], own: ownServersOf(settings, variables) };
     // Vitest cannot remove a variable.
     const entries = Object.entries(variables)
       .filter(([name, value]) => (value ?? env[name]) !== undefined)
       .map(([name, value]) => [name, value ?? (name === 'PGSERVICE' ? NO_SERVICE : '')] as const);
     const replaced = JSON.stringify(entries.map(([name]) => [name, env[name]]));
-    return { ...Object.fromEntries(entries), [REPLACED]: replaced };
+    return {
+      ...Object.fromEntries(entries),
+      [REPLACED]: replaced,
+      ...(rules.own.length > 0 && { [RULES_VARIABLE]: JSON.stringify(rules) }),
+    };
   }
 
   readonly stop = async (): Promise<void> => {
@@ -99,18 +116,4 @@ export class Guard {
       return { ...server, url, env: Object.fromEntries(entries) };
     });
   }
-}
-
-/**
- * Whether a project has given a guarded variable a value of its own, as one that starts a container does. A
- * value from the shell or from `.env` is not its own.
- */
-export function choosesOwnServer(
-  guarded: object,
-  env: NodeJS.ProcessEnv,
-  shell: NodeJS.ProcessEnv,
-  root: string,
-): boolean {
-  const ambient = new Set(readSettings(shell, root).map(({ value }) => value));
-  return Object.keys(guarded).some((name) => env[name] && !ambient.has(env[name]));
 }

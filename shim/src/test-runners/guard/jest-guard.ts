@@ -5,9 +5,10 @@
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { Configuration } from '../configuration.ts';
+import { allowOwnServers, GUARD_SWITCH, RULES_VARIABLE } from '../socket-rules.ts';
 import { CONFIGURATION_KEY } from '../test-file.ts';
 import { assign } from '../variables/variables.ts';
-import { choosesOwnServer, Guard, isGuardOff, type Guarded } from './guard.ts';
+import { Guard, isGuardOff, type Guarded } from './guard.ts';
 
 /** What is used of a project's configuration. */
 interface Project {
@@ -29,9 +30,11 @@ interface Runner {
 
 const SERVERS = Symbol.for('backtab.guarded');
 
+const off = { [GUARD_SWITCH]: 'off' };
+
 /** The path of one of the set-up files. */
-export const setupFile = (name: 'setup' | 'hooks'): string =>
-  fileURLToPath(new URL(`./jest-${name}.cjs`, import.meta.url));
+export const setupFile = (name: string): string =>
+  fileURLToPath(new URL(`./${name}.cjs`, import.meta.url));
 
 /** The main file of the jest-config that is reading the configuration. Undefined outside of Jest. */
 export function jestConfigModule(): string | undefined {
@@ -56,19 +59,24 @@ export function guardJest(servers: readonly Guarded[]): void {
     );
     const before = { ...process.env };
     // Workers get the variables of this process, so projects that need different ones run in turn.
-    const groups = new Map<string, Test[]>([['{}', []]]);
+    const groups = new Map<string, Test[]>();
     for (const [project, files] of Map.groupBy(tests, ({ context }) => context.config)) {
       const named = serversOf(project);
-      if (named !== undefined) restoreSetupFiles(project);
-      const variables = guard.variables(named ?? all, before, project.rootDir);
-      const isOpen =
-        isGuardOff({ ...before, ...project.globals }) ||
-        (named === undefined && choosesOwnServer(variables, before, shell, project.rootDir));
-      const key = JSON.stringify(isOpen ? {} : variables);
+      const variables = isGuardOff({ ...before, ...project.globals })
+        ? off
+        : guard.variables(named ?? all, before, project.rootDir, named ? undefined : shell);
+      // An option such as `--setupFiles` replaces the list that had ours.
+      if (named || RULES_VARIABLE in variables)
+        prepend(project.setupFiles, named ? 'jest-setup' : 'test-child');
+      if (named) prepend(project.setupFilesAfterEnv, 'jest-hooks');
+      const key = JSON.stringify(variables);
       groups.set(key, [...(groups.get(key) ?? []), ...files]);
     }
     try {
-      for (const [key, files] of groups) {
+      // A lease in this process leaves its variables, so projects without servers go first.
+      const leases = ([, files]: [string, Test[]]): number =>
+        Number(files.some(({ context }) => serversOf(context.config)));
+      for (const [key, files] of [...groups].sort((one, other) => leases(one) - leases(other))) {
         const members = new Set(files);
         const run = () =>
           runTests.call(
@@ -77,7 +85,7 @@ export function guardJest(servers: readonly Guarded[]): void {
             ...rest,
           );
         // cast: see above.
-        if (files.length > 0) await withVariables(JSON.parse(key) as NodeJS.ProcessEnv, run);
+        await withVariables(JSON.parse(key) as NodeJS.ProcessEnv, run);
       }
     } finally {
       await guard.stop();
@@ -91,13 +99,8 @@ function serversOf({ globals }: Project): readonly Guarded[] | undefined {
   return typeof json === 'string' ? (JSON.parse(json) as Configuration).servers : undefined;
 }
 
-/** An option such as `--setupFiles` replaces the list that had ours. */
-function restoreSetupFiles({ setupFiles, setupFilesAfterEnv }: Project): void {
-  for (const [files, own] of [
-    [setupFiles, setupFile('setup')],
-    [setupFilesAfterEnv, setupFile('hooks')],
-  ] as const)
-    if (!files.includes(own)) files.unshift(own);
+function prepend(files: string[], name: string): void {
+  if (!files.includes(setupFile(name))) files.unshift(setupFile(name));
 }
 
 async function withVariables(
@@ -109,6 +112,7 @@ async function withVariables(
   try {
     await work();
   } finally {
+    allowOwnServers();
     // What a lease in this process has set stays, since a `globalTeardown` may empty that database.
     for (const [name, value] of Object.entries(variables))
       if (process.env[name] === value) assign(process.env, { [name]: before[name] });

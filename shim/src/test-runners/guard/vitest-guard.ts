@@ -1,10 +1,16 @@
 /** The last `globalSetup` of a configuration that has `forVitest`. Unlike a plugin's hook, it reaches all projects. */
-import { GUARDED_KEY, shellOfRun } from '../vitest.ts';
-import { choosesOwnServer, Guard, isGuardOff, REPLACED, type Guarded } from './guard.ts';
+import { RULES_VARIABLE } from '../socket-rules.ts';
+import { addSetupFile, GUARDED_KEY, shellOfRun, type WithSetupFiles } from '../vitest.ts';
+import { Guard, isGuardOff, REPLACED, type Guarded } from './guard.ts';
 
 /** What is used of a project. */
-interface Project {
-  readonly config: { readonly root: string; env?: NodeJS.ProcessEnv };
+interface Project extends WithSetupFiles {
+  readonly config: WithSetupFiles['config'] & {
+    readonly pool: string;
+    readonly browser?: { readonly enabled?: boolean };
+    readonly root: string;
+    env?: NodeJS.ProcessEnv;
+  };
   /** Vitest has it since 3.0. Before, all workers get the `env` of the root. */
   readonly vitest?: Project & { readonly projects: readonly Project[] };
 }
@@ -30,13 +36,13 @@ export default async function setUp(own: Project): Promise<(() => Promise<void>)
     const env = { ...process.env, ...root.config.env, ...config.env };
     if (isGuardOff(env)) continue;
     const named = [project, root].flatMap(serversOf);
-    const variables = guard.variables(
-      named.length > 0 ? named : all.flatMap(serversOf),
-      env,
-      config.root,
-    );
-    if (named.length === 0 && choosesOwnServer(variables, env, shellOfRun(), config.root)) continue;
+    const variables =
+      named.length > 0
+        ? guard.variables(named, env, config.root)
+        : guard.variables(all.flatMap(serversOf), env, config.root, shellOfRun());
     config.env = { ...config.env, ...variables };
+    const runsInNode = /^(vm)?(forks|threads)$/i.test(config.pool) && !config.browser?.enabled;
+    if (RULES_VARIABLE in variables && runsInNode) addSetupFile(project, 'test-child.cjs');
   }
   return guard.stop;
 }

@@ -1,6 +1,5 @@
 /** The kinds of servers whose clients take an address from variables, and the forms of those addresses. */
 import { unescape } from 'node:querystring';
-import { authorityOf } from '../socket-rules.ts';
 
 /** Servers that speak one protocol. */
 export interface Family {
@@ -57,13 +56,6 @@ export const families: readonly Family[] = [
 /** The family of a server that sets these variables. */
 export function familyOf(env: object = {}): Family | undefined {
   return families.find(({ variables }) => String(Object.keys(variables)[0]) in env);
-}
-
-/** The port in a variable such as `DB_PORT`, or in the URL of a known kind of server. @internal */
-export function portOf(name: string, value = ''): number | undefined {
-  if (name.endsWith('PORT') && /^\d+$/.test(value)) return Number(value);
-  const family = families.find((each) => each.value.test(value));
-  return family && Number(/:(\d+)$/.exec(authorityOf(value) ?? '')?.[1] ?? family.defaultPort);
 }
 
 /** What a template of the option `variables` can name. */

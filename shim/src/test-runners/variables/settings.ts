@@ -1,6 +1,6 @@
 /** The user's own variables, from the environment and from the files that tools load into it. */
 import { existsSync, readdirSync, readFileSync, statSync, type Dirent } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { encodingOf } from '../../stack/text.ts';
 
 /** One value of a variable. Several files may each have one. @internal */
@@ -18,30 +18,35 @@ const ENV_FILE = /^(?!.*\b(example|sample|template|dist)\b)(\.env([.-].*)?|.+\.e
 const ASSIGNMENT =
   /^[ \t]*(?:export[ \t]+)?(\w+)[ \t]*[=:][ \t]*(?:(["'`])(.*?)\2|(.*?)(?:[ \t]#|$))/gm;
 
+const REFERENCE = /\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)/g;
+
 /**
  * Reads the environment, and the files in `root` and above it, as far as its repository reaches.
  *
- * @param depth - How many levels of folders below `root` are searched too.
+ * @param isThorough - Also reads those that a command may load, but a test does not: the files of deployments, and
+ *   those of a monorepo's packages.
  * @internal
  */
-export function readSettings(env: NodeJS.ProcessEnv, root: string, depth = 0): Setting[] {
-  const files = [...filesIn(root, depth), ...filesIn(join(root, 'prisma'), 0)];
+export function readSettings(env: NodeJS.ProcessEnv, root: string, isThorough = false): Setting[] {
+  const files = [...filesIn(root, isThorough ? 2 : 0), ...filesIn(join(root, 'prisma'), 0)];
   for (let at = root; !existsSync(join(at, '.git')) && dirname(at) !== at; at = dirname(at))
     files.push(...filesIn(dirname(at), 0));
   const all: Setting[] = [
     ...Object.entries(env).map(([name, value = '']) => ({ name, value })),
-    ...[...new Set(files)].flatMap((path) => settingsIn(path, relative(root, path))),
+    ...[...new Set(files)]
+      .filter((path) => isThorough || !/\b(prod(uction)?|staging)\b/.test(basename(path)))
+      .flatMap((path) => settingsIn(path, relative(root, path))),
   ];
-  const expand = (whole: string, name: string, fallback?: string): string =>
-    all.find((each) => each.name === name && !each.value.startsWith('$'))?.value ??
-    fallback ??
-    whole;
-  return all
-    .map((each) => ({
-      ...each,
-      value: each.value.replace(/^\$\{?(\w+)(?::?-([^}]*))?\}?/, expand),
-    }))
-    .filter(({ value }) => value !== '');
+  // As dotenv-expand does. Few levels suffice, and a cycle then ends.
+  const expand = ({ value, file }: Setting, levels = 3): string => {
+    if (file === undefined || levels === 0) return value;
+    return value.replace(REFERENCE, (whole, braced?: string, fallback?: string, bare?: string) => {
+      const found = all.filter((each) => each.name === (braced ?? bare) && each.value !== value);
+      const nearest = found.find((each) => each.file === file) ?? found[0];
+      return nearest ? expand(nearest, levels - 1) : (fallback ?? whole);
+    });
+  };
+  return all.map((each) => ({ ...each, value: expand(each) })).filter(({ value }) => value !== '');
 }
 
 /** Names variables with their files, and without their values, which hold passwords. @internal */

@@ -89,14 +89,15 @@ test('files are read in any encoding and spelling, up to the top of the reposito
     '../.env': '\ufeffA=x\r\n# B=y\r\nEMPTY=\r\n export C = "x" # "why"\r\n',
     '.env.test.local': Buffer.from("\ufeffD='x'\rE=${A}", 'utf16le'),
     'prisma/.env': Buffer.from('# caf\xe9\nF: x # why\nG=${UNSET:-x}', 'latin1'),
+    '.env.production': 'I=($E)',
     'packages/db/.env': 'H=x',
   };
   for (const [name, content] of Object.entries(files)) writeFileSync(join(root, name), content);
-  const found = (depth: number) =>
-    readSettings({}, root, depth)
+  const found = (isThorough: boolean) =>
+    readSettings({}, root, isThorough)
       .map(({ name, value }) => name + value)
       .sort()
       .join();
-  assert.equal(found(0), 'Ax,Cx,Dx,Ex,Fx,Gx');
-  assert.equal(found(2), 'Ax,Cx,Dx,Ex,Fx,Gx,Hx');
+  assert.equal(found(false), 'Ax,Cx,Dx,Ex,Fx,Gx');
+  assert.equal(found(true), 'Ax,Cx,Dx,Ex,Fx,Gx,Hx,I(x)');
 });

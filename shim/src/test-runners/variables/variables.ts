@@ -21,12 +21,12 @@ export interface Target {
  * any other, such as `LEGACY_DATABASE_URL`, is about a server that ours does not stand for.
  */
 const usualWords = new Set(
-  `URL URI DSN CONNECTION CONN STRING DBSTRING TARGET DATABASE DB DATASOURCE JDBC
+  `URL URI DSN CONNECTION CONN STRING DBSTRING DATABASE DB DATASOURCE JDBC
   POSTGRES POSTGRESQL PG MYSQL MARIADB REDIS VALKEY KV
   DIRECT UNPOOLED POOLED POOLER POOL NON POOLING NO SSL TLS PUBLIC PRIVATE SYNC ASYNC
-  TEST TESTING DEV LOCAL SHADOW ROOT ADMIN OWNER MIGRATE MIGRATION MIGRATIONS
+  TEST TESTING SHADOW ROOT ADMIN OWNER MIGRATE MIGRATION MIGRATIONS
   PRISMA DRIZZLE KNEX TYPEORM MIKRO ORM CLIENT SUPABASE NEON NETLIFY HASURA GRAPHQL DBMATE GOOSE ATLAS
-  FLYWAY LIQUIBASE COMMAND SQITCH SPRING QUARKUS SQLALCHEMY ALEMBIC CELERY BROKER RESULT BACKEND`.split(
+  FLYWAY LIQUIBASE COMMAND SQITCH_TARGET SPRING QUARKUS SQLALCHEMY ALEMBIC CELERY BROKER RESULT BACKEND`.split(
     /\s+/,
   ),
 );
@@ -133,11 +133,9 @@ function redirections({ url, env }: Target, settings: readonly Setting[]): [stri
   // Prisma wipes its shadow database, and refuses one that is the main one.
   const shadow = partsOf(url.replace(/\?|$/, '_shadow$&'));
   const whole = settings
-    .filter(({ name }) =>
-      name
-        .toUpperCase()
-        .split('_')
-        .every((word) => usualWords.has(word)),
+    .filter(
+      ({ name }) =>
+        usualWords.has(name) || name.split('_').every((word) => usualWords.has(word.toUpperCase())),
     )
     .filter((each) => isConnectionString(each, family))
     .map(({ name, value }): [string, string] => [
