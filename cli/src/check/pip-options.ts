@@ -17,6 +17,9 @@ const COMMON = [
 /** Those of only some releases. They make no abbreviation of a common one ambiguous. */
 const RARE = ['all-releases', 'global-option', 'install-option', 'no-require-hashes', 'only-final'];
 
+/** A quoted text, or the start of an option. The value of an option for the build may itself be an option. */
+const STARTS = /"[^"]*"|'[^']*'|(?<=^|\s)(?:(?:-C|--(?:conf|g|ins)[a-z-]*)\s+-|--?[a-zA-Z])/g;
+
 /**
  * Returns what precedes the options, and the first value of each option by its full name. A value may have
  * spaces and backslashes without quotes, as paths of Windows do.
@@ -24,7 +27,7 @@ const RARE = ['all-releases', 'global-option', 'install-option', 'no-require-has
  * @throws SyntaxError
  */
 export function splitOptions(line: string): [requirement: string, options: Map<string, string>] {
-  const starts = [...line.matchAll(/"[^"]*"|'[^']*'|(?<=^|\s)--?[a-z]/gi)]
+  const starts = [...line.matchAll(STARTS)]
     .filter(([text]) => text.startsWith('-'))
     .map(({ index }) => index);
   const options = starts.map((start, index) => optionOf(line.slice(start, starts[index + 1])));

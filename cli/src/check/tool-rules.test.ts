@@ -23,6 +23,8 @@ test("pip's options can be abbreviated, and can share a line", async () => {
     '--requirem c.txt',
     '--no-i -r c.txt --pre',
     'numpy --ha=sha256:0',
+    'numpy --config-settings --build-option=a -C --b=c',
+    'numpy --global-option --no-user-cfg',
     '--ed ./a#egg=numpy --conf a=b',
   ])
     assert.deepEqual(await check(line), { pillow: 'built in', numpy: 'missing' }, line);
