@@ -29,6 +29,7 @@ const drizzle = (...texts: string[]): Files => ({
 const SCHEMA = `create type mood as enum ('a');
   create table t (id serial primary key, word text, parent int references t initially deferred)`;
 const NOTE = "insert into t (word) values (current_setting('work_mem'));";
+const NEW_VALUE = "alter type mood add value 'b'; create table b (m mood default 'b');";
 const LOCAL = `set local work_mem = '7MB'; ${NOTE}`;
 
 async function rowsOf(folder: Files, options: Postgres.PostgresOptions = {}): Promise<string> {
@@ -66,6 +67,48 @@ test('a file that cannot run in a transaction runs once without one', async () =
   assert.equal(await rowsOf(goose(...statements.map((sql) => NOTE + sql), LOCAL)), `${rows}9:7MB`);
   assert.match(warnings(), /goose would fail.*1_a\.sql has create unique index concurrently/);
   assert.match(warnings(), /goose would fail.*3_a\.sql:2: ERROR: +unsafe use/);
+});
+
+test('a second attempt repeats no row and skips no number', async () => {
+  const folder = goose(
+    `${NOTE} do $$ begin alter table t add b int; end $$`,
+    '\\copy t (word) from stdin\ncopied\n\\.\nalter table t add c int',
+    `create table u (n int); create rule r as on delete to u do also ${NOTE} insert into u values (1)`,
+    `delete from u; ${NEW_VALUE}`,
+    `\\copy t (word) from stdin\nit's\n\\.\n${NOTE} vacuum`,
+  );
+  assert.equal(await rowsOf(folder), "1:4MB 2:copied 3:4MB 4:it's 5:4MB");
+});
+
+test('a COMMIT after a comment that ends in CR keeps its file from running twice', async () => {
+  const committing = `${NOTE} -- a\rcommit; begin;`;
+  assert.equal(await rowsOf(drizzle(committing, NEW_VALUE)), '1:4MB');
+});
+
+test('what a tool may refuse gets a warning, also if it needs no directive', async () => {
+  const index = 'create index concurrently on t (id);';
+  const lock = { 'migration_lock.toml': '' };
+  warn.mock.resetCalls();
+  const server = await start({
+    init: [
+      SCHEMA,
+      { '1_a.up.sql': `-- alone\n${index}\n`, '2_a.up.sql': index + index },
+      { 'V1__a.sql': index + index, 'V2__a.sql': NOTE + index },
+      {
+        ...lock,
+        '1/migration.sql': index,
+        '2/migration.sql': NEW_VALUE,
+        '3/migration.sql': '\\restrict a\n\\unrestrict a',
+      },
+    ],
+  });
+  await server.stop();
+  assert.deepEqual(
+    warnings()
+      .match(/\S+\.sql/g)
+      ?.sort(),
+    ['2/migration.sql', '2_a.up.sql', '3/migration.sql', 'V2__a.sql'],
+  );
 });
 
 test("Drizzle's files share a transaction, or else have one each", async () => {

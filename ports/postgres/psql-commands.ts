@@ -24,13 +24,19 @@ export function* commandsOf(script: string): Generator<Command> {
       opening.lastIndex = endOf(match[0], script, opening.lastIndex);
       continue;
     }
-    COMMAND.lastIndex = match.index;
-    const [all = '\\', copy, line = '', name = 'copy', rest = line] = COMMAND.exec(script) ?? [];
-    const end = match.index + all.length;
-    const hasData = copy !== undefined && /\bfrom\s+stdin\b/i.test(line);
-    opening.lastIndex = hasData ? endOf('copy', script, end) : end;
-    yield { name, rest };
+    const { end, ...command } = commandAt(script, match.index);
+    opening.lastIndex = end;
+    yield command;
   }
+}
+
+/** The command at a backslash, and where it ends with its data. */
+function commandAt(script: string, start: number): Command & { readonly end: number } {
+  COMMAND.lastIndex = start;
+  const [all = '\\', copy, line = '', name = 'copy', rest = line] = COMMAND.exec(script) ?? [];
+  const end = start + all.length;
+  const hasData = copy !== undefined && /\bfrom\s+stdin\b/i.test(line);
+  return { name, rest, end: hasData ? endOf('copy', script, end) : end };
 }
 
 /** A script without comments and commands, with `_` for what is quoted, and with single spaces. */
@@ -38,10 +44,12 @@ export function codeOf(script: string): string {
   const opening = new RegExp(OPENING);
   let [code, at] = ['', 0];
   for (let match; (match = opening.exec(script)) !== null;) {
-    const found = match[0].startsWith('\\') ? '--' : match[0];
-    const replacement = /^c/i.test(found) ? 'copy;' : ' _ ';
-    code += script.slice(at, match.index) + (/^[-/]/.test(found) ? ' ' : replacement);
-    at = opening.lastIndex = endOf(found, script, opening.lastIndex);
+    const [found] = match;
+    const command = found.startsWith('\\') ? commandAt(script, match.index) : undefined;
+    const isCopy = command?.name === 'copy' || /^c/i.test(found);
+    const replacement = /^[-/\\]/.test(found) ? ' ' : ' _ ';
+    code += script.slice(at, match.index) + (isCopy ? 'copy;' : replacement);
+    at = opening.lastIndex = command?.end ?? endOf(found, script, opening.lastIndex);
   }
   return (code + script.slice(at)).replaceAll(/\s+/g, ' ');
 }
@@ -59,9 +67,9 @@ function endOf(opening: string, script: string, from: number): number {
     return search(/\/\*|\*\//g, (found) => (depth += found === '/*' ? 1 : -1) === 0);
   if (/^e/i.test(opening)) return search(/\\.|''?/gs, (found) => found === "'");
   if (/^c/i.test(opening)) return search(/^\\\.$/gm, () => true);
-  const closing = opening === '--' ? '\n' : opening;
-  const at = script.indexOf(closing, from);
-  return at < 0 ? script.length : at + closing.length;
+  if (opening === '--') return search(/[\r\n]/g, () => true);
+  const at = script.indexOf(opening, from);
+  return at < 0 ? script.length : at + opening.length;
 }
 
 /** The arguments of a command other than `\copy`, with the values of the variables that are known. */

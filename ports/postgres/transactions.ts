@@ -3,6 +3,7 @@
  * none are found in the text. For the others the transaction fails, and the migration runs again without one.
  */
 import { bytesOf } from 'backtab/server';
+import type { Transaction } from '../shared/directives.ts';
 import { searchable } from '../shared/lines.ts';
 import type { Step } from '../shared/scripts.ts';
 import { warnOnce } from '../shared/warnings.ts';
@@ -31,13 +32,15 @@ const RISKY =
   /\b(add\s+value|isolation\s+level|call|cluster|reindex)\b|\bdo\s+(\$|'|language)[^]*\b(commit|rollback)\b/i;
 
 const WRITE = statement('insert|update|delete|merge|copy|with|do|select');
-const CHANGE = statement('alter|drop|truncate|create( unique)? index');
+const CHANGE = statement('alter|drop|truncate|create( unique)? index|do|select');
 
 /** A table cannot be changed while the checks of its deferred constraints are pending. */
 const changesAfterWrite = (code: string): boolean =>
-  WRITE.test(code) && CHANGE.test(code.slice(code.search(WRITE)));
+  WRITE.test(code) && CHANGE.test(code.slice(code.search(WRITE)).replace(WRITE, '_'));
 
-const MAY_USE_SEQUENCE = /\b(insert|copy|merge|select|call|perform|nextval|set\s+\S+\s*=)/i;
+/** Triggers and rules let any write use one. */
+const MAY_USE_SEQUENCE =
+  /\b(insert|copy|merge|select|call|perform|nextval|truncate|(delete|update)(?<!\bon\s+\w+))\b/i;
 
 /** The errors that only a transaction causes. */
 const CAUSED_BY_TRANSACTION =
@@ -109,13 +112,15 @@ export function runOf(stage: Stage, mayDefer: boolean): Run {
   const { step, texts, commands } = stage;
   const mentions = (form: RegExp): boolean => texts.some((text) => form.test(text));
   // Other commands may reconnect, or go on after an error.
-  const hasCommands = commands.some(({ name }) => !/^(ir?|include\w*|copy|q?echo)$/.test(name));
-  if (step.transaction === undefined || hasCommands) return withoutTransaction(stage);
+  const command = commands.find(({ name }) => !/^(ir?|include\w*|copy|q?echo)$/.test(name));
+  if (command !== undefined) warnOfFallback(step, `${filesOf(step)} has psql's \\${command.name}`);
+  if (step.transaction === undefined || command !== undefined) return withoutTransaction(stage);
   const code = texts.map(codeOf).join(';');
   const isAtomic = !CONTROL.test(code);
   const [, forbidden] = FORBIDDEN.exec(code) ?? [];
   if (forbidden !== undefined) {
-    if (isAtomic) warnOfFallback(step, `${filesOf(step)} has ${forbidden}`);
+    if (isAtomic && !runsUnasked(step.transaction, code))
+      warnOfFallback(step, `${filesOf(step)} has ${forbidden}`);
     return withoutTransaction(stage);
   }
   const isRisky = isJoined(step) || mentions(RISKY) || (mayDefer && changesAfterWrite(code));
@@ -124,11 +129,20 @@ export function runOf(stage: Stage, mayDefer: boolean): Run {
   return { stage, before, after: ['COMMIT'], isAtomic };
 }
 
+/** Whether a tool runs this code, which has a statement that allows no transaction, without a directive. */
+function runsUnasked({ needsNoDirective: where }: Transaction, code: string): boolean {
+  const statements = code.split(';').filter((each) => each.trim() !== '');
+  if (where === 'among such statements') return statements.every((each) => FORBIDDEN.test(each));
+  return where === 'anywhere' || (where === 'alone' && statements.length === 1);
+}
+
 /** Says that the tool would have failed where `init` has not. */
 export function warnOfFallback({ transaction }: Step, cause: string): void {
-  if (transaction?.isRequired !== true) return;
+  if (transaction === undefined) return;
+  // Such tools differ by version and setting.
+  const verb = transaction.needsNoDirective === undefined ? 'would' : 'may';
   warnOnce(
-    `init left out the transaction in which ${transaction.tool} would fail on an empty database: ${cause}`,
+    `init left out the transaction in which ${transaction.tool} ${verb} fail on an empty database: ${cause}`,
   );
 }
 

@@ -10,8 +10,7 @@ import type { Tool } from './tools.ts';
 export interface Transaction {
   readonly tool: string;
   readonly scope: NonNullable<Tool['transaction']>;
-  /** Whether the tool fails at a statement that allows no transaction. */
-  readonly isRequired: boolean;
+  readonly needsNoDirective: Tool['needsNoDirective'];
 }
 
 /** A migration, or as much of it as has its own transaction. */
@@ -32,7 +31,7 @@ export async function partsOf(
   const up = (bytes: Uint8Array): Uint8Array =>
     isOnlyUp(path) || (tool && !tool.hasDownSections) ? bytes : withoutDownSections(bytes);
   if (tool === undefined) return [{ bytes: up(script) }];
-  const { name, transaction: scope } = tool;
+  const { name, transaction: scope, needsNoDirective } = tool;
   const file = tool.settings?.(path) ?? '';
   const settings = folder.paths.includes(file)
     ? (await folder.text(file)).replaceAll(/^\s+/gm, '')
@@ -43,11 +42,16 @@ export async function partsOf(
     throw new FolderError(`has ${path}, whose ${refused} only ${name} can apply; ${RUN_THE_TOOL}`);
   const [doubtful] = tool.doubtful?.[0].exec(text) ?? [];
   if (doubtful !== undefined) folder.warn(`has ${doubtful} in ${path}, ${tool.doubtful?.[1]}`);
+  if (tool.strictStart && hasSqlBefore(text, tool.strictStart))
+    folder.warn(`has SQL before the up section of ${path}, which ${name} refuses; move it`);
+  if (!tool.hasDownSections && hasDownSql(script))
+    folder.warn(`has a down section in ${path}, which ${name} and init run; remove it`);
 
-  const started = fromStart(script, tool, () =>
-    folder.warn(`has SQL before the up section of ${path}, which ${name} and init skip; move it`),
+  const transaction = scope && { tool: name, scope, needsNoDirective };
+  if (tool.header?.test(text) === false) return [{ bytes: script, transaction }];
+  const started = fromStart(script, tool, (start) =>
+    folder.warn(`has SQL before ${start} of ${path}, which ${name} and init skip; move it`),
   );
-  const transaction = scope && { tool: name, scope, isRequired: !tool.needsNoDirective };
   return split(started, tool).map((part) => {
     const isOff = tool.noTransaction?.test(tool.settings ? settings : searchable(part));
     const bytes = withIncludes(withSemicolons(up(part), tool), path, tool);
@@ -55,13 +59,31 @@ export async function partsOf(
   });
 }
 
-function fromStart(script: Uint8Array, { start }: Tool, onSkipped: () => void): Uint8Array {
-  if (start === undefined) return script;
-  const lines = searchable(script).split(/[\r\n]+/);
+const sqlOf = (text: string): string => text.replaceAll(/(--|#).*|\/\*[^]*?\*\/|\s+/g, '');
+
+const linesOf = (text: string): string[] => text.split(/[\r\n]+/);
+
+/** Without such a line, all of the text counts. */
+function hasSqlBefore(text: string, start: RegExp): boolean {
+  const lines = linesOf(text);
   const first = lines.findIndex((line) => start.test(line));
-  if (first <= 0) return script;
-  const before = lines.slice(0, first).join('\n');
-  if (before.replaceAll(/--.*|\/\*[^]*?\*\//g, '').trim() !== '') onSkipped();
+  return sqlOf(lines.slice(0, first < 0 ? undefined : first).join('\n')) !== '';
+}
+
+function hasDownSql(script: Uint8Array): boolean {
+  const up = withoutDownSections(script);
+  return up !== script && sqlOf(searchable(up)).length < sqlOf(searchable(script)).length;
+}
+
+function fromStart(
+  script: Uint8Array,
+  { start, header }: Tool,
+  onSkipped: (start: string) => void,
+): Uint8Array {
+  if (start === undefined) return script;
+  const text = searchable(script);
+  if (header === undefined && !linesOf(text).some((line) => start.test(line))) return script;
+  if (hasSqlBefore(text, start)) onSkipped(header ? 'the first changeset' : 'the up section');
   let hasStarted = false;
   return editLines(script, (line) => {
     hasStarted ||= start.test(line);

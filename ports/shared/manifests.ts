@@ -1,6 +1,6 @@
 /** Reads the files in which Drizzle, Sqitch and Liquibase list their migrations. */
 import { FolderError, marked, RUN_THE_TOOL, uncompressed, type Listing } from './listing.ts';
-import { isNumbered, SQL } from './migrations.ts';
+import { hasVersion, isNumbered, SQL } from './migrations.ts';
 import { resolve } from './places.ts';
 
 export const JOURNAL = 'meta/_journal.json';
@@ -59,6 +59,7 @@ export async function plannedFiles(folder: Listing): Promise<string[]> {
   });
 }
 
+export const LIQUIBASE_HEADER = /^\s*--\s*liquibase formatted/i;
 const STRUCTURED = /\.(xml|ya?ml|json|groovy)$/i;
 
 /** Liquibase's changelogs that are not SQL. Beside scripts, a folder without a number is not searched. */
@@ -107,7 +108,10 @@ async function includesOf(folder: Listing, changelog: string): Promise<string[]>
 export async function changelogFiles(folder: Listing): Promise<readonly string[]> {
   const changelogs = new Set(await changelogsOf(folder));
   if (changelogs.size === 0) {
-    const { scripts } = folder;
+    const headed = await marked(folder, folder.scripts, LIQUIBASE_HEADER);
+    const isStray = (path: string): boolean =>
+      !hasVersion(path) && !headed.includes(path) && headed.every(hasVersion);
+    const scripts = folder.scripts.filter((path) => !isStray(path));
     if (scripts.length > 1) {
       folder.warn(
         `has scripts of Liquibase, such as ${scripts[0]}, without the changelog that chooses and orders them, so all run by number; name the folder that has it`,

@@ -28,6 +28,9 @@ async function order(files: Files, skipUnnumbered = false): Promise<string> {
 
 const warnings = (): string => warn.mock.calls.map((call) => String(call.arguments)).join('\n');
 
+const textsOf = async (files: Files): Promise<string[]> =>
+  (await stepsOf('It', files)).map(({ scripts }) => textOf(scripts[0]?.bytes ?? ''));
+
 const DBMATE = '-- migrate:up\n-- migrate:down\n';
 const CHANGESET = '--liquibase formatted sql\n--changeset me:1';
 
@@ -61,10 +64,47 @@ const cases: Record<string, [Record<string, string>, string, RegExp?]> = {
   dbmate: [
     {
       ...folderOf('9_b.sql 2024/1_old.sql', DBMATE),
-      '10_a.sql': '-- migrate:up transaction:false\n',
+      '10_a.sql': '-- migrate:up transaction:false\n-- migrate:down\n',
     },
     '10_a.sql [9_b.sql]',
     /has 2024\/1_old\.sql/,
+  ],
+  'what dbmate refuses': [
+    { '1_a.sql': '-- migrate:up\n', '2_b.sql': `-- a\nx;\n${DBMATE}` },
+    '[1_a.sql] [2_b.sql]',
+    /1_a\.sql, but no -- migrate:down.*\n.*SQL before the up section of 2_b\.sql, which dbmate refuses/,
+  ],
+  'what goose refuses': [{ '1_a.sql': 'x;\n-- +goose Up\n' }, '[1_a.sql]', /goose refuses/],
+  'down migrations that the tool takes for a repeated version': [
+    {
+      ...folderOf(
+        'migrations/1_a.sql migrations/1_a_rollback.sql migrations/2_b.sql migrations/2_b.down.sql',
+      ),
+      'config.toml': 'project_id = "a"',
+    },
+    '[migrations/1_a.sql] [migrations/2_b.sql]',
+    /1_a\.sql and 1_a_rollback\.sql with the same version/,
+  ],
+  'a down section that the tool does not know': [
+    {
+      'migrations/1_a.sql': '-- Up\na;\n-- Down\n-- b;\n/*\nc;\n*/',
+      'migrations/2_b.sql': '-- Up\na;\n-- Down\nb;',
+      'Cargo.toml': 'sqlx = "0.8"',
+    },
+    '[migrations/1_a.sql] [migrations/2_b.sql]',
+    /^.*down section in 2_b\.sql, which sqlx and init run.*$/,
+  ],
+  'a heading that resembles a marker of yoyo': [
+    { '9_a.sql': '', '10_b.sql': '-- Depends:\n--   users\n-- Transactional: true\n' },
+    '9_a.sql 10_b.sql',
+  ],
+  'dependencies beside down migrations that yoyo does not know': [
+    { ...folderOf('9_a.sql 9_a_down.sql'), '10_b.sql': '-- depends: 9_a\n' },
+    '9_a.sql 10_b.sql',
+  ],
+  'changesets that exclude other servers': [
+    { '1.sql': `${CHANGESET} dbms:!h2,!oracle\n--changeset me:2 dbms:"!h2, postgresql"\n` },
+    '[1.sql] [1.sql]',
   ],
   'a missing marker': [
     { '9_a.sql': DBMATE, '10_b.sql': '' },
@@ -200,6 +240,7 @@ test('a file without a number runs with a warning, unless the option skips it', 
   for (const [path, files] of [
     ['1.sql.gz', { '1.sql.gz': gzipSync(DBMATE) }],
     ['1.sql', { '1.sql': '', ...journal('1') }],
+    ['1.sql', { '1.sql': CHANGESET }],
   ] as const) {
     assert.equal(await order({ ...files, 'wipe.sql': '' }, true), `[${path}]`);
     assert.equal(warnings(), '');
@@ -227,6 +268,8 @@ test('what only the tool can apply is refused, and the error names migrate', asy
       'whose context',
     ],
     [{ '1.sql': `${CHANGESET} dbms:oracle` }, 'whose dbms'],
+    [{ '1.sql': `${CHANGESET}\n  --changeset me:2 dbms:!postgresql` }, 'whose dbms'],
+    [{ '1.sql': `${CHANGESET}\n  --  changeset me:2 ignore:true` }, 'ignore:true'],
     [{ '1.sql': `${CHANGESET}\n--precondition-sql-check` }, 'precondition'],
     [folderOf('fee.sql fee@v1.0.sql'), 'sqitch.plan'],
     [{ '1_a.sql': '-- +goose Up\n-- +goose ENVSUB ON' }, 'ENVSUB'],
@@ -240,10 +283,26 @@ test('what only the tool can apply is refused, and the error names migrate', asy
 });
 
 test("only a tool's own directives apply, and lines keep their numbers", async () => {
-  const textsOf = async (files: Files): Promise<string[]> =>
-    (await stepsOf('It', files)).map(({ scripts }) => textOf(scripts[0]?.bytes ?? ''));
   const drizzle = { ...journal('1'), '1.sql': '-- up\na\n--> statement-breakpoint\n-- down\nb' };
   assert.deepEqual(await textsOf(drizzle), ['-- up\na\n;\n-- down\nb']);
   const liquibase = { '1.sql': `${CHANGESET}\né\n--changeset me:2\nb` };
-  assert.deepEqual(await textsOf(liquibase), [`${CHANGESET}\né\n`, '\n\n\n--changeset me:2\nb']);
+  assert.deepEqual(await textsOf(liquibase), [
+    '\n--changeset me:1\né\n',
+    '\n\n\n--changeset me:2\nb',
+  ]);
+});
+
+test("SQL outside Liquibase's changesets runs only in a file without its header", async () => {
+  const files = {
+    '1.sql': '--liquibase formatted sql\na;\n--changeset me:1\nb;',
+    '2.sql': '--liquibase formatted sql\nc;',
+    '3.sql': 'd;\n--changeset me:1\ne;\n--changeset me:2\nf;',
+  };
+  assert.deepEqual(await textsOf(files), ['\n\n--changeset me:1\nb;', '\n', files['3.sql']]);
+  assert.match(warnings(), /SQL before the first changeset of 2\.sql/);
+});
+
+test("graphile-migrate's includes apply before its first commit", async () => {
+  const files = { 'current.sql': '--!include a.sql', 'fixtures/a.sql': '' };
+  assert.deepEqual(await textsOf(files), ['\\ir fixtures/a.sql']);
 });

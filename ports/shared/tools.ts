@@ -5,6 +5,7 @@ import {
   changelogsOf,
   JOURNAL,
   journalFiles,
+  LIQUIBASE_HEADER,
   plannedFiles,
   sqitchPlan,
 } from './manifests.ts';
@@ -29,8 +30,8 @@ export interface Tool {
   readonly version?: RegExp;
   /** What one transaction spans. For `query` it sends a file as one query, which is atomic only in PostgreSQL. */
   readonly transaction?: 'folder' | 'file' | 'query';
-  /** Whether it may also run statements that allow no transaction, without a directive. */
-  readonly needsNoDirective?: true;
+  /** Where it runs a statement that allows no transaction, without a directive. */
+  readonly needsNoDirective?: 'alone' | 'among such statements' | 'anywhere';
   /** The directive that turns the transaction off, in a migration or in its `settings`. */
   readonly noTransaction?: RegExp;
   /** The path of the file with a migration's settings. */
@@ -40,6 +41,10 @@ export interface Tool {
   readonly part?: RegExp;
   /** The line before which it ignores everything. */
   readonly start?: RegExp;
+  /** The line before which it refuses SQL. */
+  readonly strictStart?: RegExp;
+  /** The first line of a file that has changesets. To other files `part`, `start` and `noTransaction` do not apply. */
+  readonly header?: RegExp;
   /** The comment that ends a statement, also without a semicolon. */
   readonly statementEnd?: RegExp;
   /** The directive that includes a file of the folder `fixtures`. */
@@ -131,6 +136,10 @@ const NUMBER = /^\d+/;
 const NUMBERED = /^\d+_[^/]*\.sql$/;
 const ANY_SCRIPT = /^[^/]+\.sql$/;
 const BREAKPOINT = /--> statement-breakpoint/;
+const CHANGESET = /^\s*--\s*changeset\s+\S.*:/i;
+const DBMATE_UP = /^--\s*migrate:up\b/m;
+const GOOSE_UP = /^--\s*\+goose\s+up\b/im;
+const GRAPHILE_INCLUDE = /^--!\s*include\s+/m;
 const SQL_MIGRATE_UP = /^-- \+migrate\s+Up\b/m;
 const SQLX_DIRECTIVE = /^-- no-transaction/;
 const TERN_DIRECTIVE = /^---- tern: disable-tx ----$/m;
@@ -163,7 +172,7 @@ const tools: readonly Tool[] = [
     list: (folder, files) =>
       olderOrder(folder, 'Prisma', sortedBy(files, folderOf), byCollation(files)),
     transaction: 'query',
-    needsNoDirective: true,
+    needsNoDirective: 'anywhere',
     doubtful: [
       /^SET\s+LOCAL\b(?<!\b(BEGIN|START\s+TRANSACTION)\b[^]*)/im,
       'but Prisma 7.4 and later may begin no transaction; put BEGIN and COMMIT into the file',
@@ -186,22 +195,26 @@ const tools: readonly Tool[] = [
   {
     name: 'graphile-migrate',
     files: /^(committed\/\d[^/]*|current(\/\d[^/]*)?)\.sql$/,
-    isUsed: (_, files) => files.some((path) => path.startsWith('committed/')),
+    isUsed: (folder, files) =>
+      files.some((path) => path.startsWith('committed/')) ||
+      (!folder.scripts.some(hasVersion) && inSome(GRAPHILE_INCLUDE)(folder, files)),
     list: (_, files) => ordered(files),
     others: /^(?!committed\/|current\/)/,
     transaction: 'file',
     noTransaction: /^--!\s*no-transaction\b/m,
-    include: /^--!\s*include\s+/,
+    include: GRAPHILE_INCLUDE,
   },
   {
     name: 'Liquibase',
     files: /\.(sql|xml|ya?ml|json|groovy)$/i,
     isUsed: async (folder) =>
       (await changelogsOf(folder)).length > 0 ||
-      (await inSome(/^\s*--\s*liquibase formatted/i)(folder, folder.scripts)),
+      (await inSome(LIQUIBASE_HEADER)(folder, folder.scripts)),
     async list(folder) {
       const files = await changelogFiles(folder);
-      const forOthers = String.raw`^--\s*changeset\b.*\sdbms:(?!"?(\w+, ?)*(all|${folder.server})\b)`;
+      const named = String.raw`(!?\w+, ?)*(all|${folder.server})\b`;
+      const notExcluded = String.raw`(!(?!${folder.server}\b)\w+\b(, ?)?)+\b(?![\w,])`;
+      const forOthers = String.raw`^[ \t]*--\s*changeset\b.*\sdbms:(?!"?(${named}|${notExcluded}))`;
       const [path] = await marked(folder, files, new RegExp(forOthers, 'im'));
       if (path !== undefined)
         throw new FolderError(`has ${path}, whose dbms only Liquibase can apply; ${RUN_THE_TOOL}`);
@@ -209,28 +222,36 @@ const tools: readonly Tool[] = [
     },
     transaction: 'file',
     noTransaction: /^[ \t]*--\s*changeset\b.*\srunInTransaction:\s*"?false/im,
-    part: /^\s*--\s*changeset\s+\S.*:/i,
+    header: LIQUIBASE_HEADER,
+    start: CHANGESET,
+    part: CHANGESET,
     refused:
-      /^-- ?(precondition-[\w-]+|property(?= +name:)|ignoreLines|include(All)?(?= +(file|path):)|changeset\b.*\s(ignore:true|runOrder:\w+|context\w*:"?@\w+))/im,
+      /--(?<=^[ \t]*--)[ \t]*(precondition-[\w-]+|property(?= +name:)|ignoreLines|include(All)?(?= +(file|path):)|changeset\b.*\s(ignore:true|runOrder:\w+|context\w*:"?@\w+))/im,
   },
   {
     name: 'dbmate',
     files: /^\d[^/]*\.sql$/,
-    isUsed: inAll(/^--\s*migrate:up\b/m),
+    isUsed: inAll(DBMATE_UP),
     version: NUMBER,
     transaction: 'file',
     noTransaction: /^--\s*migrate:up\b.*[ \t]transaction:false\b/m,
     hasDownSections: true,
+    strictStart: DBMATE_UP,
+    doubtful: [
+      /^--\s*migrate:up\b(?![^]*?^--\s*migrate:down\b)/m,
+      'but no -- migrate:down after it, which dbmate requires; add that line',
+    ],
   },
   {
     name: 'goose',
     files: /^0*[1-9]\d*_[^/]*\.sql$/,
-    isUsed: inAll(/^--\s*\+goose\s+up\b/im),
+    isUsed: inAll(GOOSE_UP),
     list: (_, files) => byNumber(files),
     version: NUMBER,
     transaction: 'file',
     noTransaction: /^--\s*\+goose\s+no transaction/im,
     hasDownSections: true,
+    strictStart: GOOSE_UP,
     statementEnd: /^--\s*\+goose\s+StatementEnd.*/i,
     refused: /^--\s*\+goose\s+envsub on/im,
   },
@@ -269,7 +290,7 @@ const tools: readonly Tool[] = [
       return ordered(files.filter((path) => isFlyways(path) && !disabled.includes(`${path}.conf`)));
     },
     transaction: 'file',
-    needsNoDirective: true,
+    needsNoDirective: 'among such statements',
     noTransaction: /^executeInTransaction\s*=\s*false/im,
     settings: (path) => `${path}.conf`,
     refused: /^shouldExecute(?=\s*=(?!\s*true\s*$))/im,
@@ -313,7 +334,7 @@ const tools: readonly Tool[] = [
     },
     version: NUMBER,
     transaction: 'file',
-    needsNoDirective: true,
+    needsNoDirective: 'anywhere',
     noTransaction: /^-- pg-delta: transaction=false/,
   },
   {
@@ -346,7 +367,7 @@ const tools: readonly Tool[] = [
     },
     version: NUMBER,
     transaction: 'query',
-    needsNoDirective: true,
+    needsNoDirective: 'alone',
     hasDownSections: true,
   },
   {
@@ -381,7 +402,7 @@ const tools: readonly Tool[] = [
     list: (_, files) => byNumber(files),
     version: NUMBER,
     transaction: 'query',
-    needsNoDirective: true,
+    needsNoDirective: 'alone',
   },
   {
     name: 'node-pg-migrate',
@@ -397,8 +418,10 @@ const tools: readonly Tool[] = [
     files: /^[^/]+(?<!\.rollback)\.sql$/,
     isUsed: either(
       hasPath(/\/\d+\.[^/]+\.rollback\.sql$/),
-      inSome(/^-- (depends:|transactional: *(true|false)) *$/im),
+      inSome(/^-- (depends:|transactional: *([Tt]rue|[Ff]alse)) *$/m),
       async (folder, files) => {
+        // People write such comments without yoyo, which would run their down migrations.
+        if (withoutDowns(folder, files).length < files.length) return false;
         for (const path of await marked(folder, files, /^-- depends:/m))
           if ((await dependenciesOf(folder, path)).some((each) => files.includes(each)))
             return true;
@@ -429,16 +452,19 @@ export async function recognize(
     const files = folder.paths.filter((path) => tool.files.test(uncompressed(path))).sort();
     if (files.length === 0 || !(await tool.isUsed(folder, files))) continue;
     const migrations = (await tool.list?.(folder, files)) ?? files;
-    const versionOf = (path: string): string | undefined =>
-      tool.version?.exec(path)?.[0].replace(/^0+/, '');
-    for (const [version, [first, second]] of Map.groupBy(migrations, versionOf)) {
-      if (version === undefined || second === undefined) continue;
+    const versionOf = (path: string): string =>
+      tool.version?.exec(path)?.[0].replace(/^0+/, '') ?? path;
+    const versions = [...Map.groupBy(migrations, versionOf).values()];
+    const repeated = versions.filter((paths) => paths.length > 1).flat();
+    if (repeated.length > 0) {
       folder.warn(
-        `has ${first} and ${second} with the same version, so ${tool.name} would not apply both; renumber one`,
+        `has ${repeated[0]} and ${repeated[1]} with the same version, so ${tool.name} would not apply both; renumber one`,
       );
-      break;
     }
-    return { tool, migrations };
+    // Since the tool fails at such a pair, a down migration in it is one that people run by hand.
+    const isDown = (path: string): boolean =>
+      repeated.includes(path) && !folder.scripts.includes(path);
+    return { tool, migrations: migrations.filter((path) => !isDown(path)) };
   }
   return undefined;
 }
