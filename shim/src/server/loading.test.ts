@@ -42,3 +42,13 @@ test('a download goes on while another start may wait for it', async () => {
     assert.equal(signal?.aborted, index === 1);
   }
 });
+
+test('by default, loading has a limit in Node.js, and none in a page', async () => {
+  const slow = () => new Loading({ name: 'kv' }, {}, host).run(() => sleep(host, 600_000));
+  const inNode = assert.rejects(slow(), { code: 'ETIMEDOUT' });
+  const real = process;
+  Reflect.set(globalThis, 'process', undefined);
+  const inPage = slow();
+  Reflect.set(globalThis, 'process', real);
+  await Promise.all([inNode, inPage, host.advance(600_000, settle)]);
+});

@@ -2,6 +2,7 @@
 import { specifierOf } from '../common/package-name.ts';
 import { abortable } from '../host/abortable.ts';
 import type { Cancel, Clock } from '../host/clock.ts';
+import { hasFileSystem } from '../stack/sources.ts';
 import type { Assets } from './assets.ts';
 import { withDownloads } from './downloads.ts';
 import { withCode } from './errors.ts';
@@ -24,7 +25,9 @@ export class Loading {
   /** @param options - They need not have been validated. */
   constructor({ name }: Pick<Assets, 'name'>, options: object, clock = realClock) {
     const timeoutMs = 'timeoutMs' in options && options.timeoutMs;
-    const ms = typeof timeoutMs === 'number' && timeoutMs >= 1 ? timeoutMs : DEFAULT_TIMEOUT_MS;
+    // A visitor's network may be slow, and the browser ends a download that is dead.
+    const defaultMs = hasFileSystem() ? DEFAULT_TIMEOUT_MS : Infinity;
+    const ms = typeof timeoutMs === 'number' && timeoutMs >= 1 ? timeoutMs : defaultMs;
     const message = `${specifierOf(name)} could not load its files within ${ms} ms; check their paths and URLs, and the option timeoutMs`;
     this.#clock = clock;
     this.#leftMs = ms;
@@ -62,6 +65,7 @@ export class Loading {
     this.#stopTimer = undefined;
     if ((this.#pauses += count) > 0) return;
     if (this.#signal?.aborted === true) this.#abandoned.abort(this.#signal.reason);
+    if (this.#leftMs === Infinity) return;
     const began = this.#clock.now();
     const cancel = this.#clock.after(this.#leftMs, () => this.#abandoned.abort(this.#late()));
     this.#stopTimer = () => {
