@@ -96,6 +96,13 @@ export const frozenDisks = {
     }
   },
 
+  /** Whether a disk that is listed has had a commit. An interrupted `toNamed` leaves one that has not. */
+  async isWritten(named: Named): Promise<boolean> {
+    const store = platform.disks().snapshot(fullName(named));
+    await store.open();
+    return (await store.read('meta', formatRange).finally(() => store.close())).length > 0;
+  },
+
   /**
    * Makes a named disk a copy of a frozen one, atomically and durably.
    *
