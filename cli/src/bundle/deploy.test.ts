@@ -97,3 +97,102 @@ for (const browser of browserNames) {
     await tab.printed('web', /cannot read from .* could not be downloaded: HTTP 404/);
   });
 }
+
+/** `words WORD DIRECTORY…` adds the word to a file in each directory, and prints the files. */
+const WORDS = String.raw`#include <stdio.h>
+#include <unistd.h>
+int main(int count, char **arguments) {
+  for (int i = 2; i < count; i++) {
+    char text[99] = "";
+    FILE *file = chdir(arguments[i]) ? NULL : fopen("words", "a+");
+    fputs(arguments[1], file);
+    rewind(file);
+    fgets(text, sizeof text, file);
+    printf("%s=%s%s", arguments[i], text, i + 1 < count ? " " : ".\n");
+  }
+}`;
+
+/** A node that adds a word to disks, which have one letter each. */
+const adding = (word: string, disks: string): object => ({
+  program: 'words.wasm',
+  args: [word, ...disks.split('').map((disk) => `/${disk}`)],
+  mount: disks.split('').map((disk) => `/${disk}=${disk}`),
+});
+
+const job = (name: string, disks: string, more: object = {}) => ({
+  ...{ ...adding(name, disks), name, setup: true, once: true, disk: `own-${name}` },
+  ...more,
+});
+
+/** Publishes jobs that run in this order. */
+async function deployJobs(...jobs: { name: string }[]): Promise<void> {
+  if (!fs.existsSync(at('words.wasm'))) {
+    put('words.c', WORDS);
+    const launcher = join(import.meta.dirname, '../../../backtab');
+    execFileSync(launcher, ['cc', at('words.c'), '-o', at('words.wasm')]);
+  }
+  const disks = new Set(JSON.stringify(jobs).match(/(?<==)\w/g));
+  const nodes = [...jobs, { name: 'show', ...adding('', [...disks].join('')) }].map(
+    (node, index) => ({ ...node, after: jobs.slice(0, index).map(({ name }) => name) }),
+  );
+  put('stack.json', JSON.stringify({ nodes }));
+  const { status, err } = await start(['bundle', at('stack.json'), at('jobs')]).result;
+  assert.equal(status, 0, err);
+}
+
+/**
+ * Resolves to the words that a visit finds.
+ *
+ * @param emptied - Disks to leave as a tab does that is killed while it creates them.
+ */
+async function wordsOf(visitor: Visitor, ...emptied: string[]): Promise<string | undefined> {
+  const tab = await visitor.visit();
+  await tab.reaches('show', 'exited');
+  await tab.printed('show', /\./);
+  const words = await tab.page.$eval('[data-node="show"] pre', (log) => log.textContent);
+  await tab.page.goto(`${visitor.url}service-worker.js`);
+  await tab.page.evaluate(async (disks) => {
+    for (const { name = '' } of await indexedDB.databases()) {
+      if (!disks.some((disk) => name.endsWith(`/${disk}`))) continue;
+      const opening = indexedDB.open(name);
+      await new Promise((resolve) => (opening.onsuccess = resolve));
+      const tables = [...opening.result.objectStoreNames];
+      const transaction = opening.result.transaction(tables, 'readwrite');
+      for (const table of tables) transaction.objectStore(table).clear();
+      await new Promise((resolve) => (transaction.oncomplete = resolve));
+    }
+  }, emptied);
+  await tab.page.close();
+  return words.split('.')[0];
+}
+
+for (const browser of browserNames) {
+  test(`each job with once leaves its work once, across versions in ${browser}`, async () => {
+    const jobs = [job('a', 'x')];
+    await deployJobs(...jobs);
+    await using visitor = await Visitor.start(browser, at('jobs'));
+    await using rare = await Visitor.start(browser, at('jobs'));
+    assert.equal(await wordsOf(visitor), '/x=a');
+    // Without the page's notes, only the records on the disks tell what has run.
+    assert.equal(await wordsOf(rare, 'backtab-page'), '/x=a');
+
+    jobs.push(job('b', 'x'), job('c', 'y'));
+    await deployJobs(...jobs, job('d', 'x', { once: false, disk: undefined }));
+    assert.equal(await wordsOf(visitor), '/x=abd /y=c');
+
+    jobs[0] = job('a', 'x', { disk: 'renamed' });
+    jobs.push(job('d', 'x'), job('e', 'z'), job('f', 'xz', { disk: 'renamed' }));
+    await deployJobs(...jobs, job('g', 'w', { disk: 'own-b' }));
+    for (const each of [visitor, visitor, rare, rare])
+      assert.equal(await wordsOf(each), '/x=abdf /y=c /z=ef /w=g');
+  });
+
+  test(`a visit completes the disks of an interrupted one in ${browser}`, async () => {
+    await deployJobs(job('a', 'x'));
+    await using visitor = await Visitor.start(browser, at('jobs'));
+    await wordsOf(visitor, 'x');
+    assert.equal(await wordsOf(visitor, 'own-a'), '/x=a');
+    await deployJobs(job('a', 'x'), job('b', 'x'));
+    assert.equal(await wordsOf(visitor), '/x=ab');
+  });
+}

@@ -1,15 +1,11 @@
 /** Runs the setup jobs of a cluster file, so that the visitors of its bundle need not. */
 import { frozenDisks, listDisks } from '../../../shim/src/nodejs/index.ts';
-import {
-  dependenciesOf,
-  type Loaded,
-  type NodePlan,
-  type RunningStack,
-} from '../../../shim/src/stack/index.ts';
+import { type Loaded, type NodePlan, type RunningStack } from '../../../shim/src/stack/index.ts';
 import { report } from '../commands/report.ts';
 import { messageOf, ToolError } from '../../../builder/errors.ts';
 import { settleRuntime } from '../runtime.ts';
 import { startLocally } from './local-run.ts';
+import { setupNodes } from './prepared-disks.ts';
 
 /** What the setup jobs have left. */
 export interface Prepared {
@@ -36,8 +32,7 @@ export async function runSetup(loaded: Loaded): Promise<Prepared> {
   if (jobs.length === 0) return { nodes, disks: new Map() };
   await settleRuntime({ runtime: 'node' });
   report(`running ${jobs.map(({ name }) => name).join(', ')}`);
-  const needed = new Set(jobs);
-  for (const node of needed) for (const each of dependenciesOf(node, nodes)) needed.add(each);
+  const needed = new Set(setupNodes(nodes));
   try {
     const seeds = await run(
       loaded,

@@ -52,13 +52,15 @@ export { GitIgnores, isWithin, pathsUpTo } from './git-ignores.ts';
 /** @internal */
 export {
   forgetLostWork,
+  forgetOnce,
+  hasRunOnce,
   localDisks,
   runUnlessDone,
   withoutForeignWork,
   type JobDisks,
 } from './job-records.ts';
 /** @internal */
-export { dependenciesOf, nodeAt, startOrder, type Ordered } from './order.ts';
+export { dependenciesOf, nodeAt, startOrder, withDependencies, type Ordered } from './order.ts';
 /** @internal */
 export { asPackage, importServer, load, type FoundPackage } from './packages.ts';
 /** @internal */

@@ -3,7 +3,7 @@ import { namedDisksOf } from '../common/description.ts';
 import { concatenate } from '../concatenate.ts';
 import { hex } from '../hex.ts';
 import { JsonValue } from '../json.ts';
-import { dependenciesOf } from './order.ts';
+import { withDependencies } from './order.ts';
 import type { FoundPackage } from './packages.ts';
 import { pack } from './packing.ts';
 import type { NodePlan } from './plan.ts';
@@ -46,9 +46,8 @@ export async function inputsOf(
   watching: readonly string[],
   packages: ReadonlyMap<string, FoundPackage>,
 ): Promise<JobInputs> {
-  const reached = new Set([job]);
-  for (const node of reached) for (const each of dependenciesOf(node, nodes)) reached.add(each);
-  const disks = [...new Set([...reached].flatMap(({ description }) => namedDisksOf(description)))];
+  const reached = withDependencies([job], nodes);
+  const disks = [...new Set(reached.flatMap(({ description }) => namedDisksOf(description)))];
   const { description, program, seed, server } = job;
   const mounts = description.mounts.map(async (mount) => ({
     ...mount,
@@ -62,7 +61,7 @@ export async function inputsOf(
     // The options of the others decide the values of variables, such as the name of a database.
     servers: [job, ...nodes.filter(({ name }) => job.needs.includes(name))].map(serverOf),
   });
-  const jobs = [...reached].flatMap(({ name, description: { disk } }) =>
+  const jobs = reached.flatMap(({ name, description: { disk } }) =>
     name !== job.name && watching.includes(name) && disk !== undefined ? { name, disk } : [],
   );
   return { settings, files, disks: disks.filter((disk) => disk !== description.disk), jobs };

@@ -46,7 +46,7 @@ export function localDisks(network: string): JobDisks {
  * @internal
  */
 export async function runUnlessDone(
-  { name, description, once, ifChanged }: NodePlan,
+  { name, description, once, ifChanged, isDone }: NodePlan,
   disks: JobDisks,
   launch: () => Promise<Run>,
 ): Promise<Run> {
@@ -56,6 +56,7 @@ export async function runUnlessDone(
   const record = await unlessMissing(disk.read(path));
   if (ifChanged === undefined) {
     if (record !== undefined) return skipped('it has already run on this disk');
+    if (isDone) return skipped('it has already run on this data');
     return recorded(await launch(), () => disk.write(path, ''));
   }
   const earlier = ifChanged.jobs.map((job) =>
@@ -67,6 +68,18 @@ export async function runUnlessDone(
   // If this run is interrupted, the data fits neither these inputs nor the last ones.
   if (record) await disk.write(path, '');
   return recorded(await launch(), () => disk.write(path, `${digest} ${crypto.randomUUID()}\n`));
+}
+
+/** Whether a disk has the record of a job with `once`. @internal */
+export async function hasRunOnce({ name }: NodePlan, disk: JobDisk): Promise<boolean> {
+  return (await unlessMissing(disk.stat(`${ONCE}/${name}`))) !== undefined;
+}
+
+/** Makes a job with `once` run again. @internal */
+export async function forgetOnce({ name, description }: NodePlan, network: string): Promise<void> {
+  if (description.disk === undefined) return;
+  const disk = openDisk(description.disk, { network });
+  await unlessMissing(disk.remove(`${ONCE}/${name}`).finally(() => disk.close()));
 }
 
 /**

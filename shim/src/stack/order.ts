@@ -70,6 +70,16 @@ export function dependenciesOf<Node extends Ordered>(node: Node, nodes: readonly
   return hosts.flatMap((host) => nodeAt(nodes, host) ?? []);
 }
 
+/** These nodes, and all that they wait for, also through others. @internal */
+export function withDependencies<Node extends Ordered>(
+  first: readonly Node[],
+  nodes: readonly Node[],
+): Node[] {
+  const reached = new Set(first);
+  for (const node of reached) for (const each of dependenciesOf(node, nodes)) reached.add(each);
+  return [...reached];
+}
+
 /**
  * Sorts nodes so that each comes after those that it waits for.
  *

@@ -35,6 +35,8 @@ export type NodePlan = NodeSettings & {
   readonly files: Readonly<Record<string, Bytes>>;
   readonly seed?: Bytes;
   readonly ifChanged?: JobInputs;
+  /** A page knows that the data has the work of this job with `once`, even if its disk has no record. */
+  readonly isDone?: boolean;
 } & (
     | { readonly program: Bytes; readonly server?: undefined }
     | { readonly program?: undefined; readonly server: ServerChoice }

@@ -9,6 +9,7 @@ import {
   type Plan,
 } from '../../../../shim/src/stack/index.ts';
 import { messageOf } from '../../../../builder/errors.ts';
+import { disksOf } from '../prepared-disks.ts';
 import { withoutSetup } from '../without-setup.ts';
 import type { Bundle, EditableFile } from './bundle.ts';
 import { FilesPanel } from './files-panel.ts';
@@ -70,7 +71,7 @@ export class Session {
     // A visitor can also reset disks that cannot be read.
     await stored.open(bundle).finally(() => (resetButton.disabled = false));
     this.#files.show(stored.notes.edits);
-    const whole = bundle.planWith(stored.notes.edits);
+    const whole = stored.planOf(bundle);
     // Disks of another version of the bundle have not been through its jobs.
     const isSetUp = bundle.disks.size === 0 || stored.notes.setup === bundle.setup;
     const run = await this.#launch(isSetUp ? withoutSetup(whole) : whole);
@@ -110,10 +111,8 @@ export class Session {
     const loaded = siteLoaded();
     const stack = await RunningStack.start(plan, this.#bundle.packages, {
       beforeStart: async (node) => {
-        const { description } = node;
-        const own = [description, ...description.mounts].flatMap(({ disk }) => disk ?? []);
         // Whether a job is skipped depends on records on the disks of other jobs.
-        await this.#stored.created([...own, ...(node.ifChanged?.disks ?? [])]);
+        await this.#stored.created([...disksOf(node), ...(node.ifChanged?.disks ?? [])]);
         if (front && dependenciesOf(node, plan.nodes).includes(front))
           await Promise.race([
             loaded,
@@ -129,6 +128,8 @@ export class Session {
         if (exit?.reason === 'error') upgradeOr();
         if (state === 'starting' || this.#run?.plan !== plan) return;
         this.#settled.dispatchEvent(new Event(name));
+        // Without this note, the job's own record still counts.
+        if (exit?.status === 0) this.#stored.noteSuccess(name, plan).catch(() => undefined);
         if (exit?.status === 0 && jobs.delete(name) && jobs.size === 0)
           this.#stored.note({ setup: this.#bundle.setup }).catch(fail);
         if (waiting.delete(name) && this.#run.isStarting) advance();
@@ -169,8 +170,8 @@ export class Session {
     say('problem');
     const { stack, plan } = run;
     const users = [...texts.keys()].flatMap(({ nodes }) => nodes);
-    const changed = this.#bundle
-      .planWith(this.#stored.notes.edits)
+    const changed = this.#stored
+      .planOf(this.#bundle)
       .nodes.filter(({ name }) => users.includes(name) && stack.nodes.includes(name));
     for (const node of changed) stack.replace(node);
     await Promise.all(changed.map(({ name }) => this.#listensAgain(stack, plan, name)));

@@ -9,10 +9,15 @@ import {
 import {
   CHECKPOINT_CACHE,
   forgetLostWork,
+  forgetOnce,
+  hasRunOnce,
   localDisks,
   withoutForeignWork,
+  type NodePlan,
+  type Plan,
 } from '../../../../shim/src/stack/index.ts';
 import { PAGE_DISK } from '../manifest.ts';
+import { provisionOf, reachOf, setupNodes, type Work } from '../prepared-disks.ts';
 import type { Bundle } from './bundle.ts';
 
 /** How often and how long the page checks whether its disks are free. Then it lets the nodes report it. */
@@ -27,6 +32,8 @@ export interface Notes {
   readonly edits: Readonly<Record<string, string>>;
   /** The digest of the setup jobs that have run on the disks. */
   readonly setup?: string;
+  /** The entries of the {@link Work}. They outlive a change of a job's disk. Earlier releases did not write them. */
+  readonly work?: readonly (readonly [job: string, disks: readonly string[]])[];
 }
 
 /** The disks of one network. */
@@ -34,6 +41,8 @@ export class Stored {
   readonly #network: string;
   readonly #created = new Map<string, Promise<unknown>>();
   #notes: Notes = { edits: {} };
+  /** The jobs with `once` whose work the data had at the start. */
+  #done: readonly string[] = [];
 
   constructor(network: string) {
     this.#network = network;
@@ -45,22 +54,60 @@ export class Stored {
 
   /** Reads the notes, and begins to create the disks that are missing. */
   async open({ disks, setup, planWith }: Bundle): Promise<void> {
-    const existing = (await this.#freeDisks()).map(({ name }) => name);
-    this.#notes = existing.includes(PAGE_DISK) ? await this.#read() : { edits: {} };
-    const plan = planWith({});
-    await forgetLostWork(plan, localDisks(this.#network));
-    const missing = [...disks].filter(([name]) => !existing.includes(name));
-    // The note comes first, so the next visit completes an interrupted one without running the jobs.
-    if (missing.length > 0 && missing.length === disks.size) await this.note({ setup });
     const network = this.#network;
-    for (const [disk, frozen] of missing) {
-      const creating = withoutForeignWork(plan, disk, frozen, existing).then((contents) =>
+    const listed = (await this.#freeDisks()).map(({ name }) => name);
+    const [notes, existing]: [Notes, string[]] = await Promise.all([
+      listed.includes(PAGE_DISK) ? this.#read() : { edits: {} },
+      this.#written(listed.filter((disk) => disks.has(disk))),
+    ]);
+    this.#notes = notes;
+    const plan = planWith({});
+    await forgetLostWork(plan, localDisks(network));
+    if (disks.size === 0) return;
+    const { nodes } = plan;
+    const jobs = setupNodes(nodes).filter((node) => node.setup || node.once);
+    const isSetUp = existing.length === 0 || notes.setup === setup;
+    const work = new Map(notes.work);
+    for (const job of jobs) {
+      if ((job.setup && isSetUp) || (await this.#hasRecord(job, work, listed)))
+        work.set(job.name, reachOf(job, nodes));
+    }
+    const { withheld, due } = provisionOf(nodes, existing, work);
+    for (const job of due) if (work.delete(job.name)) await forgetOnce(job, network);
+    const done = jobs.filter((job) => job.once && !due.includes(job));
+    for (const job of done) work.set(job.name, reachOf(job, nodes));
+    this.#done = done.map(({ name }) => name);
+    // The note comes first, so the next visit completes an interrupted one without running the jobs.
+    const noting = this.#update({
+      setup: isSetUp && due.length === 0 ? setup : '',
+      work: [...work],
+    });
+    // Full storage must not keep a visitor from disks that are complete.
+    await (existing.length < disks.size ? noting : noting.catch(() => undefined));
+    const unprepared = [...existing, ...withheld];
+    for (const [disk, frozen] of disks) {
+      if (unprepared.includes(disk)) continue;
+      const creating = withoutForeignWork(plan, disk, frozen, unprepared).then((contents) =>
         frozenDisks.toNamed(contents, { disk, network }, 'keep'),
       );
       // The node that needs the disk reports it.
       creating.catch(() => undefined);
       this.#created.set(disk, creating);
     }
+  }
+
+  /** Returns the bundle's plan with the visitor's edits, and with the jobs that are done marked. */
+  planOf({ planWith }: Bundle): Plan {
+    const plan = planWith(this.#notes.edits);
+    const nodes = plan.nodes.map((node) => ({ ...node, isDone: this.#done.includes(node.name) }));
+    return { ...plan, nodes };
+  }
+
+  /** Notes that a node has succeeded, if a later version may have to know that. */
+  async noteSuccess(name: string, { nodes }: Plan): Promise<void> {
+    const job = nodes.find((node) => node.name === name && (node.setup || node.once));
+    if (job)
+      await this.#update({ work: [...new Map(this.#notes.work).set(name, reachOf(job, nodes))] });
   }
 
   /** Resolves when these disks have their first contents. */
@@ -78,6 +125,32 @@ export class Stored {
   async delete(): Promise<void> {
     for (const disk of await this.#freeDisks()) await openDisk(disk.name, disk).delete();
     await caches.delete(CHECKPOINT_CACHE).catch(() => undefined);
+  }
+
+  /** Like {@link note}, but most visits have nothing new to write. */
+  async #update(change: Partial<Notes>): Promise<void> {
+    if (JSON.stringify({ ...this.#notes, ...change }) !== JSON.stringify(this.#notes))
+      await this.note(change);
+  }
+
+  /** Leaves out the disks whose creation was interrupted. A node reports one that cannot be read. */
+  async #written(disks: readonly string[]): Promise<string[]> {
+    const network = this.#network;
+    const checks = disks.map((disk) => frozenDisks.isWritten({ disk, network }).catch(() => true));
+    const results = await Promise.all(checks);
+    return disks.filter((_, index) => results[index]);
+  }
+
+  /** Whether a disk has a record of a job with `once` that the notes lack. */
+  async #hasRecord(job: NodePlan, work: Work, listed: readonly string[]): Promise<boolean> {
+    const [own = '', disks] = [job.description.disk, localDisks(this.#network)];
+    if (!job.once || work.get(job.name)?.includes(own)) return false;
+    if (listed.includes(own) && (await hasRunOnce(job, disks(own)))) return true;
+    if (this.#notes.work) return false;
+    // The job may have had another disk, which nothing has to be able to read any more.
+    for (const disk of listed)
+      if (disk !== own && (await hasRunOnce(job, disks(disk)).catch(() => false))) return true;
+    return false;
   }
 
   async #read(): Promise<Notes> {
