@@ -96,6 +96,32 @@ test('a stack that does not start is still bundled, and the tool says so', async
   assert.match(out, /^Wrote .*\nA first visit may need more .*web: it exited with status 3/);
 });
 
+test('the cache leaves the reserve of a quota that Chromium does not report', async () => {
+  for (let index = 0; index < 12; index++) put(`large/${index}`, Buffer.alloc(8 << 20, index));
+  put('large/index.html', 'the page');
+  await bundle('reserve', { nodes: [{ ...web, archive: [], dir: ['/www=large'] }] });
+  for (const [quotaMiB, reserveMiB] of [
+    [140, 64],
+    [60, 30],
+  ] as const) {
+    await using visitor = await Visitor.start('chromium', at('reserve'));
+    // The limit lasts as long as this empty tab.
+    visitor.intercept = (_, response) => Boolean(response.end());
+    const session = await (await visitor.visit()).page.createCDPSession();
+    visitor.intercept = undefined;
+    const { origin } = new URL(visitor.url);
+    await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: quotaMiB << 20 });
+    for (let visits = 0; visits < 2; visits++) {
+      const { page } = await visitor.visit(/the page/);
+      await page.evaluate(() => navigator.locks.request('backtab-bundle-reserve', () => undefined));
+      const { usage } = await session.send('Storage.getUsageAndQuota', { origin });
+      const freeMiB = quotaMiB - (usage >> 20);
+      assert.ok(freeMiB >= reserveMiB && freeMiB <= reserveMiB + 9, `${freeMiB} MiB are free`);
+      await page.close();
+    }
+  }
+});
+
 for (const browser of browserNames) {
   test(`a start takes few requests, and a later visit only the page in ${browser}`, async () => {
     fs.cpSync(at('site'), at(browser), { recursive: true });

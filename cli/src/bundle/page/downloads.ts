@@ -1,9 +1,7 @@
 /** Keeps the files of a bundle in Cache Storage, whatever headers the host sends. It also works without that. */
 import type { Part } from '../manifest.ts';
+import { outsideReserve } from './reserve.ts';
 import { download } from './transfer.ts';
-
-/** The cache leaves this many bytes of the origin's quota to the disks, or else half of it. */
-const RESERVE = 64 << 20;
 
 /** The files of one cache. All contents are decompressed. */
 export class Downloads {
@@ -13,7 +11,6 @@ export class Downloads {
   readonly #unstored = new Map<string, Promise<Blob>>();
   readonly #writes = new Set<Promise<void>>();
   readonly #arrived = new Set<string>();
-  #room: Promise<{ bytes: number }> | undefined;
 
   /**
    * @param home - The URL of the site's directory.
@@ -80,7 +77,6 @@ export class Downloads {
       for (const request of old) await cache?.delete(request);
       await this.stored();
       if (old.length === 0) return;
-      this.#room = undefined;
       for (const part of parts) {
         const file = await this.#unstored.get(part.url);
         if (file) await this.#store(part, file);
@@ -121,13 +117,14 @@ export class Downloads {
   }
 
   async #store(part: Part, file: Blob): Promise<void> {
-    const [cache, room] = await Promise.all([this.#cache, (this.#room ??= freeSpace())]);
-    if (cache === undefined || file.size > room.bytes) return;
-    room.bytes -= file.size;
+    const cache = await this.#cache;
+    if (cache === undefined) return;
     try {
       const headers = part.module ? { 'content-type': 'application/wasm' } : {};
-      await cache.put(this.#urlOf(part), new Response(file, { headers }));
-      this.#unstored.delete(part.url);
+      await outsideReserve(file.size, async () => {
+        await cache.put(this.#urlOf(part), new Response(file, { headers }));
+        this.#unstored.delete(part.url);
+      });
     } catch {
       // It stays in memory for this visit.
     }
@@ -135,14 +132,5 @@ export class Downloads {
 
   #urlOf({ url }: Part): string {
     return new URL(url, this.#home).href;
-  }
-}
-
-async function freeSpace(): Promise<{ bytes: number }> {
-  try {
-    const { quota = Infinity, usage = 0 } = await navigator.storage.estimate();
-    return { bytes: quota - usage - Math.min(RESERVE, quota / 2) };
-  } catch {
-    return { bytes: Infinity };
   }
 }
